@@ -74,6 +74,8 @@ struct RenewWorkerDuty {
   ReportWorker report;
   std::vector<PartitionLoad> loads = {};
   std::string by = {};
+  std::optional<std::uint64_t> version =
+      {};  // The worker has seen this version of its grants, if it says so.
 };
 // Returns the smoothed loads of a group's partitions.
 struct GroupLoadsDuty {
@@ -131,7 +133,7 @@ auto tableOf(Type<PartitionLoad>)
     -> Table<Data<1, &PartitionLoad::partition>, Fixed64<2, &PartitionLoad::bits>>;
 auto tableOf(Type<RenewWorkerDuty>)
     -> Table<Message<1, &RenewWorkerDuty::report>, Message<2, &RenewWorkerDuty::loads>,
-             Data<3, &RenewWorkerDuty::by>>;
+             Data<3, &RenewWorkerDuty::by>, OptionalVarint<4, &RenewWorkerDuty::version>>;
 auto tableOf(Type<GroupLoadsDuty>) -> Table<Data<1, &GroupLoadsDuty::group>>;
 auto tableOf(Type<Move>) -> Table<Varint<1, &Move::partition>, Fixed64s<2, &Move::from>,
                                   Fixed64s<3, &Move::to>, Fixed64s<4, &Move::copyFrom>>;

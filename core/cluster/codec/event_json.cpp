@@ -130,6 +130,7 @@ class Fields {
     out_.field("group", e.group).field("change", toString(e.kind));
     if (!e.worker.empty()) out_.field("worker", e.worker).field("run", e.run);
     if (!e.reason.empty()) out_.field("reason", e.reason);
+    if (e.failures > 0) out_.field("partition", e.partition).field("failures", e.failures);
     out_.field("grants_changed", e.grantsChanged);
     if (e.grants.size() != e.grantsChanged) return;
     out_.key("grants").beginArray();

@@ -85,6 +85,12 @@ std::vector<std::string> Group::childrenOf(const std::string& parent) const {
   return children;
 }
 
+Duration healthPeriodOf(const WorkerRecord& worker) { return std::min(worker.ttl, kDefaultWorkerTtl); }
+
+Duration penaltyAfter(std::uint32_t count, Duration healthPeriod) {
+  return healthPeriod * (3 << (std::clamp(count, 1U, 5U) - 1));
+}
+
 std::string groupPrefix(std::string_view group) { return std::string(group).append(1, '\0'); }
 
 std::string workerKey(std::string_view group, std::string_view id) { return groupPrefix(group).append(id); }
@@ -125,6 +131,8 @@ std::string faultOf(const WorkerRecord& worker, const GroupSettings& settings) {
   std::string fault = faultOfWorkerName("a worker's id", worker.id);
   if (fault.empty()) fault = faultOfWorkerName("run", worker.run);
   if (fault.empty()) fault = numberFault("weight", worker.weight, kMaxNodeWeight);
+  if (fault.empty() && worker.maxPartitions != 0)
+    fault = numberFault("max_partitions", worker.maxPartitions, kMaxPartitionsOfGroup);
   if (!fault.empty()) return fault;
   if (fault = timeFault("ttl", worker.ttl, kMinWorkerTtl, settings.maxTtl); !fault.empty())
     return worker.ttl > settings.maxTtl ? fault + "; the group's max_ttl is the limit" : fault;

@@ -19,6 +19,7 @@ struct GroupChange {
     WorkerChanged = 5,
     WorkerLeft = 6,
     GrantsChanged = 7,  // Only grants changed.
+    PartitionFailed = 8,
   };
   struct Grant {
     std::string partition;
@@ -36,8 +37,14 @@ struct GroupChange {
   std::string reason = {};  // For WorkerLeft, this is the name of a WorkerEnd.
   std::uint32_t grantsChanged = 0;
   std::vector<Grant> grants = {};
+  // For PartitionFailed, `partition` has failed `failures` times in a row, and `reason` says why.
+  std::string partition = {};
+  std::uint32_t failures = 0;
 };
 std::string_view toString(GroupChange::Kind kind);
+constexpr FeatureLevel sinceLevel(GroupChange::Kind kind) {
+  return kind == GroupChange::Kind::PartitionFailed ? kWorkerHealthLevel : 0;
+}
 
 auto tableOf(fields::Type<GroupChange::Grant>) -> fields::Table<
     fields::Data<1, &GroupChange::Grant::partition>, fields::Word<2, &GroupChange::Grant::state>,
@@ -46,6 +53,8 @@ auto tableOf(fields::Type<GroupChange>)
     -> fields::Table<fields::Word<1, &GroupChange::kind>, fields::Data<2, &GroupChange::group>,
                      fields::Data<3, &GroupChange::worker>, fields::Data<4, &GroupChange::run>,
                      fields::Data<5, &GroupChange::reason>, fields::Varint<6, &GroupChange::grantsChanged>,
-                     fields::Message<7, &GroupChange::grants>>;
+                     fields::Message<7, &GroupChange::grants>,
+                     fields::Since<3, fields::Data<8, &GroupChange::partition>>,
+                     fields::Since<3, fields::Varint<9, &GroupChange::failures>>>;
 
 }  // namespace clusterkit

@@ -39,6 +39,7 @@ struct SetGroup {
   std::optional<std::uint32_t> tolerance = {};
   // `force` allows a count that is no multiple while workers run. With the present count, it ends a split.
   bool force = false;
+  std::optional<bool> paused = {}, allowEmpty = {};
 };
 
 // DeleteGroup is refused while workers run, unless `force` is set. Then they are evicted, and the group is
@@ -83,8 +84,16 @@ struct ReleasedGrant {
   LogIndex epoch;
 };
 
+// A failed grant is ordered to be released. It stays with its worker until the work has stopped.
+struct FailedGrant {
+  std::string partition;
+  LogIndex epoch;
+  std::string reason;
+};
+
 // ReportWorker joins a worker, updates it, and releases grants. It creates a missing group if `partitions` is
-// set. Fields that are unset keep their values. During a split, the release of a parent includes its children.
+// set. Fields that are unset keep their values. During a split, the release of a parent includes its
+// children.
 struct ReportWorker {
   static constexpr std::string_view name = "report_worker";
   static constexpr std::uint32_t since = 2;
@@ -95,6 +104,9 @@ struct ReportWorker {
   std::optional<std::uint32_t> weight = {};
   bool leaving = false;
   std::vector<ReleasedGrant> released = {};
+  std::vector<FailedGrant> failed = {};
+  std::uint32_t maxPartitions = 0;
+  bool needsGroup = false;  // `partitions` only confirms the count, and does not create the group.
 };
 
 enum class WorkerEnd : std::uint8_t {
@@ -116,14 +128,20 @@ struct EndWorker {
   // If the leader ends the worker because its time is up, `incarnation` must match the worker's. It is 0 for
   // a graceful leave.
   LogIndex incarnation = {};
+  bool skipsGrace = false;          // The worker keeps crashing, so nothing is reserved for it.
+  std::string fatalPartition = {};  // The leader has concluded that this partition kills its workers.
 };
 
 // --- Decisions of the leader ---
 
 struct PartitionAssignment {
-  std::string partition, worker;
+  std::string partition, worker;  // From kWorkerHealthLevel on, an empty worker only orders the release.
 
   friend bool operator==(const PartitionAssignment&, const PartitionAssignment&) = default;
+};
+
+struct WorkerHold {
+  std::string worker, reason;  // See WorkerRecord::heldBack.
 };
 
 // AssignPartitions grants each partition that nobody holds. The holder of any other is told to release it,
@@ -135,6 +153,8 @@ struct AssignPartitions {
   std::vector<PartitionAssignment> assignments = {};
   LogIndex plannedAt = {};  // See Group::plannedAt. It is 0 if this is only part of a plan.
   bool byLoad = false;
+  std::vector<WorkerHold> holds = {};
+  std::vector<ReleasedGrant> recovered = {};  // These grants run steadily, so their failures are forgotten.
 };
 
 Outcome applyBody(ApplyStep& step, const SetGroup& command);
@@ -161,7 +181,9 @@ auto tableOf(fields::Type<SetGroup>) -> fields::Table<
     fields::Message<5, &SetGroup::removedTasks>, fields::OptionalVarint<6, &SetGroup::grace>,
     fields::OptionalVarint<7, &SetGroup::delay>, fields::OptionalVarint<8, &SetGroup::maxTtl>,
     fields::OptionalVarint<9, &SetGroup::releaseTimeout>, fields::OptionalVarint<10, &SetGroup::tolerance>,
-    fields::Since<3, fields::Varint<11, &SetGroup::force>>>;
+    fields::Since<3, fields::Varint<11, &SetGroup::force>>,
+    fields::Since<3, fields::OptionalVarint<12, &SetGroup::paused>>,
+    fields::Since<3, fields::OptionalVarint<13, &SetGroup::allowEmpty>>>;
 auto tableOf(fields::Type<DeleteGroup>)
     -> fields::Table<fields::Data<1, &DeleteGroup::group>, fields::Varint<2, &DeleteGroup::force>>;
 auto tableOf(fields::Type<ControlWorker>)
@@ -173,20 +195,32 @@ auto tableOf(fields::Type<PinPartition>)
 auto tableOf(fields::Type<ResumeGrants>) -> fields::Table<fields::Data<1, &ResumeGrants::group>>;
 auto tableOf(fields::Type<ReleasedGrant>)
     -> fields::Table<fields::Data<1, &ReleasedGrant::partition>, fields::Varint<2, &ReleasedGrant::epoch>>;
+auto tableOf(fields::Type<FailedGrant>)
+    -> fields::Table<fields::Data<1, &FailedGrant::partition>, fields::Varint<2, &FailedGrant::epoch>,
+                     fields::Data<3, &FailedGrant::reason>>;
 auto tableOf(fields::Type<ReportWorker>) -> fields::Table<
     fields::Data<1, &ReportWorker::group>, fields::Data<2, &ReportWorker::worker>,
     fields::Data<3, &ReportWorker::run>, fields::OptionalVarint<4, &ReportWorker::partitions>,
     fields::OptionalVarint<5, &ReportWorker::ttl>, fields::Message<6, &ReportWorker::address>,
     fields::Message<7, &ReportWorker::zone>, fields::OptionalVarint<8, &ReportWorker::weight>,
-    fields::Varint<9, &ReportWorker::leaving>, fields::Message<10, &ReportWorker::released>>;
+    fields::Varint<9, &ReportWorker::leaving>, fields::Message<10, &ReportWorker::released>,
+    fields::Since<3, fields::Message<11, &ReportWorker::failed>>,
+    fields::Since<3, fields::Varint<12, &ReportWorker::maxPartitions>>,
+    fields::Since<3, fields::Varint<13, &ReportWorker::needsGroup>>>;
 auto tableOf(fields::Type<EndWorker>)
     -> fields::Table<fields::Data<1, &EndWorker::group>, fields::Data<2, &EndWorker::worker>,
-                     fields::Data<3, &EndWorker::run>, fields::Varint<4, &EndWorker::incarnation>>;
+                     fields::Data<3, &EndWorker::run>, fields::Varint<4, &EndWorker::incarnation>,
+                     fields::Since<3, fields::Varint<5, &EndWorker::skipsGrace>>,
+                     fields::Since<3, fields::Data<6, &EndWorker::fatalPartition>>>;
 auto tableOf(fields::Type<PartitionAssignment>)
     -> fields::Table<fields::Data<1, &PartitionAssignment::partition>,
                      fields::Data<2, &PartitionAssignment::worker>>;
+auto tableOf(fields::Type<WorkerHold>)
+    -> fields::Table<fields::Data<1, &WorkerHold::worker>, fields::Data<2, &WorkerHold::reason>>;
 auto tableOf(fields::Type<AssignPartitions>) -> fields::Table<
     fields::Data<1, &AssignPartitions::group>, fields::Message<2, &AssignPartitions::assignments>,
-    fields::Varint<3, &AssignPartitions::plannedAt>, fields::Varint<4, &AssignPartitions::byLoad>>;
+    fields::Varint<3, &AssignPartitions::plannedAt>, fields::Varint<4, &AssignPartitions::byLoad>,
+    fields::Since<3, fields::Message<5, &AssignPartitions::holds>>,
+    fields::Since<3, fields::Message<6, &AssignPartitions::recovered>>>;
 
 }  // namespace clusterkit

@@ -35,7 +35,8 @@ struct GroupState {
   const GroupPartition* partitionFor(const Group& group, std::string_view key) const;
   // Returns the partition if it is granted with this epoch, and otherwise null.
   const GroupPartition* findGrant(std::string_view group, std::string_view name, LogIndex epoch) const;
-  // Returns whether a write with this epoch is allowed. The epoch from before a split is, until the holder confirms the new count, so that it can write a last checkpoint.
+  // Returns whether a write with this epoch is allowed. The epoch from before a split is, until the holder
+  // confirms the new count, so that it can write a last checkpoint.
   bool passesFence(std::string_view group, std::string_view name, LogIndex epoch) const;
   // Counts the workers that have a lease.
   std::size_t runningWorkers(std::string_view group) const;

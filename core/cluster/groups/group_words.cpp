@@ -33,6 +33,7 @@ std::string_view toString(GroupChange::Kind kind) {
     case GroupChange::Kind::WorkerChanged: return "worker_changed";
     case GroupChange::Kind::WorkerLeft: return "worker_left";
     case GroupChange::Kind::GrantsChanged: return "grants_changed";
+    case GroupChange::Kind::PartitionFailed: return "partition_failed";
   }
   return {};
 }

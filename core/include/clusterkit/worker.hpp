@@ -24,14 +24,15 @@ namespace clusterkit {
 class GrantLease;
 
 // This worker's right to work on one partition. Any thread may use a Grant, and a copy may outlive the
-// Worker. The child of a fork() sees no renewals, so there held() and heldUntil() throw ClientError with the
-// code "forked"; fence() still works.
+// Worker. The child of a fork() sees no renewals, so there its functions throw ClientError with the
+// code "forked"; only fence() works.
 struct Grant {
   std::string group;
   std::string partition;  // "partition-7", or the name of a task
   Epoch epoch;            // every later grant of the partition has a higher one
   std::shared_ptr<GrantLease> lease = {};
-  // Keys are hashed with this count. When the group's count changes, all grants are lost and gained again. It is 0 in a group of tasks, and if the node is too old to report it.
+  // Keys are hashed with this count. When the group's count changes, all grants are lost and gained again. It
+  // is 0 in a group of tasks, and if the node is too old to report it.
   std::uint32_t partitionCount = 0;
 
   // Returns false as soon as the work must stop, and always after that. Reads the clock, and sends no
@@ -40,13 +41,20 @@ struct Grant {
   // Returns the time before which no other worker can hold the partition, unless `lost` has returned. Each
   // renewal extends it.
   MonotonicTime heldUntil() const;
+  // Gives the partition back as failed. `lost` follows, and then another worker gets the partition. Operators
+  // see `reason`. Below feature level 3, this worker retries instead. Does nothing unless held() is true.
+  void fail(const std::string& reason) const;
+  // Restarts WorkerOptions::progressTimeout. It sends no request.
+  void progress() const;
   // Returns the fence for Client::setDataFenced. It is valid until `lost` returns or the lease expires.
   WriteFence fence() const { return {group, partition, epoch.value}; }
 };
 
 struct WorkerOptions {
   // If the group does not exist, it is created with this many partitions. With 0 the group must exist, and
-  // may be a group of tasks. With 0 the work must also take the count from Grant::partitionCount, because the worker follows when the partitions are multiplied. Otherwise, new partitions stay with their parents until the worker is restarted with the new count.
+  // may be a group of tasks. With 0 the work must also take the count from Grant::partitionCount, because the
+  // worker follows when the partitions are multiplied. Otherwise, new partitions stay with their parents
+  // until the worker is restarted with the new count.
   std::uint32_t partitions = 0;
   std::string id = {};                      // if empty, an id is generated that begins with the host name
   Duration ttl = std::chrono::seconds(10);  // lease duration: 1s to the group's max_ttl
@@ -57,7 +65,7 @@ struct WorkerOptions {
   // many threads as needed, and never delay a lease renewal.
   //
   // Starts the work, or performs it while Grant::held() is true. If it throws, `lost` is called, and `gained`
-  // is retried with increasing backoff.
+  // is retried with increasing backoff. The fourth exception in a row fails the grant.
   std::function<void(const Grant&)> gained = {};
   // Stops the work. The partition is released when the callback returns or throws. If the lease cannot be
   // renewed, the callback has 20 % of the TTL to finish.
@@ -66,6 +74,11 @@ struct WorkerOptions {
   // callback (code "callback_failed"). The worker keeps retrying. If unset, errors are written to standard
   // error.
   std::function<void(const ClientError&)> onError = {};
+
+  // The worker gets at most this many partitions; 0 means no limit. A limit needs feature level 3.
+  std::uint32_t maxPartitions = 0;
+  // A grant fails when Grant::progress() has not been called for this long; 0 means never.
+  Duration progressTimeout{};
 };
 
 // Worker is thread-safe. After a fork(), the worker belongs to the parent. In the child, leave() and the

@@ -21,6 +21,24 @@ void assign(GroupEdit& edit, GroupPartition partition, const std::string& to) {
   edit.putPartition(partition);
 }
 
+void recordHealth(ApplyStep& step, GroupEdit& edit, const AssignPartitions& command) {
+  for (const ReleasedGrant& one : command.recovered) {
+    const GroupPartition* known = step.state.findGrant(command.group, one.partition, one.epoch);
+    if (known == nullptr || known->state != GrantState::Held) continue;
+    GroupPartition partition = *known;
+    partition.failure.reset();
+    edit.putPartition(partition);
+  }
+  for (const WorkerHold& hold : command.holds) {
+    const WorkerRecord* known = edit.findWorker(hold.worker);
+    if (known == nullptr || known->status == WorkerStatus::Absent) continue;
+    WorkerRecord worker = *known;
+    worker.heldBack = hold.reason;
+    if (hold.reason.empty()) worker.newAt = step.index;
+    edit.putWorker(worker);
+  }
+}
+
 }  // namespace
 
 Outcome applyBody(ApplyStep& step, const AssignPartitions& command) {
@@ -30,12 +48,19 @@ Outcome applyBody(ApplyStep& step, const AssignPartitions& command) {
     return refused(OutcomeCode::IllegalTransition,
                    "group " + inQuotes(command.group) + " waits after a restore");
   GroupEdit edit(step, *group);
-  for (const PartitionAssignment& one : command.assignments)
-    if (const GroupPartition* partition = step.state.findPartition(command.group, one.partition))
+  for (const PartitionAssignment& one : command.assignments) {
+    const GroupPartition* partition = step.state.findPartition(command.group, one.partition);
+    if (partition == nullptr || edit.group().paused) continue;
+    if (one.worker.empty() && partition->isGranted() && step.state.level >= kWorkerHealthLevel)
+      edit.revoke(*partition);
+    else
       assign(edit, *partition, one.worker);
+  }
+  recordHealth(step, edit, command);
   edit.group().plannedAt = std::max(edit.group().plannedAt, command.plannedAt);
   edit.group().byLoad = command.byLoad;
-  edit.finish(GroupChange::Kind::GrantsChanged);
+  const bool onlyGrants = command.holds.empty() && command.recovered.empty();
+  edit.finish(onlyGrants ? GroupChange::Kind::GrantsChanged : GroupChange::Kind::Changed);
   return {};
 }
 

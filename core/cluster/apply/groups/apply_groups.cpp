@@ -1,6 +1,7 @@
 // Creates, changes and deletes groups.
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "base/text.hpp"
 #include "base/units.hpp"
@@ -19,9 +20,10 @@ bool namesTasks(const SetGroup& command) {
 
 GroupSettings settingsAfter(const Group* group, const SetGroup& command) {
   const GroupSettings before = group != nullptr ? group->settings : GroupSettings();
-  return {command.grace.value_or(before.grace), command.delay.value_or(before.delay),
-          command.maxTtl.value_or(before.maxTtl), command.releaseTimeout.value_or(before.releaseTimeout),
-          command.tolerance.value_or(before.tolerance)};
+  return {
+      command.grace.value_or(before.grace),         command.delay.value_or(before.delay),
+      command.maxTtl.value_or(before.maxTtl),       command.releaseTimeout.value_or(before.releaseTimeout),
+      command.tolerance.value_or(before.tolerance), command.allowEmpty.value_or(before.allowEmpty)};
 }
 
 // The partitions that a command adds to a group and removes from it. Names that would change nothing are left
@@ -124,6 +126,17 @@ Group newGroup(const ApplyStep& step, const SetGroup& command) {
   return group;
 }
 
+// Failures are forgotten, so that every partition is tried at once when the group is resumed.
+void releaseForPause(GroupEdit& edit) {
+  for (GroupPartition& partition : edit.partitions()) {
+    partition.failure.reset();
+    if (partition.isGranted())
+      edit.revoke(std::move(partition));
+    else
+      edit.vacate(std::move(partition), false);
+  }
+}
+
 }  // namespace
 
 std::optional<Outcome> whyNotSet(const ClusterState& state, const SetGroup& command) {
@@ -147,9 +160,11 @@ Outcome applyBody(ApplyStep& step, const SetGroup& command) {
   GroupEdit edit(step, known != nullptr ? *known : newGroup(step, command));
   const std::uint32_t countBefore = edit.group().partitions;
   const bool splits = known != nullptr && startsSplit(step.state, *known, command);
+  const bool awaitsCounts = edit.group().splitting || edit.group().forgottenCount != 0;
+  const bool paused = command.paused.value_or(edit.group().paused);
   const bool resizes =
-      !added.empty() || !removed.empty() || (command.force && command.partitions && edit.group().splitting);
-  if (known == nullptr || known->settings != settings || resizes) {
+      !added.empty() || !removed.empty() || (command.force && command.partitions && awaitsCounts);
+  if (known == nullptr || known->settings != settings || resizes || known->paused != paused) {
     edit.group().settings = settings;
     if (resizes && !splits && command.partitions) {
       abandonSplit(edit);
@@ -159,6 +174,7 @@ Outcome applyBody(ApplyStep& step, const SetGroup& command) {
     for (const std::string& name : removed)
       edit.removePartition(*step.state.findPartition(command.group, name));
     if (splits) beginSplit(step, edit, countBefore);
+    if (!std::exchange(edit.group().paused, paused) && paused) releaseForPause(edit);
     edit.finish(known != nullptr ? GroupChange::Kind::Changed : GroupChange::Kind::Created);
   }
   return {OutcomeCode::Applied, {}, edit.group().created.value, {}};

@@ -12,6 +12,9 @@
 namespace clusterkit {
 namespace {
 
+// Each failure is an event, and the state keeps only some thousands of those.
+constexpr std::size_t kMaxFailuresPerReport = 32;
+
 // A group that a worker creates gets a max_ttl that allows this worker's TTL.
 SetGroup creationBy(const ReportWorker& report) {
   SetGroup creation{report.group, report.partitions};
@@ -31,6 +34,9 @@ WorkerRecord workerAfter(const ClusterState& state, const ReportWorker& report,
   const WorkerRecord* running = findRun(state, report);
   WorkerRecord worker = running != nullptr ? *running : WorkerRecord{report.group, report.worker, report.run};
   if (running == nullptr) worker.ttl = report.ttl.value_or(std::min(kDefaultWorkerTtl, settings.maxTtl));
+  if (running == nullptr) worker.maxPartitions = report.maxPartitions;
+  worker.countUnknown =
+      running != nullptr ? running->countUnknown && !report.partitions : mayUseForgottenCount(state, report);
   if (report.address) worker.address = *report.address;
   if (report.zone) worker.zone = *report.zone;
   if (report.weight) worker.weight = *report.weight;
@@ -41,6 +47,7 @@ WorkerRecord workerAfter(const ClusterState& state, const ReportWorker& report,
 
 bool differs(const ClusterState& state, const WorkerRecord& worker, const ReportWorker& report) {
   return (worker.unconfirmed && !lacksConfirmation(state, report)) ||
+         (worker.countUnknown && report.partitions) ||
          (report.address && *report.address != worker.address) ||
          (report.zone && *report.zone != worker.zone) || (report.weight && *report.weight != worker.weight) ||
          (report.leaving && worker.status != WorkerStatus::Leaving);
@@ -52,9 +59,37 @@ const GroupPartition* grantOf(const ClusterState& state, const ReportWorker& rep
   return partition != nullptr && partition->worker == report.worker ? partition : nullptr;
 }
 
+// Returns the partition that a failure applies to, or null if it is already being released. During a split,
+// that is the parent.
+const GroupPartition* failedPartition(const ClusterState& state, const ReportWorker& report,
+                                      const FailedGrant& failed) {
+  const GroupPartition* partition = grantOf(state, report, {failed.partition, failed.epoch});
+  if (partition == nullptr || partition->state != GrantState::Held) return nullptr;
+  return state.findPartition(report.group, state.groups.find(report.group)->parentOf(failed.partition));
+}
+
+// Keeps the failures for one command, and returns their size. A release waits for its failure, which could
+// not be recorded afterwards.
+std::size_t keepNewFailures(const ClusterState& state, ReportWorker& report) {
+  std::size_t bytes = 0;
+  std::set<std::string> postponed;
+  for (FailedGrant& one : std::exchange(report.failed, {})) {
+    if (failedPartition(state, report, one) == nullptr) continue;
+    if (report.failed.size() == kMaxFailuresPerReport) {
+      postponed.insert(one.partition);
+      continue;
+    }
+    bytes += one.partition.size() + one.reason.size() + 2 * kBytesBesideNames;
+    report.failed.push_back(std::move(one));
+  }
+  std::erase_if(report.released, [&](const ReleasedGrant& one) { return postponed.contains(one.partition); });
+  return bytes;
+}
+
 std::optional<Outcome> whyNotInGroup(const ClusterState& state, const ReportWorker& report) {
   const Group* group = state.groups.find(report.group);
-  if (group == nullptr && report.partitions) return whyNotSet(state, creationBy(report));
+  if (group == nullptr && report.partitions && !report.needsGroup)
+    return whyNotSet(state, creationBy(report));
   if (group == nullptr) {
     Outcome refusal = noGroup(report.group);
     refusal.message += "; a worker that names partitions makes it";
@@ -62,7 +97,9 @@ std::optional<Outcome> whyNotInGroup(const ClusterState& state, const ReportWork
   }
   if (group->deleting) return beingDeleted(report.group);
   const auto count = countUsedBy(state, *group, report);
-  if (!count || acceptsCount(*group, *count, findRun(state, report) != nullptr)) return std::nullopt;
+  const WorkerRecord* running = findRun(state, report);
+  if (!count || acceptsCount(*group, *count, running != nullptr && !running->countUnknown))
+    return std::nullopt;
   return refused(OutcomeCode::PartitionsDiffer,
                  "group " + inQuotes(group->name) + " has " + std::to_string(group->partitions) + " " +
                      std::string(toString(group->kind)) + ", the worker expects " + std::to_string(*count) +
@@ -85,14 +122,13 @@ void keepReleasedParents(const ClusterState& state, const Group& group, ReportWo
 void join(ApplyStep& step, GroupEdit& edit, WorkerRecord worker) {
   worker.incarnation = worker.newAt = worker.version = step.index;
   forgetRun(step.state, edit.group(), worker);
-  const std::vector<GroupPartition> reserved = edit.partitionsOf(worker);
+  worker.drained = std::erase(edit.group().drainedIds, worker.id) > 0;
   if (const WorkerRecord* absent = edit.findWorker(worker.id)) {
     worker.drained = absent->drained;
-    if (!reserved.empty()) worker.newAt = absent->newAt;
+    if (!edit.partitionsOf(worker).empty()) worker.newAt = absent->newAt;
   }
   edit.putWorker(worker);
-  if (worker.takesPartitions())
-    for (const GroupPartition& partition : reserved) edit.grant(partition, worker.id);
+  edit.grantReserved(worker);
   edit.finish(GroupChange::Kind::WorkerJoined, &worker);
 }
 
@@ -134,6 +170,10 @@ std::optional<Outcome> whyNotReport(const ClusterState& state, const ReportWorke
   if (group == nullptr) settings.maxTtl = creationBy(report).maxTtl.value_or(settings.maxTtl);
   if (std::string fault = faultOf(workerAfter(state, report, settings), settings); !fault.empty())
     return refused(OutcomeCode::InvalidArgument, std::move(fault));
+  if (running != nullptr && report.maxPartitions != 0 && report.maxPartitions != running->maxPartitions)
+    return refused(OutcomeCode::InvalidArgument,
+                   "max_partitions must stay " + std::to_string(running->maxPartitions) +
+                       " within this run, it is " + std::to_string(report.maxPartitions));
   if (running != nullptr && report.ttl && *report.ttl != running->ttl)
     return refused(OutcomeCode::InvalidArgument, "ttl must stay " + formatDuration(running->ttl) +
                                                      " within this run, it is " +
@@ -150,15 +190,18 @@ std::optional<Outcome> whyNotReport(const ClusterState& state, const ReportWorke
 bool isNews(const ClusterState& state, const ReportWorker& report) {
   const WorkerRecord* worker = findRun(state, report);
   return worker == nullptr || differs(state, *worker, report) ||
+         std::ranges::any_of(
+             report.failed,
+             [&](const FailedGrant& one) { return failedPartition(state, report, one) != nullptr; }) ||
          std::ranges::any_of(report.released, [&](const ReleasedGrant& one) {
            return grantOf(state, report, one) != nullptr;
          });
 }
 
 ReportWorker forTheLog(const ClusterState& state, ReportWorker report) {
+  std::size_t bytes = keepNewFailures(state, report);
   if (const Group* group = state.groups.find(report.group); group != nullptr && group->splitting)
     keepReleasedParents(state, *group, report);
-  std::size_t bytes = 0;
   for (ReleasedGrant& one : std::exchange(report.released, {}))
     if (grantOf(state, report, one) != nullptr &&
         (bytes += one.partition.size() + kBytesBesideNames) <= kMaxListBytes)
@@ -178,8 +221,13 @@ Outcome applyBody(ApplyStep& step, const ReportWorker& command) {
     join(step, edit, worker);
     return {};
   }
-  const bool changes = differs(state, *before, command);
-  edit.putWorker(worker);
+  const bool changes = differs(state, *before, command), wasUnknown = before->countUnknown;
+  // Failures come first: after a confirmation, their events would end a split before the releases below.
+  for (const FailedGrant& failed : command.failed)
+    if (const GroupPartition* partition = failedPartition(state, command, failed))
+      edit.fail(*partition, failed.reason, false);
+  edit.putWorker(workerAfter(state, command, edit.group().settings));
+  if (wasUnknown) edit.grantReserved(worker);
   const bool returns =
       worker.status == WorkerStatus::Leaving && !worker.drained && edit.group().settings.grace > Duration{};
   for (const ReleasedGrant& released : command.released)
@@ -198,7 +246,11 @@ Outcome applyBody(ApplyStep& step, const EndWorker& command) {
   WorkerEnd reason = WorkerEnd::Left;
   if (command.incarnation) reason = absent ? WorkerEnd::GraceOver : WorkerEnd::Expired;
   if (worker->status == WorkerStatus::Evicted) reason = WorkerEnd::Evicted;
-  GroupEdit(step, *step.state.groups.find(command.group)).endWorker(*worker, reason);
+  GroupEdit edit(step, *step.state.groups.find(command.group));
+  const GroupPartition* fatal = step.state.findPartition(command.group, command.fatalPartition);
+  if (fatal != nullptr && fatal->state == GrantState::Held && fatal->worker == command.worker)
+    edit.fail(*fatal, "its workers die soon after they get it", true);
+  edit.endWorker(*edit.findWorker(command.worker), reason, command.skipsGrace);
   return {};
 }
 
@@ -206,9 +258,14 @@ Outcome applyBody(ApplyStep& step, const ControlWorker& command) {
   const Group* group = step.state.groups.find(command.group);
   if (group == nullptr) return noGroup(command.group);
   const WorkerRecord* worker = step.state.findWorker(command.group, command.worker);
+  GroupEdit edit(step, *group);
+  if (command.action != ControlWorker::Action::Evict &&
+      std::erase(edit.group().drainedIds, command.worker) > 0) {
+    if (command.action == ControlWorker::Action::Undrain) edit.finish(GroupChange::Kind::Changed);
+    return {};
+  }
   if (worker == nullptr || (command.incarnation && command.incarnation != worker->incarnation))
     return noWorker(command.group, command.worker);
-  GroupEdit edit(step, *group);
   if (command.action == ControlWorker::Action::Evict)
     edit.evict(*worker);
   else

@@ -1,4 +1,6 @@
 // The audit views of the commands of groups, for the event admin_action (audit_view.hpp).
+#include <algorithm>
+
 #include "base/units.hpp"
 #include "cluster/apply/apply_step.hpp"
 
@@ -9,14 +11,17 @@ std::optional<AuditView> auditOf(const ClusterState& state, const SetGroup& comm
   const Group* group = state.groups.find(command.group);
   if (group == nullptr) return AuditView{command.group};
   const GroupSettings& settings = group->settings;
-  return AuditView{command.group,
-                   {{std::string(toString(group->kind)), std::to_string(group->partitions)},
-                    {"grace", formatDuration(settings.grace)},
-                    {"delay", formatDuration(settings.delay)},
-                    {"max_ttl", formatDuration(settings.maxTtl)},
-                    {"release_timeout", formatDuration(settings.releaseTimeout)},
-                    {"tolerance", std::to_string(settings.tolerance)},
-                    {"version", std::to_string(group->version.value)}}};
+  AuditView view{command.group,
+                 {{std::string(toString(group->kind)), std::to_string(group->partitions)},
+                  {"grace", formatDuration(settings.grace)},
+                  {"delay", formatDuration(settings.delay)},
+                  {"max_ttl", formatDuration(settings.maxTtl)},
+                  {"release_timeout", formatDuration(settings.releaseTimeout)},
+                  {"tolerance", std::to_string(settings.tolerance)},
+                  {"version", std::to_string(group->version.value)}}};
+  if (group->paused) view.facts.emplace_back("paused", "yes");
+  if (settings.allowEmpty) view.facts.emplace_back("allow_empty", "yes");
+  return view;
 }
 
 std::optional<AuditView> auditOf(const ClusterState& state, const DeleteGroup& command) {
@@ -31,6 +36,9 @@ std::optional<AuditView> auditOf(const ClusterState& state, const ControlWorker&
   if (const WorkerRecord* worker = state.findWorker(command.group, command.worker))
     view.facts = {{"status", std::string(toString(worker->status))},
                   {"drained", worker->drained ? "yes" : "no"}};
+  else if (const Group* group = state.groups.find(command.group);
+           group != nullptr && std::ranges::count(group->drainedIds, command.worker) > 0)
+    view.facts = {{"drained", "yes"}};
   return view;
 }
 

@@ -1,5 +1,6 @@
 #include "cluster/apply/groups/group_edit.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/text.hpp"
@@ -43,14 +44,19 @@ std::vector<GroupPartition> GroupEdit::partitionsOf(const WorkerRecord& worker) 
 void GroupEdit::putWorker(const WorkerRecord& worker) {
   step_.spend();
   changedItems_.emplace_back(GroupItemKind::Worker, worker.id);
+  if (const WorkerRecord* before = group_.heldBack > 0 ? findWorker(worker.id) : nullptr;
+      before != nullptr && !before->heldBack.empty())
+    --group_.heldBack;
+  if (!worker.heldBack.empty()) ++group_.heldBack;
   if (put(step_.state.workers, step_.seed(), worker)) ++group_.workers;
 }
 
-void GroupEdit::endWorker(WorkerRecord worker, WorkerEnd reason) {
-  const bool mayReturn = (reason == WorkerEnd::Left || reason == WorkerEnd::Expired) &&
+void GroupEdit::endWorker(WorkerRecord worker, WorkerEnd reason, bool skipsGrace) {
+  const bool mayReturn = !skipsGrace && (reason == WorkerEnd::Left || reason == WorkerEnd::Expired) &&
                          worker.status != WorkerStatus::Evicted && group_.settings.grace > Duration{};
   if (reason != WorkerEnd::Left && reason != WorkerEnd::GraceOver) rememberRun(step_.state, group_, worker);
-  worker.unconfirmed = false;
+  worker.unconfirmed = worker.countUnknown = false;
+  worker.heldBack.clear();
   // The status changes first, so that the worker gets none of its own partitions again.
   worker.status = WorkerStatus::Absent;
   worker.incarnation = step_.index;
@@ -85,6 +91,9 @@ void GroupEdit::forget(const WorkerRecord& worker) {
   changedItems_.emplace_back(GroupItemKind::Worker, worker.id);
   step_.state.workers.erase(keyOf(worker));
   --group_.workers;
+  if (!worker.drained || step_.state.level < kWorkerHealthLevel) return;
+  if (group_.drainedIds.size() >= kMaxDrainedIds) group_.drainedIds.erase(group_.drainedIds.begin());
+  group_.drainedIds.push_back(worker.id);
 }
 
 void GroupEdit::putPartition(const GroupPartition& partition) {
@@ -133,6 +142,38 @@ void GroupEdit::vacate(GroupPartition partition, bool reserve) {
   if (partition.removed) replace(partition.name, nullptr);
 }
 
+void GroupEdit::grantReserved(const WorkerRecord& worker) {
+  if (!worker.takesPartitions()) return;
+  std::uint32_t granted = 0;
+  for (GroupPartition& partition : partitionsOf(worker)) {
+    if (partition.state != GrantState::Reserved) continue;
+    if (worker.maxPartitions == 0 || ++granted <= worker.maxPartitions)
+      grant(std::move(partition), worker.id);
+    else
+      vacate(std::move(partition), false);
+  }
+}
+
+void GroupEdit::revoke(GroupPartition partition) {
+  partition.state = GrantState::Releasing;
+  partition.next.clear();
+  putPartition(partition);
+}
+
+// A retry after a crash may interrupt the other partitions of a worker, so it waits much longer.
+void GroupEdit::fail(GroupPartition partition, std::string_view reason, bool crashed) {
+  const WorkerRecord worker = *findWorker(partition.worker);
+  const std::uint32_t failures = partition.failure ? partition.failure->count + 1 : 1;
+  const Duration pause = crashed ? penaltyAfter(failures, healthPeriodOf(worker))
+                                 : std::chrono::seconds(std::min(1 << std::min(failures - 1, 6U), 60));
+  reason = reason.substr(0, kMaxFailureReason);
+  partition.failure = PartitionFailure{failures, worker.id, std::string(reason), pause, crashed};
+  change_.partition = partition.name;
+  change_.failures = failures;
+  revoke(std::move(partition));
+  finish(GroupChange::Kind::PartitionFailed, &worker, reason);
+}
+
 // Stores `after` under `name`, or deletes the partition if `after` is null.
 void GroupEdit::replace(const std::string& name, const GroupPartition* after) {
   ClusterState& state = step_.state;
@@ -162,6 +203,7 @@ void GroupEdit::count(const GroupPartition& partition, int change) {
   if (partition.isGranted()) add(group_.granted);
   if (partition.state == GrantState::Releasing) add(group_.releasing);
   if (partition.state == GrantState::Reserved) add(group_.reserved);
+  if (partition.isFailing()) add(group_.failing);
 }
 
 void GroupEdit::noteGrant(const GroupPartition& before, const GroupPartition& after) {

@@ -28,7 +28,7 @@ class GroupEdit {
   void putWorker(const WorkerRecord& worker);
   // Takes all grants from a worker, and calls finish(). Each partition passes to its next worker, becomes
   // free, or is reserved for this worker's id.
-  void endWorker(WorkerRecord worker, WorkerEnd reason);
+  void endWorker(WorkerRecord worker, WorkerEnd reason, bool skipsGrace = false);
   // Evicts a worker, and calls finish() unless it was evicted already. A running worker keeps its partitions
   // until its lease expires.
   void evict(WorkerRecord worker);
@@ -45,6 +45,13 @@ class GroupEdit {
   // Takes a partition from a holder that has stopped working on it. With `reserve`, it waits for the holder's
   // id, unless it was about to move.
   void vacate(GroupPartition partition, bool reserve);
+
+  // Grants a worker what is reserved for it, if it takes partitions. What exceeds its limit becomes free.
+  void grantReserved(const WorkerRecord& worker);
+  // Tells the holder to release a partition, without naming a successor.
+  void revoke(GroupPartition partition);
+  // Records a failure of a held partition, revokes it, and calls finish().
+  void fail(GroupPartition partition, std::string_view reason, bool crashed);
 
   // Stores the group, and emits an event for the changes since the last call. A group that is being deleted
   // is erased once it has no workers.

@@ -1,6 +1,7 @@
 #include "cluster/apply/groups/group_split.hpp"
 
 #include <algorithm>
+#include <numeric>
 
 #include "base/text.hpp"
 
@@ -64,10 +65,14 @@ void beginSplit(ApplyStep& step, GroupEdit& edit, std::uint32_t countBefore) {
 }
 
 void abandonSplit(GroupEdit& edit) {
-  edit.group().formerCount = 0;
+  edit.group().formerCount = edit.group().forgottenCount = 0;
   edit.group().splitting = false;
-  for (WorkerRecord& worker : edit.workers())
-    if (std::exchange(worker.unconfirmed, false)) edit.putWorker(worker);
+  for (WorkerRecord& worker : edit.workers()) {
+    if (!worker.unconfirmed && !worker.countUnknown) continue;
+    worker.unconfirmed = worker.countUnknown = false;
+    edit.putWorker(worker);
+    edit.grantReserved(worker);
+  }
 }
 
 bool isSplitConfirmed(const ClusterState& state, const Group& group) {
@@ -93,12 +98,21 @@ bool acceptsCount(const Group& group, std::uint32_t count, bool running) {
          group.partitions % count == 0;
 }
 
+bool mayUseForgottenCount(const ClusterState& state, const ReportWorker& report) {
+  const Group* group = state.groups.find(report.group);
+  return group != nullptr && group->forgottenCount != 0 && !countUsedBy(state, *group, report) &&
+         !acceptsCount(*group, group->forgottenCount, false);
+}
+
 void rememberRun(const ClusterState& state, Group& group, const WorkerRecord& worker) {
-  if (state.level < kSplitLevel || group.kind != GroupKind::Numbered) return;
+  if (state.level < kSplitLevel || group.kind != GroupKind::Numbered || worker.countUnknown) return;
   std::vector<ExpiredRun>& runs = group.expiredRuns;
   const std::uint64_t fingerprint = runFingerprint(state, worker.id, worker.run);
   if (std::ranges::count(runs, fingerprint, &ExpiredRun::fingerprint) > 0) return;
-  if (runs.size() >= kMaxExpiredRuns) runs.erase(runs.begin());
+  if (runs.size() >= kMaxExpiredRuns) {
+    group.forgottenCount = std::gcd(group.forgottenCount, runs.front().partitions);
+    runs.erase(runs.begin());
+  }
   runs.push_back({fingerprint, worker.unconfirmed ? group.formerCount : group.partitions});
 }
 

@@ -1,6 +1,8 @@
 // Multiplies the partitions of a running group. The functions are pure, and only apply uses them.
 //
-// A key of partition c under the count k * P belongs to partition c mod P under the count P. While a parent and its children have one holder, it therefore does not matter which count a worker uses. A split keeps them together until every running worker has named the new count.
+// A key of partition c under the count k * P belongs to partition c mod P under the count P. While a parent
+// and its children have one holder, it therefore does not matter which count a worker uses. A split keeps
+// them together until every running worker has named the new count.
 #pragma once
 
 #include <cstdint>
@@ -14,18 +16,24 @@ namespace clusterkit {
 bool startsSplit(const ClusterState& state, const Group& group, const SetGroup& command);
 // Returns the refusal of a count that could let two workers serve one key, or nullopt.
 std::optional<Outcome> whyNotResize(const ClusterState& state, const Group& group, const SetGroup& command);
-// Gives the children, which have just been added, the grants of their parents, all with a new epoch. The group had `countBefore` partitions.
+// Gives the children, which have just been added, the grants of their parents, all with a new epoch. The
+// group had `countBefore` partitions.
 void beginSplit(ApplyStep& step, GroupEdit& edit, std::uint32_t countBefore);
 // Forgets the former count, and stops waiting for workers that may use it.
 void abandonSplit(GroupEdit& edit);
-// Returns whether workers run and all of them have confirmed the count. A group without workers keeps splitting, so that workers with the former count can return after an outage.
+// Returns whether workers run and all of them have confirmed the count. A group without workers keeps
+// splitting, so that workers with the former count can return after an outage.
 bool isSplitConfirmed(const ClusterState& state, const Group& group);
 
 // Returns the count that the report names, or else the one that its run had when its lease expired.
 std::optional<std::uint32_t> countUsedBy(const ClusterState& state, const Group& group,
                                          const ReportWorker& report);
-// Returns whether a worker may name `count`. The request of a running worker may have been overtaken by its own confirmation.
+// Returns whether a worker may name `count`. The request of a running worker may have been overtaken by its
+// own confirmation.
 bool acceptsCount(const Group& group, std::uint32_t count, bool running);
+// Returns whether a joining run could be one that has dropped out of Group::expiredRuns with a count that is
+// no longer safe.
+bool mayUseForgottenCount(const ClusterState& state, const ReportWorker& report);
 // These maintain Group::expiredRuns when a worker loses its lease, and when it joins.
 void rememberRun(const ClusterState& state, Group& group, const WorkerRecord& worker);
 void forgetRun(const ClusterState& state, Group& group, const WorkerRecord& worker);

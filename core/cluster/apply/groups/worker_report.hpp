@@ -13,10 +13,10 @@ namespace clusterkit {
 std::optional<Outcome> whyNotReport(const ClusterState& state, const ReportWorker& report);
 // Returns the worker if it has the report's run, and therefore a lease. Otherwise returns null.
 const WorkerRecord* findRun(const ClusterState& state, const ReportWorker& report);
-// Returns whether the report joins a worker, changes one, or releases a grant.
+// Returns whether the report joins a worker, changes one, or releases or fails a grant.
 bool isNews(const ClusterState& state, const ReportWorker& report);
-// Returns the report with only those releases that take effect and fit into one command. The worker sends the
-// rest again.
+// Returns the report with only those failures and releases that take effect and fit into one command. The
+// worker sends the rest again.
 ReportWorker forTheLog(const ClusterState& state, ReportWorker report);
 // Returns the refusal that tells an evicted worker to stop its work.
 Outcome evictedWorker(const ClusterState& state, const WorkerRecord& worker);
