@@ -13,8 +13,9 @@ inline constexpr const char* kTokenFile = "CLUSTERKIT_TOKEN_FILE";
 inline constexpr const char* kAuthorities = "CLUSTERKIT_AUTHORITIES";
 inline constexpr const char* kCertificate = "CLUSTERKIT_CERTIFICATE";
 inline constexpr const char* kKey = "CLUSTERKIT_KEY";
+inline constexpr const char* kClusterId = "CLUSTERKIT_CLUSTER_ID";
 
-inline constexpr std::array<std::string_view, 6> kOfTheCommand = {kAddress,     kToken,       kTokenFile,
-                                                                  kAuthorities, kCertificate, kKey};
+inline constexpr std::array<std::string_view, 7> kOfTheCommand = {
+    kAddress, kToken, kTokenFile, kAuthorities, kCertificate, kKey, kClusterId};
 
 }  // namespace clusterkit::variables

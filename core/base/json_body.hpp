@@ -24,6 +24,10 @@ class JsonError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// Returns the place and kind of the first syntax error in a JSON text, such as "line 3, column 7: expected
+// ':'", or an empty string if there is none. Columns count characters.
+std::string findJsonSyntaxError(std::string_view text);
+
 class JsonBody {
  public:
   // How fields are found: AnyCase for clients that write "ttl", "TTL" and "Ttl". InOrder is Exact, and names() and

@@ -127,6 +127,22 @@ struct LoopPulse {
   bool computes = false;  // The loop has used the CPU for most of that time.
 };
 
+// Lineage says whether this node's data is the continuation of what its clients have seen.
+struct Lineage {
+  // The node has bootstrapped a cluster while the one that it belonged to is still running.
+  bool secondCluster = false;
+  // The node no longer takes part in its cluster.
+  bool superseded = false;
+  // This is 0 unless the node runs on an old copy of its data. The number differs for each such finding.
+  std::uint64_t oldCopy = 0;
+};
+
+inline constexpr const char* kOldCopyAdvice =
+    "this node runs on an old copy of its data directory, because a client has seen later writes; it grants "
+    "no "
+    "locks or partitions: stop it, and run 'clusterkit recover DIR --old-copy --as-sole-voter' "
+    "(docs/operate/recovery.md)";
+
 // LocalNode reports the status of this node. Any thread may call it.
 class LocalNode {
  public:
@@ -143,6 +159,11 @@ class LocalNode {
   virtual std::vector<LoadSample> recentLoad() const = 0;
   virtual std::vector<CertificateEnd> certificates() const { return {}; }
   virtual LoopPulse pulse() const { return {}; }
+  // This is cheap enough to call for every request.
+  virtual Lineage lineage() const { return {}; }
+  // Records that a client has seen writes which this node's log lacks. lineage() shows that at once, and
+  // until the node stops.
+  virtual void reportOldCopy() {}
 
   // Records that another node has requested this node's status. `asker` is its header kAskerHeader.
   virtual void seenBy(const std::string& asker) = 0;

@@ -38,6 +38,9 @@ struct Route {
   bool urgent = false;  // see BodyLimit
 };
 
+// No DELETE route reads a body, but some HTTP libraries send one. A body up to this size is ignored.
+inline constexpr std::size_t kMaxIgnoredBody = 1024 * 1024;
+
 class Router {
  public:
   // `pattern`: "/v1/nodes/{id}/drain"; {id} is one segment, {key...} at the end is all the rest; neither is

@@ -15,7 +15,8 @@ auto tableOf(Type<NodeSpec>)
     -> Table<Data<1, &NodeSpec::id>, Fixed64<2, &NodeSpec::member>, Fixed64<3, &NodeSpec::boot>,
              Data<4, &NodeSpec::name>, Data<5, &NodeSpec::httpAddress>, Data<6, &NodeSpec::transportAddress>,
              Data<7, &NodeSpec::transportKey>, Data<8, &NodeSpec::zone>, Varint<9, &NodeSpec::weight>,
-             Data<10, &NodeSpec::version>, Message<11, &NodeSpec::services>>;
+             Data<10, &NodeSpec::version>, Message<11, &NodeSpec::services>,
+             Message<12, &NodeSpec::checkedServices>>;
 
 auto tableOf(Type<EarlierGeneration>)
     -> Table<Fixed64<1, &EarlierGeneration::id>, Varint<2, &EarlierGeneration::end>>;

@@ -53,6 +53,9 @@ struct NodeSpec {
   std::uint32_t weight = 1;  // 0: owns nothing
   std::string version;       // of the software, for people
   std::vector<ServiceSpec> services;
+  // These are the ids of the services that have a check. A node announces them before it knows the feature
+  // level, so apply ignores them below level 3, as older nodes do.
+  std::vector<std::string> checkedServices = {};
 
   friend bool operator==(const NodeSpec&, const NodeSpec&) = default;
 };

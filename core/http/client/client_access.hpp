@@ -2,9 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 
 namespace clusterkit::http {
+
+class ClusterMemory;
 
 // Scheme selects the protocol for an address that begins with neither "http://" nor "https://".
 enum class Scheme : std::uint8_t {
@@ -24,6 +27,8 @@ struct ClientAccess {
   std::string authorities = {};
   // These are the client's PEM files. Set both or neither.
   std::string certificate = {}, key = {};
+  // If this is set, every request names the cluster that it has recorded, and every response updates it.
+  std::shared_ptr<ClusterMemory> memory = {};
 };
 
 }  // namespace clusterkit::http

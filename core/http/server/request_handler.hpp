@@ -40,6 +40,10 @@ class RequestHandler {
 
   // [loop] For the headers of every answer.
   virtual Position position() const = 0;
+  // [loop] May add headers to any response, just before it is written. It must not throw. `request` is empty
+  // if it could not be parsed.
+  virtual void addHeaders([[maybe_unused]] const Request& request,
+                          [[maybe_unused]] Response& response) const {}
 
   // Of every error on its port, also of those that the server finds itself.
   virtual ErrorWriter errors() const { return errorResponse; }

@@ -11,7 +11,8 @@
 
 namespace clusterkit::http {
 
-class ServerLoad {
+// Counts connections in total and by client address.
+class ConnectionCounts {
  public:
   struct Connections {
     std::size_t all, ofSource;
@@ -39,13 +40,16 @@ class ServerLoad {
     return found == perSource_.end() ? 0 : found->second;
   }
 
-  std::atomic<std::size_t> bodyBytes{0};  // of requests, announced or received
-  ResponseMemory responses;
-
  private:
   mutable std::mutex mutex_;
   std::size_t connections_ = 0;
   std::unordered_map<std::string, std::size_t> perSource_;
+};
+
+struct ServerLoad : ConnectionCounts {
+  ConnectionCounts waiting;               // the connections that are in a long poll or a stream
+  std::atomic<std::size_t> bodyBytes{0};  // of requests, announced or received
+  ResponseMemory responses;
 };
 
 }  // namespace clusterkit::http
