@@ -50,6 +50,14 @@ void Absences::observe(const ClusterState& state, const std::string& service, Mo
   for (const auto& entry : state.nodes)
     if (!isLive(entry.value->status)) away.push_back(entry.value->spec.member);
   observeIn(awaySince_, away, now);
+  const auto stamps = std::exchange(awayStamps_, {});
+  for (const auto& entry : state.nodes) {
+    const NodeRecord& node = *entry.value;
+    if (node.status != NodeStatus::Down) continue;
+    const auto known = stamps.find(node.spec.member);
+    if (known != stamps.end() && known->second < node.absentSince) awaySince_[node.spec.member] = now;
+    awayStamps_[node.spec.member] = node.absentSince;
+  }
   observeIn(failingSince_, nodesFailing(state, service), now);
   bool anyWell = false;
   for (const auto& entry : state.nodes) {

@@ -30,6 +30,7 @@ class Absences {
  private:
   using Since = std::map<MemberId, MonotonicTime>;
   Since awaySince_, failingSince_;
+  std::map<MemberId, WallTime> awayStamps_;  // ExtendGrace changes a node's stamp, which restarts its grace.
   bool anyWell_ = true;
 };
 

@@ -24,12 +24,14 @@ class ConsensusPlugin {
 
   PluginInstance& instance() { return instance_; }
   const std::string& id() const { return instance_.name().id; }
+  // Returns true if the plugin has the interfaces to take over a running cluster.
+  bool canBeginLog();
   // Returns true if a log of this plugin can only begin with a single member.
   bool needsSoleFounder() const { return swap_ == nullptr; }
 
   // Checks whether a log could begin; see ck_consensus_swap_1. `done` gets the ticket as value0, and never
   // runs inside this call.
-  void probe(ClusterId log, std::uint64_t maxMessage, CallHandler done);
+  void probe(ClusterId log, std::uint64_t maxMessage, std::uint32_t flags, CallHandler done);
   // These return SnapshotMeta::config for the snapshot at `index` with which a log begins.
   Result<std::string> firstConfig(LogIndex index, std::uint64_t ticket, std::span<const Member> members);
   Result<std::string> soleConfig(LogIndex index, const Peer& founder);

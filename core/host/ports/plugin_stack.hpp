@@ -70,7 +70,8 @@ class PluginStack {
   // comes before the answer waits for it.
   void stopConsensus(CallHandler done);
   bool consensusRuns() const { return step_ == Step::ConsensusRunning && !stopping_; }
-  // Sets what the next startConsensus() tells the plugin about the store, after the host has replaced the log.
+  // Sets what the next startConsensus() tells the plugin about the store, after the host has replaced the
+  // log.
   void setImage(StoreImage image) { image_ = std::move(image); }
 
   // Stops what was started, in reverse; a plugin that does not answer is passed over at its share of the time

@@ -60,8 +60,8 @@ class StorePort {
   void getMeta(std::string name, UniqueFunction<void(Result<std::optional<std::string>>)> done);
   void putMeta(std::string name, std::string value, CallHandler done);
   void eraseMeta(std::string name, CallHandler done);
-  // Works like putMeta(), and in the same step sets the hard state to `term`, without a vote or a commit index.
-  // No consensus may be running.
+  // Works like putMeta(), and in the same step sets the hard state to `term`, without a vote or a commit
+  // index. No consensus may be running.
   void putMetaAndTerm(std::string name, std::string value, std::uint64_t term, CallHandler done);
 
   // Entries first <= index < end of the log, at least one if there is any, up to maxBytes of them. NotFound:

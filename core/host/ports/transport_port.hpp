@@ -104,8 +104,8 @@ class TransportPort {
   // Returns nothing if the standby is connected to `member`, and otherwise its reason, which may be empty.
   std::optional<std::string> whyStandbyIsDown(MemberId member) const;
   std::uint64_t standbyMaxMessage() const;
-  // Lets the two plugins change places. Each of `addresses` stands in for the address that its member has now,
-  // for as long as the consensus reports that one.
+  // Lets the two plugins change places. Each of `addresses` stands in for the address that its member has
+  // now, for as long as the consensus reports that one.
   void exchange(std::span<const Peer> addresses = {});
   // Stops the standby if one is running, and calls `then`. stop() does this, too.
   void stopStandby(Task then);

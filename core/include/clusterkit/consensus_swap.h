@@ -20,9 +20,12 @@ extern "C" {
 
 #define CK_CONSENSUS_SWAP "clusterkit.consensus.swap/1"
 
+/* --check-config: the probe must leave nothing behind, and `cluster` is any id of the cluster, or 0. */
+#define CK_PROBE_REHEARSAL 1u
+
 typedef struct ck_swap_probe {
-  uint32_t size, flags;
-  uint64_t cluster; /* the id that start() will get; 0 = --check-config, which must leave nothing behind */
+  uint32_t size, flags; /* CK_PROBE_* */
+  uint64_t cluster;     /* the id that start() will get */
   uint64_t max_message; /* bytes that the transport takes; 0 = unknown */
 } ck_swap_probe;
 CK_ASSERT_SIZE(ck_swap_probe, 24);
