@@ -76,7 +76,9 @@ Context::Context(const Files& files, Side side)
       authorities_(files.authorities) {
   const OpenSsl& ssl = openssl();
   if (!raw_) throw std::bad_alloc();
-  ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_SET_MIN_PROTO_VERSION, TLS1_2_VERSION, nullptr);
+  // The machine's openssl.cnf may already require a higher version.
+  if (ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_GET_MIN_PROTO_VERSION, 0, nullptr) < TLS1_2_VERSION)
+    ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_SET_MIN_PROTO_VERSION, TLS1_2_VERSION, nullptr);
   ssl.SSL_CTX_set_options(raw(), SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
   // An idle connection needs no buffers.
   ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_MODE, SSL_MODE_RELEASE_BUFFERS, nullptr);

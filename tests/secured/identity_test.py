@@ -25,6 +25,17 @@ class Identity(NodeTest):
         self.assertEqual(self.asks_as(node, "/O=a", hosts="email:d@example.org").json()["by"],
                          "certificate d@example.org")
 
+    def test_needs_the_tls_version_that_the_machine_requires(self):
+        node, policy = self.node(**self.tls_settings()), self.folder / "openssl.cnf"
+        policy.write_text("openssl_conf = a\n[a]\nssl_conf = b\n[b]\nsystem_default = c\n[c]\nMinProtocol = TLSv1.3\n")
+        node.spawn("env", f"OPENSSL_CONF={policy}", "clusterkitd")
+        node.await_ready()
+        self.assertEqual(node.ask("/health", self.tls()).status, 200)
+        older = self.tls()
+        older.maximum_version = ssl.TLSVersion.TLSv1_2
+        with self.assertRaises(OSError):
+            node.ask("/health", older)
+
     def test_is_none_with_a_nul_in_the_name(self):
         node = self.start(**self.tls_settings())
         with self.assertRaises(OSError):
