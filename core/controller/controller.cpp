@@ -120,6 +120,8 @@ void Controller::watchNodes(const ClusterState& before, MonotonicTime now) {
     const NodeRecord* old = before.findNode(member);
     if (!old || old == &node) continue;
     const bool wasLive = isLive(old->status);
+    // Only a response after the undrain shows that the node still runs.
+    if (healthChecks_ == HealthChecks::Disabled && node.status == NodeStatus::Down) runs_.erase(member);
     const bool anew = node.incarnation != old->incarnation;
     // A restart that nobody saw counts as a fall too: a process that crashes in a loop is no home for
     // partitions.

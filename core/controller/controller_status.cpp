@@ -63,6 +63,12 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
     const MemberId member = node.spec.member;
     return SetNodeStatus{member, node.incarnation, status, lastSeenAt(member, now), {}, Epoch()};
   };
+  // Without health checks there are no verdicts, but the leader still polls all members for their sinks.
+  const auto respondsUnwatched = [&] {
+    const auto run = runs_.find(node.spec.member);
+    return healthChecks_ == HealthChecks::Disabled && run != runs_.end() && run->second.seen &&
+           now.steady - *run->second.seen < std::chrono::milliseconds(500);
+  };
   const Verdict verdict = seen(node);
   if (node.heldBack && isLive(node.status) && verdict == Verdict::Alive &&
       !damping_.holds(node.spec.member, now.steady))
@@ -83,7 +89,7 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
     case NodeStatus::Down:
       // The node was partitioned and has not restarted, so only the leader knows that it is back. It may even
       // be the leader by now. A restarted node announces itself instead.
-      if (verdict == Verdict::Alive && isSameRun(node))
+      if ((verdict == Verdict::Alive || respondsUnwatched()) && isSameRun(node))
         return RejoinNode{node.spec, node.lastSeenAt, holdsBackReturn(node.spec.member, now)};
       return std::nullopt;
     case NodeStatus::Left: return std::nullopt;
