@@ -50,6 +50,7 @@ class Driver:
         self.services: clusterkit.Services
         self.events: clusterkit.Events
         self.held: clusterkit.Lock
+        self.session: clusterkit.EphemeralSession | None = None
 
     def connect(self, asked: Words) -> Words:
         known = ("do", "addresses", "timeout_ms")
@@ -87,16 +88,32 @@ class Driver:
         return {"index": done.index, "results": [*map(result_of, asked["then"], done.results)]}
 
     def watch(self, asked: Words) -> Words:
-        self.changes = self.client.watch(asked.get("key"), prefix=asked.get("prefix"))
+        self.changes = self.client.watch(
+            asked.get("key"), prefix=asked.get("prefix"), cursor=asked.get("cursor")
+        )
         return {"ok": True}
 
     def change(self, asked: Words) -> Words:
         change = self.changes.next(asked["wait_ms"] / 1000)
+        self.last_cursor = change.cursor if change else ""
         if change is None or not change.key:
             return {"change": change and change.kind}
         told: Words = {"change": change.kind, "key": change.key, "version": change.version}
         told |= {} if change.data is None else {"value": change.data.decode()}
         return told | ({"expired": True} if change.expired else {})
+
+    def cursor(self, _: Words) -> Words:
+        return {"cursor": self.last_cursor}
+
+    def keep(self, asked: Words) -> Words:
+        self.session = self.session or self.client.ephemeral_session()
+        return {"version": self.session.set(asked["key"], asked["value"])}
+
+    def end_session(self, _: Words) -> Words:
+        assert self.session is not None
+        self.session.close()
+        self.session = None
+        return {"ok": True}
 
     def owners(self, asked: Words) -> Words:
         owners = self.client.owners(asked["key"])

@@ -30,6 +30,10 @@ class PackageTest(unittest.TestCase):
         )
         self.assertTrue(installed.is_relative_to(self.folder / "venv"), installed)
         self.assertTrue((installed.parent / "py.typed").exists())
+        [metadata] = installed.parent.parent.glob("clusterkit-*.dist-info")
+        [license_file] = metadata.rglob("LICENSE")
+        self.assertEqual(license_file.read_text(), (PACKAGE.parent.parent / "LICENSE").read_text())
+        self.assertIn((PACKAGE / "README.md").read_text(), (metadata / "METADATA").read_text())
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 
 from clusterkit.client import Client
 from clusterkit.cluster_map import Node, Owners
+from clusterkit.ephemeral import EphemeralSession
 from clusterkit.errors import Closed, ClusterKitError, Fenced, Forked, Outcome, Unreachable, VersionConflict
 from clusterkit.events import Event, Events
 from clusterkit.groups.grant import Grant
@@ -20,6 +21,7 @@ __all__ = [
     "Closed",
     "ClusterKitError",
     "Committed",
+    "EphemeralSession",
     "Event",
     "Events",
     "Fenced",

@@ -70,7 +70,7 @@ class Access:
         state = [(stat.st_dev, stat.st_ino, stat.st_size, stat.st_ctime_ns) for stat in stats]
         if self._made is None or self._made[0] != state:
             context = ssl.create_default_context(cafile=self._authorities)
-            context.minimum_version = ssl.TLSVersion.TLSv1_2
+            context.minimum_version = max(context.minimum_version, ssl.TLSVersion.TLSv1_2)
             # As OpenSSL in the command and in the C++ client, whatever this Python's defaults are.
             context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
             context.verify_flags &= ~ssl.VERIFY_X509_STRICT

@@ -11,6 +11,7 @@ from clusterkit.access import Access
 from clusterkit.calls import Calls
 from clusterkit.client_base import ClientBase
 from clusterkit.cluster_map import Node, Owners
+from clusterkit.ephemeral import EphemeralPlans, EphemeralSession
 from clusterkit.errors import Closed
 from clusterkit.events import EventFeed, Events
 from clusterkit.followed_map import nodes_of
@@ -76,9 +77,12 @@ class Client(ClientBase[Worker]):
         """The same keys, each with its value."""
         return map(item_in, self._entries(Pages(self._nodes, prefix, local, True)))
 
-    def watch(self, key: str | None = None, *, prefix: str | None = None) -> Watch:
-        """The present values of a key or a prefix, and then each change."""
-        return Watch(self._calls, WatchFeed(self._nodes, key, prefix))
+    def watch(self, key: str | None = None, *, prefix: str | None = None, cursor: str | None = None) -> Watch:
+        """The present values of a key or a prefix, and then each change.
+
+        With the `cursor` of a change, it continues after that change, or begins with reset if it cannot.
+        """
+        return Watch(self._calls, WatchFeed(self._nodes, key, prefix, cursor))
 
     def owners(self, key: str) -> Owners:
         """Without a request, but for the first time: from then on a thread follows the map."""
@@ -91,6 +95,17 @@ class Client(ClientBase[Worker]):
     def events(self, since: int | None = None, types: str | Sequence[str] = ()) -> Events:
         """Those after the number `since`, 0: all that are kept. Without it from now on."""
         return Events(self._calls, EventFeed(self._nodes, since, types))
+
+    def ephemeral_session(
+        self, ttl: float = 15.0, name: str = "", on_lost: Callable[[], None] | None = None
+    ) -> EphemeralSession:
+        """Creates a session whose keys are deleted when it is closed, or `ttl` seconds after a crash.
+
+        `on_lost` is called on another thread when the session cannot be kept.
+        """
+        plans = EphemeralPlans(self._nodes, ttl, on_lost)
+        self._calls.run(plans.create(name))
+        return EphemeralSession(self._calls, plans)
 
     def lock(
         self, key: str, ttl: float = 15.0, name: str = "", on_lost: Callable[[], None] | None = None

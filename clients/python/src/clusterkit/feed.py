@@ -12,7 +12,7 @@ from typing import Generic, TypeVar
 
 from clusterkit.calls import Calls
 from clusterkit.errors import Closed, ClusterKitError, Unreachable
-from clusterkit.messages import Answer, NoAnswer, Request
+from clusterkit.messages import NO_HEADERS, Answer, NoAnswer, Request
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Pause, Plan
 from clusterkit.retrying import Refused, pause_before
@@ -26,16 +26,19 @@ T = TypeVar("T")
 class Feed(ABC, Generic[T]):
     """Plans, one at a time. A plan that is given up at any step has lost no item."""
 
+    _headers = NO_HEADERS  # These go with every request.
+
     def __init__(self, nodes: Nodes) -> None:
         self.problem: ClusterKitError | None = None  # why the last poll had no answer
         self._nodes = nodes
         self._told: deque[T] = deque()  # and not yet taken by next()
         self._place = self._failures = 0
+        self._was_interrupted = False
         self._last_news = time.monotonic()
 
     def begin(self, timeout: float | None = None) -> Plan[None]:
         try:
-            self._take((yield from self._nodes.read(self._target(0.0), timeout=timeout)))
+            self._take((yield from self._nodes.read(self._target(0.0), 0, self._headers, timeout)))
         except ClusterKitError as error:
             if not self._mend(error):
                 raise
@@ -62,9 +65,25 @@ class Feed(ABC, Generic[T]):
         """True: the feed goes on after this refusal."""
         return False
 
+    def _ask(self, wait: float) -> Plan[Answer]:
+        """A caller that cancels each poll never sees one time out. So the request after a cancellation does
+        not wait, and the node counts as silent if that one is cancelled, too."""
+        is_probe, self._was_interrupted = self._was_interrupted, False
+        self._place, wait = self._nodes.endpoints.choose(self._place), 0.0 if is_probe else wait
+        request = Request("GET", self._target(wait), headers=self._headers)
+        try:
+            return (yield from self._nodes.ask(self._place, request, wait + GRACE))
+        except (NoAnswer, Refused):
+            raise
+        except BaseException:
+            self._was_interrupted = True
+            if is_probe:
+                self._place = self._nodes.after(self._place)
+            raise
+
     def _poll(self, wait: float) -> Plan[None]:
         try:
-            answer = yield from self._nodes.ask(self._place, Request("GET", self._target(wait)), wait + GRACE)
+            answer = yield from self._ask(wait)
         except NoAnswer as failure:
             yield from self._go_on_elsewhere(Unreachable(str(failure)), 0.0, wait)
         except Refused as refusal:
@@ -77,18 +96,14 @@ class Feed(ABC, Generic[T]):
             if self._take(answer):
                 self._last_news = now
             elif now - self._last_news >= LONGEST_POLL:
-                # A node that is cut off from the cluster has no news either.
-                self._place, self._last_news = self._next_place(), now
+                self._place, self._last_news = self._nodes.endpoints.after_quiet_poll(self._place, now), now
 
     def _go_on_elsewhere(self, problem: ClusterKitError, least: float, longest: float) -> Plan[None]:
         self.problem = problem
         self._failures += 1
-        self._place = self._next_place()
+        self._place = self._nodes.after(self._place)
         pause = max(pause_before(self._failures, len(self._nodes.addresses), random.random()), least)
         yield Pause(min(pause, longest))
-
-    def _next_place(self) -> int:
-        return (self._place + 1) % len(self._nodes.addresses)
 
 
 class Reader(Generic[T]):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import random
+import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
@@ -92,9 +93,9 @@ def _poll(nodes: Nodes, place: int, since: Position, take: Take) -> Plan[bool]:
 
 def keep_up(nodes: Nodes, position: Callable[[], Position], take: Take) -> Plan[None]:
     """Passes each change of the map to `take`, until the client is closed."""
-    place, failures, count = nodes.preferred, 0, len(nodes.addresses)
+    place, failures = nodes.preferred, 0
     while True:
-        since = position()
+        since, place = position(), nodes.endpoints.choose(place)
         try:
             failures = 0 if (yield from _poll(nodes, place, since, take)) else failures + 1
         except (Closed, Forked):
@@ -102,10 +103,11 @@ def keep_up(nodes: Nodes, position: Callable[[], Position], take: Take) -> Plan[
         except ClusterKitError as error:
             _log.warning("the partition map is not up to date: %s", error)
             yield Pause(_PAUSE)
-        if position() == since:  # A node that lags has no changes either.
-            place = (place + 1) % count
         if failures:
-            yield Pause(pause_before(failures, count, random.random()))
+            place = nodes.after(place)
+            yield Pause(pause_before(failures, len(nodes.addresses), random.random()))
+        elif position() == since:
+            place = nodes.endpoints.after_quiet_poll(place, time.monotonic())
 
 
 class FollowedMap:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import math
 import random
 import time
 import uuid
@@ -10,18 +11,47 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from clusterkit.addresses import Address
+from clusterkit.endpoints import Endpoint, Endpoints
 from clusterkit.errors import Closed, ClusterKitError, Outcome
+from clusterkit.identity import ANY, Identity
 from clusterkit.messages import NO_HEADERS, Answer, NoAnswer, Request
 from clusterkit.plans import Ask, Pause, Plan
 from clusterkit.retrying import Failures, Refused, not_from_a_node, pause_before, refusal_of
 
 
 class Nodes:
-    def __init__(self, addresses: Sequence[Address], timeout: float, preferred: int = 0) -> None:
-        self.addresses = tuple(addresses)
+    def __init__(
+        self,
+        addresses: Sequence[Address],
+        timeout: float,
+        preferred: int = 0,
+        *,
+        identity: Identity | None = None,
+        follow_members: bool = False,
+    ) -> None:
+        """Without `identity`, the requests name no cluster."""
+        self.endpoints, self.identity = Endpoints(addresses), identity or Identity(ANY)
         self.timeout = timeout
-        self.preferred = preferred  # the place of the address that answered last
+        self._preferred, self._follows_members = preferred, follow_members
         self._seen: tuple[int, float] | None = None  # The log index of the last response, and its time.
+
+    @property
+    def addresses(self) -> tuple[Address, ...]:
+        return tuple(endpoint.address for endpoint in self.endpoints.all)
+
+    @property
+    def preferred(self) -> int:
+        """The place of the node that responded last, unless a call has failed there since."""
+        return self.endpoints.choose(self._preferred)
+
+    @preferred.setter
+    def preferred(self, place: int) -> None:
+        self._preferred = place
+
+    def after(self, place: int) -> int:
+        """Returns the place to try when `place` was of no use."""
+        self.endpoints.all[place].failed_at = time.monotonic()
+        return self.endpoints.choose(place + 1)
 
     def read(
         self,
@@ -57,15 +87,40 @@ class Nodes:
 
     def ask(self, place: int, request: Request, timeout: float, at_least: int = 0) -> Plan[Answer]:
         """Once, and only this address. Raises NoAnswer, Refused and Closed."""
-        answer: Answer = yield Ask(self.addresses[place], request, timeout)
-        if answer.status >= 400:
-            raise refusal_of(answer, request.changes)
-        if "x-clusterkit-index" not in answer.headers:
-            raise not_from_a_node(answer, request.changes)
-        if answer.index < at_least:
-            raise Refused(503, ClusterKitError("not_ready", "the node is behind the others"))
-        self._seen = answer.index, time.monotonic()
+        endpoint, request = self.endpoints.all[place], replace(request, headers=self._headers_of(request))
+        try:
+            answer: Answer = yield Ask(endpoint.address, request, timeout)
+            self._learn(endpoint, answer)
+            if answer.status >= 400:
+                raise refusal_of(answer, request.changes)
+            if "x-clusterkit-index" not in answer.headers:
+                raise not_from_a_node(answer, request.changes)
+            if answer.index < at_least:
+                raise Refused(503, ClusterKitError("not_ready", "the node is behind the others"))
+        except (NoAnswer, Refused) as failure:
+            if isinstance(failure, NoAnswer) or failure.passing:
+                endpoint.failed_at = time.monotonic()
+            raise
         return answer
+
+    def _headers_of(self, request: Request) -> dict[str, str]:
+        headers, path = {**self.identity.headers(), **request.headers}, request.target.partition("?")[0]
+        if "%" in path or "/." in path or "//" in path:  # A proxy may normalize such a path.
+            headers["X-ClusterKit-Path"] = path
+        if self._follows_members:
+            headers["X-ClusterKit-Members"] = "true"
+        return headers
+
+    def _learn(self, endpoint: Endpoint, answer: Answer) -> None:
+        cluster = answer.headers.get("x-clusterkit-cluster")
+        endpoint.failed_at, endpoint.reports_stalls = -math.inf, cluster is not None
+        # Any other refusal may come from a cluster that the client has no business with.
+        if not answer.index or (answer.status >= 400 and answer.status not in (404, 409)):
+            return
+        if cluster is None or self.identity.adopt(cluster, answer.index):
+            self._seen = answer.index, time.monotonic()
+            if self._follows_members and (members := answer.headers.get("x-clusterkit-members")):
+                self.endpoints.learn(members)
 
     def _recent_index(self) -> dict[str, str]:
         """With this header, a cluster that has forgotten an idempotency key refuses the retry instead of
@@ -77,7 +132,8 @@ class Nodes:
     def _send(self, request: Request, at_least: int, timeout: float | None) -> Plan[Answer]:
         timeout = self.timeout if timeout is None else timeout
         failures, deadline = Failures(request.changes), time.monotonic() + timeout
-        first, count = self.preferred, len(self.addresses)
+        place, count = self.preferred, len(self.endpoints.all)
+        share = timeout / min(count, max(self.endpoints.given, 3))  # A frozen node leaves time for others.
         known = self._recent_index() if request.changes else {}
         for attempt in itertools.count():
             pause = max(pause_before(attempt, count, random.random()), failures.retry_after)
@@ -86,12 +142,10 @@ class Nodes:
                 break
             if pause > 0:
                 yield Pause(pause)
-            place = (first + attempt) % count
             if failures.outcome() == Outcome.UNKNOWN:
                 request = replace(request, headers={**request.headers, **known})
             try:
-                # A frozen node leaves time for the others.
-                answer = yield from self.ask(place, request, min(left, timeout / count), at_least)
+                answer = yield from self.ask(place, request, min(left, share), at_least)
             except Closed:
                 raise Closed(failures.outcome()) from None
             except NoAnswer as failure:
@@ -100,7 +154,11 @@ class Nodes:
                 if not refusal.passing:
                     raise failures.ended_by(refusal) from None
                 failures.refused(refusal)
+            except BaseException:  # The caller's own timeout has ended the wait, as in asyncio.wait_for().
+                self.preferred = self.after(place)
+                raise
             else:
                 self.preferred = place
                 return answer
+            place = self.after(place)
         raise failures.time_is_over()

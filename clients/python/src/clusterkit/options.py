@@ -8,6 +8,7 @@ from collections.abc import Sequence
 
 from clusterkit.access import Access, File
 from clusterkit.addresses import checked_address, with_shared_tls
+from clusterkit.identity import Identity
 from clusterkit.nodes import Nodes
 
 
@@ -27,12 +28,18 @@ class WithOptions(ABC):
         certificate: File | None = None,
         key: File | None = None,
         context: ssl.SSLContext | None = None,
+        cluster_id: str | None = None,
+        follow_members: bool = False,
     ) -> None:
         """`addresses` are HOST:PORT or http(s)://HOST[:PORT][/PATH] of one or more nodes.
 
         The first one is asked until it fails, then the next. `token`, or the one in `token_file`, says who
         asks. The other files are PEM: `authorities` may sign the nodes' certificates (else the system's may),
         `certificate` and `key` are the client's own. A `context` stands in place of these three.
+
+        The client keeps to the cluster `cluster_id`, by default the first one that responds; nodes of others
+        refuse it with `wrong_cluster`. With "any" it uses whichever cluster is at its addresses. With
+        `follow_members` it also uses the addresses that the members advertise, and so outlives its nodes.
         """
         checked = [checked_address(address) for address in listed(addresses)]
         if not checked:
@@ -45,8 +52,14 @@ class WithOptions(ABC):
             key=key,
             context=context,
         )
-        self._nodes = Nodes(checked if access.uses_tls else with_shared_tls(checked), timeout)
+        checked = checked if access.uses_tls else with_shared_tls(checked)
+        self._nodes = Nodes(checked, timeout, identity=Identity(cluster_id), follow_members=follow_members)
         self._prepare(access)
+
+    @property
+    def cluster_id(self) -> str | None:
+        """The id of the client's cluster. Unless it was given, it is None before the first response."""
+        return self._nodes.identity.id
 
     @abstractmethod
     def _prepare(self, access: Access) -> None:

@@ -36,7 +36,7 @@ class ServicePlans:
     """Services describes the calls."""
 
     def __init__(self, nodes: Nodes) -> None:
-        self._home, self._all = Nodes(nodes.addresses[:1], nodes.timeout), nodes
+        self._home, self._all = Nodes(nodes.addresses[:1], nodes.timeout, identity=nodes.identity), nodes
 
     def add(
         self,

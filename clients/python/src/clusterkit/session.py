@@ -19,10 +19,12 @@ GOODBYE = 1.0  # seconds, for what would end by itself
 class Session:
     """Renewed by a plan of its own after a third of its time; given up after two thirds."""
 
-    def __init__(self, nodes: Nodes, ttl: float, on_lost: Callable[[], object] | None) -> None:
+    def __init__(
+        self, nodes: Nodes, ttl: float, on_lost: Callable[[], object] | None, deletes_keys: bool = False
+    ) -> None:
         self.id, self.process = "", Process()
         self.may_hold = False  # a request for the lock has had no answer
-        self._nodes, self._ttl, self._on_lost = nodes, ttl, on_lost
+        self._nodes, self._ttl, self._on_lost, self._deletes_keys = nodes, ttl, on_lost, deletes_keys
         self._mutex = threading.Lock()  # guards the next two
         self._lock = 0  # the fencing number of the lock that it holds
         self._lost = False
@@ -32,7 +34,8 @@ class Session:
 
     def create(self, name: str, timeout: float) -> Plan[None]:
         time_text = f"{round(self._ttl * 1000)}ms"
-        body = json.dumps({"name": name, "ttl": time_text, "lock_delay": time_text}).encode()
+        end = {"lock_delay": "0s", "behavior": "delete"} if self._deletes_keys else {"lock_delay": time_text}
+        body = json.dumps({"name": name, "ttl": time_text} | end).encode()
         answer = yield from self._nodes.change("POST", "/v1/sessions", body, JSON, timeout)
         self.id = str(answer.json()["id"])
         self._wake = yield Start(self._keep(), "clusterkit-lock")
@@ -71,7 +74,7 @@ class Session:
         finally:
             if self.process.is_current:
                 with self._mutex:
-                    self._lost, held = True, self.holds
+                    self._lost, held = True, self.holds or self._deletes_keys
         if self.process.is_current and held and self._on_lost is not None and not self._is_ending:
             yield Call(self._on_lost)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -104,7 +105,10 @@ def committed_in(told: Mapping[str, Any]) -> Committed:
 
 
 def _fields_of(data: bytes | str) -> dict[str, str]:
-    try:
-        return {"value": data if isinstance(data, str) else str(data, "utf-8")}
-    except UnicodeDecodeError as error:
-        return {"value_base64": base64.b64encode(error.object).decode()}
+    """Text with many escapes is also sent in Base64, so that it fits into the limit for the body."""
+    raw = data.encode() if isinstance(data, str) else data
+    with contextlib.suppress(UnicodeDecodeError):
+        text = str(raw, "utf-8")
+        if len(json.dumps(text, ensure_ascii=False)) - len(text) <= len(raw) // 3 + 64:
+            return {"value": text}
+    return {"value_base64": base64.b64encode(raw).decode()}

@@ -41,6 +41,11 @@ class Values:
         answer = yield from self._nodes.change("PUT", _target(key, query), body)
         return answer.number("x-clusterkit-version")
 
+    def acquire(self, key: str, data: bytes | str, session: str) -> Plan[int]:
+        body = data.encode("utf-8") if isinstance(data, str) else data
+        answer = yield from self._nodes.change("PUT", _target(key, {"acquire": session}), body)
+        return answer.number("x-clusterkit-version")
+
     def delete(self, key: str, cas: int | None, fence: Fence | None) -> Plan[bool]:
         return self._nodes.remove(_target(key, _condition(cas, fence)))
 

@@ -76,7 +76,9 @@ class Calls:
             return returned
 
     def start(self, work: Coroutine[Any, Any, None], name: str) -> asyncio.Task[None]:
-        tasks, task = self._here().tasks, asyncio.create_task(work, name=name)
+        """The work begins after this call has returned. create_task() may start it at once, if the loop has
+        asyncio.eager_task_factory."""
+        tasks, task = self._here().tasks, asyncio.Task(work, name=name)
         tasks.add(task)
         task.add_done_callback(tasks.discard)
         task.add_done_callback(_log_failure)

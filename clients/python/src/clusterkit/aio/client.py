@@ -6,12 +6,14 @@ from collections.abc import AsyncIterator, Callable, Sequence
 
 from clusterkit.access import Access
 from clusterkit.aio.calls import Calls
+from clusterkit.aio.ephemeral import EphemeralSession
 from clusterkit.aio.group import Group
 from clusterkit.aio.lock import Lock
 from clusterkit.aio.readers import Events, Watch
 from clusterkit.aio.worker import Grant, RenewalTasks, Worker
 from clusterkit.client_base import ClientBase
 from clusterkit.cluster_map import Node, Owners
+from clusterkit.ephemeral import EphemeralPlans
 from clusterkit.events import EventFeed
 from clusterkit.followed_map import nodes_of
 from clusterkit.groups.callbacks import ErrorCallback, UserFunctions
@@ -66,8 +68,10 @@ class Client(ClientBase[Worker]):
             for entry in await self._calls.run(pages.next()):
                 yield item_in(entry)
 
-    async def watch(self, key: str | None = None, *, prefix: str | None = None) -> Watch:
-        feed = WatchFeed(self._nodes, key, prefix)
+    async def watch(
+        self, key: str | None = None, *, prefix: str | None = None, cursor: str | None = None
+    ) -> Watch:
+        feed = WatchFeed(self._nodes, key, prefix, cursor)
         await self._calls.run(feed.begin())
         return Watch(self._calls, feed)
 
@@ -82,6 +86,13 @@ class Client(ClientBase[Worker]):
         feed = EventFeed(self._nodes, since, types)
         await self._calls.run(feed.begin())
         return Events(self._calls, feed)
+
+    async def ephemeral_session(
+        self, ttl: float = 15.0, name: str = "", on_lost: Callable[[], object] | None = None
+    ) -> EphemeralSession:
+        plans = EphemeralPlans(self._nodes, ttl, on_lost)
+        await self._calls.run(plans.create(name))
+        return EphemeralSession(self._calls, plans)
 
     def lock(
         self, key: str, ttl: float = 15.0, name: str = "", on_lost: Callable[[], object] | None = None

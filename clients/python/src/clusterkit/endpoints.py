@@ -1,0 +1,70 @@
+"""The addresses of a client, and what its calls have learned about them. It does no I/O."""
+
+from __future__ import annotations
+
+import contextlib
+import math
+import threading
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from clusterkit.addresses import Address, checked_address
+from clusterkit.forks import PerProcess
+
+_MAX_MEMBERS = 8
+_AVOIDED_FOR = 60.0  # For this many seconds after a failure, no quiet poll moves to that node.
+
+
+@dataclass
+class Endpoint:
+    address: Address
+    failed_at: float = -math.inf  # A later response resets it.
+    reports_stalls: bool = False  # The node ends its long polls when it is cut off from the cluster.
+
+
+class Endpoints:
+    """A place is an index into `all`. It stays valid, because the list never shrinks. Thread-safe."""
+
+    def __init__(self, addresses: Sequence[Address]) -> None:
+        self.all = [Endpoint(address) for address in addresses]
+        self.given = len(addresses)  # These come first, and are never replaced.
+        self._scheme = "https" if any(address.scheme == "https" for address in addresses) else ""
+        self._members = ""
+        self._mutex = PerProcess(threading.RLock)
+
+    def choose(self, place: int) -> int:
+        """Returns the first node from `place` on that has not failed, or else the one that failed first."""
+        count = len(self.all)
+        return min(((place + i) % count for i in range(count)), key=lambda one: self.all[one].failed_at)
+
+    def after_quiet_poll(self, place: int, now: float) -> int:
+        """Moves on only from an older node, whose silence may mean that it is cut off."""
+        if self.all[place].reports_stalls:
+            return place
+        count = len(self.all)
+        for other in ((place + i) % count for i in range(1, count)):
+            if now - self.all[other].failed_at > _AVOIDED_FOR:
+                self.all[other].failed_at = -math.inf
+                return other
+        return place
+
+    def learn(self, listed: str) -> None:
+        """Takes the header X-ClusterKit-Members. A new member replaces a former one."""
+        with self._mutex.get():
+            if listed == self._members:
+                return
+            self._members, members = listed, self._parse(listed)
+            for member in members:
+                if any(one.address.server == member.server for one in self.all):
+                    continue
+                former = (i for i in range(self.given, len(self.all)) if self.all[i].address not in members)
+                place = next(former, len(self.all))
+                self.all[place:place + 1] = [Endpoint(member)]
+
+    def _parse(self, listed: str) -> list[Address]:
+        members = []
+        for text in listed.split(",")[:_MAX_MEMBERS]:
+            if "/" not in text:  # A scheme could turn TLS off.
+                with contextlib.suppress(ValueError):  # The other members are still of use.
+                    members.append(replace(checked_address(text), scheme=self._scheme))
+        return members

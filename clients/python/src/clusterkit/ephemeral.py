@@ -1,0 +1,69 @@
+"""Keys that exist only while this program runs, like the keys of an etcd lease."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from clusterkit.calls import Calls
+from clusterkit.errors import ClusterKitError, Outcome
+from clusterkit.messages import duration_text
+from clusterkit.nodes import Nodes
+from clusterkit.plans import Plan
+from clusterkit.session import Session
+from clusterkit.values import Values
+
+
+class EphemeralPlans:
+    """The plans that both clients share. After a fork the session stays with the parent."""
+
+    def __init__(self, nodes: Nodes, ttl: float, on_lost: Callable[[], object] | None) -> None:
+        duration_text("ttl", ttl)  # This refuses a wrong type or range.
+        self._nodes, self._session = nodes, Session(nodes, ttl, on_lost, deletes_keys=True)
+        self._is_closed = False
+
+    @property
+    def alive(self) -> bool:
+        return not self._is_closed and self._session.process.is_current and self._session.lives
+
+    def create(self, name: str) -> Plan[None]:
+        return self._session.create(name, self._nodes.timeout)
+
+    def set(self, key: str, data: bytes | str) -> Plan[int]:
+        self._session.process.require("this session")
+        if not self.alive:
+            raise ClusterKitError("no_session", "the session has ended: create another", Outcome.NOT_APPLIED)
+        return Values(self._nodes).acquire(key, data, self._session.id)
+
+    def close(self) -> Plan[None]:
+        if not self._is_closed and self._session.process.is_current:
+            self._is_closed = True
+            yield from self._session.end()
+
+
+class EphemeralSession:
+    """A thread renews the session until close(). Thread-safe."""
+
+    def __init__(self, calls: Calls, plans: EphemeralPlans) -> None:
+        self._calls, self._plans = calls, plans
+
+    @property
+    def alive(self) -> bool:
+        """False as soon as the session can no longer be kept."""
+        return self._plans.alive
+
+    def set(self, key: str, data: bytes | str) -> int:
+        """Writes a key, binds it to the session, and returns its version. Empty data keeps an existing value.
+
+        It raises the code `locked` if another session has the key, and `no_session` if this one has ended.
+        """
+        return self._calls.run(self._plans.set(key, data))
+
+    def close(self) -> None:
+        """Deletes the keys at once if a node responds promptly. Otherwise they expire."""
+        self._calls.run(self._plans.close())
+
+    def __enter__(self) -> EphemeralSession:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()

@@ -1,0 +1,51 @@
+"""Which cluster a client belongs to, and how far it has seen that cluster's log. It does no I/O."""
+
+from __future__ import annotations
+
+import re
+import threading
+
+from clusterkit.forks import PerProcess
+
+ANY = "any"
+
+
+def _parse_id(text: str) -> int:
+    """Returns 0 for a malformed id. The upper 32 bits name the cluster, and the next 16 its generation."""
+    return int(text, 16) if re.fullmatch("[0-9a-fA-F]{16}", text) else 0
+
+
+class Identity:
+    """Once it knows a cluster, it only follows that cluster's restores and recoveries. Thread-safe."""
+
+    def __init__(self, cluster_id: str | None) -> None:
+        """None stands for the first cluster that responds, and ANY for a client that names no cluster."""
+        self._accepts_any = cluster_id == ANY
+        self._known = _parse_id(cluster_id or ""), 0  # The id and the highest index are replaced together.
+        self._mutex = PerProcess(threading.RLock)  # A signal handler may use the client.
+        if cluster_id and not self._accepts_any and not self._known[0]:
+            expected = "the 16 hex digits that clusterkit status shows, or 'any'"
+            raise ValueError(f"cluster id {cluster_id!r}: expected {expected}")
+
+    @property
+    def id(self) -> str | None:
+        return ANY if self._accepts_any else self.headers().get("X-ClusterKit-Cluster")
+
+    def headers(self) -> dict[str, str]:
+        cluster, index = self._known
+        if not cluster:
+            return {}
+        return {"X-ClusterKit-Cluster": f"{cluster:016x}", "X-ClusterKit-Seen-Index": str(index)}
+
+    def adopt(self, cluster_id: str, index: int) -> bool:
+        """Returns False for another cluster, and for a late response of an earlier generation."""
+        if self._accepts_any:
+            return True
+        cluster = _parse_id(cluster_id)
+        with self._mutex.get():
+            known, highest = self._known
+            is_foreign = known != 0 and cluster >> 32 != known >> 32
+            if not cluster or is_foreign or (cluster >> 16 < known >> 16 and index < highest):
+                return False
+            self._known = cluster, max(highest, index) if cluster == known else index
+            return True

@@ -1,0 +1,94 @@
+"""Which node a client asks next."""
+
+import asyncio
+import sys
+import unittest
+from collections.abc import Awaitable
+from unittest.mock import patch
+
+import clusterkit.aio
+from clusterkit.access import Access
+from clusterkit.addresses import checked_address
+from clusterkit.aio.calls import Calls
+from clusterkit.endpoints import Endpoints
+from fake_node import Asked, FakeNode, Reply, one_by_one
+from story import PATIENCE, Gate, Story
+
+CLUSTER = {"X-ClusterKit-Cluster": "aaaaaaaa00010001"}
+QUIET = {"changes": [], "cursor": "1"}
+SYNCED = Reply({"changes": [{"change": "synced"}], "cursor": "2"}, headers=CLUSTER)
+
+
+class FailoverTest(Story):
+    def freezing_node(self) -> FakeNode:
+        """It responds only to the first request of a watch."""
+        thaw = Gate()
+
+        def answers(asked: Asked) -> Reply:
+            if asked.path != "/v1/watch" or "cursor" in asked.query:
+                thaw.wait()
+            return Reply(QUIET, headers=CLUSTER)
+
+        node = self.node(answers)
+        self.addCleanup(thaw.open)
+        return node
+
+    async def cancel_at(self, node: FakeNode, call: Awaitable[object]) -> None:
+        before, task = len(node.asked), asyncio.ensure_future(call)
+        await asyncio.to_thread(self.eventually, lambda: len(node.asked) > before)
+        task.cancel()
+        await asyncio.wait([task])
+
+    def test_leaves_the_node_of_a_cancelled_call(self) -> None:
+        frozen, well = self.freezing_node(), self.node(one_by_one(Reply(b"x")))
+
+        async def story() -> None:
+            async with clusterkit.aio.Client([frozen.address, well.address]) as client:
+                await self.cancel_at(frozen, client.get("k"))
+                await client.get("k")
+
+        asyncio.run(story())
+        self.assertEqual((len(frozen.asked), len(well.asked)), (1, 1))
+
+    def test_leaves_a_silent_node_although_each_poll_is_cancelled(self) -> None:
+        frozen, well = self.freezing_node(), self.node(one_by_one(SYNCED))
+
+        async def story() -> None:
+            async with clusterkit.aio.Client([frozen.address, well.address]) as client:
+                watch = await client.watch("k")
+                for _ in range(2):
+                    await self.cancel_at(frozen, watch.next())
+                await watch.next()
+
+        asyncio.run(story())
+        self.assertEqual((len(frozen.asked), len(well.asked)), (3, 1))
+
+    @patch("clusterkit.feed.LONGEST_POLL", 0.0)
+    def test_a_quiet_watch_leaves_only_an_older_node(self) -> None:
+        quiet = Reply(QUIET, headers=CLUSTER)
+        older, newer = self.node(one_by_one(Reply(QUIET))), self.node(one_by_one(quiet, quiet, SYNCED))
+        self.client(older.address, newer.address).watch("k").next(PATIENCE)
+        self.assertEqual((len(older.asked), len(newer.asked)), (2, 3))
+
+    def test_members_replace_former_ones_and_keep_tls(self) -> None:
+        endpoints = Endpoints([checked_address("https://a:1")])
+        endpoints.learn("a:1,b:1,c:1")
+        endpoints.learn("c:1,d:1,http://e:1,nonsense")
+        self.assertEqual([str(one.address) for one in endpoints.all], [f"https://{n}:1" for n in "adc"])
+
+    def test_a_task_knows_itself_from_its_first_step(self) -> None:
+        calls = Calls(Access())
+
+        async def work() -> None:
+            self.assertTrue(calls.is_in_task)
+
+        async def story() -> None:
+            if sys.version_info >= (3, 12):
+                asyncio.get_running_loop().set_task_factory(asyncio.eager_task_factory)
+            await calls.start(work(), "work")
+
+        asyncio.run(story())
+
+
+if __name__ == "__main__":
+    unittest.main()
