@@ -7,16 +7,30 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"strings"
 	"sync/atomic"
 	"time"
+
+	"clusterkit/internal/known"
+)
+
+const (
+	clusterHeader = "X-ClusterKit-Cluster"
+	membersHeader = "X-ClusterKit-Members"
+	maxMembers    = 8
 )
 
 // calls sends requests to the cluster: to whichever address responds, until the time is over.
 type calls struct {
-	bases       []string // see baseURL
+	bases       []string // the configured addresses; see baseURL
 	timeout     time.Duration
 	connections *connections
 	life        *lifetime
+
+	identity     *known.Identity
+	endpoints    *known.Endpoints
+	memberScheme string                 // "http://" or "https://" if the client follows the members
+	members      atomic.Pointer[string] // the list that was learned last
 
 	preferred atomic.Int64 // the place of the address that responded last
 	seen      atomic.Pointer[sighting]
@@ -30,13 +44,16 @@ type sighting struct {
 
 // first returns calls that go only to the first address.
 func (c *calls) first() *calls {
-	return &calls{bases: c.bases[:1], timeout: c.timeout, connections: c.connections, life: c.life}
+	other := &calls{bases: c.bases[:1], timeout: c.timeout, connections: c.connections, life: c.life}
+	other.identity, other.endpoints = c.identity, known.NewEndpoints(other.bases)
+	return other
 }
 
 // apart returns calls to the same nodes that have a lifetime of their own.
 func (c *calls) apart() *calls {
 	other := &calls{bases: c.bases, timeout: c.timeout, connections: c.connections, life: new(lifetime)}
-	other.preferred.Store(c.preferred.Load())
+	other.identity, other.endpoints, other.memberScheme = c.identity, c.endpoints, c.memberScheme
+	other.preferred.Store(int64(c.choose()))
 	return other
 }
 
@@ -56,16 +73,20 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 	if r.method != http.MethodGet {
 		r.header = map[string]string{"Idempotency-Key": randomHex(16)}
 	}
-	known := c.knownIndex()
+	indexBefore := c.knownIndex()
 	timeout := or(r.timeout, c.timeout)
 	deadline := time.Now().Add(timeout)
-	share := timeout / time.Duration(len(c.bases)) // a frozen node leaves time for the others
+	count, shares := c.endpoints.Count(), len(c.bases)
+	for shares < count && shares < 3 { // Learned members do not make the shares tiny.
+		shares++
+	}
+	share := timeout / time.Duration(shares) // a frozen node leaves time for the others
 	if sooner, has := ctx.Deadline(); has {
-		share = shorter(share, longer(time.Until(sooner)/time.Duration(len(c.bases)), time.Second))
+		share = shorter(share, longer(time.Until(sooner)/time.Duration(shares), time.Second))
 	}
 
-	for attempt, first := 0, int(c.preferred.Load()); ; attempt++ {
-		pause := longer(pauseBefore(attempt, len(c.bases), chance()), failed.leastPause())
+	for attempt, place := 0, c.choose(); ; attempt++ {
+		pause := longer(pauseBefore(attempt, count, chance()), failed.leastPause())
 		if ctx.Err() == nil && time.Until(deadline) <= pause {
 			return nil, failed.timeIsOver()
 		}
@@ -73,9 +94,8 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 			return nil, c.interrupted(caller, &failed)
 		}
 		if failed.outcome() == Unknown {
-			r.header[indexHeader] = known
+			r.header[indexHeader] = indexBefore
 		}
-		place := (first + attempt) % len(c.bases)
 		in, failure := c.ask(ctx, place, r, shorter(share, time.Until(deadline)))
 		if failure == nil {
 			c.preferred.Store(int64(place))
@@ -86,14 +106,19 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 		}
 		failed.add(failure)
 		if !errors.Is(ctx.Err(), context.Canceled) { // that says nothing about the node
-			c.moveOnFrom(place)
+			place = c.moveOnFrom(place)
 		}
 	}
 }
 
-// moveOnFrom prefers the next address, unless another goroutine has moved on already.
-func (c *calls) moveOnFrom(place int) {
-	c.preferred.CompareAndSwap(int64(place), int64((place+1)%len(c.bases)))
+// choose returns the place of the node that responded last, unless a call has failed there since.
+func (c *calls) choose() int { return c.endpoints.Choose(int(c.preferred.Load())) }
+
+// moveOnFrom returns the place to try next, and prefers it unless another goroutine has moved on already.
+func (c *calls) moveOnFrom(place int) int {
+	next := c.endpoints.Failed(place, time.Now())
+	c.preferred.CompareAndSwap(int64(place), int64(next))
+	return next
 }
 
 // knownIndex goes with the repetitions of a change, so that a cluster that has forgotten the idempotency key
@@ -117,15 +142,18 @@ func (c *calls) interrupted(caller context.Context, failed *failures) *Error {
 func (c *calls) ask(ctx context.Context, place int, r request, limit time.Duration) (*response, *Error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	in, reached, err := c.connections.exchange(ctx, c.bases[place], r)
+	base := c.endpoints.Base(place)
+	r.header = c.headersOf(r)
+	in, reached, err := c.connections.exchange(ctx, base, r)
 	if err != nil {
 		if ctx.Err() != nil {
 			err = errNoResponse // errors.Is must not take this limit for the end of the caller's context
 		}
-		silence := newError(ErrUnreachable, r.outcome(reached), "%s: %v", c.bases[place], err).with(err)
+		silence := newError(ErrUnreachable, r.outcome(reached), "%s: %v", base, err).with(err)
 		silence.passing = true
 		return nil, silence
 	}
+	c.learn(place, in)
 	switch {
 	case in.status >= 400:
 		return nil, refusalIn(in, r)
@@ -138,8 +166,52 @@ func (c *calls) ask(ctx context.Context, place int, r request, limit time.Durati
 	case r.into != nil && in.status != http.StatusNotModified && json.Unmarshal(in.body, r.into) != nil:
 		return nil, notFromANode(in, r)
 	}
-	c.seen.Store(&sighting{in.index(), time.Now()})
 	return in, nil
+}
+
+func (c *calls) headersOf(r request) map[string]string {
+	headers := map[string]string{}
+	for name, value := range r.header {
+		headers[name] = value
+	}
+	if id, highest := c.identity.Get(); id != "" && id != known.Any {
+		headers[clusterHeader], headers["X-ClusterKit-Seen-Index"] = id, decimal(highest)
+	}
+	path, _, _ := strings.Cut(r.target, "?")
+	if strings.Contains(path, "%") || strings.Contains(path, "/.") || strings.Contains(path, "//") {
+		headers["X-ClusterKit-Path"] = path // A proxy may normalize such a path.
+	}
+	if c.memberScheme != "" {
+		headers[membersHeader] = "true"
+	}
+	return headers
+}
+
+// learn ignores most refusals, because they may come from a cluster that the client has no business with.
+func (c *calls) learn(place int, in *response) {
+	if in.index() == 0 || in.status >= 400 && in.status != http.StatusNotFound && in.status != http.StatusConflict {
+		return
+	}
+	cluster, list := in.header.Get(clusterHeader), in.header.Get(membersHeader)
+	c.endpoints.Responded(place, cluster != "")
+	if cluster != "" && !c.identity.Adopt(cluster, in.index()) {
+		return
+	}
+	c.seen.Store(&sighting{in.index(), time.Now()})
+	if c.memberScheme == "" || list == "" {
+		return
+	}
+	if last := c.members.Swap(&list); last != nil && *last == list {
+		return
+	}
+	var members []string
+	for _, address := range strings.Split(list, ",") {
+		base, err := baseURL(c.memberScheme+address, false)
+		if err == nil && !strings.Contains(address, "/") && len(members) < maxMembers {
+			members = append(members, base)
+		}
+	}
+	c.endpoints.Learn(members)
 }
 
 var errNoResponse = errors.New("no response in time")

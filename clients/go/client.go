@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"clusterkit/internal/known"
 	"clusterkit/internal/lease"
 )
 
@@ -63,9 +64,25 @@ func newCalls(config Config) (*calls, error) {
 		}
 		made.bases = append(made.bases, base)
 	}
+	identity, err := known.NewIdentity(config.ClusterID)
+	if err != nil {
+		return nil, err
+	}
+	made.identity, made.endpoints = identity, known.NewEndpoints(made.bases)
+	if config.FollowMembers && config.usesTLS() {
+		made.memberScheme = "https://"
+	} else if config.FollowMembers {
+		made.memberScheme = "http://"
+	}
 	access, err := newAccess(config)
 	made.connections = newConnections(access)
 	return made, err
+}
+
+// ClusterID returns the id of the client's cluster. Unless it was configured, it is empty before the first response.
+func (c *Client) ClusterID() string {
+	id, _ := c.calls.identity.Get()
+	return id
 }
 
 // Close makes the client's workers leave, and gives their callbacks Config.Timeout for their last calls. Then it

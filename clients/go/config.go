@@ -11,7 +11,7 @@ import (
 // Config says where the nodes are, and how a client authenticates. Only Addresses is required.
 type Config struct {
 	// Addresses are "host:port" or "http(s)://host[:port][/path]" of one or more nodes. The client asks the
-	// first one until it fails, then the next, and never any other.
+	// first one until it fails, then the next, and without FollowMembers never any other.
 	Addresses []string
 	// Timeout limits each call with all its repetitions. A context can only shorten it. The default is 10 s.
 	Timeout time.Duration
@@ -30,11 +30,19 @@ type Config struct {
 
 	// ErrorLog gets the errors that no call can return. The default is the standard logger.
 	ErrorLog *log.Logger
+
+	// ClusterID is the id that "clusterkit status" shows. Nodes of other clusters refuse the client with
+	// [ErrWrongCluster]. The default is the first cluster that responds. With "any", the client uses whichever
+	// cluster is at its addresses.
+	ClusterID string
+	// FollowMembers adds the addresses that the cluster's members advertise, so that the client keeps working when
+	// all nodes are replaced. Leave it off if the nodes can only be reached through a proxy.
+	FollowMembers bool
 }
 
 // ConfigFromEnv reads the variables of the command clusterkit: CLUSTERKIT_ADDRESS, which may name several nodes
 // with commas between them, CLUSTERKIT_TOKEN or else CLUSTERKIT_TOKEN_FILE, CLUSTERKIT_AUTHORITIES,
-// CLUSTERKIT_CERTIFICATE and CLUSTERKIT_KEY. The default address is 127.0.0.1:8080.
+// CLUSTERKIT_CERTIFICATE, CLUSTERKIT_KEY and CLUSTERKIT_CLUSTER_ID. The default address is 127.0.0.1:8080.
 func ConfigFromEnv() Config {
 	addresses := strings.Fields(strings.ReplaceAll(os.Getenv("CLUSTERKIT_ADDRESS"), ",", " "))
 	if len(addresses) == 0 {
@@ -46,6 +54,7 @@ func ConfigFromEnv() Config {
 		Authorities: os.Getenv("CLUSTERKIT_AUTHORITIES"),
 		Certificate: os.Getenv("CLUSTERKIT_CERTIFICATE"),
 		Key:         os.Getenv("CLUSTERKIT_KEY"),
+		ClusterID:   os.Getenv("CLUSTERKIT_CLUSTER_ID"),
 	}
 	if config.Token == "" {
 		config.TokenFile = os.Getenv("CLUSTERKIT_TOKEN_FILE")

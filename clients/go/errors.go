@@ -25,6 +25,8 @@ const (
 	ErrLockDelayed     Code = "lock_delayed"     // the last holder has failed, and nobody gets the lock yet
 	ErrNoLeader        Code = "no_leader"        // the cluster has no majority
 	ErrUpgradeNeeded   Code = "upgrade_needed"   // the cluster's feature level is too low
+	ErrWrongCluster    Code = "wrong_cluster"    // the nodes belong to another cluster than the client
+	ErrNoSession       Code = "no_session"       // the session has ended
 )
 
 // Codes of the client itself.

@@ -141,7 +141,7 @@ func (f *followedMap) keepUp(ctx context.Context) {
 	trouble := complaint{log: f.client.log, what: "the partition map is not up to date"}
 	for turn := f.client.calls.rotation(); ; {
 		known := f.known.Load()
-		isFresh, err := f.poll(ctx, turn.place, known)
+		isFresh, err := f.poll(ctx, turn.choose(), known)
 		if ctx.Err() != nil {
 			return
 		}
@@ -155,7 +155,7 @@ func (f *followedMap) keepUp(ctx context.Context) {
 			trouble.note(nil)
 			turn.failures = 0
 			if now := f.known.Load(); now.cursor == known.cursor && now.etag == known.etag {
-				turn.place = (turn.place + 1) % len(f.client.calls.bases) // A node that lags has no changes either.
+				turn.wasQuiet()
 			}
 		}
 	}

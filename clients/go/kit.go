@@ -174,6 +174,26 @@ func (ck *ClusterKit) GetMyNodeID() string { return *ck.nodeID.Load() }
 // GetCluster returns all nodes and partitions, without a request. Before Start it has none.
 func (ck *ClusterKit) GetCluster() *Cluster { return ck.known().wholeCluster() }
 
+// ListPartitions returns all partitions in the order of their numbers, without a request.
+func (ck *ClusterKit) ListPartitions() []*Partition {
+	known, all := ck.known(), []*Partition{}
+	for number := 0; known.cluster.Config != nil && number < known.cluster.Config.PartitionCount; number++ {
+		all = append(all, known.partition(number))
+	}
+	return all
+}
+
+// GetPartitionsForNode returns the partitions of which a node is the primary or a replica, without a request.
+func (ck *ClusterKit) GetPartitionsForNode(nodeID string) []*Partition {
+	owned := []*Partition{}
+	for _, partition := range ck.ListPartitions() {
+		if nodeID != "" && contains(partition.ownerIDs(), nodeID) {
+			owned = append(owned, partition)
+		}
+	}
+	return owned
+}
+
 // RebalancePartitions starts a rebalance, if there is anything to move.
 // It fails with the code "conflict" while one is under way.
 func (ck *ClusterKit) RebalancePartitions() error {

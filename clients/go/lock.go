@@ -140,7 +140,7 @@ func (t *lockTaker) try(ctx context.Context) (*Lock, error) {
 	}
 	if t.session == nil {
 		var err error
-		if t.session, err = t.client.newSession(ctx, t.options); err != nil {
+		if t.session, err = t.client.newSession(ctx, t.options, false); err != nil {
 			return nil, err
 		}
 	}

@@ -10,7 +10,8 @@ import (
 	"clusterkit/internal/lease"
 )
 
-// A session holds one lock. It is renewed after a third of its time, and given up after two thirds.
+// A session holds one lock, or ephemeral keys.
+// It is renewed after a third of its time, and given up after two thirds.
 type session struct {
 	client *Client
 	id     string
@@ -22,11 +23,14 @@ type session struct {
 	reason  atomic.Pointer[error]
 }
 
-func (c *Client) newSession(ctx context.Context, options LockOptions) (*session, error) {
+func (c *Client) newSession(ctx context.Context, options LockOptions, deletesKeys bool) (*session, error) {
 	s := &session{client: c, ttl: or(options.TTL, defaultLockTTL)}
 	var told struct{ ID string }
 	ttl := durationText(s.ttl)
 	body := map[string]string{"name": options.Name, "ttl": ttl, "lock_delay": ttl}
+	if deletesKeys {
+		body["lock_delay"], body["behavior"] = "0s", "delete"
+	}
 	s.renewed.Store(c.clock())
 	_, err := c.calls.send(ctx, request{method: http.MethodPost, target: "/v1/sessions", json: body, into: &told})
 	if err != nil {

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"sync/atomic"
 	"time"
+
+	"clusterkit/internal/known"
 )
 
 const (
@@ -85,7 +87,7 @@ func (s *Stream[Item]) run(ctx context.Context, c *calls, out chan<- Item, items
 		var news bool
 		var failure *Error
 		began := time.Now()
-		items, news, failure = from.poll(ctx, c, turn.place)
+		items, news, failure = from.poll(ctx, c, turn.choose())
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -99,21 +101,33 @@ func (s *Stream[Item]) run(ctx context.Context, c *calls, out chan<- Item, items
 			turn.failures = 0
 		case time.Since(began) < shortestPoll: // the node does not wait, because it stops
 			turn.failed(ctx, 0)
-		default: // a node that is cut off from the cluster has no news either
-			turn.place, turn.failures = (turn.place+1)%turn.count, 0
+		default:
+			turn.wasQuiet()
 		}
 	}
 }
 
 // A rotation chooses the node for the long polls of one goroutine.
-type rotation struct{ place, count, failures int }
+type rotation struct {
+	endpoints       *known.Endpoints
+	place, failures int
+}
 
-func (c *calls) rotation() *rotation {
-	return &rotation{place: int(c.preferred.Load()), count: len(c.bases)}
+func (c *calls) rotation() *rotation { return &rotation{endpoints: c.endpoints, place: c.choose()} }
+
+// choose leaves a node at which another call has failed.
+func (r *rotation) choose() int {
+	r.place = r.endpoints.Choose(r.place)
+	return r.place
+}
+
+// wasQuiet follows a poll without news.
+func (r *rotation) wasQuiet() {
+	r.place, r.failures = r.endpoints.AfterQuietPoll(r.place, time.Now()), 0
 }
 
 // failed moves on to the next node, and pauses after each round.
 func (r *rotation) failed(ctx context.Context, leastPause time.Duration) {
-	r.place, r.failures = (r.place+1)%r.count, r.failures+1
-	sleep(ctx, longer(pauseBefore(r.failures, r.count, chance()), leastPause))
+	r.place, r.failures = r.endpoints.Failed(r.place, time.Now()), r.failures+1
+	sleep(ctx, longer(pauseBefore(r.failures, r.endpoints.Count(), chance()), leastPause))
 }

@@ -25,20 +25,38 @@ type Change struct {
 	Kind    ChangeKind
 	Value        // empty with Reset and Synced
 	Expired bool // with Deleted: the time to live was over
+	// Cursor is set on Synced and on the last change of each transaction. When it is set, the changes so far add up
+	// to a state that the cluster has had, and [Client.WatchFrom] can resume from there.
+	Cursor string
 }
 
 // Watch gives the values whose keys begin with prefix, and then each change of them, until ctx ends.
 // The values are at least as new as every write that was acknowledged before the call.
 func (c *Client) Watch(ctx context.Context, prefix string) (*Stream[Change], error) {
-	return c.watch(ctx, &watchSource{url.Values{"prefix": {prefix}}})
+	return c.WatchFrom(ctx, prefix, "")
 }
 
 // WatchKey is [Client.Watch] for one key.
 func (c *Client) WatchKey(ctx context.Context, key string) (*Stream[Change], error) {
-	return c.watch(ctx, &watchSource{url.Values{"key": {key}}})
+	return c.WatchKeyFrom(ctx, key, "")
 }
 
-func (c *Client) watch(ctx context.Context, from *watchSource) (*Stream[Change], error) {
+// WatchFrom continues a watch of the same prefix after the change that had this cursor. It begins with [Reset] if
+// the cursor is empty, or if the cluster no longer has the changes since.
+func (c *Client) WatchFrom(ctx context.Context, prefix, cursor string) (*Stream[Change], error) {
+	return c.watch(ctx, url.Values{"prefix": {prefix}}, cursor)
+}
+
+// WatchKeyFrom is [Client.WatchFrom] for one key.
+func (c *Client) WatchKeyFrom(ctx context.Context, key, cursor string) (*Stream[Change], error) {
+	return c.watch(ctx, url.Values{"key": {key}}, cursor)
+}
+
+func (c *Client) watch(ctx context.Context, query url.Values, cursor string) (*Stream[Change], error) {
+	from := &watchSource{query: query, isSynced: cursor != ""}
+	if cursor != "" {
+		query.Set("cursor", cursor)
+	}
 	var page watchPage
 	if _, err := c.calls.send(ctx, from.request(0, &page)); err != nil {
 		return nil, err
@@ -51,22 +69,31 @@ type watchPage struct {
 		wireValue
 		Change  ChangeKind
 		Expired bool
+		Cursor  string
 	}
 	Cursor string
 }
 
-type watchSource struct{ query url.Values }
+type watchSource struct {
+	query    url.Values
+	isSynced bool
+}
 
 func (w *watchSource) request(wait time.Duration, page *watchPage) request {
 	w.query.Set("wait", durationText(wait))
-	return request{method: http.MethodGet, target: withQuery("/v1/watch", w.query), into: page}
+	header := map[string]string{"X-ClusterKit-Cursors": "true"}
+	return request{method: http.MethodGet, target: withQuery("/v1/watch", w.query), header: header, into: page}
 }
 
 func (w *watchSource) take(page watchPage) []Change {
 	w.query.Set("cursor", page.Cursor)
 	changes := make([]Change, len(page.Changes))
 	for i, told := range page.Changes {
-		changes[i] = Change{told.Change, told.value(), told.Expired}
+		changes[i] = Change{told.Change, told.value(), told.Expired, told.Cursor}
+		w.isSynced = told.Change == Synced || w.isSynced && told.Change != Reset
+	}
+	if w.isSynced && len(changes) > 0 { // An older node marks no change, but never splits a transaction.
+		changes[len(changes)-1].Cursor = page.Cursor
 	}
 	return changes
 }

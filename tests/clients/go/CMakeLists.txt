@@ -4,7 +4,8 @@ set(go ${CMAKE_CURRENT_SOURCE_DIR}/go ${CMAKE_BINARY_DIR})
 
 # For the stories of tests/clients. Go leaves a program alone that is up to date.
 set(driver ${CMAKE_BINARY_DIR}/tests/client_driver_go)
-file(GLOB sources CONFIGURE_DEPENDS ${module}/go.mod ${module}/*.go ${module}/internal/driver/*.go ${module}/internal/lease/*.go)
+file(GLOB sources CONFIGURE_DEPENDS ${module}/go.mod ${module}/*.go ${module}/internal/driver/*.go ${module}/internal/lease/*.go
+  ${module}/internal/known/*.go)
 add_custom_command(OUTPUT ${driver} DEPENDS ${sources} WORKING_DIRECTORY ${module}
   COMMAND ${go} build -o ${driver} ./internal/driver
   COMMAND ${CMAKE_COMMAND} -E touch ${driver})
@@ -12,7 +13,7 @@ add_custom_target(go_driver DEPENDS ${driver})
 add_dependencies(clients_stories go_driver)
 target_compile_definitions(clients_stories PRIVATE CLUSTERKIT_GO_DRIVER="${driver}")
 
-add_test(NAME clients_go COMMAND ${go} test -count=1 . ./internal/lease WORKING_DIRECTORY ${module})
+add_test(NAME clients_go COMMAND ${go} test -count=1 . ./internal/known ./internal/lease WORKING_DIRECTORY ${module})
 set_tests_properties(clients_go PROPERTIES LABELS unit TIMEOUT 480)
 
 add_test(NAME clients_go_nodes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${CMAKE_BINARY_DIR} ./internal/stories)

@@ -23,9 +23,12 @@ type request struct {
 	TimeoutMs                            int `json:"timeout_ms"`
 	Token, Authorities, Certificate, Key string
 	TokenFile                            string `json:"token_file"`
+	ClusterID                            string `json:"cluster_id"`
+	FollowMembers                        bool   `json:"follow_members"`
 
 	Value    string
 	Prefix   *string
+	Cursor   string
 	Cas      *uint64
 	Local    bool
 	TTLMs    int `json:"ttl_ms"`
@@ -50,6 +53,8 @@ type driver struct {
 	changes *clusterkit.Stream[clusterkit.Change]
 	held    *clusterkit.Lock
 	worker  *clusterkit.Worker
+	session *clusterkit.EphemeralSession
+	last    clusterkit.Change
 }
 
 var (
@@ -66,6 +71,7 @@ func main() {
 		"follow": d.follow, "next": d.next, "lock": d.lock, "release": d.release,
 		"offer": d.offer, "report": d.report, "find": d.find, "withdraw": d.withdraw,
 		"work": d.work, "grants": d.grants, "route": d.route,
+		"cursor": d.cursor, "keep": d.keep, "end_session": d.endSession,
 	}
 	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	in.DisallowUnknownFields()
@@ -117,6 +123,7 @@ func (d *driver) connect(r request) (_ words, err error) {
 	d.client, err = clusterkit.NewClient(clusterkit.Config{
 		Addresses: r.Addresses, Timeout: milliseconds(r.TimeoutMs), Token: r.Token, TokenFile: r.TokenFile,
 		Authorities: r.Authorities, Certificate: r.Certificate, Key: r.Key,
+		ClusterID: r.ClusterID, FollowMembers: r.FollowMembers,
 	})
 	return ok, err
 }

@@ -129,9 +129,9 @@ func (d *driver) transact(r request) (words, error) {
 
 func (d *driver) watch(r request) (_ words, err error) {
 	if r.Prefix == nil {
-		d.changes, err = d.client.WatchKey(ctx, r.Key)
+		d.changes, err = d.client.WatchKeyFrom(ctx, r.Key, r.Cursor)
 	} else {
-		d.changes, err = d.client.Watch(ctx, *r.Prefix)
+		d.changes, err = d.client.WatchFrom(ctx, *r.Prefix, r.Cursor)
 	}
 	return ok, err
 }
@@ -141,6 +141,7 @@ func (d *driver) change(r request) (words, error) {
 	if change == nil {
 		return words{"change": nil}, err
 	}
+	d.last = *change
 	answer := words{"change": change.Kind}
 	if change.Key != "" {
 		answer["key"], answer["version"] = change.Key, change.Version
@@ -152,4 +153,22 @@ func (d *driver) change(r request) (words, error) {
 		answer["expired"] = true
 	}
 	return answer, nil
+}
+
+func (d *driver) cursor(request) (words, error) { return words{"cursor": d.last.Cursor}, nil }
+
+func (d *driver) keep(r request) (_ words, err error) {
+	if d.session == nil {
+		if d.session, err = d.client.NewEphemeralSession(ctx, clusterkit.SessionOptions{}); err != nil {
+			return nil, err
+		}
+	}
+	version, err := d.session.Set(ctx, r.Key, []byte(r.Value))
+	return words{"version": version}, err
+}
+
+func (d *driver) endSession(request) (words, error) {
+	d.session.Close()
+	d.session = nil
+	return ok, nil
 }

@@ -69,6 +69,13 @@ func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
 	expect.Equal(t, ck.GetMyNodeID(), "node-1")
 	diary.await(t, "start node-1 []")
 	expect.NoError(t, ck.RebalancePartitions())
+	expect.Equal(t, len(ck.GetPartitionsForNode("node-1")), 3)
+	expect.Equal(t, len(ck.GetPartitionsForNode("node-2")), 0)
+	expect.NoError(t, ck.SetCustomData("flag", []byte("on")))
+	expect.Equal(t, expect.Must(ck.GetCustomData("flag")), []byte("on"))
+	expect.Equal(t, ck.ListCustomDataKeys(), []string{"flag"})
+	expect.NoError(t, ck.DeleteCustomData("flag"))
+	expect.Error(t, expect.ErrorOf(ck.GetCustomData("flag")), clusterkit.ErrNotFound)
 
 	cluster.Start(2)
 	diary.await(t, "join node-2 2 false", "start node_join node-2 3 true", "complete node_join true",

@@ -1,0 +1,118 @@
+package known
+
+import (
+	"sync"
+	"time"
+)
+
+// For this long after a failure, no quiet poll moves to that node.
+const avoidedFor = time.Minute
+
+type endpoint struct {
+	base          string
+	failedAt      time.Time // A later response resets it.
+	reportsStalls bool      // The node ends its long polls when it is cut off from the cluster.
+}
+
+// Endpoints are the addresses of a client. A place is an index into them. It stays valid, because the list never
+// shrinks.
+type Endpoints struct {
+	given int // These come first, and are never replaced.
+
+	mutex sync.Mutex
+	all   []endpoint
+}
+
+// NewEndpoints takes at least one base URL.
+func NewEndpoints(bases []string) *Endpoints {
+	e := &Endpoints{given: len(bases)}
+	for _, base := range bases {
+		e.all = append(e.all, endpoint{base: base})
+	}
+	return e
+}
+
+// Count returns the number of places.
+func (e *Endpoints) Count() int {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	return len(e.all)
+}
+
+// Base returns the URL of a place.
+func (e *Endpoints) Base(place int) string {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	return e.all[place].base
+}
+
+// Responded records that a node has served a request.
+func (e *Endpoints) Responded(place int, reportsStalls bool) {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	e.all[place].failedAt, e.all[place].reportsStalls = time.Time{}, reportsStalls
+}
+
+// Failed records that a node was of no use, and returns the place to try next.
+func (e *Endpoints) Failed(place int, now time.Time) int {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	e.all[place].failedAt = now
+	return e.choose(place + 1)
+}
+
+// Choose returns the first node from place on that has not failed, or else the one that failed first.
+func (e *Endpoints) Choose(place int) int {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	return e.choose(place)
+}
+
+func (e *Endpoints) choose(place int) int {
+	best := place % len(e.all)
+	for i := range e.all {
+		if other := (place + i) % len(e.all); e.all[other].failedAt.Before(e.all[best].failedAt) {
+			best = other
+		}
+	}
+	return best
+}
+
+// AfterQuietPoll moves on only from an older node, whose silence may mean that it is cut off.
+func (e *Endpoints) AfterQuietPoll(place int, now time.Time) int {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	for i := 1; i < len(e.all) && !e.all[place].reportsStalls; i++ {
+		if other := (place + i) % len(e.all); now.Sub(e.all[other].failedAt) > avoidedFor {
+			e.all[other].failedAt = time.Time{}
+			return other
+		}
+	}
+	return place
+}
+
+// Learn adds the base URLs of the cluster's members. A new member replaces a former one.
+func (e *Endpoints) Learn(members []string) {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	isMember, isListed := map[string]bool{}, map[string]bool{}
+	for _, member := range members {
+		isMember[member] = true
+	}
+	for _, one := range e.all {
+		isListed[one.base] = true
+	}
+	place := e.given
+	for _, member := range members {
+		if isListed[member] {
+			continue
+		}
+		for place < len(e.all) && isMember[e.all[place].base] {
+			place++
+		}
+		if place == len(e.all) {
+			e.all = append(e.all, endpoint{})
+		}
+		e.all[place], isListed[member] = endpoint{base: member}, true
+	}
+}

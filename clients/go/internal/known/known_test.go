@@ -1,0 +1,46 @@
+package known
+
+import (
+	"testing"
+	"time"
+
+	"clusterkit/internal/expect"
+)
+
+func TestFollowsRestoresButNoOtherCluster(t *testing.T) {
+	identity := expect.Must(NewIdentity(""))
+	for _, step := range []struct {
+		id        string
+		index     uint64
+		isAdopted bool
+	}{
+		{"aaaaaaaa00010001", 9, true},
+		{"bbbbbbbb00050001", 99, false},
+		{"aaaaaaaa00030001", 600, true},
+		{"aaaaaaaa00010001", 10, false}, // This response is late.
+		{"aaaaaaaa00020002", 900, true}, // An older backup was restored.
+		{"aaaaaaaa00020002", 800, true},
+	} {
+		expect.Equal(t, identity.Adopt(step.id, step.index), step.isAdopted)
+	}
+	id, highest := identity.Get()
+	expect.Equal(t, id, "aaaaaaaa00020002")
+	expect.Equal(t, highest, uint64(900))
+}
+
+func TestReturnsToAFailedNodeOnlyWhenTheOthersHaveFailed(t *testing.T) {
+	e, now := NewEndpoints([]string{"a", "b", "c"}), time.Now()
+	expect.Equal(t, e.Failed(0, now), 1)
+	expect.Equal(t, e.AfterQuietPoll(2, now), 1)
+	e.Responded(2, true)
+	expect.Equal(t, e.AfterQuietPoll(2, now.Add(time.Hour)), 2)
+	expect.Equal(t, e.Failed(2, now.Add(1)), 1)
+	expect.Equal(t, e.Failed(1, now.Add(2)), 0)
+}
+
+func TestReplacesFormerMembersButNoGivenAddress(t *testing.T) {
+	e := NewEndpoints([]string{"a"})
+	e.Learn([]string{"a", "b", "c"})
+	e.Learn([]string{"c", "d", "e"})
+	expect.Equal(t, e.all, []endpoint{{base: "a"}, {base: "d"}, {base: "c"}, {base: "e"}})
+}
