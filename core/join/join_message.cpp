@@ -98,6 +98,8 @@ std::string joinRequestBody(const facade::JoinRequest& request, const PluginName
   json.field("member", hex64(node.member.value)).field("boot", hex64(node.boot));
   json.key("services").beginArray();
   for (const ServiceSpec& service : node.services) writeService(json, service);
+  if (!node.checkedServices.empty()) json.endArray().key("checked_services").beginArray();
+  for (const std::string& id : node.checkedServices) json.string(id);
   json.endArray().endObject();
   json.field("transport_address", node.transportAddress)
       .field("transport_key", hexOfBytes(node.transportKey));
@@ -132,6 +134,7 @@ facade::JoinRequest parseJoinRequest(const JsonBody& body) {
   spec.member = MemberId(hexNumber(*node, "member"));
   spec.boot = hexNumber(*node, "boot");
   spec.services = servicesOf(*node);
+  spec.checkedServices = node->texts("checked_services");
   spec.transportAddress = body.requiredText("transport_address");
   spec.transportKey = bytesIn(body.text("transport_key").value_or(""), "transport_key");
   JoinClaims& claims = request.claims;

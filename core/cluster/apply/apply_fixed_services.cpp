@@ -4,6 +4,7 @@
 #include "cluster/apply/apply_old_results.hpp"
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/model/services.hpp"
+#include "services/spec/no_result.hpp"
 
 namespace clusterkit {
 namespace {
@@ -34,7 +35,16 @@ bool offers(const NodeRecord& node, std::string_view id) {
                      [id](const ServiceSpec& service) { return idOnNode(service) == id; });
 }
 
-void storeFixed(ApplyStep& step, const NodeId& node, const ServiceSpec& spec) {
+// The node registers the real check a moment later. Until then the service must not count as healthy.
+void addPendingCheck(const ClusterState& state, ServiceRecord& service) {
+  CheckSpec pending;
+  pending.id = defaultCheckId(service.spec.id, 0, 1);
+  if (hasCheck(service, pending.id) || findCheck(state, service.node, pending.id) != nullptr) return;
+  service.checks.insert(service.checks.begin(), {pending, CheckStatus::Critical, std::string(kNoResultYet)});
+}
+
+void storeFixed(ApplyStep& step, const NodeSpec& owner, const ServiceSpec& spec) {
+  const NodeId& node = owner.id;
   ServiceRecord service = fixedService(node, spec);
   const ServiceRecord* present = findService(step.state, node, service.spec.id);
   if (present != nullptr && present->fixed) {
@@ -42,6 +52,7 @@ void storeFixed(ApplyStep& step, const NodeId& node, const ServiceSpec& spec) {
     service.checks = present->checks;
   } else {
     service.checks = unparkChecks(step, service);
+    if (std::ranges::count(owner.checkedServices, service.spec.id) > 0) addPendingCheck(step.state, service);
   }
   storeService(step, std::move(service));
 }
@@ -61,7 +72,7 @@ void takeFixedServices(ApplyStep& step, const NodeRecord* before, const NodeReco
       if (gone != nullptr && (*gone)->fixed) removeService(step, *gone);
     }
   }
-  for (const ServiceSpec& spec : node.spec.services) storeFixed(step, node.spec.id, spec);
+  for (const ServiceSpec& spec : node.spec.services) storeFixed(step, node.spec, spec);
 }
 
 void dropServices(ApplyStep& step, const NodeRecord& node) {

@@ -43,10 +43,16 @@ struct EarlierLife {
   std::vector<PartitionId> partitions;
 };
 
+// Older nodes skip the field, so it must have no effect while one of them may be a member.
+NodeSpec specAtLevel(FeatureLevel level, NodeSpec spec) {
+  if (level < 3) spec.checkedServices.clear();
+  return spec;
+}
+
 std::shared_ptr<const NodeRecord> newLife(const ApplyStep& step, const NodeSpec& spec, NodeStatus status,
                                           const EarlierLife& before) {
   NodeRecord node;
-  node.spec = spec;
+  node.spec = specAtLevel(step.state.level, spec);
   node.status = status;
   node.incarnation = before.incarnation + 1;
   node.joinedAt = before.incarnation > 0 ? before.joinedAt : step.now;
@@ -130,7 +136,7 @@ Outcome returnOf(ApplyStep& step, const NodeRecord& old, const RejoinNode& comma
   const EarlierLife before{
       old.incarnation, old.joinedAt, lastSign(step, old, command.lastSeenAt),
       isLive(old.status) ? ownedBy(step.state, spec.member).all() : old.partitionsBeforeLeave};
-  node.spec = spec;
+  node.spec = specAtLevel(step.state.level, spec);
   if (!sameRun && node.leaving) node.drainRequested = node.leaving = false;
   node.status = statusAfterReturn(step.state, node);
   node.incarnation = old.incarnation + 1;
@@ -152,7 +158,7 @@ Outcome returnOf(ApplyStep& step, const NodeRecord& old, const RejoinNode& comma
 
 // Checks what both kinds of announcement share; the node's record when the member is known.
 std::optional<Outcome> checkAnnouncement(const ClusterState& state, const NodeSpec& spec) {
-  if (std::string fault = checkNodeSpec(state, spec); !fault.empty()) {
+  if (std::string fault = checkNodeSpec(state, specAtLevel(state.level, spec)); !fault.empty()) {
     return refused(OutcomeCode::InvalidArgument, std::move(fault));
   }
   if (state.tombstones.find(BigEndianKey(spec.member))) {
@@ -225,9 +231,9 @@ Outcome applyBody(ApplyStep& step, const UpdateNode& command) {
   const NodeRecord* known = step.state.findNode(command.node.member);
   if (!known)
     return refused(OutcomeCode::NotFound, "node " + command.node.id + " is not known with this data folder");
-  if (known->spec == command.node) return {};
   NodeRecord node = *known;
-  node.spec = command.node;
+  node.spec = specAtLevel(step.state.level, command.node);
+  if (known->spec == node.spec) return {};
   putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
   return {};
 }

@@ -55,6 +55,25 @@ class OldResults : public StateFixture {
   }
 };
 
+TEST_F(OldResults, ANewServiceWaitsForTheCheckThatItsNodeAnnounces) {
+  NodeSpec checked = spec(2);
+  checked.version = versionWithLevel("0.4.0", 3);
+  checked.checkedServices = {"kv"};
+  ASSERT_TRUE(run(CreateCluster{clusterFacts(), checked, 3}).applied());
+  expectItWaitsForAResult();
+}
+
+TEST_F(OldResults, AnAnnouncedCheckChangesNothingBelowLevel3) {
+  begin();
+  NodeSpec checked = spec(2, 2);
+  checked.checkedServices = {"kv"};
+  ASSERT_TRUE(run(RejoinNode{checked, {}}).applied());
+  EXPECT_EQ(node(2).spec, spec(2, 2));
+  const LogIndex before = state().topologyIndex;
+  ASSERT_TRUE(run(UpdateNode{checked}).applied());
+  EXPECT_EQ(state().topologyIndex, before);
+}
+
 TEST_F(OldResults, DoNotCountWhenANodeThatWasDownHasRestarted) {
   begin();
   run(status(2, NodeStatus::Down));
