@@ -143,7 +143,7 @@ void measureBurst(StreamClients& clients, const BenchNode& node, const Load& loa
 }
 
 void measure(const Load& load) {
-  BenchNode node(load.watchers + 100);
+  BenchNode node(load.watchers + load.watchers / 32 + 100);
   say("idle without watchers, 10 s: of a core", number(node.cpuOver(10s), "%"));
   const double before = node.residentKiB();
   StreamClients clients(node.port(), load.watchers);

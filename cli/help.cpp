@@ -104,6 +104,9 @@ void printAll(Printer& out) {
   row("--address HOST:PORT", std::string("the node to connect to (https:// for TLS); of a comma-separated "
                                          "list, the first that is ready; default: CLUSTERKIT_ADDRESS, or ") +
                                  kDefaultAddress);
+  row("--cluster-id ID",
+      "uses only nodes of this cluster, or with 'any' follows a replaced one; default: "
+      "CLUSTERKIT_CLUSTER_ID, or the first cluster that responds");
   row("--json", "prints the node's JSON response");
   std::string variables = "Environment variables that replace options:";
   for (const AccessOption& option : accessOptions()) {

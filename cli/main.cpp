@@ -9,6 +9,7 @@
 #include "cli/invocation.hpp"
 #include "cli/output/descriptor_stream.hpp"
 #include "cli/watching.hpp"
+#include "http/client/cluster_memory.hpp"
 #include "os/standard_descriptors.hpp"
 
 namespace clusterkit::cli {
@@ -22,6 +23,14 @@ void runOnce(const Request& request, const Invocation& call,
   call.command.run({*client, request.output, in, out, request.nodes}, call.arguments);
 }
 
+std::shared_ptr<const http::ClientAccess> accessFor(const Request& request, const Invocation& call) {
+  if (call.command.asks == Asks::Nobody) return nullptr;
+  // `check` must also hear from a node that has ended up in another cluster.
+  const bool asksAny = request.clusterId.empty() && std::string_view(call.command.name) == "check";
+  return http::withMemory(accessOf(request, Logins::ofUser(variableOfProcess)),
+                          asksAny ? "any" : request.clusterId);
+}
+
 int act(const Request& request) {
   DescriptorStream in(STDIN_FILENO, "standard input"), stream(STDOUT_FILENO, "standard output");
   Printer out(stream, terminalAt(STDOUT_FILENO)), error = standardError();
@@ -30,8 +39,7 @@ int act(const Request& request) {
     return *exitCode;
   }
   const Invocation call = invocationOf(request.words);
-  const auto access =
-      call.command.asks == Asks::Nobody ? nullptr : accessOf(request, Logins::ofUser(variableOfProcess));
+  const auto access = accessFor(request, call);
   if (call.arguments.has("--watch"))
     watch(out, out.terminal().redraws && request.output == Output::Table,
           [&](Printer& look) { runOnce(request, call, access, in, look); });

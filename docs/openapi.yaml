@@ -10,6 +10,7 @@ info:
 
     * Paths without `/v1` are those of the original ClusterKit library, and keep their meaning.
     * HEAD is possible wherever GET is.
+    * Every request may have the headers `X-ClusterKit-Cluster`, `X-ClusterKit-Seen-Index`, `X-ClusterKit-Members` and `X-ClusterKit-Path`.
     * An unknown query parameter is refused, and so is one that is given twice. Exception: `key` of `/v1/lookup` may be repeated.
     * An explicit status of an operation takes precedence over `4XX` and `5XX`.
     * `/ui/` is a page for browsers, and `/` leads a client there that accepts `text/html`. Its files need no token, and are no operations.
@@ -44,6 +45,7 @@ paths:
           headers: &position
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
@@ -68,6 +70,7 @@ paths:
           headers: &retryLater
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             Retry-After: {$ref: '#/components/headers/RetryAfter'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Readiness'}}}
@@ -145,6 +148,7 @@ paths:
           headers: &negotiated
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             Vary: {$ref: '#/components/headers/Vary'}
           content:
@@ -188,6 +192,7 @@ paths:
           headers: &cached
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             ETag: {$ref: '#/components/headers/ETag'}
           content: {application/json: {schema: {$ref: '#/components/schemas/ClusterMap'}}}
@@ -783,6 +788,7 @@ paths:
           headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             X-ClusterKit-Age-Ms: {$ref: '#/components/headers/Age'}
           content: {application/json: {schema: {$ref: '#/components/schemas/KeyPage'}}}
@@ -805,6 +811,7 @@ paths:
           headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/TransactionResults'}}}
         '409': {$ref: '#/components/responses/Conflict', description: '`version_conflict` or `fenced`, with `condition`; `quota_exceeded`'}
@@ -826,6 +833,7 @@ paths:
           headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
@@ -853,12 +861,14 @@ paths:
         - {name: cursor, in: query, description: 'Of the last response, from any node. Without it the watch begins with `reset`.', schema: {type: string}}
         - {name: wait, in: query, description: 'How long a poll waits for an item, 0s to 5m', schema: {type: string, default: 30s}}
         - {name: Last-Event-ID, in: header, description: 'Of a stream, where the client was. It takes precedence over `cursor`.', schema: {type: string}}
+        - {name: X-ClusterKit-Cursors, in: header, description: 'Adds `cursor` to the items of a poll that end a transaction', schema: {type: string}}
       responses:
         '200':
           description: Items, or none when `wait` is over.
           headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             Vary: {$ref: '#/components/headers/Vary'}
             X-Accel-Buffering: {description: '`no`, of a stream: a proxy passes each item on at once.', schema: {type: string}}
@@ -887,6 +897,7 @@ paths:
           headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             X-ClusterKit-Version: {$ref: '#/components/headers/Version'}
             X-ClusterKit-Ttl: {description: The full TTL of a key that expires, schema: {type: string}}
@@ -926,6 +937,7 @@ paths:
           headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             X-ClusterKit-Version: {$ref: '#/components/headers/Version'}
             X-ClusterKit-Lock-Index: {$ref: '#/components/headers/LockIndex'}
@@ -971,6 +983,7 @@ paths:
           headers: &readPosition
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             X-ClusterKit-Age-Ms: {$ref: '#/components/headers/Age'}
           content: {application/json: {schema: {$ref: '#/components/schemas/SessionPage'}}}
@@ -1320,6 +1333,7 @@ paths:
           headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             Vary: {$ref: '#/components/headers/Vary'}
             X-Accel-Buffering: {description: '`no`, of a stream: a proxy passes each event on at once.', schema: {type: string}}
@@ -2075,6 +2089,7 @@ components:
   securitySchemes:
     token: {type: http, scheme: bearer, description: 'A token of `PUT /v1/tokens/{name}` or `clusterkit token new`'}
   headers:
+    Cluster: {description: 'The id of the cluster. It is absent while the node has none, is a second cluster, or is superseded.', schema: {type: string}}
     Index:
       description: The log index up to which the responding node had applied the log
       required: true
@@ -2195,6 +2210,7 @@ components:
       headers:
         X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
         X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
         Cache-Control: {$ref: '#/components/headers/CacheControl'}
         Retry-After: {$ref: '#/components/headers/LockDelay'}
       content:
@@ -2263,6 +2279,7 @@ components:
       headers:
         X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
         X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
         Cache-Control: {$ref: '#/components/headers/CacheControl'}
         Vary: {$ref: '#/components/headers/Vary'}
         X-ClusterKit-Oldest-Seq: {$ref: '#/components/headers/OldestSeq'}
@@ -2277,6 +2294,7 @@ components:
       headers:
         X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
         X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
         Cache-Control: {$ref: '#/components/headers/CacheControl'}
         Allow: {$ref: '#/components/headers/Allow'}
         WWW-Authenticate: {description: 'With 401: `Bearer`', schema: {const: Bearer}}
@@ -2314,6 +2332,7 @@ components:
       headers:
         X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
         X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
         Cache-Control: {$ref: '#/components/headers/CacheControl'}
         Retry-After: {description: Seconds; on every 503, schema: {type: integer}}
       content:
@@ -2331,6 +2350,7 @@ components:
                           - no_leader  # 503
                           - not_leader  # 503: leadership moved before the request was logged
                           - not_ready  # 503: this node is not yet part of a cluster
+                          - wrong_cluster  # 503: this node belongs to another cluster than the client
                           - unavailable  # 503: this node is stopping, or too much is in progress
                           - no_space  # 503: a disk or the memory is full
                           - timeout  # 504
@@ -3052,6 +3072,7 @@ components:
               value: {type: string, description: 'The bytes, if they are UTF-8'}
               value_base64: {type: string, contentEncoding: base64, description: Other bytes}
               expired: {const: true, description: Deleted because its ttl was over}
+              cursor: {type: string, description: 'With `X-ClusterKit-Cursors`, on `synced` and on the last change of each later transaction'}
         cursor: {type: string, description: For the next request}
     WrittenValue:
       type: object
@@ -3167,6 +3188,7 @@ components:
         - $ref: '#/components/schemas/GroupMap'
         - $ref: '#/components/schemas/MapCursor'
         - properties:
+            cluster_id: {type: string, description: The id of the cluster. Versions are comparable only within one id.}
             removed_workers: {type: array, items: {type: string}}
             removed_partitions: {type: array, items: {type: string}}
     GroupMap:
@@ -3339,6 +3361,7 @@ components:
         partitions_to_move: {$ref: '#/components/schemas/Count'}
         partitions_moved: {$ref: '#/components/schemas/Count'}
         partitions_dropped: {$ref: '#/components/schemas/Count', description: Moves that were abandoned}
+        partitions_deferred: {$ref: '#/components/schemas/Count', description: 'Only if the plan was too large for one log entry: moves that are left to the next rebalance'}
         nodes_affected: {$ref: '#/components/schemas/NodeIds'}
     RebalancePreview:
       type: object

@@ -58,7 +58,7 @@ void splitAddresses(Request& request) {
 }
 
 [[noreturn]] void refuseOption(const std::string& word) {
-  std::vector<std::string> all{"--address", "--json", "--help", "--version"};
+  std::vector<std::string> all{"--address", "--cluster-id", "--json", "--help", "--version"};
   for (const AccessOption& option : accessOptions()) all.push_back(option.name);
   // The text after '=' may be a secret.
   const std::string name = word.substr(0, word.find('=')), meant = flagMeantBy(name, all);
@@ -76,6 +76,10 @@ void addVariables(Request& request, const Variables& variables) {
   }
   if (request.address.empty()) request.address = kDefaultAddress;
   splitAddresses(request);
+  if (request.clusterId.empty()) request.clusterId = variables(variables::kClusterId);
+  if (request.clusterId.empty() &&
+      std::ranges::count(splitTrimmed(variables(kWorkerNodes), ','), request.address) > 0)
+    request.clusterId = variables(kWorkerCluster);
   if (request.access.tokenFile.empty()) request.access.token = variables(variables::kToken);
   for (const AccessOption& option : accessOptions()) {
     const bool isGiven = !(request.access.*option.value).empty() ||
@@ -113,6 +117,8 @@ Request parseCommandLine(const std::vector<std::string>& words, const Variables&
       request.address = next("HOST:PORT");
     else if (request.words.empty() && word->starts_with("--address=") && !word->ends_with('='))
       request.address = word->substr(word->find('=') + 1);
+    else if (request.words.empty() && *word == "--cluster-id")
+      request.clusterId = next("ID");
     else if (option != nullptr)
       request.access.*option->value = next("FILE");
     else if (request.words.empty() && (*word == "--config" || *word == "--plugin-path"))

@@ -17,6 +17,7 @@ struct Request {
   std::vector<std::string> words = {};  // The command and its arguments.
   // `address`, followed by the nodes to try in its place. It is empty if there are no others.
   std::vector<std::string> nodes = {};
+  std::string clusterId = {};  // This is empty unless an option or a variable names the cluster.
 };
 
 // Returns the value of an environment variable, or "" if it is not set.
@@ -29,6 +30,8 @@ Request parseCommandLine(const std::vector<std::string>& words, const Variables&
 inline constexpr const char* kDefaultAddress = "127.0.0.1:8080";
 // `clusterkit work` passes all its nodes to its commands in this variable, separated by commas.
 inline constexpr const char* kWorkerNodes = "CLUSTERKIT_WORKER_NODES";
+// It passes the id of their cluster in this one.
+inline constexpr const char* kWorkerCluster = "CLUSTERKIT_WORKER_CLUSTER";
 
 // An option that names a file with credentials. It must come before the command, because a later word may be
 // a key or a value.

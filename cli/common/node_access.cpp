@@ -1,10 +1,12 @@
 #include "cli/common/node_access.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <optional>
 
 #include "http/client/checked_access.hpp"
+#include "http/client/cluster_memory.hpp"
 #include "http/client/node_url.hpp"
 #include "net/url.hpp"
 
@@ -88,7 +90,12 @@ std::unique_ptr<http::HttpClient> clientForAnyOf(const std::vector<std::string>&
   // A typing error is reported even while the first node is up.
   for (const std::string& node : nodes) http::parseNodeUrl(node);
   const std::string *notReady = nullptr, *slow = nullptr;
-  for (const std::string& node : nodes) {
+  http::ClusterMemory* const memory = access ? access->memory.get() : nullptr;
+  std::vector<std::string> order = nodes;
+  if (memory != nullptr)
+    std::stable_partition(order.begin(), order.end(),
+                          [memory](const auto& node) { return !memory->silentAt(node); });
+  for (const std::string& node : order) {
     auto client = clientFor(node, access, {.connect = kProbeTime, .answer = kProbeTime});
     try {
       const http::ClientAnswer answer = client->get("/ready");
@@ -97,6 +104,7 @@ std::unique_ptr<http::HttpClient> clientForAnyOf(const std::vector<std::string>&
       // A body that is not JSON comes from a proxy whose node is down.
       if (notReady == nullptr && answer.body.starts_with('{')) notReady = &node;
     } catch (const http::ClientError& error) {
+      if (memory != nullptr) memory->recordSilence(node);
       if (slow == nullptr && error.reached() == http::ClientError::Reached::Possibly) slow = &node;
     }
   }

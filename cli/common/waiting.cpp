@@ -7,6 +7,7 @@
 #include "base/units.hpp"
 #include "cli/common/node_access.hpp"
 #include "cli/output/progress.hpp"
+#include "http/client/error_response.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -18,6 +19,8 @@ constexpr const char* kAppliedIndex = "X-ClusterKit-Index";
 // Returns "" for a response that is final. The statuses 502 and 504 come from a proxy.
 std::string describeOutage(const http::ClientAnswer& answer) {
   if (answer.status == 429) return "the node limits the requests of this machine";
+  const auto refusal = answer.status == 503 ? http::parseErrorResponse(answer) : std::nullopt;
+  if (refusal && refusal->code == "wrong_cluster") return refusal->message;
   return answer.status >= 502 && answer.status <= 504 ? "the node is not ready" : "";
 }
 
@@ -26,7 +29,7 @@ std::string describeOutage(const http::ClientAnswer& answer) {
 http::ClientAnswer Reader::get(const std::string& target) {
   if (std::exchange(failed_, true) && !session_.nodes.empty())
     other_ = clientForAnyOf(session_.nodes, session_.client.access());
-  http::ClientAnswer answer = client().get(target);
+  http::ClientAnswer answer = client().get(target, headers_);
   failed_ = !describeOutage(answer).empty();
   return answer;
 }

@@ -17,7 +17,9 @@ namespace clusterkit::cli {
 // must outlive it.
 class Reader {
  public:
-  explicit Reader(const Session& session) : session_(session) {}
+  // `headers` are sent with every request.
+  explicit Reader(const Session& session, std::vector<http::Header> headers = {})
+      : session_(session), headers_(std::move(headers)) {}
 
   // Throws http::ClientError. After that, and after a 429, 502, 503 or 504, the next call chooses a node
   // again.
@@ -29,6 +31,7 @@ class Reader {
 
  private:
   const Session& session_;
+  const std::vector<http::Header> headers_;
   std::unique_ptr<http::HttpClient> other_;
   bool failed_ = false, told_ = false;
 };

@@ -69,7 +69,10 @@ class Patient {
       if (const auto* error = std::get_if<CommandError>(&decoded))
         throw StoreRefused("the command at index " + std::to_string(entry.index.value) + ": " +
                            error->message);
-      builder.apply(entry.index, Term(entry.term), std::get<clusterkit::Command>(decoded));
+      const auto& command = std::get<clusterkit::Command>(decoded);
+      const bool applied = builder.apply(entry.index, Term(entry.term), command).applied();
+      if (applied && std::holds_alternative<SealLog>(command.body))
+        break;  // Later entries never take effect.
     }
     return builder.state();
   }
@@ -118,7 +121,7 @@ void recover(const Session& session, const Arguments& arguments) {
   const Survivor& survivor = patient.survivor();
   RecoveryPlan plan = planRecovery(survivor, random64(), std::chrono::system_clock::now());
   plan.life.options = options;
-  const bool needed = !isWholeCluster(survivor, plan, patient.members());
+  const bool needed = arguments.has("--old-copy") || !isWholeCluster(survivor, plan, patient.members());
   Facts facts = factsOf(survivor, plan);
   facts.set("recovery",
             needed ? "not confirmed" : "not needed: start the node, it is the only member of the cluster");

@@ -66,7 +66,8 @@ Table statusForPeople(const JsonBody& status, const std::string& address) {
   if (const std::uint64_t nodes = cluster.requiredNumber("nodes"); nodes > 0) {
     add("cluster",
         cell(cluster, "name") + ", " + counted(nodes, "node") +
-            (cluster.has("feature_level") ? ", feature level " + cell(cluster, "feature_level") : ""));
+            (cluster.has("feature_level") ? ", feature level " + cell(cluster, "feature_level") : "") +
+            ", id " + cell(cluster, "id"));
     add("health", stateSpan(cell(cluster, "health")));
   } else {
     add("cluster", {"this node is not yet part of one", Tone::Warning});

@@ -24,13 +24,15 @@ ExportedValue parseExportedValue(const JsonBody& entry, const std::string& prefi
     throw JsonError("the key " + inQuotes(key) + " has more than " + std::to_string(kMaxKeyBytes) + " bytes");
   if (bytes->size() > kMaxValueBytes)
     throw JsonError("the value of " + inQuotes(key) + " has more than " + formatSize(kMaxValueBytes));
-  if (!ttl.empty() && !parseDuration(ttl))
-    throw JsonError("ttl " + inQuotes(ttl) + ": expected a time such as 30s or 2m");
+  if (!ttl.empty() && !isValueTtl(parseDuration(ttl).value_or(Duration())))
+    throw JsonError("ttl " + inQuotes(ttl) + ": expected a time from 1ms to 8760h, such as 30s");
   return {key, *std::move(bytes), ttl};
 }
 
 std::vector<JsonBody> parseEntries(std::string_view text, const std::string& name) try {
   const std::string utf8 = hasUtf16Mark(text) ? utf8From("UTF-16", text) : withoutUtf8Mark(std::string(text));
+  if (const std::string place = findJsonSyntaxError(utf8); !place.empty())
+    throw UsageError(name + " is no export: " + place);
   const JsonBody whole("{\"entries\":" + utf8 + "}");  // JsonBody parses only objects.
   whole.allowOnly({"entries"});
   return whole.objects("entries");

@@ -6,6 +6,7 @@
 #include "cli/output/printable.hpp"
 #include "cli/output/words.hpp"
 #include "cli/values/value_cells.hpp"
+#include "http/common/client_headers.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -37,6 +38,7 @@ void printChange(const Session& session, const JsonBody& item) {
   if (session.output == Output::Json) return session.out.json(item.write(json).text());
   session.out.spans(session.forPeople() ? changeForPeople(item, session.out.terminal())
                                         : changeForPipe(item));
+  if (const auto cursor = item.text("cursor")) session.out.spans({{"cursor " + *cursor, Tone::Faint}});
 }
 
 }  // namespace
@@ -47,14 +49,19 @@ void kvWatch(const Session& session, const Arguments& arguments) {
   if (!ofPrefix && arguments.words().empty()) arguments.refuse("KEY or --prefix is missing");
   const std::string target = (ofPrefix ? "/v1/watch?wait=10s&prefix=" : "/v1/watch?wait=10s&key=") +
                              http::percentEncode(arguments.word(0, ""));
-  Reader reader(session);
-  for (std::string cursor;;) {
-    const bool begins = cursor.empty();
-    const auto response = begins ? std::optional(reader.get(target)) : reader.follow(target + cursor);
+  std::vector<http::Header> headers;
+  if (arguments.has("--cursors")) headers.push_back({http::kCursorsHeader, "true"});
+  Reader reader(session, headers);
+  const auto from = arguments.value("--from");
+  std::string cursor = from ? "&cursor=" + http::percentEncode(*from) : "";
+  for (bool begins = true;; begins = false) {
+    const auto response =
+        begins ? std::optional(reader.get(target + cursor)) : reader.follow(target + cursor);
     if (!response) continue;
     const JsonBody page = answerIn(valuesResponse(*response, "watches"), JsonBody::Names::InOrder);
     for (const JsonBody& item : listIn(page, "changes"))
-      if (!begins || !session.forPeople() || item.text("change") != "reset") printChange(session, item);
+      if (!begins || from || !session.forPeople() || item.text("change") != "reset")
+        printChange(session, item);
     session.out.flush();
     cursor = "&cursor=" + http::percentEncode(page.requiredText("cursor"));
   }

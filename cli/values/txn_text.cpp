@@ -8,6 +8,7 @@
 #include "base/text_encoding.hpp"
 #include "base/units.hpp"
 #include "cli/arguments/arguments.hpp"
+#include "cli/common/commands.hpp"
 #include "clients/cpp/client/value_json.hpp"
 #include "http/common/query.hpp"
 
@@ -92,7 +93,11 @@ void addOperation(JsonText& json, std::string_view line) {
 
 std::string parseTransaction(std::string_view text, const std::string& name) {
   const std::string whole = withoutUtf8Mark(std::string(text));
-  if (trimmed(whole).starts_with('{')) return whole;
+  if (trimmed(whole).starts_with('{')) {
+    if (const std::string place = findJsonSyntaxError(whole); !place.empty())
+      throw CommandFailed(1, name + ", " + place);  // A node's refusal has the same exit code.
+    return whole;
+  }
   if (trimmed(whole).empty()) throw UsageError(name + " has no transaction; see clusterkit help txn");
   enum class Part : std::uint8_t { Conditions, Operations, Otherwise } part = Part::Conditions;
   JsonText conditions, operations;

@@ -1,12 +1,14 @@
 #include "api/api.hpp"
 
 #include "api/common/api_answers.hpp"
+#include "api/common/cluster_identity.hpp"
 #include "api/common/endpoint_call.hpp"
 #include "api/data/routes.hpp"
 #include "api/explain/routes.hpp"
 #include "api/groups/routes.hpp"
 #include "api/page/page.hpp"
 #include "api/values/routes.hpp"
+#include "http/common/client_headers.hpp"
 #include "http/server/origin_check.hpp"
 
 namespace clusterkit::http {
@@ -15,7 +17,9 @@ namespace {
 // What a client's library may send where nothing is asked for: many write {} into every POST.
 constexpr std::size_t kNoContent = 256;
 
-bool takesContent(const Route& route) { return route.bodyLimit > 0 || route.method == Method::get; }
+bool takesContent(const Route& route) {
+  return route.bodyLimit > 0 || route.method == Method::get || route.method == Method::del;
+}
 
 }  // namespace
 
@@ -93,7 +97,9 @@ std::variant<BodyLimit, Response> Api::admitBy(Freshness freshness, const Reques
   auto found = router_.resolve(head);
   if (auto* refusal = std::get_if<Response>(&found)) return std::move(*refusal);
   const Route& route = *std::get<const Route*>(found);
+  requireExpectedCluster(cluster_, route, head);
   gate_.check(route, head, freshness);
+  if (route.method == Method::del) return BodyLimit{kMaxIgnoredBody};
   return BodyLimit{takesContent(route) ? route.bodyLimit : kNoContent, route.urgent};
 }
 
@@ -113,7 +119,14 @@ void Api::handle(const Request& request, Responder& responder) {
   Call call{request, path, responder, by, route->need.ruleFor(request, path)};
   if (route->need.letsNodesIn())
     return route->endpoint(call);  // a join must be answered without a quorum, too
-  callEndpoint(cluster_, route->endpoint, call, clusterDeadline());
+  if (route->need.isNothing() || !isClientAhead(cluster_, request) || !mayReportOldCopy(cluster_, call))
+    return callEndpoint(cluster_, route->endpoint, call, clusterDeadline());
+  const auto afterBarrier = [this, route](Call& again) {
+    requireCurrentState(again);  // The node may still be replaying its log.
+    if (isClientAhead(cluster_, again.request)) cluster_.local.reportOldCopy();
+    route->endpoint(again);
+  };
+  callEndpoint(cluster_, afterBarrier, call, clusterDeadline());
 }
 
 // Not of polls and streams: they last as long as nothing happens.
@@ -126,6 +139,17 @@ void Api::measure(const Route& route, Responder& responder) {
   responder.beforeAnswer([timing, since = std::chrono::steady_clock::now()](Response&) {
     timing->observe(std::chrono::duration<double>(std::chrono::steady_clock::now() - since).count());
   });
+}
+
+// Only a client that has passed the access gate learns the addresses of the members.
+void Api::addHeaders(const Request& request, Response& response) const {
+  bool listsMembers = false;
+  if ((response.status < 400 || response.status == 404) && request.headers.find(kMembersHeader) != nullptr) {
+    const Router::Match found = router_.match(request.method, request.path);
+    const auto* route = std::get_if<const Route*>(&found);
+    listsMembers = route != nullptr && !(*route)->need.isNothing();
+  }
+  addClusterHeaders(cluster_, listsMembers, response);
 }
 
 Position Api::position() const { return positionOf(*cluster_.reader.state()); }

@@ -50,6 +50,7 @@ class Api : public RequestHandler {
   void catchUp(Responder& responder) override { catchUpForAccess(cluster_, responder); }
   void handle(const Request& request, Responder& responder) override;
   Position position() const override;
+  void addHeaders(const Request& request, Response& response) const override;
 
  private:
   std::variant<BodyLimit, Response> admitBy(Freshness freshness, const Request& head);

@@ -14,6 +14,84 @@
 namespace clusterkit {
 namespace {
 
+// Walks through a text that was refused, because Poco's parser does not say where the error is. A function
+// that returns false has stopped at the error.
+class SyntaxScanner {
+ public:
+  explicit SyntaxScanner(std::string_view text) : rest_(text) {}
+
+  std::size_t bytesLeft() const { return rest_.size(); }
+  // Returns what is expected at the first error, or an empty string.
+  std::string scan() {
+    std::string closers;
+    do {
+      if (closers.ends_with('}')) {
+        if (!token('"')) return "a field name in double quotes";
+        if (!restOfString()) return kRestOfString;
+        if (!token(':')) return "':'";
+      }
+      if (const char closer = token('{') ? '}' : token('[') ? ']' : ' '; closer != ' ') {
+        closers += closer;
+        if (!token(closer)) continue;
+        closers.pop_back();
+      } else if (token('"')) {
+        if (!restOfString()) return kRestOfString;
+      } else if (!word("true") && !word("false") && !word("null") && !number()) {
+        return "a value";
+      }
+      while (!closers.empty() && token(closers.back())) closers.pop_back();
+      if (!closers.empty() && !token(',')) return std::string("',' or '") + closers.back() + "'";
+    } while (!closers.empty());
+    skip(kBlanks);
+    return rest_.empty() ? "" : "the end of the text";
+  }
+
+ private:
+  static constexpr const char* kRestOfString = "a closing quote, a printable character or a valid escape";
+  static constexpr std::string_view kBlanks = " \t\r\n", kDecimal = "0123456789";
+
+  std::size_t skip(std::string_view characters, std::size_t limit = std::string_view::npos) {
+    const std::string_view front = rest_.substr(0, limit);
+    const std::size_t count = std::min(front.find_first_not_of(characters), front.size());
+    rest_.remove_prefix(count);
+    return count;
+  }
+  bool word(std::string_view text) {
+    if (!rest_.starts_with(text)) return false;
+    rest_.remove_prefix(text.size());
+    return true;
+  }
+  bool token(char c) {
+    skip(kBlanks);
+    return word({&c, 1});
+  }
+  bool number() {
+    word("-");
+    if (!word("0") && skip(kDecimal) == 0) return false;
+    if (word(".") && skip(kDecimal) == 0) return false;
+    if (skip("eE", 1) == 0) return true;
+    skip("+-", 1);
+    return skip(kDecimal) > 0;
+  }
+  bool restOfString() {
+    while (!rest_.empty() && static_cast<unsigned char>(rest_.front()) >= ' ') {
+      const char c = rest_.front();
+      rest_.remove_prefix(1);
+      if (c == '"') return true;
+      if (c != '\\') continue;
+      if (word("u") ? skip("0123456789abcdefABCDEF", 4) < 4 : skip("\"\\/bfnrt", 1) == 0) return false;
+    }
+    return false;
+  }
+
+  std::string_view rest_;
+};
+
+[[noreturn]] void refuseJsonText(std::string_view text, const std::string& problem) {
+  const std::string place = findJsonSyntaxError(text);
+  throw JsonError(place.empty() ? problem : problem + ": " + place);
+}
+
 // Poco's parser builds a tree and destroys it by recursion: what is too deep must not get that far. It also
 // ignores what follows the first value.
 void checkShape(std::string_view text, std::size_t maxDepth) {
@@ -28,7 +106,7 @@ void checkShape(std::string_view text, std::size_t maxDepth) {
       continue;
     }
     const bool blank = c == ' ' || c == '\t' || c == '\r' || c == '\n';
-    if (ended && !blank) throw JsonError("the body has data after its JSON object");
+    if (ended && !blank) refuseJsonText(text, "the body has data after its JSON object");
     if (c == '"') inString = true;
     if ((c == '{' || c == '[') && ++depth > maxDepth) {
       throw JsonError("the JSON is nested deeper than " + std::to_string(maxDepth));
@@ -36,7 +114,7 @@ void checkShape(std::string_view text, std::size_t maxDepth) {
     if ((c == '}' || c == ']') && (depth == 0 || --depth == 0)) ended = true;
   }
   if (!ended || text.find('{') != text.find_first_not_of(" \t\r\n"))
-    throw JsonError("the body must be one JSON object");
+    refuseJsonText(text, "the body must be one JSON object");
 }
 
 Poco::JSON::Object::Ptr parseObject(std::string_view text, JsonBody::Names names, std::size_t maxDepth) {
@@ -45,7 +123,7 @@ Poco::JSON::Object::Ptr parseObject(std::string_view text, JsonBody::Names names
     Poco::JSON::Parser parser(new Poco::JSON::ParseHandler(names == JsonBody::Names::InOrder));
     return parser.parse(std::string(text)).extract<Poco::JSON::Object::Ptr>();
   } catch (const Poco::Exception&) {
-    throw JsonError("the body is not valid JSON");
+    refuseJsonText(text, "the body is not valid JSON");
   }
 }
 
@@ -68,6 +146,17 @@ void writeValue(JsonText& json, const Poco::Dynamic::Var& value) {
 }
 
 }  // namespace
+
+std::string findJsonSyntaxError(std::string_view text) {
+  SyntaxScanner scanner(text);
+  const std::string expected = scanner.scan();
+  if (expected.empty()) return {};
+  const std::string_view before = text.substr(0, text.size() - scanner.bytesLeft());
+  const auto beginsCharacter = [](char c) { return (static_cast<unsigned char>(c) & 0xc0U) != 0x80U; };
+  const auto column = std::ranges::count_if(before.substr(before.rfind('\n') + 1), beginsCharacter) + 1;
+  return "line " + std::to_string(std::ranges::count(before, '\n') + 1) + ", column " +
+         std::to_string(column) + ": expected " + expected;
+}
 
 struct JsonBody::Value {
   Poco::JSON::Object::Ptr object;

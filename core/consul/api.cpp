@@ -107,6 +107,7 @@ std::variant<http::BodyLimit, http::Response> Api::admitBy(http::Freshness fresh
     // These words tell clients that they need another token, not another permission.
     throw http::RequestError(http::ErrorCode::unauthorized, "ACL not found: " + refusal.error().message);
   }
+  if (head.method == http::Method::del) return http::BodyLimit{http::kMaxIgnoredBody};
   return http::BodyLimit{(*route)->bodyLimit, (*route)->urgent};
 }
 

@@ -38,9 +38,18 @@ void askForOutcome(const Cluster& cluster, AnyDuty duty, WriteOptions options, C
   cluster.leader.ask(std::move(duty), options.deadline, converted(std::move(done), outcomeOf));
 }
 
+// Another holder may have the same lock or partition, in the real cluster or from the lost part of the log.
+std::optional<Failure> whyNoGrants(const Cluster& cluster) {
+  const Lineage lineage = cluster.local.lineage();
+  if (lineage.secondCluster) return Failure{FailureKind::NotReady, cluster.local.node().problem};
+  if (lineage.oldCopy != 0) return Failure{FailureKind::NotReady, kOldCopyAdvice};
+  return std::nullopt;
+}
+
 }  // namespace
 
 void acquireLocks(const Cluster& cluster, CommandBody body, WriteOptions options, Callback<Outcome> done) {
+  if (auto refusal = whyNoGrants(cluster)) return done(*std::move(refusal));
   Command command;
   command.idempotency = std::move(options.idempotency);
   command.by = std::move(options.by);
@@ -51,6 +60,7 @@ void acquireLocks(const Cluster& cluster, CommandBody body, WriteOptions options
 
 void renewSession(const Cluster& cluster, std::string session, MonotonicTime deadline,
                   Callback<LogIndex> done) {
+  if (auto refusal = whyNoGrants(cluster)) return done(*std::move(refusal));
   cluster.leader.ask(RenewSessionDuty{std::move(session)}, deadline,
                      converted(std::move(done), [](const DutyResult& result) { return result.index; }));
 }
@@ -58,6 +68,10 @@ void renewSession(const Cluster& cluster, std::string session, MonotonicTime dea
 // Below the feature level of groups the request is not sent, because an older leader would not know it.
 void renewWorker(const Cluster& cluster, RenewWorkerDuty duty, MonotonicTime deadline,
                  Callback<Outcome> done) {
+  // No other node could renew the lease, so the worker is told to stop at once.
+  if (cluster.local.lineage().oldCopy != 0)
+    return done(Outcome{OutcomeCode::WorkerEnded, {}, 0, kOldCopyAdvice});
+  if (auto failure = whyNoGrants(cluster)) return done(*std::move(failure));
   if (!notYet(*cluster.reader.state(), ReportWorker()))
     return cluster.leader.ask(std::move(duty), deadline, converted(std::move(done), outcomeOf));
   cluster.proposer.readBarrier(deadline, [&cluster, duty = std::move(duty), deadline,

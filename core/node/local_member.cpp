@@ -41,6 +41,7 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
                      {clusterFacts(settings), settings.given, settings.rebalance, exposure()}),
       accessMemory_(base.coordinator, startup.stack().store(), base.log) {
   status_.expose(exposure());
+  status_.onOldCopy([&log = base.log] { log.error("old_copy", {{"what", facade::kOldCopyAdvice}}); });
   duties_.onNews([this](const NodeConditions& news) {
     status_.notice([&](StatusTracker::Notices& notices) { notices.news = news; });
   });
@@ -58,7 +59,10 @@ NodeSpec LocalMember::describe(const Settings& settings) const {
   spec.zone = settings.node.zone;
   spec.weight = settings.node.weight;
   spec.version = versionWithLevel(kVersion, kNewestLevel);
-  for (const ServiceSettings& service : settings.services) spec.services.push_back(serviceSpec(service));
+  for (const ServiceSettings& service : settings.services) {
+    spec.services.push_back(serviceSpec(service));
+    if (service.check) spec.checkedServices.push_back(idOnNode(spec.services.back()));
+  }
   return spec;
 }
 

@@ -54,6 +54,7 @@ void StatusTracker::watchConsensus() {
 void StatusTracker::endConsensus(const std::string& problem) {
   notice([&](Notices& notices) { notices.problem = problem; });
   ended_ = true;
+  secondCluster_ = false;
   stop();
 }
 
@@ -61,6 +62,15 @@ void StatusTracker::notice(const std::function<void(Notices&)>& change) {
   if (ended_) return;
   change(present_);
   notices_.publish(std::make_unique<const Notices>(present_));
+  secondCluster_ = !present_.problem.empty();
+}
+
+void StatusTracker::reportOldCopy() {
+  const auto now = static_cast<std::uint64_t>(loop_.wall().time_since_epoch().count());
+  if (std::uint64_t none = 0; !oldCopy_.compare_exchange_strong(none, now | 1U)) return;
+  loop_.post(lifetime_.guard([this] {
+    if (oldCopyFound_) oldCopyFound_();
+  }));
 }
 
 void StatusTracker::seenBy(const std::string& asker) {
@@ -104,6 +114,7 @@ facade::NodeView StatusTracker::node() const {
   exposure.closed = state->accessClosed;
   view.exposure = exposure.advice();
   view.warnings = notices->warnings;
+  if (oldCopy_ != 0) view.warnings.emplace_back(facade::kOldCopyAdvice);
   view.founder = notices->founder;
   view.waitsFor = notices->waitsFor;
   view.news = notices->news;

@@ -45,7 +45,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   // Notices are what /ready and the status report in addition to the state. facade::NodeView describes the
   // fields.
   struct Notices {
-    std::string problem;
+    std::string problem;  // While the consensus runs, the only problem is that of a second cluster.
     std::vector<std::string> warnings;
     std::optional<std::string> founder;
     std::string waitsFor;
@@ -57,6 +57,8 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   void expose(const Exposure& exposure) { exposure_.publish(std::make_unique<const Exposure>(exposure)); }
   // Sets a callback that runs on the loop whenever another node asks for this node's status.
   void onSeen(std::function<void(const std::string& asker)> seen) { seen_ = std::move(seen); }
+  // Sets a callback that runs on the loop after the first reportOldCopy().
+  void onOldCopy(std::function<void()> found) { oldCopyFound_ = std::move(found); }
   // Sources supply the parts of the status that others own. They are called on any thread, and may be empty.
   struct Sources {
     std::function<std::vector<facade::CertificateEnd>()> httpCertificates;
@@ -76,6 +78,8 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   bool isStalled() const override { return coordinator_.serving().isStalled(); }
   // See facade::NodeView::caughtUp.
   bool caughtUp() const { return coordinator_.serving().status().caughtUp; }
+  facade::Lineage lineage() const override { return {secondCluster_, ended_, oldCopy_}; }
+  void reportOldCopy() override;
   void seenBy(const std::string& asker) override;
   void storeHeartbeat(std::uint64_t run) override { storeWatch_.heartbeat(run); }
 
@@ -104,7 +108,10 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   // This is the loop's own copy of notices_.
   Notices present_;
   // Once this is set, the notices no longer change.
-  bool ended_ = false;
+  std::atomic<bool> ended_{false};
+  std::atomic<bool> secondCluster_{false};
+  std::atomic<std::uint64_t> oldCopy_{0};
+  std::function<void()> oldCopyFound_;
   std::function<void(const std::string&)> seen_;
   Sources sources_;
   LoopTimer refreshTimer_{loop_, [this] { onRefreshTimer(); }};

@@ -13,6 +13,22 @@ from typing import Any
 from terminal_support import Node, Response, Story, ask, eventually, free_port
 
 
+class NodeAnnouncements(Story):
+    def test_an_undrained_node_returns_without_health_checks(self) -> None:
+        first, _ = (self.add_node({"health.enabled": "false"}) for _ in range(2))
+        for command, status in (("nodes", "active"), ("drain n2", "left"), ("undrain n2", "active")):
+            self.done(command)
+            eventually(lambda: first.json("/v1/nodes")["nodes"][1]["status"] == status)
+
+    def test_a_configured_service_is_not_passing_before_its_check(self) -> None:
+        closed = f"127.0.0.1:{free_port()}"
+        service = {"service.db.address": closed, "service.db.check": "tcp", "service.db.interval": "1s"}
+        first, _ = (self.add_node(service) for _ in range(2))
+        eventually(lambda: json.dumps(first.json("/v1/services/db?passing=false")).count("refused") == 2)
+        events = first.json("/v1/events?since=0&types=service_change")["events"]
+        self.assertEqual({event["passing"] for event in events}, {False})
+
+
 class SampleConfiguration(Story):
     def add_sample_node(self) -> Node:
         """Starts a node with every key that config/clusterkit.ini sets, except its id and its port."""
@@ -136,6 +152,14 @@ class Addresses(Story):
         watching.until("expired +app/b")
         self.assertIn(b"retrying", watching.seen)
         self.assertNotIn(b"other", watching.seen)
+
+    def test_let_a_watch_resume_from_a_printed_cursor(self) -> None:
+        self.add_node()
+        watching = self.begin("watch --prefix app/ --cursors")
+        watching.until(r"cursor \w+\.\d+\.\w{8}")
+        [cursor] = re.findall(r"cursor ([\w.]+)", watching.seen.decode())
+        self.done("txn", b"put app/a 1\nput app/b 2\n")
+        self.begin(f"watch --prefix app/ --cursors --from {cursor}").until(r"set +app/a.*\n.*set +app/b.*\ncursor")
 
 
 class Waits(Story):

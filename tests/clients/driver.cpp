@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <clusterkit/client.hpp>
+#include <clusterkit/ephemeral_session.hpp>
 #include <clusterkit/group_router.hpp>
 #include <clusterkit/lock.hpp>
 #include <clusterkit/services.hpp>
@@ -77,7 +78,8 @@ Object resultOf(const Object& operation, const clusterkit::TransactionResult::Op
   return told;
 }
 
-const std::set<std::string> kChanges = {"set", "delete", "delete_prefix", "transact", "offer", "report"};
+const std::set<std::string> kChanges = {"set",   "delete", "delete_prefix", "transact",
+                                        "offer", "report", "keep"};
 
 class Driver {
  public:
@@ -120,6 +122,9 @@ class Driver {
                                                     {"work", &Driver::work},
                                                     {"grants", &Driver::grants},
                                                     {"route", &Driver::route},
+                                                    {"cursor", &Driver::cursor},
+                                                    {"keep", &Driver::keep},
+                                                    {"end_session", &Driver::endSession},
                                                     {"quit", &Driver::quit}};
     return all;
   }
@@ -148,7 +153,9 @@ class Driver {
                 .tokenFile = given("token_file"),
                 .authorities = given("authorities"),
                 .certificate = given("certificate"),
-                .key = given("key")};
+                .key = given("key"),
+                .clusterId = given("cluster_id"),
+                .followMembers = request.optValue("follow_members", false)};
     client_ = std::make_unique<clusterkit::Client>(addresses_, options_);
     services_ = std::make_unique<clusterkit::Services>(addresses_, options_);
     return with("ok", true);
@@ -205,9 +212,11 @@ class Driver {
   }
   Object watch(const Object& request) {
     using clusterkit::Watch;
+    const auto from = request.optValue<std::string>("cursor", "");
     watch_ = std::make_unique<Watch>(
-        request.has("key") ? Watch::ofKey(addresses_, request.getValue<std::string>("key"), options_)
-                           : Watch::ofPrefix(addresses_, request.getValue<std::string>("prefix"), options_));
+        request.has("key")
+            ? Watch::ofKey(addresses_, request.getValue<std::string>("key"), options_, from)
+            : Watch::ofPrefix(addresses_, request.getValue<std::string>("prefix"), options_, from));
     return with("ok", true);
   }
   Object change(const Object& request) {
@@ -219,6 +228,7 @@ class Driver {
                                                       {Kind::Deleted, "deleted"}};
     const auto change = watch_->next(std::chrono::milliseconds(request.getValue<std::int64_t>("wait_ms")));
     if (!change) return with("change", {});
+    cursor_ = change->cursor;
     Object answer = with("change", words.at(change->kind));
     if (change->key.empty()) return answer;
     answer.set("key", change->key);
@@ -226,6 +236,18 @@ class Driver {
     if (change->kind != Kind::Deleted) answer.set("value", change->bytes);
     if (change->expired) answer.set("expired", true);
     return answer;
+  }
+  Object cursor(const Object&) { return with("cursor", cursor_); }
+  Object keep(const Object& request) {
+    if (!session_)
+      session_ =
+          std::make_unique<clusterkit::EphemeralSession>(addresses_, clusterkit::SessionOptions(), options_);
+    return with("version",
+                session_->set(request.getValue<std::string>("key"), request.getValue<std::string>("value")));
+  }
+  Object endSession(const Object&) {
+    session_.reset();
+    return with("ok", true);
   }
 
   Object owners(const Object& request) {
@@ -318,6 +340,8 @@ class Driver {
   std::unique_ptr<clusterkit::EventReader> events_;
   std::unique_ptr<clusterkit::Lock> lock_;
   std::unique_ptr<clusterkit::Watch> watch_;
+  std::string cursor_;
+  std::unique_ptr<clusterkit::EphemeralSession> session_;
   std::unique_ptr<clusterkit::Worker> worker_;
   std::unique_ptr<clusterkit::GroupRouter> router_;
 };

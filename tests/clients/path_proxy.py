@@ -1,8 +1,10 @@
 """path_proxy.py PORT PATH NODE: a reverse proxy that serves a node below a path, and answers in chunks."""
 
 import http.client
+import posixpath
 import sys
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import quote, unquote
 
 PORT, PATH, NODE = int(sys.argv[1]), sys.argv[2], sys.argv[3]
 OF_ONE_HOP = ("connection", "content-length", "transfer-encoding", "date", "server")
@@ -17,7 +19,9 @@ class Handler(BaseHTTPRequestHandler):
         if not self.path.startswith(PATH + "/") or self.path.startswith(PATH + "//"):
             return self.send_error(404)
         node = http.client.HTTPConnection(NODE)
-        node.request(self.command, self.path.removeprefix(PATH), body or None, dict(self.headers))
+        path, mark, query = self.path.removeprefix(PATH).partition("?")
+        normalized = quote(posixpath.normpath(unquote(path)))
+        node.request(self.command, normalized + mark + query, body or None, dict(self.headers))
         response = node.getresponse()
         content = response.read()
         node.close()

@@ -178,12 +178,77 @@ TEST_P(Clients, WaitsForALockUntilItsNodeAppearsBelowThePathOfAProxy) {
   waiter->ask(R"({"do":"release"})");
 }
 
+TEST_P(Clients, HitsItsKeyBehindAProxyThatNormalizesPaths) {
+  PathProxy proxy;
+  proxy.start(cluster().node(1));
+  const auto client = clientOf({proxy.url()}), direct = clientOfAll();
+  for (const std::string key :
+       {"/registry/pods", "url/https://a.example/", "users/../admin", "..", "../nodes/node-1", "a%2Fb?"}) {
+    const std::string version = setBy(*client, key, "x"), named = R"(","key":")" + key + "\"}";
+    for (DriverProcess* reader : {client.get(), direct.get()})
+      EXPECT_EQ(versionOf(reader->ask(R"({"do":"get)" + named)), version) << key;
+    EXPECT_ANSWER(client, R"({"do":"delete)" + named, R"({"deleted":true})");
+  }
+}
+
+TEST_P(Clients, MarksTheEndOfEachTransactionAndResumesThere) {
+  const auto client = clientOfAll();
+  const auto next = [&](const std::string& expected) {
+    EXPECT_THAT(text(client->ask(kNextChange)), HasSubstr(expected));
+    return client->ask(R"({"do":"cursor"})")->getValue<std::string>("cursor");
+  };
+  const auto watchFrom = [&](const std::string& cursor) {
+    EXPECT_ANSWER(client, R"({"do":"watch","prefix":"cache/","cursor":")" + cursor + "\"}", R"({"ok":true})");
+  };
+  setBy(*client, "cache/a", "1");
+  watchFrom("");
+  EXPECT_EQ(next("reset"), "");
+  EXPECT_EQ(next("present"), "");
+  const std::string synced = next("synced");
+  client->ask(
+      R"({"do":"transact","then":[{"delete":"cache/a"},{"put":"cache/b","value":"2"},{"put":"cachet","value":"x"}]})");
+  setBy(*client, "cache/c", "3");
+  watchFrom(synced);  // Both transactions now come in one response.
+  EXPECT_EQ(next(R"("deleted","key":"cache/a")"), "");
+  watchFrom(next("cache/b"));
+  EXPECT_NE(next(R"("set","key":"cache/c")"), "");
+  EXPECT_ANSWER(client, R"({"do":"delete_prefix","prefix":"cache"})", R"({"deleted":3})");
+}
+
+TEST_P(Clients, DeletesEphemeralKeysWithTheirSession) {
+  const auto owner = clientOfAll(), other = clientOfAll();
+  const std::string keep = R"({"do":"keep","key":"online/a","value":"1"})",
+                    list = R"({"do":"values","prefix":"online/"})";
+  const auto end = [&](DriverProcess& client) {
+    client.ask(R"({"do":"end_session"})");
+    return eventually([&] { return text(client.ask(list)) == R"({"values":{}})"; });
+  };
+  versionOf(owner->ask(keep));
+  versionOf(owner->ask(R"({"do":"keep","key":"online/b","value":"2"})"));
+  versionOf(owner->ask(R"({"do":"keep","key":"online/b","value":"3"})"));
+  EXPECT_ANSWER(other, list, R"({"values":{"online/a":"1","online/b":"3"}})");
+  EXPECT_EQ(refusal(other->ask(keep)), "locked, not_applied");
+  EXPECT_TRUE(end(*owner));
+  versionOf(other->ask(keep));
+  EXPECT_TRUE(end(*other));
+}
+
+TEST_P(Clients, SendsATransactionWhoseEscapesWouldExceedTheBodyLimit) {
+  const auto client = clientOfAll();
+  std::string escaped;
+  for (int i = 0; i < 720'000; ++i) escaped += "\\u0001";
+  EXPECT_THAT(text(client->ask(R"({"do":"transact","then":[{"put":"bitmap","value":")" + escaped +
+                               R"("},{"delete":"bitmap"}]})")),
+              HasSubstr(R"({"deleted":1})"));
+}
+
 // No event tells of that release, and the new events have lower numbers than those that the waiter has seen.
 TEST_P(Clients, GetsTheLockThatItWaitsForWhenTheClusterIsFoundedAnew) {
   TestCluster lonely;
   TestNode& node = lonely.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); })) << node.log();
-  const auto holder = clientOf({node.address()}), waiter = clientOf({node.address()});
+  const auto holder = clientOf({node.address()}),
+             waiter = connected(GetParam(), {node.address()}, R"(,"cluster_id":"any")");
   const std::string lock = R"({"do":"lock","key":"job","wait_ms":600000})";
   ASSERT_GT(holder->ask(lock)->optValue<std::uint64_t>("lock", 0), 0U);
   waiter->send(lock);

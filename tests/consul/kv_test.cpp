@@ -33,7 +33,7 @@ TEST_F(ConsulKv, ATreeIsReadInOrderAsValuesOrAsNames) {
   EXPECT_EQ(bodyOf("kv/app/?keys"), R"(["app/db/host","app/db/user","app/name"])");
   EXPECT_EQ(bodyOf("kv/app/?keys&separator=/"), R"(["app/db/","app/name"])");
   EXPECT_THAT(bodyOf("kv/app/?recurse=1"), Not(HasSubstr("other")));
-  EXPECT_EQ(request("DELETE", "kv/app/?recurse").body, "true");
+  EXPECT_EQ(request("DELETE", "kv/app/?recurse", "an ignored body").body, "true");
   EXPECT_EQ(bodyOf("kv/?keys"), R"(["other"])");
 }
 

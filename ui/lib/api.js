@@ -30,6 +30,8 @@ export function stored(kind, name, value) {
   }
 }
 
+/** The cluster that has responded to this page. Nodes of another one refuse its requests until a reload. */
+let cluster = '';
 let token = stored('sessionStorage', TOKEN);
 /** @type {(why: Failure) => void} */
 let refused = () => {};
@@ -70,6 +72,9 @@ export async function request(target, { method = 'GET', json, body, key, etag, s
   if (shown) headers.set('Authorization', `Bearer ${shown}`);
   if (key) headers.set('Idempotency-Key', key);
   if (method !== 'GET') headers.set('X-ClusterKit-Same-Origin', '1'); // a proxy may have changed Host
+  if (cluster) headers.set('X-ClusterKit-Cluster', cluster);
+  const route = `/${target.split('?')[0]}`;
+  if (route.includes('%')) headers.set('X-ClusterKit-Path', route); // a proxy may normalize it
   if (etag) headers.set('If-None-Match', etag);
   if (json) headers.set('Content-Type', 'application/json');
   const limit = AbortSignal.timeout(timeout);
@@ -83,8 +88,10 @@ export async function request(target, { method = 'GET', json, body, key, etag, s
   } catch {
     throw new ApiError(0, { message: 'The node does not respond' });
   }
+  if (response.ok) cluster ||= response.headers.get('X-ClusterKit-Cluster') ?? '';
   if (response.ok || response.status === 304) return { status: response.status, headers: response.headers, bytes };
   const error = errorOf(response, bytes);
+  if (error.code === 'wrong_cluster' && cluster) error.message = 'This node now belongs to another cluster. Reload to see that one';
   if (error.status === 401 && shown === token) refused(error);
   throw error;
 }

@@ -37,6 +37,7 @@ class Attempts {
   // Returns true if `answer` is final. Otherwise records it, and the caller sends the request again.
   bool decided(const http::ClientAnswer& answer);
 
+  bool maybeApplied() const { return maybeApplied_; }
   // Turns a final error response into a ClientError, whose applied() also covers the earlier attempts.
   ClientError refused(const http::ClientAnswer& answer) const;
   // Returns the error for a request whose time is over.

@@ -110,6 +110,8 @@ Client::Client(std::vector<std::string> addresses, ClientOptions options)
 
 Client::~Client() = default;
 
+std::string Client::clusterId() const { return parts_->access->memory->id(); }
+
 Partition Client::getPartition(std::string_view key) const { return parts_->map()->partitionOf(key); }
 
 std::optional<ClusterNode> Client::getPrimary(const Partition& partition) const {

@@ -3,10 +3,12 @@
 #include <poll.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "clients/cpp/client/attempts.hpp"
 #include "clients/cpp/client/option_access.hpp"
 #include "http/client/node_url.hpp"
+#include "http/common/client_headers.hpp"
 #include "os/waits.hpp"
 
 namespace clusterkit {
@@ -48,28 +50,74 @@ const std::vector<std::string>& checkedAddresses(const std::vector<std::string>&
 
 Access accessOf(const ClientOptions& options, const std::vector<std::string>& addresses) {
   try {
-    return http::checkedAccess(givenBy(options), addresses);
+    Access access = http::withMemory(http::checkedAccess(givenBy(options), addresses), options.clusterId);
+    if (options.followMembers) access->memory->followMembers();
+    return access;
+  } catch (const std::invalid_argument& error) {
+    throw ClientError("bad_access", error.what());
   } catch (const std::runtime_error& error) {
     throw ClientError("bad_access", error.what());
   }
 }
 
-Connections::Connections(const std::vector<std::string>& addresses, Access access)
+Connections::Connections(const std::vector<std::string>& addresses, Access access, Reach reach)
     : addresses_(checkedAddresses(addresses)),
-      access_(std::move(access)),
+      access_(access && access->memory ? std::move(access) : http::withMemory(access, "")),
+      reach_(reach),
       pool_([this] { return newPool(); }) {}
 
 std::unique_ptr<Connections::Pool> Connections::newPool() const {
-  auto pool = std::make_unique<Pool>(nodes());
+  auto pool = std::make_unique<Pool>(addresses_.size());
+  for (const std::string& address : addresses_) pool->targets.push_back({address});
   if (aborted_) pool->abort->abort();
   return pool;
 }
 
+std::size_t Connections::nodes() const {
+  const std::lock_guard lock(pool_->mutex);
+  return pool_->targets.size();
+}
+
+void Connections::addMembers(Pool& pool) const {
+  const std::vector<std::string> members = memory().members();
+  const auto isFormer = [&](const Target& one) {
+    return std::ranges::find(members, one.address) == members.end();
+  };
+  for (const std::string& member : members) {
+    const auto isSame = [&](const Target& one) {
+      return one.address == member || one.address.ends_with("//" + member);
+    };
+    if (std::ranges::any_of(pool.targets, isSame)) continue;
+    const auto former =
+        std::find_if(pool.targets.begin() + std::ssize(addresses_), pool.targets.end(), isFormer);
+    if (former != pool.targets.end()) {
+      *former = {member};
+    } else {
+      pool.targets.push_back({member});
+      pool.rotation.add();
+    }
+  }
+}
+
+// A node that another connection of the client has found silent is skipped here, too.
+std::size_t Connections::choose(Pool& pool) const {
+  if (reach_ == Reach::AnyMember) addMembers(pool);
+  const MonotonicTime now = Clock::now();
+  for (std::size_t skipped = 0; skipped < pool.targets.size(); ++skipped) {
+    const std::size_t node = pool.rotation.choose(now);
+    const auto silentAt = memory().silentAt(pool.targets[node].address);
+    if (std::exchange(pool.targets[node].silentAt, silentAt) == silentAt || !silentAt) return node;
+    pool.rotation.silent(node, now);
+  }
+  return pool.rotation.choose(now);
+}
+
 std::unique_ptr<http::HttpClient> Connections::take(Pool& pool, std::size_t node) const {
-  auto& idle = pool.idle[node];
+  auto& idle = pool.targets[node].idle;
   std::erase_if(idle, [now = Clock::now()](const Idle& one) { return now - one.since > kIdle; });
   if (idle.empty())
-    return std::make_unique<http::HttpClient>(addresses_[node], http::ClientTimeouts{}, pool.abort, access_);
+    return std::make_unique<http::HttpClient>(pool.targets[node].address, http::ClientTimeouts{}, pool.abort,
+                                              access_);
   auto client = std::move(idle.back().client);
   idle.pop_back();
   return client;
@@ -81,31 +129,43 @@ http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limi
   std::unique_ptr<http::HttpClient> client;
   {
     const std::lock_guard lock(pool.mutex);
-    node = pool.rotation.choose(Clock::now());
+    node = choose(pool);
     client = take(pool, node);
   }
+  const std::string address = client->address();
   client->setTimeouts(timeoutsOf(request, limit));
   try {
     http::ClientAnswer answer = sendBy(*client, request);
     const std::lock_guard lock(pool.mutex);
     if (!isFinal(answer)) pool.rotation.moveOn(node);
-    pool.idle[node].push_back({std::move(client), Clock::now()});
+    Target& target = pool.targets[node];
+    target.reportsStalls = answer.headers.find(http::kClusterHeader) != nullptr;
+    if (target.address == address) target.idle.push_back({std::move(client), Clock::now()});
     return answer;
   } catch (const http::ClientError&) {
+    if (aborted()) throw;
+    memory().recordSilence(address);
     const std::lock_guard lock(pool.mutex);
-    if (!aborted()) pool.rotation.silent(node, Clock::now());
+    pool.targets[node].silentAt = memory().silentAt(address);
+    pool.rotation.silent(node, Clock::now());
     throw;
   }
 }
 
 std::string Connections::current() {
   const std::lock_guard lock(pool_->mutex);
-  return addresses_[pool_->rotation.choose(Clock::now())];
+  return pool_->targets[pool_->rotation.choose(Clock::now())].address;
 }
 
 void Connections::moveOn() {
   const std::lock_guard lock(pool_->mutex);
   pool_->rotation.moveOn(pool_->rotation.choose(Clock::now()));
+}
+
+void Connections::afterQuietPoll() {
+  const std::lock_guard lock(pool_->mutex);
+  const std::size_t node = pool_->rotation.choose(Clock::now());
+  if (!pool_->targets[node].reportsStalls) pool_->rotation.moveOn(node);
 }
 
 void Connections::abort() {
@@ -118,7 +178,7 @@ void Connections::resume() {
   pool_->abort = std::make_shared<http::AbortSwitch>();
   aborted_ = false;
   // These clients still use the old switch.
-  for (std::vector<Idle>& idle : pool_->idle) idle.clear();
+  for (Target& target : pool_->targets) target.idle.clear();
 }
 
 void Connections::pause(Duration time) const {

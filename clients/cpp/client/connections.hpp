@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "clients/cpp/client/rotation.hpp"
-#include "http/client/http_client.hpp"
+#include "http/client/cluster_memory.hpp"
 #include "os/fork.hpp"
 
 namespace clusterkit {
@@ -25,7 +25,7 @@ struct NodeRequest {
 };
 
 using Access = std::shared_ptr<const http::ClientAccess>;
-// Validates the credentials in `options`. Call it once per client, because a token may come from a pipe.
+// Validates the credentials in `options`, and adds a ClusterMemory. Call it once per client.
 // Throws ClientError if they cannot be used.
 Access accessOf(const ClientOptions& options, const std::vector<std::string>& addresses);
 
@@ -33,10 +33,14 @@ Access accessOf(const ClientOptions& options, const std::vector<std::string>& ad
 // may use it; a request has a connection to itself while it runs. The child of a fork gets a new pool.
 class Connections {
  public:
-  // Throws ClientError if `addresses` is empty or an address is malformed.
-  Connections(const std::vector<std::string>& addresses, Access access);
+  enum class Reach : std::uint8_t { AnyMember, OnlyGiven };
 
-  std::size_t nodes() const { return addresses_.size(); }
+  // Throws ClientError if `addresses` is empty or an address is malformed.
+  Connections(const std::vector<std::string>& addresses, Access access, Reach reach = Reach::AnyMember);
+
+  // Returns the number of addresses, including those of members that the client has learned.
+  std::size_t nodes() const;
+  http::ClusterMemory& memory() const { return *access_->memory; }
   // Sends the request once to the current node, and waits at most `limit`. After a failure or a response that
   // is not final, the next request goes to another node. Throws http::ClientError if there is no response.
   http::ClientAnswer askOne(const NodeRequest& request, Duration limit);
@@ -44,6 +48,9 @@ class Connections {
   std::string current();
   // Switches to the next node although the current one responds.
   void moveOn();
+  // Call this after a long poll without news. It moves on only from an older node, which would not say that
+  // it is cut off from its cluster.
+  void afterQuietPoll();
   // Sleeps for `time`, or until abort().
   void pause(Duration time) const;
 
@@ -59,21 +66,31 @@ class Connections {
     std::unique_ptr<http::HttpClient> client;
     MonotonicTime since;
   };
+  struct Target {
+    std::string address;
+    std::vector<Idle> idle = {};
+    // This is the last ClusterMemory::silentAt() that the rotation knows of.
+    std::optional<MonotonicTime> silentAt = {};
+    bool reportsStalls = false;
+  };
   struct Pool {
-    explicit Pool(std::size_t nodes) : idle(nodes), rotation(nodes) {}
+    explicit Pool(std::size_t nodes) : rotation(nodes) {}
 
     std::shared_ptr<http::AbortSwitch> abort = std::make_shared<http::AbortSwitch>();
     // The mutex guards the members below.
     std::mutex mutex;
-    // idle[i] holds the unused connections to node i.
-    std::vector<std::vector<Idle>> idle;
+    // The given addresses come first. The list never shrinks: a new member replaces a former one.
+    std::vector<Target> targets;
     Rotation rotation;
   };
   std::unique_ptr<Pool> newPool() const;
+  void addMembers(Pool& pool) const;
+  std::size_t choose(Pool& pool) const;
   std::unique_ptr<http::HttpClient> take(Pool& pool, std::size_t node) const;
 
   const std::vector<std::string> addresses_;
   const Access access_;
+  const Reach reach_;
   std::atomic<bool> aborted_ = false;
   PerProcess<Pool> pool_;
 };

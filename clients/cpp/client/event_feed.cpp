@@ -24,11 +24,12 @@ std::string eventsTarget(const std::vector<std::string>& types) {
 MonotonicTime endOf(Duration wait) { return Clock::now() + std::clamp<Duration>(wait, 0s, 24h * 365); }
 
 http::ClientAnswer longPoll(Connections& connections, const std::string& target, MonotonicTime until,
-                            std::initializer_list<int> also) {
+                            std::initializer_list<int> also, const std::vector<http::Header>& headers) {
   const auto poll = [&] {
     const Duration wait = std::clamp<Duration>(until - Clock::now(), 0s, EventFeed::kTurn);
     const auto millis = std::chrono::ceil<std::chrono::milliseconds>(wait).count();
     return NodeRequest{.target = target + "&wait=" + std::to_string(millis) + "ms",
+                       .headers = headers,
                        .silence = wait + kAnswer};
   };
   return askAnew(connections, poll, until + kAnswer, also);
@@ -49,7 +50,7 @@ std::vector<NodeEvent> EventFeed::next(MonotonicTime until) {
       longPoll(connections_, target_ + "&since=" + std::to_string(last_.value), until, {410});
   EventPage page = read([&] { return parsePage(answer, last_); });
   last_ = page.last;
-  if (page.events.empty()) connections_.moveOn();
+  if (page.events.empty()) connections_.afterQuietPoll();
   return std::move(page.events);
 }
 

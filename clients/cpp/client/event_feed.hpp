@@ -17,14 +17,14 @@ MonotonicTime endOf(Duration wait);
 // Sends a GET that waits at the node until `until`, and for at most EventFeed::kTurn. `target` must already
 // have a query. It fails like ask().
 http::ClientAnswer longPoll(Connections& connections, const std::string& target, MonotonicTime until,
-                            std::initializer_list<int> also = {});
+                            std::initializer_list<int> also = {},
+                            const std::vector<http::Header>& headers = {});
 
 // EventFeed reads events page by page from whichever node responds. One thread uses it, but any thread may
 // call connections().abort().
 class EventFeed {
  public:
-  // One long poll lasts at most this long. Then another node is asked, because a node that is partitioned
-  // from the cluster would never report anything.
+  // One long poll lasts at most this long. That bounds the time in which a silent node is noticed.
   static constexpr Duration kTurn = std::chrono::seconds(5);
 
   // An empty `types` selects all types.

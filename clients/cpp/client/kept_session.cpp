@@ -21,13 +21,14 @@ using Clock = std::chrono::steady_clock;
 // Sleeps are short, because their clock does not advance during a suspend.
 constexpr Duration kMaxSleep = 500ms;
 
-std::string bodyFor(const LockOptions& options) {
+std::string bodyFor(const LockOptions& options, KeptSession::Purpose purpose) {
   const std::string ttl = formatDuration(options.ttl);
   JsonText json;
   // With this lock delay, a holder whose session is deleted manually has as long to stop as after a lost
   // connection.
-  json.beginObject().field("name", options.name).field("ttl", ttl).field("lock_delay", ttl).endObject();
-  return json.take();
+  json.beginObject().field("name", options.name).field("ttl", ttl);
+  if (purpose == KeptSession::Purpose::OneLock) return json.field("lock_delay", ttl).endObject().take();
+  return json.field("lock_delay", "0s").field("behavior", "delete").endObject().take();
 }
 
 bool hasLock(const http::ClientAnswer& session, LogIndex lock) {
@@ -41,8 +42,12 @@ bool hasLock(const http::ClientAnswer& session, LogIndex lock) {
 }  // namespace
 
 KeptSession::KeptSession(const std::vector<std::string>& addresses, const LockOptions& options, Access access,
-                         Duration timeout)
-    : addresses_(addresses), options_(options), access_(std::move(access)), renewals_(addresses, access_) {
+                         Duration timeout, Purpose purpose)
+    : addresses_(addresses),
+      options_(options),
+      purpose_(purpose),
+      access_(std::move(access)),
+      renewals_(addresses, access_) {
   create(endOf(timeout));
   thread_ = threadWithoutSignals([this] { keep(); });
 }
@@ -68,7 +73,7 @@ void KeptSession::create(MonotonicTime until) {
   renewedAt_ = bootNow();
   const NodeRequest request{.method = http::Method::post,
                             .target = "/v1/sessions",
-                            .body = bodyFor(options_),
+                            .body = bodyFor(options_, purpose_),
                             .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
   const http::ClientAnswer answer = ask(renewals_, request, until);
   id_ = read([&] { return JsonBody(answer.body).requiredText("id"); });
@@ -116,7 +121,7 @@ void KeptSession::keep() {
       continue;
     }
     lost_ = true;
-    const bool tells = lock_ && !ending_ && options_.onLost;
+    const bool tells = (lock_ || purpose_ == Purpose::EphemeralKeys) && !ending_ && options_.onLost;
     guard.unlock();
     if (tells) options_.onLost();
     return;

@@ -1,4 +1,4 @@
-// The session behind a Lock.
+// The session behind a Lock or an EphemeralSession.
 #pragma once
 
 #include <clusterkit/lock.hpp>
@@ -20,10 +20,12 @@ inline constexpr Duration kGoodbye = std::chrono::seconds(1);
 // session still holds its lock. Any thread may use it.
 class KeptSession {
  public:
+  enum class Purpose : std::uint8_t { OneLock, EphemeralKeys };
+
   // Creates the session within `timeout`, or throws ClientError. If the session is lost while it holds a
-  // lock, `options.onLost` is called on the renewing thread.
+  // lock or is for ephemeral keys, `options.onLost` is called on the renewing thread.
   KeptSession(const std::vector<std::string>& addresses, const LockOptions& options, Access access,
-              Duration timeout);
+              Duration timeout, Purpose purpose = Purpose::OneLock);
   // Deletes the session in the cluster, if a node responds within kGoodbye.
   ~KeptSession();
   KeptSession(const KeptSession&) = delete;
@@ -47,6 +49,7 @@ class KeptSession {
 
   const std::vector<std::string> addresses_;
   const LockOptions options_;
+  const Purpose purpose_;
   const Access access_;
   // The destructor aborts these connections.
   Connections renewals_;

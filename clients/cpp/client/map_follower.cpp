@@ -69,11 +69,12 @@ bool MapFollower::pollChanges(Duration limit) {
   if (!take(answer))
     tryAnotherNode();
   else if (position_.cursor == before)
-    nodes.moveOn();  // A node that lags has no changes either.
+    nodes.afterQuietPoll();
   return true;
 }
 
-// The feed is positioned first, so that no change is missed. The wait is limited, because some changes have no event, such as the start of a drain.
+// The feed is positioned first, so that no change is missed. The wait is limited, because some changes
+// have no event, such as the start of a drain.
 void MapFollower::pollWholeMap(Duration limit) {
   const LogIndex least = feed_.beginNow(endOf(limit));
   const http::ClientAnswer answer = ask(

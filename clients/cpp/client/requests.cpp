@@ -12,6 +12,8 @@ using Clock = std::chrono::steady_clock;
 
 // This pause follows a round in which all nodes failed. An election takes longer.
 constexpr auto kRoundPause = 50ms;
+// With an older index, a busy cluster would refuse the retry of a write that it has never seen.
+constexpr auto kMaxIndexAge = 10s;
 
 }  // namespace
 
@@ -25,6 +27,7 @@ http::ClientAnswer askAnew(Connections& connections, const std::function<NodeReq
                            MonotonicTime until, std::initializer_list<int> also) {
   NodeRequest next = request();
   Attempts attempts(next.method != http::Method::get);
+  const std::optional<LogIndex> indexBefore = connections.memory().recentIndex(kMaxIndexAge);
   for (std::size_t made = 1;; ++made) {
     Duration pause = made % connections.nodes() == 0 ? kRoundPause : 0ms;
     try {
@@ -43,6 +46,9 @@ http::ClientAnswer askAnew(Connections& connections, const std::function<NodeReq
     if (connections.aborted() || Clock::now() >= until || isVain) throw attempts.givenUp();
     connections.pause(pause);
     next = request();
+    // With this header, a cluster that has forgotten the idempotency key does not apply the write again.
+    if (indexBefore && attempts.maybeApplied())
+      next.headers.push_back({http::kIndexHeader, std::to_string(indexBefore->value)});
   }
 }
 

@@ -15,6 +15,8 @@ class Rotation {
   // `nodes` must be at least 1.
   explicit Rotation(std::size_t nodes) : restsUntil_(nodes) {}
 
+  // Appends a node.
+  void add() { restsUntil_.emplace_back(); }
   std::size_t choose(MonotonicTime now);
   // Records that `node` did not respond, and moves on.
   void silent(std::size_t node, MonotonicTime now);

@@ -92,7 +92,8 @@ struct Services::Parts {
       : Parts(addresses, chosen, accessOf(chosen, addresses)) {}
   Parts(const std::vector<std::string>& addresses, const ClientOptions& chosen, const Access& access)
       : options(chosen),
-        home({addresses.begin(), addresses.begin() + (addresses.empty() ? 0 : 1)}, access),
+        home({addresses.begin(), addresses.begin() + (addresses.empty() ? 0 : 1)}, access,
+             Connections::Reach::OnlyGiven),
         all(addresses, access) {}
 
   http::ClientAnswer change(NodeRequest request, std::initializer_list<int> also = {}) {

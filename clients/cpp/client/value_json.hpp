@@ -12,8 +12,14 @@
 
 namespace clusterkit {
 
+// Text with many escapes is also sent in Base64, so that a transaction within the limits for keys and values
+// fits into the limit for its body.
 inline JsonText& writeValueBytes(JsonText& json, std::string_view bytes) {
-  return isUtf8(bytes) ? json.field("value", bytes) : json.field("value_base64", toBase64(bytes));
+  if (isUtf8(bytes)) {
+    const std::string text = JsonText().string(bytes).take();
+    if (text.size() <= bytes.size() / 3 * 4 + 64) return json.key("value").raw(text);
+  }
+  return json.field("value_base64", toBase64(bytes));
 }
 
 // Returns nothing if the object has no value. Throws JsonError if the value is malformed.

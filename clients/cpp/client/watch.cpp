@@ -11,6 +11,7 @@
 #include "clients/cpp/client/event_feed.hpp"
 #include "clients/cpp/client/requests.hpp"
 #include "clients/cpp/client/value_json.hpp"
+#include "http/common/client_headers.hpp"
 #include "http/common/query.hpp"
 #include "os/fork.hpp"
 
@@ -32,7 +33,8 @@ WatchedChange parseChange(const JsonBody& json) {
           .key = json.text("key").value_or(""),
           .bytes = parseValueBytes(json).value_or(""),
           .version = json.number("version").value_or(0),
-          .expired = json.flag("expired").value_or(false)};
+          .expired = json.flag("expired").value_or(false),
+          .cursor = json.text("cursor").value_or("")};
 }
 
 }  // namespace
@@ -44,9 +46,14 @@ void WatchedChange::applyTo(std::map<std::string, std::string>& values) const {
 }
 
 struct Watch::Parts {
-  Parts(const std::vector<std::string>& addresses, const std::string& query, const ClientOptions& client)
-      : connections(addresses, accessOf(client, addresses)), target("/v1/watch?" + query) {
-    take(ask(connections, {.target = target + "&wait=0s"}, endOf(client.timeout)));
+  Parts(const std::vector<std::string>& addresses, const std::string& query, const ClientOptions& client,
+        const std::string& from)
+      : connections(addresses, accessOf(client, addresses)),
+        target("/v1/watch?" + query),
+        synced(!from.empty()) {
+    const std::string start = from.empty() ? "" : "&cursor=" + http::percentEncode(from);
+    take(
+        ask(connections, {.target = target + start + "&wait=0s", .headers = headers}, endOf(client.timeout)));
   }
 
   void take(const http::ClientAnswer& answer) {
@@ -58,28 +65,35 @@ struct Watch::Parts {
     });
     const ForkGuard whole;
     cursor = std::move(next);
+    for (const WatchedChange& change : changes)
+      synced =
+          change.kind == WatchedChange::Kind::Synced || (synced && change.kind != WatchedChange::Kind::Reset);
+    // An older node marks no change, but its responses also end with a whole transaction.
+    if (synced && !changes.empty()) changes.back().cursor = cursor;
     std::move(changes.begin(), changes.end(), std::back_inserter(untold));
   }
 
   void poll(MonotonicTime until) {
-    take(longPoll(connections, target + "&cursor=" + http::percentEncode(cursor), until));
-    if (untold.empty()) connections.moveOn();  // A partitioned node would have no news either.
+    take(longPoll(connections, target + "&cursor=" + http::percentEncode(cursor), until, {}, headers));
+    if (untold.empty()) connections.afterQuietPoll();
   }
 
   Connections connections;
   const std::string target;
+  const std::vector<http::Header> headers = {{http::kCursorsHeader, "true"}};
+  bool synced;
   std::string cursor;  // The cursor points past the changes in `untold`.
   std::deque<WatchedChange> untold;
 };
 
 Watch Watch::ofKey(const std::vector<std::string>& addresses, const std::string& key,
-                   const ClientOptions& client) {
-  return Watch(std::make_unique<Parts>(addresses, "key=" + http::percentEncode(key), client));
+                   const ClientOptions& client, const std::string& cursor) {
+  return Watch(std::make_unique<Parts>(addresses, "key=" + http::percentEncode(key), client, cursor));
 }
 
 Watch Watch::ofPrefix(const std::vector<std::string>& addresses, const std::string& prefix,
-                      const ClientOptions& client) {
-  return Watch(std::make_unique<Parts>(addresses, "prefix=" + http::percentEncode(prefix), client));
+                      const ClientOptions& client, const std::string& cursor) {
+  return Watch(std::make_unique<Parts>(addresses, "prefix=" + http::percentEncode(prefix), client, cursor));
 }
 
 Watch::Watch(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}

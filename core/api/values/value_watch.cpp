@@ -55,10 +55,12 @@ ValueWatch::ValueWatch(ValueHistory& history, EventLines& items, WatchedKeys key
       cursor_(std::move(cursor)),
       interest_(history.follow(keys_)) {}
 
-ValueWatch::Stop ValueWatch::advance(const ClusterState& state, std::size_t bytes, const Take& take) {
+ValueWatch::Stop ValueWatch::advance(const ClusterState& state, std::size_t bytes, const Take& take,
+                                     std::uint64_t oldCopy) {
+  const ClusterId history = historyIdOf(state, oldCopy);
   Turn turn{state, take, bytes};
-  if (cursor_.cluster != state.facts->id || !giveChanges(turn)) {
-    cursor_ = {state.facts->id, turn.newest(), false, {}};
+  if (cursor_.cluster != history || !giveChanges(turn)) {
+    cursor_ = {history, turn.newest(), false, {}};
     turn.give("reset", itemOf("reset").endObject().take());
   }
   // If the cursor is not at the newest event, this node lags behind it, or its history is about to get the
@@ -79,7 +81,10 @@ bool ValueWatch::giveChanges(Turn& turn) {
     // All bytes are found before any change is sent, so that no watcher gets half a transaction.
     for (auto& kept : reading.changes)
       if (!completeBytes(kept.change, turn.state)) return false;
-    for (auto& [seq, change] : reading.changes) {
+    for (std::size_t i = 0; i < reading.changes.size(); ++i) {
+      auto& [seq, change] = reading.changes[i];
+      insideCommand_ =
+          i + 1 < reading.changes.size() && reading.changes[i + 1].change.version == change.version;
       const std::string_view word = toString(change.kind);
       ClusterEvent event;
       event.seq = cursor_.last = seq;

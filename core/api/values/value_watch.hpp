@@ -18,6 +18,12 @@ namespace clusterkit::http {
 // Returns the watch item for a `value_change` event. The event must carry the value's bytes.
 std::string changeItem(const ClusterEvent& event);
 
+// Returns WatchCursor::cluster for this state. An old copy of a data directory uses event numbers a second
+// time, so it counts as another cluster.
+inline ClusterId historyIdOf(const ClusterState& state, std::uint64_t oldCopy) {
+  return ClusterId(state.facts->id.value ^ oldCopy);
+}
+
 // One watcher's progress. Use it only on the HTTP loop.
 class ValueWatch {
  public:
@@ -29,7 +35,12 @@ class ValueWatch {
   using Take = std::function<void(std::string_view change, Body json)>;
   // Passes about `bytes` of items to `take`, in order. The changes of one command are never split. Returns
   // Midway if `bytes` are used up, in which case more items may be ready.
-  Stop advance(const ClusterState& state, std::size_t bytes, const Take& take);
+  // `oldCopy` is Lineage::oldCopy; the watch begins again when that changes.
+  Stop advance(const ClusterState& state, std::size_t bytes, const Take& take, std::uint64_t oldCopy = 0);
+
+  // During a call of `take`, returns true if the watcher's keys after this item are a state that the cluster
+  // has had: the item is `synced`, or the last change of a later command.
+  bool isConsistent() const { return cursor_.synced && !insideCommand_; }
 
   std::string cursor() const { return textOf(cursor_, keys_); }
 
@@ -42,6 +53,7 @@ class ValueWatch {
   EventLines& items_;
   WatchedKeys keys_;
   WatchCursor cursor_;
+  bool insideCommand_ = false;
   std::shared_ptr<ValueHistory::Interest> interest_;
 };
 

@@ -3,12 +3,14 @@
 #include <utility>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/cluster_identity.hpp"
 #include "api/common/request_fields.hpp"
 #include "api/common/stalled_node.hpp"
 #include "api/common/stream_authorization.hpp"
 #include "api/values/routes.hpp"
 #include "api/values/value_json.hpp"
 #include "api/values/value_watch.hpp"
+#include "http/common/client_headers.hpp"
 #include "http/server/accept.hpp"
 #include "http/server/ended_stream.hpp"
 
@@ -20,16 +22,19 @@ constexpr std::size_t kWatchPageBytes = 1024 * 1024;
 
 class WatchPoll final : public LongPoll {
  public:
-  WatchPoll(const Cluster& api, ValueWatch watch, StreamAuthorization permit)
-      : api_(api), watch_(std::move(watch)), permit_(std::move(permit)) {}
+  WatchPoll(const Cluster& api, ValueWatch watch, StreamAuthorization permit, bool withCursors)
+      : api_(api), watch_(std::move(watch)), permit_(std::move(permit)), withCursors_(withCursors) {}
 
   std::optional<Response> look() override {
     const auto state = api_.reader.state();
     permit_.require(*state);
     std::string items;
-    watch_.advance(*state, kWatchPageBytes, [&items](std::string_view, const Body& json) {
+    const auto take = [this, &items](std::string_view, const Body& json) {
       items.append(items.empty() ? "" : ",").append(json.view());
-    });
+      if (withCursors_ && watch_.isConsistent())
+        items.insert(items.size() - 1, R"(,"cursor":")" + watch_.cursor() + '"');
+    };
+    watch_.advance(*state, kWatchPageBytes, take, api_.local.lineage().oldCopy);
     if (!items.empty()) return respond(*state, items);
     requireNotStalled(api_);
     return std::nullopt;
@@ -51,6 +56,7 @@ class WatchPoll final : public LongPoll {
   const Cluster& api_;
   ValueWatch watch_;
   const StreamAuthorization permit_;
+  const bool withCursors_;
 };
 
 // Each item has the cursor as its id, so a browser resumes by itself.
@@ -62,12 +68,12 @@ class WatchStream final : public StreamSource {
   Next take(OutputQueue& out) override {
     const auto state = api_.reader.state();
     if (!permit_.holds(*state)) return end(out, "not_allowed");
-    const ValueWatch::Stop stop =
-        watch_.advance(*state, kStreamPiece, [&](std::string_view change, Body json) {
-          out.write("id: " + watch_.cursor() + "\nevent: " + std::string(change) + "\ndata: ");
-          out.append(std::move(json));
-          out.write("\n\n");
-        });
+    const auto write = [&](std::string_view change, Body json) {
+      out.write("id: " + watch_.cursor() + "\nevent: " + std::string(change) + "\ndata: ");
+      out.append(std::move(json));
+      out.write("\n\n");
+    };
+    const ValueWatch::Stop stop = watch_.advance(*state, kStreamPiece, write, api_.local.lineage().oldCopy);
     if (stop != ValueWatch::Stop::AtEnd) return Next::More;
     return api_.local.isStalled() ? end(out, kStalledReason) : Next::Later;
   }
@@ -100,6 +106,8 @@ struct WatchRequest {
   StreamAuthorization permit;
   MonotonicTime deadline;
   bool streams = false;
+  bool withCursors = false;
+  bool reportsOldCopy = false;
 };
 
 class WatchHandler {
@@ -112,6 +120,7 @@ class WatchHandler {
 
  private:
   void watch(Call& call);
+  void beginAfterBarrier(Responder& responder, WatchRequest request);
   void begin(Responder& responder, const WatchRequest& request);
 
   const Cluster& api_;
@@ -125,29 +134,42 @@ void WatchHandler::watch(Call& call) {
                        {},
                        StreamAuthorization(call, *state),
                        std::chrono::steady_clock::now() + waitIn(query, kWatchWait),
-                       asksFor(call.request, kEventStream)};
+                       asksFor(call.request, kEventStream),
+                       call.request.headers.find(kCursorsHeader) != nullptr};
   // A browser reconnects to its original URL, and sends its position in a header.
   const std::string* resumed = request.streams ? call.request.headers.find("Last-Event-ID") : nullptr;
   const std::string cursor = resumed != nullptr ? *resumed : query.text("cursor").value_or("");
   if (!cursor.empty()) request.cursor = parseWatchCursor(cursor, request.keys);
   if (request.streams && !state->exists()) return call.responder.respond(endedStream("starting"));
   requireCluster(*state);
-  if (request.cursor.cluster == state->facts->id) return begin(call.responder, request);
-  // This watch begins with `reset`. It needs a barrier, because this node may lag, or be left over from
+  if (request.cursor.cluster == historyIdOf(*state, api_.local.lineage().oldCopy) &&
+      request.cursor.last < state->nextEvent)
+    return begin(call.responder, request);
+  // This watch may begin with `reset`. It needs a barrier, because this node may lag, or be left over from
   // before a restore.
+  request.reportsOldCopy = mayReportOldCopy(api_, call);
   auto responder = std::make_shared<Responder>(std::move(call.responder));
   api_.proposer.readBarrier(clusterDeadline(), [this, responder, request](Answer<LogIndex> point) {
-    if (point) return responder->resume([this, request](Responder& to) { begin(to, request); });
+    if (point) return responder->resume([this, request](Responder& to) { beginAfterBarrier(to, request); });
     if (request.streams) return responder->respond(endedStream("no_leader"));
     responder->fail(errorOf(point.failure()));
   });
 }
 
+// A cursor that is still ahead has seen changes which the cluster has lost.
+void WatchHandler::beginAfterBarrier(Responder& responder, WatchRequest request) {
+  if (const auto state = api_.reader.state(); request.cursor.last >= state->nextEvent) {
+    if (request.reportsOldCopy && request.cursor.cluster == state->facts->id) api_.local.reportOldCopy();
+    request.cursor = {};
+  }
+  begin(responder, request);
+}
+
 void WatchHandler::begin(Responder& responder, const WatchRequest& request) {
   ValueWatch watch(api_.reader.valueHistory(), items_, request.keys, request.cursor);
   if (!request.streams)
-    return responder.poll(request.deadline,
-                          std::make_unique<WatchPoll>(api_, std::move(watch), request.permit));
+    return responder.poll(request.deadline, std::make_unique<WatchPoll>(api_, std::move(watch),
+                                                                        request.permit, request.withCursors));
   Response head;
   head.contentType = kEventStream;
   head.body = Body("retry: 1000\n\n");

@@ -173,6 +173,8 @@ class Results {
 }  // namespace
 
 std::vector<Operation> parseOperations(const std::string& body) try {
+  if (const std::string place = findJsonSyntaxError(body); !place.empty())
+    throw JsonError("the body is not valid JSON: " + place);
   const RequestFields wrapped("{\"body\":" + body + "}");
   wrapped.allowOnly("body");
   const std::vector<RequestFields> list = wrapped.objects("body");

@@ -7,7 +7,9 @@
 #include "base/text.hpp"
 #include "http/client/checked_access.hpp"
 #include "http/client/client_connection.hpp"
+#include "http/client/cluster_memory.hpp"
 #include "http/client/node_url.hpp"
+#include "http/common/client_headers.hpp"
 #include "http/common/query.hpp"
 #include "net/connecting.hpp"
 #include "net/resolver.hpp"
@@ -45,6 +47,12 @@ std::string tokenOf(const ClientAccess& access) {
   } catch (const std::runtime_error& error) {
     throw ClientError(ClientError::Reached::No, error.what());
   }
+}
+
+// Returns true if a proxy that normalizes paths might change this one.
+bool mayBeNormalized(const std::string& path) {
+  return path.find('%') != std::string::npos || path.find("/.") != std::string::npos ||
+         path.find("//") != std::string::npos;
 }
 
 // `reached` holds unless TLS says that the server has acted on nothing.
@@ -178,6 +186,10 @@ ClientAnswer HttpClient::send(Method method, const std::string& target, const st
   }
   const std::string token = access_ ? tokenOf(*access_) : "";
   if (!token.empty()) unlessGiven("Authorization", "Bearer " + token);
+  if (const std::string path = target.substr(0, target.find('?')); mayBeNormalized(path))
+    unlessGiven(kPathHeader, path);
+  ClusterMemory* const memory = access_ ? access_->memory.get() : nullptr;
+  if (memory != nullptr) memory->addHeaders(all);
   const std::string request = requestBytes(nameOf(method), session_->server.path + target, all, body);
 
   const WaitLimits limits{WaitLimits::Clock::now() + session_->timeouts.whole, "no complete response in time",
@@ -187,7 +199,9 @@ ClientAnswer HttpClient::send(Method method, const std::string& target, const st
     const bool mayRepeat = connection && method == Method::get;
     if (!connection) connection = session_->connect(address_, limits);
     try {
-      return session_->exchange(std::move(connection), request, into, limits);
+      ClientAnswer answer = session_->exchange(std::move(connection), request, into, limits);
+      if (memory != nullptr) memory->recordResponse(address_, answer);
+      return answer;
     } catch (const ExchangeError& error) {
       if (!mayRepeat || error.cause() == ExchangeError::Cause::TimedOut)
         throw clientErrorOf(error, address_, ClientError::Reached::Possibly);

@@ -12,6 +12,7 @@
 
 #include "base/text.hpp"
 #include "http/parser/head_checks.hpp"
+#include "http/parser/original_path.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -242,7 +243,8 @@ class RequestParser::Beast {
     if (collector_->chunked() != framing_.chunked || length.value_or(0) != framing_.length) {
       return Error{ErrorCode::invalid, "the length of the body is ambiguous", Applied::no};
     }
-    return splitTarget(target_, request_);
+    if (auto error = splitTarget(target_, request_)) return error;
+    return restoreOriginalPath(request_);
   }
 
   Step feedBody(std::string_view input) {

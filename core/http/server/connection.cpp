@@ -25,6 +25,7 @@ Connection::Connection(std::uint64_t id, const Poco::Net::StreamSocket& socket,
       writeDeadline_(MonotonicTime::max()) {}
 
 Connection::~Connection() {
+  endWaiting();
   accountBody(0);
   setBodyWait(BodyWait::none);
   // Not in the middle of an answer, which would look whole.
@@ -141,6 +142,7 @@ void Connection::endRequest(MonotonicTime now) {
   ++serial_;  // whatever still comes for this request is late
   poll_.reset();
   stream_.reset();
+  endWaiting();
   offloaded_.reset();
   writeSlot_.reset();
   awaitsAdmission_ = false;

@@ -79,7 +79,7 @@ class Connection {
   bool wantsResume() const;  // complete requests may be waiting in our own buffer, or a stream has more
   bool waits() const { return poll_ != nullptr || stream_ != nullptr; }  // for a signal
   bool idle() const { return listens() && !inRequest() && output_.empty(); }
-  bool readingRequest() const { return listens() && inRequest(); }
+  bool readingRequest() const { return listens() && inRequest() && !awaitsAdmission_; }
   MonotonicTime deadline() const;
   MonotonicTime activeSince() const { return activeSince_; }  // when it became idle, or its request began
 
@@ -131,8 +131,10 @@ class Connection {
   bool claim(const Bytes& bytes, MonotonicTime now);
   void yieldIfStalled(MonotonicTime now);
   void writeBody(Body body);
-  void writeHead(const Response& response, Framing framing);
+  void writeHead(Response& response, Framing framing);
   void endRequest(MonotonicTime now);
+  bool beginWaiting();
+  void endWaiting();
   void beginPoll(PollBegin begin, MonotonicTime now);
   void lookAgain(MonotonicTime now);
   void giveUpPoll(MonotonicTime now);
@@ -173,6 +175,7 @@ class Connection {
   bool stopping_ = false;
   bool heldBack_ = false;
   bool urgent_ = false;
+  bool countsAsWaiting_ = false;  // see ServerLoad::waiting
   bool awaitsAdmission_ = false;  // see RequestHandler::tryAdmit()
   BodyWait bodyWait_ = BodyWait::none;
   bool starved_ = false;  // the parser cannot go on with what is in input_

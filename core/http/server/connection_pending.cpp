@@ -6,8 +6,10 @@
 
 #include <algorithm>
 #include <system_error>
+#include <utility>
 
 #include "http/server/connection.hpp"
+#include "http/server/ended_stream.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -18,6 +20,8 @@ constexpr std::size_t kMaxOffloaded = 65'536;  // includes the work of clients t
 constexpr std::chrono::seconds kHalfCloseTime{1};
 // A connection over the limit occupies one of the few descriptors that probes and other renewals need.
 constexpr std::chrono::milliseconds kMaxPollOverLimit{100};
+// One in this many connections is kept free of polls and streams, so that watchers can still write.
+constexpr std::size_t kConnectionsPerReserved = 64;
 
 // Asks a poll for its answer; what it throws is an answer too.
 template <class Ask>
@@ -48,6 +52,21 @@ void Connection::feedStream(MonotonicTime now) {
   if (stream_ && output_.empty()) continueStream(now);
 }
 
+// Returns false if this request may not wait, because it would occupy a reserved connection.
+bool Connection::beginWaiting() {
+  if (std::exchange(countsAsWaiting_, true)) return true;
+  const ConnectionCounts::Connections waiting = environment_.load.waiting.enter(source_);
+  const auto fits = [](std::size_t count, std::size_t limit) {
+    return count <= limit - limit / kConnectionsPerReserved;
+  };
+  return urgent_ || (fits(waiting.all, environment_.options.maxConnections) &&
+                     fits(waiting.ofSource, environment_.options.maxConnectionsPerSource));
+}
+
+void Connection::endWaiting() {
+  if (std::exchange(countsAsWaiting_, false)) environment_.load.waiting.leave(source_);
+}
+
 void Connection::beginPoll(PollBegin begin, MonotonicTime now) {
   poll_ = std::move(begin.poll);
   offloaded_.reset();
@@ -55,6 +74,14 @@ void Connection::beginPoll(PollBegin begin, MonotonicTime now) {
   lookAgain(now);
   const bool wait = begin.deadline > now && !inputEnded_ && !stopping_ && request_.method != Method::head;
   if (poll_ && !wait) giveUpPoll(now);
+  if (!poll_ || beginWaiting()) return;
+  // The poll has looked once, so a client that keeps retrying still gets every change.
+  Response refusal = environment_.handler.errors()(
+      {ErrorCode::tooManyRequests,
+       "too many requests are waiting; watch a prefix instead of many keys, or raise http.max_connections "
+       "and http.max_connections_per_source"});
+  refusal.close = true;
+  answer(std::move(refusal), now);
 }
 
 void Connection::lookAgain(MonotonicTime now) {
@@ -112,6 +139,8 @@ void Connection::beginStream(StreamBegin begin, MonotonicTime now) {
     return;
   }
   keepAlive_ = false;
+  if (begin.head.contentType == kEventStream && !beginWaiting())
+    return answer(endedStream("too_many_connections"), now);
   writeHead(begin.head, Framing::untilClose);
   if (request_.method == Method::head) return endRequest(now);
   output_.append(std::move(begin.head.body));

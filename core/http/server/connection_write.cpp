@@ -53,7 +53,8 @@ void Connection::writeBody(Body body) {
   output_.share(std::move(bytes));
 }
 
-void Connection::writeHead(const Response& response, Framing framing) {
+void Connection::writeHead(Response& response, Framing framing) {
+  environment_.handler.addHeaders(request_, response);
   const HeadOptions options{framing, keepAlive_, request_.http11, environment_.handler.position(),
                             environment_.date.at(environment_.clock(nullptr))};
   output_.writeWith([&](std::string& out) { appendHead(out, response, options); });

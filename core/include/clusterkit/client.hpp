@@ -36,7 +36,7 @@ class ClientError : public std::runtime_error {
   //   "unreachable"  no node responded
   //   "bad_answer"   the response came from a program other than a node
   //   "bad_address"  an address is invalid
-  //   "bad_access"   a file named in ClientOptions cannot be used
+  //   "bad_access"   a file or the cluster id in ClientOptions cannot be used
   //   "forked"       the object belongs to the parent process
   const std::string& code() const { return code_; }
   Applied applied() const { return applied_; }  // always No for a read
@@ -60,6 +60,13 @@ struct ClientOptions {
   std::string authorities = {};
   // The client certificate and its private key, for nodes that require one.
   std::string certificate = {}, key = {};
+  // The id of the cluster, as `clusterkit status` shows it. Nodes of other clusters refuse the client with
+  // "wrong_cluster". If empty, each object keeps to the first cluster that responds to it. With "any", it
+  // uses whichever cluster is at its addresses.
+  std::string clusterId = {};
+  // Also uses the addresses that the cluster's members advertise, so that the client keeps working when all
+  // nodes are replaced. Leave it off if the nodes can only be reached through a proxy.
+  bool followMembers = false;
 };
 
 // Identifies the grant or lock on which a fenced write depends. Get it from Grant::fence() (worker.hpp) or
@@ -83,6 +90,10 @@ class Client {
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
+
+  // Returns the id of the client's cluster, or an empty string before the first response. Pass it as
+  // ClientOptions::clusterId to the locks, watches and workers that you create later.
+  std::string clusterId() const;
 
   // These functions read the cached cluster map. The first call fetches the map and starts a thread that
   // follows the map's changes. Later calls send no request, and use the last known map while no node

@@ -30,6 +30,9 @@ struct WatchedChange {
   std::string key, bytes;
   std::uint64_t version = 0;
   bool expired = false;  // the key was deleted because its TTL expired
+  // This is set on Synced and on the last change of each transaction, and empty otherwise. When it is set,
+  // the changes so far add up to a state that the cluster has had, and a new Watch can resume from here.
+  std::string cursor = {};
 
   // Applies this change to `values`, the caller's copy of the watched keys.
   void applyTo(std::map<std::string, std::string>& values) const;
@@ -39,11 +42,13 @@ struct WatchedChange {
 // continues from the parent's position.
 class Watch {
  public:
-  // Both functions request the initial values, and throw ClientError if that fails.
+  // Both functions request the initial values, and throw ClientError if that fails. With the
+  // `cursor` of a change from a watch of the same keys, the watch continues after that change instead, or
+  // begins with Reset if the cluster no longer has the changes since.
   static Watch ofKey(const std::vector<std::string>& addresses, const std::string& key,
-                     const ClientOptions& client = {});
+                     const ClientOptions& client = {}, const std::string& cursor = {});
   static Watch ofPrefix(const std::vector<std::string>& addresses, const std::string& prefix,
-                        const ClientOptions& client = {});
+                        const ClientOptions& client = {}, const std::string& cursor = {});
   ~Watch();
   Watch(Watch&& other) noexcept;
   Watch& operator=(Watch&& other) noexcept;

@@ -59,6 +59,8 @@ TEST(ExportFormat, NamesTheEntryThatIsWrong) {
   EXPECT_EQ(problemOfExport(R"([{"key":"a","value":""},{"key":"b","value":"*"}])"),
             "file, entry 2: the value of 'b' is not valid Base64");
   EXPECT_THAT(problemOfExport(R"([{"key":"a","value":"","ttl":"soon"}])"), HasSubstr("ttl 'soon'"));
+  EXPECT_THAT(problemOfExport(R"([{"key":"a","value":"","ttl":"0s"}])"), HasSubstr("1ms to 8760h"));
+  EXPECT_THAT(problemOfExport(R"([{"key":"a"} {}])"), HasSubstr("line 1, column 14"));
   for (const char* text : {"", "{}", "[1]", "[{\"key\":\"a\",\"value\":\"\"}"})
     EXPECT_THAT(problemOfExport(text), StartsWith("file is no export")) << text;
 }

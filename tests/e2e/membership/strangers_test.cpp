@@ -22,6 +22,9 @@ TEST(Strangers, AFounderThatLostItsFolderIsNoSecondClusterInSilence) {
   EXPECT_EQ(founder.get("/ready").status, 503);
   EXPECT_THAT(founder.get("/v1/status").body, HasSubstr("name that address in cluster.seeds"));
   EXPECT_THAT(founder.log(), HasSubstr("error stranger"));
+  const HttpAnswer grants = founder.send({"POST", "/v1/groups/g/workers/w", R"({"run":"1","partitions":1})"});
+  EXPECT_THAT(grants.body, HasSubstr("wrong_cluster"));
+  EXPECT_FALSE(grants.headers.contains("x-clusterkit-cluster"));
   for (const std::size_t other : {2u, 3u}) {
     TestNode& node = cluster.node(other);
     ASSERT_TRUE(eventually(

@@ -38,6 +38,19 @@ std::string codeOf(Call call) {
   return "";
 }
 
+TEST(ClientAccess, RepeatsAWriteOfUnknownOutcomeWithTheIndexFromBefore) {
+  const AnsweringServer node([count = 0](const http::Request&) mutable {
+    return ++count == 2 ? http::errorResponse({http::ErrorCode::timeout, "late", http::Applied::unknown})
+                        : stored();
+  });
+  Client client({node.address()});
+  client.setData("a", "1");
+  client.setData("a", "2");
+  const std::vector<http::Request> asked = node.asked();
+  EXPECT_EQ(asked.at(1).headers.find(http::kIndexHeader), nullptr);
+  EXPECT_THAT(asked.at(2).headers.find(http::kIndexHeader), testing::Pointee(std::string("42")));
+}
+
 TEST(ClientAccess, ShowsTheTokenThatItsFileHasNow) {
   const AnsweringServer node(stored);
   const test::TempDir folder;

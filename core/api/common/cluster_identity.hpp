@@ -1,0 +1,28 @@
+// Keeps a client from using another cluster than the one that it knows, or an older state of that cluster.
+// A client names its cluster and the highest index that it has seen (http/common/client_headers.hpp). The
+// functions may be called on any thread.
+#pragma once
+
+#include "api/common/backends.hpp"
+#include "api/common/router.hpp"
+
+namespace clusterkit::http {
+
+// Throws RequestError 503 "wrong_cluster" if the request names another cluster or a generation that has
+// replaced this node's, or if it uses the data of a node that is a second cluster. Throws 400 for a malformed
+// header. Call it before authentication, because the client must try another node instead of giving up.
+void requireExpectedCluster(const Cluster& api, const Route& route, const Request& head);
+
+// Returns true if the client has seen an index that this node, the only one of its cluster, has not applied.
+// After a read barrier, that shows that the node has lost writes.
+bool isClientAhead(const Cluster& api, const Request& request);
+
+// Returns true if this caller's word is enough for LocalNode::reportOldCopy(). With authentication, that
+// takes a request which needs write permission, so that a reader cannot stop the grants.
+bool mayReportOldCopy(const Cluster& api, const Call& call);
+
+// Adds the cluster's id, unless clients should not bind themselves to this node's cluster. With
+// `listsMembers`, it also adds the addresses of some live nodes.
+void addClusterHeaders(const Cluster& api, bool listsMembers, Response& response);
+
+}  // namespace clusterkit::http

@@ -1,0 +1,21 @@
+// The headers with which clients and nodes make sure that they mean the same cluster and the same path.
+// docs/reference/http.md specifies them.
+#pragma once
+
+#include <cstddef>
+
+namespace clusterkit::http {
+
+// In a response, this is the id of the node's cluster. In a request, it is the id that the client expects.
+inline constexpr const char* kClusterHeader = "X-ClusterKit-Cluster";
+// This is the highest log index that the client has seen under that id.
+inline constexpr const char* kSeenIndexHeader = "X-ClusterKit-Seen-Index";
+// A request with this header gets the addresses of up to kMaxListedMembers live nodes in the same header.
+inline constexpr const char* kMembersHeader = "X-ClusterKit-Members";
+inline constexpr std::size_t kMaxListedMembers = 8;
+// This is the path as the client has sent it, without the prefix of a proxy.
+inline constexpr const char* kPathHeader = "X-ClusterKit-Path";
+// A watch with this header gets a cursor in each item after which the watcher's keys are consistent.
+inline constexpr const char* kCursorsHeader = "X-ClusterKit-Cursors";
+
+}  // namespace clusterkit::http
