@@ -13,6 +13,13 @@ clusterkit_bench(lookup_bench SOURCES lookup_bench.cpp LINK clusterkit_placement
 clusterkit_bench(plan_bench SOURCES plan_bench.cpp LINK clusterkit_placement)
 clusterkit_bench(apply_bench SOURCES apply_bench.cpp LINK clusterkit_state)
 
+# The application store for rebalance.py.
+find_package(Poco REQUIRED COMPONENTS Net)
+add_executable(memory_store memory_store.cpp)
+target_include_directories(memory_store SYSTEM PRIVATE ${CMAKE_SOURCE_DIR}/examples)
+target_link_libraries(memory_store PRIVATE ClusterKit::node clusterkit_warnings Poco::Net)
+add_dependencies(memory_store clusterkitd plugins)
+
 # Drives the plugin's file as the contract suite does.
 set(contract ${CMAKE_SOURCE_DIR}/tests/contract)
 clusterkit_bench(store_bench

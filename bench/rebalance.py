@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Rebalances with real nodes: their duration, a client's traffic, and the spread of a failover.
 
-python3 bench/rebalance.py [--build build/release] [--nodes N] [--partitions P]... [--turns] [--only CASE]...
+python3 bench/rebalance.py [--build build/bench] [--nodes N] [--partitions P]... [--turns] [--only CASE]...
 
 README.md describes the cases and their default sizes.
 """
@@ -34,6 +34,8 @@ class Cluster:
     def __init__(self, options: argparse.Namespace, partitions: int) -> None:
         self.partitions, self.timeout = partitions, options.timeout
         self.nodes = Nodes(0, options.build, False, False, False, {"cluster.partition_count": str(partitions)})
+        python_store = [sys.executable, str(PYTHON_CLIENT / "examples/store.py")]
+        self.store_command = python_store if options.python else [f"{options.build}/bin/memory_store"]
         self.stores: list[subprocess.Popen[bytes]] = []
 
     def stop(self, keep: bool) -> None:
@@ -64,7 +66,7 @@ class Cluster:
         self.wait("the map is even", self.is_even)
 
     def start_store(self, node: int, port: int) -> None:
-        command = [sys.executable, str(PYTHON_CLIENT / "examples/store.py"), f"127.0.0.1:{node}", f"127.0.0.1:{port}"]
+        command = [*self.store_command, f"127.0.0.1:{node}", f"127.0.0.1:{port}"]
         environment = {**os.environ, "PYTHONPATH": str(PYTHON_CLIENT / "src")}
         with open(f"{self.nodes.folder}/store-{port}.log", "wb") as log:
             self.stores.append(subprocess.Popen(command, env=environment, stdout=log, stderr=log))
@@ -161,16 +163,20 @@ def measure(case: str, count: int, partitions: int, options: argparse.Namespace)
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--build", default="build/release", help="a build or an installation, with bin/clusterkitd")
+    parser.add_argument("--build", default="build/bench", help="a build or an installation, with bin/clusterkitd")
     parser.add_argument("--only", choices=CASES, action="append", help="run this case; may be repeated")
     parser.add_argument("--nodes", type=int, help="the final number of nodes")
     parser.add_argument("--partitions", type=int, action="append", help="the number of partitions; may be repeated")
     parser.add_argument("--timeout", type=float, default=900, help="the limit for one rebalance, in seconds")
     parser.add_argument("--turns", action="store_true", help="measure the longest turn of a node loop; needs perf")
+    parser.add_argument("--python", action="store_true", help="use the Python example store, not bin/memory_store")
     parser.add_argument("--keep", action="store_true", help="keep logs and data")
     options = parser.parse_args()
     if not os.access(f"{options.build}/bin/clusterkitd", os.X_OK):
         parser.error(f"--build {options.build}: there is no bin/clusterkitd")
+    needs_store = "stores" in (options.only or CASES) and not options.python
+    if needs_store and not os.access(f"{options.build}/bin/memory_store", os.X_OK):
+        parser.error(f"--build {options.build}: there is no bin/memory_store; build that target, or pass --python")
     if options.nodes is not None and options.nodes < 3:
         parser.error(f"--nodes {options.nodes}: must be at least 3")
     if options.turns and not shutil.which("perf"):

@@ -61,6 +61,7 @@ class Handler(BaseHTTPRequestHandler):
     """GET, PUT and DELETE of /keys/KEY. A client whose key is at another server is sent there."""
 
     protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True  # Otherwise each body waits 40 ms for the ACK of its headers.
     table: Table
     store: ShardedStore
 
@@ -93,6 +94,9 @@ class Handler(BaseHTTPRequestHandler):
         except clusterkit.ClusterKitError as error:
             self.respond(503, str(error).encode())
 
+    def log_request(self, code: int | str = "-", size: int | str = "-") -> None:
+        """Logs nothing, because every write and every copy makes several requests."""
+
     def respond(self, status: int, body: bytes, **headers: str) -> None:
         self.send_response(status)
         for name, value in (headers | {"Content-Length": str(len(body))}).items():
@@ -101,10 +105,14 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
 
+class Server(ThreadingHTTPServer):
+    request_queue_size = 128  # In a rebalance, all other stores connect at once.
+
+
 def serve(address: str, table: Table, store: ShardedStore, complete: bool | None) -> None:
     host, port = address.rsplit(":", 1)
     Handler.table, Handler.store = table, store
-    server = ThreadingHTTPServer((host, int(port)), Handler)
+    server = Server((host, int(port)), Handler)
     serving = threading.Thread(target=server.serve_forever, daemon=True)
     serving.start()  # other stores ask before this one has started
     try:
