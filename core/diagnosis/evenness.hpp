@@ -26,7 +26,8 @@ struct EvennessAnswer {
 };
 
 // Compares the map with the plan. The result is empty during a rebalance or a mass failure, and if the map
-// changes between the requests. Without pins and moves it does not read the map. Throws what the client throws.
+// changes between the requests. Without pins and moves it does not read the map. Throws what the client
+// throws.
 EvennessAnswer askEvenness(Source& client, bool mayHavePins = true);
 
 // Joins the first few of `parts`, and counts the others: "a, b, c, d, e and 2 more".

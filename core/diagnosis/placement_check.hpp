@@ -13,12 +13,12 @@ namespace clusterkit::diagnosis {
 std::string describeMassFailure(const JsonBody& rebalance);
 std::string describeAwaitedSink(const JsonBody& rebalance);
 
-// Records the partition in `cluster.inOneZone` if it has several owners, and all are in one zone. `zones` has the
-// zone of each node.
+// Records the partition in `cluster.inOneZone` if it has several owners, and all are in one zone. `zones` has
+// the zone of each node.
 void noteZoneRisk(ClusterAnswer& cluster, const std::map<std::string, std::string>& zones,
                   const std::string& partition, const std::set<std::string>& owners);
-// Returns one finding per zone whose loss would lose partitions. There is none while a rebalance runs, or if no
-// second zone could take copies.
+// Returns one finding per zone whose loss would lose partitions. There is none while a rebalance runs, or if
+// no second zone could take copies.
 std::vector<std::string> zoneFindings(const ClusterAnswer& cluster);
 
 // Returns a warning if the partitions are too few to spread evenly, or an empty string. It is not a finding,

@@ -34,7 +34,8 @@ class StateReader {
   // onEvents() is called.
   virtual ValueHistory& valueHistory() = 0;
   // Sets the listener that is called, on any thread, after every publication with events or a change of the
-  // map, when roles change, and when the node stalls. It replaces the previous listener, and may miss publications from before this call.
+  // map, when roles change, and when the node stalls. It replaces the previous listener, and may miss
+  // publications from before this call.
   virtual void onEvents(std::function<void()> notice) = 0;
   // Works like onEvents(), but the listener is called after every publication.
   virtual void onChanges(std::function<void()> notice) = 0;

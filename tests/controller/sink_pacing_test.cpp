@@ -1,4 +1,5 @@
-// Tests that neither a rebalance nor a failover outruns a working hook sink, and that a dead one stops nothing.
+// Tests that neither a rebalance nor a failover outruns a working hook sink, and that a dead one stops
+// nothing.
 #include <gtest/gtest.h>
 
 #include "cluster_sim.hpp"

@@ -16,7 +16,8 @@
 
 namespace clusterkit {
 
-// MapFollower keeps the map current by long polls for its changes. At an older node, it reads the whole map after each event. Its thread starts on first use. Any thread may use it.
+// MapFollower keeps the map current by long polls for its changes. At an older node, it reads the whole map
+// after each event. Its thread starts on first use. Any thread may use it.
 class MapFollower {
  public:
   MapFollower(const std::vector<std::string>& addresses, Access access);

@@ -11,7 +11,9 @@
 
 namespace clusterkit {
 
-// SharedArray holds one element per partition. Making a new version and comparing two versions cost about what has changed. Any number of threads may read and copy an array. A reference to an element is valid while some version contains it.
+// SharedArray holds one element per partition. Making a new version and comparing two versions cost about
+// what has changed. Any number of threads may read and copy an array. A reference to an element is valid
+// while some version contains it.
 template <class T>
 class SharedArray {
  public:
@@ -26,7 +28,8 @@ class SharedArray {
   bool empty() const { return size_ == 0; }
   const T& operator[](std::size_t index) const { return *(*blocks_[index / kBlockSize])[index % kBlockSize]; }
 
-  // Returns a version with these elements replaced. Indexes from size() on append elements, and must leave no gap.
+  // Returns a version with these elements replaced. Indexes from size() on append elements, and must leave no
+  // gap.
   SharedArray with(Changes changes) const {
     SharedArray next = *this;
     std::shared_ptr<Block> copy;

@@ -18,7 +18,8 @@ namespace clusterkit {
 
 using NodesById = std::map<std::string, ClusterNode>;
 
-// MapPosition tells a node which map the client has. A map from GET /v1/map has a cursor. Older nodes lack that route, and their maps have an ETag.
+// MapPosition tells a node which map the client has. A map from GET /v1/map has a cursor. Older nodes lack
+// that route, and their maps have an ETag.
 struct MapPosition {
   std::string cursor, etag;
 
@@ -58,7 +59,9 @@ bool isNewer(const Topology& told, const Topology& known);
 // Sends another GET request to the cluster.
 using AskNode = std::function<http::ClientAnswer(const std::string& target)>;
 
-// Parses a response and its `body`, for a client that has `knownCount` partitions. If the response has only the ports of nodes (http.ip_format), `ask` fetches the addresses. Throws JsonError if the response is no cluster map, or changes a partition that the client lacks.
+// Parses a response and its `body`, for a client that has `knownCount` partitions. If the response has only
+// the ports of nodes (http.ip_format), `ask` fetches the addresses. Throws JsonError if the response is no
+// cluster map, or changes a partition that the client lacks.
 MapUpdate parseMapUpdate(const http::ClientAnswer& answer, const JsonBody& body, std::size_t knownCount,
                          const AskNode& ask);
 

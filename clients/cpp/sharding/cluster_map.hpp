@@ -22,8 +22,9 @@ struct ClusterMap {
   std::optional<ClusterNode> nodeOf(MemberId member) const;
 };
 
-// ClusterMapReader keeps a cluster map, and updates it from responses. HTTP identifies nodes by id, so the reader assigns each one a
-// MemberId of its own, which is the same in all maps that it returns. It is not thread-safe.
+// ClusterMapReader keeps a cluster map, and updates it from responses. HTTP identifies nodes by id, so the
+// reader assigns each one a MemberId of its own, which is the same in all maps that it returns. It is not
+// thread-safe.
 class ClusterMapReader {
  public:
   MemberId memberOf(const std::string& nodeId);
@@ -33,7 +34,9 @@ class ClusterMapReader {
 
   // Requests and applies the changes, or at an older node the whole map. It returns and throws like apply().
   bool refresh(http::HttpClient& client);
-  // Applies the response to a request for position(), and returns false if nothing has changed. `client` fetches addresses that the response lacks. Throws std::runtime_error, and keeps the map, if the body is no cluster map or if handoff is not safe.
+  // Applies the response to a request for position(), and returns false if nothing has changed. `client`
+  // fetches addresses that the response lacks. Throws std::runtime_error, and keeps the map, if the body is
+  // no cluster map or if handoff is not safe.
   bool apply(const http::ClientAnswer& answer, http::HttpClient& client);
 
  private:

@@ -181,7 +181,8 @@ class LinkBeside final : public NodeLink {
     news_(reader_.map().ownership);
   }
 
-  // Waits for changes without blocking readMap(). If that has updated the map meanwhile, the response is dropped, and the next poll gets the rest. Returns false if the node lacks the route.
+  // Waits for changes without blocking readMap(). If that has updated the map meanwhile, the response is
+  // dropped, and the next poll gets the rest. Returns false if the node lacks the route.
   bool pollChanges(http::HttpClient& client) {
     std::unique_lock order(refreshing_);
     if (reader_.position().cursor.empty() && reader_.refresh(client)) deliverMap();
@@ -195,7 +196,8 @@ class LinkBeside final : public NodeLink {
     return true;
   }
 
-  // Waits at an older node for an event after `since`, because each change of owners has one. Returns false if the node is stalled.
+  // Waits at an older node for an event after `since`, because each change of owners has one. Returns false
+  // if the node is stalled.
   static bool pollEvents(http::HttpClient& client, std::string& since) {
     const http::ClientAnswer events = client.get("/v1/events?types=partition_change&limit=1000" + since);
     since.clear();

@@ -63,7 +63,8 @@ struct OwnershipMap {
   const StoreStanding* storeOf(MemberId member) const;
 };
 
-// Extracts the map from the state of an existing cluster. If `known` is the result for an earlier state, only the partitions that have changed since are extracted.
+// Extracts the map from the state of an existing cluster. If `known` is the result for an earlier state, only
+// the partitions that have changed since are extracted.
 OwnershipMap ownershipOf(const ClusterState& state, const OwnershipMap& known = {});
 
 }  // namespace clusterkit

@@ -78,7 +78,8 @@ void StoreRules::reportCopy(const Copy& copy) {
   if (!reportsBatch_) reportBatch();
 }
 
-// One batch is in progress at a time. The copies that it has not settled are reported singly, which also serves clusters that accept no batches.
+// One batch is in progress at a time. The copies that it has not settled are reported singly, which also
+// serves clusters that accept no batches.
 void StoreRules::reportBatch() {
   ReportPartitionsReady report{self_, {}};
   std::vector<Copy> batch;

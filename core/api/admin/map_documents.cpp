@@ -30,7 +30,8 @@ Response documentResponse(const CachedBody& body, const std::string& knownEtags,
 
 }  // namespace
 
-// A node that joins a restored cluster first has the state without itself. Its store would take that for a release.
+// A node that joins a restored cluster first has the state without itself. Its store would take that for a
+// release.
 void requireMap(const Cluster& api, const ClusterState& state) {
   requireCluster(state);
   if (!tracksStores(state)) return;

@@ -16,7 +16,8 @@ std::string withoutHost(const NodeRecord& node, const Membership& membership) {
   return nodeJson(shown, membership);
 }
 
-// Writes the fields of GET /cluster with these partitions, and leaves the object open. Without `membership`, the nodes and the stores are left out.
+// Writes the fields of GET /cluster with these partitions, and leaves the object open. Without `membership`,
+// the nodes and the stores are left out.
 void beginCluster(JsonText& json, const ClusterState& state, const Membership* membership, IpFormat ipFormat,
                   const std::vector<PartitionId>& partitions) {
   const ClusterFacts& facts = *state.facts;

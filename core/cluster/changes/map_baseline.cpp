@@ -6,7 +6,8 @@
 namespace clusterkit {
 namespace {
 
-// The log holds as many changes as there are partitions, and this many more. Beyond that, the whole map is no larger than its changes.
+// The log holds as many changes as there are partitions, and this many more. Beyond that, the whole map is no
+// larger than its changes.
 constexpr std::size_t kSpareMapChanges = 1024;
 
 template <class Record>

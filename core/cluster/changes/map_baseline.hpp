@@ -8,12 +8,14 @@
 
 namespace clusterkit {
 
-// MapBaseline keeps all that the description of a partition depends on, as it was before a command. It shares these parts with the state, and does not refer to the state itself. It is pure.
+// MapBaseline keeps all that the description of a partition depends on, as it was before a command. It shares
+// these parts with the state, and does not refer to the state itself. It is pure.
 class MapBaseline {
  public:
   explicit MapBaseline(const ClusterState& state);
 
-  // Adds the partitions that may differ in `state` to its `mapChanges`. The cost follows their number, except that the map is scanned when the availability of a node or a store has changed.
+  // Adds the partitions that may differ in `state` to its `mapChanges`. The cost follows their number, except
+  // that the map is scanned when the availability of a node or a store has changed.
   void recordChanges(ClusterState& state) const;
 
  private:

@@ -3,8 +3,8 @@
 namespace clusterkit {
 namespace {
 
-// The events that announce a failover or a rebalance, such as node_leave, come just before its partition events.
-// The search is bounded because every write pays for it.
+// The events that announce a failover or a rebalance, such as node_leave, come just before its partition
+// events. The search is bounded because every write pays for it.
 constexpr std::uint64_t kMaxLeadingEvents = 32;
 
 bool leadsToPartitionEvent(const EventWindow& events) {

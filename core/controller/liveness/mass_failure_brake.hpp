@@ -12,8 +12,8 @@ namespace clusterkit {
 // Replacing their copies would overload the survivors for nothing.
 //
 // The brake engages when at least 2 nodes, and 30 % of all nodes that own partitions, are down. It then holds
-// every owner that is down, until `mass_failure_grace` has passed or release() is called. When all but one have
-// returned, it ends after one more `grace`. A released node does not count again until it has been up.
+// every owner that is down, until `mass_failure_grace` has passed or release() is called. When all but one
+// have returned, it ends after one more `grace`. A released node does not count again until it has been up.
 //
 // A new leader starts with a new object. It is pure: the caller passes the time. It is not thread-safe.
 class MassFailureBrake {

@@ -12,8 +12,8 @@
 
 namespace clusterkit {
 
-// Ownership counts the copies of each node, and finds the partitions that need a promotion. It walks the map at
-// the first call and when the set of serving nodes changes. It is pure, and not thread-safe.
+// Ownership counts the copies of each node, and finds the partitions that need a promotion. It walks the map
+// at the first call and when the set of serving nodes changes. It is pure, and not thread-safe.
 class Ownership {
  public:
   // Updates the counts. Call it for every new state, before findHeadless().

@@ -24,13 +24,13 @@ struct SinkPace {
   std::optional<AwaitedSink> awaited = {};
 };
 
-// SinkPacer follows the sinks of all nodes for one term of a leader, and makes two decisions. Moves begin only
-// while every working sink is less than half of `events.retain` behind. A failover cannot wait, so the state
-// also keeps partition events until the slowest working sink has them (event_retention.hpp).
+// SinkPacer follows the sinks of all nodes for one term of a leader, and makes two decisions. Moves begin
+// only while every working sink is less than half of `events.retain` behind. A failover cannot wait, so the
+// state also keeps partition events until the slowest working sink has them (event_retention.hpp).
 //
-// Only partition events count as backlog, so that client writes cannot starve a rebalance. A node that has not
-// reported yet counts as a sink that makes no progress. A node that is down delays no move, but its events are
-// kept until its sinks count as stalled, which covers a restart.
+// Only partition events count as backlog, so that client writes cannot starve a rebalance. A node that has
+// not reported yet counts as a sink that makes no progress. A node that is down delays no move, but its
+// events are kept until its sinks count as stalled, which covers a restart.
 //
 // It is pure: the caller passes the time. It is not thread-safe.
 class SinkPacer {
