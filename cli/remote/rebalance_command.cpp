@@ -13,8 +13,10 @@ namespace {
 constexpr const char* kRebalance = "/v1/rebalance";
 
 std::string movedIn(const JsonBody& rebalance) {
+  const auto deferred = rebalance.number("partitions_deferred");
   return cell(rebalance, "partitions_moved") + " of " +
-         counted(rebalance.requiredNumber("partitions_to_move"), "partition") + " moved";
+         counted(rebalance.requiredNumber("partitions_to_move"), "partition") + " moved" +
+         (deferred ? ", " + std::to_string(*deferred) + " more in a further rebalance" : "");
 }
 
 std::string causeOf(const JsonBody& rebalance) {
@@ -46,9 +48,23 @@ void printRebalance(const Session& session, const std::string& body) {
                        ": " + movedIn(*last) + " (" + causeOf(*last) + ")"});
 }
 
-std::optional<Standing> standingOfRebalance(const http::ClientAnswer& response) {
+// A plan that is too large for one log entry runs as several rebalances, with a moment of planning between
+// them. The dry run tells whether a change of the nodes has made the rest unnecessary.
+bool awaitsNextPart(const Session& session, const JsonBody& answer) {
+  const auto last = answer.object("last");
+  if (!last || !last->has("partitions_deferred") || last->text("outcome") != "completed") return false;
+  try {
+    const http::ClientAnswer plan = session.client.get("/v1/rebalance?dry_run=true");
+    return plan.status != 200 || answerIn(plan.body).requiredNumber("partitions_to_move") > 0;
+  } catch (const http::ClientError&) {
+    return true;  // The caller polls again, and reports the outage.
+  }
+}
+
+std::optional<Standing> standingOfRebalance(const Session& session, const http::ClientAnswer& response) {
   const JsonBody answer = answerIn(checked(response));
   const auto present = answer.object("rebalance");
+  if (!present && awaitsNextPart(session, answer)) return Standing{"the remaining moves are being planned"};
   if (!present) return std::nullopt;
   std::string text = movedIn(*present);
   if (answer.text("state") == "paused")
@@ -68,7 +84,7 @@ void awaitRebalance(const Session& session, const http::ClientAnswer& begun, Dur
                     bool wasUnderWay) {
   const std::string body = awaitChange(session, begun, kRebalance, longest, "the rebalance",
                                        [&](const http::ClientAnswer& response) {
-                                         auto standing = standingOfRebalance(response);
+                                         auto standing = standingOfRebalance(session, response);
                                          wasUnderWay = wasUnderWay || standing.has_value();
                                          return standing;
                                        })

@@ -89,9 +89,10 @@ class Controller {
   // For the API of the leader. Pause, resume, cancel, drain and remove are commands that anybody may propose.
   void requestRebalance() { rebalancer_.requestManual(); }
   void withdrawRebalance() { rebalancer_.withdrawManual(); }
-  // A dry run has three steps, so that the long one can run on another thread: dryRunOf(computePlan(planInput(now))).
+  // Call it when the consensus has refused a proposal as too large. Returns false if none can be smaller.
+  bool shrinkEntries() { return rebalancer_.entryLimit().shrink(); }
+  // A dry run is withoutWaiting(state, computePlan(planInput(now))), which any thread can compute.
   PlanInput planInput(Now now) const { return rebalancer_.planInput(state_, damping_, now.steady); }
-  RebalancePlan dryRunOf(RebalancePlan plan) const { return withoutWaiting(state_, std::move(plan)); }
   std::string whyNotRemove(MemberId node, RemoveNode::Consent consent) const {
     return clusterkit::whyNotRemove(node, consent, consensus_, state_);
   }

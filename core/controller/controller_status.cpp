@@ -39,7 +39,7 @@ void Controller::declareDowns(Now now, Actions& actions) {
                        std::move(promotions[member]),
                        state_.mapEpoch(),
                        onAnyMap};
-    trimToOneEntry(down.promotions);  // The rebalancer promotes the rest.
+    rebalancer_.entryLimit().trim(down.promotions);  // The rebalancer promotes the rest.
     // Reports of handoffs would get the command refused again. Without promotions it has no guard, and the
     // rebalancer makes up for them.
     const bool wasRefused = lane.notBefore != MonotonicTime();

@@ -349,11 +349,18 @@ void LeaderDuties::propose(Proposal proposal) {
   parts_.log.debug("duty", {{"command", command}});
   auto done = [this, id = proposal.id, term = term_, byHand, command](const WriteResult& result) {
     if (term_ != term) return;
+    const bool tooLarge = result.fate == WriteResult::Fate::NotDone && result.reason == Status::Invalid;
+    const bool retries = tooLarge && controller_.shrinkEntries();
     if (result.fate == WriteResult::Fate::Applied && !result.outcome.applied())
       parts_.log.info("duty_refused", {{"reason", result.outcome.message}});
-    else if (result.fate == WriteResult::Fate::NotDone && result.reason == Status::Invalid)
+    else if (tooLarge && !retries)
       parts_.log.error("duty_refused", {{"command", command}, {"reason", result.text}});
-    if (byHand) endManual(dutyResultOf(result, parts_.coordinator.current().facts->id));
+    if (byHand && retries && manual_) {
+      manual_->stage = ManualRebalance::Stage::Planned;
+      controller_.requestRebalance();
+    } else if (byHand) {
+      endManual(dutyResultOf(result, parts_.coordinator.current().facts->id));
+    }
     controller_.onProposalDone(id, resultOf(result), now());
     wake();
   };

@@ -8,6 +8,14 @@ namespace {
 
 // At most this many requests wait for one manual rebalance, and as many for a plan.
 constexpr std::size_t kMaxWaiting = 64;
+// A dry run with more moves is copied and encoded off the loop.
+constexpr std::size_t kMaxInlineMoves = 1024;
+
+DutyResult previewOf(const ClusterState& state, const RebalancePlan& plan) {
+  DutyResult result;
+  result.moves = withoutWaiting(state, plan).moves;
+  return result;
+}
 
 // Returns true for the rare requests whose success also depends on the state, without apply checking that
 // decision again.
@@ -91,20 +99,22 @@ void LeaderDuties::startRebalance(const RebalanceDuty& duty, DutyAnswer answer) 
   if (auto known = answerWithoutPlan(request.idempotency))
     return parts_.loop.post([a = std::move(answer), r = *std::move(known)]() mutable { a(std::move(r)); });
   if (manual_) return manual_->waiting.push_back(std::move(answer));
-  dryRun(std::move(answer), [this, request = std::move(request)](RebalancePlan plan, DutyAnswer a) mutable {
-    beginManual(std::move(request), plan, std::move(a));
-  });
+  dryRun(std::move(answer),
+         [this, request = std::move(request)](const SharedPlan& plan, DutyAnswer a) mutable {
+           beginManual(std::move(request), *plan, std::move(a));
+         });
 }
 
 // While the plan was computed, another rebalance may have started or the plan's input may have changed.
 void LeaderDuties::beginManual(CommandRequest request, const RebalancePlan& plan, DutyAnswer answer) {
   if (auto known = answerWithoutPlan(request.idempotency)) return answer(*std::move(known));
   if (!manual_) {
-    if (plan.empty()) return answer(Failure{Status::Conflict, "nothing to move"});
+    if (!canMoveAny(parts_.coordinator.current(), plan))
+      return answer(Failure{Status::Conflict, "nothing to move"});
     if (!planner_.find(controller_.planInput(now())))
       return dryRun(std::move(answer),
-                    [this, request = std::move(request)](RebalancePlan newer, DutyAnswer a) mutable {
-                      beginManual(std::move(request), newer, std::move(a));
+                    [this, request = std::move(request)](const SharedPlan& newer, DutyAnswer a) mutable {
+                      beginManual(std::move(request), *newer, std::move(a));
                     });
     manual_.emplace(ManualRebalance{std::move(request), parts_.loop.now() + kProposalLimit, {}, {}});
     controller_.requestRebalance();
@@ -121,22 +131,25 @@ void LeaderDuties::endManual(const Result<DutyResult>& result) {
 }
 
 void LeaderDuties::preview(DutyAnswer answer) {
-  dryRun(std::move(answer), [](RebalancePlan plan, DutyAnswer a) {
-    DutyResult result;
-    result.moves = std::move(plan.moves);
-    a(std::move(result));
+  dryRun(std::move(answer), [this](const SharedPlan& plan, DutyAnswer a) {
+    const ClusterState& current = parts_.coordinator.current();
+    if (plan->moves.size() <= kMaxInlineMoves) return a(previewOf(current, *plan));
+    const auto result = std::make_shared<DutyResult>();
+    planner_.run(
+        [result, plan, state = current] { result->encoded = fields::encode(previewOf(state, *plan)); },
+        [result, respond = std::move(a)]() mutable { respond(std::move(*result)); });
   });
 }
 
-void LeaderDuties::dryRun(DutyAnswer answer, UniqueFunction<void(RebalancePlan, DutyAnswer)> then) {
+void LeaderDuties::dryRun(DutyAnswer answer, UniqueFunction<void(const SharedPlan&, DutyAnswer)> then) {
   if (planner_.waiting() >= kMaxWaiting)
     return parts_.loop.post([a = std::move(answer)]() mutable {
       a(Failure{Status::Unavailable, "too many requests are waiting for a rebalance plan"});
     });
   planner_.get(controller_.planInput(now()), [this, term = term_, a = std::move(answer),
-                                              then = std::move(then)](const RebalancePlan& plan) mutable {
+                                              then = std::move(then)](const SharedPlan& plan) mutable {
     if (term_ != term) return a(Failure{Status::NotLeader, "leadership changed"});
-    then(controller_.dryRunOf(plan), std::move(a));
+    then(plan, std::move(a));
   });
 }
 

@@ -5,6 +5,9 @@
 namespace clusterkit {
 namespace {
 
+// A larger plan stays encoded, so that the caller can decode it off the loop.
+constexpr std::size_t kMaxInlinePlanBytes = std::size_t{64} * 1024;
+
 Result<Duty> dutyIn(std::string_view bytes) {
   DutyRecord::Opened request;
   Duty duty;
@@ -74,9 +77,10 @@ void LeaderGate::ask(Duty duty, MonotonicTime deadline, DutyAnswer answer) {
     if (leaderWasLost && isRenewal(duty) && coordinator_.now() < deadline)
       return ask(std::move(duty), deadline, std::move(answer));
     DutyResult result;
-    if (!bytes)
-      answer(bytes.failure());
-    else if (fields::decode(bytes.value(), result))
+    if (!bytes) return answer(bytes.failure());
+    if (std::holds_alternative<PreviewDuty>(duty) && bytes.value().size() > kMaxInlinePlanBytes)
+      result.encoded = std::move(bytes.value());
+    if (!result.encoded.empty() || fields::decode(bytes.value(), result))
       answer(std::move(result));
     else
       answer(Failure{Status::Unknown, "the leader's response cannot be read"});
@@ -90,10 +94,9 @@ void LeaderGate::handle(std::string_view request, MonotonicTime deadline, Reques
   if (!duty) return answer(duty.failure());
   handler_.handle(duty.value(), deadline,
                   [answer = std::move(answer)](const Result<DutyResult>& result) mutable {
-                    if (result)
-                      answer(fields::encode(result.value()));
-                    else
-                      answer(result.failure());
+                    if (!result) return answer(result.failure());
+                    const DutyResult& value = result.value();
+                    answer(value.encoded.empty() ? fields::encode(value) : value.encoded);
                   });
 }
 

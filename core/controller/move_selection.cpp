@@ -7,8 +7,8 @@ namespace clusterkit {
 namespace {
 
 constexpr std::size_t kMaxMovesExamined = 2 * kMaxMovesPerEntry;
-// This is about 20,000 moves of three copies, and well below the default of consensus.max_entry.
-constexpr std::size_t kMaxChangeBytes = 768 * 1024;
+// These hold about 23,000 and 1,400 moves of three copies.
+constexpr std::size_t kMaxChangeBytes = std::size_t{768} * 1024, kSmallChangeBytes = std::size_t{48} * 1024;
 
 bool isNewOwner(const ClusterState& state, PartitionId partition, MemberId member) {
   return !state.partitions->owns(member, partition);
@@ -72,18 +72,25 @@ std::uint32_t movesPerNode(const ClusterState& state, std::uint32_t maxMoves) {
   return maxMoves * std::max(1U, state.partitions->partitionCount() / std::uint32_t{kMaxMovesPerEntry});
 }
 
+// All nodes apply an entry at the same moment, which delays heartbeats where they share CPUs. Entries are
+// therefore small, unless the map would need very many of them.
+std::size_t movesPerEntry(const ClusterState& state) {
+  return std::clamp<std::size_t>(state.partitions->partitionCount() / 64, 64, kMaxMovesPerEntry);
+}
+
 }  // namespace
 
-bool trimToOneEntry(std::vector<OwnerChange>& changes) {
+std::uint32_t EntryLimit::trim(std::vector<OwnerChange>& changes) const {
   constexpr std::size_t kFramingBytes = 10;
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < changes.size(); ++i) {
     bytes += kFramingBytes + changes[i].owners.size() * sizeof(MemberId);
-    if (bytes <= kMaxChangeBytes) continue;
+    if (bytes <= (small_ ? kSmallChangeBytes : kMaxChangeBytes)) continue;
+    const auto dropped = static_cast<std::uint32_t>(changes.size() - i);
     changes.resize(i);
-    return true;
+    return dropped;
   }
-  return false;
+  return 0;
 }
 
 MoveSelection::Choice MoveSelection::next(const ClusterState& state, std::uint32_t maxMoves,
@@ -96,13 +103,14 @@ MoveSelection::Choice MoveSelection::next(const ClusterState& state, std::uint32
                                : participantsOf(state, entry.value.partition, entry.value.target));
   const std::size_t examined = std::min(pending.size(), kMaxMovesExamined);
   auto at = examined == pending.size() ? pending.begin() : pending.from(BigEndianKey(from_));
+  const std::size_t wanted = std::min(limit, movesPerEntry(state));
   Choice choice;
   for (std::size_t i = 0; i < examined; ++i, ++at) {
     if (!at) at = pending.begin();
     const auto& [partition, owners] = at->value;
     const Readiness readiness = readinessOf(state, partition, owners);
     if (readiness == Readiness::Never) return {{}, true};
-    if (readiness == Readiness::Wait || choice.moves.size() >= std::min(limit, kMaxMovesPerEntry)) continue;
+    if (readiness == Readiness::Wait || choice.moves.size() >= wanted) continue;
     const auto participants = participantsOf(state, partition, owners);
     if (!business.allows(participants)) continue;
     business.add(participants);

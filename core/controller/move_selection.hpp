@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
+#include <utility>
 #include <vector>
 
 #include "cluster/model/state.hpp"
@@ -11,8 +13,18 @@ namespace clusterkit {
 // One log entry begins, or times out, at most this many moves.
 inline constexpr std::size_t kMaxMovesPerEntry = 256;
 
-// Drops changes from the end until the rest fits into a log entry. Returns true if it dropped any.
-bool trimToOneEntry(std::vector<OwnerChange>& changes);
+// EntryLimit bounds the owner changes in one log entry. A consensus plugin need not publish its `max_entry`,
+// so the limit begins at what a loop can handle in one turn, and shrinks when an entry is refused.
+class EntryLimit {
+ public:
+  // Drops changes from the end until the rest fits. Returns how many it dropped.
+  std::uint32_t trim(std::vector<OwnerChange>& changes) const;
+  // Makes all further entries fit the smallest `max_entry`. Returns false if they did already.
+  bool shrink() { return !std::exchange(small_, true); }
+
+ private:
+  bool small_ = false;
+};
 
 // MoveSelection looks at a bounded number of pending moves per call. If none of them can begin, the next call
 // continues after them, until all have been seen. It is pure, and not thread-safe.

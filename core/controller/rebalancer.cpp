@@ -15,6 +15,7 @@ namespace {
 constexpr int kMaxDelays = 5;
 // The search for a move that can begin yields the loop for this long.
 constexpr Duration kSelectionPause = std::chrono::milliseconds(20);
+constexpr FeatureLevel kDeferredMovesLevel = 3;
 
 // Such a plan starts at once. One that only changes primaries waits for their nodes (primary_return.hpp).
 bool movesCopies(const RebalancePlan& plan) {
@@ -82,6 +83,11 @@ bool hasNothingToCopy(const ClusterState& state, const Move& move) {
 RebalancePlan withoutWaiting(const ClusterState& state, RebalancePlan plan) {
   std::erase_if(plan.moves, [&state](const Move& move) { return hasNothingToCopy(state, move); });
   return plan;
+}
+
+bool canMoveAny(const ClusterState& state, const RebalancePlan& plan) {
+  return !std::ranges::all_of(plan.moves,
+                              [&state](const Move& move) { return hasNothingToCopy(state, move); });
 }
 
 // A node that is held back for flapping gets nothing new, but what only it has it must serve. One whose application fails
@@ -159,7 +165,10 @@ void Rebalancer::noteCancellation(const ClusterState& state) {
   lastFinished_ = last->rebalance.plan;
   cancelledPlan_.reset();
   const bool byOperator = last->outcome == RebalanceOutcome::Cancelled && lastFinished_ != abandonedPlan_;
-  if (byOperator) manualContinues_ = false;
+  // PrimaryReturn finds the rest of its own plans again.
+  continues_ = last->outcome == RebalanceOutcome::Completed && last->rebalance.partitionsDeferred > 0 &&
+               last->rebalance.trigger != RebalanceTrigger::Uneven &&
+               last->rebalance.trigger != RebalanceTrigger::Pin;
   if (byOperator && (basis_ || !hasChangedSince(state, *last))) cancelledPlan_ = lastFinished_;
 }
 
@@ -172,11 +181,11 @@ std::optional<CommandBody> Rebalancer::next(const ClusterState& state, const Fla
   }
   if (auto command = nextUrgent(state, damping, now)) return command;
   if (state.rebalance) return advance(state, now);
-  const bool manual = manualRequested_ || manualContinues_;
   std::optional<StartRebalance> command = start(state, now);
   if (!command) return std::nullopt;
   // The next plan makes the moves that do not fit.
-  manualContinues_ = trimToOneEntry(command->moves) && manual;
+  const std::uint32_t deferred = entryLimit_.trim(command->moves);
+  if (state.level >= kDeferredMovesLevel) command->deferred = deferred;
   return *std::move(command);
 }
 
@@ -203,7 +212,7 @@ std::optional<CommandBody> Rebalancer::promote(const ClusterState& state, Monoto
                 [&state](const Move& move) { return !state.holdsLiveCopy(move.to.front(), move.partition); });
   if (plan.empty()) return std::nullopt;
   PromoteReplicas command{state.mapEpoch(), plan.ownerChanges()};
-  trimToOneEntry(command.changes);
+  entryLimit_.trim(command.changes);
   return command;
 }
 
@@ -231,9 +240,9 @@ std::optional<CommandBody> Rebalancer::advance(const ClusterState& state, Monoto
 
 std::optional<StartRebalance> Rebalancer::start(const ClusterState& state, MonotonicTime now) {
   if (lacksPolicy(state)) return std::nullopt;  // it is under way and says how
-  const bool manual = manualRequested_ || manualContinues_;
+  const bool manual = manualRequested_;
   if (!manual) {
-    if (cancelledPlan_ || !settled(state, now)) return std::nullopt;
+    if (cancelledPlan_ || !(continues_ || settled(state, now))) return std::nullopt;
     if (doneAtEpoch_ == state.mapEpoch()) return primaries_.next(state, now);
   }
   const PlacementStrategy* strategy = findPlacementStrategy(state.facts->strategy);
@@ -242,14 +251,15 @@ std::optional<StartRebalance> Rebalancer::start(const ClusterState& state, Monot
                         basis_->nodes,    serving_.nodes, basis_->zones};
   auto computed = plans_ ? plans_(input) : std::make_shared<const RebalancePlan>(computePlan(input));
   if (!computed) return std::nullopt;
-  manualRequested_ = manualContinues_ = false;
+  manualRequested_ = false;
   cancelledPlan_.reset();
   doneAtEpoch_ = state.mapEpoch();
   if (std::ranges::any_of(computed->moves,
                           [&state](const Move& move) { return hasNothingToCopy(state, move); }))
     computed = std::make_shared<const RebalancePlan>(withoutWaiting(state, *computed));
   const RebalancePlan& plan = *computed;
-  const bool waits = !manual && !movesCopies(plan);
+  if (plan.empty()) continues_ = false;
+  const bool waits = !manual && !continues_ && !movesCopies(plan);
   primaries_.want(waits ? plan : RebalancePlan());
   if (waits) return primaries_.next(state, now);
   if (plan.empty()) return std::nullopt;

@@ -30,6 +30,8 @@ inline constexpr Duration kRetryDelay = std::chrono::milliseconds(250);
 
 // Removes the moves of partitions without an in-sync owner. They have nothing to copy, and would block all later plans.
 RebalancePlan withoutWaiting(const ClusterState& state, RebalancePlan plan);
+// Returns false if withoutWaiting() would leave no move.
+bool canMoveAny(const ClusterState& state, const RebalancePlan& plan);
 
 class Rebalancer {
  public:
@@ -60,6 +62,7 @@ class Rebalancer {
   void setPace(const SinkPace& pace) { pace_ = pace; }
   // Returns true if only the brake keeps the copies of some node from being replaced.
   bool isBraking(MonotonicTime now) const;
+  EntryLimit& entryLimit() { return entryLimit_; }
   const MassFailureBrake& brake() const { return brake_; }
   bool ownsAny(MemberId member) const { return ownership_.copies().contains(member); }
   // Returns how a failover chooses the new primaries among `nodes`.
@@ -104,7 +107,8 @@ class Rebalancer {
   MoveSelection selection_;
   MonotonicTime selectAt_{};
   SinkPace pace_;
-  bool manualContinues_ = false;  // The last manual plan did not fit into one log entry.
+  EntryLimit entryLimit_;
+  bool continues_ = false;  // The last rebalance has left moves to the next one.
   bool manualRequested_ = false;
   MonotonicTime notBefore_{};
 };

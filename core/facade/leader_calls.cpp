@@ -1,6 +1,7 @@
 #include "facade/leader_calls.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 #include <utility>
 
 #include "cluster/codec/command_codec.hpp"
@@ -131,12 +132,15 @@ void finishUpgrade(const Cluster& cluster, WriteOptions options, Callback<Outcom
                      converted(std::move(explain), outcomeOf));
 }
 
-void previewRebalance(const Cluster& cluster, MonotonicTime deadline, Callback<RebalancePlan> done) {
-  cluster.leader.ask(PreviewDuty(), deadline, converted(std::move(done), [](DutyResult result) {
-                       RebalancePlan plan;
-                       plan.moves = std::move(result.moves);
-                       return plan;
-                     }));
+void previewRebalance(const Cluster& cluster, MonotonicTime deadline, Callback<DutyResult> done) {
+  cluster.leader.ask(PreviewDuty(), deadline, std::move(done));
+}
+
+RebalancePlan planIn(DutyResult result) {
+  if (const std::string bytes = std::exchange(result.encoded, {});
+      !bytes.empty() && !fields::decode(bytes, result))
+    throw std::runtime_error("the leader's plan cannot be read");
+  return {std::move(result.moves)};
 }
 
 void startRebalance(const Cluster& cluster, WriteOptions options, Callback<Outcome> done) {

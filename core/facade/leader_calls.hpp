@@ -57,7 +57,10 @@ void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteO
 void finishUpgrade(const Cluster& cluster, WriteOptions options, Callback<Outcome> done);
 // Computes the moves that a rebalance would make now, and changes nothing. The plan is empty if the cluster
 // is balanced.
-void previewRebalance(const Cluster& cluster, MonotonicTime deadline, Callback<RebalancePlan> done);
+void previewRebalance(const Cluster& cluster, MonotonicTime deadline, Callback<DutyResult> done);
+// Returns the plan in a result of previewRebalance(). If `result.encoded` is set, this takes too long for a
+// loop. Throws std::runtime_error if the encoding is invalid.
+RebalancePlan planIn(DutyResult result);
 // Plans and commits a manual rebalance. Outcome::index identifies the plan. The request is refused if there
 // is nothing to move.
 void startRebalance(const Cluster& cluster, WriteOptions options, Callback<Outcome> done);

@@ -226,7 +226,8 @@ TEST(Controller, AManualRebalanceLevelsPrimariesAfterAReturn) {
   sim.restart(2);
   sim.run(seconds(2));
   ASSERT_EQ(sim.primariesOf(2), 0u);
-  const RebalancePlan plan = sim.controller.dryRunOf(computePlan(sim.controller.planInput(sim.nowPair())));
+  const RebalancePlan plan =
+      withoutWaiting(sim.state(), computePlan(sim.controller.planInput(sim.nowPair())));
   EXPECT_EQ(plan.copiesMoved(), 0u);
   EXPECT_EQ(plan.primariesChanged(), 8u);
   EXPECT_EQ(sim.primariesOf(2), 0u) << "a dry run changes nothing";

@@ -33,12 +33,41 @@ TEST(LargeMap, MoveBeginsBehindManyThatWaitForABusyNode) {
 TEST(LargeMap, PlanIsTrimmedToOneLogEntry) {
   StartRebalance start;
   start.moves.assign(20'000, {PartitionId(65'535), Owners(kMaxReplicationFactor, MemberId(UINT64_MAX))});
-  EXPECT_TRUE(trimToOneEntry(start.moves));
-  EXPECT_FALSE(trimToOneEntry(start.moves));
+  EntryLimit limit;
+  const std::uint32_t dropped = limit.trim(start.moves);
+  EXPECT_EQ(start.moves.size() + dropped, 20'000U);
+  EXPECT_EQ(limit.trim(start.moves), 0U);
   EXPECT_GE(start.moves.size(), 4096U);
   Command command;
   command.body = start;
   EXPECT_LT(encodeCommand(command).size(), 1024U * 1024);
+  EXPECT_TRUE(limit.shrink());
+  EXPECT_FALSE(limit.shrink());
+  limit.trim(start.moves);
+  command.body = start;
+  EXPECT_LT(encodeCommand(command).size(), 64U * 1024);
+}
+
+// Without `even_after`, only an operator's request evens out primaries.
+TEST(LargeMap, NewLeaderContinuesAManualPlanThatDidNotFit) {
+  constexpr std::uint32_t kCount = 4096;
+  test::ClusterSim sim({.partitions = kCount, .maxVoters = 1, .rebalance = {}, .level = 3}, 2);
+  sim.kill(2);
+  sim.run(3s);
+  sim.restart(2);
+  sim.run(1s);
+  ASSERT_EQ(sim.primariesOf(2), 0U);
+  sim.controller.shrinkEntries();
+  sim.controller.requestRebalance();
+  ASSERT_TRUE(sim.runUntil([&] { return sim.state().rebalance.has_value(); }, 1s));
+  EXPECT_GT(sim.state().rebalance->partitionsDeferred, 0U);
+  ASSERT_TRUE(sim.apply(ControlRebalance{{}, ControlRebalance::Action::Pause}).applied());
+  sim.run(100ms);
+  sim.controller.onBecomeLeader(sim.state(), sim.consensus, std::nullopt, sim.nowPair());
+  ASSERT_TRUE(sim.apply(ControlRebalance{{}, ControlRebalance::Action::Resume}).applied());
+  sim.run(3s);
+  EXPECT_EQ(sim.primariesOf(2), kCount / 2);
+  EXPECT_EQ(sim.state().lastRebalance->rebalance.partitionsDeferred, 0U);
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 // Tests the brake for mass failures, and that an upgraded cluster gets neither it nor strict zones.
 #include <gtest/gtest.h>
 
+#include <random>
+
 #include "cluster_sim.hpp"
 
 namespace clusterkit {
@@ -74,6 +76,30 @@ TEST_F(Brake, HoldsUnderANewLeader) {
   sim_.controller.onBecomeLeader(sim_.state(), sim_.consensus, std::nullopt, sim_.nowPair());
   sim_.run(15s);
   EXPECT_EQ(sim_.copiesOf(5), 18U);
+}
+
+class BrakeUnderChanges : public Brake, public testing::WithParamInterface<unsigned> {};
+INSTANTIATE_TEST_SUITE_P(Seeds, BrakeUnderChanges, testing::Range(1U, 9U));
+
+TEST_P(BrakeUnderChanges, ReplacesNoCopyBeforeTheGraceEnds) {
+  std::mt19937 random(GetParam());
+  lose({5, 6});
+  const PartitionMap before = sim_.map();
+  for (int step = 0; step < 8; ++step) {
+    const std::uint64_t n = 2 + random() % 3;
+    if (random() % 3 == 0)
+      sim_.controller.onBecomeLeader(sim_.state(), sim_.consensus, std::nullopt, sim_.nowPair());
+    else if (sim_.dead.contains(MemberId(n)))
+      sim_.restart(n);
+    else
+      sim_.kill(n);
+    sim_.run(1s * (1 + random() % 5));
+    for (std::uint32_t p = 0; p < before.partitionCount(); ++p)
+      ASSERT_TRUE(
+          std::ranges::is_permutation(before.ownersOf(PartitionId(p)), sim_.map().ownersOf(PartitionId(p))));
+  }
+  sim_.run(70s);
+  EXPECT_FALSE(holds());
 }
 
 TEST(UpgradedCluster, HasNeitherStrictZonesNorTheBrake) {

@@ -19,6 +19,7 @@ void beginRebalance(JsonText& json, const Rebalance& rebalance) {
       .field("partitions_to_move", rebalance.partitionsToMove);
   json.field("partitions_moved", rebalance.partitionsMoved)
       .field("partitions_dropped", rebalance.partitionsDropped);
+  if (rebalance.partitionsDeferred > 0) json.field("partitions_deferred", rebalance.partitionsDeferred);
   json.key("nodes_affected").beginArray();
   for (const NodeId& node : rebalance.nodesAffected) json.string(node);
   json.endArray();
@@ -133,17 +134,17 @@ void RebalanceHandler::show(Call& call) const {
 
 void RebalanceHandler::preview(Call& call) const {
   // The plan arrives on the node loop.
-  const auto planned = [this](Responder& responder, RebalancePlan result) {
-    const auto plan = std::make_shared<const RebalancePlan>(std::move(result));
-    const auto write = [this, plan](Responder& to) {
-      to.respond(jsonResponse(planJson(*api_.reader.state(), *plan)));
+  const auto planned = [this](Responder& responder, DutyResult answer) {
+    const auto result = std::make_shared<const DutyResult>(std::move(answer));
+    const auto write = [this, result](Responder& to) {
+      to.respond(jsonResponse(planJson(*api_.reader.state(), facade::planIn(*result))));
     };
-    if (plan->moves.size() > kMaxInlineEntries)
+    if (!result->encoded.empty() || result->moves.size() > kMaxInlineEntries)
       responder.offload(write);
     else
       write(responder);
   };
-  facade::previewRebalance(api_, clusterDeadline(), withAnswer<RebalancePlan>(call.responder, planned));
+  facade::previewRebalance(api_, clusterDeadline(), withAnswer<DutyResult>(call.responder, planned));
 }
 
 void RebalanceHandler::start(Call& call) const {

@@ -15,13 +15,21 @@ std::shared_ptr<const RebalancePlan> BackgroundPlanner::find(PlanInput input) {
 
 void BackgroundPlanner::get(PlanInput input, Planned planned) {
   if (cachedPlan_ && input == cachedInput_)
-    mailbox_.sender().post([plan = cachedPlan_, planned = std::move(planned)]() mutable { planned(*plan); });
+    mailbox_.sender().post([plan = cachedPlan_, planned = std::move(planned)]() mutable { planned(plan); });
   else
     requestFor(std::move(input)).waiting.push_back(std::move(planned));
 }
 
+void BackgroundPlanner::run(Task work, Task done) {
+  ++otherWork_;
+  background_.run(std::move(work), [this, then = std::move(done)]() mutable {
+    --otherWork_;
+    then();
+  });
+}
+
 std::size_t BackgroundPlanner::waiting() const {
-  return (running_ ? running_->waiting.size() : 0) + (next_ ? next_->waiting.size() : 0);
+  return otherWork_ + (running_ ? running_->waiting.size() : 0) + (next_ ? next_->waiting.size() : 0);
 }
 
 BackgroundPlanner::Request& BackgroundPlanner::requestFor(PlanInput input) {
@@ -47,7 +55,7 @@ void BackgroundPlanner::finish(const std::shared_ptr<const RebalancePlan>& plan)
   if (running_) compute(running_->input);
   cachedInput_ = std::move(done.input);
   cachedPlan_ = plan;
-  for (Planned& planned : done.waiting) planned(*plan);
+  for (Planned& planned : done.waiting) planned(plan);
   onPlan_();
 }
 

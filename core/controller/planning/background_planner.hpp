@@ -11,13 +11,15 @@
 
 namespace clusterkit {
 
+using SharedPlan = std::shared_ptr<const RebalancePlan>;
+
 // BackgroundPlanner computes one plan at a time, and keeps the last plan while its input is unchanged.
 //
 // Call it on the node loop. Callbacks run on the loop, never inside a call, and not after this object is
 // destroyed. The loop and the workers must outlive it.
 class BackgroundPlanner {
  public:
-  using Planned = UniqueFunction<void(const RebalancePlan&)>;
+  using Planned = UniqueFunction<void(const SharedPlan&)>;
 
   // `workers` is as for BackgroundWork. `onPlan` is called after each computation.
   BackgroundPlanner(EventLoop& loop, Workers* workers, Task onPlan);
@@ -28,7 +30,9 @@ class BackgroundPlanner {
   // Calls `planned` with the plan for this input or for a later one. It waits for at most two computations,
   // however fast the inputs change.
   void get(PlanInput input, Planned planned);
-  // Returns the number of get() calls that wait for a computation.
+  // Runs other long work with a plan on the same thread, as BackgroundWork::run() does.
+  void run(Task work, Task done);
+  // Returns the number of get() and run() calls that wait for a computation.
   std::size_t waiting() const;
   // Returns the cache that all computations go through. Any thread may use it while this object exists.
   PlanCache& cache() const { return *cache_; }
@@ -50,6 +54,7 @@ class BackgroundPlanner {
   Task onPlan_;
   // `next_` is set only while `running_` is, and has the newest input that was asked for.
   std::optional<Request> running_, next_;
+  std::size_t otherWork_ = 0;
   PlanInput cachedInput_;
   std::shared_ptr<const RebalancePlan> cachedPlan_;
 };

@@ -70,6 +70,18 @@ TEST_F(Gate, AWordThatThisVersionDoesNotKnowIsRefusedBeforeAnythingIsDone) {
   EXPECT_TRUE(handledAt(1).empty());
 }
 
+TEST_F(Gate, LargePlanStaysEncodedOnTheLoop) {
+  const auto answer = ask(1);
+  ASSERT_TRUE(cluster_.runUntil([&] { return !handledAt(1).empty(); }));
+  DutyResult plan, sent;
+  plan.moves.assign(4096, {PartitionId(1), {MemberId(1)}, {MemberId(2)}, {MemberId(1)}});
+  sent.encoded = fields::encode(plan);
+  handledAt(1).front()(sent);
+  ASSERT_EQ(failureOf(answer), Status::Ok);
+  EXPECT_TRUE((*answer)->value().moves.empty());
+  EXPECT_TRUE((*answer)->value().encoded == sent.encoded);
+}
+
 TEST_F(Gate, ARequestThatComesTwiceIsCarriedOutOnce) {
   cluster_.faults = [](const CarriedMessage&) { return 2; };
   const auto answer = ask(2);
