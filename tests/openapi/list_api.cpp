@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/cluster_identity.hpp"
 #include "api/data/event_poll.hpp"
 #include "api/support/every_route.hpp"
 #include "api/support/fake_cluster.hpp"
@@ -55,8 +56,7 @@ void listErrors(const ClusterState& state) {
     const Error refusal = errorOf(Outcome{outcome, {}, 0, {}});
     if (!refusal.name.empty()) listError(statusOf(refusal.code), refusal.name);
   }
-  const Error foreign = foreignData("");
-  listError(statusOf(foreign.code), foreign.name);
+  for (const Error& named : {foreignData(""), wrongCluster("")}) listError(statusOf(named.code), named.name);
   const Response cut = historyCut(state, EventSeq(0));
   listError(cut.status, JsonBody(cut.body.view()).object("error")->requiredText("code"));
 }

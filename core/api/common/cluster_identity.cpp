@@ -32,9 +32,7 @@ ExpectedCluster parseExpectedCluster(const Request& head) {
 }
 
 [[noreturn]] void refuseAsWrongCluster(std::string message) {
-  Error error{ErrorCode::notReady, std::move(message), Applied::no};
-  error.name = "wrong_cluster";
-  throw RequestError(std::move(error));
+  throw RequestError(wrongCluster(std::move(message)));
 }
 
 // The other routes stay open, because operators need them to see what is wrong.
@@ -56,6 +54,12 @@ std::string liveMemberAddresses(const ClusterState& state) {
 }
 
 }  // namespace
+
+Error wrongCluster(std::string message) {
+  Error error{ErrorCode::notReady, std::move(message), Applied::no};
+  error.name = "wrong_cluster";
+  return error;
+}
 
 void requireExpectedCluster(const Cluster& api, const Route& route, const Request& head) {
   if (api.local.lineage().secondCluster && servesClientData(route) &&

@@ -8,6 +8,9 @@
 
 namespace clusterkit::http {
 
+// Returns the error "wrong_cluster". Its status is 503, so that clients and load balancers try another node.
+Error wrongCluster(std::string message);
+
 // Throws RequestError 503 "wrong_cluster" if the request names another cluster or a generation that has
 // replaced this node's, or if it uses the data of a node that is a second cluster. Throws 400 for a malformed
 // header. Call it before authentication, because the client must try another node instead of giving up.
