@@ -546,6 +546,22 @@ paths:
         '410': {$ref: '#/components/responses/Gone'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
+  /join/grace:
+    post:
+      tags: [nodes]
+      operationId: extendGrace
+      summary: Restarts the grace period of a node that is down
+      description: Only ClusterKit nodes use it, while they copy their data to another storage plugin.
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, required: [node], properties: {node: {$ref: '#/components/schemas/NodeId'}}}}}
+      responses:
+        '200':
+          description: The node keeps its partitions.
+          headers: *position
+          content: {application/json: {schema: {type: object, required: [success], properties: {success: {const: true}}}}}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
   /v1/nodes/{id}:
     parameters: [{$ref: '#/components/parameters/NodeId'}]
     get:
@@ -2799,6 +2815,7 @@ components:
           type: object
           required: [node_id, cluster_id, node_count, index, members]
           properties:
+            log: {$ref: '#/components/schemas/Count', description: How often the consensus plugin was changed. Absent if never.}
             node_id: {$ref: '#/components/schemas/NodeId'}
             cluster_id: {$ref: '#/components/schemas/Hex64'}
             node_count: {$ref: '#/components/schemas/Count'}
@@ -3622,7 +3639,7 @@ components:
           instance: {type: string, description: 'Of a hook sink, its name'}
           version: {type: string}
           file: {type: string}
-          state: {enum: [running, paused, failed]}
+          state: {enum: [running, paused, failed, preparing, prepared, switching]}
           message: {type: string, description: Why it has failed}
     Upgrade:
       type: object

@@ -40,6 +40,12 @@ class ChangeInFolder {
     const std::string draft = ownFolderOf(wanted_);
     const bool copies = std::ranges::find(record->leftovers, draft) != record->leftovers.end();
     const auto now = std::chrono::steady_clock::now();
+    // A node that was just started again has not removed the last failure yet.
+    if (!copies && record->failedStore == wanted_) {
+      if (copiedAt_ || now - calledAt_ > kRestartTime)
+        throw CommandFailed(1, "the store was not changed: " + record->storeFailure);
+      return Standing{"the last start has failed: " + record->storeFailure};
+    }
     if (!copies && copiedAt_ && now - *copiedAt_ > kFreshStart)
       throw CommandFailed(1, "the store was not changed: " + folder_.string() + " keeps " + record->store +
                                  ", and the node's log says why");
@@ -53,9 +59,11 @@ class ChangeInFolder {
  private:
   // A starting node removes the copy of a crashed run before it begins its own. This allows for that gap.
   static constexpr std::chrono::seconds kFreshStart{5};
+  static constexpr std::chrono::seconds kRestartTime{2};
 
   const std::filesystem::path folder_;
   const std::string wanted_;
+  const MonotonicTime calledAt_ = std::chrono::steady_clock::now();
   std::optional<MonotonicTime> copiedAt_;
 };
 

@@ -5,7 +5,9 @@
 #include <string>
 #include <vector>
 
+#include <optional>
 #include "config/settings.hpp"
+#include "datadir/folder_record.hpp"
 #include "datadir/prepared_folder.hpp"
 #include "options/options.hpp"
 
@@ -39,6 +41,11 @@ struct ChosenPlugins {
   // The node keeps the prepared data directory once all instances are created. Null means that no node will
   // be started.
   std::unique_ptr<PreparedFolder> folder = {};
+  // The node last ran with these plugins, and needs them until the cluster has changed to the configured
+  // ones.
+  std::optional<ChosenPlugin> formerTransport = {}, formerConsensus = {};
+  // The data directory records these options once the configured plugins run.
+  RecordedOptions transportRecord = {}, consensusRecord = {};
 };
 
 }  // namespace clusterkit

@@ -63,7 +63,7 @@ std::optional<Target> namedTarget(const SectionSchema& schema, std::string_view 
                                   const std::vector<ConfigSection>& sections) {
   std::optional<Target> best;
   for (const auto& section : sections) {
-    if (section.kind != schema.kind) continue;
+    if (section.kind != schema.kind || section.instance.empty()) continue;
     const auto key = behind(rest, upper(section.instance));
     if (key && (!best || section.instance.size() > best->instance.size()))
       best = Target{&schema, section.instance, lowered(*key)};
@@ -94,8 +94,8 @@ std::optional<Target> targetOf(const std::string& name, const std::string& value
   for (const auto& schema : settingsSchema()) {
     const auto inner = behind(rest, upper(schema.kind));
     if (!inner) continue;
-    const auto target = schema.named ? namedTarget(schema, *inner, sections)
-                                     : std::optional<Target>({&schema, "", lowered(*inner)});
+    auto target = namedTarget(schema, *inner, sections);
+    if (!target && !schema.named) target = Target{&schema, "", lowered(*inner)};
     const auto keys = keysOf(schema);
     const bool known = target && std::find(keys.begin(), keys.end(), target->key) != keys.end();
     if (!known && isServiceLink(name, value)) return std::nullopt;

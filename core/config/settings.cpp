@@ -25,7 +25,7 @@ const SectionSchema& schemaOf(const ConfigSection& section) {
     throw ConfigError(at + "this section needs a name; allowed: " + section.kind + "." +
                       "NAME with a NAME of 1 to 32 lower-case letters, digits and '-'");
   }
-  if (!schema->named && !section.instance.empty())
+  if (!schema->named && !section.instance.empty() && schema->owner != SectionOwner::Plugin)
     throw ConfigError(at + "this section has no name; allowed: [" + section.kind + "]");
   return *schema;
 }
@@ -58,9 +58,9 @@ class SettingsReader {
     settings_.log = readLog(options("log"));
     for (const char* kind : {"cluster", "events", "plugins", "rebalance"})
       for (const auto& [key, value] : section(kind).values) settings_.given.insert(kind + ("." + key));
-    settings_.consensus = section("consensus");
-    settings_.transport = section("transport");
-    settings_.store = section("store");
+    settings_.consensus = sectionOfPlugin("consensus", settings_.plugins.consensus);
+    settings_.transport = sectionOfPlugin("transport", settings_.plugins.transport);
+    settings_.store = sectionOfPlugin("store", settings_.plugins.store);
     settings_.checks = readChecks(options("checks"));
     settings_.consul = readConsul(options("consul"), settings_.http);
     settings_.dns = readDns(options("dns"));
@@ -96,8 +96,14 @@ class SettingsReader {
   // As given, or empty with the file's name as its origin.
   ConfigSection section(const std::string& kind) const {
     for (const auto& given : sections_)
-      if (given.kind == kind) return given;
+      if (given.kind == kind && given.instance.empty()) return given;
     return {kind, "", folders_.origin, {}};
+  }
+
+  ConfigSection sectionOfPlugin(const std::string& kind, const std::string& id) const {
+    ConfigSection merged = section(kind);
+    addPluginSection(merged, sections_, id);
+    return merged;
   }
 
   CheckedOptions check(const ConfigSection& section) const { return checked(section, folders_.base); }
@@ -131,6 +137,15 @@ CheckedOptions pluginOptions(const Settings& settings, const ConfigSection& sect
   rules.dataDir = settings.node.dataDir.string();
   if (const SectionSchema* schema = findSection(section.kind)) rules.hostKeys = keysOf(*schema);
   return CheckedOptions(section, optionRows(component), rules);
+}
+
+void addPluginSection(ConfigSection& section, const std::vector<ConfigSection>& sections,
+                      const std::string& id) {
+  for (const ConfigSection& own : sections) {
+    if (own.kind != section.kind || own.instance != id) continue;
+    section.origin = own.origin;
+    for (const auto& [key, value] : own.values) section.values[key] = value;
+  }
 }
 
 }  // namespace clusterkit

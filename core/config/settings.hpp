@@ -62,4 +62,8 @@ CheckedOptions pluginOptions(const Settings& settings, const ConfigSection& sect
 // transport makes no keys.
 void addTransportDefaults(Settings& settings, const ck_component& transport);
 
+// Overwrites the keys of a section such as [transport] with those of [transport.ID], if `sections` has it.
+void addPluginSection(ConfigSection& section, const std::vector<ConfigSection>& sections,
+                      const std::string& id);
+
 }  // namespace clusterkit

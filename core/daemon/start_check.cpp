@@ -21,6 +21,8 @@
 #include "node/frontends/server_tls.hpp"
 #include "node/launch.hpp"
 #include "node/running_node.hpp"
+#include "node/swap/consensus_check.hpp"
+#include "node/swap/former_plugins.hpp"
 #include "runtime/line_log.hpp"
 
 namespace clusterkit {
@@ -186,6 +188,36 @@ std::string noteOfChange(const Settings& settings, const FolderRecord& record) {
          ", and needs space for both";
 }
 
+// Checks a change of the consensus or the transport. That is possible next to a running node, too.
+void checkSwaps(Settings settings, const FolderRecord& record, const PluginCatalog& catalog,
+                PluginLibraries& libraries, std::vector<std::string>& notes) {
+  const PluginSettings& wanted = settings.plugins;
+  if (record.consensus == wanted.consensus && record.transport == wanted.transport) return;
+  settings.sinks.clear();
+  ChosenPlugins chosen = choosePlugins(settings, catalog, libraries, DataFolder::LeaveAlone);
+  const std::string whyAtOnce = chooseFormerPlugins(settings, record, chosen, catalog, libraries);
+  const std::string transport = "plugins.transport = " + wanted.transport + ": ",
+                    consensus = "plugins.consensus = " + wanted.consensus + ": ";
+  const auto rolling = [](const std::string& former) {
+    return "the cluster changes from " + former + " when all nodes have restarted with this line";
+  };
+  if (!whyAtOnce.empty())
+    notes.push_back(transport + "all nodes must restart together, because " + record.transport +
+                    " cannot run beside it: " + whyAtOnce);
+  if (chosen.formerTransport) {
+    const auto listen = settings.transport.values.find("listen");
+    notes.push_back(transport + rolling(record.transport) +
+                    (listen != settings.transport.values.end()
+                         ? "; they must reach this node at " + listen->second.text
+                         : ""));
+  }
+  if (!chosen.formerConsensus) return;
+  const CallOutcome probed = checkNextConsensus(chosen.consensus, record.cluster);
+  if (probed.status == Status::Unsupported) throw ConfigError(ofAnotherConsensus(settings, record));
+  if (!probed.ok()) throw ConfigError(consensus + probed.text);
+  notes.push_back(consensus + rolling(record.consensus));
+}
+
 std::string noteOfLostStore(const Settings& settings) {
   return "the data directory " + settings.node.dataDir.string() +
          " has been a member of a cluster, but its store " + settings.plugins.store +
@@ -222,6 +254,7 @@ std::vector<std::string> checkStart(Settings settings, const PluginCatalog& cata
     if (outside.empty()) outside = optionThatLeadsOutside(former);
     notes.push_back(noteOfChange(settings, known.record));
   }
+  if (known.record.member) checkSwaps(settings, known.record, catalog, libraries, notes);
   if (nodeRunsIn(settings.node.dataDir)) return notes;
   const std::vector<std::string> taken = checkAddresses(settings);
   notes.insert(notes.end(), taken.begin(), taken.end());

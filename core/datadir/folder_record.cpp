@@ -28,23 +28,40 @@ void addTexts(JsonText& json, std::string_view name, const std::vector<std::stri
   json.endArray();
 }
 
+void addRecordedOptions(JsonText& json, const std::string& kind, const RecordedOptions& options) {
+  json.key(kind + "_options").beginObject();
+  for (const auto& [key, value] : options.values) json.field(key, value);
+  json.endObject();
+  addTexts(json, kind + "_secrets", options.secrets);
+}
+
+RecordedOptions parseRecordedOptions(const JsonBody& json, const std::string& kind) {
+  RecordedOptions options;
+  if (const auto values = json.object(kind + "_options")) options.values = values->textMap();
+  options.secrets = json.texts(kind + "_secrets");
+  return options;
+}
+
 std::string encodeRecord(const FolderRecord& record) {
   JsonText json;
   json.beginObject().field("format", kRecordFormat).field("store", record.store);
   json.field("consensus", record.consensus)
       .flag("member", record.member)
       .flag("own_folder", record.ownFolder);
-  json.key("store_options").beginObject();
-  for (const auto& [key, value] : record.options.values) json.field(key, value);
-  json.endObject();
-  addTexts(json, "store_secrets", record.options.secrets);
+  addRecordedOptions(json, "store", record.options);
   addTexts(json, "leftovers", record.leftovers);
+  json.field("transport", record.transport).field("cluster", hex64(record.cluster.value));
+  addRecordedOptions(json, "transport", record.transportOptions);
+  addRecordedOptions(json, "consensus", record.consensusOptions);
+  addTexts(json, "peers", record.peers);
+  if (!record.failedStore.empty())
+    json.field("failed_store", record.failedStore).field("store_failure", record.storeFailure);
   return json.endObject().take() + "\n";
 }
 
 // Ids and leftovers become paths, and leftovers are removed: they must name nothing but a store's place.
 void checkNames(const FolderRecord& record) {
-  for (const std::string& id : {record.store, record.consensus})
+  for (const std::string& id : {record.store, record.consensus, record.transport})
     if (id.find_first_not_of(kIdLetters) != std::string::npos)
       throw JsonError(inQuotes(id) + " is not a plugin id");
   for (const std::string& name : record.leftovers)
@@ -58,8 +75,14 @@ FolderRecord decodeRecord(const JsonBody& json) {
   record.consensus = json.requiredText("consensus");
   record.member = json.flag("member").value_or(true);
   record.ownFolder = json.flag("own_folder").value_or(false);
-  if (const auto options = json.object("store_options")) record.options.values = options->textMap();
-  record.options.secrets = json.texts("store_secrets");
+  record.options = parseRecordedOptions(json, "store");
+  record.transport = json.text("transport").value_or("");
+  record.transportOptions = parseRecordedOptions(json, "transport");
+  record.consensusOptions = parseRecordedOptions(json, "consensus");
+  record.cluster = ClusterId(parseHex64(json.text("cluster").value_or("")).value_or(0));
+  record.peers = json.texts("peers");
+  record.failedStore = json.text("failed_store").value_or("");
+  record.storeFailure = json.text("store_failure").value_or("");
   record.leftovers = json.texts("leftovers");
   checkNames(record);
   return record;

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <vector>
+#include "clusterkit/types.hpp"
 
 namespace clusterkit {
 
@@ -16,8 +17,8 @@ inline constexpr const char* kDefaultStore = "sqlite";
 inline constexpr const char* kMemoryStore = "memory";
 inline constexpr const char* kDefaultConsensus = "raft";
 
-// RecordedOptions is the section [store] with which the store last ran. A change of the store opens the old
-// store with these options.
+// RecordedOptions is the section with which a plugin last ran. A change of the plugin starts the old one
+// with these options.
 struct RecordedOptions {
   // Paths among the values are absolute.
   std::map<std::string, std::string> values;
@@ -37,6 +38,14 @@ struct FolderRecord {
   RecordedOptions options;
   // These entries of the data directory are left from a change of the store, and still have to be removed.
   std::vector<std::string> leftovers;
+  // This is empty in the record of an older version.
+  std::string transport = {};
+  RecordedOptions transportOptions = {}, consensusOptions = {};
+  ClusterId cluster = {};
+  // These are the HTTP addresses of a few other nodes, for the time in which the store is being copied.
+  std::vector<std::string> peers = {};
+  // The last start has failed to change to the store `failedStore`, for the reason `storeFailure`.
+  std::string failedStore = {}, storeFailure = {};
 
   friend bool operator==(const FolderRecord&, const FolderRecord&) = default;
 };

@@ -127,7 +127,7 @@ std::string holdsAnotherConsensus(const std::filesystem::path& dataDir, const Fo
                                   const std::string& wanted) {
   return "plugins.consensus = " + wanted + ": the data directory " + dataDir.string() +
          " holds the log of consensus " + record.consensus + "; allowed: " + record.consensus +
-         ", or an empty data directory. To change the consensus, " +
+         ", or an empty data directory. If a rolling change is not possible (docs/plugins/swap.md), " +
          "run clusterkit snapshot save, stop all nodes, and run clusterkit snapshot restore into an empty "
          "directory " +
          "(docs/plugins/etcd.md)";

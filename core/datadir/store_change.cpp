@@ -121,6 +121,8 @@ std::vector<std::string> Changer::namesIn(BlockingStore& old) {
 void Changer::makeDraft() {
   if (!isVacant(draft_)) refuse(draft_.string() + " is in the way; move it out of the data directory");
   FolderRecord next = record_;
+  next.failedStore.clear();
+  next.storeFailure.clear();
   next.leftovers = {ownFolderOf(to_)};
   if (isVacant(dataDir_ / usualFolderOf(to_))) next.leftovers.push_back(usualFolderOf(to_));
   begun_ = true;

@@ -68,6 +68,9 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeAns
   node.appliedIndex = status.number("applied_index").value_or(0);
   node.engine = parseEngine(status);
   node.serving = parseServing(status);
+  for (const JsonBody& one : status.objects("plugins"))
+    node.plugins.push_back(
+        {textIn(one, "kind"), textIn(one, "id"), textIn(one, "state"), textIn(one, "message")});
   for (const JsonBody& one : status.objects("expiries"))
     node.expiries.push_back({textIn(one, "what"), textIn(one, "port"), textIn(one, "name"),
                              one.requiredNumber("seconds_left"), one.flag("soon") == true});

@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "diagnosis/expiry.hpp"
 #include "diagnosis/placement_check.hpp"
+#include "diagnosis/plugin_check.hpp"
 #include "diagnosis/stalls.hpp"
 
 namespace clusterkit::diagnosis {
@@ -368,6 +369,7 @@ std::vector<Subject> diagnose(const ClusterAnswer& cluster) {
   if (cluster.engine) all.push_back(engineOf(cluster, *cluster.engine));
   all.insert(all.end(), {lagOf(cluster), disksOf(cluster), clocksOf(cluster), sinksOf(cluster),
                          partitionsOf(cluster), versionsOf(cluster)});
+  if (auto plugins = pluginsOf(cluster)) all.push_back(*std::move(plugins));
   if (Subject quotas = quotasOf(cluster); !quotas.findings.empty()) all.push_back(std::move(quotas));
   if (auto expiry = expiryOf(cluster)) all.push_back(*std::move(expiry));
   return all;

@@ -49,6 +49,10 @@ struct ServingAnswer {
   std::chrono::milliseconds diskDelay{};  // zero unless its disk is slow or hangs
 };
 
+struct PluginAnswer {
+  std::string kind, id, state, message;
+};
+
 // One node, as the cluster lists it and as it reports itself.
 struct NodeAnswer {
   std::string id, address;
@@ -69,6 +73,7 @@ struct NodeAnswer {
   ServingAnswer serving = {};
   std::string zone = {};  // this and the weight are known even if the node does not respond
   std::uint64_t weight = 1;
+  std::vector<PluginAnswer> plugins = {};
 };
 
 struct QuotaAnswer {

@@ -28,6 +28,7 @@ struct JoinMember {
 struct JoinReply {
   facade::JoinAccepted accepted;
   std::vector<JoinMember> members;
+  std::uint64_t log = 0;  // See Membership::log.
 };
 
 std::string joinReplyBody(const JoinReply& reply);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/json_body.hpp"
+#include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "http/client/error_response.hpp"
 #include "join/join_message.hpp"
@@ -118,7 +119,7 @@ std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
     if (answer.status == 410) return JoinRefusal{Kind::Removed, parseRefusalReason(answer)};
     if (answer.status != 200) return JoinRefusal{Kind::Refused, parseRefusalReason(answer)};
     const http::JoinReply reply = http::parseJoinReply(answer.body);
-    JoinAcceptance accepted{reply.accepted.cluster, reply.accepted.nodeCount, {}};
+    JoinAcceptance accepted{reply.accepted.cluster, reply.accepted.nodeCount, {}, reply.log};
     for (const http::JoinMember& member : reply.members)
       accepted.members.push_back({member.member, member.transportAddress, member.transportKey});
     return accepted;
@@ -151,6 +152,19 @@ std::variant<ScannedPeer, NobodyThere> PeerClient::lookAt(
   } catch (const std::invalid_argument& error) {  // An advertised address is malformed.
     return NobodyThere{error.what()};
   }
+}
+
+std::optional<std::string> PeerClient::extendGrace(const std::string& address, const NodeId& node,
+                                                   std::shared_ptr<const http::AbortSwitch> abort) const try {
+  const Means means = this->means();
+  http::HttpClient client(address, kLookTimeouts, std::move(abort), means.access);
+  JsonText body;
+  body.beginObject().field("node", node).endObject();
+  const http::ClientAnswer answer = ask(
+      client, means.secrets, {.method = http::Method::post, .target = "/join/grace", .body = body.take()});
+  return answer.status == 200 ? std::nullopt : std::optional(parseRefusalReason(answer));
+} catch (const std::exception& error) {
+  return error.what();
 }
 
 }  // namespace clusterkit

@@ -20,6 +20,7 @@ struct JoinAcceptance {
   ClusterId cluster;
   std::uint32_t nodes = 0;
   std::vector<Peer> members;  // The joining node must accept messages from these members.
+  std::uint64_t log = 0;      // See Membership::log.
 };
 struct JoinRefusal {
   enum class Kind { NoAnswer, Refused, Removed };  // Removed means that this member was removed permanently.
@@ -67,6 +68,9 @@ class PeerClient {
   // Sends POST /join with `body`. Every failure is returned as a JoinRefusal.
   std::variant<JoinAcceptance, JoinRefusal> askToJoin(const std::string& address, const std::string& body,
                                                       std::shared_ptr<const http::AbortSwitch> abort) const;
+  // Sends POST /join/grace for `node`. Returns why it has failed, or nothing.
+  std::optional<std::string> extendGrace(const std::string& address, const NodeId& node,
+                                         std::shared_ptr<const http::AbortSwitch> abort) const;
   // Requests the status of the node at `address`, and identifies this node to it as `asker`.
   std::variant<ScannedPeer, NobodyThere> lookAt(const std::string& address, const Asker& asker,
                                                 std::shared_ptr<const http::AbortSwitch> abort) const;

@@ -177,7 +177,15 @@ void PeerScanner::judgeOne(const Target& target, const ScannedPeer& seen) {
 
 void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
   const auto membership = coordinator_.membership();
-  auto misfit = pluginMismatch(seen.node, seen.plugins, "this node", self_.plugins);
+  PluginNames theirs = seen.plugins;
+  const PluginNames& own = self_.plugins;
+  if (!own.nextTransport.empty() && theirs.transport == own.nextTransport && theirs.nextTransport.empty() &&
+      seen.takesPart && coordinator_.current().findNode(seen.peer.member) != nullptr)
+    findings_.hasSwitched(seen.peer);
+  // The node that has missed a change of the consensus catches up over the transport.
+  if (theirs.consensus == own.nextConsensus || theirs.nextConsensus == own.consensus)
+    theirs.consensus.clear();
+  auto misfit = pluginMismatch(seen.node, theirs, "this node", own);
   if (!misfit) misfit = certificateRefusal(membership->members, seen.peer);
   if (!misfit && !follow(seen))
     return meet(target.address, "the data directory of " + seen.node + " at " + target.address +

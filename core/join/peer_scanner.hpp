@@ -36,6 +36,8 @@ class PeerScanner final : public ClusterObserver {
     // This is called whenever the findings change. `problem` says why this node must not serve requests, and
     // is empty if it may.
     std::function<void(std::string problem, std::vector<std::string> warnings)> met;
+    // This member runs only the transport that this node is to change to.
+    std::function<void(const Peer& member)> hasSwitched = {};
   };
 
   // Registers the scanner as an observer of the coordinator. `self.expected` is ignored. All references must
@@ -49,6 +51,7 @@ class PeerScanner final : public ClusterObserver {
 
   void stop();  // Aborts the scan. No further request is sent, and no callback is called.
   void setSeeds(std::vector<std::string> seeds);
+  void setPlugins(PluginNames plugins) { self_.plugins = std::move(plugins); }
   // Reports that another node has requested this node's status. An unexpected asker is contacted in return.
   void seenBy(const Asker& asker);
 
@@ -95,7 +98,7 @@ class PeerScanner final : public ClusterObserver {
   TransportPort& transport_;
   const PeerClient& questions_;
   Log& log_;
-  const Asker self_;
+  Asker self_;
   PeerScanRound round_;
   Findings findings_;
   std::map<std::string, Stranger> strangers_;  // by address

@@ -40,7 +40,8 @@ std::optional<ScannedPeer> parsePeerStatus(const std::string& address, std::stri
     }
     if (const auto forming = body.object("forming")) seen.founder = forming->text("founder").value_or("");
     for (const JsonBody& plugin : body.objects("plugins"))
-      seen.plugins.note(plugin.text("kind").value_or(""), plugin.text("id").value_or(""));
+      seen.plugins.note(plugin.text("kind").value_or(""), plugin.text("id").value_or(""),
+                        plugin.text("state").value_or(""));
     return seen;
   } catch (const JsonError&) {
     return std::nullopt;

@@ -4,9 +4,10 @@
 
 namespace clusterkit {
 
-void PluginNames::note(std::string_view kind, const std::string& id) {
-  if (kind == "transport") transport = id;
-  if (kind == "consensus") consensus = id;
+void PluginNames::note(std::string_view kind, const std::string& id, std::string_view state) {
+  const bool isNext = state == "preparing" || state == "prepared";
+  if (kind == "transport") (isNext ? nextTransport : transport) = id;
+  if (kind == "consensus") (isNext ? nextConsensus : consensus) = id;
 }
 
 std::optional<std::string> pluginMismatch(const std::string& one, const PluginNames& ofOne,

@@ -10,9 +10,10 @@ namespace clusterkit {
 // An empty id means that the node did not report it, and matches every other id.
 struct PluginNames {
   std::string transport = {}, consensus = {};
+  std::string nextTransport = {}, nextConsensus = {};  // The node is to change to these plugins.
 
-  // Sets the id for `kind`, and ignores other kinds.
-  void note(std::string_view kind, const std::string& id);
+  // Sets the id for `kind`, and ignores other kinds. `state` is that of facade::PluginView.
+  void note(std::string_view kind, const std::string& id, std::string_view state = {});
   friend bool operator==(const PluginNames&, const PluginNames&) = default;
 };
 

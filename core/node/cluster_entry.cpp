@@ -16,10 +16,6 @@ std::vector<std::string> seedsOf(const Settings& settings) {
   return all;
 }
 
-PluginNames pluginsOf(const Settings& settings) {
-  return {settings.plugins.transport, settings.plugins.consensus};
-}
-
 std::string whatToDo(ClusterId own, ClusterId by) {
   if (own == by)
     return "the data directory of this node is a copy of another's that runs: it takes no part; stop it, "
@@ -81,34 +77,34 @@ void ClusterEntry::joinCluster() {
     status_.notice([this](StatusTracker::Notices& notices) { notices.founder = founderAmong(seeds_); });
   joiner_ = std::make_unique<Joiner>(
       Joiner::Request{seeds_, joinQuestion(), asker(), !startup_.lostItsLog()}, peers_, base_.log,
-      Joiner::Answers{.joined =
-                          [this, onLoop](JoinAcceptance accepted) {
-                            onLoop([this, accepted = std::move(accepted)]() mutable {
-                              joined(accepted.cluster, std::move(accepted.members));
-                            });
-                          },
-                      .founds = [this, onLoop] { onLoop([this] { foundCluster(); }); },
-                      .waits =
-                          [this, onLoop](const std::string& why) {
-                            onLoop([this, why] {
-                              status_.notice(
-                                  [&](StatusTracker::Notices& notices) { notices.waitsFor = why; });
-                            });
-                          }});
+      Joiner::Answers{
+          .joined =
+              [this, onLoop](JoinAcceptance accepted) {
+                onLoop([this, accepted = std::move(accepted)]() mutable { joined(std::move(accepted)); });
+              },
+          .founds = [this, onLoop] { onLoop([this] { foundCluster(); }); },
+          .waits =
+              [this, onLoop](const std::string& why) {
+                onLoop([this, why] {
+                  status_.notice([&](StatusTracker::Notices& notices) { notices.waitsFor = why; });
+                });
+              }});
 }
 
-void ClusterEntry::joined(ClusterId cluster, std::vector<Peer> members) {
-  identity_.cluster = cluster;
-  base_.coordinator.peers().setCluster(cluster);
+void ClusterEntry::joined(JoinAcceptance accepted) {
+  identity_.cluster = accepted.cluster;
+  base_.coordinator.peers().setCluster(accepted.cluster);
+  std::vector<Peer>& members = accepted.members;
   // The node accepts messages from these members until the log brings the configuration.
   std::erase_if(members, [this](const Peer& member) { return member.member == identity_.member; });
   startup_.stack().transport().listenTo(std::move(members));
-  startup_.save([this] { startConsensus(BootKind::Join); });
+  startup_.saveWithLog(accepted.log, [this] { startConsensus(BootKind::Join); });
 }
 
 void ClusterEntry::startConsensus(BootKind kind) {
   // The node may have begun to stop while the identity was being stored.
   if (base_.isEnding()) return;
+  prepareSwaps();
   if (!startup_.startConsensus(kind, identity_.cluster)) return;
   status_.notice([](StatusTracker::Notices& notices) { notices = {}; });
   status_.watchConsensus();
@@ -116,6 +112,52 @@ void ClusterEntry::startConsensus(BootKind kind) {
       base_.loop, base_.workers, base_.coordinator, startup_.stack().transport(), peers_, base_.log,
       joinQuestion(), otherSeeds(), [this] { base_.end("removed from the cluster"); });
   lookOut();
+}
+
+void ClusterEntry::prepareSwaps() {
+  const SwapParts parts{base_.loop, base_.log, base_.coordinator, startup_.stack()};
+  ConsensusSwap::Hooks hooks;
+  hooks.obstacle = [this] { return whyNoNewLog(); };
+  hooks.start = [this](const LogName& log) {
+    startup_.consensusChanged(log);
+    if (!base_.isEnding()) startup_.startConsensus(BootKind::Restart, identity_.cluster);
+  };
+  hooks.changed = [this] { showPlugins(); };
+  hooks.fail = [this](int exitCode, const std::string& reason) { base_.fail(exitCode, reason); };
+  consensusSwap_ =
+      std::make_unique<ConsensusSwap>(parts, startup_.log(), startup_.plugins().changesConsensus, hooks);
+  if (!startup_.plugins().changesTransport) return;
+  const auto switched = [this] {
+    startup_.transportChanged();
+    member_.described(member_.describe(settings_));
+    member_.reconfigure();
+  };
+  transportSwap_ = std::make_unique<TransportSwap>(
+      parts, member_.gate(), settings_.plugins.transport, startup_.nextTransport(),
+      TransportSwap::Hooks{[this] { return member_.self(); }, switched, hooks.changed});
+}
+
+std::string ClusterEntry::whyNoNewLog() const {
+  constexpr std::uint64_t kSpareBytes = 8u << 20;
+  // The seal has the members' addresses.
+  if (transportSwap_ && !transportSwap_->isFinished()) return "the transport changes first";
+  const ClusterState& state = base_.coordinator.current();
+  const std::uint64_t needed =
+      state.valueBytes() + state.services.weight() + state.events.weight() + kSpareBytes;
+  if (const auto disk = status_.disk(); disk && disk->free < needed)
+    return "its disk has no space for another snapshot";
+  return {};
+}
+
+void ClusterEntry::showPlugins() {
+  status_.setPlugins(startup_.self(), startup_.plugins().views(consensusSwap_.get(), transportSwap_.get()));
+  if (scanner_) scanner_->setPlugins(startup_.plugins().names());
+  if (membershipCheck_) membershipCheck_->configure(joinQuestion(), otherSeeds());
+}
+
+void ClusterEntry::stopSwaps() {
+  if (consensusSwap_) consensusSwap_->stop();
+  if (transportSwap_) transportSwap_->stop();
 }
 
 void ClusterEntry::lookOut() {
@@ -128,6 +170,7 @@ void ClusterEntry::lookOut() {
       notices.warnings = warnings;
     });
   };
+  findings.hasSwitched = [this](const Peer& peer) { transportSwap_->sawSwitched(peer); };
   scanner_ = std::make_unique<PeerScanner>(base_.loop, base_.workers, base_.coordinator,
                                            startup_.stack().transport(), peers_, base_.log, asker(), seeds_,
                                            std::move(findings));
@@ -149,6 +192,7 @@ std::unique_ptr<Joiner> ClusterEntry::stop() {
   // Otherwise the workers would keep waiting for the nodes that these two are asking.
   if (membershipCheck_) membershipCheck_->stop();
   if (scanner_) scanner_->stop();
+  stopSwaps();
   return std::move(joiner_);
 }
 
@@ -160,7 +204,7 @@ std::vector<std::string> ClusterEntry::otherSeeds() const {
 
 Asker ClusterEntry::asker() const {
   return {member_.self().httpAddress, identity_.member, identity_.boot, identity_.cluster, {},
-          pluginsOf(settings_)};
+          startup_.plugins().names()};
 }
 
 std::string ClusterEntry::joinQuestion() const {
@@ -174,7 +218,10 @@ std::string ClusterEntry::joinQuestion() const {
     question.claims.partitionCount = cluster.partitionCount;
   if (startup_.restarted()) question.claims.previousBoot = startup_.previousBoot();
   question.claims.protocol = kProtocol;
-  return http::joinRequestBody(question, pluginsOf(settings_));
+  PluginNames plugins = startup_.plugins().names();
+  // A member may have missed the change to its next consensus.
+  if (startup_.restarted() && !plugins.nextConsensus.empty()) plugins.consensus.clear();
+  return http::joinRequestBody(question, plugins);
 }
 
 // --- Superseded nodes ---
@@ -195,6 +242,8 @@ void ClusterEntry::leaveBehind(ClusterId by) {
     if (!outcome.ok()) base_.log.warn("superseded_not_stored", {{"reason", outcome.text}});
   });
   membershipCheck_->stop();
+  stopSwaps();
+  if (!startup_.stack().consensusRuns()) return standBehind();
   startup_.stack().stopConsensus([this](const CallOutcome&) {
     if (!base_.isEnding())
       base_.coordinator.role(Role::Removed, base_.coordinator.membership()->term, MemberId());

@@ -9,6 +9,8 @@
 #include "join/membership_check.hpp"
 #include "join/peer_scanner.hpp"
 #include "node/local_member.hpp"
+#include "swap/consensus_swap.hpp"
+#include "swap/transport_swap.hpp"
 
 namespace clusterkit {
 
@@ -35,8 +37,12 @@ class ClusterEntry {
  private:
   void foundCluster();
   void joinCluster();
-  void joined(ClusterId cluster, std::vector<Peer> members);
+  void joined(JoinAcceptance accepted);
   void startConsensus(BootKind kind);
+  void prepareSwaps();
+  std::string whyNoNewLog() const;
+  void showPlugins();
+  void stopSwaps();
   void lookOut();
   void standAside(const std::string& original);
   // Records that cluster `by` has superseded this running node, and stops its consensus.
@@ -59,6 +65,8 @@ class ClusterEntry {
   std::unique_ptr<Joiner> joiner_;
   std::unique_ptr<MembershipCheck> membershipCheck_;
   std::unique_ptr<PeerScanner> scanner_;
+  std::unique_ptr<ConsensusSwap> consensusSwap_;
+  std::unique_ptr<TransportSwap> transportSwap_;
 };
 
 }  // namespace clusterkit

@@ -10,8 +10,13 @@
 
 namespace clusterkit {
 
-FolderKeeper::FolderKeeper(const Settings& settings, const ChosenPlugin& store, Log& log)
-    : settings_(settings), store_(store), log_(log) {}
+FolderKeeper::FolderKeeper(const Settings& settings, const RunningPlugins& plugins, Workers& diskWorker,
+                           Log& log)
+    : settings_(settings),
+      store_(plugins.chosen.store),
+      plugins_(plugins),
+      diskWorker_(diskWorker),
+      log_(log) {}
 
 void FolderKeeper::take() {
   const std::filesystem::path& dataDir = settings_.node.dataDir;
@@ -31,25 +36,74 @@ void FolderKeeper::take() {
 
 void FolderKeeper::confirm(bool holdsLog) {
   record_.store = settings_.plugins.store;
-  record_.consensus = settings_.plugins.consensus;
+  record_.failedStore.clear();
+  record_.storeFailure.clear();
+  notePlugins();
   record_.member = record_.member || holdsLog;
   if (!inMemory()) record_.options = recordOptions(settings_.store, store_.options, settings_.folders.base);
   write();
 }
 
-void FolderKeeper::onState(const ClusterState&, Events) {
-  if (record_.member || inMemory()) return;
+void FolderKeeper::notePlugins() {
+  record_.consensus = plugins_.consensus().component.id;
+  record_.transport = plugins_.transport().component.id;
+  if (!plugins_.changesConsensus) record_.consensusOptions = plugins_.chosen.consensusRecord;
+  if (!plugins_.changesTransport) record_.transportOptions = plugins_.chosen.transportRecord;
+}
+
+void FolderKeeper::pluginsChanged() {
+  notePlugins();
+  writeLater();
+}
+
+void FolderKeeper::release() {
+  writeQueued();
+  lock_.reset();
+}
+
+void FolderKeeper::onState(const ClusterState& state, Events) {
+  constexpr std::size_t kMaxPeers = 5;
+  if (inMemory() || (record_.member && state.topologyIndex == topologyIndex_)) return;
+  topologyIndex_ = state.topologyIndex;
+  const FolderRecord before = record_;
   record_.member = true;
-  write();
+  record_.cluster = state.facts->id;
+  record_.peers.clear();
+  for (auto node = state.nodes.begin(); node && record_.peers.size() < kMaxPeers; ++node)
+    if (node->key != settings_.node.id) record_.peers.push_back(node->value->spec.httpAddress);
+  if (!before.member)
+    write();
+  else if (record_ != before)
+    writeLater();
+}
+
+void FolderKeeper::write() {
+  {
+    const std::lock_guard lock(queueing_);
+    queued_ = record_;
+  }
+  writeQueued();
+}
+
+// If the worker's queue is full, the next write or release() takes the record.
+void FolderKeeper::writeLater() {
+  const std::lock_guard lock(queueing_);
+  queued_ = record_;
+  (void)diskWorker_.tryRun([this] { writeQueued(); });
 }
 
 // A full disk does not keep a node from serving what it has. The next start writes the record.
-void FolderKeeper::write() try {
+void FolderKeeper::writeQueued() try {
+  const std::lock_guard alone(writing_);
+  std::unique_lock lock(queueing_);
+  const std::optional<FolderRecord> record = std::exchange(queued_, std::nullopt);
+  lock.unlock();
+  if (!record) return;
   const std::filesystem::path& dataDir = settings_.node.dataDir;
-  if (onDisk_ != record_) writeRecord(dataDir, record_);
-  onDisk_ = record_;
+  if (onDisk_ != record) writeRecord(dataDir, *record);
+  onDisk_ = record;
   // Without the bar, older versions would bootstrap a new cluster with the default store.
-  const std::optional<std::string> place = placeOf(dataDir, record_);
+  const std::optional<std::string> place = placeOf(dataDir, *record);
   if (place && *place != "store" && isVacant(dataDir / "store")) bar(dataDir / "store");
 } catch (const std::system_error& error) {
   log_.warn("folder_record_not_written", {{"reason", error.what()}});

@@ -3,10 +3,12 @@
 
 #include <optional>
 
+#include <mutex>
 #include "cluster/replication/coordinator.hpp"
 #include "config/chosen_plugins.hpp"
 #include "datadir/folder_lock.hpp"
 #include "datadir/folder_record.hpp"
+#include "node/swap/running_plugins.hpp"
 
 namespace clusterkit {
 
@@ -16,7 +18,7 @@ namespace clusterkit {
 class FolderKeeper final : public ClusterObserver {
  public:
   // Does not touch the disk yet. All arguments must outlive the object.
-  FolderKeeper(const Settings& settings, const ChosenPlugin& store, Log& log);
+  FolderKeeper(const Settings& settings, const RunningPlugins& plugins, Workers& diskWorker, Log& log);
 
   // Locks the directory (unless the store is in memory), reads its record and removes leftovers of a store
   // change. Call it before the store is opened. Throws NodeFailure if the directory is in use, cannot be
@@ -28,8 +30,10 @@ class FolderKeeper final : public ClusterObserver {
   // Writes the plugins of this start into the record. Call it once the store is open and known to be this
   // node's. `holdsLog` marks the directory as a member's.
   void confirm(bool holdsLog);
-  // Releases the lock. Call it after the loop has ended.
-  void release() { lock_.reset(); }
+  // Records the plugins again after a switch, without waiting for the disk.
+  void pluginsChanged();
+  // Releases the lock. Call it after the loop and the disk worker have ended.
+  void release();
 
   // Marks the directory as a member's at the first state, before any client gets a response.
   void onState(const ClusterState& state, Events events) override;
@@ -38,16 +42,25 @@ class FolderKeeper final : public ClusterObserver {
 
  private:
   bool inMemory() const { return settings_.plugins.store == kMemoryStore; }
+  void notePlugins();
   void write();
+  void writeLater();
+  void writeQueued();
 
   const Settings& settings_;
   const ChosenPlugin& store_;
+  const RunningPlugins& plugins_;
+  Workers& diskWorker_;
   Log& log_;
   std::optional<FolderLock> lock_;
   FolderRecord record_;
   bool inDoubt_ = false;
   // This is the record as it is on disk, or nothing if there is none.
   std::optional<FolderRecord> onDisk_;
+  std::mutex writing_;   // It guards onDisk_ and the file.
+  std::mutex queueing_;  // It guards queued_, and is never held during I/O.
+  std::optional<FolderRecord> queued_;
+  LogIndex topologyIndex_;
 };
 
 }  // namespace clusterkit

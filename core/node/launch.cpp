@@ -4,22 +4,32 @@
 #include <system_error>
 #include <utility>
 
+#include <algorithm>
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
+#include "base/text.hpp"
 #include "datadir/folder_lock.hpp"
 #include "host/loader/plugin_kinds.hpp"
 #include "node/sink_assembly.hpp"
+#include "node/swap/former_plugins.hpp"
+#include "runtime/log.hpp"
 
 namespace fs = std::filesystem;
 
 namespace clusterkit {
 namespace {
 
-ChosenPlugin choose(const Settings& settings, const ConfigSection& section, const PluginCatalog& catalog,
-                    PluginLibraries& libraries, std::string_view role, const std::string& id) {
-  const ck_component& component = libraries.component(catalog, role, id);
-  return {component, pluginOptions(settings, section, component),
-          catalog.resolve(role, id).file->path.string(), component.version};
+// A misspelled section would otherwise be ignored.
+void checkPluginSections(const Settings& settings, const PluginCatalog& catalog) {
+  for (const ConfigSection& section : settings.sections) {
+    if (section.instance.empty() ||
+        (section.kind != "consensus" && section.kind != "transport" && section.kind != "store"))
+      continue;
+    const std::vector<std::string> ids = catalog.ids(section.kind);
+    if (std::ranges::find(ids, section.instance) == ids.end())
+      throw ConfigError(section.origin + ": " + sectionTitle(section) +
+                        ": no such plugin is installed; allowed: " + joined(ids));
+  }
 }
 
 // What the traces say is recorded before a plugin is loaded, because the copies of plugins are among the traces.
@@ -55,15 +65,19 @@ ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, Pl
       folder == DataFolder::Prepare ? std::make_unique<PreparedFolder>(settings.node.dataDir) : nullptr;
   const FolderRecord record = prepared ? recordOfStart(settings, catalog) : FolderRecord();
   addTransportDefaults(settings, libraries.component(catalog, "transport", wanted.transport));
-  ChosenPlugins chosen{
-      choose(settings, settings.store, catalog, libraries, "store", wanted.store),
-      choose(settings, settings.transport, catalog, libraries, "transport", wanted.transport),
-      choose(settings, settings.consensus, catalog, libraries, "consensus", wanted.consensus),
-      {},
-      std::move(prepared)};
+  ChosenPlugins chosen{choosePlugin(settings, settings.store, catalog, libraries, wanted.store),
+                       choosePlugin(settings, settings.transport, catalog, libraries, wanted.transport),
+                       choosePlugin(settings, settings.consensus, catalog, libraries, wanted.consensus),
+                       {},
+                       std::move(prepared)};
   for (const SinkSettings& sink : settings.sinks)
     chosen.sinks.push_back(chooseSinkPlugin(sink, settings, catalog, libraries));
-  if (chosen.folder) settleStore(settings, record, chosen.store, catalog, libraries, watch);
+  checkPluginSections(settings, catalog);
+  if (!chosen.folder) return chosen;
+  const std::string whyAtOnce = chooseFormerPlugins(settings, record, chosen, catalog, libraries);
+  if (!whyAtOnce.empty() && watch.log != nullptr)
+    watch.log->warn("former_transport_not_started", {{"transport", record.transport}, {"reason", whyAtOnce}});
+  settleStore(settings, record, chosen.store, catalog, libraries, watch);
   return chosen;
 }
 

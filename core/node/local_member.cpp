@@ -5,16 +5,8 @@
 #include "node/settings_view.hpp"
 
 namespace clusterkit {
-namespace {
 
-facade::PluginView viewOf(const char* kind, const ChosenPlugin& plugin) {
-  return {kind, "", plugin.component.id, plugin.version, plugin.file, "running", ""};
-}
-
-}  // namespace
-
-LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& settings,
-                         const ChosenPlugins& plugins)
+LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& settings)
     : startup_(startup),
       settings_(settings),
       self_(describe(settings)),
@@ -23,15 +15,8 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
               controllerOptions(settings), {describeCluster(base.loop), self_}),
       gate_(base.coordinator, duties_),
       status_(base.loop, base.coordinator, base.metrics,
-              {self_.id,
-               self_.name,
-               self_.member,
-               self_.httpAddress,
-               startup.self(),
-               self_.boot,
-               startup.previousBoot(),
-               {viewOf("consensus", plugins.consensus), viewOf("transport", plugins.transport),
-                viewOf("store", plugins.store)}}),
+              {self_.id, self_.name, self_.member, self_.httpAddress, startup.self(), self_.boot,
+               startup.previousBoot(), startup.plugins().views()}),
       api_(base.loop, base.coordinator, gate_, base.metrics, base.eventLines, self_.id),
       announcer_(base.loop, base.coordinator, gate_, base.log, self_),
       membershipLog_(base.coordinator, status_, base.log),

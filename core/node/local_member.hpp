@@ -21,7 +21,7 @@ class LocalMember {
  public:
   // `startup` must be open, and the coordinator attached to its plugins. All arguments must outlive the
   // object.
-  LocalMember(NodeBase& base, Startup& startup, const Settings& settings, const ChosenPlugins& plugins);
+  LocalMember(NodeBase& base, Startup& startup, const Settings& settings);
 
   const NodeSpec& self() const { return self_; }
   // Returns the record that this node would have in the cluster with `settings`.
@@ -39,6 +39,7 @@ class LocalMember {
   // Returns the facade, which any thread may use.
   const facade::Cluster& cluster() const { return cluster_; }
   LeaderDuties& duties() { return duties_; }
+  LeaderGate& gate() { return gate_; }
   StatusTracker& status() { return status_; }
   ServiceAgent& services() { return services_; }
   AccessMemory& accessMemory() { return accessMemory_; }

@@ -65,7 +65,7 @@ void RunningNode::assemble() {
   const DiskSpaceReader diskSpace = watchDiskSpace(base_.loop, base_.diskWorker, settings_.node.dataDir);
   base_.metrics.setSource(
       [diskSpace, dropped = extras_.droppedLogLines] { return machineMetrics(diskSpace(), dropped()); });
-  member_ = std::make_unique<LocalMember>(base_, startup_, settings_, plugins_);
+  member_ = std::make_unique<LocalMember>(base_, startup_, settings_);
   member_->status().readFrom(
       {[this] { return frontends_.certificates(); }, watchPulseOf(base_.loop), diskSpace});
   entry_ = std::make_unique<ClusterEntry>(base_, startup_, *member_, peers_.client, settings_,
@@ -99,8 +99,8 @@ void RunningNode::announceStart(const char* manner) {
   std::string sinks;
   for (std::size_t i = 0; i < plugins_.sinks.size(); ++i)
     sinks += (i == 0 ? "" : ", ") + settings_.sinks[i].rules.name + ": " + named(plugins_.sinks[i]);
-  base_.log.info("plugins", {{"consensus", named(plugins_.consensus)},
-                             {"transport", named(plugins_.transport)},
+  base_.log.info("plugins", {{"consensus", named(startup_.plugins().consensus())},
+                             {"transport", named(startup_.plugins().transport())},
                              {"store", named(plugins_.store)},
                              {"sinks", sinks}});
   base_.log.info("data", {{"folder", settings_.node.dataDir.string()},

@@ -8,6 +8,7 @@
 #include "base/node_failure.hpp"
 #include "datadir/restore_mark.hpp"
 #include "datadir/store_faults.hpp"
+#include "host/ports/consensus_plugin.hpp"
 #include "net/listening.hpp"
 #include "net/lookup.hpp"
 #include "node/store_choice.hpp"
@@ -62,8 +63,43 @@ Startup::Startup(NodeBase& base, const Settings& settings, const ChosenPlugins& 
       storeConfig_(plugins.store.options.config()),
       transportConfig_(plugins.transport.options.config()),
       consensusConfig_(plugins.consensus.options.config()),
-      folder_(settings, plugins.store, base.log),
-      stack_(makeStack(plugins)) {}
+      plugins_{plugins},
+      folder_(settings, plugins_, base.diskWorker, base.log),
+      stack_(makeStack(plugins)) {
+  addFormerPlugins();
+}
+
+// Until the store shows otherwise, the former plugins are the ones to run.
+void Startup::addFormerPlugins() {
+  if (const auto& former = plugins_.chosen.formerConsensus) {
+    try {
+      stack_.consensus().addStandby(former->component, former->options.config());
+    } catch (const PluginError& error) {
+      refuseOptions(std::string("consensus.") + former->component.id, "", error);
+    }
+    stack_.consensus().exchange();
+    plugins_.changesConsensus = true;
+    if (!stack_.consensus().standby()->canBeginLog()) {
+      FolderRecord record;
+      record.consensus = former->component.id;
+      throw ConfigError(ofAnotherConsensus(settings_, record));
+    }
+  }
+  if (const auto& former = plugins_.chosen.formerTransport) {
+    plugins_.changesTransport = true;
+    try {
+      stack_.transport().addStandby(former->component, former->options.config());
+    } catch (const PluginError& error) {
+      dropFormerTransport(error);
+    }
+  }
+}
+
+void Startup::dropFormerTransport(const PluginError& why) {
+  base_.log.warn("former_transport_not_started",
+                 {{"transport", plugins_.transport().component.id}, {"reason", why.what()}});
+  plugins_.changesTransport = false;
+}
 
 PluginStack Startup::makeStack(const ChosenPlugins& plugins) try {
   return PluginStack({{plugins.store.component, storeConfig_},
@@ -118,9 +154,25 @@ void Startup::storeOpened(const StoreImage& image) {
   image_ = image;
   loadIdentity(stack_.store(), [this](Result<std::optional<Identity>> found) {
     if (found)
-      loadRestoreMark(std::move(found.value()));
+      chooseConsensus(std::move(found.value()));
     else
       base_.fail(kExitStore, withAdvice(found.failure().status, found.failure().text));
+  });
+}
+
+// The store decides, because folder.json is written only after a switch.
+void Startup::chooseConsensus(std::optional<Identity> found) {
+  const ClusterId cluster = found ? found->cluster : ClusterId();
+  loadLog(stack_.store(), cluster, image_, [this, found = std::move(found)](Result<StoredLog> log) mutable {
+    if (!log) return base_.fail(kExitStore, withAdvice(log.failure().status, log.failure().text));
+    log_ = log.value().name;
+    image_ = log.value().image;
+    stack_.setImage(image_);
+    if (plugins_.changesConsensus && (image_.empty() || log_.plugin == settings_.plugins.consensus)) {
+      stack_.consensus().exchange();
+      plugins_.changesConsensus = false;
+    }
+    loadRestoreMark(std::move(found));
   });
 }
 
@@ -135,8 +187,9 @@ void Startup::loadRestoreMark(std::optional<Identity> found) {
 }
 
 bool Startup::refusesStore(const std::optional<Identity>& found) {
-  const std::string& consensus = settings_.plugins.consensus;
-  const FolderRecord& record = folder_.record();
+  const std::string consensus = plugins_.consensus().component.id;
+  FolderRecord record = folder_.record();
+  if (!log_.plugin.empty()) record.consensus = log_.plugin;
   if (!found && !image_.empty())
     base_.fail(kExitStore,
                "the data directory " + settings_.node.dataDir.string() +
@@ -168,6 +221,7 @@ void Startup::identityLoaded(std::optional<Identity> found) {
   if (refusesToFound()) return;
   if (lostItsLog_ && !image_.repairing())
     base_.log.warn("store_is_empty", {{"store", settings_.plugins.store}, {"then", "the node joins again"}});
+  plugins_.changesTransport = plugins_.changesTransport && restarted_;
   folder_.confirm(restarted_);
   base_.coordinator.addObserver(folder_);
   previousBoot_ = identity_.boot;
@@ -196,7 +250,40 @@ void Startup::startTransport() {
   } catch (const PluginError& error) {
     return base_.fail(exitCodeOf(error.status(), settings_.transport), error.what());
   }
-  opened_();
+  if (plugins_.changesTransport) startFormerTransport();
+  if (!base_.hasFailed()) opened_();
+}
+
+void Startup::startFormerTransport() try {
+  nextTransport_ = std::exchange(transport_, stack_.transport().startStandby(identity_.member));
+  stack_.transport().exchange();
+} catch (const PluginError& error) {
+  if (error.status() == Status::Conflict) return base_.fail(kExitAddressInUse, error.what());
+  dropFormerTransport(error);
+  folder_.pluginsChanged();
+}
+
+void Startup::transportChanged() {
+  transport_ = nextTransport_;
+  plugins_.changesTransport = false;
+  folder_.pluginsChanged();
+}
+
+void Startup::consensusChanged(const LogName& log) {
+  log_ = log;
+  restored_ = plugins_.changesConsensus = false;
+  folder_.pluginsChanged();
+}
+
+void Startup::saveWithLog(std::uint64_t number, std::function<void()> then) {
+  if (number == 0) return save(std::move(then));
+  log_ = {number, plugins_.consensus().component.id, 0};
+  stack_.store().putMeta(kLogRecordName, encodeLogRecord(identity_.cluster, log_),
+                         [this, then = std::move(then)](const CallOutcome& outcome) {
+                           if (base_.stopping) return;
+                           if (outcome.ok()) return save(then);
+                           base_.fail(kExitStore, withAdvice(outcome.status, outcome.text));
+                         });
 }
 
 // Keeps a single node that has lost its log from silently bootstrapping a new, empty cluster.
@@ -212,7 +299,8 @@ bool Startup::refusesToFound() {
 }
 
 bool Startup::startConsensus(BootKind kind, ClusterId cluster) try {
-  stack_.startConsensus({kind, cluster, self(), identity_.boot, previousBoot_, restored_, trialStart_});
+  stack_.startConsensus(
+      {kind, logIdOf(cluster, log_.number), self(), identity_.boot, previousBoot_, restored_, trialStart_});
   return true;
 } catch (const PluginError& error) {
   base_.fail(kExitPlugin, error.what());

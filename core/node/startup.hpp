@@ -10,6 +10,7 @@
 #include "host/ports/plugin_stack.hpp"
 #include "node/folder_keeper.hpp"
 #include "node/node_base.hpp"
+#include "swap/log_record.hpp"
 
 namespace clusterkit {
 
@@ -33,12 +34,20 @@ class Startup {
   void rehearse();
   // Starts the consensus. Returns false, and fails the node, if the plugin refuses.
   bool startConsensus(BootKind kind, ClusterId cluster);
+  // Stores the number of the log that a joining node is about to receive, and then works like save().
+  void saveWithLog(std::uint64_t number, std::function<void()> then);
+  // These report that the node has switched to the configured plugin.
+  void consensusChanged(const LogName& log);
+  void transportChanged();
 
   FolderKeeper& folder() { return folder_; }
   PluginStack& stack() { return stack_; }
   // This and the following accessors are valid once open() has called `then`.
   Identity& identity() { return identity_; }
   const TransportAddress& transport() const { return transport_; }
+  const TransportAddress& nextTransport() const { return nextTransport_; }
+  const RunningPlugins& plugins() const { return plugins_; }
+  const LogName& log() const { return log_; }
   Peer self() const { return {identity_.member, transport_.endpoint, transport_.publicKey}; }
   // Returns the boot number of the data directory's previous run, or 0 if there was none.
   std::uint64_t previousBoot() const { return previousBoot_; }
@@ -50,6 +59,10 @@ class Startup {
  private:
   PluginStack makeStack(const ChosenPlugins& plugins);
   void storeOpened(const StoreImage& image);
+  void addFormerPlugins();
+  void chooseConsensus(std::optional<Identity> found);
+  void startFormerTransport();
+  void dropFormerTransport(const PluginError& why);
   void loadRestoreMark(std::optional<Identity> found);
   void identityLoaded(std::optional<Identity> found);
   bool refusesStore(const std::optional<Identity>& found);
@@ -61,12 +74,14 @@ class Startup {
   NodeBase& base_;
   const Settings& settings_;
   const ck_config storeConfig_, transportConfig_, consensusConfig_;
+  RunningPlugins plugins_;
   FolderKeeper folder_;
   PluginStack stack_;
   StoreImage image_;
   std::function<void()> opened_;
   Identity identity_;
-  TransportAddress transport_;
+  TransportAddress transport_, nextTransport_;
+  LogName log_;
   std::uint64_t previousBoot_ = 0;
   bool restarted_ = false, lostItsLog_ = false, restored_ = false, trialStart_ = false;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include "net/named_key.hpp"
 
 namespace clusterkit {
 namespace {
@@ -73,6 +74,13 @@ void StatusTracker::reportOldCopy() {
   }));
 }
 
+void StatusTracker::setPlugins(Peer peer, std::vector<facade::PluginView> plugins) {
+  auto next = std::make_unique<Self>(self_);
+  next->peer = std::move(peer);
+  next->plugins = std::move(plugins);
+  changeable_.publish(std::move(next));
+}
+
 void StatusTracker::seenBy(const std::string& asker) {
   loop_.post(lifetime_.guard([this, asker] {
     if (seen_) seen_(asker);
@@ -119,8 +127,9 @@ facade::NodeView StatusTracker::node() const {
   view.waitsFor = notices->waitsFor;
   view.news = notices->news;
   view.clockAhead = clockAhead_;
-  view.transportAddress = self_.peer.endpoint;
-  view.transportKey = self_.peer.publicKey;
+  const Peer peer = changeable_.read()->peer;
+  view.transportAddress = peer.endpoint;
+  view.transportKey = peer.publicKey;
   view.boot = self_.boot;
   view.previousBoot = self_.previousBoot;
   view.storeFull = storeFull_;
@@ -159,6 +168,9 @@ std::optional<facade::DiskRoom> StatusTracker::disk() const {
 std::vector<facade::CertificateEnd> StatusTracker::certificates() const {
   std::vector<facade::CertificateEnd> all;
   if (sources_.httpCertificates) all = sources_.httpCertificates();
+  // The gauges outlive a transport that was replaced.
+  const std::string key = changeable_.read()->peer.publicKey;
+  if (key != self_.peer.publicKey && !net::nameInKey(key)) return all;
   const auto parseTime = [](const MetricFamily::Sample& gauge) {
     constexpr double kYear10000 = 253'402'300'800;
     const double seconds = gauge.value > 0 ? std::min(gauge.value, kYear10000) : 0;

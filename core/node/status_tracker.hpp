@@ -55,6 +55,8 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   void notice(const std::function<void(Notices&)>& change);
   // Publishes `exposure`. Its field `closed` is ignored, and taken from the replicated state.
   void expose(const Exposure& exposure) { exposure_.publish(std::make_unique<const Exposure>(exposure)); }
+  // Replaces Self::peer and Self::plugins, while the node changes its plugins.
+  void setPlugins(Peer peer, std::vector<facade::PluginView> plugins);
   // Sets a callback that runs on the loop whenever another node asks for this node's status.
   void onSeen(std::function<void(const std::string& asker)> seen) { seen_ = std::move(seen); }
   // Sets a callback that runs on the loop after the first reportOldCopy().
@@ -70,7 +72,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
 
   facade::NodeView node() const override;
   std::optional<facade::DiskRoom> disk() const override;
-  std::vector<facade::PluginView> plugins() const override { return self_.plugins; }
+  std::vector<facade::PluginView> plugins() const override { return changeable_.read()->plugins; }
   std::vector<MetricFamily> metrics() const override { return metrics_.families(); }
   std::vector<facade::LoadSample> recentLoad() const override { return load_.samples(); }
   std::vector<facade::CertificateEnd> certificates() const override;
@@ -98,6 +100,8 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   const MetricsRegistry& metrics_;
   facade::LoadHistory load_{metrics_};
   const Self self_;
+  // This is self_ with the current peer and plugins.
+  Published<Self> changeable_{std::make_unique<const Self>(self_)};
   const MonotonicTime startedAt_;
   Published<ConsensusStatus> status_;
   std::atomic<bool> consensusRuns_{false};

@@ -11,8 +11,11 @@
 #include "datadir/store_change.hpp"
 #include "datadir/store_places.hpp"
 #include "node/access_memory.hpp"
+#include "node/settings_view.hpp"
 #include "node/startup.hpp"
+#include "node/swap/grace_keeper.hpp"
 #include "runtime/line_log.hpp"
+#include "swap/log_record.hpp"
 
 namespace clusterkit {
 namespace {
@@ -26,11 +29,22 @@ CheckedOptions storeOptionsIn(const std::filesystem::path& home, Settings settin
 // Lists the named values that the host may have stored. Raft stores none of its own.
 std::vector<std::string> namesOfTheCore(BlockingStore& store, const Settings& settings) {
   std::set<std::string> names{std::string(kIdentityName), std::string(kLocalSinks), kAccessName,
-                              kRestoreMarkName};
+                              kRestoreMarkName, kLogRecordName};
   std::istringstream listed(store.value(std::string(kLocalSinks)).value_or(""));
   for (std::string sink; std::getline(listed, sink);) names.insert(nameOfLocalCursor(sink));
   for (const SinkSettings& sink : settings.sinks) names.insert(nameOfLocalCursor(sink.rules.name));
   return {names.begin(), names.end()};
+}
+
+// Leaves the reason for `clusterkit store wait`. The caller holds the lock, and reports the failure itself.
+void recordFailedChange(const Settings& settings, const std::string& reason, Log* log) try {
+  std::optional<FolderRecord> record = readRecord(settings.node.dataDir);
+  if (!record || record->store == settings.plugins.store) return;
+  record->failedStore = settings.plugins.store;
+  record->storeFailure = reason;
+  writeRecord(settings.node.dataDir, *record);
+} catch (const std::runtime_error& error) {
+  if (log != nullptr) log->warn("folder_record_not_written", {{"reason", error.what()}});
 }
 
 FolderRecord changeTo(const ChosenPlugin& store, const ck_component& former, const Settings& settings,
@@ -47,7 +61,11 @@ FolderRecord changeTo(const ChosenPlugin& store, const ck_component& former, con
       [&](BlockingStore& old) { return namesOfTheCore(old, settings); },
       watch.trialStart};
   NoLog nobody;
-  return changeStore(change, record, watch.log != nullptr ? *watch.log : nobody, watch.cancelled);
+  Log& log = watch.log != nullptr ? *watch.log : nobody;
+  std::optional<GraceKeeper> grace;
+  if (record.member && !watch.trialStart)
+    grace.emplace(settings, clientAccessOf(settings.http), record.peers, log);
+  return changeStore(change, record, log, watch.cancelled);
 } catch (const PluginError& error) {
   refuseOptions("store", settings.store.origin, error);
 }
@@ -64,9 +82,8 @@ KnownFolder checkFolderPlugins(const Settings& settings, const PluginCatalog& ca
       recognize(settings.node.dataDir, {wanted.store, wanted.consensus, catalog.ids("store")});
   const FolderRecord& record = known.record;
   if (record.store.empty()) return known;
-  // A node that has never been a member may still correct its consensus. Its start then checks that there is
-  // no log.
-  if (record.consensus != wanted.consensus && (record.member || !known.recorded)) {
+  // Without a record, the directory is of a version that cannot change its consensus while it runs.
+  if (record.consensus != wanted.consensus && !known.recorded) {
     catalog.resolve("consensus", wanted.consensus);  // A misspelled id is reported as such.
     throw NodeFailure(kExitConfiguration, ofAnotherConsensus(settings, record));
   }
@@ -95,12 +112,16 @@ void settleStore(const Settings& settings, FolderRecord record, ChosenPlugin& st
                  const PluginCatalog& catalog, PluginLibraries& libraries, const ChangeWatch& watch) {
   const std::filesystem::path& dataDir = settings.node.dataDir;
   if (changesStore(settings, record)) {
-    const ck_component& former = formerStore(settings, record, catalog, libraries);
     const FolderLock lock = FolderLock::ofNode(dataDir);
     if (const auto now = readRecord(dataDir); now && now->store != kMemoryStore && *now != record)
       throw NodeFailure(kExitStore,
                         "another process has just changed the data directory " + dataDir.string());
-    record = changeTo(store, former, settings, record, watch);
+    try {
+      record = changeTo(store, formerStore(settings, record, catalog, libraries), settings, record, watch);
+    } catch (const std::exception& error) {
+      recordFailedChange(settings, error.what(), watch.log);
+      throw;
+    }
   }
   if (record.ownFolder) store.options = storeOptionsIn(homeOf(dataDir, record), settings, store.component);
 }

@@ -23,7 +23,7 @@ struct ChangeWatch {
 };
 
 // Recognizes the data directory without changing it. Throws NodeFailure if no start can use it with the
-// configured plugins: it holds the log of another consensus, or data that the memory store would lose, or
+// configured plugins: it has no record and another consensus, or data that the memory store would lose, or
 // recognize() rejects it.
 KnownFolder checkFolderPlugins(const Settings& settings, const PluginCatalog& catalog);
 

@@ -271,6 +271,7 @@ class RealNodes(unittest.TestCase):
         self.assertEqual(DESCRIPTION.document["info"]["version"], version.partition("+")[0], f"info.version of {NAME}")
         names = {"id": "node-2", "ip": ADDRESSES[1], "version": version}
         run = {"member": status["node"]["member"], "boot": status["peer"]["boot"]}
+        self.ask("POST /join/grace", body={"node": "node-2"})
         self.ask("POST /join", body={"node": names | run, "transport_address": status["peer"]["transport_address"]})
 
 

@@ -29,8 +29,15 @@ Cluster::Cluster(const Plan& plan, Trace::Echo echo)
   if (plan.engine) {
     FakeEtcd& etcd = etcd_.emplace(scheduler_, plan.seed);
     etcd.limits = plan.engine->limits;
-    oracle_.engine.emplace(etcd, etcd::Keys(plan.engine->settings.prefix, plan.facts.id.value), verdict_);
+    if (!plan.swaps)
+      oracle_.engine.emplace(etcd, etcd::Keys(plan.engine->settings.prefix, plan.facts.id.value), verdict_);
   }
+  oracle_.swaps = plan.swaps;
+  secondNetwork_.route = [this](MemberId from, MemberId to, std::uint32_t,
+                                std::size_t) -> std::optional<MonotonicTime> {
+    if (network_.isCut(from, to) || dice_.chance(network_.faults.lossPercent)) return std::nullopt;
+    return scheduler_.now() + dice_.between(network_.faults.delayMin, network_.faults.delayMax);
+  };
   oracle_.readsMessages = plan.readsMessages;
   oracle_.watchesSinks = !plan.sinks.empty();
   oracle_.statusOf = [this](MemberId member) -> std::optional<ConsensusStatus> {
@@ -49,7 +56,7 @@ void Cluster::watchLeaders() {
       for (const MemberId other : members()) node->introduce(other);
     else if (node->leads())
       oracle_.stillLeads(node->member(), node->coordinator().membership()->term, node->loop().frozenUntil(),
-                         plan_.engine ? plan_.engine->settings.lease : 8 * plan_.raft.electionTimeout);
+                         node->setup().etcd ? plan_.engine->settings.lease : 8 * plan_.raft.electionTimeout);
   scheduler_.after(plan_.raft.electionTimeout, [this] { watchLeaders(); });
 }
 
@@ -204,11 +211,14 @@ MemberId Cluster::add() {
 void Cluster::start(MemberId member) {
   if (node(member) != nullptr || disk(member).unreadable) return;
   const std::vector<MemberId> everybody = members();
-  const NodeParts parts{plan_,   scheduler_,         network_,   dice_, trace_,
-                        oracle_, somebodyLostPower_, calmSinks_, etcd()};
-  const NodeIdentity identity{member, ++boots_[member], plan_.facts.id,
+  const NodeParts parts{plan_,   scheduler_,         network_,   dice_,  trace_,
+                        oracle_, somebodyLostPower_, calmSinks_, etcd(), &secondNetwork_};
+  const NodeIdentity identity{member,
+                              ++boots_[member],
+                              plan_.facts.id,
                               member == MemberId(1) ? BootKind::New : BootKind::Join,
-                              plan_.mixesVersions && dice_.oneIn(2) ? Version::Other : Version::Ours};
+                              plan_.mixesVersions && dice_.oneIn(2) ? Version::Other : Version::Ours,
+                              plan_.swaps ? &plugins_[member] : nullptr};
   nodes_[member] = std::make_unique<SimNode>(parts, identity, disks_.at(member), everybody);
   nodes_[member]->loop().shiftWall(clockShift_);
 }

@@ -39,6 +39,7 @@ class Cluster {
   // wrong.
   void replaceUnreadable();
   Disk& disk(MemberId member) { return disks_.at(member); }
+  NodePlugins& plugins(MemberId member) { return plugins_[member]; }  // only with Plan::swaps
   const Disks& disks() const { return disks_; }
 
   const Plan& plan() const { return plan_; }
@@ -80,6 +81,8 @@ class Cluster {
   std::optional<FakeEtcd> etcd_;
   Oracle oracle_;
   Network network_;
+  Network secondNetwork_{scheduler_, dice_, trace_};  // It has the faults of the first one.
+  std::map<MemberId, NodePlugins> plugins_;
   bool somebodyLostPower_ = false;
   bool calmSinks_ = false;
   Duration clockShift_{};

@@ -1,4 +1,5 @@
-// The simulation from a command line: clusterkit_sim --seeds N --seed S [--consensus raft|etcd] [--gray] [--until-broken] [--trace]
+// The simulation from a command line: clusterkit_sim --seeds N --seed S [--consensus raft|etcd|swap] [--gray]
+// [--until-broken] [--trace]
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -22,12 +23,14 @@ struct Arguments {
 };
 
 [[noreturn]] void usage(std::string_view wrong) {
-  std::cerr << "clusterkit_sim: '" << wrong
-            << "': expected --seed S, --seeds N, --consensus raft|etcd, --gray, --until-broken and --trace\n";
+  std::cerr
+      << "clusterkit_sim: '" << wrong
+      << "': expected --seed S, --seeds N, --consensus raft|etcd|swap, --gray, --until-broken and --trace\n";
   std::exit(2);
 }
 
 Backend backendOf(std::string_view name) {
+  if (name == "swap") return Backend::Swap;
   if (name != "raft" && name != "etcd") usage(name);
   return name == "etcd" ? Backend::Etcd : Backend::Raft;
 }
@@ -75,6 +78,7 @@ void summarize(const SeedResult& sum, std::uint64_t seeds, std::uint64_t broken,
   print("committed", static_cast<double>(sum.committed));
   print("terms", static_cast<double>(sum.terms));
   print("changes", static_cast<double>(sum.changes));
+  print("swaps", static_cast<double>(sum.swaps));
   print("transfers", static_cast<double>(sum.transfers));
   print("requests", static_cast<double>(sum.requests));
   print("locks", static_cast<double>(sum.locks));

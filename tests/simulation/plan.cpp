@@ -42,7 +42,22 @@ Plan::Plan(std::uint64_t s, Backend backend) : seed(s) {
   if (dice.oneIn(4)) drawDeposedLeaders(dice);
   if (dice.oneIn(4)) drawDuties(dice);
   if (dice.oneIn(duties ? 2 : 4)) drawSinks(dice);
-  if (backend == Backend::Etcd) drawEngine();
+  if (backend != Backend::Raft) drawEngine();
+  if (backend == Backend::Swap) drawSwaps(dice);
+}
+
+// A change needs all nodes at once, so faults are rarer. A node with a damaged disk would have to be
+// replaced.
+void Plan::drawSwaps(Dice& dice) {
+  swaps = true;
+  if (!duties) drawDuties(dice);
+  engine->rewinds = false;
+  nodes = std::min<std::size_t>(nodes, 5);
+  safety += 10s;
+  thinkMax += 100ms;
+  betweenFaultsMax += 1s;
+  restartMax = std::min<Duration>(restartMax, 500ms);
+  std::erase_if(faults, [](Fault fault) { return fault == Fault::Corrupt || fault == Fault::Rot; });
 }
 
 // Sinks and stores judge by one history, which a rewind ends.
@@ -53,7 +68,7 @@ void Plan::drawEngine() {
 }
 
 std::size_t Plan::voters() const {
-  if (!duties || engine) return nodes;
+  if (!duties || (engine && !swaps)) return nodes;
   const std::size_t most = std::min<std::size_t>(nodes, facts.maxVoters);
   return most % 2 == 0 ? most - 1 : most;
 }

@@ -51,7 +51,7 @@ struct SinkPlan {
   std::uint32_t latePercent = 0;  // of its answers come when their time is over
 };
 
-enum class Backend : std::uint8_t { Raft, Etcd };
+enum class Backend : std::uint8_t { Raft, Etcd, Swap };
 
 struct Plan {
   explicit Plan(std::uint64_t seed, Backend backend = Backend::Raft);
@@ -64,6 +64,7 @@ struct Plan {
   std::size_t nodes = 3;
   RaftOptions raft;  // on an engine, it only sets the pace of faults
   std::optional<EnginePlan> engine;
+  bool swaps = false;  // The cluster begins on Raft, and changes its plugins again and again.
   ClusterFacts facts;
 
   std::size_t clients = 3, keys = 2;
@@ -99,6 +100,7 @@ struct Plan {
   void drawDuties(Dice& dice);
   void drawSinks(Dice& dice);
   void drawEngine();
+  void drawSwaps(Dice& dice);
   SinkPlan someSink(Dice& dice, std::size_t number) const;
 };
 

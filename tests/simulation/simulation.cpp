@@ -9,6 +9,7 @@
 #include "simulation/gray/gray_run.hpp"
 #include "simulation/groups/worker_fleet.hpp"
 #include "simulation/invariants/convergence.hpp"
+#include "simulation/swap/swap_operator.hpp"
 #include "simulation/workloads/clients.hpp"
 #include "simulation/workloads/clock_excursion.hpp"
 #include "simulation/workloads/expiring_values.hpp"
@@ -71,6 +72,7 @@ class Run {
     r.committed = cluster_.oracle().lastCommitted().value;
     r.terms = cluster_.oracle().terms();
     r.changes = operator_.changes();
+    r.swaps = swaps_.finished();
     r.transfers = operator_.transfers();
     r.requests = requests_.taken();
     r.locks = lockers_.acquired();
@@ -102,6 +104,7 @@ class Run {
     excursion_.begin();
     sinkOrders_.begin();
     stores_.begin();
+    swaps_.begin();
     if (workers_) workers_->begin();
     nemesis_.begin();
     if (engineNemesis_) engineNemesis_->begin();
@@ -115,6 +118,7 @@ class Run {
     excursion_.stop();
     sinkOrders_.stop();
     stores_.stop();
+    swaps_.stop();
     if (workers_) workers_->calmDown();
   }
 
@@ -122,6 +126,7 @@ class Run {
     nemesis_.heal();
     if (engineNemesis_) engineNemesis_->heal();
     cluster_.calmSinks();
+    if (plan_.swaps) expect([this] { return swaps_.isDone(); }, "the change of plugins is finished");
     expect([this] { return runningMembers(cluster_).size() >= kMembersMin && clients_.isIdle(); },
            "a leader is elected");
     if (!cluster_.verdict().holds()) return;
@@ -174,6 +179,7 @@ class Run {
   Stores stores_;
   std::optional<WorkerFleet> workers_;
   Nemesis nemesis_;
+  SwapOperator swaps_{cluster_};
   std::optional<EngineNemesis> engineNemesis_;
   std::optional<std::size_t> stoppedByRewind_;
   std::size_t tooHard_ = 0;
@@ -193,6 +199,7 @@ void SeedResult::add(const SeedResult& other) {
   committed += other.committed;
   terms += other.terms;
   changes += other.changes;
+  swaps += other.swaps;
   transfers += other.transfers;
   requests += other.requests;
   locks += other.locks;
@@ -219,7 +226,7 @@ SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo, Bac
     run.run();
     return run.result(out);
   }();
-  if (result.violation || !hasGrayRun(seed)) return result;
+  if (result.violation || plan.swaps || !hasGrayRun(seed)) return result;
   const SeedResult gray = simulateGray(seed, out, echo, backend);
   result.add(gray);
   result.violation = gray.violation;

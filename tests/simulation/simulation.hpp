@@ -22,7 +22,8 @@ struct SeedResult {
   std::uint64_t events = 0;
   Duration simulated{};
   // What was reached, to see that a run was worth something.
-  std::size_t answered = 0, committed = 0, terms = 0, changes = 0, transfers = 0, requests = 0, locks = 0;
+  std::size_t answered = 0, committed = 0, terms = 0, changes = 0, transfers = 0, swaps = 0, requests = 0,
+              locks = 0;
   std::size_t transactions = 0;            // answered
   std::size_t deliveries = 0, orders = 0;  // to hook sinks, and of those who hold them
   std::size_t grants = 0, fenced = 0;      // on which work began; writes of workers that were refused

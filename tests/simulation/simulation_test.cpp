@@ -46,7 +46,8 @@ SeedResult expectHolds(std::uint64_t seed, Backend backend = Backend::Raft) {
   if (r.violation)
     ADD_FAILURE() << steps.str() << "seed " << seed << " broke " << r.violation->invariant << ": "
                   << r.violation->detail << "\nagain: scripts/sim --seeds 1 --seed " << seed << " --trace"
-                  << (backend == Backend::Etcd ? " --consensus etcd" : "");
+                  << (backend == Backend::Etcd ? " --consensus etcd" : "")
+                  << (backend == Backend::Swap ? " --consensus swap" : "");
   return r;
 }
 
@@ -74,6 +75,13 @@ TEST(SimulationOnEtcd, EveryPromiseHoldsUnderAllFaultsAndProgressReturns) {
     EXPECT_GT(sum.injectedInEngine[fault], seeds / 10) << name(static_cast<EngineFault>(fault));
   if (seeds < kGraySeedInterval * kGrayFaults) return;
   for (const std::size_t runs : sum.gray) EXPECT_GT(runs, 0u);
+}
+
+TEST(SimulationOfSwaps, KeepsEveryInvariantAndFinishesEachChange) {
+  constexpr std::uint64_t seeds = CLUSTERKIT_SIM_ETCD_SEEDS / 4;
+  SeedResult sum;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) sum.add(expectHolds(seed, Backend::Swap));
+  EXPECT_GE(sum.swaps, seeds / 2);
 }
 
 // Each shard is a test of its own, so that ctest can spread them over the cores.

@@ -94,7 +94,7 @@ function otherSinks({ nodes }) {
 
 /** @param {{ plugins: LoadedPlugin[] }} found */
 const pluginTable = ({ plugins: rows }) => table({
-  label: 'Plugins', rows, key: (plugin) => `${plugin.kind} ${plugin.instance}`, scope: 'plugins-',
+  label: 'Plugins', rows, key: (plugin) => `${plugin.kind} ${plugin.id} ${plugin.instance}`, scope: 'plugins-',
   columns: [
     { title: 'Plugin', cell: (plugin) => plugin.id },
     { title: 'Kind', cell: (plugin) => faint(plugin.kind, ' ', plugin.instance) },

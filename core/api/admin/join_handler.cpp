@@ -1,6 +1,7 @@
-// POST /join: a node asks to become a member.
+// POST /join: a node asks to become a member. POST /join/grace: a member asks for more time to come back.
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
+#include "base/text.hpp"
 #include "http/common/query.hpp"
 #include "join/join_message.hpp"
 #include "net/named_key.hpp"
@@ -33,6 +34,7 @@ class JoinHandler {
 
  private:
   void join(Call& call) const;
+  void extendGrace(Call& call) const;
   void requireSamePlugins(const PluginNames& ofCandidate) const;
 
   const Cluster& api_;
@@ -41,14 +43,34 @@ class JoinHandler {
 void JoinHandler::addTo(Router& router) {
   router.add({Method::post, "/join", RequiredAccess::anotherNode(), kLargestJoin,
               [this](Call& call) { join(call); }});
+  router.add({Method::post, "/join/grace", RequiredAccess::anotherNode(), kLargestJoin,
+              [this](Call& call) { extendGrace(call); }});
 }
 
 // This node compares them with its own: no request gets from it to a leader that has others.
 void JoinHandler::requireSamePlugins(const PluginNames& ofCandidate) const {
   PluginNames own;
-  for (const PluginView& plugin : api_.local.plugins()) own.note(plugin.kind, plugin.id);
+  for (const PluginView& plugin : api_.local.plugins()) own.note(plugin.kind, plugin.id, plugin.state);
   if (const auto mismatch = pluginMismatch("the node", ofCandidate, api_.local.node().id, own))
     throw RequestError(ErrorCode::conflict, "join refused: " + *mismatch, Applied::no);
+}
+
+// The node asks several times per second, because it does not know the grace period.
+void JoinHandler::extendGrace(Call& call) const {
+  const Query none(call.request.query, {});
+  const std::string id = JsonBody(jsonIn(call.request)).requiredText("node");
+  const auto state = api_.reader.state();
+  requireCluster(*state);
+  const NodeRecord* node = state->findNode(id);
+  if (node == nullptr) throw RequestError(ErrorCode::notFound, "no node " + inQuotes(id), Applied::no);
+  const Duration away = api_.local.node().wallTime - node->absentSince;
+  const bool isRecent =
+      state->rebalancePolicy && away >= Duration() && away < state->rebalancePolicy->grace / 8;
+  // A node without a leader may have an old state, and must not keep the caller from asking another one.
+  if ((isLive(node->status) || isRecent) && api_.reader.membership()->leader)
+    return call.responder.respond(jsonResponse(R"({"success":true})"));
+  proposeFor(api_, call, ExtendGrace{node->spec.member},
+             [](const Outcome&) { return jsonResponse(R"({"success":true})"); });
 }
 
 void JoinHandler::join(Call& call) const {
@@ -68,8 +90,9 @@ void JoinHandler::join(Call& call) const {
   facade::join(api_, std::move(request), clusterDeadline(),
                answerTo<JoinAccepted>(call.responder, [this](JoinAccepted accepted) {
                  const auto state = api_.reader.state();
+                 const auto membership = api_.reader.membership();
                  return jsonResponse(
-                     joinReplyBody({std::move(accepted), membersOf(*state, *api_.reader.membership())}));
+                     joinReplyBody({std::move(accepted), membersOf(*state, *membership), membership->log}));
                }));
 }
 

@@ -161,6 +161,8 @@ Settings settingsAfterReload(const Settings& running, const Settings& fresh) {
   for (const SectionSchema& schema : settingsSchema()) {
     if (!schema.named) {
       sections.push_back(merged(schema, unnamedIn(running, schema.kind), unnamedIn(fresh, schema.kind)));
+      for (const ConfigSection& section : running.sections)
+        if (section.kind == schema.kind && !section.instance.empty()) sections.push_back(section);
       continue;
     }
     for (const ConfigSection& section : fresh.sections) {

@@ -21,7 +21,25 @@ EngineConsensus::EngineConsensus(Host host, LogSettings settings, std::unique_pt
       engine_(std::move(engine)),
       stopTimer_(host, [this] { finishStop(); }) {}
 
-EngineConsensus::~EngineConsensus() = default;
+// An instance that was only probed gets no stop().
+EngineConsensus::~EngineConsensus() {
+  if (engineRuns_ && !node_) engine_->stop();
+}
+
+void EngineConsensus::startEngine() {
+  if (!engineRuns_) engine_->start();
+  engineRuns_ = true;
+}
+
+void EngineConsensus::probe(const ck_swap_probe& request, ck_token token) noexcept {
+  try {
+    if (request.max_message != 0) checkMessageSize(settings_, request.max_message);
+    startEngine();
+    probe_.run(request, token);
+  } catch (...) {
+    host_.fail(token, currentError());
+  }
+}
 
 template <class Event>
 void EngineConsensus::handle(Event&& event) {
@@ -36,7 +54,7 @@ bool EngineConsensus::serves(ck_token token) const {
 
 void EngineConsensus::start(const ck_cluster_boot& boot) {
   auto node = std::make_unique<LogNode>(host_, settings_, *engine_, boot);
-  engine_->start();
+  startEngine();
   node_ = std::move(node);
   node_->context.stepSoon();
 }
@@ -119,6 +137,7 @@ void EngineConsensus::stop(ck_token token) {
 }
 
 void EngineConsensus::finishStop() {
+  engineRuns_ = false;
   engine_->stop();
   host_.complete(stopToken_, CK_OK);
 }

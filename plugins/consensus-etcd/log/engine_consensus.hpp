@@ -21,6 +21,7 @@
 #include "log/engine.hpp"
 #include "log/recovery.hpp"
 #include "log/settings.hpp"
+#include "log/takeover.hpp"
 
 namespace clusterkit::etcd {
 
@@ -37,6 +38,7 @@ class EngineConsensus : public Consensus {
   template <class Plugin>
   static const void* extensionOf(const char* wanted) {
     if (std::string_view(wanted) == CK_CONSENSUS_RECOVERY) return &recovery::table<Plugin>;
+    if (std::string_view(wanted) == CK_CONSENSUS_SWAP) return &takeoverTable<Plugin>;
     return sdk::engineTable<Plugin>(wanted);
   }
 
@@ -54,6 +56,7 @@ class EngineConsensus : public Consensus {
   void onTransportWritable(std::uint64_t member, std::uint32_t lane) override;
   ck_status status(ck_consensus_status& out) override;
   void stop(ck_token token) override;
+  void probe(const ck_swap_probe& request, ck_token token) noexcept;
 
   // Returns the state of the engine for the host. Before start() and after stop() it has only the name and
   // what follows from the settings.
@@ -64,12 +67,15 @@ class EngineConsensus : public Consensus {
   void handle(Event&& event);
   // Returns whether requests are accepted. If not, it has failed `token`.
   bool serves(ck_token token) const;
+  void startEngine();
   void finishStop();
 
   Host host_;
   const LogSettings settings_;
   std::unique_ptr<Engine> engine_;
   std::unique_ptr<LogNode> node_;  // Null before start().
+  TakeoverProbe probe_{host_, settings_, *engine_};
+  bool engineRuns_ = false;
   bool stopping_ = false;
   ck_token stopToken_ = 0;
   Timer stopTimer_;

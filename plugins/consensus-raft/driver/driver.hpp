@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include <clusterkit/consensus_swap.h>
 #include "outbox.hpp"
 #include "ports.hpp"
 #include "raft.hpp"
@@ -43,6 +44,8 @@ class Driver final : public Consensus {
 
   // clusterkit.consensus.recovery/1, of an instance that is not started. Throws Error.
   ck_span soleConfig(std::uint64_t index, const ck_peer& member);  // valid until the next call
+  ck_span firstConfig(const ck_log_origin& origin);                // likewise
+  void probe(const ck_swap_probe& request, ck_token token) noexcept;
 
  private:
   struct Batch {  // for the store
@@ -55,7 +58,7 @@ class Driver final : public Consensus {
   };
 
   // start.cpp: the log is read from the store before the core exists
-  void checkTransport() const;
+  void checkTransport(std::uint64_t taken) const;
   void readLog();
   void logRead(StoreResult result);
   void begin();

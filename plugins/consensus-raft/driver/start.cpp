@@ -15,7 +15,7 @@ constexpr std::uint64_t kEnvelope = 16u << 10;
 
 void Driver::start(const ck_cluster_boot& boot) {
   ports_.emplace(host_);
-  checkTransport();
+  checkTransport(ports_->transport->max_message(ports_->transportSelf));
   receiver_ = std::make_unique<SnapshotReceiver>(*ports_, [this](Event event) { feed(std::move(event)); });
   sender_ = std::make_unique<SnapshotSender>(*ports_, [this](Event event) { feed(std::move(event)); });
 
@@ -39,8 +39,7 @@ void Driver::start(const ck_cluster_boot& boot) {
 }
 
 // A message that the transport never takes would be sent again and again, and hold up everything behind it.
-void Driver::checkTransport() const {
-  const std::uint64_t taken = ports_->transport->max_message(ports_->transportSelf);
+void Driver::checkTransport(std::uint64_t taken) const {
   const std::uint64_t sent =
       kEnvelope + std::max({options_.maxEntryBytes, options_.maxAppendBytes, options_.snapshotChunkBytes});
   if (taken >= sent) return;

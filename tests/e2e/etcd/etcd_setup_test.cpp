@@ -38,14 +38,14 @@ TEST_F(EtcdSetup, RefusesWrongOptionsInOneLine) {
   }
 }
 
-TEST(EtcdMove, AFolderOfRaftIsRefusedWithTheSteps) {
+TEST(EtcdMove, IsRefusedByTheCheckWithoutEtcdAndByRecover) {
   TestCluster cluster;
   TestNode& node = cluster.addStarted();
   ASSERT_TRUE(eventually([&] { return node.put("key", "value").status == 200; }));
   EXPECT_EQ(node.stop(), 0);
   node.set("plugins.consensus", "etcd");
   node.set("consensus.endpoints", "127.0.0.1:" + std::to_string(freePort()));
-  EXPECT_THAT(node.checkConfig().output, HasSubstr("docs/plugins/etcd.md"));
+  EXPECT_THAT(node.checkConfig().output, HasSubstr("plugins.consensus = etcd: "));
   const Finished recovery =
       runToEnd({cliPath(), "recover", "--config", (cluster.folder() / (node.id() + ".ini")).string()});
   EXPECT_EQ(recovery.exitCode, 1);

@@ -42,7 +42,7 @@ void Oracle::role(MemberId member, Role role, Term term, MemberId) {
   ++terms_;
   oneLeaderPerTerm_.leads(member, term, verdict_);
   oldLeaders_.leads(term, scheduler_.now());
-  if (!engine) leadersCommit_.leads(member);
+  if (!engine && !swaps) leadersCommit_.leads(member);
   if (term == oneLeaderPerTerm_.newest())
     LeaderIsComplete::leads(member, disks_.at(member), committedEntries_, verdict_);
 }
@@ -63,11 +63,11 @@ void Oracle::stillLeads(MemberId member, Term term, MonotonicTime awake, Duratio
 void Oracle::committed(MemberId member, std::span<const Committed> entries) {
   if (engine)
     engine->committed(member, entries);
-  else if (!oneLeaderPerTerm_.hasLed(member, entries.back().term))
+  else if (!swaps && !oneLeaderPerTerm_.hasLed(member, entries.back().term))
     AppliedIsDurable::committed(member, entries, disks_.at(member), verdict_);
   if (hasTwoHistories()) return;
   committedEntries_.committed(member, entries, verdict_, [&](LogIndex index, CommittedEntries::Entry entry) {
-    if (!engine) commitIsOnMajority_.committed(member, index, entry.term);
+    if (!engine && !swaps) commitIsOnMajority_.committed(member, index, entry.term);
     leadersCommit_.committed(member);
     trace_.note(Step::Committed, member.value, index.value, entry.bytes);
   });

@@ -11,6 +11,7 @@
 #include "simulation/invariants/promises.hpp"
 #include "simulation/invariants/state_invariants.hpp"
 #include "simulation/invariants/witness.hpp"
+#include "simulation/swap/seal_invariants.hpp"
 #include "simulation/workloads/sink_deliveries.hpp"
 #include "simulation/world/trace.hpp"
 
@@ -27,6 +28,10 @@ class Oracle final : public Witness {
   void role(MemberId member, Role role, Term term, MemberId leader) override;
   void members(MemberId member, std::span<const Member> members, LogIndex index) override;
   void committed(MemberId member, std::span<const Committed> entries) override;
+  void appliedInLog(MemberId member, std::uint64_t log, std::span<const Committed> entries,
+                    bool sealed) override {
+    seals_.applied(member, log, entries, sealed, verdict_);
+  }
   void restoring(MemberId member) override;
   void state(MemberId member, const ClusterState& state, std::uint64_t hash,
              std::span<const std::shared_ptr<const ClusterEvent>> events) override;
@@ -47,6 +52,7 @@ class Oracle final : public Witness {
   // A member has a new state, by these events or by a snapshot. May be empty.
   std::function<void(MemberId, std::span<const std::shared_ptr<const ClusterEvent>>)> onState;
   bool readsMessages = false;
+  bool swaps = false;  // The invariants that belong to one consensus are not checked then.
   bool watchesSinks = false;
   std::optional<EngineInvariants> engine;  // they stand for those about votes and majorities
 
@@ -85,6 +91,7 @@ class Oracle final : public Witness {
   EpochsNeverOwnedTwice epochs_;
   HistoryFollowsTheMap ownerHistory_;
   HeldNodesCopyNothing heldNodes_;
+  SealInvariants seals_;
   SinkDeliveries sinks_;
 };
 

@@ -25,6 +25,8 @@ class Witness {
   virtual void members(MemberId, std::span<const Member>, LogIndex) {}
   // Before the state is changed by it.
   virtual void committed(MemberId, std::span<const Committed>) {}
+  // Only in a run with swaps; see SealInvariants.
+  virtual void appliedInLog(MemberId, std::uint64_t /*log*/, std::span<const Committed>, bool /*sealed*/) {}
   // A snapshot is about to replace the state.
   virtual void restoring(MemberId) {}
   // After a batch was applied; after a restore, with no events.

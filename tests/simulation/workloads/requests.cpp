@@ -72,7 +72,7 @@ void Requests::ask(SimNode& node) {
 }
 
 void Requests::addNode() {
-  if (cluster_.members().size() < kJoinedMax) join(cluster_.add());
+  if (!cluster_.plan().swaps && cluster_.members().size() < kJoinedMax) join(cluster_.add());
 }
 
 // As a node does that was told to join: until it is taken in.

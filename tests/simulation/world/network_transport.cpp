@@ -18,7 +18,7 @@ NetworkTransport::~NetworkTransport() {
 Transport::Local NetworkTransport::start(std::uint64_t localMember) {
   self_ = MemberId(localMember);
   parts_.network.attach(self_, *this);
-  return {"member-" + std::to_string(localMember), ""};
+  return {parts_.addressPrefix + std::to_string(localMember), ""};
 }
 
 ck_status NetworkTransport::setPeers(const ck_peer* peers, std::uint64_t count) {
@@ -51,7 +51,10 @@ ck_status NetworkTransport::stats(std::uint64_t member, ck_peer_stats& out) {
   return knows(MemberId(member)) ? CK_OK : CK_NOT_FOUND;
 }
 
-void NetworkTransport::stop(ck_token token) { host_.complete(token, CK_OK); }
+void NetworkTransport::stop(ck_token token) {
+  parts_.network.detach(std::exchange(self_, {}));
+  host_.complete(token, CK_OK);
+}
 
 void NetworkTransport::receive(MemberId from, std::uint32_t lane, Letter::Ptr letter) {
   if (!knows(from) || !parts_.power.isOn()) return;

@@ -18,6 +18,7 @@ struct NetworkTransportParts {
   const Disk& disk;
   Dice& dice;
   Version version;
+  const char* addressPrefix = "member-";
 };
 
 class NetworkTransport final : public Transport {

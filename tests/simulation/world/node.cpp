@@ -19,26 +19,30 @@ SimNode::SimNode(const NodeParts& parts, const NodeIdentity& identity, Disk& dis
                  std::span<const MemberId> everybody)
     : parts_(parts),
       identity_(identity),
+      plugins_(identity.plugins != nullptr ? *identity.plugins
+                                           : NodePlugins{.recorded = {parts.plan.engine.has_value()}}),
+      disk_(disk),
       power_(parts.somebodyLostPower),
       storeParts_{identity.member,         disk, power_, parts.dice, parts.trace, parts.witness,
                   parts.plan.snapshotPiece},
-      transportParts_{parts.network, power_, parts.witness, disk, parts.dice, identity.version},
+      transportParts_(transportParts(setup().secondTransport, disk)),
       storeConfig_(configOf(storeParts_, "store")),
       transportConfig_(configOf(transportParts_, "transport")),
       log_(parts.trace, identity.member),
       loop_(parts.scheduler),
       engineParts_{identity.member, parts.etcd, loop_, power_,
                    parts.plan.engine ? parts.plan.engine->settings : etcd::LogSettings()},
-      consensusConfig_(parts.plan.engine ? configOf(engineParts_, "consensus") : parts.plan.raft.config()),
+      consensusConfig_(setup().etcd ? configOf(engineParts_, "consensus") : parts.plan.raft.config()),
       workers_(loop_),
       coordinator_(loop_, log_,
                    [this](const std::string& reason) { fatal(reason, PluginExit::InvariantBroken); }) {
   const StackChoices choices{{diskStoreComponent(), storeConfig_},
                              {networkTransportComponent(), transportConfig_},
-                             {parts.plan.engine ? etcdComponent() : raftComponent(), consensusConfig_}};
+                             {setup().etcd ? etcdComponent() : raftComponent(), consensusConfig_}};
   ConsensusListener& listener = *this;
   stack_.emplace(choices, StackServices{loop_, workers_, log_, metrics_}, listener,
                  [this](const std::string& reason, PluginExit exit) { fatal(reason, exit); });
+  if (parts.plan.swaps) addStandbys();
   coordinator_.addObserver(*this);
   coordinator_.attach(*stack_, identity_.member, identity_.boot);
   coordinator_.peers().setCluster(identity_.cluster);
@@ -52,7 +56,7 @@ SimNode::SimNode(const NodeParts& parts, const NodeIdentity& identity, Disk& dis
 SimNode::~SimNode() = default;
 
 void SimNode::takeDuties(const ControllerOptions& options) {
-  const NodeSpec self = nodeSpecOf(identity_.member, identity_.boot);
+  const NodeSpec self = spec();
   const LeaderDuties::Parts parts{loop_, log_, coordinator_, stack_->transport(), stack_->consensus()};
   duties_.emplace(parts, options, LeaderDuties::Founding{parts_.plan.facts, self}, self);
 }
@@ -78,20 +82,42 @@ void SimNode::introduce(MemberId peer) {
 void SimNode::start() {
   stack_->startStore([this](Result<StoreImage> image) {
     if (!image.ok()) return fatal(image.failure().text, PluginExit::StoreFailed);
-    const TransportAddress address = stack_->startTransport(identity_.member);
-    const BootKind kind = image.value().empty() ? identity_.empty : BootKind::Restart;
-    try {
-      takeSinks();
-      running_ = true;
-      stack_->startConsensus({kind,
-                              identity_.cluster,
-                              {identity_.member, address.endpoint, address.publicKey},
-                              identity_.boot,
-                              identity_.boot - 1});
-    } catch (const PluginError& error) {
-      fatal(error.what(), PluginExit::PluginFailed);
-    }
+    parts_.plan.swaps ? openLog(image.value()) : startWith(image.value(), {});
   });
+}
+
+void SimNode::startWith(const StoreImage& image, const LogName& log) {
+  stack_->startTransport(identity_.member);
+  takeSinks();
+  if (parts_.plan.swaps) takeSwaps(log);
+  running_ = true;
+  startConsensus(image.empty() ? identity_.empty : BootKind::Restart, log.number);
+}
+
+void SimNode::startConsensus(BootKind kind, std::uint64_t log) try {
+  stack_->startConsensus({kind,
+                          logIdOf(identity_.cluster, log),
+                          {identity_.member, spec().transportAddress, ""},
+                          identity_.boot,
+                          identity_.boot - 1});
+} catch (const PluginError& error) {
+  fatal(error.what(), PluginExit::PluginFailed);
+}
+
+NodeSpec SimNode::spec() const {
+  NodeSpec self = nodeSpecOf(identity_.member, identity_.boot);
+  if (setup().secondTransport) self.transportAddress = "second-" + std::to_string(self.member.value);
+  return self;
+}
+
+NetworkTransportParts SimNode::transportParts(bool second, const Disk& disk) {
+  return {second ? *parts_.secondNetwork : parts_.network,
+          power_,
+          parts_.witness,
+          disk,
+          parts_.dice,
+          identity_.version,
+          second ? "second-" : "member-"};
 }
 
 void SimNode::fatal(const std::string& reason, PluginExit exit) {
@@ -103,6 +129,7 @@ void SimNode::fatal(const std::string& reason, PluginExit exit) {
 
 bool SimNode::commit(std::span<const Committed> entries) {
   if (!power_.isOn()) return false;
+  if (parts_.plan.swaps) return commitUpToSeal(entries);
   // A batch that the coordinator has refused is offered again.
   const auto firstNew = std::ranges::upper_bound(entries, offered_, {}, &Committed::index);
   if (firstNew != entries.end()) parts_.witness.committed(identity_.member, {firstNew, entries.end()});
@@ -114,7 +141,7 @@ void SimNode::role(Role role, Term term, MemberId leader) {
   parts_.trace.note(Step::Role, identity_.member.value, static_cast<std::uint64_t>(role), term.value);
   if (power_.isOn()) parts_.witness.role(identity_.member, role, term, leader);
   coordinator_.role(role, term, leader);
-  role_ = role;
+  role_ = coordinator_.membership()->role;  // The roles of a sealed log do not count.
   term_ = term;
 }
 

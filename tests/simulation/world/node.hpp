@@ -10,10 +10,13 @@
 #include "runtime/workers.hpp"
 #include "simulation/engine/engine_link.hpp"
 #include "simulation/plan.hpp"
+#include "simulation/swap/node_plugins.hpp"
 #include "simulation/workloads/sinks.hpp"
 #include "simulation/world/components.hpp"
 #include "simulation/world/disk_store.hpp"
 #include "simulation/world/network_transport.hpp"
+#include "swap/consensus_swap.hpp"
+#include "swap/transport_swap.hpp"
 
 namespace clusterkit::sim {
 
@@ -28,6 +31,7 @@ struct NodeParts {
   bool& somebodyLostPower;
   const bool& calmSinks;
   FakeEtcd* etcd;  // only with Plan::engine
+  Network* secondNetwork = nullptr;
 };
 
 // Who it is; the disk outlives the run.
@@ -37,6 +41,7 @@ struct NodeIdentity {
   ClusterId cluster;
   BootKind empty = BootKind::Join;  // what it does with an empty disk
   Version version = Version::Ours;
+  NodePlugins* plugins = nullptr;  // only with Plan::swaps
 };
 
 // What it says of itself when it joins, or comes back.
@@ -63,6 +68,9 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
   Term term() const { return term_; }  // in which it has its role
   void introduce(MemberId peer);
 
+  const PluginSetup& setup() const { return plugins_.recorded; }  // These plugins run now.
+  void scan(const SimNode& other);                                // It stands for join/peer_scanner.
+
  private:
   // To the trace, when every step of it is shown.
   struct TracedLog final : public Log {
@@ -86,7 +94,20 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
   void takeDuties(const ControllerOptions& options);
   void takeSinks();
   void start();
+  void startWith(const StoreImage& image, const LogName& log);
+  void startConsensus(BootKind kind, std::uint64_t log);
+  NodeSpec spec() const;
+  NetworkTransportParts transportParts(bool second, const Disk& disk);
   void fatal(const std::string& reason, PluginExit exit);
+
+  // swap/node_swaps.cpp
+  bool awaitsTransport() const { return plugins_.configured.secondTransport != setup().secondTransport; }
+  void addStandbys();
+  void openLog(const StoreImage& image);
+  void takeSwaps(const LogName& log);
+  void recordSetupSoon();
+  void harmSwitch();
+  bool commitUpToSeal(std::span<const Committed> entries);
 
   // ConsensusListener: told to the witness, then to the coordinator.
   bool commit(std::span<const Committed> entries) override;
@@ -101,6 +122,8 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
 
   const NodeParts parts_;
   const NodeIdentity identity_;
+  NodePlugins plugins_;
+  Disk& disk_;
   Power power_;
   const DiskStoreParts storeParts_;
   const NetworkTransportParts transportParts_;
@@ -108,7 +131,7 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
   TracedLog log_;
   NoMetrics metrics_;
   SimulatedLoop loop_;
-  const EngineLinkParts engineParts_;
+  EngineLinkParts engineParts_;
   const ck_config consensusConfig_;
   LoopWorkers workers_;
   Coordinator coordinator_;
@@ -117,6 +140,8 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
   std::optional<PluginStack> stack_;
   std::optional<Duties> duties_;
   std::optional<SimSinks> sinks_;
+  std::optional<ConsensusSwap> consensusSwap_;
+  std::optional<TransportSwap> transportSwap_;
   bool running_ = false;
   Role role_ = Role::Follower;
   Term term_;

@@ -15,8 +15,8 @@ std::uint64_t generationIn(std::uint64_t cluster) { return cluster >> 16 & 0xfff
 std::optional<std::uint64_t> Founding::otherGeneration() const {
   const std::optional<std::string>& bytes = reader_.owner();
   const std::optional<std::uint64_t> owner = bytes ? decodeOwner(*bytes) : std::nullopt;
-  const bool may = context_.local.restored && owner && *owner != context_.cluster &&
-                   CK_SAME_CLUSTER(*owner, context_.cluster);
+  const bool may = (context_.local.restored || replica_.ticket() != 0) && owner &&
+                   *owner != context_.cluster && CK_SAME_CLUSTER(*owner, context_.cluster);
   return may ? owner : std::nullopt;
 }
 
@@ -28,6 +28,13 @@ bool Founding::isUnderWay() const {
 // A restored data directory that is started late must not wipe a cluster that has continued without it,
 // whether or not that cluster is running.
 std::optional<Problem> Founding::problem() const {
+  if (replica_.ticket() != 0) {
+    // One refusal means that another node was first.
+    if (refusals_ < 2 || !isUnderWay()) return std::nullopt;
+    return Problem{CK_PROBLEM_DELETED,
+                   "the reservation of the prefix is gone from etcd: check [consensus] endpoints and prefix; "
+                   "if its key was deleted, stop all nodes and run 'clusterkit recover'"};
+  }
   const std::optional<std::uint64_t> owner = isUnderWay() ? otherGeneration() : std::nullopt;
   if (!owner || generationIn(*owner) < generationIn(context_.cluster)) return std::nullopt;
   return Problem{CK_PROBLEM_SUPERSEDED, "etcd holds another generation of this cluster (" + hex64(*owner) +
@@ -59,8 +66,13 @@ void Founding::found(std::optional<std::uint64_t> owner) {
     batch.body = encodeBody(batch);
     transaction.puts.push_back({keys.batch(end.index), encodeBatch(batch)});
   }
+  if (const std::uint64_t ticket = replica_.ticket(); ticket != 0) {
+    transaction.conditions.push_back({keys.ticket(), encodeTicket(context_.cluster, ticket)});
+    transaction.deletes.push_back({keys.ticket(), {}});
+  }
   if (owner) transaction.deletes.push_back(Keys(context_.settings.prefix, *owner).all());
   context_.write(std::move(transaction), [this, owner](const Response& response) {
+    if (response.outcome == Outcome::ConditionFailed) ++refusals_;
     if (response.outcome == Outcome::Done) {
       context_.host.log(
           CK_LOG_INFO, "etcd_prefix_taken",

@@ -1,5 +1,6 @@
 // Writes the beginning of a log to the engine: that of a new cluster, or of a restored one, which replaces
-// the previous generation. Only the node at which the log begins ever writes the key `owner`.
+// the previous generation. Only a node at which the log begins ever writes the key `owner`. After a change
+// from another consensus that is every node, and the first one wins (takeover.hpp).
 #pragma once
 
 #include <cstdint>
@@ -36,6 +37,7 @@ class Founding {
   Reader& reader_;
   bool over_ = false, busy_ = false;
   std::uint64_t awaitedRead_ = 0;
+  unsigned refusals_ = 0;  // The conditions of this many transactions have failed.
   MonotonicTime retryAt_;
 };
 

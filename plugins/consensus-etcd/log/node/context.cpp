@@ -41,9 +41,12 @@ Context::Context(Host services, const LogSettings& options, Engine& outside, con
   transport = up->transport(cx(), &transportSelf);
   if (store == nullptr || transport == nullptr)
     throw Error(CK_UNSUPPORTED, "the consensus etcd needs a store and a transport, the host offers none");
-  // A follower forwards each command to its leader in one message.
-  const std::uint64_t taken = transport->max_message(transportSelf),
-                      sent = options.maxEntry + kBesideTheCommand;
+  checkMessageSize(options, transport->max_message(transportSelf));
+}
+
+// A follower forwards each command to its leader in one message.
+void checkMessageSize(const LogSettings& options, std::uint64_t taken) {
+  const std::uint64_t sent = options.maxEntry + kBesideTheCommand;
   if (taken < sent)
     throw Error(CK_INVALID, "the transport takes messages of " + std::to_string(taken) +
                                 " bytes at most, but max_entry needs " + std::to_string(sent) +

@@ -30,6 +30,9 @@ struct StoreResult {
   bool ok() const { return status == CK_OK; }
 };
 
+// Throws Error if a transport with messages of `taken` bytes cannot forward the largest command.
+void checkMessageSize(const LogSettings& options, std::uint64_t taken);
+
 // Runs on the node loop. The settings and the engine must outlive it.
 class Context {
  public:

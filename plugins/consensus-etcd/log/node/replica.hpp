@@ -55,6 +55,9 @@ class Replica {
   // Returns whether the log is still as a bootstrap or a restore has created it. The engine may then never
   // have seen it.
   bool isAtOrigin() const;
+  // Returns the ticket if the log is still as a change from another consensus has created it, and otherwise
+  // 0.
+  std::uint64_t ticket() const { return end_.bytes == 0 ? end_.hash : 0; }
   // Returns whether an entry after that origin is durable, so that a crash cannot make the data directory
   // look new or freshly restored.
   bool isAnchored() const { return durable_ > anchor_; }

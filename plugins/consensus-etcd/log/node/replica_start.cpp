@@ -85,7 +85,8 @@ void Replica::restore() {
 
 bool Replica::isAtOrigin() const {
   if (repairing_ || disputed_ || !isMember_) return false;
-  return end_.index == 1 || (context_.local.restored && end_ == snapshot_ && members_.index == end_.index);
+  return end_.index == 1 || ticket() != 0 ||
+         (context_.local.restored && end_ == snapshot_ && members_.index == end_.index);
 }
 
 }  // namespace clusterkit::etcd

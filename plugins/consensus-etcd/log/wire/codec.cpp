@@ -191,4 +191,8 @@ std::optional<std::uint64_t> numberInHex(std::string_view sixteenDigits) {
   return hex64(number) == sixteenDigits ? std::optional(number) : std::nullopt;
 }
 
+std::string encodeTicket(std::uint64_t cluster, std::uint64_t ticket) {
+  return hex64(cluster) + hex64(ticket);
+}
+
 }  // namespace clusterkit::etcd

@@ -36,6 +36,9 @@ bool decodeBody(Batch& batch);
 std::string encodeOwner(std::uint64_t cluster);
 std::optional<std::uint64_t> decodeOwner(std::string_view bytes);
 
+// Encodes the value of the key `ticket`: both numbers as hex64() writes them.
+std::string encodeTicket(std::uint64_t cluster, std::uint64_t ticket);
+
 // Parses exactly what hex64() writes. Returns nothing for any other text.
 std::optional<std::uint64_t> numberInHex(std::string_view sixteenDigits);
 

@@ -8,7 +8,7 @@
 namespace clusterkit::etcd {
 
 Keys::Keys(const std::string& prefix, std::uint64_t cluster)
-    : owner_(prefix + "/owner"), root_(prefix + "/" + hex64(cluster) + "/") {}
+    : owner_(prefix + "/owner"), ticket_(prefix + "/ticket"), root_(prefix + "/" + hex64(cluster) + "/") {}
 
 // `folder` ends with a slash.
 KeyRange Keys::below(std::string folder) {

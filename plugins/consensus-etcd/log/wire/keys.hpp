@@ -18,6 +18,7 @@ class Keys {
   Keys(const std::string& prefix, std::uint64_t cluster);
 
   const std::string& owner() const { return owner_; }
+  const std::string& ticket() const { return ticket_; }
   std::string head() const { return root_ + "head"; }
   std::string leader() const { return root_ + "leader"; }
   std::string successor() const { return root_ + "next"; }
@@ -54,7 +55,7 @@ class Keys {
   static KeyRange below(std::string folder);
   KeyRange upTo(const char* folder, std::uint64_t index) const;
 
-  std::string owner_, root_;
+  std::string owner_, ticket_, root_;
 };
 
 }  // namespace clusterkit::etcd

@@ -1,0 +1,25 @@
+#include "node/swap/consensus_check.hpp"
+#include <future>
+#include "datadir/offline_host.hpp"
+#include "host/ports/consensus_plugin.hpp"
+#include "runtime/line_log.hpp"
+
+namespace clusterkit {
+
+CallOutcome checkNextConsensus(const ChosenPlugin& consensus, ClusterId cluster) {
+  NoLog log;
+  std::promise<CallOutcome> probed;
+  std::future<CallOutcome> result = probed.get_future();
+  OfflineHost host(log);
+  ConsensusPlugin plugin(consensus.component, consensus.options.config(), host.parts(), nullptr,
+                         [](const Failure&) {});
+  host.onLoop([&] {
+    plugin.probe(cluster, 0, CK_PROBE_REHEARSAL,
+                 [&](const CallOutcome& outcome) { probed.set_value(failed(outcome.status, outcome.text)); });
+  });
+  const bool inTime = result.wait_for(std::chrono::seconds(30)) == std::future_status::ready;
+  host.end();
+  return inTime ? result.get() : failed(Status::Timeout, "the plugin did not check its options within 30 s");
+}
+
+}  // namespace clusterkit

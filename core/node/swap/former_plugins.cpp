@@ -1,0 +1,111 @@
+#include "node/swap/former_plugins.hpp"
+#include <algorithm>
+#include "datadir/recorded_options.hpp"
+#include "host/loader/plugin_refused.hpp"
+#include "net/address.hpp"
+
+namespace clusterkit {
+
+namespace {
+
+constexpr std::uint16_t kSecondPortDistance = 1000;
+
+bool isDerived(const ConfigValue& value) { return value.origin.starts_with("default from"); }
+
+std::optional<Address> addressAt(const ConfigSection& section, const std::string& key) {
+  const auto found = section.values.find(key);
+  return found != section.values.end() ? parseAddress(found->second.text) : std::nullopt;
+}
+
+ConfigSection formerSection(const Settings& settings, const std::string& kind, const std::string& id,
+                            const RecordedOptions& recorded) {
+  ConfigSection section{kind, "", (settings.node.dataDir / kRecordFile).string(), {}};
+  addPluginSection(section, settings.sections, id);
+  for (const std::string& secret : recorded.secrets)
+    if (!section.values.contains(secret) && !section.values.contains(secret + "_file"))
+      throw ConfigError("[" + kind + "." + id + "] " + secret +
+                        ": not set; the node needs it until the cluster has changed its " + kind +
+                        ", and records no secret");
+  for (const auto& [key, text] : recorded.values)
+    if (!key.ends_with("_file") || !section.values.contains(key.substr(0, key.rfind('_'))))
+      section.values.try_emplace(key, ConfigValue{text, section.origin});
+  return section;
+}
+
+// The transport keeps its port. The host is the configured one, because a pod gets another at each start.
+ConfigSection formerTransportSection(const Settings& settings, const FolderRecord& record) {
+  RecordedOptions recorded = record.transportOptions;
+  for (const char* key : {"listen", "advertise"}) {
+    const auto before = recorded.values.find(key);
+    const auto now = settings.transport.values.find(key);
+    if (before == recorded.values.end() || now == settings.transport.values.end()) continue;
+    const auto was = parseAddress(before->second), is = parseAddress(now->second.text);
+    if (was && is) before->second = toString(Address{is->host, was->port});
+    if (!was && !is && before->first == "advertise") before->second = now->second.text;
+  }
+  return formerSection(settings, "transport", record.transport, recorded);
+}
+
+// A configuration that names one port, and has no section per transport, asks for exactly that port.
+void avoidPortOf(const ConfigSection& former, Settings& settings) {
+  const auto taken = addressAt(former, "listen"), wanted = addressAt(settings.transport, "listen");
+  if (!taken || !wanted || taken->port == 0 || taken->port != wanted->port) return;
+  const bool hasOwnSection = std::ranges::any_of(settings.sections, [](const ConfigSection& section) {
+    return section.kind == "transport" && !section.instance.empty();
+  });
+  if ((!isDerived(settings.transport.values["listen"]) && !hasOwnSection) ||
+      wanted->port > 65535 - kSecondPortDistance)
+    throw ConfigError("both would listen on port " + std::to_string(wanted->port) +
+                      "; for a rolling change, set another port in [transport." + settings.plugins.transport +
+                      "] listen");
+  for (const char* key : {"listen", "advertise"})
+    if (const auto address = addressAt(settings.transport, key))
+      settings.transport.values[key].text =
+          toString(Address{address->host, static_cast<std::uint16_t>(address->port + kSecondPortDistance)});
+}
+
+std::string chooseFormerTransport(Settings& settings, const FolderRecord& record, ChosenPlugins& chosen,
+                                  const PluginCatalog& catalog, PluginLibraries& libraries) try {
+  Settings former = settings;
+  former.plugins.transport = record.transport;
+  former.transport = formerTransportSection(settings, record);
+  addTransportDefaults(former, libraries.component(catalog, "transport", record.transport));
+  ChosenPlugin plugin = choosePlugin(former, former.transport, catalog, libraries, record.transport);
+  avoidPortOf(former.transport, settings);
+  chosen.transport.options = pluginOptions(settings, settings.transport, chosen.transport.component);
+  chosen.formerTransport.emplace(std::move(plugin));
+  return {};
+} catch (const ConfigError& error) {
+  return error.what();
+} catch (const PluginRefused& error) {
+  return error.what();
+}
+
+}  // namespace
+
+ChosenPlugin choosePlugin(const Settings& settings, const ConfigSection& section,
+                          const PluginCatalog& catalog, PluginLibraries& libraries, const std::string& id) {
+  const ck_component& component = libraries.component(catalog, section.kind, id);
+  return {component, pluginOptions(settings, section, component),
+          catalog.resolve(section.kind, id).file->path.string(), component.version};
+}
+
+std::string chooseFormerPlugins(Settings& settings, const FolderRecord& record, ChosenPlugins& chosen,
+                                const PluginCatalog& catalog, PluginLibraries& libraries) {
+  if (record.member && !record.consensus.empty() && record.consensus != settings.plugins.consensus)
+    chosen.formerConsensus.emplace(choosePlugin(
+        settings, formerSection(settings, "consensus", record.consensus, record.consensusOptions), catalog,
+        libraries, record.consensus));
+  std::string whyAtOnce;
+  if (record.member && !record.transport.empty() && record.transport != settings.plugins.transport)
+    whyAtOnce = chooseFormerTransport(settings, record, chosen, catalog, libraries);
+
+  chosen.consensusRecord = recordOptions(settings.consensus, chosen.consensus.options, settings.folders.base);
+  chosen.transportRecord = recordOptions(settings.transport, chosen.transport.options, settings.folders.base);
+  // The next start derives these again, from settings that may have changed.
+  for (const auto& [key, value] : settings.transport.values)
+    if (isDerived(value) && key != "listen") chosen.transportRecord.values.erase(key);
+  return whyAtOnce;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,36 @@
+#include "node/swap/running_plugins.hpp"
+#include "swap/consensus_swap.hpp"
+#include "swap/transport_swap.hpp"
+
+namespace clusterkit {
+
+PluginNames RunningPlugins::names() const {
+  return {transport().component.id, consensus().component.id,
+          changesTransport ? chosen.transport.component.id : "",
+          changesConsensus ? chosen.consensus.component.id : ""};
+}
+
+// Older versions take the last plugin of a kind for the one that runs.
+std::vector<facade::PluginView> RunningPlugins::views(const ConsensusSwap* ofConsensus,
+                                                      const TransportSwap* ofTransport) const {
+  std::vector<facade::PluginView> all;
+  const auto add = [&](const char* kind, const ChosenPlugin& plugin, const char* state,
+                       const std::string& message) {
+    all.push_back({kind, "", plugin.component.id, plugin.version, plugin.file, state, message});
+  };
+  const auto addNext = [&](const char* kind, const ChosenPlugin& plugin, const auto* swap) {
+    const std::string problem = swap != nullptr ? swap->problem() : "it is starting";
+    add(kind, plugin, problem.empty() ? "prepared" : "preparing", problem);
+  };
+  if (changesConsensus) addNext("consensus", chosen.consensus, ofConsensus);
+  add("consensus", consensus(),
+      ofConsensus != nullptr && ofConsensus->isSwitching() ? "switching" : "running", "");
+  if (changesTransport) addNext("transport", chosen.transport, ofTransport);
+  add("transport", transport(),
+      ofTransport != nullptr && !changesTransport && !ofTransport->isFinished() ? "switching" : "running",
+      "");
+  add("store", chosen.store, "running", "");
+  return all;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,31 @@
+// Which plugins a node runs, and which ones it is to change to. Use it on the node loop.
+#pragma once
+
+#include <vector>
+#include "config/chosen_plugins.hpp"
+#include "facade/local_node.hpp"
+#include "join/plugin_names.hpp"
+
+namespace clusterkit {
+
+class ConsensusSwap;
+class TransportSwap;
+
+struct RunningPlugins {
+  const ChosenPlugins& chosen;
+  // The former plugin of this kind still runs.
+  bool changesConsensus = false, changesTransport = false;
+
+  const ChosenPlugin& consensus() const {
+    return changesConsensus && chosen.formerConsensus ? *chosen.formerConsensus : chosen.consensus;
+  }
+  const ChosenPlugin& transport() const {
+    return changesTransport && chosen.formerTransport ? *chosen.formerTransport : chosen.transport;
+  }
+  PluginNames names() const;
+  // Lists the plugins for the status. Either argument is null if the node has no such object.
+  std::vector<facade::PluginView> views(const ConsensusSwap* ofConsensus = nullptr,
+                                        const TransportSwap* ofTransport = nullptr) const;
+};
+
+}  // namespace clusterkit

@@ -1,0 +1,222 @@
+#include "swap/consensus_swap.hpp"
+#include "base/exit_code.hpp"
+#include "cluster/replication/snapshotter.hpp"
+#include "host/ports/consensus_plugin.hpp"
+#include "swap/seal_plan.hpp"
+
+namespace clusterkit {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+// Nodes that have not applied the seal may still hold elections. The new log begins above all their terms.
+constexpr std::uint64_t kTermsBetweenLogs = 1'000'000;
+// The leader's old plugin runs this much longer, to tell the followers that the seal is committed.
+constexpr Duration kLeaderLinger = 100ms;
+constexpr Duration kProbeInterval = 1s, kSealTimeout = 5s, kPluginStopTimeout = 10s;
+
+Result<std::string> firstConfigOf(ConsensusPlugin& plugin, const SealLog& seal, LogIndex index) {
+  std::vector<Member> members;
+  for (const SwapMember& member : seal.members)
+    members.push_back({{member.member, member.endpoint, member.key},
+                       member.votes ? MemberKind::Voter : MemberKind::Learner});
+  if (seal.soleFounder) return plugin.soleConfig(index, members.front().peer);
+  return plugin.firstConfig(index, seal.ticket, members);
+}
+
+}  // namespace
+
+ConsensusSwap::ConsensusSwap(SwapParts parts, LogName log, bool pending, Hooks hooks)
+    : parts_(parts),
+      hooks_(std::move(hooks)),
+      log_(std::move(log)),
+      pending_(pending),
+      stopTimeout_(parts.loop, [this] {
+        hooks_.fail(kExitPlugin, "consensus " + log_.plugin + " does not stop; restart the node");
+      }) {
+  log_.plugin = parts_.stack.consensus().instance().name().id;
+  parts_.coordinator.addObserver(*this);
+  parts_.coordinator.openLog(log_.number);
+  PeerLink& peers = parts_.coordinator.peers();
+  peers.on<LogStatus>([this](MemberId from, const LogStatus& theirs) { onStatus(from, theirs); });
+  peers.on<LogSnapshotPiece>([this](MemberId from, const LogSnapshotPiece& piece) { onPiece(from, piece); });
+  peers.on<LogSnapshotRequest>([this](MemberId from, const LogSnapshotRequest& request) {
+    if (stage_ == Stage::Following && request.log == log_.number) server_.serve(from, request);
+  });
+  if (!pending_) return;
+  problem_ = whyNoSwitch(parts_.coordinator);
+  tick_.startAfter({});
+}
+
+void ConsensusSwap::stop() {
+  stage_ = Stage::Stopped;
+  for (LoopTimer* timer : {&tick_, &linger_, &stopTimeout_}) timer->cancel();
+  installer_.reset();
+}
+
+void ConsensusSwap::tick() {
+  tick_.startAfter(kSwapReportInterval);
+  if (parts_.loop.now() >= nextProbe_) probe();
+  const auto membership = parts_.coordinator.membership();
+  report(membership->leader);
+  // Any member may know of a seal that this node has missed.
+  if (!membership->members.empty() && !parts_.coordinator.peers().isUp(membership->leader))
+    report(membership->members[round_++ % membership->members.size()].peer.member);
+  fetcher_.poll();
+  std::string problem = whyNotPrepared();
+  if (problem.empty() && parts_.coordinator.leading()) problem = trySeal();
+  setProblem(std::move(problem));
+}
+
+void ConsensusSwap::probe() {
+  nextProbe_ = MonotonicTime::max();
+  next().probe(logIdOf(parts_.coordinator.peers().cluster(), log_.number + 1),
+               parts_.stack.transport().maxMessage(), 0, lifetime_.guard([this](const CallOutcome& outcome) {
+                 nextProbe_ = parts_.loop.now() + kProbeInterval;
+                 if (outcome.ok())
+                   ticket_ = outcome.value0;
+                 else
+                   ticket_ = Failure{outcome.status,
+                                     outcome.text.empty() ? std::string(name(outcome.status)) : outcome.text};
+               }));
+}
+
+std::string ConsensusSwap::whyNotPrepared() const {
+  if (std::string why = whyNoSwitch(parts_.coordinator); !why.empty()) return why;
+  return ticket_ ? hooks_.obstacle() : ticket_.failure().text;
+}
+
+LogStatus ConsensusSwap::status() const {
+  if (!pending_ || !whyNotPrepared().empty())
+    return {parts_.coordinator.boot(), log_.number, log_.plugin, "", 0, false};
+  return {parts_.coordinator.boot(), log_.number, log_.plugin, next().id(), ticket_.value(),
+          next().needsSoleFounder()};
+}
+
+void ConsensusSwap::report(MemberId to) {
+  if (to && to != parts_.coordinator.self())
+    (void)parts_.coordinator.peers().send(to, Lane::Control, status(),
+                                          parts_.loop.now() + kSwapReportLifetime);
+}
+
+void ConsensusSwap::onStatus(MemberId from, const LogStatus& theirs) {
+  if (stage_ != Stage::Following) return;
+  if (theirs.log < log_.number) return report(from);
+  if (!pending_) return;
+  if (theirs.log == log_.number)
+    reports_[from] = {parts_.loop.now(), theirs};
+  else if (theirs.plugin == next().id())
+    fetcher_.offer(from, theirs.log);
+}
+
+// Returns SealPlan::conflict.
+std::string ConsensusSwap::trySeal() {
+  Coordinator& coordinator = parts_.coordinator;
+  const auto membership = coordinator.membership();
+  if (sealing_ || coordinator.current().appliedTerm != membership->term) return {};
+  std::map<MemberId, LogStatus> recent{{coordinator.self(), status()}};
+  for (const auto& [member, received] : reports_)
+    if (parts_.loop.now() - received.first <= kSwapReportLifetime) recent.emplace(member, received.second);
+  SealPlan plan = planSeal(coordinator.current(), *membership, recent);
+  if (!plan.seal) return plan.conflict;
+  // A seal is never taken back, so the plugin must accept its members first.
+  if (const auto config = firstConfigOf(next(), *plan.seal, coordinator.current().appliedIndex); !config)
+    return config.failure().text;
+  sealing_ = true;
+  coordinator.propose(*std::move(plan.seal), {}, parts_.loop.now() + kSealTimeout,
+                      lifetime_.guard([this](const WriteResult&) { sealing_ = false; }), Route::HereOnly);
+  return {};
+}
+
+void ConsensusSwap::onState(const ClusterState& state, Events) {
+  if (stage_ != Stage::Following) return;
+  if (const SealLog* seal = parts_.coordinator.seal()) return onSeal(*seal);
+  const bool switching = state.appliedTerm.value + kTermsBetweenLogs <= log_.term;
+  if (std::exchange(switching_, switching) != switching) hooks_.changed();
+}
+
+void ConsensusSwap::onSeal(const SealLog& seal) {
+  if (!pending_ || seal.plugin != next().id())
+    return hooks_.fail(kExitConfiguration, "the cluster has changed to consensus " + seal.plugin +
+                                               ": start this node with plugins.consensus = " + seal.plugin);
+  const ClusterState& state = parts_.coordinator.current();
+  const LogIndex index(state.appliedIndex.value + 1);
+  const std::uint64_t term = state.appliedTerm.value + kTermsBetweenLogs;
+  Result<std::string> config = firstConfigOf(next(), seal, index);
+  if (!config)
+    return hooks_.fail(kExitPlugin,
+                       "consensus " + seal.plugin + " cannot begin its log: " + config.failure().text);
+  parts_.log.info("log_sealed", {{"index", state.appliedIndex}, {"from", log_.plugin}, {"to", seal.plugin}});
+  leave({log_,
+         {log_.number + 1, seal.plugin, term},
+         {index, term, std::move(config.value())},
+         [state] { return sourceOf(state); }},
+        parts_.coordinator.leading() && seal.members.size() > 1 ? kLeaderLinger : Duration());
+}
+
+void ConsensusSwap::onPiece(MemberId from, const LogSnapshotPiece& piece) {
+  if (stage_ != Stage::Following || !pending_) return;
+  const std::shared_ptr<const SnapshotCopy> copy = fetcher_.take(from, piece);
+  if (!copy) return;
+  parts_.log.info("seal_missed", {{"snapshot_index", copy->meta.index}, {"member", from}});
+  const auto source = [copy]() -> SnapshotSource {
+    return [copy, at = copy->pieces.begin()]() mutable -> std::optional<std::string> {
+      if (at == copy->pieces.end()) return std::nullopt;
+      return (at++)->second;
+    };
+  };
+  parts_.coordinator.closeLog();
+  leave({log_, {piece.log, next().id(), copy->meta.term}, copy->meta, source}, {});
+}
+
+void ConsensusSwap::leave(LogInstaller::Order order, Duration delay) {
+  stage_ = Stage::Leaving;
+  switching_ = true;
+  leftAt_ = parts_.loop.now();
+  order_ = std::move(order);
+  tick_.cancel();
+  server_.clear();
+  fetcher_.clear();
+  problem_.clear();
+  linger_.startAfter(delay);
+  hooks_.changed();
+}
+
+void ConsensusSwap::stopOldPlugin() {
+  stopTimeout_.startAfter(kPluginStopTimeout);
+  parts_.stack.stopConsensus(lifetime_.guard([this](const CallOutcome& outcome) {
+    if (stage_ != Stage::Leaving) return;
+    stopTimeout_.cancel();
+    if (!outcome.ok())
+      return hooks_.fail(kExitPlugin, "consensus " + log_.plugin + " does not stop: " + outcome.text);
+    installer_ = std::make_unique<LogInstaller>(
+        parts_, std::exchange(order_, {}), [this](const std::string& why) { setProblem(why); },
+        [this](StoredLog log) { enter(std::move(log)); });
+  }));
+}
+
+void ConsensusSwap::enter(StoredLog log) {
+  parts_.log.info(
+      "consensus_changed",
+      {{"from", log_.plugin}, {"to", log.name.plugin}, {"took_ms", Duration(parts_.loop.now() - leftAt_)}});
+  log_ = std::move(log.name);
+  stage_ = Stage::Following;
+  pending_ = false;
+  problem_.clear();
+  parts_.stack.consensus().exchange();
+  parts_.stack.setImage(std::move(log.image));
+  parts_.coordinator.openLog(log_.number);
+  hooks_.start(log_);
+  hooks_.changed();
+}
+
+void ConsensusSwap::setProblem(std::string problem) {
+  if (problem == problem_) return;
+  problem_ = std::move(problem);
+  if (!problem_.empty())
+    parts_.log.info("plugin_change_waits", {{"kind", "consensus"}, {"reason", problem_}});
+  hooks_.changed();
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,46 @@
+// Replaces the log in a node's store by a snapshot of the next log.
+#pragma once
+
+#include <functional>
+#include "runtime/timer.hpp"
+#include "swap/log_record.hpp"
+#include "swap/swap_parts.hpp"
+
+namespace clusterkit {
+
+// LogInstaller runs on the node loop while no consensus runs. It repeats a step that fails, as on a full
+// disk, until the step succeeds or the object is destroyed. A crash after each step has this result:
+//
+// | step                                           | next start                                  |
+// | the record names the next log                  | old log, which leads to the seal again      |
+// | the snapshot is committed, which drops the log | new log, after loadLog() has done the rest  |
+// | record and hard state are those of the new log | new log                                     |
+class LogInstaller {
+ public:
+  struct Order {
+    LogName from, to;
+    SnapshotMeta meta;  // Its term must be that of `to`, and above all terms of the old log.
+    std::function<SnapshotSource()> source;  // It is called once for each attempt.
+  };
+
+  // Begins at once. `delayed` gets the reason for each repetition. Neither callback may destroy the object.
+  LogInstaller(SwapParts parts, Order order, std::function<void(const std::string&)> delayed,
+               std::function<void(StoredLog)> done);
+
+ private:
+  using Step = void (LogInstaller::*)();
+  void announce();
+  void writeSnapshot();
+  void adopt();
+  void repeat(Step step, const Failure& why);
+
+  const SwapParts parts_;
+  Order order_;
+  const std::function<void(const std::string&)> delayed_;
+  const std::function<void(StoredLog)> done_;
+  Step repeated_ = nullptr;
+  LoopTimer pause_{parts_.loop, [this] { (this->*repeated_)(); }};
+  Lifetime lifetime_;
+};
+
+}  // namespace clusterkit

@@ -1,0 +1,56 @@
+#include "swap/log_record.hpp"
+#include <sstream>
+
+namespace clusterkit {
+
+std::string encodeLogRecord(ClusterId cluster, const LogName& current, const LogName& next) {
+  std::string text = hex64(cluster.value);
+  for (const LogName* log : {&current, &next})
+    if (!log->plugin.empty())
+      text += ' ' + std::to_string(log->number) + ' ' + log->plugin + ' ' + std::to_string(log->term);
+  return text;
+}
+
+void adoptLog(StorePort& store, ClusterId cluster, StoredLog log, StoredLogHandler done) {
+  StoreImage& image = log.image;
+  image.term = image.lastTerm = image.snapshot.term;
+  image.votedFor = image.commit = image.flags = 0;
+  image.first = image.last = {};
+  image.highWater = image.snapshot.index;
+  store.putMetaAndTerm(kLogRecordName, encodeLogRecord(cluster, log.name), image.term,
+                       [log, done = std::move(done)](const CallOutcome& outcome) mutable {
+                         if (outcome.ok())
+                           done(std::move(log));
+                         else
+                           done(Failure{outcome.status, outcome.text});
+                       });
+}
+
+void loadLog(StorePort& store, ClusterId cluster, StoreImage image, StoredLogHandler done) {
+  store.getMeta(kLogRecordName, [&store, cluster, image = std::move(image),
+                                 done = std::move(done)](Result<std::optional<std::string>> value) mutable {
+    if (!value) return done(value.failure());
+    std::istringstream words(value.value().value_or(""));
+    std::string owner;
+    words >> owner;
+    if (owner != hex64(cluster.value) || (!image.last && !image.snapshot.index))
+      return done(StoredLog{{}, image});
+    LogName current, next;
+    if (!(words >> current.number >> current.plugin >> current.term))
+      return done(
+          Failure{Status::Corrupt, std::string("the store's value ") + kLogRecordName + " cannot be read"});
+    const bool hasNext = static_cast<bool>(words >> next.number >> next.plugin >> next.term);
+    // A higher term shows that the new consensus has run, so its votes must not be reset.
+    if (hasNext && image.snapshot.term >= next.term && image.term >= next.term)
+      return done(StoredLog{next, image});
+    if (hasNext && image.snapshot.term >= next.term)
+      return adoptLog(store, cluster, {next, image}, std::move(done));
+    if (image.snapshot.term < current.term)
+      return done(Failure{Status::Corrupt, "the store has lost the first snapshot of consensus " +
+                                               current.plugin +
+                                               ": empty the data directory, and join as a new member"});
+    done(StoredLog{current, image});
+  });
+}
+
+}  // namespace clusterkit

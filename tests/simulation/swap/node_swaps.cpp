@@ -1,0 +1,132 @@
+// What a simulated node does in a run with swaps. It stands for core/node around the real core/swap.
+#include <clusterkit/consensus_swap.h>
+#include "base/exit_code.hpp"
+#include "simulation/world/node.hpp"
+
+namespace clusterkit::sim {
+
+namespace {
+
+// This stands for a plugin that was written before the interface existed.
+const ck_component& raftWithoutSwapTable() {
+  static const ck_component component = [] {
+    ck_component older = raftComponent();
+    older.iface = [](void* self, const char* id) noexcept -> const void* {
+      return std::string_view(id) == CK_CONSENSUS_SWAP ? nullptr : raftComponent().iface(self, id);
+    };
+    return older;
+  }();
+  return component;
+}
+
+}  // namespace
+
+void SimNode::addStandbys() {
+  const PluginSetup& wanted = plugins_.configured;
+  if (wanted.etcd && !setup().etcd) {
+    if (plugins_.wrongPrefix) engineParts_.settings.prefix += "-wrong";
+    stack_->consensus().addStandby(etcdComponent(), configOf(engineParts_, "consensus"));
+  } else if (!wanted.etcd && setup().etcd) {
+    stack_->consensus().addStandby(parts_.plan.seed % 4 == 0 ? raftWithoutSwapTable() : raftComponent(),
+                                   parts_.plan.raft.config());
+  }
+  if (wanted.secondTransport == setup().secondTransport) return;
+  const NetworkTransportParts other = transportParts(wanted.secondTransport, disk_);
+  stack_->transport().addStandby(networkTransportComponent(), configOf(other, "transport"));
+}
+
+void SimNode::openLog(const StoreImage& image) {
+  const std::string running = setup().etcd ? "etcd" : "raft";
+  if (image.empty()) {
+    const LogName joined{plugins_.joinedLog, running, 0};
+    return stack_->store().putMeta(kLogRecordName, encodeLogRecord(identity_.cluster, joined),
+                                   [this, image, joined](const CallOutcome& outcome) {
+                                     outcome.ok() ? startWith(image, joined)
+                                                  : fatal(outcome.text, PluginExit::StoreFailed);
+                                   });
+  }
+  loadLog(stack_->store(), identity_.cluster, image, [this, running](Result<StoredLog> log) {
+    if (!log) return fatal(log.failure().text, PluginExit::StoreFailed);
+    LogName& name = log.value().name;
+    if (name.plugin.empty()) name = {plugins_.joinedLog, running, 0};
+    if (name.plugin != running) {
+      if (plugins_.configured.etcd == setup().etcd)
+        return fatal("the store has another log", PluginExit::StoreFailed);
+      stack_->consensus().exchange();
+      identity_.plugins->recorded.etcd = plugins_.recorded.etcd = plugins_.configured.etcd;
+    }
+    stack_->setImage(log.value().image);
+    startWith(log.value().image, name);
+  });
+}
+
+void SimNode::takeSwaps(const LogName& log) {
+  const SwapParts parts{loop_, log_, coordinator_, *stack_};
+  ConsensusSwap::Hooks hooks;
+  hooks.obstacle = [this] {
+    return transportSwap_ && !transportSwap_->isFinished() ? "the transport changes first" : "";
+  };
+  hooks.start = [this](const LogName& next) {
+    plugins_.recorded.etcd = plugins_.configured.etcd;
+    recordSetupSoon();
+    startConsensus(BootKind::Restart, next.number);
+  };
+  hooks.changed = [this] {
+    if (consensusSwap_->isSwitching()) harmSwitch();
+  };
+  // A node whose line was taken back too late ends, until the operator changes the line again.
+  hooks.fail = [this](int exitCode, const std::string& reason) {
+    if (coordinator_.current().findNode(member()) != nullptr)
+      fatal(reason, exitCode == kExitConfiguration ? PluginExit::StoreFailed : PluginExit::PluginFailed);
+  };
+  consensusSwap_.emplace(parts, log, plugins_.configured.etcd != setup().etcd, hooks);
+  if (!awaitsTransport()) return;
+  const auto switched = [this] {
+    plugins_.recorded.secondTransport = plugins_.configured.secondTransport;
+    duties_->announcer.describe(spec());
+    recordSetupSoon();
+    harmSwitch();
+  };
+  transportSwap_.emplace(parts, gate(), "simulated", stack_->transport().startStandby(member()),
+                         TransportSwap::Hooks{[this] { return spec(); }, switched, [] {}});
+}
+
+void SimNode::recordSetupSoon() {
+  loop_.timerAfter(parts_.dice.between(Duration(1), Duration(std::chrono::milliseconds(50))), [this] {
+    if (power_.spend()) identity_.plugins->recorded = setup();
+  });
+}
+
+// A switch is so short that the nemesis would seldom hit it.
+void SimNode::harmSwitch() {
+  if (parts_.calmSinks) return;
+  if (parts_.dice.oneIn(5)) power_.failBefore(parts_.dice.between(1, 12));
+  if (parts_.dice.oneIn(12)) disk_.fill();
+  if (!parts_.dice.oneIn(10)) return;
+  for (const Member& other : coordinator_.membership()->members)
+    parts_.network.cut(member(), other.peer.member);
+}
+
+void SimNode::scan(const SimNode& other) {
+  if (transportSwap_ && awaitsTransport() && !other.awaitsTransport() &&
+      other.setup().secondTransport != setup().secondTransport &&
+      coordinator_.current().findNode(other.member()) != nullptr)
+    transportSwap_->sawSwitched({other.member(), other.spec().transportAddress, ""});
+}
+
+// The consensus also hands over entries after a seal. Only those that the state has taken count.
+bool SimNode::commitUpToSeal(std::span<const Committed> entries) {
+  const LogIndex before = coordinator_.current().appliedIndex;
+  if (!coordinator_.commit(entries)) return false;
+  const LogIndex after = coordinator_.current().appliedIndex;
+  if (after == before) return true;
+  const std::span<const Committed> taken(entries.begin(),
+                                         std::ranges::upper_bound(entries, after, {}, &Committed::index));
+  parts_.witness.appliedInLog(member(), coordinator_.membership()->log, taken,
+                              coordinator_.seal() != nullptr);
+  parts_.witness.committed(member(), taken);
+  role_ = coordinator_.membership()->role;
+  return true;
+}
+
+}  // namespace clusterkit::sim

@@ -1,0 +1,5 @@
+add_test(NAME e2e_rolling_swap COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/swap_test.py ${CMAKE_BINARY_DIR})
+set_tests_properties(e2e_rolling_swap PROPERTIES LABELS e2e TIMEOUT 600)
+if(CLUSTERKIT_SANITIZE)
+  set_tests_properties(e2e_rolling_swap PROPERTIES ENVIRONMENT CLUSTERKIT_SANITIZED=1)
+endif()

@@ -1,0 +1,140 @@
+"""Changes of plugins on real nodes: swap_test.py BUILD [TEST...]"""
+
+import itertools
+import os
+import shutil
+import sys
+import unittest
+from pathlib import Path
+
+from swap_cluster import ETCD, SwapCluster, eventually, free_port
+from swap_load import Operation, check_linearizable
+from swap_torture import SINK, TOUR, owners, run_tour
+
+BUILD = Path(sys.argv.pop(1)).resolve()
+KILL_STRIDE = int(os.environ.get("CLUSTERKIT_SWAP_KILL_STRIDE", 17))
+needs_preload = unittest.skipIf("CLUSTERKIT_SANITIZED" in os.environ, "nothing can be preloaded beside a sanitizer")
+
+
+def faulty_disk(folder: Path, orders: Path) -> dict[str, Path]:
+    """Returns the environment that tests/e2e/support/faulty_disk.hpp describes."""
+    return {"LD_PRELOAD": BUILD / "tests/libfaulty_disk_preload.so", "FAULTY_DISK_FOLDER": folder,
+            "FAULTY_DISK_ORDERS": orders, "FAULTY_DISK_REPORT": orders.with_name("report")}
+
+
+class Swap(unittest.TestCase):
+    def start(self, cluster: SwapCluster, *plugins: str, size: int = 3) -> None:
+        if not all(map(cluster.has_plugin, plugins)) or ("consensus-etcd" in plugins and not ETCD):
+            self.skipTest(f"needs {plugins}")
+        if "consensus-etcd" in plugins:
+            cluster.start_etcd()
+        cluster.start(size)
+
+    def await_finding(self, cluster: SwapCluster, text: str) -> None:
+        eventually(lambda: text in cluster.cli("--json", "check").stdout, what=f"check says '{text}'")
+
+    def test_keeps_writes_leases_and_cursors_and_admits_a_node_afterwards(self) -> None:
+        with SwapCluster(BUILD, SINK) as cluster:
+            self.start(cluster, "consensus-etcd", "transport-tls")
+            run_tour(cluster, TOUR[:3])
+            joined = cluster.add()
+            cluster.restart(joined, {})
+            self.assertEqual(cluster.ask(joined, "GET", "/v1/kv/step")[1], b"raft")
+
+    def test_keeps_the_old_consensus_while_options_are_wrong(self) -> None:
+        with SwapCluster(BUILD) as cluster:
+            self.start(cluster, "consensus-etcd")
+            first, second, third = cluster.nodes
+            etcd = {"plugins.consensus": "etcd"}
+            refused = cluster.check_config(first, etcd | {"consensus.etcd.endpoints": f"127.0.0.1:{free_port()}"})
+            self.assertEqual(refused.returncode, 2, refused.stderr)
+            eventually(lambda: "the cluster changes from raft" in cluster.check_config(first, etcd).stderr)
+            cluster.restart(first, etcd)
+            self.await_finding(cluster, "restart n2, n3 with plugins.consensus = etcd")
+            cluster.restart(second, etcd)
+            cluster.restart(third, etcd | {"consensus.etcd.prefix": "/other"})
+            self.await_finding(cluster, "lead to different places")
+            cluster.change("consensus", "raft")
+            self.assertFalse(any("log_sealed" in node.log.read_text() for node in cluster.nodes))
+
+    def test_keeps_the_old_transport_while_a_certificate_is_wrong(self) -> None:
+        with SwapCluster(BUILD) as cluster:
+            self.start(cluster, "transport-tls")
+            cluster.cli("new", "certificates", "other", "n1=127.0.0.1").check_returncode()
+            first, right = cluster.nodes[0], dict(cluster.nodes[0].settings)
+            first.settings = {key: value.replace("certs/", "other/") for key, value in right.items()}
+            for node in cluster.nodes:
+                cluster.restart(node, {"plugins.transport": "tls"})
+            self.await_finding(cluster, "cannot change to transport tls: it does not reach n1")
+            self.assertFalse(any("transport_changed" in node.log.read_text() for node in cluster.nodes))
+            record = (first.data / "folder.json").read_text()
+            cluster.restart(first, right)
+            cluster.await_plugin("transport", "tls")
+            # This is a crash between the switch and its record.
+            first.kill()
+            (first.data / "folder.json").write_text(record)
+            cluster.restart(first, {})
+            cluster.await_plugin("transport", "tls")
+
+    @needs_preload
+    def test_finishes_the_change_of_consensus_after_a_kill_at_any_write(self) -> None:
+        store = os.environ.get("CLUSTERKIT_SWAP_STORE", "sqlite")
+        with SwapCluster(BUILD, {"plugins.store": store}) as cluster:
+            self.start(cluster, "consensus-etcd", size=1)
+            node, orders, original = cluster.nodes[0], cluster.folder / "orders", cluster.folder / "original"
+            self.assertEqual(cluster.ask(node, "PUT", "/v1/kv/kept", b"yes")[0], 200)
+            node.stop()
+            node.data.rename(original)
+            for call in itertools.count(KILL_STRIDE, KILL_STRIDE):
+                shutil.copytree(original, node.data)
+                orders.write_text(f"kill {call}")
+                node.options["env"] = faulty_disk(node.data, orders)
+                node.settings |= {"plugins.consensus": "etcd", "consensus.etcd.prefix": f"/{call}"}
+                node.start()
+                eventually(lambda: node.process.poll() is not None or cluster.runs(node, "consensus", "etcd"))
+                survived = node.process.poll() is None
+                node.options["env"] = None
+                cluster.change("consensus", "etcd")
+                self.assertEqual(cluster.ask(node, "GET", "/v1/kv/kept")[1], b"yes")
+                node.kill()
+                shutil.rmtree(node.data)
+                if survived:
+                    break
+
+    @needs_preload
+    def test_keeps_the_partitions_of_a_node_whose_copy_outlasts_the_grace(self) -> None:
+        with SwapCluster(BUILD, {"rebalance.grace": "4s", "rebalance.delay": "100ms"}) as cluster:
+            self.start(cluster, "store-rocksdb")
+            eventually(lambda: all(len(each) == 3 for each in owners(cluster)))
+            first, node, orders = cluster.nodes[0], cluster.nodes[2], cluster.folder / "orders"
+            orders.write_text("hang sync")
+            node.stop()
+            node.options["env"] = faulty_disk(node.data / "store-rocksdb.data", orders)
+            node.settings["plugins.store"] = "rocksdb"
+            node.start()
+            eventually(lambda: cluster.get(first, "/v1/nodes/n3").get("status") == "down")
+            # At most eight extensions are committed per grace period.
+            wanted = cluster.status(first)["applied_index"] + 10
+            eventually(lambda: cluster.status(first)["applied_index"] >= wanted)
+            self.assertTrue(all("n3" in each for each in owners(cluster)))
+            orders.write_text("none")
+            eventually(lambda: cluster.runs(node, "store", "rocksdb"))
+
+            node.stop()
+            (node.data / "store-sqlite.data/obstacle").mkdir(parents=True)
+            node.settings["plugins.store"] = "sqlite"
+            node.start()
+            self.assertEqual(node.process.wait(60), 4)
+            cluster.nodes = [node]
+            self.assertIn("is in the way", cluster.cli("store", "wait", "sqlite", "n3").stderr)
+
+    def test_checker_rejects_a_stale_read(self) -> None:
+        history = [Operation("k", b"a", 1, 0, 1, True), Operation("k", b"b", 2, 2, 3, True)]
+        sent = {b"a": 0.0, b"b": 2.0}
+        check_linearizable([*history, Operation("k", b"a", 1, 2.5, 5, False)], sent)
+        with self.assertRaises(AssertionError):
+            check_linearizable([*history, Operation("k", b"a", 1, 4, 5, False)], sent)
+
+
+if __name__ == "__main__":
+    unittest.main()
