@@ -10,8 +10,11 @@ namespace {
 constexpr Duration kMaxRoundTrip = std::chrono::milliseconds(600);
 // The gap between the two limits keeps the leadership from moving between similar nodes.
 constexpr Duration kQuickRoundTrip = kMaxRoundTrip / 2;
-// Random packet loss rarely spares one node and hits another for this many rounds.
+// TCP retransmits after 200 ms or more, so a round trip that is this much slower than the best shows loss.
+constexpr Duration kRetransmissionDelay = std::chrono::milliseconds(180);
 constexpr std::size_t kEndedRounds = 5;
+// One TCP backoff fails many rounds to the leader, so a follower that has seen loss needs more evidence.
+constexpr std::size_t kRoundsAfterLoss = 20;
 constexpr std::size_t kKeptRounds = kEndedRounds + kMaxRoundTrip / LinkComparison::kRoundInterval;
 
 }  // namespace
@@ -24,6 +27,8 @@ LinkComparison::LinkComparison(MemberId self, MemberId leader, std::vector<Membe
 const std::vector<MemberId>& LinkComparison::beginRound(std::uint64_t number, MonotonicTime now) {
   if (rounds_.size() == kKeptRounds) rounds_.pop_front();
   rounds_.push_back({number, now, {}, {}});
+  // The round before the previous one is older than kQuickRoundTrip.
+  if (rounds_.size() > 2) judge(rounds_[rounds_.size() - 3]);
   return others_;
 }
 
@@ -32,16 +37,21 @@ void LinkComparison::onReply(MemberId from, std::uint64_t number, MonotonicTime 
   if (round == rounds_.end() || now - round->sentAt > kMaxRoundTrip) return;
   if (std::ranges::count(others_, from) == 0) return;
   round->inTime.insert(from);
-  if (now - round->sentAt <= kQuickRoundTrip) round->quick.insert(from);
+  if (!round->majorityAfter && isMajority(round->inTime)) round->majorityAfter = now - round->sentAt;
   if (self_ == leader_ ? isMajority(round->inTime) : from == leader_) leaderPasses_ = true;
 }
 
 bool LinkComparison::leaderFails() const { return !leaderPasses_ && rounds_.size() == kKeptRounds; }
 
-bool LinkComparison::offersToLead() const {
-  return self_ != leader_ && leaderFails() &&
-         std::all_of(rounds_.begin(), rounds_.begin() + kEndedRounds,
-                     [this](const Round& round) { return isMajority(round.quick); });
+bool LinkComparison::offersToLead() const { return self_ != leader_ && leaderFails() && roundsInDoubt_ == 0; }
+
+void LinkComparison::judge(const Round& round) {
+  const Duration time = round.majorityAfter.value_or(kMaxRoundTrip);
+  best_ = std::min(best_, time);
+  if (time > kQuickRoundTrip || time - best_ >= kRetransmissionDelay)
+    roundsInDoubt_ = kRoundsAfterLoss;
+  else if (roundsInDoubt_ > 0)
+    --roundsInDoubt_;
 }
 
 bool LinkComparison::isMajority(const std::set<MemberId>& others) const {

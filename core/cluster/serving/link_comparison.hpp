@@ -11,6 +11,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -41,13 +42,17 @@ class LinkComparison {
   struct Round {
     std::uint64_t number = 0;
     MonotonicTime sentAt;
-    std::set<MemberId> inTime, quick;  // These nodes have replied. `quick` is a subset of `inTime`.
+    std::set<MemberId> inTime;  // These nodes have replied.
+    std::optional<Duration> majorityAfter;
   };
+  void judge(const Round& round);
   bool isMajority(const std::set<MemberId>& others) const;
 
   MemberId self_, leader_;
   std::vector<MemberId> others_;
-  std::deque<Round> rounds_;  // These are the latest rounds, oldest first.
+  std::deque<Round> rounds_;         // These are the latest rounds, oldest first.
+  Duration best_ = Duration::max();  // This is the shortest time in which a majority has replied.
+  std::size_t roundsInDoubt_ = 0;    // So many more good rounds must pass before an offer.
   bool leaderPasses_ = false;
 };
 

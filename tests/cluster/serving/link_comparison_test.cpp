@@ -49,6 +49,16 @@ TEST_F(ComparedLinks, FollowerOffersNothingWhenItLosesSomeRounds) {
   }
 }
 
+TEST_F(ComparedLinks, FollowerWaitsLongerAfterARetransmissionOfItsOwn) {
+  LinkComparison links = at(2);
+  run(links, 3, {{3, 1ms}, {4, 1ms}});
+  run(links, 1, {{3, 1ms}, {4, 205ms}});
+  run(links, 15, {{3, 1ms}, {4, 1ms}});
+  EXPECT_FALSE(links.offersToLead());
+  run(links, 10, {{3, 1ms}, {4, 1ms}});
+  EXPECT_TRUE(links.offersToLead());
+}
+
 TEST_F(ComparedLinks, LeaderPassesWithOneRoundThatReachesAMajority) {
   LinkComparison links = at(1);
   run(links, 8, {{2, 1ms}, {2, 2ms}, {9, 1ms}});
