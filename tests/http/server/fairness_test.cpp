@@ -113,8 +113,10 @@ TEST(SharedPages, ABodyHasAFileFromItsSecondResponseUntilItIsGone) {
 TEST(SharedPages, EachClientGetsEveryByteOfItsOwnBody) {
   TestServer server;
   std::vector<std::pair<RawClient, Bytes>> clients;
-  for (std::size_t list = 0; list < 5; ++list) {
-    const Bytes body = countingBody(1'000'000'000'000'000 * (list + 1));
+  // The bodies are made first, because the server does not wait for ever for a client to read.
+  std::vector<Bytes> bodies;
+  for (std::size_t list = 1; list <= 5; ++list) bodies.push_back(countingBody(1'000'000'000'000'000 * list));
+  for (const Bytes& body : bodies) {
     for (int i = 0; i < 3; ++i) {
       RawClient client(server.port());
       client.send(get("/keep"));
