@@ -76,7 +76,10 @@ std::string testCaseOf(const std::string& component, const Result& result) {
   const std::string message = attribute("message", reasonOf(result.verdict));
   if (result.verdict.outcome == Outcome::Passed) return start + "/>\n";
   if (result.verdict.outcome != Outcome::Failed) return start + "><skipped" + message + "/></testcase>\n";
-  return start + "><failure" + message + ">" + escapedXml(result.output) + "</failure></testcase>\n";
+  std::string further;
+  for (const std::string& more : result.verdict.further) further.append("also: ").append(more).append("\n");
+  return start + "><failure" + message + ">" + escapedXml(further + result.output) +
+         "</failure></testcase>\n";
 }
 
 }  // namespace
@@ -102,6 +105,8 @@ std::string resultText(const Report& report, const Result& result) {
       (failed ? "FAILED   " : "skipped  ") + titleOf(*result.rule) + ": " + reasonOf(verdict) + "\n";
   if (!failed) return text;
   const std::string indent(13, ' ');
+  for (const std::string& more : verdict.further)
+    text.append(indent).append("also: ").append(more).append("\n");
   text += indent + "the rule: " + result.rule->demand + "\n";
   text += indent + "to run it alone, add: --rule " + std::to_string(result.rule->number) + " --seed " +
           std::to_string(report.seed) + "\n";
@@ -132,7 +137,11 @@ std::string reportJson(const Report& report) {
       json.beginObject().key("number").integer(result.rule->number).field("name", result.rule->name);
       json.field("result", wordFor(result.verdict.outcome)).field("duration_ms", millisecondsOf(result.took));
       if (result.verdict.outcome != Outcome::Passed) json.field("reason", reasonOf(result.verdict));
-      if (result.verdict.outcome == Outcome::Failed) json.field("output", result.output);
+      if (result.verdict.outcome == Outcome::Failed) {
+        json.field("output", result.output).key("breaches").beginArray().string(result.verdict.reason);
+        for (const std::string& more : result.verdict.further) json.string(more);
+        json.endArray();
+      }
       json.endObject();
     }
     json.endArray().endObject();

@@ -148,7 +148,7 @@ Result RuleProcesses::run(const Rule& rule, const Subject& subject, const Condit
   const std::string accident =
       ending.late ? "the time limit of " + formatDuration(conditions.timeLimit) + " was reached"
                   : endOf(ending.status);
-  Result result{&rule, board.verdict().value_or(Verdict{Outcome::Failed, board.located(accident)})};
+  Result result{&rule, board.verdict(accident)};
   result.took = Clock::now() - start;
   if (result.verdict.outcome == Outcome::Failed) result.output = lastLinesOf(printed);
   std::error_code later;

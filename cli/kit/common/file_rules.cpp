@@ -36,7 +36,7 @@ void expectNone(std::vector<std::string> symbols, const std::string& what) {
   if (symbols.empty()) return;
   const std::size_t shown = std::min<std::size_t>(symbols.size(), 5), more = symbols.size() - shown;
   symbols.resize(shown);
-  fail(what + " " + joined(symbols) + (more != 0 ? " and " + std::to_string(more) + " more" : ""));
+  breach(what + " " + joined(symbols) + (more != 0 ? " and " + std::to_string(more) + " more" : ""));
 }
 
 }  // namespace

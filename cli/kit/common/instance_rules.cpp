@@ -49,15 +49,15 @@ void tables(Trial& trial) {
   kindOf(trial.subject().note).checkTables(instance);
   const char* kind = trial.subject().note.kind.c_str();
   const void* first = instance.find(kind);
-  if (instance.find(kind) != first) fail("iface gave another table at its second call");
-  if (instance.find("clusterkit.no-such-table/1") != nullptr) fail("iface gave a table for an unknown id");
+  if (instance.find(kind) != first) breach("iface gave another table at its second call");
+  if (instance.find("clusterkit.no-such-table/1") != nullptr) breach("iface gave a table for an unknown id");
 }
 
 void createCalls(Trial& trial) {
   const auto surroundings = surroundingsOf(trial);
   const Instance instance(trial, {});
   if (const char* service = instance.forbiddenInCreate())
-    fail(std::string("create called ") + service + " of the host");
+    breach(std::string("create called ") + service + " of the host");
 }
 
 void createAndDestroy(Trial& trial) {
@@ -81,7 +81,7 @@ void options(Trial& trial) {
       const Circumstance with(std::string("with ") + row.name + " = " + inQuotes(value));
       const Instance instance(trial, {.settings = {{row.name, value}}, .mayRefuse = true});
       if (!instance.created() && messageOf(instance.refusal()).empty())
-        fail("create returned " + statusName(instance.refusal().code) + " without a text");
+        breach("create returned " + statusName(instance.refusal().code) + " without a text");
     }
 }
 

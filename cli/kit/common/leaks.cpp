@@ -73,8 +73,8 @@ void expectNoLeak(Trial& trial, int rounds, std::int64_t bytes, const char* roun
       return i + 1 == kHeld.size() ? by >= std::max(bytes * count, kHeapNoise) : 2 * by > count;
     };
     if (grew(middle[i] - start[i], first) && grew(end[i] - middle[i], second))
-      fail(std::to_string(first + second) + " rounds of " + roundName + " left " +
-           std::to_string(end[i] - start[i]) + " " + kHeld[i]);
+      breach(std::to_string(first + second) + " rounds of " + roundName + " left " +
+             std::to_string(end[i] - start[i]) + " " + kHeld[i]);
   }
 }
 

@@ -15,7 +15,8 @@ namespace {
 using namespace std::chrono_literals;
 
 void expectEqual(const std::string& what, std::uint64_t told, std::uint64_t expected) {
-  if (told != expected) fail(what + " is " + std::to_string(told) + ", expected " + std::to_string(expected));
+  if (told != expected)
+    breach(what + " is " + std::to_string(told) + ", expected " + std::to_string(expected));
 }
 
 // `kinds` maps a node's number to its CK_MEMBER_ kind. The kinds are ignored if the quorum is external.
@@ -57,7 +58,7 @@ void expectCommands(const ck_consensus_recovery_1& table, void* self, const std:
     ck_error error = makeError(CK_OK, "");
     expectStatus(table.command_of(self, &entry, &command, &error), isCommand ? CK_OK : CK_NOT_FOUND, call);
     if (isCommand && view(command) != oracle.chosen()[count - 1].command)
-      fail(call + " gave other bytes than were committed");
+      breach(call + " gave other bytes than were committed");
   }
 }
 

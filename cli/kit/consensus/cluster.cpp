@@ -180,7 +180,7 @@ void Cluster::converge() {
     loop_.await([&] { return one->position() == oracle_.chosen().size(); },
                 one->name() + " to commit all commands");
     if (!loop_.runUntil([&] { return one->instance().openCall() == nullptr; }, loop_.timeout()))
-      fail(one->name() + " has never completed a token of " + one->instance().openCall());
+      breach(one->name() + " has never completed a token of " + one->instance().openCall());
   }
 }
 

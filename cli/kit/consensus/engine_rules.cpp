@@ -38,15 +38,15 @@ void leases(Trial& trial) {
   const EngineSight facts = factsBeforeStart(trial);
   const auto allowed = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; };
   if (facts.name.empty() || !std::ranges::all_of(facts.name, allowed))
-    fail("the name of the engine is " + inQuotes(facts.name) + "; allowed: a-z, 0-9 and -");
+    breach("the name of the engine is " + inQuotes(facts.name) + "; allowed: a-z, 0-9 and -");
   if (facts.told.failover == 0) fail("the failover time of the engine is 0");
   Cluster cluster(trial, 3);
   awaitHolders(trial, cluster, "all three members");
   const EngineSight running = sightOf(cluster.awaitLeader().instance());
   if (running.name != facts.name || !running.quorumOutside())
-    fail("the name of the engine or CK_ENGINE_QUORUM_OUTSIDE has changed since the start");
+    breach("the name of the engine or CK_ENGINE_QUORUM_OUTSIDE has changed since the start");
   if (running.stopsWrites())
-    fail("the cluster commits, and its leader tells the problem " + inQuotes(running.text));
+    breach("the cluster commits, and its leader tells the problem " + inQuotes(running.text));
   const int gone = cluster.follower().identity().node;
   cluster.stop(gone);
   awaitHolders(trial, cluster, "only the two members that run");

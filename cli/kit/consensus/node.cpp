@@ -209,7 +209,8 @@ void ConsensusNode::setBusy(bool busy) {
 void ConsensusNode::takeRole(std::uint32_t role, std::uint64_t epoch, std::uint64_t leader) {
   if (role > CK_ROLE_REMOVED) fail(name() + " told the unknown role " + std::to_string(role));
   if (epoch < epoch_)
-    fail("the epoch of " + name() + " fell from " + std::to_string(epoch_) + " to " + std::to_string(epoch));
+    breach("the epoch of " + name() + " fell from " + std::to_string(epoch_) + " to " +
+           std::to_string(epoch));
   if (role == CK_ROLE_LEADER) oracle_.leads(identity_.node, epoch);
   role_ = role;
   epoch_ = epoch;
@@ -269,18 +270,19 @@ void ConsensusNode::propose(std::size_t count, const Then& then) {
 }
 
 void ConsensusNode::barrier(const Then& then) {
-  const ck_token token = instance_.issue("barrier", [this, then,
-                                                     before = oracle_.acknowledged()](Answer answer) {
-    if (powered_ && answer.status == CK_OK) {
-      const std::string what =
-          "a barrier on " + name() + " returned the index " + std::to_string(answer.value0);
-      if (answer.value0 < before)
-        fail(what + ", and a write at index " + std::to_string(before) + " was acknowledged before it began");
-      if (position_ < oracle_.countUpTo(answer.value0))
-        fail(what + " before commit had taken all commands up to it");
-    }
-    if (then) then(answer);
-  });
+  const ck_token token =
+      instance_.issue("barrier", [this, then, before = oracle_.acknowledged()](Answer answer) {
+        if (powered_ && answer.status == CK_OK) {
+          const std::string what =
+              "a barrier on " + name() + " returned the index " + std::to_string(answer.value0);
+          if (answer.value0 < before)
+            breach(what + ", and a write at index " + std::to_string(before) +
+                   " was acknowledged before it began");
+          if (position_ < oracle_.countUpTo(answer.value0))
+            breach(what + " before commit had taken all commands up to it");
+        }
+        if (then) then(answer);
+      });
   const InCall call("barrier");
   table_.barrier(instance_.self(), token);
 }

@@ -72,7 +72,7 @@ void Oracle::answered(int node, std::size_t position, const std::string& command
 
 void Oracle::leads(int node, std::uint64_t epoch) {
   if (const int first = leaders_.emplace(epoch, node).first->second; first != node)
-    fail(nodeText(first) + " and " + nodeText(node) + " both lead in epoch " + std::to_string(epoch));
+    breach(nodeText(first) + " and " + nodeText(node) + " both lead in epoch " + std::to_string(epoch));
 }
 
 std::size_t Oracle::countUpTo(std::uint64_t index) const {

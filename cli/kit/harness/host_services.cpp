@@ -114,10 +114,10 @@ void HostServices::writeLog(void* cx, std::int32_t level, const char* event, con
   const Instance* instance = Instance::enter(cx, "log", Thread::Any);
   if (instance == nullptr || level < CK_LOG_INFO) return;
   if (event == nullptr || (fields == nullptr && count != 0))
-    fail("the plugin logged without an event, or with null fields");
+    return breach("the plugin logged without an event, or with null fields");
   std::string line = "node " + std::to_string(instance->plan_.node) + ": " + event;
   for (std::uint64_t i = 0; i < count; ++i) {
-    if (fields[i].key == nullptr) fail("the plugin logged a field without a key");
+    if (fields[i].key == nullptr) return breach("the plugin logged a field without a key");
     line.append(" ").append(fields[i].key).append("=").append(view(fields[i].value));
   }
   std::fprintf(stderr, "%s\n", oneLine(line).c_str());
@@ -126,7 +126,7 @@ void HostServices::writeLog(void* cx, std::int32_t level, const char* event, con
 void HostServices::metric(void* cx, const char* name, std::int32_t kind, double) noexcept {
   enter(cx, "metric", Thread::Any);
   if (name == nullptr || kind < CK_METRIC_COUNTER || kind > CK_METRIC_TIMING)
-    fail("the plugin gave a metric without a name, or of an unknown kind");
+    breach("the plugin gave a metric without a name, or of an unknown kind");
 }
 
 void HostServices::fatal(void* cx, const ck_error* why) noexcept {

@@ -72,7 +72,7 @@ Instance::~Instance() {
   for (const int descriptor : watched_) loop_.descriptors().unwatch(descriptor);
   for (const auto& [id, alarm] : timers_) loop_.cancel(alarm.ofLoop);
   if (const std::size_t kept = buffersHeldBy(seat_); kept != 0)
-    fail("the plugin did not drop " + std::to_string(kept) + " of the buffers that it had taken");
+    breach("the plugin did not drop " + std::to_string(kept) + " of the buffers that it had taken");
 }
 
 const void* Instance::find(const char* id) const {
@@ -88,12 +88,15 @@ const void* Instance::wholeTable(const char* id, std::size_t bytes) const {
   if (size < bytes)
     fail(std::string("the table ") + id + " has the size " + std::to_string(size) + ", expected " +
          std::to_string(bytes) + " or more");
+  std::string lastNull;
   for (std::size_t at = 8; at < bytes; at += sizeof(void*)) {  // Skips `size` and `flags`.
     const void* function = nullptr;
     std::memcpy(&function, found + at, sizeof function);
-    if (function == nullptr)
-      fail("function " + std::to_string(at / sizeof(void*)) + " of the table " + id + " is null");
+    if (function != nullptr) continue;
+    if (!lastNull.empty()) breach(lastNull);
+    lastNull = "function " + std::to_string(at / sizeof(void*)) + " of the table " + id + " is null";
   }
+  if (!lastNull.empty()) fail(lastNull);
   return found;
 }
 
@@ -131,8 +134,9 @@ void Instance::complete(ck_token token, const ck_result& result) {
   std::unique_lock lock(mutex_);
   auto found = pending_.extract(token);
   if (found.empty())
-    fail(token != 0 && token <= lastToken_ ? "the plugin completed a token twice"
-                                           : "the plugin completed a token that the host never issued");
+    return breach(token != 0 && token <= lastToken_
+                      ? "the plugin completed a token twice"
+                      : "the plugin completed a token that the host never issued");
   lock.unlock();
   const std::string_view call = found.mapped().call;
   if (result.status < CK_OK || result.status > CK_FATAL)
@@ -178,7 +182,7 @@ Instance* Instance::enter(void* cx, const char* function, Thread thread) {
   const Seat& seat = *static_cast<Seat*>(cx);
   Instance* instance = seat.instance;
   if (instance == nullptr && !seat.lenient)
-    fail(std::string("the plugin called ") + function + " after destroy");
+    breach(std::string("the plugin called ") + function + " after destroy");
   if (instance != nullptr && thread == Thread::Loop && !instance->loop_.onLoop())
     fail(std::string("the plugin called ") + function + " from another thread than the loop");
   return instance;
@@ -189,7 +193,7 @@ void* Instance::enterUpcall(void* cx, const char* upcall, Thread thread) {
   if (instance == nullptr) return nullptr;
   if (!instance->stopped()) return instance->plan_.owner;
   if (!instance->seat_->lenient)
-    fail(std::string("the plugin called ") + upcall + " after stop had completed");
+    breach(std::string("the plugin called ") + upcall + " after stop had completed");
   return nullptr;
 }
 

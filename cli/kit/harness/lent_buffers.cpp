@@ -24,7 +24,7 @@ std::uintptr_t lastLoan = 0;
 void dropLoan(ck_buf* buffer) noexcept {
   const std::lock_guard lock(loansMutex);
   const auto found = loans.find(reinterpret_cast<std::uintptr_t>(buffer->owner));
-  if (found == loans.end()) fail("the plugin dropped a buffer twice");
+  if (found == loans.end()) return breach("the plugin dropped a buffer twice");
   found->second.bytes.assign(found->second.bytes.size(), '#');  // This exposes a late read.
   loans.erase(found);
 }

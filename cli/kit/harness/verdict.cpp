@@ -7,7 +7,9 @@
 #include <atomic>
 #include <cerrno>
 #include <cstring>
+#include <mutex>
 #include <new>
+#include <set>
 #include <system_error>
 
 #include "base/text.hpp"
@@ -18,6 +20,8 @@ struct VerdictBoard::Shared {
   std::atomic<bool> written{false};
   Outcome outcome = Outcome::Passed;
   std::array<char, 2048> reason{};
+  std::atomic<std::size_t> breachCount{0};
+  std::array<std::array<char, 2048>, 31> breaches{};
   std::array<char, 256> circumstance{};
   std::atomic<const char*> call{nullptr};  // a literal has the same address in parent and child
 };
@@ -47,15 +51,28 @@ VerdictBoard::~VerdictBoard() { ::munmap(shared_, sizeof(Shared)); }
 
 void VerdictBoard::adopt() { board = shared_; }
 
-std::optional<Verdict> VerdictBoard::verdict() const {
-  if (!shared_->written) return std::nullopt;
-  const std::string prefix = shared_->outcome == Outcome::Failed ? prefixOf(*shared_) : "";
-  return Verdict{shared_->outcome, oneLine(prefix + shared_->reason.data())};
+Verdict VerdictBoard::verdict(const std::string& accident) const {
+  std::vector<std::string> all;
+  for (std::size_t i = 0; i < shared_->breachCount; ++i)
+    all.push_back(oneLine(shared_->breaches.at(i).data()));
+  const char* call = shared_->call;
+  if (!shared_->written)
+    all.push_back(
+        oneLine(prefixOf(*shared_) + accident + (call != nullptr ? std::string(" in ") + call : "")));
+  else if (shared_->outcome == Outcome::Failed)
+    all.push_back(oneLine(prefixOf(*shared_) + shared_->reason.data()));
+  if (all.empty()) return {shared_->outcome, oneLine(shared_->reason.data())};
+  return {Outcome::Failed, all.front(), {all.begin() + 1, all.end()}};
 }
 
-std::string VerdictBoard::located(const std::string& what) const {
-  const char* call = shared_->call;
-  return oneLine(prefixOf(*shared_) + what + (call != nullptr ? std::string(" in ") + call : ""));
+void breach(std::string_view reason) {
+  static std::mutex mutex;
+  static std::set<std::string> recorded;
+  const std::lock_guard lock(mutex);
+  if (!recorded.emplace(reason).second) return;
+  if (board->breachCount == board->breaches.size()) fail(reason);
+  keep(board->breaches.at(board->breachCount), prefixOf(*board).append(reason));
+  ++board->breachCount;
 }
 
 void conclude(Outcome outcome, std::string_view reason) {
@@ -78,6 +95,11 @@ std::string statusName(ck_status status) {
   static_assert(names.size() == CK_FATAL + 1);
   if (status < CK_OK || status > CK_FATAL) return "the unknown status " + std::to_string(status);
   return std::string("CK_") + names[static_cast<std::size_t>(status)];
+}
+
+void checkStatus(ck_status got, ck_status expected, std::string_view call) {
+  if (got != expected)
+    breach(std::string(call) + " returned " + statusName(got) + ", expected " + statusName(expected));
 }
 
 void expectStatus(ck_status got, ck_status expected, std::string_view call) {

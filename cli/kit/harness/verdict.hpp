@@ -1,5 +1,5 @@
-// How a rule ends. A rule runs in a process of its own, and ends that process at its first finding, from any
-// thread. No exception therefore unwinds through the plugin. The verdict is in memory shared with the parent.
+// How a rule ends. A rule runs in a process of its own. It continues after a breach where it can, and otherwise
+// ends that process, from any thread. No exception therefore unwinds through the plugin. The verdict is in memory shared with the parent.
 #pragma once
 
 #include <clusterkit/plugin.h>
@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace clusterkit::kit {
 
@@ -17,6 +18,7 @@ enum class Outcome : std::uint8_t { Passed, Failed, Skipped, Unusable };
 struct Verdict {
   Outcome outcome = Outcome::Passed;
   std::string reason;
+  std::vector<std::string> further = {};  // These are the breaches after the first, which is `reason`.
 };
 
 // VerdictBoard is the shared memory through which a rule's process reports to its parent. It must outlive
@@ -33,12 +35,9 @@ class VerdictBoard {
   // Makes conclude(), Circumstance and InCall write to this board. The child calls it before it uses them.
   void adopt();
 
-  // Returns the child's verdict, or nothing if the child gave none. The parent calls it after the child
-  // ended.
-  std::optional<Verdict> verdict() const;
-  // Returns `what` with the circumstance and the call into the plugin that were current when the child ended.
-  // The parent uses it to describe a crash or a hang.
-  std::string located(const std::string& what) const;
+  // Returns the child's verdict; the parent calls it after the child ended. If the child did not conclude,
+  // `accident` is the last breach, with the circumstance and the call into the plugin of that moment.
+  Verdict verdict(const std::string& accident) const;
 
  private:
   Shared* shared_;
@@ -49,10 +48,15 @@ class VerdictBoard {
 [[noreturn]] void conclude(Outcome outcome, std::string_view reason);
 [[noreturn]] inline void fail(std::string_view reason) { conclude(Outcome::Failed, reason); }
 [[noreturn]] inline void skip(std::string_view why) { conclude(Outcome::Skipped, why); }
+// Fails the rule, but lets it continue and find more. The same reason is recorded once. The 32nd breach ends
+// the rule. [any]
+void breach(std::string_view reason);
 
 std::string statusName(ck_status status);  // Returns a name such as "CK_NOT_FOUND".
 // Fails the rule if the statuses differ, with a reason such as "<call> returned CK_OK, expected CK_INVALID".
 void expectStatus(ck_status got, ck_status expected, std::string_view call);
+// The same as a breach, for a call on which the rest of the rule does not depend.
+void checkStatus(ck_status got, ck_status expected, std::string_view call);
 // Returns the message of an error that the plugin has filled in. Fails the rule if it is not zero-terminated.
 std::string messageOf(const ck_error& error);
 

@@ -76,7 +76,7 @@ void SinkClient::probe() {
   });
   instance_.loop().await([&] { return ended.load(); }, "probe to return");
   worker.join();
-  if (status != CK_OK && receiver_.used()) fail("probe returned " + answerText(status, error));
+  if (status != CK_OK && receiver_.used()) breach("probe returned " + answerText(status, error));
 }
 
 TestEvent::Plan SinkClient::nextEvent() {
@@ -90,7 +90,7 @@ void SinkClient::answer(Delivery& delivery, Reply reply, const std::string& text
   delivery.event.revoke();
   if (reply == Reply::Done && delivery.isUsual && receiver_.used() &&
       receiver_.taken().find(TestEvent::subjectOf(delivery.seq)) == std::string::npos)
-    fail("the sink acknowledged " + event + ", and the receiver has not taken it");
+    breach("the sink acknowledged " + event + ", and the receiver has not taken it");
   instance_.post([&delivery, reply, text] {
     delivery.reply = reply;
     delivery.text = text;

@@ -18,13 +18,13 @@ void needServer(SinkClient& sink) {
 
 void expectDone(const Delivery& delivery) {
   if (delivery.reply != Reply::Done)
-    fail("the sink completed event " + std::to_string(delivery.seq) + " with " + delivery.text +
-         ", and its receiver takes every event");
+    breach("the sink completed event " + std::to_string(delivery.seq) + " with " + delivery.text +
+           ", and its receiver takes every event");
 }
 
 void expectKept(const Delivery& delivery, const char* receiver) {
   if (delivery.reply == Reply::Dropped)
-    fail("the sink dropped event " + std::to_string(delivery.seq) + ", because its receiver " + receiver);
+    breach("the sink dropped event " + std::to_string(delivery.seq) + ", because its receiver " + receiver);
 }
 
 const Delivery& beginStalled(Trial& trial, SinkClient& sink, const TestEvent::Plan& event) {
@@ -54,9 +54,9 @@ void delivers(Trial& trial) {
   for (std::uint64_t seq = 1; seq <= count; ++seq) {
     const std::size_t at = taken.find(TestEvent::subjectOf(seq));
     if (at == std::string::npos)
-      fail("the receiver has lost event " + std::to_string(seq) + " after it was acknowledged");
+      breach("the receiver has lost event " + std::to_string(seq) + " after it was acknowledged");
     if (at < last)
-      fail("the receiver has event " + std::to_string(seq) + " before event " + std::to_string(seq - 1));
+      breach("the receiver has event " + std::to_string(seq) + " before event " + std::to_string(seq - 1));
     last = at;
   }
 }
@@ -123,8 +123,8 @@ void endInDelivery(Trial& trial) {
       sink.receiver().usesServer() ? beginStalled(trial, sink, event) : sink.begin(event);
   sink.stop();
   if (sink.receiver().used() && (delivery.reply == Reply::Dropped || delivery.reply == Reply::DeadLetter))
-    fail("the sink completed the event that its end had interrupted with " + delivery.text +
-         ", so it is not repeated");
+    breach("the sink completed the event that its end had interrupted with " + delivery.text +
+           ", so it is not repeated");
 }
 
 void concurrent(Trial& trial) {

@@ -63,7 +63,7 @@ void expectUnfinishedSnapshotsVanish(FilledStore& store) {
   store.expectModel();
   const std::uint64_t replaced = store.createSnapshot(first.abi());
   expectStatus(store.writeSnapshot(replaced, 0, "abc").status, CK_OK, "snap_write");
-  expectStatus(store.writeSnapshot(replaced, 9, "abc").status, CK_INVALID, "snap_write after a gap");
+  checkStatus(store.writeSnapshot(replaced, 9, "abc").status, CK_INVALID, "snap_write after a gap");
   store.snapshot(second);
   if (store.commitSnapshot(replaced).status == CK_OK)
     fail("snap_commit took a snapshot that a second create had aborted");
@@ -73,9 +73,9 @@ void expectUnfinishedSnapshotsVanish(FilledStore& store) {
 void expectClosedRefuses(StoreClient& store, const std::string& when) {
   std::vector<Entry> none;
   expectStatus(store.submit({.values = {{"name", "value"}}}), CK_UNAVAILABLE, "submit " + when);
-  expectStatus(store.read(1, 2, 100, none).status, CK_UNAVAILABLE, "read " + when);
-  expectStatus(store.value("name").status, CK_UNAVAILABLE, "meta_get " + when);
-  expectStatus(store.openSnapshot().status, CK_UNAVAILABLE, "snap_open " + when);
+  checkStatus(store.read(1, 2, 100, none).status, CK_UNAVAILABLE, "read " + when);
+  checkStatus(store.value("name").status, CK_UNAVAILABLE, "meta_get " + when);
+  checkStatus(store.openSnapshot().status, CK_UNAVAILABLE, "snap_open " + when);
 }
 
 void expectHandlesRefused(StoreClient& store) {
@@ -83,11 +83,11 @@ void expectHandlesRefused(StoreClient& store) {
   const Snapshot none;
   const ck_snap_meta atZero = none.abi();
   std::uint64_t handle = 0;
-  expectStatus(store.table().snap_create(store.self(), &atZero, &handle), CK_INVALID,
-               "snap_create at index 0");
-  expectStatus(store.writeSnapshot(unknown, 0, "x").status, CK_STALE, "snap_write with an unknown handle");
-  expectStatus(store.commitSnapshot(unknown).status, CK_STALE, "snap_commit with an unknown handle");
-  expectStatus(store.readSnapshot(unknown, 0, 10).status, CK_STALE, "snap_read with an unknown handle");
+  checkStatus(store.table().snap_create(store.self(), &atZero, &handle), CK_INVALID,
+              "snap_create at index 0");
+  checkStatus(store.writeSnapshot(unknown, 0, "x").status, CK_STALE, "snap_write with an unknown handle");
+  checkStatus(store.commitSnapshot(unknown).status, CK_STALE, "snap_commit with an unknown handle");
+  checkStatus(store.readSnapshot(unknown, 0, 10).status, CK_STALE, "snap_read with an unknown handle");
   store.table().snap_abort(store.self(), unknown);
   store.closeSnapshot(unknown);
 }
@@ -158,8 +158,8 @@ void snapshots(Trial& trial) {
     fail("an open snapshot gives other bytes after newer ones have come");
   store.closeSnapshot(opened.value0);
   for (const Snapshot& stale : {Snapshot{9, 1, "c", "equal"}, Snapshot{8, 1, "c", "older"}})
-    expectStatus(store.trySnapshot(stale, stale.abi()).status, CK_STALE,
-                 "snap_commit of an " + stale.data + " snapshot");
+    checkStatus(store.trySnapshot(stale, stale.abi()).status, CK_STALE,
+                "snap_commit of an " + stale.data + " snapshot");
   expectUnfinishedSnapshotsVanish(store);
 }
 
@@ -227,12 +227,12 @@ void refusals(Trial& trial) {
   store.expectRefused("a value of more than 64 KiB",
                       {.values = {{"name", std::string((64 << 10) + 1, 'v')}}});
   std::vector<Entry> none;
-  expectStatus(store.read(7, 7, 100, none).status, CK_INVALID, "read of an empty range");
-  expectStatus(store.read(0, 7, 100, none).status, CK_INVALID, "read from index 0");
+  checkStatus(store.read(7, 7, 100, none).status, CK_INVALID, "read of an empty range");
+  checkStatus(store.read(0, 7, 100, none).status, CK_INVALID, "read from index 0");
   expectHandlesRefused(store);
   store.check("refused calls",
               Batch{.entries = entriesOf(random, 11, 11, 1), .values = {{"other", "value"}}});
-  expectStatus(store.value("name").status, CK_NOT_FOUND, "meta_get of a value of a refused batch");
+  checkStatus(store.value("name").status, CK_NOT_FOUND, "meta_get of a value of a refused batch");
   store.stop();
   expectClosedRefuses(store, "after stop");
 }
@@ -248,7 +248,7 @@ void checksums(Trial& trial) {
   };
   const std::uint64_t size = snapshot.data.size(), checksum = crc64(snapshot.data);
   expectStatus(announced(0, checksum + 1), CK_CORRUPT, "snap_commit with another checksum than announced");
-  expectStatus(announced(size + 1, 0), CK_INVALID, "snap_commit with another size than announced");
+  checkStatus(announced(size + 1, 0), CK_INVALID, "snap_commit with another size than announced");
   store.expectModel();
   expectStatus(announced(size, checksum), CK_OK, "snap_commit with the announced size and checksum");
   store.model().install(snapshot);

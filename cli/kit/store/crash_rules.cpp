@@ -69,7 +69,7 @@ void expectPrefix(Trial& trial, const fs::path& folder, const Script& script, st
   const auto steps = script.after.begin();
   if (std::none_of(steps + static_cast<std::ptrdiff_t>(promised),
                    steps + static_cast<std::ptrdiff_t>(begun) + 1, fits))
-    fail(difference(found, script.after[promised]));
+    return breach(difference(found, script.after[promised]));
   store.model() = found;
   store.store({.entries = entriesOf(trial.random(), found.next(), found.next(), found.hard.term)});
   store.expectModel();
@@ -116,12 +116,12 @@ struct Cut {
 };
 
 // Returns the disk's image at each report of durability, and before each write and sync.
-std::vector<Cut> cutsOf(Trial& trial, const Script& script, Form form) {
+std::vector<Cut> cutsOf(Trial& trial, const Script& script, Form form, Disk::Loss loss) {
   const fs::path folder = trial.newFolder();
   Progress progress;
   std::mutex mutex;
   std::vector<Cut> cuts;
-  std::atomic<const Disk*> seen{nullptr};
+  std::atomic<Disk*> seen{nullptr};
   const auto cut = [&] {
     if (progress.begun == 0) return;
     // `promised` is read before the image is taken, and `begun` after it.
@@ -130,11 +130,36 @@ std::vector<Cut> cutsOf(Trial& trial, const Script& script, Form form) {
     const std::lock_guard lock(mutex);
     cuts.push_back(std::move(one));
   };
-  const Disk disk(folder, {.keepsSynced = true, .beforeChange = cut});
+  Disk disk(folder, {.keepsSynced = true,
+                     .beforeChange = cut,
+                     .loss = loss,
+                     .seed = loss == Disk::Loss::Sectors ? trial.random().next() : 0});
   seen = &disk;
   runScript(trial, folder, script, form, progress, cut);
   skipIfItKeepsNothing(trial, folder);
   return cuts;
+}
+
+void tryPowerCuts(Trial& trial, Disk::Loss loss) {
+  const bool tears = loss == Disk::Loss::Sectors;
+  const std::size_t tried = tears ? 48 : 16;
+  for (const Form form : {Form::Oldest, Form::Newest}) {
+    const Script script(trial.random(), kCrashSteps);
+    const std::vector<Cut> cuts = cutsOf(trial, script, form, loss);
+    // The first cut after a report of durability is the hardest, and is always tried. The others hit the
+    // middle of a step, and are sampled. Only those can tear a write.
+    for (std::size_t i = 0; i < cuts.size(); ++i) {
+      const Cut& cut = cuts[i];
+      const bool isPromise = !tears && cut.promised != (i == 0 ? 0 : cuts[i - 1].promised);
+      if (!isPromise && trial.random().below(cuts.size()) >= tried) continue;
+      const fs::path folder = trial.newFolder();
+      cut.image.writeTo(folder);
+      const Circumstance after(crashText("a power cut", cut.promised, cut.begun) + " and " +
+                               std::to_string(cut.syncs) + " syncs seen");
+      expectPrefix(trial, folder, script, cut.promised, cut.begun);
+      fs::remove_all(folder);
+    }
+  }
 }
 
 }  // namespace
@@ -184,25 +209,8 @@ void kills(Trial& trial) {
   }
 }
 
-void powerLoss(Trial& trial) {
-  constexpr std::size_t tried = 16;
-  for (const Form form : {Form::Oldest, Form::Newest}) {
-    const Script script(trial.random(), kCrashSteps);
-    const std::vector<Cut> cuts = cutsOf(trial, script, form);
-    // The first cut after a report of durability is the hardest, and is always tried. The others hit the
-    // middle of a step, and are sampled.
-    for (std::size_t i = 0; i < cuts.size(); ++i) {
-      const Cut& cut = cuts[i];
-      const bool isPromise = cut.promised != (i == 0 ? 0 : cuts[i - 1].promised);
-      if (!isPromise && trial.random().below(cuts.size()) >= tried) continue;
-      const fs::path folder = trial.newFolder();
-      cut.image.writeTo(folder);
-      const Circumstance after(crashText("a power cut", cut.promised, cut.begun) + " and " +
-                               std::to_string(cut.syncs) + " syncs seen");
-      expectPrefix(trial, folder, script, cut.promised, cut.begun);
-      fs::remove_all(folder);
-    }
-  }
-}
+void powerLoss(Trial& trial) { tryPowerCuts(trial, Disk::Loss::Bytes); }
+void tornWrites(Trial& trial) { tryPowerCuts(trial, Disk::Loss::Sectors); }
+void directorySyncs(Trial& trial) { tryPowerCuts(trial, Disk::Loss::Names); }
 
 }  // namespace clusterkit::kit::store_rules

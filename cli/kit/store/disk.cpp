@@ -70,6 +70,36 @@ void copyIntoBlock(int descriptor, DiskImage::File& file, off_t start, off_t fro
   if (block != before) file.blocks[start] = std::make_shared<const std::string>(std::move(block));
 }
 
+// Returns the present bytes of a file. Unchanged blocks are shared with `before`.
+DiskImage::File presentBytes(int descriptor, off_t size, const DiskImage::File& before) {
+  DiskImage::File file{size, {}};
+  for (off_t data = 0; (data = ::lseek(descriptor, data, SEEK_DATA)) >= 0 && data < size;) {
+    const off_t start = data / kBlock * kBlock;
+    if (const auto known = before.blocks.find(start); known != before.blocks.end())
+      file.blocks.insert(*known);
+    data = start + kBlock;
+    copyIntoBlock(descriptor, file, start, start, data);
+  }
+  return file;
+}
+
+// Lets a random part of the unsynced sectors reach the disk. The size reaches it independently of them.
+DiskImage::File torn(DiskImage::File file, const DiskImage::File& present, Random& random) {
+  constexpr off_t kSector = 512;
+  const std::uint64_t share = random.percent(50) ? 50 : 90;
+  for (const auto& [start, fresh] : present.blocks) {
+    auto& kept = file.blocks[start];
+    if (kept == fresh) continue;
+    std::string block = kept ? *kept : std::string(kBlock, '\0');
+    for (off_t at = 0; at < kBlock && start + at < present.size; at += kSector)
+      if (random.percent(share))
+        std::copy_n(fresh->begin() + at, std::min(kSector, present.size - start - at), block.begin() + at);
+    kept = std::make_shared<const std::string>(std::move(block));
+  }
+  if (random.percent(share)) file.size = present.size;
+  return file;
+}
+
 }  // namespace
 
 void DiskImage::writeTo(const fs::path& folder) const {
@@ -87,7 +117,10 @@ void DiskImage::writeTo(const fs::path& folder) const {
 }
 
 Disk::Disk(const fs::path& folder, Plan plan)
-    : folder_(fs::canonical(folder)), prefix_(folder_.string() + "/"), plan_(std::move(plan)) {
+    : folder_(fs::canonical(folder)),
+      prefix_(folder_.string() + "/"),
+      plan_(std::move(plan)),
+      random_(plan_.seed) {
   theDisk = this;
 }
 
@@ -96,42 +129,71 @@ Disk::~Disk() {
   theDisk = nullptr;
 }
 
-DiskImage Disk::cut() const {
+DiskImage Disk::cut() {
   const std::lock_guard lock(diskMutex);
+  DiskImage image;
+  struct stat now {};
+  if (plan_.loss == Loss::Names) {
+    if (const Synced* root = track(folder_, now)) addSyncedEntries(image, {}, *root);
+    return image;
+  }
   auto listing = listingOf(folder_);
   for (int again = 0; again < 100; ++again) {
     const auto before = std::exchange(listing, listingOf(folder_));
     if (before == listing) break;
   }
-  DiskImage image;
   for (const auto& [name, inode] : listing) {
     const auto known = synced_.find(inode);
     image.files[name] =
         known != synced_.end() ? known->second.file : DiskImage::File{inode == 0 ? -1 : 0, {}};
+    if (plan_.loss != Loss::Sectors || inode == 0) continue;
+    if (const Synced* one = track(folder_ / name, now))
+      image.files[name] =
+          torn(one->file, presentBytes(one->descriptor.get(), now.st_size, one->file), random_);
   }
   return image;
+}
+
+void Disk::addSyncedEntries(DiskImage& image, const fs::path& name, const Synced& directory) const {
+  for (const auto& [entry, inode] : directory.entries) {
+    image.files[name / entry] = synced_.at(inode).file;
+    addSyncedEntries(image, name / entry, synced_.at(inode));
+  }
+}
+
+// Returns null if the path is gone, or is neither a file nor a directory.
+Disk::Synced* Disk::track(const fs::path& path, struct stat& now) {
+  if (::stat(path.c_str(), &now) != 0 || (!S_ISREG(now.st_mode) && !S_ISDIR(now.st_mode))) return nullptr;
+  Synced& one = synced_[now.st_ino];
+  if (!one.descriptor.open()) one.descriptor = OwnedDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (S_ISDIR(now.st_mode)) one.file.size = -1;
+  return &one;
+}
+
+void Disk::keepEntries(const fs::path& directory) {
+  struct stat now {};
+  Synced* const synced = plan_.loss == Loss::Names ? track(directory, now) : nullptr;
+  if (synced == nullptr) return;
+  synced->entries.clear();
+  std::error_code gone;
+  for (fs::directory_iterator at(directory, gone), end; !gone && at != end; at.increment(gone))
+    if (track(at->path(), now) != nullptr) synced->entries[at->path().filename()] = now.st_ino;
 }
 
 // This reads the file instead of replaying the writes, and so also finds what came by stdio or through a
 // mapping.
 void Disk::keep(const std::string& path, off_t from, off_t to) {
   struct stat now {};
-  if (!plan_.keepsSynced || ::stat(path.c_str(), &now) != 0) return;
-  auto& [descriptor, file] = synced_[now.st_ino];
-  if (!descriptor.open()) descriptor = OwnedDescriptor(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  Synced* const synced = plan_.keepsSynced ? track(path, now) : nullptr;
+  if (synced == nullptr) return;
+  auto& [descriptor, file, entries] = *synced;
   if (to != kWholeFile) {
     file.size = std::max(file.size, to);
     for (off_t start = from / kBlock * kBlock; start < to; start += kBlock)
       copyIntoBlock(descriptor.get(), file, start, std::max(from, start), std::min(to, start + kBlock));
     return;
   }
-  const auto before = std::exchange(file, {now.st_size, {}}).blocks;
-  for (off_t data = 0; (data = ::lseek(descriptor.get(), data, SEEK_DATA)) >= 0 && data < now.st_size;) {
-    const off_t start = data / kBlock * kBlock;
-    if (const auto known = before.find(start); known != before.end()) file.blocks.insert(*known);
-    data = start + kBlock;
-    copyIntoBlock(descriptor.get(), file, start, start, data);
-  }
+  file = presentBytes(descriptor.get(), now.st_size, file);
 }
 
 int Disk::change(bool writes, bool syncs, bool grows) {
@@ -192,6 +254,14 @@ int Disk::syncFile(int descriptor) {
   });
 }
 
+void Disk::syncDirectory(int descriptor) {
+  const std::lock_guard lock(diskMutex);
+  Disk* disk = theDisk;
+  std::error_code closed;
+  const fs::path path = fs::read_symlink(linkOf(descriptor), closed);
+  if (disk != nullptr && disk->holds(path.string() + "/")) disk->keepEntries(path);
+}
+
 int Disk::syncMapping(const void* address) {
   const std::lock_guard lock(diskMutex);
   Disk* disk = theDisk;
@@ -208,7 +278,8 @@ int Disk::syncAll() {
   if (disk == nullptr) return 0;
   if (const int error = disk->change(false, true, false); error != 0) return error;
   for (const auto& [name, inode] : listingOf(disk->folder_))
-    if (inode != 0) disk->keep(disk->folder_ / name, 0, kWholeFile);
+    inode != 0 ? disk->keep(disk->folder_ / name, 0, kWholeFile) : disk->keepEntries(disk->folder_ / name);
+  disk->keepEntries(disk->folder_);
   return 0;
 }
 

@@ -13,11 +13,12 @@
 #include <memory>
 #include <string>
 
+#include "cli/kit/harness/random.hpp"
 #include "os/owned_descriptor.hpp"
 
 namespace clusterkit::kit {
 
-// A directory after a power cut. Each file has its present name, and the bytes that it had at its last sync.
+// A directory after a power cut.
 struct DiskImage {
   struct File {
     off_t size = 0;
@@ -36,9 +37,17 @@ struct DiskImage {
 class Disk {
  public:
   enum class Trouble : std::uint8_t { None, NextSyncFails, NextWriteFails, Full };
+  // This says what a power cut loses.
+  enum class Loss : std::uint8_t {
+    Bytes,    // Each file has its present name, and the bytes of its last sync.
+    Sectors,  // Each sector of 512 bytes has either its synced or its present bytes.
+    Names     // Each file has the bytes of its last sync, and each directory the entries of its last sync.
+  };
   struct Plan {
     bool keepsSynced = false;                 // It must be true for cut() to see synced data.
     std::function<void()> beforeChange = {};  // It runs before each write and sync, on that call's thread.
+    Loss loss = Loss::Bytes;
+    std::uint64_t seed = 0;  // It chooses the sectors.
   };
 
   Disk(const std::filesystem::path& folder, Plan plan);
@@ -50,7 +59,7 @@ class Disk {
   int refused() const { return refused_; }  // Returns how many calls the Trouble has failed.
   int syncs() const { return syncs_; }
   // Returns what a power cut at this moment would leave.
-  DiskImage cut() const;
+  DiskImage cut();
 
   // The interposed functions call these. A result is an errno, or 0. A negative offset means the descriptor's
   // position.
@@ -58,6 +67,7 @@ class Disk {
   static void afterWrite(int descriptor, off_t offset, std::size_t size, bool syncs);
   static int beforeAllocation(int descriptor, off_t end);
   static int syncFile(int descriptor);
+  static void syncDirectory(int descriptor);
   static int syncMapping(const void* address);
   static int syncAll();
 
@@ -65,12 +75,16 @@ class Disk {
   struct Synced {
     OwnedDescriptor descriptor;  // The open descriptor keeps the inode number from being reused.
     DiskImage::File file;
+    std::map<std::filesystem::path, ino_t> entries;  // Only a directory has entries.
   };
 
   template <class Action>
   static int onFile(int descriptor, const Action& action);
   bool holds(const std::string& path) const { return path.starts_with(prefix_); }
   int change(bool writes, bool syncs, bool grows);
+  Synced* track(const std::filesystem::path& path, struct stat& now);
+  void keepEntries(const std::filesystem::path& directory);
+  void addSyncedEntries(DiskImage& image, const std::filesystem::path& name, const Synced& directory) const;
   void keep(const std::string& path, off_t from, off_t to);
 
   const std::filesystem::path folder_;
@@ -79,6 +93,7 @@ class Disk {
   std::atomic<Trouble> trouble_{Trouble::None};
   std::atomic<int> refused_{0}, syncs_{0};
   std::map<ino_t, Synced> synced_;
+  Random random_;
 };
 
 }  // namespace clusterkit::kit

@@ -123,14 +123,16 @@ void expectDamageTold(Trial& trial, const fs::path& folder, const Contents& writ
   StoreClient store(trial, folder);
   store.allowFailure();
   if (const Answer opened = store.tryOpen(); opened.status != CK_OK) {
-    if (opened.status != CK_CORRUPT) fail("open returned " + opened.text() + ", expected CK_CORRUPT");
-    if (opened.message.empty()) fail("open returned CK_CORRUPT without a text");
+    if (opened.status != CK_CORRUPT)
+      breach("open returned " + opened.text() + ", expected CK_CORRUPT");
+    else if (opened.message.empty())
+      breach("open returned CK_CORRUPT without a text");
     return;
   }
   if ((store.image().flags & CK_STORE_REPAIRING) != 0) return;
   const StoreClient::Found found = store.contents({"name"});
   if (const std::string wrong = difference(found.contents, written); found.refusal.empty() && !wrong.empty())
-    fail("the store tells of no damage, and " + wrong);
+    breach("the store tells of no damage, and " + wrong);
 }
 
 }  // namespace
@@ -142,7 +144,7 @@ void inUse(Trial& trial) {
     StoreClient second(trial, first.instance().folder());
     const Answer answer = second.tryOpen();
     expectStatus(answer.status, CK_CONFLICT, "open of a directory that is in use");
-    if (answer.message.empty()) fail("open returned CK_CONFLICT without a text");
+    if (answer.message.empty()) breach("open returned CK_CONFLICT without a text");
   }
   first.store(nextEntry(trial, first, 100));
   first.expectModel();

@@ -92,6 +92,7 @@ KIT_INTERPOSES("posix_fallocate", int, onPosixFallocate, int descriptor, off_t o
 KIT_INTERPOSES("fsync", int, onFsync, int descriptor) {
   struct stat file {};
   if (::fstat(descriptor, &file) != 0) return -1;
+  if (S_ISDIR(file.st_mode)) Disk::syncDirectory(descriptor);
   return resultOf(S_ISREG(file.st_mode) || S_ISDIR(file.st_mode) ? Disk::syncFile(descriptor) : EINVAL);
 }
 

@@ -49,6 +49,12 @@ constexpr Rule kStoreRules[] = {
     {217, "store-damage",
      "A flipped bit in an entry, a value, the vote or the snapshot is never handed out as data.",
      store_rules::damage, Stated::Later},
+    {218, "store-torn-write",
+     "A power cut that keeps only some of the unsynced sectors loses nothing durable.",
+     store_rules::tornWrites, Stated::Later},
+    {219, "store-directory-sync",
+     "A power cut that undoes the unsynced changes of directories loses nothing durable.",
+     store_rules::directorySyncs, Stated::Later},
 };
 
 class StoreSession final : public PluginSession {

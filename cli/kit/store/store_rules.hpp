@@ -13,7 +13,7 @@ using Body = void(Trial& trial);
 // In call_rules.cpp: the results of an open store's calls.
 Body entries, truncation, values, names, snapshots, compaction, queue, model, refusals, checksums;
 // In crash_rules.cpp: what a store keeps after a stop or a crash.
-Body reopening, kills, powerLoss;
+Body reopening, kills, powerLoss, tornWrites, directorySyncs;
 // In disk_rules.cpp: what a store does when its directory is in use or its disk fails.
 Body inUse, failedSync, fullDisk, damage;
 

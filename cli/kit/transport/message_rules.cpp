@@ -34,7 +34,7 @@ void expectOrder(const Pair& pair, const TransportNode& receiver) {
     const Ledger::Record& record = pair.ledger.records.at(parcel);
     if (record.sent > 1) continue;
     if (record.number < last.at(parcel.lane) && !pair.ledger.reconnects)
-      fail("on lane " + std::to_string(parcel.lane) + " a message arrived after one that was sent later");
+      breach("on lane " + std::to_string(parcel.lane) + " a message arrived after one that was sent later");
     last.at(parcel.lane) = record.number;
   }
 }
@@ -133,7 +133,8 @@ void expiry(Trial& trial) {
         [&] { pair.a.send(pair.b.member(), lane, {"in time"}, trial.loop().in(std::chrono::hours(1))); },
         std::chrono::milliseconds(250), [&] { return pair.b.got(pair.a.member(), lane, "in time"); },
         "a message that expires in an hour");
-    if (pair.b.got(pair.a.member(), lane, "expired")) fail("a message arrived that had expired before send");
+    if (pair.b.got(pair.a.member(), lane, "expired"))
+      breach("a message arrived that had expired before send");
   }
 }
 

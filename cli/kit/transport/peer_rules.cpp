@@ -21,8 +21,8 @@ void expectSilence(Trial& trial, TransportNode& one, TransportNode& other, const
     }
     trial.loop().runFor(std::chrono::milliseconds(50));
     for (std::uint32_t lane = 0; lane < CK_LANE_COUNT; ++lane) {
-      if (one.got(other.member(), lane, "unwanted")) fail("recv gave a message from " + who);
-      if (other.got(one.member(), lane, "unwanted")) fail("a message was sent to " + who);
+      if (one.got(other.member(), lane, "unwanted")) breach("recv gave a message from " + who);
+      if (other.got(one.member(), lane, "unwanted")) breach("a message was sent to " + who);
     }
   }
 }
@@ -42,7 +42,7 @@ void peers(Trial& trial) {
   a.setPeers({c.asPeer(), a.asPeer()});
   c.setPeers({a.asPeer()});
   reachEachOther(a, c);
-  if (c.got(a.member(), CK_LANE_LOG, "to nobody")) fail("a message to an unknown peer was not dropped");
+  if (c.got(a.member(), CK_LANE_LOG, "to nobody")) breach("a message to an unknown peer was not dropped");
   expectSilence(trial, a, b, "a peer that had been removed");
   ledger.reconnects = true;
   a.setPeers({b.asPeer(), c.asPeer()});

@@ -68,7 +68,7 @@ void TransportNode::start(bool mayRefuse) {
 
 void TransportNode::stop() {
   const Answer answer = instance_.stop([&](ck_token token) { table_->stop(instance_.self(), token); });
-  if (answer.status != CK_OK) fail("stop returned " + answer.text());
+  if (answer.status != CK_OK) breach("stop returned " + answer.text());
 }
 
 ck_peer TransportNode::asPeer(std::uint32_t flags) const {
@@ -134,7 +134,7 @@ void TransportNode::arrive(const Parcel& parcel) {
   const auto found = ledger_.records.find(parcel);
   if (found == ledger_.records.end()) fail("recv gave " + textOf(parcel) + ", which was not sent so");
   if (++found->second.arrived > found->second.sent && !ledger_.reconnects)
-    fail("recv gave " + textOf(parcel) + " twice, without a reconnect");
+    breach("recv gave " + textOf(parcel) + " twice, without a reconnect");
   arrivals_.push_back(parcel);
 }
 

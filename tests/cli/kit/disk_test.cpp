@@ -26,7 +26,7 @@ class KitDisk : public testing::Test {
   static bool put(const OwnedDescriptor& file, const std::string& bytes, off_t offset) {
     return ::pwrite(file.get(), bytes.data(), bytes.size(), offset) == static_cast<ssize_t>(bytes.size());
   }
-  std::string afterPowerCut(const char* name) const {
+  std::string afterPowerCut(const char* name) {
     const test::TempDir copy;
     disk.cut().writeTo(copy.path());
     return test::readFile(copy.path() / name);

@@ -71,6 +71,8 @@ STORES = [
     Fault("store-failed-sync", SQLITE, "never-fatal", "for durable with an error, and fatal", SOON),
     Fault("store-full-disk", SQLITE, "full-is-fatal", "with a full disk: the plugin called fatal"),
     Fault("store-damage", SQLITE, "hides-damage", "a bit of entry 4 was flipped .* tells of no damage"),
+    Fault("store-torn-write", SQLITE, "fragile-page", "after a power cut .*CK_CORRUPT"),
+    Fault("store-directory-sync", SQLITE, "fragile-page", "after a power cut .*CK_CORRUPT"),
 ]
 
 TRANSPORTS = [

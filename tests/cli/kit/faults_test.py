@@ -52,7 +52,13 @@ class Stores(Case):
 
     def test_a_store_that_keeps_nothing_by_design_skips_the_rules_of_disks(self) -> None:
         self.assertEqual(self.skipped_by(MEMORY), {"store-reopen", "store-in-use", "store-kill", "store-power-loss",
-                                                   "store-failed-sync", "store-full-disk", "store-damage"})
+                                                   "store-failed-sync", "store-full-disk", "store-damage",
+                                                   "store-torn-write", "store-directory-sync"})
+
+    def test_a_rule_reports_all_its_breaches(self) -> None:
+        result = rules_of(SQLITE.run("never-syncs", "--json", "--rule", "store-power-loss").stdout)["store-power-loss"]
+        self.assertGreater(len(set(result["breaches"])), 1, result)
+        self.assertEqual(result["breaches"][0], result["reason"])
 
 
 class Transports(Case):

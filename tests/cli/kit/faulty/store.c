@@ -1,7 +1,11 @@
 /* Faults of a store. Where it is DETERMINISTIC it also lists the names that it was given. */
 #include <clusterkit/store.h>
 #include <clusterkit/store_names.h>
+#include <fcntl.h>
 #include <stdatomic.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "wrapper.h"
 
@@ -10,6 +14,30 @@ static const ck_store_host_1* host;
 static const char* (*option_text)(void* cx, const char* name);
 static _Atomic uint64_t last_seq, open_token;
 static char names[16][256]; /* of the newest instance */
+
+static char page_file[4200];
+
+/* Overwrites a page in place, as if a disk wrote it whole or not at all. */
+static void write_page(uint64_t fill) {
+  char page[4096];
+  memset(page, (int)(fill % 255) + 1, sizeof page);
+  const int file = open(page_file, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  if (write(file, page, sizeof page) == (ssize_t)sizeof page) fsync(file);
+  close(file);
+}
+
+/* Creates the page in a directory that is never synced. Returns 0 if the directory has no intact page. */
+static int open_page(const char* data_dir) {
+  char page[4096];
+  snprintf(page_file, sizeof page_file, "%s/pages", data_dir);
+  const int is_new = mkdir(page_file, 0700) == 0;
+  snprintf(page_file, sizeof page_file, "%s/pages/page", data_dir);
+  if (is_new) write_page(0);
+  const int file = open(page_file, O_RDONLY | O_CLOEXEC);
+  const ssize_t size = read(file, page, sizeof page);
+  close(file);
+  return size == (ssize_t)sizeof page && memcmp(page, page + 1, sizeof page - 1) == 0;
+}
 
 static void note_names(const ck_store_batch* batch) {
   for (const ck_named_value* value = batch->meta; value != batch->meta + batch->meta_count; ++value) {
@@ -39,6 +67,7 @@ static ck_status submit(void* self, const ck_store_batch* given, uint64_t seq) {
     hard = (ck_hard_state){batch.hard->term, 0, batch.hard->commit};
     batch.hard = &hard;
   }
+  if (fault("fragile-page")) write_page(seq);
   if (fault("drops-hard-state")) batch.hard = NULL;
   if (fault("forgets-truncation") && batch.entry_count == 0) batch.truncate_from = 0;
   if (fault("forgets-compaction") && batch.compact_to < 5) batch.compact_to = 0;
@@ -134,6 +163,7 @@ static ck_status wrap_create(const ck_host* wrapped, const ck_config* given, voi
   ck_config config = *given;
   option_text = given->str;
   if (fault("never-syncs")) config.str = without_syncs;
+  if (fault("fragile-page") && !open_page(given->data_dir)) return error->code = CK_CORRUPT;
   memset(names, 0, sizeof names);
   return base->create(wrapped, &config, self, error);
 }
