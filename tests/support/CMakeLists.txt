@@ -13,5 +13,5 @@ target_include_directories(test_authority PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(test_authority PRIVATE clusterkit_warnings OpenSSL::Crypto)
 
 add_library(etcd_servers STATIC etcd_servers.cpp)
-target_compile_definitions(etcd_servers PRIVATE CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+target_compile_definitions(etcd_servers PUBLIC CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_link_libraries(etcd_servers PUBLIC clusterkit_test_support PRIVATE clusterkit_warnings)

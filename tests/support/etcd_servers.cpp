@@ -33,7 +33,7 @@ std::string runEtcdctl(const std::vector<std::string>& arguments) {
 
 EtcdServers::EtcdServers(Wish wish) : wish_(std::move(wish)) {
   for (const Place& place : wish_.members)
-    members_.push_back({place, freePort(), freePort(), freePort(), {}});
+    members_.push_back({place, place.port != 0 ? place.port : freePort(), freePort(), freePort(), {}});
   for (std::size_t number = 1; number <= size(); ++number) start(number);
   awaitLeader();
 }

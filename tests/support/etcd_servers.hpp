@@ -19,6 +19,7 @@ class EtcdServers {
   struct Place {
     std::string address = "127.0.0.1";       // IPv4
     std::vector<std::string> launcher = {};  // put before the program
+    std::uint16_t port = 0;                  // for clients; 0 = a free one
   };
   struct Wish {
     std::vector<Place> members = std::vector<Place>(1);

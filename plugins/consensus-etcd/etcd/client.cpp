@@ -22,7 +22,8 @@ struct Client::Call {
   std::uint64_t login = 0;
   Header before = {};
 
-  bool isLogin() const { return std::string_view(request.method) == kAuthenticate; }
+  bool is(std::string_view method) const { return method == request.method; }
+  bool isLogin() const { return is(kAuthenticate); }
 };
 
 Client::Client(Host host, const Settings& settings, Rpc& rpc, std::function<void()> moved)
@@ -61,14 +62,16 @@ void Client::attempt(const Shared& call) {
   // Probes and the second round get the longer timeout. A large request gets one more timeout per 512 KiB.
   const bool patient = request.only || call->failures >= settings_.endpoints.size();
   const auto timeouts = static_cast<int>((patient ? 3 : 1) + (request.bytes.size() >> 19));
-  rpc_.call({call->endpoint, request.method, request.bytes, token_}, settings_.timeout * timeouts,
-            [this, call](RpcReply reply) { replied(call, std::move(reply)); });
+  rpc_.call({call->endpoint, request.method, request.bytes, token_, call->is(kKeepAlive)},
+            settings_.timeout * timeouts, [this, call](RpcReply reply) { replied(call, std::move(reply)); });
 }
 
 void Client::replied(const Shared& call, RpcReply reply) {
   const std::size_t endpoint = call->endpoint;
   Fault fault = faultOf(reply);
-  const std::optional<Header> header = fault == Fault::None ? parseHeader(reply.bytes) : std::nullopt;
+  std::optional<Header> header = fault == Fault::None ? parseHeader(reply.bytes) : std::nullopt;
+  // etcd's gRPC proxy lists the members itself, without a header.
+  if (fault == Fault::None && !header && call->is(kMemberList)) header.emplace();
   if (fault == Fault::None && !header) fault = Fault::Garbled;
   // The second round accepts a stale response: if no endpoint has a newer one, etcd was restored from a
   // backup.
@@ -95,6 +98,7 @@ void Client::replied(const Shared& call, RpcReply reply) {
 void Client::failOver(const Shared& call, Result result) {
   if (result.endpoint == serving_) whyLeft_ = result.line;
   endpoints_.failed(result.endpoint, result.line);
+  if (rpc_.redial(result.endpoint) && result.endpoint == serving_) redialed_ = true;
   if (call->request.only || (!call->request.repeatable && result.outcome == Outcome::Unknown))
     return call->done(std::move(result));
   if (result.fault >= call->worst.fault) call->worst = std::move(result);
@@ -107,7 +111,8 @@ void Client::failOver(const Shared& call, Result result) {
 void Client::servedBy(std::size_t endpoint, const Header& header, const Header& before) {
   if (isStale(header, before) || header.cluster != newest_.cluster || header.term > newest_.term)
     newest_ = header;
-  if (endpoint != endpoints_.current() || endpoint == serving_) return;
+  if (endpoint != endpoints_.current()) return;
+  if (!std::exchange(redialed_, false) && endpoint == serving_) return;
   host_.log(CK_LOG_INFO, "etcd_endpoint_chosen",
             {{"endpoint", toString(settings_.endpoints[endpoint])}, {"reason", whyLeft_}});
   if (std::exchange(serving_, endpoint)) moved_();

@@ -40,7 +40,7 @@ class Client {
  public:
   using Done = std::function<void(Result)>;
 
-  // `moved` is called when a different endpoint starts to serve the requests.
+  // `moved` is called when a different endpoint or connection starts to serve the requests.
   Client(Host host, const Settings& settings, Rpc& rpc, std::function<void()> moved);
 
   // Tries each endpoint with Settings::timeout, and then each with three times that timeout. `done` runs
@@ -73,6 +73,7 @@ class Client {
   Endpoints endpoints_;
   std::optional<std::size_t> serving_;
   std::string whyLeft_ = "start";  // Why the requests have left the previous endpoint.
+  bool redialed_ = false;          // The serving endpoint has a new connection that has served nothing yet.
   Header newest_;
   bool stopped_ = false;
 

@@ -36,10 +36,7 @@ class EtcdEngine final : public Engine {
 
   // The tools for a data folder make an instance without options, so only a start needs endpoints.
   void start() override {
-    if (settings_.endpoints.empty())
-      throw Error(CK_INVALID,
-                  "[consensus] endpoints: not set; allowed: the client addresses of etcd, such as "
-                  "etcd-1:2379, etcd-2:2379, etcd-3:2379");
+    requireEndpoints(settings_);
     monitor_.start();
   }
 

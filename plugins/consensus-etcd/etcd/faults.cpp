@@ -78,8 +78,7 @@ std::string troubleOfEndpoint(Fault fault, const Settings& settings, const std::
     case Fault::Handshake:
       return "fails the TLS handshake (" + cause +
              "): check [consensus] tls_authorities and tls_certificate, and that etcd's certificate names "
-             "this "
-             "host";
+             "this host or tls_server_name";
     case Fault::NoLeader: return "has no leader: bring back a majority of etcd's members";
     default: return "fails a request (" + cause + "): see etcd's log";
   }

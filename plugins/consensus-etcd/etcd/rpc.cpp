@@ -14,6 +14,8 @@
 #include <utility>
 #include <vector>
 
+#include "etcd/dial_target.hpp"
+
 namespace clusterkit::etcd::v3 {
 namespace {
 
@@ -56,9 +58,12 @@ class LibraryUse {
   Host host_;
 };
 
-grpc::ChannelArguments channelArguments(std::chrono::nanoseconds timeout) {
-  const int limitMillis = 3 * static_cast<int>(timeout / std::chrono::milliseconds(1));
+grpc::ChannelArguments channelArguments(const Settings& settings, Address server) {
+  const int limitMillis = 3 * static_cast<int>(settings.timeout / std::chrono::milliseconds(1));
   grpc::ChannelArguments arguments;
+  // The certificate must name the authority, whichever address is dialed.
+  if (!settings.serverName.empty()) server.host = settings.serverName;
+  arguments.SetString(GRPC_ARG_DEFAULT_AUTHORITY, toString(server));
   arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);  // http_proxy and its like are meant for other traffic
   arguments.SetInt(GRPC_ARG_SERVICE_CONFIG_DISABLE_RESOLUTION, 1);
   arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);  // the caller must know how often a write was sent
@@ -100,6 +105,7 @@ struct RpcCall {
   std::unique_ptr<grpc::GenericClientAsyncReaderWriter> stream;
   std::function<void(std::string)> received;
   Rpc::Ended ended;
+  std::size_t endpoint = 0;
   bool abandoned = false;  // Accessed only on the node loop.
 };
 
@@ -108,8 +114,10 @@ struct RpcCall {
 // The thread waits for gRPC's completions and posts them. All else happens on the loop.
 class Rpc::Running {
  public:
-  Running(Host host, const Settings& settings, const Pem& pem) : host_(host), library_(host) {
-    connect(settings, pem);
+  Running(Host host, const Settings& settings, const Pem& pem)
+      : host_(host), settings_(settings), library_(host) {
+    for (const Address& address : settings.endpoints) routes_.push_back({DialTarget(host, address)});
+    connect(pem);
     thread_ = std::thread([this] { pump(); });
   }
 
@@ -122,22 +130,26 @@ class Rpc::Running {
   Running(const Running&) = delete;
   Running& operator=(const Running&) = delete;
 
-  void connect(const Settings& settings, const Pem& pem) {
-    const auto credentials = settings.secure
-                                 ? grpc::SslCredentials({pem.authorities, pem.key, pem.certificate})
-                                 : grpc::InsecureChannelCredentials();
-    stubs_.clear();
-    for (const Address& address : settings.endpoints)
-      stubs_.emplace_back(grpc::CreateCustomChannel("dns:///" + toString(address), credentials,
-                                                    channelArguments(settings.timeout)));
+  void connect(const Pem& pem) {
+    credentials_ = settings_.secure ? grpc::SslCredentials({pem.authorities, pem.key, pem.certificate})
+                                    : grpc::InsecureChannelCredentials();
+    for (std::size_t i = 0; i < routes_.size(); ++i) dial(i, routes_[i].target.byName());
+  }
+
+  // A channel that is still connecting keeps its time, and tries the other addresses by itself.
+  bool redial(std::size_t endpoint) {
+    if (routes_[endpoint].channel->GetState(false) == GRPC_CHANNEL_CONNECTING) return false;
+    const std::optional<std::string> target = routes_[endpoint].target.next();
+    if (target) dial(endpoint, *target);
+    return target.has_value();
   }
 
   void call(const RpcRequest& request, std::chrono::nanoseconds limit, Ended ended) {
     const Shared call = begin(request, std::move(ended));
     call->context.set_deadline(
         gpr_time_add(gpr_now(GPR_CLOCK_MONOTONIC), gpr_time_from_nanos(limit.count(), GPR_TIMESPAN)));
-    call->unary =
-        stubs_[request.endpoint].PrepareUnaryCall(&call->context, request.method, call->request, &queue_);
+    if (request.streaming) return startStream(call, request.method);
+    call->unary = stubOf(call).PrepareUnaryCall(&call->context, request.method, call->request, &queue_);
     call->unary->StartCall();
     call->unary->Finish(&call->response, &call->status, then(call, &Running::finished));
   }
@@ -146,8 +158,7 @@ class Rpc::Running {
     closeStream();
     stream_ = begin(request, std::move(ended));
     stream_->received = std::move(received);
-    stream_->stream = stubs_[request.endpoint].PrepareCall(&stream_->context, request.method, &queue_);
-    stream_->stream->StartCall(then(stream_, &Running::opened));
+    startStream(stream_, request.method);
   }
 
   void closeStream() {
@@ -162,7 +173,26 @@ class Rpc::Running {
     Step step;
   };
 
+  struct Route {
+    DialTarget target;
+    std::shared_ptr<grpc::Channel> channel = {};  // A call keeps its channel alive when this is replaced.
+  };
+
   static Tag* then(const Shared& call, Step step) { return new Tag{call, step}; }
+
+  void dial(std::size_t endpoint, const std::string& target) {
+    routes_[endpoint].channel = grpc::CreateCustomChannel(
+        target, credentials_, channelArguments(settings_, settings_.endpoints[endpoint]));
+  }
+
+  grpc::GenericStub stubOf(const Shared& call) const {
+    return grpc::GenericStub(routes_[call->endpoint].channel);
+  }
+
+  void startStream(const Shared& call, const char* method) {
+    call->stream = stubOf(call).PrepareCall(&call->context, method, &queue_);
+    call->stream->StartCall(then(call, &Running::opened));
+  }
 
   Shared begin(const RpcRequest& request, Ended ended) {
     auto call = std::make_shared<RpcCall>();
@@ -170,6 +200,7 @@ class Rpc::Running {
     if (!request.token.empty()) call->context.AddMetadata("token", request.token);
     call->request = bufferOf(request.bytes);
     call->ended = std::move(ended);
+    call->endpoint = request.endpoint;
     calls_.insert(call);
     return call;
   }
@@ -197,6 +228,8 @@ class Rpc::Running {
   void finished(const Shared& call, bool) {
     calls_.erase(call);
     if (call == stream_) stream_.reset();
+    if (call->status.ok()) routes_[call->endpoint].target.served();
+    if (!call->ended) return;
     call->ended({static_cast<RpcCode>(call->status.error_code()), call->status.error_message(),
                  bytesOf(call->response)});
   }
@@ -213,15 +246,22 @@ class Rpc::Running {
     if (!ok) return finish(call);
     std::string bytes = bytesOf(call->response);
     call->response.Clear();
+    if (!call->received) {
+      call->stream->WritesDone(then(call, &Running::halfClosed));
+      return std::exchange(call->ended, nullptr)({RpcCode::Ok, {}, std::move(bytes)});
+    }
     readNext(call, true);
     call->received(std::move(bytes));
   }
+  void halfClosed(const Shared& call, bool) { finish(call); }
   void finish(const Shared& call) { call->stream->Finish(&call->status, then(call, &Running::finished)); }
 
   Host host_;
+  const Settings& settings_;
   LibraryUse library_;
   grpc::CompletionQueue queue_;
-  std::vector<grpc::GenericStub> stubs_;
+  std::shared_ptr<grpc::ChannelCredentials> credentials_;
+  std::vector<Route> routes_;
   std::set<Shared> calls_;
   Shared stream_;
   std::atomic<bool> stopping_ = false;
@@ -252,8 +292,10 @@ void Rpc::closeStream() {
 
 void Rpc::reconnect(Pem pem) {
   pem_ = std::move(pem);
-  if (running_) running_->connect(settings_, pem_);
+  if (running_) running_->connect(pem_);
 }
+
+bool Rpc::redial(std::size_t endpoint) { return running_ && running_->redial(endpoint); }
 
 void Rpc::stop() {
   stopped_ = true;

@@ -26,6 +26,9 @@ struct RpcRequest {
   const char* method;
   const std::string& bytes;
   const std::string& token;  // Empty without a login.
+  // The method takes a stream of requests. call() then keeps its side open until the first response, because
+  // etcd's gRPC proxy ends the stream as soon as the client does.
+  bool streaming = false;
 };
 
 struct RpcReply {
@@ -56,6 +59,9 @@ class Rpc {
 
   // Uses new connections with these credentials for all later calls.
   void reconnect(Pem pem);
+  // Replaces the connection to an endpoint that has failed, because another member may be behind it. Returns
+  // false if it is too early for that. Calls in progress and the stream keep the old connection.
+  bool redial(std::size_t endpoint);
   // Cancels all calls and joins the thread. No callback runs afterwards, and new calls are dropped. A
   // callback may call it.
   void stop();

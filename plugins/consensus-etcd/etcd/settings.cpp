@@ -42,9 +42,11 @@ Settings withEndpoints(Settings settings, const std::vector<std::string>& items)
   if (items.size() > kMaxEndpoints)
     refuseOption("endpoints: " + std::to_string(items.size()) + " of them; allowed: at most " +
                  std::to_string(kMaxEndpoints));
-  settings.secure = settings.files != tls::Files{} || std::ranges::any_of(items, [](const std::string& item) {
-                      return UrlParts(item).scheme == "https";
-                    });
+  if (!settings.serverName.empty() && !parseAddress(toString(Address{settings.serverName, kClientPort})))
+    refuseOption("tls_server_name: '" + settings.serverName + "'; allowed: a host name without a port");
+  settings.secure =
+      settings.files != tls::Files{} || !settings.serverName.empty() ||
+      std::ranges::any_of(items, [](const std::string& item) { return UrlParts(item).scheme == "https"; });
   for (const std::string& item : items) {
     const UrlParts parts(item);
     const Address address = addressOf(item, parts);
@@ -57,6 +59,13 @@ Settings withEndpoints(Settings settings, const std::vector<std::string>& items)
     settings.endpoints.push_back(address);
   }
   return settings;
+}
+
+void requireEndpoints(const Settings& settings) {
+  if (settings.endpoints.empty())
+    refuseOption(
+        "[consensus] endpoints: not set; allowed: the client addresses of etcd, such as "
+        "etcd-1:2379, etcd-2:2379, etcd-3:2379");
 }
 
 }  // namespace clusterkit::etcd::v3

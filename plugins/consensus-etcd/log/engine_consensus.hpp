@@ -62,6 +62,9 @@ class EngineConsensus : public Consensus {
   // what follows from the settings.
   EngineReport engineReport() const;
 
+ protected:
+  Engine& engine() { return *engine_; }
+
  private:
   template <class Event>
   void handle(Event&& event);

@@ -98,6 +98,14 @@ TEST_F(EtcdTls, NamesTlsWhenOneSideDoesNotTrustTheOther) {
   EXPECT_EQ(testing::internal::GetCapturedStderr(), "");
 }
 
+TEST_F(EtcdTls, ExpectsTheConfiguredServerName) {
+  v3::Settings settings = withFiles(authority_.issue("nodes"), authority_.file());
+  settings.serverName = "etcd.example";
+  expectDenied(EngineUnderTest(etcd_, settings).get("key"), "etcd.example");
+  settings.serverName = "localhost";
+  EXPECT_EQ(EngineUnderTest(etcd_, settings).get("key").outcome, Outcome::Done);
+}
+
 TEST_F(EtcdTls, TakesUpFilesThatChange) {
   const test::Certificate own = stranger_.issue("nodes"), good = authority_.issue("nodes");
   EngineUnderTest engine(etcd_, withFiles(own, authority_.file()));

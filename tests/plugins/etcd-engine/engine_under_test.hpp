@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "contract/support/fake_host.hpp"
-#include "etcd/etcd_engine.hpp"
+#include "etcd/reloadable_engine.hpp"
 #include "support/etcd_servers.hpp"
 #include "support/eventually.hpp"
 
@@ -37,14 +37,15 @@ class EngineUnderTest {
  public:
   explicit EngineUnderTest(const std::vector<std::string>& endpoints,
                            const v3::Settings& settings = patient())
-      : engine_(v3::makeEngine(Host(host.table()), v3::withEndpoints(settings, endpoints))) {
+      : engine_(std::make_unique<v3::ReloadableEngine>(Host(host.table()),
+                                                       v3::withEndpoints(settings, endpoints))) {
     engine_->start();
   }
   explicit EngineUnderTest(const EtcdServers& servers, const v3::Settings& settings = patient())
       : EngineUnderTest(addressesOf(servers), settings) {}
   ~EngineUnderTest() { engine_->stop(); }
 
-  Engine* operator->() { return engine_.get(); }
+  v3::ReloadableEngine* operator->() { return engine_.get(); }
 
   Response read(std::vector<KeyRange> ranges) { return await(&Engine::read, std::move(ranges)); }
   Response get(const std::string& key) { return read({{key, ""}}); }
@@ -79,14 +80,15 @@ class EngineUnderTest {
   template <class Argument>
   Response await(void (Engine::*call)(Argument, Engine::Callback), Argument argument) {
     std::optional<Response> response;
-    (*engine_.*call)(std::move(argument), [&](Response got) { response = std::move(got); });
+    (static_cast<Engine&>(*engine_).*call)(std::move(argument),
+                                           [&](Response got) { response = std::move(got); });
     EXPECT_FALSE(response) << "the callback ran inside of the call";
     if (!host.runUntil([&] { return response.has_value(); }, 120s) || !response)
       throw std::runtime_error("the engine has not responded");
     return *response;
   }
 
-  std::unique_ptr<Engine> engine_;
+  std::unique_ptr<v3::ReloadableEngine> engine_;
 };
 
 }  // namespace clusterkit::etcd
