@@ -3565,6 +3565,7 @@ components:
               name: {type: string, description: The name in the certificate}
               seconds_left: {type: integer, minimum: 0}
               soon: {type: boolean, description: It is time to renew it}
+              renewal_refused: {type: boolean, description: 'The files have changed, but the node cannot use them'}
         forming:
           type: object
           description: Only while this node waits for its first cluster
@@ -3725,6 +3726,8 @@ components:
         dead_letters_total: {type: integer, format: int64}
         last_error: {type: string}
         isolation: {enum: [inline, process]}
+        recent_restarts: {type: integer, description: Absent after ten minutes without a restart}
+        recent_dead_letters: {type: integer, description: Absent after ten minutes without a dead letter}
         restarts_total: {type: integer, format: int64, description: Of the sink's own process}
         pid: {type: integer, description: Of the sink's own process while it runs}
         last_exit: {type: string, description: Why the sink's own process has ended last}

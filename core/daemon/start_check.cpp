@@ -16,6 +16,7 @@
 #include "datadir/prepared_folder.hpp"
 #include "datadir/recorded_options.hpp"
 #include "datadir/store_change.hpp"
+#include "net/bound_name.hpp"
 #include "net/listening.hpp"
 #include "net/lookup.hpp"
 #include "node/frontends/server_tls.hpp"
@@ -24,6 +25,7 @@
 #include "node/swap/consensus_check.hpp"
 #include "node/swap/former_plugins.hpp"
 #include "runtime/line_log.hpp"
+#include "tls/peer.hpp"
 
 namespace clusterkit {
 namespace {
@@ -80,6 +82,20 @@ void checkNewKey(const Settings& settings, const CheckedOptions& transport) {
   std::error_code ignored;
   if (!fs::exists(file, ignored) && file.parent_path() != settings.node.dataDir)
     checkWritable("[transport] key_file", file);
+}
+
+// Checks that the other members would accept the certificate. The node itself would start with it.
+void checkMemberCertificate(const Settings& settings, const CheckedOptions& transport) try {
+  const std::string bound = net::readBoundName(settings.node.dataDir);
+  if (bound.empty() || settings.plugins.transport != "tls") return;
+  const tls::Files files{transport.text("certificate"), transport.text("key"), transport.text("authorities")};
+  const std::string refusal =
+      tls::whyNotOf(bound, tls::ownIdentity(*tls::Context::forPeers(files), files), files);
+  if (!refusal.empty())
+    throw NodeFailure(kExitConfiguration,
+                      "[transport] certificate: " + refusal + "; the other members would refuse this node");
+} catch (const tls::SetupError& error) {
+  throw NodeFailure(kExitConfiguration, std::string("[transport] ") + error.what());
 }
 
 // TrialStart runs the configured plugins on a copy of the data. create() and start() throw
@@ -244,6 +260,7 @@ std::vector<std::string> checkStart(Settings settings, const PluginCatalog& cata
   if (settings.log.file) checkWritable("[log] file", *settings.log.file);
   NoLog log;
   (void)serverTls(settings, log);
+  checkMemberCertificate(settings, chosen.transport.options);
   const KnownFolder known = checkFolderPlugins(settings, catalog);
   std::string outside = optionThatLeadsOutside(chosen.store.options);
   if (changesStore(settings, known.record)) {

@@ -73,7 +73,8 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeAns
         {textIn(one, "kind"), textIn(one, "id"), textIn(one, "state"), textIn(one, "message")});
   for (const JsonBody& one : status.objects("expiries"))
     node.expiries.push_back({textIn(one, "what"), textIn(one, "port"), textIn(one, "name"),
-                             one.requiredNumber("seconds_left"), one.flag("soon") == true});
+                             one.requiredNumber("seconds_left"), one.flag("soon") == true,
+                             one.flag("renewal_refused") == true});
   if (const auto cluster = status.object("cluster")) node.clusterId = textIn(*cluster, "id");
   readStateHash(status, node);
   node.answerTime = duration_cast<milliseconds>(after - before);
@@ -96,7 +97,8 @@ void askNode(NodeAnswer& node, const Connect& connect) {
       node.sinks.push_back({textIn(sink, "name"), textIn(sink, "state"), textIn(sink, "last_error"),
                             sink.requiredNumber("lag"), sink.number("restarts_total").value_or(0),
                             sink.number("crashed_at").value_or(0), sink.number("delivered").value_or(0),
-                            sink.number("attempts").value_or(0)});
+                            sink.number("attempts").value_or(0), sink.number("recent_restarts").value_or(0),
+                            sink.number("recent_dead_letters").value_or(0)});
   } catch (const JsonError& error) {
     node.silence = std::string("its response cannot be read: ") + error.what();
   } catch (const std::exception& error) {

@@ -18,6 +18,7 @@ using std::chrono::milliseconds;
 
 constexpr std::uint64_t kFarBehind = 1000;  // entries of the log, or events of a sink
 constexpr std::uint64_t kManyAttempts = 5;  // for one event; a short outage of a receiver takes fewer
+constexpr std::uint64_t kManyRestarts = 3;
 constexpr std::uint64_t kLittleRoom = std::uint64_t{1} << 30;
 constexpr std::uint64_t kAlmostUsedPercent = 80;  // the alerts use the same share of a quota
 constexpr milliseconds kClockDrift{1000};
@@ -260,6 +261,14 @@ Subject sinksOf(const ClusterAnswer& cluster) {
         subject.findings.push_back(name + " is " + std::to_string(sink.lag) + " events behind" +
                                    (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") +
                                    ": see docs/develop/hooks.md, before it misses events");
+      else if (sink.recentRestarts >= kManyRestarts)
+        subject.findings.push_back(name + " keeps crashing, " + count(sink.recentRestarts, "time") +
+                                   " recently: see the node's log, and POST " + control +
+                                   "reload after fixing it");
+      else if (sink.recentDeadLetters > 0)
+        subject.findings.push_back(name + " has had " + count(sink.recentDeadLetters, "new dead letter") +
+                                   ": GET " + control +
+                                   "dead-letters lists those that are left (docs/develop/hooks.md)");
     }
   }
   subject.summary = sinks == 0 ? "none"

@@ -24,12 +24,14 @@ struct SinkAnswer {
   std::uint64_t crashedAt = 0;  // the event at which it crashed its node; 0 if it has not
   std::uint64_t delivered = 0;  // all events up to this one are finished
   std::uint64_t attempts = 0;   // attempts to deliver the next event
+  std::uint64_t recentRestarts = 0, recentDeadLetters = 0;
 };
 
 struct ExpiryAnswer {
   std::string what, port, name;  // "certificate", "authority" or "admin_token"; "http" or "transport"
   std::uint64_t secondsLeft = 0;
   bool soon = false;
+  bool renewalRefused = false;
 };
 
 // The external consensus engine, as one node sees it.

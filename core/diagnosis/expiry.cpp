@@ -42,16 +42,21 @@ struct SharedExpiry {
 }  // namespace
 
 std::optional<Subject> expiryOf(const ClusterAnswer& cluster) {
+  Subject subject{"expiry", "", {}};
   std::map<std::tuple<std::string, std::string, std::string, bool>, SharedExpiry> all;
   for (const NodeAnswer& node : cluster.nodes) {
     for (const ExpiryAnswer& one : node.expiries) {
+      if (one.renewalRefused)
+        subject.findings.push_back(
+            node.id + " refuses its new " + one.port +
+            " certificate files: correct them before it restarts; its log has the reason under " +
+            (one.port == "http" ? "tls" : "transport") + "_files_refused");
       SharedExpiry& shared =
           all[{one.what, one.port, one.what == "certificate" ? node.id : one.name, one.soon}];
       if (shared.nodes.empty() || one.secondsLeft < shared.first.secondsLeft) shared.first = one;
       shared.nodes.push_back(node.id);
     }
   }
-  Subject subject{"expiry", "", {}};
   const SharedExpiry* next = nullptr;
   for (const auto& [key, shared] : all) {
     if (next == nullptr || shared.first.secondsLeft < next->first.secondsLeft) next = &shared;

@@ -237,6 +237,7 @@ void HookSink::giveUp(DeliveryId id, const UnderWay& was, const SinkAnswer& answ
                                     {"reason", lastError_},
                                     {"kept", rules_.deadLetter}});
   if (!rules_.deadLetter) return done(id, Ending::GivenUp);
+  recentLetters_.add(parts_.loop.now());
   parts_.deadLetters.keep(
       {rules_.name, was.event, parts_.line(*was.event), was.attempt, answer.text, parts_.loop.wall()},
       lifetime_.guard([this, id](SinkAnswer kept) {

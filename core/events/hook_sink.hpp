@@ -18,6 +18,7 @@
 #include "events/cursor_store.hpp"
 #include "events/dead_letters.hpp"
 #include "events/delivery_schedule.hpp"
+#include "events/recent_failures.hpp"
 #include "events/sink_meters.hpp"
 #include "events/sink_port.hpp"
 #include "events/sink_status.hpp"
@@ -168,6 +169,7 @@ class HookSink {
   LoopTimer waking_;
   LoopTimer stuckTimer_;
   std::uint64_t delivered_ = 0, retries_ = 0, given_ = 0;
+  RecentFailures recentLetters_;
   std::string lastError_;
   Lifetime lifetime_;
 };

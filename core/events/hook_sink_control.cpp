@@ -155,6 +155,7 @@ SinkStatus HookSink::status() const {
   out.deliveredTotal = delivered_;
   out.retriesTotal = retries_;
   out.deadLettersTotal = given_;
+  out.recentDeadLetters = recentLetters_.count(parts_.loop.now());
   out.lastError = lastError_;
   if (port_) out.process = port_->process();
   if (out.process && phase_ != Phase::Failed && isRestarting()) {

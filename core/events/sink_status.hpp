@@ -10,9 +10,10 @@
 namespace clusterkit {
 
 struct SinkProcessStatus {
-  std::uint64_t pid = 0;       // 0: none runs
-  std::uint64_t restarts = 0;  // since the sink was made
-  std::string lastEnd;         // why it has ended last; empty: it never has
+  std::uint64_t pid = 0;             // 0: none runs
+  std::uint64_t restarts = 0;        // since the sink was made
+  std::string lastEnd;               // why it has ended last; empty: it never has
+  std::uint64_t recentRestarts = 0;  // see RecentFailures
 };
 
 struct SinkStatus {
@@ -28,6 +29,7 @@ struct SinkStatus {
   std::string lastError;                     // empty: none since the last success
   EventSeq crashedAt;                        // the event at which it has crashed the node twice; 0: none
   std::optional<SinkProcessStatus> process;  // with isolation = process
+  std::uint64_t recentDeadLetters = 0;
 };
 
 }  // namespace clusterkit

@@ -119,6 +119,7 @@ struct CertificateEnd {
   std::string kind;  // The kind is "certificate" or "authority".
   std::string name;  // This is the name in the certificate, and may be empty.
   std::chrono::sys_seconds begins, ends;
+  bool renewalRefused = false;  // The files have changed, but the node cannot use them.
 };
 
 // LoopPulse shows whether the node loop is responsive.

@@ -25,10 +25,12 @@ struct SinkView {
   std::string version = {}, file = {};  // Both describe the plugin.
   // `crashedAt` is the event at which the sink has crashed the node twice, or 0 if there is none.
   EventSeq crashedAt = {};
-  // `isolated` is true if the sink runs in its own process. The remaining fields describe that process.
+  // `isolated` is true if the sink runs in its own process. The next three fields describe that process.
   bool isolated = false;
   std::uint64_t pid = 0, restartsTotal = 0;
   std::string lastExit = {};
+  // Both counts return to 0 after ten minutes without an increase.
+  std::uint64_t recentRestarts = 0, recentDeadLetters = 0;
 };
 
 struct PauseSink {};

@@ -122,7 +122,9 @@ bool ProcessSink::ready() const {
 
 std::optional<SinkProcessStatus> ProcessSink::process() const {
   const std::lock_guard lock(mutex_);
-  return status_;
+  SinkProcessStatus status = status_;
+  status.recentRestarts = crashes_.count(std::chrono::steady_clock::now());
+  return status;
 }
 
 void ProcessSink::onChange(std::function<void()> changed) {

@@ -13,6 +13,7 @@
 #include <string>
 #include <thread>
 
+#include "events/recent_failures.hpp"
 #include "events/sink_port.hpp"
 #include "events/sink_rules.hpp"
 #include "host/instance/host_services.hpp"
@@ -103,6 +104,7 @@ class ProcessSink final : public SinkPort {
   std::optional<MonotonicTime> stopAt_;
   Task stopped_;
   std::function<void()> changed_;
+  RecentFailures crashes_;
   SinkProcessStatus status_;
 
   // Only the thread uses these.

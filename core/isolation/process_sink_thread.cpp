@@ -183,6 +183,7 @@ void ProcessSink::bury(const End& end, Duration pause) {
     if (!firstEnd_) firstEnd_ = end;
     ready_ = false;
     status_ = {0, status_.restarts + 1, end.reason};
+    crashes_.add(std::chrono::steady_clock::now());
     if (changed_) loop_.post(changed_);
     if (awaited_ && !probed_ && (use_ == SinkUse::Check || end.refusal)) return;
     restarts_.add(1);

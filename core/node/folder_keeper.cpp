@@ -7,6 +7,9 @@
 #include "datadir/recorded_options.hpp"
 #include "datadir/store_change.hpp"
 #include "datadir/store_places.hpp"
+#include "net/bound_name.hpp"
+#include "net/named_key.hpp"
+#include "os/replace_file.hpp"
 
 namespace clusterkit {
 
@@ -30,6 +33,7 @@ void FolderKeeper::take() {
     throw NodeFailure(kExitStore, "another process has just changed the data directory " + dataDir.string());
   removeLeftovers(dataDir, record_, log_);
   onDisk_ = readRecord(dataDir);
+  boundName_ = net::readBoundName(dataDir);
   std::error_code error;  // The store reports why it cannot use the directory.
   std::filesystem::create_directory(home, dataDir, error);
 }
@@ -90,6 +94,18 @@ void FolderKeeper::writeLater() {
   const std::lock_guard lock(queueing_);
   queued_ = record_;
   (void)diskWorker_.tryRun([this] { writeQueued(); });
+}
+
+// The only member of a cluster may take another name.
+void FolderKeeper::onMembers(std::span<const Member> members, LogIndex) try {
+  for (const Member& member : members) {
+    if (member.peer.member != self_ || inMemory()) continue;
+    const std::string bound = members.size() > 1 ? net::nameInKey(member.peer.publicKey).value_or("") : "";
+    if (bound != boundName_) replaceFile(net::boundNameFile(settings_.node.dataDir), bound + "\n");
+    boundName_ = bound;
+  }
+} catch (const std::system_error& error) {
+  log_.warn("folder_record_not_written", {{"reason", error.what()}});
 }
 
 // A full disk does not keep a node from serving what it has. The next start writes the record.

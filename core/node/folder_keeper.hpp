@@ -38,7 +38,9 @@ class FolderKeeper final : public ClusterObserver {
   // Marks the directory as a member's at the first state, before any client gets a response.
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role, Term, MemberId) override {}
-  void onMembers(std::span<const Member>, LogIndex) override {}
+  // Stores the certificate name to which the cluster binds this member (net/bound_name.hpp).
+  void onMembers(std::span<const Member> members, LogIndex) override;
+  void setMember(MemberId self) { self_ = self; }
 
  private:
   bool inMemory() const { return settings_.plugins.store == kMemoryStore; }
@@ -61,6 +63,8 @@ class FolderKeeper final : public ClusterObserver {
   std::mutex queueing_;  // It guards queued_, and is never held during I/O.
   std::optional<FolderRecord> queued_;
   LogIndex topologyIndex_;
+  MemberId self_;
+  std::string boundName_;  // This is the name on disk.
 };
 
 }  // namespace clusterkit

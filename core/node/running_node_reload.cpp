@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "node/frontends/server_tls.hpp"
+#include "node/reload/consensus_reload.hpp"
 #include "node/settings_check.hpp"
 #include "node/settings_view.hpp"
 
@@ -42,6 +43,9 @@ Reload::Prepared RunningNode::prepareReload() {
   out.settings = settingsAfterReload(settings_, fresh.settings);
   sinks_.prepare(out, fresh.plugins.sinks);
   out.tls = serverTls(out.settings, base_.log);
+  if (fresh.settings.plugins.consensus == settings_.plugins.consensus)
+    out.consensus.emplace(std::move(fresh.plugins.consensus.options))
+        .copyValues(plugins_.consensus.options, false);
   out.wanted = std::move(fresh.settings);
   out.plugins = std::move(fresh.plugins.sinks);
   out.process = extras_.source.prepareProcess(out.settings);
@@ -57,6 +61,9 @@ void RunningNode::takeReload(Reload::Prepared& prepared, facade::Callback<facade
     return done(facade::Failure{
         facade::FailureKind::NotReady,
         "[cluster] seeds = '': this node has not joined yet; restart it to bootstrap a cluster"});
+  const std::string refusal =
+      checkConsensusReload(startup_.stack().consensus(), plugins_.consensus, prepared);
+  if (!refusal.empty()) return done(facade::Failure{facade::FailureKind::Invalid, refusal});
   NodeSpec self = member_->describe(prepared.settings);
   if (self == member_->self()) return takeSettings(prepared, std::move(done));
   if (record == nullptr || record->spec.boot != self.boot)
@@ -86,6 +93,11 @@ void RunningNode::takeSettings(Reload::Prepared& prepared, facade::Callback<faca
     member_->reconfigure();
     sinks_.reconfigure();
     entry_->reconfigure();
+    if (prepared.consensus && !base_.isEnding()) {
+      std::string refusal =
+          applyConsensusReload(startup_.stack().consensus(), plugins_.consensus, *prepared.consensus);
+      if (!refusal.empty()) problems.push_back(std::move(refusal));
+    }
     prepared.view.cluster = notUsed(prepared.wanted, base_.coordinator);
     prepared.view.problems = std::move(problems);
     done(prepared.view);

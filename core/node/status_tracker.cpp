@@ -176,11 +176,13 @@ std::vector<facade::CertificateEnd> StatusTracker::certificates() const {
     const double seconds = gauge.value > 0 ? std::min(gauge.value, kYear10000) : 0;
     return std::chrono::sys_seconds(std::chrono::seconds(static_cast<std::int64_t>(seconds)));
   };
+  const auto refused = metrics_.samples("clusterkit_transport_certificate_refused");
   for (const std::string kind : {"certificate", "authority"}) {
     const auto begins = metrics_.samples("clusterkit_transport_" + kind + "_begin_seconds");
     const auto ends = metrics_.samples("clusterkit_transport_" + kind + "_end_seconds");
     if (!begins.empty() && !ends.empty())
-      all.push_back({"transport", kind, "", parseTime(begins.front()), parseTime(ends.front())});
+      all.push_back({"transport", kind, "", parseTime(begins.front()), parseTime(ends.front()),
+                     kind == "certificate" && !refused.empty() && refused.front().value > 0});
   }
   return all;
 }

@@ -204,6 +204,14 @@ CheckedOptions::CheckedOptions(CheckedOptions&&) noexcept = default;
 CheckedOptions& CheckedOptions::operator=(CheckedOptions&&) noexcept = default;
 CheckedOptions::~CheckedOptions() = default;
 
+void CheckedOptions::copyValues(const CheckedOptions& other, bool reloadable) {
+  for (const auto& row : values_->rows) {
+    if (((row.flags & CK_OPTION_RELOADABLE) != 0) != reloadable) continue;
+    values_->entries.erase(row.name);
+    if (const auto* entry = other.values_->find(row.name)) values_->entries.emplace(row.name, *entry);
+  }
+}
+
 ck_config CheckedOptions::config() const {
   ck_config out{};
   out.size = sizeof out;

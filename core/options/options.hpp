@@ -72,6 +72,9 @@ class CheckedOptions {
   const std::string& origin(std::string_view name) const;
   // An error about a value of this section that only its reader could find.
   ConfigError fault(std::string_view name, const std::string& what) const;
+  // Takes the values of either the reloadable rows or all other rows from `other`. Earlier results for these
+  // rows become invalid.
+  void copyValues(const CheckedOptions& other, bool reloadable);
 
  private:
   struct Values;

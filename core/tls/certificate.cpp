@@ -59,6 +59,10 @@ void eachName(const X509* certificate, Visit visit) {
     visit(*static_cast<const GENERAL_NAME*>(ssl.OPENSSL_sk_value(list, i)));
 }
 
+bool namesHolder(const GENERAL_NAME& name) {
+  return name.type == GEN_DNS || name.type == GEN_EMAIL || name.type == GEN_URI;
+}
+
 // Accepts a name of 1 to 256 bytes without control characters (U+0000 to U+001F, U+007F to U+009F).
 bool isPlain(std::string_view name) {
   unsigned char before = 0;
@@ -84,10 +88,18 @@ std::optional<std::string> holderOf(const X509* certificate) {
   if (common.size() > 1) return std::nullopt;
   std::string name = common.empty() ? "" : common.front();
   eachName(certificate, [&](const GENERAL_NAME& other) {
-    if (name.empty() && (other.type == GEN_DNS || other.type == GEN_EMAIL || other.type == GEN_URI))
-      name = bytesOf(other.d.ia5);
+    if (name.empty() && namesHolder(other)) name = bytesOf(other.d.ia5);
   });
   return isPlain(name) ? std::optional(name) : std::nullopt;
+}
+
+std::vector<std::string> aliasesOf(const X509* certificate) {
+  std::vector<std::string> names;
+  if (!commonNamesIn(openssl().X509_get_subject_name(certificate)).empty()) return names;
+  eachName(certificate, [&](const GENERAL_NAME& other) {
+    if (namesHolder(other) && isPlain(bytesOf(other.d.ia5))) names.emplace_back(bytesOf(other.d.ia5));
+  });
+  return names;
 }
 
 std::string whyAmbiguous(const X509* certificate) {

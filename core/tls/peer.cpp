@@ -1,5 +1,6 @@
 #include "tls/peer.hpp"
 
+#include <algorithm>
 #include <new>
 
 #include "tls/certificate.hpp"
@@ -24,7 +25,8 @@ Verified verify(const Context& context, X509* certificate, Certificates* between
   ssl.X509_STORE_CTX_set_flags(chain.get(), flags);
   Verified verified;
   if (ssl.X509_verify_cert(chain.get()) == 1)
-    verified = {periodOf(ssl.X509_STORE_CTX_get0_chain(chain.get())), whyOfNoNode(certificate)};
+    verified = {{periodOf(ssl.X509_STORE_CTX_get0_chain(chain.get())), aliasesOf(certificate)},
+                whyOfNoNode(certificate)};
   else
     verified.objection = objectionTo(chain.get(), context.authorities(), "");
   ssl.ERR_clear_error();
@@ -32,6 +34,16 @@ Verified verify(const Context& context, X509* certificate, Certificates* between
 }
 
 }  // namespace
+
+bool Identity::has(const std::string& wanted) const {
+  return !wanted.empty() && (wanted == name || std::ranges::count(aliases, wanted) > 0);
+}
+
+std::string whyNotOf(const std::string& name, const OwnIdentity& own, const Files& files) {
+  if (own.identity.has(name)) return own.outOfTime;
+  return files.certificate + ": the certificate is of '" + own.identity.name +
+         "', and this node is known as '" + name + "'";
+}
 
 OwnIdentity ownIdentity(const Context& context, const Files& files) {
   const OpenSsl& ssl = openssl();
@@ -46,7 +58,10 @@ OwnIdentity ownIdentity(const Context& context, const Files& files) {
 }
 
 Identity peerIdentity(const Stream& stream) {
-  return periodOf(openssl().SSL_get0_verified_chain(stream.raw()));
+  const OpenSsl& ssl = openssl();
+  Identity identity{periodOf(ssl.SSL_get0_verified_chain(stream.raw()))};
+  if (!identity.name.empty()) identity.aliases = aliasesOf(ssl.SSL_get0_peer_certificate(stream.raw()));
+  return identity;
 }
 
 std::string distrustOf(const Stream& stream, const Context& context) {

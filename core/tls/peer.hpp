@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "tls/context.hpp"
 #include "tls/period.hpp"
@@ -10,7 +11,11 @@
 namespace clusterkit::tls {
 
 // An Identity is the holder's name, and the period in which the whole chain is valid.
-using Identity = Period;
+struct Identity : Period {
+  std::vector<std::string> aliases =
+      {};  // Without a common name, each alternative name identifies the holder.
+  bool has(const std::string& wanted) const;
+};
 
 struct OwnIdentity {
   Identity identity;
@@ -20,6 +25,9 @@ struct OwnIdentity {
 // Verifies the own certificate of `context`, which was created from `files`. Throws FileError if a node with
 // the same CAs would reject the certificate regardless of the time.
 OwnIdentity ownIdentity(const Context& context, const Files& files);
+// Returns why other nodes would reject this certificate now from the member that is known as `name`, or an
+// empty string.
+std::string whyNotOf(const std::string& name, const OwnIdentity& own, const Files& files);
 
 // Returns the identity of the other end. The stream must be established.
 Identity peerIdentity(const Stream& stream);

@@ -26,8 +26,10 @@ std::shared_ptr<const Context> ServerContext::at(Time now) {
   stamps_ = stamps;
   try {
     present_ = Context::forServer(files_, clients_);
+    refusesFiles_ = false;
     tell_({News::What::Taken, present_->warning()});
   } catch (const FileError& error) {
+    refusesFiles_ = true;
     tell_({News::What::Refused, error.what()});
   }
   return present_;

@@ -1,6 +1,7 @@
 // The TLS context of a server, reloaded when its files change.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <mutex>
@@ -29,11 +30,14 @@ class ServerContext {
 
   // Returns the current context. Checks the files first, at most once per second.
   std::shared_ptr<const Context> at(Time now);
+  // Returns whether the files have changed to something that cannot be used.
+  bool refusesFiles() const { return refusesFiles_; }
 
  private:
   const Files files_;
   const ClientCertificates clients_;
   const Tell tell_;
+  std::atomic<bool> refusesFiles_{false};
   std::mutex mutex_;  // This guards the members below.
   FileStamps stamps_;
   std::shared_ptr<const Context> present_;

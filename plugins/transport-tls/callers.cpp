@@ -65,7 +65,7 @@ void Callers::greeted(Place caller) {
   for (Place next = all_.begin(); next != all_.end();) {
     const Place other = next++;
     if (other == caller || other->hello().from != hello.from || other->hello().lane != hello.lane ||
-        other->connection().name() != caller->connection().name())
+        !other->connection().hasSameHolderAs(caller->connection()))
       continue;
     if (other->hello().session == hello.session)
       all_.erase(other);

@@ -6,6 +6,7 @@
 //   CK_IO           this process lacks descriptors or memory
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -36,6 +37,11 @@ class Connection {
   bool hungUp() const;                             // The other side has closed, even if data is left to read.
   // Returns the name in the other end's certificate. It is empty during the handshake.
   const std::string& name() const { return shown_.name; }
+  bool hasName(const std::string& wanted) const { return shown_.has(wanted); }
+  // Returns whether both certificates have the same names, in any order.
+  bool hasSameHolderAs(const Connection& other) const {
+    return hasName(other.name()) && std::ranges::is_permutation(shown_.aliases, other.shown_.aliases);
+  }
   std::uint64_t age() const { return wiring_.host.now() - began_; }  // In nanoseconds.
 
   // Queues frames for flush(). Call it only after the handshake.

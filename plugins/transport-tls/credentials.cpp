@@ -18,9 +18,10 @@ std::string optionOf(tls::FileError::Of file) {
 }  // namespace
 
 // The stamps are taken first, so the next check detects a change that happens while the files are read.
-Credentials readCredentials(const tls::Files& files) try {
+Credentials readCredentials(const tls::Files& files, const std::string& preferredName) try {
   Credentials read{tls::FileStamps(files), tls::Context::forPeers(files), {}};
   read.own = tls::ownIdentity(*read.context, files);
+  if (read.own.identity.has(preferredName)) read.own.identity.name = preferredName;
   return read;
 } catch (const tls::FileError& error) {
   throw Error(CK_INVALID, optionOf(error.of()) + ": " + error.what());
@@ -50,11 +51,8 @@ struct CredentialWatch::Look {
   void run() noexcept try {
     const tls::FileStamps before = std::exchange(seen, tls::FileStamps(files));
     if (seen == inUse || seen != before) return;
-    Credentials read = readCredentials(files);
-    problem = read.own.outOfTime;
-    if (read.own.identity.name != name)
-      problem = files.certificate + ": the certificate is of '" + read.own.identity.name +
-                "', and this node is known as '" + name + "'";
+    Credentials read = readCredentials(files, name);
+    problem = tls::whyNotOf(name, read.own, files);
     if (problem.empty()) fresh = std::move(read);
   } catch (const std::exception& error) {
     problem = error.what();
@@ -90,6 +88,7 @@ void CredentialWatch::looked(Look& result) {
   if (std::exchange(refusedBecause_, result.problem) != result.problem && !result.problem.empty())
     host_.log(CK_LOG_ERROR, "transport_files_refused",
               {{"reason", result.problem}, {"effect", "the files that were read before stay in use"}});
+  host_.gauge("certificate_refused", refusedBecause_.empty() ? 0 : 1);
   if (!result.fresh) return;
   present_ = std::move(*result.fresh);
   host_.log(CK_LOG_INFO, "transport_files_read", {{"certificate", files_.certificate}});

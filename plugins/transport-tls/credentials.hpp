@@ -21,7 +21,8 @@ struct Credentials {
 };
 
 // Reads the files, and blocks while doing so. Throws Error, which names the option of an unusable file.
-Credentials readCredentials(const tls::Files& files);
+// The identity has `preferredName` if that is one of the certificate's names.
+Credentials readCredentials(const tls::Files& files, const std::string& preferredName = {});
 
 enum class Validity : std::uint8_t { Good, EndsSoon, OutOfTime };
 // Classifies a certificate at the time `now`. EndsSoon is the last 20 % of its lifetime, but at most 30 days;
@@ -39,7 +40,7 @@ class CredentialWatch {
 
   // Checks the files on the host's pool; call it once a second. Changed files are read only when they are the
   // same as at the previous check, so a certificate and its key may be replaced one after the other. A
-  // certificate with another name is refused.
+  // certificate without the name in use is refused.
   void look();
 
  private:

@@ -10,7 +10,7 @@ Inbound::Inbound(Wiring& wiring, Links& links, net::Socket socket, std::string s
 Link* Inbound::sender() const {
   const auto link = links_.find(hello_.from);
   if (link == links_.end() || hello_.to != wiring_.member) return nullptr;
-  return !connection_.name().empty() && link->second.name() == connection_.name() ? &link->second : nullptr;
+  return connection_.hasName(link->second.name()) ? &link->second : nullptr;
 }
 
 void Inbound::advance() {

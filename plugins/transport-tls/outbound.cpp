@@ -21,7 +21,7 @@ void Outbound::receive() {
 }
 
 void Outbound::greet() {
-  if (connection_.name() != peer_.name)
+  if (!connection_.hasName(peer_.name))
     throw Error(CK_DENIED, "its certificate is of '" + connection_.name() +
                                "', and the member is known as '" + peer_.name + "'");
   connection_.stage(frameOf(FrameKind::Hello, {wiring_.member, peer_.member, wiring_.session, lane_}));

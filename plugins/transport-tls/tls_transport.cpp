@@ -1,6 +1,7 @@
 #include "tls_transport.hpp"
 
 #include "exchange.hpp"
+#include "net/bound_name.hpp"
 #include "net/endpoint.hpp"
 #include "net/named_key.hpp"
 
@@ -9,7 +10,7 @@ namespace clusterkit::tls_transport {
 TlsTransport::TlsTransport(const Setup& setup)
     : host_(setup.host),
       settings_(readSettings(setup.config)),
-      firstCredentials_(readCredentials(settings_.files)) {}
+      firstCredentials_(readCredentials(settings_.files, net::readBoundName(setup.config.dataDir()))) {}
 
 TlsTransport::~TlsTransport() = default;
 

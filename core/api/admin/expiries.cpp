@@ -35,6 +35,7 @@ void writeExpiries(JsonText& json, const std::vector<facade::CertificateEnd>& ce
   for (const facade::CertificateEnd& one : certificates) {
     json.beginObject().field("what", one.kind).field("port", one.port);
     if (!one.name.empty()) json.field("name", one.name);
+    if (one.renewalRefused) json.flag("renewal_refused", true);
     endExpiry(json, timeLeft(one, now),
               std::min<std::chrono::seconds>((one.ends - one.begins) / 5, kCertificateWarning));
   }

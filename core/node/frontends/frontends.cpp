@@ -78,7 +78,7 @@ std::vector<facade::CertificateEnd> Frontends::certificates() const {
   const auto context = tls->at(std::chrono::steady_clock::now());
   std::vector<facade::CertificateEnd> all;
   if (const auto& own = context->own())
-    all.push_back({"http", "certificate", own->name, own->begins, own->ends});
+    all.push_back({"http", "certificate", own->name, own->begins, own->ends, tls->refusesFiles()});
   const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   if (const auto next = context->nextAuthority(now))
     all.push_back({"http", "authority", next->name, next->begins, next->ends});

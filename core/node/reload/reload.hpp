@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,8 @@ class Reload final : public facade::ReloadApi {
     Settings settings;
     // plugins[i] is the plugin of settings.sinks[i].
     std::vector<ChosenPlugin> plugins;
+    // These are the options for the consensus plugin. They are absent if it keeps those that it has.
+    std::optional<CheckedOptions> consensus;
     // These are the instances for new and changed sinks.
     std::vector<EventJournal::NewSink> sinks;
     // This names the clients that requested the reload, and may be empty.

@@ -145,7 +145,7 @@ facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plu
       if (known == nullptr) continue;  // The section has no plugin.
       // The options of two different plugins cannot be compared.
       if (old != nullptr && std::string_view(old->component.id) != known->component.id) old = nullptr;
-      // A reload creates a sink again with all its options. The other plugins read theirs only at the start.
+      // A reload creates a sink again with all its options. See also consensus_reload.hpp.
       const TakenBy way = schema.kind == "sink" ? TakenBy::Reload : TakenBy::Restart;
       comparison.compare(title, known->options.rows(), old != nullptr ? &old->options : nullptr,
                          now != nullptr ? &now->options : nullptr, SectionOwner::Plugin,

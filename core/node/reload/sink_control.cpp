@@ -28,7 +28,9 @@ facade::SinkView viewOf(const SinkStatus& status) {
           status.process.has_value(),
           process.pid,
           process.restarts,
-          process.lastEnd};
+          process.lastEnd,
+          process.recentRestarts,
+          status.recentDeadLetters};
 }
 
 facade::Failure failureOf(const Failure& failure) {

@@ -1,4 +1,6 @@
 // Options and passwords.
+#include <csignal>
+
 #include "e2e/etcd/on_etcd.hpp"
 
 namespace clusterkit::test {
@@ -76,10 +78,9 @@ class EtcdLogin : private SigningKey, public OnEtcd {
 TEST_F(EtcdLogin, NamesAWrongPasswordAndOutlivesItsTokensWithTheRightOne) {
   TestNode& only = cluster_.addStarted({{"consensus.password_file", fileWith("barley")}});
   expectStoppedBy(only, "denied", "user and password");
-  EXPECT_EQ(only.stop(), 0);
 
-  only.set("consensus.password_file", fileWith("sesame"));
-  only.start();
+  fileWith("sesame");
+  only.signal(SIGHUP);
   ASSERT_TRUE(writes(only, "key", "first"));
   const double before = logins();
   EXPECT_TRUE(eventually([&] { return writes(only, "key", "later") && logins() >= before + 2; }));

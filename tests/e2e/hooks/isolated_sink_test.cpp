@@ -107,6 +107,8 @@ TEST_F(IsolatedSink, TellsHowItsProcessHasEnded) {
   }
   ASSERT_EQ(node.put("next", "1").status, 200);
   EXPECT_TRUE(takes("next 1\n"));
+  EXPECT_THAT(runToEnd({cliPath(), "--address", node.address(), "check"}).output,
+              HasSubstr("keeps crashing"));
 }
 
 TEST_F(IsolatedSink, IsKilledWhenItHangs) {

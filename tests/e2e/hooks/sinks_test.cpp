@@ -163,6 +163,8 @@ TEST_F(HookedCluster, AHookThatAlwaysFailsEndsInTheDeadLettersAndTheNextOneGoesO
   ASSERT_TRUE(eventually([&] { return node.put("k", "v").status == 200; }));
   ASSERT_TRUE(eventually([&] { return sink(node, "bad")->optValue<int>("dead_letters_total", 0) == 1; }));
   ASSERT_TRUE(eventually([&] { return isDone(node, "bad") && isDone(node); }));
+  EXPECT_THAT(runToEnd({cliPath(), "--address", node.address(), "check"}).output,
+              testing::HasSubstr("1 new dead letter"));
   const std::string letter = readFile(node.dataDir() / "dead-letters" / "bad.jsonl");
   EXPECT_THAT(letter, testing::HasSubstr("\"attempts\":2"));
   EXPECT_THAT(letter, testing::HasSubstr("\"key\":\"k\""));
