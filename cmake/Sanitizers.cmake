@@ -3,6 +3,8 @@
 set(CLUSTERKIT_SANITIZE "" CACHE STRING "address, thread, fuzzer or empty")
 if(CLUSTERKIT_SANITIZE STREQUAL "address")
   add_compile_options(-fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer)
+  # Clang takes a function of the plugin ABI for another type in C than in C++, where it is noexcept.
+  add_compile_options($<$<COMPILE_LANG_AND_ID:C,Clang>:-fno-sanitize=function>)
   add_link_options(-fsanitize=address,undefined)
 elseif(CLUSTERKIT_SANITIZE STREQUAL "thread")
   add_compile_options(-fsanitize=thread -fno-omit-frame-pointer)

@@ -80,7 +80,7 @@ TEST_F(EtcdLogin, NamesAWrongPasswordAndOutlivesItsTokensWithTheRightOne) {
   expectStoppedBy(only, "denied", "user and password");
 
   fileWith("sesame");
-  only.signal(SIGHUP);
+  only.process().signal(SIGHUP);
   ASSERT_TRUE(writes(only, "key", "first"));
   const double before = logins();
   EXPECT_TRUE(eventually([&] { return writes(only, "key", "later") && logins() >= before + 2; }));

@@ -40,7 +40,8 @@ static int open_page(const char* data_dir) {
 }
 
 static void note_names(const ck_store_batch* batch) {
-  for (const ck_named_value* value = batch->meta; value != batch->meta + batch->meta_count; ++value) {
+  for (uint64_t at = 0; at < batch->meta_count; ++at) {
+    const ck_named_value* value = &batch->meta[at];
     size_t vacant = 0;
     for (size_t i = 0; i < 16; ++i) {
       if (strcmp(names[i], value->name) == 0) names[i][0] = '\0';
