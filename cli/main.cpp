@@ -25,8 +25,9 @@ void runOnce(const Request& request, const Invocation& call,
 
 std::shared_ptr<const http::ClientAccess> accessFor(const Request& request, const Invocation& call) {
   if (call.command.asks == Asks::Nobody) return nullptr;
-  // `check` must also hear from a node that has ended up in another cluster.
-  const bool asksAny = request.clusterId.empty() && std::string_view(call.command.name) == "check";
+  // These two compare the clusters of all nodes themselves, so the first response must not bind them.
+  const std::string_view name = call.command.name;
+  const bool asksAny = name == "snapshot restore" || (name == "check" && request.clusterId.empty());
   return http::withMemory(accessOf(request, Logins::ofUser(variableOfProcess)),
                           asksAny ? "any" : request.clusterId);
 }
