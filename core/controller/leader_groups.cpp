@@ -56,6 +56,7 @@ LocalRefusal LeaderGroups::renew(const RenewWorkerDuty& duty, MonotonicTime dead
   const ClusterState& state = coordinator_.current();
   if (auto refusal = whyNotReport(state, duty.report)) return resultWith(*std::move(refusal));
   if (const WorkerRecord* worker = findRun(state, duty.report)) {
+    planner_.onRenewal(*worker, duty.version, loop_.now());
     for (const PartitionLoad& one : duty.loads)
       planner_.onLoad(state, *worker, one.partition, one.load(), loop_.now());
     proposer_.schedule();
@@ -140,7 +141,8 @@ void LeaderGroups::tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer) {
 // Each call plans at most one group, so that the loop can do other work between two plans.
 void LeaderGroups::proposeDue(std::size_t maxEnds) {
   const ClusterState& state = coordinator_.current();
-  for (const EndWorker& one : leases_.takeExpired(state, loop_.now(), maxEnds)) end(one);
+  for (const EndWorker& one : leases_.takeExpired(state, loop_.now(), maxEnds))
+    end(planner_.onExpiry(state, one, loop_.now()));
   if (auto decision = planner_.decide(state, loop_.now())) propose(*std::move(decision));
 }
 
@@ -173,8 +175,12 @@ void LeaderGroups::propose(GroupPlanner::Decision decision) {
 void LeaderGroups::tell(const GroupPlanner::Decision& decision) {
   const std::string& group = decision.group;
   lastRefusal_.clear();
-  if (const auto* eviction = std::get_if<ControlWorker>(&decision.command))
-    log_.warn("worker_does_not_release", {{"group", group}, {"worker", eviction->worker}});
+  if (const auto* eviction = std::get_if<ControlWorker>(&decision.command)) {
+    if (decision.ignoresGrants)
+      log_.warn("worker_ignores_grants", {{"group", group}, {"worker", eviction->worker}});
+    else
+      log_.warn("worker_does_not_release", {{"group", group}, {"worker", eviction->worker}});
+  }
   if (std::holds_alternative<ResumeGrants>(decision.command)) log_.info("grants_resumed", {{"group", group}});
   if (decision.movesByLoad > 0)
     log_.info("moves_by_load", {{"group", group}, {"partitions", decision.movesByLoad}});

@@ -30,7 +30,8 @@ struct IdleGroup {
 };
 
 struct GroupsLook {
-  std::uint64_t groups = 0, partitions = 0, workers = 0, reserved = 0;
+  std::uint64_t groups = 0, partitions = 0, workers = 0, reserved = 0, resting = 0, heldBack = 0;
+  std::vector<std::string> failures;
   std::map<std::string, IdleGroup> idle;
 };
 
@@ -41,13 +42,16 @@ std::string numberOf(std::uint64_t number, const std::string& what) {
 void explain(const JsonBody& map, IdleGroup& idle) {
   const std::string name = textIn(map, "name");
   std::string drained;
-  bool takes = false;
+  bool takes = false, hasCapacity = false, confirmed = map.has("splitting_from");
   for (const JsonBody& worker : map.objects("workers")) {
     if (worker.text("status") != "active") continue;
-    if (worker.flag("drained") != true)
-      takes = true;
-    else if (drained.empty())
-      drained = textIn(worker, "id");
+    if (worker.flag("drained") == true) {
+      if (drained.empty()) drained = textIn(worker, "id");
+      continue;
+    }
+    takes = true;
+    confirmed |= worker.flag("unconfirmed") != true;
+    hasCapacity |= !worker.has("max_partitions") || worker.number("grants") < worker.number("max_partitions");
   }
   const bool waits = map.text("state") == "waiting";
   idle.mayPass = takes && !waits;
@@ -58,7 +62,12 @@ void explain(const JsonBody& map, IdleGroup& idle) {
     idle.reason =
         "all its workers are drained; start another one, or clusterkit group undrain " + name + " " + drained;
   else if (!takes)
-    idle.reason = "no worker runs; start one (docs/develop/workers.md), or clusterkit group delete " + name;
+    idle.reason = "no worker runs; start one (docs/develop/workers.md), or clusterkit group delete " + name +
+                  "; if that is intended, clusterkit group pause " + name;
+  else if (!hasCapacity)
+    idle.reason = "every worker has reached its max_partitions; start another one";
+  else if (!confirmed)
+    idle.reason = "its workers may use a former partition count; restart them with the present one";
   else if (map.number("without_worker") == map.number("partition_count") &&
            parseDuration(textIn(map, "delay")) > 2 * kBetweenLooks)
     idle.reason = "the first plan waits for more workers; wait, or lower delay=" + textIn(map, "delay") +
@@ -70,12 +79,35 @@ void explain(const JsonBody& map, IdleGroup& idle) {
 IdleGroup parseIdleGroup(const JsonBody& map) {
   IdleGroup idle;
   for (const JsonBody& one : map.objects("partitions"))
-    if (one.text("state") == "free")
+    if (one.text("state") == "free" && !one.has("failure"))
       idle.partitions.emplace_back(textIn(one, "partition"), one.requiredNumber("epoch"));
   idle.count = idle.partitions.size();
   if (map.text("kind") == "tasks") idle.unit = "task";
   explain(map, idle);
   return idle;
+}
+
+void addFailures(const JsonBody& map, std::vector<std::string>& findings) {
+  const std::string group = textIn(map, "name");
+  std::vector<std::string> names;
+  std::string first;
+  for (const JsonBody& one : map.objects("partitions")) {
+    if (one.flag("failing") != true || names.size() > kMaxPartitionsNamed) continue;
+    names.push_back(names.size() < kMaxPartitionsNamed ? oneLine(textIn(one, "partition")) : "...");
+    const JsonBody failure = one.requiredObject("failure");
+    if (first.empty())
+      first = names[0] + " failed on " + textIn(failure, "worker") + ": " + textIn(failure, "reason");
+  }
+  if (!names.empty())
+    findings.push_back(group + " has " +
+                       numberOf(map.number("failing").value_or(names.size()),
+                                map.text("kind") == "tasks" ? "failing task" : "failing partition") +
+                       " (" + joined(names) + "): " + first + "; see clusterkit group show " + group);
+  for (const JsonBody& worker : map.objects("workers"))
+    if (worker.text("held_back") == "lost_responses" && worker.number("grants") > 0U)
+      findings.push_back(
+          "worker " + textIn(worker, "id") + " of " + group +
+          " does not acknowledge its grants: check the network path to it, or start another worker");
 }
 
 std::vector<JsonBody> allGroups(Source& client) {
@@ -96,13 +128,22 @@ GroupsLook lookAtMaps(Source& client) {
     look.partitions += group.requiredNumber("partition_count");
     look.workers += group.requiredNumber("worker_count");
     look.reserved += group.requiredNumber("reserved");
-    if (group.number("without_worker") == group.number("reserved")) continue;
+    look.heldBack += group.number("held_back").value_or(0);
+    if (group.text("state") == "paused" ||
+        (group.flag("allow_empty") == true && group.number("worker_count") == 0U)) {
+      ++look.resting;
+      continue;
+    }
+    if (group.number("without_worker") == group.number("reserved") && !group.has("failing") &&
+        !group.has("held_back"))
+      continue;
     const std::string name = group.requiredText("name");
     const http::ClientAnswer map =
         client.get("/v1/groups/" + http::percentEncode(name) + "?consistency=local");
     if (map.status == 404) continue;  // deleted meanwhile
-    if (IdleGroup idle = parseIdleGroup(parseResponse(checked(map))); idle.count > 0)
-      look.idle.emplace(name, std::move(idle));
+    const JsonBody body = parseResponse(checked(map));
+    addFailures(body, look.failures);
+    if (IdleGroup idle = parseIdleGroup(body); idle.count > 0) look.idle.emplace(name, std::move(idle));
   }
   return look;
 }
@@ -124,7 +165,14 @@ GroupsLook lookAtMetrics(Source& client) {
     look.partitions += partitions;
     look.workers += gauges["clusterkit_group_workers"][name];
     look.reserved += reserved;
-    if (without > reserved)
+    look.heldBack += gauges["clusterkit_group_workers_held_back"][name];
+    const std::uint64_t failing = gauges["clusterkit_group_partitions_failing"][name];
+    if (gauges["clusterkit_group_idle"][name] != 0)
+      ++look.resting;
+    else if (failing > 0)
+      look.failures.push_back(name + " has " + numberOf(failing, "failing partition") +
+                              ": this token lacks the permission groups=read, which would show why");
+    else if (without > reserved)
       look.idle[name] = {.count = without - reserved,
                          .reason = "this token lacks the permission groups=read, which would show why",
                          .mayPass = true};
@@ -161,11 +209,16 @@ GroupsReport reportOf(const GroupsLook& look) {
                       {}};
   if (look.reserved > 0)
     report.summary += ", " + std::to_string(look.reserved) + " reserved for a worker's return";
+  if (look.heldBack > 0) report.summary += ", " + numberOf(look.heldBack, "worker") + " held back";
+  if (look.resting > 0)
+    report.summary += ", " + numberOf(look.resting, "group") + " paused or scaled to zero";
   for (const auto& [name, idle] : look.idle)
     if (report.findings.size() < kMaxGroupsNamed) report.findings.push_back(findingOf(name, idle));
   if (look.idle.size() > kMaxGroupsNamed)
     report.findings.push_back("and " + numberOf(look.idle.size() - kMaxGroupsNamed, "more group") +
                               ": see clusterkit group list");
+  for (std::size_t i = 0; i < std::min(look.failures.size(), kMaxGroupsNamed); ++i)
+    report.findings.push_back(look.failures[i]);
   return report;
 }
 

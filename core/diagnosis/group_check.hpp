@@ -1,4 +1,4 @@
-// The line `groups` of `clusterkit check`: which partitions have no worker, why, and what helps.
+// The line `groups` of `clusterkit check`: which partitions have no worker or fail, why, and what helps.
 #pragma once
 
 #include <functional>

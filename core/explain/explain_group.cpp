@@ -25,6 +25,12 @@ class GrantExplainer {
       out_.reasons.emplace_back(
           "The group is being deleted, and is removed when the leases of its workers expire.");
     if (group_.waits) addRestore();
+    if (group_.paused)
+      out_.waiting.push_back(
+          {"The group is paused.", out_.since, command("resume") + " continues the work."});
+    if (partition_.failure) addFailure(*partition_.failure);
+    if (worker_ != nullptr && worker_->heldBack == kHeldForLostResponses)
+      out_.reasons.push_back(worker_->id + " renews its lease, but has not acknowledged its grants in time.");
     switch (partition_.state) {
       case GrantState::Held: addHeld(); break;
       case GrantState::Releasing: addReleasing(); break;
@@ -53,6 +59,13 @@ class GrantExplainer {
          state_.restoredAt, "If no worker from before runs: " + command("resume") + "."});
   }
 
+  void addFailure(const PartitionFailure& failure) {
+    const std::string times =
+        failure.count == 1 ? "once," : std::to_string(failure.count) + " times in a row, last";
+    out_.reasons.push_back("It has failed " + times + " on the worker " + failure.worker + ": " +
+                           failure.reason + ".");
+  }
+
   void addHeld() {
     const std::string& id = worker_->id;
     out_.summary = out_.subject + " is held by the worker " + id + ", with epoch " +
@@ -66,7 +79,7 @@ class GrantExplainer {
     else if (worker_->drained)
       out_.waiting.push_back({id + " is drained, and keeps it until another worker can take it.",
                               std::nullopt, "Start another worker, or " + command("undrain", id) + "."});
-    else if (partition_.pinnedTo != id)
+    else if (partition_.pinnedTo != id && !partition_.failure)
       addShare();
   }
 
@@ -108,7 +121,8 @@ class GrantExplainer {
       out_.reasons.emplace_back("It was removed from the group, and disappears when it is released.");
     else if (worker_->drained)
       out_.reasons.push_back(id + " is drained.");
-    else if (partition_.pinnedTo.empty() && worker_->status == WorkerStatus::Active)
+    else if (partition_.pinnedTo.empty() && !partition_.failure && !group_.paused &&
+             worker_->status == WorkerStatus::Active)
       out_.reasons.push_back(std::string("The leader has ordered that to even out the ") +
                              (group_.byLoad ? "loads" : "shares") +
                              " of the workers, and never cancels such an order.");
@@ -134,14 +148,24 @@ class GrantExplainer {
 
   void addFree() {
     out_.summary = out_.subject + " has no worker.";
-    if (group_.waits || group_.deleting) return;
-    bool takes = false;
+    if (group_.waits || group_.deleting || group_.paused) return;
+    bool takes = false, hasCapacity = false;
     std::string drained;
     state_.forEachWorker(group_.name, [&](const WorkerRecord& one) {
       takes = takes || one.takesPartitions();
+      std::uint32_t held = 0;
+      state_.forEachPartitionOf(one, [&held](const GroupPartition&) { ++held; });
+      hasCapacity |= one.takesPartitions() && (one.maxPartitions == 0 || held < one.maxPartitions);
       if (one.status == WorkerStatus::Active && one.drained) drained = one.id;
     });
-    if (takes && group_.granted == 0)
+    if (takes && !hasCapacity)
+      out_.waiting.push_back(
+          {"Every worker has reached its max_partitions.", out_.since, "Start another worker."});
+    else if (takes && partition_.failure)
+      out_.waiting.push_back(
+          {"It is retried " + formatDuration(partition_.failure->retryAfter) + " after its last failure.",
+           out_.since, "Look for the cause in the log of " + partition_.failure->worker + "."});
+    else if (takes && group_.granted == 0)
       out_.waiting.push_back({"The first plan waits until no worker has joined for delay=" +
                                   formatDuration(group_.settings.delay) + ", at most five times as long.",
                               out_.since, command("set", "delay=TIME") + " changes that."});

@@ -17,7 +17,8 @@ using Counts = std::vector<std::int64_t>;  // by worker
 Counts targetsOf(const ShareProblem& problem, const Counts& has) {
   const auto total = static_cast<std::int64_t>(problem.partitions.size());
   std::vector<ShareRequest> requests;
-  for (const ShareProblem::Worker& worker : problem.workers) requests.push_back({worker.weight, 0, total});
+  for (const ShareProblem::Worker& worker : problem.workers)
+    requests.push_back({worker.weight, 0, std::min(total, static_cast<std::int64_t>(worker.cap))});
   Counts atWork(has.size());
   for (const ShareProblem::Partition& partition : problem.partitions) {
     if (partition.worker == kNoWorker) continue;
@@ -31,7 +32,10 @@ Counts targetsOf(const ShareProblem& problem, const Counts& has) {
   std::vector<std::size_t> order(shares.size());
   std::iota(order.begin(), order.end(), 0);
   const auto claim = [&](std::size_t w) {
-    return std::tuple(atWork[w] >= shares[w].high, has[w] >= shares[w].high, problem.workers[w].weight);
+    const ShareProblem::Worker& worker = problem.workers[w];
+    const std::int64_t spare = -static_cast<std::int64_t>(worker.elsewhere);
+    return std::tuple(problem.spreads ? spare : 0, atWork[w] >= shares[w].high, has[w] >= shares[w].high,
+                      worker.weight, spare, worker.lot);
   };
   std::ranges::stable_sort(order, [&](std::size_t a, std::size_t b) { return claim(a) > claim(b); });
   std::int64_t left = total - std::accumulate(targets.begin(), targets.end(), std::int64_t{0});
@@ -77,6 +81,7 @@ void shareEvenly(ShareProblem& problem) {
   for (std::size_t w = 0; w < has.size(); ++w)
     if (has[w] < targets[w]) wanting.push(w);
   for (const std::size_t p : pool) {
+    if (wanting.empty()) break;
     const std::size_t w = wanting.top();
     wanting.pop();
     problem.partitions[p].worker = w;

@@ -6,7 +6,7 @@
 namespace clusterkit {
 
 // Gives every partition a worker, with the fewest moves. Each worker gets its share by weight to within one
-// partition, as far as pins allow.
+// partition, as far as pins and caps allow. What exceeds all caps stays without a worker.
 void shareEvenly(ShareProblem& problem);
 
 }  // namespace clusterkit

@@ -17,6 +17,8 @@ constexpr Duration kPlanAgain = 200ms;
 // leader's time.
 constexpr Duration kPausePerPartition = 4us;
 constexpr Duration kBetweenLooks = 5s;
+// While a worker is held back or a partition is troubled, the group is planned this often, or less if large.
+constexpr Duration kHealthInterval = 250ms;
 // Continuous joins postpone a plan by at most this many times `delay`.
 constexpr int kMaxDelay = 5;
 // This many moves fit one command, however long their names are.
@@ -31,6 +33,19 @@ bool cutToFit(std::vector<PartitionAssignment>& assignments) {
   const bool fits = end == assignments.end();
   assignments.erase(end, assignments.end());
   return fits;
+}
+
+// An eviction helps only if another worker can take over.
+const WorkerRecord* workerThatIgnoresGrants(const GroupState& state, const Group& group,
+                                            const WorkerHealth& health) {
+  const WorkerRecord* found = nullptr;
+  bool hasSuccessor = false;
+  state.forEachWorker(group.name, [&](const WorkerRecord& one) {
+    hasSuccessor |= one.takesPartitions() && !health.contactOf(one.id).awaited;
+    if (one.status == WorkerStatus::Active && health.missesResponses(one))
+      state.forEachPartitionOf(one, [&](const GroupPartition&) { found = &one; });
+  });
+  return hasSuccessor ? found : nullptr;
 }
 
 }  // namespace
@@ -48,15 +63,54 @@ void GroupPlanner::wakeBy(const std::string& group, MonotonicTime when) {
 
 void GroupPlanner::onChange(const ClusterState& state, const GroupChange& change, MonotonicTime now) {
   const Group* group = state.groups.find(change.group);
-  if (group == nullptr || change.kind == GroupChange::Kind::Deleted) memories_.erase(change.group);
+  if (group == nullptr || change.kind == GroupChange::Kind::Deleted) {
+    memories_.erase(change.group);
+    smallGroups_.forget(change.group);
+  }
   if (group == nullptr) return wakes_.erase(change.group);
   Memory& memory = memories_[change.group];
+  const Duration delay = group->settings.delay;
   if (change.kind == GroupChange::Kind::WorkerJoined) {
     if (now >= memory.joinsUntil) memory.firstJoin = now;
-    const Duration delay = group->settings.delay;
     memory.joinsUntil = std::min(now + delay, memory.firstJoin + kMaxDelay * delay);
+    memory.hasNewcomers = true;
+    memory.health.onJoin(change.worker, now);
+    memory.deploy.onJoin(change.worker, delay, now);
+  } else if (change.kind == GroupChange::Kind::WorkerLeft) {
+    if (change.reason == toString(WorkerEnd::Left))
+      memory.deploy.onLeave(change.worker, memory.health.contactOf(change.worker).joinedAt < memory.firstJoin,
+                            delay, now);
+    memory.health.onLeave(change.worker);
+    memory.ends.erase(change.worker);
+  } else if (change.kind == GroupChange::Kind::PartitionFailed && change.failures == 1) {
+    // A partition that has failed before says nothing about this worker.
+    if (const WorkerRecord* worker = state.findWorker(change.group, change.worker);
+        worker != nullptr && worker->run == change.run)
+      memory.health.penalize(*worker, kHeldForFailures, now);
   }
   wakeBy(change.group, std::max(now, memory.notBefore));
+}
+
+void GroupPlanner::onRenewal(const WorkerRecord& worker, std::optional<std::uint64_t> version,
+                             MonotonicTime now) {
+  Memory& memory = memories_[worker.group];
+  const bool missed = memory.health.missesResponses(worker);
+  memory.health.onRenewal(worker, version ? std::optional(LogIndex(*version)) : std::nullopt, now);
+  if (memory.health.missesResponses(worker) != missed) wakeBy(worker.group, std::max(now, memory.notBefore));
+}
+
+EndWorker GroupPlanner::onExpiry(const ClusterState& state, EndWorker end, MonotonicTime now) {
+  const WorkerRecord* worker = state.findWorker(end.group, end.worker);
+  if (worker == nullptr || worker->status != WorkerStatus::Active) return end;
+  Memory& memory = memories_[end.group];
+  EndWorker& known = memory.ends[end.worker];
+  if (known.incarnation == end.incarnation) return known;
+  if (state.level >= kWorkerHealthLevel) {
+    end.skipsGrace = memory.health.whyHeldBack(*worker, now) == kHeldForCrashLoop;
+    memory.retries.onExpiry(state, *worker, memory.health, end);
+  }
+  memory.health.onExpiry(*worker, now);
+  return known = std::move(end);
 }
 
 void GroupPlanner::onLoad(const ClusterState& state, const WorkerRecord& worker, const std::string& partition,
@@ -114,10 +168,20 @@ std::optional<GroupPlanner::Decision> GroupPlanner::decide(const ClusterState& s
   }
   if (auto eviction = overdueWorker(state, group, memory, now))
     return Decision{group.name, *std::move(eviction)};
-  GroupView view(state, group);
-  if (view.problem().workers.empty()) return std::nullopt;
+  if (const WorkerRecord* worker = workerThatIgnoresGrants(state, group, memory.health)) {
+    memory.health.penalize(*worker, kHeldForLostResponses, now);
+    return Decision{group.name,
+                    ControlWorker{group.name, worker->id, ControlWorker::Action::Evict, worker->incarnation},
+                    0, true};
+  }
+  if (auto news = reviewHealth(state, group, memory, now)) return Decision{group.name, *std::move(news)};
+  GroupView view(state, group, memory.health, memory.retries, now);
+  smallGroups_.inform(group, view);
+  if (view.problem().workers.empty() || group.paused) return std::nullopt;
   if (auto assignment = share(view, group, memory, now)) return Decision{group.name, *std::move(assignment)};
-  if (now < memory.joinsUntil) return std::nullopt;
+  const bool hasUnassigned =
+      std::ranges::count(view.problem().partitions, kNoWorker, &ShareProblem::Partition::worker) > 0;
+  if (now < std::max(memory.joinsUntil, memory.deploy.until()) || hasUnassigned) return std::nullopt;
   return lookAtLoads(view, group, memory, now);
 }
 
@@ -141,8 +205,29 @@ std::optional<ControlWorker> GroupPlanner::overdueWorker(const ClusterState& sta
   });
   state.forEachWorker(group.name, [&](const WorkerRecord& one) {
     if (one.status == WorkerStatus::Leaving) await(one.id, one.incarnation, one);
+    // Nothing else ends the reservations of a worker that never names its count.
+    else if (one.countUnknown)
+      state.forEachPartitionOf(one, [&](const GroupPartition&) { await(one.id, one.incarnation, one); });
   });
   return eviction;
+}
+
+// Returns the command that publishes new conclusions about workers and partitions, if there are any.
+std::optional<AssignPartitions> GroupPlanner::reviewHealth(const ClusterState& state, const Group& group,
+                                                           Memory& memory, MonotonicTime now) {
+  memory.health.review(state, group, now);
+  AssignPartitions news{.group = group.name, .byLoad = group.byLoad};
+  news.recovered = memory.retries.review(state, group, memory.health, now);
+  bool watches = false;
+  state.forEachWorker(group.name, [&](const WorkerRecord& one) {
+    if (one.status != WorkerStatus::Active) return;
+    const std::string_view reason = memory.health.whyHeldBack(one, now);
+    watches |= !reason.empty() || memory.retries.isWatching();
+    if (reason != one.heldBack && state.level >= kWorkerHealthLevel && news.holds.size() < kMaxMovesPerPlan)
+      news.holds.push_back({one.id, std::string(reason)});
+  });
+  if (watches) wakeBy(group.name, now + std::max<Duration>(kHealthInterval, 20 * (memory.notBefore - now)));
+  return news.holds.empty() && news.recovered.empty() ? std::nullopt : std::optional(std::move(news));
 }
 
 // While workers are joining, no held partition is moved, and a group without grants gets none. Otherwise the
@@ -152,7 +237,10 @@ std::optional<AssignPartitions> GroupPlanner::share(GroupView& view, const Group
   const bool joining = now < memory.joinsUntil;
   if (joining) wakeBy(group.name, memory.joinsUntil);
   if (joining && group.granted == 0) return std::nullopt;
-  bool whole = !joining;
+  if (now < memory.deploy.until()) wakeBy(group.name, memory.deploy.until());
+  const bool balances = !joining && now >= memory.deploy.until();
+  view.problem().spreads = balances && std::exchange(memory.hasNewcomers, false);
+  bool whole = balances;
   if (group.byLoad) {
     view.weigh(memory.loads);
     shareByLoad(view.problem());
@@ -160,9 +248,13 @@ std::optional<AssignPartitions> GroupPlanner::share(GroupView& view, const Group
   } else {
     shareEvenly(view.problem());
   }
+  smallGroups_.record(group, view);
   AssignPartitions command{group.name, view.grants(), {}, group.byLoad};
   std::vector<PartitionAssignment>& assignments = command.assignments;
-  if (!joining) std::ranges::move(view.moves(), std::back_inserter(assignments));
+  std::ranges::move(memory.retries.place(view, now), std::back_inserter(assignments));
+  if (!joining) std::ranges::move(view.requiredMoves(), std::back_inserter(assignments));
+  if (balances) std::ranges::move(view.moves(), std::back_inserter(assignments));
+  view.keepWithinLimits(assignments);
   if (cutToFit(assignments) && whole) command.plannedAt = group.version;
   // Even an empty command is needed to record that the new workers have their share. Otherwise they could
   // take more later, and bypass the limit on moves by load.
@@ -198,7 +290,9 @@ std::optional<GroupPlanner::Decision> GroupPlanner::lookAtLoads(GroupView& view,
   memory.relieving = !moved.empty();
   if (moved.empty()) return std::nullopt;
   for (const std::size_t partition : moved) memory.pace.moved(view.nameOf(partition), now);
-  return Decision{group.name, AssignPartitions{group.name, view.moves(), group.version, true}, moved.size()};
+  AssignPartitions command{group.name, view.moves(), group.version, true};
+  view.keepWithinLimits(command.assignments);
+  return Decision{group.name, std::move(command), moved.size()};
 }
 
 }  // namespace clusterkit

@@ -10,12 +10,14 @@
 #include "cluster/model/command.hpp"
 #include "cluster/model/state.hpp"
 #include "groups/group_view.hpp"
+#include "groups/rolling_deploy.hpp"
+#include "groups/small_groups.hpp"
 
 namespace clusterkit {
 
 // GroupPlanner produces three kinds of command: an assignment of partitions, the eviction of a worker that
-// does not release or leave in time, and the end of the wait after a restore. Each group has at most one
-// command in flight.
+// does not take up its grants, release or leave in time, and the end of the wait after a restore. Each group
+// has at most one command in flight.
 //
 // It exists for one term. It is pure: the caller passes the time. It is not thread-safe.
 class GroupPlanner {
@@ -25,6 +27,8 @@ class GroupPlanner {
     CommandBody command;
     // The command moves this many partitions to relieve busy workers.
     std::size_t movesByLoad = 0;
+    // The command evicts a worker because it does not acknowledge its grants.
+    bool ignoresGrants = false;
   };
 
   // Makes every group due at `now`. `state` must include all entries of earlier terms.
@@ -32,6 +36,10 @@ class GroupPlanner {
 
   // Schedules a plan for the group that has changed, or forgets the group if it was deleted.
   void onChange(const ClusterState& state, const GroupChange& change, MonotonicTime now);
+  // Records a worker's request, with the version of its grants that it has seen last.
+  void onRenewal(const WorkerRecord& worker, std::optional<std::uint64_t> version, MonotonicTime now);
+  // Records the expiry of a lease, and returns `end` with the conclusions from it. The call may be repeated.
+  EndWorker onExpiry(const ClusterState& state, EndWorker end, MonotonicTime now);
   // Records a load that a worker has reported. It is ignored unless the worker holds the partition.
   void onLoad(const ClusterState& state, const WorkerRecord& worker, const std::string& partition,
               double load, MonotonicTime now);
@@ -66,6 +74,13 @@ class GroupPlanner {
     MonotonicTime firstJoin = {}, joinsUntil = {};
     // Releases are keyed by partitionKey(), and leaves by the worker's id.
     std::map<std::string, Order> orders;
+    // Workers have joined since the last balancing.
+    bool hasNewcomers = false;
+    RollingDeploy deploy;
+    WorkerHealth health;
+    PartitionRetries retries;
+    // These are the results of onExpiry() for the leases that are ending, by the worker's id.
+    std::map<std::string, EndWorker> ends;
     LoadMeter loads;
     LoadPace pace;
     // The loads are next examined at this time.
@@ -79,6 +94,8 @@ class GroupPlanner {
                                  MonotonicTime now);
   std::optional<ControlWorker> overdueWorker(const ClusterState& state, const Group& group, Memory& memory,
                                              MonotonicTime now);
+  std::optional<AssignPartitions> reviewHealth(const ClusterState& state, const Group& group, Memory& memory,
+                                               MonotonicTime now);
   std::optional<AssignPartitions> share(GroupView& view, const Group& group, Memory& memory,
                                         MonotonicTime now);
   std::optional<Decision> lookAtLoads(GroupView& view, const Group& group, Memory& memory, MonotonicTime now);
@@ -86,6 +103,7 @@ class GroupPlanner {
   // This node has led since this time.
   const MonotonicTime since_;
   std::map<std::string, Memory> memories_;
+  SmallGroups smallGroups_;
   Deadlines wakes_;
 };
 

@@ -27,7 +27,7 @@ class Levels {
       levels_[w] += cost(p, w);
       partitions_[w].push_back(p);
     }
-    for (std::size_t w = 0; w < levels_.size(); ++w) order_.emplace(levels_[w], w);
+    for (std::size_t w = 0; w < levels_.size(); ++w) add(w, 0);
   }
 
   double of(std::size_t w) const { return levels_[w]; }
@@ -35,7 +35,9 @@ class Levels {
   double cost(std::size_t p, std::size_t w) const { return load(p) / problem_.workers[w].weight; }
   const std::set<std::pair<double, std::size_t>>& ascending() const { return order_; }
   bool isExhausted() const { return steps_ > kMaxSteps; }
-  std::size_t idlest() const { return order_.begin()->second; }
+  bool isFull(std::size_t w) const { return countOf(w) >= problem_.workers[w].cap; }
+  // Returns the worker with the lowest level that is not full, or kNoWorker.
+  std::size_t idlest() const { return open_.empty() ? kNoWorker : open_.begin()->second; }
   std::size_t countOf(std::size_t w) const { return partitions_[w].size(); }
   const std::vector<std::size_t>& partitionsOf(std::size_t w) const { return partitions_[w]; }
   bool mayMove(std::size_t p) const {
@@ -72,14 +74,16 @@ class Levels {
  private:
   void add(std::size_t w, double level) {
     order_.erase({levels_[w], w});
+    open_.erase({levels_[w], w});
     levels_[w] += level;
+    if (!isFull(w)) open_.emplace(levels_[w], w);
     order_.emplace(levels_[w], w);
   }
 
   ShareProblem& problem_;
   std::vector<double> levels_;
   std::vector<std::vector<std::size_t>> partitions_;
-  std::set<std::pair<double, std::size_t>> order_;
+  std::set<std::pair<double, std::size_t>> order_, open_;  // `open_` leaves out the full workers.
   std::size_t steps_ = 0;
 };
 
@@ -131,7 +135,7 @@ class Relief {
     std::vector<std::size_t> some;
     for (const auto& one : levels_.ascending()) {
       if (some.size() == kReceiversTried) break;
-      some.push_back(one.second);
+      if (!levels_.isFull(one.second)) some.push_back(one.second);
     }
     return some;
   }
@@ -185,7 +189,7 @@ class Relief {
     for (auto p = light.rbegin(); p != light.rend() && levels_.of(to) > ceiling && !levels_.isExhausted();
          ++p) {
       const std::size_t next = levels_.idlest();
-      if (next == to || levels_.of(next) + levels_.cost(*p, next) > ceiling) continue;
+      if (next == kNoWorker || next == to || levels_.of(next) + levels_.cost(*p, next) > ceiling) continue;
       levels_.move(*p, next);
       moves.emplace_back(*p, next);
     }
@@ -213,7 +217,8 @@ void shareByLoad(ShareProblem& problem) {
     if (problem.partitions[p].worker == kNoWorker) free.push_back(p);
   Levels levels(problem);
   std::ranges::stable_sort(free, std::greater(), [&levels](std::size_t p) { return levels.load(p); });
-  for (const std::size_t p : free) levels.move(p, levels.idlest());
+  for (const std::size_t p : free)
+    if (levels.idlest() != kNoWorker) levels.move(p, levels.idlest());
 }
 
 // The least loaded new worker takes the next partition, so that their levels rise together.
@@ -227,7 +232,8 @@ bool fillNewWorkers(ShareProblem& problem) {
   while (!wanting.empty() && !levels.isExhausted()) {
     const std::size_t to = wanting.extract(wanting.begin()).value().second;
     const double share = std::max(1.0, perWeight * problem.workers[to].weight);
-    if (levels.of(to) >= mean || static_cast<double>(levels.countOf(to) + 1) > share) continue;
+    if (levels.isFull(to) || levels.of(to) >= mean || static_cast<double>(levels.countOf(to) + 1) > share)
+      continue;
     std::optional<std::size_t> taken;
     std::size_t asked = 0;
     for (auto from = levels.ascending().rbegin(); from->second != to && !taken && ++asked <= kMaxStuck;

@@ -6,6 +6,7 @@
 namespace clusterkit {
 
 // Gives each partition without a worker to the worker with the lowest level, the heaviest partition first.
+// No function here gives a worker more than its cap.
 void shareByLoad(ShareProblem& problem);
 
 // Moves partitions from the busiest workers to the new ones, which get at most their share by count. Returns

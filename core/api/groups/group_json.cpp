@@ -14,6 +14,7 @@ namespace {
 
 std::string_view stateOf(const Group& group) {
   if (group.deleting) return "deleting";
+  if (group.paused) return "paused";
   return group.waits ? "waiting" : "active";
 }
 
@@ -27,7 +28,9 @@ void writeWorker(JsonText& json, const ClusterState& state, const WorkerRecord& 
   state.forEachPartitionOf(worker, [&held](const GroupPartition& one) { held += one.isGranted() ? 1 : 0; });
   beginWorker(json, worker);
   json.field("run", worker.run).field("status", toString(worker.status)).flag("drained", worker.drained);
-  if (worker.unconfirmed) json.flag("unconfirmed", true);
+  if (worker.unconfirmed || worker.countUnknown) json.flag("unconfirmed", true);
+  if (worker.maxPartitions != 0) json.field("max_partitions", worker.maxPartitions);
+  if (!worker.heldBack.empty()) json.field("held_back", worker.heldBack);
   json.field("weight", worker.weight)
       .field("ttl", formatDuration(worker.ttl))
       .field("grants", held)
@@ -40,6 +43,11 @@ void writePartition(JsonText& json, const GroupPartition& partition) {
   if (!partition.next.empty()) json.field("next_worker", partition.next);
   if (!partition.pinnedTo.empty()) json.field("pinned_to", partition.pinnedTo);
   if (partition.removed) json.flag("removed", true);
+  if (const auto& failure = partition.failure) {
+    json.flag("failing", partition.isFailing()).key("failure").beginObject().field("count", failure->count);
+    json.field("worker", failure->worker).field("reason", failure->reason);
+    json.field("retry_after", formatDuration(failure->retryAfter)).endObject();
+  }
   json.endObject();
 }
 
@@ -75,10 +83,18 @@ void beginGroup(JsonText& json, const Group& group) {
   json.field("max_ttl", formatDuration(settings.maxTtl));
   json.field("release_timeout", formatDuration(settings.releaseTimeout))
       .field("tolerance", settings.tolerance);
+  if (settings.allowEmpty) json.flag("allow_empty", true);
+  if (group.failing > 0) json.field("failing", group.failing);
+  if (group.heldBack > 0) json.field("held_back", group.heldBack);
 }
 
 void beginGroupMap(JsonText& json, const ClusterState& state, const Group& group) {
   beginGroup(json, group);
+  if (!group.drainedIds.empty()) {
+    json.key("drained_ids").beginArray();
+    for (const std::string& id : group.drainedIds) json.string(id);
+    json.endArray();
+  }
   json.key("workers").beginArray();
   state.forEachWorker(group.name, [&](const WorkerRecord& worker) { writeWorker(json, state, worker); });
   json.endArray().key("partitions").beginArray();
@@ -123,7 +139,7 @@ std::string grantsJson(const ClusterState& state, const WorkerRecord& worker) {
   json.key("lease_ms").integer(std::chrono::floor<std::chrono::milliseconds>(worker.ttl).count());
   if (const Group& group = *state.groups.find(worker.group); group.kind == GroupKind::Numbered)
     json.field("partition_count", group.partitions);
-  json.key("grants").beginArray();
+  json.field("feature_level", state.level).key("grants").beginArray();
   state.forEachPartitionOf(worker, [&json](const GroupPartition& one) {
     if (!one.isGranted()) return;
     json.beginObject().field("partition", one.name).field("epoch", one.epoch.value);

@@ -20,7 +20,8 @@ void beginGroup(JsonText& json, const Group& group);
 void beginGroupMap(JsonText& json, const ClusterState& state, const Group& group);
 // Returns the group with all its workers and partitions.
 std::string groupMapJson(const ClusterState& state, const Group& group);
-// Writes the group with only these workers and partitions, names those that no longer exist, and leaves the object open.
+// Writes the group with only these workers and partitions, names those that no longer exist, and leaves the
+// object open.
 void beginGroupChanges(JsonText& json, const ClusterState& state, const Group& group,
                        const std::vector<GroupItem>& items);
 // Returns the response to a worker's renewal, with its grants.

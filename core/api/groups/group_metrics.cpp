@@ -25,6 +25,12 @@ std::vector<MetricFamily> groupMetrics(const GroupState& state) {
       "Unassigned partitions that are reserved for their worker's return.", &Group::reserved);
   add("clusterkit_group_partitions_releasing", "Partitions of a group whose holder is told to release them.",
       &Group::releasing);
+  add("clusterkit_group_partitions_failing", "Partitions of a group that have failed and not yet recovered.",
+      &Group::failing);
+  add("clusterkit_group_workers_held_back", "Workers of a group that get no further partitions for now.",
+      &Group::heldBack);
+  add("clusterkit_group_idle", "1 if a group is paused, or has no workers and allows that.",
+      &Group::isIdleOnPurpose);
   return all;
 }
 

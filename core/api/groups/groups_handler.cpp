@@ -22,7 +22,7 @@ constexpr std::size_t kMaxPinBody = 4096;
 
 SetGroup parseGroupSettings(const JsonBody& body, const std::string& group) {
   body.allowOnly({"partitions", "tasks", "add_tasks", "remove_tasks", "grace", "delay", "max_ttl",
-                  "release_timeout", "tolerance"});
+                  "release_timeout", "tolerance", "paused", "allow_empty"});
   SetGroup command{group, parseCount(body, "partitions")};
   const auto tasks = [&body](std::string_view field) {
     std::vector<std::string> names = body.texts(field);
@@ -38,6 +38,8 @@ SetGroup parseGroupSettings(const JsonBody& body, const std::string& group) {
   command.maxTtl = parseTime(body, "max_ttl");
   command.releaseTimeout = parseTime(body, "release_timeout");
   command.tolerance = parseCount(body, "tolerance");
+  command.paused = body.flag("paused");
+  command.allowEmpty = body.flag("allow_empty");
   return command;
 }
 

@@ -9,7 +9,9 @@
 #include "api/groups/group_json.hpp"
 #include "api/groups/routes.hpp"
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "cluster/apply/groups/worker_report.hpp"
+#include "cluster/codec/upgrade.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -37,7 +39,28 @@ ReportWorker parseReport(const JsonBody& body, const std::vector<std::string>& p
     report.released.push_back({grant.requiredText("partition"), LogIndex(grant.requiredNumber("epoch"))});
   }
   limitEntries("released", report.released.size());
+  for (const JsonBody& grant : body.objects("failed")) {
+    grant.allowOnly({"partition", "epoch", "reason"});
+    // A long reason is cut, because a refusal would cost the lease.
+    const std::string reason = cutUtf8(oneLine(grant.text("reason").value_or("")), kMaxFailureReason);
+    report.failed.push_back({grant.requiredText("partition"), LogIndex(grant.requiredNumber("epoch")),
+                             reason.empty() ? "no reason given" : reason});
+  }
+  limitEntries("failed", report.failed.size());
+  report.maxPartitions = parseCount(body, "max_partitions").value_or(0);
+  report.needsGroup = body.flag("create") == false;
   return report;
+}
+
+// An older leader would silently skip the newer fields. Only a limit is worth a refusal.
+void limitReportToLevel(Call& call, const ClusterState& state, ReportWorker& report) {
+  if (state.level >= kWorkerHealthLevel) return;
+  report.failed.clear();
+  if (std::exchange(report.needsGroup, false)) report.partitions.reset();
+  if (report.maxPartitions == 0) return;
+  requireCluster(state);
+  requireCurrentState(call);
+  if (const auto refusal = notYet(state, report)) throw RequestError(errorOf(*refusal));
 }
 
 std::vector<PartitionLoad> parseLoads(const JsonBody& body) {
@@ -136,9 +159,11 @@ void WorkersHandler::renew(Call& call) const {
   const MonotonicTime came = std::chrono::steady_clock::now();
   const Duration wait = waitIn(Query(call.request.query, {"wait"}), Duration{});
   const JsonBody body(jsonIn(call.request));
-  body.allowOnly(
-      {"run", "version", "released", "partitions", "ttl", "address", "zone", "weight", "load", "leaving"});
-  RenewWorkerDuty duty{parseReport(body, call.path), parseLoads(body), std::string(call.by)};
+  body.allowOnly({"run", "version", "released", "partitions", "ttl", "address", "zone", "weight", "load",
+                  "leaving", "failed", "max_partitions", "create"});
+  RenewWorkerDuty duty{parseReport(body, call.path), parseLoads(body), std::string(call.by),
+                       body.number("version")};
+  limitReportToLevel(call, *api_.reader.state(), duty.report);
   auto renewed = [this, came, wait, run = ReportWorker{call.path[0], call.path[1], duty.report.run},
                   version = LogIndex(body.number("version").value_or(0)),
                   permit = StreamAuthorization(call, *api_.reader.state())](Responder& to,

@@ -48,10 +48,11 @@ class GroupsApi : public ApiTest {
 TEST_F(GroupsApi, AWorkerWaitsForItsGrants) {
   RawClient ann = waitingWorker();
   const std::string epoch = give("partition-1");
-  EXPECT_EQ(ann.receive().value_or(RawResponse()).body,
-            R"({"version":)" + epoch +
-                R"(,"lease_ms":10000,"partition_count":2,"grants":[{"partition":"partition-1","epoch":)" +
-                epoch + "}]}");
+  EXPECT_EQ(
+      ann.receive().value_or(RawResponse()).body,
+      R"({"version":)" + epoch +
+          R"(,"lease_ms":10000,"partition_count":2,"feature_level":3,"grants":[{"partition":"partition-1","epoch":)" +
+          epoch + "}]}");
   EXPECT_THAT(
       post(kAnn, R"({"run":"1","released":[{"partition":"partition-1","epoch":)" + epoch + "}]}").body,
       HasSubstr(R"("grants":[])"));

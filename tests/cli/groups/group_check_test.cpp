@@ -42,7 +42,8 @@ TEST_F(GroupCheck, NamesPartitionsWithoutAWorkerAndWhy) {
   EXPECT_THAT(
       findings(),
       ElementsAre("mail has 4 partitions without a worker (partition-0, partition-1, partition-2, ...): no "
-                  "worker runs; start one (docs/develop/workers.md), or clusterkit group delete mail"));
+                  "worker runs; start one (docs/develop/workers.md), or clusterkit group delete mail; if "
+                  "that is intended, clusterkit group pause mail"));
   join("ann");
   run("group set mail delay=1m", {});
   EXPECT_THAT(findings(), ElementsAre(HasSubstr("the first plan waits for more workers")));

@@ -1,0 +1,82 @@
+// What the leader concludes about the workers of one group from their requests, failures and deaths.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "cluster/groups/group_state.hpp"
+
+namespace clusterkit {
+
+// Returns how long something must survive to be trusted, after its predecessor has lasted for `lifetime`.
+Duration trialAfter(Duration lifetime, const WorkerRecord& worker);
+// Returns whether a death this long after a start or a grant suggests a connection between the two.
+bool isEarlyDeath(Duration lifetime, const WorkerRecord& worker);
+
+// WorkerHealth decides which workers are held back. It only affects who is offered partitions, never safety,
+// so a new leader starts without its predecessor's conclusions.
+//
+// The runs of a crash loop may each have another id. After two early deaths, every newcomer is therefore held
+// back until it has outlived them.
+//
+// It is pure: the caller passes the time. It is not thread-safe.
+class WorkerHealth {
+ public:
+  struct Contact {
+    std::optional<MonotonicTime> joinedAt;  // This is unset if the worker joined under another leader.
+    MonotonicTime heardAt;                  // Its last request arrived then.
+    // Its grants have had `version` since `changedAt`.
+    LogIndex version;
+    MonotonicTime changedAt;
+    std::optional<LogIndex> acknowledged;
+    // The responses have had at least the version `awaited` since `awaitedSince`. It is 0 once acknowledged.
+    LogIndex awaited;
+    MonotonicTime awaitedSince;
+  };
+
+  void onJoin(const std::string& id, MonotonicTime now);
+  void onLeave(const std::string& id) { contacts_.erase(id); }
+  // Records a request that names `version` as the last one seen. A worker that names none is not judged by
+  // it.
+  void onRenewal(const WorkerRecord& worker, std::optional<LogIndex> version, MonotonicTime now);
+  // Records that the worker's lease has expired. Call it once for each expiry.
+  void onExpiry(const WorkerRecord& worker, MonotonicTime now);
+  // Holds this run back for a time that grows with each repetition. `reason` must be a constant.
+  void penalize(const WorkerRecord& worker, std::string_view reason, MonotonicTime now);
+  // Brings the conclusions up to date. Call it before each plan.
+  void review(const GroupState& state, const Group& group, MonotonicTime now);
+
+  // Returns an empty contact for a worker that this leader has not seen.
+  const Contact& contactOf(const std::string& id) const;
+  // Returns whether the worker has kept asking for a whole TTL without seeing its grants.
+  bool missesResponses(const WorkerRecord& worker) const;
+  // Returns one of the kHeldFor… reasons, or an empty text.
+  std::string_view whyHeldBack(const WorkerRecord& worker, MonotonicTime now) const;
+
+ private:
+  struct Death {
+    MonotonicTime heardAt, forgottenAt;
+    Duration trial;
+  };
+  struct Penalty {
+    std::string run;
+    std::string_view reason;
+    std::uint32_t count = 0;
+    MonotonicTime endsAt, forgottenAt;
+  };
+
+  std::optional<Death> earlyDeathOf(const WorkerRecord& worker, MonotonicTime now) const;
+
+  // Both maps are keyed by the worker's id.
+  std::map<std::string, Contact> contacts_;
+  std::map<std::string, Penalty> penalties_;
+  std::deque<Death> deaths_;
+  // Workers that joined after `crashLoopSince_` must survive for `trial_`.
+  MonotonicTime crashLoopSince_ = MonotonicTime::max();
+  Duration trial_{};
+};
+
+}  // namespace clusterkit
