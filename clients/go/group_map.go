@@ -8,6 +8,7 @@ import (
 // A wireGroup is a response with either a group's whole map or its changes.
 type wireGroup struct {
 	Kind, Cursor      string
+	ClusterID         string `json:"cluster_id"`
 	Full              bool
 	Version           uint64
 	PartitionCount    int `json:"partition_count"`
@@ -34,9 +35,9 @@ type groupMap struct {
 	grants   map[string]wireGrant
 }
 
-// groupStamp returns false for a malformed response. Cursors and ETags begin with the id of the cluster.
+// groupStamp returns false for a malformed response. An older node names its cluster only in the ETag.
 func groupStamp(told wireGroup, etag string) (stamp, bool) {
-	cluster, _, _ := strings.Cut(or(told.Cursor, strings.Trim(strings.TrimPrefix(etag, "W/"), `"`)), "-")
+	cluster, _, _ := strings.Cut(or(told.ClusterID, strings.Trim(strings.TrimPrefix(etag, "W/"), `"`)), "-")
 	return stampOf(cluster, told.Version)
 }
 

@@ -61,7 +61,7 @@ class GroupTest(Story):
     def test_applies_changes_once_the_node_is_upgraded(self) -> None:
         self.is_older = False
         self.epoch_after(Reply(status=304))
-        whole = map_of(10, "ann").body | {"cursor": f"{CLUSTER}-10-0", "full": True}
+        whole = map_of(10, "ann").body | {"cluster_id": CLUSTER, "cursor": "opaque", "full": True}
         self.epoch_after(Reply(whole))
         self.assertEqual(self.polls[-1].query["since"], whole["cursor"])
         change = {"full": False, "version": 11, "partitions": [], "removed_partitions": ["b"]}

@@ -9,6 +9,7 @@
 #include "api/common/stream_authorization.hpp"
 #include "api/groups/group_json.hpp"
 #include "api/groups/routes.hpp"
+#include "base/text.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -62,6 +63,7 @@ class GroupChangesPoll final : public LongPoll {
       beginGroupMap(json, state, group);
     else
       beginGroupChanges(json, state, group, state.changesOf(group).since(since_.index));
+    json.field("cluster_id", hex64(state.facts->id.value));
     json.field("cursor", MapCursor{state.facts->id, group.version}.text()).flag("full", full);
     Response result = jsonResponse(json.endObject().take());
     result.position = positionOf(state);

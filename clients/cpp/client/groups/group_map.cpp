@@ -10,7 +10,7 @@
 namespace clusterkit {
 namespace {
 
-// Cursors and ETags begin with "CLUSTER-". An ETag has quotes, and a proxy may put W/ before it.
+// An older node names its cluster only in the ETag, as "CLUSTER-VERSION". A proxy may put W/ before that.
 ClusterId clusterInPosition(std::string_view position) {
   if (const std::size_t quote = position.find('"'); quote != std::string_view::npos)
     position.remove_prefix(quote + 1);
@@ -25,7 +25,7 @@ GroupMap parseGroupMap(const http::ClientAnswer& answer) {
   GroupMap map;
   if (const std::string* etag = answer.headers.find("ETag")) map.etag = *etag;
   map.cursor = body.text("cursor").value_or("");
-  map.cluster = clusterInPosition(map.cursor.empty() ? map.etag : map.cursor);
+  map.cluster = clusterInPosition(body.text("cluster_id").value_or(map.etag));
   map.full = body.flag("full").value_or(true);
   map.removedPartitions = body.texts("removed_partitions");
   map.removedWorkers = body.texts("removed_workers");

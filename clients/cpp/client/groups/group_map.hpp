@@ -1,4 +1,5 @@
-// The owners of a group's partitions, parsed from a response to GET /v1/groups/{group}/map or GET /v1/groups/{group}.
+// The owners of a group's partitions, parsed from a response to GET /v1/groups/{group}/map or GET
+// /v1/groups/{group}.
 #pragma once
 
 #include <clusterkit/group_router.hpp>
@@ -20,7 +21,8 @@ struct GroupMap {
   std::string etag;
   // This is the number of partitions, or 0 in a group of tasks.
   std::uint32_t numbered = 0;
-  // Every partition has an entry. It is empty while no worker holds the partition. Addresses and zones are in `workers`.
+  // Every partition has an entry. It is empty while no worker holds the partition. Addresses and zones are in
+  // `workers`.
   std::map<std::string, std::optional<GroupOwner>, std::less<>> owners;
   std::map<std::string, GroupOwner> workers = {};
   // A map has a cursor, or if it is from an older node an ETag.
@@ -29,7 +31,8 @@ struct GroupMap {
   bool full = true;
   std::vector<std::string> removedPartitions = {}, removedWorkers = {};
 
-  // Applies a newer map. Afterwards `update` may have the replaced content, which the caller can free outside a lock.
+  // Applies a newer map. Afterwards `update` may have the replaced content, which the caller can free outside
+  // a lock.
   void apply(GroupMap& update);
   // Returns the partition of `key`. In a group of tasks the key is the task's name, and may be unknown.
   std::optional<std::string> partitionOf(std::string_view key) const;

@@ -31,10 +31,10 @@ class Owner:
 
 class GroupMap:
     def __init__(self, told: Mapping[str, Any], etag: str, known: GroupMap | None = None) -> None:
-        """A response with changes applies to `known`. Cursors and ETags begin with the cluster's id."""
+        """A response with changes applies to `known`. An older node names its cluster in the ETag."""
         self.etag = etag
         self.cursor: str = told.get("cursor", "")
-        self._cluster = int((self.cursor or etag).removeprefix("W/").strip('"').partition("-")[0], 16)
+        self._cluster = int(told.get("cluster_id", etag).removeprefix("W/").strip('"').partition("-")[0], 16)
         self._name: str = told["name"]
         self._version: int = told["version"]
         self._has_tasks = told["kind"] == "tasks"

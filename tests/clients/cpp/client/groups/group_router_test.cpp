@@ -26,14 +26,16 @@ http::Response tasksAt(const std::string& worker, int version) {
 }
 
 TEST(GroupRouters, ApplyChangesToTheMapTheyHave) {
-  const std::string cursor = hex64(kRoutedCluster.value) + "-1-0";
+  const std::string cursor = "opaque";
   const http::test::AnsweringServer node([&](const http::Request& request) {
     if (request.query.empty())
       return http::jsonResponse(R"({"kind":"tasks","version":1,"full":true,"cursor":")" + cursor + R"(",
+          "cluster_id":"7",
           "workers":[{"id":"w","address":"h:1"}],"partitions":[{"partition":"gone","state":"free"},
           {"partition":"acme","state":"held","epoch":1,"worker":"w"}]})");
     if (!request.query.ends_with(cursor)) return http::test::refusal(503, "no_leader");
     return http::jsonResponse(R"({"kind":"tasks","version":2,"full":false,"cursor":")" + cursor + R"(2",
+        "cluster_id":"7",
         "workers":[{"id":"w","address":"h:2"}],"partitions":[],"removed_partitions":["gone"]})");
   });
   const GroupRouter router({node.address()}, "tenants");
