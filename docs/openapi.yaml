@@ -3157,12 +3157,14 @@ components:
         max_ttl: {$ref: '#/components/schemas/Duration', description: 'The longest `ttl` of a worker'}
         release_timeout: {$ref: '#/components/schemas/Duration', description: 'A worker that does not release in this time is evicted.'}
         tolerance: {type: integer, minimum: 1, maximum: 1000, description: Percent that the busiest worker may be above the best possible}
+        allow_empty: {type: boolean, description: Having no workers is not reported as a problem.}
     GroupChangeRequest:
       allOf:
         - $ref: '#/components/schemas/GroupSettings'
         - properties:
             partitions: {type: integer, minimum: 1, maximum: 16384, description: 'A group has either partitions or tasks.'}
             tasks: {$ref: '#/components/schemas/Tasks', description: In place of all that the group has}
+            paused: {type: boolean, description: A paused group releases all partitions.}
             add_tasks: {$ref: '#/components/schemas/Tasks'}
             remove_tasks: {$ref: '#/components/schemas/Tasks'}
     Tasks: {type: array, maxItems: 16384, items: {type: string, minLength: 1, maxLength: 128}}
@@ -3174,7 +3176,7 @@ components:
           properties:
             name: {type: string}
             kind: {enum: [partitions, tasks]}
-            state: {enum: [active, waiting, deleting], description: '`waiting`: nothing is granted after a restore.'}
+            state: {enum: [active, waiting, paused, deleting], description: '`waiting`: nothing is granted after a restore.'}
             version: {$ref: '#/components/schemas/LogIndex', description: 'Of the last change of the group, its workers or its partitions'}
             partition_count: {$ref: '#/components/schemas/Count'}
             splitting_from: {$ref: '#/components/schemas/Count', description: 'The former count, until every worker has confirmed the new one'}
@@ -3182,6 +3184,8 @@ components:
             without_worker: {$ref: '#/components/schemas/Count', description: 'Partitions that are `free` or `reserved`'}
             reserved: {$ref: '#/components/schemas/Count'}
             releasing: {$ref: '#/components/schemas/Count'}
+            failing: {$ref: '#/components/schemas/Count', description: Absent if no partition is failing}
+            held_back: {$ref: '#/components/schemas/Count', description: Absent if no worker is held back}
             by_load: {type: boolean, description: 'Shares follow loads, and not numbers of partitions.'}
     ChangedGroup:
       allOf:
@@ -3215,6 +3219,7 @@ components:
           properties:
             workers: {type: array, items: {$ref: '#/components/schemas/Worker'}}
             partitions: {type: array, items: {$ref: '#/components/schemas/GroupPartition'}}
+            drained_ids: {type: array, items: {type: string}, description: 'Drained workers that are gone; only in a full map'}
     WorkerAddress:
       type: object
       required: [id, address, zone]
@@ -3229,7 +3234,9 @@ components:
           properties:
             run: {$ref: '#/components/schemas/WorkerName'}
             status: {enum: [active, leaving, evicted, absent], description: '`absent`: gone, and within its `grace`'}
-            unconfirmed: {type: boolean, description: 'The group is splitting, and the worker has not named the new count.'}
+            unconfirmed: {type: boolean, description: 'The worker has not named the count since a split.'}
+            held_back: {enum: [crash_loop, failures, lost_responses]}
+            max_partitions: {type: integer, minimum: 1}
             drained: {type: boolean}
             weight: {type: integer, minimum: 1}
             ttl: {$ref: '#/components/schemas/Duration'}
@@ -3249,6 +3256,15 @@ components:
             next_worker: {$ref: '#/components/schemas/WorkerName', description: 'Gets it when it is released'}
             pinned_to: {$ref: '#/components/schemas/WorkerName'}
             removed: {const: true, description: It goes when it is released.}
+            failing: {type: boolean, description: False if it is held again after a single failure}
+            failure:
+              type: object
+              required: [count, worker, reason, retry_after]
+              properties:
+                count: {$ref: '#/components/schemas/Count'}
+                worker: {type: string}
+                reason: {type: string}
+                retry_after: {$ref: '#/components/schemas/Duration'}
     GroupLoads:
       type: object
       required: [name, partitions, workers]
@@ -3288,6 +3304,18 @@ components:
         run: {$ref: '#/components/schemas/WorkerName', description: 'Names this process: a new one at every start, and after a leave'}
         version: {$ref: '#/components/schemas/LogIndex', description: 'Of the last response'}
         released: {type: array, items: {$ref: '#/components/schemas/WorkerGrant'}, description: Grants whose work has ended}
+        failed:
+          type: array
+          description: The cluster records each failure, and orders the release. Needs feature level 3.
+          items:
+            type: object
+            required: [partition, epoch]
+            properties:
+              partition: {type: string}
+              epoch: {$ref: '#/components/schemas/LogIndex'}
+              reason: {type: string, description: Cut to 200 bytes}
+        max_partitions: {type: integer, minimum: 0, maximum: 16384, description: 'Fixed for the run; 0 is no limit. Needs feature level 3.'}
+        create: {type: boolean, default: true, description: 'With false, `partitions` creates no group. Needs feature level 3.'}
         partitions: {type: integer, minimum: 1, maximum: 16384, description: 'The count that the worker uses. Creates a missing group, and confirms a split.'}
         ttl: {$ref: '#/components/schemas/Duration', description: '1s to `max_ttl`, default 10s; the same for the whole run'}
         weight: {type: integer, minimum: 1, default: 1}
@@ -3301,6 +3329,7 @@ components:
       properties:
         version: {$ref: '#/components/schemas/LogIndex', description: 'Ignore a response with a lower one than you have seen.'}
         partition_count: {$ref: '#/components/schemas/Count', description: Absent in a group of tasks}
+        feature_level: {type: integer}
         lease_ms: {type: integer, description: Counted from when the request was sent}
         grants: {type: array, items: {$ref: '#/components/schemas/WorkerGrant'}}
     EndedWorker:
@@ -4030,10 +4059,12 @@ components:
           properties:
             type: {const: group_change}
             group: {type: string}
-            change: {enum: [created, changed, deleted, worker_joined, worker_changed, worker_left, grants_changed]}
+            change: {enum: [created, changed, deleted, worker_joined, worker_changed, worker_left, grants_changed, partition_failed]}
+            partition: {type: string, description: 'With `partition_failed`'}
+            failures: {$ref: '#/components/schemas/Count', description: Its consecutive failures}
             worker: {$ref: '#/components/schemas/WorkerName', description: 'If the change is that of one worker'}
             run: {$ref: '#/components/schemas/WorkerName'}
-            reason: {enum: [left, expired, evicted, grace_over, restored], description: 'With `worker_left`'}
+            reason: {type: string, description: 'With `worker_left`: `left`, `expired`, `evicted`, `grace_over` or `restored`. With `partition_failed`: any text.'}
             grants_changed: {$ref: '#/components/schemas/Count'}
             grants: {type: array, maxItems: 64, items: {$ref: '#/components/schemas/Grant'}, description: 'Absent if there are more than 64: read the map.'}
     Gap:

@@ -86,9 +86,9 @@ interface Share { primaries: number; copies: number }
 interface SimulatedNode { id: string; zone: string; weight: number; change: string; before: Share; after: Share }
 interface Simulation { summary: string; findings: string[]; copies_moved: number; moves: Move[]; nodes: SimulatedNode[]; offline: string[]; last_copies: string[] }
 
-interface Group { name: string; kind: string; state: string; partition_count: number; worker_count: number; without_worker: number; releasing: number; by_load: boolean; grace: string }
-interface GroupWorker { id: string; address: string; zone: string; status: string; drained: boolean; weight: number; ttl: string; grants: number; unconfirmed?: boolean }
-interface Grant { partition: string; state: string; worker: string; epoch: number; next_worker?: string; pinned_to?: string }
+interface Group { name: string; kind: string; state: string; partition_count: number; worker_count: number; without_worker: number; releasing: number; by_load: boolean; grace: string; failing?: number; allow_empty?: boolean }
+interface GroupWorker { id: string; address: string; zone: string; status: string; drained: boolean; weight: number; ttl: string; grants: number; unconfirmed?: boolean; held_back?: string; max_partitions?: number }
+interface Grant { partition: string; state: string; worker: string; epoch: number; next_worker?: string; pinned_to?: string; failing?: boolean; failure?: { count: number; worker: string; reason: string } }
 interface GroupMap extends Group { workers: GroupWorker[]; partitions: Grant[]; cursor?: string; splitting_from?: number }
 interface Loads { partitions: Record<string, number>; workers: Record<string, number> }
 

@@ -44,7 +44,8 @@ std::uint64_t wholeNumber(const std::string& what, const std::string& text) {
 
 // The node checks whether a value is in its range.
 void writeSettings(JsonText& json, const Arguments& arguments) {
-  const std::vector<std::string> known{"grace", "delay", "max_ttl", "release_timeout", "tolerance"};
+  const std::vector<std::string> known{"grace",           "delay",     "max_ttl",
+                                       "release_timeout", "tolerance", "allow_empty"};
   std::set<std::string> seen;
   for (std::size_t i = 1; i < arguments.words().size(); ++i) {
     const std::string& word = arguments.word(i);
@@ -55,7 +56,11 @@ void writeSettings(JsonText& json, const Arguments& arguments) {
       throw UsageError(inQuotes(word) + ": expected NAME=VALUE, such as grace=30s, with one of " +
                        joined(known));
     if (!seen.insert(name).second) throw UsageError(inQuotes(name) + " is given twice");
-    if (name == "tolerance")
+    if (name == "allow_empty" && value != "true" && value != "false")
+      throw UsageError("allow_empty must be true or false, it is " + inQuotes(value));
+    if (name == "allow_empty")
+      json.flag(name, value == "true");
+    else if (name == "tolerance")
       json.field(name, wholeNumber(name, value));
     else
       json.field(name, value);
@@ -98,6 +103,17 @@ void controlWorker(const Session& session, const Arguments& arguments, const cha
       groupTarget(arguments.word(0)) + "/workers/" + http::percentEncode(arguments.word(1));
   tellDone(session, session.client.post(target + "/" + action, ""),
            "worker " + arguments.word(1) + " " + result);
+}
+
+void setPaused(const Session& session, const std::string& group, bool paused) {
+  JsonText json;
+  json.beginObject().flag("paused", paused);
+  tell(session, putJson(session, groupTarget(group), json), [&](const JsonBody& changed) {
+    if (paused) return "group " + group + " is paused: its workers release all partitions";
+    return "group " + group +
+           (changed.text("state") == "waiting" ? " is no longer paused, but still waits after a restore"
+                                               : " grants its partitions");
+  });
 }
 
 // "7" means partition-7, unless the group has tasks.
@@ -222,8 +238,14 @@ void unpinFromWorker(const Session& session, const Arguments& arguments) {
            partition + " is not pinned");
 }
 
+void pauseGroup(const Session& session, const Arguments& arguments) {
+  setPaused(session, cell(mapOf(session, withNames(arguments).word(0)), "name"), true);
+}
+
+// Ending a pause must not also end the wait after a restore, which keeps two workers apart.
 void resumeGroup(const Session& session, const Arguments& arguments) {
   const std::string& group = withNames(arguments).word(0);
+  if (mapOf(session, group).text("state") == "paused") return setPaused(session, group, false);
   tellDone(session, session.client.post(groupTarget(group) + "/resume", ""),
            "group " + group + " grants its partitions");
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/text.hpp"
 #include "cli/output/table.hpp"
 
 namespace clusterkit::cli {
@@ -21,27 +22,30 @@ std::string loadCell(const LoadTexts& loads, const std::string& name) {
 
 bool isUnusualWorker(const JsonBody& worker) {
   return worker.text("status") != "active" || worker.flag("drained") == true ||
-         worker.flag("unconfirmed") == true;
+         worker.flag("unconfirmed") == true || worker.has("held_back");
 }
 
 bool isUnusualPartition(const JsonBody& partition) {
-  return partition.text("state") != "held" || partition.has("pinned_to");
+  return partition.text("state") != "held" || partition.has("pinned_to") || partition.has("failure");
 }
 
 Spans workerCells(const JsonBody& worker, const LoadTexts& loads) {
   std::string status = cell(worker, "status");
   if (worker.flag("drained") == true) status = status == "active" ? "drained" : status + ", drained";
   if (worker.flag("unconfirmed") == true) status += ", unconfirmed";
-  return {nameCell(worker, "id"),      {status, isUnusualWorker(worker) ? Tone::Warning : Tone::Good},
-          cell(worker, "grants"),      loadCell(loads, cell(worker, "id")),
-          cell(worker, "weight"),      cell(worker, "ttl"),
-          nameCell(worker, "address"), nameCell(worker, "zone")};
+  if (worker.has("held_back")) status += ", held back (" + cell(worker, "held_back") + ")";
+  const std::string limit = worker.has("max_partitions") ? " of " + cell(worker, "max_partitions") : "";
+  return {nameCell(worker, "id"),         {status, isUnusualWorker(worker) ? Tone::Warning : Tone::Good},
+          cell(worker, "grants") + limit, loadCell(loads, cell(worker, "id")),
+          cell(worker, "weight"),         cell(worker, "ttl"),
+          nameCell(worker, "address"),    nameCell(worker, "zone")};
 }
 
 Spans partitionCells(const JsonBody& partition, const LoadTexts& loads) {
   std::string state = cell(partition, "state");
   if (partition.has("next_worker")) state += " to " + nameCell(partition, "next_worker");
   if (partition.flag("removed") == true) state += ", removed";
+  if (partition.flag("failing") == true) state += ", failing";
   return {nameCell(partition, "partition"),
           nameCell(partition, "worker"),
           partition.number("epoch") == 0U ? "-" : cell(partition, "epoch"),
@@ -72,6 +76,19 @@ void printSection(Printer& out, const Section& section, const JsonBody& map, con
   if (count < all.size()) out.line("and " + std::to_string(all.size() - count) + " more; --all shows them");
 }
 
+void printFailures(Printer& out, const JsonBody& map, Rows rows) {
+  Table table(std::vector<std::string>{"FAILED", "TIMES", "LAST ON", "REASON"});
+  std::size_t count = 0;
+  for (const JsonBody& partition : listIn(map, "partitions"))
+    if (const auto failure = partition.object("failure");
+        failure && (++count <= kMaxRows || rows == Rows::All))
+      table.add({cell(partition, "partition"), cell(*failure, "count"), cell(*failure, "worker"),
+                 cell(*failure, "reason")});
+  if (count == 0) return;
+  out.line();
+  out.table(table);
+}
+
 }  // namespace
 
 const std::vector<Column>& groupColumns() {
@@ -92,7 +109,9 @@ void printGroupHead(Printer& out, const JsonBody& group) {
   std::string text = "settings:";
   for (const std::string name : {"grace", "delay", "max_ttl", "release_timeout", "tolerance"})
     text += " " + name + "=" + cell(group, name);
+  if (group.flag("allow_empty") == true) text += " allow_empty=true";
   out.line(text);
+  if (group.has("drained_ids")) out.line("drained and absent: " + joined(group.texts("drained_ids")));
   if (group.flag("by_load") == true) out.line("shares follow the loads");
   if (!group.has("splitting_from")) return;
   const std::string former = cell(group, "splitting_from");
@@ -114,6 +133,7 @@ void printGroup(Printer& out, const JsonBody& map, const JsonBody& loads, Rows r
   printGroupHead(out, map);
   printSection(out, workers, map, loads, rows);
   printSection(out, partitions, map, loads, rows);
+  printFailures(out, map, rows);
 }
 
 }  // namespace clusterkit::cli

@@ -1,17 +1,12 @@
 #include "cli/run/group_witness.hpp"
 
-#include <errno.h>
 #include <poll.h>
 #include <signal.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <cstring>
-#include <fstream>
-#include <iterator>
-#include <string>
+#include "cli/run/process_title.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -27,18 +22,12 @@ struct Testimony {
   int seen;
 };
 
-std::size_t commandLineBytes() {
-  std::ifstream file("/proc/self/cmdline");
-  return std::string(std::istreambuf_iterator<char>(file), {}).size();
-}
-
 // Runs in the witness. Linux signals the newest member of a group first, so the witness has a signal before
 // its parent asks.
-[[noreturn]] void testify(int socket, std::size_t commandLine) {
+[[noreturn]] void testify(int socket, const ProcessTitle& title) {
   // A `pkill -f` for the parent must not match the witness: the signal would be taken for one to the group,
   // and be lost.
-  ::prctl(PR_SET_NAME, kWitnessName);
-  if (commandLine > 0) std::strncpy(program_invocation_name, kWitnessName, commandLine - 1);
+  title.set(kWitnessName);
   ::dup2(socket, STDIN_FILENO);
   ::closefrom(STDIN_FILENO + 1);
   for (Testimony asked{}; ::read(STDIN_FILENO, &asked, sizeof asked) == sizeof asked;) {
@@ -60,9 +49,9 @@ GroupWitness::GroupWitness() {
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return;
   socket_ = OwnedDescriptor(ends[0]);
   const OwnedDescriptor theirs(ends[1]);
-  const std::size_t commandLine = commandLineBytes();
+  const ProcessTitle title;
   process_ = ::fork();
-  if (process_ == 0) testify(theirs.get(), commandLine);
+  if (process_ == 0) testify(theirs.get(), title);
 }
 
 // The witness may have been killed, and then another part of this process has already waited for it.

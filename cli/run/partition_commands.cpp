@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "base/command_variables.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "clients/cpp/client/groups/grant_lease.hpp"
@@ -19,13 +18,15 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kFirstRestartPause = 100ms, kMaxRestartPause = 30s;
-constexpr Duration kSoundRun = 10s;  // After a run this long, the pause starts again at its minimum.
-constexpr int kStartsInARow = 8;     // After this many starts, signals and the lease are checked again.
+constexpr int kStartsInARow = 8;  // After this many starts, signals and the lease are checked again.
 constexpr std::uint64_t kOtherDescriptors = 64;
 
 }  // namespace
 
-void PartitionCommands::begin(const Grant& grant) { partitions_.emplace(grant.partition, Partition{grant}); }
+void PartitionCommands::begin(const Grant& grant) {
+  partitions_.emplace(grant.partition, Partition{grant});
+  sayIfHeard("gained " + inQuotes(grant.partition) + " with epoch " + std::to_string(grant.epoch.value));
+}
 
 void PartitionCommands::end(const std::string& name) {
   Partition& partition = partitions_.at(name);
@@ -57,30 +58,48 @@ void PartitionCommands::extend() {
   }
 }
 
-void PartitionCommands::startDue(const std::string& node) {
-  const MonotonicTime now = bootNow();
-  int left = kStartsInARow;
-  for (auto& [name, partition] : partitions_)
-    if (partition.startsAt <= now && partition.waitsForStart() && left-- > 0) start(partition, node);
+void PartitionCommands::checkProgress() {
+  for (auto& [name, partition] : partitions_) {
+    if (!partition.command || !partition.progress) continue;
+    if (partition.progress->wasTouched()) partition.grant.progress();
+    if (bootNow() >= partition.grant.lease->progressAt() + plan_.progressTimeout)
+      partition.grant.fail("no progress for " + formatDuration(plan_.progressTimeout));
+  }
 }
 
-MonotonicTime PartitionCommands::nextStart() const {
-  MonotonicTime next = MonotonicTime::max();
+void PartitionCommands::startDue(const std::vector<std::string>& variables) {
+  const MonotonicTime now = bootNow();
+  int left = kStartsInARow;
+  for (auto& [name, partition] : partitions_) {
+    if (partition.startsAt > now || !partition.waitsForStart() || left-- <= 0) continue;
+    partition.startsAt = now;
+    try {
+      start(partition, variables);
+    } catch (const std::runtime_error& error) {
+      ended(partition, std::string("did not start: ") + error.what(), true);
+    }
+  }
+}
+
+MonotonicTime PartitionCommands::nextDue() const {
+  MonotonicTime next =
+      plan_.progressTimeout > Duration() ? bootNow() + plan_.progressTimeout / 4 : MonotonicTime::max();
   for (const auto& [name, partition] : partitions_)
     if (partition.waitsForStart()) next = std::min(next, partition.startsAt);
   return next;
 }
 
-void PartitionCommands::start(Partition& partition, const std::string& node) {
+void PartitionCommands::start(Partition& partition, std::vector<std::string> variables) {
   const Grant& grant = partition.grant;
-  std::vector<std::string> variables = plan_.variables;
-  variables.push_back(variables::kAddress + ("=" + node));
+  variables.insert(variables.end(), plan_.variables.begin(), plan_.variables.end());
   variables.push_back("CLUSTERKIT_PARTITION=" + grant.partition);
   variables.push_back("CLUSTERKIT_EPOCH=" + std::to_string(grant.epoch.value));
   variables.push_back("CLUSTERKIT_PARTITION_COUNT=" +
                       (grant.partitionCount != 0 ? std::to_string(grant.partitionCount) : std::string()));
-  allowOpenFiles(partitions_.size() + kOtherDescriptors);
-  partition.startsAt = bootNow();
+  allowOpenFiles(2 * partitions_.size() + kOtherDescriptors);
+  if (plan_.progressTimeout > Duration())
+    variables.push_back("CLUSTERKIT_PROGRESS_FILE=" + partition.progress.emplace().path());
+  grant.progress();
   partition.command.emplace(parent_, plan_.command, std::move(variables), lastMoment(partition),
                             Supervision{.apart = true,
                                         .whenLate = "the command of " + inQuotes(grant.partition) +
@@ -92,7 +111,11 @@ std::vector<std::string> PartitionCommands::takeEnded() {
   std::vector<std::string> names;
   for (const auto& [name, partition] : partitions_)
     if (partition.ends() && !partition.command) names.push_back(name);
-  for (const std::string& name : names) partitions_.erase(name);
+  for (const std::string& name : names) {
+    const auto failure = partitions_.at(name).grant.lease->failure();
+    sayIfHeard("lost " + inQuotes(name) + (failure ? ", given back as failed: " + *failure : ""));
+    partitions_.erase(name);
+  }
   return names;
 }
 
@@ -103,7 +126,10 @@ void PartitionCommands::reap() {
     for (auto& [name, partition] : partitions_) {
       if (!partition.command || partition.command->supervisor() != process) continue;
       hasOrphans |= WIFSIGNALED(status);
-      ended(partition, status);
+      ended(partition,
+            WIFSIGNALED(status) ? "was killed with its process ck-supervisor"
+                                : "has ended with exit code " + std::to_string(exitCodeOf(status)),
+            status != 0);
     }
   }
   if (!hasOrphans) return;
@@ -113,16 +139,15 @@ void PartitionCommands::reap() {
   parent_.killOrphans(std::move(supervisors));
 }
 
-void PartitionCommands::ended(Partition& partition, int waitStatus) {
+void PartitionCommands::ended(Partition& partition, const std::string& how, bool failed) {
   partition.command.reset();
   if (!partition.waitsForStart()) return;
   const MonotonicTime now = bootNow();
-  if (now >= partition.startsAt + kSoundRun) partition.pause = {};
-  partition.pause = doubledPause(partition.pause, kFirstRestartPause, kMaxRestartPause);
+  const bool steady = now >= partition.startsAt + kMinSteadyRun;
+  partition.failedStarts = failed && !steady ? partition.failedStarts + 1 : 0;
+  if (partition.failedStarts == kMaxFailedStarts) return partition.grant.fail("the command " + how);
+  partition.pause = doubledPause(steady ? Duration() : partition.pause, kFirstRestartPause, kMaxRestartPause);
   partition.startsAt = now + partition.pause;
-  const std::string how = WIFSIGNALED(waitStatus)
-                              ? "was killed with its process ck-supervisor"
-                              : "has ended with exit code " + std::to_string(exitCodeOf(waitStatus));
   sayIfHeard("the command of " + inQuotes(partition.grant.partition) + " " + how + "; it starts again in " +
              formatDuration(partition.pause));
 }

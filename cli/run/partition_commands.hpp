@@ -9,20 +9,22 @@
 #include <vector>
 
 #include "cli/run/command_parent.hpp"
+#include "cli/run/progress_file.hpp"
 #include "cli/run/supervised_command.hpp"
 
 namespace clusterkit::cli {
 
-// PartitionCommands runs one command for each grant, and restarts it when it has exited. A command has exited
-// when all its processes have. Times are those of CLOCK_BOOTTIME. Use it on one thread. The CommandParent
-// must outlive it.
+// PartitionCommands runs one command for each grant, and restarts it when it has exited. It fails the grant
+// of a command that keeps failing or makes no progress. A command has exited when all its processes have.
+// Times are those of CLOCK_BOOTTIME. Use it on one thread. The CommandParent must outlive it.
 class PartitionCommands {
  public:
   struct Plan {
     std::vector<std::string> command;
     std::vector<std::string> variables;  // "NAME=VALUE", the same for all partitions.
     Duration ttl{};
-    Duration stopTimeout{};  // The time from SIGTERM to SIGKILL, as long as the lease lasts.
+    Duration stopTimeout{};      // The time from SIGTERM to SIGKILL, as long as the lease lasts.
+    Duration progressTimeout{};  // 0 means none.
   };
 
   PartitionCommands(const CommandParent& parent, Plan plan) : parent_(parent), plan_(std::move(plan)) {}
@@ -31,6 +33,8 @@ class PartitionCommands {
   void begin(const Grant& grant);
   // Sends SIGTERM to the partition's command, and does not restart it. begin() must have added the partition.
   void end(const std::string& partition);
+  // Fails the grants whose commands have not touched their progress files in time.
+  void checkProgress();
   // Sends the signal to all running commands.
   void signal(int number) const;
 
@@ -39,10 +43,10 @@ class PartitionCommands {
   std::vector<std::string> takeEnded();
   // Passes renewed leases on to the supervisors.
   void extend();
-  // Starts a few of the commands that are due, with `node` as their address. Throws CommandFailed.
-  void startDue(const std::string& node);
-  // Returns when the next command is due, or MonotonicTime::max() if none waits.
-  MonotonicTime nextStart() const;
+  // Starts a few of the commands that are due, with these `variables` in addition.
+  void startDue(const std::vector<std::string>& variables);
+  // Returns when the next start or check of progress is due, or MonotonicTime::max() if none is.
+  MonotonicTime nextDue() const;
 
  private:
   struct Partition {
@@ -52,15 +56,17 @@ class PartitionCommands {
     Duration pause = {};          // The pause before that start.
     // The end of the stop timeout, once end() was called.
     MonotonicTime stopEnd = MonotonicTime::max();
+    int failedStarts = 0;
+    std::optional<ProgressFile> progress = {};
 
     bool ends() const { return stopEnd != MonotonicTime::max(); }
     bool waitsForStart() const { return !command && !ends() && grant.held(); }
   };
 
   MonotonicTime lastMoment(const Partition& partition) const;
-  void start(Partition& partition, const std::string& node);
+  void start(Partition& partition, std::vector<std::string> variables);
   void reap();
-  void ended(Partition& partition, int waitStatus);
+  void ended(Partition& partition, const std::string& how, bool failed);
 
   const CommandParent& parent_;
   const Plan plan_;

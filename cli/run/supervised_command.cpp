@@ -4,6 +4,7 @@
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -16,6 +17,7 @@
 
 #include "base/text.hpp"
 #include "cli/common/commands.hpp"
+#include "cli/run/process_title.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -90,8 +92,10 @@ void requireProgram(const std::string& name) {
       files.push_back((folder.empty() ? "." : folder) + "/" + name);
   int error = ENOENT;
   for (const std::string& file : files) {
-    if (::access(file.c_str(), X_OK) == 0) return;
-    if (errno == EACCES) error = EACCES;
+    struct stat status {};
+    const bool isDirectory = ::stat(file.c_str(), &status) == 0 && S_ISDIR(status.st_mode);
+    if (!isDirectory && ::access(file.c_str(), X_OK) == 0) return;
+    if (isDirectory || errno == EACCES) error = EACCES;
   }
   failToStart(name, error);
 }
@@ -109,8 +113,10 @@ SupervisedCommand::SupervisedCommand(const CommandParent& parent, std::vector<st
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, orderEnds) != 0) failToStart(command[0], errno);
   const OwnedDescriptor theirOrders(orderEnds[0]);
   orders_ = OwnedDescriptor(orderEnds[1]);
+  const ProcessTitle title;
   supervisor_ = ::fork();
   if (supervisor_ == 0) {
+    title.set("ck-supervisor");  // Killing `clusterkit` by name must not hit the supervisor.
     const pid_t started = start(arguments.data(), environment.data(), report.get(), supervision.apart);
     int signals = parent.signals(), orders = theirOrders.get();
     keepOnly(signals, orders);

@@ -2,7 +2,6 @@
 
 #include <poll.h>
 #include <signal.h>
-#include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -10,6 +9,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "cli/output/printable.hpp"
+#include "cli/run/kill_switch.hpp"
 #include "os/alarm.hpp"
 #include "os/process_tree.hpp"
 
@@ -27,10 +28,25 @@ using Clock = std::chrono::steady_clock;
 
 constexpr int kLookAgainMillis = 50;            // No signal reports that a process has left its session.
 constexpr std::chrono::seconds kLooksStuck(1);  // After this long, a user at the prompt suspects a hang.
+constexpr std::size_t kMaxKillSwitches = 64;
 
 class CommandProcesses {
  public:
-  CommandProcesses(pid_t first, bool apart) : first_(first), apart_(apart) {}
+  CommandProcesses(pid_t first, bool apart) : first_(first), apart_(apart) {
+    if (apart_) switches_.try_emplace(-first_, -first_);
+  }
+
+  // Makes the command's present processes die with the supervisor. A command that is apart has a process
+  // group of its own instead, which also covers future processes.
+  void arm() {
+    if (apart_) return;
+    std::set<pid_t> targets;
+    for (const pid_t process : withDescendants(children(sessions_)))
+      if (targets.size() < kMaxKillSwitches) targets.insert(process);
+    std::erase_if(switches_, [&targets](const auto& one) { return !targets.contains(one.first); });
+    for (const pid_t target : targets) switches_.try_emplace(target, target);
+  }
+  void disarm() { switches_.clear(); }
 
   bool mayEndSilently() const { return !firstRuns() && !apart_; }
 
@@ -86,6 +102,7 @@ class CommandProcesses {
 
   pid_t first_;  // It is 0 once that process has exited.
   const bool apart_;
+  std::map<pid_t, KillSwitch> switches_;
   int exitCode_ = 0;
   std::set<pid_t> sessions_{::getsid(0)};
   MonotonicTime firstEndedAt_{};
@@ -97,15 +114,17 @@ class CommandProcesses {
 void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
                const Supervision& supervision) noexcept try {
   CommandProcesses processes(command, supervision.apart);  // This records the caller's session.
-  // The supervisor moves out of reach of signals to the caller's group, and of `pkill clusterkit`. A new
+  // The supervisor moves out of reach of signals to the caller's group. A new
   // group alone would not do: the command's exit would then orphan the caller's group, and the kernel sends
   // SIGHUP to an orphaned group with a stopped process.
   ::setsid();
-  ::prctl(PR_SET_NAME, "ck-supervisor");
   ::signal(SIGPIPE, SIG_IGN);
   const Alarm alarm(CLOCK_BOOTTIME);  // all other descriptors were closed, so one is free
   for (bool killing = false;;) {
-    if (const auto exitCode = processes.reap()) ::_exit(*exitCode);
+    if (const auto exitCode = processes.reap()) {
+      processes.disarm();  // A daemon outlives `lock`.
+      ::_exit(*exitCode);
+    }
     alarm.setTo(killing ? MonotonicTime::max() : killAt);
     pollfd ready[] = {
         {signals, POLLIN, 0}, {killing ? -1 : orders, POLLIN, 0}, {alarm.descriptor(), POLLIN, 0}};
@@ -118,6 +137,7 @@ void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
       killing = ::read(orders, &order, sizeof order) != sizeof order;
       killAt = order.killAt;
       if (!killing && order.signal != 0) processes.signal(order.signal, order.sparedGroup);
+      if (!killing && order.signal == 0) processes.arm();
     }
     killing |= late;
     // The kill is repeated, because a process may have forked meanwhile.

@@ -1,11 +1,13 @@
 // `clusterkit work`: joins a group, and runs a command for each partition that it is granted.
 #include <signal.h>
 
+#include <algorithm>
 #include <cstdint>
-#include <exception>
+#include <filesystem>
 #include <limits>
 #include <utility>
 
+#include "base/command_variables.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/common/command_line.hpp"
@@ -19,6 +21,9 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kStopTimeout = 30s;  // This is half a group's default release_timeout.
+// Wrappers such as `timeout` deliver one interrupt twice: to their child, and to the process group.
+constexpr Duration kSameInterrupt = 100ms;
+constexpr Duration kHastyLeaveTimeout = 500ms;
 
 // The cluster checks the upper limits.
 std::uint32_t countOfFlag(const Arguments& arguments, const std::string& flag, std::uint32_t otherwise) {
@@ -45,7 +50,8 @@ WorkerOptions parseWorkerOptions(const Arguments& arguments) {
           .ttl = timeUpToADay(arguments, "--ttl", WorkerOptions().ttl, 1s),
           .weight = countOfFlag(arguments, "--weight", 1),
           .address = arguments.value("--advertise").value_or(""),
-          .zone = arguments.value("--zone").value_or("")};
+          .zone = arguments.value("--zone").value_or(""),
+          .maxPartitions = countOfFlag(arguments, "--max-partitions", 0)};
 }
 
 KnownNodes nodesToWorkWith(const Session& session, const Arguments& arguments) {
@@ -65,46 +71,58 @@ std::string warningAbout(const KnownNodes& nodes) {
          "), so the work ends while it is away; you can name them by --node";
 }
 
-// With these nodes and credential files, a `clusterkit` inside the command connects as this process does.
+// With these credential files, a `clusterkit` inside the command connects as this process does, from any
+// directory.
 std::vector<std::string> variablesFor(const http::HttpClient& client, const std::string& group,
-                                      const std::string& id, const std::vector<std::string>& nodes) {
-  std::string list;
-  for (const std::string& node : nodes) list += (list.empty() ? "" : ",") + node;
-  std::vector<std::string> all{"CLUSTERKIT_GROUP=" + group, "CLUSTERKIT_WORKER=" + id,
-                               kWorkerNodes + ("=" + list)};
+                                      const std::string& id) {
+  std::vector<std::string> all{"CLUSTERKIT_GROUP=" + group, "CLUSTERKIT_WORKER=" + id};
   if (const http::ClientAccess* access = client.access().get())
     for (const AccessOption& option : accessOptions())
       if (const std::string& file = access->*option.value; !file.empty())
-        all.push_back(option.variable + ("=" + file));
+        all.push_back(option.variable + ("=" + std::filesystem::absolute(file).string()));
   return all;
 }
 
-// If a command cannot be started, the worker leaves, and the error is thrown afterwards. `warning` is printed
-// only after the join, because a worker that is refused has a worse problem.
-void workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const CommandParent& parent,
-                   std::string warning) {
-  std::exception_ptr failure;
-  for (bool left = false; !left;) {
-    const KeptWorker::News news = worker.next(commands.nextStart(), parent.signals());
+// These variables describe the cluster as it is when a command starts.
+std::vector<std::string> clusterVariables(const std::string& lastNode, const KnownNodes& nodes) {
+  std::string list;
+  for (const std::string& node : nodes.addresses) list += (list.empty() ? "" : ",") + node;
+  return {variables::kAddress + ("=" + lastNode), kWorkerNodes + ("=" + list)};
+}
+
+// Returns false if a second interrupt has cut the leave short. The warning about `nodes` is printed only
+// after the join, because a worker that is refused has a worse problem.
+bool workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const CommandParent& parent,
+                   const KnownNodes& nodes) {
+  std::string warning = warningAbout(nodes);
+  MonotonicTime leavesSince = MonotonicTime::max(), exitAt = MonotonicTime::max();
+  for (bool left = false; !left && bootNow() < exitAt;) {
+    const KeptWorker::News news = worker.next(std::min(commands.nextDue(), exitAt), parent.signals());
     const std::string node = worker.lastNode();
     if (!node.empty() && !warning.empty()) sayIfHeard(std::exchange(warning, {}));
     for (const KeptWorker::Step& step : news.steps)
       step.starts ? commands.begin(step.grant) : commands.end(step.grant.partition);
-    for (const CommandParent::Signal& signal : parent.takeSignals())
-      signal.number == SIGTERM || signal.number == SIGINT ? worker.leave() : commands.signal(signal.number);
+    for (const CommandParent::Signal& signal : parent.takeSignals()) {
+      if (signal.number != SIGTERM && signal.number != SIGINT) {
+        commands.signal(signal.number);
+      } else if (leavesSince == MonotonicTime::max()) {
+        leavesSince = bootNow();
+        worker.leave();
+        if (signal.typed) sayIfHeard("stopping the commands; press Ctrl-C again to kill them");
+      } else if (signal.number == SIGINT && bootNow() >= leavesSince + kSameInterrupt) {
+        commands.signal(SIGKILL);
+        exitAt = std::min(exitAt, bootNow() + kHastyLeaveTimeout);
+      }
+    }
     for (const std::string& partition : commands.takeEnded()) worker.stopped(partition);
     commands.extend();
-    try {
-      commands.startDue(node);
-    } catch (const CommandFailed&) {
-      failure = std::current_exception();
-      worker.leave();
-    }
+    commands.checkProgress();
+    commands.startDue(clusterVariables(node, nodes));
     for (const ClientError& problem : news.problems)
       sayIfHeard(problem.what() + (" (" + problem.code() + ")"));
     left = news.left;
   }
-  if (failure) std::rethrow_exception(failure);
+  return exitAt == MonotonicTime::max();
 }
 
 }  // namespace
@@ -113,15 +131,17 @@ void work(const Session& session, const Arguments& arguments) {
   const std::string& group = arguments.word(0);
   const WorkerOptions options = parseWorkerOptions(arguments);
   const Duration stopTimeout = timeUpToADay(arguments, "--stop-timeout", kStopTimeout, 0s);
+  const Duration progressTimeout = arguments.has("--progress-timeout")
+                                       ? timeUpToADay(arguments, "--progress-timeout", {}, 1s)
+                                       : Duration();
   const std::vector<std::string> command = arguments.values("--");
   requireProgram(command[0]);  // This check comes before the join, which takes partitions from others.
   const KnownNodes nodes = nodesToWorkWith(session, arguments);
   const CommandParent parent;
   KeptWorker worker(nodes.addresses, group, options, session.client.access(), ClientOptions().timeout);
-  PartitionCommands commands(
-      parent,
-      {command, variablesFor(session.client, group, worker.id(), nodes.addresses), options.ttl, stopTimeout});
-  workUntilLeft(worker, commands, parent, warningAbout(nodes));
+  PartitionCommands commands(parent, {command, variablesFor(session.client, group, worker.id()), options.ttl,
+                                      stopTimeout, progressTimeout});
+  if (!workUntilLeft(worker, commands, parent, nodes)) throw CommandFailed(128 + SIGINT, "");
   try {
     worker.awaitStart({});
   } catch (const ClientError& refusal) {

@@ -8,7 +8,7 @@ CommandBody kvDelete, kvExport, kvGet, kvImport, kvList, kvPut, kvWatch, transac
 CommandBody deregisterService, endSession, failService, listLocks, listServices, passService, registerService,
     resumeLocks, sessions, warnService;
 // In cli/groups
-CommandBody addTasks, deleteGroup, drainWorker, evictWorker, listGroups, pinToWorker, removeTasks,
+CommandBody addTasks, deleteGroup, drainWorker, evictWorker, listGroups, pauseGroup, pinToWorker, removeTasks,
     resumeGroup, setGroup, showGroup, undrainWorker, unpinFromWorker;
 // In cli/run
 CommandBody lock, work;
@@ -32,11 +32,11 @@ std::vector<Flag> withConditions(Flag own, Flag second = {}) {
 std::vector<Command> valueRows() {
   return {
       {"kv get",
-       "KEY [--consul]",
+       "KEY [--default VALUE] [--consul]",
        "reads a key (linearizable)",
        "app/color",
        kvGet,
-       {kConsulKeys},
+       {{"--default", "prints this for a missing key, so that only an error exits with 1"}, kConsulKeys},
        Words::Keys,
        Asks::Node,
        "It prints the raw bytes; at a terminal it adds a final newline. Put a key that looks like a flag "
@@ -179,7 +179,8 @@ std::vector<Command> lockRows() {
 Command workRow() {
   return {"work",
           "GROUP [--partitions N] [--id ID] [--ttl 10s] {[--weight 1] [--advertise HOST:PORT] [--zone ZONE] "
-          "[--stop-timeout 30s] [--node HOST:PORT]...} -- COMMAND...",
+          "[--max-partitions N] [--progress-timeout TIME] [--stop-timeout 30s] [--node HOST:PORT]...} -- "
+          "COMMAND...",
           "joins a worker group, and runs a command for each assigned partition",
           "mail --partitions 8 -- ./send-mail.sh",
           work,
@@ -189,11 +190,14 @@ Command workRow() {
            {"--weight", "its share relative to other workers"},
            {"--advertise", "where routers reach this worker"},
            {"--zone", "the zone of this worker"},
+           {"--max-partitions", "the most partitions that this worker takes"},
+           {"--progress-timeout", "a command fails unless it touches $CLUSTERKIT_PROGRESS_FILE this often"},
            {"--stop-timeout", "time from SIGTERM to SIGKILL when a partition is released"},
            {"--node", "a fallback node; replaces the nodes that the cluster lists"}},
           Words::Names,
           Asks::Node,
-          "COMMAND gets CLUSTERKIT_PARTITION and CLUSTERKIT_EPOCH. Everything after -- belongs to it, "
+          "COMMAND gets CLUSTERKIT_PARTITION, CLUSTERKIT_PARTITION_COUNT and CLUSTERKIT_EPOCH. Everything "
+          "after -- belongs to it, "
           "including --help."};
 }
 
@@ -223,9 +227,16 @@ std::vector<Command> workerControlRows() {
       {"group pin", "GROUP PARTITION WORKER", "pins a partition or a task to one worker",
        "mail partition-3 pod-1", pinToWorker},
       {"group unpin", "GROUP PARTITION", "removes a pin", "mail partition-3", unpinFromWorker},
+      {"group pause",
+       "GROUP",
+       "stops all work of a group; its workers stay",
+       "mail",
+       pauseGroup,
+       {},
+       Words::NoFlags},
       {"group resume",
        "GROUP",
-       "assigns partitions again after a restore; run it once no earlier worker is running",
+       "ends a pause, or the wait after a restore once no earlier worker is running",
        "mail",
        resumeGroup,
        {},
@@ -252,14 +263,17 @@ std::vector<Command> workerRows() {
        {{"--all", "shows long tables in full"}},
        Words::NoFlags},
       {"group set",
-       "GROUP {[--partitions N] [--tasks TASK,...] [--file FILE]} [NAME=VALUE...]",
+       "GROUP {[--partitions N] [--tasks TASK,...] [--file FILE] [--force]} [NAME=VALUE...]",
        "creates or changes a group",
        "mail --partitions 8 grace=30s",
        setGroup,
-       {{"--partitions", "the number of partitions"}, {"--tasks", "the complete list of tasks"}, file},
+       {{"--partitions", "the number of partitions"},
+        {"--tasks", "the complete list of tasks"},
+        file,
+        {"--force", "allows any --partitions while workers run; two may then serve one key"}},
        Words::NoFlags,
        Asks::Node,
-       "The settings are grace, delay, max_ttl, release_timeout and tolerance."},
+       "The settings are grace, delay, max_ttl, release_timeout, tolerance and allow_empty."},
       {"group add",
        "GROUP [TASK...] [--file FILE]",
        "adds tasks; without any, one from each line of standard input",

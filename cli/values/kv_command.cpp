@@ -103,13 +103,15 @@ void kvGet(const Session& session, const Arguments& arguments) {
   const std::string& key = arguments.word(0);
   const http::ClientAnswer response = session.client.get(valueTarget(arguments));
   const auto refusal = response.status == 404 ? http::parseErrorResponse(response) : std::nullopt;
-  if (refusal && refusal->message != "there is no such path") {
+  const bool missing = refusal && refusal->message != "there is no such path";
+  const auto fallback = missing ? arguments.value("--default") : std::nullopt;
+  if (missing && !fallback) {
     const bool meansSeveral = key == "-recurse" || key == "-keys" || key == "--prefix" || key.ends_with('/');
     const char* hint =
         meansSeveral && session.forPeople() ? "; to list several: clusterkit kv list [PREFIX] --values" : "";
     throw RequestRefused("there is no key '" + key + "' (" + refusal->code + ")" + hint);
   }
-  const std::string value = checked(response);
+  const std::string value = fallback ? *fallback : checked(response);
   session.out.exact() << value;
   if (session.forPeople() && !value.ends_with('\n')) session.out.line();
 }

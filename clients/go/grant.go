@@ -25,6 +25,11 @@ type Grant struct {
 	ordered chan struct{}  // is closed when the rules have stopped the work
 	load    atomic.Pointer[float64]
 
+	clock      lease.Clock
+	progressAt lease.Time
+	// The renewals take these reasons, of Fail and of an error of Gained.
+	failure, failedStart atomic.Pointer[string]
+
 	leaseEnd lease.Time
 	isLate   bool // its callbacks have outlasted the lease; only for the goroutine of the renewals
 }
@@ -49,20 +54,39 @@ func (g *Grant) SetLoad(load float64) error {
 	return nil
 }
 
+// Fail gives the partition back as failed. Lost follows, and then another worker gets the partition.
+// Operators see the reason. Fail does nothing unless the grant is held.
+func (g *Grant) Fail(reason string) {
+	if g.Held() {
+		g.failure.CompareAndSwap(nil, shortReason(reason))
+		g.work.Cancel()
+	}
+}
+
+// Progress restarts WorkerOptions.ProgressTimeout. It sends no request.
+func (g *Grant) Progress() { g.progressAt.Store(g.clock()) }
+
+// shortReason drops what the cluster would not keep.
+func shortReason(reason string) *string {
+	reason = fmt.Sprintf("%.200s", reason)
+	return &reason
+}
+
 func (g *Grant) String() string {
 	return fmt.Sprintf("%s/%s with epoch %d", g.Group, g.Partition, g.Epoch)
 }
 
 // serve calls Gained and then Lost, on the grant's own goroutine.
 func (w *Worker) serve(grant *Grant) {
-	failed := w.call("Gained", w.options.Gained, grant.work, grant)
-	if failed {
+	err := w.call("Gained", w.options.Gained, grant.work, grant)
+	if err != nil {
+		grant.failedStart.Store(shortReason(err.Error()))
 		grant.work.Cancel()
 	}
 	<-grant.work.Done()
 	w.call("Lost", w.options.Lost, grant.lease, grant)
 	grant.lease.Cancel()
-	if failed {
+	if err != nil {
 		pause, cancel := context.WithTimeout(context.Background(), pauseAfterFail)
 		defer cancel()
 		select {
@@ -72,15 +96,15 @@ func (w *Worker) serve(grant *Grant) {
 	}
 }
 
-// call reports whether the callback has failed. To return the error of its ended context is no failure.
-func (w *Worker) call(name string, callback Callback, ctx context.Context, grant *Grant) bool {
+// call returns the failure of the callback. To return the error of its ended context is no failure.
+func (w *Worker) call(name string, callback Callback, ctx context.Context, grant *Grant) error {
 	if callback == nil {
-		return false
+		return nil
 	}
 	err := guarded(func() error { return callback(ctx, grant) })
 	if err == nil || ctx.Err() != nil && errors.Is(err, ctx.Err()) {
-		return false
+		return nil
 	}
 	w.report(fmt.Errorf("%s(%s): %w", name, grant.Partition, err))
-	return true
+	return err
 }

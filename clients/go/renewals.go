@@ -90,6 +90,9 @@ func (r *renewals) advance() bool {
 		}
 		r.report(lost)
 	}
+	for _, grant := range r.grants {
+		r.takeFailure(grant, now)
+	}
 	stop, start := r.rules.Advance(now)
 	for _, one := range stop {
 		r.grants[one.Partition].work.Cancel()
@@ -100,6 +103,18 @@ func (r *renewals) advance() bool {
 		r.start(one)
 	}
 	return !r.rules.IsDone()
+}
+
+func (r *renewals) takeFailure(grant *Grant, now time.Duration) {
+	if timeout := r.options.ProgressTimeout; timeout > 0 && now-grant.progressAt.Load() >= timeout {
+		grant.Fail("no progress for " + timeout.String())
+	}
+	if reason := grant.failure.Swap(nil); reason != nil {
+		r.rules.Fail(grant.Partition, grant.Epoch, *reason, now)
+	}
+	if reason := grant.failedStart.Swap(nil); reason != nil {
+		r.rules.StartFailed(grant.Partition, grant.Epoch, *reason, now)
+	}
 }
 
 // passOnLease gives the present lease to the grants that the cluster still counts. The others keep the end they have.
@@ -122,7 +137,8 @@ func (r *renewals) passOnLease(now time.Duration) {
 
 func (r *renewals) start(granted lease.Grant) {
 	grant := &Grant{Group: r.group, Partition: granted.Partition, Epoch: granted.Epoch, ordered: make(chan struct{})}
-	grant.PartitionCount = r.rules.PartitionCount()
+	grant.PartitionCount, grant.clock = r.rules.PartitionCount(), r.clock
+	grant.Progress()
 	grant.leaseEnd.Store(r.rules.LeaseEnd())
 	grant.work = lease.NewContext(r.clock, func() time.Duration { return grant.leaseEnd.Load() - r.options.StopTime })
 	grant.lease = lease.NewContext(r.clock, grant.leaseEnd.Load)
@@ -141,6 +157,7 @@ func (r *renewals) takeEnded(partition string) {
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
 	for {
+		r.takeFailure(r.grants[partition], r.clock())
 		delete(r.grants, partition)
 		r.rules.Stopped(partition)
 		select {
@@ -182,6 +199,7 @@ func (r *renewals) send(on *lane, now time.Duration) {
 		LeaseMs int64 `json:"lease_ms"`
 		Grants  []lease.Grant
 		Count   int `json:"partition_count"`
+		Level   int `json:"feature_level"`
 	}
 	out := request{method: http.MethodPost, target: r.path() + "?wait=" + durationText(wait), into: &told}
 	out.json = r.body(done.report)
@@ -193,7 +211,7 @@ func (r *renewals) send(on *lane, now time.Duration) {
 		}
 		done.response = lease.Response{
 			Version: told.Version, Lease: time.Duration(told.LeaseMs) * time.Millisecond, Grants: told.Grants,
-			PartitionCount: told.Count,
+			PartitionCount: told.Count, FeatureLevel: told.Level,
 		}
 		r.exchanges <- done
 	})
@@ -212,10 +230,16 @@ func (r *renewals) body(report lease.Report) any {
 		Leaving    bool               `json:"leaving,omitempty"`
 		Load       map[string]float64 `json:"load,omitempty"`
 		Partitions int                `json:"partitions,omitempty"`
+		Create     *bool              `json:"create,omitempty"`
+		Max        int                `json:"max_partitions,omitempty"`
+		Failed     []lease.Failure    `json:"failed,omitempty"`
 	}{
 		Run: r.runName, Version: report.Version, Released: report.Released, Leaving: report.Leaving,
 		TTL: wireDuration(r.options.TTL), Weight: r.options.Weight, Address: r.options.Address, Zone: r.options.Zone,
-		Load: map[string]float64{}, Partitions: report.ConfirmedCount,
+		Load: map[string]float64{}, Partitions: report.ConfirmedCount, Max: r.options.MaxPartitions, Failed: report.Failed,
+	}
+	if report.ConfirmedCount != 0 {
+		body.Create = new(bool)
 	}
 	for partition, grant := range r.grants {
 		if load := grant.load.Load(); load != nil {

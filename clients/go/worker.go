@@ -23,7 +23,7 @@ type Callback func(ctx context.Context, grant *Grant) error
 // WorkerOptions may be left empty.
 type WorkerOptions struct {
 	// Gained does the work of a partition until ctx ends, or starts the work and returns nil. If it fails, Lost
-	// follows, and a second later Gained is called again.
+	// follows, and a second later Gained is called again. The fourth failure in a row fails the grant.
 	Gained Callback
 	// Lost follows when the context of Gained has ended and Gained has returned. The partition is released when
 	// Lost returns. Its ctx ends with the lease, so it may write a last checkpoint.
@@ -46,6 +46,10 @@ type WorkerOptions struct {
 	Weight int
 	// Address, as host:port, and Zone are for routers.
 	Address, Zone string
+	// MaxPartitions limits the partitions that the worker gets; 0 means no limit. A limit needs feature level 3.
+	MaxPartitions int
+	// ProgressTimeout fails a grant when its Progress has not been called for this long; 0 means never.
+	ProgressTimeout time.Duration
 }
 
 func (o WorkerOptions) withDefaults() (WorkerOptions, error) {
@@ -56,6 +60,9 @@ func (o WorkerOptions) withDefaults() (WorkerOptions, error) {
 	}
 	if o.StopTime < 0 || o.StopTime > o.TTL/3 {
 		return o, newError(ErrInvalid, NotApplied, "StopTime %v: expected up to a third of TTL, %v", o.StopTime, o.TTL/3)
+	}
+	if o.ProgressTimeout < 0 {
+		return o, newError(ErrInvalid, NotApplied, "ProgressTimeout %v: expected 0 or more", o.ProgressTimeout)
 	}
 	if o.ID == "" {
 		host, _ := os.Hostname() // the random part is enough

@@ -55,7 +55,7 @@ func newStory(t *testing.T, options WorkerOptions) *story {
 }
 
 func grantTo(one call, version int, grants string) {
-	one.respond(200, fmt.Sprintf(`{"version":%d,"lease_ms":3600000,"grants":[%s]}`, version, grants))
+	one.respond(200, fmt.Sprintf(`{"version":%d,"lease_ms":3600000,"feature_level":3,"grants":[%s]}`, version, grants))
 }
 
 func (s *story) next() call { s.t.Helper(); return expect.Receive(s.t, s.calls) }
@@ -83,6 +83,15 @@ func TestAWorkerReleasesWhenLostHasReturnedBesideTheRequestThatWaits(t *testing.
 	urgent := s.next()
 	expectText(t, urgent.RequestURI+urgent.body, "wait=0ms", `"released":[`+grantA+"]")
 	expect.Equal(t, len(s.errors), 0)
+}
+
+func TestAWorkerReportsAGrantWithoutProgressAsFailed(t *testing.T) {
+	s := newStory(t, WorkerOptions{MaxPartitions: 2, ProgressTimeout: time.Minute})
+	grant, _ := s.join()
+	s.pass(time.Minute)
+	expect.Receive(t, s.lost)
+	expect.Equal(t, grant.Held(), false)
+	expectText(t, s.next().body, `"max_partitions":2`, `"failed":[{"partition":"a","epoch":5,"reason":"no progress`)
 }
 
 func TestAWorkerKnowsAtOnceAfterASuspendThatItHoldsNothing(t *testing.T) {

@@ -66,12 +66,24 @@ groups:
       - alert: ClusterKitGroupWithoutWorker
         expr: >-
           clusterkit_group_partitions_without_worker - clusterkit_group_partitions_reserved > 0
+          unless clusterkit_group_idle == 1
           and ignoring (group) clusterkit_is_leader == 1
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: '{{ $value }} partitions of the group {{ $labels.group }} have no worker, as reported by the leader {{ $labels.instance }}'
           runbook: docs/operate/monitoring.md#clusterkitgroupwithoutworker
+
+      - alert: ClusterKitGroupFailing
+        expr: >-
+          clusterkit_group_partitions_failing > 0
+          unless clusterkit_group_idle == 1
+          and ignoring (group) clusterkit_is_leader == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $value }} partitions of the group {{ $labels.group }} keep failing, as reported by the leader {{ $labels.instance }}'
+          runbook: docs/operate/monitoring.md#clusterkitgroupfailing
 
       - alert: ClusterKitDiskFull
         expr: clusterkit_store_full == 1

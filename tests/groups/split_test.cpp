@@ -67,6 +67,38 @@ TEST_F(GroupSplit, RefusesAnExpiredRunThatMissedTheSplit) {
   must(naming("bob", 4));
 }
 
+TEST_F(GroupSplit, GrantsNothingToAForgottenRunUntilItNamesTheCount) {
+  must(expiry("bob"));
+  for (std::size_t number = 0; number < kMaxExpiredRuns; ++number) {
+    must(report("loop", std::to_string(number)));
+    must(expiry("loop"));
+  }
+  must(SetGroup{"mail", 4});
+  must(naming("ann", 4));
+  must(report("bob"));
+  give("partition-1", "bob");
+  EXPECT_EQ(stateOf("partition-1"), "free");
+  EXPECT_EQ(run(naming("bob", 2)).code, OutcomeCode::PartitionsDiffer);
+  must(naming("bob", 4));
+  give("partition-1", "bob");
+  EXPECT_EQ(stateOf("partition-1"), "held by bob");
+}
+
+TEST_F(GroupSplit, DoesNotRecreateAGroupFromAConfirmation) {
+  found(kNewestLevel);
+  ReportWorker confirmation = naming("ann", 2);
+  confirmation.needsGroup = true;
+  EXPECT_EQ(run(confirmation).code, OutcomeCode::NotFound);
+}
+
+TEST_F(GroupSplit, FailsAParentWithItsChild) {
+  ReportWorker failure = report("ann");
+  failure.failed = {{"partition-2", must(SetGroup{"mail", 4}), "bad input"}};
+  must(forTheLog(state(), failure));
+  EXPECT_EQ(stateOf("partition-0"), "releasing by ann");
+  EXPECT_EQ(group().failing, 2U);
+}
+
 TEST_F(GroupSplit, LetsWorkersWithTheFormerCountReturnAfterARestore) {
   must(SetGroup{"mail", 4});
   must(naming("bob", 4));

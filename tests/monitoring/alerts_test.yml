@@ -78,7 +78,18 @@ tests:
       - {series: 'clusterkit_is_leader{instance="follower"}', values: '0x10'}
       - {series: 'clusterkit_group_partitions_without_worker{instance="follower", group="mail"}', values: '4x10'}
       - {series: 'clusterkit_group_partitions_reserved{instance="follower", group="mail"}', values: '1x10'}
+      - {series: 'clusterkit_group_partitions_without_worker{instance="bad", group="paused"}', values: '2x10'}
+      - {series: 'clusterkit_group_partitions_reserved{instance="bad", group="paused"}', values: '0x10'}
+      - {series: 'clusterkit_group_idle{instance="bad", group="paused"}', values: '1x10'}
+      - {series: 'clusterkit_group_partitions_failing{instance="bad", group="mail"}', values: '2x10'}
     alert_rule_test:
+      - alertname: ClusterKitGroupFailing
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: bad, group: mail}
+            exp_annotations:
+              summary: 2 partitions of the group mail keep failing, as reported by the leader bad
+              runbook: docs/operate/monitoring.md#clusterkitgroupfailing
       - alertname: ClusterKitGroupWithoutWorker
         eval_time: 5m
         exp_alerts:

@@ -26,6 +26,19 @@ function control(group, worker, action) {
   }), { style: 'small', about: worker });
 }
 
+/** @param {Group} group */
+function groupBadge(group) {
+  if (group.state === 'paused') return badge(group.state);
+  if (group.allow_empty && !group.worker_count) return badge('scaled to zero');
+  if (group.failing) return badge(`${number(group.failing)} failing`, 'bad');
+  return group.without_worker ? badge(`${number(group.without_worker)} without worker`, 'warn') : badge(group.state);
+}
+
+/** @param {Grant} grant */
+const grantState = ({ state, failing, failure }) => [
+  badge(state), failing && badge('failing', 'bad'), failure && faint(` ${count(failure.count, 'failure')}, last on ${failure.worker}: ${failure.reason}`),
+];
+
 function list() {
   const held = (/** @type {Group} */ group) => group.partition_count - group.without_worker;
   return [
@@ -37,7 +50,7 @@ function list() {
         { title: 'Group', cell: (group) => link(['groups', group.name]), sort: (group) => group.name },
         {
           title: 'State', sort: (group) => -group.without_worker,
-          cell: (group) => (group.without_worker ? badge(`${number(group.without_worker)} without worker`, 'warn') : badge(group.state)),
+          cell: groupBadge,
         },
         { title: 'Spread by', cell: (group) => faint(group.by_load ? 'load' : 'count'), style: 'wide' },
         { title: 'Workers', cell: (group) => number(group.worker_count), sort: (group) => group.worker_count, style: 'number' },
@@ -67,10 +80,13 @@ function workerTable({ name, workers }, loads) {
     none: empty('No worker runs', 'Start one: ', code(`clusterkit work ${name} -- COMMAND`)),
     columns: [
       { title: 'Worker', cell: (worker) => link(['groups', name], worker.id, { q: exactly(worker.id) }), sort: (worker) => worker.id },
-      { title: 'State', cell: (worker) => [badge(stateOf(worker)), worker.unconfirmed && badge('unconfirmed', 'warn')], sort: (worker) => urgency(stateOf(worker)) },
+      {
+        title: 'State', sort: (worker) => urgency(stateOf(worker)),
+        cell: (worker) => [badge(stateOf(worker)), worker.unconfirmed && badge('unconfirmed', 'warn'), worker.held_back && badge(`held back: ${worker.held_back}`, 'warn')],
+      },
       { title: 'Address', cell: (worker) => [worker.address && code(worker.address), ' ', faint(worker.zone)], style: 'wide' },
       { title: 'Weight', cell: (worker) => worker.weight, style: 'number wide' },
-      { title: 'Holds', cell: (worker) => number(worker.grants), sort: (worker) => worker.grants, style: 'number' },
+      { title: 'Holds', cell: (worker) => number(worker.grants) + (worker.max_partitions ? ` of ${number(worker.max_partitions)}` : ''), sort: (worker) => worker.grants, style: 'number' },
       { title: 'Load', cell: (worker) => loadCell(load(worker), most), sort: (worker) => load(worker) ?? -1, style: 'grow' },
       {
         title: 'Actions', style: 'buttons',
@@ -86,10 +102,10 @@ function grantTable({ name, partitions }, loads) {
   const load = (/** @type {Grant} */ grant) => numberFor(loads?.partitions, grant.partition);
   return table({
     label: 'Partitions of the group', rows: partitions, key: (grant) => grant.partition, order: 'State', none: empty('The group has no tasks'),
-    text: (grant) => `${grant.partition} ${grant.state} ${grant.worker}`,
+    text: (grant) => `${grant.partition} ${grant.state} ${grant.worker}${grant.failing ? ' failing' : ''}`,
     columns: [
       { title: 'Partition', cell: (grant) => link(['groups', name, grant.partition]), sort: (grant) => grant.partition },
-      { title: 'State', cell: (grant) => badge(grant.state), sort: (grant) => urgency(grant.state) },
+      { title: 'State', cell: grantState, sort: (grant) => urgency(grant.failing ? 'failed' : grant.state) },
       {
         title: 'Worker', sort: (grant) => grant.worker,
         cell: (grant) => [grant.worker || faint('none'), grant.next_worker && ` → ${grant.next_worker}`, grant.pinned_to && faint(` pinned to ${grant.pinned_to}`)],

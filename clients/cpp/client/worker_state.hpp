@@ -20,6 +20,13 @@ class WorkerState {
     std::uint64_t epoch = 0;
     bool release = false;
   };
+  struct Failure {
+    std::string partition;
+    std::uint64_t epoch = 0;
+    std::string reason;
+    MonotonicTime at;
+    bool told = false;  // A request has reported it.
+  };
   struct Request {
     std::uint64_t number = 0;
     MonotonicTime sent;
@@ -32,6 +39,7 @@ class WorkerState {
     std::uint32_t partitionCount = 0;
     // The request names that count, and so promises that no work uses another one.
     bool confirms = false;
+    std::vector<Failure> failed = {};
   };
   struct Response {
     std::uint64_t version = 0;
@@ -39,6 +47,8 @@ class WorkerState {
     std::vector<Grant> grants;
     // This is 0 in a group of tasks, and at an older node.
     std::uint32_t partitionCount = 0;
+    // Older nodes refuse failures and confirmations, so these are sent only from level 3 on.
+    std::uint64_t featureLevel = 0;
   };
   struct Step {
     enum class Kind : std::uint8_t { Start, Stop };
@@ -47,13 +57,15 @@ class WorkerState {
     std::uint64_t epoch = 0;
   };
 
-  // Work is told to stop `stopTime` before the lease expires. `followsCount` means that the work takes the partition count from its grants.
+  // Work is told to stop `stopTime` before the lease expires. `followsCount` means that the work takes the
+  // partition count from its grants.
   explicit WorkerState(Duration stopTime, bool followsCount = false)
       : stopTime_(stopTime), followsCount_(followsCount) {}
 
   // Builds the next request. Requests may overlap, because a release must not wait behind a long poll.
   Request request(MonotonicTime now);
-  // Returns true if a request would report a release, a leave or a count that the last one did not.
+  // Returns true if a request would report a release, a failure, a leave or a count that the last one did
+  // not.
   bool hasNews() const;
   // Applies a response. Returns false if it is ignored, because it is too late or older than one already
   // applied.
@@ -67,6 +79,9 @@ class WorkerState {
   // ended.
   std::vector<Step> advance(MonotonicTime now);
   void stopped(const std::string& partition) { work_.erase(partition); }
+  // Makes advance() stop the work on a grant, and reports the failure until the cluster orders the release.
+  // Below feature level 3, the work starts again after a second.
+  void fail(const std::string& partition, std::uint64_t epoch, const std::string& reason, MonotonicTime now);
   // Makes advance() stop all work, and start no more.
   void leave() { leaving_ = true; }
 
@@ -85,20 +100,26 @@ class WorkerState {
     std::uint64_t epoch = 0;
     std::uint32_t count = 0;
     bool stopping = false;
+    MonotonicTime stoppingSince = {};
+    // The cluster has already taken the partition from this work.
+    bool forfeited = false;
   };
 
   bool isReleased(const Grant& grant) const;
   bool usesOtherCount() const;
   std::uint32_t countToConfirm() const;
+  bool reports(const Failure& failure) const;
+  void reviewFailures(MonotonicTime now);
   void lapse();
 
   const Duration stopTime_;
   const bool followsCount_;
   std::uint32_t count_ = 0, toldCount_ = 0;
-  bool doubtsCount_ = false;
+  bool doubtsCount_ = false, upgraded_ = false;
   // These are the grants of the last applied response.
   std::map<std::string, Grant> grants_;
   std::map<std::string, Work> work_;
+  std::map<std::string, Failure> failures_;
   std::uint64_t version_ = 0;
   // Responses to the requests up to number lastIgnored_ are ignored.
   std::uint64_t lastRequest_ = 0, lastIgnored_ = 0;

@@ -54,6 +54,15 @@ TEST_F(GroupCheck, NamesPartitionsWithoutAWorkerAndWhy) {
   EXPECT_THAT(findings(), ElementsAre(HasSubstr("clusterkit group undrain mail ann")));
 }
 
+TEST_F(GroupCheck, PassesWhenAGroupIsIdleOnPurpose) {
+  run("group pause mail", {});
+  EXPECT_TRUE(findings().empty());
+  run("group resume mail", {});
+  EXPECT_EQ(findings().size(), 1U);
+  run("group set mail allow_empty=true", {});
+  EXPECT_TRUE(findings().empty());
+}
+
 TEST_F(GroupCheck, PassesWhilePartitionsAreHandedOver) {
   join("ann");
   join("bob");

@@ -63,6 +63,22 @@ class Story(unittest.TestCase):
 
 
 class Groups(Story):
+    def test_failed_partitions_move_with_their_reasons(self):
+        def failing(grant):
+            if grant.partition == "partition-0":
+                grant.fail("bad input")
+            elif grant.partition == "partition-1":
+                raise OSError("disk full")
+
+        def reasons():
+            partitions = read(self.root, f"/v1/groups/{self.name}")["partitions"]
+            return [one.get("failure", {}).get("reason") for one in partitions]
+
+        self.worker("bad", partitions=3, gained=failing, lost=None, progress_timeout=2)
+        self.eventually(lambda: reasons() == ["bad input", "OSError: disk full", "no progress for 2s"])
+        self.worker("good", max_partitions=3)
+        self.await_shares(good=3)
+
     def test_workers_share_by_weight_and_hand_over_at_a_leave(self):
         self.worker("ann", partitions=12, address="10.0.0.7:9000", zone="a")
         self.await_shares(ann=12)

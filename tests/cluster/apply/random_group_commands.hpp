@@ -38,6 +38,8 @@ class RandomGroupCommands {
     if (group == "mail" && below(2) == 0) report.partitions = 3;
     report.leaving = below(12) == 0;
     report.released = {{name, epoch}};
+    if (state.level >= kWorkerHealthLevel && state.appliedIndex.value % 3 == 0)
+      report.failed = {{name, epoch, "no database"}};
     return report;
   }
 
@@ -54,6 +56,7 @@ class RandomGroupCommands {
     else
       command.tasks = TaskList{{partition(), partition()}};
     command.force = level >= kSplitLevel && command.grace == Duration();
+    if (level >= kWorkerHealthLevel) command.paused = command.partitions == 2U;
     return command;
   }
 

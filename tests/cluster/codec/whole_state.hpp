@@ -32,9 +32,13 @@ inline bool isIndexed(const ClusterState& state) {
 inline std::string faultOfGroup(const ClusterState& state, const Group& group) {
   Group counted{group.name};
   std::string fault;
-  state.forEachWorker(group.name, [&counted](const WorkerRecord&) { ++counted.workers; });
+  state.forEachWorker(group.name, [&counted](const WorkerRecord& one) {
+    ++counted.workers;
+    counted.heldBack += one.heldBack.empty() ? 0U : 1U;
+  });
   state.forEachPartition(group.name, [&](const GroupPartition& one) {
     const WorkerRecord* worker = state.findWorker(group.name, one.worker);
+    counted.failing += one.isFailing() && !one.removed ? 1U : 0U;
     if ((worker == nullptr) != (one.state == GrantState::Free)) fault = "a partition has the wrong worker";
     if (worker != nullptr && one.isGranted() && worker->status == WorkerStatus::Absent)
       fault = "a grant has no run";
@@ -50,7 +54,8 @@ inline std::string faultOfGroup(const ClusterState& state, const Group& group) {
     counted.reserved += one.state == GrantState::Reserved ? 1 : 0;
   });
   const auto counts = [](const Group& of) {
-    return std::array{of.workers, of.partitions, of.granted, of.releasing, of.reserved};
+    return std::array{of.workers,  of.partitions, of.granted, of.releasing,
+                      of.reserved, of.failing,    of.heldBack};
   };
   return counts(counted) == counts(group) ? fault : "the counts of a group are wrong";
 }

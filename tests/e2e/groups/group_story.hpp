@@ -9,6 +9,7 @@
 #include <atomic>
 #include <clusterkit/worker.hpp>
 #include <map>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -41,7 +42,15 @@ class GroupStory : public testing::Test {
     return Process({words, fileOf(name), {{"DIR", cluster_.folder()}, {"CLI", cliPath()}}});
   }
   std::filesystem::path fileOf(const std::string& name) const { return cluster_.folder() / name; }
-  std::string outputOf(const std::string& name) const { return readFile(fileOf(name)); }
+  // Leaves out the log of gains and losses.
+  std::string outputOf(const std::string& name) const {
+    std::istringstream all(readFile(fileOf(name)));
+    std::string output;
+    for (std::string line; std::getline(all, line);)
+      if (!line.starts_with("clusterkit: gained ") && !line.starts_with("clusterkit: lost "))
+        output += all.eof() ? line : line + '\n';
+    return output;
+  }
   bool says(const std::string& name, const std::string& text) const {
     return eventually([&] { return outputOf(name).find(text) != std::string::npos; });
   }

@@ -129,6 +129,47 @@ TEST_F(WorkCommand, ItsCommandsWriteThroughOtherNodesWhenTheFirstOneIsDown) {
   })) << outputOf("out");
 }
 
+TEST_F(WorkCommand, GivesBackPartitionsThatFailOrMakeNoProgress) {
+  const TestNode& node = startOne();
+  const auto shows = [&](Words words, const std::string& text) {
+    words.insert(words.begin(), {cliPath(), "--address", node.address()});
+    return eventually([&] { return runToEnd(words).output.find(text) != std::string::npos; });
+  };
+  Process bad = work(node, "bad", {"--partitions", "2", "--id", "bad", "--progress-timeout", "2s"},
+                     "[ $CLUSTERKIT_PARTITION = partition-0 ] && exit 3; exec sleep 1000");
+  EXPECT_TRUE(shows({"check"}, "partition-0 failed on bad: the command has ended with exit code 3"));
+  EXPECT_TRUE(shows({"group", "show", "mail"}, "no progress for 2s"));
+  Process good = work(node, "good", {"--id", "good", "--max-partitions", "2"});
+  EXPECT_TRUE(spreads(node, {{"good", 2}}));
+  EXPECT_THAT(readFile(fileOf("bad")), HasSubstr("lost 'partition-0', given back as failed"));
+}
+
+TEST_F(WorkCommand, LeavesNoProcessWhenItIsKilledTogetherWithItsSupervisor) {
+  const TestNode& node = startOne();
+  Process worker = work(node, "out", {"--partitions", "1"},
+                        "exec 9>$DIR/lock; flock 9; trap '' USR1; sleep 1000 & "
+                        "trap 'echo $PPID >$DIR/supervisor' USR1; echo begun; wait; wait");
+  ASSERT_TRUE(says("out", "begun"));
+  worker.signal(SIGUSR1);  // A supervisor that forwards signals has finished its setup.
+  ASSERT_TRUE(writes("supervisor", 1));
+  worker.freeze();
+  ::kill(std::stoi(outputOf("supervisor")), SIGKILL);
+  worker.kill9();
+  EXPECT_EQ(runToEnd({"/bin/sh", "-c", "flock -w 20 $0 true", fileOf("lock")}).exitCode, 0);
+}
+
+TEST_F(WorkCommand, KillsItsCommandsOnASecondInterrupt) {
+  const TestNode& node = startOne();
+  Process worker = work(node, "out", {"--partitions", "1", "--stop-timeout", "1h"},
+                        "trap '' TERM; echo $$; exec sleep 1000");
+  ASSERT_TRUE(writes("out", 1));
+  EXPECT_TRUE(eventually([&] {
+    worker.signal(SIGINT);
+    return !processRuns("out");
+  }));
+  EXPECT_EQ(worker.waitExit(30s), 130);
+}
+
 TEST_F(WorkCommand, RunsHundredsOfCommands) {
   const TestNode& node = startOne();
   Process worker = work(node, "out", {"--partitions", "200", "--ttl", "1m"}, "echo; exec sleep 1000");
@@ -149,7 +190,7 @@ TEST_F(WorkCommand, SaysWhyItDoesNotWork) {
   EXPECT_THAT(refusal({"--partitions", "2", "--", "no-such-program"}, 127), HasSubstr("cannot be started"));
   EXPECT_THAT(refusal({"--", "true"}, 1), HasSubstr("(not_found)"));
   EXPECT_THAT(refusal({"--partitions", "2", "--", cluster_.folder()}, 126), HasSubstr("Permission denied"));
-  EXPECT_THAT(node.get("/v1/groups/mail").body, HasSubstr(R"("worker_count":0)"));
+  runToEnd({cliPath(), "--address", node.address(), "group", "set", "mail", "--partitions", "2", "--force"});
   EXPECT_THAT(refusal({"--partitions", "3", "--", "true"}, 1), HasSubstr("(partitions_differ)"));
   EXPECT_THAT(refusal({"--ttl", "2m", "--", "true"}, 1), HasSubstr("max_ttl"));
   EXPECT_THAT(refusal({"--weight", "0", "--", "true"}, 2), HasSubstr("--weight '0': expected"));

@@ -79,6 +79,22 @@ TEST_F(Workers, WriteFencedUntilLostHasReturnedAndLocksUntilTheirRelease) {
   EXPECT_EQ(codeOf([&] { client.setDataFenced("checkpoint", "late", lock.fence()); }), "fenced");
 }
 
+TEST_F(Workers, GiveBackPartitionsWithTheirReasons) {
+  const TestNode& node = startOne();
+  WorkerOptions options{.partitions = 3, .onError = [](const ClientError&) {}, .progressTimeout = 2s};
+  options.gained = [](const Grant& grant) {
+    grant.progress();
+    if (grant.partition == "partition-0") grant.fail("bad input");
+    if (grant.partition == "partition-1") throw std::runtime_error("disk full");
+  };
+  const Worker worker({node.address()}, "mail", options);
+  for (const char* reason : {"bad input", "disk full", "no progress for 2s"})
+    EXPECT_TRUE(eventually([&] {
+      return node.get("/v1/groups/mail").body.find(reason) != std::string::npos;
+    })) << reason;
+  EXPECT_THAT(node.get("/v1/explain?group=mail&partition=partition-0").body, HasSubstr("bad input"));
+}
+
 TEST_F(Workers, FollowAResizedGroupAsItsRouterDoes) {
   const TestNode& node = startOne();
   const GroupRouter router({node.address()}, "mail");

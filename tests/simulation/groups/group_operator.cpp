@@ -44,6 +44,9 @@ void GroupOperator::order(GroupOrder kind, const ClusterState& state) {
       propose(SetGroup{.group = kGroup, .removedTasks = {name}});
       return proposeSoon(SetGroup{.group = kGroup, .addedTasks = {name}});
     case GroupOrder::Multiply: return propose(SetGroup{kGroup, parts_.plan.multiplied});
+    case GroupOrder::Suspend:
+      propose(SetGroup{.group = kGroup, .paused = true});
+      return proposeSoon(SetGroup{.group = kGroup, .paused = false});
     case GroupOrder::Delete:
       if (dice_.oneIn(5)) propose(DeleteGroup{kGroup, !dice_.oneIn(4)});
       return;
@@ -51,6 +54,10 @@ void GroupOperator::order(GroupOrder kind, const ClusterState& state) {
 }
 
 void GroupOperator::tidy(const ClusterState& state) {
+  const Group& group = *state.groups.find(kGroup);
+  if (group.paused) propose(SetGroup{.group = kGroup, .paused = false});
+  for (const std::string& id : group.drainedIds)
+    propose(ControlWorker{kGroup, id, ControlWorker::Action::Undrain});
   state.forEachWorker(kGroup, [this](const WorkerRecord& worker) {
     if (worker.drained) propose(ControlWorker{kGroup, worker.id, ControlWorker::Action::Undrain});
   });

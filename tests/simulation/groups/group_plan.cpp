@@ -39,6 +39,9 @@ std::optional<GroupPlan> GroupPlan::of(const Plan& plan) {
     std::erase(group.orders, Delete);
     group.orders.push_back(Multiply);
   }
+  if (dice.oneIn(3)) group.faults.push_back(GiveBack);
+  if (dice.oneIn(6)) group.orders.push_back(Suspend);
+  if (dice.oneIn(4)) group.lasting = static_cast<LastingFault>(dice.between(1, 6));
   return group;
 }
 

@@ -21,9 +21,21 @@ enum class WorkerFault : std::uint8_t {
   Cut,             // its requests and responses are lost
   Stall,           // its requests arrive together, just when its lease ends at the leader
   PartWithLeader,  // it reaches only the leader, which is cut off from the other nodes
+  GiveBack,        // it fails one of its grants
 };
 
-enum class GroupOrder : std::uint8_t { Drain, Evict, Pin, RemoveTask, Delete, Multiply };
+// These faults last, in a cluster that is otherwise healthy.
+enum class LastingFault : std::uint8_t {
+  None,
+  FailingWorker,     // Every partition fails on one worker.
+  DeafWorker,        // One worker gets no response that has grants.
+  HungCallbacks,     // One worker loses its lease, and never learns that its work has stopped.
+  CrashLoop,         // Workers with ever new ids die soon after their start.
+  FailingPartition,  // The first partition fails on every worker.
+  FatalPartition,    // The first partition kills every worker, which is then restarted.
+};
+
+enum class GroupOrder : std::uint8_t { Drain, Evict, Pin, RemoveTask, Delete, Multiply, Suspend };
 
 struct GroupPlan {
   // Empty in the seeds without workers.
@@ -45,6 +57,7 @@ struct GroupPlan {
 
   Duration stopMax{};  // how long work takes to stop
   std::vector<WorkerFault> faults;
+  LastingFault lasting = LastingFault::None;
   std::vector<GroupOrder> orders;
   Duration betweenFaultsMax{}, betweenOrdersMax{};
 };

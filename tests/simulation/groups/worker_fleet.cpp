@@ -10,7 +10,11 @@ namespace {
 using namespace std::chrono_literals;
 
 // Below the default release_timeout, which a group has that its workers have made.
-constexpr Duration kGroupRestLimit = 30s;
+constexpr Duration kGroupRestLimit = 55s;
+
+// Under a lasting fault, each partition that can run must run for kSteadyWork without a break, within
+// kLastingLimit.
+constexpr Duration kLastingTick = 100ms, kSteadyWork = 4s, kLastingLimit = 90s;
 
 }  // namespace
 
@@ -82,6 +86,7 @@ void WorkerFleet::harm(WorkerFault fault, WorkerProcess& process) {
     case WorkerFault::Cut: return process.cutFor(span);
     case WorkerFault::Stall: return process.stall();
     case WorkerFault::PartWithLeader: return partWithLeader(process);
+    case WorkerFault::GiveBack: return process.giveBack();
     case WorkerFault::Crash: process.crash(); break;
     case WorkerFault::Leave: process.leave(); break;
   }
@@ -115,8 +120,53 @@ void WorkerFleet::finish() {
     cluster_.runFor(std::max(partedUntil_ - cluster_.scheduler().now(), Duration()));
     expectRest();
   }
+  if (cluster_.verdict().holds() && plan_.lasting != LastingFault::None) endureLastingFault();
   operator_.halt();
   for (WorkerProcess& process : processes_) process.crash();
+}
+
+void WorkerFleet::endureLastingFault() {
+  if (cluster_.leader()->coordinator().current().level < kWorkerHealthLevel) return;
+  start(plan_.ids);  // This worker is healthy.
+  const std::vector<WorkerProcess*> all = staying();
+  WorkerProcess& victim = **std::ranges::find_if(all, &WorkerProcess::works);
+  parts_.lasting = plan_.lasting;
+  parts_.victim = victim.number();
+  if (plan_.lasting == LastingFault::HungCallbacks) victim.pauseFor(3s);
+
+  std::map<std::string, MonotonicTime> idleAt;
+  const MonotonicTime begin = cluster_.scheduler().now();
+  const std::size_t first = plan_.lasting >= LastingFault::FailingPartition ? 1 : 0;
+  for (std::size_t p = first; p < (parts_.multiplied ? plan_.multiplied : plan_.partitions); ++p)
+    idleAt[plan_.nameOf(p)] = begin + 2s;
+  for (std::uint64_t tick = 0; !idleAt.empty() && cluster_.verdict().holds(); ++tick) {
+    prolongLastingFault(tick);
+    cluster_.runFor(kLastingTick);
+    const MonotonicTime now = cluster_.scheduler().now();
+    const std::vector<WorkerProcess*> running = staying();
+    for (auto& one : idleAt)
+      if (std::ranges::none_of(running,
+                               [&one](const WorkerProcess* process) { return process->worksOn(one.first); }))
+        one.second = std::max(one.second, now);
+    std::erase_if(idleAt, [now](const auto& one) { return now - one.second >= kSteadyWork; });
+    if (!idleAt.empty() && now - begin > kLastingLimit)
+      cluster_.verdict().broken("RunnablePartitionsRun", idleAt.begin()->first +
+                                                             " does not run steadily under lasting fault " +
+                                                             text(static_cast<std::uint64_t>(plan_.lasting)));
+  }
+}
+
+void WorkerFleet::prolongLastingFault(std::uint64_t tick) {
+  if (plan_.lasting == LastingFault::CrashLoop && tick % 4 == 0) {
+    if (tick > 0) processes_.back().crash();
+    start(100 + tick);
+  }
+  if (plan_.lasting != LastingFault::FatalPartition) return;
+  for (WorkerProcess* process : staying()) {
+    if (!process->worksOn(plan_.nameOf(0))) continue;
+    process->crash();
+    start(digitOf(process->id()));
+  }
 }
 
 void WorkerFleet::expectRest() {

@@ -20,7 +20,7 @@ class WorkerFleet {
   // Nothing befalls the workers any more, and at least one of them stays.
   void calmDown();
   // Runs a healed cluster until every partition is being worked on and the shares are even, and sometimes
-  // again after one more fault. Then all processes end.
+  // again after one more fault, or under a lasting one. Then all processes end.
   void finish();
 
   const Holders& holders() const { return holders_; }
@@ -32,6 +32,8 @@ class WorkerFleet {
   void partWithLeader(WorkerProcess& process);
   std::vector<WorkerProcess*> staying();
   void expectRest();
+  void endureLastingFault();
+  void prolongLastingFault(std::uint64_t tick);
   std::optional<Violation> whatIsLeft();
 
   Cluster& cluster_;

@@ -50,6 +50,12 @@ void WorkerProcess::stall() {
   if (now() >= stalledUntil_) stalledUntil_ = lastArrival_ + ttl_ + dice_.between(Duration(), Duration(2ms));
 }
 
+void WorkerProcess::giveBack() {
+  if (work_.empty()) return;
+  state_.fail(work_.begin()->first, work_.begin()->second.epoch.value, "a simulated failure", now());
+  wakeAt(now());
+}
+
 // It asks often, for as long as a leader that hears nobody may lead.
 void WorkerProcess::reachOnly(MemberId member, Duration span) {
   node_ = member;
@@ -96,12 +102,17 @@ void WorkerProcess::turn() {
 // Work that has not stopped when the lease ends is killed.
 void WorkerProcess::work() {
   if (now() >= state_.stopsAt()) asksAt_ = now();
+  for (const auto& [partition, work] : work_)
+    if (suffers(LastingFault::FailingWorker) ||
+        (parts_.lasting == LastingFault::FailingPartition && partition == parts_.plan.nameOf(0)))
+      state_.fail(partition, work.epoch.value, "a lasting failure", now());
   for (const WorkerState::Step& step : state_.advance(now())) take(step);
   const std::size_t ended = std::erase_if(work_, [this](const auto& one) {
     if (now() < std::min(one.second.endsAt, state_.leaseEnd())) return false;
     parts_.cluster.trace().note(Step::WorkEnded, number_, digitOf(one.first), one.second.epoch.value);
     parts_.holders.ended(number_, one.first);
-    state_.stopped(one.first);
+    if (!suffers(LastingFault::HungCallbacks) || state_.stopsAt() != MonotonicTime::max())
+      state_.stopped(one.first);
     return true;
   });
   if (ended == 0) return;
@@ -141,6 +152,8 @@ void WorkerProcess::ask() {
   report.leaving = request.leaving;
   for (const WorkerState::Grant& grant : request.released)
     report.released.push_back({grant.partition, LogIndex(grant.epoch)});
+  for (const WorkerState::Failure& one : request.failed)
+    report.failed.push_back({one.partition, LogIndex(one.epoch), one.reason});
   parts_.cluster.trace().note(Step::WorkerAsked, number_, request.number, node_.value);
   const auto respond = [this, request](const WorkerRoute::Reply& reply) {
     if (reply.kind == WorkerRoute::Reply::Kind::Grants)
@@ -158,7 +171,7 @@ void WorkerProcess::ask() {
 
 void WorkerProcess::hear(const WorkerState::Request& request, const WorkerRoute::Reply& reply) {
   using Kind = WorkerRoute::Reply::Kind;
-  if (ended_) return;
+  if (ended_ || (suffers(LastingFault::DeafWorker) && !reply.response.grants.empty())) return;
   if (now() < pausedUntil_)
     return parts_.cluster.scheduler().at(pausedUntil_, [this, request, reply] { hear(request, reply); });
   parts_.cluster.trace().note(

@@ -21,6 +21,8 @@ struct WorkerParts {
   Holders& holders;
   bool calm = false;        // nothing is lost, late or doubled any more, and nobody makes fenced writes
   bool multiplied = false;  // Some node has applied the multiplication.
+  LastingFault lasting = LastingFault::None;
+  std::uint64_t victim = 0;  // A lasting fault of one worker affects this process.
 };
 
 class WorkerProcess {
@@ -35,6 +37,7 @@ class WorkerProcess {
   void pauseFor(Duration span);
   void cutFor(Duration span);
   void stall();
+  void giveBack();
   void reachOnly(MemberId member, Duration span);
 
   std::uint64_t number() const { return number_; }
@@ -44,6 +47,9 @@ class WorkerProcess {
   bool works() const { return !work_.empty() && now() < state_.stopsAt(); }
   // Within its lease, and not told to stop.
   bool worksOn(const std::string& partition, LogIndex epoch) const;
+  bool worksOn(const std::string& partition) const {
+    return work_.contains(partition) && worksOn(partition, work_.at(partition).epoch);
+  }
 
  private:
   struct Work {
@@ -52,6 +58,7 @@ class WorkerProcess {
   };
 
   MonotonicTime now() const { return parts_.cluster.scheduler().now(); }
+  bool suffers(LastingFault fault) const { return parts_.lasting == fault && parts_.victim == number_; }
   void wakeAt(MonotonicTime when);
   void turn();
   void work();
@@ -77,7 +84,8 @@ class WorkerProcess {
   MonotonicTime lastArrival_{};  // of a request at a node
   MonotonicTime pausedUntil_{}, cutUntil_{}, stalledUntil_{}, keepsNodeUntil_{};
   std::uint32_t count_ = 0;  // It hashes keys with this count.
-  // With `fixedCount_`, it acts like a released library: it keeps its count, and names it only until it has joined.
+  // With `fixedCount_`, it acts like a released library: it keeps its count, and names it only until it has
+  // joined.
   bool fixedCount_ = false, joined_ = false;
   bool leaving_ = false, ended_ = false;
 };

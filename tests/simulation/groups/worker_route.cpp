@@ -16,6 +16,7 @@ WorkerState::Response grantsOf(const ClusterState& state, const WorkerRecord& wo
     if (one.isGranted())
       response.grants.push_back({one.name, one.epoch.value, one.state == GrantState::Releasing});
   });
+  response.featureLevel = state.level;
   return response;
 }
 
@@ -50,7 +51,7 @@ void WorkerRoute::propose(MemberId member, CommandBody body, std::function<void(
 void WorkerRoute::ask(SimNode& node, const SharedCall& call) {
   call->came = node.loop().now();
   node.gate().ask(
-      RenewWorkerDuty{call->report}, call->came + kRouteLimit,
+      RenewWorkerDuty{call->report, {}, {}, call->version.value}, call->came + kRouteLimit,
       [this, &node, call, invoked = cluster_.oracle().leases.tick()](const Result<DutyResult>& result) {
         if (!node.power().isOn()) return;
         cluster_.oracle().leases.workerRenewed(invoked, call->report, result);

@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/units.hpp"
 #include "clients/cpp/client/attempts.hpp"
 #include "clients/cpp/client/event_feed.hpp"
 #include "clients/cpp/client/groups/grant_lease.hpp"
@@ -52,12 +53,16 @@ KeptWorker::KeptWorker(const std::vector<std::string>& addresses, std::string gr
     : group_(std::move(group)),
       id_(options.id.empty() ? newWorkerId() : options.id),
       timeout_(timeout),
+      progressTimeout_(options.progressTimeout),
       connections_(addresses, std::move(access)),
       state_(options.ttl / 5, options.partitions == 0),
       requests_(group_, withId(options, id_), newRunName()),
       lastFailure_("unreachable", kNoResponse) {
   // An empty name would address another route.
   if (group_.empty()) throw ClientError("invalid", "a group's name must not be empty");
+  if (progressTimeout_ < Duration() || progressTimeout_ > 24h)
+    throw ClientError("invalid",
+                      "progressTimeout must be 0s to 24h, it is " + formatDuration(progressTimeout_));
   thread_ = threadWithoutSignals([this] { keep(); });
 }
 
@@ -89,13 +94,13 @@ std::string KeptWorker::lastNode() const {
 
 KeptWorker::News KeptWorker::next(MonotonicTime until, int other) {
   std::unique_lock guard(mutex_);
-  alarm_.setTo(std::min(until, state_.stopsAt()));
+  alarm_.setTo(std::min({until, state_.stopsAt(), progressDue_}));
   guard.unlock();
-  pollfd ready[] = {{wake_.descriptor(), POLLIN, 0}, {alarm_.descriptor(), POLLIN, 0}, {other, POLLIN, 0}};
+  pollfd ready[] = {{wake_->descriptor(), POLLIN, 0}, {alarm_.descriptor(), POLLIN, 0}, {other, POLLIN, 0}};
   ::poll(ready, std::size(ready), -1);
   guard.lock();
+  wake_->lower();  // This comes first, because a grant fails without the mutex.
   advance();
-  wake_.lower();
   return std::exchange(news_, {});
 }
 
@@ -141,7 +146,7 @@ void KeptWorker::keep() {
   }
   const std::lock_guard guard(mutex_);
   news_.left = true;
-  wake_.raise();
+  wake_->raise();
 }
 
 // Sends one request, and pauses after it. Returns false if no more requests are needed.
@@ -238,7 +243,7 @@ bool KeptWorker::accept(const WorkerState::Request& request, const WorkerState::
   lastFailure_ = {"unreachable", kNoResponse};
   start_ = Start::Answered;
   started_.notify_all();
-  wake_.raise();
+  wake_->raise();
   return true;
 }
 
@@ -255,7 +260,25 @@ Duration KeptWorker::fail(Refusal refusal, const ClientError& error) {
   return requests_.pauseAfter(refusal, failures_, connections_.nodes());
 }
 
+void KeptWorker::takeFailures() {
+  const MonotonicTime now = bootNow();
+  progressDue_ = progressTimeout_ > Duration() ? now + progressTimeout_ : MonotonicTime::max();
+  for (const auto& [partition, work] : work_) {
+    if (work.stopping) continue;
+    GrantLease& lease = *work.grant.lease;
+    if (progressTimeout_ > Duration()) {
+      const MonotonicTime due = lease.progressAt() + progressTimeout_;
+      if (now >= due)
+        lease.fail("no progress for " + formatDuration(progressTimeout_));
+      else
+        progressDue_ = std::min(progressDue_, due);
+    }
+    if (const auto reason = lease.failure()) state_.fail(partition, work.grant.epoch.value, *reason, now);
+  }
+}
+
 void KeptWorker::advance() {
+  takeFailures();
   const bool hadLease = hasLease();
   for (const WorkerState::Step& step : state_.advance(bootNow())) {
     Work& work = work_[step.partition];
@@ -265,12 +288,12 @@ void KeptWorker::advance() {
       requests_.forgetLoad(step.partition);
     } else {
       work.grant = {group_, step.partition, Epoch(step.epoch),
-                    std::make_shared<GrantLease>(state_.stopsAt(), state_.leaseEnd()),
+                    std::make_shared<GrantLease>(state_.stopsAt(), state_.leaseEnd(), wake_),
                     state_.partitionCount()};
     }
     news_.steps.push_back({!work.stopping, work.grant});
   }
-  if (!news_.steps.empty()) wake_.raise();
+  if (!news_.steps.empty()) wake_->raise();
   const bool lapsed = hadLease && !hasLease();
   if (lapsed)
     tell(kOutage,
@@ -281,7 +304,7 @@ void KeptWorker::advance() {
 void KeptWorker::tell(const std::string& cause, const ClientError& problem) {
   if (std::exchange(toldCause_, cause) == cause || news_.problems.size() >= kMaxProblems) return;
   news_.problems.push_back(problem);
-  wake_.raise();
+  wake_->raise();
 }
 
 }  // namespace clusterkit

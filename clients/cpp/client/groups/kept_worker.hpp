@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -82,14 +83,15 @@ class KeptWorker {
   Duration hear(const WorkerState::Request& request, const http::ClientAnswer& answer);
   bool accept(const WorkerState::Request& request, const WorkerState::Response& response);
   Duration fail(Refusal refusal, const ClientError& error);
+  void takeFailures();
   void advance();
   void tell(const std::string& cause, const ClientError& problem);
   bool hasLease() const { return state_.stopsAt() != MonotonicTime::max(); }
   bool isDone() const { return closing_ || start_ == Start::Refused || (leaving_ && state_.isIdle()); }
 
   const std::string group_, id_;
-  const Duration timeout_;
-  WakeFlag wake_;
+  const Duration timeout_, progressTimeout_;
+  const std::shared_ptr<WakeFlag> wake_ = std::make_shared<WakeFlag>();  // Grants may outlive this object.
   const Alarm alarm_{CLOCK_BOOTTIME};
   // abort() and resume() are called only with mutex_ held.
   Connections connections_;
@@ -99,6 +101,7 @@ class KeptWorker {
   WorkerState state_;
   WorkerRequests requests_;
   std::map<std::string, Work> work_;
+  MonotonicTime progressDue_ = MonotonicTime::max();
   News news_;
   Start start_ = Start::Asking;
   // The thread is in a long poll or a pause, and may be interrupted.

@@ -59,6 +59,14 @@ MonotonicTime Grant::heldUntil() const {
   return now + (lease->endsAt() - bootNow());
 }
 
+void Grant::fail(const std::string& reason) const {
+  if (held()) lease->fail(reason);
+}
+
+void Grant::progress() const {
+  if (held()) lease->progress();
+}
+
 struct Worker::Parts {
   Parts(const std::vector<std::string>& addresses, std::string name, WorkerOptions chosen,
         const ClientOptions& client)
@@ -85,11 +93,16 @@ struct Worker::Parts {
   // No callback runs for a grant that has ended before its turn.
   void gain(const Grant& grant) {
     std::unique_lock guard(mutex);
+    int failedStarts = 0;
     for (Duration pause = kFirstGainPause; grant.held();
          pause = doubledPause(pause, kFirstGainPause, kMaxGainPause)) {
       begun.insert(grant.partition);
       guard.unlock();
-      if (call("gained", options.gained, grant)) return;
+      const MonotonicTime start = bootNow();
+      const auto failure = call("gained", options.gained, grant);
+      if (!failure) return;
+      failedStarts = bootNow() - start < kMinSteadyRun ? failedStarts + 1 : 0;
+      if (failedStarts == kMaxFailedStarts) grant.fail(*failure);
       call("lost", options.lost, grant);
       guard.lock();
       begun.erase(grant.partition);
@@ -105,11 +118,12 @@ struct Worker::Parts {
     kept.stopped(grant.partition);
   }
 
-  bool call(const std::string& name, const std::function<void(const Grant&)>& callback, const Grant& grant) {
-    const auto failure = failureOf(callback, grant);
+  std::optional<std::string> call(const std::string& name, const std::function<void(const Grant&)>& callback,
+                                  const Grant& grant) {
+    auto failure = failureOf(callback, grant);
     if (failure)
       report({"callback_failed", name + " of " + inQuotes(grant.partition) + " has thrown: " + *failure});
-    return !failure;
+    return failure;
   }
 
   // Errors use the empty key, which is the name of no partition.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/units.hpp"
+#include "base/utf8.hpp"
 #include "clients/cpp/client/attempts.hpp"
 #include "clients/cpp/client/requests.hpp"
 #include "http/common/query.hpp"
@@ -18,6 +19,7 @@ using namespace std::chrono_literals;
 constexpr Duration kMaxWorkerWait = 30s;
 constexpr Duration kMaxWaitWithLoads = 5s;  // The leader averages loads over about 30 s.
 constexpr Duration kFirstWorkerPause = 50ms;
+constexpr std::size_t kMaxReasonBytes = 200;  // The cluster keeps no more.
 
 }  // namespace
 
@@ -25,6 +27,7 @@ WorkerRequests::WorkerRequests(const std::string& group, const WorkerOptions& op
     : path_("/v1/groups/" + http::percentEncode(group) + "/workers/" + http::percentEncode(options.id)),
       run_(std::move(run)),
       options_{options.partitions, options.id, options.ttl, options.weight, options.address, options.zone},
+      maxPartitions_(options.maxPartitions),
       namesPartitions_(options.partitions != 0) {}
 
 // Returns how long a node may take in addition to the wait. A leader whose log makes no progress responds to
@@ -40,7 +43,16 @@ NodeRequest WorkerRequests::renewal(const WorkerState::Request& request) {
   json.field("ttl", formatDuration(options_.ttl)).field("weight", options_.weight);
   json.field("address", options_.address).field("zone", options_.zone);
   if (namesPartitions_ && !request.leaving) json.field("partitions", options_.partitions);
-  if (request.confirms) json.field("partitions", request.partitionCount);
+  if (request.confirms) json.field("partitions", request.partitionCount).flag("create", false);
+  if (maxPartitions_ != 0) json.field("max_partitions", maxPartitions_);
+  if (!request.failed.empty()) {
+    json.key("failed").beginArray();
+    for (const WorkerState::Failure& one : request.failed) {
+      json.beginObject().field("partition", one.partition).field("epoch", one.epoch);
+      json.field("reason", cutUtf8(one.reason, kMaxReasonBytes)).endObject();
+    }
+    json.endArray();
+  }
   if (request.leaving) json.flag("leaving", true);
   json.key("released").beginArray();
   // Numbered partitions always fit. During a split, a parent and its children must be in one request.
@@ -86,6 +98,7 @@ WorkerState::Response WorkerRequests::parseResponse(const http::ClientAnswer& an
       response.grants.push_back(
           {grant.requiredText("partition"), grant.requiredNumber("epoch"), grant.flag("release") == true});
     response.partitionCount = static_cast<std::uint32_t>(body.number("partition_count").value_or(0));
+    response.featureLevel = body.number("feature_level").value_or(0);
     return response;
   });
 }

@@ -17,8 +17,8 @@ namespace clusterkit {
 // and is not thread-safe.
 class WorkerRequests {
  public:
-  // One request has at most this many releases of tasks, and this many loads. Even with the longest names, both fit
-  // into a body of 3 MiB.
+  // One request has at most this many releases of tasks, and this many loads. Even with the longest names,
+  // both fit into a body of 3 MiB.
   static constexpr std::size_t kMaxList = 4096;
 
   enum class Refusal : std::uint8_t {
@@ -58,6 +58,7 @@ class WorkerRequests {
   const std::string path_;
   std::string run_;
   const WorkerOptions options_;
+  const std::uint32_t maxPartitions_;
   bool namesPartitions_;
   std::map<std::string, double> loads_;
   // The loads of the next request begin after this partition.

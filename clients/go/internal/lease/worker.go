@@ -25,6 +25,7 @@ type Report struct {
 	Leaving        bool
 	Wait           time.Duration // how long the cluster may hold the response back
 	ConfirmedCount int           // Unless this is 0, no work uses another partition count.
+	Failed         []Failure
 }
 
 // A Response renews the lease.
@@ -33,6 +34,7 @@ type Response struct {
 	Lease          time.Duration
 	Grants         []Grant
 	PartitionCount int // This is 0 in a group of tasks, and at an older node.
+	FeatureLevel   int // Failures and confirmations are sent only from level 3 on.
 }
 
 // A Worker decides what a worker may work on, and what it has to tell the cluster. It is pure, and for one
@@ -50,10 +52,15 @@ type Worker struct {
 	hasLease bool
 	version  uint64
 
-	grants   map[string]Grant  // as last heard
-	work     map[string]uint64 // the epoch of each partition's work
-	stopping map[string]bool
+	grants   map[string]Grant         // as last heard
+	work     map[string]uint64        // the epoch of each partition's work
+	stopping map[string]time.Duration // when each work was told to stop
 	leaving  bool
+
+	upgraded     bool
+	failures     map[string]*Failure
+	failedStarts map[Grant]failedStarts
+	forfeited    map[string]bool // The cluster has already taken these partitions from their work.
 
 	lastRequest int
 	lastIgnored int
@@ -63,7 +70,10 @@ type Worker struct {
 
 // NewWorker returns a Worker whose work is told to stop stopTime before the lease ends.
 func NewWorker(stopTime time.Duration) *Worker {
-	return &Worker{stopTime: stopTime, work: map[string]uint64{}, stopping: map[string]bool{}, counts: map[string]int{}}
+	return &Worker{
+		stopTime: stopTime, work: map[string]uint64{}, stopping: map[string]time.Duration{}, counts: map[string]int{},
+		failures: map[string]*Failure{}, failedStarts: map[Grant]failedStarts{}, forfeited: map[string]bool{},
+	}
 }
 
 // Request is called for each request. Requests may overlap: a release must not wait behind a request that waits.
@@ -71,7 +81,7 @@ func (w *Worker) Request(now time.Duration) Report {
 	w.lastRequest++
 	report := Report{Number: w.lastRequest, Sent: now, Version: w.version, Released: w.released(), Leaving: w.leaving}
 	w.toldCount = w.countToConfirm()
-	report.ConfirmedCount = w.toldCount
+	report.ConfirmedCount, report.Failed = w.toldCount, w.tellFailures()
 	w.told, w.toldLeaving = map[Grant]bool{}, w.leaving
 	for _, grant := range sorted(report.Released) {
 		w.told[grant] = true
@@ -92,6 +102,11 @@ func (w *Worker) HasNews() bool {
 			return true
 		}
 	}
+	for _, failure := range w.failures {
+		if !failure.told && w.reports(failure) {
+			return true
+		}
+	}
 	count := w.countToConfirm()
 	return w.leaving != w.toldLeaving || count != 0 && count != w.toldCount
 }
@@ -106,7 +121,7 @@ func (w *Worker) Heard(request Report, response Response, now time.Duration) boo
 		return false
 	}
 	w.version, w.lease, w.hasLease = response.Version, response.Lease, true
-	w.doubtsCount = false
+	w.doubtsCount, w.upgraded = false, response.FeatureLevel >= 3
 	if response.PartitionCount != 0 {
 		w.count = response.PartitionCount
 	}
@@ -151,7 +166,7 @@ func (w *Worker) usesOtherCount() bool {
 }
 
 func (w *Worker) countToConfirm() int {
-	if !w.FollowsCount || w.doubtsCount || w.leaving || w.usesOtherCount() {
+	if !w.upgraded || !w.FollowsCount || w.doubtsCount || w.leaving || w.usesOtherCount() {
 		return 0
 	}
 	return w.count
@@ -162,14 +177,15 @@ func (w *Worker) Advance(now time.Duration) (stop, start []Grant) {
 	if now >= w.StopsAt() {
 		w.lapse()
 	}
+	w.reviewFailures(now)
 	for partition, epoch := range w.work {
 		grant := Grant{Partition: partition, Epoch: epoch}
-		continues := !w.leaving && w.grants[partition] == grant
+		continues := !w.leaving && w.grants[partition] == grant && w.failures[partition] == nil
 		if continues && w.counts[partition] == 0 { // The work began at an older node.
 			w.counts[partition] = w.count
 		}
-		if (!continues || w.counts[partition] != w.count) && !w.stopping[partition] {
-			w.stopping[partition] = true
+		if _, stops := w.stopping[partition]; (!continues || w.counts[partition] != w.count) && !stops {
+			w.stopping[partition] = now
 			stop = append(stop, grant)
 		}
 	}
@@ -177,7 +193,7 @@ func (w *Worker) Advance(now time.Duration) (stop, start []Grant) {
 		return sorted(stop), nil
 	}
 	for partition, grant := range w.grants {
-		if _, works := w.work[partition]; !works && !w.leaving && !grant.Release {
+		if _, works := w.work[partition]; !works && !w.leaving && !grant.Release && w.failures[partition] == nil {
 			w.work[partition], w.counts[partition] = grant.Epoch, w.count
 			start = append(start, grant)
 		}
@@ -190,6 +206,7 @@ func (w *Worker) Stopped(partition string) {
 	delete(w.work, partition)
 	delete(w.counts, partition)
 	delete(w.stopping, partition)
+	delete(w.forfeited, partition)
 }
 
 // Leave stops all work, and begins none any more.
@@ -218,7 +235,8 @@ func (w *Worker) StopsAt() time.Duration {
 // released keeps the rules Stop and Unseen.
 func (w *Worker) released() (released []Grant) {
 	for partition, grant := range w.grants {
-		if _, works := w.work[partition]; !works && (grant.Release || w.leaving) {
+		abandoned := w.forfeited[partition] && w.failures[partition] != nil
+		if _, works := w.work[partition]; (!works || abandoned) && (grant.Release || w.leaving) {
 			released = append(released, Grant{Partition: partition, Epoch: grant.Epoch})
 		}
 	}
@@ -228,6 +246,7 @@ func (w *Worker) released() (released []Grant) {
 // lapse forgets the version: a cluster that was founded anew has lower ones. Earlier requests are void.
 func (w *Worker) lapse() {
 	w.hasLease, w.grants, w.version, w.count, w.lastIgnored = false, nil, 0, 0, w.lastRequest
+	w.upgraded = false
 }
 
 func sorted(grants []Grant) []Grant {

@@ -25,15 +25,17 @@ func advance(w *Worker, now time.Duration) (taken steps) {
 	return taken
 }
 
-func lease10(version uint64, grants ...Grant) Response { return Response{version, 10 * s, grants, 0} }
+func lease10(version uint64, grants ...Grant) Response {
+	return Response{version, 10 * s, grants, 0, 3}
+}
 
 func TestStartsAndConfirmsANewCountOnlyAfterTheFormerWorkHasEnded(t *testing.T) {
 	for follows, confirmed := range map[bool]int{true: 2, false: 0} {
 		w := NewWorker(2 * s)
 		w.FollowsCount = follows
-		w.Heard(w.Request(0), Response{1, 10 * s, []Grant{{"parent", 1, false}}, 1}, 0)
+		w.Heard(w.Request(0), Response{1, 10 * s, []Grant{{"parent", 1, false}}, 1, 3}, 0)
 		w.Advance(0)
-		w.Heard(w.Request(0), Response{2, 10 * s, []Grant{{"parent", 2, false}, {"child", 2, false}}, 2}, 0)
+		w.Heard(w.Request(0), Response{2, 10 * s, []Grant{{"parent", 2, false}, {"child", 2, false}}, 2, 3}, 0)
 		stop, start := w.Advance(0)
 		expect.Equal(t, [3]int{len(stop), len(start), w.Request(0).ConfirmedCount}, [3]int{1, 0, 0})
 		w.Stopped("parent")
@@ -123,6 +125,26 @@ func TestTakesLowerVersionsAfterItsEndButNotFromEarlierRequests(t *testing.T) {
 	expect.Equal(t, hear(t, w, 2*s, 1, a), starts(a))
 	w.Ended(earlier)
 	expect.Equal(t, advance(w, 3*s), steps{})
+}
+
+func TestGivesBackAGrantThatHungWorkFromAnEndedGrantBlocks(t *testing.T) {
+	w := NewWorker(2 * s)
+	hear(t, w, 0, 1, a)
+	expect.Equal(t, hear(t, w, s, 2), stops(a))
+	expect.Equal(t, hear(t, w, 11*s, 3, Grant{"a", 9, false}), steps{})
+	expect.Equal(t, len(w.Request(11*s).Failed), 1)
+	hear(t, w, 11*s, 4, Grant{"a", 9, true})
+	expect.Equal(t, w.Request(11*s).Released, []Grant{{"a", 9, false}})
+}
+
+func TestFailsAGrantAfterRepeatedFailedStarts(t *testing.T) {
+	w := NewWorker(2 * s)
+	hear(t, w, 0, 1, a)
+	for start := 1; start <= maxFailedStarts; start++ {
+		w.StartFailed("a", 5, "disk full", s)
+		expect.Equal(t, w.HasNews(), start == maxFailedStarts)
+	}
+	expect.Equal(t, advance(w, s), stops(a))
 }
 
 func TestLeavesHalfOfTheLeaseForOtherNodes(t *testing.T) {

@@ -127,6 +127,8 @@ class Client(ClientBase[Worker]):
         weight: int = 1,
         address: str = "",
         zone: str = "",
+        max_partitions: int | None = None,
+        progress_timeout: float | None = None,
     ) -> Worker:
         """A worker for `with`, or for join() and leave(). With `partitions` it makes a group that is missing.
 
@@ -137,7 +139,8 @@ class Client(ClientBase[Worker]):
         Without a renewal, work is told to stop `stop_time` seconds before the lease ends, by default a fifth
         of `ttl`. Errors go to `on_error`, or else to the logger `clusterkit`.
         """
-        run = Run(group, new_id() if id is None else id, partitions, ttl, weight, address, zone)
+        id = new_id() if id is None else id
+        run = Run(group, id, partitions, ttl, weight, address, zone, max_partitions, progress_timeout)
         functions = UserFunctions(gained, lost, on_error)
         renewals = RenewalThreads(self._calls.access, self._nodes, run, stop_time, functions)
         return Worker(self._calls, renewals, self._adopt)

@@ -113,9 +113,12 @@ class Client(ClientBase[Worker]):
         weight: int = 1,
         address: str = "",
         zone: str = "",
+        max_partitions: int | None = None,
+        progress_timeout: float | None = None,
     ) -> Worker:
         """Each call of a callback is a task, which awaits what the callback returns."""
-        run = Run(group, new_id() if id is None else id, partitions, ttl, weight, address, zone)
+        id = new_id() if id is None else id
+        run = Run(group, id, partitions, ttl, weight, address, zone, max_partitions, progress_timeout)
         functions = UserFunctions(gained, lost, on_error)
         renewals = RenewalTasks(self._calls.access, self._nodes, run, stop_time, functions)
         return Worker(self._calls, renewals, self._adopt)

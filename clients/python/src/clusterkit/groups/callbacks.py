@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import traceback
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
@@ -40,9 +41,15 @@ class Callbacks(Generic[G]):
     """For the worker's own thread, but for grants() and report(). No call waits for a user's function."""
 
     def __init__(
-        self, name: str, functions: UserFunctions[G], post: Post, start: Callable[[Plan[None]], None]
+        self,
+        name: str,
+        functions: UserFunctions[G],
+        post: Post,
+        start: Callable[[Plan[None]], None],
+        start_failed: Callable[[G, str], None],
     ) -> None:
-        """`start` runs a plan beside all others."""
+        """`start` runs a plan beside all others. `start_failed` gets the exceptions of `gained`."""
+        self._start_failed: Callable[[G, str], None] = start_failed
         self._name, self._post, self._start = name, post, start
         self._functions: UserFunctions[G] = functions
         self._work: dict[str, _Work[G]] = {}
@@ -110,6 +117,9 @@ class Callbacks(Generic[G]):
                 self._post(lambda: returned(work, True))
                 raise
             except BaseException as error:  # also SystemExit, which would end only this thread
+                if work.phase == "gained":
+                    reason = traceback.format_exception_only(type(error), error)[-1].strip()
+                    self._post(partial(self._start_failed, work.grant, reason))
                 self._post(lambda: returned(work, True))
                 yield from self._tell(error, place)
             else:

@@ -41,6 +41,10 @@ class GrantWith(ABC, Generic[F]):
         self._stops_at = stops_at
         self._load: float | None = None
         self._process = Process()
+        self.progress_at = lease_clock()
+        # The worker sets these two.
+        self.on_failure: Callable[[str], None] = lambda reason: None
+        self.give_way: Callable[[], None] = lambda: None
 
     @abstractmethod
     def _new_flag(self) -> F:
@@ -55,6 +59,8 @@ class GrantWith(ABC, Generic[F]):
     @property
     def held(self) -> bool:
         """Whether the work may go on. It reads the clock, so it is right also just after a standstill."""
+        if not self.stopping.is_set():
+            self.give_way()
         if lease_clock() >= self._stops_at():
             self.ran_out = True
         return not self.stopping.is_set() and not self.ran_out
@@ -70,6 +76,17 @@ class GrantWith(ABC, Generic[F]):
         if load is not None and not 0 <= load <= HIGHEST_LOAD:  # a refused renewal would cost the lease
             raise ValueError(f"load {load!r}: expected a number from 0 to 1e18")
         self._load = None if load is None else float(load)
+
+    def fail(self, reason: str) -> None:
+        """Gives the partition back as failed. `lost` follows, and then another worker gets the partition."""
+        if not self.stopping.is_set():
+            self.stopping.set()
+            self.on_failure(str(reason))
+
+    def progress(self) -> None:
+        """Restarts the worker's `progress_timeout`. It sends no request."""
+        self._process.require("the worker of this grant")
+        self.progress_at = lease_clock()
 
     def fence(self) -> dict[str, str]:
         """The parameters of a fenced write."""

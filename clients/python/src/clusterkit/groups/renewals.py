@@ -50,13 +50,15 @@ class Renewals(ABC, Generic[G]):
         self, nodes: Nodes, run: Run, stop_time: float | None, functions: UserFunctions[G], grant: type[G]
     ) -> None:
         name = f"worker {run.id} of group {run.group}"
-        self.callbacks: Callbacks[G] = Callbacks(name, functions, self._post, self._start_callback)
+        self.callbacks: Callbacks[G] = Callbacks(
+            name, functions, self._post, self._start_callback, self._start_failed
+        )
         self.problem: ClusterKitError | None = None  # of the last request
         self.failure: BaseException | None = None  # what has ended the worker before its leave
         self.was_answered = False  # by any node
         self.reports = False  # False while the start raises the errors
         self.run, self.timeout, self.process = run, nodes.timeout, Process()
-        self._nodes = Nodes(nodes.addresses, nodes.timeout, nodes.preferred)
+        self._nodes = nodes
         self._grant: type[G] = grant
         self._stop_time = run.checked_stop_time(stop_time)
         self._state = WorkerState(self._stop_time, follows_count=run.partitions is None)
@@ -83,6 +85,9 @@ class Renewals(ABC, Generic[G]):
     @abstractmethod
     def _start_callback(self, plan: Plan[None]) -> None:
         """Never waits."""
+
+    def _give_way(self) -> None:
+        """Runs on a user's thread whenever that asks whether a grant is held."""
 
     def leave(self) -> None:
         self._post(self._state.leave)
@@ -126,6 +131,10 @@ class Renewals(ABC, Generic[G]):
             self.callbacks.report(ClusterKitError("lease_lost", f"the lease was not renewed in time{why}"))
         if any(one.ran_out and not one.stopping.is_set() for one in self.callbacks.grants()):
             self._state.lapse()  # its work may have ended, and begins again only by a new grant
+        if (timeout := self.run.progress_timeout) is not None:
+            for grant in self.callbacks.grants():
+                if now >= grant.progress_at + timeout:
+                    grant.fail(f"no progress for {timeout:g}s")
         self._take_steps(now)
         while ended := self.callbacks.take_ended(now):
             for partition in ended:
@@ -144,10 +153,19 @@ class Renewals(ABC, Generic[G]):
             if kind == "stop":
                 self.callbacks.stop(partition)
         self._stops_at = self._state.lease_end - self._stop_time
-        group, count = self.run.group, self._state.partition_count
         for kind, partition, epoch in steps:
             if kind == "start":
-                self.callbacks.start(self._grant(group, partition, epoch, lambda: self._stops_at, count))
+                self.callbacks.start(self._new_grant(partition, epoch))
+
+    def _new_grant(self, partition: str, epoch: int) -> G:
+        state = self._state
+        grant = self._grant(self.run.group, partition, epoch, lambda: self._stops_at, state.partition_count)
+        grant.on_failure = lambda why: self._post(lambda: state.fail(partition, epoch, why, lease_clock()))
+        grant.give_way = self._give_way
+        return grant
+
+    def _start_failed(self, grant: G, reason: str) -> None:
+        self._state.start_failed(grant.partition, grant.epoch, reason, lease_clock())
 
     def _time_to_sleep(self) -> float:
         now = lease_clock()

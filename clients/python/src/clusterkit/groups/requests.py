@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from urllib.parse import quote
 
-from clusterkit.groups.worker_state import Granted, Report, Response
+from clusterkit.groups.worker_state import Failure, Granted, Report, Response
 from clusterkit.messages import JSON, Answer, Request, duration_text
 from clusterkit.retrying import not_from_a_node
 
@@ -31,6 +31,12 @@ def new_run_name() -> str:
     return secrets.token_hex(16)
 
 
+def _failure_fields(failure: Failure) -> dict[str, object]:
+    """The cluster keeps 200 bytes of a reason. A lone surrogate would get the whole renewal refused."""
+    reason = failure.reason[:200].encode(errors="replace").decode()
+    return {"partition": failure.partition, "epoch": failure.epoch, "reason": reason}
+
+
 @dataclass(frozen=True)
 class Run:
     group: str
@@ -40,6 +46,8 @@ class Run:
     weight: int
     address: str
     zone: str
+    max_partitions: int | None = None
+    progress_timeout: float | None = None
     name: str = field(default_factory=new_run_name)
 
     def __post_init__(self) -> None:
@@ -49,6 +57,10 @@ class Run:
             raise ValueError(f"ttl {self.ttl!r}: expected 1 to 86400 seconds")
         if not self.id:
             raise ValueError("the id of a worker cannot be empty")
+        if self.max_partitions is not None and self.max_partitions < 1:
+            raise ValueError(f"max_partitions {self.max_partitions!r}: expected 1 or more, or None")
+        if self.progress_timeout is not None and not self.progress_timeout > 0:
+            raise ValueError(f"progress_timeout {self.progress_timeout!r}: expected seconds above 0, or None")
 
     def checked_stop_time(self, stop_time: float | None) -> float:
         stop_time = self.ttl / 5 if stop_time is None else stop_time
@@ -81,8 +93,12 @@ class Run:
             "load": loads,
             "leaving": report.leaving,
             "partitions": report.confirmed_count,
+            "max_partitions": self.max_partitions,
+            "failed": [_failure_fields(one) for one in report.failed],
         }
         body |= {name: value for name, value in optional.items() if value}
+        if report.confirmed_count:
+            body["create"] = False
         if makes_group and self.partitions is not None:
             body["partitions"] = self.partitions
         return Request("POST", f"{self.path}?wait={int(wait * 1000)}ms", json.dumps(body).encode(), JSON)
@@ -95,6 +111,7 @@ def response_in(answer: Answer) -> Response:
         grants = [
             Granted(one["partition"], one["epoch"], one.get("release", False)) for one in told["grants"]
         ]
-        return Response(int(told["version"]), told["lease_ms"] / 1000, grants, told.get("partition_count", 0))
+        count, level = told.get("partition_count", 0), told.get("feature_level", 0)
+        return Response(int(told["version"]), told["lease_ms"] / 1000, grants, count, level)
     except (ValueError, KeyError, TypeError):
         raise not_from_a_node(answer, True) from None

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import logging
+import math
+import sys
 import threading
 import time
 from collections import deque
@@ -37,6 +39,18 @@ class Threads:
             self._jobs.append(job)
             self._unfinished += 1
             self._wanted.notify()
+
+    def give_way(self, max_pause: float) -> None:
+        """Pauses a job in proportion to its CPU time, so that all jobs together leave the GIL mostly free."""
+        if not self.is_current:
+            return
+        now = time.monotonic()
+        last_call, cpu_time = getattr(self._here, "gave_way", (-math.inf, 0.0))
+        used = time.thread_time() - cpu_time
+        if now - last_call > max_pause:  # Most of that time was used before the renewal was late.
+            used = min(used, sys.getswitchinterval())
+        time.sleep(min(4 * used * (self._unfinished - 1), max_pause))
+        self._here.gave_way = time.monotonic(), time.thread_time()
 
     def serve(self) -> None:
         """Needs a thread of its own, until close()."""

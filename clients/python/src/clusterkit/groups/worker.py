@@ -11,6 +11,7 @@ from typing import Generic
 
 from clusterkit.access import Access
 from clusterkit.calls import Calls
+from clusterkit.clock import lease_clock
 from clusterkit.errors import Closed, ClusterKitError, Forked
 from clusterkit.groups.callbacks import UserFunctions
 from clusterkit.groups.grant import G, Grant
@@ -56,6 +57,12 @@ class RenewalThreads(Renewals[Grant]):
     def _serve(self, lane: Lane) -> None:
         while plan := self._requests[lane].get():
             self._calls.run(plan)
+
+    def _give_way(self) -> None:
+        # A timely renewal arrives with half the lease left. A late one may be waiting for the GIL.
+        now = lease_clock()
+        if self._state.lease_end - self.run.ttl * 0.48 < now < self._stops_at:
+            self.threads.give_way(min(self.run.patience, self._stops_at - now))
 
     def _post(self, job: Callable[[], None]) -> None:
         self._inbox.put(job)

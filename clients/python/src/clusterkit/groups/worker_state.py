@@ -10,11 +10,24 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
+_LOCAL_RETRY_PAUSE = 1.0  # seconds
+_MAX_STOP_TIME = 60.0  # This is a group's default release_timeout.
+_MAX_FAILURES_PER_REQUEST = 256
+# Work that fails this many times in a row, each time within this many seconds, gives its partition back.
+_MAX_FAILED_STARTS, _MIN_STEADY_RUN = 4, 10.0
+
 
 class Granted(NamedTuple):
     partition: str
     epoch: int
     release: bool = False
+
+
+class Failure(NamedTuple):
+    partition: str
+    epoch: int
+    reason: str
+    at: float
 
 
 class Step(NamedTuple):
@@ -34,6 +47,7 @@ class Report:
     leaving: bool
     wait: float  # how long the cluster may hold the response back
     confirmed_count: int = 0  # Unless this is 0, no work uses another partition count.
+    failed: Sequence[Failure] = ()
 
 
 @dataclass(frozen=True)
@@ -42,6 +56,7 @@ class Response:
     lease: float
     grants: Sequence[Granted]
     partition_count: int = 0  # This is 0 in a group of tasks, and at an older node.
+    feature_level: int = 0  # Failures and confirmations are sent only from level 3 on.
 
 
 class WorkerState:
@@ -59,7 +74,12 @@ class WorkerState:
         self._stop_time = stop_time
         self._grants: dict[str, Granted] = {}  # as last heard
         self._work: dict[str, int] = {}  # the epoch of each partition's work
-        self._stopping: set[str] = set()
+        self._stopping: dict[str, float] = {}  # This has the time at which each work was told to stop.
+        self._forfeited: set[str] = set()  # The cluster has already taken these partitions from their work.
+        self._failures: dict[str, Failure] = {}
+        self._told_failures: set[Failure] = set()
+        self._failed_starts: dict[Granted, tuple[int, float]] = {}  # their count, and the time of the last
+        self._upgraded = False
         self._told: set[Granted] = set()  # the releases of the last request
         self._version = self._last_request = self._last_ignored = 0
         self._lease = 0.0
@@ -73,11 +93,15 @@ class WorkerState:
         spare = self.lease_end - now - self._lease / 2
         wait = min(max(spare, 0.0), self._lease / 4) if self._has_lease else 0.0
         count = self._told_count = self._count_to_confirm()
-        return Report(self._last_request, now, self._version, sorted(self._told), self._leaving, wait, count)
+        self._told_failures = self._failures_to_report()
+        released, failed = sorted(self._told), sorted(self._told_failures)[:_MAX_FAILURES_PER_REQUEST]
+        return Report(self._last_request, now, self._version, released, self._leaving, wait, count, failed)
 
     def has_news(self) -> bool:
         """Whether a request would tell something that the last one did not."""
         if self._count_to_confirm() not in (0, self._told_count):
+            return True
+        if not self._failures_to_report() <= self._told_failures:
             return True
         return self._leaving != self._told_leaving or not self._released() <= self._told
 
@@ -90,6 +114,7 @@ class WorkerState:
             return False
         self._version, self._lease, self._has_lease = response.version, response.lease, True
         self.partition_count, self._doubts_count = response.partition_count or self.partition_count, False
+        self._upgraded = response.feature_level >= 3
         self.lease_end = max(self.lease_end, end)
         self._grants = {grant.partition: grant for grant in response.grants}
         return True
@@ -114,26 +139,43 @@ class WorkerState:
         """What to begin now, and what to end. stopped() follows each stop when that work has ended."""
         if now >= self.stops_at:
             self.lapse()
+        self._review_failures(now)
         steps = []
         for partition, epoch in self._work.items():
             goes_on = not self._leaving and self._grants.get(partition) == Granted(partition, epoch)
             if goes_on and not self._counts[partition]:  # The work began at an older node.
                 self._counts[partition] = self.partition_count
-            goes_on &= self._counts[partition] == self.partition_count
+            goes_on &= self._counts[partition] == self.partition_count and partition not in self._failures
             if not goes_on and partition not in self._stopping:
-                self._stopping.add(partition)
+                self._stopping[partition] = now
                 steps.append(Step("stop", partition, epoch))
         if self._uses_other_count():  # That work also covers the keys of the new partitions.
             return steps
         for partition, epoch, release in self._grants.values():
-            if not self._leaving and not release and partition not in self._work:
+            if not (self._leaving or release or partition in self._work or partition in self._failures):
                 self._work[partition], self._counts[partition] = epoch, self.partition_count
                 steps.append(Step("start", partition, epoch))
         return steps
 
     def stopped(self, partition: str) -> None:
         del self._work[partition], self._counts[partition]
-        self._stopping.discard(partition)
+        self._stopping.pop(partition, None)
+        self._forfeited.discard(partition)
+
+    def fail(self, partition: str, epoch: int, reason: str, now: float) -> None:
+        """Stops the work on a grant, and reports the failure until the cluster orders the release.
+
+        Below feature level 3, the work starts again after a second.
+        """
+        self._failures.setdefault(partition, Failure(partition, epoch, reason, now))
+
+    def start_failed(self, partition: str, epoch: int, reason: str, now: float) -> None:
+        """Counts a failure of work that will be started again, and fails the grant after too many."""
+        count, last = self._failed_starts.get(Granted(partition, epoch), (0, now))
+        count = count + 1 if now - last < _MIN_STEADY_RUN else 1
+        self._failed_starts[Granted(partition, epoch)] = count, now
+        if count >= _MAX_FAILED_STARTS:
+            self.fail(partition, epoch, reason, now)
 
     def leave(self) -> None:
         """Everything is stopped, and nothing is begun any more."""
@@ -149,22 +191,46 @@ class WorkerState:
         """When advance() stops all work unless a response comes. Infinite without a lease."""
         return self.lease_end - self._stop_time if self._has_lease else math.inf
 
+    def _failures_to_report(self) -> set[Failure]:
+        failures = self._failures.values() if self._upgraded else ()
+        return {one for one in failures if self._grants.get(one.partition) == Granted(*one[:2])}
+
+    def _review_failures(self, now: float) -> None:
+        """Forgets the settled failures, and fails the grants that cannot start because earlier work hangs."""
+        for start in [one for one in self._failed_starts if self._grants.get(one.partition) != one]:
+            del self._failed_starts[start]
+        for partition, epoch, _, at in list(self._failures.values()):
+            is_granted = partition in self._grants and self._grants[partition].epoch == epoch
+            if not is_granted or (not self._upgraded and now >= at + _LOCAL_RETRY_PAUSE):
+                del self._failures[partition]
+        if not self._upgraded:
+            return
+        self._forfeited |= self._work.keys() - self._grants.keys()
+        for partition, since in self._stopping.items():
+            if now < since + (self._lease if partition in self._forfeited else _MAX_STOP_TIME):
+                continue
+            blocks_all = self._counts[partition] != self.partition_count
+            reason = f"the earlier work on {partition} has not stopped"
+            for name in self._grants.keys() if blocks_all else self._grants.keys() & {partition}:
+                self.fail(name, self._grants[name].epoch, reason, now)
+
     def _uses_other_count(self) -> bool:
         return not set(self._counts.values()) <= {self.partition_count}
 
     def _count_to_confirm(self) -> int:
-        may_confirm = self._follows_count and not self._doubts_count and not self._leaving
+        may_confirm = self._upgraded and self._follows_count and not self._doubts_count and not self._leaving
         return self.partition_count if may_confirm and not self._uses_other_count() else 0
 
     def _released(self) -> set[Granted]:
         """Rules Stop and Unseen."""
+        abandoned = self._forfeited & self._failures.keys()
         return {
             Granted(partition, epoch)
             for partition, epoch, release in self._grants.values()
-            if (release or self._leaving) and partition not in self._work
+            if (release or self._leaving) and (partition not in self._work or partition in abandoned)
         }
 
     def lapse(self) -> None:
         """Forgets the version: a cluster that was founded anew has lower ones. Earlier requests are void."""
         self._has_lease, self._grants, self._version, self.partition_count = False, {}, 0, 0
-        self._last_ignored = self._last_request
+        self._last_ignored, self._upgraded = self._last_request, False

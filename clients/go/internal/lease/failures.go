@@ -1,0 +1,100 @@
+package lease
+
+import (
+	"sort"
+	"time"
+)
+
+const (
+	localRetryPause       = time.Second
+	maxStopTime           = time.Minute // This is a group's default release_timeout.
+	maxFailuresPerRequest = 256
+	// Work that fails this many times in a row, each time within minSteadyRun, gives its partition back.
+	maxFailedStarts = 4
+	minSteadyRun    = 10 * time.Second
+)
+
+// A Failure is a grant that the worker gives back, as requests name it.
+type Failure struct {
+	Partition string `json:"partition"`
+	Epoch     uint64 `json:"epoch"`
+	Reason    string `json:"reason"`
+	at        time.Duration
+	told      bool
+}
+
+type failedStarts struct {
+	count int
+	last  time.Duration
+}
+
+// Fail stops the work on a grant, and reports the failure until the cluster orders the release. Below
+// feature level 3, the work starts again after a second.
+func (w *Worker) Fail(partition string, epoch uint64, reason string, now time.Duration) {
+	if w.failures[partition] == nil {
+		w.failures[partition] = &Failure{Partition: partition, Epoch: epoch, Reason: reason, at: now}
+	}
+}
+
+// StartFailed counts a failure of work that will be started again, and fails the grant after too many.
+func (w *Worker) StartFailed(partition string, epoch uint64, reason string, now time.Duration) {
+	grant := Grant{Partition: partition, Epoch: epoch}
+	starts := w.failedStarts[grant]
+	if now-starts.last >= minSteadyRun {
+		starts.count = 0
+	}
+	w.failedStarts[grant] = failedStarts{starts.count + 1, now}
+	if starts.count+1 >= maxFailedStarts {
+		w.Fail(partition, epoch, reason, now)
+	}
+}
+
+func (w *Worker) reports(failure *Failure) bool {
+	return w.upgraded && w.grants[failure.Partition] == Grant{Partition: failure.Partition, Epoch: failure.Epoch}
+}
+
+func (w *Worker) tellFailures() (failed []Failure) {
+	for _, failure := range w.failures {
+		if failure.told = w.reports(failure); failure.told && len(failed) < maxFailuresPerRequest {
+			failed = append(failed, *failure)
+		}
+	}
+	sort.Slice(failed, func(a, b int) bool { return failed[a].Partition < failed[b].Partition })
+	return failed
+}
+
+// reviewFailures forgets the settled failures, and fails the grants that cannot start because earlier work
+// hangs.
+func (w *Worker) reviewFailures(now time.Duration) {
+	for grant := range w.failedStarts {
+		if w.grants[grant.Partition] != grant {
+			delete(w.failedStarts, grant)
+		}
+	}
+	for partition, failure := range w.failures {
+		if !w.Has(partition, failure.Epoch) || !w.upgraded && now >= failure.at+localRetryPause {
+			delete(w.failures, partition)
+		}
+	}
+	if !w.upgraded {
+		return
+	}
+	for partition := range w.work {
+		own, isGranted := w.grants[partition]
+		limit := maxStopTime
+		if !isGranted || w.forfeited[partition] {
+			w.forfeited[partition], limit = true, w.lease
+		}
+		if since, stops := w.stopping[partition]; !stops || now < since+limit {
+			continue
+		}
+		reason := "the earlier work on " + partition + " has not stopped"
+		if w.counts[partition] != w.count {
+			for name, grant := range w.grants {
+				w.Fail(name, grant.Epoch, reason, now)
+			}
+		} else if isGranted {
+			w.Fail(partition, own.Epoch, reason, now)
+		}
+	}
+}
