@@ -19,6 +19,9 @@ constexpr Duration kPausePerPartition = 4us;
 constexpr Duration kBetweenLooks = 5s;
 // While a worker is held back or a partition is troubled, the group is planned this often, or less if large.
 constexpr Duration kHealthInterval = 250ms;
+// A worker that was evicted for a slow release gets this long to join again and take back its share. If
+// others took that share, they would have to release it as slowly, and the evictions would never end.
+constexpr Duration kRejoinTime = 1500ms;
 // Continuous joins postpone a plan by at most this many times `delay`.
 constexpr int kMaxDelay = 5;
 // This many moves fit one command, however long their names are.
@@ -74,12 +77,14 @@ void GroupPlanner::onChange(const ClusterState& state, const GroupChange& change
     if (now >= memory.joinsUntil) memory.firstJoin = now;
     memory.joinsUntil = std::min(now + delay, memory.firstJoin + kMaxDelay * delay);
     memory.hasNewcomers = true;
+    memory.rejoins.erase(change.worker);
     memory.health.onJoin(change.worker, now);
     memory.deploy.onJoin(change.worker, delay, now);
   } else if (change.kind == GroupChange::Kind::WorkerLeft) {
     if (change.reason == toString(WorkerEnd::Left))
       memory.deploy.onLeave(change.worker, memory.health.contactOf(change.worker).joinedAt < memory.firstJoin,
                             delay, now);
+    if (memory.health.contactOf(change.worker).rejoins) memory.rejoins.set(change.worker, now + kRejoinTime);
     memory.health.onLeave(change.worker);
     memory.ends.erase(change.worker);
   } else if (change.kind == GroupChange::Kind::PartitionFailed && change.failures == 1) {
@@ -175,6 +180,12 @@ std::optional<GroupPlanner::Decision> GroupPlanner::decide(const ClusterState& s
                     0, true};
   }
   if (auto news = reviewHealth(state, group, memory, now)) return Decision{group.name, *std::move(news)};
+  while (memory.rejoins.takeDue(now)) {
+  }
+  if (memory.rejoins.next() != MonotonicTime::max()) {
+    wakeBy(group.name, memory.rejoins.next());
+    return std::nullopt;
+  }
   GroupView view(state, group, memory.health, memory.retries, now);
   smallGroups_.inform(group, view);
   if (view.problem().workers.empty() || group.paused) return std::nullopt;
@@ -196,6 +207,7 @@ std::optional<ControlWorker> GroupPlanner::overdueWorker(const ClusterState& sta
     memory.orders.emplace(what, order);
     const MonotonicTime due = order.since + group.settings.releaseTimeout;
     if (now < due) return wakeBy(group.name, due);
+    if (worker.takesPartitions()) memory.health.expectRejoin(worker.id);
     if (worker.status != WorkerStatus::Evicted)
       eviction = ControlWorker{group.name, worker.id, ControlWorker::Action::Evict, worker.incarnation};
   };

@@ -76,6 +76,8 @@ class GroupPlanner {
     std::map<std::string, Order> orders;
     // Workers have joined since the last balancing.
     bool hasNewcomers = false;
+    // The next plan waits for these evicted workers to join again.
+    Deadlines rejoins;
     RollingDeploy deploy;
     WorkerHealth health;
     PartitionRetries retries;

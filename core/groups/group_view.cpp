@@ -30,6 +30,8 @@ GroupView::GroupView(const GroupState& state, const Group& group, const WorkerHe
   state.forEachWorker(group.name, [&](const WorkerRecord& worker) {
     if (worker.status == WorkerStatus::Leaving && !worker.drained && group.settings.grace > Duration{})
       returning.insert(worker.id);
+    if (worker.status == WorkerStatus::Evicted && health.contactOf(worker.id).rejoins)
+      returning.insert(worker.id);
     if (!worker.takesPartitions()) return;
     numbers_.emplace(worker.id, workers_.size());
     workers_.push_back(&worker);

@@ -35,10 +35,13 @@ class WorkerHealth {
     // The responses have had at least the version `awaited` since `awaitedSince`. It is 0 once acknowledged.
     LogIndex awaited;
     MonotonicTime awaitedSince;
+    // It was evicted only for a slow release, and will probably join again.
+    bool rejoins = false;
   };
 
   void onJoin(const std::string& id, MonotonicTime now);
   void onLeave(const std::string& id) { contacts_.erase(id); }
+  void expectRejoin(const std::string& id) { contacts_[id].rejoins = true; }
   // Records a request that names `version` as the last one seen. A worker that names none is not judged by
   // it.
   void onRenewal(const WorkerRecord& worker, std::optional<LogIndex> version, MonotonicTime now);

@@ -160,7 +160,21 @@ TEST_F(Planner, EvictsAWorkerThatDoesNotRelease) {
   pass(2s);
   EXPECT_EQ(worker("worker-0").status, WorkerStatus::Evicted);
   apply(expiry("worker-0"));
+  pass(2s);
   EXPECT_THAT(shares(), ElementsAre(2));
+}
+
+TEST_F(Planner, SettlesAfterOneEvictionWhenNoWorkerReleasesInTime) {
+  begin(8, 1);
+  obeys_ = false;
+  apply(report("new"));
+  pass(61s);
+  apply(expiry("worker-0"));
+  pass(250ms);
+  apply(report("worker-0"));
+  pass(5min);
+  EXPECT_THAT(shares(), ElementsAre(4, 4));
+  EXPECT_EQ(group().releasing, 0U);
 }
 
 TEST_F(Planner, SparesAWorkerWhoseReleaseTheLogDoesNotTake) {
