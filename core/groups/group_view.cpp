@@ -63,9 +63,12 @@ void GroupView::add(const GroupPartition& one, bool isTroubled, bool waits) {
     return;
   }
   before_.push_back(owner);
+  // A move to a worker that has since become unreliable is redirected.
+  const bool redirects = underWay && owner != kNoWorker && problem_.workers[owner].trust == Trust::Unreliable;
+  const std::size_t unpinned = redirects ? kNoWorker : owner;
   partitions_.push_back(&one);
   problem_.partitions.push_back(
-      {.worker = pin != kNoWorker ? pin : owner, .pinned = pin != kNoWorker, .underWay = underWay});
+      {.worker = pin != kNoWorker ? pin : unpinned, .pinned = pin != kNoWorker, .underWay = underWay});
 }
 
 std::size_t GroupView::numberOf(const std::string& id) const {

@@ -20,7 +20,7 @@ class Candidates {
   Candidates(const GroupView& view, std::size_t maxSuspects)
       : view_(view),
         maxSuspects_(maxSuspects),
-        balanced_(countsOf(view.problem())),
+        balanced_(sizesOf(view.problem())),
         added_(balanced_.size()),
         troubled_(balanced_.size()),
         suspects_(balanced_.size()) {}
@@ -73,6 +73,8 @@ void PartitionRetries::onExpiry(const GroupState& state, const WorkerRecord& wor
   state.forEachPartitionOf(worker, [&](const GroupPartition& one) {
     if (!one.isGranted() || group.isChild(one.name)) return;
     const auto known = records_.find(one.name);
+    // A grant that came after the worker's last long poll has never reached it.
+    if (known != records_.end() && known->second.grantedAt > contact.heardAt + worker.ttl / 3) return;
     const std::uint32_t own = known != records_.end() ? known->second.crashes : 0;
     if (own > crashes) blamed.clear();
     crashes = std::max(crashes, own);

@@ -5,7 +5,7 @@
 
 namespace clusterkit {
 
-std::vector<std::size_t> countsOf(const ShareProblem& problem) {
+std::vector<std::size_t> sizesOf(const ShareProblem& problem) {
   std::vector<std::size_t> counts(problem.workers.size());
   for (const ShareProblem::Partition& one : problem.partitions)
     if (one.worker != kNoWorker) ++counts[one.worker];
@@ -13,7 +13,7 @@ std::vector<std::size_t> countsOf(const ShareProblem& problem) {
 }
 
 void applyLimits(ShareProblem& problem) {
-  std::vector<std::size_t> counts = countsOf(problem);
+  std::vector<std::size_t> counts = sizesOf(problem);
   for (const bool pinned : {false, true})
     for (std::size_t p = problem.partitions.size(); p-- > 0;) {
       ShareProblem::Partition& one = problem.partitions[p];

@@ -48,7 +48,7 @@ struct ShareProblem {
 };
 
 // Returns how many partitions each worker has.
-std::vector<std::size_t> countsOf(const ShareProblem& problem);
+std::vector<std::size_t> sizesOf(const ShareProblem& problem);
 // Takes away what exceeds a worker's limit, pinned partitions last, and sets each `cap` from limit and trust.
 void applyLimits(ShareProblem& problem);
 

@@ -48,7 +48,6 @@ std::optional<WorkerHealth::Death> WorkerHealth::earlyDeathOf(const WorkerRecord
 void WorkerHealth::onExpiry(const WorkerRecord& worker, MonotonicTime now) {
   if (const auto death = earlyDeathOf(worker, now)) deaths_.push_back(*death);
   if (deaths_.size() > kMaxDeaths) deaths_.pop_front();
-  contacts_[worker.id].acknowledged.reset();  // Otherwise review() would count this death twice.
 }
 
 void WorkerHealth::penalize(const WorkerRecord& worker, std::string_view reason, MonotonicTime now) {
@@ -63,26 +62,29 @@ void WorkerHealth::penalize(const WorkerRecord& worker, std::string_view reason,
   penalty.forgottenAt = penalty.endsAt + kRememberedPeriods * healthPeriodOf(worker);
 }
 
-// A live worker reacts to a change of its grants at once. One that does not is presumed dead long before its
-// lease expires, because a fast crash loop would otherwise take most partitions meanwhile.
+// A live worker renews regularly, and reacts to a change of its grants at once. While a young one does not,
+// later newcomers are held back, because a fast crash loop would take most partitions before the first lease
+// expires.
 void WorkerHealth::review(const GroupState& state, const Group& group, MonotonicTime now) {
   std::erase_if(penalties_, [now](const auto& one) { return now >= one.second.forgottenAt; });
   std::erase_if(deaths_, [now](const Death& one) { return now >= one.forgottenAt; });
   std::vector<Death> deaths(deaths_.begin(), deaths_.end());
+  std::ranges::sort(deaths, {}, &Death::heardAt);
+  crashLoopSince_ = deaths.size() >= 2 ? deaths[1].heardAt : MonotonicTime::max();
   state.forEachWorker(group.name, [&](const WorkerRecord& worker) {
     if (worker.status != WorkerStatus::Active) return;
     Contact& contact = contacts_[worker.id];
     const bool silent = contact.acknowledged.value_or(contact.version) < contact.version &&
                         contact.heardAt <= contact.changedAt;
     if (std::exchange(contact.version, worker.version) != worker.version && !silent) contact.changedAt = now;
-    if (!silent || now - contact.changedAt < healthPeriodOf(worker) / 10) return;
-    if (const auto death = earlyDeathOf(worker, now)) deaths.push_back(*death);
+    const bool overdue = contact.acknowledged && now - contact.heardAt > worker.ttl / 2;
+    if (!overdue && (!silent || now - contact.changedAt < healthPeriodOf(worker) / 10)) return;
+    if (const auto death = earlyDeathOf(worker, now)) {
+      deaths.push_back(*death);
+      crashLoopSince_ = std::min(crashLoopSince_, death->heardAt);
+    }
   });
-  crashLoopSince_ = MonotonicTime::max();
-  if (deaths.size() < 2) return;
-  std::ranges::sort(deaths, {}, &Death::heardAt);
-  crashLoopSince_ = deaths[1].heardAt;
-  trial_ = std::ranges::max(deaths, {}, &Death::trial).trial;
+  if (!deaths.empty()) trial_ = std::ranges::max(deaths, {}, &Death::trial).trial;
 }
 
 const WorkerHealth::Contact& WorkerHealth::contactOf(const std::string& id) const {
