@@ -10,6 +10,7 @@
 #include "base/units.hpp"
 #include "cli/run/child_process.hpp"
 #include "cli/run/run_options.hpp"
+#include "http/client/cluster_memory.hpp"
 #include "os/alarm.hpp"
 #include "os/owned_descriptor.hpp"
 
@@ -37,7 +38,9 @@ ClientOptions optionsOf(const http::ClientAccess* access) {
           .tokenFile = access->tokenFile,
           .authorities = access->authorities,
           .certificate = access->certificate,
-          .key = access->key};
+          .key = access->key,
+          .clusterId = access->memory->id(),
+          .followMembers = true};
 }
 
 std::string holderName() {

@@ -189,7 +189,7 @@ func (r *renewals) sendWhatIsDue() {
 
 func (r *renewals) send(on *lane, now time.Duration) {
 	isUrgent := on.failures > 0 || r.repeatsNews || r.rules.HasNews()
-	done := exchange{lane: on, place: int(r.calls.preferred.Load()), report: r.rules.Request(now)}
+	done := exchange{lane: on, place: r.calls.choose(), report: r.rules.Request(now)}
 	wait := shorter(done.report.Wait, longestWait)
 	if isUrgent {
 		wait = 0
@@ -341,7 +341,7 @@ func (r *renewals) failed(done exchange, leastPause time.Duration) {
 	r.repeatsNews = r.repeatsNews || done.lane == &r.urgent
 	r.calls.moveOnFrom(done.place)
 	done.lane.failures++
-	pause := pauseBefore(done.lane.failures, len(r.calls.bases), chance())
+	pause := pauseBefore(done.lane.failures, r.calls.endpoints.Count(), chance())
 	pause = shorter(pause, shorter(longestWorkerPause, r.patience()/2))
 	done.lane.freeAt = r.clock() + longer(pause, leastPause)
 }

@@ -159,6 +159,18 @@ class LaterCommands : public CommandScript {
     run(EndWorker{"split", "pod-2", {}, state().findWorker("split", "pod-2")->incarnation});
     runThrice(ReportPartitionsReady{state().nodes.first()->value->spec.member,
                                     {{PartitionId(1), LogIndex(7)}, {PartitionId(2), LogIndex(8)}}});
+    const LogIndex epoch = state().findPartition("split", "partition-0")->epoch;
+    runThrice(ReportWorker{
+        .group = "split", .worker = "pod-1", .run = "1", .failed = {{"partition-0", epoch, "disk full"}}});
+    runThrice(ReportWorker{
+        .group = "split", .worker = "pod-3", .run = "1", .maxPartitions = 4, .needsGroup = true});
+    runThrice(AssignPartitions{
+        "split", {{"partition-1", "pod-3"}}, {}, false, {{"pod-1", "failures"}}, {{"partition-0", epoch}}});
+    run(ControlWorker{"split", "pod-3", ControlWorker::Action::Drain});
+    runThrice(EndWorker{
+        "split", "pod-3", {}, state().findWorker("split", "pod-3")->incarnation, true, "partition-1"});
+    run(SetGroup{"paused", 1});
+    runThrice(SetGroup{.group = "paused", .paused = true, .allowEmpty = true});
   }
 };
 

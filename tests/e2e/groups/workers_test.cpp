@@ -145,7 +145,8 @@ TEST_F(Workers, NeedOnlyTheirRuleInAClosedClusterOverTls) {
        {{"CLI", cliPath()}}});
   worker.leave();
   EXPECT_TRUE(says("out", "written")) << outputOf("out");
-  EXPECT_THAT(outputOf("out"), testing::ContainsRegex("nodes=read.*name them by --node"));
+  EXPECT_THAT(outputOf("out"), testing::Not(HasSubstr("name them by --node")))
+      << "the renewals list the nodes";
   const Finished refused = runToEnd(
       {cliPath(), "--address", nodes[0], "--authorities", authority.file(), "work", "mail", "--", "true"});
   EXPECT_THAT(refused.output, testing::StartsWith("clusterkit: authentication is required"));

@@ -48,7 +48,7 @@ class FollowedGroup:
         self.problem, self._is_deleted = None, False
 
     def keep_up(self) -> Plan[None]:
-        place, failures, count = self.nodes.preferred, 0, len(self.nodes.addresses)
+        place, failures = self.nodes.preferred, 0
         while True:
             least_pause = 0.0
             try:
@@ -62,7 +62,7 @@ class FollowedGroup:
             except Refused as refusal:
                 self._refused(refusal)
                 least_pause = refusal.retry_after
-            place, failures = (place + 1) % count, failures + 1
+            place, failures, count = self.nodes.after(place), failures + 1, len(self.nodes.addresses)
             yield Pause(max(pause_before(failures, count, random.random()), least_pause))
 
     def _poll(self, place: int) -> Plan[bool]:

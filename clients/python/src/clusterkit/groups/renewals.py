@@ -245,7 +245,7 @@ class Renewals(ABC, Generic[G]):
         self._repeats_news |= lane is self._urgent
         count = len(self._nodes.addresses)
         if self._nodes.preferred == place:  # otherwise the other lane has moved on
-            self._nodes.preferred = (place + 1) % count
+            self._nodes.preferred = self._nodes.after(place)
         lane.failures += 1
         longest = min(_LONGEST_PAUSE, self.run.patience / 2)
         pause = min(pause_before(lane.failures, count, random.random()), longest)
