@@ -17,7 +17,6 @@
 
 #include "base/text.hpp"
 #include "cli/common/commands.hpp"
-#include "cli/run/process_title.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -116,11 +115,10 @@ SupervisedCommand::SupervisedCommand(const CommandParent& parent, std::vector<st
   const ProcessTitle title;
   supervisor_ = ::fork();
   if (supervisor_ == 0) {
-    title.set("ck-supervisor");  // Killing `clusterkit` by name must not hit the supervisor.
     const pid_t started = start(arguments.data(), environment.data(), report.get(), supervision.apart);
     int signals = parent.signals(), orders = theirOrders.get();
     keepOnly(signals, orders);
-    supervise(started, signals, orders, killAt, supervision);
+    supervise(started, signals, orders, killAt, supervision, title);
   }
   int error = supervisor_ < 0 ? errno : 0;
   report.close();

@@ -111,13 +111,14 @@ class CommandProcesses {
 
 }  // namespace
 
-void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
-               const Supervision& supervision) noexcept try {
+void supervise(pid_t command, int signals, int orders, MonotonicTime killAt, const Supervision& supervision,
+               const ProcessTitle& title) noexcept try {
   CommandProcesses processes(command, supervision.apart);  // This records the caller's session.
   // The supervisor moves out of reach of signals to the caller's group. A new
   // group alone would not do: the command's exit would then orphan the caller's group, and the kernel sends
   // SIGHUP to an orphaned group with a stopped process.
   ::setsid();
+  title.set("ck-supervisor");  // Killing `clusterkit` by name must not hit the supervisor.
   ::signal(SIGPIPE, SIG_IGN);
   const Alarm alarm(CLOCK_BOOTTIME);  // all other descriptors were closed, so one is free
   for (bool killing = false;;) {

@@ -8,6 +8,8 @@
 #include <clusterkit/types.hpp>
 #include <string>
 
+#include "cli/run/process_title.hpp"
+
 namespace clusterkit::cli {
 
 struct Supervision {
@@ -28,7 +30,7 @@ struct SupervisorOrder {
 // The main loop of the supervisor process. `signals` is a signalfd that reports SIGCHLD, and `orders` is the
 // socket from the parent. Exits with the command's exit code, after the last of its processes.
 [[noreturn]] void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
-                            const Supervision& supervision) noexcept;
+                            const Supervision& supervision, const ProcessTitle& title) noexcept;
 
 // Converts a wait status as shells do: a process that was killed gets 128 plus the signal's number.
 int exitCodeOf(int waitStatus);
