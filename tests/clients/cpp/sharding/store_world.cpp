@@ -126,17 +126,21 @@ Outcome StoreWorld::commit(CommandBody body) {
   outcome.index = index;
   builder_.takeEvents();
   if (kTraces && outcome.applied()) trace(scheduler_.now(), name, state());
+  if (outcome.applied()) checkRecordedChanges();
   judge();
   for (auto& node : nodes_) deliver(*node);
   return outcome;
 }
 
-void StoreWorld::judge() {
+void StoreWorld::checkRecordedChanges() {
   followed_ = ownershipOf(state(), followed_);
   const OwnershipMap whole = ownershipOf(state());
   for (std::size_t p = 0; p < whole.partitions.size(); ++p)
     if (followed_.partitions[p] != whole.partitions[p])
       throw std::logic_error("a change of partition " + std::to_string(p) + " was not recorded");
+}
+
+void StoreWorld::judge() {
   for (std::uint32_t p = 0; p < plan_.partitions; ++p) {
     const PartitionCopies copies = state().copiesOf(PartitionId(p));
     for (const auto& node : nodes_) {

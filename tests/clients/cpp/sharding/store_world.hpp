@@ -86,6 +86,7 @@ class StoreWorld final : private StoreSurroundings {
   bool isMember(const Node& node) const { return state().findNode(node.member) != nullptr; }
   void found(Node& founder);
   Outcome commit(CommandBody body);
+  void checkRecordedChanges();
   void judge();
   void deliver(Node& node);
   static void tellWhatIsHeard(Node& node);
