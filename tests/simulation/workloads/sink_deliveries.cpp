@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "cluster/quota/event_retention.hpp"
+
 namespace clusterkit::sim {
 namespace {
 
@@ -99,6 +101,7 @@ void SinkDeliveries::check(const Course& course, const SinkCursor& cursor, Verdi
 }
 
 void SinkDeliveries::follow(Course& course, const SinkCursor& cursor) const {
+  if (!course.start) course.keptAfter = EventSeq(known_.size());
   if (!course.start) course.start = course.doneUpTo = cursor.delivered;
   course.durable = cursor;
   course.unsaved.erase(course.unsaved.begin(), course.unsaved.upper_bound(cursor.delivered));
@@ -115,6 +118,7 @@ void SinkDeliveries::state(MemberId member, const ClusterState& state, Events ev
   }
   if (state.appliedIndex <= newest_) return;
   newest_ = state.appliedIndex;
+  if (!keptFrom_ && state.sinkCursors.find(kSlowestSinkCursor) != nullptr) keptFrom_ = state.nextEvent;
   for (auto& [key, course] : courses_) {
     if (key.first) continue;  // a node's own
     const SinkCursor* cursor = state.sinkCursors.find(key.second);
@@ -127,6 +131,19 @@ void SinkDeliveries::state(MemberId member, const ClusterState& state, Events ev
 bool SinkDeliveries::isCovered(const Course& course, EventSeq seq) {
   const SinkCursor& durable = course.durable;
   return seq <= durable.delivered || std::binary_search(durable.above.begin(), durable.above.end(), seq);
+}
+
+// The faults of a run end long before a sink counts as stalled, so only an operator ends its protection.
+void SinkDeliveries::checkGap(const Course& course, const Gap& gap, Verdict& verdict) const {
+  if (!keptFrom_ || !course.start || course.ordered) return;
+  const EventSeq first = std::max({gap.from, *keptFrom_, after(course.keptAfter), after(course.doneUpTo)});
+  for (EventSeq seq = first; seq <= gap.to; seq = after(seq)) {
+    const Known* lost = known(seq);
+    if (lost != nullptr && isPartitionEvent(lost->type) && !isHeldBack(course, seq) &&
+        !course.doneAbove.contains(seq))
+      return verdict.broken("SinksAreNotOutrun",
+                            course.rules.name + " gets a gap in place of partition event " + text(seq.value));
+  }
 }
 
 void SinkDeliveries::told(MemberId member, const SinkRules& sink, const ClusterEvent& event, bool inOffice,
@@ -142,6 +159,7 @@ void SinkDeliveries::told(MemberId member, const SinkRules& sink, const ClusterE
   if (gap != nullptr ? gap->to != event.seq || gap->to >= oldest_[member]
                      : !happened || isHeldBack(course, event.seq))
     broken("SinksHearWhatHappened", " is another one, or not lost, or not wanted");
+  if (gap != nullptr) checkGap(course, *gap, verdict);
   if (!hasItsTurn(member, course, event))
     broken("SinksKeepTheOrder", ", done are all up to " + text(course.doneUpTo.value));
   // What was lost may hold events that were done with out of order.

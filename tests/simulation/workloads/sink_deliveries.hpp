@@ -51,6 +51,7 @@ class SinkDeliveries {
     SinkCursor durable;
     std::set<EventSeq> replays;  // from where it was asked to go on
     bool ordered = false;
+    EventSeq keptAfter;  // The cluster could know of the sink when this event was the newest.
   };
 
   Course& courseOf(MemberId member, const SinkRules& sink);
@@ -61,6 +62,8 @@ class SinkDeliveries {
   static bool isCovered(const Course& course, EventSeq seq);
   void check(const Course& course, const SinkCursor& cursor, Verdict& verdict) const;
   void follow(Course& course, const SinkCursor& cursor) const;
+
+  void checkGap(const Course& course, const Gap& gap, Verdict& verdict) const;
 
   struct Known {
     LogIndex index;
@@ -76,6 +79,7 @@ class SinkDeliveries {
   std::map<MemberId, EventSeq> oldest_;      // that the member keeps
   LogIndex newest_;                          // of the states whose cursors were looked at
   std::map<std::pair<MemberId, std::string>, Course> courses_;
+  std::optional<EventSeq> keptFrom_;  // From this event on, the cluster keeps events for slow sinks.
   std::size_t count_ = 0;
 };
 
