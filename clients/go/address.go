@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 	"net/url"
+	"path"
 	"strconv"
 	"strings"
 	"time"
@@ -88,6 +89,14 @@ func isVisibleASCII(text string) bool {
 
 // segment encodes a name for its place in a path.
 func segment(name string) string { return strings.ReplaceAll(url.QueryEscape(name), "+", "%20") }
+
+// leavesPrefix reports whether a proxy that normalizes the target would choose another backend, which would then
+// get the token.
+func leavesPrefix(base, target string) bool {
+	encoded, _, _ := strings.Cut(target, "?")
+	decoded, err := url.PathUnescape(encoded)
+	return strings.Count(base, "/") > 2 && err == nil && strings.HasPrefix(path.Clean("."+decoded)+"/", "../")
+}
 
 func withQuery(path string, query url.Values) string {
 	if len(query) == 0 {

@@ -143,6 +143,9 @@ func (c *calls) ask(ctx context.Context, place int, r request, limit time.Durati
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	base := c.endpoints.Base(place)
+	if leavesPrefix(base, r.target) {
+		return nil, newError(ErrInvalid, r.outcome(false), "a name has so many .. segments that a proxy would send it elsewhere")
+	}
 	r.header = c.headersOf(r)
 	in, reached, err := c.connections.exchange(ctx, base, r)
 	if err != nil {

@@ -61,7 +61,10 @@ void StatusTracker::endConsensus(const std::string& problem) {
 
 void StatusTracker::notice(const std::function<void(Notices&)>& change) {
   if (ended_) return;
+  // The other cluster's holders keep working while it has an election or misses a scan, so the problem stays.
+  const std::string problem = present_.problem;
   change(present_);
+  if (present_.problem.empty()) present_.problem = problem;
   notices_.publish(std::make_unique<const Notices>(present_));
   secondCluster_ = !present_.problem.empty();
 }

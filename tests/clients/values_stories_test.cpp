@@ -182,6 +182,8 @@ TEST_P(Clients, HitsItsKeyBehindAProxyThatNormalizesPaths) {
   PathProxy proxy;
   proxy.start(cluster().node(1));
   const auto client = clientOf({proxy.url()}), direct = clientOfAll();
+  EXPECT_EQ(refusal(client->ask(R"({"do":"set","key":"../../../app","value":"x"})")), "invalid, not_applied");
+  EXPECT_THAT(text(client->ask(R"({"do":"get","key":"a//../../../.."})")), HasSubstr("elsewhere"));
   for (const std::string key :
        {"/registry/pods", "url/https://a.example/", "users/../admin", "..", "../nodes/node-1", "a%2Fb?"}) {
     const std::string version = setBy(*client, key, "x"), named = R"(","key":")" + key + "\"}";

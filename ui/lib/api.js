@@ -74,6 +74,9 @@ export async function request(target, { method = 'GET', json, body, key, etag, s
   if (method !== 'GET') headers.set('X-ClusterKit-Same-Origin', '1'); // a proxy may have changed Host
   if (cluster) headers.set('X-ClusterKit-Cluster', cluster);
   const route = `/${target.split('?')[0]}`;
+  const root = new URL('..', location.href).href;
+  if (!new URL(`.${route.replace(/(%2F|\/)+/g, '/')}`, root).href.startsWith(root))
+    throw new ApiError(400, { message: 'A proxy would send this name elsewhere, because of its .. segments', outcome: 'not_applied' });
   if (route.includes('%')) headers.set('X-ClusterKit-Path', route); // a proxy may normalize it
   if (etag) headers.set('If-None-Match', etag);
   if (json) headers.set('Content-Type', 'application/json');

@@ -76,11 +76,13 @@ void requireExpectedCluster(const Cluster& api, const Route& route, const Reques
     refuseAsWrongCluster("this node belongs to cluster " + hex64(own.value) + ", but the client expects " +
                          hex64(expected.id.value) +
                          "; if the cluster was replaced, restart the client, and update a configured id");
-  // The restore of an old backup can have a lower generation, too, but its indexes jump ahead.
-  if (supersedes(expected.id, own) && expected.seen > state->appliedIndex)
-    refuseAsWrongCluster("this node is of generation " + std::to_string(generationOf(own)) +
-                         ", but the client has seen generation " + std::to_string(generationOf(expected.id)) +
-                         "; stop the nodes that a recovery has left behind, or else restart the client");
+  if (expected.id == own || supersedes(own, expected.id)) return;
+  // A later restore of an old backup can have the same or a lower generation, but its indexes jump ahead.
+  if (expected.seen ? expected.seen > state->appliedIndex : supersedes(expected.id, own))
+    refuseAsWrongCluster("this node belongs to " + hex64(own.value) + ", but the client expects " +
+                         hex64(expected.id.value) +
+                         ", a later recovery of that cluster; stop the nodes that were left behind, or else "
+                         "restart the client and update a configured id");
 }
 
 bool isClientAhead(const Cluster& api, const Request& request) {

@@ -71,7 +71,8 @@ void ClusterMemory::recordResponse(const std::string& address, const ClientAnswe
 // Returns false for another cluster, and for a late response of an earlier generation.
 bool ClusterMemory::adopt(ClusterId cluster, LogIndex index) {
   if (acceptsAny_) return true;
-  if (!cluster || (id_ && !sameCluster(cluster, id_)) || (supersedes(id_, cluster) && index < highest_))
+  if (!cluster || (id_ && !sameCluster(cluster, id_)) ||
+      (cluster != id_ && !supersedes(cluster, id_) && index < highest_))
     return false;
   highest_ = cluster == id_ ? std::max(highest_, index) : index;
   id_ = cluster;

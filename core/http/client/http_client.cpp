@@ -55,6 +55,28 @@ bool mayBeNormalized(const std::string& path) {
          path.find("//") != std::string::npos;
 }
 
+// A proxy normalizes a path before it chooses the backend, which would then get the token.
+bool leavesPrefix(std::string path) {
+  for (std::size_t at = path.find("%2F"); at != std::string::npos; at = path.find("%2F", at))
+    path.replace(at, 3, "/");
+  int depth = 0;
+  for (const std::string& segment : splitTrimmed(path, '/')) {
+    if (segment.empty() || segment == ".") continue;
+    depth += segment == ".." ? -1 : 1;
+    if (depth < 0) return true;
+  }
+  return false;
+}
+
+// Returns a refusal in the form of a node's, so that callers treat it as final.
+ClientAnswer refusalOfPath(Method method) {
+  const Error error{ErrorCode::invalid, "a name has so many .. segments that a proxy would send it elsewhere",
+                    Applied::no};
+  ClientAnswer refusal{statusOf(error.code), {}, errorBody(toldTo(method, error))};
+  refusal.headers.add(kIndexHeader, "0");
+  return refusal;
+}
+
 // `reached` holds unless TLS says that the server has acted on nothing.
 ClientError clientErrorOf(const ExchangeError& error, const std::string& address,
                           ClientError::Reached reached) {
@@ -174,6 +196,8 @@ ClientAnswer HttpClient::del(const std::string& target, const std::vector<Header
 
 ClientAnswer HttpClient::send(Method method, const std::string& target, const std::string& body,
                               const std::vector<Header>& headers, const BodySink* into) {
+  const std::string path = target.substr(0, target.find('?'));
+  if (!session_->server.path.empty() && leavesPrefix(path)) return refusalOfPath(method);
   std::vector<Header> all = headers;
   const auto unlessGiven = [&all](const char* name, std::string value) {
     const auto same = [name](const Header& header) { return equalsIgnoreCase(header.name, name); };
@@ -186,8 +210,7 @@ ClientAnswer HttpClient::send(Method method, const std::string& target, const st
   }
   const std::string token = access_ ? tokenOf(*access_) : "";
   if (!token.empty()) unlessGiven("Authorization", "Bearer " + token);
-  if (const std::string path = target.substr(0, target.find('?')); mayBeNormalized(path))
-    unlessGiven(kPathHeader, path);
+  if (mayBeNormalized(path)) unlessGiven(kPathHeader, path);
   ClusterMemory* const memory = access_ ? access_->memory.get() : nullptr;
   if (memory != nullptr) memory->addHeaders(all);
   const std::string request = requestBytes(nameOf(method), session_->server.path + target, all, body);

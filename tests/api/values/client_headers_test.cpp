@@ -26,6 +26,9 @@ TEST_F(ClientHeaders, RefuseAnotherClusterAndAGenerationThatWasLeftBehind) {
   expectError(put("/v1/kv/a", "x", expecting(ClusterId(~own.value), 0)), 503, "wrong_cluster", "not_applied");
   expectError(put("/v1/kv/a", "x", expecting(later, 6'000'000)), 503, "wrong_cluster", "not_applied");
   expectError(put("/v1/kv/a", "x", "X-ClusterKit-Cluster: prod\r\n"), 400, "invalid", "not_applied");
+  expectError(put("/v1/kv/a", "x", expecting(later, 0)), 503, "wrong_cluster", "not_applied");
+  expectError(put("/v1/kv/a", "x", expecting(ClusterId(own.value ^ 1U), 6'000'000)), 503, "wrong_cluster",
+              "not_applied");
   EXPECT_TRUE(cluster_.writes().empty());
   EXPECT_EQ(put("/v1/kv/a", "x", expecting(later, 1)).status, 200) << "an older backup was restored";
   EXPECT_EQ(put("/v1/kv/a", "x", expecting(own, 6'000'000)).status, 200) << "this node lags";

@@ -59,7 +59,7 @@ func (i *Identity) Adopt(id string, index uint64) bool {
 	i.mutex.Lock()
 	defer i.mutex.Unlock()
 	isForeign := i.cluster != 0 && cluster>>32 != i.cluster>>32
-	if cluster == 0 || isForeign || cluster>>16 < i.cluster>>16 && index < i.highest {
+	if cluster == 0 || isForeign || cluster != i.cluster && cluster>>16 <= i.cluster>>16 && index < i.highest {
 		return false
 	}
 	if cluster != i.cluster || index > i.highest {

@@ -20,6 +20,7 @@ func TestFollowsRestoresButNoOtherCluster(t *testing.T) {
 		{"aaaaaaaa00010001", 10, false}, // This response is late.
 		{"aaaaaaaa00020002", 900, true}, // An older backup was restored.
 		{"aaaaaaaa00020002", 800, true},
+		{"aaaaaaaa00020003", 700, false}, // Another survivor was recovered, too.
 	} {
 		expect.Equal(t, identity.Adopt(step.id, step.index), step.isAdopted)
 	}

@@ -45,7 +45,8 @@ class Identity:
         with self._mutex.get():
             known, highest = self._known
             is_foreign = known != 0 and cluster >> 32 != known >> 32
-            if not cluster or is_foreign or (cluster >> 16 < known >> 16 and index < highest):
+            is_earlier = cluster != known and cluster >> 16 <= known >> 16 and index < highest
+            if not cluster or is_foreign or is_earlier:
                 return False
             self._known = cluster, max(highest, index) if cluster == known else index
             return True

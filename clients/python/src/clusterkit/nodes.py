@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import itertools
 import math
+import posixpath
 import random
 import time
 import uuid
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from urllib.parse import unquote
 
 from clusterkit.addresses import Address
 from clusterkit.endpoints import Endpoint, Endpoints
@@ -17,6 +19,11 @@ from clusterkit.identity import ANY, Identity
 from clusterkit.messages import NO_HEADERS, Answer, NoAnswer, Request
 from clusterkit.plans import Ask, Pause, Plan
 from clusterkit.retrying import Failures, Refused, not_from_a_node, pause_before, refusal_of
+
+
+def _leaves_prefix(target: str) -> bool:
+    """A proxy normalizes a path before it chooses the backend, which would then get the token."""
+    return posixpath.normpath("." + unquote(target.partition("?")[0])).partition("/")[0] == ".."
 
 
 class Nodes:
@@ -88,6 +95,9 @@ class Nodes:
     def ask(self, place: int, request: Request, timeout: float, at_least: int = 0) -> Plan[Answer]:
         """Once, and only this address. Raises NoAnswer, Refused and Closed."""
         endpoint, request = self.endpoints.all[place], replace(request, headers=self._headers_of(request))
+        if endpoint.address.path and _leaves_prefix(request.target):
+            message = "a name has so many .. segments that a proxy would send it elsewhere"
+            raise Refused(400, ClusterKitError("invalid", message, Failures(request.changes).outcome()))
         try:
             answer: Answer = yield Ask(endpoint.address, request, timeout)
             self._learn(endpoint, answer)
