@@ -177,7 +177,7 @@ class CopyModel final : public ExchangeModel {
   }
 
   // Returns the longest-standing owners, with `to` in place of `from`.
-  Succession succession(std::uint32_t p, NodeNumber from = kNobody, NodeNumber to = kNobody) const {
+  FailoverOrder succession(std::uint32_t p, NodeNumber from = kNobody, NodeNumber to = kNobody) const {
     if (!spread_.enabled()) return {};
     std::uint64_t first = ~std::uint64_t{0}, second = first, third = first;
     for (const NodeNumber owner : owners_[p]) {

@@ -7,19 +7,19 @@
 namespace clusterkit {
 
 FailoverSpread::FailoverSpread(const PlacementProblem& problem) {
-  constexpr std::size_t kMaxNodes = 256;
-  if (problem.nodeCount() > kMaxNodes) return;
+  constexpr std::size_t kMaxCountedNodes = 256;
+  if (problem.nodeCount() > kMaxCountedNodes) return;
   pairs_.resize(problem.nodeCount() * problem.nodeCount());
   for (const PlacementNode& node : problem.nodes)
     burdens_.push_back(kMaxNodeWeight / std::clamp(node.weight, 1U, kMaxNodeWeight));
 }
 
-std::int64_t FailoverSpread::replace(Succession before, Succession after) {
+std::int64_t FailoverSpread::replace(FailoverOrder before, FailoverOrder after) {
   const std::int64_t removed = count(before, -1);
   return count(after, 1) - removed;
 }
 
-std::int64_t FailoverSpread::rank(Succession before, Succession after) {
+std::int64_t FailoverSpread::rank(FailoverOrder before, FailoverOrder after) {
   const std::int64_t result = replace(before, after);
   replace(after, before);
   return result;
@@ -28,7 +28,7 @@ std::int64_t FailoverSpread::rank(Succession before, Succession after) {
 // Returns a weighted sum of the counters that include these owners. The first replica matters most, because
 // Heir::First promotes it. Heir::Even may promote any replica, and any other owner is a source for new
 // copies.
-std::int64_t FailoverSpread::count(Succession owners, std::int32_t step) {
+std::int64_t FailoverSpread::count(FailoverOrder owners, std::int32_t step) {
   if (!enabled()) return 0;
   const auto change = [&](std::int32_t Pair::*role, NodeNumber a, NodeNumber b) -> std::int64_t {
     if (b == kNobody) return 0;

@@ -10,13 +10,13 @@
 namespace clusterkit {
 
 // The primary of a partition and its first two replicas. Missing owners are kNobody.
-struct Succession {
+struct FailoverOrder {
   NodeNumber primary = kNobody, first = kNobody, second = kNobody;
 };
 
-// Returns the succession if `primary` leads, and the other owners keep their order.
-inline Succession successionOf(std::span<const NodeNumber> owners, NodeNumber primary) {
-  Succession result{primary};
+// Returns the failover order if `primary` leads, and the other owners keep their order.
+inline FailoverOrder failoverOrderOf(std::span<const NodeNumber> owners, NodeNumber primary) {
+  FailoverOrder result{primary};
   for (const NodeNumber n : owners)
     if (n != primary && result.second == kNobody)
       (result.first == kNobody ? result.first : result.second) = n;
@@ -30,18 +30,18 @@ class FailoverSpread {
   explicit FailoverSpread(const PlacementProblem& problem);
 
   bool enabled() const { return !pairs_.empty(); }
-  void add(Succession owners) { count(owners, 1); }
+  void add(FailoverOrder owners) { count(owners, 1); }
   // Returns the rank of the change: the lower, the more even the spread. Its magnitude is below 2^42.
-  std::int64_t replace(Succession before, Succession after);
+  std::int64_t replace(FailoverOrder before, FailoverOrder after);
   // Returns what replace() would, and leaves the counts as they were.
-  std::int64_t rank(Succession before, Succession after);
+  std::int64_t rank(FailoverOrder before, FailoverOrder after);
 
  private:
   struct Pair {
     std::int32_t firstReplica = 0, replica = 0, together = 0;
   };
 
-  std::int64_t count(Succession owners, std::int32_t step);
+  std::int64_t count(FailoverOrder owners, std::int32_t step);
 
   std::vector<std::int64_t> burdens_;  // This is the inverse of each node's weight.
   std::vector<Pair> pairs_;

@@ -51,7 +51,7 @@ class PrimaryModel final : public ExchangeModel {
     const auto start = [&](std::uint32_t p, NodeNumber primary) {
       primaries_[p] = primary;
       loads[primary].movable.push_back(p);
-      spread_.add(successionOf(owners_[p], primary));
+      spread_.add(failoverOrderOf(owners_[p], primary));
     };
     for (const std::uint32_t p : partitions)
       if (!owners_[p].empty() && costOf(p, owners_[p].front()) == 0) start(p, owners_[p].front());
@@ -68,11 +68,11 @@ class PrimaryModel final : public ExchangeModel {
   }
 
   std::int64_t tieRank(std::uint32_t p, NodeNumber from, NodeNumber to) override {
-    return spread_.rank(successionOf(owners_[p], from), successionOf(owners_[p], to));
+    return spread_.rank(failoverOrderOf(owners_[p], from), failoverOrderOf(owners_[p], to));
   }
 
   void transfer(std::uint32_t p, NodeNumber from, NodeNumber to) override {
-    spread_.replace(successionOf(owners_[p], from), successionOf(owners_[p], to));
+    spread_.replace(failoverOrderOf(owners_[p], from), failoverOrderOf(owners_[p], to));
     primaries_[p] = to;
   }
 
