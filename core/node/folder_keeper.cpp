@@ -97,15 +97,15 @@ void FolderKeeper::writeLater() {
 }
 
 // The only member of a cluster may take another name.
-void FolderKeeper::onMembers(std::span<const Member> members, LogIndex) try {
+void FolderKeeper::onMembers(std::span<const Member> members, LogIndex) {
   for (const Member& member : members) {
     if (member.peer.member != self_ || inMemory()) continue;
     const std::string bound = members.size() > 1 ? net::nameInKey(member.peer.publicKey).value_or("") : "";
-    if (bound != boundName_) replaceFile(net::boundNameFile(settings_.node.dataDir), bound + "\n");
-    boundName_ = bound;
+    if (std::exchange(boundName_, bound) == bound) return;
+    const std::lock_guard lock(queueing_);
+    queuedName_ = bound;
+    (void)diskWorker_.tryRun([this] { writeQueued(); });
   }
-} catch (const std::system_error& error) {
-  log_.warn("folder_record_not_written", {{"reason", error.what()}});
 }
 
 // A full disk does not keep a node from serving what it has. The next start writes the record.
@@ -113,7 +113,9 @@ void FolderKeeper::writeQueued() try {
   const std::lock_guard alone(writing_);
   std::unique_lock lock(queueing_);
   const std::optional<FolderRecord> record = std::exchange(queued_, std::nullopt);
+  const std::optional<std::string> bound = std::exchange(queuedName_, std::nullopt);
   lock.unlock();
+  if (bound) replaceFile(net::boundNameFile(settings_.node.dataDir), *bound + "\n");
   if (!record) return;
   const std::filesystem::path& dataDir = settings_.node.dataDir;
   if (onDisk_ != record) writeRecord(dataDir, *record);

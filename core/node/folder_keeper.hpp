@@ -60,11 +60,12 @@ class FolderKeeper final : public ClusterObserver {
   // This is the record as it is on disk, or nothing if there is none.
   std::optional<FolderRecord> onDisk_;
   std::mutex writing_;   // It guards onDisk_ and the file.
-  std::mutex queueing_;  // It guards queued_, and is never held during I/O.
+  std::mutex queueing_;  // It guards queued_ and queuedName_, and is never held during I/O.
   std::optional<FolderRecord> queued_;
+  std::optional<std::string> queuedName_;
   LogIndex topologyIndex_;
   MemberId self_;
-  std::string boundName_;  // This is the name on disk.
+  std::string boundName_;  // This is the name on disk, or the queued one.
 };
 
 }  // namespace clusterkit

@@ -44,8 +44,7 @@ Reload::Prepared RunningNode::prepareReload() {
   sinks_.prepare(out, fresh.plugins.sinks);
   out.tls = serverTls(out.settings, base_.log);
   if (fresh.settings.plugins.consensus == settings_.plugins.consensus)
-    out.consensus.emplace(std::move(fresh.plugins.consensus.options))
-        .copyValues(plugins_.consensus.options, false);
+    prepareConsensusReload(plugins_, fresh, out);
   out.wanted = std::move(fresh.settings);
   out.plugins = std::move(fresh.plugins.sinks);
   out.process = extras_.source.prepareProcess(out.settings);
@@ -96,7 +95,11 @@ void RunningNode::takeSettings(Reload::Prepared& prepared, facade::Callback<faca
     if (prepared.consensus && !base_.isEnding()) {
       std::string refusal =
           applyConsensusReload(startup_.stack().consensus(), plugins_.consensus, *prepared.consensus);
-      if (!refusal.empty()) problems.push_back(std::move(refusal));
+      if (refusal.empty())
+        plugins_.consensusRecord = std::move(prepared.consensusRecord);
+      else
+        problems.push_back(std::move(refusal));
+      startup_.folder().pluginsChanged();
     }
     prepared.view.cluster = notUsed(prepared.wanted, base_.coordinator);
     prepared.view.problems = std::move(problems);

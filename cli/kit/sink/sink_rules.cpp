@@ -57,7 +57,7 @@ void delivers(Trial& trial) {
       breach("the receiver has lost event " + std::to_string(seq) + " after it was acknowledged");
     if (at < last)
       breach("the receiver has event " + std::to_string(seq) + " before event " + std::to_string(seq - 1));
-    last = at;
+    if (at != std::string::npos) last = at;
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "datadir/recorded_options.hpp"
 #include "host/instance/current_plugin.hpp"
 #include "host/ports/consensus_plugin.hpp"
 
@@ -29,6 +30,18 @@ std::string passOptions(const PluginInstance& plugin, const CheckedOptions& opti
 }
 
 }  // namespace
+
+void prepareConsensusReload(const ChosenPlugins& running, Configuration& fresh, Reload::Prepared& prepared) {
+  CheckedOptions& options = prepared.consensus.emplace(std::move(fresh.plugins.consensus.options));
+  options.copyValues(running.consensus.options, false);
+  prepared.consensusRecord = recordOptions(fresh.settings.consensus, options, fresh.settings.folders.base);
+  for (const ck_option& row : options.rows()) {
+    if ((row.flags & CK_OPTION_RELOADABLE) != 0) continue;
+    prepared.consensusRecord.values.erase(row.name);
+    const auto kept = running.consensusRecord.values.find(row.name);
+    if (kept != running.consensusRecord.values.end()) prepared.consensusRecord.values.insert(*kept);
+  }
+}
 
 std::string checkConsensusReload(ConsensusPort& port, const ChosenPlugin& chosen,
                                  Reload::Prepared& prepared) {

@@ -8,6 +8,10 @@
 
 namespace clusterkit {
 
+// Moves the options out of `fresh`, but keeps the running values of those that need a restart. Both must have
+// the same plugin. This function may run on a worker.
+void prepareConsensusReload(const ChosenPlugins& running, Configuration& fresh, Reload::Prepared& prepared);
+
 // Asks the plugin about `prepared.consensus`. Returns its refusal, or an empty string. If no option has
 // changed or the plugin cannot reload, it resets `prepared.consensus`; otherwise it lists the keys as taken.
 std::string checkConsensusReload(ConsensusPort& port, const ChosenPlugin& chosen, Reload::Prepared& prepared);

@@ -35,6 +35,7 @@ class Reload final : public facade::ReloadApi {
     std::vector<ChosenPlugin> plugins;
     // These are the options for the consensus plugin. They are absent if it keeps those that it has.
     std::optional<CheckedOptions> consensus;
+    RecordedOptions consensusRecord;
     // These are the instances for new and changed sinks.
     std::vector<EventJournal::NewSink> sinks;
     // This names the clients that requested the reload, and may be empty.
