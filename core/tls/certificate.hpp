@@ -14,8 +14,8 @@ namespace clusterkit::tls {
 // nothing if there is no name or several common names, or if the name is too long, has control characters or
 // cannot be decoded.
 std::optional<std::string> holderOf(const X509* certificate);
-// Returns the names that holderOf() could return if the alternative names were in another order. The result is
-// empty for a certificate with a common name.
+// Returns the names that holderOf() could return if the alternative names were in another order. The result
+// is empty for a certificate with a common name.
 std::vector<std::string> aliasesOf(const X509* certificate);
 // Returns a message if the certificate has several common names, and otherwise an empty string. CAs write
 // them in either order, so none of them identifies the holder.

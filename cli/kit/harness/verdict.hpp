@@ -1,5 +1,6 @@
-// How a rule ends. A rule runs in a process of its own. It continues after a breach where it can, and otherwise
-// ends that process, from any thread. No exception therefore unwinds through the plugin. The verdict is in memory shared with the parent.
+// How a rule ends. A rule runs in a process of its own. It continues after a breach where it can, and
+// otherwise ends that process, from any thread. No exception therefore unwinds through the plugin. The
+// verdict is in memory shared with the parent.
 #pragma once
 
 #include <clusterkit/plugin.h>

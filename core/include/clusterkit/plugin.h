@@ -281,11 +281,19 @@ CK_ASSERT_SIZE(ck_entry, 40);
 #define CK_COUNTER_END
 #endif
 
-#define CK_NOTE(type_, text)                                                                            \
-  CK_COUNTER_BEGIN __attribute__((used, section(".note.clusterkit"), aligned(4))) static const struct { \
-    uint32_t name_size, text_size, type;                                                                \
-    char name[12];                                                                                      \
-    char desc[(sizeof(text) + 3) / 4 * 4];                                                              \
+/* Clang's AddressSanitizer would put padding between the notes, which makes the section unreadable. */
+#ifdef __clang__
+#define CK_NOTE_UNPADDED __attribute__((no_sanitize("address")))
+#else
+#define CK_NOTE_UNPADDED
+#endif
+
+#define CK_NOTE(type_, text)                                                               \
+  CK_COUNTER_BEGIN CK_NOTE_UNPADDED                                                        \
+      __attribute__((used, section(".note.clusterkit"), aligned(4))) static const struct { \
+    uint32_t name_size, text_size, type;                                                   \
+    char name[12];                                                                         \
+    char desc[(sizeof(text) + 3) / 4 * 4];                                                 \
   } CK_CONCAT(ck_note_, __COUNTER__) = {11, (uint32_t)sizeof(text), type_, CK_NOTE_NAME, text} CK_COUNTER_END
 
 #define CK_COMPONENT_NOTE(kind, id, version, summary, flags)                                   \

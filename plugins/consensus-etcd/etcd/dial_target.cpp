@@ -33,9 +33,9 @@ DialTarget::DialTarget(Host host, Address endpoint)
 }
 
 std::optional<std::string> DialTarget::next() {
-  constexpr std::uint64_t kShortestPause = 100'000'000;
+  constexpr std::uint64_t kMinRedialPause = 100'000'000;
   constexpr unsigned kDoublings = 5;
-  if (host_.now() - replacedAt_ < kShortestPause << std::min(replacements_, kDoublings)) return std::nullopt;
+  if (host_.now() - replacedAt_ < kMinRedialPause << std::min(replacements_, kDoublings)) return std::nullopt;
   replacedAt_ = host_.now();
   ++replacements_;
   resolve();
