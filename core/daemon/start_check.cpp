@@ -13,9 +13,11 @@
 #include "base/text.hpp"
 #include "datadir/data_copy.hpp"
 #include "datadir/folder_lock.hpp"
+#include "datadir/offline_host.hpp"
 #include "datadir/prepared_folder.hpp"
 #include "datadir/recorded_options.hpp"
 #include "datadir/store_change.hpp"
+#include "host/ports/transport_port.hpp"
 #include "net/bound_name.hpp"
 #include "net/listening.hpp"
 #include "net/lookup.hpp"
@@ -204,6 +206,18 @@ std::string noteOfChange(const Settings& settings, const FolderRecord& record) {
          ", and needs space for both";
 }
 
+// Returns why no instance of the transport can be created, or an empty text.
+std::string whyNotCreated(const ChosenPlugin& transport) try {
+  NoLog log;
+  OfflineHost host(log);
+  host.onLoop([&] {
+    const TransportPort port(transport.component, transport.options.config(), host.parts(), nullptr);
+  });
+  return {};
+} catch (const PluginError& error) {
+  return error.what();
+}
+
 // Checks a change of the consensus or the transport. That is possible next to a running node, too.
 void checkSwaps(Settings settings, const FolderRecord& record, const PluginCatalog& catalog,
                 PluginLibraries& libraries, std::vector<std::string>& notes) {
@@ -211,7 +225,8 @@ void checkSwaps(Settings settings, const FolderRecord& record, const PluginCatal
   if (record.consensus == wanted.consensus && record.transport == wanted.transport) return;
   settings.sinks.clear();
   ChosenPlugins chosen = choosePlugins(settings, catalog, libraries, DataFolder::LeaveAlone);
-  const std::string whyAtOnce = chooseFormerPlugins(settings, record, chosen, catalog, libraries);
+  std::string whyAtOnce = chooseFormerPlugins(settings, record, chosen, catalog, libraries);
+  if (chosen.formerTransport) whyAtOnce = whyNotCreated(*chosen.formerTransport);
   const std::string transport = "plugins.transport = " + wanted.transport + ": ",
                     consensus = "plugins.consensus = " + wanted.consensus + ": ";
   const auto rolling = [](const std::string& former) {
@@ -220,7 +235,7 @@ void checkSwaps(Settings settings, const FolderRecord& record, const PluginCatal
   if (!whyAtOnce.empty())
     notes.push_back(transport + "all nodes must restart together, because " + record.transport +
                     " cannot run beside it: " + whyAtOnce);
-  if (chosen.formerTransport) {
+  if (chosen.formerTransport && whyAtOnce.empty()) {
     const auto listen = settings.transport.values.find("listen");
     notes.push_back(transport + rolling(record.transport) +
                     (listen != settings.transport.values.end()

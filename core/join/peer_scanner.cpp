@@ -182,6 +182,8 @@ void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
   if (!own.nextTransport.empty() && theirs.transport == own.nextTransport && theirs.nextTransport.empty() &&
       seen.takesPart && coordinator_.current().findNode(seen.peer.member) != nullptr)
     findings_.hasSwitched(seen.peer);
+  if (!own.nextTransport.empty() && theirs.nextTransport == own.nextTransport && seen.takesPart)
+    findings_.isPreparing(seen.peer.member);
   // The node that has missed a change of the consensus catches up over the transport.
   if (theirs.consensus == own.nextConsensus || theirs.nextConsensus == own.consensus)
     theirs.consensus.clear();

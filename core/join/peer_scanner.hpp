@@ -38,6 +38,8 @@ class PeerScanner final : public ClusterObserver {
     std::function<void(std::string problem, std::vector<std::string> warnings)> met;
     // This member runs only the transport that this node is to change to.
     std::function<void(const Peer& member)> hasSwitched = {};
+    // This member is to change to the same transport as this node.
+    std::function<void(MemberId member)> isPreparing = {};
   };
 
   // Registers the scanner as an observer of the coordinator. `self.expected` is ignored. All references must

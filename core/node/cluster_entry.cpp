@@ -171,6 +171,7 @@ void ClusterEntry::lookOut() {
     });
   };
   findings.hasSwitched = [this](const Peer& peer) { transportSwap_->sawSwitched(peer); };
+  findings.isPreparing = [this](MemberId member) { transportSwap_->sawPreparing(member); };
   scanner_ = std::make_unique<PeerScanner>(base_.loop, base_.workers, base_.coordinator,
                                            startup_.stack().transport(), peers_, base_.log, asker(), seeds_,
                                            std::move(findings));

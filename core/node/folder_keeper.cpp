@@ -116,7 +116,13 @@ void FolderKeeper::writeQueued() try {
   lock.unlock();
   if (!record) return;
   const std::filesystem::path& dataDir = settings_.node.dataDir;
-  if (onDisk_ != record) writeRecord(dataDir, *record);
+  try {
+    if (onDisk_ != record) writeRecord(dataDir, *record);
+  } catch (const std::system_error&) {
+    lock.lock();
+    if (!queued_) queued_ = record;  // release() tries again.
+    throw;
+  }
   onDisk_ = record;
   // Without the bar, older versions would bootstrap a new cluster with the default store.
   const std::optional<std::string> place = placeOf(dataDir, *record);

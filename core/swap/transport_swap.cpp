@@ -13,6 +13,8 @@ using namespace std::chrono_literals;
 constexpr Duration kOldTransportLinger = 2s;
 // A node follows the members that have switched after it has reached no leader for this long.
 constexpr Duration kLeaderlessTimeout = 2s;
+// After this long, it no longer waits for another member to switch first.
+constexpr Duration kBrokenTransportTimeout = 10s;
 constexpr Duration kSightingLifetime = 10s, kSwitchTimeout = 5s;
 // This holds the largest log entry that a consensus can be configured for.
 constexpr std::uint64_t kSufficientMessageBytes = (33u << 20) - 1;
@@ -168,6 +170,25 @@ void TransportSwap::sawSwitched(const Peer& peer) {
   for (const SwapMember& member : peers_.members) addresses.push_back(addressOfMember(member));
   addresses.push_back(peer);
   switchTo(std::move(addresses));
+}
+
+void TransportSwap::sawPreparing(MemberId member) {
+  const MonotonicTime now = parts_.loop.now();
+  // With an engine, its outage explains the lack of a leader.
+  if (const auto engine = parts_.stack.consensus().engine(); engine && engine->stopsWrites())
+    reachedLeaderAt_ = now;
+  unreached_[member] = now + kSightingLifetime;
+  std::erase_if(unreached_, [&](const auto& entry) {
+    return now > entry.second || parts_.stack.transport().isUp(entry.first);
+  });
+  if (!unfit_.empty() || now - reachedLeaderAt_ < kBrokenTransportTimeout) return;
+  const auto membership = parts_.coordinator.membership();
+  const std::vector<MemberId> candidates = membership->mayLead();
+  const auto willing = std::ranges::count_if(
+      candidates, [this](MemberId one) { return one == self_.member || unreached_.contains(one); });
+  // A node that does not vote connects only on demand, so it cannot tell whether the transport works.
+  const bool mayLead = std::ranges::find(candidates, self_.member) != candidates.end();
+  if (mayLead && 2 * static_cast<std::size_t>(willing) > candidates.size()) switchTo({});
 }
 
 void TransportSwap::switchTo(std::vector<Peer> addresses) {

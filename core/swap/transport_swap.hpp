@@ -28,6 +28,9 @@ class TransportSwap final : public ClusterObserver {
 
   // Reports a member that runs only the new transport, and that the old one therefore cannot reach.
   void sawSwitched(const Peer& peer);
+  // Reports a member that runs, and is to change to the same transport. If the old transport has long failed
+  // to connect a majority of such nodes, as with expired certificates, this node switches without a leader.
+  void sawPreparing(MemberId member);
 
   // Returns what keeps this node from being prepared, or an empty text.
   const std::string& problem() const { return problem_; }
@@ -65,6 +68,7 @@ class TransportSwap final : public ClusterObserver {
   bool busy_ = false;  // A proposal or a leader request is in progress.
   TransportPeers peers_;
   std::map<MemberId, Received> offers_;  // An offer with boot 0 stands for a member that has switched.
+  std::map<MemberId, MonotonicTime> unreached_;  // See sawPreparing(). The value is when an entry expires.
   MonotonicTime reachedLeaderAt_;
   LoopTimer tick_{parts_.loop, [this] { tick(); }};
   LoopTimer linger_{parts_.loop, [this] { parts_.stack.transport().stopStandby([] {}); }};

@@ -76,6 +76,22 @@ class Swap(unittest.TestCase):
             cluster.restart(first, {})
             cluster.await_plugin("transport", "tls")
 
+    def test_leaves_a_transport_that_no_longer_connects_the_nodes(self) -> None:
+        with SwapCluster(BUILD, {"plugins.transport": "tls"}) as cluster:
+            self.start(cluster, "transport-tls")
+            zmq = {"plugins.transport": "zmq"}
+            unusable = cluster.check_config(cluster.nodes[0], zmq | {"transport.tls.key": "missing.key"})
+            self.assertIn("all nodes must restart together", unusable.stderr)
+            for node in cluster.nodes:
+                node.stop()
+            for node in cluster.nodes:
+                name = node.data.name
+                cluster.cli("new", "certificates", f"ca-{name}", f"{name}=127.0.0.1").check_returncode()
+                node.settings = {key: text.replace("certs/", f"ca-{name}/") for key, text in node.settings.items()}
+                node.settings |= zmq
+                node.start()
+            cluster.await_plugin("transport", "zmq")
+
     @needs_preload
     def test_finishes_the_change_of_consensus_after_a_kill_at_any_write(self) -> None:
         store = os.environ.get("CLUSTERKIT_SWAP_STORE", "sqlite")

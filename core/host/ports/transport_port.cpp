@@ -158,6 +158,12 @@ void TransportPort::declarePeers() {
 
 void TransportPort::attach(TransportClient& client, const PluginName& user) {
   proxy_->attach(&client, &user);
+  if (plugin_->up.empty()) return;
+  // A consensus that replaces another one is started in this turn, and has missed these reports.
+  parts_.loop.post(lifetime_.guard([this] {
+    for (const MemberId member : std::set(plugin_->up))
+      if (proxy_->client() != nullptr && isUp(member)) proxy_->client()->peer(member, true);
+  }));
 }
 void TransportPort::detach() { proxy_->attach(nullptr, nullptr); }
 const ck_transport_1* TransportPort::proxyTable() const { return &TransportProxy::table; }

@@ -32,7 +32,7 @@ void TakeoverProbe::checkOwner() {
   const std::optional<std::uint64_t> owner = owner_ ? decodeOwner(*owner_) : std::nullopt;
   if (owner_ && !isOwnCluster(owner)) return refuse("belongs to another cluster");
   if (ticket_ && !isOwnCluster(numberInHex(ticket_->substr(0, 16))))
-    return refuse("is reserved by another cluster");
+    return refuse("is reserved by another cluster, until its key 'ticket' is deleted");
   if ((request_.flags & CK_PROBE_REHEARSAL) != 0) return writeAndDelete();
   if (!owner) return writeTicket();
   if (*owner == request_.cluster || *owner >> 16 > request_.cluster >> 16)
