@@ -32,7 +32,7 @@ LockRequest parseLockRequest(const Arguments& arguments) {
   return request;
 }
 
-ClientOptions optionsOf(const http::ClientAccess* access) {
+ClientOptions optionsOf(const http::ClientAccess* access, const KnownNodes& nodes) {
   if (access == nullptr) return {};
   return {.token = access->token,
           .tokenFile = access->tokenFile,
@@ -40,7 +40,7 @@ ClientOptions optionsOf(const http::ClientAccess* access) {
           .certificate = access->certificate,
           .key = access->key,
           .clusterId = access->memory->id(),
-          .followMembers = true};
+          .followMembers = mayFollowMembers(*access, nodes)};
 }
 
 std::string holderName() {
@@ -98,8 +98,9 @@ void lock(const Session& session, const Arguments& arguments) {
   options.onOutage = [&request](const ClientError& error) {
     say("still waiting for the lock '" + request.key + "': " + error.what());
   };
-  Lock held(nodesOf(session).addresses, request.key, std::move(options),
-            optionsOf(session.client.access().get()));
+  const KnownNodes nodes = nodesOf(session);
+  Lock held(nodes.addresses, request.key, std::move(options),
+            optionsOf(session.client.access().get(), nodes));
   if (!held.acquire(request.wait))
     throw CommandFailed(kNotAcquired,
                         "the lock '" + request.key + "' is held by somebody else, or was until a moment ago");

@@ -60,7 +60,7 @@ void PartitionCommands::extend() {
 
 void PartitionCommands::checkProgress() {
   for (auto& [name, partition] : partitions_) {
-    if (!partition.command || !partition.progress) continue;
+    if (!partition.progress) continue;
     if (partition.progress->wasTouched()) partition.grant.progress();
     if (bootNow() >= partition.grant.lease->progressAt() + plan_.progressTimeout)
       partition.grant.fail("no progress for " + formatDuration(plan_.progressTimeout));
@@ -97,9 +97,12 @@ void PartitionCommands::start(Partition& partition, std::vector<std::string> var
   variables.push_back("CLUSTERKIT_PARTITION_COUNT=" +
                       (grant.partitionCount != 0 ? std::to_string(grant.partitionCount) : std::string()));
   allowOpenFiles(2 * partitions_.size() + kOtherDescriptors);
-  if (plan_.progressTimeout > Duration())
-    variables.push_back("CLUSTERKIT_PROGRESS_FILE=" + partition.progress.emplace().path());
-  grant.progress();
+  // A restart is not progress.
+  if (plan_.progressTimeout > Duration() && !partition.progress) {
+    partition.progress.emplace();
+    grant.progress();
+  }
+  if (partition.progress) variables.push_back("CLUSTERKIT_PROGRESS_FILE=" + partition.progress->path());
   partition.command.emplace(parent_, plan_.command, std::move(variables), lastMoment(partition),
                             Supervision{.apart = true,
                                         .whenLate = "the command of " + inQuotes(grant.partition) +
@@ -145,7 +148,8 @@ void PartitionCommands::ended(Partition& partition, const std::string& how, bool
   const MonotonicTime now = bootNow();
   const bool steady = now >= partition.startsAt + kMinSteadyRun;
   partition.failedStarts = failed && !steady ? partition.failedStarts + 1 : 0;
-  if (partition.failedStarts == kMaxFailedStarts) return partition.grant.fail("the command " + how);
+  if (partition.failedStarts >= kMaxFailedStarts && partition.grant.lease->isReturnable())
+    return partition.grant.fail("the command " + how);
   partition.pause = doubledPause(steady ? Duration() : partition.pause, kFirstRestartPause, kMaxRestartPause);
   partition.startsAt = now + partition.pause;
   sayIfHeard("the command of " + inQuotes(partition.grant.partition) + " " + how + "; it starts again in " +

@@ -17,6 +17,12 @@ Duration parseTime(const Arguments& arguments, const std::string& flag, Duration
   return time;
 }
 
+bool usesTls(const http::ClientAccess& access) { return access.scheme == http::Scheme::Tls; }
+
+bool mayFollowMembers(const http::ClientAccess& access, const KnownNodes& nodes) {
+  return usesTls(access) || nodes.whyNoOthers.empty();
+}
+
 KnownNodes nodesOf(const Session& session) {
   http::HttpClient& client = session.client;
   const http::ClientAnswer answer = client.get("/nodes?limit=1000");

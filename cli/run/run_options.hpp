@@ -19,5 +19,9 @@ struct KnownNodes {
 };
 // Asks the session's node for the other nodes. Throws http::ClientError if it cannot be reached.
 KnownNodes nodesOf(const Session& session);
+bool usesTls(const http::ClientAccess& access);
+// Returns false if following would send a token in plain text to nodes that the token may not even list. The
+// given node may be the end of a tunnel.
+bool mayFollowMembers(const http::ClientAccess& access, const KnownNodes& nodes);
 
 }  // namespace clusterkit::cli

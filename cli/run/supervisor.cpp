@@ -36,13 +36,18 @@ class CommandProcesses {
     if (apart_) switches_.try_emplace(-first_, -first_);
   }
 
-  // Makes the command's present processes die with the supervisor. A command that is apart has a process
-  // group of its own instead, which also covers future processes.
+  // Makes the command's present processes die with the supervisor. The process group of a command that is
+  // apart also covers future processes, so its supervisor, which may be one of hundreds, searches ever less
+  // often.
   void arm() {
-    if (apart_) return;
+    const MonotonicTime now = Clock::now();
+    if (apart_ && now < nextSearch_) return;
+    nextSearch_ = now + std::min<Duration>(now - startedAt_, std::chrono::minutes(1));
     std::set<pid_t> targets;
-    for (const pid_t process : withDescendants(children(sessions_)))
-      if (targets.size() < kMaxKillSwitches) targets.insert(process);
+    if (apart_) targets.insert(-group_);
+    for (const pid_t process : withDescendants(apart_ ? children() : children(sessions_)))
+      if (targets.size() < kMaxKillSwitches && !(apart_ && ::getpgid(process) == group_))
+        targets.insert(process);
     std::erase_if(switches_, [&targets](const auto& one) { return !targets.contains(one.first); });
     for (const pid_t target : targets) switches_.try_emplace(target, target);
   }
@@ -102,6 +107,9 @@ class CommandProcesses {
 
   pid_t first_;  // It is 0 once that process has exited.
   const bool apart_;
+  const pid_t group_ = first_;
+  const MonotonicTime startedAt_ = Clock::now();
+  MonotonicTime nextSearch_{};
   std::map<pid_t, KillSwitch> switches_;
   int exitCode_ = 0;
   std::set<pid_t> sessions_{::getsid(0)};

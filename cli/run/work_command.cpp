@@ -87,28 +87,32 @@ std::vector<std::string> variablesFor(const http::HttpClient& client, const std:
 
 // These variables describe the cluster as it is when a command starts.
 std::vector<std::string> clusterVariables(const std::string& lastNode, const KnownNodes& nodes,
-                                          const http::ClusterMemory& cluster) {
-  std::vector<std::string> all = cluster.members();
-  if (http::namesTls(nodes.addresses.front()))
-    for (std::string& member : all) member.insert(0, "https://");
-  for (const std::string& node : nodes.addresses)
-    if (std::ranges::find(all, node) == all.end()) all.push_back(node);
+                                          const http::ClientAccess& access) {
+  std::vector<std::string> all;
+  // Without the scheme, the command might send its token in plain text.
+  const auto add = [&](std::string node) {
+    if (usesTls(access) && node.find("://") == std::string::npos) node.insert(0, "https://");
+    if (std::ranges::find(all, node) == all.end()) all.push_back(std::move(node));
+  };
+  add(lastNode);
+  std::ranges::for_each(access.memory->members(), add);
+  std::ranges::for_each(nodes.addresses, add);
   std::string list;
   for (const std::string& node : all) list += (list.empty() ? "" : ",") + node;
-  return {variables::kAddress + ("=" + lastNode), kWorkerNodes + ("=" + list),
-          kWorkerCluster + ("=" + cluster.id())};
+  return {variables::kAddress + ("=" + all.front()), kWorkerNodes + ("=" + list),
+          kWorkerCluster + ("=" + access.memory->id())};
 }
 
 // Returns false if a second interrupt has cut the leave short. The warning about `nodes` is printed only
 // after the join, because a worker that is refused has a worse problem.
 bool workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const CommandParent& parent,
-                   const KnownNodes& nodes, const http::ClusterMemory& cluster) {
+                   const KnownNodes& nodes, const http::ClientAccess& access) {
   std::string warning = warningAbout(nodes);
   MonotonicTime leavesSince = MonotonicTime::max(), exitAt = MonotonicTime::max();
   for (bool left = false; !left && bootNow() < exitAt;) {
     const KeptWorker::News news = worker.next(std::min(commands.nextDue(), exitAt), parent.signals());
     const std::string node = worker.lastNode();
-    if (!node.empty() && !warning.empty() && cluster.members().empty())
+    if (!node.empty() && !warning.empty() && access.memory->members().empty())
       sayIfHeard(std::exchange(warning, {}));
     for (const KeptWorker::Step& step : news.steps)
       step.starts ? commands.begin(step.grant) : commands.end(step.grant.partition);
@@ -127,7 +131,7 @@ bool workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const Comman
     for (const std::string& partition : commands.takeEnded()) worker.stopped(partition);
     commands.extend();
     commands.checkProgress();
-    if (commands.nextDue() <= bootNow()) commands.startDue(clusterVariables(node, nodes, cluster));
+    if (commands.nextDue() <= bootNow()) commands.startDue(clusterVariables(node, nodes, access));
     for (const ClientError& problem : news.problems)
       sayIfHeard(problem.what() + (" (" + problem.code() + ")"));
     left = news.left;
@@ -147,13 +151,13 @@ void work(const Session& session, const Arguments& arguments) {
   const std::vector<std::string> command = arguments.values("--");
   requireProgram(command[0]);  // This check comes before the join, which takes partitions from others.
   const KnownNodes nodes = nodesToWorkWith(session, arguments);
-  http::ClusterMemory& cluster = *session.client.access()->memory;
-  if (!arguments.has("--node")) cluster.followMembers();
+  const http::ClientAccess& access = *session.client.access();
+  if (!arguments.has("--node") && mayFollowMembers(access, nodes)) access.memory->followMembers();
   const CommandParent parent;
   KeptWorker worker(nodes.addresses, group, options, session.client.access(), ClientOptions().timeout);
   PartitionCommands commands(parent, {command, variablesFor(session.client, group, worker.id()), options.ttl,
                                       stopTimeout, progressTimeout});
-  if (!workUntilLeft(worker, commands, parent, nodes, cluster)) throw CommandFailed(128 + SIGINT, "");
+  if (!workUntilLeft(worker, commands, parent, nodes, access)) throw CommandFailed(128 + SIGINT, "");
   try {
     worker.awaitStart({});
   } catch (const ClientError& refusal) {

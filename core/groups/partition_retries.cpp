@@ -119,10 +119,12 @@ std::vector<ReleasedGrant> PartitionRetries::review(const GroupState& state, con
         cleared += record.crashes >= kMinCrashesToIsolate ? 1 : 0;
         return;
       }
+      // A failed partition that has passed its trial makes way for the next suspects.
+      if (record.trial > Duration() && survived >= record.trial && std::exchange(record.crashes, 0U) > 0)
+        ++cleared;
       if (one.failure && recovered.size() < kMaxRecoveries &&
           survived >= kSteadyPeriods * healthPeriodOf(*state.findWorker(group.name, one.worker))) {
         recovered.push_back({one.name, one.epoch});
-        cleared += one.failure->crashed ? 1 : 0;
       }
     }
     records_.emplace(one.name, std::move(record));

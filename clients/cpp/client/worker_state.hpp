@@ -85,6 +85,7 @@ class WorkerState {
   // Makes advance() stop all work, and start no more.
   void leave() { leaving_ = true; }
 
+  bool reportsFailures() const { return upgraded_; }
   bool followsCount() const { return followsCount_; }
   // Work that starts now uses this count.
   std::uint32_t partitionCount() const { return count_; }

@@ -266,6 +266,7 @@ void KeptWorker::takeFailures() {
   for (const auto& [partition, work] : work_) {
     if (work.stopping) continue;
     GrantLease& lease = *work.grant.lease;
+    lease.setReturnable(state_.reportsFailures());
     if (progressTimeout_ > Duration()) {
       const MonotonicTime due = lease.progressAt() + progressTimeout_;
       if (now >= due)

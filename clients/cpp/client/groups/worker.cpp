@@ -102,7 +102,7 @@ struct Worker::Parts {
       const auto failure = call("gained", options.gained, grant);
       if (!failure) return;
       failedStarts = bootNow() - start < kMinSteadyRun ? failedStarts + 1 : 0;
-      if (failedStarts == kMaxFailedStarts) grant.fail(*failure);
+      if (failedStarts >= kMaxFailedStarts && grant.lease->isReturnable()) grant.fail(*failure);
       call("lost", options.lost, grant);
       guard.lock();
       begun.erase(grant.partition);
