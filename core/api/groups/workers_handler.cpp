@@ -163,6 +163,8 @@ void WorkersHandler::renew(Call& call) const {
                   "leaving", "failed", "max_partitions", "create"});
   RenewWorkerDuty duty{parseReport(body, call.path), parseLoads(body), std::string(call.by),
                        body.number("version")};
+  // A worker that polls without `wait` has no use for the version, and may always send the default.
+  if (duty.version == 0U && call.request.query.empty()) duty.version.reset();
   limitReportToLevel(call, *api_.reader.state(), duty.report);
   auto renewed = [this, came, wait, run = ReportWorker{call.path[0], call.path[1], duty.report.run},
                   version = LogIndex(body.number("version").value_or(0)),
