@@ -7,7 +7,7 @@ clusterkit_folder(cli/values IN cli_parts USES clients/cpp/client cluster/model 
 clusterkit_folder(cli/groups IN cli_parts USES cluster/groups cli/common)
 clusterkit_folder(cli/remote IN cli_parts USES diagnosis clients/cpp/client cluster/settings cli/groups)
 clusterkit_folder(cli/run IN cli_parts USES clients/cpp/client/groups cli/common)
-clusterkit_folder(cli/local IN cli_parts USES config cli/common)
+clusterkit_folder(cli/local IN cli_parts USES config swap cli/common)
 clusterkit_folder(cli IN cli_parts USES cli/table cli/values cli/remote cli/run cli/local EXCEPT main.cpp)
 
 # The conformance kit for plugin authors

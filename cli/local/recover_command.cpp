@@ -17,6 +17,7 @@
 #include "cluster/codec/command_codec.hpp"
 #include "cluster/model/sink_cursor.hpp"
 #include "os/random.hpp"
+#include "swap/log_record.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -32,6 +33,7 @@ class Patient {
       : store_(node), consensus_(store_.host(), node.consensus(), node.consensusOptions(store_.folder())) {
     survivor_.image = store_.image();
     survivor_.identity = store_.identity();
+    requireLogOf(node.record().consensus);
     survivor_.hasEngine = consensus_.hasEngine();
     LogIndex next = store_.image().first;
     for (auto some = store_.entries(next); !some.empty(); some = store_.entries(next)) {
@@ -57,6 +59,20 @@ class Patient {
   std::size_t members() { return consensus_.membersOf(survivor_.image, log_); }
 
  private:
+  // After a crash, folder.json may still name the former consensus, which would misread the new log.
+  void requireLogOf(const std::string& plugin) {
+    if (!survivor_.identity) return;
+    const auto record =
+        decodeLogRecord(survivor_.identity->cluster, store_.value(kLogRecordName).value_or(""));
+    if (!record) return;
+    const std::string& writer =
+        (record->nextHasBegun(survivor_.image) ? record->next : record->current).plugin;
+    if (!writer.empty() && writer != plugin)
+      throw StoreNotReadable(
+          "the change of consensus from " + plugin + " to " + writer +
+          " was interrupted: start and stop the node once with plugins.consensus = " + writer);
+  }
+
   ClusterState stateAtTheEnd() {
     ClusterState state;
     if (const auto snapshot = store_.snapshot()) state = stateOf(*snapshot);

@@ -1,5 +1,4 @@
 #include "swap/log_record.hpp"
-#include <sstream>
 
 namespace clusterkit {
 
@@ -30,21 +29,15 @@ void loadLog(StorePort& store, ClusterId cluster, StoreImage image, StoredLogHan
   store.getMeta(kLogRecordName, [&store, cluster, image = std::move(image),
                                  done = std::move(done)](Result<std::optional<std::string>> value) mutable {
     if (!value) return done(value.failure());
-    std::istringstream words(value.value().value_or(""));
-    std::string owner;
-    words >> owner;
-    if (owner != hex64(cluster.value) || (!image.last && !image.snapshot.index))
-      return done(StoredLog{{}, image});
-    LogName current, next;
-    if (!(words >> current.number >> current.plugin >> current.term))
+    const std::optional<LogRecord> record = decodeLogRecord(cluster, value.value().value_or(""));
+    if (!record || (!image.last && !image.snapshot.index)) return done(StoredLog{{}, image});
+    const auto& [current, next] = *record;
+    if (current.plugin.empty())
       return done(
           Failure{Status::Corrupt, std::string("the store's value ") + kLogRecordName + " cannot be read"});
-    const bool hasNext = static_cast<bool>(words >> next.number >> next.plugin >> next.term);
     // A higher term shows that the new consensus has run, so its votes must not be reset.
-    if (hasNext && image.snapshot.term >= next.term && image.term >= next.term)
-      return done(StoredLog{next, image});
-    if (hasNext && image.snapshot.term >= next.term)
-      return adoptLog(store, cluster, {next, image}, std::move(done));
+    if (record->nextHasBegun(image) && image.term >= next.term) return done(StoredLog{next, image});
+    if (record->nextHasBegun(image)) return adoptLog(store, cluster, {next, image}, std::move(done));
     if (image.snapshot.term < current.term)
       return done(Failure{Status::Corrupt, "the store has lost the first snapshot of consensus " +
                                                current.plugin +

@@ -3,7 +3,10 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <sstream>
 #include <string>
+
 #include "host/ports/store_port.hpp"
 
 namespace clusterkit {
@@ -26,6 +29,25 @@ constexpr ClusterId logIdOf(ClusterId cluster, std::uint64_t number) {
 // Encodes the value. `next` replaces `current` at the moment at which the store commits a snapshot with the
 // term of `next`.
 std::string encodeLogRecord(ClusterId cluster, const LogName& current, const LogName& next = {});
+
+// A name without a plugin is absent or cannot be read.
+struct LogRecord {
+  LogName current, next;
+  bool nextHasBegun(const StoreImage& image) const {
+    return !next.plugin.empty() && image.snapshot.term >= next.term;
+  }
+};
+
+// Returns nothing if the value is empty, or of another cluster or generation. It may run on any thread.
+inline std::optional<LogRecord> decodeLogRecord(ClusterId cluster, const std::string& value) {
+  std::istringstream words(value);
+  std::string owner;
+  if (!(words >> owner) || owner != hex64(cluster.value)) return std::nullopt;
+  LogRecord record;
+  for (LogName* log : {&record.current, &record.next})
+    if (!(words >> log->number >> log->plugin >> log->term)) *log = {};
+  return record;
+}
 
 struct StoredLog {
   LogName name;

@@ -57,6 +57,20 @@ class Swap(unittest.TestCase):
             cluster.change("consensus", "raft")
             self.assertFalse(any("log_sealed" in node.log.read_text() for node in cluster.nodes))
 
+    def test_recovers_only_with_the_consensus_that_wrote_the_log(self) -> None:
+        with SwapCluster(BUILD) as cluster:
+            self.start(cluster, "consensus-etcd", size=1)
+            node = cluster.nodes[0]
+            record = (node.data / "folder.json").read_text()
+            cluster.change("consensus", "etcd")
+            node.stop()
+            (node.data / "folder.json").write_text(record)
+            self.assertIn("from raft to etcd was interrupted", cluster.cli("recover", str(node.data)).stderr)
+            node.start()
+            cluster.await_plugin("consensus", "etcd")
+            node.stop()
+            self.assertIn("last_index", cluster.cli("--json", "recover", str(node.data)).stdout)
+
     def test_keeps_the_old_transport_while_a_certificate_is_wrong(self) -> None:
         with SwapCluster(BUILD) as cluster:
             self.start(cluster, "transport-tls")
