@@ -42,6 +42,8 @@ ConsensusSwap::ConsensusSwap(SwapParts parts, LogName log, bool pending, Hooks h
   peers.on<LogStatus>([this](MemberId from, const LogStatus& theirs) { onStatus(from, theirs); });
   peers.on<LogSnapshotPiece>([this](MemberId from, const LogSnapshotPiece& piece) { onPiece(from, piece); });
   peers.on<LogSnapshotRequest>([this](MemberId from, const LogSnapshotRequest& request) {
+    // A removed member may still be connected for a while, and must get no newer data.
+    if (parts_.coordinator.current().findNode(from) == nullptr) return;
     if (stage_ == Stage::Following && request.log == log_.number) server_.serve(from, request);
   });
   if (!pending_) return;
