@@ -86,7 +86,8 @@ function workerTable({ name, workers }, loads) {
       },
       { title: 'Address', cell: (worker) => [worker.address && code(worker.address), ' ', faint(worker.zone)], style: 'wide' },
       { title: 'Weight', cell: (worker) => worker.weight, style: 'number wide' },
-      { title: 'Holds', cell: (worker) => number(worker.grants) + (worker.max_partitions ? ` of ${number(worker.max_partitions)}` : ''), sort: (worker) => worker.grants, style: 'number' },
+      { title: 'Holds', cell: (worker) => number(worker.grants) + (worker.max_partitions ? ` of ${number(worker.max_partitions)}` : ''),
+        sort: (worker) => worker.grants, style: 'number' },
       { title: 'Load', cell: (worker) => loadCell(load(worker), most), sort: (worker) => load(worker) ?? -1, style: 'grow' },
       {
         title: 'Actions', style: 'buttons',

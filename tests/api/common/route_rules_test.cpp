@@ -21,6 +21,7 @@ const std::map<std::string, std::string> kRules = {
     {"GET /openapi.yaml", "nothing"},
     {"GET /v1/openapi.yaml", "nothing"},
     {"POST /join", "another node"},
+    {"POST /join/grace", "another node"},
     {"GET /v1/status", "nodes=read or another node"},
 
     {"GET /cluster", "nodes=read"},
