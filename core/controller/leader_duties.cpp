@@ -208,6 +208,7 @@ ConsensusView LeaderDuties::consensusView(const ConsensusStatus& status) {
   ConsensusView view;
   view.leader = status.leader;
   view.quorumOutside = parts_.consensus.quorumOutside();
+  view.addsAbsentNodes = !view.quorumOutside && parts_.coordinator.membership()->log > 0;
   if (view.quorumOutside) view.leaseHolders = status.engine->holders;
   for (const Member& member : members_) {
     ConsensusMember& shown = view.members.emplace_back();

@@ -262,7 +262,7 @@ VoterChange nextVoterChange(const ConsensusView& consensus, const ClusterState& 
   // Replicated membership first: it says who belongs to the cluster at all.
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
-    if (consensus.find(node.spec.member) || !isLive(node.status)) continue;
+    if (consensus.find(node.spec.member) || (!isLive(node.status) && !consensus.addsAbsentNodes)) continue;
     return {VoterChange::Kind::AddLearner, node.spec.member, "node " + node.spec.id + " joined"};
   }
   if (consensus.quorumOutside) return nextChangeWithoutVotes(consensus, state);

@@ -52,6 +52,9 @@ struct ConsensusView {
   std::vector<ConsensusMember> members;
   bool quorumOutside = false;                              // all members are learners then, and each may lead
   std::optional<std::vector<MemberId>> leaseHolders = {};  // with quorumOutside; nothing: unknown
+  // The log followed a change of consensus, and may have begun with one member. A node that was down then
+  // learns of the leader only by being added.
+  bool addsAbsentNodes = false;
 
   const ConsensusMember* find(MemberId member) const;
   bool operator==(const ConsensusView&) const = default;
