@@ -144,7 +144,7 @@ func (c *calls) ask(ctx context.Context, place int, r request, limit time.Durati
 	defer cancel()
 	base := c.endpoints.Base(place)
 	if leavesPrefix(base, r.target) {
-		return nil, newError(ErrInvalid, r.outcome(false), "a name has so many .. segments that a proxy would send it elsewhere")
+		return nil, newError(ErrInvalid, r.outcome(false), "a name has too many .. segments; a proxy would send it elsewhere")
 	}
 	r.header = c.headersOf(r)
 	in, reached, err := c.connections.exchange(ctx, base, r)

@@ -70,7 +70,7 @@ bool leavesPrefix(std::string path) {
 
 // Returns a refusal in the form of a node's, so that callers treat it as final.
 ClientAnswer refusalOfPath(Method method) {
-  const Error error{ErrorCode::invalid, "a name has so many .. segments that a proxy would send it elsewhere",
+  const Error error{ErrorCode::invalid, "a name has too many .. segments; a proxy would send it elsewhere",
                     Applied::no};
   ClientAnswer refusal{statusOf(error.code), {}, errorBody(toldTo(method, error))};
   refusal.headers.add(kIndexHeader, "0");

@@ -96,7 +96,7 @@ class Nodes:
         """Once, and only this address. Raises NoAnswer, Refused and Closed."""
         endpoint, request = self.endpoints.all[place], replace(request, headers=self._headers_of(request))
         if endpoint.address.path and _leaves_prefix(request.target):
-            message = "a name has so many .. segments that a proxy would send it elsewhere"
+            message = "a name has too many .. segments; a proxy would send it elsewhere"
             raise Refused(400, ClusterKitError("invalid", message, Failures(request.changes).outcome()))
         try:
             answer: Answer = yield Ask(endpoint.address, request, timeout)
