@@ -1,7 +1,8 @@
 #include "log_frames.hpp"
 
+#include <lzma.h>
+
 #include <bit>
-#include <clusterkit/checksum.hpp>
 #include <cstring>
 
 namespace clusterkit::sqlite {
@@ -10,11 +11,11 @@ namespace {
 
 static_assert(std::endian::native == std::endian::little, "a head is stored as it is in memory");
 
+// This is the same CRC-64/XZ as clusterkit::Crc64. liblzma computes it with carry-less multiplication.
 std::uint64_t crcOf(const Frame& frame, std::string_view body) {
-  Crc64 crc;
-  crc.add({reinterpret_cast<const char*>(&frame) + sizeof frame.crc, sizeof frame - sizeof frame.crc});
-  crc.add(body);
-  return crc.value();
+  const auto* head = reinterpret_cast<const std::uint8_t*>(&frame) + sizeof frame.crc;
+  return lzma_crc64(reinterpret_cast<const std::uint8_t*>(body.data()), body.size(),
+                    lzma_crc64(head, sizeof frame - sizeof frame.crc, 0));
 }
 
 // Returns the bytes at `offset` as an unchecked head, or nothing if they extend beyond the end.
