@@ -1,5 +1,5 @@
 // News of a commit waits a moment for an append that takes it along.
-#include "commit_news.hpp"
+#include "batching/commit_news.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Commands of clients who write together wait a moment for each other, and become one batch.
-#include "group_commit.hpp"
+#include "batching/group_commit.hpp"
 
 #include <gtest/gtest.h>
 
@@ -27,8 +27,22 @@ TEST(GroupCommit, WaitsForNearlyAllWhoWroteTogetherBefore) {
 
 TEST(GroupCommit, ManyAreEnoughEvenWhenMoreWriteTogether) {
   GroupCommit group;
-  EXPECT_TRUE(group.holdsBack(firstAsked, GroupCommit::kEnough - 1, 200, groupPatience));
-  EXPECT_FALSE(group.holdsBack(firstAsked, GroupCommit::kEnough, 200, groupPatience));
+  EXPECT_TRUE(group.holdsBack(firstAsked, GroupCommit::kEnough - 1, 50, groupPatience));
+  EXPECT_FALSE(group.holdsBack(firstAsked, GroupCommit::kEnough, 50, groupPatience));
+}
+
+TEST(GroupCommit, VeryManyWritersFormTwoGroups) {
+  GroupCommit group;
+  EXPECT_TRUE(group.holdsBack(firstAsked, 100, 156, groupPatience));
+  EXPECT_FALSE(group.holdsBack(firstAsked, 128, 128, groupPatience));
+}
+
+TEST(GroupCommit, TheWaitGrowsWithTheWritersUpToABound) {
+  GroupCommit some, thousands;
+  EXPECT_TRUE(some.holdsBack(firstAsked, 1, 35, groupPatience));
+  EXPECT_EQ(some.due(), firstAsked + 3 * groupPatience);
+  EXPECT_TRUE(thousands.holdsBack(firstAsked, 1, 5000, groupPatience));
+  EXPECT_EQ(thousands.due(), firstAsked + 5 * groupPatience);
 }
 
 TEST(GroupCommit, WhoDidNotComeInTimeIsNotWaitedForAgain) {

@@ -7,9 +7,10 @@
 #include <variant>
 #include <vector>
 
-#include "commit_news.hpp"
+#include "batching/commit_news.hpp"
+#include "batching/group_commit.hpp"
+#include "batching/spare_batching.hpp"
 #include "disk_pace.hpp"
-#include "group_commit.hpp"
 #include "messages.hpp"
 #include "progress.hpp"
 #include "ready.hpp"
@@ -85,6 +86,7 @@ struct LeaderState {
   bool sendsSnapshots = false;   // to some member, since the last look at all of them
   GroupCommit group;
   CommitNews news;
+  SpareBatching spares;
   std::optional<LogIndex> earlierEnd;  // where the log ended at least one election timeout ago, at most two
   std::optional<LogIndex> sampledEnd;  // the next one
   MonotonicTime nextSample;
