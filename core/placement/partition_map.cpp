@@ -1,6 +1,7 @@
 #include "placement/partition_map.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <stdexcept>
 #include <string>
 
@@ -22,7 +23,23 @@ void checkOwners(PartitionId partition, const Owners& owners) {
 
 }  // namespace
 
+void PartitionMap::Block::toggle(MemberId member, std::uint32_t slot) {
+  auto at = std::ranges::lower_bound(byMember, member, {}, &OwnedSlots::member);
+  if (at == byMember.end() || at->member != member) at = byMember.insert(at, OwnedSlots{member, {}});
+  at->bits[slot / 64] ^= std::uint64_t{1} << (slot % 64);
+  if (std::ranges::all_of(at->bits, [](std::uint64_t word) { return word == 0; })) byMember.erase(at);
+}
+
+const PartitionMap::OwnedSlots* PartitionMap::Block::slotsOf(MemberId member) const noexcept {
+  const auto at = std::ranges::lower_bound(byMember, member, {}, &OwnedSlots::member);
+  return at != byMember.end() && at->member == member ? &*at : nullptr;
+}
+
 void PartitionMap::Block::setOwners(std::uint32_t slot, const Owners& members) {
+  for (const MemberId member : ownersAt(slot))
+    if (std::ranges::count(members, member) == 0) toggle(member, slot);
+  for (const MemberId member : members)
+    if (std::ranges::count(ownersAt(slot), member) == 0) toggle(member, slot);
   const std::uint32_t before = starts[slot + 1] - starts[slot];
   const auto after = static_cast<std::uint32_t>(members.size());
   const auto first = owners.begin() + starts[slot];
@@ -45,6 +62,7 @@ PartitionMap::PartitionMap(std::span<const Entry> entries, Epoch mapEpoch)
         checkOwners(PartitionId(first + slot), entry.owners);
         block->owners.insert(block->owners.end(), entry.owners.begin(), entry.owners.end());
         block->epochs[slot] = entry.epoch;
+        for (const MemberId member : entry.owners) block->toggle(member, slot);
       }
       block->starts[slot + 1] = static_cast<std::uint32_t>(block->owners.size());
     }
@@ -65,9 +83,28 @@ bool PartitionMap::owns(MemberId member, PartitionId partition) const noexcept {
 }
 
 bool PartitionMap::ownsAny(MemberId member) const noexcept {
-  return std::ranges::any_of(blocks_, [member](const auto& block) {
-    return std::ranges::find(block->owners, member) != block->owners.end();
-  });
+  return std::ranges::any_of(blocks_,
+                             [member](const auto& block) { return block->slotsOf(member) != nullptr; });
+}
+
+std::uint32_t PartitionMap::countOwnedBy(MemberId member) const noexcept {
+  int count = 0;
+  for (const auto& block : blocks_)
+    if (const OwnedSlots* slots = block->slotsOf(member))
+      for (const std::uint64_t word : slots->bits) count += std::popcount(word);
+  return static_cast<std::uint32_t>(count);
+}
+
+std::vector<PartitionId> PartitionMap::ownedBy(MemberId member) const {
+  std::vector<PartitionId> owned;
+  for (std::uint32_t first = 0; first < count_; first += kBlockSize) {
+    const OwnedSlots* slots = blockOf(PartitionId(first)).slotsOf(member);
+    if (slots == nullptr) continue;
+    for (std::uint32_t slot = 0; slot < kBlockSize; slot += 64)
+      for (std::uint64_t word = slots->bits[slot / 64]; word != 0; word &= word - 1)
+        owned.emplace_back(first + slot + static_cast<std::uint32_t>(std::countr_zero(word)));
+  }
+  return owned;
 }
 
 PartitionMap PartitionMap::withOwners(std::span<const OwnerChange> changes, EpochRise rise) const {

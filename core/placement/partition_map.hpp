@@ -82,7 +82,10 @@ class PartitionMap {
   }
   bool contains(PartitionId partition) const noexcept { return partition.value < count_; }
   bool owns(MemberId member, PartitionId partition) const noexcept;
-  bool ownsAny(MemberId member) const noexcept;  // looks at all
+  // These three use an index by member, and do not visit the partitions of other members.
+  bool ownsAny(MemberId member) const noexcept;
+  std::uint32_t countOwnedBy(MemberId member) const noexcept;
+  std::vector<PartitionId> ownedBy(MemberId member) const;  // The result is in ascending order.
 
   // The map after these changes: epochs of the named partitions and of the map rise by one. A change that
   // names the owners which are there already changes no epoch, unless `rise` says so. Throws
@@ -108,15 +111,23 @@ class PartitionMap {
  private:
   // This is the square root of kMaxPartitionCount, because a change copies one block and the list of blocks.
   static constexpr std::uint32_t kBlockSize = 256;
+  struct OwnedSlots {
+    MemberId member;
+    std::array<std::uint64_t, kBlockSize / 64> bits{};  // At least one is set.
+  };
   struct Block {
     std::span<const MemberId> ownersAt(std::uint32_t slot) const noexcept {
       return {owners.data() + starts[slot], starts[slot + 1] - starts[slot]};
     }
     void setOwners(std::uint32_t slot, const Owners& members);
+    // Adds the slot to the member's entry in `byMember`, or removes it if it is there.
+    void toggle(MemberId member, std::uint32_t slot);
+    const OwnedSlots* slotsOf(MemberId member) const noexcept;
 
     std::vector<MemberId> owners;
     std::array<std::uint32_t, kBlockSize + 1> starts{};  // These are positions in `owners`.
     std::array<Epoch, kBlockSize> epochs{};
+    std::vector<OwnedSlots> byMember;  // It is sorted by member.
   };
 
   const Block& blockOf(PartitionId partition) const noexcept {

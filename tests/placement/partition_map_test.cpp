@@ -111,5 +111,30 @@ TEST(PartitionMap, RefusesOwnersThatMakeNoSense) {
   EXPECT_THROW(PartitionMap(twice, Epoch(1)), std::invalid_argument);
 }
 
+TEST(PartitionMap, TheIndexByMemberFollowsEveryChange) {
+  constexpr std::uint32_t kCount = 600;
+  std::mt19937 random(1);
+  PartitionMap map(kCount);
+  for (int round = 0; round < 30; ++round) {
+    std::vector<OwnerChange> changes;
+    for (std::uint32_t p = 0; p < kCount; ++p) {
+      if (round % 10 != 0 && random() % 50 != 0) continue;
+      Owners owners{MemberId(1), MemberId(2), MemberId(round % 10 == 0 ? 3 : 4)};
+      std::ranges::shuffle(owners, random);
+      owners.resize(random() % 4);
+      changes.push_back({PartitionId(p), owners});
+    }
+    map = round == 15 ? map.withEpochsRaised(1) : map.withOwners(changes);
+    for (const MemberId member : {MemberId(1), MemberId(3), MemberId(4)}) {
+      std::vector<PartitionId> owned;
+      for (std::uint32_t p = 0; p < kCount; ++p)
+        if (map.owns(member, PartitionId(p))) owned.emplace_back(p);
+      ASSERT_EQ(map.ownedBy(member), owned);
+      ASSERT_EQ(map.countOwnedBy(member), owned.size());
+      ASSERT_EQ(map.ownsAny(member), !owned.empty());
+    }
+  }
+}
+
 }  // namespace
 }  // namespace clusterkit
