@@ -36,6 +36,8 @@ struct ApplyStep {
   void spend(std::uint64_t units = 1) const {
     if (budget != nullptr) budget->spend(units);
   }
+  // Call this before a loop that only looks at the member's partitions.
+  void spendOnPartitionsOf(MemberId member) const { spend(state.partitions->countOwnedBy(member) / 4); }
   void emit(EventBody event) {
     spend();
     events.push_back(std::move(event));

@@ -14,13 +14,11 @@ HealthStatus healthStatus(const ClusterHealth& health) {
   return whole ? HealthStatus::Healthy : HealthStatus::Degraded;
 }
 
-ClusterHealth computeHealth(const ClusterState& state) {
+ClusterHealth healthOfNodes(const ClusterState& state) {
   ClusterHealth health;
-  std::unordered_set<MemberId> serving;
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
     if (node.status == NodeStatus::Left) continue;
-    if (state.canServe(node.spec.member)) serving.insert(node.spec.member);
     ++health.totalNodes;
     if (node.status == NodeStatus::Suspect || node.status == NodeStatus::Down) {
       health.unhealthyNodeIds.push_back(node.spec.id);
@@ -28,6 +26,23 @@ ClusterHealth computeHealth(const ClusterState& state) {
       ++health.healthyNodes;
     }
   }
+  return health;
+}
+
+std::uint32_t* counterOf(ClusterHealth& health, const ClusterState& state, PartitionId partition) {
+  const auto live = std::ranges::count_if(state.partitions->ownersOf(partition), [&](MemberId owner) {
+    return state.holdsLiveCopy(owner, partition);
+  });
+  if (live == 0) return &health.partitionsOffline;
+  const bool complete = static_cast<std::uint32_t>(live) >= state.facts->replicationFactor;
+  return complete ? nullptr : &health.partitionsUnderReplicated;
+}
+
+ClusterHealth computeHealth(const ClusterState& state) {
+  ClusterHealth health = healthOfNodes(state);
+  std::unordered_set<MemberId> serving;
+  for (const auto& entry : state.nodes)
+    if (state.canServe(entry.value->spec.member)) serving.insert(entry.value->spec.member);
   const PartitionMap& map = *state.partitions;
   auto record = state.copies.begin();
   for (std::uint32_t p = 0; p < map.partitionCount(); ++p) {

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "placement/partition_id.hpp"
+
 namespace clusterkit {
 
 struct ClusterState;
@@ -29,6 +31,11 @@ struct ClusterHealth {
 
 // The status that these numbers mean.
 HealthStatus healthStatus(const ClusterHealth& health);
+
+// Returns a health in which only the nodes are counted, and the status is not set.
+ClusterHealth healthOfNodes(const ClusterState& state);
+// Returns the counter of `health` that the partition belongs in, or null if it has all its copies.
+std::uint32_t* counterOf(ClusterHealth& health, const ClusterState& state, PartitionId partition);
 
 // From scratch, in time proportional to the partitions. apply keeps ClusterState::health equal to this.
 ClusterHealth computeHealth(const ClusterState& state);
