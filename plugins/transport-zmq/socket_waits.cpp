@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 
 #include "exchange.hpp"
@@ -11,10 +12,10 @@
 namespace clusterkit::zmq {
 namespace {
 
-void add(int epoll, int fd) {
+void add(int epoll, int fd, std::size_t index) {
   epoll_event event{};
   event.events = EPOLLIN;
-  event.data.fd = fd;
+  event.data.u64 = index;
   if (::epoll_ctl(epoll, EPOLL_CTL_ADD, fd, &event) != 0)
     throw Error(CK_IO, "cannot wait for the transport's sockets", errno);
 }
@@ -60,9 +61,17 @@ void SocketWaits::clear() {
   ::close(std::exchange(epoll_, -1));
 }
 
+// poll(2) would make the kernel visit every peer's socket for every message. Descriptors that do not fit into
+// one call stay readable, so the host calls again.
 const std::vector<pollfd>& SocketWaits::poll() {
-  if (::poll(waits_.data(), waits_.size(), 0) < 0 && errno != EINTR)
-    throw Error(CK_IO, "cannot look at the transport's sockets", errno);
+  std::array<epoll_event, 64> events{};
+  const int found = epoll_ < 0 ? 0 : ::epoll_wait(epoll_, events.data(), static_cast<int>(events.size()), 0);
+  if (found < 0 && errno != EINTR) throw Error(CK_IO, "cannot look at the transport's sockets", errno);
+  for (pollfd& wait : waits_) wait.revents = 0;
+  for (int i = 0; i < found; ++i) {
+    const std::uint64_t index = events[static_cast<std::size_t>(i)].data.u64;
+    if (index < waits_.size()) waits_[index].revents = POLLIN;
+  }
   if (!waits_.empty() && waits_.back().revents != 0) waker_->reset();
   return waits_;
 }
@@ -82,7 +91,7 @@ void SocketWaits::update(Exchange& exchange) {
   if (begin() != CK_OK)
     for (const pollfd& wait : waits_) ::epoll_ctl(epoll_, EPOLL_CTL_DEL, wait.fd, nullptr);
   waits_ = fresh_;
-  for (const pollfd& wait : waits_) add(epoll_, wait.fd);
+  for (std::size_t i = 0; i < waits_.size(); ++i) add(epoll_, waits_[i].fd, i);
 }
 
 }  // namespace clusterkit::zmq
