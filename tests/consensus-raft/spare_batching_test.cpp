@@ -21,12 +21,12 @@ class LeaderWithASpare : public testing::Test {
   }
   void SetUp() override {
     leader.wait(kPatience);
-    for (int i = 0; i < 2 * SpareBatching::kLeastSeries; ++i) {
+    for (int i = 0; i < 2 * SpareBatching::kMinSeries; ++i) {
       write();
       if (entriesFor(C) == 0) break;
       acknowledge(C);
     }
-    ASSERT_GE(proposed, std::uint64_t{SpareBatching::kLeastSeries});
+    ASSERT_GE(proposed, std::uint64_t{SpareBatching::kMinSeries});
     write();
     ASSERT_EQ(entriesFor(B), 1u);
     ASSERT_EQ(entriesFor(C), 0u);
@@ -63,7 +63,7 @@ TEST_F(LeaderWithASpare, DelaysOnlyOneWriteWhenTheOtherFollowerFreezes) {
   EXPECT_EQ(leader.raft().nextDeadline(), leader.now() + kPatience);
   leader.wait(kPatience);
   ASSERT_EQ(entriesFor(C), 3u);
-  for (int i = 0; i < 2 * SpareBatching::kLeastSeries; ++i) {
+  for (int i = 0; i < 2 * SpareBatching::kMinSeries; ++i) {
     acknowledge(C);
     ASSERT_EQ(leader.status().commitIndex, leader.status().lastIndex);
     leader.forget();

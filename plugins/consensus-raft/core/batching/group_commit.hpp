@@ -22,7 +22,7 @@ class GroupCommit {
  public:
   static constexpr std::size_t kLeastCompany = 4;  // fewer do not wait for each other
   static constexpr std::size_t kEnough = 60;       // so many share the cost of a batch well enough
-  static constexpr std::size_t kCompanyPerPatience = 12, kMostPatiences = 5;
+  static constexpr std::size_t kCompanyPerPatience = 12, kMaxPatiences = 5;
 
   // `waiting` commands are not in the log yet, `underWay` are and have no answer. True: they are to wait,
   // until due() at the latest.
@@ -30,7 +30,7 @@ class GroupCommit {
     company_ = std::max(company_, waiting + underWay);
     if (patience <= Duration::zero() || company_ < kLeastCompany) return false;
     if (waiting >= std::min(company_ - company_ / 8, std::max(kEnough, company_ / 2))) return false;
-    const auto patiences = std::clamp<std::size_t>(company_ / kCompanyPerPatience, 1, kMostPatiences);
+    const auto patiences = std::clamp<std::size_t>(company_ / kCompanyPerPatience, 1, kMaxPatiences);
     if (!due_) due_ = now + patience * static_cast<int>(patiences);
     return now < *due_;
   }

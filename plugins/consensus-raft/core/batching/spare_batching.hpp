@@ -17,12 +17,12 @@ namespace clusterkit::raft {
 class SpareBatching {
  public:
   // Clients of spare followers end a series when they have to wait, so they wait once in this many writes.
-  static constexpr int kLeastSeries = 32;
+  static constexpr int kMinSeries = 32;
 
   // Call this for every entry that the leader appends.
   void appended(MonotonicTime now, bool continuesSeries, Duration patience) {
-    series_ = continuesSeries ? std::min(series_ + 1, kLeastSeries) : 0;
-    if (series_ < kLeastSeries)
+    series_ = continuesSeries ? std::min(series_ + 1, kMinSeries) : 0;
+    if (series_ < kMinSeries)
       due_.reset();
     else if (!due_)
       due_ = now + patience;
