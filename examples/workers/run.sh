@@ -3,6 +3,7 @@
 #   run.sh [build-folder]    without a build folder, builds what it needs
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+command -v python3 >/dev/null || scripts/install-deps
 [ $# -ge 1 ] || scripts/build release clusterkitd plugins
 build=$(realpath "${1:-build/release}")
 [ -x "$build/bin/clusterkitd" ] || { echo "run.sh: there is no $build/bin/clusterkitd: build it first" >&2; exit 2; }
