@@ -1,6 +1,7 @@
 # A cluster of three nodes: docker compose up --wait
 # They answer at ports 8081, 8082 and 8083 of this machine only: the HTTP API has no login. packaging/image/compose.tls.yaml adds TLS.
 # Three nodes on etcd, at ports 8091 to 8093: docker compose --profile etcd up --wait etcd-node-1 etcd-node-2 etcd-node-3
+# To stop those too: docker compose --profile etcd down
 x-node: &node
   image: clusterkit
   pull_policy: never  # the first node builds it: several builds of one tag collide

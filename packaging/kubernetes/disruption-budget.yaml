@@ -5,5 +5,6 @@ metadata:
   labels: {app.kubernetes.io/name: clusterkit}
 spec:
   maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow  # so that a rollout can repair a cluster in which no pod is ready
   selector:
     matchLabels: {app.kubernetes.io/name: clusterkit}

@@ -67,8 +67,9 @@ class Orchestrator(NodeTest):
         services = compose_services(secured=True)
 
         def mounted(name, path):
-            [source] = [one.split(":")[0] for one in services[name]["volumes"] if one.split(":")[1] == path]
-            return str(self.folder / source)
+            directory, file = path.rsplit("/", 1)
+            [source] = [one.split(":")[0] for one in services[name]["volumes"] if one.split(":")[1] == directory]
+            return str(self.folder / source / file)
 
         nodes = self.start_all({name: one["environment"] for name, one in services.items()}, mounted)
         token = self.close_access(nodes[0])
