@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "join/former_cluster.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -41,6 +43,7 @@ void Joiner::stop() {
 void Joiner::setSeeds(std::vector<std::string> seeds) {
   const std::lock_guard lock(mutex_);
   request_.seeds = std::move(seeds);
+  seeksFormerCluster_ = false;
 }
 
 std::vector<std::string> Joiner::seeds() {
@@ -54,8 +57,30 @@ bool Joiner::pause(std::chrono::milliseconds length) {
 }
 
 void Joiner::run() {
+  if (seeksFormerCluster_ && tryToRejoin()) return;
   for (auto length = kFirstPause; pause(length); length = std::min(length * 3 / 2, kLongestPause))
-    if (tryAll()) return;
+    if (seeksFormerCluster_ ? tryToRejoin() : tryAll()) return;
+}
+
+bool Joiner::tryToRejoin() {
+  const FormerCluster former =
+      findFormerCluster(questions_, seeds(), request_.formerId, request_.self, abort_);
+  if (abort_->aborted()) return true;
+  if (former == FormerCluster::None && seeksFormerCluster_) {
+    answers_.founds();
+    return true;
+  }
+  if (former == FormerCluster::Found) seeksFormerCluster_ = false;
+  waitFor(former == FormerCluster::Found
+              ? "a cluster in cluster.rejoin lists this node, so it joins again"
+              : "a node in cluster.rejoin has not loaded its cluster's members yet");
+  return false;
+}
+
+void Joiner::waitFor(const std::string& why) {
+  if (std::exchange(waitsFor_, why) == why) return;
+  log_.info("waits_for_cluster", {{"reason", why}});
+  answers_.waits(why);
 }
 
 bool Joiner::tryAll() {
@@ -90,10 +115,7 @@ bool Joiner::tryAll() {
     return true;
   }
   if (misfit) why = misfit;
-  if (std::exchange(waitsFor_, *why) != *why) {
-    log_.info("waits_for_cluster", {{"reason", *why}});
-    answers_.waits(*why);
-  }
+  waitFor(*why);
   return false;
 }
 

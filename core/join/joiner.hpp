@@ -3,6 +3,7 @@
 // seed does.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <functional>
 #include <map>
@@ -25,6 +26,8 @@ class Joiner {
     std::string body;  // of POST /join
     Asker self;
     bool mayFound = false;
+    // If this is set, the node joins only a cluster that already lists this id, and otherwise bootstraps.
+    NodeId formerId = {};
   };
   // On the joiner's thread. One of the first two ends it.
   struct Answers {
@@ -46,6 +49,8 @@ class Joiner {
  private:
   void run();
   bool tryAll();
+  bool tryToRejoin();
+  void waitFor(const std::string& why);
   bool trySeed(const std::string& seed);
   bool pause(std::chrono::milliseconds length);
   void report(const std::string& seed, const std::string& reason);
@@ -58,6 +63,7 @@ class Joiner {
   Answers answers_;
   std::map<std::string, std::string> reported_;  // by seed: the same reason is not logged again and again
   std::string waitsFor_;
+  std::atomic<bool> seeksFormerCluster_{!request_.formerId.empty()};
   std::mutex mutex_;
   std::condition_variable wake_;
   bool stopping_ = false;

@@ -49,10 +49,10 @@ void ClusterEntry::enter() {
   } else if (startup_.restarted()) {
     announce_("restart");
     startConsensus(BootKind::Restart);
-  } else if (settings_.cluster.seeds.empty()) {
+  } else if (settings_.cluster.seeds.empty() && settings_.cluster.rejoin.empty()) {
     foundCluster();
   } else {
-    announce_("join");
+    if (!seeds_.empty()) announce_("join");
     joinCluster();
   }
 }
@@ -73,13 +73,21 @@ void ClusterEntry::joinCluster() {
       if (!base_.isEnding()) then();
     });
   };
+  const bool rejoins = seeds_.empty();
+  Joiner::Request request{seeds_, joinQuestion(), asker(), !startup_.lostItsLog() && !rejoins};
+  if (rejoins) {
+    request.formerId = settings_.node.id;
+    for (const Address& peer : settings_.cluster.rejoin) request.seeds.push_back(toString(peer));
+  }
+  const std::string founder = rejoins ? request.self.address : founderAmong(seeds_);
   if (!startup_.lostItsLog())
-    status_.notice([this](StatusTracker::Notices& notices) { notices.founder = founderAmong(seeds_); });
+    status_.notice([&founder](StatusTracker::Notices& notices) { notices.founder = founder; });
   joiner_ = std::make_unique<Joiner>(
-      Joiner::Request{seeds_, joinQuestion(), asker(), !startup_.lostItsLog()}, peers_, base_.log,
+      std::move(request), peers_, base_.log,
       Joiner::Answers{
           .joined =
-              [this, onLoop](JoinAcceptance accepted) {
+              [this, onLoop, rejoins](JoinAcceptance accepted) {
+                if (rejoins) onLoop([this] { announce_("join"); });
                 onLoop([this, accepted = std::move(accepted)]() mutable { joined(std::move(accepted)); });
               },
           .founds = [this, onLoop] { onLoop([this] { foundCluster(); }); },

@@ -31,10 +31,11 @@ class NodeAnnouncements(Story):
 
 class SampleConfiguration(Story):
     def add_sample_node(self) -> Node:
-        """Starts a node with every key that config/clusterkit.ini sets, except its id and its port."""
+        """Starts a node with every key that config/clusterkit.ini sets, except its id and the addresses."""
         sample = configparser.ConfigParser(interpolation=None)
         sample.read(Path(__file__).parents[2] / "config/clusterkit.ini")
         keys = {f"{section}.{key}": value for section in sample.sections() for key, value in sample[section].items()}
+        del keys["cluster.rejoin"]
         return self.add_node({key: value for key, value in keys.items() if key not in ("node.id", "http.listen")})
 
     def expect_copies(self, summary: str) -> None:

@@ -296,7 +296,8 @@ TEST(Samples, ThreeNodesFindEachOther) {
     const Settings s = loadSettings({file, {}, {}, "/srv"}).settings;
     EXPECT_EQ(s.node.id, "node-" + n);
     EXPECT_EQ(toString(s.http.listen), "127.0.0.1:808" + n);
-    ASSERT_EQ(s.cluster.seeds.size(), i == 1 ? 3u : 2u);
+    ASSERT_EQ(s.cluster.seeds.size(), i == 1 ? 0u : 2u);
+    EXPECT_EQ(s.cluster.rejoin.size(), i == 1 ? 2u : 0u);
     if (i > 1) {
       EXPECT_EQ(toString(s.cluster.seeds[0]), "127.0.0.1:8080") << "the node of scripts/run";
       EXPECT_EQ(toString(s.cluster.seeds[1]), "127.0.0.1:8081");

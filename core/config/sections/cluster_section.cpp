@@ -17,6 +17,9 @@ constexpr SectionKey<ClusterSettings> kClusterKeys[] = {
     reloadable(withoutBlanks(option("seeds", CK_TYPE_LIST, "",
                                     "HTTP addresses (host:port) through which a new node joins; use the same "
                                     "list on all nodes; empty: bootstrap a new cluster"))),
+    reloadable(withoutBlanks(option("rejoin", CK_TYPE_LIST, nullptr,
+                                    "HTTP addresses that a node without seeds asks before it bootstraps; if "
+                                    "their cluster lists this node, it joins instead"))),
     reloadable(option("secret_file", CK_TYPE_PATH, nullptr,
                       "File with the secret that all nodes share. Nodes without it cannot join, and traffic "
                       "between nodes is encrypted. 'clusterkit new secret' generates one")),
@@ -44,6 +47,17 @@ SectionSchema withClusterOptions(SectionSchema schema) {
   return schema;
 }
 
+std::vector<Address> readAddresses(const CheckedOptions& options, const char* key) {
+  std::vector<Address> addresses;
+  for (const auto& text : options.list(key)) {
+    const auto address = parseAddress(text);
+    if (!address || address->isWildcard() || address->port == 0)
+      throw options.fault(key, inQuotes(text) + " is not an address; allowed: host:port, comma-separated");
+    addresses.push_back(*address);
+  }
+  return addresses;
+}
+
 std::vector<std::string> readSecrets(const CheckedOptions& options) {
   try {
     return readClusterSecrets(options.text("secret_file"));
@@ -66,13 +80,8 @@ ClusterSettings readCluster(const CheckedOptions& options) {
   auto cluster = readKeys(kClusterKeys, options);
   if (cluster.name.empty()) throw options.fault("name", "is empty; allowed: 1 to 128 bytes");
   checkName(options, "name");
-  for (const auto& seed : options.list("seeds")) {
-    const auto address = parseAddress(seed);
-    if (!address || address->isWildcard() || address->port == 0)
-      throw options.fault("seeds",
-                          inQuotes(seed) + " is not an address; allowed: host:port, comma-separated");
-    cluster.seeds.push_back(*address);
-  }
+  cluster.seeds = readAddresses(options, "seeds");
+  if (options.has("rejoin")) cluster.rejoin = readAddresses(options, "rejoin");
   if (options.has("secret_file")) cluster.secrets = readSecrets(options);
   readValue(cluster.replicationFactor, options, "replication_factor");
   readValue(cluster.maxVoters, options, "max_voters");

@@ -14,6 +14,8 @@ struct ClusterSettings {
   std::string name;
   // Without seeds, a new node bootstraps a cluster.
   std::vector<Address> seeds;
+  // A node without seeds and without data looks here for its former cluster before it bootstraps one.
+  std::vector<Address> rejoin;
   // These are the secrets of secret_file, the newest first. The list is empty if the key is not set.
   std::vector<std::string> secrets;
   std::uint32_t partitionCount = 0, replicationFactor = 0, maxVoters = 0;

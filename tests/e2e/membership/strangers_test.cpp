@@ -43,6 +43,27 @@ TEST(Strangers, AFounderThatLostItsFolderIsNoSecondClusterInSilence) {
       eventually([&] { return cluster.node(2).get("/ready").body.find("warnings") == std::string::npos; }));
 }
 
+TEST(Strangers, ANodeWithoutSeedsRejoinsOnlyAClusterThatListsIt) {
+  TestCluster cluster;
+  cluster.startThree();
+  ASSERT_TRUE(eventually([&] { return cluster.allVote(3); }));
+  const std::string others = cluster.node(2).address() + "," + cluster.node(3).address();
+  TestNode& founder = cluster.node(1);
+  ASSERT_EQ(founder.send({"PUT", "/v1/kv/checkpoint", "4711"}).status, 200);
+  founder.kill9();
+  founder.loseData();
+  founder.set("cluster.rejoin", others);
+  founder.start();
+  EXPECT_TRUE(eventually([&] { return founder.value("checkpoint") == "4711"; })) << founder.log();
+
+  TestCluster separate;
+  TestNode& namesake = separate.add();
+  namesake.set("cluster.rejoin", others);
+  namesake.start();
+  ASSERT_TRUE(eventually([&] { return namesake.ready(); })) << namesake.log();
+  EXPECT_EQ(namesake.get("/v1/kv/checkpoint").status, 404);
+}
+
 TEST(Strangers, ACopyOfADataFolderTakesNobodysPlace) {
   TestCluster cluster;
   cluster.startThree();
