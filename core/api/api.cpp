@@ -119,11 +119,11 @@ void Api::handle(const Request& request, Responder& responder) {
   Call call{request, path, responder, by, route->need.ruleFor(request, path)};
   if (route->need.letsNodesIn())
     return route->endpoint(call);  // a join must be answered without a quorum, too
-  if (route->need.isNothing() || !isClientAhead(cluster_, request) || !mayReportOldCopy(cluster_, call))
+  if (route->need.isNothing() || !isClientAhead(cluster_, request))
     return callEndpoint(cluster_, route->endpoint, call, clusterDeadline());
   const auto afterBarrier = [this, route](Call& again) {
     requireCurrentState(again);  // The node may still be replaying its log.
-    if (isClientAhead(cluster_, again.request)) cluster_.local.reportOldCopy();
+    if (isClientAhead(cluster_, again.request)) handleClientAhead(cluster_, again);
     route->endpoint(again);
   };
   callEndpoint(cluster_, afterBarrier, call, clusterDeadline());

@@ -15,6 +15,8 @@ using namespace std::chrono_literals;
 constexpr Duration kMinReportTime = 500ms;
 // This limits the ends in flight. Many workers expire together when their machine fails.
 constexpr std::size_t kMaxWorkersEnding = 256;
+// A running worker retries an unreachable node at least once per second.
+constexpr Duration kWorkerReturnTime = 2s;
 
 Failure deposed() { return {Status::NotLeader, "leadership was lost meanwhile"}; }
 
@@ -138,11 +140,20 @@ void LeaderGroups::tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer) {
   loop_.post([a = std::move(answer), r = std::move(result)]() mutable { a(std::move(r)); });
 }
 
+// A single node that has restarted may run on an old copy of its data. Only the running workers can tell, so
+// they get time to call before anything is granted.
+MonotonicTime LeaderGroups::nextOtherWork() const {
+  const auto& nodes = coordinator_.current().nodes;
+  const bool restartedAlone = nodes.size() == 1 && nodes.begin()->value->incarnation > 1;
+  return restartedAlone ? std::max(planner_.nextWake(), since_ + kWorkerReturnTime) : planner_.nextWake();
+}
+
 // Each call plans at most one group, so that the loop can do other work between two plans.
 void LeaderGroups::proposeDue(std::size_t maxEnds) {
   const ClusterState& state = coordinator_.current();
   for (const EndWorker& one : leases_.takeExpired(state, loop_.now(), maxEnds))
     end(planner_.onExpiry(state, one, loop_.now()));
+  if (loop_.now() < nextOtherWork()) return;
   if (auto decision = planner_.decide(state, loop_.now())) propose(*std::move(decision));
 }
 

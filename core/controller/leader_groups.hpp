@@ -37,7 +37,7 @@ class LeaderGroups final : private ExpirySource {
   void confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer answer);
   Result<DutyResult> resultOfRenewal(const ReportWorker& run, bool renewed) const;
   MonotonicTime nextExpiry() const override { return leases_.nextExpiry(); }
-  MonotonicTime nextOtherWork() const override { return planner_.nextWake(); }
+  MonotonicTime nextOtherWork() const override;
   void proposeDue(std::size_t maxEnds) override;
   void end(const EndWorker& command);
   void propose(GroupPlanner::Decision decision);
@@ -46,6 +46,7 @@ class LeaderGroups final : private ExpirySource {
   EventLoop& loop_;
   Log& log_;
   Coordinator& coordinator_;
+  const MonotonicTime since_ = loop_.now();  // This node has led since this time.
   WorkerLeases leases_;
   GroupPlanner planner_;
   // This is why the planner's last command failed. The planner keeps retrying, so a repeated reason is not

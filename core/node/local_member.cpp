@@ -1,13 +1,19 @@
 #include "node/local_member.hpp"
 
+#include <utility>
+
+#include "base/exit_code.hpp"
+#include "base/text.hpp"
 #include "base/version.hpp"
+#include "datadir/old_copy_mark.hpp"
 #include "net/named_key.hpp"
 #include "node/settings_view.hpp"
 
 namespace clusterkit {
 
 LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& settings)
-    : startup_(startup),
+    : base_(base),
+      startup_(startup),
       settings_(settings),
       self_(describe(settings)),
       duties_({base.loop, base.log, base.coordinator, startup.stack().transport(),
@@ -26,10 +32,30 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
                      {clusterFacts(settings), settings.given, settings.rebalance, exposure()}),
       accessMemory_(base.coordinator, startup.stack().store(), base.log) {
   status_.expose(exposure());
-  status_.onOldCopy([&log = base.log] { log.error("old_copy", {{"what", facade::kOldCopyAdvice}}); });
+  status_.onOldCopy([this] { markOldCopy(); });
   duties_.onNews([this](const NodeConditions& news) {
     status_.notice([&](StatusTracker::Notices& notices) { notices.news = news; });
   });
+}
+
+void LocalMember::loadMarks(UniqueFunction<void()> done) {
+  startup_.stack().store().getMeta(
+      kOldCopyMarkName, [this, done = std::move(done)](Result<std::optional<std::string>> mark) mutable {
+        if (!mark) return base_.fail(kExitStore, mark.failure().text);
+        if (mark.value() == hex64(startup_.identity().cluster.value)) status_.reportOldCopy();
+        accessMemory_.load(std::move(done));
+      });
+}
+
+void LocalMember::markOldCopy() {
+  base_.log.error("old_copy", {{"what", facade::kOldCopyAdvice}});
+  if (base_.isEnding()) return;
+  startup_.stack().store().putMeta(
+      kOldCopyMarkName, hex64(startup_.identity().cluster.value),
+      [&log = base_.log](const CallOutcome& outcome) {
+        if (!outcome.ok())
+          log.error("old_copy", {{"what", "a restart may forget this finding: " + outcome.text}});
+      });
 }
 
 NodeSpec LocalMember::describe(const Settings& settings) const {

@@ -23,6 +23,10 @@ class LocalMember {
   // object.
   LocalMember(NodeBase& base, Startup& startup, const Settings& settings);
 
+  // Reads what earlier runs have recorded about authentication and lost writes, and then calls `done`. No
+  // request may be served before that.
+  void loadMarks(UniqueFunction<void()> done);
+
   const NodeSpec& self() const { return self_; }
   // Returns the record that this node would have in the cluster with `settings`.
   NodeSpec describe(const Settings& settings) const;
@@ -47,7 +51,9 @@ class LocalMember {
  private:
   ClusterFacts describeCluster(EventLoop& loop) const;
   Exposure exposure() const;
+  void markOldCopy();
 
+  NodeBase& base_;
   Startup& startup_;
   const Settings& settings_;
   NodeSpec self_;

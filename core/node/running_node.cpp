@@ -84,7 +84,7 @@ void RunningNode::assemble() {
     return base_.fail(kExitPlugin, error.what());
   }
   member_->duties().readSinksFrom([this] { return sinks_.progress(); });
-  member_->accessMemory().load([this] { base_.started(); });
+  member_->loadMarks([this] { base_.started(); });
 }
 
 void RunningNode::announceStart(const char* manner) {

@@ -6,6 +6,7 @@
 #include "base/exit_code.hpp"
 #include "cluster/model/sink_cursor.hpp"
 #include "datadir/folder_lock.hpp"
+#include "datadir/old_copy_mark.hpp"
 #include "datadir/recorded_options.hpp"
 #include "datadir/restore_mark.hpp"
 #include "datadir/store_change.hpp"
@@ -29,7 +30,7 @@ CheckedOptions storeOptionsIn(const std::filesystem::path& home, Settings settin
 // Lists the named values that the host may have stored. Raft stores none of its own.
 std::vector<std::string> namesOfTheCore(BlockingStore& store, const Settings& settings) {
   std::set<std::string> names{std::string(kIdentityName), std::string(kLocalSinks), kAccessName,
-                              kRestoreMarkName, kLogRecordName};
+                              kRestoreMarkName,           kOldCopyMarkName,         kLogRecordName};
   std::istringstream listed(store.value(std::string(kLocalSinks)).value_or(""));
   for (std::string sink; std::getline(listed, sink);) names.insert(nameOfLocalCursor(sink));
   for (const SinkSettings& sink : settings.sinks) names.insert(nameOfLocalCursor(sink.rules.name));

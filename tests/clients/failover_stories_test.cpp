@@ -63,6 +63,8 @@ TEST_P(Clients, ExposesAnOldCopyOfALoneNodeAndFollowsItsRecovery) {
 
   for (int i = 0; i < 20; ++i) ASSERT_TRUE(setsMine(*client));  // The log overtakes the cursor.
   EXPECT_THAT(node.get("/v1/watch?key=mine&cursor=" + cursor).body, HasSubstr("reset"));
+  node.stop();
+  startUntilReady(node);  // The finding survives a restart.
   EXPECT_THAT(node.get("/v1/status").body, HasSubstr("--old-copy"));
   EXPECT_THAT(node.send({"PUT", "/v1/kv/job?acquire=any"}).body, HasSubstr("--old-copy"));
   EXPECT_THAT(node.send({"POST", "/v1/groups/g/workers/w", R"({"run":"1","partitions":1})"}).body,

@@ -1,6 +1,7 @@
 #include "api/common/cluster_identity.hpp"
 
 #include <algorithm>
+#include <chrono>
 
 #include "api/common/api_answers.hpp"
 #include "base/cluster_generation.hpp"
@@ -11,6 +12,10 @@
 
 namespace clusterkit::http {
 namespace {
+
+constexpr std::chrono::minutes kOldCopyReportTime(10);
+
+bool needsWritePermission(const Call& call) { return call.rule && call.rule->right == AccessRight::Write; }
 
 struct ExpectedCluster {
   ClusterId id;  // This is 0 if the client expects none.
@@ -95,8 +100,17 @@ bool isClientAhead(const Cluster& api, const Request& request) {
 bool mayReportOldCopy(const Cluster& api, const Call& call) {
   if (api.local.lineage().oldCopy != 0) return false;
   const auto state = api.reader.state();
-  return state->nodes.size() == 1 &&
-         (!state->accessClosed || (call.rule && call.rule->right == AccessRight::Write));
+  return state->nodes.size() == 1 && (!state->accessClosed || (needsWritePermission(call) &&
+                                                               api.local.node().uptime < kOldCopyReportTime));
+}
+
+void handleClientAhead(const Cluster& api, const Call& call) {
+  if (mayReportOldCopy(api, call)) return api.local.reportOldCopy();
+  if (api.local.lineage().oldCopy == 0 && needsWritePermission(call))
+    refuseAsWrongCluster(
+        "the client has seen writes that this node lacks; if the node runs on an old copy of its data, stop "
+        "it "
+        "and run 'clusterkit recover DIR --old-copy --as-sole-voter'");
 }
 
 void addClusterHeaders(const Cluster& api, bool listsMembers, Response& response) {

@@ -2,6 +2,7 @@
 #include <charconv>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/cluster_identity.hpp"
 #include "api/common/endpoint_call.hpp"
 #include "api/common/request_fields.hpp"
 #include "api/common/stalled_node.hpp"
@@ -98,6 +99,10 @@ class GrantsPoll final : public LongPoll {
 
  private:
   const WorkerRecord& workerIn(const ClusterState& state) const {
+    // The node may have found this out while the request was waiting.
+    if (api_.local.lineage().oldCopy != 0)
+      throw RequestError(errorOf(Outcome{OutcomeCode::WorkerEnded, {}, 0, facade::kOldCopyAdvice}));
+    if (api_.local.lineage().secondCluster) throw RequestError(wrongCluster(api_.local.node().problem));
     const WorkerRecord* worker = findRun(state, run_);
     if (worker == nullptr)
       throw RequestError(
