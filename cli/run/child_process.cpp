@@ -51,10 +51,10 @@ void ChildProcess::shareInterrupt(int exitCode) const {
 }
 
 void ChildProcess::passOn() {
-  for (const auto [number, typed, sender] : parent_.takeSignals()) {
+  for (const auto [number, typed, sender, manager] : parent_.takeSignals()) {
     interrupted_ |= typed && number == SIGINT;
     const bool toGroup = witness_.sawToo(number, sender) || typed;
-    command_.signal(number, toGroup ? ::getpgrp() : 0);
+    command_.signal(number, toGroup ? ::getpgrp() : 0, manager);
   }
 }
 

@@ -11,6 +11,7 @@
 
 #include "cli/common/commands.hpp"
 #include "cli/run/supervised_command.hpp"
+#include "cli/run/unit_stop.hpp"
 #include "os/process_tree.hpp"
 
 namespace clusterkit::cli {
@@ -40,9 +41,10 @@ std::vector<CommandParent::Signal> CommandParent::takeSignals() const {
   std::vector<Signal> taken;
   for (signalfd_siginfo info; ::read(signals_.get(), &info, sizeof info) == sizeof info;) {
     const auto number = static_cast<int>(info.ssi_signo);
+    const auto sender = static_cast<pid_t>(info.ssi_pid);
     if (number != SIGCHLD)
-      taken.push_back({number, info.ssi_code == SI_KERNEL && (number == SIGINT || number == SIGQUIT),
-                       static_cast<pid_t>(info.ssi_pid)});
+      taken.push_back({number, info.ssi_code == SI_KERNEL && (number == SIGINT || number == SIGQUIT), sender,
+                       number == SIGTERM && mayBeServiceManager(sender) ? sender : 0});
   }
   return taken;
 }

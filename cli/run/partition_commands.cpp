@@ -18,6 +18,9 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kFirstRestartPause = 100ms, kMaxRestartPause = 30s;
+constexpr Duration kMinSteadyRun = 10s;  // After a run this long, the restart pause begins again.
+// Waiting for a service manager's own signal would use up too much of a shorter stop timeout.
+constexpr Duration kMinStopTimeToWait = 1s;
 constexpr int kStartsInARow = 8;  // After this many starts, signals and the lease are checked again.
 constexpr std::uint64_t kOtherDescriptors = 64;
 
@@ -28,11 +31,11 @@ void PartitionCommands::begin(const Grant& grant) {
   sayIfHeard("gained " + inQuotes(grant.partition) + " with epoch " + std::to_string(grant.epoch.value));
 }
 
-void PartitionCommands::end(const std::string& name) {
+void PartitionCommands::end(const std::string& name, pid_t manager) {
   Partition& partition = partitions_.at(name);
   partition.stopEnd = bootNow() + plan_.stopTimeout;
   if (!partition.command) return;
-  partition.command->signal(SIGTERM);
+  partition.command->signal(SIGTERM, 0, plan_.stopTimeout >= kMinStopTimeToWait ? manager : 0);
   partition.command->killAt(lastMoment(partition));
 }
 
@@ -147,7 +150,7 @@ void PartitionCommands::ended(Partition& partition, const std::string& how, bool
   if (!partition.waitsForStart()) return;
   const MonotonicTime now = bootNow();
   const bool steady = now >= partition.startsAt + kMinSteadyRun;
-  partition.failedStarts = failed && !steady ? partition.failedStarts + 1 : 0;
+  partition.failedStarts = failed ? partition.failedStarts + 1 : 0;
   if (partition.failedStarts >= kMaxFailedStarts && partition.grant.lease->isReturnable())
     return partition.grant.fail("the command " + how);
   partition.pause = doubledPause(steady ? Duration() : partition.pause, kFirstRestartPause, kMaxRestartPause);

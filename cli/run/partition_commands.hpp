@@ -32,7 +32,8 @@ class PartitionCommands {
   // Adds a partition, whose command startDue() will start.
   void begin(const Grant& grant);
   // Sends SIGTERM to the partition's command, and does not restart it. begin() must have added the partition.
-  void end(const std::string& partition);
+  // `manager` is CommandParent::Signal::manager of the signal that has made the worker leave, or 0.
+  void end(const std::string& partition, pid_t manager);
   // Fails the grants whose commands have not touched their progress files in time.
   void checkProgress();
   // Sends the signal to all running commands.

@@ -70,9 +70,11 @@ pid_t start(char* const* command, char* const* environment, int report, bool apa
 
 // Runs in the supervisor, and closes all other descriptors above standard error. Its copies would keep open
 // the parent's connections, and the sockets to other supervisors.
-void keepOnly(int& one, int& other) {
+void keepOnly(SupervisorChannels& channels) {
+  int* all[] = {&channels.signals, &channels.orders, &channels.sweeper};
+  std::ranges::sort(all, {}, [](const int* one) { return *one; });
   int next = STDERR_FILENO + 1;
-  for (int* kept : {one < other ? &one : &other, one < other ? &other : &one}) *kept = ::dup2(*kept, next++);
+  for (int* kept : all) *kept = ::dup2(*kept, next++);
   ::closefrom(next);
 }
 
@@ -103,6 +105,7 @@ SupervisedCommand::SupervisedCommand(const CommandParent& parent, std::vector<st
                                      std::vector<std::string> variables, MonotonicTime killAt,
                                      const Supervision& supervision)
     : killAt_(killAt) {
+  variables.push_back(parent.sweeper().marker());
   addOwnEnvironment(variables);
   const std::vector<char*> arguments = pointersTo(command), environment = pointersTo(variables);
   int reportEnds[2], orderEnds[2];
@@ -115,10 +118,12 @@ SupervisedCommand::SupervisedCommand(const CommandParent& parent, std::vector<st
   const ProcessTitle title;
   supervisor_ = ::fork();
   if (supervisor_ == 0) {
+    ::signal(SIGPIPE, SIG_IGN);
+    Sweeper::signOn(parent.sweeper().pipe());
     const pid_t started = start(arguments.data(), environment.data(), report.get(), supervision.apart);
-    int signals = parent.signals(), orders = theirOrders.get();
-    keepOnly(signals, orders);
-    supervise(started, signals, orders, killAt, supervision, title);
+    SupervisorChannels channels{parent.signals(), theirOrders.get(), parent.sweeper().pipe()};
+    keepOnly(channels);
+    supervise(started, channels, killAt, supervision, title);
   }
   int error = supervisor_ < 0 ? errno : 0;
   report.close();

@@ -29,7 +29,10 @@ class SupervisedCommand {
 
   pid_t supervisor() const { return supervisor_; }
   // Signals all of the program's processes, except those in the process group `sparedGroup`; 0 spares none.
-  void signal(int number, pid_t sparedGroup = 0) const { order({killAt_, number, sparedGroup}); }
+  // See SupervisorOrder for `manager`.
+  void signal(int number, pid_t sparedGroup = 0, pid_t manager = 0) const {
+    order({killAt_, number, sparedGroup, manager});
+  }
   // Moves the time at which all of the program's processes get SIGKILL, whatever this process does then.
   void killAt(MonotonicTime time);
   MonotonicTime killsAt() const { return killAt_; }

@@ -2,7 +2,6 @@
 
 #include <poll.h>
 #include <signal.h>
-#include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -18,6 +17,8 @@
 
 #include "cli/output/printable.hpp"
 #include "cli/run/kill_switch.hpp"
+#include "cli/run/sweeper.hpp"
+#include "cli/run/unit_stop.hpp"
 #include "os/alarm.hpp"
 #include "os/process_tree.hpp"
 
@@ -119,33 +120,35 @@ class CommandProcesses {
 
 }  // namespace
 
-void supervise(pid_t command, int signals, int orders, MonotonicTime killAt, const Supervision& supervision,
-               const ProcessTitle& title) noexcept try {
+void supervise(pid_t command, SupervisorChannels channels, MonotonicTime killAt,
+               const Supervision& supervision, const ProcessTitle& title) noexcept try {
   CommandProcesses processes(command, supervision.apart);  // This records the caller's session.
   // The supervisor moves out of reach of signals to the caller's group. A new
   // group alone would not do: the command's exit would then orphan the caller's group, and the kernel sends
   // SIGHUP to an orphaned group with a stopped process.
   ::setsid();
   title.set("ck-supervisor");  // Killing `clusterkit` by name must not hit the supervisor.
-  ::signal(SIGPIPE, SIG_IGN);
+  const auto [signals, orders, sweeper] = channels;
+  UnitStop unitStop(signals);
   const Alarm alarm(CLOCK_BOOTTIME);  // all other descriptors were closed, so one is free
   for (bool killing = false;;) {
     if (const auto exitCode = processes.reap()) {
       processes.disarm();  // A daemon outlives `lock`.
+      Sweeper::signOff(sweeper);
       ::_exit(*exitCode);
     }
     alarm.setTo(killing ? MonotonicTime::max() : killAt);
     pollfd ready[] = {
         {signals, POLLIN, 0}, {killing ? -1 : orders, POLLIN, 0}, {alarm.descriptor(), POLLIN, 0}};
     ::poll(ready, std::size(ready), killing || processes.mayEndSilently() ? kLookAgainMillis : -1);
-    for (signalfd_siginfo seen; ::read(signals, &seen, sizeof seen) > 0;) {
-    }
+    unitStop.readSignals();
     // Orders come first, because a waiting one may postpone the kill.
     const bool late = ready[1].revents == 0 && !killing && bootNow() >= killAt;
     if (SupervisorOrder order; ready[1].revents != 0) {
       killing = ::read(orders, &order, sizeof order) != sizeof order;
       killAt = order.killAt;
-      if (!killing && order.signal != 0) processes.signal(order.signal, order.sparedGroup);
+      if (!killing && order.signal != 0 && (order.manager == 0 || !unitStop.cameFrom(order.manager, killAt)))
+        processes.signal(order.signal, order.sparedGroup);
       if (!killing && order.signal == 0) processes.arm();
     }
     killing |= late;

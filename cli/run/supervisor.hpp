@@ -25,11 +25,19 @@ struct SupervisorOrder {
   MonotonicTime killAt;
   int signal = 0;         // A signal for all processes of the command; 0 means none.
   pid_t sparedGroup = 0;  // This process group has already got the signal; 0 means none.
+  // The signal is dropped if this process stops the whole unit (unit_stop.hpp); 0 means none.
+  pid_t manager = 0;
 };
 
-// The main loop of the supervisor process. `signals` is a signalfd that reports SIGCHLD, and `orders` is the
-// socket from the parent. Exits with the command's exit code, after the last of its processes.
-[[noreturn]] void supervise(pid_t command, int signals, int orders, MonotonicTime killAt,
+struct SupervisorChannels {
+  int signals;  // A signalfd that reports SIGCHLD and SIGTERM.
+  int orders;   // The socket from the parent.
+  int sweeper;  // The pipe to the Sweeper.
+};
+
+// The main loop of the supervisor process, which must ignore SIGPIPE. Exits with the command's exit code,
+// after the last of its processes.
+[[noreturn]] void supervise(pid_t command, SupervisorChannels channels, MonotonicTime killAt,
                             const Supervision& supervision, const ProcessTitle& title) noexcept;
 
 // Converts a wait status as shells do: a process that was killed gets 128 plus the signal's number.

@@ -109,18 +109,20 @@ bool workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const Comman
                    const KnownNodes& nodes, const http::ClientAccess& access) {
   std::string warning = warningAbout(nodes);
   MonotonicTime leavesSince = MonotonicTime::max(), exitAt = MonotonicTime::max();
+  pid_t manager = 0;
   for (bool left = false; !left && bootNow() < exitAt;) {
     const KeptWorker::News news = worker.next(std::min(commands.nextDue(), exitAt), parent.signals());
     const std::string node = worker.lastNode();
     if (!node.empty() && !warning.empty() && access.memory->members().empty())
       sayIfHeard(std::exchange(warning, {}));
     for (const KeptWorker::Step& step : news.steps)
-      step.starts ? commands.begin(step.grant) : commands.end(step.grant.partition);
+      step.starts ? commands.begin(step.grant) : commands.end(step.grant.partition, manager);
     for (const CommandParent::Signal& signal : parent.takeSignals()) {
       if (signal.number != SIGTERM && signal.number != SIGINT) {
         commands.signal(signal.number);
       } else if (leavesSince == MonotonicTime::max()) {
         leavesSince = bootNow();
+        manager = signal.manager;
         worker.leave();
         if (signal.typed) sayIfHeard("stopping the commands; press Ctrl-C again to kill them");
       } else if (signal.number == SIGINT && bootNow() >= leavesSince + kSameInterrupt) {

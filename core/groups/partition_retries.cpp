@@ -11,6 +11,8 @@ namespace {
 
 constexpr std::uint32_t kMinCrashesToIsolate = 3;
 constexpr int kSteadyPeriods = 6;  // A partition has recovered after this many health periods.
+// If it took longer to fail, it must outlast that time by half, up to this limit.
+constexpr Duration kMaxSteadyTime = std::chrono::minutes(30);
 // These bound one plan and its command. The next plan continues.
 constexpr std::size_t kMaxRecoveries = 128, kMaxCandidates = 100'000;
 
@@ -95,6 +97,7 @@ void PartitionRetries::onExpiry(const GroupState& state, const WorkerRecord& wor
 
 void PartitionRetries::noteFailure(Record& record, const PartitionFailure& failure, MonotonicTime now) {
   if (std::exchange(record.failures, failure.count) == failure.count) return;
+  record.lasted = failure.crashed ? Duration() : now - record.grantedAt;
   record.retryAt = now + failure.retryAfter;
   record.crashes = failure.crashed ? std::max(record.crashes, kMinCrashesToIsolate) : 0;
   if (failure.crashed || record.tried.contains(failure.worker)) record.tried.clear();
@@ -103,7 +106,9 @@ void PartitionRetries::noteFailure(Record& record, const PartitionFailure& failu
 
 std::vector<ReleasedGrant> PartitionRetries::review(const GroupState& state, const Group& group,
                                                     const WorkerHealth& health, MonotonicTime now) {
-  std::map<std::string, Record> before = std::exchange(records_, {});
+  std::map<std::string, Record> before = std::exchange(records_, {}), lately = std::exchange(recovered_, {});
+  std::erase_if(lately, [now](const auto& one) { return now - one.second.grantedAt > kMaxSteadyTime; });
+  before.merge(lately);
   std::vector<ReleasedGrant> recovered;
   if (group.paused) return recovered;
   std::size_t cleared = 0;
@@ -112,7 +117,12 @@ std::vector<ReleasedGrant> PartitionRetries::review(const GroupState& state, con
     Record record = std::move(before[one.name]);
     if (std::exchange(record.epoch, one.epoch) != one.epoch) record.grantedAt = now;
     if (one.failure) noteFailure(record, *one.failure, now);
-    if (!one.failure && record.failures > 0) return;
+    if (!one.failure && (record.failures > 0 || record.crashes == 0)) {
+      Record& kept = recovered_[one.name];
+      kept.epoch = record.epoch;
+      kept.grantedAt = record.grantedAt;
+      return;
+    }
     if (one.state == GrantState::Held) {
       const Duration survived = health.contactOf(one.worker).heardAt - record.grantedAt;
       if (!one.failure && survived >= record.trial) {
@@ -123,6 +133,7 @@ std::vector<ReleasedGrant> PartitionRetries::review(const GroupState& state, con
       if (record.trial > Duration() && survived >= record.trial && std::exchange(record.crashes, 0U) > 0)
         ++cleared;
       if (one.failure && recovered.size() < kMaxRecoveries &&
+          survived >= std::min(record.lasted * 3 / 2, kMaxSteadyTime) &&
           survived >= kSteadyPeriods * healthPeriodOf(*state.findWorker(group.name, one.worker))) {
         recovered.push_back({one.name, one.epoch});
       }

@@ -45,12 +45,15 @@ class PartitionRetries {
     std::uint32_t failures = 0, crashes = 0;
     MonotonicTime retryAt;
     Duration trial{};             // A worker that survives a suspect for this long clears it.
+    Duration lasted{};            // The last failed grant had lasted this long, as far as this leader knows.
     std::set<std::string> tried;  // The partition has failed on these workers in the current round.
   };
 
   static void noteFailure(Record& record, const PartitionFailure& failure, MonotonicTime now);
 
   std::map<std::string, Record> records_;
+  // These partitions have recovered lately. Only their grants are tracked, in case they just fail slowly.
+  std::map<std::string, Record> recovered_;
   std::size_t maxSuspects_ = 1;  // One worker may hold this many suspects.
 };
 

@@ -13,18 +13,6 @@
 namespace clusterkit {
 namespace {
 
-// Returns 0 if the process is gone. The file has "PID (NAME) STATE PARENT …", and a name may contain
-// anything.
-pid_t parentOf(pid_t process) {
-  std::ifstream file("/proc/" + std::to_string(process) + "/stat");
-  std::string text;
-  std::getline(file, text, '\0');
-  char state = 0;
-  pid_t parent = 0;
-  std::istringstream(text.substr(text.rfind(')') + 1)) >> state >> parent;
-  return parent;
-}
-
 // Not every kernel lists children. Without the lists, all processes must be read, which is slow when hundreds
 // of supervisors do it.
 bool listsChildren() { return ::access("/proc/thread-self/children", R_OK) == 0; }
@@ -39,6 +27,17 @@ void addListedChildren(pid_t parent, std::vector<pid_t>& found) {
 }
 
 }  // namespace
+
+// The file has "PID (NAME) STATE PARENT …", and a name may contain anything.
+pid_t parentOf(pid_t process) {
+  std::ifstream file("/proc/" + std::to_string(process) + "/stat");
+  std::string text;
+  std::getline(file, text, '\0');
+  char state = 0;
+  pid_t parent = 0;
+  std::istringstream(text.substr(text.rfind(')') + 1)) >> state >> parent;
+  return parent;
+}
 
 std::vector<pid_t> allProcesses() {
   std::vector<pid_t> processes;

@@ -8,6 +8,9 @@
 
 namespace clusterkit {
 
+// Returns 0 if the process is gone or has no parent.
+pid_t parentOf(pid_t process);
+
 // Returns an empty list if /proc cannot be read.
 std::vector<pid_t> allProcesses();
 

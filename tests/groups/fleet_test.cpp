@@ -39,6 +39,23 @@ TEST_F(Fleet, RetriesAPartitionThatFailsEverywhereWithGrowingPausesAndMovesNoOth
   EXPECT_EQ(group().failing, 1U);
 }
 
+TEST_F(Fleet, KeepsReportingAPartitionThatFailsSlowlyEverywhere) {
+  begin(2, {"a", "b"});
+  std::map<LogIndex, MonotonicTime> starts;
+  fails_ = [&](const GroupPartition& one) {
+    return one.name == "partition-0" && time_ >= starts.try_emplace(one.epoch, time_).first->second + 2min;
+  };
+  pass(9min);
+  for (int look = 0; look < 10; ++look) {
+    pass(30s);
+    EXPECT_EQ(group().failing, 1U);
+  }
+  fails_ = {};
+  pass(4min);
+  EXPECT_EQ(group().failing, 0U);
+  EXPECT_EQ(runningOn("a"), 1U);
+}
+
 TEST_F(Fleet, IsolatesAPartitionThatKillsItsWorkers) {
   for (const Names& ids : {Names{"a"}, Names{"a", "b", "c"}})
     for (const Duration grace : {0min, 1min}) {
@@ -134,11 +151,9 @@ TEST_F(Fleet, SpreadsSmallGroupsWhetherWorkersJoinTogetherOrInTurn) {
 }
 
 TEST_F(Fleet, MovesEachPartitionAboutOnceInARollingDeploy) {
-  for (const int count : {3, 10})
+  for (const int count : {3, 4, 10})
     for (const bool surges : {true, false})
       for (const Duration step : {1s, 8s}) {
-        // Without a surge, the first and the last step each cost one more share.
-        if (!surges && count < 10) continue;
         reset();
         Names ids;
         for (int w = 0; w < count; ++w) ids.push_back("old-" + std::to_string(w));
@@ -156,8 +171,10 @@ TEST_F(Fleet, MovesEachPartitionAboutOnceInARollingDeploy) {
           moves += times;
           most = std::max(most, times);
         }
-        EXPECT_LE(moves, 1.3 * 120);
-        EXPECT_LE(most, 3);
+        // Without a surge, two more shares must move: the first leaver's can only go to old workers, and the
+        // last newcomer's can only come from new ones. Balancing after a slow first step may add one.
+        EXPECT_LE(moves, surges ? 156 : 120 + (step == 1s ? 2 : 3) * 120 / count) << count << " workers";
+        EXPECT_LE(most, surges || step == 1s || count == 10 ? 3 : 4);
         for (const auto& [id, process] : processes_) EXPECT_EQ(std::ssize(process.running), 120 / count);
       }
 }

@@ -15,9 +15,8 @@
 
 namespace clusterkit {
 
-// Work that fails this many times in a row, each time within kMinSteadyRun, gives its partition back.
+// Work that fails this many times in a row, however long each attempt ran, gives its partition back.
 inline constexpr int kMaxFailedStarts = 4;
-inline constexpr Duration kMinSteadyRun = std::chrono::seconds(10);
 
 // GrantLease says until when a grant may be worked on. Work must be told to stop at `stopsAt`, and have ended
 // at `endsAt`. Both are on CLOCK_BOOTTIME. Any thread may use it.

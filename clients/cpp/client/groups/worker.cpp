@@ -98,11 +98,9 @@ struct Worker::Parts {
          pause = doubledPause(pause, kFirstGainPause, kMaxGainPause)) {
       begun.insert(grant.partition);
       guard.unlock();
-      const MonotonicTime start = bootNow();
       const auto failure = call("gained", options.gained, grant);
       if (!failure) return;
-      failedStarts = bootNow() - start < kMinSteadyRun ? failedStarts + 1 : 0;
-      if (failedStarts >= kMaxFailedStarts && grant.lease->isReturnable()) grant.fail(*failure);
+      if (++failedStarts >= kMaxFailedStarts && grant.lease->isReturnable()) grant.fail(*failure);
       call("lost", options.lost, grant);
       guard.lock();
       begun.erase(grant.partition);

@@ -9,9 +9,8 @@ const (
 	localRetryPause       = time.Second
 	maxStopTime           = time.Minute // This is a group's default release_timeout.
 	maxFailuresPerRequest = 256
-	// Work that fails this many times in a row, each time within minSteadyRun, gives its partition back.
+	// Work that fails this many times in a row, however long each attempt ran, gives its partition back.
 	maxFailedStarts = 4
-	minSteadyRun    = 10 * time.Second
 )
 
 // A Failure is a grant that the worker gives back, as requests name it.
@@ -21,11 +20,6 @@ type Failure struct {
 	Reason    string `json:"reason"`
 	at        time.Duration
 	told      bool
-}
-
-type failedStarts struct {
-	count int
-	last  time.Duration
 }
 
 // Fail stops the work on a grant, and reports the failure until the cluster orders the release. Below
@@ -39,12 +33,8 @@ func (w *Worker) Fail(partition string, epoch uint64, reason string, now time.Du
 // StartFailed counts a failure of work that will be started again, and fails the grant after too many.
 func (w *Worker) StartFailed(partition string, epoch uint64, reason string, now time.Duration) {
 	grant := Grant{Partition: partition, Epoch: epoch}
-	starts := w.failedStarts[grant]
-	if now-starts.last >= minSteadyRun {
-		starts.count = 0
-	}
-	w.failedStarts[grant] = failedStarts{starts.count + 1, now}
-	if starts.count+1 >= maxFailedStarts {
+	w.failedStarts[grant]++
+	if w.failedStarts[grant] >= maxFailedStarts {
 		w.Fail(partition, epoch, reason, now)
 	}
 }

@@ -59,7 +59,7 @@ type Worker struct {
 
 	upgraded     bool
 	failures     map[string]*Failure
-	failedStarts map[Grant]failedStarts
+	failedStarts map[Grant]int
 	forfeited    map[string]bool // The cluster has already taken these partitions from their work.
 
 	lastRequest int
@@ -72,7 +72,7 @@ type Worker struct {
 func NewWorker(stopTime time.Duration) *Worker {
 	return &Worker{
 		stopTime: stopTime, work: map[string]uint64{}, stopping: map[string]time.Duration{}, counts: map[string]int{},
-		failures: map[string]*Failure{}, failedStarts: map[Grant]failedStarts{}, forfeited: map[string]bool{},
+		failures: map[string]*Failure{}, failedStarts: map[Grant]int{}, forfeited: map[string]bool{},
 	}
 }
 

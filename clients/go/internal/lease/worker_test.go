@@ -141,7 +141,7 @@ func TestFailsAGrantAfterRepeatedFailedStarts(t *testing.T) {
 	w := NewWorker(2 * s)
 	hear(t, w, 0, 1, a)
 	for start := 1; start <= maxFailedStarts; start++ {
-		w.StartFailed("a", 5, "disk full", s)
+		w.StartFailed("a", 5, "disk full", s-time.Duration(maxFailedStarts-start)*time.Hour)
 		expect.Equal(t, w.HasNews(), start == maxFailedStarts)
 	}
 	expect.Equal(t, advance(w, s), stops(a))

@@ -13,8 +13,8 @@ from typing import Literal, NamedTuple
 _LOCAL_RETRY_PAUSE = 1.0  # seconds
 _MAX_STOP_TIME = 60.0  # This is a group's default release_timeout.
 _MAX_FAILURES_PER_REQUEST = 256
-# Work that fails this many times in a row, each time within this many seconds, gives its partition back.
-_MAX_FAILED_STARTS, _MIN_STEADY_RUN = 4, 10.0
+# Work that fails this many times in a row, however long each attempt ran, gives its partition back.
+_MAX_FAILED_STARTS = 4
 
 
 class Granted(NamedTuple):
@@ -78,7 +78,7 @@ class WorkerState:
         self._forfeited: set[str] = set()  # The cluster has already taken these partitions from their work.
         self._failures: dict[str, Failure] = {}
         self._told_failures: set[Failure] = set()
-        self._failed_starts: dict[Granted, tuple[int, float]] = {}  # their count, and the time of the last
+        self._failed_starts: dict[Granted, int] = {}
         self._upgraded = False
         self._told: set[Granted] = set()  # the releases of the last request
         self._version = self._last_request = self._last_ignored = 0
@@ -171,9 +171,8 @@ class WorkerState:
 
     def start_failed(self, partition: str, epoch: int, reason: str, now: float) -> None:
         """Counts a failure of work that will be started again, and fails the grant after too many."""
-        count, last = self._failed_starts.get(Granted(partition, epoch), (0, now))
-        count = count + 1 if now - last < _MIN_STEADY_RUN else 1
-        self._failed_starts[Granted(partition, epoch)] = count, now
+        count = self._failed_starts.get(Granted(partition, epoch), 0) + 1
+        self._failed_starts[Granted(partition, epoch)] = count
         if count >= _MAX_FAILED_STARTS:
             self.fail(partition, epoch, reason, now)
 

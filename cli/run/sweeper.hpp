@@ -1,0 +1,41 @@
+// Kills what is left of the commands when the CLI and their supervisors are killed together.
+#pragma once
+
+#include <sys/types.h>
+
+#include <string>
+
+#include "os/owned_descriptor.hpp"
+
+namespace clusterkit::cli {
+
+// Sweeper starts a shell that reads a pipe which the CLI and all supervisors hold. When the pipe closes and a
+// supervisor has not signed off, the shell kills every process that has marker() in its environment. A
+// process has the marker from its first instant, so this covers those that no KillSwitch knows yet. The shell
+// has another executable and its own session, so no kill by name, path or process group hits it with the CLI.
+//
+// It is a second line of defense, and does nothing on a system without /bin/sh and grep.
+class Sweeper {
+ public:
+  Sweeper();   // Throws std::system_error if no descriptor is free.
+  ~Sweeper();  // Ends the shell without a sweep.
+  Sweeper(const Sweeper&) = delete;
+  Sweeper& operator=(const Sweeper&) = delete;
+
+  // Returns "NAME=VALUE" for the commands' environment. The name is unique, so that supervision can be
+  // nested.
+  const std::string& marker() const { return marker_; }
+  int pipe() const { return pipe_.get(); }
+
+  // A supervisor calls these with its copy of pipe(), before its command starts and after it has ended. They
+  // never block. SIGPIPE must be ignored.
+  static void signOn(int descriptor);
+  static void signOff(int descriptor);
+
+ private:
+  const std::string marker_;
+  OwnedDescriptor pipe_;
+  pid_t shell_ = 0;
+};
+
+}  // namespace clusterkit::cli

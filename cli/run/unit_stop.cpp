@@ -1,0 +1,56 @@
+#include "cli/run/unit_stop.hpp"
+
+#include <poll.h>
+#include <signal.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+
+#include "os/alarm.hpp"
+#include "os/process_tree.hpp"
+#include "os/waits.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+constexpr Duration kUnitSignalTimeout = std::chrono::milliseconds(250);
+constexpr Duration kMaxUnitSignalAge = std::chrono::seconds(10);
+
+}  // namespace
+
+bool mayBeServiceManager(pid_t sender) {
+  if (sender <= 0 || (::getsid(sender) == ::getsid(0) && ::getpgid(sender) != ::getpgrp())) return false;
+  pid_t ancestor = ::getppid();
+  while (ancestor > 0 && ancestor != sender) ancestor = parentOf(ancestor);
+  return ancestor == sender;
+}
+
+UnitStop::UnitStop(int signals) : signals_(signals) {
+  readSignals();
+  sender_ = 0;
+}
+
+void UnitStop::readSignals() {
+  for (signalfd_siginfo seen; ::read(signals_, &seen, sizeof seen) > 0;) {
+    if (seen.ssi_signo != SIGTERM) continue;
+    sender_ = static_cast<pid_t>(seen.ssi_pid);
+    receivedAt_ = bootNow();
+  }
+}
+
+bool UnitStop::cameFrom(pid_t manager, MonotonicTime deadline) {
+  deadline = std::min(deadline, bootNow() + kUnitSignalTimeout);
+  while (sender_ != manager || bootNow() > receivedAt_ + kMaxUnitSignalAge) {
+    const Duration left = deadline - bootNow();
+    if (left <= Duration()) return false;
+    pollfd ready{signals_, POLLIN, 0};
+    ::poll(&ready, 1, pollTimeout(left));
+    readSignals();
+  }
+  sender_ = 0;
+  return true;
+}
+
+}  // namespace clusterkit::cli
