@@ -34,9 +34,10 @@ function groupBadge(group) {
   return group.without_worker ? badge(`${number(group.without_worker)} without worker`, 'warn') : badge(group.state);
 }
 
-/** @param {Grant} grant */
-const grantState = ({ state, failing, failure }) => [
-  badge(state), failing && badge('failing', 'bad'), failure && faint(` ${count(failure.count, 'failure')}, last on ${failure.worker}: ${failure.reason}`),
+/** @param {Grant} grant @param {boolean} idle The group runs nothing on purpose. */
+const grantState = ({ state, failing, failure }, idle) => [
+  badge(state, idle ? 'calm' : undefined), failing && badge('failing', 'bad'),
+  failure && faint(` ${count(failure.count, 'failure')}, last on ${failure.worker}: ${failure.reason}`),
 ];
 
 function list() {
@@ -98,7 +99,9 @@ function workerTable({ name, workers }, loads) {
 }
 
 /** @param {GroupMap} group @param {Loads} [loads] */
-function grantTable({ name, partitions }, loads) {
+function grantTable(group, loads) {
+  const { name, partitions } = group;
+  const idle = group.state === 'paused' || Boolean(group.allow_empty && !group.worker_count);
   const most = highest(loads?.partitions);
   const load = (/** @type {Grant} */ grant) => numberFor(loads?.partitions, grant.partition);
   return table({
@@ -106,7 +109,7 @@ function grantTable({ name, partitions }, loads) {
     text: (grant) => `${grant.partition} ${grant.state} ${grant.worker}${grant.failing ? ' failing' : ''}`,
     columns: [
       { title: 'Partition', cell: (grant) => link(['groups', name, grant.partition]), sort: (grant) => grant.partition },
-      { title: 'State', cell: grantState, sort: (grant) => urgency(grant.failing ? 'failed' : grant.state) },
+      { title: 'State', cell: (grant) => grantState(grant, idle), sort: (grant) => urgency(grant.failing ? 'failed' : grant.state) },
       {
         title: 'Worker', sort: (grant) => grant.worker,
         cell: (grant) => [grant.worker || faint('none'), grant.next_worker && ` → ${grant.next_worker}`, grant.pinned_to && faint(` pinned to ${grant.pinned_to}`)],
@@ -128,7 +131,7 @@ function one(name) {
     group.splitting_from !== undefined && ` Splitting from ${count(group.splitting_from, 'partition')}: the new ones move once all workers have confirmed the count.`,
   ];
   return [
-    heading(name, { above: [link(['groups'], 'Groups')], beside: group && badge(group.state), below }),
+    heading(name, { above: [link(['groups'], 'Groups')], beside: group && groupBadge(group), below }),
     shown(found, (map) => [card('Workers', workerTable(map, loads)), card('Partitions', grantTable(map, loads), filter('Filter partitions'))]),
   ];
 }
