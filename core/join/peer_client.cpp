@@ -6,6 +6,7 @@
 #include "base/json_body.hpp"
 #include "base/json_text.hpp"
 #include "base/text.hpp"
+#include "http/client/cluster_memory.hpp"
 #include "http/client/error_response.hpp"
 #include "join/join_message.hpp"
 #include "os/random.hpp"
@@ -103,6 +104,8 @@ void PeerClient::change(http::ClientAccess access, http::ClusterSecrets secrets)
 
 std::unique_ptr<const PeerClient::Means> PeerClient::meansOf(http::ClientAccess access,
                                                              http::ClusterSecrets secrets) {
+  // The memory keeps a peer that has enabled TLS from being reached without it, until the next reload.
+  if (access.scheme == http::Scheme::TlsOrPlain) access.memory = std::make_shared<http::ClusterMemory>("any");
   return std::make_unique<const Means>(
       Means{std::make_shared<const http::ClientAccess>(std::move(access)), std::move(secrets)});
 }

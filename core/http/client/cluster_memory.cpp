@@ -87,6 +87,16 @@ void ClusterMemory::recordSilence(const std::string& address) {
     silent_.erase(std::min_element(silent_.begin(), silent_.end(), earlier));
 }
 
+void ClusterMemory::recordTls(const std::string& address) {
+  const Locked locked(mutex_);
+  withTls_.insert(address);
+}
+
+bool ClusterMemory::hasUsedTls(const std::string& address) const {
+  const Locked locked(mutex_);
+  return withTls_.contains(address);
+}
+
 std::string ClusterMemory::id() const {
   if (acceptsAny_) return kAnyCluster;
   const Locked locked(mutex_);

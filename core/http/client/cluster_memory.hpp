@@ -1,11 +1,12 @@
-// What a client has learned about its cluster: the id, the highest log index, the members, and which nodes do
-// not respond. All connections of one client share it through their ClientAccess.
+// What a client has learned about its cluster: the id, the highest log index, the members, and which nodes
+// are silent or use TLS. All connections of one client share it through their ClientAccess.
 #pragma once
 
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,7 @@ class ClusterMemory {
   void addHeaders(std::vector<Header>& request) const;
   void recordResponse(const std::string& address, const ClientAnswer& response);
   void recordSilence(const std::string& address);
+  void recordTls(const std::string& address);
 
   // Returns the cluster's id, "any", or an empty string while none is known.
   std::string id() const;
@@ -33,6 +35,8 @@ class ClusterMemory {
   std::vector<std::string> members() const;
   // Returns when the node last failed to respond, unless it has responded since.
   std::optional<MonotonicTime> silentAt(const std::string& address) const;
+  // Returns true if a TLS handshake with the node has ever succeeded.
+  bool hasUsedTls(const std::string& address) const;
   // Returns the index of the last response, if that is younger than `maxAge`.
   std::optional<LogIndex> recentIndex(Duration maxAge) const;
 
@@ -48,6 +52,7 @@ class ClusterMemory {
   MonotonicTime lastAt_;
   std::vector<std::string> members_;
   std::map<std::string, MonotonicTime> silent_;
+  std::set<std::string> withTls_;
 };
 
 // Returns a copy of `access`, which may be null, with a new memory. Throws like ClusterMemory's constructor.

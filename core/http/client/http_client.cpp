@@ -29,6 +29,7 @@ struct Server {
   Scheme scheme;
   std::string path;
   tls::Files files;  // for TLS
+  std::shared_ptr<ClusterMemory> memory;
 };
 
 Server parseServer(const std::string& text, const ClientAccess& access) {
@@ -36,7 +37,8 @@ Server parseServer(const std::string& text, const ClientAccess& access) {
   return {std::move(url.server),
           url.scheme.value_or(access.scheme),
           std::move(url.path),
-          {access.certificate, access.key, access.authorities}};
+          {access.certificate, access.key, access.authorities},
+          access.memory};
 }
 
 // Empty: the client has none.
@@ -103,7 +105,7 @@ struct HttpClient::Session {
   // Throws ClientError, with `name` for the server.
   std::unique_ptr<ClientConnection> connect(const std::string& name, const WaitLimits& limits) const try {
     std::unique_ptr<ClientConnection> connection = connectPlain(limits);
-    if (server.scheme == Scheme::Plain || secure(*connection, limits)) return connection;
+    if (server.scheme == Scheme::Plain || secure(*connection, name, limits)) return connection;
     connection.reset();
     return connectPlain(limits);
   } catch (const ExchangeError& error) {
@@ -123,13 +125,17 @@ struct HttpClient::Session {
     return std::make_unique<ClientConnection>(connecting.next(check));
   }
 
-  // False when the server speaks no TLS, and need not.
-  bool secure(ClientConnection& connection, const WaitLimits& limits) const try {
+  // Returns false if the server has not enabled TLS yet, and the scheme allows that. A server that has used
+  // TLS before must use it again, because anybody on the network can forge the refusal of a handshake.
+  bool secure(ClientConnection& connection, const std::string& name, const WaitLimits& limits) const try {
     connection.secure(tls::clientContext(server.files), server.address.host, limits);
+    if (server.scheme == Scheme::TlsOrPlain && server.memory) server.memory->recordTls(name);
     return true;
   } catch (const ExchangeError& error) {
     if (error.cause() != ExchangeError::Cause::NoTls || server.scheme != Scheme::TlsOrPlain) throw;
-    return false;
+    if (!server.memory || !server.memory->hasUsedTls(name)) return false;
+    throw ExchangeError(error.cause(),
+                        "it has stopped using TLS; if that is intended, reload the other nodes");
   }
 
   ClientAnswer exchange(std::unique_ptr<ClientConnection> connection, const std::string& request,
