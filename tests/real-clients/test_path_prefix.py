@@ -96,8 +96,5 @@ class PathPrefix(unittest.TestCase):
 
     @tools.needs(tools.TRAEFIK)
     def test_traefik(self):
-        # A file named traefik.yaml would replace all flags.
-        tools.start(self.cluster, "traefik", tools.TRAEFIK, "--global.checkNewVersion=false",
-                    "--global.sendAnonymousUsage=false", f"--entryPoints.web.address={self.proxy}",
-                    f"--providers.file.filename={self.config('routes.yaml', TRAEFIK)}")
+        tools.start_traefik(self.cluster, self.proxy, {"file": {"filename": str(self.config("routes.yaml", TRAEFIK))}})
         self.expect_exact_names()

@@ -36,11 +36,9 @@ class Traefik(unittest.TestCase):
         self.addCleanup(server.shutdown)
         return server.server_port
 
-    def start(self, *provider):
+    def start(self, **providers):
         [self.port] = free_ports(1)
-        tools.start(self.cluster, "traefik", tools.TRAEFIK, "--global.checkNewVersion=false",
-                    "--global.sendAnonymousUsage=false", f"--entryPoints.web.address=127.0.0.1:{self.port}",
-                    "--providers.providersThrottleDuration=100ms", *provider)
+        tools.start_traefik(self.cluster, f"127.0.0.1:{self.port}", providers)
 
     def expect(self, numbers, what):
         def reached():
@@ -57,8 +55,7 @@ class Traefik(unittest.TestCase):
             tags = ["traefik.enable=true", "traefik.http.routers.shop.rule=PathPrefix(`/shop`)"]
             self.cluster.register("shop", f"shop-{number}", port, number, Tags=tags,
                                   Check={"TTL": "1h", "Status": "passing"})
-        option = "--providers.consulCatalog."
-        self.start(f"{option}endpoint.address={self.consul}", f"{option}exposedByDefault=false", f"{option}watch=true")
+        self.start(consulCatalog={"endpoint": {"address": self.consul}, "exposedByDefault": False, "watch": True})
         self.expect({1, 2, 3}, "an instance on every node")
         self.cluster.ask("agent/check/fail/service:shop-2", "PUT", node=2)
         self.expect({1, 3}, "one has failed")
@@ -71,7 +68,7 @@ class Traefik(unittest.TestCase):
         self.put("routers/shop/rule", "PathPrefix(`/shop`)")
         self.put("routers/shop/service", "shop")
         self.put(server, f"http://127.0.0.1:{self.backends[1]}")
-        self.start(f"--providers.consul.endpoints={self.consul}")
+        self.start(consul={"endpoints": [self.consul]})
         self.expect({1}, "the first server")
         self.cluster.lead(3)
         self.cluster.kill(3)

@@ -34,6 +34,16 @@ def run(cluster, variable, *arguments, code=0, **variables):
     return done.stdout
 
 
+def start_traefik(cluster, address, providers):
+    """Traefik ignores its flags if it finds a configuration file, as in /etc/traefik. So it gets a file of its own."""
+    settings = {
+        "global": {"checkNewVersion": False, "sendAnonymousUsage": False},
+        "entryPoints": {"web": {"address": address}},
+        "providers": {"providersThrottleDuration": "100ms", **providers},
+    }
+    start(cluster, "traefik", TRAEFIK, "--configFile=" + str(cluster.write("traefik.yaml", json.dumps(settings))))
+
+
 def start_consul(cluster, name):
     """A real server on loopback. Returns its HTTP port."""
     http, lan, wan, server = free_ports(4)
