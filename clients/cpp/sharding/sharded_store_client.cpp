@@ -27,6 +27,7 @@ struct OwnersClient final : ClientPorts {
   OwnersClient(const std::vector<std::string>& addresses, ShardedStoreClientOptions chosen,
                const std::shared_ptr<const http::ClientAccess>& access)
       : options(std::move(chosen)),
+        memory(access->memory),
         requests({.service = options.service,
                   .path = options.path,
                   .authorities = options.authorities,
@@ -43,6 +44,15 @@ struct OwnersClient final : ClientPorts {
     }
   }
 
+  // Another node may have a newer map. One that has failed recently would only delay the call.
+  void moveOn() {
+    for (std::size_t i = 0; i < nodes.size(); ++i) {
+      next = (next + 1) % nodes.size();
+      const auto failedAt = memory->silentAt(nodes[next]->address());
+      if (!failedAt || std::chrono::steady_clock::now() - *failedAt > options.timeout / 2) return;
+    }
+  }
+
   // The map is requested again only after a failure.
   void ownersOf(const std::string& key, Owners told) override {
     const auto& partitions = map.ownership.partitions;
@@ -52,6 +62,7 @@ struct OwnersClient final : ClientPorts {
         mapIsStale = false;
       } catch (const std::runtime_error& error) {
         lastProblem = std::string("; ") + error.what();
+        memory->recordSilence(nodes[next]->address());
         next = (next + 1) % nodes.size();
       }
     }
@@ -95,7 +106,7 @@ struct OwnersClient final : ClientPorts {
     ask([&result](ClientRules::Result answer) { result = std::move(answer); });
     while (auto again = std::exchange(nextAttempt, nullptr)) {
       mapIsStale = true;
-      next = (next + 1) % nodes.size();
+      moveOn();
       std::this_thread::sleep_for(kPause);
       again(std::chrono::steady_clock::now() < until);
     }
@@ -106,6 +117,7 @@ struct OwnersClient final : ClientPorts {
   }
 
   const ShardedStoreClientOptions options;
+  const std::shared_ptr<http::ClusterMemory> memory;
   std::vector<std::unique_ptr<http::HttpClient>> nodes;
   std::size_t next = 0;  // This node is asked next.
   ClusterMapReader reader;

@@ -7,15 +7,18 @@
 #include <vector>
 
 #include "clients/cpp/client/option_access.hpp"
+#include "http/client/cluster_memory.hpp"
 
 namespace clusterkit {
 
-// Works like http::checkedAccess(), but throws StoreError.
+// Works like http::checkedAccess() and http::withMemory(), but throws StoreError.
 template <class Options>
 std::shared_ptr<const http::ClientAccess> storeAccessOf(const Options& options,
                                                         const std::vector<std::string>& addresses) {
   try {
-    return http::checkedAccess(givenBy(options), addresses);
+    return http::withMemory(http::checkedAccess(givenBy(options), addresses), options.clusterId);
+  } catch (const std::invalid_argument& error) {
+    throw StoreError(error.what(), 0);
   } catch (const std::runtime_error& error) {
     throw StoreError(error.what(), 0);
   }

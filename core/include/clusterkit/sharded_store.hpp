@@ -77,6 +77,9 @@ struct StoreOptions {
   // Receives each line of the store's log, on the thread of `keep`, and must not throw. If unset, the lines
   // go to the log of an embedded node, or to standard error.
   std::function<void(const std::string& line)> log = {};
+  // The cluster of a node that runs as a separate process, as in ClientOptions. With "any", a store that has
+  // data still serves only that data's cluster, but reports to a new one, so that it can be adopted.
+  std::string clusterId = "any";
 };
 
 // Says whether the store still has every write that it ever accepted. An in-memory store is Incomplete after

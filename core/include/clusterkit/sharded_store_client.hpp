@@ -24,6 +24,8 @@ struct ShardedStoreClientOptions {
   std::string token = {}, tokenFile = {}, authorities = {}, certificate = {}, key = {};
   // If true, requests to the stores also use TLS with the same files. They never carry the token.
   bool https = false;
+  // The id of the cluster, as in ClientOptions. If empty, the client keeps to the first one that responds.
+  std::string clusterId = {};
 };
 
 class ShardedStoreClient {

@@ -297,6 +297,22 @@ TEST_F(ShardedStores, RefuseANewClusterUntilItAdoptsTheirData) {
   expectAll("2");
 }
 
+TEST_F(ShardedStores, AndTheirClientsAreRefusedByANodeOfAnotherCluster) {
+  const auto isRefused = testing::ThrowsMessage<StoreError>(testing::HasSubstr("but the client expects"));
+  start("a");
+  const std::string address = "127.0.0.1:" + std::to_string(ports_["a"]);
+  StoreOptions options{.service = "kv"};
+  options.clusterId = "0123456700010001";
+  EXPECT_THAT([&] { const ShardedStore store(address, functionsOf(sites_["b"].memory), options); },
+              isRefused);
+  ShardedStoreClient client({address}, {.service = "kv", .timeout = 200ms});
+  EXPECT_THROW(client.get("key"), StoreError) << "it has read the map, but these stores have no HTTP port";
+  stop("a");
+  std::filesystem::remove_all(folder_.path() / "a");
+  start("a");
+  EXPECT_THAT([&] { client.get("key"); }, isRefused);
+}
+
 // The cluster remembers a refusal with the key of the request.
 TEST_F(ShardedStores, StartAsSoonAsTheClusterLetsThem) {
   handoff_ = "immediate";

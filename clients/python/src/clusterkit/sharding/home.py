@@ -13,6 +13,7 @@ from clusterkit.calls import Calls
 from clusterkit.cluster_map import Node, node_of
 from clusterkit.errors import ClusterKitError, Outcome
 from clusterkit.followed_map import Position, keep_up, read_map
+from clusterkit.identity import ANY, Identity
 from clusterkit.messages import JSON, Answer, NoAnswer, Request
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Call, Plan
@@ -26,8 +27,9 @@ _HEARTBEAT_TIMEOUT = 1.0  # seconds
 class Home:
     """All calls raise ClusterKitError."""
 
-    def __init__(self, address: str, timeout: float, access: Access) -> None:
-        self._calls, self._node = Calls(access), Nodes([checked_address(address)], timeout)
+    def __init__(self, address: str, timeout: float, access: Access, cluster_id: str | None = ANY) -> None:
+        self._node = Nodes([checked_address(address)], timeout, identity=Identity(cluster_id))
+        self._calls = Calls(access)
         self.node: str = self._read("/v1/status").json()["node"]["id"]
         self.nodes: Mapping[str, Node] = {}  # replaced, never changed
         self._follow: Callable[[OwnershipMap], object]

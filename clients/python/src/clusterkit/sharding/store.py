@@ -66,12 +66,15 @@ class ShardedStore:
         certificate: File | None = None,
         key: File | None = None,
         context: ssl.SSLContext | None = None,
+        cluster_id: str | None = "any",
     ) -> None:
         """`service`: the node's service with the address where others reach this store.
 
         `timeout` in seconds, of a read or write: longer than it takes to notice a dead node. `https`: the
         other stores speak TLS, too. The rest is as in Client; only the node is shown the token.
         `history_file`: a file of the library's own, on the disk that has the data and not in its backups.
+        With the `cluster_id` "any", a store that has data still serves only that data's cluster, but reports
+        to a new one, so that it can be adopted.
         """
         self._timeout, self._process = timeout, Process()
         self._history = HistoryFile(history_file) if history_file is not None else None
@@ -83,7 +86,7 @@ class ShardedStore:
             key=key,
             context=context,
         )
-        self._home = Home(node_address, timeout, access)
+        self._home = Home(node_address, timeout, access, cluster_id)
         # A child of a fork shares an epoll with its parent, and would change it when it collects the loop.
         self._loop = asyncio.SelectorEventLoop(selectors.PollSelector())
         self._end = asyncio.Event()
