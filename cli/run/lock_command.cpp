@@ -1,7 +1,6 @@
 // `clusterkit lock`: runs a command while it holds a lock.
 #include <signal.h>
 #include <sys/eventfd.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <clusterkit/lock.hpp>
@@ -10,7 +9,7 @@
 #include "base/units.hpp"
 #include "cli/run/child_process.hpp"
 #include "cli/run/run_options.hpp"
-#include "http/client/cluster_memory.hpp"
+#include "cli/run/session_options.hpp"
 #include "os/alarm.hpp"
 #include "os/owned_descriptor.hpp"
 
@@ -25,28 +24,7 @@ struct LockRequest {
 };
 
 LockRequest parseLockRequest(const Arguments& arguments) {
-  LockRequest request{arguments.word(0), parseTime(arguments, "--ttl", std::chrono::seconds(15)),
-                      parseTime(arguments, "--wait", Duration::max())};
-  if (request.ttl < std::chrono::seconds(1) || request.ttl > std::chrono::hours(48))
-    throw UsageError("--ttl '" + formatDuration(request.ttl) + "': expected 1s to 48h");
-  return request;
-}
-
-ClientOptions optionsOf(const http::ClientAccess* access, const KnownNodes& nodes) {
-  if (access == nullptr) return {};
-  return {.token = access->token,
-          .tokenFile = access->tokenFile,
-          .authorities = access->authorities,
-          .certificate = access->certificate,
-          .key = access->key,
-          .clusterId = access->memory->id(),
-          .followMembers = mayFollowMembers(*access, nodes)};
-}
-
-std::string holderName() {
-  char host[256] = "";
-  ::gethostname(host, sizeof host - 1);
-  return std::string(host) + ", process " + std::to_string(::getpid());
+  return {arguments.word(0), parseSessionTtl(arguments), parseTime(arguments, "--wait", Duration::max())};
 }
 
 // Returns when the command must be killed: shortly before another program may acquire the lock.

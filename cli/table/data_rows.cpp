@@ -42,10 +42,13 @@ std::vector<Command> valueRows() {
        "It prints the raw bytes; at a terminal it adds a final newline. Put a key that looks like a flag "
        "after --."},
       {"kv put",
-       "KEY [VALUE] [--cas VERSION] [--ttl TIME] {[--epoch N] [--group GROUP] [--partition NAME] [--lock "
-       "KEY] [--lock-index N]}",
+       "KEY [VALUE] [--cas VERSION] [--ttl TIME] {[--ephemeral] [--epoch N] [--group GROUP] [--partition "
+       "NAME] [--lock KEY] [--lock-index N]}",
        "sets a key; without VALUE, reads the value from standard input", "app/color blue --ttl 30s", kvPut,
-       withConditions({"--ttl", "the key expires after this time"}), Words::Keys, Asks::Node,
+       withConditions(
+           {"--ttl", "the key expires after this time"},
+           {"--ephemeral", "after VALUE: renews the TTL (default: 15s) until stopped, then deletes the key"}),
+       Words::Keys, Asks::Node,
        "Put a key or value that looks like a flag after --, as in: kv put -- KEY --help"},
       {"kv delete",
        "KEY [--cas VERSION] [--prefix] {[--force] [--epoch N] [--group GROUP] [--partition NAME] [--lock "

@@ -11,6 +11,7 @@
 #include "cli/output/printable.hpp"
 #include "cli/output/progress.hpp"
 #include "cli/output/words.hpp"
+#include "cli/run/ephemeral_put.hpp"
 #include "cli/values/value_cells.hpp"
 #include "cluster/values/transaction.hpp"
 #include "http/client/error_response.hpp"
@@ -120,8 +121,10 @@ void kvPut(const Session& session, const Arguments& arguments) {
   const bool readsInput = arguments.words().size() == 1;
   const std::string value = readsInput ? readInput(session, "-") : arguments.word(1);
   const auto anew = readsInput ? clientAfterInput(session) : nullptr;
-  const auto done = shownUnlessForPeople(
-      session, checked((anew ? *anew : session.client).put(valueTarget(arguments), value)));
+  http::HttpClient& client = anew ? *anew : session.client;
+  if (arguments.has("--ephemeral"))
+    return putEphemeral({client, session.output, session.in, session.out, session.nodes}, arguments, value);
+  const auto done = shownUnlessForPeople(session, checked(client.put(valueTarget(arguments), value)));
   if (!done) return;
   const auto ttl = arguments.value("--ttl");
   session.out.spans({{arguments.word(0), Tone::Strong},

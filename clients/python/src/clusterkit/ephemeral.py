@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from typing import Generic, TypeVar
 
 from clusterkit.calls import Calls
 from clusterkit.errors import ClusterKitError, Outcome
@@ -11,6 +12,8 @@ from clusterkit.nodes import Nodes
 from clusterkit.plans import Plan
 from clusterkit.session import Session
 from clusterkit.values import Values
+
+CallsT = TypeVar("CallsT")
 
 
 class EphemeralPlans:
@@ -40,16 +43,20 @@ class EphemeralPlans:
             yield from self._session.end()
 
 
-class EphemeralSession:
-    """A thread renews the session until close(). Thread-safe."""
+class EphemeralBase(Generic[CallsT]):
+    """The part of a session that is the same with and without asyncio."""
 
-    def __init__(self, calls: Calls, plans: EphemeralPlans) -> None:
+    def __init__(self, calls: CallsT, plans: EphemeralPlans) -> None:
         self._calls, self._plans = calls, plans
 
     @property
     def alive(self) -> bool:
         """False as soon as the session can no longer be kept."""
         return self._plans.alive
+
+
+class EphemeralSession(EphemeralBase[Calls]):
+    """A thread renews the session until close(). Thread-safe."""
 
     def set(self, key: str, data: bytes | str) -> int:
         """Writes a key, binds it to the session, and returns its version. Empty data keeps an existing value.

@@ -3,18 +3,11 @@
 from __future__ import annotations
 
 from clusterkit.aio.calls import Calls
-from clusterkit.ephemeral import EphemeralPlans
+from clusterkit.ephemeral import EphemeralBase
 
 
-class EphemeralSession:
+class EphemeralSession(EphemeralBase[Calls]):
     """clusterkit.EphemeralSession describes the calls. A task renews the session."""
-
-    def __init__(self, calls: Calls, plans: EphemeralPlans) -> None:
-        self._calls, self._plans = calls, plans
-
-    @property
-    def alive(self) -> bool:
-        return self._plans.alive
 
     async def set(self, key: str, data: bytes | str) -> int:
         return await self._calls.run(self._plans.set(key, data))
