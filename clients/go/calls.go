@@ -18,6 +18,8 @@ const (
 	clusterHeader = "X-ClusterKit-Cluster"
 	membersHeader = "X-ClusterKit-Members"
 	maxMembers    = 8
+	// With an older index, a busy cluster would refuse the retry of a write that it has never seen.
+	maxIndexAge = 5 * time.Second
 )
 
 // calls sends requests to the cluster: to whichever address responds, until the time is over.
@@ -73,7 +75,6 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 	if r.method != http.MethodGet {
 		r.header = map[string]string{"Idempotency-Key": randomHex(16)}
 	}
-	indexBefore := c.knownIndex()
 	timeout := or(r.timeout, c.timeout)
 	deadline := time.Now().Add(timeout)
 	count, shares := c.endpoints.Count(), len(c.bases)
@@ -84,6 +85,7 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 	if sooner, has := ctx.Deadline(); has {
 		share = shorter(share, longer(time.Until(sooner)/time.Duration(shares), time.Second))
 	}
+	index := writeIndex{probesLeft: count, renewalsLeft: 3}
 
 	for attempt, place := 0, c.choose(); ; attempt++ {
 		pause := longer(pauseBefore(attempt, count, chance()), failed.leastPause())
@@ -93,10 +95,13 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 		if !sleep(ctx, pause) {
 			return nil, c.interrupted(caller, &failed)
 		}
-		if failed.outcome() == Unknown {
-			r.header[indexHeader] = indexBefore
+		var in *response
+		var failure *Error
+		if limit := shorter(share, time.Until(deadline)); failed.outcome() == NotApplied {
+			in, failure = c.askWithNewIndex(ctx, place, r, limit, &index)
+		} else {
+			in, failure = c.ask(ctx, place, r, limit)
 		}
-		in, failure := c.ask(ctx, place, r, shorter(share, time.Until(deadline)))
 		if failure == nil {
 			c.preferred.Store(int64(place))
 			return in, nil
@@ -121,13 +126,36 @@ func (c *calls) moveOnFrom(place int) int {
 	return next
 }
 
-// knownIndex goes with the repetitions of a change, so that a cluster that has forgotten the idempotency key
-// refuses them. An old index would have a busy cluster refuse what it has never seen; then it is empty.
-func (c *calls) knownIndex() string {
-	if seen := c.seen.Load(); seen != nil && time.Since(seen.at) < c.timeout {
-		return decimal(seen.index)
+// writeIndex bounds the efforts of one write to get a recent index.
+type writeIndex struct {
+	probesLeft   int // After one refusal per address, the write goes ahead: a proxy may not forward /health.
+	renewalsLeft int
+}
+
+// askWithNewIndex sends a write of which no attempt can have been applied. It leaves a recent log index in r.header,
+// where later attempts find it. A cluster that may have forgotten idempotency keys since that index refuses the write
+// instead of applying it again. The first attempt needs it too: a paused node may deliver that long after a retry.
+func (c *calls) askWithNewIndex(ctx context.Context, place int, r request, limit time.Duration, index *writeIndex) (*response, *Error) {
+	end := time.Now().Add(limit)
+	if seen := c.seen.Load(); index.probesLeft > 0 && (seen == nil || time.Since(seen.at) >= maxIndexAge) {
+		_, failure := c.ask(ctx, place, request{method: http.MethodGet, target: "/health"}, limit)
+		if failure != nil && failure.passing {
+			if failure.Code != ErrUnreachable {
+				index.probesLeft--
+			}
+			return nil, failure
+		}
 	}
-	return ""
+	r.header[indexHeader] = "1" // No write is older than the first entry.
+	if seen := c.seen.Load(); seen != nil {
+		r.header[indexHeader] = decimal(seen.index)
+	}
+	in, failure := c.ask(ctx, place, r, time.Until(end))
+	if failure != nil && failure.Code == "idempotency_expired" && index.renewalsLeft > 0 {
+		index.renewalsLeft-- // Only the index was too old, and the refusal has brought a newer one.
+		failure.Outcome, failure.passing = NotApplied, true
+	}
+	return in, failure
 }
 
 // interrupted says why a context from c.life has ended.

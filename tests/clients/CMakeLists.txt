@@ -6,7 +6,7 @@ clusterkit_test(clients_stories LABEL e2e TIMEOUT 120
   SOURCES closed_cluster_test.cpp driver_process.cpp failover_stories_test.cpp values_stories_test.cpp stories_test.cpp
   LINK clusterkit_e2e_support Poco::Net)
 target_compile_definitions(clients_stories PRIVATE CLUSTERKIT_CLIENT_DRIVER="$<TARGET_FILE:client_driver>")
-add_dependencies(clients_stories client_driver clusterkitd plugins)
+add_dependencies(clients_stories client_driver clusterkitd clusterkit_cli plugins)
 # Mostly waiting: so each language runs beside the others.
 set_tests_properties(clients_stories PROPERTIES ENVIRONMENT "GTEST_FILTER=-*/python:*/asyncio:*/go")
 add_test(NAME clients_stories_python COMMAND clients_stories)

@@ -3,8 +3,12 @@
 #include <Poco/Net/StreamSocket.h>
 #include <gmock/gmock.h>
 
+#include <array>
+#include <csignal>
 #include <filesystem>
+#include <thread>
 
+#include "clients/lost_answers.hpp"
 #include "clients/shared_cluster.hpp"
 
 namespace clusterkit::test {
@@ -104,6 +108,78 @@ TEST_P(Clients, SendsNothingInClearTextBesideAnAddressWithTls) {
   const auto client = connected(GetParam(), {down, cluster().node(1).address()}, R"(,"timeout_ms":300)");
   EXPECT_EQ(refusal(client->ask(R"({"do":"set","key":"clear","value":"x"})")), "unreachable, not_applied");
   EXPECT_EQ(cluster().node(1).value("clear"), std::nullopt);
+}
+
+// With idempotency_retain = 100, a cluster knows nothing of a key after 1,100 others.
+void displaceIdempotencyKeys(const TestNode& node) {
+  std::array<std::jthread, 12> writers;
+  for (std::size_t writer = 0; writer < writers.size(); ++writer)
+    writers[writer] = std::jthread([&node, writer] {
+      for (std::size_t i = 0; i < 100; ++i) {
+        const std::string key = std::to_string(100 * writer + i);
+        EXPECT_EQ(node.send({.method = "PUT",
+                             .target = "/v1/kv/mine",
+                             .body = "later",
+                             .headers = {{"Idempotency-Key", key}}})
+                      .status,
+                  200);
+      }
+    });
+}
+
+// The languages share one test, because it needs so many writes.
+TEST(AllClients, ApplyAFirstWriteOnceWhenAnAttemptArrivesAfterItsKeyIsForgotten) {
+  TestCluster lonely;
+  TestNode& node = lonely.add({{"cluster.idempotency_retain", "100"}});
+  startUntilReady(node);
+  LostAnswers between(node.address());
+  std::vector<std::unique_ptr<DriverProcess>> clients;
+  std::vector<std::string> firstAttempts;
+  for (const Language& language : kLanguages) {
+    clients.push_back(connected(language, {between.address(), node.address()}));
+    ASSERT_TRUE(setsMine(*clients.back()));
+    firstAttempts.push_back(between.lastWrite());
+  }
+  displaceIdempotencyKeys(node);
+  for (const std::string& attempt : firstAttempts) {
+    Poco::Net::StreamSocket late{Poco::Net::SocketAddress(node.address())};
+    late.sendBytes(attempt.data(), static_cast<int>(attempt.size()));
+    char status[13] = "";
+    late.receiveBytes(status, sizeof status - 1, MSG_WAITALL);
+    EXPECT_STREQ(status, "HTTP/1.1 409") << attempt;
+  }
+  EXPECT_EQ(node.value("mine"), "later");
+  for (const auto& client : clients) EXPECT_TRUE(setsMine(*client)) << "with an outdated index";
+  for (const Language& language : kLanguages)
+    EXPECT_TRUE(setsMine(*connected(language, {between.address(), node.address()}))) << "without an index";
+}
+
+TEST(CliSessions, DeleteAnEphemeralKeyHoweverTheCommandEnds) {
+  TestCluster lonely;
+  TestNode& node = lonely.add();
+  startUntilReady(node);
+  const auto put = [&](const std::string& flag, const std::string& value) {
+    return std::vector<std::string>{cliPath(), "--address", node.address(), "kv", "put",
+                                    "on",      "x",         "--ephemeral",  flag, value};
+  };
+  const auto started = [&](const std::string& ttl) {
+    Process process({put("--ttl", ttl), lonely.folder() / "put.log", {}});
+    EXPECT_TRUE(eventually([&] { return node.value("on") == "x"; }));
+    return process;
+  };
+  const auto isDeleted = [&] { return node.get("/v1/kv/on").status == 404; };
+  EXPECT_THAT(runToEnd(put("--cas", "0")).output, HasSubstr("--cas does not go with --ephemeral"));
+  Process stopped = started("1h");
+  EXPECT_EQ(runToEnd(put("--ttl", "1h")).exitCode, 1) << "another session has the key";
+  stopped.signal(SIGTERM);
+  EXPECT_EQ(stopped.waitExit(std::chrono::seconds(20)), 0);
+  EXPECT_TRUE(eventually(isDeleted));
+
+  Process paused = started("2s");
+  paused.freeze();
+  EXPECT_TRUE(eventually(isDeleted));
+  paused.signal(SIGCONT);
+  EXPECT_EQ(paused.waitExit(std::chrono::seconds(20)), 1);
 }
 
 }  // namespace

@@ -223,6 +223,7 @@ TEST_P(Clients, SaysWhetherAChangeMayHaveHappenedWhenNoNodeAnswers) {
   };
   const auto writer = hurried(node.address()), reader = hurried(node.address());
   const auto lonely = hurried("127.0.0.1:" + std::to_string(freePort()));
+  writer->ask(R"({"do":"get","key":"k"})");  // Without a recent index, it would not send the write.
   node.process().freeze();
   writer->send(R"({"do":"set","key":"k","value":"v"})");
   reader->send(R"({"do":"get","key":"k"})");

@@ -41,6 +41,26 @@ stories('Values', {
     await sees(page, 'No key has this prefix');
   },
 
+  async RetriesAWriteWithItsFirstKeyAndIndexAfterALostResponseAndARefusal({ cluster, window }) {
+    const nodes = await cluster().start(1);
+    const page = await (await window()).open(`${nodes.url()}/ui/#/values`);
+    const attempts = [];
+    await page.route('**/v1/kv/once?*', async (route) => {
+      if (route.request().method() !== 'PUT') return route.continue();
+      const headers = route.request().headers();
+      const count = attempts.push(`${headers['idempotency-key']} ${headers['x-clusterkit-index']}`);
+      if (count === 1) return route.fetch().then(() => route.abort());
+      if (count === 2) return route.fulfill({ status: 503, json: { error: { code: 'no_leader', message: 'no leader', outcome: 'not_applied' } } });
+      return route.continue();
+    });
+    await page.getByLabel('Name of a new key').fill('once');
+    await button(page, 'New key').click();
+    await field(page).fill('x');
+    await confirm(await question(page, 'Create…', 'once'), 'Create');
+    assert.match(attempts[0], /^page-\S+ \d+$/);
+    assert.deepEqual(attempts, Array(3).fill(attempts[0]));
+  },
+
   async ShowsConsulKeysReadOnlyUnderASecondRoot({ cluster, window }) {
     const nodes = cluster();
     await nodes.start(1, () => ({ consul: { listen: nodes.address(9) } }));

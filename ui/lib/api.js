@@ -32,6 +32,10 @@ export function stored(kind, name, value) {
 
 /** The cluster that has responded to this page. Nodes of another one refuse its requests until a reload. */
 let cluster = '';
+/** The log index of the last response. No write is older than the first entry. */
+let seenIndex = '1';
+/** The index from before the first attempt, for each idempotency key whose outcome is unknown. @type {Map<string, string>} */
+const undecided = new Map();
 let token = stored('sessionStorage', TOKEN);
 /** @type {(why: Failure) => void} */
 let refused = () => {};
@@ -65,12 +69,13 @@ function errorOf(response, bytes) {
   }
 }
 
-/** @param {string} target relative to the root of the API @param {Options} [options] @throws {ApiError} */
-export async function request(target, { method = 'GET', json, body, key, etag, signal, timeout = TIMEOUT_MS } = {}) {
+/** @param {string} target @param {Options} options @param {string} [index] goes with the key @throws {ApiError} */
+async function send(target, { method = 'GET', json, body, key, etag, signal, timeout = TIMEOUT_MS }, index) {
   const shown = token;
   const headers = new Headers();
   if (shown) headers.set('Authorization', `Bearer ${shown}`);
   if (key) headers.set('Idempotency-Key', key);
+  if (index) headers.set('X-ClusterKit-Index', index);
   if (method !== 'GET') headers.set('X-ClusterKit-Same-Origin', '1'); // a proxy may have changed Host
   if (cluster) headers.set('X-ClusterKit-Cluster', cluster);
   const route = `/${target.split('?')[0]}`;
@@ -91,12 +96,38 @@ export async function request(target, { method = 'GET', json, body, key, etag, s
   } catch {
     throw new ApiError(0, { message: 'The node does not respond' });
   }
+  const reached = response.headers.get('X-ClusterKit-Index');
+  if (reached && reached !== '0' && (response.ok || response.status === 409)) seenIndex = reached;
   if (response.ok) cluster ||= response.headers.get('X-ClusterKit-Cluster') ?? '';
   if (response.ok || response.status === 304) return { status: response.status, headers: response.headers, bytes };
   const error = errorOf(response, bytes);
   if (error.code === 'wrong_cluster' && cluster) error.message = 'This node now belongs to another cluster. Reload to see that one';
   if (error.status === 401 && shown === token) refused(error);
   throw error;
+}
+
+/**
+ * A write with a key is applied at most once: a cluster that may have forgotten keys since the write's index refuses it.
+ * The outcome of an error covers all requests with that key.
+ * @param {string} target relative to the root of the API @param {Options} [options] @throws {ApiError}
+ */
+export async function request(target, options = {}) {
+  const { key } = options;
+  if (!key) return send(target, options);
+  for (let renewals = 3; ; renewals--) {
+    const index = undecided.get(key) ?? seenIndex;
+    try {
+      return await send(target, options, index);
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      // Only the index was too old, and the refusal has brought a newer one.
+      if (error.code === 'idempotency_expired' && !undecided.has(key) && renewals > 0) continue;
+      // The log decides on 404 and 409. Any other refusal says nothing about earlier attempts.
+      if (undecided.has(key) && error.status !== 404 && error.status !== 409) error.outcome = 'unknown';
+      if (error.outcome === 'unknown') undecided.set(key, index);
+      throw error;
+    }
+  }
 }
 
 /** @param {string} target @param {Options} [options] @returns {Promise<any>} the JSON of the response */

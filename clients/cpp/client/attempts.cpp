@@ -51,12 +51,16 @@ void Attempts::cutShort(const http::ClientError& error) {
 
 bool Attempts::decided(const http::ClientAnswer& answer) {
   if (isFinal(answer)) return true;
+  maybeApplied_ |= changes_ && told(answer).outcome == "unknown";
+  notApplied(answer);
+  return false;
+}
+
+void Attempts::notApplied(const http::ClientAnswer& answer) {
   http::ErrorResponse refusal = told(answer);
-  maybeApplied_ |= changes_ && refusal.outcome == "unknown";
   code_ = std::move(refusal.code);
   message_ = std::move(refusal.message);
   answered_ = true;
-  return false;
 }
 
 ClientError Attempts::refused(const http::ClientAnswer& answer) const {

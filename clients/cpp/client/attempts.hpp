@@ -36,6 +36,8 @@ class Attempts {
   void cutShort(const http::ClientError& error);
   // Returns true if `answer` is final. Otherwise records it, and the caller sends the request again.
   bool decided(const http::ClientAnswer& answer);
+  // Records a response that has changed nothing, whatever its outcome says.
+  void notApplied(const http::ClientAnswer& answer);
 
   bool maybeApplied() const { return maybeApplied_; }
   // Turns a final error response into a ClientError, whose applied() also covers the earlier attempts.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "clients/cpp/client/attempts.hpp"
+#include "clients/cpp/client/write_index.hpp"
 
 namespace clusterkit {
 namespace {
@@ -12,8 +13,20 @@ using Clock = std::chrono::steady_clock;
 
 // This pause follows a round in which all nodes failed. An election takes longer.
 constexpr auto kRoundPause = 50ms;
-// With an older index, a busy cluster would refuse the retry of a write that it has never seen.
-constexpr auto kMaxIndexAge = 10s;
+
+// Reads the current node's index if `write` needs one. Returns the response of a node that is of no use.
+// Throws http::ClientError, which says that the write has not been sent.
+std::optional<http::ClientAnswer> probeIndex(Connections& connections, WriteIndex& index,
+                                             const NodeRequest& write, MonotonicTime until) try {
+  if (!index.needsProbe()) return std::nullopt;
+  http::ClientAnswer response =
+      connections.askOne({.target = "/health", .silence = write.silence}, until - Clock::now());
+  if (isFinal(response)) return std::nullopt;
+  index.probeRefused();
+  return response;
+} catch (const http::ClientError& error) {
+  throw http::ClientError(http::ClientError::Reached::No, error.what());
+}
 
 }  // namespace
 
@@ -27,12 +40,19 @@ http::ClientAnswer askAnew(Connections& connections, const std::function<NodeReq
                            MonotonicTime until, std::initializer_list<int> also) {
   NodeRequest next = request();
   Attempts attempts(next.method != http::Method::get);
-  const std::optional<LogIndex> indexBefore = connections.memory().recentIndex(kMaxIndexAge);
+  WriteIndex index(next, connections, attempts);
   for (std::size_t made = 1;; ++made) {
     Duration pause = made % connections.nodes() == 0 ? kRoundPause : 0ms;
     try {
-      http::ClientAnswer answer = connections.askOne(next, until - Clock::now());
-      if (attempts.decided(answer)) {
+      const auto unusable = probeIndex(connections, index, next, until);
+      index.addTo(next);
+      http::ClientAnswer answer = unusable ? *unusable : connections.askOne(next, until - Clock::now());
+      if (unusable) {
+        attempts.notApplied(answer);
+      } else if (index.renewsAfter(answer)) {
+        attempts.notApplied(answer);
+        connections.moveOn();  // This node may be the one that is behind.
+      } else if (attempts.decided(answer)) {
         const bool wanted =
             answer.status / 100 == 2 || std::find(also.begin(), also.end(), answer.status) != also.end();
         if (!wanted) throw attempts.refused(answer);
@@ -46,9 +66,6 @@ http::ClientAnswer askAnew(Connections& connections, const std::function<NodeReq
     if (connections.aborted() || Clock::now() >= until || isVain) throw attempts.givenUp();
     connections.pause(pause);
     next = request();
-    // With this header, a cluster that has forgotten the idempotency key does not apply the write again.
-    if (indexBefore && attempts.maybeApplied())
-      next.headers.push_back({http::kIndexHeader, std::to_string(indexBefore->value)});
   }
 }
 

@@ -47,6 +47,7 @@ def one_by_one(*replies: Reply | None) -> Answers:
 class FakeNode:
     def __init__(self, answers: Answers, tls: ssl.SSLContext | None = None) -> None:
         self.asked: list[Asked] = []
+        self.health: Reply | None = Reply()  # This is the response to the read before a first write.
         node = self
 
         class Handler(BaseHTTPRequestHandler):
@@ -59,8 +60,10 @@ class FakeNode:
                 asked = Asked(
                     self.command, target.path, dict(parse_qsl(target.query)), dict(self.headers), body
                 )
-                node.asked.append(asked)
-                reply = answers(asked)
+                reply = node.health
+                if not asked.path.endswith("/health"):
+                    node.asked.append(asked)
+                    reply = answers(asked)
                 if reply is HANG_UP:
                     self.close_connection = True
                     return

@@ -11,7 +11,7 @@ from clusterkit.access import Access
 from clusterkit.addresses import checked_address
 from clusterkit.aio.calls import Calls
 from clusterkit.endpoints import Endpoints
-from fake_node import Asked, FakeNode, Reply, one_by_one
+from fake_node import HANG_UP, Asked, FakeNode, Reply, one_by_one, refusal
 from story import PATIENCE, Gate, Story
 
 CLUSTER = {"X-ClusterKit-Cluster": "aaaaaaaa00010001"}
@@ -69,6 +69,22 @@ class FailoverTest(Story):
         older, newer = self.node(one_by_one(Reply(QUIET))), self.node(one_by_one(quiet, quiet, SYNCED))
         self.client(older.address, newer.address).watch("k").next(PATIENCE)
         self.assertEqual((len(older.asked), len(newer.asked)), (2, 3))
+
+    def test_a_first_write_keeps_the_index_from_before_its_first_attempt(self) -> None:
+        expired = refusal(409, "idempotency_expired", "unknown")
+        node = self.node(one_by_one(HANG_UP, refusal(503, "no_leader"), expired))
+        node.health = Reply(index=41)
+        with self.assertRaises(clusterkit.ClusterKitError) as raised:
+            self.client(node.address).set("k", "v")
+        self.assertEqual(raised.exception.outcome, clusterkit.Outcome.UNKNOWN)
+        self.assertEqual([one.headers["X-ClusterKit-Index"] for one in node.asked], ["41"] * 3)
+
+    def test_writes_behind_a_proxy_that_has_a_health_route_of_its_own(self) -> None:
+        expired = Reply(refusal(409, "idempotency_expired", "unknown").body, 409, index=90)
+        node = self.node(one_by_one(expired, Reply({"version": 91})))
+        node.health = Reply(b"ok", index=None)
+        self.client(node.address).set("k", "v")
+        self.assertEqual([one.headers["X-ClusterKit-Index"] for one in node.asked], ["1", "90"])
 
     def test_members_replace_former_ones_and_keep_tls(self) -> None:
         endpoints = Endpoints([checked_address("https://a:1")])

@@ -31,7 +31,7 @@ class ValuesTest(Story):
         client = self.client(node.address)
         client.set("k", b"1")
         client.set("k", b"2")
-        self.assertEqual([asked.headers.get("X-ClusterKit-Index") for asked in node.asked], [None, None, "7"])
+        self.assertEqual([asked.headers.get("X-ClusterKit-Index") for asked in node.asked], ["1", "7", "7"])
 
     def test_each_write_is_another_one(self) -> None:
         node = self.node(one_by_one(STORED))

@@ -11,6 +11,7 @@ namespace {
 // With each command. More than one is due only after `idempotencyRetain` was lowered.
 constexpr int kForgottenAtOnce = 100;
 constexpr int kFingerprintsAtOnce = 20;  // for each of them
+constexpr FeatureLevel kFingerprintHorizonLevel = 3;
 
 std::uint64_t fingerprint(HashSeed seed, std::string_view key) { return sipHash(seed, key); }
 
@@ -52,6 +53,14 @@ void dropOldestResults(ApplyStep& step) {
   put(state.idempotency, step.seed(), key, {record.digest, record.sequence, forgotten});
 }
 
+// Returns true if a key that was first used after `index` may have left neither a result nor a fingerprint.
+// Those belong to the newest keys, and a log entry has at most one key.
+bool mayHaveForgottenSince(const ClusterState& state, LogIndex index) {
+  if (index >= state.idempotencyHorizon) return false;
+  return state.level < kFingerprintHorizonLevel ||
+         state.appliedIndex.value - index.value > state.idempotency.size() + state.retiredKeys.size();
+}
+
 }  // namespace
 
 std::optional<Outcome> findRepeated(const ClusterState& state, const Idempotency& request,
@@ -65,7 +74,7 @@ std::optional<Outcome> findRepeated(const ClusterState& state, const Idempotency
   }
   const bool retired =
       state.retiredKeys.find(BigEndianKey(fingerprint(state.facts->seed, request.key))) != nullptr;
-  const bool tooOld = request.knownIndex && request.knownIndex < state.idempotencyHorizon;
+  const bool tooOld = request.knownIndex && mayHaveForgottenSince(state, request.knownIndex);
   if (retired || tooOld) {
     return refused(
         OutcomeCode::IdempotencyExpired,

@@ -190,6 +190,32 @@ TEST_F(SmallLimits, S106_BeyondElevenTimesWhatIsRetainedOnlyAClientThatSaysWhatI
   EXPECT_EQ(*state().findValue("a")->bytes, "first");
 }
 
+TEST_F(SmallLimits, AcceptsAnOldIndexFromLevel3WhileAllKeysSinceThenAreKnown) {
+  NodeSpec spec = nodeSpec(1, 2);
+  spec.version = versionWithLevel("0.4.0", 3);
+  ASSERT_TRUE(run(UpdateNode{spec}).applied());
+  int keys = 0;
+  const auto writes = [&](LogIndex known) {
+    return run(SetValue{"a", "1", {}}, Idempotency{std::to_string(++keys), known}).applied();
+  };
+  const auto acceptedWithOneIndex = [&] {
+    int count = 0;
+    for (const LogIndex known = state().appliedIndex; count < 100 && writes(known);) ++count;
+    return count;
+  };
+  for (int i = 0; i < 40; ++i) ASSERT_TRUE(writes({}));
+  EXPECT_EQ(acceptedWithOneIndex(), 4);
+  ASSERT_TRUE(run(RaiseLevel{3}).applied());
+  EXPECT_EQ(acceptedWithOneIndex(), 33);
+
+  for (int others = 3; others < 40; ++others) {
+    const Idempotency request{"late-" + std::to_string(others), state().appliedIndex};
+    ASSERT_TRUE(run(SetValue{"a", "0", {}}, request).applied());
+    for (int i = 0; i < others; ++i) ASSERT_TRUE(writes({}));
+    EXPECT_EQ(run(SetValue{"a", "0", {}}, request).code, OutcomeCode::IdempotencyExpired) << others;
+  }
+}
+
 TEST_F(SmallLimits, AnIdempotencyKeyHasALimit) {
   EXPECT_EQ(run(SetValue{"a", "1", {}}, Idempotency{std::string(256, 'k'), {}}).code,
             OutcomeCode::InvalidArgument);

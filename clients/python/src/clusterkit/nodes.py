@@ -18,7 +18,9 @@ from clusterkit.errors import Closed, ClusterKitError, Outcome
 from clusterkit.identity import ANY, Identity
 from clusterkit.messages import NO_HEADERS, Answer, NoAnswer, Request
 from clusterkit.plans import Ask, Pause, Plan
-from clusterkit.retrying import Failures, Refused, not_from_a_node, pause_before, refusal_of
+from clusterkit.retrying import Failures, Refused, WriteIndex, not_from_a_node, pause_before, refusal_of
+
+_MAX_INDEX_AGE = 5.0  # Seconds. With an older index, a busy cluster would refuse a retry that is new to it.
 
 
 def _leaves_prefix(target: str) -> bool:
@@ -40,7 +42,7 @@ class Nodes:
         self.endpoints, self.identity = Endpoints(addresses), identity or Identity(ANY)
         self.timeout = timeout
         self._preferred, self._follows_members = preferred, follow_members
-        self._seen: tuple[int, float] | None = None  # The log index of the last response, and its time.
+        self._seen = 1, -math.inf  # The log index of the last response, and its time.
 
     @property
     def addresses(self) -> tuple[Address, ...]:
@@ -132,19 +134,26 @@ class Nodes:
             if self._follows_members and (members := answer.headers.get("x-clusterkit-members")):
                 self.endpoints.learn(members)
 
-    def _recent_index(self) -> dict[str, str]:
-        """With this header, a cluster that has forgotten an idempotency key refuses the retry instead of
-        applying it again. A stale index is left out: a busy cluster would refuse a write that is new."""
-        if self._seen is None or time.monotonic() - self._seen[1] >= self.timeout:
-            return {}
-        return {"X-ClusterKit-Index": str(self._seen[0])}
+    def _probe(self, place: int, index: WriteIndex, timeout: float) -> Plan[None]:
+        """Reads a node's index, unless a recent one is known. Its failures say that no write was sent."""
+        if not index.may_probe or time.monotonic() - self._seen[1] < _MAX_INDEX_AGE:
+            return
+        try:
+            yield from self.ask(place, Request("GET", "/health"), timeout)
+        except NoAnswer as failure:
+            failure.reached = False
+            raise
+        except Refused as refusal:
+            if refusal.passing:
+                index.probe_refused()
+                raise
 
     def _send(self, request: Request, at_least: int, timeout: float | None) -> Plan[Answer]:
         timeout = self.timeout if timeout is None else timeout
         failures, deadline = Failures(request.changes), time.monotonic() + timeout
         place, count = self.preferred, len(self.endpoints.all)
         share = timeout / min(count, max(self.endpoints.given, 3))  # A frozen node leaves time for others.
-        known = self._recent_index() if request.changes else {}
+        index = WriteIndex(failures, count)
         for attempt in itertools.count():
             pause = max(pause_before(attempt, count, random.random()), failures.retry_after)
             left = deadline - time.monotonic() - pause
@@ -152,16 +161,19 @@ class Nodes:
                 break
             if pause > 0:
                 yield Pause(pause)
-            if failures.outcome() == Outcome.UNKNOWN:
-                request = replace(request, headers={**request.headers, **known})
             try:
-                answer = yield from self.ask(place, request, min(left, share), at_least)
+                yield from self._probe(place, index, min(left, share))
+                left = max(deadline - time.monotonic(), 0.001)
+                indexed = index.added_to(request, self._seen[0])
+                answer = yield from self.ask(place, indexed, min(left, share), at_least)
             except Closed:
                 raise Closed(failures.outcome()) from None
             except NoAnswer as failure:
                 failures.unanswered(failure)
             except Refused as refusal:
-                if not refusal.passing:
+                if index.renews_after(refusal):
+                    refusal.error.outcome = Outcome.NOT_APPLIED
+                elif not refusal.passing:
                     raise failures.ended_by(refusal) from None
                 failures.refused(refusal)
             except BaseException:  # The caller's own timeout has ended the wait, as in asyncio.wait_for().

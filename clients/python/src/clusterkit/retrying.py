@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 from typing import Any
 
 from clusterkit.errors import (
@@ -14,7 +15,7 @@ from clusterkit.errors import (
     Unreachable,
     VersionConflict,
 )
-from clusterkit.messages import Answer, NoAnswer
+from clusterkit.messages import Answer, NoAnswer, Request
 
 FIRST_PAUSE = 0.05
 LONGEST_PAUSE = 1.0
@@ -103,3 +104,41 @@ class Failures:
         if self._maybe_applied and not refusal.decided:
             refusal.error.outcome = Outcome.UNKNOWN
         return refusal.error
+
+
+class WriteIndex:
+    """The log index that accompanies one write.
+
+    A cluster that may have forgotten idempotency keys since that index refuses the write instead of applying
+    it again. The first attempt needs it too: a paused node may deliver that long after a retry has succeeded.
+    """
+
+    def __init__(self, failures: Failures, addresses: int) -> None:
+        self._failures, self._probes_left, self._renewals_left = failures, addresses, 3
+        self._header: dict[str, str] = {}
+
+    @property
+    def _may_change(self) -> bool:
+        return self._failures.outcome() == Outcome.NOT_APPLIED
+
+    @property
+    def may_probe(self) -> bool:
+        """Whether it is of use to read a newer index before the next attempt."""
+        return self._may_change and self._probes_left > 0
+
+    def probe_refused(self) -> None:
+        """After one refusal per address, the write goes ahead anyway: a proxy may not forward that read."""
+        self._probes_left -= 1
+
+    def added_to(self, request: Request, seen: int) -> Request:
+        """Takes the index `seen`, unless an attempt may have been applied. A read stays as it is."""
+        if self._may_change:
+            self._header = {"X-ClusterKit-Index": str(seen)}
+        return replace(request, headers={**request.headers, **self._header})
+
+    def renews_after(self, refusal: Refused) -> bool:
+        """Whether the write was refused only for its old index, and may be sent again with a newer one."""
+        if refusal.error.code != "idempotency_expired" or not self._may_change:
+            return False
+        self._renewals_left -= 1
+        return self._renewals_left >= 0
