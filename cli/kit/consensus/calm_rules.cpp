@@ -129,9 +129,9 @@ void strangers(Trial& trial) {
   for (int i = 0; i < 100; ++i) {
     cluster.load(20ms);
     if (stranger.position() != 0 || stranger.leader() == cluster.identity(1).member)
-      fail("a node followed a leader whose cluster has another id");
+      breach("a node followed a leader whose cluster has another id");
     if (stranger.role() == CK_ROLE_CANDIDATE || stranger.role() == CK_ROLE_LEADER)
-      fail("a node that was started with CK_BOOT_JOIN campaigned before a leader had brought it in");
+      breach("a node that was started with CK_BOOT_JOIN campaigned before a leader had brought it in");
   }
 }
 

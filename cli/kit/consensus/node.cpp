@@ -193,7 +193,7 @@ void ConsensusNode::completeExpected(ck_token token, Answer answer) {
 
 ck_status ConsensusNode::commit(const ck_committed* entries, std::uint64_t count) {
   if (entries == nullptr || count == 0) fail(name() + " called commit without entries");
-  if (mustRestore_) fail(name() + " started with a snapshot, and called commit before restore");
+  if (mustRestore_) breach(name() + " started with a snapshot, and called commit before restore");
   if (busy_) return CK_AGAIN;
   for (std::uint64_t i = 0; i < count; ++i) oracle_.committed(identity_.node, position_++, entries[i]);
   oracle_.trace(instance_.loop().now() + position_);
@@ -238,7 +238,7 @@ void ConsensusNode::restore(const ck_snap_meta& meta, ck_token token) {
     fail(what + ", and the newest in its store is at " + std::to_string(stored.index));
   if (powered_ && position < position_) fail(what + ", which is older than its state");
   if (stored.data != stateBytes(position))
-    fail(what + " with other bytes than the host has written for this index");
+    breach(what + " with other bytes than the host has written for this index");
   position_ = position;
   mustRestore_ = false;
   ++restores_;

@@ -86,7 +86,7 @@ TestEvent::Plan SinkClient::nextEvent() {
 // The receiver is checked here, before the sink's thread can continue.
 void SinkClient::answer(Delivery& delivery, Reply reply, const std::string& text) {
   const std::string event = "event " + std::to_string(delivery.seq);
-  if (delivery.answered.exchange(true)) fail("the sink completed " + event + " twice");
+  if (delivery.answered.exchange(true)) return breach("the sink completed " + event + " twice");
   delivery.event.revoke();
   if (reply == Reply::Done && delivery.isUsual && receiver_.used() &&
       receiver_.taken().find(TestEvent::subjectOf(delivery.seq)) == std::string::npos)
@@ -101,7 +101,7 @@ void SinkClient::callSimple(Delivery& delivery) {
   ck_error error = makeError(CK_OK, "");
   const InCall call("deliver");
   const ck_status status = simple_->deliver(instance_.self(), delivery.event.abi(), &error);
-  if (status < CK_OK || status > CK_FATAL) fail("deliver returned " + statusName(status));
+  if (status < CK_OK || status > CK_FATAL) breach("deliver returned " + statusName(status));
   answer(delivery, replyOf(status), answerText(status, error));
 }
 

@@ -3,6 +3,7 @@
 
 #include <clusterkit/checksum.hpp>
 #include <cstring>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -36,21 +37,17 @@ class FilledStore : public StoreClient {
     expectModel();
   }
 
-  void expectRefused(const std::string& what, const Batch& batch) {
-    expectStatus(submit(batch), CK_INVALID, "submit of " + what);
-  }
-
   void expectRead(std::uint64_t low, std::uint64_t high, std::uint64_t maxBytes, std::size_t most) {
     const std::string call =
         "read(" + std::to_string(low) + ", " + std::to_string(high) + ", " + std::to_string(maxBytes) + ")";
     std::vector<Entry> got;
-    expectStatus(read(low, high, maxBytes, got).status, CK_OK, call);
+    checkStatus(read(low, high, maxBytes, got).status, CK_OK, call);
     if (got.size() > most)
-      fail(call + " gave " + std::to_string(got.size()) + " entries of 100 bytes, expected " +
-           std::to_string(most) + " at most");
+      return breach(call + " gave " + std::to_string(got.size()) + " entries of 100 bytes, expected " +
+                    std::to_string(most) + " at most");
     for (const Entry& entry : got)
       if (const std::string wrong = difference(entry, *model().find(low++)); !wrong.empty())
-        fail(call + ": " + wrong);
+        breach(call + ": " + wrong);
   }
 };
 
@@ -72,7 +69,7 @@ void expectUnfinishedSnapshotsVanish(FilledStore& store) {
 
 void expectClosedRefuses(StoreClient& store, const std::string& when) {
   std::vector<Entry> none;
-  expectStatus(store.submit({.values = {{"name", "value"}}}), CK_UNAVAILABLE, "submit " + when);
+  checkStatus(store.submit({.values = {{"name", "value"}}}), CK_UNAVAILABLE, "submit " + when);
   checkStatus(store.read(1, 2, 100, none).status, CK_UNAVAILABLE, "read " + when);
   checkStatus(store.value("name").status, CK_UNAVAILABLE, "meta_get " + when);
   checkStatus(store.openSnapshot().status, CK_UNAVAILABLE, "snap_open " + when);
@@ -99,7 +96,7 @@ void entries(Trial& trial) {
   const StoreClient::Found found = store.contents({"name"});
   if (const std::string wrong = found.refusal + difference(found.contents, {}); !wrong.empty())
     fail("in a new store " + wrong);
-  if ((store.image().flags & CK_STORE_REPAIRING) != 0) fail("a new store says CK_STORE_REPAIRING");
+  if ((store.image().flags & CK_STORE_REPAIRING) != 0) breach("a new store says CK_STORE_REPAIRING");
   store.expectModel();
   Random& random = trial.random();
   store.check("the first entries",
@@ -153,9 +150,9 @@ void snapshots(Trial& trial) {
   for (std::uint64_t index = 6; index <= 9; ++index)
     store.check("newer snapshots", Snapshot{index, 1, "c", trial.random().bytes(100)});
   const Answer part = store.readSnapshot(opened.value0, 0, 1000);
-  expectStatus(part.status, CK_OK, "snap_read of an open snapshot, after newer ones,");
+  checkStatus(part.status, CK_OK, "snap_read of an open snapshot, after newer ones,");
   if (part.payload.bytes().empty() || !kept.data.starts_with(part.payload.bytes()))
-    fail("an open snapshot gives other bytes after newer ones have come");
+    breach("an open snapshot gives other bytes after newer ones have come");
   store.closeSnapshot(opened.value0);
   for (const Snapshot& stale : {Snapshot{9, 1, "c", "equal"}, Snapshot{8, 1, "c", "older"}})
     checkStatus(store.trySnapshot(stale, stale.abi()).status, CK_STALE,
@@ -167,7 +164,7 @@ void compaction(Trial& trial) {
   FilledStore store(trial, 10);
   Random& random = trial.random();
   store.check("a snapshot at 5", Snapshot{5, 1, "c", "five"});
-  store.expectRefused("a compaction above the snapshot", {.compactTo = 6});
+  expectStatus(store.submit({.compactTo = 6}), CK_INVALID, "submit of a compaction above the snapshot");
   store.check("a compaction to 3", Batch{.compactTo = 3});
   store.check("a batch with all its parts",
               Batch{ck_hard_state{9, 1, 5}, 9, entriesOf(random, 9, 12, 2), 5, {{"name", "value"}}, true});
@@ -212,20 +209,33 @@ void refusals(Trial& trial) {
     StoreClient unopened(trial);
     expectClosedRefuses(unopened, "before open");
   }
-  FilledStore store(trial, 10);
-  store.snapshot({5, 1, "c", "five"});
-  expectStatus(store.tryOpen().status, CK_CONFLICT, "a second open");
-  for (const std::uint64_t seq : {store.submitted(), store.submitted() + 2})
-    expectStatus(store.submit({}, seq), CK_INVALID, "submit with a seq that does not rise by one");
-  store.expectRefused("entries after a gap",
-                      {.entries = entriesOf(random, 12, 12, 1), .values = {{"name", "value"}}});
-  store.expectRefused("an entry that is there already", {.entries = entriesOf(random, 10, 10, 1)});
-  store.expectRefused("entries with a gap between them", {.entries = {{11, 1}, {13, 1}}});
-  store.expectRefused("a truncation that reaches the snapshot", {.truncateFrom = 5});
-  store.expectRefused("a value without a name", {.values = {{"", "value"}}});
-  store.expectRefused("a name of 256 bytes", {.values = {{std::string(256, 'n'), "value"}}});
-  store.expectRefused("a value of more than 64 KiB",
-                      {.values = {{"name", std::string((64 << 10) + 1, 'v')}}});
+  std::unique_ptr<FilledStore> filled;
+  const auto refill = [&] {
+    filled.reset();
+    filled = std::make_unique<FilledStore>(trial, 10);
+    filled->snapshot({5, 1, "c", "five"});
+  };
+  // What a store holds after it has taken an invalid call is undefined, so the rule continues with a new one.
+  const auto expectRefusal = [&](ck_status got, ck_status expected, const std::string& call) {
+    checkStatus(got, expected, call);
+    if (got == CK_OK) refill();
+  };
+  refill();
+  expectRefusal(filled->tryOpen().status, CK_CONFLICT, "a second open");
+  for (const std::uint64_t step : {0U, 2U})
+    expectRefusal(filled->submit({}, filled->submitted() + step), CK_INVALID,
+                  "submit with a seq that does not rise by one");
+  const std::pair<std::string, Batch> invalid[] = {
+      {"entries after a gap", {.entries = entriesOf(random, 12, 12, 1), .values = {{"name", "value"}}}},
+      {"an entry that is there already", {.entries = entriesOf(random, 10, 10, 1)}},
+      {"entries with a gap between them", {.entries = {{11, 1}, {13, 1}}}},
+      {"a truncation that reaches the snapshot", {.truncateFrom = 5}},
+      {"a value without a name", {.values = {{"", "value"}}}},
+      {"a name of 256 bytes", {.values = {{std::string(256, 'n'), "value"}}}},
+      {"a value of more than 64 KiB", {.values = {{"name", std::string((64 << 10) + 1, 'v')}}}}};
+  for (const auto& [what, batch] : invalid)
+    expectRefusal(filled->submit(batch), CK_INVALID, "submit of " + what);
+  FilledStore& store = *filled;
   std::vector<Entry> none;
   checkStatus(store.read(7, 7, 100, none).status, CK_INVALID, "read of an empty range");
   checkStatus(store.read(0, 7, 100, none).status, CK_INVALID, "read from index 0");
@@ -257,7 +267,7 @@ void checksums(Trial& trial) {
   ck_snap_meta meta{};
   std::memcpy(&meta, opened.payload.bytes().data(), sizeof meta);
   if (meta.checksum != checksum)
-    fail("the checksum that snap_open tells is not the CRC-64/XZ of the snapshot");
+    breach("the checksum that snap_open tells is not the CRC-64/XZ of the snapshot");
   store.closeSnapshot(opened.value0);
 }
 

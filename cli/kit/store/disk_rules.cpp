@@ -57,7 +57,8 @@ bool expectFailureIsFinal(Trial& trial, Disk::Trouble trouble, StoreClient::Form
              "durable with an error, and fatal");
   store.submit(nextEntry(trial, store, 100));  // The disk works again, but the store must stay failed.
   loop.runFor(50ms);
-  if (store.failures() > 1) fail("durable reported the error " + std::to_string(store.failures()) + " times");
+  if (store.failures() > 1)
+    breach("durable reported the error " + std::to_string(store.failures()) + " times");
   return true;
 }
 

@@ -62,8 +62,9 @@ void StoreClient::durableUpcall(void* cx, std::uint64_t seq, const ck_error* err
   client->instance_.post([client, seq] {
     const std::string call = "durable(" + std::to_string(seq) + ")";
     if (seq > client->seq_) fail(call + " came, and the last batch is " + std::to_string(client->seq_));
-    if (seq < client->durable_) fail(call + " came after durable(" + std::to_string(client->durable_) + ")");
-    if (client->failures_ > 0) fail(call + " came after an error, which is final");
+    if (seq < client->durable_)
+      return breach(call + " came after durable(" + std::to_string(client->durable_) + ")");
+    if (client->failures_ > 0) breach(call + " came after an error, which is final");
     client->durable_ = seq;
   });
 }
@@ -223,8 +224,8 @@ Answer StoreClient::readSnapshot(std::uint64_t handle, std::uint64_t offset, std
   Answer answer = instance_.await(
       "snap_read", [&](ck_token token) { table_.snap_read(self(), handle, offset, max, token); });
   if (answer.payload.bytes().size() > max)
-    fail("snap_read gave " + std::to_string(answer.payload.bytes().size()) + " bytes, and max is " +
-         std::to_string(max));
+    breach("snap_read gave " + std::to_string(answer.payload.bytes().size()) + " bytes, and max is " +
+           std::to_string(max));
   return answer;
 }
 
@@ -275,16 +276,16 @@ std::string StoreClient::readWholeSnapshot(Contents& into) {
   closeSnapshot(opened.value0);
   if (chunk.status != CK_OK) return "snap_read returned " + chunk.text();
   if (snapshot.data.size() != meta.total_size)
-    fail("snap_open told a total_size of " + std::to_string(meta.total_size) + ", and snap_read gave " +
-         std::to_string(snapshot.data.size()) + " bytes");
+    breach("snap_open told a total_size of " + std::to_string(meta.total_size) + ", and snap_read gave " +
+           std::to_string(snapshot.data.size()) + " bytes");
   return "";
 }
 
 void StoreClient::expectTerms(const Contents& contents) const {
   const auto expect = [&](std::uint64_t index) {
     if (const auto term = termAt(index); term != contents.termAt(index))
-      fail("term_at(" + std::to_string(index) + ") returned " + termText(term) + ", expected " +
-           termText(contents.termAt(index)));
+      breach("term_at(" + std::to_string(index) + ") returned " + termText(term) + ", expected " +
+             termText(contents.termAt(index)));
   };
   for (const Entry& entry : contents.entries) expect(entry.index);
   if (contents.first() > 1) expect(contents.first() - 1);
@@ -302,11 +303,11 @@ StoreClient::Found StoreClient::contents(const std::set<std::string>& names) {
   if (found.refusal.empty()) found.refusal = readWholeSnapshot(all);
   if (!found.refusal.empty()) return found;
   if (!all.entries.empty() && image_.last_term != all.entries.back().term)
-    fail("the image's last_term is " + std::to_string(image_.last_term) +
-         ", and the last entry has the term " + std::to_string(all.entries.back().term));
+    breach("the image's last_term is " + std::to_string(image_.last_term) +
+           ", and the last entry has the term " + std::to_string(all.entries.back().term));
   if (image_.snapshot.index != all.snapshot.index || image_.snapshot.term != all.snapshot.term ||
       imageConfig_ != all.snapshot.config)
-    fail("the image and snap_open differ in the snapshot's index, term or config");
+    breach("the image and snap_open differ in the snapshot's index, term or config");
   expectTerms(all);
   return found;
 }
@@ -322,11 +323,11 @@ void StoreClient::expectNames() {
     if (rest.find('\0') == std::string_view::npos)
       fail("the last name of list does not end with a zero byte");
     const std::string name(rest.substr(0, rest.find('\0')));
-    if (!model_.values.contains(name)) fail("list gave " + inQuotes(name) + ", and there is no such value");
-    if (!listed.insert(name).second) fail("list gave " + inQuotes(name) + " twice");
+    if (!model_.values.contains(name)) breach("list gave " + inQuotes(name) + ", and there is no such value");
+    if (!listed.insert(name).second) breach("list gave " + inQuotes(name) + " twice");
   }
   for (const auto& one : model_.values)
-    if (!listed.contains(one.first)) fail("list lacks " + inQuotes(one.first));
+    if (!listed.contains(one.first)) breach("list lacks " + inQuotes(one.first));
 }
 
 void StoreClient::expectModel() {
@@ -341,8 +342,8 @@ void StoreClient::expectModel() {
   for (const std::uint64_t index :
        {model_.next(), model_.entries.empty() ? model_.snapshot.index : model_.first() - 1})
     if (index != 0)
-      expectStatus(read(index, index + 1, 100, none).status, CK_NOT_FOUND,
-                   "read of entry " + std::to_string(index) + ", which is outside of the log,");
+      checkStatus(read(index, index + 1, 100, none).status, CK_NOT_FOUND,
+                  "read of entry " + std::to_string(index) + ", which is outside of the log,");
   expectTerms(model_);
 }
 

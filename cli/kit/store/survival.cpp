@@ -14,7 +14,7 @@ void skipIfItKeepsNothing(const Trial& trial, const std::filesystem::path& folde
 Contents reopened(StoreClient& store, const std::set<std::string>& names, StoreClient::Form form) {
   store.open(form);
   if ((store.image().flags & CK_STORE_REPAIRING) != 0)
-    fail("the store says CK_STORE_REPAIRING: it has lost what it had reported as durable");
+    breach("the store says CK_STORE_REPAIRING: it has lost what it had reported as durable");
   StoreClient::Found found = store.contents(names);
   if (!found.refusal.empty()) fail(found.refusal);
   return std::move(found.contents);

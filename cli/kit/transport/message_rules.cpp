@@ -91,14 +91,14 @@ void refusals(Trial& trial) {
   Pair pair(trial);
   if (const std::uint64_t most = maxMessageOf(pair.a); most <= kLargestTried) {
     const std::string block(1 << 20, 'x');
-    expectStatus(pair.a.send(pair.b.member(), CK_LANE_BULK, partsOf(block, most + 1)), CK_INVALID,
-                 "send of one byte more than max_message");
+    checkStatus(pair.a.send(pair.b.member(), CK_LANE_BULK, partsOf(block, most + 1)), CK_INVALID,
+                "send of one byte more than max_message");
   }
-  expectStatus(pair.a.send(pair.b.member(), CK_LANE_COUNT, {"x"}), CK_INVALID, "send on an unknown lane");
+  checkStatus(pair.a.send(pair.b.member(), CK_LANE_COUNT, {"x"}), CK_INVALID, "send on an unknown lane");
   ck_peer nobody = pair.b.asPeer();
   nobody.member = 0;
-  expectStatus(pair.a.table().set_peers(pair.a.instance().self(), &nobody, 1), CK_INVALID,
-               "set_peers with the member 0");
+  checkStatus(pair.a.table().set_peers(pair.a.instance().self(), &nobody, 1), CK_INVALID,
+              "set_peers with the member 0");
   pair.a.reach(pair.b);
 }
 
@@ -116,8 +116,8 @@ void backPressure(Trial& trial) {
   if (status == CK_OK) skip("the lane took 512MiB and did not become full");
   expectStatus(status, CK_AGAIN, "send on a full lane");
   for (const std::uint32_t lane : {CK_LANE_CONTROL, CK_LANE_LOG})
-    expectStatus(pair.a.send(to, lane, {"beside it"}), CK_OK,
-                 "send on lane " + std::to_string(lane) + ", while the bulk lane is full,");
+    checkStatus(pair.a.send(to, lane, {"beside it"}), CK_OK,
+                "send on lane " + std::to_string(lane) + ", while the bulk lane is full,");
   trial.loop().await([&] { return pair.a.writables(to, CK_LANE_BULK) > before; },
                      "writable, after send had returned CK_AGAIN");
   pair.a.reach(pair.b);
@@ -127,8 +127,8 @@ void backPressure(Trial& trial) {
 void expiry(Trial& trial) {
   Pair pair(trial);
   for (std::uint32_t lane = 0; lane < CK_LANE_COUNT; ++lane) {
-    expectStatus(pair.a.send(pair.b.member(), lane, {"expired"}, trial.loop().now() - 1'000'000), CK_OK,
-                 "send of an expired message");
+    checkStatus(pair.a.send(pair.b.member(), lane, {"expired"}, trial.loop().now() - 1'000'000), CK_OK,
+                "send of an expired message");
     trial.loop().retry(
         [&] { pair.a.send(pair.b.member(), lane, {"in time"}, trial.loop().in(std::chrono::hours(1))); },
         std::chrono::milliseconds(250), [&] { return pair.b.got(pair.a.member(), lane, "in time"); },

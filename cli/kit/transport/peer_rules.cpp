@@ -38,7 +38,7 @@ void peers(Trial& trial) {
   Pair pair(trial);
   auto& [ledger, a, b] = pair;
   TransportNode c(trial, ledger, {.node = 3});
-  expectStatus(a.send(c.member(), CK_LANE_LOG, {"to nobody"}), CK_OK, "send to an unknown peer");
+  checkStatus(a.send(c.member(), CK_LANE_LOG, {"to nobody"}), CK_OK, "send to an unknown peer");
   a.setPeers({c.asPeer(), a.asPeer()});
   c.setPeers({a.asPeer()});
   reachEachOther(a, c);

@@ -60,6 +60,12 @@ class Stores(Case):
         self.assertGreater(len(set(result["breaches"])), 1, result)
         self.assertEqual(result["breaches"][0], result["reason"])
 
+    def test_a_rule_continues_after_an_invalid_batch_was_taken(self) -> None:
+        result = rules_of(MEMORY.run("takes-gaps", "--json", "--rule", "store-refusals").stdout)["store-refusals"]
+        self.assertEqual([text.split(" returned ")[0] for text in result["breaches"]],
+                         ["submit of entries after a gap", "submit of an entry that is there already",
+                          "submit of entries with a gap between them"])
+
 
 class Transports(Case):
     def test_each_rule_finds_its_faults(self) -> None:
