@@ -15,6 +15,7 @@
 #include "datadir/prepared_folder.hpp"
 #include "datadir/restore_mark.hpp"
 #include "datadir/store_places.hpp"
+#include "net/bound_name.hpp"
 #include "os/durable_files.hpp"
 #include "runtime/line_log.hpp"
 
@@ -147,6 +148,7 @@ void install(const Draft& draft, const fs::path& dataDir, FolderRecord record) {
       throw StoreNotReadable(dataDir.string() +
                              " holds a store already: name another directory, or remove it first");
   writeRecord(dataDir, record);
+  fs::remove(net::boundNameFile(dataDir));
   if (moveUp(draft.folder(), record.store)) return;
   record.ownFolder = true;
   writeRecord(dataDir, record);
@@ -186,6 +188,7 @@ fs::path replaceStore(const RestoredNode& restored, const ClusterState& state, c
   const fs::path& dataDir = restored.node.dataDir();
   FolderRecord record = restored.node.record();
   const Draft draft(restored, &state);
+  fs::remove(net::boundNameFile(dataDir));  // The only member of a cluster may take another name.
   const std::optional<std::string> sole = soleEntryOf(draft.folder());
   if (record.ownFolder || (sole && fs::is_directory(dataDir / *sole))) {
     const fs::path present = record.ownFolder ? homeOf(dataDir, record) : dataDir / sole.value_or("");

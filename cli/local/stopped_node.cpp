@@ -3,6 +3,7 @@
 #include <map>
 #include <utility>
 
+#include "config/former_section.hpp"
 #include "config/load_settings.hpp"
 #include "datadir/folder_traces.hpp"
 #include "datadir/recorded_options.hpp"
@@ -94,6 +95,7 @@ void StoppedNode::readFolder(const std::string& store, const std::string& consen
 }
 
 void StoppedNode::refuseOtherConsensus() const {
+  if (record_.changesConsensus) return;
   if (settings_ && settings_->given.contains("plugins.consensus") && plugins_.consensus != record_.consensus)
     throw StoreNotReadable(holdsAnotherConsensus(dataDir_, record_, plugins_.consensus));
 }
@@ -140,6 +142,10 @@ CheckedOptions StoppedNode::storeOptions(const ConfigSection& section, const fs:
 CheckedOptions StoppedNode::consensusOptions(const fs::path& home) {
   const bool configured = settings_ && settings_->plugins.consensus == record_.consensus;
   if (configured) return optionsIn(home, settings_->consensus, consensus());
+  if (settings_ && record_.changesConsensus)
+    return optionsIn(home,
+                     formerSection(*settings_, "consensus", record_.consensus, record_.consensusOptions),
+                     consensus());
   try {
     return optionsIn(home, ConfigSection{"consensus", "", "clusterkit", {}}, consensus());
   } catch (const ConfigError& error) {

@@ -47,8 +47,8 @@ class StoppedNode {
   // planFolder() chooses the plugins that are to write the directory.
   void planFolder(const std::string& store, const std::string& consensus);
 
-  // Throws StoreNotReadable if the configuration names another consensus than the directory. Call it after
-  // readFolder().
+  // Throws StoreNotReadable if the configuration names another consensus than the directory, and no rolling
+  // change is pending. Call it after readFolder().
   void refuseOtherConsensus() const;
 
   // Returns the directory's record, or the planned one.

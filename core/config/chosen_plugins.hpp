@@ -2,10 +2,10 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include <optional>
 #include "config/settings.hpp"
 #include "datadir/folder_record.hpp"
 #include "datadir/prepared_folder.hpp"
@@ -46,6 +46,10 @@ struct ChosenPlugins {
   std::optional<ChosenPlugin> formerTransport = {}, formerConsensus = {};
   // The data directory records these options once the configured plugins run.
   RecordedOptions transportRecord = {}, consensusRecord = {};
+  RecordedOptions formerConsensusRecord = {};
+  // If `transport` was moved to a second port, these are its options with the configured port.
+  std::optional<CheckedOptions> ownPortOptions = {};
+  RecordedOptions ownPortRecord = {};
 };
 
 }  // namespace clusterkit

@@ -239,12 +239,13 @@ void checkSwaps(Settings settings, const FolderRecord& record, const PluginCatal
     const auto listen = settings.transport.values.find("listen");
     notes.push_back(transport + rolling(record.transport) +
                     (listen != settings.transport.values.end()
-                         ? "; they must reach this node at " + listen->second.text
+                         ? "; in a rolling restart, they must reach this node at " + listen->second.text
                          : ""));
   }
   if (!chosen.formerConsensus) return;
   const CallOutcome probed = checkNextConsensus(chosen.consensus, record.cluster);
-  if (probed.status == Status::Unsupported) throw ConfigError(ofAnotherConsensus(settings, record));
+  if (probed.status == Status::Unsupported)
+    throw ConfigError(ofAnotherConsensus(settings, record) + ". " + kNoRollingChange);
   if (!probed.ok()) throw ConfigError(consensus + probed.text);
   notes.push_back(consensus + rolling(record.consensus));
 }

@@ -56,6 +56,8 @@ std::string encodeRecord(const FolderRecord& record) {
   addTexts(json, "peers", record.peers);
   if (!record.failedStore.empty())
     json.field("failed_store", record.failedStore).field("store_failure", record.storeFailure);
+  if (record.changesTransport) json.flag("changes_transport", true);
+  if (record.changesConsensus) json.flag("changes_consensus", true);
   return json.endObject().take() + "\n";
 }
 
@@ -83,6 +85,8 @@ FolderRecord decodeRecord(const JsonBody& json) {
   record.peers = json.texts("peers");
   record.failedStore = json.text("failed_store").value_or("");
   record.storeFailure = json.text("store_failure").value_or("");
+  record.changesTransport = json.flag("changes_transport").value_or(false);
+  record.changesConsensus = json.flag("changes_consensus").value_or(false);
   record.leftovers = json.texts("leftovers");
   checkNames(record);
   return record;

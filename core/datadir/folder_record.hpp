@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <vector>
+
 #include "clusterkit/types.hpp"
 
 namespace clusterkit {
@@ -46,6 +47,10 @@ struct FolderRecord {
   std::vector<std::string> peers = {};
   // The last start has failed to change to the store `failedStore`, for the reason `storeFailure`.
   std::string failedStore = {}, storeFailure = {};
+  // The node runs two transports, or did so when it crashed.
+  bool changesTransport = false;
+  // The node last ran with another consensus configured than `consensus`.
+  bool changesConsensus = false;
 
   friend bool operator==(const FolderRecord&, const FolderRecord&) = default;
 };

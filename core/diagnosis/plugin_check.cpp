@@ -1,5 +1,7 @@
 #include "diagnosis/plugin_check.hpp"
+
 #include <algorithm>
+
 #include "base/text.hpp"
 
 namespace clusterkit::diagnosis {

@@ -16,7 +16,7 @@ using Whom = PeerScanRound::Whom;
 constexpr Duration kFirstScanPause = 200ms, kPause = 3s, kPauseSlack = 500ms;
 constexpr Duration kRemembered = 90s;  // A caller that does not call again is forgotten after this.
 constexpr std::size_t kMaxCallers = 8;
-constexpr unsigned kRoundsBetweenSeeds = 20;
+constexpr unsigned kRoundsBetweenSeeds = 20, kRoundsAfterNewTransport = 5;
 
 std::string clusterOf(const ScannedPeer& seen) {
   return "'" + seen.clusterName + "' (" + hex64(seen.cluster.value) + ")";
@@ -57,6 +57,16 @@ void PeerScanner::setSeeds(std::vector<std::string> seeds) {
   misfits_.clear();
 }
 
+// With another transport, the node may need the new keys of the others to find a leader.
+void PeerScanner::setPlugins(PluginNames plugins) {
+  const bool sameTransport = plugins.transport == self_.plugins.transport;
+  self_.plugins = std::move(plugins);
+  if (sameTransport || stopped_) return;
+  eagerRounds_ = kRoundsAfterNewTransport;
+  pause_ = kFirstScanPause;
+  lookLater();
+}
+
 // The first scan starts as soon as the other nodes are known, before nodes that a recovery has left behind
 // can finish an election.
 void PeerScanner::onState(const ClusterState& state, Events) {
@@ -71,14 +81,16 @@ bool PeerScanner::reachesLeader() const {
 void PeerScanner::lookLater() { later_.startAfter(pause_, std::min(pause_, kPauseSlack)); }
 
 void PeerScanner::runRound() {
-  const bool everybody = !reachesLeader() || ++rounds_ % kRoundsBetweenSeeds == 0;
+  const bool eager = eagerRounds_ > 0 || !reachesLeader();
+  if (eagerRounds_ > 0) --eagerRounds_;
+  const bool everybody = eager || ++rounds_ % kRoundsBetweenSeeds == 0;
   std::vector<Target> targets =
       round_.next(coordinator_.current(), everybody ? Whom::Everybody : Whom::TheSilent);
   addCallers(targets);
   addMisfits(targets);
   look(std::move(targets));
   tellMet();
-  pause_ = reachesLeader() ? kPause : std::min(pause_ * 3 / 2, kPause);
+  pause_ = eager ? std::min(pause_ * 3 / 2, kPause) : kPause;
   lookLater();
 }
 

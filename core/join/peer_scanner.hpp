@@ -53,7 +53,7 @@ class PeerScanner final : public ClusterObserver {
 
   void stop();  // Aborts the scan. No further request is sent, and no callback is called.
   void setSeeds(std::vector<std::string> seeds);
-  void setPlugins(PluginNames plugins) { self_.plugins = std::move(plugins); }
+  void setPlugins(PluginNames plugins);
   // Reports that another node has requested this node's status. An unexpected asker is contacted in return.
   void seenBy(const Asker& asker);
 
@@ -113,6 +113,7 @@ class PeerScanner final : public ClusterObserver {
   LoopTimer later_;
   Duration pause_;
   unsigned rounds_ = 0;
+  unsigned eagerRounds_ = 0;  // This many rounds run as if there were no leader.
   bool looking_ = false, lookedAround_ = false, stopped_ = false;
   const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
   Lifetime lifetime_;

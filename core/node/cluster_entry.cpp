@@ -6,6 +6,8 @@
 #include "controller/join_check.hpp"
 #include "join/formation.hpp"
 #include "join/join_message.hpp"
+#include "node/swap/former_plugins.hpp"
+#include "node/swap/peer_survey.hpp"
 
 namespace clusterkit {
 namespace {
@@ -134,15 +136,28 @@ void ClusterEntry::prepareSwaps() {
   hooks.fail = [this](int exitCode, const std::string& reason) { base_.fail(exitCode, reason); };
   consensusSwap_ =
       std::make_unique<ConsensusSwap>(parts, startup_.log(), startup_.plugins().changesConsensus, hooks);
-  if (!startup_.plugins().changesTransport) return;
-  const auto switched = [this] {
+  if (startup_.plugins().changesTransport) prepareTransportSwap(parts);
+}
+
+void ClusterEntry::prepareTransportSwap(const SwapParts& parts) {
+  TransportSwap::Hooks hooks;
+  hooks.self = [this] { return member_.self(); };
+  hooks.switched = [this] {
     startup_.transportChanged();
     member_.described(member_.describe(settings_));
     member_.reconfigure();
   };
-  transportSwap_ = std::make_unique<TransportSwap>(
-      parts, member_.gate(), settings_.plugins.transport, startup_.nextTransport(),
-      TransportSwap::Hooks{[this] { return member_.self(); }, switched, hooks.changed});
+  hooks.changed = [this] { showPlugins(); };
+  if (startup_.plugins().chosen.ownPortOptions)
+    hooks.takeOwnPort = [this](auto then) { startup_.takeOwnPort(std::move(then)); };
+  hooks.mayPause = mayPauseForTransport(settings_);
+  hooks.testSecondPort = [this](const std::string& first, const std::string& second, const auto& ifClosed) {
+    (void)base_.workers.tryRun([&loop = base_.loop, first, second, ifClosed] {
+      if (isSecondPortClosed(first, second)) loop.post(ifClosed);
+    });
+  };
+  transportSwap_ = std::make_unique<TransportSwap>(parts, member_.gate(), settings_.plugins.transport,
+                                                   startup_.nextTransport(), std::move(hooks));
 }
 
 std::string ClusterEntry::whyNoNewLog() const {

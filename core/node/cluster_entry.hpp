@@ -40,6 +40,7 @@ class ClusterEntry {
   void joined(JoinAcceptance accepted);
   void startConsensus(BootKind kind);
   void prepareSwaps();
+  void prepareTransportSwap(const SwapParts& parts);
   std::string whyNoNewLog() const;
   void showPlugins();
   void stopSwaps();

@@ -51,8 +51,13 @@ void FolderKeeper::confirm(bool holdsLog) {
 void FolderKeeper::notePlugins() {
   record_.consensus = plugins_.consensus().component.id;
   record_.transport = plugins_.transport().component.id;
-  if (!plugins_.changesConsensus) record_.consensusOptions = plugins_.chosen.consensusRecord;
-  if (!plugins_.changesTransport) record_.transportOptions = plugins_.chosen.transportRecord;
+  const ChosenPlugins& chosen = plugins_.chosen;
+  record_.consensusOptions =
+      plugins_.changesConsensus ? chosen.formerConsensusRecord : chosen.consensusRecord;
+  record_.changesConsensus = plugins_.changesConsensus;
+  record_.changesTransport = plugins_.changesTransport;
+  if (!plugins_.changesTransport)
+    record_.transportOptions = plugins_.atOwnPort ? chosen.ownPortRecord : chosen.transportRecord;
 }
 
 void FolderKeeper::pluginsChanged() {
@@ -61,6 +66,7 @@ void FolderKeeper::pluginsChanged() {
 }
 
 void FolderKeeper::release() {
+  if (self_ && std::exchange(record_.changesTransport, false)) write();
   writeQueued();
   lock_.reset();
 }

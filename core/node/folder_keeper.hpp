@@ -1,9 +1,9 @@
 // Holds the data directory while a node runs.
 #pragma once
 
+#include <mutex>
 #include <optional>
 
-#include <mutex>
 #include "cluster/replication/coordinator.hpp"
 #include "config/chosen_plugins.hpp"
 #include "datadir/folder_lock.hpp"

@@ -1,17 +1,19 @@
 #include "node/launch.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <system_error>
 #include <utility>
 
-#include <algorithm>
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
 #include "base/text.hpp"
 #include "datadir/folder_lock.hpp"
 #include "host/loader/plugin_kinds.hpp"
+#include "node/settings_view.hpp"
 #include "node/sink_assembly.hpp"
 #include "node/swap/former_plugins.hpp"
+#include "node/swap/peer_survey.hpp"
 #include "runtime/log.hpp"
 
 namespace fs = std::filesystem;
@@ -47,6 +49,20 @@ FolderRecord recordOfStart(const Settings& settings, const PluginCatalog& catalo
   return known.record;
 }
 
+// After a crash in the middle of a rolling change, the other nodes may yet return with the former transport.
+void addFormerPlugins(Settings& settings, FolderRecord record, ChosenPlugins& chosen,
+                      const PluginCatalog& catalog, PluginLibraries& libraries, const ChangeWatch& watch) {
+  const std::string former = record.transport;
+  const bool changes = record.member && !former.empty() && former != settings.plugins.transport;
+  const bool unused = changes && !record.changesTransport && !watch.trialStart &&
+                      !peersRunRecordedTransport(settings, clientAccessOf(settings.http), record);
+  if (unused) record.transport.clear();
+  std::string whyAtOnce = chooseFormerPlugins(settings, record, chosen, catalog, libraries);
+  if (unused) whyAtOnce = "no other node runs it";
+  if (!whyAtOnce.empty() && watch.log != nullptr)
+    watch.log->warn("former_transport_not_started", {{"transport", former}, {"reason", whyAtOnce}});
+}
+
 }  // namespace
 
 PluginCatalog findPlugins(const std::vector<fs::path>& first, const PluginSettings& settings) {
@@ -74,9 +90,7 @@ ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, Pl
     chosen.sinks.push_back(chooseSinkPlugin(sink, settings, catalog, libraries));
   checkPluginSections(settings, catalog);
   if (!chosen.folder) return chosen;
-  const std::string whyAtOnce = chooseFormerPlugins(settings, record, chosen, catalog, libraries);
-  if (!whyAtOnce.empty() && watch.log != nullptr)
-    watch.log->warn("former_transport_not_started", {{"transport", record.transport}, {"reason", whyAtOnce}});
+  addFormerPlugins(settings, record, chosen, catalog, libraries, watch);
   settleStore(settings, record, chosen.store, catalog, libraries, watch);
   return chosen;
 }

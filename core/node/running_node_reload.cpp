@@ -43,8 +43,7 @@ Reload::Prepared RunningNode::prepareReload() {
   out.settings = settingsAfterReload(settings_, fresh.settings);
   sinks_.prepare(out, fresh.plugins.sinks);
   out.tls = serverTls(out.settings, base_.log);
-  if (fresh.settings.plugins.consensus == settings_.plugins.consensus)
-    prepareConsensusReload(plugins_, fresh, out);
+  prepareConsensusReload(plugins_, fresh.settings, out);
   out.wanted = std::move(fresh.settings);
   out.plugins = std::move(fresh.plugins.sinks);
   out.process = extras_.source.prepareProcess(out.settings);
@@ -60,8 +59,7 @@ void RunningNode::takeReload(Reload::Prepared& prepared, facade::Callback<facade
     return done(facade::Failure{
         facade::FailureKind::NotReady,
         "[cluster] seeds = '': this node has not joined yet; restart it to bootstrap a cluster"});
-  const std::string refusal =
-      checkConsensusReload(startup_.stack().consensus(), plugins_.consensus, prepared);
+  const std::string refusal = checkConsensusReload(startup_.stack().consensus(), plugins_, prepared);
   if (!refusal.empty()) return done(facade::Failure{facade::FailureKind::Invalid, refusal});
   NodeSpec self = member_->describe(prepared.settings);
   if (self == member_->self()) return takeSettings(prepared, std::move(done));
@@ -92,13 +90,8 @@ void RunningNode::takeSettings(Reload::Prepared& prepared, facade::Callback<faca
     member_->reconfigure();
     sinks_.reconfigure();
     entry_->reconfigure();
-    if (prepared.consensus && !base_.isEnding()) {
-      std::string refusal =
-          applyConsensusReload(startup_.stack().consensus(), plugins_.consensus, *prepared.consensus);
-      if (refusal.empty())
-        plugins_.consensusRecord = std::move(prepared.consensusRecord);
-      else
-        problems.push_back(std::move(refusal));
+    if ((prepared.consensus.options || prepared.formerConsensus.options) && !base_.isEnding()) {
+      applyConsensusReload(startup_.stack().consensus(), plugins_, prepared, problems);
       startup_.folder().pluginsChanged();
     }
     prepared.view.cluster = notUsed(prepared.wanted, base_.coordinator);

@@ -12,6 +12,7 @@
 #include "net/listening.hpp"
 #include "net/lookup.hpp"
 #include "node/store_choice.hpp"
+#include "node/swap/consensus_check.hpp"
 
 namespace clusterkit {
 namespace {
@@ -82,7 +83,7 @@ void Startup::addFormerPlugins() {
     if (!stack_.consensus().standby()->canBeginLog()) {
       FolderRecord record;
       record.consensus = former->component.id;
-      throw ConfigError(ofAnotherConsensus(settings_, record));
+      throw ConfigError(ofAnotherConsensus(settings_, record) + ". " + kNoRollingChange);
     }
   }
   if (const auto& former = plugins_.chosen.formerTransport) {
@@ -252,7 +253,13 @@ void Startup::startTransport() {
     return base_.fail(exitCodeOf(error.status(), settings_.transport), error.what());
   }
   if (plugins_.changesTransport) startFormerTransport();
-  if (!base_.hasFailed()) opened_();
+  if (base_.hasFailed()) return;
+  if (plugins_.changesTransport || !plugins_.chosen.ownPortOptions) return opened_();
+  // The former transport has not started, so its port is free.
+  takeOwnPort([this](const TransportAddress&) {
+    transportChanged();
+    opened_();
+  });
 }
 
 void Startup::startFormerTransport() try {
@@ -274,6 +281,34 @@ void Startup::consensusChanged(const LogName& log) {
   log_ = log;
   restored_ = plugins_.changesConsensus = false;
   folder_.pluginsChanged();
+}
+
+// The step may destroy the standby, so it runs in a turn of its own.
+void Startup::afterStandbyStops(std::function<void()> step) {
+  stack_.transport().stopStandby([this, step = std::move(step)] {
+    base_.loop.post([this, step] {
+      try {
+        if (!base_.hasFailed() && !(base_.stopping && base_.hasStarted())) step();
+      } catch (const PluginError& error) {
+        transportChanged();  // The next start needs only the configured transport.
+        base_.fail(error.status() == Status::Conflict ? kExitAddressInUse : kExitPlugin, error.what());
+      }
+    });
+  });
+}
+
+// An instance starts only once, so a new one replaces the standby.
+void Startup::takeOwnPort(std::function<void(const TransportAddress&)> then) {
+  plugins_.atOwnPort = true;
+  afterStandbyStops([this, then = std::move(then)] {
+    const ChosenPlugins& chosen = plugins_.chosen;
+    stack_.transport().addStandby(chosen.transport.component, chosen.ownPortOptions.value().config());
+    stack_.transport().exchange();
+    afterStandbyStops([this, then] {
+      nextTransport_ = stack_.transport().start(identity_.member);
+      then(nextTransport_);
+    });
+  });
 }
 
 void Startup::saveWithLog(std::uint64_t number, std::function<void()> then) {

@@ -39,6 +39,9 @@ class Startup {
   // These report that the node has switched to the configured plugin.
   void consensusChanged(const LogName& log);
   void transportChanged();
+  // Stops both transports, and starts the configured one at the port that the former one had. Then calls
+  // `then`, unless the node has failed or is stopping.
+  void takeOwnPort(std::function<void(const TransportAddress&)> then);
 
   FolderKeeper& folder() { return folder_; }
   PluginStack& stack() { return stack_; }
@@ -63,6 +66,7 @@ class Startup {
   void chooseConsensus(std::optional<Identity> found);
   void startFormerTransport();
   void dropFormerTransport(const PluginError& why);
+  void afterStandbyStops(std::function<void()> step);
   void loadRestoreMark(std::optional<Identity> found);
   void identityLoaded(std::optional<Identity> found);
   bool refusesStore(const std::optional<Identity>& found);

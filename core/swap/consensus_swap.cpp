@@ -1,4 +1,5 @@
 #include "swap/consensus_swap.hpp"
+
 #include "base/exit_code.hpp"
 #include "cluster/replication/snapshotter.hpp"
 #include "host/ports/consensus_plugin.hpp"

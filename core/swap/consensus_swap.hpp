@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+
 #include "swap/log_installer.hpp"
 #include "swap/snapshot_exchange.hpp"
 

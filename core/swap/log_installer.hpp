@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+
 #include "runtime/timer.hpp"
 #include "swap/log_record.hpp"
 #include "swap/swap_parts.hpp"

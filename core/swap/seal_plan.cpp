@@ -1,4 +1,5 @@
 #include "swap/seal_plan.hpp"
+
 #include <algorithm>
 
 namespace clusterkit {

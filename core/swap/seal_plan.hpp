@@ -3,6 +3,7 @@
 
 #include <map>
 #include <optional>
+
 #include "cluster/model/state.hpp"
 #include "cluster/replication/membership.hpp"
 #include "cluster/swap/swap_messages.hpp"

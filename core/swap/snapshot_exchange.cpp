@@ -1,4 +1,5 @@
 #include "swap/snapshot_exchange.hpp"
+
 #include <algorithm>
 #include <utility>
 

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+
 #include "runtime/timer.hpp"
 #include "swap/swap_parts.hpp"
 

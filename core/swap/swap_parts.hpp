@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <string>
+
 #include "cluster/replication/coordinator.hpp"
 #include "host/ports/plugin_stack.hpp"
 

@@ -1,5 +1,7 @@
 #include "swap/transport_swap.hpp"
+
 #include <algorithm>
+
 #include "base/siphash.hpp"
 #include "cluster/codec/command_codec.hpp"
 
@@ -16,6 +18,8 @@ constexpr Duration kLeaderlessTimeout = 2s;
 // After this long, it no longer waits for another member to switch first.
 constexpr Duration kBrokenTransportTimeout = 10s;
 constexpr Duration kSightingLifetime = 10s, kSwitchTimeout = 5s;
+// The leader accepts a pause after it has been unable to propose the switch for this long.
+constexpr Duration kBlockedTimeout = 5s;
 // This holds the largest log entry that a consensus can be configured for.
 constexpr std::uint64_t kSufficientMessageBytes = (33u << 20) - 1;
 
@@ -28,6 +32,7 @@ TransportSwap::TransportSwap(SwapParts parts, LeaderGate& gate, std::string plug
     : parts_(parts),
       gate_(gate),
       hooks_(std::move(hooks)),
+      former_(parts.stack.transport().instance().name().id),
       plugin_(std::move(plugin)),
       self_{parts.coordinator.self(), parts.coordinator.boot(), address.endpoint, address.publicKey},
       unfit_(whyUnfit()),
@@ -37,7 +42,11 @@ TransportSwap::TransportSwap(SwapParts parts, LeaderGate& gate, std::string plug
   PeerLink& link = parts_.coordinator.peers();
   link.on<TransportOffer>([this](MemberId from, const TransportOffer& offer) { onOffer(from, offer); });
   link.on<TransportPeers>([this](MemberId from, const TransportPeers& peers) {
-    if (from == parts_.coordinator.membership()->leader && peers.plugin == plugin_) peers_ = peers;
+    if (from != parts_.coordinator.membership()->leader || peers.plugin != plugin_) return;
+    if (!peers.members.empty())
+      peers_ = peers;
+    else if (unfit_.empty())
+      ordered_.startAfter(kSwapReportInterval);
   });
   tick_.startAfter({});
 }
@@ -46,6 +55,7 @@ void TransportSwap::stop() {
   stage_ = Stage::Finished;
   tick_.cancel();
   linger_.cancel();
+  ordered_.cancel();
 }
 
 bool TransportSwap::hasNewAddress(const NodeSpec& spec) const {
@@ -67,10 +77,14 @@ std::string TransportSwap::whyUnfit() const {
 void TransportSwap::tick() {
   tick_.startAfter(kSwapReportInterval);
   if (stage_ == Stage::Recording) return record();
+  if (stage_ != Stage::Preparing) return;
+  for (const auto& node : parts_.coordinator.current().nodes)
+    if (parts_.stack.transport().isUp(node.value->spec.member)) met_.insert(node.value->spec.member);
   const MemberId leader = parts_.coordinator.membership()->leader;
   if (leader == self_.member || parts_.stack.transport().isUp(leader)) reachedLeaderAt_ = parts_.loop.now();
   std::string problem = unfit_.empty() ? whyNoSwitch(parts_.coordinator) : unfit_;
-  if (problem.empty()) {
+  if (leader != self_.member) blockedTicks_ = 0;
+  if (problem.empty() || offersBelowLevel()) {
     problem = connect();
     const TransportOffer offer{plugin_, self_, peers_.version, problem.empty()};
     if (leader == self_.member) {
@@ -86,6 +100,16 @@ void TransportSwap::tick() {
   if (!problem_.empty())
     parts_.log.info("plugin_change_waits", {{"kind", "transport"}, {"reason", problem_}});
   hooks_.changed();
+}
+
+// An ordered switch needs no command, but the leader must understand the offer.
+bool TransportSwap::offersBelowLevel() const {
+  const ClusterState& state = parts_.coordinator.current();
+  const NodeRecord* own = state.findNode(self_.member);
+  const NodeRecord* leader = state.findNode(parts_.coordinator.membership()->leader);
+  return hooks_.mayPause && unfit_.empty() && state.level < SwitchTransport::since && own != nullptr &&
+         own->spec.boot == self_.boot && leader != nullptr &&
+         levelOf(leader->spec.version) >= SwitchTransport::since;
 }
 
 // Connects the leader and the voters to all nodes. Returns what is not connected yet, or an empty text.
@@ -139,10 +163,51 @@ void TransportSwap::lead() {
     return offer.self.boot == 0 ||
            (offer.connected && offer.version == peers_.version && now <= entry.second.validUntil);
   });
-  if (busy_ || !allConnected || offers_.size() != state.nodes.size()) return;
+  if (busy_ || ordered_.pending()) return;
+  if (!allConnected || offers_.size() != state.nodes.size() || state.level < SwitchTransport::since)
+    return considerPause(allConnected);
   busy_ = true;
   parts_.coordinator.propose(SwitchTransport{peers_.members}, {}, now + kSwitchTimeout,
                              lifetime_.guard([this](const WriteResult&) { busy_ = false; }), Route::HereOnly);
+}
+
+// A node that has run since this one started is probably restarting, and is waited for.
+bool TransportSwap::allRunningNodesOffer() const {
+  for (const auto& node : parts_.coordinator.current().nodes) {
+    const MemberId member = node.value->spec.member;
+    const auto found = offers_.find(member);
+    if (found == offers_.end() ? isLive(node.value->status) || met_.contains(member)
+                               : parts_.loop.now() > found->second.validUntil + kLeaderlessTimeout)
+      return false;
+  }
+  return true;
+}
+
+// A transport that fails at an open port has wrong options, and would fail at its own port, too.
+void TransportSwap::considerPause(bool allConnected) {
+  blockedTicks_ = hooks_.mayPause && allRunningNodesOffer() ? blockedTicks_ + 1 : 0;
+  if (blockedTicks_ * kSwapReportInterval < kBlockedTimeout) return;
+  blockedTicks_ = 0;
+  if (allConnected) return orderSwitch();
+  for (const SwapMember& member : peers_.members) {
+    if (member.member == self_.member || member.boot == 0 ||
+        !parts_.stack.transport().whyStandbyIsDown(member.member))
+      continue;
+    // A pause opens no port that the operator has chosen.
+    if (!hooks_.takeOwnPort) return;
+    return hooks_.testSecondPort(parts_.coordinator.current().findNode(member.member)->spec.transportAddress,
+                                 member.endpoint, lifetime_.guard([this] { orderSwitch(); }));
+  }
+}
+
+// The order is an empty list of peers. A node that misses it follows the others; see sawSwitched().
+void TransportSwap::orderSwitch() {
+  if (stage_ != Stage::Preparing || !parts_.coordinator.leading() || !allRunningNodesOffer()) return;
+  for (const SwapMember& member : peers_.members)
+    if (member.member != self_.member)
+      (void)parts_.coordinator.peers().send(member.member, Lane::Control, TransportPeers{plugin_, 0, {}},
+                                            parts_.loop.now() + kSwapReportLifetime);
+  ordered_.startAfter(kSwapReportInterval);
 }
 
 // The state shows the switch even if it came with a snapshot. A record of an earlier run may be from the
@@ -165,11 +230,7 @@ void TransportSwap::sawSwitched(const Peer& peer) {
   const MonotonicTime now = parts_.loop.now();
   offers_[peer.member] = {{plugin_, {peer.member, 0, peer.endpoint, peer.publicKey}},
                           now + kSightingLifetime};
-  if (now - reachedLeaderAt_ < kLeaderlessTimeout) return;
-  std::vector<Peer> addresses;
-  for (const SwapMember& member : peers_.members) addresses.push_back(addressOfMember(member));
-  addresses.push_back(peer);
-  switchTo(std::move(addresses));
+  if (now - reachedLeaderAt_ >= kLeaderlessTimeout) switchWithoutCommand(&peer);
 }
 
 void TransportSwap::sawPreparing(MemberId member) {
@@ -188,19 +249,39 @@ void TransportSwap::sawPreparing(MemberId member) {
       candidates, [this](MemberId one) { return one == self_.member || unreached_.contains(one); });
   // A node that does not vote connects only on demand, so it cannot tell whether the transport works.
   const bool mayLead = std::ranges::find(candidates, self_.member) != candidates.end();
-  if (mayLead && 2 * static_cast<std::size_t>(willing) > candidates.size()) switchTo({});
+  if (mayLead && 2 * static_cast<std::size_t>(willing) > candidates.size()) switchWithoutCommand();
+}
+
+// Nothing has shown that the second port is open, so the node leaves it.
+void TransportSwap::switchWithoutCommand(const Peer* seen) {
+  if (stage_ != Stage::Preparing) return;
+  if (hooks_.takeOwnPort) {
+    stage_ = Stage::Moving;
+    return hooks_.takeOwnPort(lifetime_.guard([this](const TransportAddress& address) {
+      self_.endpoint = address.endpoint;
+      self_.key = address.publicKey;
+      if (stage_ == Stage::Moving) switched();
+    }));
+  }
+  std::vector<Peer> addresses;
+  for (const SwapMember& member : peers_.members) addresses.push_back(addressOfMember(member));
+  if (seen != nullptr) addresses.push_back(*seen);
+  switchTo(std::move(addresses));
 }
 
 void TransportSwap::switchTo(std::vector<Peer> addresses) {
   if (stage_ != Stage::Preparing) return;
+  stage_ = Stage::Moving;
+  addresses.push_back(addressOfMember(self_));
+  parts_.stack.transport().exchange(addresses);
+  linger_.startAfter(kOldTransportLinger);
+  switched();
+}
+
+void TransportSwap::switched() {
   stage_ = Stage::Recording;
   problem_.clear();
-  TransportPort& port = parts_.stack.transport();
-  parts_.log.info("transport_changed",
-                  {{"from", port.instance().name().id}, {"to", plugin_}, {"endpoint", self_.endpoint}});
-  addresses.push_back(addressOfMember(self_));
-  port.exchange(addresses);
-  linger_.startAfter(kOldTransportLinger);
+  parts_.log.info("transport_changed", {{"from", former_}, {"to", plugin_}, {"endpoint", self_.endpoint}});
   hooks_.switched();
   hooks_.changed();
 }

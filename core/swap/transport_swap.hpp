@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <set>
+
 #include "controller/leader_gate.hpp"
 #include "runtime/timer.hpp"
 #include "swap/swap_parts.hpp"
@@ -19,6 +20,16 @@ class TransportSwap final : public ClusterObserver {
     std::function<NodeSpec()> self;  // Returns this node's record, with the address that is in use.
     std::function<void()> switched;  // The new transport is in use from now on.
     std::function<void()> changed;   // problem() or isFinished() may have another result.
+    // Replaces both transports by the new one at its configured port, and passes on its address. It is empty
+    // if the standby already has that port.
+    std::function<void(std::function<void(const TransportAddress&)>)> takeOwnPort = {};
+    // As the leader, this node orders a switch with a pause if none without is possible.
+    bool mayPause = false;
+    // Calls `ifClosed` later, if a node accepts connections at `first` but not at `second`.
+    // It must be set if `mayPause` is.
+    std::function<void(const std::string& first, const std::string& second,
+                       const std::function<void()>& ifClosed)>
+        testSecondPort = {};
   };
 
   // The standby is the plugin `plugin`, and listens at `address`. `gate` must outlive the object.
@@ -42,7 +53,7 @@ class TransportSwap final : public ClusterObserver {
   void onMembers(std::span<const Member>, LogIndex) override {}
 
  private:
-  enum class Stage { Preparing, Recording, Finished };
+  enum class Stage { Preparing, Moving, Recording, Finished };
   struct Received {
     TransportOffer offer;
     MonotonicTime validUntil;
@@ -52,16 +63,22 @@ class TransportSwap final : public ClusterObserver {
   std::string whyUnfit() const;
   std::string connect();
   void onOffer(MemberId from, const TransportOffer& offer);
+  bool offersBelowLevel() const;
   void lead();
+  bool allRunningNodesOffer() const;
+  void considerPause(bool allConnected);
+  void orderSwitch();
+  void switchWithoutCommand(const Peer* seen = nullptr);
   void switchTo(std::vector<Peer> addresses);
+  void switched();
   void record();
   bool hasNewAddress(const NodeSpec& spec) const;
 
   const SwapParts parts_;
   LeaderGate& gate_;
   const Hooks hooks_;
-  const std::string plugin_;
-  const SwapMember self_;
+  const std::string former_, plugin_;
+  SwapMember self_;
   const std::string unfit_;  // If this is set, the node never offers the new transport.
   Stage stage_ = Stage::Preparing;
   std::string problem_;
@@ -69,7 +86,10 @@ class TransportSwap final : public ClusterObserver {
   TransportPeers peers_;
   std::map<MemberId, Received> offers_;  // An offer with boot 0 stands for a member that has switched.
   std::map<MemberId, MonotonicTime> unreached_;  // See sawPreparing(). The value is when an entry expires.
+  std::set<MemberId> met_;                       // The old transport has connected these members in this run.
   MonotonicTime reachedLeaderAt_;
+  unsigned blockedTicks_ = 0;
+  LoopTimer ordered_{parts_.loop, [this] { switchWithoutCommand(); }};
   LoopTimer tick_{parts_.loop, [this] { tick(); }};
   LoopTimer linger_{parts_.loop, [this] { parts_.stack.transport().stopStandby([] {}); }};
   Lifetime lifetime_;

@@ -3,10 +3,12 @@
 import itertools
 import os
 import shutil
+import signal
 import sys
 import unittest
 from pathlib import Path
 
+from port_forward import forward_to
 from swap_cluster import ETCD, SwapCluster, eventually, free_port
 from swap_load import Operation, check_linearizable
 from swap_torture import SINK, TOUR, owners, run_tour
@@ -71,6 +73,69 @@ class Swap(unittest.TestCase):
             node.stop()
             self.assertIn("last_index", cluster.cli("--json", "recover", str(node.data)).stdout)
 
+    def test_reloads_and_recovers_the_former_consensus_while_the_change_waits(self) -> None:
+        with SwapCluster(BUILD, {"plugins.transport": "tls"}) as cluster:
+            self.start(cluster, "consensus-etcd", "transport-tls")
+            cluster.change("consensus", "etcd")
+            node, file = cluster.nodes[0], cluster.folder / "n1.ini"
+            endpoint = node.settings.pop("consensus.etcd.endpoints")
+            file.write_text(f"[consensus.etcd]\nendpoints = {endpoint}\n")
+            node.stop()
+            node.settings["plugins.consensus"] = "raft"
+            flags = [f"--config={file}", *(f"--set={key}={value}" for key, value in node.settings.items())]
+            waiting = cluster.spawn("waiting", node.command[0], *flags)
+            self.await_finding(cluster, "restart n2, n3 with plugins.consensus = raft")
+            file.write_text(file.read_text().replace("127.0.0.1", "localhost"))
+            waiting.process.send_signal(signal.SIGHUP)
+            eventually(lambda: "localhost" in (node.data / "folder.json").read_text())
+            eventually(lambda: "setting_changed key=consensus.etcd.endpoints" in waiting.log.read_text())
+            for program in waiting, *cluster.nodes:
+                program.stop()
+            recovery = cluster.cli("recover", "--as-sole-node", *flags)
+            self.assertEqual(recovery.returncode, 0, recovery.stderr)
+            cluster.nodes = [node]
+            node.settings |= {"transport.tls.certificate": "certs/n4.pem", "transport.tls.key": "certs/n4.key"}
+            self.assertEqual(cluster.check_config(node, {}).returncode, 0)
+            cluster.change("consensus", "raft")
+
+    def test_changes_the_transport_at_its_port_after_a_stop_of_all_nodes(self) -> None:
+        with SwapCluster(BUILD) as cluster:
+            self.start(cluster, "transport-tls")
+            for node in cluster.nodes:
+                node.stop()
+            cluster.nodes.pop()
+            for node in cluster.nodes:
+                node.settings["plugins.transport"] = "tls"
+                node.start()
+            cluster.await_plugin("transport", "tls")
+            eventually(lambda: cluster.ask(cluster.nodes[0], "PUT", "/v1/kv/after", b"")[0] == 200)
+            for node in cluster.nodes:
+                self.assertEqual(cluster.status(node)["peer"]["transport_address"], node.settings["transport.listen"])
+
+    def test_keeps_the_former_transport_after_a_crash_of_all_nodes(self) -> None:
+        with SwapCluster(BUILD) as cluster:
+            self.start(cluster, "transport-tls")
+            first, second, _ = cluster.nodes
+            cluster.restart(first, {"plugins.transport": "tls"})
+            for node in cluster.nodes:
+                node.kill()
+            first.start()
+            eventually(lambda: cluster.ask(first, "GET", "/livez")[0] != 0)
+            cluster.restart(second, {})
+            eventually(lambda: cluster.ask(first, "PUT", "/v1/kv/after", b"")[0] == 200)
+
+    def test_changes_the_transport_with_a_pause_if_a_node_is_dead_and_second_ports_are_closed(self) -> None:
+        with SwapCluster(BUILD) as cluster:
+            self.start(cluster, "transport-tls")
+            for node in cluster.nodes:
+                cluster.restart(node, {"transport.advertise": forward_to(node.settings["transport.listen"])})
+                node.settings = {key.replace(".tls.", "."): value for key, value in node.settings.items()}
+            dead = cluster.nodes.pop()
+            dead.kill()
+            cluster.change("transport", "tls")
+            cluster.restart(dead, {"plugins.transport": "tls"})
+            eventually(lambda: cluster.ask(dead, "PUT", "/v1/kv/after", b"")[0] == 200)
+
     def test_keeps_the_old_transport_while_a_certificate_is_wrong(self) -> None:
         with SwapCluster(BUILD) as cluster:
             self.start(cluster, "transport-tls")
@@ -97,13 +162,13 @@ class Swap(unittest.TestCase):
             unusable = cluster.check_config(cluster.nodes[0], zmq | {"transport.tls.key": "missing.key"})
             self.assertIn("all nodes must restart together", unusable.stderr)
             for node in cluster.nodes:
-                node.stop()
-            for node in cluster.nodes:
                 name = node.data.name
                 cluster.cli("new", "certificates", f"ca-{name}", f"{name}=127.0.0.1").check_returncode()
                 node.settings = {key: text.replace("certs/", f"ca-{name}/") for key, text in node.settings.items()}
                 node.settings |= zmq
+                node.stop()
                 node.start()
+                eventually(lambda: cluster.ask(node, "GET", "/livez")[0] != 0)
             cluster.await_plugin("transport", "zmq")
 
     @needs_preload

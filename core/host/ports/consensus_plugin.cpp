@@ -1,5 +1,7 @@
 #include "host/ports/consensus_plugin.hpp"
+
 #include <vector>
+
 #include "host/instance/plugin_call.hpp"
 #include "host/ports/consensus_upcalls.hpp"
 

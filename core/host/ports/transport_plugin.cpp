@@ -1,4 +1,5 @@
 #include "host/ports/transport_plugin.hpp"
+
 #include "host/instance/plugin_call.hpp"
 #include "host/ports/transport_inbox.hpp"
 

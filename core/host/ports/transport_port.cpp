@@ -39,7 +39,13 @@ TransportAddress TransportPort::start(MemberId local) {
 }
 
 void TransportPort::stop(CallHandler done) {
-  stopStandby([this, done = std::move(done)]() mutable { plugin_->stop(std::move(done)); });
+  stopStandby([this, done = std::move(done)]() mutable {
+    // A plugin that is to take over the port of the standby may not have started.
+    const bool started =
+        plugin_->phase != Plugin::Phase::Created && plugin_->phase != Plugin::Phase::StartFailed;
+    if (!started) return parts_.tokens.answerLater(std::move(done), CallOutcome());
+    plugin_->stop(std::move(done));
+  });
 }
 
 Status TransportPort::send(const OutgoingMessage& message) {

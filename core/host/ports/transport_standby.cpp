@@ -5,6 +5,7 @@
 namespace clusterkit {
 
 void TransportPort::addStandby(const ck_component& component, const ck_config& config) {
+  standby_.reset();  // A component may allow only one instance.
   standby_ = std::make_unique<Plugin>(*this, component, config);
 }
 

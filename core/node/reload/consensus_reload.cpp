@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "config/former_section.hpp"
 #include "datadir/recorded_options.hpp"
 #include "host/instance/current_plugin.hpp"
 #include "host/ports/consensus_plugin.hpp"
@@ -29,43 +30,75 @@ std::string passOptions(const PluginInstance& plugin, const CheckedOptions& opti
   return error.what();
 }
 
-}  // namespace
-
-void prepareConsensusReload(const ChosenPlugins& running, Configuration& fresh, Reload::Prepared& prepared) {
-  CheckedOptions& options = prepared.consensus.emplace(std::move(fresh.plugins.consensus.options));
-  options.copyValues(running.consensus.options, false);
-  prepared.consensusRecord = recordOptions(fresh.settings.consensus, options, fresh.settings.folders.base);
+// A plugin that the configuration does not select takes its options only from its own section.
+Reload::ConsensusOptions freshOptionsOf(const ChosenPlugin& plugin, const RecordedOptions& recorded,
+                                        const Settings& fresh) try {
+  const std::string id = plugin.component.id;
+  const bool selected = id == fresh.plugins.consensus;
+  const auto isOwn = [&id](const ConfigSection& each) {
+    return each.kind == "consensus" && each.instance == id;
+  };
+  if (!selected && std::ranges::none_of(fresh.sections, isOwn)) return {};
+  const ConfigSection section = selected ? fresh.consensus : formerSection(fresh, "consensus", id, recorded);
+  CheckedOptions options = pluginOptions(fresh, section, plugin.component);
+  options.copyValues(plugin.options, false);
+  auto changed = changedOptions(selected ? "consensus" : "consensus." + id, plugin.options, options);
+  if (changed.empty()) return {};
+  RecordedOptions record = recordOptions(section, options, fresh.folders.base);
   for (const ck_option& row : options.rows()) {
     if ((row.flags & CK_OPTION_RELOADABLE) != 0) continue;
-    prepared.consensusRecord.values.erase(row.name);
-    const auto kept = running.consensusRecord.values.find(row.name);
-    if (kept != running.consensusRecord.values.end()) prepared.consensusRecord.values.insert(*kept);
+    record.values.erase(row.name);
+    if (const auto kept = recorded.values.find(row.name); kept != recorded.values.end())
+      record.values.insert(*kept);
   }
+  return {std::move(options), std::move(record), std::move(changed), {}};
+} catch (const ConfigError& error) {
+  return {{}, {}, {}, error.what()};
 }
 
-std::string checkConsensusReload(ConsensusPort& port, const ChosenPlugin& chosen,
+std::string checkFreshOptions(const PluginInstance& plugin, Reload::ConsensusOptions& fresh,
+                              facade::ReloadView& view) {
+  if (fresh.options && plugin.tableIfOffered(CK_RELOAD, 0) == nullptr) fresh.options.reset();
+  if (!fresh.options) return fresh.refusal;
+  for (const facade::ReloadView::Key& changed : fresh.changed) {
+    std::erase_if(view.restart, [&changed](const auto& listed) { return listed.key == changed.key; });
+    view.taken.push_back(changed);
+  }
+  return passOptions(plugin, *fresh.options, false);
+}
+
+bool formerConsensusRuns(ConsensusPort& port, const ChosenPlugins& running) {
+  return running.formerConsensus && port.instance().name().id == running.formerConsensus->component.id;
+}
+
+}  // namespace
+
+void prepareConsensusReload(const ChosenPlugins& running, const Settings& fresh, Reload::Prepared& prepared) {
+  prepared.consensus = freshOptionsOf(running.consensus, running.consensusRecord, fresh);
+  if (running.formerConsensus)
+    prepared.formerConsensus = freshOptionsOf(*running.formerConsensus, running.formerConsensusRecord, fresh);
+}
+
+std::string checkConsensusReload(ConsensusPort& port, const ChosenPlugins& running,
                                  Reload::Prepared& prepared) {
-  if (!prepared.consensus) return {};
-  const PluginInstance& plugin = configuredInstance(port, chosen);
-  const auto isReloadable = [&chosen](const facade::ReloadView::Key& changed) {
-    return std::ranges::any_of(chosen.options.rows(), [&changed](const ck_option& row) {
-      return (row.flags & CK_OPTION_RELOADABLE) != 0 && changed.key == std::string("consensus.") + row.name;
-    });
-  };
-  facade::ReloadView& view = prepared.view;
-  if (std::ranges::none_of(view.restart, isReloadable) || plugin.tableIfOffered(CK_RELOAD, 0) == nullptr) {
-    prepared.consensus.reset();
-    return {};
-  }
-  std::ranges::copy_if(view.restart, std::back_inserter(view.taken), isReloadable);
-  std::erase_if(view.restart, isReloadable);
-  return passOptions(plugin, *prepared.consensus, false);
+  std::string refusal =
+      checkFreshOptions(configuredInstance(port, running.consensus), prepared.consensus, prepared.view);
+  if (!refusal.empty() || !formerConsensusRuns(port, running)) return refusal;
+  return checkFreshOptions(port.instance(), prepared.formerConsensus, prepared.view);
 }
 
-std::string applyConsensusReload(ConsensusPort& port, ChosenPlugin& chosen, const CheckedOptions& options) {
-  std::string refusal = passOptions(configuredInstance(port, chosen), options, true);
-  if (refusal.empty()) chosen.options.copyValues(options, true);
-  return refusal;
+void applyConsensusReload(ConsensusPort& port, ChosenPlugins& running, Reload::Prepared& prepared,
+                          std::vector<std::string>& problems) {
+  const auto applyTo = [&](ChosenPlugin& plugin, RecordedOptions& recorded, Reload::ConsensusOptions& fresh) {
+    if (!fresh.options) return;
+    std::string refusal = passOptions(configuredInstance(port, plugin), *fresh.options, true);
+    if (!refusal.empty()) return problems.push_back(std::move(refusal));
+    plugin.options.copyValues(*fresh.options, true);
+    recorded = std::move(fresh.record);
+  };
+  applyTo(running.consensus, running.consensusRecord, prepared.consensus);
+  if (formerConsensusRuns(port, running))
+    applyTo(*running.formerConsensus, running.formerConsensusRecord, prepared.formerConsensus);
 }
 
 }  // namespace clusterkit

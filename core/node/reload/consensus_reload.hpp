@@ -8,16 +8,17 @@
 
 namespace clusterkit {
 
-// Moves the options out of `fresh`, but keeps the running values of those that need a restart. Both must have
-// the same plugin. This function may run on a worker.
-void prepareConsensusReload(const ChosenPlugins& running, Configuration& fresh, Reload::Prepared& prepared);
+// Finds the fresh options of the node's consensus plugins, of which there are two during a change. Options
+// that need a restart keep their running values. This function may run on a worker.
+void prepareConsensusReload(const ChosenPlugins& running, const Settings& fresh, Reload::Prepared& prepared);
 
-// Asks the plugin about `prepared.consensus`. Returns its refusal, or an empty string. If no option has
-// changed or the plugin cannot reload, it resets `prepared.consensus`; otherwise it lists the keys as taken.
-std::string checkConsensusReload(ConsensusPort& port, const ChosenPlugin& chosen, Reload::Prepared& prepared);
-
-// Applies options that have passed the check, also to `chosen`. Returns the plugin's refusal, or an empty
+// Asks the plugins about their changed options, and lists those as taken. Returns a refusal, or an empty
 // string.
-std::string applyConsensusReload(ConsensusPort& port, ChosenPlugin& chosen, const CheckedOptions& options);
+std::string checkConsensusReload(ConsensusPort& port, const ChosenPlugins& running,
+                                 Reload::Prepared& prepared);
+
+// Applies options that have passed the check, also to `running`. Appends the plugins' refusals to `problems`.
+void applyConsensusReload(ConsensusPort& port, ChosenPlugins& running, Reload::Prepared& prepared,
+                          std::vector<std::string>& problems);
 
 }  // namespace clusterkit

@@ -23,6 +23,12 @@ namespace clusterkit {
 // what has changed. Use the object on the node loop, except for reload().
 class Reload final : public facade::ReloadApi {
  public:
+  struct ConsensusOptions {
+    std::optional<CheckedOptions> options;  // They are absent if the plugin keeps those that it has.
+    RecordedOptions record;
+    std::vector<facade::ReloadView::Key> changed;
+    std::string refusal;  // This says why the plugin's section is invalid, or is empty.
+  };
   // Prepared is a configuration that has been checked and instantiated, but is not in use yet.
   struct Prepared {
     // The view lists the changed keys, and becomes the response.
@@ -33,9 +39,8 @@ class Reload final : public facade::ReloadApi {
     Settings settings;
     // plugins[i] is the plugin of settings.sinks[i].
     std::vector<ChosenPlugin> plugins;
-    // These are the options for the consensus plugin. They are absent if it keeps those that it has.
-    std::optional<CheckedOptions> consensus;
-    RecordedOptions consensusRecord;
+    // These are for the consensus plugin that the node was started with, and for the one that it replaces.
+    ConsensusOptions consensus, formerConsensus;
     // These are the instances for new and changed sinks.
     std::vector<EventJournal::NewSink> sinks;
     // This names the clients that requested the reload, and may be empty.

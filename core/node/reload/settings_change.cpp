@@ -156,6 +156,14 @@ facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plu
   return std::move(comparison.changed);
 }
 
+std::vector<facade::ReloadView::Key> changedOptions(const std::string& section, const CheckedOptions& running,
+                                                    const CheckedOptions& fresh) {
+  Comparison comparison;
+  comparison.compare(section, running.rows(), &running, &fresh, SectionOwner::Plugin,
+                     [](const ck_option&) { return TakenBy::Reload; });
+  return std::move(comparison.changed.taken);
+}
+
 Settings settingsAfterReload(const Settings& running, const Settings& fresh) {
   std::vector<ConfigSection> sections;
   for (const SectionSchema& schema : settingsSchema()) {

@@ -18,6 +18,10 @@ struct Configuration {
 facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plugins,
                                const Configuration& fresh);
 
+// Returns the options of one plugin that differ, as keys of `section`.
+std::vector<facade::ReloadView::Key> changedOptions(const std::string& section, const CheckedOptions& running,
+                                                    const CheckedOptions& fresh);
+
 // Returns the values of `fresh` for keys that a reload can change, and those of `running` for all others.
 // Throws ConfigError if that combination is invalid.
 Settings settingsAfterReload(const Settings& running, const Settings& fresh);

@@ -1,5 +1,7 @@
 #include "node/swap/consensus_check.hpp"
+
 #include <future>
+
 #include "datadir/offline_host.hpp"
 #include "host/ports/consensus_plugin.hpp"
 #include "runtime/line_log.hpp"

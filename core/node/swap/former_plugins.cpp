@@ -1,8 +1,13 @@
 #include "node/swap/former_plugins.hpp"
+
 #include <algorithm>
+#include <utility>
+
+#include "config/former_section.hpp"
 #include "datadir/recorded_options.hpp"
 #include "host/loader/plugin_refused.hpp"
 #include "net/address.hpp"
+#include "node/swap/peer_survey.hpp"
 
 namespace clusterkit {
 
@@ -15,21 +20,6 @@ bool isDerived(const ConfigValue& value) { return value.origin.starts_with("defa
 std::optional<Address> addressAt(const ConfigSection& section, const std::string& key) {
   const auto found = section.values.find(key);
   return found != section.values.end() ? parseAddress(found->second.text) : std::nullopt;
-}
-
-ConfigSection formerSection(const Settings& settings, const std::string& kind, const std::string& id,
-                            const RecordedOptions& recorded) {
-  ConfigSection section{kind, "", (settings.node.dataDir / kRecordFile).string(), {}};
-  addPluginSection(section, settings.sections, id);
-  for (const std::string& secret : recorded.secrets)
-    if (!section.values.contains(secret) && !section.values.contains(secret + "_file"))
-      throw ConfigError("[" + kind + "." + id + "] " + secret +
-                        ": not set; the node needs it until the cluster has changed its " + kind +
-                        ", and records no secret");
-  for (const auto& [key, text] : recorded.values)
-    if (!key.ends_with("_file") || !section.values.contains(key.substr(0, key.rfind('_'))))
-      section.values.try_emplace(key, ConfigValue{text, section.origin});
-  return section;
 }
 
 // The transport keeps its port. The host is the configured one, because a pod gets another at each start.
@@ -46,22 +36,34 @@ ConfigSection formerTransportSection(const Settings& settings, const FolderRecor
   return formerSection(settings, "transport", record.transport, recorded);
 }
 
-// A configuration that names one port, and has no section per transport, asks for exactly that port.
-void avoidPortOf(const ConfigSection& former, Settings& settings) {
+RecordedOptions transportRecordOf(const Settings& settings, const CheckedOptions& options) {
+  RecordedOptions recorded = recordOptions(settings.transport, options, settings.folders.base);
+  // The next start derives these again, from settings that may have changed.
+  for (const auto& [key, value] : settings.transport.values)
+    if (isDerived(value) && key != "listen") recorded.values.erase(key);
+  return recorded;
+}
+
+Address secondAddressOf(const Address& first) {
+  return {first.host, static_cast<std::uint16_t>(first.port + kSecondPortDistance)};
+}
+
+void avoidPortOf(const ConfigSection& former, Settings& settings, ChosenPlugins& chosen) {
   const auto taken = addressAt(former, "listen"), wanted = addressAt(settings.transport, "listen");
   if (!taken || !wanted || taken->port == 0 || taken->port != wanted->port) return;
-  const bool hasOwnSection = std::ranges::any_of(settings.sections, [](const ConfigSection& section) {
-    return section.kind == "transport" && !section.instance.empty();
-  });
-  if ((!isDerived(settings.transport.values["listen"]) && !hasOwnSection) ||
-      wanted->port > 65535 - kSecondPortDistance)
-    throw ConfigError("both would listen on port " + std::to_string(wanted->port) +
-                      "; for a rolling change, set another port in [transport." + settings.plugins.transport +
-                      "] listen");
+  // Unless the node is starting, it may have the second port itself.
+  if (wanted->port > 65535 - kSecondPortDistance ||
+      (chosen.folder && mayPauseForTransport(settings) && isPortTaken(secondAddressOf(*wanted))))
+    throw ConfigError(
+        "both would listen on port " + std::to_string(wanted->port) +
+        ", and the port 1000 above is not available; for a rolling change, set another port in [transport." +
+        settings.plugins.transport + "] listen");
+  chosen.ownPortRecord = transportRecordOf(settings, chosen.transport.options);
   for (const char* key : {"listen", "advertise"})
     if (const auto address = addressAt(settings.transport, key))
-      settings.transport.values[key].text =
-          toString(Address{address->host, static_cast<std::uint16_t>(address->port + kSecondPortDistance)});
+      settings.transport.values[key].text = toString(secondAddressOf(*address));
+  chosen.ownPortOptions = std::exchange(
+      chosen.transport.options, pluginOptions(settings, settings.transport, chosen.transport.component));
 }
 
 std::string chooseFormerTransport(Settings& settings, const FolderRecord& record, ChosenPlugins& chosen,
@@ -71,8 +73,7 @@ std::string chooseFormerTransport(Settings& settings, const FolderRecord& record
   former.transport = formerTransportSection(settings, record);
   addTransportDefaults(former, libraries.component(catalog, "transport", record.transport));
   ChosenPlugin plugin = choosePlugin(former, former.transport, catalog, libraries, record.transport);
-  avoidPortOf(former.transport, settings);
-  chosen.transport.options = pluginOptions(settings, settings.transport, chosen.transport.component);
+  avoidPortOf(former.transport, settings, chosen);
   chosen.formerTransport.emplace(std::move(plugin));
   return {};
 } catch (const ConfigError& error) {
@@ -82,6 +83,12 @@ std::string chooseFormerTransport(Settings& settings, const FolderRecord& record
 }
 
 }  // namespace
+
+bool mayPauseForTransport(const Settings& settings) {
+  return std::ranges::none_of(settings.sections, [](const ConfigSection& section) {
+    return section.kind == "transport" && !section.instance.empty();
+  });
+}
 
 ChosenPlugin choosePlugin(const Settings& settings, const ConfigSection& section,
                           const PluginCatalog& catalog, PluginLibraries& libraries, const std::string& id) {
@@ -101,10 +108,8 @@ std::string chooseFormerPlugins(Settings& settings, const FolderRecord& record, 
     whyAtOnce = chooseFormerTransport(settings, record, chosen, catalog, libraries);
 
   chosen.consensusRecord = recordOptions(settings.consensus, chosen.consensus.options, settings.folders.base);
-  chosen.transportRecord = recordOptions(settings.transport, chosen.transport.options, settings.folders.base);
-  // The next start derives these again, from settings that may have changed.
-  for (const auto& [key, value] : settings.transport.values)
-    if (isDerived(value) && key != "listen") chosen.transportRecord.values.erase(key);
+  chosen.formerConsensusRecord = record.consensusOptions;
+  chosen.transportRecord = transportRecordOf(settings, chosen.transport.options);
   return whyAtOnce;
 }
 

@@ -3,12 +3,17 @@
 #pragma once
 
 #include <string>
+
 #include "config/chosen_plugins.hpp"
 #include "config/settings.hpp"
 #include "host/loader/plugin_catalog.hpp"
 #include "host/loader/plugin_library.hpp"
 
 namespace clusterkit {
+
+// Returns true if the transport must change even at the cost of a pause, as it does in released versions.
+// Their configurations have no section such as [transport.tls]. It does not block.
+bool mayPauseForTransport(const Settings& settings);
 
 // Loads a plugin and checks its options. Throws ConfigError or PluginRefused.
 ChosenPlugin choosePlugin(const Settings& settings, const ConfigSection& section,

@@ -6,6 +6,7 @@
 #include <string>
 #include <thread>
 #include <vector>
+
 #include "config/settings.hpp"
 #include "join/peer_client.hpp"
 #include "runtime/log.hpp"

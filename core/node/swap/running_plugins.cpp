@@ -1,4 +1,5 @@
 #include "node/swap/running_plugins.hpp"
+
 #include "swap/consensus_swap.hpp"
 #include "swap/transport_swap.hpp"
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <vector>
+
 #include "config/chosen_plugins.hpp"
 #include "facade/local_node.hpp"
 #include "join/plugin_names.hpp"
@@ -15,6 +16,8 @@ struct RunningPlugins {
   const ChosenPlugins& chosen;
   // The former plugin of this kind still runs.
   bool changesConsensus = false, changesTransport = false;
+  // The configured transport has moved from its second port to the configured one.
+  bool atOwnPort = false;
 
   const ChosenPlugin& consensus() const {
     return changesConsensus && chosen.formerConsensus ? *chosen.formerConsensus : chosen.consensus;

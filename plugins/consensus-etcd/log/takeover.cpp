@@ -1,6 +1,9 @@
 #include "log/takeover.hpp"
+
 #include <clusterkit/consensus_engine.h>
+
 #include <clusterkit/types.hpp>
+
 #include "log/wire/codec.hpp"
 #include "log/wire/keys.hpp"
 #include "log/wire/stored.hpp"
@@ -32,7 +35,9 @@ void TakeoverProbe::checkOwner() {
   const std::optional<std::uint64_t> owner = owner_ ? decodeOwner(*owner_) : std::nullopt;
   if (owner_ && !isOwnCluster(owner)) return refuse("belongs to another cluster");
   if (ticket_ && !isOwnCluster(numberInHex(ticket_->substr(0, 16))))
-    return refuse("is reserved by another cluster, until its key 'ticket' is deleted");
+    return refuse(
+        "is reserved by another cluster (if that one has given up its change to etcd, run 'etcdctl del " +
+        settings_.prefix + "/ticket')");
   if ((request_.flags & CK_PROBE_REHEARSAL) != 0) return writeAndDelete();
   if (!owner) return writeTicket();
   if (*owner == request_.cluster || *owner >> 16 > request_.cluster >> 16)

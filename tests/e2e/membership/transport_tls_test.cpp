@@ -253,9 +253,12 @@ TEST_F(Transports, AMemberThatRestartsWithAnotherOneIsNamedUntilItFitsAgain) {
     return runToEnd({cliPath(), "--address", other.address(), "check"})
                .output.find("plugins.transport: node-3 has 'tls', this node has 'zmq'") != std::string::npos;
   };
-  node.stop();
+  for (TestNode* each : cluster_.running()) each->stop();
   use("tls", node);
   node.start();
+  ASSERT_TRUE(logs(node, "former_transport_not_started"));
+  other.start();
+  cluster_.node(2).start();
   EXPECT_TRUE(logs(node, "plugins.transport: node-1 has 'zmq', this node has 'tls'"));
   EXPECT_TRUE(
       eventually([&] { return other.get("/ready").body.find("plugins.transport") != std::string::npos; }));

@@ -1,5 +1,6 @@
 // What a simulated node does in a run with swaps. It stands for core/node around the real core/swap.
 #include <clusterkit/consensus_swap.h>
+
 #include "base/exit_code.hpp"
 #include "simulation/world/node.hpp"
 

@@ -1,5 +1,7 @@
 #include "simulation/swap/seal_invariants.hpp"
+
 #include <algorithm>
+
 #include "cluster/codec/command_codec.hpp"
 
 namespace clusterkit::sim {

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <span>
+
 #include "host/ports/consensus_port.hpp"
 #include "simulation/invariants/verdict.hpp"
 

@@ -1,4 +1,5 @@
 #include "simulation/swap/swap_operator.hpp"
+
 #include <algorithm>
 
 namespace clusterkit::sim {

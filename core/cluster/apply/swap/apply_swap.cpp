@@ -1,5 +1,6 @@
 // Applies the commands by which a cluster changes its plugins.
 #include <set>
+
 #include "cluster/apply/apply_step.hpp"
 
 namespace clusterkit {
