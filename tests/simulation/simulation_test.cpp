@@ -55,7 +55,7 @@ SeedResult expectHolds(std::uint64_t seed, Backend backend = Backend::Raft) {
 TEST(Simulation, HoldsWhereItOnceFailed) {
   for (const std::uint64_t seed : {1998, 2589, 2633, 5371, 14211, 17333, 18219, 19424, 100801})
     expectHolds(seed);
-  expectHolds(296, Backend::Swap);
+  for (const std::uint64_t seed : {296, 643}) expectHolds(seed, Backend::Swap);
 }
 
 TEST(SimulationOnEtcd, OneSeedIsOneHistory) {

@@ -133,6 +133,9 @@ void OldLeadersStepDown::leads(Term term, MonotonicTime now) {
 
 void OldLeadersStepDown::stillLeads(MemberId member, Term term, MonotonicTime awake, MonotonicTime now,
                                     Duration patience, Verdict& verdict) const {
+  // A majority that has missed a seal may elect a leader in the old log. NothingAfterTheSeal covers that one.
+  constexpr std::uint64_t kTermsBetweenLogs = 1'000'000;
+  if (term.value / kTermsBetweenLogs != newest_.value / kTermsBetweenLogs) return;
   if (term < newest_ && now - std::max(awake, since_) > patience)
     verdict.broken("OldLeadersStepDown", "member " + text(member.value) + " still leads in term " +
                                              text(term.value) + ", others follow one of term " +
