@@ -43,8 +43,10 @@ Assignment BalancedStrategy::assign(const PlacementRequest& request) const {
     else
       unpinned.push_back(p);
   }
-  choosePrimaries(problem, unpinned, owners);
+  const bool isEven = choosePrimaries(problem, unpinned, owners);
   chooseFirstReplicas(problem, owners);
+  // Otherwise an exchange could allow a better balance, and the next plan would not be empty.
+  if (isEven) relieveFirstReplicas(problem, owners);
   return problem.withMembers(owners);
 }
 

@@ -7,8 +7,7 @@
 namespace clusterkit {
 
 FailoverSpread::FailoverSpread(const PlacementProblem& problem) {
-  constexpr std::size_t kMaxCountedNodes = 256;
-  if (problem.nodeCount() > kMaxCountedNodes) return;
+  if (problem.nodeCount() > kMaxSpreadNodes) return;
   pairs_.resize(problem.nodeCount() * problem.nodeCount());
   for (const PlacementNode& node : problem.nodes)
     burdens_.push_back(kMaxNodeWeight / std::clamp(node.weight, 1U, kMaxNodeWeight));

@@ -23,7 +23,9 @@ inline FailoverOrder failoverOrderOf(std::span<const NodeNumber> owners, NodeNum
   return result;
 }
 
-// In a cluster of several hundred nodes it counts nothing, and every rank is 0. Chance alone spreads the
+inline constexpr std::size_t kMaxSpreadNodes = 256;
+
+// With more nodes than kMaxSpreadNodes it counts nothing, and every rank is 0. Chance alone spreads the
 // pairs there, and the counters would grow with the square of the nodes.
 class FailoverSpread {
  public:
@@ -46,5 +48,11 @@ class FailoverSpread {
   std::vector<std::int64_t> burdens_;  // This is the inverse of each node's weight.
   std::vector<Pair> pairs_;
 };
+
+// Looks for first replicas that would get well above their share of primaries if one node failed, and
+// relieves them by exchanging owners between two partitions. An exchange keeps every node's loads, the order
+// of seniority, the spread over zones, and the numbers of new copies and new primaries. A placement at rest
+// therefore never changes. The search is bounded.
+void relieveFirstReplicas(const PlacementProblem& problem, OwnerTable& owners);
 
 }  // namespace clusterkit

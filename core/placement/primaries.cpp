@@ -46,8 +46,7 @@ class PrimaryModel final : public ExchangeModel {
       : problem_(problem), owners_(owners), primaries_(owners.size(), kNobody), spread_(problem) {}
 
   // Returns the primary of each partition, or kNobody if it is not named or has no available owner.
-  std::vector<NodeNumber> solve(std::span<const std::uint32_t> partitions) && {
-    std::vector<NodeLoad> loads = primaryLoads(problem_, partitions, owners_);
+  std::vector<NodeNumber> solve(std::span<const std::uint32_t> partitions, std::vector<NodeLoad> loads) && {
     const auto start = [&](std::uint32_t p, NodeNumber primary) {
       primaries_[p] = primary;
       loads[primary].movable.push_back(p);
@@ -120,11 +119,18 @@ class PrimaryModel final : public ExchangeModel {
 
 }  // namespace
 
-void choosePrimaries(const PlacementProblem& problem, std::span<const std::uint32_t> partitions,
+bool choosePrimaries(const PlacementProblem& problem, std::span<const std::uint32_t> partitions,
                      OwnerTable& owners) {
-  const std::vector<NodeNumber> primaries = PrimaryModel(problem, owners).solve(partitions);
-  for (const std::uint32_t p : partitions)
-    if (primaries[p] != kNobody) owners.moveForward(p, primaries[p], 0);
+  std::vector<NodeLoad> loads = primaryLoads(problem, partitions, owners);
+  const std::vector<NodeNumber> primaries = PrimaryModel(problem, owners).solve(partitions, loads);
+  for (const std::uint32_t p : partitions) {
+    if (primaries[p] == kNobody) continue;
+    owners.moveForward(p, primaries[p], 0);
+    ++loads[primaries[p]].fixed;
+  }
+  return std::ranges::all_of(loads, [](const NodeLoad& load) {
+    return load.fixed >= load.share.low && load.fixed <= load.share.high;
+  });
 }
 
 }  // namespace clusterkit

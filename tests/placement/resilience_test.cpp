@@ -44,6 +44,16 @@ TEST(Resilience, AFailoverIsSpreadInAClusterThatGrewOneNodeAtATime) {
   EXPECT_LE(worstFailover(grownOneByOne(12, 3), Heir::Even), 1.15);
 }
 
+TEST(Resilience, AFailoverIsSpreadRightAfterManyNodesHaveJoined) {
+  for (const auto& [before, zones] : {std::pair(1U, 1U), std::pair(3U, 1U), std::pair(3U, 3U)}) {
+    test::PlacedCluster cluster = grownOneByOne(before, zones);
+    for (std::uint64_t n = before + 1; n <= 12; ++n)
+      cluster.members.push_back(test::node(n, std::to_string(n % zones)));
+    EXPECT_EQ(cluster.settle(), (12 - before) * 64);
+    EXPECT_LE(worstFailover(cluster, Heir::First), 1.15) << before << " nodes, " << zones << " zones";
+  }
+}
+
 TEST(Resilience, GrowingOneNodeAtATimeFormsNoCliques) {
   std::map<std::pair<MemberId, MemberId>, int> shared;
   for (const Owners& owners : grownOneByOne(16).map.assignment())
