@@ -5,10 +5,11 @@
 namespace clusterkit {
 
 void RecentStates::add(const ClusterState& state) {
+  StateHashInput input = hashInputOf(state);
   const std::lock_guard lock(mutex_);
-  if (states_.empty() || states_.back().partitions != state.partitions)
-    partitions_ += state.partitions->partitionCount();
-  states_.push_back(hashInputOf(state));
+  if (states_.empty() || states_.back().partitions != input.partitions)
+    partitions_ += input.partitions->partitionCount();
+  states_.push_back(std::move(input));
   while (states_.size() > kKept || (states_.size() > 1 && partitions_ > kPartitionsKept)) {
     const auto oldest = std::move(states_.front().partitions);
     states_.pop_front();

@@ -60,5 +60,17 @@ TEST(RecentMaps, ManyLargePartitionMapsAreBoundedTogether) {
   EXPECT_EQ(recent.hashAt(LogIndex(8)), std::nullopt);
 }
 
+TEST(RecentMaps, MapsThatTheHashDoesNotNeedDisplaceNoState) {
+  RecentStates recent;
+  ClusterState state;
+  state.level = 3;
+  state.partitions = std::make_shared<const PartitionMap>(65'536);
+  for (std::uint64_t i = 1; i <= 10; ++i) {
+    state.appliedIndex = LogIndex(i);
+    recent.add(state);
+  }
+  EXPECT_TRUE(recent.hashAt(LogIndex(1)));
+}
+
 }  // namespace
 }  // namespace clusterkit
