@@ -123,10 +123,8 @@ std::size_t partitionsCopying(const ClusterState& state) {
 
 MetricFamily partitionsOwned(const PartitionMap& partitions, MemberId member) {
   double primary = 0, replica = 0;
-  for (std::uint32_t i = 0; i < partitions.partitionCount(); ++i) {
-    if (!partitions.owns(member, PartitionId(i))) continue;
-    ++(partitions.primaryOf(PartitionId(i)) == member ? primary : replica);
-  }
+  for (const PartitionId partition : partitions.ownedBy(member))
+    ++(partitions.primaryOf(partition) == member ? primary : replica);
   return {"clusterkit_partitions_owned",
           "Partitions that this node owns.",
           MetricFamily::Type::Gauge,

@@ -2,6 +2,8 @@
 #include "api/admin/consensus_json.hpp"
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
+#include "api/common/list_size.hpp"
+#include "api/common/state_reads.hpp"
 #include "api/common/topology_view.hpp"
 #include "base/json_text.hpp"
 #include "facade/cluster_health.hpp"
@@ -38,6 +40,7 @@ class HealthHandler {
  private:
   void ready(Call& call) const;
   void detailed(Call& call) const;
+  Response details(const ClusterState& state) const;
 
   const Cluster& api_;
   TopologyCache& topology_;
@@ -75,34 +78,38 @@ void HealthHandler::ready(Call& call) const {
 
 void HealthHandler::detailed(Call& call) const {
   const Query none(call.request.query, {});
-  const auto state = api_.reader.state();
+  const bool large = isLargeMap(api_.reader.state()->copies);
+  respondWithList(api_, call.responder, large, [this](const ClusterState& state) { return details(state); });
+}
+
+Response HealthHandler::details(const ClusterState& state) const {
   const NodeView node = api_.local.node();
-  const ClusterHealth& health = state->health;
+  const ClusterHealth& health = state.health;
   const auto membership = api_.reader.membership();
-  const std::vector<std::string> reasons = healthReasons(*state, *membership, node);
-  const HealthStatus status = healthSeenBy(*state, *membership, node);
+  const std::vector<std::string> reasons = healthReasons(state, *membership, node);
+  const HealthStatus status = healthSeenBy(state, *membership, node);
   JsonText json;
   json.beginObject().flag("healthy", reasons.empty() && status == HealthStatus::Healthy);
   json.field("node_id", node.id).field("node_name", node.name);
   json.flag("is_leader", node.role == ConsensusRole::Leader);
-  json.field("node_count", state->nodes.size()).field("partition_count", state->partitions->partitionCount());
+  json.field("node_count", state.nodes.size()).field("partition_count", state.partitions->partitionCount());
   json.field("raft_state", raftStateName(node.role));
   writeLastSync(json, node);
   writeAge(json, node);
   json.field("uptime", durationText(node.uptime));
-  writeEngine(json, *state, node);
-  writeServing(json, *state, *membership, node);
+  writeEngine(json, state, node);
+  writeServing(json, state, *membership, node);
   json.key("cluster").beginObject().field("status", toString(status));
   json.field("healthy_nodes", health.healthyNodes).field("total_nodes", health.totalNodes);
   json.key("unhealthy_node_ids").beginArray();
   for (const std::string& id : health.unhealthyNodeIds) json.string(id);
   json.endArray().field("partitions_offline", health.partitionsOffline);
-  if (const auto disks = disksPerWriteNow(*state, *membership, node)) json.field("disks_per_write", *disks);
+  if (const auto disks = disksPerWriteNow(state, *membership, node)) json.field("disks_per_write", *disks);
   json.field("partitions_under_replicated", health.partitionsUnderReplicated);
   json.key("reasons").beginArray();
   for (const std::string& reason : reasons) json.string(reason);
   json.endArray().endObject().endObject();
-  call.responder.respond(jsonResponse(json.take()));
+  return jsonResponse(json.take());
 }
 
 }  // namespace

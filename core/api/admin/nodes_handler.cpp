@@ -21,13 +21,12 @@ std::string gone(const NodeId& id, LogIndex index) {
 // What is left of the cluster once the node has left.
 std::string costOfDrain(const ClusterState& state, const NodeId& id, const SharedEngineStatus& engine) {
   const NodeRecord* leaves = &requireNode(state, id);
-  std::size_t staying = 0, partitions = 0;
+  std::size_t staying = 0;
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
     staying += &node != leaves && isLive(node.status) && !node.drainRequested ? 1 : 0;
   }
-  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p)
-    partitions += state.partitions->owns(leaves->spec.member, PartitionId(p)) ? 1 : 0;
+  const std::size_t partitions = state.partitions->countOwnedBy(leaves->spec.member);
   JsonText json;
   json.beginObject().flag("dry_run", true).field("node", id).field("partitions_to_move", partitions);
   json.field("live_nodes", staying)
@@ -45,10 +44,8 @@ std::string costOfDrain(const ClusterState& state, const NodeId& id, const Share
 
 void writeOwned(JsonText& json, const ClusterState& state, MemberId member) {
   std::vector<PartitionId> primaries, replicas;
-  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
-    if (!state.partitions->owns(member, PartitionId(p))) continue;
-    (state.partitions->primaryOf(PartitionId(p)) == member ? primaries : replicas).push_back(PartitionId(p));
-  }
+  for (const PartitionId partition : state.partitions->ownedBy(member))
+    (state.partitions->primaryOf(partition) == member ? primaries : replicas).push_back(partition);
   json.beginObject();
   for (const auto& [name, list] : {std::pair("primary", &primaries), std::pair("replica", &replicas)}) {
     json.key(name).beginArray();

@@ -4,6 +4,7 @@
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/list_size.hpp"
+#include "api/common/state_reads.hpp"
 #include "base/json_text.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "http/common/query.hpp"
@@ -126,10 +127,12 @@ void RebalanceHandler::addTo(Router& router) {
 void RebalanceHandler::show(Call& call) const {
   const Query query(call.request.query, {"dry_run"});
   if (query.flag("dry_run")) return preview(call);
-  const auto state = api_.reader.state();
-  Response response = jsonResponse(stateJson(*state, api_.local.node().news));
-  response.position = positionOf(*state);
-  call.responder.respond(std::move(response));
+  const bool large = isLargeMap(api_.reader.state()->handoffs);
+  respondWithList(api_, call.responder, large, [this](const ClusterState& state) {
+    Response response = jsonResponse(stateJson(state, api_.local.node().news));
+    response.position = positionOf(state);
+    return response;
+  });
 }
 
 void RebalanceHandler::preview(Call& call) const {
@@ -165,9 +168,11 @@ void RebalanceHandler::control(Call& call, ControlRebalance::Action action) cons
   ControlRebalance command;
   command.plan = LogIndex(query.number("plan").value_or(0));
   command.action = action;
-  proposeFor(api_, call, command, [this](const Outcome&) {
+  const auto respond = [this](const Outcome&) {
     return jsonResponse(stateJson(*api_.reader.state(), api_.local.node().news));
-  });
+  };
+  const bool large = isLargeMap(api_.reader.state()->handoffs);
+  proposeFor(api_, call, command, respond, large);
 }
 
 }  // namespace

@@ -73,9 +73,7 @@ Response partitionsOf(const ClusterState& state, const NodeId& id) {
   JsonText json;
   json.beginObject().field("node", id).field("map_epoch", state.mapEpoch().value);
   json.key("partitions").beginArray();
-  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
-    const PartitionId partition(p);
-    if (!state.partitions->owns(member, partition)) continue;
+  for (const PartitionId partition : state.partitions->ownedBy(member)) {
     const MemberId primary = state.partitions->primaryOf(partition);
     json.beginObject().field("id", toString(partition));
     json.field("epoch", state.partitions->epochOf(partition).value);

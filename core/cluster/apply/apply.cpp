@@ -16,7 +16,9 @@
 namespace clusterkit {
 namespace {
 
-// A change of a node scans the partition map.
+// Below this level, a change of the handoff mode may have left the health's counts wrong. All versions must
+// correct them at the same entry, so every change of a node counts all partitions.
+constexpr FeatureLevel kExactHealthLevel = 3;
 constexpr std::uint32_t kPartitionsPerWorkUnit = 16;
 
 Outcome dispatch(ApplyStep& step, const CommandBody& body) {
@@ -62,11 +64,16 @@ bool isNews(const ClusterHealth& before, const ClusterHealth& after) {
          after.partitionsOffline != before.partitionsOffline || are > were || (are == 0 && were > 0);
 }
 
-// As the last event of the step.
-void updateHealth(ApplyStep& step, const ClusterHealth& before) {
+// It emits the last event of the step. `changed` is null if all partitions must be counted.
+void updateHealth(ApplyStep& step, const ClusterHealth& before, const MapBaseline& mapBefore,
+                  const std::vector<PartitionId>* changed) {
   ClusterHealth& health = step.state.health;
-  if (step.nodesChanged) {
-    step.spend(step.state.partitions->partitionCount() / kPartitionsPerWorkUnit);
+  const std::uint32_t count = step.state.partitions->partitionCount();
+  if (step.nodesChanged && changed != nullptr && changed->size() <= count / 2) {
+    step.spend(changed->size());
+    health = mapBefore.healthOf(step.state, before, *changed);
+  } else if (step.nodesChanged) {
+    step.spend(count / kPartitionsPerWorkUnit);
     health = computeHealth(step.state);
   }
   health.status = healthStatus(health);
@@ -119,13 +126,16 @@ Outcome StateBuilder::apply(LogIndex index, Term term, const Command& command, W
   const MapBaseline mapBefore(state_);
   step.stamp = command.stamp;
   const ClusterHealth healthBefore = state_.health;
+  const bool wasExact = state_.level >= kExactHealthLevel;
   Outcome outcome = applyOnce(step, command);
+  if (!wasExact && state_.level >= kExactHealthLevel) step.nodesChanged = true;
+  auto changed = mapBefore.changesIn(state_);
   if (state_.exists()) {
     forgetOutcomes(step);
-    updateHealth(step, healthBefore);
+    updateHealth(step, healthBefore, mapBefore, wasExact && changed ? &*changed : nullptr);
   }
   storeEvents(step, events_);
-  mapBefore.recordChanges(state_);
+  recordMapChanges(state_, std::move(changed));
   return outcome;
 }
 

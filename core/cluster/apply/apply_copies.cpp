@@ -153,6 +153,7 @@ void nodeCameBack(ApplyStep& step, MemberId member) {
 }
 
 void nodeIsReadmitted(ApplyStep& step, MemberId member) {
+  step.spendOnPartitionsOf(member);
   CopyChanges changes(step, ChangeReason::Rejoin);
   for (const PartitionId partition : ownedBy(step.state, member).all())
     if (!step.state.copiesOf(partition).takesWrites(member))
@@ -198,6 +199,7 @@ void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves) {
 // authoritative, and the others copy it.
 void changeHandoffMode(ApplyStep& step, HandoffMode after) {
   ClusterState& state = step.state;
+  step.spend(state.copies.size() / 4);  // The old records must be freed off the loop.
   state.copies = PersistentMap<CopiesRecord>(step.seed());
   state.gatherings = PersistentMap<GatheringRecord>(step.seed());
   state.stores = PersistentMap<StoreRecord>(step.seed());
@@ -214,6 +216,7 @@ void changeHandoffMode(ApplyStep& step, HandoffMode after) {
 }
 
 void promoteWhatWaits(ApplyStep& step) {
+  step.spend(step.state.copies.size() / 4);
   CopyChanges changes(step, ChangeReason::Failover);
   for (const auto& entry : step.state.copies) {
     const Owners& whole = entry.value.whole;
@@ -229,9 +232,9 @@ Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command) {
   if (!state.partitions->contains(command.partition))
     return refused(OutcomeCode::NotFound, toString(command.partition) + " does not exist");
   std::vector<PartitionId> waiting;
-  for (std::uint32_t p = 0; isSafe(state) && p < state.partitions->partitionCount(); ++p) {
+  const std::uint32_t end = command.all ? state.partitions->partitionCount() : command.partition.value + 1;
+  for (std::uint32_t p = command.all ? 0 : command.partition.value; isSafe(state) && p < end; ++p) {
     const PartitionId partition(p);
-    if (!command.all && partition != command.partition) continue;
     if (CopyChanges(step, ChangeReason::Failover).giveUp(partition)) waiting.push_back(partition);
   }
   if (waiting.empty()) {

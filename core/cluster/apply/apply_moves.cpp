@@ -236,6 +236,7 @@ void dropMovesTo(ApplyStep& step, MemberId member) {
     return contains(target, member) &&
            (target.front() == member || !state.partitions->owns(member, partition));
   };
+  step.spend((state.pendingMoves.size() + state.handoffs.size()) / 16);
   std::vector<PartitionId> pending;
   for (const auto& entry : state.pendingMoves) {
     if (hopeless(entry.value.partition, entry.value.owners)) pending.push_back(entry.value.partition);

@@ -106,12 +106,8 @@ WallTime lastSign(const ApplyStep& step, const NodeRecord& node, WallTime told) 
 OwnedPartitions ownedBy(const ClusterState& state, MemberId member) {
   OwnedPartitions owned;
   const PartitionMap& map = *state.partitions;
-  for (std::uint32_t p = 0; p < map.partitionCount(); ++p) {
-    const auto owners = map.ownersOf(PartitionId(p));
-    const auto found = std::find(owners.begin(), owners.end(), member);
-    if (found == owners.end()) continue;
-    (found == owners.begin() ? owned.asPrimary : owned.asReplica).emplace_back(p);
-  }
+  for (const PartitionId partition : map.ownedBy(member))
+    (map.primaryOf(partition) == member ? owned.asPrimary : owned.asReplica).push_back(partition);
   return owned;
 }
 

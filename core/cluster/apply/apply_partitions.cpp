@@ -9,17 +9,6 @@
 namespace clusterkit {
 namespace {
 
-// The health counters that one partition is counted in; null when it is whole.
-std::uint32_t* counterOf(ClusterState& state, PartitionId partition) {
-  const auto owners = state.partitions->ownersOf(partition);
-  const auto live = std::count_if(owners.begin(), owners.end(), [&state, partition](MemberId owner) {
-    return state.holdsLiveCopy(owner, partition);
-  });
-  if (live == 0) return &state.health.partitionsOffline;
-  const bool whole = static_cast<std::uint32_t>(live) >= state.facts->replicationFactor;
-  return whole ? nullptr : &state.health.partitionsUnderReplicated;
-}
-
 std::string epochText(const ClusterState& state) {
   return "the map is at epoch " + std::to_string(state.mapEpoch().value);
 }
@@ -33,6 +22,18 @@ Owners ownersWithout(const ClusterState& state, std::span<const MemberId> owners
       std::find_if(rest.begin(), rest.end(), [&state](MemberId owner) { return state.isLiveMember(owner); });
   if (live != rest.end()) std::rotate(rest.begin(), live, live + 1);
   return rest;
+}
+
+// The result is in ascending order.
+std::vector<PartitionId> withoutLivePrimary(const ClusterState& state) {
+  std::vector<PartitionId> all;
+  for (const auto& entry : state.nodes) {
+    if (isLive(entry.value->status)) continue;
+    const OwnedPartitions owned = ownedBy(state, entry.value->spec.member);
+    all.insert(all.end(), owned.asPrimary.begin(), owned.asPrimary.end());
+  }
+  std::ranges::sort(all);
+  return all;
 }
 
 // The new primary may have missed what another holder has.
@@ -92,11 +93,11 @@ void markOwnerHistory(ApplyStep& step, HistoryMark mark) {
 
 // If nodes changed in this step, the counts are wrong here. The end of the step computes them again.
 void uncountHealth(ClusterState& state, PartitionId partition) {
-  if (auto* counter = counterOf(state, partition); counter && *counter > 0) --*counter;
+  if (auto* counter = counterOf(state.health, state, partition); counter && *counter > 0) --*counter;
 }
 
 void countHealth(ClusterState& state, PartitionId partition) {
-  if (auto* counter = counterOf(state, partition)) ++*counter;
+  if (auto* counter = counterOf(state.health, state, partition)) ++*counter;
 }
 
 void setOwners(ApplyStep& step, std::vector<OwnerChange> changes, ChangeReason reason, EpochRise rise) {
@@ -116,6 +117,7 @@ void setOwners(ApplyStep& step, std::vector<OwnerChange> changes, ChangeReason r
 void stripOwner(ApplyStep& step, MemberId member, const NodeId& id) {
   ClusterState& state = step.state;
   if (isSafe(state)) return nodeIsGone(step, member, id);
+  step.spendOnPartitionsOf(member);
   const OwnedPartitions owned = ownedBy(state, member);
   std::vector<OwnerChange> changes;
   std::vector<MemberId> served;
@@ -144,6 +146,7 @@ void stripOwner(ApplyStep& step, MemberId member, const NodeId& id) {
 
 void serveAfterOthers(ApplyStep& step, MemberId member) {
   const ClusterState& state = step.state;
+  step.spendOnPartitionsOf(member);
   const bool heldBack = state.findNode(member)->heldBack;
   std::vector<OwnerChange> changes;
   std::vector<NodeId> oldPrimaries;
@@ -225,10 +228,8 @@ std::vector<OwnerChange> fittingPromotions(const ClusterState& state,
   std::map<PartitionId, const Owners*> wishes;
   for (const OwnerChange& wish : wished) wishes.emplace(wish.partition, &wish.owners);
   std::vector<OwnerChange> changes;
-  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
-    const PartitionId partition(p);
+  for (const PartitionId partition : withoutLivePrimary(state)) {
     const auto present = state.partitions->ownersOf(partition);
-    if (present.empty() || state.isLiveMember(present.front())) continue;
     const auto wish = wishes.find(partition);
     const bool fits = wish != wishes.end() && std::ranges::is_permutation(present, *wish->second) &&
                       state.isLiveMember(wish->second->front());
@@ -284,6 +285,7 @@ Outcome applyBody(ApplyStep& step, const PromoteReplicas& command) {
         "computed on map epoch " + std::to_string(command.mapEpoch.value) + ", " + epochText(step.state));
   }
   if (command.changes.empty()) return refused(OutcomeCode::InvalidArgument, "no partition is named");
+  step.spend(command.changes.size());
   std::string fault = checkPromotions(step.state, command.changes, MemberId());
   if (!fault.empty()) return refused(OutcomeCode::InvalidArgument, std::move(fault));
   promote(step, command.changes);

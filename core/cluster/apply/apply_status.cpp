@@ -163,6 +163,7 @@ void takeOut(ApplyStep& step, std::shared_ptr<const NodeRecord> node, LeaveReaso
 Outcome applyBody(ApplyStep& step, const SetNodeStatus& command) {
   const NodeRecord* node = step.state.findNode(command.member);
   if (!node) return notFound();
+  if (!isLive(command.status)) step.spendOnPartitionsOf(command.member);
   if (auto refusal = checkStatusChange(step.state, *node, command)) return *std::move(refusal);
   if (!isLive(command.status)) {
     goAbsent(step, *node, command);
@@ -230,6 +231,7 @@ Outcome applyBody(ApplyStep& step, const RemoveNode& command) {
   if (state.liveNodeCount() == (wasLive ? 1u : 0u)) {
     return refused(OutcomeCode::LastNode, "node " + record->spec.id + " is the last one");
   }
+  step.spendOnPartitionsOf(command.member);
   const auto last = lastCopiesAt(state, command.member);
   if (!last.empty() && command.consent == RemoveNode::Consent::KeepLastCopies) return lastCopy(*record, last);
   if (tracksStores(state)) storeIsRemoved(step, *record);

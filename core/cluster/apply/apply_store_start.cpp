@@ -1,5 +1,6 @@
 // Handles the start of an application store, which reports the data that it has.
 #include <algorithm>
+#include <map>
 
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/codec/collections.hpp"
@@ -121,18 +122,18 @@ class StoreStart {
     if (const StoreRecord* before = state_.stores.find(node_)) givenUp_ = before->lastCopies;
     put(step_.state.stores, step_.seed(), StoreRecord{node_, StoreState::Running, start_.run});
     isLastAwaited_ = awaitedStores(state_).empty();
-    std::vector<const PartitionMark*> marks(state_.partitions->partitionCount());
+    Marks marks;
     std::uint64_t ahead = 0;
     for (const PartitionMark& mark : marks_) {
       if (!isOwnData(state_, mark.cluster)) continue;  // This mark is for data that the store has dropped.
-      marks[mark.partition.value] = &mark;
+      marks[mark.partition] = &mark;
       const std::uint64_t epoch = state_.partitions->epochOf(mark.partition).value;
       const bool mayCollide =
           mark.cluster != state_.facts->id ? mark.epoch.value >= epoch : mark.epoch.value > epoch;
       if (mayCollide) ahead = std::max(ahead, mark.epoch.value - epoch + kEpochMargin);
     }
-    for (std::uint32_t p = 0; p < marks.size(); ++p)
-      if (ahead > 0 || concerns(PartitionId(p), marks[p])) tell(PartitionId(p), marks[p]);
+    for (const auto& [partition, mark] : candidates(std::move(marks), ahead > 0))
+      if (ahead > 0 || concerns(partition, mark)) tell(partition, mark);
     if (ahead > 0)  // rule EpochsRiseAboveMarks
       step_.state.partitions =
           std::make_shared<const PartitionMap>(state_.partitions->withEpochsRaised(ahead));
@@ -141,6 +142,20 @@ class StoreStart {
   }
 
  private:
+  using Marks = std::map<PartitionId, const PartitionMark*>;
+
+  // Adds null for each unmarked partition that the start may affect.
+  Marks candidates(Marks marks, bool all) const {
+    const std::uint32_t count = all ? state_.partitions->partitionCount() : 0;
+    step_.spend((count + state_.gatherings.size()) / 2);
+    for (std::uint32_t p = 0; p < count; ++p) marks.try_emplace(PartitionId(p));
+    for (const PartitionId partition : state_.partitions->ownedBy(start_.member))
+      marks.try_emplace(partition);
+    for (const auto& entry : state_.gatherings)
+      if (entry.value.phase == GatheringRecord::Phase::Open) marks.try_emplace(entry.value.newest.partition);
+    return marks;
+  }
+
   bool mayHaveAnything() const { return marks_.empty() && start_.data == StoredData::Complete; }
   bool wasGivenUp(PartitionId partition) const { return std::ranges::binary_search(givenUp_, partition); }
 
@@ -182,7 +197,8 @@ class StoreStart {
 }  // namespace
 
 Outcome applyBody(ApplyStep& step, const StartStore& command) {
-  step.spend(step.state.partitions->partitionCount() / 4);  // A start examines every partition.
+  step.spendOnPartitionsOf(command.member);
+  step.spend(command.marks ? command.marks->entries.size() : 0);
   if (auto refusal = whyNotStart(step.state, command)) return *std::move(refusal);
   if (!tracksStores(step.state)) {
     startUntracked(step, command);

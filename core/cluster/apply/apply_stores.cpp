@@ -117,6 +117,7 @@ Outcome applyBody(ApplyStep& step, const ReportOwnerSync& command) {
   const ClusterState& state = step.state;
   if (!tracksStores(state) || command.primary == command.owner)
     return refused(OutcomeCode::InvalidArgument, "with handoff = safe, a primary reports another owner");
+  step.spendOnPartitionsOf(command.primary);
   CopyChanges changes(step, command.inSync ? ChangeReason::StoreReturn : ChangeReason::StoreFailure);
   for (const PartitionId partition : ownedBy(state, command.primary).asPrimary) {
     if (!state.holdsLiveCopy(command.primary, partition)) continue;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace clusterkit {
 namespace {
@@ -38,7 +39,7 @@ bool MapBaseline::affectsAll(const ClusterState& state) const {
          safe_ != isSafe(state) || tracksStores_ != tracksStores(state);
 }
 
-// A node that comes or goes for good changes the owners themselves, and needs no scan.
+// A node that comes or goes for good changes the owners themselves.
 void MapBaseline::addByAvailability(const ClusterState& state, std::vector<PartitionId>& changed) const {
   std::set<MemberId> members;
   state.nodesByMember.forEachChangeSince(nodes_, [&members](const auto* was, const auto* is) {
@@ -55,18 +56,15 @@ void MapBaseline::addByAvailability(const ClusterState& state, std::vector<Parti
   if (state.stores.hash() != stores_.hash())
     for (const auto& entry : state.gatherings)
       if (entry.value.phase == GatheringRecord::Phase::Open) changed.push_back(entry.value.newest.partition);
-  if (members.empty()) return;
-  const auto isAffected = [&members](MemberId owner) { return members.contains(owner); };
-  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p)
-    if (std::ranges::any_of(state.partitions->ownersOf(PartitionId(p)), isAffected)) changed.emplace_back(p);
+  for (const MemberId member : members) {
+    const std::vector<PartitionId> owned = state.partitions->ownedBy(member);
+    changed.insert(changed.end(), owned.begin(), owned.end());
+  }
 }
 
-void MapBaseline::recordChanges(ClusterState& state) const {
-  if (affectsAll(state)) {
-    state.mapChanges = ChangeLog<PartitionId>(state.appliedIndex);
-    return;
-  }
-  if (state.topologyIndex != state.appliedIndex) return;
+std::optional<std::vector<PartitionId>> MapBaseline::changesIn(const ClusterState& state) const {
+  if (affectsAll(state)) return std::nullopt;
+  if (state.topologyIndex != state.appliedIndex) return std::vector<PartitionId>();
   std::vector<PartitionId> changed = state.partitions->changedSince(*partitions_);
   addChangedKeys(handoffs_, state.handoffs, changed);
   addChangedKeys(copies_, state.copies, changed);
@@ -74,8 +72,36 @@ void MapBaseline::recordChanges(ClusterState& state) const {
   addChangedKeys(pins_, state.pins, changed);
   addByAvailability(state, changed);
   std::ranges::sort(changed);
-  state.mapChanges.add(state.appliedIndex, {changed.begin(), std::unique(changed.begin(), changed.end())},
-                       state.partitions->partitionCount() + kSpareMapChanges);
+  changed.erase(std::unique(changed.begin(), changed.end()), changed.end());
+  changed.shrink_to_fit();
+  return changed;
+}
+
+ClusterHealth MapBaseline::healthOf(const ClusterState& state, const ClusterHealth& before,
+                                    std::span<const PartitionId> changed) const {
+  ClusterState earlier;
+  earlier.facts = state.facts;
+  earlier.partitions = partitions_;
+  earlier.nodesByMember = nodes_;
+  earlier.stores = stores_;
+  earlier.copies = copies_;
+  ClusterHealth health = healthOfNodes(state);
+  health.partitionsOffline = before.partitionsOffline;
+  health.partitionsUnderReplicated = before.partitionsUnderReplicated;
+  for (const PartitionId partition : changed) {
+    if (std::uint32_t* counter = counterOf(health, earlier, partition)) --*counter;
+    if (std::uint32_t* counter = counterOf(health, state, partition)) ++*counter;
+  }
+  health.status = healthStatus(health);
+  return health;
+}
+
+void recordMapChanges(ClusterState& state, std::optional<std::vector<PartitionId>> changed) {
+  if (changed)
+    state.mapChanges.add(state.appliedIndex, *std::move(changed),
+                         state.partitions->partitionCount() + kSpareMapChanges);
+  else
+    state.mapChanges = ChangeLog<PartitionId>(state.appliedIndex);
 }
 
 }  // namespace clusterkit

@@ -2,6 +2,8 @@
 #pragma once
 
 #include <memory>
+#include <optional>
+#include <span>
 #include <vector>
 
 #include "cluster/model/state.hpp"
@@ -14,9 +16,12 @@ class MapBaseline {
  public:
   explicit MapBaseline(const ClusterState& state);
 
-  // Adds the partitions that may differ in `state` to its `mapChanges`. The cost follows their number, except
-  // that the map is scanned when the availability of a node or a store has changed.
-  void recordChanges(ClusterState& state) const;
+  // Returns the partitions that may differ in `state`, in ascending order, or nothing if all may. The cost
+  // follows their number.
+  std::optional<std::vector<PartitionId>> changesIn(const ClusterState& state) const;
+  // Returns the health of `state`, given the health before the command and the result of changesIn().
+  ClusterHealth healthOf(const ClusterState& state, const ClusterHealth& before,
+                         std::span<const PartitionId> changed) const;
 
  private:
   bool affectsAll(const ClusterState& state) const;
@@ -33,5 +38,8 @@ class MapBaseline {
   PersistentMap<GatheringRecord> gatherings_;
   PersistentMap<PrimaryPin> pins_;
 };
+
+// Adds the result of MapBaseline::changesIn() to the state's `mapChanges`.
+void recordMapChanges(ClusterState& state, std::optional<std::vector<PartitionId>> changed);
 
 }  // namespace clusterkit

@@ -160,6 +160,9 @@ TEST(MapChangeLog, ListsEveryPartitionThatRandomCommandsChangeAlsoAcrossSnapshot
     ClusterState state, earlier;
     for (std::uint64_t index = 1; index <= 600; ++index) {
       ClusterState next = clusterkit::apply(state, LogIndex(index), Term(1), commands.next(state)).state;
+      if (next.level >= 3) {
+        ASSERT_EQ(next.health, computeHealth(next)) << index;
+      }
       if (index % 97 == 0) next = std::get<ClusterState>(readSnapshot(writeSnapshot(next)));
       differing += expectChangesAreListed(state, next);
       if (index % 20 == 0) expectChangesAreListed(std::exchange(earlier, next), next);
