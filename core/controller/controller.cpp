@@ -42,13 +42,14 @@ void Controller::Lane::done(ProposalResult result, MonotonicTime now) {
   if (result != ProposalResult::Applied) notBefore = now + kRetryDelay;
 }
 
-Controller::Controller(NodeRun self, const ControllerOptions& options, PlanSource plans)
+Controller::Controller(NodeRun self, const ControllerOptions& options, PlanSource plans,
+                       FailoverSource failovers)
     : self_(self),
       healthChecks_(options.healthChecks),
       detector_(self.member, options.health),
       damping_(options.damping),
       ownPolicy_(options.rebalance),
-      rebalancer_(options.rebalance, std::move(plans)),
+      rebalancer_(options.rebalance, std::move(plans), std::move(failovers)),
       levelRise_(options.finishUpgradeAfter) {}
 
 void Controller::configure(const ControllerOptions& options, Now now) {

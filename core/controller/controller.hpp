@@ -63,8 +63,9 @@ struct Actions {
 
 class Controller {
  public:
-  // `plans` is as for Rebalancer: call onTick() when a plan is ready.
-  Controller(NodeRun self, const ControllerOptions& options, PlanSource plans = {});
+  // `plans` and `failovers` are as for Rebalancer: call onTick() when a plan is ready.
+  Controller(NodeRun self, const ControllerOptions& options, PlanSource plans = {},
+             FailoverSource failovers = {});
 
   // `heardAt`: when this node last heard the leader before it. Whoever was live then counts as seen then.
   void onBecomeLeader(const ClusterState& state, ConsensusView consensus,
@@ -130,7 +131,7 @@ class Controller {
   bool awaitsDown() const;
   std::optional<CommandBody> nextStatusChange(Now now) const;
   std::optional<CommandBody> statusChangeFor(const NodeRecord& node, Now now) const;
-  RebalancePlan planFailover(const NodeRecord& node, Now now) const;
+  std::shared_ptr<const FailoverPlan> planFailover(Now now) const;
   bool mayBecomeActive(const NodeRecord& node) const;
   bool hasLeft(const NodeRecord& node) const;
   bool isSameRun(const NodeRecord& node) const;

@@ -20,8 +20,11 @@ void Controller::declareDowns(Now now, Actions& actions) {
                 [&](const auto& item) { return !item.second.busy && !isDead(state_.findNode(item.first)); });
   const bool onAnyMap = state_.level >= 2;
   const auto isBusy = [](const auto& item) { return item.second.busy; };
+  for (const auto& entry : state_.nodes)
+    if (isDead(entry.value.get())) downLanes_.try_emplace(entry.value->spec.member);
+  if (downLanes_.empty()) return;
   // One plan covers all dead nodes. Its promotions are listed by the node whose command carries them.
-  bool planned = false;
+  std::shared_ptr<const FailoverPlan> plan;
   std::map<MemberId, std::vector<OwnerChange>> promotions;
   for (const auto& entry : state_.nodes) {
     const NodeRecord& node = *entry.value;
@@ -29,15 +32,18 @@ void Controller::declareDowns(Now now, Actions& actions) {
     const MemberId member = node.spec.member;
     Lane& lane = downLanes_[member];
     if (!lane.ready(now.steady) || (!onAnyMap && std::ranges::any_of(downLanes_, isBusy))) continue;
-    if (!std::exchange(planned, true))
-      for (Move& move : planFailover(node, now).moves)
-        promotions[onAnyMap ? move.from.front() : member].push_back({move.partition, std::move(move.to)});
+    if (!plan) {
+      plan = planFailover(now);
+      if (!plan) return;
+      for (const Move& move : plan->moves)
+        promotions[onAnyMap ? move.from.front() : member].push_back({move.partition, move.to});
+    }
     SetNodeStatus down{member,
                        node.incarnation,
                        NodeStatus::Down,
                        lastSeenAt(member, now),
                        std::move(promotions[member]),
-                       state_.mapEpoch(),
+                       plan->mapEpoch,
                        onAnyMap};
     rebalancer_.entryLimit().trim(down.promotions);  // The rebalancer promotes the rest.
     // Reports of handoffs would get the command refused again. Without promotions it has no guard, and the
@@ -97,13 +103,13 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
   return std::nullopt;
 }
 
-RebalancePlan Controller::planFailover(const NodeRecord& node, Now now) const {
+std::shared_ptr<const FailoverPlan> Controller::planFailover(Now now) const {
   const std::vector<MemberId> failing = nodesFailing(state_, followed(state_));
   std::vector<PlacementNode> nodes;
   for (const auto& entry : state_.nodes) {
     const NodeRecord& other = *entry.value;
-    const bool lives = isLive(other.status) && other.spec.member != node.spec.member &&
-                       seen(other) != Verdict::Down && other.status != NodeStatus::Joining &&
+    const bool lives = isLive(other.status) && seen(other) != Verdict::Down &&
+                       other.status != NodeStatus::Joining &&
                        std::find(failing.begin(), failing.end(), other.spec.member) == failing.end();
     const bool leaves = other.drainRequested || other.status == NodeStatus::Draining;
     const NodeStanding standing = !lives   ? NodeStanding::Absent
@@ -111,7 +117,7 @@ RebalancePlan Controller::planFailover(const NodeRecord& node, Now now) const {
                                            : NodeStanding::Available;
     nodes.push_back({other.spec.member, other.spec.id, other.spec.zone, other.spec.weight, standing});
   }
-  return promoteReplicas(*state_.partitions, nodes, rebalancer_.heirAmong(state_, nodes, now.steady));
+  return rebalancer_.planFailover(state_, std::move(nodes), now.steady);
 }
 
 // The log of a learner has to be nearly complete before its node takes partitions over.

@@ -49,8 +49,11 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
                [this] {
                  if (controller_.leads()) wake();
                }),
-      controller_({parts.coordinator.self(), parts.coordinator.boot()}, options,
-                  [this](PlanInput input) { return planner_.find(std::move(input)); }),
+      failovers_(parts.loop, parts.failoverPlanner, [this] { tick(); }),
+      controller_(
+          {parts.coordinator.self(), parts.coordinator.boot()}, options,
+          [this](PlanInput input) { return planner_.find(std::move(input)); },
+          [this](const FailoverInput& input) { return failovers_.find(input); }),
       admission_(
           parts.loop, parts.coordinator, parts.transport, founding_.self,
           [this](MemberId member) { return controller_.lastSignOfLife(member, now()); },

@@ -11,6 +11,7 @@
 #include "controller/controller.hpp"
 #include "controller/leader_gate.hpp"
 #include "controller/planning/background_planner.hpp"
+#include "controller/planning/failover_planner.hpp"
 #include "controller/probes/probe_responder.hpp"
 #include "controller/probes/sink_watch.hpp"
 #include "controller/term_leases.hpp"
@@ -27,6 +28,8 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
     TransportPort& transport;
     ConsensusPort& consensus;
     Workers* planner = nullptr;  // computes plans; null: they are later tasks of the loop
+    // This computes promotions in the same way. It is separate, so that they never wait behind a plan.
+    Workers* failoverPlanner = nullptr;
   };
   // What this node writes as the first entry when it leads a cluster that does not exist yet.
   struct Founding {
@@ -104,6 +107,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   bool probesRarely_;
   Founding founding_;
   BackgroundPlanner planner_;
+  FailoverPlanner failovers_;
   Controller controller_;
   Admission admission_;
   SessionKeeper sessionKeeper_;

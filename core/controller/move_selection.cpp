@@ -78,13 +78,28 @@ std::size_t movesPerEntry(const ClusterState& state) {
   return std::clamp<std::size_t>(state.partitions->partitionCount() / 64, 64, kMaxMovesPerEntry);
 }
 
+std::size_t bytesOfChange(const Owners& owners) {
+  constexpr std::size_t kFramingBytes = 10;
+  return kFramingBytes + owners.size() * sizeof(MemberId);
+}
+
 }  // namespace
 
+std::vector<OwnerChange> EntryLimit::take(std::span<const Move> moves) const {
+  std::vector<OwnerChange> changes;
+  std::size_t bytes = 0;
+  for (const Move& move : moves) {
+    bytes += bytesOfChange(move.to);
+    if (bytes > (small_ ? kSmallChangeBytes : kMaxChangeBytes)) break;
+    changes.push_back({move.partition, move.to});
+  }
+  return changes;
+}
+
 std::uint32_t EntryLimit::trim(std::vector<OwnerChange>& changes) const {
-  constexpr std::size_t kFramingBytes = 10;
   std::size_t bytes = 0;
   for (std::size_t i = 0; i < changes.size(); ++i) {
-    bytes += kFramingBytes + changes[i].owners.size() * sizeof(MemberId);
+    bytes += bytesOfChange(changes[i].owners);
     if (bytes <= (small_ ? kSmallChangeBytes : kMaxChangeBytes)) continue;
     const auto dropped = static_cast<std::uint32_t>(changes.size() - i);
     changes.resize(i);

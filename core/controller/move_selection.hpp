@@ -3,10 +3,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <utility>
 #include <vector>
 
 #include "cluster/model/state.hpp"
+#include "placement/plan_rebalance.hpp"
 
 namespace clusterkit {
 
@@ -19,6 +21,8 @@ class EntryLimit {
  public:
   // Drops changes from the end until the rest fits. Returns how many it dropped.
   std::uint32_t trim(std::vector<OwnerChange>& changes) const;
+  // Returns the changes of as many leading moves as fit.
+  std::vector<OwnerChange> take(std::span<const Move> moves) const;
   // Makes all further entries fit the smallest `max_entry`. Returns false if they did already.
   bool shrink() { return !std::exchange(small_, true); }
 

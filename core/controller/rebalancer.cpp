@@ -1,6 +1,7 @@
 #include "controller/rebalancer.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <unordered_map>
 
 #include "controller/cancellation.hpp"
@@ -13,15 +14,19 @@ namespace {
 // A stream of changes, or a node that does not get on with joining, holds a rebalance up no longer than this
 // many delays.
 constexpr int kMaxDelays = 5;
-// The search for a move that can begin yields the loop for this long.
+// The search for a move that can begin, or for a partition to promote, yields the loop for this long.
 constexpr Duration kSelectionPause = std::chrono::milliseconds(20);
+// Checking this many promotions takes about 10 ms. The next command has the rest.
+constexpr std::size_t kMaxPromotions = 16'384;
 constexpr FeatureLevel kDeferredMovesLevel = 3;
 
 // Such a plan starts at once. One that only changes primaries waits for their nodes (primary_return.hpp).
 bool movesCopies(const RebalancePlan& plan) {
   return std::any_of(plan.moves.begin(), plan.moves.end(),
-                     [](const Move& move) { return !move.added().empty() || !move.removed().empty(); });
+                     [](const Move& move) { return !std::ranges::is_permutation(move.from, move.to); });
 }
+
+bool addsCopy(const Move& move) { return !move.added().empty(); }
 
 struct Cause {
   RebalanceTrigger trigger = RebalanceTrigger::Manual;
@@ -60,8 +65,9 @@ Cause causeOf(const ClusterState& state, const RebalancePlan& plan, std::span<co
   // The same nodes as before: this one completes what the last one could not do at once.
   if (!state.lastRebalance) return {};
   const Rebalance& before = state.lastRebalance->rebalance;
-  const bool leftNoCopies = before.trigger == RebalanceTrigger::Uneven ||
-                            (before.trigger == RebalanceTrigger::Pin && plan.copiesMoved() > 0);
+  const bool leftNoCopies =
+      before.trigger == RebalanceTrigger::Uneven ||
+      (before.trigger == RebalanceTrigger::Pin && std::ranges::any_of(plan.moves, addsCopy));
   return leftNoCopies ? Cause{} : Cause{before.trigger, before.triggerNode};
 }
 
@@ -72,22 +78,30 @@ bool hasStatus(const ClusterState& state, NodeStatus status) {
   return false;
 }
 
-bool hasNothingToCopy(const ClusterState& state, const Move& move) {
-  if (!tracksStores(state) || move.from.empty()) return false;
-  const CopiesRecord* copies = state.copies.find(BigEndianKey(move.partition));
-  return copies != nullptr && copies->whole.empty();
-}
+// NothingToCopy is true for the moves of partitions without an in-sync owner.
+class NothingToCopy {
+ public:
+  explicit NothingToCopy(const ClusterState& state) : waits_(state.partitions->partitionCount()) {
+    if (!tracksStores(state) || state.health.partitionsOffline == 0) return;
+    for (const auto& entry : state.copies) waits_[entry.value.partition.value] = entry.value.whole.empty();
+  }
+
+  bool operator()(const Move& move) const { return !move.from.empty() && waits_[move.partition.value]; }
+
+ private:
+  std::vector<bool> waits_;
+};
 
 }  // namespace
 
-RebalancePlan withoutWaiting(const ClusterState& state, RebalancePlan plan) {
-  std::erase_if(plan.moves, [&state](const Move& move) { return hasNothingToCopy(state, move); });
-  return plan;
+RebalancePlan withoutWaiting(const ClusterState& state, const RebalancePlan& plan) {
+  RebalancePlan rest;
+  std::ranges::remove_copy_if(plan.moves, std::back_inserter(rest.moves), NothingToCopy(state));
+  return rest;
 }
 
 bool canMoveAny(const ClusterState& state, const RebalancePlan& plan) {
-  return !std::ranges::all_of(plan.moves,
-                              [&state](const Move& move) { return hasNothingToCopy(state, move); });
+  return !std::ranges::all_of(plan.moves, NothingToCopy(state));
 }
 
 // A node that is held back for flapping gets nothing new, but what only it has it must serve. One whose application fails
@@ -103,12 +117,12 @@ Rebalancer::Basis Rebalancer::servingOf(const ClusterState& state, Basis basis) 
 }
 
 // Without a policy in the state there may be nodes that do not know the word "safe".
-Rebalancer::Rebalancer(const RebalancePolicy& own, PlanSource plans)
-    : own_(own), plans_(std::move(plans)), policy_(own) {
+Rebalancer::Rebalancer(const RebalancePolicy& own, PlanSource plans, FailoverSource failovers)
+    : own_(own), plans_(std::move(plans)), failovers_(std::move(failovers)), policy_(own) {
   if (own_.handoff == HandoffMode::Safe) policy_.handoff = HandoffMode::Acknowledged;
 }
 
-void Rebalancer::reset() { *this = Rebalancer(own_, plans_); }
+void Rebalancer::reset() { *this = Rebalancer(own_, plans_, failovers_); }
 
 void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, MonotonicTime now) {
   if (state.rebalancePolicy) policy_ = *state.rebalancePolicy;
@@ -118,7 +132,6 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
   brake_.observe(state, ownership_.copies(), now);
   Basis basis{placementNodes(state, absences_, damping, policy_.grace, now, brake_.held()),
               state.facts->replicationFactor, lastPinOf(state), zonePriorityOf(state)};
-  primaries_.observe(state, basis.nodes, now);
   selection_.observe(state);
   serving_ = servingOf(state, basis);
   Basis heirs = serving_;
@@ -126,7 +139,8 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
     if (absences_.fails(node.member)) node.standing = NodeStanding::Absent;
   if (!(heirs_ == heirs)) promotedAtEpoch_.reset();
   heirs_ = std::move(heirs);
-  ownership_.findHeadless(state, heirs_.nodes);
+  ownership_.examine(state, heirs_.nodes);
+  primaries_.observe(state, basis.nodes, ownership_.lacking(), now);
   if (!basis_ || !(*basis_ == basis)) {
     // What an operator cancelled stays cancelled until something changes, also under the next leader.
     if (doneAtEpoch_ || cancelledPlan_ || !basis_) firstChangeAt_ = now;
@@ -137,6 +151,7 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
     basis_ = std::move(basis);
   }
   staleAt_ = std::min({absences_.nextOverdue(policy_.grace, now), damping.nextRelease(now), brake_.until()});
+  if (!ownership_.isCurrent()) staleAt_ = std::min(staleAt_, now + kSelectionPause);
 
   using Entry = PersistentMap<Handoff>::Entry;
   state.handoffs.forEachChangeSince(seenHandoffs_, [&](const Entry* before, const Entry* after) {
@@ -154,9 +169,12 @@ bool Rebalancer::isBraking(MonotonicTime now) const {
 }
 
 // The order of the owners stops mattering once every survivor has had the time to finish its copies.
-Heir Rebalancer::heirAmong(const ClusterState& state, std::span<const PlacementNode> nodes,
-                           MonotonicTime now) const {
-  return !pace_.behind && primaries_.trustsAll(state, nodes, now) ? Heir::Even : heirOf(state);
+std::shared_ptr<const FailoverPlan> Rebalancer::planFailover(const ClusterState& state,
+                                                             std::vector<PlacementNode> nodes,
+                                                             MonotonicTime now) const {
+  const Heir heir = !pace_.behind && primaries_.trustsAll(state, nodes, now) ? Heir::Even : heirOf(state);
+  const FailoverInput input{state.partitions, std::move(nodes), heir};
+  return failovers_ ? failovers_(input) : computeFailover(input);
 }
 
 void Rebalancer::noteCancellation(const ClusterState& state) {
@@ -180,12 +198,13 @@ std::optional<CommandBody> Rebalancer::next(const ClusterState& state, const Fla
     observe(state, damping, now);
   }
   if (auto command = nextUrgent(state, damping, now)) return command;
+  if (awaitsFailover_) return std::nullopt;
   if (state.rebalance) return advance(state, now);
   std::optional<StartRebalance> command = start(state, now);
   if (!command) return std::nullopt;
   // The next plan makes the moves that do not fit.
-  const std::uint32_t deferred = entryLimit_.trim(command->moves);
-  if (state.level >= kDeferredMovesLevel) command->deferred = deferred;
+  command->deferred += entryLimit_.trim(command->moves);
+  if (state.level < kDeferredMovesLevel) command->deferred = 0;
   return *std::move(command);
 }
 
@@ -204,14 +223,20 @@ void Rebalancer::failed(MonotonicTime now) {
 
 // The safety net under SetNodeStatus, which promotes in the same step whenever its guard holds.
 std::optional<CommandBody> Rebalancer::promote(const ClusterState& state, MonotonicTime now) {
-  if (!ownership_.needsPromotion() || promotedAtEpoch_ == state.mapEpoch()) return std::nullopt;
-  promotedAtEpoch_ = state.mapEpoch();
-  RebalancePlan plan = promoteReplicas(*state.partitions, heirs_.nodes, heirAmong(state, heirs_.nodes, now));
-  // With handoff = safe a live owner may still copy.
-  std::erase_if(plan.moves,
-                [&state](const Move& move) { return !state.holdsLiveCopy(move.to.front(), move.partition); });
-  if (plan.empty()) return std::nullopt;
-  PromoteReplicas command{state.mapEpoch(), plan.ownerChanges()};
+  awaitsFailover_ = ownership_.needsPromotion() && promotedAtEpoch_ != state.mapEpoch();
+  const auto plan = awaitsFailover_ ? planFailover(state, heirs_.nodes, now) : nullptr;
+  if (!plan) return std::nullopt;
+  awaitsFailover_ = false;
+  promotedAtEpoch_ = plan->mapEpoch;
+  PromoteReplicas command{state.mapEpoch(), {}};
+  for (const Move& move : plan->moves) {
+    // The map may have changed since the plan. With handoff = safe, a live owner may still be copying.
+    if (std::ranges::equal(move.from, state.partitions->ownersOf(move.partition)) &&
+        state.holdsLiveCopy(move.to.front(), move.partition))
+      command.changes.push_back({move.partition, move.to});
+    if (command.changes.size() == kMaxPromotions) break;
+  }
+  if (command.changes.empty()) return std::nullopt;
   entryLimit_.trim(command.changes);
   return command;
 }
@@ -254,17 +279,19 @@ std::optional<StartRebalance> Rebalancer::start(const ClusterState& state, Monot
   manualRequested_ = false;
   cancelledPlan_.reset();
   doneAtEpoch_ = state.mapEpoch();
-  if (std::ranges::any_of(computed->moves,
-                          [&state](const Move& move) { return hasNothingToCopy(state, move); }))
+  if (std::ranges::any_of(computed->moves, NothingToCopy(state)))
     computed = std::make_shared<const RebalancePlan>(withoutWaiting(state, *computed));
   const RebalancePlan& plan = *computed;
   if (plan.empty()) continues_ = false;
   const bool waits = !manual && !continues_ && !movesCopies(plan);
-  primaries_.want(waits ? plan : RebalancePlan());
+  primaries_.want(waits ? computed : nullptr);
   if (waits) return primaries_.next(state, now);
   if (plan.empty()) return std::nullopt;
   const Cause cause = manual ? Cause{} : causeOf(state, plan, basis_->nodes, ownership_);
-  return StartRebalance{state.mapEpoch(), cause.trigger, cause.node, policy_.handoff, plan.ownerChanges()};
+  StartRebalance command{state.mapEpoch(), cause.trigger, cause.node, policy_.handoff,
+                         entryLimit_.take(plan.moves)};
+  command.deferred = static_cast<std::uint32_t>(plan.moves.size() - command.moves.size());
+  return command;
 }
 
 // Quiet for the delay, nobody under suspicion, and nobody about to become active; but not for ever.
@@ -294,6 +321,7 @@ MonotonicTime Rebalancer::nextWake(const FlapDamping& damping, MonotonicTime now
   };
   later(notBefore_);
   later(selectAt_);
+  later(staleAt_);
   later(brake_.until());
   later(primaries_.nextWake());
   later(lastChangeAt_ + policy_.delay);

@@ -17,6 +17,7 @@
 #include "controller/liveness/mass_failure_brake.hpp"
 #include "controller/move_selection.hpp"
 #include "controller/placement_view.hpp"
+#include "controller/planning/failover_input.hpp"
 #include "controller/planning/plan_input.hpp"
 #include "controller/primaries/ownership.hpp"
 #include "controller/primaries/primary_return.hpp"
@@ -29,15 +30,15 @@ namespace clusterkit {
 inline constexpr Duration kRetryDelay = std::chrono::milliseconds(250);
 
 // Removes the moves of partitions without an in-sync owner. They have nothing to copy, and would block all later plans.
-RebalancePlan withoutWaiting(const ClusterState& state, RebalancePlan plan);
+RebalancePlan withoutWaiting(const ClusterState& state, const RebalancePlan& plan);
 // Returns false if withoutWaiting() would leave no move.
 bool canMoveAny(const ClusterState& state, const RebalancePlan& plan);
 
 class Rebalancer {
  public:
   // `own`: counts while the state has no policy. Without `plans`, next() computes a plan itself. With it, next() must be
-  // called again when a plan that was missing is ready.
-  explicit Rebalancer(const RebalancePolicy& own, PlanSource plans = {});
+  // called again when a plan that was missing is ready. The same holds for `failovers`.
+  Rebalancer(const RebalancePolicy& own, PlanSource plans, FailoverSource failovers);
 
   // As after an election: all times start anew.
   void reset();
@@ -65,8 +66,9 @@ class Rebalancer {
   EntryLimit& entryLimit() { return entryLimit_; }
   const MassFailureBrake& brake() const { return brake_; }
   bool ownsAny(MemberId member) const { return ownership_.copies().contains(member); }
-  // Returns how a failover chooses the new primaries among `nodes`.
-  Heir heirAmong(const ClusterState& state, std::span<const PlacementNode> nodes, MonotonicTime now) const;
+  // Returns the promotions among `nodes`, or null while they are being computed.
+  std::shared_ptr<const FailoverPlan> planFailover(const ClusterState& state,
+                                                   std::vector<PlacementNode> nodes, MonotonicTime now) const;
 
  private:
   // What a plan depends on beside the map.
@@ -87,7 +89,9 @@ class Rebalancer {
 
   RebalancePolicy own_;
   PlanSource plans_;
-  RebalancePolicy policy_;  // of the newest state
+  FailoverSource failovers_;
+  bool awaitsFailover_ = false;  // The last promote() did not get its plan.
+  RebalancePolicy policy_;       // of the newest state
   Absences absences_;
   Ownership ownership_;
   MassFailureBrake brake_;

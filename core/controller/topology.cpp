@@ -21,6 +21,7 @@ ClusterState topologyOf(const ClusterState& state) {
   out.unproven = state.unproven;
   out.pins = state.pins;
   out.copies = state.copies;
+  out.health = state.health;
   out.stores = state.stores;
   out.rebalance = state.rebalance;
   out.lastRebalance = state.lastRebalance;

@@ -230,14 +230,13 @@ std::string whyNotTransferWithoutVotes(MemberId to, const ConsensusView& consens
 // Of how many partitions nobody else who lives has a copy.
 std::size_t lastCopiesAt(MemberId member, const ClusterState& state) {
   std::size_t copies = 0;
-  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
-    const auto owners = state.partitions->ownersOf(PartitionId(p));
-    const bool owned = std::find(owners.begin(), owners.end(), member) != owners.end();
+  for (const PartitionId partition : state.partitions->ownedBy(member)) {
+    const auto owners = state.partitions->ownersOf(partition);
     const bool elsewhere = std::any_of(owners.begin(), owners.end(), [&](MemberId owner) {
       const NodeRecord* other = state.findNode(owner);
       return owner != member && other && isLive(other->status);
     });
-    copies += owned && !elsewhere ? 1 : 0;
+    copies += elsewhere ? 0 : 1;
   }
   return copies;
 }

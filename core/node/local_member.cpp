@@ -17,7 +17,7 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
       settings_(settings),
       self_(describe(settings)),
       duties_({base.loop, base.log, base.coordinator, startup.stack().transport(),
-               startup.stack().consensus(), &base.planner},
+               startup.stack().consensus(), &base.planner, &base.applier},
               controllerOptions(settings), {describeCluster(base.loop), self_}),
       gate_(base.coordinator, duties_),
       status_(base.loop, base.coordinator, base.metrics,

@@ -33,6 +33,7 @@ struct ClusterSimOptions {
   std::uint64_t leaderRestarts = 0;  // that the state does not know of
   FeatureLevel level = 0;            // of the cluster and of all nodes; from 1 on it begins without a policy
   bool quorumOutside = false;        // the leader commits alone, also when it is cut off from the nodes
+  FailoverSource failovers = {};
 };
 
 class ClusterSim {
@@ -40,7 +41,8 @@ class ClusterSim {
   // With more than one node: the others have joined and three seconds have passed.
   explicit ClusterSim(ClusterSimOptions options = {}, std::uint64_t nodes = 1)
       : options_(options),
-        controller({member(1), spec(1).boot + options.leaderRestarts}, optionsOf(options)) {
+        controller({member(1), spec(1).boot + options.leaderRestarts}, optionsOf(options), {},
+                   options.failovers) {
     ClusterFacts facts;
     facts.id = ClusterId(7);
     facts.name = "sim";

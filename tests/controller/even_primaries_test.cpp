@@ -112,10 +112,10 @@ TEST(EvenPrimaries, WaitForACopyThatNobodyReports) {
   sim.run(minutes(2));
   SteadyNodes steady;
   const std::vector<PlacementNode> fourth{{sim.member(4), "node-4", {}, 1, NodeStanding::Available}};
-  steady.observe(sim.state(), fourth, MonotonicTime(minutes(1)));
+  steady.observe(sim.state(), fourth, {}, MonotonicTime(minutes(1)));
   sim.kill(3);
   sim.run(seconds(20));  // the others get its copies
-  steady.observe(sim.state(), fourth, MonotonicTime(minutes(9)));
+  steady.observe(sim.state(), fourth, {}, MonotonicTime(minutes(9)));
   EXPECT_EQ(steady.since(sim.member(4)), MonotonicTime(minutes(9)));
 }
 

@@ -30,6 +30,59 @@ TEST(LargeMap, MoveBeginsBehindManyThatWaitForABusyNode) {
   EXPECT_EQ(sim.state().handoffs.size(), 9U);
 }
 
+TEST(LargeMap, FailoverWaitsForItsPlanAndUsesItAlthoughTheMapHasChanged) {
+  std::shared_ptr<const FailoverPlan> plan;
+  bool isReady = false;
+  const auto failovers = [&](const FailoverInput& input) {
+    if (!plan) plan = computeFailover(input);
+    return isReady ? plan : nullptr;
+  };
+  test::ClusterSim sim({.rebalance = {.grace = 1h}, .level = 3, .failovers = failovers}, 4);
+  sim.kill(4);
+  ASSERT_TRUE(sim.runUntil([&] { return plan != nullptr; }, 5s));
+  EXPECT_TRUE(isLive(sim.node(4).status));
+  sim.restart(3);
+  ASSERT_NE(sim.state().mapEpoch(), plan->mapEpoch);
+  isReady = true;
+  ASSERT_TRUE(sim.runUntil([&] { return sim.node(4).status == NodeStatus::Down; }, 50ms));
+  EXPECT_EQ(sim.primariesOf(4), 0U);
+  EXPECT_EQ(sim.primariesOf(3), 0U);
+}
+
+TEST(LargeMap, OwnershipFindsAPartitionToPromoteBeyondItsFirstBatch) {
+  ClusterState state = test::ClusterSim().state();
+  std::vector<PartitionMap::Entry> entries(Ownership::kBatchSize, {{MemberId(1)}, Epoch(1)});
+  entries.push_back({{MemberId(2), MemberId(1)}, Epoch(1)});
+  state.partitions = std::make_shared<const PartitionMap>(entries, Epoch(1));
+  const std::vector<PlacementNode> heirs{{MemberId(1), "node-1", ""}};
+  Ownership ownership;
+  ownership.count(state);
+  ownership.examine(state, heirs);
+  EXPECT_FALSE(ownership.isCurrent());
+  ownership.examine(state, heirs);
+  EXPECT_TRUE(ownership.isCurrent());
+  EXPECT_TRUE(ownership.needsPromotion());
+}
+
+TEST(LargeMap, AChangeOfANodeWithoutPartitionsCostsTheSameInAnyMap) {
+  const auto workFor = [](std::uint32_t partitions) {
+    const RebalancePolicy policy{.delay = 1h, .grace = 1h, .handoff = HandoffMode::Safe};
+    StateBuilder builder(
+        test::ClusterSim({.partitions = partitions, .rebalance = policy, .level = 3}, 2).state());
+    WorkBudget budget;
+    for (const CommandBody& body :
+         {CommandBody(StartStore{MemberId(2), StoredData::Incomplete}),
+          CommandBody(SetNodeStatus{MemberId(2), 0, NodeStatus::Down, {}, {}, {}})}) {
+      Command command;
+      command.body = body;
+      const LogIndex next(builder.state().appliedIndex.value + 1);
+      EXPECT_TRUE(builder.apply(next, builder.state().appliedTerm, command, &budget).applied());
+    }
+    return budget.spent();
+  };
+  EXPECT_EQ(workFor(1024), workFor(32));
+}
+
 TEST(LargeMap, PlanIsTrimmedToOneLogEntry) {
   StartRebalance start;
   start.moves.assign(20'000, {PartitionId(65'535), Owners(kMaxReplicationFactor, MemberId(UINT64_MAX))});

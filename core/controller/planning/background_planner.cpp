@@ -54,7 +54,7 @@ void BackgroundPlanner::finish(const std::shared_ptr<const RebalancePlan>& plan)
   Request done = std::exchange(running_, std::exchange(next_, std::nullopt)).value();
   if (running_) compute(running_->input);
   cachedInput_ = std::move(done.input);
-  cachedPlan_ = plan;
+  if (auto old = std::exchange(cachedPlan_, plan)) background_.destroy(std::move(old));
   for (Planned& planned : done.waiting) planned(plan);
   onPlan_();
 }

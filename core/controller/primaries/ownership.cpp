@@ -4,47 +4,76 @@
 #include <utility>
 
 namespace clusterkit {
+namespace {
+
+void recount(CopyCounts& counts, std::span<const MemberId> before, std::span<const MemberId> after) {
+  if (std::ranges::is_permutation(before, after)) return;
+  for (const MemberId owner : after) ++counts[owner];
+  for (const MemberId owner : before)
+    if (--counts[owner] == 0) counts.erase(owner);
+}
+
+}  // namespace
 
 void Ownership::count(const ClusterState& state) {
   const PartitionMap& map = *state.partitions;
   if (!map_ || map_->partitionCount() != map.partitionCount()) {
     *this = {};
     map_ = std::make_shared<const PartitionMap>(map.partitionCount());
+    isQueued_.resize(map.partitionCount());
   }
-  changed_ = map.changedSince(*map_);
-  for (const PartitionId partition : changed_) {
-    const auto before = map_->ownersOf(partition), after = map.ownersOf(partition);
-    if (std::ranges::is_permutation(before, after)) continue;
-    for (const MemberId owner : after) ++copies_[owner];
-    for (const MemberId owner : before)
-      if (--copies_[owner] == 0) copies_.erase(owner);
+  // A change of the in-sync owners raises the partition's epoch, so it is among these.
+  for (const PartitionId partition : map.changedSince(*map_)) {
+    recount(copies_, map_->ownersOf(partition), map.ownersOf(partition));
+    enqueue(partition);
   }
   map_ = state.partitions;
+  if (std::exchange(safe_, isSafe(state)) != isSafe(state))
+    for (std::uint32_t p = 0; p < map.partitionCount(); ++p) enqueue(PartitionId(p));
 }
 
-void Ownership::findHeadless(const ClusterState& state, std::span<const PlacementNode> heirs) {
-  std::unordered_set<std::uint64_t> serving;
+void Ownership::examine(const ClusterState& state, std::span<const PlacementNode> heirs) {
+  std::unordered_set<MemberId> serving;
   for (const PlacementNode& node : heirs)
-    if (node.standing != NodeStanding::Absent) serving.insert(node.member.value);
-  const bool sameMode = std::exchange(safe_, isSafe(state)) == isSafe(state);
-  if (sameMode && serving == serving_) {
-    // A change of the in-sync owners raises the partition's epoch, so it is among these.
-    for (const PartitionId partition : changed_) examine(state, partition);
-    return;
-  }
+    if (node.standing != NodeStanding::Absent) serving.insert(node.member);
+  for (const auto& [member, owned] : copies_)
+    if (queue_.size() < isQueued_.size() && serving.contains(member) != serving_.contains(member))
+      for (const PartitionId partition : map_->ownedBy(member)) enqueue(partition);
   serving_ = std::move(serving);
-  for (std::uint32_t p = 0; p < map_->partitionCount(); ++p) examine(state, PartitionId(p));
+  for (std::size_t left = kBatchSize; left > 0 && !queue_.empty(); --left) {
+    const PartitionId partition = queue_.front();
+    queue_.pop_front();
+    isQueued_[partition.value] = false;
+    countLacking(state, partition);
+    if (isHeadless(state, partition))
+      headless_.insert(partition.value);
+    else
+      headless_.erase(partition.value);
+  }
 }
 
-void Ownership::examine(const ClusterState& state, PartitionId partition) {
-  const auto owners = map_->ownersOf(partition);
+void Ownership::enqueue(PartitionId partition) {
+  if (!isQueued_[partition.value]) queue_.push_back(partition);
+  isQueued_[partition.value] = true;
+}
+
+bool Ownership::isHeadless(const ClusterState& state, PartitionId partition) const {
   const auto canTakeOver = [&](MemberId owner) {
-    return serving_.contains(owner.value) && state.holdsLiveCopy(owner, partition);
+    return serving_.contains(owner) && state.holdsLiveCopy(owner, partition);
   };
-  if (!owners.empty() && !serving_.contains(owners.front().value) && std::ranges::any_of(owners, canTakeOver))
-    headless_.insert(headless_.end(), partition);
-  else
-    headless_.erase(partition);
+  return !serving_.contains(map_->primaryOf(partition)) &&
+         std::ranges::any_of(map_->ownersOf(partition), canTakeOver);
+}
+
+void Ownership::countLacking(const ClusterState& state, PartitionId partition) {
+  if (const auto known = lackingOwners_.extract(partition.value)) recount(lacking_, known.mapped(), {});
+  const CopiesRecord* record = state.copies.find(BigEndianKey(partition));
+  if (record == nullptr || record->whole.empty()) return;
+  Owners owners;
+  for (const MemberId owner : map_->ownersOf(partition))
+    if (std::ranges::count(record->whole, owner) == 0) owners.push_back(owner);
+  recount(lacking_, {}, owners);
+  if (!owners.empty()) lackingOwners_.emplace(partition.value, std::move(owners));
 }
 
 }  // namespace clusterkit

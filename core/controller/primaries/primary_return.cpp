@@ -39,18 +39,17 @@ bool isForNewPin(const ClusterState& state, const Move& move) {
 }
 
 void PrimaryReturn::observe(const ClusterState& state, std::span<const PlacementNode> nodes,
-                            MonotonicTime now) {
-  steady_.observe(state, nodes, now);
+                            const CopyCounts& lacking, MonotonicTime now) {
+  steady_.observe(state, nodes, lacking, now);
   someoneMayReturn_ = std::ranges::any_of(nodes, [&state](const PlacementNode& node) {
     return node.standing == NodeStanding::Absent && !state.isLiveMember(node.member);
   });
-  if (!wanted_.empty()) lookAt_ = now;
+  if (wanted_) lookAt_ = now;
 }
 
-void PrimaryReturn::want(RebalancePlan plan) {
-  wanted_ = std::move(plan.moves);
-  std::erase_if(wanted_, [](const Move& move) { return !move.changesPrimary(); });
-  lookAt_ = wanted_.empty() ? MonotonicTime::max() : MonotonicTime::min();
+void PrimaryReturn::want(std::shared_ptr<const RebalancePlan> plan) {
+  wanted_ = std::move(plan);
+  lookAt_ = wanted_ ? MonotonicTime::min() : MonotonicTime::max();
 }
 
 bool PrimaryReturn::trustsAll(const ClusterState& state, std::span<const PlacementNode> nodes,
@@ -65,7 +64,7 @@ bool PrimaryReturn::trustsAll(const ClusterState& state, std::span<const Placeme
 // Returns MonotonicTime::max() if the move cannot become due without a change of the state.
 MonotonicTime PrimaryReturn::dueAt(const ClusterState& state, const Move& move) const {
   const NodeRecord* node = state.findNode(move.to.front());
-  if (node == nullptr || !isPlaceable(node->status) || !hasTheData(state, move)) return MonotonicTime::max();
+  if (node == nullptr || !isPlaceable(node->status)) return MonotonicTime::max();
   if (isForNewPin(state, move)) return MonotonicTime::min();
   if (someoneMayReturn_ && pinFulfilledBy(state, move) == nullptr) return MonotonicTime::max();
   Duration wait = state.rebalancePolicy->evenAfter;
@@ -75,14 +74,16 @@ MonotonicTime PrimaryReturn::dueAt(const ClusterState& state, const Move& move) 
 }
 
 std::optional<StartRebalance> PrimaryReturn::next(const ClusterState& state, MonotonicTime now) {
-  if (now < lookAt_ || !state.rebalancePolicy) return std::nullopt;
+  if (!wanted_ || now < lookAt_ || !state.rebalancePolicy) return std::nullopt;
   lookAt_ = MonotonicTime::max();
   StartRebalance start{state.mapEpoch(), RebalanceTrigger::Uneven, {}, state.rebalancePolicy->handoff, {}};
-  for (const Move& move : wanted_) {
+  for (const Move& move : wanted_->moves) {
+    if (!move.changesPrimary()) continue;
     if (const MonotonicTime due = dueAt(state, move); due > now) {
       lookAt_ = std::min(lookAt_, due);
       continue;
     }
+    if (!hasTheData(state, move)) continue;
     start.moves.push_back(withNewPrimary(move));
     if (const PrimaryPin* pin = pinFulfilledBy(state, move)) {
       start.trigger = RebalanceTrigger::Pin;

@@ -1,9 +1,9 @@
 // When to make the moves that change only a partition's primary.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <span>
-#include <vector>
 
 #include "cluster/model/command.hpp"
 #include "cluster/model/state.hpp"
@@ -21,11 +21,12 @@ bool isForNewPin(const ClusterState& state, const Move& move);
 class PrimaryReturn {
  public:
   // Updates what is known about the nodes. Call it for every new state, with the nodes as placement sees
-  // them.
-  void observe(const ClusterState& state, std::span<const PlacementNode> nodes, MonotonicTime now);
+  // them. `lacking` is Ownership::lacking().
+  void observe(const ClusterState& state, std::span<const PlacementNode> nodes, const CopyCounts& lacking,
+               MonotonicTime now);
   // Replaces the wanted moves by those of `plan` that change a primary. The plan must be for the current map
-  // and nodes, and must not add or remove any copy.
-  void want(RebalancePlan plan);
+  // and nodes, and must not add or remove any copy. It may be null.
+  void want(std::shared_ptr<const RebalancePlan> plan);
   // Returns a command with the wanted moves that are due, or nothing if none is. When it returns a command,
   // it forgets the other moves too, because the resulting map gets a new plan.
   std::optional<StartRebalance> next(const ClusterState& state, MonotonicTime now);
@@ -40,7 +41,7 @@ class PrimaryReturn {
   SteadyNodes steady_;
   // A node is down and within its grace time. Only moves to pinned nodes are made meanwhile.
   bool someoneMayReturn_ = false;
-  std::vector<Move> wanted_;
+  std::shared_ptr<const RebalancePlan> wanted_;
   MonotonicTime lookAt_ = MonotonicTime::max();
 };
 

@@ -9,6 +9,7 @@
 
 #include "cluster/model/state.hpp"
 #include "clusterkit/types.hpp"
+#include "controller/primaries/ownership.hpp"
 #include "placement/placement_strategy.hpp"
 
 namespace clusterkit {
@@ -19,7 +20,9 @@ namespace clusterkit {
 class SteadyNodes {
  public:
   // Updates the steady nodes. Call it for every new state, with the nodes as placement sees them.
-  void observe(const ClusterState& state, std::span<const PlacementNode> nodes, MonotonicTime now);
+  // `lacking` is Ownership::lacking().
+  void observe(const ClusterState& state, std::span<const PlacementNode> nodes, const CopyCounts& lacking,
+               MonotonicTime now);
   // Returns since when the node has been steady without interruption, or nothing if it is not steady now.
   std::optional<MonotonicTime> since(MemberId member) const;
 
@@ -30,13 +33,10 @@ class SteadyNodes {
   };
 
   void followCopies(const ClusterState& state);
-  void countLacking(PartitionId partition, int sign);
 
   std::map<MemberId, Spell> spells_;
   // This is the map of the last observe(), and null before the first.
   std::shared_ptr<const PartitionMap> map_;
-  PersistentMap<CopiesRecord> copies_;
-  std::map<MemberId, int> lacking_;  // This counts the copies of each node that are not in sync.
 };
 
 }  // namespace clusterkit
