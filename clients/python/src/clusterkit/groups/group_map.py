@@ -8,6 +8,7 @@ from typing import Any
 
 from clusterkit.cluster_map import is_full, may_follow, partition_number
 from clusterkit.errors import ClusterKitError
+from clusterkit.groups.shared_dict import SharedDict
 
 
 @dataclass(frozen=True)
@@ -40,27 +41,29 @@ class GroupMap:
         self._has_tasks = told["kind"] == "tasks"
         self._count: int = told["partition_count"]
         base = None if is_full(told) else known
-        self._workers: dict[str, Holder] = base._workers.copy() if base else {}
-        self.owners: dict[str, Owner] = base.owners.copy() if base else {}
-        for name in told.get("removed_workers", ()):
-            self._workers.pop(name, None)
-        for name in told.get("removed_partitions", ()):
-            self.owners.pop(name, None)
+        self._workers: SharedDict[Holder] = base._workers if base else SharedDict()
+        self.owners: SharedDict[Owner] = base.owners if base else SharedDict()
+        self._workers = self._workers.replaced(dict.fromkeys(told.get("removed_workers", ())))
         self._put_workers({w["id"]: Holder(w["id"], w["address"], w["zone"]) for w in told["workers"]})
-        for one in told["partitions"]:
-            if one.get("removed"):
-                self.owners.pop(one["partition"], None)
-                continue
-            worker = self._workers[one["worker"]] if one["state"] in ("held", "releasing") else None
-            self.owners[one["partition"]] = Owner(one["partition"], one["epoch"], one["state"], worker)
+        changes = {one["partition"]: self._owner_in(one) for one in told["partitions"]}
+        self.owners = self.owners.replaced(dict.fromkeys(told.get("removed_partitions", ())) | changes)
+
+    def _owner_in(self, record: Mapping[str, Any]) -> Owner | None:
+        if record.get("removed"):
+            return None
+        worker = self._workers[record["worker"]] if record["state"] in ("held", "releasing") else None
+        return Owner(record["partition"], record["epoch"], record["state"], worker)
 
     def _put_workers(self, workers: Mapping[str, Holder]) -> None:
         """The partitions are scanned only if a known worker has a new address or zone."""
         if any(self._workers.get(name, worker) != worker for name, worker in workers.items()):
-            for name, owner in self.owners.items():
-                if owner.worker and owner.worker.id in workers:
-                    self.owners[name] = replace(owner, worker=workers[owner.worker.id])
-        self._workers.update(workers)
+            moved = {
+                name: replace(owner, worker=workers[owner.worker.id])
+                for name, owner in self.owners.items()
+                if owner.worker and owner.worker.id in workers
+            }
+            self.owners = self.owners.replaced(moved)
+        self._workers = self._workers.replaced(workers)
 
     def may_replace(self, known: GroupMap) -> bool:
         if self._cluster == known._cluster:

@@ -13,6 +13,7 @@ from clusterkit.sharding.shards import RETRY, Shards, StorePorts
 from clusterkit.sharding.watched_data import WatchedData
 
 MAX_BATCH = 1024  # A node accepts this many reports in one request.
+BATCH_PAUSE = 0.05  # Batches are this many seconds apart, because each makes all stores read the map.
 
 
 class Copies:
@@ -61,6 +62,7 @@ class Copies:
                 for _, sent in batch:
                     if not sent.cancelled():
                         sent.set_result(None)
+            await asyncio.sleep(BATCH_PAUSE)
 
     async def _mark_in_turn(self, partition: int) -> bool:
         """One in each turn of the loop, as chores are."""

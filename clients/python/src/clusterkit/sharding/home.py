@@ -16,12 +16,13 @@ from clusterkit.followed_map import Position, keep_up, read_map
 from clusterkit.identity import ANY, Identity
 from clusterkit.messages import JSON, Answer, NoAnswer, Request
 from clusterkit.nodes import Nodes
-from clusterkit.plans import Call, Plan
+from clusterkit.plans import Call, Pause, Plan
 from clusterkit.retrying import Refused
 from clusterkit.sharding.ownership import NO_MAP, OwnershipMap, ownership_of
 from clusterkit.sharding.reports import Report, Start, store_path
 
 _HEARTBEAT_TIMEOUT = 1.0  # seconds
+_POLL_PAUSE = 0.025  # In a rebalance, one poll gets all changes of this many seconds.
 
 
 class Home:
@@ -85,6 +86,7 @@ class Home:
 
     def _take_in_plan(self, since: Position, answer: Answer) -> Plan[bool]:
         yield Call(lambda: self._take_polled(since, answer))
+        yield Pause(_POLL_PAUSE)
         return True
 
     def _take_polled(self, since: Position, answer: Answer) -> None:
