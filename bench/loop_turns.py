@@ -7,7 +7,6 @@ The figures are CPU time, so other processes hardly change them. This needs perf
 """
 
 import argparse
-import collections
 import os
 import shutil
 import signal
@@ -16,9 +15,7 @@ import tempfile
 
 from turns.cases import CASES
 from turns.cluster import Cluster
-from turns.recorder import HTTP_LOOP, NODE_LOOP, Recorder, Row, Turn
-
-GOAL = 50  # milliseconds
+from turns.recorder import GOAL, HTTP_LOOP, NODE_LOOP, Recorder, Row
 
 
 def measure(case: str, options: argparse.Namespace) -> list[Row]:
@@ -27,15 +24,8 @@ def measure(case: str, options: argparse.Namespace) -> list[Row]:
         CASES[case](cluster, recorder)
     finally:
         cluster.nodes.stop(options.keep)
-        recorder.finish()
+        recorder.finish(cluster.nodes.processes)
     return recorder.rows
-
-
-def cell(turn: Turn, with_functions: bool) -> str:
-    if len(turn) <= GOAL:
-        return f"{len(turn)} ms"
-    busiest = collections.Counter(turn).most_common(8 if with_functions else 0)
-    return f"**{len(turn)} ms**" + "".join(f"; {count} in `{function[:90]}`" for function, count in busiest)
 
 
 def main() -> None:
@@ -55,7 +45,7 @@ def main() -> None:
     print("| case | operation | node loop | HTTP loop |\n| --- | --- | --- | --- |", flush=True)
     for case in options.only or CASES:
         for row in measure(case, options):
-            cells = [cell(row.longest[loop], options.functions) for loop in (NODE_LOOP, HTTP_LOOP)]
+            cells = [row.longest[loop].describe(options.functions) for loop in (NODE_LOOP, HTTP_LOOP)]
             print("|", " | ".join([case, row.title, *cells]), "|", flush=True)
 
 

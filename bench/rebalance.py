@@ -157,8 +157,8 @@ def measure(case: str, count: int, partitions: int, options: argparse.Namespace)
     finally:
         cluster.stop(options.keep)
         if recorder:
-            recorder.finish()
-    return result + (f"; longest turn {len(recorder.rows[0].longest[NODE_LOOP])} ms" if recorder else "")
+            recorder.finish(cluster.nodes.processes)
+    return result + (f"; longest turn {recorder.rows[0].longest[NODE_LOOP].describe(True)}" if recorder else "")
 
 
 def main() -> None:
