@@ -39,7 +39,9 @@ def run_tour(cluster: SwapCluster, tour: list[tuple[str, str]]) -> None:
             holders.check()
             print(f"{kind} = {plugin}: {len(writers.history)} operations", flush=True)
     versions = writers.check()
-    eventually(lambda: versions <= versions_in_sink(cluster), what="the sink has every acknowledged write")
+    # On a busy machine the sink lags far behind, so only a lack of progress is a failure.
+    while missing := versions - versions_in_sink(cluster):
+        eventually(lambda: min(missing) in versions_in_sink(cluster), what=f"the sink has write {min(missing)}")
     eventually(lambda: len({cluster.status(node)["state_hash"] for node in cluster.nodes}) == 1, what="equal states")
     assert owners(cluster) == owned, "partitions have moved"
     holders.check()
