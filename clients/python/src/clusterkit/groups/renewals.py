@@ -64,6 +64,7 @@ class Renewals(ABC, Generic[G]):
         self._state = WorkerState(self._stop_time, follows_count=run.partitions is None)
         self._waiting, self._urgent = Lane(), Lane()
         self._stops_at = -math.inf  # for the grants
+        self._short_waits_until = -math.inf  # A late renewal sets this.
         self._makes_group = True
         self._may_have_joined = False
         self._repeats_news = False
@@ -185,6 +186,9 @@ class Renewals(ABC, Generic[G]):
         is_urgent = lane.failures > 0 or self._repeats_news or self._state.has_news()
         report = self._state.request(now)
         wait = 0.0 if is_urgent else min(report.wait, LONGEST_WAIT)
+        if now < self._short_waits_until:
+            # Busy callbacks may delay the request until they give way, and its wait begins only then.
+            wait = min(wait, self.run.ttl / 10)
         loads = {one.partition: load for one in self.callbacks.grants() if (load := one.load) is not None}
         request = self.run.request(report, wait, self._makes_group, loads)
         lane.free_at, self._repeats_news = math.inf, False

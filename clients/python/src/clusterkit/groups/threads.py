@@ -13,6 +13,8 @@ from collections.abc import Callable
 from clusterkit.forks import Process
 
 _PAUSE = 1.0  # seconds, after the system has refused a thread
+# Jobs that give way use 1/16 of a core together, because a busy machine grants the process only a fraction.
+_YIELD_FACTOR = 16
 
 _log = logging.getLogger("clusterkit")
 
@@ -49,7 +51,7 @@ class Threads:
         used = time.thread_time() - cpu_time
         if now - last_call > max_pause:  # Most of that time was used before the renewal was late.
             used = min(used, sys.getswitchinterval())
-        time.sleep(min(4 * used * (self._unfinished - 1), max_pause))
+        time.sleep(min(_YIELD_FACTOR * used * (self._unfinished - 1), max_pause))
         self._here.gave_way = time.monotonic(), time.thread_time()
 
     def serve(self) -> None:

@@ -62,7 +62,8 @@ class RenewalThreads(Renewals[Grant]):
         # A timely renewal arrives with half the lease left. A late one may be waiting for the GIL.
         now = lease_clock()
         if self._state.lease_end - self.run.ttl * 0.48 < now < self._stops_at:
-            self.threads.give_way(min(self.run.patience, self._stops_at - now))
+            self._short_waits_until = now + 30 * self.run.ttl
+            self.threads.give_way(min(2 * self.run.patience, self._stops_at - now))
 
     def _post(self, job: Callable[[], None]) -> None:
         self._inbox.put(job)
