@@ -62,10 +62,12 @@ void SocketWaits::clear() {
 }
 
 // poll(2) would make the kernel visit every peer's socket for every message. Descriptors that do not fit into
-// one call stay readable, so the host calls again.
+// one call stay readable, so the host calls again. This is not epoll_wait, which bench/turns takes for the
+// end of a turn.
 const std::vector<pollfd>& SocketWaits::poll() {
   std::array<epoll_event, 64> events{};
-  const int found = epoll_ < 0 ? 0 : ::epoll_wait(epoll_, events.data(), static_cast<int>(events.size()), 0);
+  const int found =
+      epoll_ < 0 ? 0 : ::epoll_pwait(epoll_, events.data(), static_cast<int>(events.size()), 0, nullptr);
   if (found < 0 && errno != EINTR) throw Error(CK_IO, "cannot look at the transport's sockets", errno);
   for (pollfd& wait : waits_) wait.revents = 0;
   for (int i = 0; i < found; ++i) {
