@@ -128,7 +128,7 @@ func (c *calls) moveOnFrom(place int) int {
 
 // writeIndex bounds the efforts of one write to get a recent index.
 type writeIndex struct {
-	probesLeft   int // After one refusal per address, the write goes ahead: a proxy may not forward /health.
+	probesLeft   int // After one refusal per address, the write goes ahead: a proxy may not forward the probe.
 	renewalsLeft int
 }
 
@@ -138,7 +138,7 @@ type writeIndex struct {
 func (c *calls) askWithNewIndex(ctx context.Context, place int, r request, limit time.Duration, index *writeIndex) (*response, *Error) {
 	end := time.Now().Add(limit)
 	if seen := c.seen.Load(); index.probesLeft > 0 && (seen == nil || time.Since(seen.at) >= maxIndexAge) {
-		_, failure := c.ask(ctx, place, request{method: http.MethodGet, target: "/health"}, limit)
+		_, failure := c.ask(ctx, place, request{method: http.MethodGet, target: "/v1/access/self"}, limit)
 		if failure != nil && failure.passing {
 			if failure.Code != ErrUnreachable {
 				index.probesLeft--

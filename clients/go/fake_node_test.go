@@ -47,7 +47,7 @@ func fakeNode(t *testing.T, handle func(call)) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body) // the client may have given up
 		one := call{r, string(body), make(chan func(http.ResponseWriter), 1)}
-		if strings.HasSuffix(r.URL.Path, "/health") { // This read precedes a first write.
+		if strings.HasSuffix(r.URL.Path, "/v1/access/self") { // This read precedes a first write.
 			one.respond(200, "")
 		} else {
 			handle(one)

@@ -154,6 +154,25 @@ TEST(AllClients, ApplyAFirstWriteOnceWhenAnAttemptArrivesAfterItsKeyIsForgotten)
     EXPECT_TRUE(setsMine(*connected(language, {between.address(), node.address()}))) << "without an index";
 }
 
+TEST(AllClients, DoNotAdoptAClusterThatRefusesThem) {
+  TestCluster foreign, own;
+  TestNode &stranger = foreign.add(), &node = own.add();
+  startUntilReady(stranger);
+  startUntilReady(node);
+  const std::string made = stranger.send({"PUT", "/v1/tokens/admin", R"({"rules":["admin=write"]})"}).body;
+  const std::size_t begin = made.find("\"ck.") + 1;
+  const std::string token = made.substr(begin, made.find('"', begin) - begin);
+  ASSERT_EQ(stranger.send({"POST", "/v1/access/close", "", {{"Authorization", "Bearer " + token}}}).status,
+            200);
+  std::vector<std::unique_ptr<DriverProcess>> clients;
+  for (const Language& language : kLanguages) {
+    clients.push_back(connected(language, {stranger.address(), node.address()}));
+    EXPECT_FALSE(setsMine(*clients.back()));
+  }
+  stranger.stop();
+  for (const auto& client : clients) EXPECT_TRUE(setsMine(*client));
+}
+
 TEST(CliSessions, DeleteAnEphemeralKeyHoweverTheCommandEnds) {
   TestCluster lonely;
   TestNode& node = lonely.add();

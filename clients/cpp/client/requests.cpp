@@ -15,12 +15,13 @@ using Clock = std::chrono::steady_clock;
 constexpr auto kRoundPause = 50ms;
 
 // Reads the current node's index if `write` needs one. Returns the response of a node that is of no use.
+// The route needs a token, so that a cluster which refuses the client does not become its cluster.
 // Throws http::ClientError, which says that the write has not been sent.
 std::optional<http::ClientAnswer> probeIndex(Connections& connections, WriteIndex& index,
                                              const NodeRequest& write, MonotonicTime until) try {
   if (!index.needsProbe()) return std::nullopt;
   http::ClientAnswer response =
-      connections.askOne({.target = "/health", .silence = write.silence}, until - Clock::now());
+      connections.askOne({.target = "/v1/access/self", .silence = write.silence}, until - Clock::now());
   if (isFinal(response)) return std::nullopt;
   index.probeRefused();
   return response;

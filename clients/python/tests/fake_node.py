@@ -61,7 +61,7 @@ class FakeNode:
                     self.command, target.path, dict(parse_qsl(target.query)), dict(self.headers), body
                 )
                 reply = node.health
-                if not asked.path.endswith("/health"):
+                if not asked.path.endswith("/v1/access/self"):
                     node.asked.append(asked)
                     reply = answers(asked)
                 if reply is HANG_UP:

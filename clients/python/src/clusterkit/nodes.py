@@ -139,7 +139,7 @@ class Nodes:
         if not index.may_probe or time.monotonic() - self._seen[1] < _MAX_INDEX_AGE:
             return
         try:
-            yield from self.ask(place, Request("GET", "/health"), timeout)
+            yield from self.ask(place, Request("GET", "/v1/access/self"), timeout)
         except NoAnswer as failure:
             failure.reached = False
             raise

@@ -24,7 +24,7 @@ http::Response stored(const http::Request& = {}) {
 std::vector<std::string> shownTo(const AnsweringServer& server) {
   std::vector<std::string> shown;
   for (const http::Request& request : server.asked())
-    if (request.path != "/health") shown.push_back(http::test::shownBy(request));
+    if (request.path != "/v1/access/self") shown.push_back(http::test::shownBy(request));
   return shown;
 }
 
@@ -49,7 +49,7 @@ TEST(ClientAccess, RepeatsAWriteOfUnknownOutcomeWithTheIndexFromBefore) {
   client.setData("a", "2");
   const std::vector<http::Request> asked = node.asked();
   ASSERT_EQ(asked.size(), 4U) << "only the first write has to read an index";
-  EXPECT_EQ(asked.at(0).path, "/health");
+  EXPECT_EQ(asked.at(0).path, "/v1/access/self");
   EXPECT_THAT(asked.at(1).headers.find(http::kIndexHeader), testing::Pointee(std::string("42")));
   EXPECT_THAT(asked.at(2).headers.find(http::kIndexHeader), testing::Pointee(std::string("42")));
 }
