@@ -49,7 +49,8 @@ void Controller::declareDowns(Now now, Actions& actions) {
     // Reports of handoffs would get the command refused again. Without promotions it has no guard, and the
     // rebalancer makes up for them.
     const bool wasRefused = lane.notBefore != MonotonicTime();
-    if (!onAnyMap && wasRefused && state_.rebalance) down.promotions.clear();
+    const bool isOutdated = plan->mapEpoch != state_.mapEpoch();
+    if (!onAnyMap && (isOutdated || (wasRefused && state_.rebalance))) down.promotions.clear();
     propose(lane, std::move(down), actions);
   }
 }

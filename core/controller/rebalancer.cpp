@@ -236,7 +236,11 @@ std::optional<CommandBody> Rebalancer::promote(const ClusterState& state, Monoto
       command.changes.push_back({move.partition, move.to});
     if (command.changes.size() == kMaxPromotions) break;
   }
-  if (command.changes.empty()) return std::nullopt;
+  if (command.changes.empty()) {
+    awaitsFailover_ = plan->mapEpoch != state.mapEpoch();  // The current map needs a plan of its own.
+    if (awaitsFailover_) selectAt_ = now + kSelectionPause;
+    return std::nullopt;
+  }
   entryLimit_.trim(command.changes);
   return command;
 }
