@@ -21,7 +21,7 @@ constexpr Duration kMaxUnitSignalAge = std::chrono::seconds(10);
 }  // namespace
 
 bool mayBeServiceManager(pid_t sender) {
-  if (sender <= 0 || (::getsid(sender) == ::getsid(0) && ::getpgid(sender) != ::getpgrp())) return false;
+  if (sender <= 0 || ::getsid(sender) == ::getsid(0)) return false;
   pid_t ancestor = ::getppid();
   while (ancestor > 0 && ancestor != sender) ancestor = parentOf(ancestor);
   return ancestor == sender;

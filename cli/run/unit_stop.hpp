@@ -8,7 +8,7 @@
 
 namespace clusterkit::cli {
 
-// Returns whether `sender` is an ancestor of this process, and not a shell with job control. Anybody else who
+// Returns whether `sender` is an ancestor of this process in another session, unlike a shell. Anybody else who
 // signals both the CLI and a supervisor has probably chosen them by name, and left out the command.
 bool mayBeServiceManager(pid_t sender);
 
