@@ -123,7 +123,8 @@ void Api::handle(const Request& request, Responder& responder) {
     return callEndpoint(cluster_, route->endpoint, call, clusterDeadline());
   const auto afterBarrier = [this, route](Call& again) {
     requireCurrentState(again);  // The node may still be replaying its log.
-    if (isClientAhead(cluster_, again.request)) handleClientAhead(cluster_, again);
+    if (isClientAhead(cluster_, again.request) && mayReportOldCopy(cluster_, again))
+      cluster_.local.reportOldCopy();
     route->endpoint(again);
   };
   callEndpoint(cluster_, afterBarrier, call, clusterDeadline());

@@ -163,7 +163,7 @@ class LocalNode {
   // This is cheap enough to call for every request.
   virtual Lineage lineage() const { return {}; }
   // Records that a client has seen writes which this node's log lacks. lineage() shows that at once, and
-  // until the node stops.
+  // until the node is recovered.
   virtual void reportOldCopy() {}
 
   // Records that another node has requested this node's status. `asker` is its header kAskerHeader.

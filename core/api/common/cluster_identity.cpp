@@ -13,8 +13,6 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::chrono::minutes kOldCopyReportTime(10);
-
 bool needsWritePermission(const Call& call) { return call.rule && call.rule->right == AccessRight::Write; }
 
 struct ExpectedCluster {
@@ -100,17 +98,7 @@ bool isClientAhead(const Cluster& api, const Request& request) {
 bool mayReportOldCopy(const Cluster& api, const Call& call) {
   if (api.local.lineage().oldCopy != 0) return false;
   const auto state = api.reader.state();
-  return state->nodes.size() == 1 && (!state->accessClosed || (needsWritePermission(call) &&
-                                                               api.local.node().uptime < kOldCopyReportTime));
-}
-
-void handleClientAhead(const Cluster& api, const Call& call) {
-  if (mayReportOldCopy(api, call)) return api.local.reportOldCopy();
-  if (api.local.lineage().oldCopy == 0 && needsWritePermission(call))
-    refuseAsWrongCluster(
-        "the client has seen writes that this node lacks; if the node runs on an old copy of its data, stop "
-        "it "
-        "and run 'clusterkit recover DIR --old-copy --as-sole-voter'");
+  return state->nodes.size() == 1 && (!state->accessClosed || needsWritePermission(call));
 }
 
 void addClusterHeaders(const Cluster& api, bool listsMembers, Response& response) {

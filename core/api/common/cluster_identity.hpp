@@ -21,13 +21,8 @@ void requireExpectedCluster(const Cluster& api, const Route& route, const Reques
 bool isClientAhead(const Cluster& api, const Request& request);
 
 // Returns true if this caller's word is enough for LocalNode::reportOldCopy(). With authentication, that
-// takes a request which needs write permission, within ten minutes of the start that a copy requires. So no
-// token can stop the grants of a node that has been running for longer.
+// takes a request which needs write permission.
 bool mayReportOldCopy(const Cluster& api, const Call& call);
-
-// Handles a client that is still ahead after a read barrier. Reports an old copy if the client may, and
-// otherwise throws RequestError 503 "wrong_cluster" with the remedy, unless the request only reads.
-void handleClientAhead(const Cluster& api, const Call& call);
 
 // Adds the cluster's id, unless clients should not bind themselves to this node's cluster. With
 // `listsMembers`, it also adds the addresses of some live nodes.

@@ -34,17 +34,6 @@ TEST_F(ClientHeaders, RefuseAnotherClusterAndAGenerationThatWasLeftBehind) {
   EXPECT_EQ(put("/v1/kv/a", "x", expecting(own, 6'000'000)).status, 200) << "this node lags";
 }
 
-TEST_F(ClientHeaders, RefuseOnlyTheWriterThatIsAheadLongAfterTheStartOfASingleNode) {
-  for (const std::uint64_t member : {2U, 3U})
-    cluster_.apply(RemoveNode{.member = MemberId(member), .consent = RemoveNode::Consent::LoseLastCopies});
-  ASSERT_EQ(cluster_.state()->nodes.size(), 1U);
-  const std::string token = closeWith(everyRule());
-  const std::string ahead = token + expecting(cluster_.state()->facts->id, 6'000'000);
-  expectError(put("/v1/kv/a", "x", ahead), 503, "wrong_cluster", "not_applied");
-  EXPECT_EQ(put("/v1/kv/a", "x", token).status, 200);
-  EXPECT_EQ(request("GET", "/v1/kv/a", "", ahead).status, 200);
-}
-
 TEST_F(ClientHeaders, RestoreOnlyAPathThatNormalizationExplains) {
   EXPECT_THAT(put("/v1/kv/b", "x", "X-ClusterKit-Path: /v1/kv/%2Fa%2F..%2Fb\r\n").body,
               HasSubstr(R"("key":"/a/../b")"));
