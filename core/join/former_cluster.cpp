@@ -12,6 +12,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr http::ClientTimeouts kMemberTimeouts{.connect = 500ms, .answer = 1s, .whole = 2s};
+constexpr auto kMinTimeout = 400ms;  // This is below every timeout of PeerClient::lookAt().
 
 FormerCluster askForMember(PeerReader peer, const NodeId& id, const std::string& address) try {
   const http::ClientAnswer response = peer.get("/v1/nodes/" + http::percentEncode(id), kMemberTimeouts);
@@ -35,8 +36,12 @@ FormerCluster findFormerCluster(const PeerClient& peers, const std::vector<std::
   FormerCluster result = FormerCluster::None;
   for (const std::string& address : addresses) {
     if (address == self.address) continue;
+    const auto start = std::chrono::steady_clock::now();
     const auto look = peers.lookAt(address, self, abort);
     const auto* seen = std::get_if<ScannedPeer>(&look);
+    // A closed port and another program fail at once. A timeout may be a frozen or busy member.
+    if (seen == nullptr && std::chrono::steady_clock::now() - start >= kMinTimeout)
+      result = FormerCluster::Unknown;
     if (seen == nullptr || seen->founder) continue;
     const FormerCluster one = seen->cluster ? askForMember(peers.readerOf(address, abort), id, self.address)
                                             : FormerCluster::Unknown;

@@ -73,7 +73,7 @@ bool Joiner::tryToRejoin() {
   if (former == FormerCluster::Found) seeksFormerCluster_ = false;
   waitFor(former == FormerCluster::Found
               ? "a cluster in cluster.rejoin lists this node, so it joins again"
-              : "a node in cluster.rejoin has not loaded its cluster's members yet");
+              : "a node in cluster.rejoin does not respond, or has not loaded its cluster's members yet");
   return false;
 }
 

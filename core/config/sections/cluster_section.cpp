@@ -17,9 +17,9 @@ constexpr SectionKey<ClusterSettings> kClusterKeys[] = {
     reloadable(withoutBlanks(option("seeds", CK_TYPE_LIST, "",
                                     "HTTP addresses (host:port) through which a new node joins; use the same "
                                     "list on all nodes; empty: bootstrap a new cluster"))),
-    reloadable(withoutBlanks(option("rejoin", CK_TYPE_LIST, nullptr,
-                                    "HTTP addresses that a node without seeds asks before it bootstraps; if "
-                                    "their cluster lists this node, it joins instead"))),
+    withoutBlanks(option("rejoin", CK_TYPE_LIST, nullptr,
+                         "HTTP addresses that a node without seeds asks before it bootstraps; if "
+                         "their cluster lists this node, it joins instead")),
     reloadable(option("secret_file", CK_TYPE_PATH, nullptr,
                       "File with the secret that all nodes share. Nodes without it cannot join, and traffic "
                       "between nodes is encrypted. 'clusterkit new secret' generates one")),

@@ -2,6 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <csignal>
+
 #include "e2e/support/test_cluster.hpp"
 
 namespace clusterkit::test {
@@ -53,7 +55,13 @@ TEST(Strangers, ANodeWithoutSeedsRejoinsOnlyAClusterThatListsIt) {
   founder.kill9();
   founder.loseData();
   founder.set("cluster.rejoin", others);
+  cluster.node(2).process().freeze();
+  cluster.node(3).process().freeze();
   founder.start();
+  EXPECT_TRUE(
+      eventually([&] { return founder.log().find("cluster.rejoin does not respond") != std::string::npos; }));
+  cluster.node(2).process().signal(SIGCONT);
+  cluster.node(3).process().signal(SIGCONT);
   EXPECT_TRUE(eventually([&] { return founder.value("checkpoint") == "4711"; })) << founder.log();
 
   TestCluster separate;
