@@ -3,12 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/quota/watch_mark.hpp"
 #include "cluster/replication/serving_monitor.hpp"
 
 namespace clusterkit {
 namespace {
 
 using facade::FailureKind;
+
+constexpr Duration kMarkRenewalTimeout = std::chrono::seconds(5);
 
 FailureKind kindOf(Status status) {
   switch (status) {
@@ -152,11 +155,21 @@ void NodeApi::answerWaiting() {
   while (!waiting_.empty()) release(waiting_.begin());
 }
 
+// After a failure the mark is still due, so the next event causes another attempt.
+void NodeApi::renewMark() {
+  if (std::exchange(renewsMark_, true)) return;
+  loop_.post(lifetime_.guard([this] {
+    coordinator_.propose(renewWatchMark(), {}, loop_.now() + kMarkRenewalTimeout,
+                         lifetime_.guard([this](const WriteResult&) { renewsMark_ = false; }));
+  }));
+}
+
 void NodeApi::onState(const ClusterState& state, Events events) {
   valueHistory_.onState(state, events);
   // Compared, not taken from the events: a restored snapshot comes without them.
   const bool hasEvents = std::exchange(noticedEvent_, state.nextEvent) != state.nextEvent;
   const bool mapChanged = std::exchange(noticedTopology_, state.topologyIndex) != state.topologyIndex;
+  if (hasEvents && valueHistory_.needsNewMark(state)) renewMark();
   if ((hasEvents || mapChanged) && eventNotice_) eventNotice_();
   if (changeNotice_) changeNotice_();
   while (!waiting_.empty() && waiting_.begin()->first <= state.appliedIndex) release(waiting_.begin());

@@ -63,6 +63,7 @@ class NodeApi final : public facade::StateReader,
   // not here yet.
   void whenApplied(LogIndex index, MonotonicTime deadline, Task ready);
   void observe(Timing& timing, MonotonicTime since);
+  void renewMark();
   void release(WaitList::iterator waiting);
 
   EventLoop& loop_;
@@ -72,6 +73,7 @@ class NodeApi final : public facade::StateReader,
   EventLines& lines_;
   const NodeId self_;
   ValueHistory valueHistory_;
+  bool renewsMark_ = false;  // A renewal of the watch mark is in progress.
   WaitList waiting_;
   std::function<void()> eventNotice_, changeNotice_;
   EventSeq noticedEvent_;  // the next one when the last notice was given

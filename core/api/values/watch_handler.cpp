@@ -10,6 +10,7 @@
 #include "api/values/routes.hpp"
 #include "api/values/value_json.hpp"
 #include "api/values/value_watch.hpp"
+#include "cluster/quota/watch_mark.hpp"
 #include "http/common/client_headers.hpp"
 #include "http/server/accept.hpp"
 #include "http/server/ended_stream.hpp"
@@ -18,6 +19,7 @@ namespace clusterkit::http {
 namespace {
 
 constexpr std::chrono::seconds kWatchWait{30};
+constexpr std::chrono::seconds kWatchMarkTimeout{1};
 constexpr std::size_t kWatchPageBytes = 1024 * 1024;
 
 class WatchPoll final : public LongPoll {
@@ -120,6 +122,7 @@ class WatchHandler {
 
  private:
   void watch(Call& call);
+  void resumeOrStart(Responder& to, const WatchRequest& request, MonotonicTime barrierDeadline);
   void beginAfterBarrier(Responder& responder, WatchRequest request);
   void begin(Responder& responder, const WatchRequest& request);
 
@@ -142,15 +145,29 @@ void WatchHandler::watch(Call& call) {
   if (!cursor.empty()) request.cursor = parseWatchCursor(cursor, request.keys);
   if (request.streams && !state->exists()) return call.responder.respond(endedStream("starting"));
   requireCluster(*state);
+  request.reportsOldCopy = mayReportOldCopy(api_, call);
+  const MonotonicTime deadline = clusterDeadline();
+  if (!isBeyondWatchMark(*state, state->nextEvent, kWatchMarkOverdue))
+    return resumeOrStart(call.responder, request, deadline);
+  // The other nodes must keep their history before the client gets a cursor. A cluster that cannot write
+  // still serves the watch, and this node sets the mark with the next event.
+  auto responder = std::make_shared<Responder>(std::move(call.responder));
+  const auto proceed = [this, request, deadline](Responder& to) { resumeOrStart(to, request, deadline); };
+  api_.proposer.propose(renewWatchMark(), {std::chrono::steady_clock::now() + kWatchMarkTimeout, {}},
+                        [responder, proceed](const Answer<Outcome>&) { responder->resume(proceed); });
+}
+
+void WatchHandler::resumeOrStart(Responder& to, const WatchRequest& request, MonotonicTime barrierDeadline) {
+  const auto state = api_.reader.state();
   if (request.cursor.cluster == historyIdOf(*state, api_.local.lineage().oldCopy) &&
       request.cursor.last < state->nextEvent)
-    return begin(call.responder, request);
+    return begin(to, request);
   // This watch may begin with `reset`. It needs a barrier, because this node may lag, or be left over from
   // before a restore.
-  request.reportsOldCopy = mayReportOldCopy(api_, call);
-  auto responder = std::make_shared<Responder>(std::move(call.responder));
-  api_.proposer.readBarrier(clusterDeadline(), [this, responder, request](Answer<LogIndex> point) {
-    if (point) return responder->resume([this, request](Responder& to) { beginAfterBarrier(to, request); });
+  auto responder = std::make_shared<Responder>(std::move(to));
+  api_.proposer.readBarrier(barrierDeadline, [this, responder, request](Answer<LogIndex> point) {
+    if (point)
+      return responder->resume([this, request](Responder& later) { beginAfterBarrier(later, request); });
     if (request.streams) return responder->respond(endedStream("no_leader"));
     responder->fail(errorOf(point.failure()));
   });

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cluster/apply/apply_copies.hpp"
+#include "cluster/quota/watch_mark.hpp"
 
 namespace clusterkit {
 
@@ -12,6 +13,7 @@ Outcome applyBody(ApplyStep& step, const RaiseLevel& command) {
   if (before == 0 && step.state.level > 0) storeServicesOfNodes(step);
   if (before < kOwnerHistoryLevel) markOwnerHistory(step, HistoryMark::Upgrade);
   if (before < kStoreLevel && tracksStores(step.state)) beginToTrackStores(step);
+  if (before < kWatchMarkLevel && step.state.level >= kWatchMarkLevel) applyBody(step, renewWatchMark());
   return {};
 }
 

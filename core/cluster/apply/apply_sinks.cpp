@@ -4,6 +4,7 @@
 
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"
+#include "cluster/quota/watch_mark.hpp"
 
 namespace clusterkit {
 namespace {
@@ -24,7 +25,8 @@ std::optional<Outcome> malformed(const ClusterState& state, const SetSinkCursor&
   if (command.to.cursor.delivered >= state.nextEvent)
     return refused(OutcomeCode::InvalidArgument,
                    "event " + std::to_string(command.to.cursor.delivered.value) + " has not happened yet");
-  if (!state.sinkCursors.find(command.to.sink) && state.sinkCursors.size() >= kMaxSinks)
+  const bool hasMark = state.level >= kWatchMarkLevel && state.sinkCursors.find(kWatchMarkName) != nullptr;
+  if (!state.sinkCursors.find(command.to.sink) && state.sinkCursors.size() >= kMaxSinks + (hasMark ? 1 : 0))
     return refused(OutcomeCode::QuotaExceeded, "256 sinks of the leader have a cursor already");
   return std::nullopt;
 }
@@ -39,6 +41,10 @@ bool follows(const SinkCursor& present, const SetSinkCursor& command) {
 
 Outcome applyBody(ApplyStep& step, const SetSinkCursor& command) {
   ClusterState& state = step.state;
+  if (state.level >= kWatchMarkLevel && command.to.sink == kWatchMarkName) {
+    put(state.sinkCursors, step.seed(), command.to.sink, SinkCursor{EventSeq(state.nextEvent.value - 1), {}});
+    return {};
+  }
   if (auto bad = malformed(state, command)) return *std::move(bad);
   const SinkCursor* present = state.sinkCursors.find(command.to.sink);
   if (present && !follows(*present, command))

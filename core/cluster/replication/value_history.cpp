@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/codec/event_codec.hpp"
+#include "cluster/quota/watch_mark.hpp"
 
 namespace clusterkit {
 
@@ -49,7 +50,10 @@ void ValueHistory::forInterestsIn(std::string_view key, const Use& use) {
 void ValueHistory::onState(const ClusterState& state,
                            std::span<const std::shared_ptr<const ClusterEvent>> events) {
   const std::lock_guard lock(mutex_);
-  if (newest_.value + events.size() + 1 != state.nextEvent.value) {
+  if (!hasInterests() && isBeyondWatchMark(state, floor_, kWatchMarkReach)) {
+    clear();
+    floor_ = EventSeq(state.nextEvent.value - 1);
+  } else if (newest_.value + events.size() + 1 != state.nextEvent.value) {
     beginAnew(state);
   } else {
     for (const auto& event : events)
@@ -60,10 +64,19 @@ void ValueHistory::onState(const ClusterState& state,
   if (sinceSweep_ >= limits_.interestChanges) forgetIdleInterests();
 }
 
-void ValueHistory::beginAnew(const ClusterState& state) {
-  static const std::size_t kValueChange = EventBody(ValueChange()).index();
+bool ValueHistory::needsNewMark(const ClusterState& state) {
+  const std::lock_guard lock(mutex_);
+  return hasInterests() && isBeyondWatchMark(state, newest_, kWatchMarkDue);
+}
+
+void ValueHistory::clear() {
   changes_.clear();
   withoutBytes_ = changeBytes_ = valueBytes_ = 0;
+}
+
+void ValueHistory::beginAnew(const ClusterState& state) {
+  static const std::size_t kValueChange = EventBody(ValueChange()).index();
+  clear();
   const std::uint64_t kept = std::min(state.events.size(), limits_.changeBytes / sizeof(Change));
   floor_ = EventSeq(state.nextEvent.value - 1 - kept);
   for (Interests* interests : {&keys_, &prefixes_})

@@ -6,6 +6,9 @@
 // the newest dropped change. Checking idle keys therefore takes constant time, and loses nothing however much
 // is written to other keys.
 //
+// The history is empty, and costs nothing, while this node has no Interest and no cursor of another node can
+// need it (quota/watch_mark.hpp).
+//
 // ValueHistory is thread-safe. One mutex guards all of it.
 #pragma once
 
@@ -67,9 +70,14 @@ class ValueHistory {
   // after about `bytes`, but never within one command.
   Reading read(Interest& interest, const ClusterState& state, EventSeq after, std::size_t bytes);
 
+  // Returns true if this node has watchers, or had some recently, and should renew the mark of `state`.
+  bool needsNewMark(const ClusterState& state);
+
  private:
   using Interests = std::map<std::string, std::shared_ptr<Interest>, std::less<>>;
 
+  bool hasInterests() const { return !keys_.empty() || !prefixes_.empty(); }
+  void clear();
   void beginAnew(const ClusterState& state);
   void add(EventSeq seq, ValueChange change);
   void trim();

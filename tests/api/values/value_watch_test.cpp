@@ -9,6 +9,7 @@
 
 #include "base/json_body.hpp"
 #include "cluster/apply/values/values_fixture.hpp"
+#include "cluster/quota/watch_mark.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -27,6 +28,13 @@ class Watches : public ValuesFixture {
     ClusterState state;
     std::vector<std::shared_ptr<const ClusterEvent>> events;
   };
+
+  void SetUp() override {
+    CreateCluster creation{clusterFacts(), nodeSpec(1), kWatchMarkLevel};
+    creation.firstNode.version = versionWithLevel("0.3.0", kWatchMarkLevel);
+    builder_ = StateBuilder(ClusterState());
+    ASSERT_TRUE(run(creation).applied());
+  }
 
   void commit(CommandBody body) {
     ASSERT_TRUE(run(std::move(body)).applied());
@@ -99,7 +107,7 @@ TEST_F(Watches, StayInStepWithRandomWritesAtRandomNodes) {
   const auto key = [&random] {
     return std::string(random() % 3 == 0 ? "b/" : "a/") + std::to_string(random() % 12);
   };
-  commit(SetValue{"first", "", {}});
+  commit(renewWatchMark());
   std::deque<Node> nodes;
   nodes.emplace_back(ValueHistory::Limits());
   nodes.emplace_back(ValueHistory::Limits{.changeBytes = 1000, .valueBytes = 300, .interestChanges = 3});
@@ -163,9 +171,76 @@ TEST_F(Watches, TakeLostBytesFromTheStateOrBeginAgain) {
   EXPECT_EQ(poll(node), "reset present present synced") << "no half of the transaction";
 }
 
+TEST_F(Watches, KeepNoOverwrittenValueUntilSomebodyWatches) {
+  Node node({});
+  commit(SetValue{"a/1", "x", {}});
+  catchUp(node);
+  commit(SetValue{"a/1", "y", {}});
+  const std::weak_ptr<const std::string> bytes = state().findValue("a/1")->bytes.pointer();
+  const auto holders = bytes.use_count();
+  catchUp(node);
+  EXPECT_EQ(bytes.use_count(), holders);
+  EXPECT_FALSE(node.history.needsNewMark(state()));
+  poll(node);
+  EXPECT_TRUE(node.history.needsNewMark(state()));
+  commit(renewWatchMark());
+  EXPECT_FALSE(node.history.needsNewMark(state()));
+}
+
+TEST_F(Watches, ResumeAtANodeWithoutWatchersOnlyAfterTheMark) {
+  for (const bool marked : {false, true}) {
+    Node first({}), other({});
+    commit(marked ? CommandBody(renewWatchMark()) : SetValue{"b", "", {}});
+    catchUp(first);
+    catchUp(other);
+    poll(first);
+    commit(SetValue{"a/1", "overwritten", {}});
+    commit(SetValue{"a/1", "z", {}});
+    catchUp(other);
+    EXPECT_EQ(poll(other), marked ? "set set" : "reset present synced");
+  }
+}
+
+TEST_F(Watches, ResumeAtAnyNodeAfterAnUpgrade) {
+  builder_ = StateBuilder(ClusterState());
+  CreateCluster creation{clusterFacts(), nodeSpec(1), 2};
+  creation.firstNode.version = versionWithLevel("0.3.0", kWatchMarkLevel);
+  commit(creation);
+  Node first({}), other({});
+  catchUp(first);
+  catchUp(other);
+  poll(first);
+  commit(SetValue{"a/1", "before", {}});
+  catchUp(other);
+  commit(RaiseLevel{kWatchMarkLevel});
+  commit(SetValue{"a/1", "after", {}});
+  catchUp(other);
+  EXPECT_EQ(poll(other), "set set");
+}
+
+TEST_F(Watches, ReleaseTheHistoryOnceItHasPassedEveryCursor) {
+  ValueHistory history({.changeBytes = 1000});
+  commit(renewWatchMark());
+  ClusterState later = state();
+  history.onState(later, {});
+  const auto bytes = std::make_shared<const std::string>("x");
+  const auto write = [&](std::uint64_t times) {
+    for (std::uint64_t i = 0; i < times; ++i) {
+      ClusterEvent event;
+      event.seq = EventSeq(later.nextEvent.value++);
+      event.body = ValueChange{.key = "k", .bytes = bytes};
+      history.onState(later, std::vector{std::make_shared<const ClusterEvent>(event)});
+    }
+  };
+  write(kWatchMarkReach + 5);
+  EXPECT_GT(bytes.use_count(), 5);
+  write(100);
+  EXPECT_EQ(bytes.use_count(), 1);
+}
+
 TEST_F(Watches, GetATransactionInOnePieceAndWaitAtANodeThatIsBehind) {
   Node ahead({}), behind({});
-  commit(SetValue{"b", "", {}});
+  commit(renewWatchMark());
   catchUp(ahead);
   catchUp(behind);
   poll(ahead);
