@@ -27,6 +27,13 @@ bool probesRarely(const ControllerOptions& options) {
   return options.healthChecks == HealthChecks::Disabled || options.health.interval > SinkWatch::kInterval;
 }
 
+// A tick looks at all nodes, so the responses that nothing waits for share one.
+bool isRoutine(const ClusterState& state, MemberId from, const ProbeAnswer& answer) {
+  const NodeRecord* node = state.findNode(from);
+  return node != nullptr && node->status == NodeStatus::Active && node->spec.boot == answer.boot &&
+         !state.rebalance;
+}
+
 ProposalResult resultOf(const WriteResult& result) {
   switch (result.fate) {
     case WriteResult::Fate::Applied:
@@ -76,7 +83,8 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
                 if (!controller_.leads()) return;
                 if (sinks_) sinks_->onAnswer(node, answer);
                 controller_.onProbeAnswered(node, answer.sequence, answer.boot, now());
-                wake();
+                if (!isRoutine(parts_.coordinator.current(), node, answer)) return wake();
+                nextTick_.startNoLaterThan(parts_.loop.now() + betweenTicks_, kProgressSlack);
               }),
       nextTick_(parts.loop, [this] { tick(); }) {
   parts_.coordinator.addObserver(*this);

@@ -10,6 +10,7 @@
 #include "base/exit_code.hpp"
 #include "base/version.hpp"
 #include "config/load_settings.hpp"
+#include "daemon/allocator.hpp"
 #include "daemon/command_line.hpp"
 #include "daemon/first_process.hpp"
 #include "daemon/reload_socket.hpp"
@@ -152,6 +153,7 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
   ReloadSocket reloads;
   ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::Prepare,
                                         {&log, [&signals] { return signals.endIsWanted(); }});
+  startReturningFreeMemory();
   RunningNode node(
       settings, std::move(plugins), log,
       [&](int code, const std::string&) {

@@ -1,5 +1,6 @@
 #include "datadir/disk_space.hpp"
 
+#include <atomic>
 #include <chrono>
 #include <memory>
 #include <mutex>
@@ -37,7 +38,9 @@ class DiskSpaceWatch : public std::enable_shared_from_this<DiskSpaceWatch> {
 
   void schedule() {
     loop_.patientTimerAt(loop_.now() + kSpaceInterval, kSpaceSlack, [self = shared_from_this()] {
-      if (!self->worker_.tryRun([self] { self->measure(); })) self->schedule();
+      self->schedule();
+      if (self->measuring_.exchange(true)) return;
+      if (!self->worker_.tryRun([self] { self->measure(); })) self->measuring_ = false;
     });
   }
 
@@ -48,12 +51,13 @@ class DiskSpaceWatch : public std::enable_shared_from_this<DiskSpaceWatch> {
       const std::lock_guard lock(mutex_);
       latest_ = space;
     }
-    loop_.post([self = shared_from_this()] { self->schedule(); });
+    measuring_ = false;
   }
 
   EventLoop& loop_;
   Workers& worker_;
   const std::filesystem::path dataDir_;
+  std::atomic<bool> measuring_{false};
   mutable std::mutex mutex_;  // guards latest_, and is never held during I/O
   std::optional<std::filesystem::space_info> latest_;
 };

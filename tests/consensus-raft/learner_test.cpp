@@ -73,7 +73,7 @@ TEST(Learner, HearsTheLeaderOftenEnoughAndLessOftenThanVoters) {
   }
   const auto timeouts = static_cast<std::size_t>(24 * testOptions().heartbeatInterval / timeout);
   EXPECT_EQ(node.all<Heartbeat>(B).size(), 24);
-  EXPECT_EQ(node.all<Heartbeat>(D).size(), 2 * timeouts)
+  EXPECT_EQ(node.all<Heartbeat>(D).size(), timeouts + 1)
       << "it forgets the leader after two timeouts or more";
 }
 

@@ -143,6 +143,27 @@ TEST(Limits, S036_ALogThatTrailingEntriesNearlyFillIsCutBeforeItRefuses) {
   }
 }
 
+TEST(Limits, ALargeLogIsCompactedOnceItRestsAndNoFollowerNeedsIt) {
+  LeaderOfThree node{Options()};
+  const auto rest = [&node] {
+    for (int beats = 0; beats < 140; ++beats) {
+      node.wait(50ms);
+      for (MemberId id : {B, C}) node.receive(id, term(2), HeartbeatReply{});
+    }
+  };
+  for (std::uint64_t call = 1; call <= 10; ++call) {
+    node.step(Propose{commandsOf(1, 1'000'000), Handle{call}});
+    node.receive(B, term(2), AppendAccepted{node.status().lastIndex});
+  }
+  rest();
+  EXPECT_FALSE(node.snapshotAsked()) << "C is catching up";
+  node.receive(C, term(2), AppendAccepted{node.status().lastIndex});
+  rest();
+  ASSERT_TRUE(node.snapshotAsked());
+  node.step(SnapshotWritten{*node.snapshotAsked()});
+  EXPECT_EQ(node.status().logBytes, 0U);
+}
+
 // A slow link, or one that swallows large messages: each heartbeat and each answer to one sent them again.
 TEST(Limits, S036_ProbeThatIsNotAnsweredDoesNotRepeatItsEntries) {
   Options options = testOptions();

@@ -29,6 +29,20 @@ TEST(FailureDetector, NodesThatAnswerAreAliveAndNobodyElseIsBothered) {
   EXPECT_EQ(sim.detector.verdictOf(kLeader), Verdict::Unknown) << "the leader does not watch itself";
 }
 
+TEST(FailureDetector, ProbesAHundredHealthyNodesInAFewBatches) {
+  DetectorSim sim(101);
+  sim.run(seconds(3));
+  const std::size_t first = sim.probes;
+  int batches = 0;
+  for (int step = 0; step < 50; ++step) {
+    const std::size_t before = sim.probes;
+    sim.run(milliseconds(10));
+    batches += sim.probes > before ? 1 : 0;
+  }
+  EXPECT_EQ(sim.probes - first, 100u);
+  EXPECT_LE(batches, 5);
+}
+
 // The budget is 2 s from death to the commit. Whenever the node dies between two probes.
 TEST(FailureDetector, ADeadNodeIsSuspectedAndThenDownWithin1800Milliseconds) {
   for (Duration offset{}; offset < milliseconds(500); offset += milliseconds(70)) {

@@ -12,6 +12,7 @@ constexpr std::uint32_t kMaxSilentInquiries = 2;
 // A node that has just joined may not listen yet when the first probe comes; it waits for its partitions
 // until one is answered.
 constexpr Duration kFirstContact = std::chrono::milliseconds(40);
+constexpr int kMaxProbeBatches = 5;  // The limit is per interval.
 
 // After a probe without an answer the next one goes out this much earlier. Not where one failure makes a suspect.
 Duration hurryOf(const FailureDetectorOptions& options) {
@@ -59,6 +60,7 @@ void FailureDetector::setNodes(std::span<const WatchedNode> nodes, MonotonicTime
 
 std::vector<DetectorOutput> FailureDetector::tick(MonotonicTime now) {
   forgiveStandstill(now);
+  gatherProbes(now);
   const bool mayJudge = majorityAnswers(now);
   for (auto& [node, watch] : watches_) {
     expireProbe(watch, now);
@@ -100,6 +102,18 @@ void FailureDetector::forgiveStandstill(MonotonicTime now) {
     if (watch.inquiry && endOf(*watch.inquiry) < until && !std::exchange(watch.inquiry->forgiven, true))
       watch.inquiry->askedAt += until - endOf(*watch.inquiry);
   }
+}
+
+// A probe that is due takes along those of healthy nodes that are due soon. They stay together from then on, so
+// the leader of any number of nodes wakes only a few times per interval. No probe is ever delayed.
+void FailureDetector::gatherProbes(MonotonicTime now) {
+  const auto isHealthyAndDue = [](const Watch& watch, MonotonicTime by) {
+    return watch.verdict == Verdict::Alive && watch.failures == 0 && !watch.probe && watch.nextProbeAt <= by;
+  };
+  if (std::ranges::none_of(watches_, [&](const auto& item) { return isHealthyAndDue(item.second, now); }))
+    return;
+  for (auto& [node, watch] : watches_)
+    if (isHealthyAndDue(watch, now + options_.interval / kMaxProbeBatches)) watch.nextProbeAt = now;
 }
 
 void FailureDetector::expireProbe(Watch& watch, MonotonicTime now) {

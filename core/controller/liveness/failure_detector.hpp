@@ -145,6 +145,7 @@ class FailureDetector {
   MonotonicTime endOfProbe(const Watch& watch) const;
   MonotonicTime endOf(const Inquiry& inquiry) const;
   void forgiveStandstill(MonotonicTime now);
+  void gatherProbes(MonotonicTime now);
   void expireProbe(Watch& watch, MonotonicTime now);
   void sendProbe(MemberId node, Watch& watch, MonotonicTime now);
   void investigate(MemberId node, Watch& watch, MonotonicTime now);

@@ -54,7 +54,7 @@ OutcomeCode Raft::admitChange(const MemberChange& change) const {
 bool Raft::hasCaughtUp(MemberId member) const {
   const Progress* p = progressOf(member);
   if (p == nullptr || p->state != ProgressState::Replicate || !p->heardInTerm) return false;
-  if (now_ - p->lastContact >= options_.electionTimeout) return false;
+  if (now_ - p->lastContact >= options_.silentAfter(MemberKind::Learner)) return false;
   if (p->matchIndex < leading()->firstIndexOfTerm) return false;
   const auto& earlier = leading()->earlierEnd;
   return plus(p->matchIndex, options_.promotionLag) >= log_.lastIndex() ||

@@ -31,6 +31,11 @@ struct Options {
   std::uint64_t snapshotChunkBytes = 1u << 20;
   std::uint64_t promotionLag = 64;  // a learner has caught up when it is at most this many entries behind
 
+  // A member is silent after this long without a response. An idle learner is asked only once per election
+  // timeout, so it gets more time.
+  Duration silentAfter(MemberKind kind) const {
+    return kind == MemberKind::Learner ? electionTimeout * 3 / 2 : electionTimeout;
+  }
   // Empty when usable, else one line that says which value is wrong and why.
   std::string problem() const;
 };

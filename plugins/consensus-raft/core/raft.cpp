@@ -63,6 +63,7 @@ void Raft::on(const Tick& event) {
   tickDiskPace();
   tickReads();
   tickSnapshots();
+  tickRestingLog();
   maybeTakeSnapshot();  // one that could not be written is due again, also where nobody writes
 }
 

@@ -237,6 +237,7 @@ class Raft {
   void doubtSnapshot(LogIndex index, Alarm why);
   void finishSnapshotTo(Progress& progress, const SnapshotReply& reply);
   void compactLog();
+  void tickRestingLog();
   void on(const SnapshotWritten& event);
   void on(const SnapshotNotWritten& event);
 
@@ -343,6 +344,7 @@ class Raft {
 
   bool takingSnapshot_ = false;
   bool snapshotAwaitsDisk_ = false;  // one is due, but entries were applied that are not durable here yet
+  bool shedsLog_ = false;            // A large log is at rest, so a snapshot is due whatever the limits say.
   MonotonicTime snapshotRetryAt_;
   LogIndex doubted_;  // our snapshot that a follower has refused as a whole, or that cannot be read
   MonotonicTime doubtAgainAt_{};

@@ -91,9 +91,8 @@ void Raft::tickHeartbeat() {
 // vote is loyal anyway, and there may be hundreds: once they have everything, they only learn that there still is a leader.
 void Raft::sendHeartbeats() {
   LeaderState& leader = *leading();
-  const bool toAll =
-      now_ + options_.heartbeatInterval > leader.nextHeartbeatToAll;  // or the next one comes late
-  if (toAll) leader.nextHeartbeatToAll = now_ + options_.electionTimeout / 2;
+  const bool toAll = now_ >= leader.nextHeartbeatToAll;
+  if (toAll) leader.nextHeartbeatToAll = now_ + options_.electionTimeout - options_.heartbeatInterval;
   for (auto& [member, progress] : leader.progress) {
     const bool isBehind = progress.matchIndex < log_.lastIndex() || progress.commitSent < commit_;
     if (toAll || isBehind || configuration().isVoter(member)) sendHeartbeat(member, progress);

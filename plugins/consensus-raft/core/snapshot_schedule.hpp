@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <utility>
 
 #include "options.hpp"
 
@@ -36,10 +37,28 @@ class SnapshotSchedule {
     return {options.snapshotEntries * times, std::min(options.snapshotBytes * times, mostBytes)};
   }
 
+  // Returns how many bytes of log may stay in memory while little is written.
+  std::uint64_t restingBytes(const Options& options) const {
+    return std::max({kMinRestingBytes, options.snapshotBytes / 8, size_ / 8});
+  }
+
+  // Returns true, at most once in 2 s, if the log is larger than restingBytes() and its size has hardly changed
+  // in that time. Call it with every tick.
+  bool findsLargeLogAtRest(MonotonicTime now, std::uint64_t logBytes, const Options& options) {
+    if (now < nextSample_) return false;
+    nextSample_ = now + kRestPeriod;
+    const std::uint64_t before = std::exchange(sampledBytes_, logBytes), limit = restingBytes(options);
+    return logBytes > limit && logBytes >= before && logBytes - before < kMaxGrowthAtRest;
+  }
+
  private:
+  static constexpr Duration kRestPeriod = std::chrono::seconds(2);
+  static constexpr std::uint64_t kMinRestingBytes = 8u << 20, kMaxGrowthAtRest = 256u << 10;
   static constexpr std::uint64_t kPlainSize = 64u << 20;
   // The size of the newest snapshot, and that size weighted by its growth; 0 = the host does not report it.
   std::uint64_t size_ = 0, weight_ = 0;
+  std::uint64_t sampledBytes_ = 0;
+  MonotonicTime nextSample_;
 };
 
 }  // namespace clusterkit::raft

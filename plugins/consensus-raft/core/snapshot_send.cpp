@@ -24,11 +24,11 @@ void Raft::maybeTakeSnapshot() {
   // Asked on every event, and nearly always this is the answer: the whole log is smaller than each limit.
   const auto limits = snapshotSchedule_.limits(options_);
   const std::uint64_t least = std::min(limits.bytes, options_.maxLogBytes / 4 * 3);
-  if (entries < limits.entries && log_.bytes() < least && !doubted) return;
+  if (entries < limits.entries && log_.bytes() < least && !doubted && !shedsLog_) return;
   const std::uint64_t bytes = log_.bytesAfter(snapshot_.index) - log_.bytesAfter(applied_);
   // Before a full log refuses proposals, if a snapshot makes room worth speaking of.
   const bool crowded = log_.bytes() >= options_.maxLogBytes / 4 * 3 && bytes >= options_.maxLogBytes / 8;
-  if (entries < limits.entries && bytes < limits.bytes && !crowded && !doubted) return;
+  if (entries < limits.entries && bytes < limits.bytes && !crowded && !doubted && !shedsLog_) return;
   // A store drops its whole log for a snapshot that the log does not reach.
   snapshotAwaitsDisk_ = applied_ > durability_.durableIndex();
   if (snapshotAwaitsDisk_) return;
@@ -61,6 +61,23 @@ void Raft::on(const SnapshotWritten& event) {
   snapshot_.configuration = item.configuration;
   snapshot_.configurationIndex = item.index;
   compactLog();
+  shedsLog_ = false;
+}
+
+// The limits of the log are made for throughput. Once the writes have ended, the log is only a second copy of
+// the state, unless a follower is still being sent it.
+void Raft::tickRestingLog() {
+  if (!snapshotSchedule_.findsLargeLogAtRest(now_, log_.bytes(), options_) || restoring_ || incoming_) return;
+  const std::uint64_t kept = snapshotSchedule_.restingBytes(options_) / 2;
+  const auto catchesUp = [&](const auto& item) {
+    return log_.bytesAfter(item.second.matchIndex) > kept &&
+           now_ - item.second.lastContact < retryAfterTimeouts * options_.electionTimeout;
+  };
+  if (log_.bytesAfter(applied_) > kept || (isLeader() && std::ranges::any_of(leading()->progress, catchesUp)))
+    return;
+  shedsLog_ = true;
+  compactLog();
+  shedsLog_ = log_.bytesAfter(snapshot_.index) > kept;
 }
 
 // Some entries stay for followers that are a little late, unless they are large. And all that a follower who
@@ -71,6 +88,7 @@ void Raft::compactLog() {
   const auto bytesFrom = [&](LogIndex index) { return log_.bytesAfter(index) - log_.bytesAfter(newest); };
   LogIndex to{newest.value - std::min(newest.value, options_.trailingEntries)};
   if (bytesFrom(to) > options_.snapshotBytes) to = newest;
+  if (shedsLog_ && bytesFrom(to) > snapshotSchedule_.restingBytes(options_) / 2) to = newest;
   const auto catchesUp = [this](const Progress& progress) {
     return progress.hadSnapshot && progress.matchIndex >= log_.baseIndex() &&
            now_ - progress.lastContact < retryAfterTimeouts * options_.electionTimeout;

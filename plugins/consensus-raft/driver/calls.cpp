@@ -114,13 +114,14 @@ ck_status Driver::status(ck_consensus_status& out) {
   out.member_count = configuration.memberCount();
   out.voter_count = configuration.voters().size();
   out.progress_count = 0;
+  const MonotonicTime present = now();
   for (const Member& member : configuration.members) {
     const Progress* progress = raft_->progressOf(member.id);
     if (progress == nullptr) continue;
     // All are counted: the caller comes again with a larger array.
     const std::uint64_t at = out.progress_count++;
     if (out.progress_out != nullptr && at < out.progress_capacity)
-      out.progress_out[at] = progressOf(member, *progress, now(), options_.electionTimeout);
+      out.progress_out[at] = progressOf(member, *progress, present, options_.silentAfter(member.kind));
   }
   return CK_OK;
 }

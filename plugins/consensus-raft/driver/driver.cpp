@@ -116,7 +116,9 @@ Ready& Driver::step(const What&... what) {
 // costs less than one that is moved each time; the vain ring itself would wake the loop, which costs most.
 void Driver::awaitDeadline() {
   const MonotonicTime deadline = raft_->nextDeadline();
-  const bool inVain = deadline > timerAt_ && timerAt_ - now_ < kSoon;
+  // An idle learner gets its next event only with the next heartbeat.
+  const Duration soon = raft_->role() != Role::Learner ? kSoon : options_.electionTimeout;
+  const bool inVain = deadline > timerAt_ && timerAt_ - now_ < soon;
   if (timer_.running() && timerAt_ <= deadline && !inVain) return;
   timerAt_ = deadline;
   timer_.startAt(static_cast<std::uint64_t>(deadline.time_since_epoch().count()));

@@ -1,0 +1,16 @@
+// The daemon's use of jemalloc. Builds with a sanitizer have the sanitizer's allocator instead.
+#pragma once
+
+namespace clusterkit {
+
+// Starts jemalloc's thread that returns free memory to the system. Without it that happens only during
+// allocations, so a node at rest would keep its peak. The thread sleeps while nothing is free. It does not
+// survive fork(), so call this in the process that runs the node. What is free already, such as the buffers
+// in which the plugins were checked, is returned at once. Throws std::system_error on failure.
+#ifdef CLUSTERKIT_JEMALLOC
+void startReturningFreeMemory();
+#else
+inline void startReturningFreeMemory() {}
+#endif
+
+}  // namespace clusterkit
