@@ -24,6 +24,11 @@ clusterkit_test(services_test LABEL unit FOLDERS services/spec services/checks
 
 clusterkit_test(cluster_state_test LABEL unit FOLDERS cluster/model cluster/codec cluster/apply LINK clusterkit_state replicated_proto)
 clusterkit_test(quota_test LABEL unit FOLDERS cluster/quota LINK clusterkit_controller scripted_cluster)
+if(NOT CLUSTERKIT_SANITIZE)  # It measures with the daemon's allocator.
+  find_package(PkgConfig REQUIRED)
+  pkg_check_modules(JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
+  clusterkit_test(memory_test LABEL unit FOLDERS cluster/memory LINK clusterkit_controller clusterkit_services_checks PkgConfig::JEMALLOC)
+endif()
 clusterkit_test(groups_test LABEL unit FOLDERS groups LINK clusterkit_groups)
 clusterkit_test(replication_test LABEL unit FOLDERS cluster/serving cluster/replication LINK scripted_cluster)
 clusterkit_test(controller_test LABEL unit TIMEOUT 300 FOLDERS controller LINK clusterkit_controller)

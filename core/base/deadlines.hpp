@@ -15,11 +15,21 @@ namespace clusterkit {
 // Deadlines keeps one time for each name, and finds the earliest. It reads no clock and is not thread-safe.
 class Deadlines {
  public:
+  Deadlines() = default;
+  Deadlines(const Deadlines& other) {
+    for (const auto& [name, when] : other.byName_) set(name, when);
+  }
+  Deadlines(Deadlines&&) noexcept = default;
+  Deadlines& operator=(Deadlines other) noexcept {
+    byName_.swap(other.byName_);
+    byTime_.swap(other.byTime_);
+    return *this;
+  }
+
   // Sets the name's deadline, in place of an earlier setting.
   void set(const std::string& name, MonotonicTime when) {
     erase(name);
-    byName_.emplace(name, when);
-    byTime_.emplace(when, name);
+    byTime_.emplace(when, byName_.emplace(name, when).first->first);
   }
   void erase(std::string_view name) {
     const auto known = byName_.find(name);
@@ -41,14 +51,14 @@ class Deadlines {
   // Removes the earliest deadline and returns its name, if it is at or before `now`.
   std::optional<std::string> takeDue(MonotonicTime now) {
     if (next() > now || byTime_.empty()) return std::nullopt;
-    std::string name = byTime_.begin()->second;
+    std::string name(byTime_.begin()->second);
     erase(name);
     return name;
   }
 
  private:
   std::map<std::string, MonotonicTime, std::less<>> byName_;
-  std::set<std::pair<MonotonicTime, std::string>> byTime_;
+  std::set<std::pair<MonotonicTime, std::string_view>> byTime_;  // The names are keys of byName_.
 };
 
 }  // namespace clusterkit

@@ -26,10 +26,10 @@ bool hasTimeToLive(const ServiceCheck& check) {
   return check.spec.kind == CheckKind::Ttl && check.spec.interval > Duration{};
 }
 
-CheckSchedule::Known knownOf(const ClusterState& state, const ServiceRecord& service,
+CheckSchedule::Known knownOf(const ClusterState& state, const ServicePointer& service,
                              const ServiceCheck& check) {
   const bool explained = !check.output.empty() && (state.level < 2 || check.output != kNoResultYet);
-  return {service.spec.id, check.spec, check.status, service.configures(check), explained};
+  return {service->spec.id, {service, &check.spec}, check.status, service->configures(check), explained};
 }
 
 }  // namespace
@@ -91,7 +91,7 @@ void CheckReporter::follow() {
   for (const auto& [before, service] : changes) {
     if (!service) continue;
     for (const ServiceCheck& check : service->checks) {
-      CheckSchedule::Known known = knownOf(*state, *service, check);
+      CheckSchedule::Known known = knownOf(*state, service, check);
       if (resumes && hasTimeToLive(check) && check.changedAt <= beganAt)
         known.resumed = reports_.resume(check);
       ttlsChanged = ttlsChanged || hasTimeToLive(check);

@@ -6,6 +6,16 @@
 #include "services/agent/service_changes.hpp"
 
 namespace clusterkit {
+namespace {
+
+// No quota covers the last reports. A check whose report does not fit shows its replicated output.
+constexpr std::size_t kMaxReportBytes = 8 * 1024 * 1024, kBytesBesideAReport = 160;
+
+std::size_t reportWeight(const SetCheckStatuses::Change& report) {
+  return kBytesBesideAReport + 2 * report.check.size() + report.output.size();
+}
+
+}  // namespace
 
 ServiceAgent::ServiceAgent(EventLoop& loop, Coordinator& coordinator, const facade::Cluster& api, Log& log,
                            Self self, ConfiguredServices configured)
@@ -54,7 +64,7 @@ void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime de
     if (answer) {
       const std::lock_guard guard(reportsMutex_);
       // follow() would not see the removal of the check again.
-      if (findCheck(*coordinator_.state(), self_.node, last.check)) reports_[last.check] = last;
+      if (findCheck(*coordinator_.state(), self_.node, last.check)) keepReport(last);
     }
     done(std::move(answer));
   };
@@ -66,6 +76,17 @@ void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime de
       if (checks_) checks_->report(report, deadline, done);
     });
   }));
+}
+
+void ServiceAgent::keepReport(const SetCheckStatuses::Change& report) {
+  forgetReport(report.check);
+  if (reportBytes_ + reportWeight(report) > kMaxReportBytes) return;
+  reportBytes_ += reportWeight(report);
+  reports_.emplace(report.check, report);
+}
+
+void ServiceAgent::forgetReport(const std::string& check) {
+  if (const auto kept = reports_.extract(check)) reportBytes_ -= reportWeight(kept.mapped());
 }
 
 std::optional<SetCheckStatuses::Change> ServiceAgent::lastReport(const std::string& check) const {
@@ -91,7 +112,7 @@ void ServiceAgent::follow(const ClusterState& state) {
     if (!before) continue;
     const std::lock_guard guard(reportsMutex_);
     for (const ServiceCheck& check : before->checks)
-      if (!findCheck(state, self_.node, check.spec.id)) reports_.erase(check.spec.id);
+      if (!findCheck(state, self_.node, check.spec.id)) forgetReport(check.spec.id);
   }
   services_ = state.services;
   if (!thread_ && !hasChecks && !hasConfiguredChecks()) return;

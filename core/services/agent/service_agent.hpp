@@ -46,6 +46,9 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   bool hasConfiguredChecks() const;
   bool lacksConfigured(const ClusterState& state) const;
   void begin();
+  // These two need reportsMutex_.
+  void keepReport(const SetCheckStatuses::Change& report);
+  void forgetReport(const std::string& check);
 
   EventLoop& loop_;
   Coordinator& coordinator_;
@@ -54,8 +57,9 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   const Self self_;
   Published<ConfiguredServices> configured_;
   mutable std::mutex reportsMutex_;
-  // This has the last report of each check. reportsMutex_ guards it.
+  // This has the last report of each check, as far as it fits. reportsMutex_ guards it and its size.
   std::map<std::string, SetCheckStatuses::Change> reports_;
+  std::size_t reportBytes_ = 0;
   LogIndex seen_;                           // The services or their checks last changed at this index.
   PersistentMap<ServicePointer> services_;  // follow() last saw this version of all nodes' services.
   FeatureLevel level_ = 0;

@@ -33,7 +33,7 @@ void CheckRunner::limit(const CheckRules& rules, std::uint64_t otherFiles) {
 }
 
 void CheckRunner::put(const CheckSchedule::Known& check) {
-  if (schedule_.put(check, loop_.now(), loop_.random64())) probes_.erase(check.spec.id);
+  if (schedule_.put(check, loop_.now(), loop_.random64())) probes_.erase(check.spec->id);
   look();
 }
 

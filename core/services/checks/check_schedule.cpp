@@ -32,18 +32,18 @@ Duration part(Duration whole, std::uint64_t random) {
 void CheckSchedule::setTime(Queue& queue, const std::string& check, std::optional<MonotonicTime>& present,
                             std::optional<MonotonicTime> next) {
   if (present) queue.erase({*present, check});
-  if (next) queue.insert({*next, check});
+  if (next) queue.insert({*next, checks_.find(check)->first});
   present = next;
 }
 
 CheckSchedule::Queue& CheckSchedule::queueOf(const Check& check) {
-  return check.known.spec.kind == CheckKind::Ttl ? ttls_ : runs_[static_cast<std::size_t>(check.pace)];
+  return check.known.spec->kind == CheckKind::Ttl ? ttls_ : runs_[static_cast<std::size_t>(check.pace)];
 }
 
 bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t random) {
-  const std::string& name = known.spec.id;
+  const std::string& name = known.spec->id;
   const auto present = checks_.find(name);
-  if (present != checks_.end() && present->second.known.spec == known.spec) {
+  if (present != checks_.end() && *present->second.known.spec == *known.spec) {
     present->second.known = known;
     // The cluster no longer has the status that these failures were counted against.
     if (Check& check = present->second;
@@ -56,8 +56,8 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
   remove(name);
   Check& check = checks_[name];
   check.known = known;
-  const Duration interval = known.spec.interval;
-  if (known.spec.kind == CheckKind::Ttl) {
+  const Duration interval = known.spec->interval;
+  if (known.spec->kind == CheckKind::Ttl) {
     startTtl(name, check, now);
   } else {
     setTime(queueOf(check), name, check.nextAt, now + part(std::min(interval, kFirstRun), random));
@@ -71,8 +71,8 @@ void CheckSchedule::startTtl(const std::string& name, Check& check, MonotonicTim
   const std::optional<TtlReport>& resumed = check.known.resumed;
   // A service that has just registered itself is running. A configured or resumed one may still be starting.
   check.hadItsChance = !check.known.configured && !resumed;
-  if (check.known.spec.interval == Duration{}) return;
-  const MonotonicTime whole = now + check.known.spec.interval;
+  if (check.known.spec->interval == Duration{}) return;
+  const MonotonicTime whole = now + check.known.spec->interval;
   if (!resumed) return setTime(ttls_, name, check.nextAt, whole);
   check.found = resumed->endsAt > now ? resumed->last : failedRun(kTtlExpired);
   setTime(ttls_, name, check.nextAt, std::min(resumed->endsAt, whole));
@@ -81,7 +81,7 @@ void CheckSchedule::startTtl(const std::string& name, Check& check, MonotonicTim
 void CheckSchedule::remove(const std::string& name) {
   const auto check = checks_.find(name);
   if (check == checks_.end()) return;
-  if (check->second.run != 0) used_ -= descriptorsOf(check->second.known.spec);
+  if (check->second.run != 0) used_ -= descriptorsOf(*check->second.known.spec);
   setTime(queueOf(check->second), name, check->second.nextAt, std::nullopt);
   setTime(ends_, name, check->second.deregisterAt, std::nullopt);
   changed_.erase(name);
@@ -94,7 +94,7 @@ bool CheckSchedule::isDue(CheckPace pace, MonotonicTime now) const {
 
 std::vector<CheckSchedule::Run> CheckSchedule::start(MonotonicTime now, std::size_t most) {
   while (!ttls_.empty() && ttls_.begin()->first <= now) {
-    const std::string name = ttls_.begin()->second;
+    const std::string name(ttls_.begin()->second);
     Check& check = checks_.at(name);
     setTime(ttls_, name, check.nextAt, std::nullopt);
     found(name, check, failedRun(kTtlExpired), now);
@@ -102,13 +102,13 @@ std::vector<CheckSchedule::Run> CheckSchedule::start(MonotonicTime now, std::siz
   std::vector<Run> started;
   for (const CheckPace pace : kPaces) {
     for (std::size_t taken = 0; taken < most && isDue(pace, now) && hasRoom(pace); ++taken) {
-      const std::string name = runsOf(pace).begin()->second;
+      const std::string name(runsOf(pace).begin()->second);
       Check& check = checks_.at(name);
       setTime(queueOf(check), name, check.nextAt, std::nullopt);
-      used_ += descriptorsOf(check.known.spec);
+      used_ += descriptorsOf(*check.known.spec);
       check.run = ++lastRun_;
       check.startedAt = now;
-      started.push_back({name, check.run, check.known.spec, check.known.configured, pace});
+      started.push_back({name, check.run, *check.known.spec, check.known.configured, pace});
     }
   }
   return started;
@@ -123,7 +123,7 @@ void CheckSchedule::finish(const Run& run, CheckResult result, MonotonicTime now
   const auto at = checks_.find(run.check);
   if (at == checks_.end() || at->second.run != run.number) return;
   Check& check = at->second;
-  const CheckSpec& spec = check.known.spec;
+  const CheckSpec& spec = *check.known.spec;
   check.run = 0;
   used_ -= descriptorsOf(spec);
   if (result.missed)
@@ -137,7 +137,7 @@ void CheckSchedule::finish(const Run& run, CheckResult result, MonotonicTime now
 
 // A warning counts as a success. A failure never makes the status better.
 void CheckSchedule::count(const std::string& name, Check& check, CheckResult result, MonotonicTime now) {
-  const CheckSpec& spec = check.known.spec;
+  const CheckSpec& spec = *check.known.spec;
   const bool failed = result.status == CheckStatus::Critical;
   check.failures = failed ? check.failures + 1 : 0;
   check.successes = failed ? 0 : check.successes + 1;
@@ -152,10 +152,10 @@ void CheckSchedule::count(const std::string& name, Check& check, CheckResult res
 
 bool CheckSchedule::report(const std::string& name, CheckResult result, MonotonicTime now) {
   const auto at = checks_.find(name);
-  if (at == checks_.end() || at->second.known.spec.kind != CheckKind::Ttl || isMaintenance(name))
+  if (at == checks_.end() || at->second.known.spec->kind != CheckKind::Ttl || isMaintenance(name))
     return false;
   Check& check = at->second;
-  const Duration live = check.known.spec.interval;
+  const Duration live = check.known.spec->interval;
   if (live > Duration{}) setTime(ttls_, name, check.nextAt, now + live);
   found(name, check, std::move(result), now);
   return true;
@@ -164,12 +164,12 @@ bool CheckSchedule::report(const std::string& name, CheckResult result, Monotoni
 std::map<std::string, CheckSchedule::TtlReport> CheckSchedule::ttlReports() const {
   std::map<std::string, TtlReport> reports;
   for (const auto& [endsAt, name] : ttls_)
-    reports.emplace(name, TtlReport{{checks_.at(name).status()}, endsAt});
+    reports.emplace(name, TtlReport{{checks_.at(std::string(name)).status()}, endsAt});
   return reports;
 }
 
 void CheckSchedule::found(const std::string& name, Check& check, CheckResult result, MonotonicTime now) {
-  if (const std::uint32_t kept = check.known.spec.outputBytes; kept != 0)
+  if (const std::uint32_t kept = check.known.spec->outputBytes; kept != 0)
     result.output = cutUtf8(result.output, kept);
   check.found = std::move(result);
   check.hadItsChance = true;
@@ -185,7 +185,7 @@ void CheckSchedule::judge(const std::string& name, Check& check, MonotonicTime n
     changed_.erase(name);
   if (check.found && check.found->output.size() > kUntoldOutput && !changed_.contains(name))
     std::string(cutUtf8(check.found->output, kUntoldOutput - 3) + "...").swap(check.found->output);
-  const Duration deregisterAfter = check.known.spec.deregisterAfter;
+  const Duration deregisterAfter = check.known.spec->deregisterAfter;
   const bool ends = status == CheckStatus::Critical && check.hadItsChance && deregisterAfter > Duration{};
   if (!ends)
     setTime(ends_, name, check.deregisterAt, std::nullopt);
@@ -210,7 +210,7 @@ std::optional<CheckStatus> CheckSchedule::statusOf(const std::string& name) cons
 std::vector<std::string> CheckSchedule::expired(MonotonicTime now) {
   std::set<std::string> services;
   while (!ends_.empty() && ends_.begin()->first <= now) {
-    const std::string name = ends_.begin()->second;
+    const std::string name(ends_.begin()->second);
     Check& check = checks_.at(name);
     services.insert(check.known.service);
     setTime(ends_, name, check.deregisterAt, now + kNameAgain);

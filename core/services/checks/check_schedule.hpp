@@ -6,9 +6,11 @@
 #include <cstdint>
 #include <limits>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -34,7 +36,7 @@ class CheckSchedule {
   // Known is a check with its status in the replicated state.
   struct Known {
     std::string service;  // This is the id of the check's service. It is empty for a check of the node.
-    CheckSpec spec;
+    std::shared_ptr<const CheckSpec> spec;  // It is never null, and shares the record of the state.
     CheckStatus status = CheckStatus::Critical;
     bool configured = false;  // The check comes from this node's configuration.
     bool explained = true;    // The replicated state has an output of the check.
@@ -98,10 +100,10 @@ class CheckSchedule {
     MonotonicTime startedAt{};
     Duration secondRun{};  // This is the delay of the second run. It is zero once the first has ended.
   };
-  using Queue = std::set<std::pair<MonotonicTime, std::string>>;
+  using Queue = std::set<std::pair<MonotonicTime, std::string_view>>;  // The names are keys of checks_.
 
-  static void setTime(Queue& queue, const std::string& check, std::optional<MonotonicTime>& present,
-                      std::optional<MonotonicTime> next);
+  void setTime(Queue& queue, const std::string& check, std::optional<MonotonicTime>& present,
+               std::optional<MonotonicTime> next);
   Queue& queueOf(const Check& check);
   const Queue& runsOf(CheckPace pace) const { return runs_[static_cast<std::size_t>(pace)]; }
   bool isDue(CheckPace pace, MonotonicTime now) const;

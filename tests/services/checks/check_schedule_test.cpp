@@ -12,23 +12,29 @@ using testing::IsEmpty;
 
 class Schedule : public testing::Test {
  protected:
-  static CheckSchedule::Known http(std::string id, CheckStatus status = CheckStatus::Passing) {
-    CheckSchedule::Known check{"web", {}, status};
-    check.spec.id = std::move(id);
-    check.spec.kind = CheckKind::Http;
-    check.spec.interval = 10s;
-    check.spec.timeout = 2s;
+  // This variant has a definition that a test can edit.
+  struct Known : CheckSchedule::Known {
+    CheckSpec definition = {};
+
+    CheckSchedule::Known shared() const {
+      return {service, std::make_shared<CheckSpec>(definition), status, configured, explained, resumed};
+    }
+  };
+  static Known http(std::string id, CheckStatus status = CheckStatus::Passing) {
+    Known check{{"web", {}, status}};
+    check.definition.id = std::move(id);
+    check.definition.kind = CheckKind::Http;
+    check.definition.interval = 10s;
+    check.definition.timeout = 2s;
     return check;
   }
-  static CheckSchedule::Known ttl(std::string id, Duration live, CheckStatus status = CheckStatus::Passing) {
-    CheckSchedule::Known check = http(std::move(id), status);
-    check.spec.kind = CheckKind::Ttl;
-    check.spec.interval = live;
+  static Known ttl(std::string id, Duration live, CheckStatus status = CheckStatus::Passing) {
+    Known check = http(std::move(id), status);
+    check.definition.kind = CheckKind::Ttl;
+    check.definition.interval = live;
     return check;
   }
-  void put(const CheckSchedule::Known& check, std::uint64_t random = 0) {
-    schedule_.put(check, now_, random);
-  }
+  void put(const Known& check, std::uint64_t random = 0) { schedule_.put(check.shared(), now_, random); }
   std::vector<CheckSchedule::Run> start() { return schedule_.start(now_); }
   // Moves the clock to whatever comes next, and starts that.
   std::vector<CheckSchedule::Run> next() {
@@ -70,7 +76,7 @@ TEST_F(Schedule, ChecksThatAreDefinedTogetherDoNotStayTogether) {
   std::uint64_t random = 88172645463325252;
   for (int i = 0; i < 1000; ++i) {
     random ^= random << 13, random ^= random >> 7, random ^= random << 17;
-    many.put(http("check " + std::to_string(i)), now_, random);
+    many.put(http("check " + std::to_string(i)).shared(), now_, random);
   }
   std::map<int, int> inSecond;
   while (*many.nextWake() < now_ + 40s) {
@@ -113,12 +119,12 @@ TEST_F(Schedule, OnlyAChangeOfStatusIsNews) {
 TEST_F(Schedule, ARunOfAnEarlierDefinitionCountsForNothing) {
   put(http("a"));
   const auto run = start().at(0);
-  CheckSchedule::Known other = http("a");
-  other.spec.target = "http://127.0.0.1:2/";
+  Known other = http("a");
+  other.definition.target = "http://127.0.0.1:2/";
   put(other);
   finish(run, CheckStatus::Critical);
   EXPECT_THAT(changed(), IsEmpty());
-  EXPECT_EQ(start().at(0).spec.target, other.spec.target);
+  EXPECT_EQ(start().at(0).spec.target, other.definition.target);
 }
 
 TEST_F(Schedule, RunsWaitForEachOtherWhenDescriptorsAreShort) {
@@ -157,9 +163,9 @@ TEST_F(Schedule, ARunThatTheNodeHasMissedChangesNothingAndIsRepeated) {
 }
 
 TEST_F(Schedule, ResultsInARowChangeTheStatus) {
-  CheckSchedule::Known check = http("a");
-  check.spec.successesBeforePassing = check.spec.failuresBeforeWarning = 2;
-  check.spec.failuresBeforeCritical = 4;
+  Known check = http("a");
+  check.definition.successesBeforePassing = check.definition.failuresBeforeWarning = 2;
+  check.definition.failuresBeforeCritical = 4;
   put(check);
   std::string statuses;
   for (const char result : std::string("cpcccccpccpppwp")) {
@@ -172,9 +178,9 @@ TEST_F(Schedule, ResultsInARowChangeTheStatus) {
 }
 
 TEST_F(Schedule, FailuresAreNoWarningUnlessThatIsAskedFor) {
-  CheckSchedule::Known check = http("a");
-  check.spec.failuresBeforeCritical = 2;
-  check.spec.outputBytes = 4;
+  Known check = http("a");
+  check.definition.failuresBeforeCritical = 2;
+  check.definition.outputBytes = 4;
   put(check);
   finish(next().at(0), CheckStatus::Critical);
   EXPECT_THAT(changed(), IsEmpty());
@@ -183,23 +189,23 @@ TEST_F(Schedule, FailuresAreNoWarningUnlessThatIsAskedFor) {
 }
 
 TEST_F(Schedule, AFailureLiftsNoCheckThatTheClusterHasMadeCritical) {
-  CheckSchedule::Known check = http("a");
-  check.spec.failuresBeforeWarning = 1;
-  check.spec.failuresBeforeCritical = 3;
+  Known check = http("a");
+  check.definition.failuresBeforeWarning = 1;
+  check.definition.failuresBeforeCritical = 3;
   put(check);
   finish(next().at(0), CheckStatus::Critical);
   ASSERT_EQ(schedule_.statusOf("a"), CheckStatus::Warning);
   check.status = CheckStatus::Critical;
-  schedule_.put(check, now_, 0);
+  schedule_.put(check.shared(), now_, 0);
   EXPECT_EQ(schedule_.statusOf("a"), CheckStatus::Critical);
 }
 
 TEST_F(Schedule, ATimeToLiveGoesOnWhereItWasBeforeARestart) {
-  CheckSchedule::Known over = ttl("over", 30s), lasts = ttl("lasts", 30s, CheckStatus::Critical);
+  Known over = ttl("over", 30s), lasts = ttl("lasts", 30s, CheckStatus::Critical);
   over.resumed = {{CheckStatus::Passing}, now_ - 1s};
   lasts.resumed = {{CheckStatus::Passing}, now_ + 5s};
-  CheckSchedule::Known reported = over;
-  reported.spec.id = "reported";
+  Known reported = over;
+  reported.definition.id = "reported";
   put(ttl("over", 30s));
   put(ttl("reported", 30s));
   schedule_.report("reported", {CheckStatus::Passing}, now_);
@@ -211,8 +217,8 @@ TEST_F(Schedule, ATimeToLiveGoesOnWhereItWasBeforeARestart) {
 }
 
 TEST_F(Schedule, AServiceIsNotRemovedBeforeItsCheckHasRun) {
-  CheckSchedule::Known check = http("a", CheckStatus::Critical);
-  check.spec.deregisterAfter = 1s;
+  Known check = http("a", CheckStatus::Critical);
+  check.definition.deregisterAfter = 1s;
   put(check);
   const auto run = start().at(0);
   now_ += 2s;
@@ -259,8 +265,8 @@ TEST_F(Schedule, OfAResultThatIsNoNewsOnlyTheBeginningIsKept) {
 }
 
 TEST_F(Schedule, AServiceThatIsCriticalForTooLongIsToBeRemoved) {
-  CheckSchedule::Known check = ttl("a", 0s, CheckStatus::Critical);
-  check.spec.deregisterAfter = 60s;
+  Known check = ttl("a", 0s, CheckStatus::Critical);
+  check.definition.deregisterAfter = 60s;
   put(check);
   now_ += 59s;
   EXPECT_THAT(schedule_.expired(now_), IsEmpty());

@@ -59,7 +59,8 @@ TEST_F(Checks, WithoutDescriptorsKeepTheirStatusAndTheNodeSaysSo) {
   tcp.id = "tcp";
   script.id = "script";
   loop_.call([&] {
-    for (const CheckSpec& spec : {tcp, script}) runner_->put({"web", spec, CheckStatus::Passing, true});
+    for (const CheckSpec& spec : {tcp, script})
+      runner_->put({"web", std::make_shared<CheckSpec>(spec), CheckStatus::Passing, true});
   });
   const bool said = eventually([&] { return log_.delays == 1; });
   const bool kept = !news("tcp") && !news("script");
@@ -82,7 +83,7 @@ TEST_F(Checks, ARunWaitsWhileOnlyReservedDescriptorsAreFree) {
   while (mayOpenDescriptor(DescriptorUse::Check)) others.emplace_back("/dev/null");
   CheckSpec tcp = check(CheckKind::Tcp, gone.address());
   tcp.id = "tcp";
-  loop_.call([&] { runner_->put({"web", tcp, CheckStatus::Passing, true}); });
+  loop_.call([&] { runner_->put({"web", std::make_shared<CheckSpec>(tcp), CheckStatus::Passing, true}); });
   EXPECT_TRUE(eventually([&] { return log_.delays == 1; }));
   EXPECT_FALSE(news("tcp"));
   others.clear();

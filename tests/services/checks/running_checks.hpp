@@ -47,7 +47,7 @@ class Checks : public testing::Test {
     loop_.call([&] {
       if (!runner_) runner_ = std::make_unique<CheckRunner>(loop_.loop(), log_, [] {});
       runner_->limit(rules_, 0);
-      runner_->put({"web", spec, before, configured});
+      runner_->put({"web", std::make_shared<CheckSpec>(spec), before, configured});
     });
   }
   // The last result, if its status is another one than the cluster has.
