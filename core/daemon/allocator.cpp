@@ -9,6 +9,8 @@
 #include <jemalloc/jemalloc.h>
 
 #include <cerrno>
+#include <cstdlib>
+#include <cstring>
 #include <system_error>
 
 extern "C" {
@@ -19,7 +21,8 @@ extern "C" {
 namespace clusterkit {
 
 void startReturningFreeMemory() {
-  bool enabled = true;
+  const char* settings = std::getenv("MALLOC_CONF");
+  bool enabled = settings == nullptr || std::strstr(settings, "background_thread:false") == nullptr;
   for (const int error : {mallctl("arena.0.purge", nullptr, nullptr, nullptr, 0),
                           mallctl("background_thread", nullptr, nullptr, &enabled, sizeof enabled)})
     if (error != 0 && error != ENOENT)  // A jemalloc without the feature returns ENOENT.

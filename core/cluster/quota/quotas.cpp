@@ -5,27 +5,20 @@
 #include <string>
 #include <utility>
 
+#include "cluster/quota/service_quota.hpp"
+
 namespace clusterkit {
 namespace {
 
 constexpr std::uint64_t kSmallQuota = 32ull * 1024 * 1024, kLargeQuota = 64ull * 1024 * 1024;
 constexpr std::uint64_t kBytesPerEvent = 4096;
-constexpr FeatureLevel kRunningCheckLevel = 3;
-constexpr std::uint64_t kRunningCheckBytes = 768;
-
-// The node that runs a check keeps its schedule and its last result. The weight of a service has space for
-// those of one check, so only further checks are charged.
-std::uint64_t runningChecksWeight(const ClusterState& state) {
-  const std::size_t checks = state.serviceIndex.byCheck.size(), services = state.services.size();
-  return state.level >= kRunningCheckLevel && checks > services ? (checks - services) * kRunningCheckBytes
-                                                                : 0;
-}
 
 }  // namespace
 
 Quota serviceQuota(const ClusterState& state) {
   return {"services", "service_quota",
-          state.services.weight() + state.parkedServices.weight() + runningChecksWeight(state),
+          state.services.weight() + state.parkedServices.weight() +
+              runningChecksWeight(state.level, state.serviceIndex.byCheck.size(), state.services.size()),
           state.facts->serviceQuota()};
 }
 

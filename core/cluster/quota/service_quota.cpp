@@ -13,6 +13,8 @@ namespace clusterkit {
 namespace {
 
 constexpr std::uint64_t kFreeMaintenanceBytes = 1536;  // This is enough for any id and a short reason.
+constexpr FeatureLevel kRunningCheckLevel = 3;
+constexpr std::uint64_t kRunningCheckBytes = 768;
 constexpr std::string_view kCutMark = " [cut: service_quota is used up]";
 
 // Returns the part of a service's weight that the quota may refuse.
@@ -39,16 +41,33 @@ std::uint64_t roomOf(const ServiceRecord* before, const ServiceCheck& check) {
   return room;
 }
 
+std::size_t refusableChecks(const ServiceRecord* service) {
+  if (service == nullptr) return 0;
+  return static_cast<std::size_t>(
+      std::ranges::count_if(service->checks, [service](const ServiceCheck& check) {
+        return !service->configures(check) && check.spec.id != maintenanceCheckId(service->spec.id);
+      }));
+}
+
 }  // namespace
+
+std::uint64_t runningChecksWeight(FeatureLevel level, std::size_t checks, std::size_t services) {
+  return level >= kRunningCheckLevel && checks > services ? (checks - services) * kRunningCheckBytes : 0;
+}
 
 std::optional<Outcome> beyondServiceQuota(const ClusterState& state, const ServiceRecord& service,
                                           const ServiceRecord* externalNode) {
-  std::uint64_t before = 0, after = 0;
+  std::size_t checks = state.serviceIndex.byCheck.size(), services = state.services.size();
+  std::uint64_t before = runningChecksWeight(state.level, checks, services), after = 0;
   for (const ServiceRecord* record : {&service, externalNode}) {
     if (record == nullptr) continue;
-    before += refusable(findService(state, record->node, record->spec.id));
+    const ServiceRecord* present = findService(state, record->node, record->spec.id);
+    before += refusable(present);
     after += refusable(record);
+    checks = checks + refusableChecks(record) - refusableChecks(present);
+    if (present == nullptr) ++services;
   }
+  after += runningChecksWeight(state.level, checks, services);
   return beyondQuota(state, serviceQuota(state), before, after);
 }
 

@@ -149,7 +149,9 @@ void Raft::noteContact(const Message& message) {
                       std::holds_alternative<SnapshotReply>(message.body);
   if (!answer) return;
   const Duration gap = now_ - progress->lastContact;
-  if (progress->heardInTerm && timeout_.isLate(gap) && configuration().isVoter(message.from))
+  // A member that lacks the newest configuration may have been a learner until now, which is asked less often.
+  if (progress->heardInTerm && timeout_.isLate(gap) &&
+      progress->matchIndex >= configurations_.latestIndex() && configuration().isVoter(message.from))
     timeout_.noteGap(now_, gap);
   progress->lastContact = now_;
   progress->heardInTerm = true;

@@ -169,6 +169,19 @@ TEST_F(QuotaMemory, SessionsTokensAndQueriesTakeAtMostTwiceTheirQuotas) {
     }
 }
 
+TEST_F(QuotaMemory, ReplacingTagsByChecksDoesNotExceedTheQuota) {
+  foundSmall();
+  std::size_t count = 0;
+  while (run(RegisterService{serviceOf("node-1", std::to_string(count), 20)}).applied()) ++count;
+  for (std::size_t n = 0; n < count; ++n) {
+    ServiceRecord service = serviceOf("node-1", std::to_string(n));
+    for (int i = 0; i < 25; ++i)
+      service.checks.push_back(ttlCheck(service.spec.id + ":" + std::to_string(i)));
+    run(RegisterService{service});
+  }
+  EXPECT_LE(serviceQuota(state()).used, kMebibyte);
+}
+
 TEST_F(QuotaMemory, AnUpgradeChargesOnlyChecksBeyondOnePerService) {
   for (const std::size_t further : Sizes{0, 2}) {
     foundSmall(2);
