@@ -42,19 +42,27 @@ void FolderKeeper::confirm(bool holdsLog) {
   record_.store = settings_.plugins.store;
   record_.failedStore.clear();
   record_.storeFailure.clear();
+  transportUnproven_ =
+      holdsLog && !record_.transport.empty() && record_.transport != plugins_.transport().component.id;
   notePlugins();
   record_.member = record_.member || holdsLog;
   if (!inMemory()) record_.options = recordOptions(settings_.store, store_.options, settings_.folders.base);
   write();
 }
 
+void FolderKeeper::setMember(MemberId self, std::uint64_t boot) {
+  self_ = self;
+  boot_ = boot;
+}
+
 void FolderKeeper::notePlugins() {
   record_.consensus = plugins_.consensus().component.id;
-  record_.transport = plugins_.transport().component.id;
   const ChosenPlugins& chosen = plugins_.chosen;
   record_.consensusOptions =
       plugins_.changesConsensus ? chosen.formerConsensusRecord : chosen.consensusRecord;
   record_.changesConsensus = plugins_.changesConsensus;
+  if (transportUnproven_) return;
+  record_.transport = plugins_.transport().component.id;
   record_.changesTransport = plugins_.changesTransport;
   if (!plugins_.changesTransport)
     record_.transportOptions = plugins_.atOwnPort ? chosen.ownPortRecord : chosen.transportRecord;
@@ -66,13 +74,17 @@ void FolderKeeper::pluginsChanged() {
 }
 
 void FolderKeeper::release() {
-  if (self_ && std::exchange(record_.changesTransport, false)) write();
   writeQueued();
   lock_.reset();
 }
 
 void FolderKeeper::onState(const ClusterState& state, Events) {
   constexpr std::size_t kMaxPeers = 5;
+  if (transportUnproven_) {
+    const NodeRecord* own = state.findNode(self_);
+    transportUnproven_ = own == nullptr || own->spec.boot != boot_;
+    if (!transportUnproven_) pluginsChanged();
+  }
   if (inMemory() || (record_.member && state.topologyIndex == topologyIndex_)) return;
   topologyIndex_ = state.topologyIndex;
   const FolderRecord before = record_;

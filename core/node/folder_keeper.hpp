@@ -40,7 +40,7 @@ class FolderKeeper final : public ClusterObserver {
   void onRole(Role, Term, MemberId) override {}
   // Stores the certificate name to which the cluster binds this member (net/bound_name.hpp).
   void onMembers(std::span<const Member> members, LogIndex) override;
-  void setMember(MemberId self) { self_ = self; }
+  void setMember(MemberId self, std::uint64_t boot);
 
  private:
   bool inMemory() const { return settings_.plugins.store == kMemoryStore; }
@@ -65,6 +65,10 @@ class FolderKeeper final : public ClusterObserver {
   std::optional<std::string> queuedName_;
   LogIndex topologyIndex_;
   MemberId self_;
+  std::uint64_t boot_ = 0;
+  // The node has started without its former transport, and the cluster has not recorded this start yet. The
+  // record keeps that transport meanwhile, so that the next start can use it again.
+  bool transportUnproven_ = false;
   std::string boundName_;  // This is the name on disk, or the queued one.
 };
 

@@ -49,13 +49,13 @@ FolderRecord recordOfStart(const Settings& settings, const PluginCatalog& catalo
   return known.record;
 }
 
-// After a crash in the middle of a rolling change, the other nodes may yet return with the former transport.
+// After a stop in the middle of a rolling change, the other nodes may yet return with the former transport.
 void addFormerPlugins(Settings& settings, FolderRecord record, ChosenPlugins& chosen,
                       const PluginCatalog& catalog, PluginLibraries& libraries, const ChangeWatch& watch) {
   const std::string former = record.transport;
   const bool changes = record.member && !former.empty() && former != settings.plugins.transport;
   const bool unused = changes && !record.changesTransport && !watch.trialStart &&
-                      !peersRunRecordedTransport(settings, clientAccessOf(settings.http), record);
+                      !peersMayRunRecordedTransport(settings, clientAccessOf(settings.http), record);
   if (unused) record.transport.clear();
   std::string whyAtOnce = chooseFormerPlugins(settings, record, chosen, catalog, libraries);
   if (unused) whyAtOnce = "no other node runs it";

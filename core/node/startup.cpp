@@ -227,10 +227,10 @@ void Startup::identityLoaded(std::optional<Identity> found) {
   base_.coordinator.addObserver(folder_);
   previousBoot_ = identity_.boot;
   while (!identity_.member) identity_.member = MemberId(base_.loop.random64());
-  folder_.setMember(identity_.member);
   identity_.nodeId = settings_.node.id;
   // The boot number is on disk before this run sends anything under it.
   identity_.boot = nextBoot(identity_.boot, base_.loop.wall());
+  folder_.setMember(identity_.member, identity_.boot);
   save([this] { startTransport(); });
 }
 

@@ -20,6 +20,7 @@ constexpr Duration kBrokenTransportTimeout = 10s;
 constexpr Duration kSightingLifetime = 10s, kSwitchTimeout = 5s;
 // The leader accepts a pause after it has been unable to propose the switch for this long.
 constexpr Duration kBlockedTimeout = 5s;
+constexpr Duration kPortTestInterval = 2s;
 // This holds the largest log entry that a consensus can be configured for.
 constexpr std::uint64_t kSufficientMessageBytes = (33u << 20) - 1;
 
@@ -42,7 +43,9 @@ TransportSwap::TransportSwap(SwapParts parts, LeaderGate& gate, std::string plug
   PeerLink& link = parts_.coordinator.peers();
   link.on<TransportOffer>([this](MemberId from, const TransportOffer& offer) { onOffer(from, offer); });
   link.on<TransportPeers>([this](MemberId from, const TransportPeers& peers) {
-    if (from != parts_.coordinator.membership()->leader || peers.plugin != plugin_) return;
+    if (peers.plugin != plugin_) return;
+    if (peers.members.empty() && parts_.coordinator.leading()) return orderSwitch();
+    if (from != parts_.coordinator.membership()->leader) return;
     if (!peers.members.empty())
       peers_ = peers;
     else if (unfit_.empty())
@@ -127,13 +130,15 @@ std::string TransportSwap::connect() {
   }
   TransportPort& port = parts_.stack.transport();
   port.setStandbyPeers(peers, needed);
-  for (const SwapMember& member : peers_.members) {
-    if (!needed.contains(member.member)) continue;
-    if (const auto why = port.whyStandbyIsDown(member.member))
-      return "it does not reach " + std::string(parts_.coordinator.current().nodeIdOf(member.member)) +
-             " at " + member.endpoint + (why->empty() ? "" : ": " + *why);
-  }
-  return {};
+  std::vector<const SwapMember*> down;
+  for (const SwapMember& member : peers_.members)
+    if (needed.contains(member.member) && port.whyStandbyIsDown(member.member)) down.push_back(&member);
+  testSecondPorts(down);
+  if (down.empty()) return {};
+  const SwapMember& first = *down.front();
+  const std::string why = port.whyStandbyIsDown(first.member).value_or("");
+  return "it does not reach " + std::string(parts_.coordinator.current().nodeIdOf(first.member)) + " at " +
+         first.endpoint + (why.empty() ? "" : ": " + why);
 }
 
 void TransportSwap::onOffer(MemberId from, const TransportOffer& offer) {
@@ -183,26 +188,38 @@ bool TransportSwap::allRunningNodesOffer() const {
   return true;
 }
 
-// A transport that fails at an open port has wrong options, and would fail at its own port, too.
 void TransportSwap::considerPause(bool allConnected) {
   blockedTicks_ = hooks_.mayPause && allRunningNodesOffer() ? blockedTicks_ + 1 : 0;
-  if (blockedTicks_ * kSwapReportInterval < kBlockedTimeout) return;
-  blockedTicks_ = 0;
-  if (allConnected) return orderSwitch();
-  for (const SwapMember& member : peers_.members) {
-    if (member.member == self_.member || member.boot == 0 ||
-        !parts_.stack.transport().whyStandbyIsDown(member.member))
-      continue;
-    // A pause opens no port that the operator has chosen.
-    if (!hooks_.takeOwnPort) return;
-    return hooks_.testSecondPort(parts_.coordinator.current().findNode(member.member)->spec.transportAddress,
-                                 member.endpoint, lifetime_.guard([this] { orderSwitch(); }));
-  }
+  if (allConnected) orderSwitch();
+}
+
+// A transport that fails at an open port has wrong options, and would fail at its own port, too. A test
+// occupies a worker, so the members take turns.
+void TransportSwap::testSecondPorts(const std::vector<const SwapMember*>& down) {
+  constexpr auto kTicksPerTest = static_cast<unsigned>(kPortTestInterval / kSwapReportInterval);
+  // A pause opens no port that the operator has chosen.
+  if (!hooks_.mayPause || !hooks_.takeOwnPort || down.empty() || ++disconnectedTicks_ % kTicksPerTest != 0)
+    return;
+  const SwapMember& member = *down[disconnectedTicks_ / kTicksPerTest % down.size()];
+  if (const NodeRecord* node = parts_.coordinator.current().findNode(member.member))
+    hooks_.testSecondPort(node->spec.transportAddress, member.endpoint,
+                          lifetime_.guard([this] { reportClosedPort(); }));
+}
+
+// A follower asks for the order by sending the same message to the leader.
+void TransportSwap::reportClosedPort() {
+  const MemberId leader = parts_.coordinator.membership()->leader;
+  if (leader == self_.member) return orderSwitch();
+  if (leader && stage_ == Stage::Preparing)
+    (void)parts_.coordinator.peers().send(leader, Lane::Control, TransportPeers{plugin_, 0, {}},
+                                          parts_.loop.now() + kSwapReportLifetime);
 }
 
 // The order is an empty list of peers. A node that misses it follows the others; see sawSwitched().
 void TransportSwap::orderSwitch() {
   if (stage_ != Stage::Preparing || !parts_.coordinator.leading() || !allRunningNodesOffer()) return;
+  if (busy_ || blockedTicks_ * kSwapReportInterval < kBlockedTimeout) return;
+  blockedTicks_ = 0;
   for (const SwapMember& member : peers_.members)
     if (member.member != self_.member)
       (void)parts_.coordinator.peers().send(member.member, Lane::Control, TransportPeers{plugin_, 0, {}},

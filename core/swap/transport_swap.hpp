@@ -67,6 +67,8 @@ class TransportSwap final : public ClusterObserver {
   void lead();
   bool allRunningNodesOffer() const;
   void considerPause(bool allConnected);
+  void testSecondPorts(const std::vector<const SwapMember*>& down);
+  void reportClosedPort();
   void orderSwitch();
   void switchWithoutCommand(const Peer* seen = nullptr);
   void switchTo(std::vector<Peer> addresses);
@@ -88,7 +90,7 @@ class TransportSwap final : public ClusterObserver {
   std::map<MemberId, MonotonicTime> unreached_;  // See sawPreparing(). The value is when an entry expires.
   std::set<MemberId> met_;                       // The old transport has connected these members in this run.
   MonotonicTime reachedLeaderAt_;
-  unsigned blockedTicks_ = 0;
+  unsigned blockedTicks_ = 0, disconnectedTicks_ = 0;
   LoopTimer ordered_{parts_.loop, [this] { switchWithoutCommand(); }};
   LoopTimer tick_{parts_.loop, [this] { tick(); }};
   LoopTimer linger_{parts_.loop, [this] { parts_.stack.transport().stopStandby([] {}); }};

@@ -1,9 +1,11 @@
 """Changes of plugins on real nodes: swap_test.py BUILD [TEST...]"""
 
 import itertools
+import json
 import os
 import shutil
 import signal
+import socket
 import sys
 import unittest
 from pathlib import Path
@@ -111,17 +113,46 @@ class Swap(unittest.TestCase):
             eventually(lambda: cluster.ask(cluster.nodes[0], "PUT", "/v1/kv/after", b"")[0] == 200)
             for node in cluster.nodes:
                 self.assertEqual(cluster.status(node)["peer"]["transport_address"], node.settings["transport.listen"])
+                eventually(lambda: json.loads((node.data / "folder.json").read_text())["transport"] == "tls")
 
-    def test_keeps_the_former_transport_after_a_crash_of_all_nodes(self) -> None:
+    def test_keeps_the_former_transport_after_a_stop_of_all_nodes_during_the_change(self) -> None:
+        with SwapCluster(BUILD) as cluster:
+            self.start(cluster, "transport-tls")
+            first, second, third = cluster.nodes
+            cluster.restart(first, {"plugins.transport": "tls"})
+            for end in first.kill, first.stop:
+                end()
+                second.kill()
+                third.kill()
+                first.start()
+                eventually(lambda: cluster.ask(first, "GET", "/livez")[0] != 0)
+                cluster.restart(second, {})
+                eventually(lambda: cluster.ask(first, "PUT", "/v1/kv/after", b"")[0] == 200)
+
+    def test_keeps_the_former_transport_if_no_peer_responds(self) -> None:
+        # A listener with a full backlog neither accepts nor refuses a connection.
+        with SwapCluster(BUILD) as cluster, socket.create_server(("127.0.0.1", 0), backlog=0) as silent:
+            self.start(cluster, "transport-tls")
+            first = cluster.nodes[0]
+            first.stop()
+            record, peers = first.data / "folder.json", [f"127.0.0.1:{silent.getsockname()[1]}"]
+            record.write_text(json.dumps(json.loads(record.read_text()) | {"peers": peers}))
+            with socket.create_connection(silent.getsockname()):
+                cluster.restart(first, {"plugins.transport": "tls"})
+            self.assertNotIn("former_transport_not_started", first.log.read_text())
+
+    def test_takes_the_former_transport_again_if_the_new_one_has_reached_no_leader(self) -> None:
         with SwapCluster(BUILD) as cluster:
             self.start(cluster, "transport-tls")
             first, second, _ = cluster.nodes
-            cluster.restart(first, {"plugins.transport": "tls"})
             for node in cluster.nodes:
                 node.kill()
+            first.settings["plugins.transport"] = "tls"
             first.start()
-            eventually(lambda: cluster.ask(first, "GET", "/livez")[0] != 0)
-            cluster.restart(second, {})
+            eventually(lambda: cluster.runs(first, "transport", "tls"))
+            second.start()
+            eventually(lambda: cluster.runs(second, "transport", "zmq"))
+            cluster.restart(first, {})
             eventually(lambda: cluster.ask(first, "PUT", "/v1/kv/after", b"")[0] == 200)
 
     def test_changes_the_transport_with_a_pause_if_a_node_is_dead_and_second_ports_are_closed(self) -> None:

@@ -4,6 +4,8 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
+
 #include "host/ports/transport_meters.hpp"
 #include "host/ports/transport_port.hpp"
 
@@ -35,6 +37,7 @@ struct TransportPort::Plugin {
   std::map<MemberId, DeclaredPeer> declared;
   std::set<MemberId> up;
   std::map<MemberId, std::string> whyDown;
+  std::vector<Task> afterStop;  // These wait for the stop of a standby that is in progress.
 };
 
 }  // namespace clusterkit

@@ -1,4 +1,6 @@
 // The second plugin of a TransportPort, while the cluster changes its transport.
+#include <utility>
+
 #include "host/ports/transport_plugin.hpp"
 #include "host/ports/transport_proxy.hpp"
 
@@ -58,10 +60,12 @@ void TransportPort::exchange(std::span<const Peer> addresses) {
 }
 
 void TransportPort::stopStandby(Task then) {
+  if (standby_ && !standby_->afterStop.empty()) return standby_->afterStop.push_back(std::move(then));
   if (!standby_ || standby_->phase != Plugin::Phase::Running) return then();
-  standby_->stop([this, then = std::move(then)](const CallOutcome& outcome) mutable {
+  standby_->afterStop.push_back(std::move(then));
+  standby_->stop([this](const CallOutcome& outcome) {
     if (!outcome.ok()) parts_.log.warn("plugin_did_not_stop", {{"plugin", standby_->host.label()}});
-    then();
+    for (Task& task : std::exchange(standby_->afterStop, {})) task();
   });
 }
 

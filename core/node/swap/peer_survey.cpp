@@ -66,16 +66,16 @@ Sighting bestSightingOf(const std::set<std::string>& addresses, const PeerClient
 
 }  // namespace
 
-bool peersRunRecordedTransport(const Settings& settings, http::ClientAccess access,
-                               const FolderRecord& record) {
+bool peersMayRunRecordedTransport(const Settings& settings, http::ClientAccess access,
+                                  const FolderRecord& record) {
   const PeerClient client(std::move(access), settings.cluster.secrets);
   std::set<std::string> addresses(record.peers.begin(), record.peers.end());
   for (const Address& seed : settings.cluster.seeds) addresses.insert(toString(seed));
   const auto deadline = std::chrono::steady_clock::now() + kSurveyTimeout;
   for (;; std::this_thread::sleep_for(kSurveyPause)) {
     const Sighting best = bestSightingOf(addresses, client, record);
-    if (best != Sighting::Silence || record.peers.empty() || std::chrono::steady_clock::now() >= deadline)
-      return best == Sighting::RecordedTransport;
+    if (best != Sighting::Silence || record.peers.empty()) return best == Sighting::RecordedTransport;
+    if (std::chrono::steady_clock::now() >= deadline) return true;
   }
 }
 

@@ -11,9 +11,9 @@
 namespace clusterkit {
 
 // Returns true if one of the recorded peers or the seeds still runs the recorded transport. It returns false
-// after a stop of all nodes. It takes a few seconds if no machine responds at all.
-bool peersRunRecordedTransport(const Settings& settings, http::ClientAccess access,
-                               const FolderRecord& record);
+// after a stop of all nodes. If no peer's machine responds for a few seconds, it returns true.
+bool peersMayRunRecordedTransport(const Settings& settings, http::ClientAccess access,
+                                  const FolderRecord& record);
 
 // Returns true if a node accepts connections at its endpoint `first`, but not at `second`.
 bool isSecondPortClosed(const std::string& first, const std::string& second);
