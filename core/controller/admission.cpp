@@ -175,11 +175,22 @@ void Admission::reached(std::shared_ptr<Candidate> candidate) {
   });
 }
 
+// Failures are counted when they are applied. A node that restarts faster than its returns commit has an
+// unknown count, so it is held back. The controller readmits it at once if it turns out not to be flapping.
+bool Admission::holdsBackReturn(const NodeSpec& node) {
+  const ClusterState& state = coordinator_.current();
+  const NodeRecord* known = state.findNode(node.member);
+  if (known == nullptr) return false;
+  const std::uint64_t earlier = std::exchange(announcedBoots_[node.member], node.boot);
+  const bool uncounted = earlier > known->spec.boot && earlier != node.boot;
+  return (uncounted && state.level >= ReadmitNode::since) || holdsBack_(node.member);
+}
+
 void Admission::admit(std::shared_ptr<Candidate> candidate) {
   candidate->command.lastSeenAt = WallTime();
   const MemberId member = candidate->command.node.member;
   AddNode command = candidate->command;
-  command.heldBack = holdsBack_(member);
+  command.heldBack = holdsBackReturn(command.node);
   proposeNode(
       std::move(command), candidate->by, candidate->deadline,
       [this, alive = lifetime_.watch(), member, candidate](Result<DutyResult> result) {
@@ -206,7 +217,7 @@ void Admission::announce(const AnnounceDuty& duty, MonotonicTime deadline, DutyA
     if (auto refusal = certificateRefusal(membership->members, peerOf(command->node)))
       return answerLater(std::move(answer), Failure{Status::Conflict, std::move(*refusal)});
   command->lastSeenAt = lastSeen_(command->node.member);
-  command->heldBack = holdsBack_(command->node.member);
+  command->heldBack = holdsBackReturn(command->node);
   const NodeSpec spec = command->node;  // the command is moved into the handler
   updatePeer(spec, [this, alive = lifetime_.watch(), command = std::move(*command), deadline,
                     answer = std::move(answer)](std::optional<Failure> failure) mutable {

@@ -5,6 +5,8 @@
 // (first as a learner) and that a removed one leaves it follows from the state, see leader_duties.hpp.
 #pragma once
 
+#include <map>
+
 #include "cluster/replication/coordinator.hpp"
 #include "controller/leader_gate.hpp"
 #include "host/ports/transport_port.hpp"
@@ -38,7 +40,10 @@ class Admission {
   // level must not rise. An old node would stop at the command.
   bool isTakingIn() const { return *underWay_ > 0; }
   // A new term has begun: what earlier ones left in the log is applied.
-  void reset() { underWay_ = std::make_shared<int>(0); }
+  void reset() {
+    underWay_ = std::make_shared<int>(0);
+    announcedBoots_.clear();
+  }
 
  private:
   enum class Standing : std::uint8_t { New, Member, Moved };  // Moved: a member, at another address
@@ -52,6 +57,7 @@ class Admission {
   };
 
   Standing standingOf(const Peer& peer) const;
+  bool holdsBackReturn(const NodeSpec& node);
   void awaitReachable(std::shared_ptr<Candidate> candidate);
   void reached(std::shared_ptr<Candidate> candidate);
   void admit(std::shared_ptr<Candidate> candidate);
@@ -70,6 +76,7 @@ class Admission {
   WhyNotRemove whyNotRemove_;
   WhyNotTransfer whyNotTransfer_;
   std::shared_ptr<int> underWay_ = std::make_shared<int>(0);  // announcements of this term
+  std::map<MemberId, std::uint64_t> announcedBoots_;          // Each member has last announced this run.
   Lifetime lifetime_;
 };
 
