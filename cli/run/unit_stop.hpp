@@ -8,8 +8,8 @@
 
 namespace clusterkit::cli {
 
-// Returns whether `sender` is an ancestor of this process in another session, unlike a shell. Anybody else who
-// signals both the CLI and a supervisor has probably chosen them by name, and left out the command.
+// Returns whether `sender` is an ancestor of this process in another session, unlike a shell. Anybody else
+// who signals both the CLI and a supervisor has probably chosen them by name, and left out the command.
 bool mayBeServiceManager(pid_t sender);
 
 // UnitStop is the supervisor's side. If the supervisor gets SIGTERM from the same service manager as the CLI,

@@ -13,6 +13,7 @@ SectionSchema pluginSection(const std::string& kind) {
 
 TakenBy SectionSchema::takenBy(const ck_option& row) const {
   if ((row.flags & CK_OPTION_RELOADABLE) != 0) return TakenBy::Reload;
+  if (kind == "cluster" && std::string_view(row.name) == "rejoin") return TakenBy::Restart;  // It is local.
   const bool ofCluster = kind == "cluster" || kind == "events" || kind == "rebalance";
   return ofCluster ? TakenBy::Cluster : TakenBy::Restart;
 }

@@ -42,8 +42,8 @@ class SnapshotSchedule {
     return std::max({kMinRestingBytes, options.snapshotBytes / 8, size_ / 8});
   }
 
-  // Returns true, at most once in 2 s, if the log is larger than restingBytes() and its size has hardly changed
-  // in that time. Call it with every tick.
+  // Returns true, at most once in 2 s, if the log is larger than restingBytes() and its size has hardly
+  // changed in that time. Call it with every tick.
   bool findsLargeLogAtRest(MonotonicTime now, std::uint64_t logBytes, const Options& options) {
     if (now < nextSample_) return false;
     nextSample_ = now + kRestPeriod;

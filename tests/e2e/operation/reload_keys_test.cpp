@@ -29,6 +29,7 @@ const std::map<std::string, std::string> kValues = {
     {"http.allowed_hosts", "cluster.example"},
     {"cluster.name", "another"},
     {"cluster.seeds", "127.0.0.1:1"},
+    {"cluster.rejoin", "127.0.0.1:1"},
     {"cluster.max_voters", "7"},
     {"plugins.store", "memory"},
     {"plugins.transport", "inproc"},
