@@ -55,15 +55,7 @@ OutcomeCode Raft::admit(const Bytes& command) const {
 }
 
 void Raft::appendOwn(EntryPayload payload) {
-  Entry entry{next(log_.lastIndex()), term_, std::move(payload)};
-  if (LeaderState* leader = leading()) {
-    // All earlier entries are committed, the last one quickly and a moment ago.
-    const bool continuesSeries = entry.isCommand() && commit_ == log_.lastIndex() &&
-                                 leader->news.isHeldBack() &&
-                                 leader->disk.commitTime() < options_.sparePatience;
-    leader->spares.appended(now_, continuesSeries, options_.sparePatience);
-  }
-  appendEntry(std::move(entry));
+  appendEntry(Entry{next(log_.lastIndex()), term_, std::move(payload)});
 }
 
 // Committed ones stay: they end Ok when they are applied.
@@ -86,7 +78,6 @@ void Raft::leaderCommit() {
   const LogIndex agreed = onSecondDisk(reached);
   if (agreed <= commit_) return;
   if (log_.termAt(agreed) != term_) return;
-  for (auto& [member, progress] : leading()->progress) progress.isSpare = progress.matchIndex < agreed;
   const LogIndex before = commit_;
   advanceCommit(agreed);
   if (!isLeader()) return;

@@ -15,7 +15,6 @@ struct Options {
   Duration readTimeout = std::chrono::seconds(2);             // a barrier without a quorum fails after this
   Duration groupCommitPatience{0};  // what a command may wait for others before it is appended; 0 = nothing
   Duration commitNewsPatience{0};   // what commit news may wait for an append; 0 = nothing
-  Duration sparePatience{0};        // how long entries may wait for followers that a majority does not need
   Duration readRoundSpacing{0};     // between the starts of read rounds that are under way at the same time
   std::uint64_t maxEntryBytes = 4u << 20;         // a larger command is refused
   std::uint64_t maxAppendBytes = 1u << 20;        // one AppendRequest; at least one entry is always sent

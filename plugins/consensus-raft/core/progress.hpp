@@ -58,7 +58,6 @@ struct Progress {
   MonotonicTime ackedAt;  // when that round was first answered
   MonotonicTime lastContact;
   bool heardInTerm = false;
-  bool isSpare = false;      // The last entry was committed without this member.
   int denials = 0;           // in a row, of entries that it has acknowledged
   MonotonicTime nextDenial;  // one that comes before it may be of the same probe
   std::optional<OutgoingSnapshot> snapshot;

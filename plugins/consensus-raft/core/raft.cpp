@@ -55,7 +55,6 @@ void Raft::on(const Tick& event) {
   tickElection();
   tickGroupCommit();
   tickCommitNews();
-  tickSpares();
   tickHeartbeat();
   checkQuorum();
   tickTransfer();
@@ -258,7 +257,6 @@ MonotonicTime Raft::nextDeadline() const {
   if (leader != nullptr && leader->transfer) deadline = std::min(deadline, leader->transfer->deadline);
   if (leader != nullptr) deadline = std::min(deadline, leader->group.due().value_or(deadline));
   if (leader != nullptr) deadline = std::min(deadline, leader->news.due().value_or(deadline));
-  if (leader != nullptr) deadline = std::min(deadline, leader->spares.due().value_or(deadline));
   if (leader != nullptr && !leader->waitingReads.empty() && !leader->rounds.empty() &&
       leader->rounds.size() < kMaxReadRounds)
     deadline = std::min(deadline, std::max(leader->nextRound, now_));

@@ -165,7 +165,6 @@ class Raft {
   bool keepsDenying(Progress& progress, const AppendRejected& reply);
   bool rewinds(Progress& progress);
   void tickCommitNews();
-  void tickSpares();
   void tickHeartbeat();
   void sendHeartbeats();
   void sendHeartbeat(MemberId member, Progress& progress);

@@ -113,7 +113,6 @@ void Raft::confirmReadRounds() {
 
 void Raft::readConfirmed(const ReadRound::Reader& reader, LogIndex index) {
   if (reader.member) {
-    if (LeaderState* leader = leading()) leader->spares.endSeries();
     // It waits until it has applied so much: with the answer it hears what is committed.
     if (Progress* progress = follower(reader.member)) replicateTo(reader.member, *progress, Hint::AllNews);
     send(reader.member, ReadIndexReply{reader.request, true, index});

@@ -24,7 +24,6 @@ void Raft::replicateTo(MemberId member, Progress& progress, Hint hint) {
 bool Raft::sendAppend(MemberId member, Progress& p, Hint hint) {
   if (p.state == ProgressState::Snapshot) return false;
   if (p.state == ProgressState::Probe && p.probeSent) return false;
-  if (hint == Hint::OnlyNews && p.isSpare && leading()->spares.due()) return false;
   const LogIndex prev = previous(p.nextIndex);
   const auto prevTerm = log_.termAt(prev);
   if (!prevTerm) {
@@ -60,13 +59,6 @@ void Raft::tickCommitNews() {
   LeaderState* leader = leading();
   if (leader == nullptr || !leader->news.due() || now_ < *leader->news.due()) return;
   leader->news.expired();
-  broadcast();
-}
-
-void Raft::tickSpares() {
-  LeaderState* leader = leading();
-  if (leader == nullptr || !leader->spares.due() || now_ < *leader->spares.due()) return;
-  leader->spares.release();
   broadcast();
 }
 

@@ -14,7 +14,6 @@ using namespace std::chrono_literals;
 // Far below what anybody notices, and longer than a client takes to write again.
 constexpr Duration kGroupCommitPatience = 1ms;
 constexpr Duration kCommitNewsPatience = 3ms;
-constexpr Duration kSparePatience = 4ms;
 constexpr Duration kReadRoundSpacing = 1ms;
 constexpr Duration kSoon = 10ms;
 
@@ -47,7 +46,6 @@ Driver::Driver(const Setup& setup) : host_(setup.host), timer_(setup.host, [this
   options_.maxInflightMessages = config.size("max_inflight");
   options_.groupCommitPatience = kGroupCommitPatience;
   options_.commitNewsPatience = kCommitNewsPatience;
-  options_.sparePatience = kSparePatience;
   options_.readRoundSpacing = kReadRoundSpacing;
   options_.maxUncommittedBytes = config.size("max_uncommitted");
   if (const std::string problem = options_.problem(); !problem.empty()) throw Error(CK_INVALID, problem);
