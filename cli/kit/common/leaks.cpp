@@ -39,9 +39,21 @@ std::int64_t childCount() {
   return count;
 }
 
+// glibc caches a few freed blocks of each small size, and counts them as in use. That cache can take thousands
+// of rounds to fill, which looks like a leak. A full cache adds the same amount to every measurement.
+void fillAllocatorCache() {
+  constexpr std::size_t kMinSize = 24, kMaxSize = 1032, kSizeStep = 16;
+  for (std::size_t size = kMinSize; size <= kMaxSize; size += kSizeStep) {
+    std::array<void* volatile, 32> blocks{};  // Without volatile, the compiler would remove the calls.
+    for (void* volatile& block : blocks) block = ::operator new(size);
+    for (void* block : blocks) ::operator delete(block);
+  }
+}
+
 std::int64_t heapBytes() {
   if (void* sanitizer = ::dlsym(RTLD_DEFAULT, "__sanitizer_get_current_allocated_bytes"))
     return static_cast<std::int64_t>(reinterpret_cast<std::size_t (*)()>(sanitizer)());
+  fillAllocatorCache();
   const auto heap = ::mallinfo2();
   return static_cast<std::int64_t>(heap.uordblks + heap.hblkhd);
 }

@@ -37,6 +37,10 @@ class Common(Case):
     def test_the_plugin_passes_without_a_fault(self) -> None:
         self.expect_passes(ANY, faults.COMMON)
 
+    def test_blocks_in_the_cache_of_the_allocator_are_no_leak(self) -> None:
+        ended = ANY.run("frees-growing-blocks", "--rule", "create-destroy")
+        self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
+
     def test_a_singleton_is_never_made_twice(self) -> None:
         ended = Wrapper("singleton", "store-memory").run("shares-state", "--rule", "two-instances")
         self.assertIn("skipped  113 two-instances: the rule needs two instances, and the component is a SINGLETON",

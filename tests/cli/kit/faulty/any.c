@@ -92,12 +92,22 @@ static bool another_copy_is_loaded(void) {
   return first != NULL && strcmp(first, own) != 0;
 }
 
+/* Leaks nothing, but slowly fills the allocator's cache of freed blocks. */
+static void free_growing_blocks(void) {
+  static size_t size;
+  void* volatile blocks[8];
+  ++size;
+  for (size_t i = 0; i < 8; ++i) blocks[i] = malloc(size);
+  for (size_t i = 0; i < 8; ++i) free(blocks[i]);
+}
+
 static ck_status wrap_create(const ck_host* host, const ck_config* config, void** self, ck_error* error) {
   const bool at_limit = config->num(config->cx, "fail_at") == 1000000000;
   if (fault("crashes-at-limit") && at_limit) abort();
   if (fault("refuses-in-silence") && at_limit) return CK_INVALID;
   if (fault("posts-in-create")) host->post(host->cx, nothing, NULL);
   if (fault("create-leaks-memory")) leaked = malloc(100);
+  if (fault("frees-growing-blocks")) free_growing_blocks();
   if (fault("create-leaks-descriptor") && made_count % 4 != 0) open("/dev/null", O_RDONLY);
   if (fault("never-starts") || (fault("one-copy") && another_copy_is_loaded())) {
     snprintf(error->msg, sizeof error->msg, "the name is taken");
