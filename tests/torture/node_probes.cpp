@@ -5,6 +5,8 @@
 #include <Poco/JSON/Parser.h>
 
 #include <algorithm>
+#include <future>
+#include <list>
 #include <utility>
 
 namespace clusterkit::test {
@@ -30,11 +32,12 @@ NodeProbes::NodeProbes(HttpServer server, std::string name)
     };
   };
   const std::string key = "/v1/kv/" + name_;
-  probe(kWriteProbe, kRequestPause, request({"PUT", key, "small"}));
-  probe("large write", kRenewalPause, request({"PUT", key + "-large", std::string(kLargeValueBytes, 'x')}));
-  probe(kReadProbe, kRequestPause, request({"GET", key}));
-  probe("renewal of a lock", kRenewalPause, [this] { return holdLock(); });
-  probe("renewal of a worker", kRenewalPause, [this] { return holdPartition(); });
+  repeatConcurrently(recorded(kWriteProbe, request({"PUT", key, "small"})));
+  repeat(kRenewalPause,
+         recorded("large write", request({"PUT", key + "-large", std::string(kLargeValueBytes, 'x')})));
+  repeatConcurrently(recorded(kReadProbe, request({"GET", key})));
+  repeat(kRenewalPause, recorded("renewal of a lock", [this] { return holdLock(); }));
+  repeat(kRenewalPause, recorded("renewal of a worker", [this] { return holdPartition(); }));
   repeat(kRequestPause, [this] { pollReadiness(); });
 }
 
@@ -63,17 +66,28 @@ void NodeProbes::repeat(std::chrono::milliseconds pause, std::function<void()> s
   });
 }
 
-void NodeProbes::probe(const std::string& kind, std::chrono::milliseconds pause,
-                       std::function<bool()> succeeds) {
+// A node with a slow disk serves only the requests that arrive shortly before a sync. A client that waits for
+// each timeout can miss all of those moments, and would report a node as wrongly ready that serves others.
+void NodeProbes::repeatConcurrently(std::function<void()> step) {
+  threads_.emplace_back([this, step = std::move(step)] {
+    for (std::list<std::future<void>> running; !stopped_; std::this_thread::sleep_for(kRequestPause)) {
+      running.remove_if(
+          [](const auto& one) { return one.wait_for(std::chrono::seconds(0)) == std::future_status::ready; });
+      running.push_back(std::async(std::launch::async, [&step]() noexcept { step(); }));
+    }
+  });
+}
+
+std::function<void()> NodeProbes::recorded(const std::string& kind, std::function<bool()> succeeds) {
   {
     const std::lock_guard lock(mutex_);
     history_.served.try_emplace(kind);
   }
-  repeat(pause, [this, kind, succeeds = std::move(succeeds)] {
+  return [this, kind, succeeds = std::move(succeeds)] {
     if (!succeeds()) return;
     const std::lock_guard lock(mutex_);
     history_.served[kind].push_back(Moment::clock::now());
-  });
+  };
 }
 
 void NodeProbes::pollReadiness() {

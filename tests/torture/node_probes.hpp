@@ -29,7 +29,8 @@ class NodeProbes {
 
  private:
   void repeat(std::chrono::milliseconds pause, std::function<void()> step);
-  void probe(const std::string& kind, std::chrono::milliseconds pause, std::function<bool()> succeeds);
+  void repeatConcurrently(std::function<void()> step);
+  std::function<void()> recorded(const std::string& kind, std::function<bool()> succeeds);
   void pollReadiness();
   bool holdLock();
   bool holdPartition();
