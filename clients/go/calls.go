@@ -20,6 +20,8 @@ const (
 	maxMembers    = 8
 	// With an older index, a busy cluster would refuse the retry of a write that it has never seen.
 	maxIndexAge = 5 * time.Second
+	// A slower refusal may answer a proxy's retry of a write that was applied, and whose key is forgotten by now.
+	maxRefusalDelay = time.Second
 )
 
 // calls sends requests to the cluster: to whichever address responds, until the time is over.
@@ -150,8 +152,9 @@ func (c *calls) askWithNewIndex(ctx context.Context, place int, r request, limit
 	if seen := c.seen.Load(); seen != nil {
 		r.header[indexHeader] = decimal(seen.index)
 	}
+	sent := time.Now()
 	in, failure := c.ask(ctx, place, r, time.Until(end))
-	if failure != nil && failure.Code == "idempotency_expired" && index.renewalsLeft > 0 {
+	if failure != nil && failure.Code == "idempotency_expired" && index.renewalsLeft > 0 && time.Since(sent) <= maxRefusalDelay {
 		index.renewalsLeft-- // Only the index was too old, and the refusal has brought a newer one.
 		failure.Outcome, failure.passing = NotApplied, true
 	}

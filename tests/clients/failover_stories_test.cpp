@@ -6,6 +6,7 @@
 #include <array>
 #include <csignal>
 #include <filesystem>
+#include <future>
 #include <thread>
 
 #include "clients/lost_answers.hpp"
@@ -152,6 +153,25 @@ TEST(AllClients, ApplyAFirstWriteOnceWhenAnAttemptArrivesAfterItsKeyIsForgotten)
   for (const auto& client : clients) EXPECT_TRUE(setsMine(*client)) << "with an outdated index";
   for (const Language& language : kLanguages)
     EXPECT_TRUE(setsMine(*connected(language, {between.address(), node.address()}))) << "without an index";
+}
+
+TEST(AllClients, ApplyAWriteOnceWhenAProxyRetriesItAfterItsKeyIsForgotten) {
+  TestCluster lonely;
+  TestNode& node = lonely.add({{"cluster.idempotency_retain", "100"}});
+  startUntilReady(node);
+  LostAnswers proxy(node.address(), LostAnswers::Then::Hold);
+  std::vector<std::future<std::string>> results;
+  for (const Language& language : kLanguages) {
+    auto client = connected(language, {proxy.address()}, R"(,"timeout_ms":60000)");
+    results.push_back(std::async(std::launch::async,
+                                 [client = std::move(client)] { return refusal(client->ask(kSetMine)); }));
+    ASSERT_TRUE(eventually([&] { return proxy.heldWrites() == results.size(); }));
+  }
+  const auto proxyTimeout = std::chrono::steady_clock::now() + std::chrono::milliseconds(1100);
+  displaceIdempotencyKeys(node);
+  proxy.retryAt(proxyTimeout);
+  for (auto& result : results) EXPECT_EQ(result.get(), "idempotency_expired, unknown");
+  EXPECT_EQ(node.value("mine"), "later");
 }
 
 TEST(AllClients, DoNotAdoptAClusterThatRefusesThem) {

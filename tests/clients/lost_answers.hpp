@@ -1,9 +1,12 @@
-// Stands between clients and a node: forwards every request, and hangs up in place of a write's response.
+// Stands between clients and a node: forwards every request, and drops the response to a write. It then
+// hangs up, or holds the write to send it again later, as a proxy does after a timeout.
 #pragma once
 
 #include <Poco/Net/ServerSocket.h>
 #include <Poco/Net/StreamSocket.h>
 
+#include <atomic>
+#include <chrono>
 #include <mutex>
 #include <string>
 #include <thread>
@@ -13,8 +16,11 @@ namespace clusterkit::test {
 
 class LostAnswers {
  public:
-  explicit LostAnswers(const std::string& node)
-      : node_(node), thread_([this](const std::stop_token& stop) { run(stop); }) {}
+  enum class Then { HangUp, Hold };
+  using Time = std::chrono::steady_clock::time_point;
+
+  explicit LostAnswers(const std::string& node, Then then = Then::HangUp)
+      : node_(node), then_(then), thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
   std::string address() const { return listener_.address().toString(); }
   // Returns the bytes of the last write whose response was dropped.
@@ -22,6 +28,9 @@ class LostAnswers {
     const std::lock_guard lock(mutex_);
     return lastWrite_;
   }
+  std::size_t heldWrites() const { return heldWrites_; }
+  // From this time on, the held writes are sent again, and no response is dropped.
+  void retryAt(Time time) { retryAt_ = time; }
 
  private:
   struct Pair {
@@ -37,15 +46,25 @@ class LostAnswers {
     return {buffer, static_cast<std::size_t>(size)};
   }
 
-  // Returns true once the node has decided on a write.
+  // Returns true if the connection is to be closed.
   bool relay(Pair& pair) {
+    if (Time::clock::now() >= retryAt_.load()) {
+      if (!pair.write.empty()) pair.node.sendBytes(pair.write.data(), static_cast<int>(pair.write.size()));
+      pair.write.clear();
+      forward(pair.client, pair.node);
+      forward(pair.node, pair.client);
+      return false;
+    }
     if (const std::string sent = forward(pair.client, pair.node); !sent.starts_with("GET "))
       pair.write += sent;
     if (pair.write.empty()) forward(pair.node, pair.client);
     if (pair.write.empty() || pair.node.available() <= 0) return false;
     const std::lock_guard lock(mutex_);
     lastWrite_ = pair.write;
-    return true;
+    if (then_ == Then::HangUp) return true;
+    pair.node = Poco::Net::StreamSocket(node_);
+    ++heldWrites_;
+    return false;
   }
 
   void run(const std::stop_token& stop) {
@@ -58,6 +77,9 @@ class LostAnswers {
   }
 
   const Poco::Net::SocketAddress node_;
+  const Then then_;
+  std::atomic<std::size_t> heldWrites_ = 0;
+  std::atomic<Time> retryAt_ = Time::max();
   Poco::Net::ServerSocket listener_{Poco::Net::SocketAddress("127.0.0.1", 0)};
   std::mutex mutex_;
   std::string lastWrite_;

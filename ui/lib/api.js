@@ -116,12 +116,15 @@ export async function request(target, options = {}) {
   if (!key) return send(target, options);
   for (let renewals = 3; ; renewals--) {
     const index = undecided.get(key) ?? seenIndex;
+    const sent = performance.now();
     try {
       return await send(target, options, index);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      // Only the index was too old, and the refusal has brought a newer one.
-      if (error.code === 'idempotency_expired' && !undecided.has(key) && renewals > 0) continue;
+      // Only the index was too old, and the refusal has brought a newer one. A slow refusal, however, may answer
+      // a proxy's retry of a write that was applied, and whose key is forgotten by now.
+      const quick = performance.now() - sent <= 1000;
+      if (error.code === 'idempotency_expired' && quick && !undecided.has(key) && renewals > 0) continue;
       // The log decides on 404 and 409. Any other refusal says nothing about earlier attempts.
       if (undecided.has(key) && error.status !== 404 && error.status !== 409) error.outcome = 'unknown';
       if (error.outcome === 'unknown') undecided.set(key, index);

@@ -9,6 +9,8 @@ namespace {
 
 // With an older index, a busy cluster would refuse the retry of a write that it has never seen.
 constexpr std::chrono::seconds kMaxIndexAge{5};
+// A slower refusal may answer a proxy's retry of a write that was applied, and whose key is forgotten by now.
+constexpr std::chrono::seconds kMaxRefusalDelay{1};
 
 bool isIdempotencyKey(const http::Header& header) { return header.name == "Idempotency-Key"; }
 
@@ -27,11 +29,13 @@ bool WriteIndex::needsProbe() const {
 void WriteIndex::addTo(NodeRequest& request) {
   if (!hasKey_) return;
   if (!attempts_.maybeApplied()) index_ = memory_.recentIndex(Duration::max()).value_or(index_);
+  sentAt_ = std::chrono::steady_clock::now();
   request.headers.push_back({http::kIndexHeader, std::to_string(index_.value)});
 }
 
 bool WriteIndex::renewsAfter(const http::ClientAnswer& response) {
   if (response.status != 409 || attempts_.maybeApplied()) return false;
+  if (std::chrono::steady_clock::now() - sentAt_ > kMaxRefusalDelay) return false;
   const auto refusal = http::parseErrorResponse(response);
   return refusal && refusal->code == "idempotency_expired" && renewalsLeft_-- > 0;
 }

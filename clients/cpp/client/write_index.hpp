@@ -31,6 +31,7 @@ class WriteIndex {
   const bool hasKey_;
   std::size_t probesLeft_;
   int renewalsLeft_ = 3;
+  MonotonicTime sentAt_{};
   LogIndex index_ = LogIndex(1);  // No write is older than the first entry.
 };
 

@@ -161,6 +161,7 @@ class Nodes:
                 break
             if pause > 0:
                 yield Pause(pause)
+            began = time.monotonic()
             try:
                 yield from self._probe(place, index, min(left, share))
                 left = max(deadline - time.monotonic(), 0.001)
@@ -171,7 +172,7 @@ class Nodes:
             except NoAnswer as failure:
                 failures.unanswered(failure)
             except Refused as refusal:
-                if index.renews_after(refusal):
+                if index.renews_after(refusal, time.monotonic() - began):
                     refusal.error.outcome = Outcome.NOT_APPLIED
                 elif not refusal.passing:
                     raise failures.ended_by(refusal) from None

@@ -19,6 +19,8 @@ from clusterkit.messages import Answer, NoAnswer, Request
 
 FIRST_PAUSE = 0.05
 LONGEST_PAUSE = 1.0
+# A slower refusal may answer a proxy's retry of a write that was applied, and whose key is forgotten by now.
+MAX_REFUSAL_DELAY = 1.0
 
 
 def pause_before(attempt: int, addresses: int, chance: float) -> float:
@@ -136,9 +138,9 @@ class WriteIndex:
             self._header = {"X-ClusterKit-Index": str(seen)}
         return replace(request, headers={**request.headers, **self._header})
 
-    def renews_after(self, refusal: Refused) -> bool:
+    def renews_after(self, refusal: Refused, delay: float) -> bool:
         """Whether the write was refused only for its old index, and may be sent again with a newer one."""
-        if refusal.error.code != "idempotency_expired" or not self._may_change:
+        if refusal.error.code != "idempotency_expired" or not self._may_change or delay > MAX_REFUSAL_DELAY:
             return False
         self._renewals_left -= 1
         return self._renewals_left >= 0
