@@ -7,7 +7,7 @@ set_target_properties(clusterkit_headers PROPERTIES EXPORT_NAME headers)
 install(TARGETS clusterkit_headers EXPORT ClusterKitTargets)
 install(DIRECTORY include/clusterkit DESTINATION include COMPONENT development FILES_MATCHING PATTERN "*.h" PATTERN "*.hpp")
 
-find_package(Boost 1.74 REQUIRED)
+find_package(Boost 1.74 CONFIG REQUIRED)
 find_package(prometheus-cpp REQUIRED)
 find_path(LDNS_INCLUDE_DIR ldns/ldns.h REQUIRED)
 find_path(NGHTTP2_INCLUDE_DIR nghttp2/nghttp2.h REQUIRED)
