@@ -120,8 +120,8 @@ void kvGet(const Session& session, const Arguments& arguments) {
 void kvPut(const Session& session, const Arguments& arguments) {
   const bool readsInput = arguments.words().size() == 1;
   const std::string value = readsInput ? readInput(session, "-") : arguments.word(1);
-  const auto anew = readsInput ? clientAfterInput(session) : nullptr;
-  http::HttpClient& client = anew ? *anew : session.client;
+  const auto reconnected = readsInput ? clientAfterInput(session) : nullptr;
+  http::HttpClient& client = reconnected ? *reconnected : session.client;
   if (arguments.has("--ephemeral"))
     return putEphemeral({client, session.output, session.in, session.out, session.nodes}, arguments, value);
   const auto done = shownUnlessForPeople(session, checked(client.put(valueTarget(arguments), value)));

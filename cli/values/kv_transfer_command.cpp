@@ -102,10 +102,10 @@ void kvImport(const Session& session, const Arguments& arguments) {
   if (all.withFlags > 0)
     say("the flags of " + counted(all.withFlags, "value") +
         " are not imported: only Consul's API can set them");
-  const auto anew = clientAfterInput(session);
+  const auto reconnected = clientAfterInput(session);
   std::size_t done = 0;
   try {
-    putAll(anew ? *anew : session.client, all.values, done);
+    putAll(reconnected ? *reconnected : session.client, all.values, done);
   } catch (const std::runtime_error& error) {
     throw CommandFailed(1, "the import has stopped after " + std::to_string(done) + " of " +
                                counted(all.values.size(), "value") + ": " + error.what());

@@ -25,9 +25,10 @@ Spans rowOfResult(const JsonBody& result, const Terminal& terminal) {
 void transact(const Session& session, const Arguments& arguments) {
   const std::string file = arguments.word(0, "-");
   const std::string request = parseTransaction(readInput(session, file), nameOfInput(file));
-  const auto anew = clientAfterInput(session);
-  const auto done =
-      shown(session, valuesResponse((anew ? *anew : session.client).post("/v1/kv", request), "transactions"));
+  const auto reconnected = clientAfterInput(session);
+  const auto done = shown(
+      session,
+      valuesResponse((reconnected ? *reconnected : session.client).post("/v1/kv", request), "transactions"));
   if (!done) return;
   Table table({"DONE", "KEY", "VERSION", "RESULT"});
   for (const JsonBody& result : listIn(*done, "results"))

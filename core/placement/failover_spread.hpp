@@ -51,8 +51,8 @@ class FailoverSpread {
 
 // Looks for first replicas that would get well above their share of primaries if one node failed, and
 // relieves them by exchanging owners between two partitions. An exchange keeps every node's loads, the order
-// of seniority, the spread over zones, and the numbers of new copies and new primaries. A placement at rest
-// therefore never changes. The search is bounded.
+// of replicas by age, the spread over zones, and the numbers of new copies and new primaries. A balanced
+// placement therefore never changes. The search is bounded.
 void relieveFirstReplicas(const PlacementProblem& problem, OwnerTable& owners);
 
 }  // namespace clusterkit

@@ -61,7 +61,7 @@ void run(const Arguments& arguments, const sigset_t& ends) {
   std::cout << arguments.nodeId << " is ready: http://" << address << "/kv/stats" << std::endl;
   int signal = 0;
   sigwait(&ends, &signal);
-  // Clients connect anew for each request from now on. When they are refused, they find another server.
+  // Clients reconnect for each request from now on. When they are refused, they find another server.
   options->setKeepAlive(false);
   Poco::Thread::sleep(200);
   socket.impl()->shutdownReceive();
