@@ -1,30 +1,50 @@
 # TLS and a secret for the three nodes of compose.yaml; docs/operate/install.md makes the files in ./secrets.
-#   SECRETS_GROUP=$(id -g) docker compose -f compose.yaml -f packaging/image/compose.tls.yaml up --wait
+#   docker compose -f compose.yaml -f packaging/image/compose.tls.yaml up --wait
 x-secured: &secured
-  group_add: ["${SECRETS_GROUP:?the number of the group that may read ./secrets}"]
-  # A mount of a single file would never show a renewed certificate. The nodes can read only the files that the group can.
-  volumes: ["./secrets:/secrets:ro"]
-x-tls: &tls
-  CLUSTERKIT_HTTP_TLS_AUTHORITIES: /secrets/authority.pem
-  CLUSTERKIT_HTTP_TLS_CLIENTS: optional
-  CLUSTERKIT_CLUSTER_SECRET_FILE: /secrets/cluster.secret
+  depends_on:
+    secrets: {condition: service_healthy}
+  environment:
+    CLUSTERKIT_HTTP_TLS_CERTIFICATE: /secrets/node.pem
+    CLUSTERKIT_HTTP_TLS_KEY: /secrets/node.key
+    CLUSTERKIT_HTTP_TLS_AUTHORITIES: /secrets/authority.pem
+    CLUSTERKIT_HTTP_TLS_CLIENTS: optional
+    CLUSTERKIT_CLUSTER_SECRET_FILE: /secrets/cluster.secret
 
 services:
+  # Copies each node's files to a volume of its own, also after a renewal.
+  secrets:
+    image: clusterkit
+    pull_policy: never
+    restart: unless-stopped
+    command: [bash, /copy-secrets, /secrets, /nodes, /data/ready]
+    healthcheck:
+      test: [CMD, test, -e, /data/ready]
+      interval: 2s
+      start_period: 30s
+    user: "0:10001"  # root reads the originals, and the nodes' group reads the copies
+    cap_drop: [ALL]
+    cap_add: [DAC_OVERRIDE]
+    security_opt: [no-new-privileges]
+    network_mode: none
+    read_only: true
+    tmpfs: [/data]
+    volumes:
+      - ./packaging/image/copy-secrets:/copy-secrets:ro  # mounted, so that an image of any version works
+      - ./secrets:/secrets:ro
+      - node-1-secrets:/nodes/node-1
+      - node-2-secrets:/nodes/node-2
+      - node-3-secrets:/nodes/node-3
   node-1:
     <<: *secured
-    environment:
-      <<: *tls
-      CLUSTERKIT_HTTP_TLS_CERTIFICATE: /secrets/node-1.pem
-      CLUSTERKIT_HTTP_TLS_KEY: /secrets/node-1.key
+    volumes: ["node-1-secrets:/secrets:ro"]
   node-2:
     <<: *secured
-    environment:
-      <<: *tls
-      CLUSTERKIT_HTTP_TLS_CERTIFICATE: /secrets/node-2.pem
-      CLUSTERKIT_HTTP_TLS_KEY: /secrets/node-2.key
+    volumes: ["node-2-secrets:/secrets:ro"]
   node-3:
     <<: *secured
-    environment:
-      <<: *tls
-      CLUSTERKIT_HTTP_TLS_CERTIFICATE: /secrets/node-3.pem
-      CLUSTERKIT_HTTP_TLS_KEY: /secrets/node-3.key
+    volumes: ["node-3-secrets:/secrets:ro"]
+
+volumes:
+  node-1-secrets:
+  node-2-secrets:
+  node-3-secrets:

@@ -5,12 +5,11 @@ metadata:
   labels: {app.kubernetes.io/name: clusterkit}
 spec:
   serviceName: clusterkit-nodes
-  replicas: 3  # drain a node before lowering this: docs/operate/install.md
+  replicas: 3  # only `kubectl scale` can lower this, after a drain: docs/operate/install.md
   podManagementPolicy: Parallel  # a cluster begins when a majority of its nodes runs
   # A RollingUpdate ignores the disruption budget, and can stop a second pod while one is down. The script `rollout` replaces the pods.
-  updateStrategy:
-    type: OnDelete
-    rollingUpdate: null  # clears the default of an existing StatefulSet
+  # If an apply fails with "only allowed for updateStrategy 'RollingUpdate'", run `rollout`, and apply again. Do not use --force.
+  updateStrategy: {type: OnDelete}
   selector:
     matchLabels: {app.kubernetes.io/name: clusterkit}
   template:

@@ -9,7 +9,7 @@ import unittest
 
 from client import ask
 from containers import HERE, Containers
-from manifests import PodTemplate, compose_services
+from manifests import PodTemplate, compose_services, fill_secret_volumes
 from nodes import eventually
 
 IMAGE, FOLDER = sys.argv[1:]
@@ -144,14 +144,10 @@ class ComposeFile(Image):
         self.assertEqual(sorted(built), ["clusterkit", "clusterkit-etcd"])
 
     def test_starts_healthy_nodes_with_tls_and_closed_access(self):
-        services, group = compose_services(secured=True), 4711
-        folder = self.make_secrets(services, group, 0o640)
-
-        def options_of(service):
-            files = [f"--volume={folder}/{one}" for one in service["volumes"] if one.startswith("./")]
-            return [f"--group-add={group}", *files]
-
-        self.start(services, options_of)
+        services = compose_services(secured=True)
+        volumes = fill_secret_volumes(pathlib.Path(self.make_secrets(services, 0, 0o600)))
+        subprocess.run(["chgrp", "--recursive", "10001", *volumes.values()], check=True)
+        self.start(services, lambda service: [f"--volume={volumes[service['hostname']]}:/secrets:ro"])
         self.expect_healthy(services)
         self.close_access("node-1")
         self.expect_healthy(services)

@@ -1,7 +1,9 @@
 """The pods of packaging/kubernetes and the services of compose.yaml, as a container runtime gets them."""
 
 import glob
+import pathlib
 import re
+import subprocess
 
 import yaml
 
@@ -17,11 +19,25 @@ def compose_services(secured=False):
     if not secured:
         return services
     merged = load("packaging/image/compose.tls.yaml")["services"]
+    del merged["secrets"]  # see fill_secret_volumes
     for name, more in merged.items():
         base = services[name]
         merged[name] = base | more | {"environment": base["environment"] | more["environment"]}
         merged[name]["volumes"] = base["volumes"] + more["volumes"]
     return merged
+
+
+def fill_secret_volumes(directory: pathlib.Path) -> dict[str, pathlib.Path]:
+    """Runs the script of the service `secrets` once on `directory`/secrets. Returns what each node sees at /secrets."""
+    services = load("packaging/image/compose.tls.yaml")["services"]
+    targets = dict(volume.split(":")[:2] for volume in services.pop("secrets")["volumes"])
+    mounted = {}
+    for name, service in services.items():
+        [volume] = service["volumes"]
+        mounted[name] = directory / targets[volume.removesuffix(":/secrets:ro")].lstrip("/")
+        mounted[name].mkdir(parents=True, exist_ok=True)
+    subprocess.run(["packaging/image/copy-secrets", directory / "secrets", directory / "nodes"], check=True)
+    return mounted
 
 
 def apply_patch(document, patch):

@@ -8,7 +8,7 @@ import pathlib
 import re
 
 from fixture import NodeTest, run
-from manifests import PodTemplate, compose_services
+from manifests import PodTemplate, compose_services, fill_secret_volumes
 from nodes import eventually
 
 PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
@@ -67,9 +67,7 @@ class Orchestrator(NodeTest):
         services = compose_services(secured=True)
 
         def mounted(name, path):
-            directory, file = path.rsplit("/", 1)
-            [source] = [one.split(":")[0] for one in services[name]["volumes"] if one.split(":")[1] == directory]
-            return str(self.folder / source / file)
+            return str(fill_secret_volumes(self.folder)[name] / path.removeprefix("/secrets/"))
 
         nodes = self.start_all({name: one["environment"] for name, one in services.items()}, mounted)
         token = self.close_access(nodes[0])
