@@ -77,6 +77,17 @@ TEST(Learner, HearsTheLeaderOftenEnoughAndLessOftenThanVoters) {
       << "it forgets the leader after two timeouts or more";
 }
 
+TEST(Learner, GetsAWholeTimeoutToRespondAfterItsPromotion) {
+  SoloNode node(stateOf(A, configurationOf({A}, {D}), {}, {term(1), {}, {}}));
+  node.lead({});
+  node.receive(D, term(2), AppendAccepted{at(2)});
+  for (int i = 0; i < 9; ++i) node.wait(timeout / 10);
+  node.step(ChangeMembers{PromoteLearner{D}, Handle{1}});
+  ASSERT_TRUE(node.raft().configuration().isVoter(D));
+  for (int i = 0; i < 9; ++i) node.wait(timeout / 10);
+  EXPECT_EQ(node.status().role, Role::Leader);
+}
+
 // So much is written that the learner, however quick, always lacks more than a few entries.
 TEST(Learner, S074_IsPromotedUnderASteadyLoadWhenItHoldsWhatWasThereAnElectionTimeoutAgo) {
   SoloNode node(stateOf(A, configurationOf({A, B, C}, {D}), {}, {term(1), {}, {}}));

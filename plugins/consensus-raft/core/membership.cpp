@@ -20,6 +20,9 @@ void Raft::on(const ChangeMembers& event) {
     finish(event.handle, code != OutcomeCode::Ok ? code : OutcomeCode::Conflict);
     return;
   }
+  // A learner gets fewer heartbeats, so its silence so far must not count against the quorum.
+  for (auto& [member, progress] : leader->progress)
+    if (following->isVoter(member) && !configuration().isVoter(member)) progress.lastContact = now_;
   const bool joint = following->isJoint();
   appendOwn(std::make_shared<const Configuration>(std::move(*following)));
   if (joint) {
