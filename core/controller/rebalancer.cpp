@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <unordered_map>
 
 #include "controller/cancellation.hpp"
@@ -229,11 +230,19 @@ std::optional<CommandBody> Rebalancer::promote(const ClusterState& state, Monoto
   awaitsFailover_ = false;
   promotedAtEpoch_ = plan->mapEpoch;
   PromoteReplicas command{state.mapEpoch(), {}};
+  std::set<MemberId> present;
+  for (const PlacementNode& node : heirs_.nodes)
+    if (node.standing != NodeStanding::Absent) present.insert(node.member);
   for (const Move& move : plan->moves) {
     // The map may have changed since the plan. With handoff = safe, a live owner may still be copying.
-    if (std::ranges::equal(move.from, state.partitions->ownersOf(move.partition)) &&
-        state.holdsLiveCopy(move.to.front(), move.partition))
-      command.changes.push_back({move.partition, move.to});
+    if (!std::ranges::equal(move.from, state.partitions->ownersOf(move.partition))) continue;
+    Owners owners = move.to;
+    const auto primary = std::ranges::find_if(owners, [&](MemberId owner) {
+      return present.contains(owner) && state.holdsLiveCopy(owner, move.partition);
+    });
+    if (primary == owners.end() || *primary == move.from.front()) continue;
+    std::rotate(owners.begin(), primary, std::next(primary));
+    command.changes.push_back({move.partition, std::move(owners)});
     if (command.changes.size() == kMaxPromotions) break;
   }
   if (command.changes.empty()) {

@@ -13,7 +13,7 @@ using test::ClusterSimOptions;
 
 class FollowedService : public testing::Test {
  protected:
-  FollowedService() : sim_(options(), 4) {
+  explicit FollowedService(std::uint32_t copies = 2) : sim_(options(copies), 4) {
     for (std::uint64_t n = 1; n <= 4; ++n) {
       ServiceRecord service;
       service.node = ClusterSim::spec(n).id;
@@ -28,10 +28,10 @@ class FollowedService : public testing::Test {
     EXPECT_TRUE(sim_.apply(follow).applied());
     sim_.run(seconds(2));
   }
-  static ClusterSimOptions options() {
+  static ClusterSimOptions options(std::uint32_t copies) {
     ClusterSimOptions options;
     options.level = kNewestLevel;
-    options.replicationFactor = 2;
+    options.replicationFactor = copies;
     return options;
   }
   void set(std::uint64_t node, CheckStatus status) {
@@ -54,6 +54,30 @@ TEST_F(FollowedService, WhereItFailsTheNodeIsNoPrimaryAndAfterTheGraceNoOwner) {
   set(3, CheckStatus::Passing);
   sim_.run(seconds(4));
   EXPECT_EQ(sim_.copiesOf(3), copies);
+}
+
+struct FollowedServiceWithThreeCopies : FollowedService {
+  FollowedServiceWithThreeCopies() : FollowedService(3) {}
+};
+
+TEST_F(FollowedServiceWithThreeCopies, FailsOverPastAReplicaThatIsStillCopying) {
+  SetRebalancePolicy safe{sim_.state().rebalancePolicy.value_or(RebalancePolicy())};
+  safe.policy.handoff = HandoffMode::Safe;
+  ASSERT_TRUE(sim_.apply(safe).applied());
+  const ClusterState before = sim_.state();
+  for (const auto& entry : before.copies)
+    for (const FillingOwner& copier : entry.value.filling)
+      sim_.apply(ReportPartitionReady{entry.value.partition, copier.member, copier.order});
+  ASSERT_TRUE(sim_.state().copies.empty());
+  sim_.kill(2);
+  sim_.run(seconds(3));
+  sim_.restart(2);
+  sim_.run(seconds(1));
+  ASSERT_FALSE(sim_.state().copies.empty());
+  ASSERT_GT(sim_.primariesOf(3), 0U);
+  set(3, CheckStatus::Critical);
+  EXPECT_TRUE(sim_.runUntil([this] { return sim_.primariesOf(3) == 0; }, seconds(1)));
+  EXPECT_EQ(sim_.primariesOf(2), 0U);
 }
 
 TEST_F(FollowedService, AWarningOrAShortFailureMovesNoCopies) {
