@@ -1,6 +1,9 @@
 // GET /v1/watch: a long poll, or server-sent events for clients that accept them.
+#include <functional>
 #include <memory>
+#include <mutex>
 #include <utility>
+#include <vector>
 
 #include "api/common/api_answers.hpp"
 #include "api/common/cluster_identity.hpp"
@@ -112,6 +115,31 @@ struct WatchRequest {
   bool reportsOldCopy = false;
 };
 
+// Lets all watches that arrive together share one write of the watch mark. Any thread may use it.
+class WatchMarkRenewal : public std::enable_shared_from_this<WatchMarkRenewal> {
+ public:
+  // Calls `proceed` when the write has succeeded or failed.
+  void await(const Cluster& api, std::function<void()> proceed) {
+    std::unique_lock lock(mutex_);
+    waiting_.push_back(std::move(proceed));
+    if (waiting_.size() > 1) return;
+    lock.unlock();
+    api.proposer.propose(renewWatchMark(), {std::chrono::steady_clock::now() + kWatchMarkTimeout, {}},
+                         [self = shared_from_this()](const Answer<Outcome>&) { self->finish(); });
+  }
+
+ private:
+  void finish() {
+    std::unique_lock lock(mutex_);
+    const auto waiting = std::exchange(waiting_, {});
+    lock.unlock();
+    for (const auto& proceed : waiting) proceed();
+  }
+
+  std::mutex mutex_;
+  std::vector<std::function<void()>> waiting_;  // A write is in progress while this is not empty.
+};
+
 class WatchHandler {
  public:
   explicit WatchHandler(const Cluster& api) : api_(api), items_(changeItem) {}
@@ -128,6 +156,7 @@ class WatchHandler {
 
   const Cluster& api_;
   EventLines items_;
+  const std::shared_ptr<WatchMarkRenewal> mark_ = std::make_shared<WatchMarkRenewal>();
 };
 
 void WatchHandler::watch(Call& call) {
@@ -153,8 +182,7 @@ void WatchHandler::watch(Call& call) {
   // still serves the watch, and this node sets the mark with the next event.
   auto responder = std::make_shared<Responder>(std::move(call.responder));
   const auto proceed = [this, request, deadline](Responder& to) { resumeOrStart(to, request, deadline); };
-  api_.proposer.propose(renewWatchMark(), {std::chrono::steady_clock::now() + kWatchMarkTimeout, {}},
-                        [responder, proceed](const Answer<Outcome>&) { responder->resume(proceed); });
+  mark_->await(api_, [responder, proceed] { responder->resume(proceed); });
 }
 
 void WatchHandler::resumeOrStart(Responder& to, const WatchRequest& request, MonotonicTime barrierDeadline) {

@@ -4,6 +4,7 @@
 #include <future>
 
 #include "api/values/values_api.hpp"
+#include "cluster/quota/watch_mark.hpp"
 #include "http/support/event_client.hpp"
 #include "support/eventually.hpp"
 
@@ -45,6 +46,18 @@ TEST_F(WatchApi, GivesThePresentValuesAndThenWaitsForAChangeOfItsOwnKeys) {
               StartsWith(R"({"changes":[{"change":"deleted","key":"app/b","version":)" +
                          std::to_string(end.index.value) + R"(,"expired":true}],)"));
   EXPECT_EQ(cluster_.barriers(), 1);
+}
+
+TEST_F(WatchApi, WatchesThatArriveTogetherShareOneWriteOfTheMark) {
+  for (std::uint64_t i = 0; i <= kWatchMarkOverdue; ++i) set("a", "");
+  cluster_.holdBack();
+  RawClient first(server_.port()), second(server_.port());
+  for (RawClient* client : {&first, &second})
+    client->send("GET /v1/watch?key=a HTTP/1.1\r\nHost: test\r\n\r\n");
+  get("/livez");  // A server with one thread has then read both.
+  cluster_.release();
+  for (RawClient* client : {&first, &second}) EXPECT_EQ(client->receive().value().status, 200);
+  EXPECT_EQ(cluster_.writes().size(), 1U);
 }
 
 TEST_F(WatchApi, RefusesWhatItCannotFollow) {
