@@ -40,7 +40,8 @@ FormerCluster findFormerCluster(const PeerClient& peers, const std::vector<std::
     const auto look = peers.lookAt(address, self, abort);
     const auto* seen = std::get_if<ScannedPeer>(&look);
     // A closed port and another program fail at once. A timeout may be a frozen or busy member.
-    if (seen == nullptr && std::chrono::steady_clock::now() - start >= kMinTimeout)
+    if (seen == nullptr &&
+        (std::get<NobodyThere>(look).isNode || std::chrono::steady_clock::now() - start >= kMinTimeout))
       result = FormerCluster::Unknown;
     if (seen == nullptr || seen->founder) continue;
     const FormerCluster one = seen->cluster ? askForMember(peers.readerOf(address, abort), id, self.address)

@@ -12,7 +12,7 @@ namespace clusterkit {
 
 enum class FormerCluster : std::uint8_t {
   None,     // No node that responds lists this one, so it may bootstrap.
-  Unknown,  // A node has timed out or is still loading its state, and must be asked again.
+  Unknown,  // A node has timed out, has refused, or is still loading its state, and must be asked again.
   Found
 };
 

@@ -71,9 +71,9 @@ bool Joiner::tryToRejoin() {
     return true;
   }
   if (former == FormerCluster::Found) seeksFormerCluster_ = false;
-  waitFor(former == FormerCluster::Found
-              ? "a cluster in cluster.rejoin lists this node, so it joins again"
-              : "a node in cluster.rejoin does not respond, or has not loaded its cluster's members yet");
+  waitFor(former == FormerCluster::Found ? "a cluster in cluster.rejoin lists this node, so it joins again"
+                                         : "a node in cluster.rejoin does not respond, has another secret, "
+                                           "or has not loaded its cluster's members yet");
   return false;
 }
 

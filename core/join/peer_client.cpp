@@ -30,6 +30,10 @@ std::string parseRefusalReason(const http::ClientAnswer& answer) {
   return "status " + std::to_string(answer.status) + ": " + answer.body.substr(0, 200);
 }
 
+struct OtherProgram : Stranger {
+  using Stranger::Stranger;
+};
+
 struct Question {
   http::Method method = http::Method::get;
   std::string target = {}, asker = {}, body = {};
@@ -49,7 +53,8 @@ std::string challengeOf(http::HttpClient& client, const std::string& nonce) {
   if (const std::string* challenge = answer.headers.find(http::kChallengeHeader)) return *challenge;
   if (answer.status == 200 && parsePeerStatus(client.address(), answer.body))
     throw Stranger("it does not know the secret of this node: set cluster.secret_file there");
-  throw Stranger(answer.status == 200 ? "another program responds there" : parseRefusalReason(answer));
+  if (const auto refusal = http::parseErrorResponse(answer)) throw Stranger(refusal->message);
+  throw OtherProgram(answer.status == 200 ? "another program responds there" : parseRefusalReason(answer));
 }
 
 // Throws Stranger if the response has no valid proof. `challenge` may come from an earlier request; if it is
@@ -145,13 +150,17 @@ std::variant<ScannedPeer, NobodyThere> PeerClient::lookAt(
     const Means means = this->means();
     http::HttpClient client(address, kLookTimeouts, std::move(abort), means.access);
     const http::ClientAnswer answer = ask(client, means.secrets, {.target = kStatus, .asker = toText(asker)});
-    if (answer.status != 200) return NobodyThere{parseRefusalReason(answer), answer.status == 401};
+    if (answer.status != 200)
+      return NobodyThere{parseRefusalReason(answer), answer.status == 401,
+                         http::parseErrorResponse(answer).has_value()};
     if (auto seen = parsePeerStatus(address, answer.body)) return *std::move(seen);
     return NobodyThere{"another program responds there"};
   } catch (const http::ClientError& error) {
     return NobodyThere{error.what()};
-  } catch (const Stranger& error) {
+  } catch (const OtherProgram& error) {
     return NobodyThere{error.what(), true};
+  } catch (const Stranger& error) {
+    return NobodyThere{error.what(), true, true};
   } catch (const std::invalid_argument& error) {  // An advertised address is malformed.
     return NobodyThere{error.what()};
   }

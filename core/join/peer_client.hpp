@@ -37,6 +37,7 @@ struct Stranger : std::runtime_error {
 struct NobodyThere {
   std::string reason;
   bool isStranger = false;  // Something responded, but the two sides do not share a secret.
+  bool isNode = false;      // A ClusterKit node responded, but is overloaded or does not trust this one.
 };
 
 // PeerReader sends GET requests to one node over one connection. It reuses its first challenge, so it is

@@ -2,9 +2,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <csignal>
 
 #include "e2e/support/test_cluster.hpp"
+#include "support/answering_server.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -70,6 +72,22 @@ TEST(Strangers, ANodeWithoutSeedsRejoinsOnlyAClusterThatListsIt) {
   namesake.start();
   ASSERT_TRUE(eventually([&] { return namesake.ready(); })) << namesake.log();
   EXPECT_EQ(namesake.get("/v1/kv/checkpoint").status, 404);
+}
+
+TEST(Strangers, ANodeWithoutSeedsWaitsForANodeThatRefusesItButNotForAnotherProgram) {
+  std::atomic<bool> isNode = true;
+  const AnsweringServer peer([&isNode](const std::string&) {
+    const std::string body =
+        isNode ? R"({"error":{"code":"overloaded","message":"busy","outcome":"n/a"}})" : "busy";
+    return "HTTP/1.1 503 Busy\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
+  });
+  TestCluster cluster;
+  TestNode& node = cluster.add({{"cluster.rejoin", peer.address()}});
+  node.start();
+  ASSERT_TRUE(eventually([&] { return node.log().find("waits_for_cluster") != std::string::npos; }));
+  EXPECT_FALSE(node.ready());
+  isNode = false;
+  EXPECT_TRUE(eventually([&] { return node.ready(); })) << node.log();
 }
 
 TEST(Strangers, ACopyOfADataFolderTakesNobodysPlace) {
