@@ -78,9 +78,20 @@ class CommandProcesses {
   }
 
   void signal(int number, pid_t sparedGroup = 0) {
-    const std::vector<pid_t> all = apart_ ? withDescendants(children()) : findAll();
+    const std::vector<pid_t> all = findAll();
     // A signal to the group also reaches a process that was forked just now.
     if (apart_ && firstRuns() && ::kill(-first_, number) == 0 && number != SIGKILL) sparedGroup = first_;
+    signalEach(all, number, sparedGroup);
+  }
+
+  void signalOutsideUnit(int number) {
+    std::vector<pid_t> outside = findAll();
+    std::erase_if(outside, [](pid_t process) { return !hasLeftUnit(process); });
+    signalEach(outside, number, 0);
+  }
+
+ private:
+  void signalEach(const std::vector<pid_t>& all, int number, pid_t sparedGroup) {
     for (const pid_t process : all) {
       if ((sparedGroup != 0 && ::getpgid(process) == sparedGroup) || ::kill(process, number) == 0) continue;
       if (errno == EPERM && !std::exchange(toldOfRefusal_, true))
@@ -89,12 +100,12 @@ class CommandProcesses {
     }
   }
 
- private:
   bool firstRuns() const { return first_ != 0; }
 
   // `su -c` creates a session for its child. The session is remembered, so that the child is not taken for a
   // daemon after a signal has ended su.
   std::vector<pid_t> findAll() {
+    if (apart_) return withDescendants(children());
     for (;;) {
       const std::size_t known = sessions_.size();
       std::vector<pid_t> roots = children(sessions_);
@@ -117,6 +128,15 @@ class CommandProcesses {
   MonotonicTime firstEndedAt_{};
   bool toldOfRefusal_ = false, toldOfRest_ = false;
 };
+
+void carryOut(const SupervisorOrder& order, CommandProcesses& processes, UnitStop& unitStop) {
+  if (order.signal == 0)
+    processes.arm();
+  else if (order.manager != 0 && unitStop.cameFrom(order.manager, order.killAt))
+    processes.signalOutsideUnit(order.signal);
+  else
+    processes.signal(order.signal, order.sparedGroup);
+}
 
 }  // namespace
 
@@ -147,9 +167,7 @@ void supervise(pid_t command, SupervisorChannels channels, MonotonicTime killAt,
     if (SupervisorOrder order; ready[1].revents != 0) {
       killing = ::read(orders, &order, sizeof order) != sizeof order;
       killAt = order.killAt;
-      if (!killing && order.signal != 0 && (order.manager == 0 || !unitStop.cameFrom(order.manager, killAt)))
-        processes.signal(order.signal, order.sparedGroup);
-      if (!killing && order.signal == 0) processes.arm();
+      if (!killing) carryOut(order, processes, unitStop);
     }
     killing |= late;
     // The kill is repeated, because a process may have forked meanwhile.

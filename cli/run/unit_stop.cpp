@@ -7,6 +7,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <fstream>
+#include <string>
 
 #include "os/alarm.hpp"
 #include "os/process_tree.hpp"
@@ -25,6 +27,14 @@ bool mayBeServiceManager(pid_t sender) {
   pid_t ancestor = ::getppid();
   while (ancestor > 0 && ancestor != sender) ancestor = parentOf(ancestor);
   return ancestor == sender;
+}
+
+// Both files have one line per hierarchy, in the same order.
+bool hasLeftUnit(pid_t process) {
+  std::ifstream ownFile("/proc/self/cgroup"), otherFile("/proc/" + std::to_string(process) + "/cgroup");
+  for (std::string own, other; std::getline(ownFile, own) && std::getline(otherFile, other);)
+    if (other != own && !other.starts_with(own.ends_with('/') ? own : own + '/')) return true;
+  return false;
 }
 
 UnitStop::UnitStop(int signals) : signals_(signals) {

@@ -12,6 +12,10 @@ namespace clusterkit::cli {
 // who signals both the CLI and a supervisor has probably chosen them by name, and left out the command.
 bool mayBeServiceManager(pid_t sender);
 
+// Returns whether `process` has left the cgroup of this process, as with `su` or `systemd-run --scope`. A
+// service manager does not signal it then. The result is false if the process has exited.
+bool hasLeftUnit(pid_t process);
+
 // UnitStop is the supervisor's side. If the supervisor gets SIGTERM from the same service manager as the CLI,
 // the command gets it too. Times are those of CLOCK_BOOTTIME. It is not thread-safe.
 class UnitStop {
