@@ -8,6 +8,7 @@
 #include <atomic>
 #include <chrono>
 #include <mutex>
+#include <set>
 #include <string>
 #include <thread>
 #include <vector>
@@ -28,7 +29,11 @@ class LostAnswers {
     const std::lock_guard lock(mutex_);
     return lastWrite_;
   }
-  std::size_t heldWrites() const { return heldWrites_; }
+  // A client's own retries do not count.
+  std::size_t heldWrites() {
+    const std::lock_guard lock(mutex_);
+    return heldKeys_.size();
+  }
   // From this time on, the held writes are sent again, and no response is dropped.
   void retryAt(Time time) { retryAt_ = time; }
 
@@ -63,7 +68,8 @@ class LostAnswers {
     lastWrite_ = pair.write;
     if (then_ == Then::HangUp) return true;
     pair.node = Poco::Net::StreamSocket(node_);
-    ++heldWrites_;
+    const std::size_t key = pair.write.find("Idempotency-Key");
+    heldKeys_.insert(pair.write.substr(key, pair.write.find('\r', key) - key));
     return false;
   }
 
@@ -78,11 +84,11 @@ class LostAnswers {
 
   const Poco::Net::SocketAddress node_;
   const Then then_;
-  std::atomic<std::size_t> heldWrites_ = 0;
   std::atomic<Time> retryAt_ = Time::max();
   Poco::Net::ServerSocket listener_{Poco::Net::SocketAddress("127.0.0.1", 0)};
   std::mutex mutex_;
   std::string lastWrite_;
+  std::set<std::string> heldKeys_;
   std::jthread thread_;
 };
 

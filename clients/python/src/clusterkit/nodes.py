@@ -164,7 +164,8 @@ class Nodes:
             began = time.monotonic()
             try:
                 yield from self._probe(place, index, min(left, share))
-                left = max(deadline - time.monotonic(), 0.001)
+                began = time.monotonic()
+                left = max(deadline - began, 0.001)
                 indexed = index.added_to(request, self._seen[0])
                 answer = yield from self.ask(place, indexed, min(left, share), at_least)
             except Closed:
