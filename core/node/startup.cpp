@@ -268,7 +268,7 @@ void Startup::startFormerTransport() try {
 } catch (const PluginError& error) {
   if (error.status() == Status::Conflict) return base_.fail(kExitAddressInUse, error.what());
   dropFormerTransport(error);
-  folder_.pluginsChanged();
+  folder_.confirm(restarted_);
 }
 
 void Startup::transportChanged() {

@@ -1,6 +1,7 @@
 #include "swap/transport_swap.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/siphash.hpp"
 #include "cluster/codec/command_codec.hpp"
@@ -177,19 +178,19 @@ void TransportSwap::lead() {
 }
 
 // A node that has run since this one started is probably restarting, and is waited for.
-bool TransportSwap::allRunningNodesOffer() const {
+bool TransportSwap::allRunningNodesOffer(Duration slack) const {
   for (const auto& node : parts_.coordinator.current().nodes) {
     const MemberId member = node.value->spec.member;
     const auto found = offers_.find(member);
     if (found == offers_.end() ? isLive(node.value->status) || met_.contains(member)
-                               : parts_.loop.now() > found->second.validUntil + kLeaderlessTimeout)
+                               : parts_.loop.now() > found->second.validUntil + slack)
       return false;
   }
   return true;
 }
 
 void TransportSwap::considerPause(bool allConnected) {
-  blockedTicks_ = hooks_.mayPause && allRunningNodesOffer() ? blockedTicks_ + 1 : 0;
+  blockedTicks_ = hooks_.mayPause && allRunningNodesOffer(kLeaderlessTimeout) ? blockedTicks_ + 1 : 0;
   if (allConnected) orderSwitch();
 }
 
@@ -203,11 +204,14 @@ void TransportSwap::testSecondPorts(const std::vector<const SwapMember*>& down) 
   const SwapMember& member = *down[disconnectedTicks_ / kTicksPerTest % down.size()];
   if (const NodeRecord* node = parts_.coordinator.current().findNode(member.member))
     hooks_.testSecondPort(node->spec.transportAddress, member.endpoint,
-                          lifetime_.guard([this] { reportClosedPort(); }));
+                          lifetime_.guard([this, member] { reportClosedPort(member); }));
 }
 
 // A follower asks for the order by sending the same message to the leader.
-void TransportSwap::reportClosedPort() {
+void TransportSwap::reportClosedPort(const SwapMember& member) {
+  // The port is also closed if the member has just restarted without the new transport. Its offer expires
+  // before the next test.
+  if (std::exchange(closedAtBoot_[member.member], member.boot) != member.boot) return;
   const MemberId leader = parts_.coordinator.membership()->leader;
   if (leader == self_.member) return orderSwitch();
   if (leader && stage_ == Stage::Preparing)
@@ -217,7 +221,7 @@ void TransportSwap::reportClosedPort() {
 
 // The order is an empty list of peers. A node that misses it follows the others; see sawSwitched().
 void TransportSwap::orderSwitch() {
-  if (stage_ != Stage::Preparing || !parts_.coordinator.leading() || !allRunningNodesOffer()) return;
+  if (stage_ != Stage::Preparing || !parts_.coordinator.leading() || !allRunningNodesOffer({})) return;
   if (busy_ || blockedTicks_ * kSwapReportInterval < kBlockedTimeout) return;
   blockedTicks_ = 0;
   for (const SwapMember& member : peers_.members)

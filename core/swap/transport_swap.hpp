@@ -65,10 +65,10 @@ class TransportSwap final : public ClusterObserver {
   void onOffer(MemberId from, const TransportOffer& offer);
   bool offersBelowLevel() const;
   void lead();
-  bool allRunningNodesOffer() const;
+  bool allRunningNodesOffer(Duration slack) const;
   void considerPause(bool allConnected);
   void testSecondPorts(const std::vector<const SwapMember*>& down);
-  void reportClosedPort();
+  void reportClosedPort(const SwapMember& member);
   void orderSwitch();
   void switchWithoutCommand(const Peer* seen = nullptr);
   void switchTo(std::vector<Peer> addresses);
@@ -89,6 +89,8 @@ class TransportSwap final : public ClusterObserver {
   std::map<MemberId, Received> offers_;  // An offer with boot 0 stands for a member that has switched.
   std::map<MemberId, MonotonicTime> unreached_;  // See sawPreparing(). The value is when an entry expires.
   std::set<MemberId> met_;                       // The old transport has connected these members in this run.
+  // A second port of these members was found closed, in the run with this boot number.
+  std::map<MemberId, std::uint64_t> closedAtBoot_;
   MonotonicTime reachedLeaderAt_;
   unsigned blockedTicks_ = 0, disconnectedTicks_ = 0;
   LoopTimer ordered_{parts_.loop, [this] { switchWithoutCommand(); }};

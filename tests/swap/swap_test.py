@@ -168,6 +168,14 @@ class Swap(unittest.TestCase):
             cluster.restart(dead, {"plugins.transport": "tls"})
             eventually(lambda: cluster.ask(dead, "PUT", "/v1/kv/after", b"")[0] == 200)
 
+    def test_check_config_finds_an_occupied_second_port(self) -> None:
+        with SwapCluster(BUILD) as cluster:
+            self.start(cluster, "transport-tls", size=1)
+            node = cluster.nodes[0]
+            node.settings = {key.replace(".tls.", "."): value for key, value in node.settings.items()}
+            with socket.create_server(("127.0.0.1", int(node.settings["transport.listen"].split(":")[1]) + 1000)):
+                self.assertIn("1000 above", cluster.check_config(node, {"plugins.transport": "tls"}).stderr)
+
     def test_keeps_the_old_transport_while_a_certificate_is_wrong(self) -> None:
         with SwapCluster(BUILD) as cluster:
             self.start(cluster, "transport-tls")

@@ -9,7 +9,8 @@ from swap_load import Holders, Writers
 
 # Each step changes one plugin, and the last one returns to the defaults.
 TOUR = [("consensus", "etcd"), ("transport", "tls"), ("consensus", "raft"), ("store", "rocksdb"),
-        ("consensus", "etcd"), ("transport", "zmq"), ("consensus", "raft"), ("store", "sqlite")]
+        ("consensus", "etcd"), ("transport", "zmq"), ("consensus", "raft"), ("store", "sqlite"),
+        ("transport", "tls"), ("transport", "zmq")]
 SINK = {"sink.audit.plugin": "file", "sink.audit.path": "NODE.jsonl", "sink.audit.scope": "leader"}
 
 
@@ -30,11 +31,11 @@ def run_tour(cluster: SwapCluster, tour: list[tuple[str, str]]) -> None:
     holders, owned = Holders(cluster), owners(cluster)
     with Writers(cluster) as writers:
         for kind, plugin in tour:
-            cursor = cluster.get(first, "/v1/watch?key=step")["cursor"]
+            cursor = eventually(lambda: cluster.get(first, "/v1/watch?key=step").get("cursor"))
             cluster.change(kind, plugin)
             writers.await_progress()
             eventually(lambda: cluster.ask(first, "PUT", "/v1/kv/step", plugin.encode())[0] == 200, what="a write")
-            changes = cluster.get(first, f"/v1/watch?key=step&cursor={cursor}")["changes"]
+            changes = eventually(lambda: cluster.get(first, f"/v1/watch?key=step&cursor={cursor}").get("changes"))
             assert (changes[0]["change"], changes[0].get("value")) == ("set", plugin), changes
             holders.check()
             print(f"{kind} = {plugin}: {len(writers.history)} operations", flush=True)

@@ -68,7 +68,8 @@ std::string checkFreshOptions(const PluginInstance& plugin, Reload::ConsensusOpt
 }
 
 bool formerConsensusRuns(ConsensusPort& port, const ChosenPlugins& running) {
-  return running.formerConsensus && port.instance().name().id == running.formerConsensus->component.id;
+  return running.formerConsensus && port.instance().name().id == running.formerConsensus->component.id &&
+         port.status().ok();
 }
 
 }  // namespace

@@ -48,12 +48,13 @@ Address secondAddressOf(const Address& first) {
   return {first.host, static_cast<std::uint16_t>(first.port + kSecondPortDistance)};
 }
 
-void avoidPortOf(const ConfigSection& former, Settings& settings, ChosenPlugins& chosen) {
+void avoidPortOf(const ConfigSection& former, const FolderRecord& record, Settings& settings,
+                 ChosenPlugins& chosen) {
   const auto taken = addressAt(former, "listen"), wanted = addressAt(settings.transport, "listen");
   if (!taken || !wanted || taken->port == 0 || taken->port != wanted->port) return;
-  // Unless the node is starting, it may have the second port itself.
+  const bool mayHaveSecondPort = !chosen.folder && record.changesTransport;  // The node may be running.
   if (wanted->port > 65535 - kSecondPortDistance ||
-      (chosen.folder && mayPauseForTransport(settings) && isPortTaken(secondAddressOf(*wanted))))
+      (!mayHaveSecondPort && mayPauseForTransport(settings) && isPortTaken(secondAddressOf(*wanted))))
     throw ConfigError(
         "both would listen on port " + std::to_string(wanted->port) +
         ", and the port 1000 above is not available; for a rolling change, set another port in [transport." +
@@ -73,7 +74,7 @@ std::string chooseFormerTransport(Settings& settings, const FolderRecord& record
   former.transport = formerTransportSection(settings, record);
   addTransportDefaults(former, libraries.component(catalog, "transport", record.transport));
   ChosenPlugin plugin = choosePlugin(former, former.transport, catalog, libraries, record.transport);
-  avoidPortOf(former.transport, settings, chosen);
+  avoidPortOf(former.transport, record, settings, chosen);
   chosen.formerTransport.emplace(std::move(plugin));
   return {};
 } catch (const ConfigError& error) {
