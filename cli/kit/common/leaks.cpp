@@ -39,8 +39,8 @@ std::int64_t childCount() {
   return count;
 }
 
-// glibc caches a few freed blocks of each small size, and counts them as in use. That cache can take thousands
-// of rounds to fill, which looks like a leak. A full cache adds the same amount to every measurement.
+// glibc caches a few freed blocks of each small size, and counts them as in use. That cache can take
+// thousands of rounds to fill, which looks like a leak. A full cache adds the same to every measurement.
 void fillAllocatorCache() {
   constexpr std::size_t kMinSize = 24, kMaxSize = 1032, kSizeStep = 16;
   for (std::size_t size = kMinSize; size <= kMaxSize; size += kSizeStep) {

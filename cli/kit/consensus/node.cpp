@@ -152,7 +152,7 @@ void ConsensusNode::start() {
 
 void ConsensusNode::stop() {
   const Answer answer = instance_.stop([&](ck_token token) { table_.stop(instance_.self(), token); });
-  if (answer.status != CK_OK) fail("stop returned " + answer.text());
+  if (answer.status != CK_OK) breach("stop returned " + answer.text());
   if (powered_) identity_.disk = store_.contents();
 }
 
@@ -207,7 +207,7 @@ void ConsensusNode::setBusy(bool busy) {
 }
 
 void ConsensusNode::takeRole(std::uint32_t role, std::uint64_t epoch, std::uint64_t leader) {
-  if (role > CK_ROLE_REMOVED) fail(name() + " told the unknown role " + std::to_string(role));
+  if (role > CK_ROLE_REMOVED) return breach(name() + " told the unknown role " + std::to_string(role));
   if (epoch < epoch_)
     breach("the epoch of " + name() + " fell from " + std::to_string(epoch_) + " to " +
            std::to_string(epoch));
@@ -220,8 +220,8 @@ void ConsensusNode::takeRole(std::uint32_t role, std::uint64_t epoch, std::uint6
 
 void ConsensusNode::writeSnapshot(const ck_snap_meta& meta) {
   if (oracle_.countUpTo(meta.index) != position_)
-    fail(name() + " asked for a snapshot at index " + std::to_string(meta.index) +
-         ", where its state is not");
+    return breach(name() + " asked for a snapshot at index " + std::to_string(meta.index) +
+                  ", where its state is not");
   later("compact", [this, snapshot = Snapshot{meta.index, meta.term, std::string(view(meta.config)),
                                               stateBytes(position_)}] {
     if (!store_.install(snapshot)) return;

@@ -45,12 +45,12 @@ void Oracle::committed(int node, std::size_t position, const ck_committed& entry
 void Oracle::answered(int node, std::size_t position, const std::string& command, const Answer& answer) {
   Fate& fate = proposed_.at(command);
   const auto refuse = [&](const std::string& why) {
-    fail(nodeText(node) + " completed the proposal " + inQuotes(command) + " with " + answer.text() + why);
+    breach(nodeText(node) + " completed the proposal " + inQuotes(command) + " with " + answer.text() + why);
   };
   switch (answer.status) {
     case CK_UNKNOWN: return;
     case CK_OK:
-      if (fate.position >= position) refuse(" before it had given the command to commit");
+      if (fate.position >= position) return refuse(" before it had given the command to commit");
       if (chosen_[fate.position].index != answer.value0)
         refuse(" and index " + std::to_string(answer.value0) + ", and committed it at " +
                std::to_string(chosen_[fate.position].index));

@@ -158,7 +158,7 @@ void SinkClient::nackUpcall(void* cx, std::uint64_t batch, std::uint64_t seq, st
   auto* client = Instance::ownerOf<SinkClient>(cx, "nack", Thread::Any);
   if (client == nullptr) return;
   if (disposition > CK_NACK_DEAD_LETTER)
-    fail("nack has the unknown disposition " + std::to_string(disposition));
+    return breach("nack has the unknown disposition " + std::to_string(disposition));
   constexpr Reply replies[] = {Reply::Again, Reply::Dropped, Reply::DeadLetter};
   constexpr const char* names[] = {"CK_NACK_RETRY", "CK_NACK_DROP", "CK_NACK_DEAD_LETTER"};
   client->answer(client->named("nack", batch, seq), replies[disposition],

@@ -64,7 +64,11 @@ void runScript(Trial& trial, const fs::path& folder, const Script& script, Form 
 void expectPrefix(Trial& trial, const fs::path& folder, const Script& script, std::size_t promised,
                   std::size_t begun) {
   StoreClient store(trial, folder);
-  const Contents found = reopened(store, script.names);
+  if (const Answer opened = store.tryOpen(); opened.status != CK_OK)
+    return breach("open returned " + opened.text());
+  const auto survived = survivingContents(store, script.names);
+  if (!survived) return;
+  const Contents& found = *survived;
   const auto fits = [&](const Contents& expected) { return difference(found, expected).empty(); };
   const auto steps = script.after.begin();
   if (std::none_of(steps + static_cast<std::ptrdiff_t>(promised),

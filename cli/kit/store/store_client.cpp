@@ -100,7 +100,7 @@ void StoreClient::open(Form form) {
 
 void StoreClient::stop() {
   const Answer answer = instance_.stop([&](ck_token token) { table_.stop(self(), token); });
-  if (answer.status != CK_OK && !failureAllowed_) fail("stop returned " + answer.text());
+  if (answer.status != CK_OK && !failureAllowed_) breach("stop returned " + answer.text());
   if (const char* call = instance_.openCall())
     fail(std::string("stop has completed, and the token of ") + call + " has not");
 }
@@ -337,7 +337,7 @@ void StoreClient::expectModel() {
   if (problem.empty()) problem = readValues(names_, found);
   if (problem.empty()) problem = readWholeSnapshot(found);
   if (problem.empty()) problem = difference(found, model_);
-  if (!problem.empty()) fail(problem);
+  if (!problem.empty()) breach(problem);
   std::vector<Entry> none;
   for (const std::uint64_t index :
        {model_.next(), model_.entries.empty() ? model_.snapshot.index : model_.first() - 1})

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -13,8 +14,11 @@ namespace clusterkit::kit {
 // has been given data.
 void skipIfItKeepsNothing(const Trial& trial, const std::filesystem::path& folder);
 
-// Opens a store whose directory is undamaged, and reads all of it. Fails the rule if the store refuses a read
-// or reports that it is repairing.
+// Reads all of an open store whose directory is undamaged. It is a breach if the store reports that it is
+// repairing, or refuses a read. After a refusal, the result is empty.
+std::optional<Contents> survivingContents(StoreClient& store, const std::set<std::string>& names);
+
+// Opens the store and returns its survivingContents(). Ends the rule if there are none.
 Contents reopened(StoreClient& store, const std::set<std::string>& names,
                   StoreClient::Form form = StoreClient::Form::Oldest);
 

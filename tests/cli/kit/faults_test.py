@@ -64,6 +64,10 @@ class Stores(Case):
         self.assertGreater(len(set(result["breaches"])), 1, result)
         self.assertEqual(result["breaches"][0], result["reason"])
 
+    def test_a_rule_continues_after_a_store_did_not_open(self) -> None:
+        result = rules_of(SQLITE.run("fragile-page", "--json", "--rule", "store-torn-write").stdout)["store-torn-write"]
+        self.assertGreater(sum("CK_CORRUPT" in text for text in result["breaches"]), 1, result)
+
     def test_a_rule_continues_after_an_invalid_batch_was_taken(self) -> None:
         result = rules_of(MEMORY.run("takes-gaps", "--json", "--rule", "store-refusals").stdout)["store-refusals"]
         self.assertEqual([text.split(" returned ")[0] for text in result["breaches"]],

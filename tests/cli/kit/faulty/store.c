@@ -84,7 +84,14 @@ static ck_status submit(void* self, const ck_store_batch* given, uint64_t seq) {
   return status == CK_INVALID && batch.entry_count > 0 && fault("takes-gaps") ? CK_OK : status;
 }
 
+static int page_is_damaged;
+
 static void open_store(void* self, ck_token token) {
+  if (page_is_damaged) {
+    const ck_result result = {.size = sizeof result, .status = CK_CORRUPT};
+    real.complete(cx_of(self), token, &result);
+    return;
+  }
   open_token = token;
   inner->open(self, token);
 }
@@ -164,7 +171,7 @@ static ck_status wrap_create(const ck_host* wrapped, const ck_config* given, voi
   ck_config config = *given;
   option_text = given->str;
   if (fault("never-syncs")) config.str = without_syncs;
-  if (fault("fragile-page") && !open_page(given->data_dir)) return error->code = CK_CORRUPT;
+  page_is_damaged = fault("fragile-page") && !open_page(given->data_dir);
   memset(names, 0, sizeof names);
   return base->create(wrapped, &config, self, error);
 }
