@@ -28,7 +28,7 @@ int main(int argc, char** argv) try {
     if (request.getMethod() == "POST") return store.answer(body);
     return table.save(static_cast<std::uint32_t>(std::stoul(request.getURI().substr(1))));
   });
-  store.start(clusterkit::StoreHistory::Incomplete);
+  store.start(clusterkit::StoreHistory::Incomplete, std::chrono::minutes(15));
   std::cout << "ready" << std::endl;
   pause();
 } catch (const std::exception& error) {

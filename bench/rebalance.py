@@ -75,8 +75,8 @@ class Cluster:
     def wait(self, what: str, condition: Callable[[], object]) -> None:
         def holds() -> object:
             self.nodes.require_running()
-            if any(store.poll() is not None for store in self.stores):
-                raise SystemExit("a store has exited; --keep keeps its log")
+            if codes := [store.returncode for store in self.stores if store.poll() is not None]:
+                raise SystemExit(f"a store has exited with {codes[0]}; --keep keeps its log")
             return condition()
 
         until(what, holds, self.timeout)
