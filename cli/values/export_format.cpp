@@ -36,6 +36,8 @@ std::vector<JsonBody> parseEntries(std::string_view text, const std::string& nam
   const JsonBody whole("{\"entries\":" + utf8 + "}");  // JsonBody parses only objects.
   whole.allowOnly({"entries"});
   return whole.objects("entries");
+} catch (const EncodingError& error) {
+  throw UsageError(name + " " + error.what());
 } catch (const JsonError&) {
   throw UsageError(name + R"( is no export: allowed is JSON such as [{"key":"a","value":"Base64"}])");
 }

@@ -22,7 +22,10 @@ std::optional<std::string> fromBase64(std::string_view text) {
   std::istringstream in{std::string(text)};
   Poco::Base64Decoder decoder(in);
   try {
-    return std::string{std::istreambuf_iterator<char>(decoder), {}};
+    // libFuzzer has its own copy of the string constructor for these iterators, which leaks if they throw.
+    std::string bytes;
+    for (std::istreambuf_iterator<char> at(decoder), end; at != end; ++at) bytes += *at;
+    return bytes;
   } catch (const Poco::DataFormatException&) {
     return std::nullopt;
   }

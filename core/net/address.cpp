@@ -25,7 +25,8 @@ bool isHostName(const std::string& host) {
 
 bool isIpv6(const std::string& host) {
   in6_addr ignored{};
-  return ::inet_pton(AF_INET6, host.c_str(), &ignored) == 1;
+  // inet_pton() would ignore everything after a NUL.
+  return host.find('\0') == std::string::npos && ::inet_pton(AF_INET6, host.c_str(), &ignored) == 1;
 }
 
 }  // namespace

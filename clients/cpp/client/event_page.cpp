@@ -17,6 +17,10 @@ WallTime parseTime(const std::string& text) {
   if (std::sscanf(text.c_str(), "%4d-%2u-%2uT%2u:%2u:%2u.%9lluZ", &year, &month, &day, &hour, &minute,
                   &second, &fraction) != 7)
     throw JsonError("'" + text + "' is not a time");
+  // WallTime has 64 bits of nanoseconds, which cover these years.
+  if (year < 1678 || year > 2261 || month < 1 || month > 12 || day > 31 || hour > 23 || minute > 59 ||
+      second > 60 || fraction > 999'999'999)
+    throw JsonError("the time '" + text + "' is out of range");
   const sys_days date(std::chrono::year(year) / static_cast<int>(month) / static_cast<int>(day));
   return WallTime(date) + hours(hour) + minutes(minute) + seconds(second) + nanoseconds(fraction);
 }
