@@ -18,4 +18,10 @@ inline void require(bool holds, std::string_view demand, std::string_view seen =
   throw Broken(std::string(demand) + (seen.empty() ? "" : ": ") + std::string(seen));
 }
 
+inline void requirePrintableLine(std::string_view error) {
+  require(!error.empty(), "an error has a message");
+  for (const char c : error)
+    require(static_cast<unsigned char>(c) >= ' ', "an error is one printable line", error);
+}
+
 }  // namespace clusterkit::fuzz

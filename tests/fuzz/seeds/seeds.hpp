@@ -14,6 +14,7 @@ std::vector<Seed> configSeeds();
 std::vector<Seed> filterSeeds();
 std::vector<Seed> hookSeeds();
 std::vector<Seed> httpSeeds();
+std::vector<Seed> parserSeeds();
 std::vector<Seed> peerSeeds();
 std::vector<Seed> pluginSeeds();  // ELF files and frames of a transport
 std::vector<Seed> raftSeeds();

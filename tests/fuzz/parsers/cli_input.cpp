@@ -1,0 +1,52 @@
+// Parses the input as a file for `clusterkit kv import`, and as one for `clusterkit txn`.
+#include "base/json_body.hpp"
+#include "cli/common/commands.hpp"
+#include "cli/values/export_format.hpp"
+#include "cli/values/txn_text.hpp"
+#include "fuzz/input.hpp"
+#include "fuzz/require.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+using fuzz::require;
+
+void checkError(std::string_view message) {
+  require(message.starts_with("FILE"), "an error names the file", message);
+}
+
+void checkImport(std::string_view text) {
+  Export all;
+  try {
+    all = parseExport(text, "FILE", "app/");
+  } catch (const UsageError& error) {
+    return checkError(error.what());
+  }
+  for (const ExportedValue& value : all.values) {
+    require(value.key.starts_with("app/"), "every key gets the prefix");
+    const Export file = parseExport("[" + exportedJson(value) + "]", "FILE", "");
+    const ExportedValue& again = file.values.at(0);
+    require(again.key == value.key && again.bytes == value.bytes && again.ttl == value.ttl,
+            "an entry round-trips");
+  }
+}
+
+void checkTransaction(std::string_view text) try {
+  const std::string body = parseTransaction(text, "FILE");
+  require(findJsonSyntaxError(body).empty(), "a transaction becomes valid JSON", body);
+} catch (const UsageError& error) {
+  checkError(error.what());
+} catch (const CommandFailed& error) {
+  checkError(error.what());
+}
+
+}  // namespace
+}  // namespace clusterkit::cli
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  using namespace clusterkit;
+  const std::string_view text = fuzz::textOf(data, size);
+  cli::checkImport(text);
+  cli::checkTransaction(text);
+  return 0;
+}
