@@ -2,8 +2,10 @@
 // hangs up, or holds the write to send it again later, as a proxy does after a timeout.
 #pragma once
 
+#include <Poco/Exception.h>
 #include <Poco/Net/ServerSocket.h>
 #include <Poco/Net/StreamSocket.h>
+#include <Poco/String.h>
 
 #include <atomic>
 #include <chrono>
@@ -52,7 +54,7 @@ class LostAnswers {
   }
 
   // Returns true if the connection is to be closed.
-  bool relay(Pair& pair) {
+  bool relay(Pair& pair) try {
     if (Time::clock::now() >= retryAt_.load()) {
       if (!pair.write.empty()) pair.node.sendBytes(pair.write.data(), static_cast<int>(pair.write.size()));
       pair.write.clear();
@@ -68,9 +70,11 @@ class LostAnswers {
     lastWrite_ = pair.write;
     if (then_ == Then::HangUp) return true;
     pair.node = Poco::Net::StreamSocket(node_);
-    const std::size_t key = pair.write.find("Idempotency-Key");
+    const std::size_t key = Poco::toLower(pair.write).find("idempotency-key");
     heldKeys_.insert(pair.write.substr(key, pair.write.find('\r', key) - key));
     return false;
+  } catch (const Poco::IOException&) {
+    return true;  // The client has given up this connection.
   }
 
   void run(const std::stop_token& stop) {

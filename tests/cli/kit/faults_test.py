@@ -65,7 +65,8 @@ class Stores(Case):
         self.assertEqual(result["breaches"][0], result["reason"])
 
     def test_a_rule_continues_after_a_store_did_not_open(self) -> None:
-        result = rules_of(SQLITE.run("fragile-page", "--json", "--rule", "store-torn-write").stdout)["store-torn-write"]
+        rule = "store-directory-sync"
+        result = rules_of(SQLITE.run("fragile-page", "--json", "--rule", rule).stdout)[rule]
         self.assertGreater(sum("CK_CORRUPT" in text for text in result["breaches"]), 1, result)
 
     def test_a_rule_continues_after_an_invalid_batch_was_taken(self) -> None:

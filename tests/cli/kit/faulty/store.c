@@ -88,7 +88,9 @@ static int page_is_damaged;
 
 static void open_store(void* self, ck_token token) {
   if (page_is_damaged) {
-    const ck_result result = {.size = sizeof result, .status = CK_CORRUPT};
+    static int refusals; /* The kit reports equal reasons only once. */
+    ck_result result = {.size = sizeof result, .status = CK_CORRUPT, .error.code = CK_CORRUPT};
+    snprintf(result.error.msg, sizeof result.error.msg, "refusal %d", ++refusals);
     real.complete(cx_of(self), token, &result);
     return;
   }
