@@ -74,6 +74,23 @@ TEST(Transfer, S098_TargetThatCannotLeadIsRefusedAtOnce) {
   EXPECT_TRUE(node.all<TimeoutNow>().empty());
 }
 
+TEST(Transfer, LeaderWhoseEntriesReachNobodyResignsAndIsNotReelected) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    SimCluster cluster(seed, {A, B, C});
+    cluster.elect(A);
+    cluster.expectConverged();
+    cluster.network().filter = [](const Message& m) {
+      const bool isLost =
+          std::holds_alternative<AppendRequest>(m.body) || std::holds_alternative<TimeoutNow>(m.body);
+      return m.from != A || !isLost;
+    };
+    cluster.propose(A, "stuck");
+    cluster.transfer(A, B);
+    EXPECT_TRUE(cluster.runUntil([&] { return cluster.leader() == B || cluster.leader() == C; }, 2s))
+        << "seed " << seed;
+  }
+}
+
 TEST(Transfer, S098_DeadOrLaggingTargetIsGivenUpWithinAnElectionTimeout) {
   for (const bool dead : {true, false}) {
     SimCluster cluster(98, {A, B, C});

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 namespace clusterkit {
 namespace {
@@ -79,13 +80,22 @@ void LinkCheck::onEcho(MemberId from, const LinkEcho& echo) {
 void LinkCheck::onOffer(MemberId from, const LeadershipOffer& offer) {
   if (!coordinator_.leading() || offer.term != coordinator_.membership()->term) return;
   if (!comparison_ || !comparison_->leaderFails()) return compare();
-  reset();
+  if (std::exchange(transfers_, true)) return;
   offersAgainAt_ = loop_.now() + kOfferBackoff;
   log_.warn("leader_links_bad", {{"successor", coordinator_.current().nodeIdOf(from)}});
-  coordinator_.consensus().stepDown(from, lifetime_.guard([this](const CallOutcome& outcome) {
-    if (outcome.ok()) return;
-    log_.warn("leader_links_transfer_failed", {{"status", name(outcome.status)}, {"reason", outcome.text}});
-  }));
+  transferTo(from);
+}
+
+// If the link to the chosen successor is stuck, the consensus may know a node that has the whole log.
+void LinkCheck::transferTo(MemberId successor) {
+  const auto ended = [this, successor](const CallOutcome& outcome) {
+    const bool failed = !outcome.ok() && !stopped_ && coordinator_.leading();
+    if (failed && successor && outcome.status == Status::Timeout) return transferTo(MemberId());
+    transfers_ = false;
+    if (failed)
+      log_.warn("leader_links_transfer_failed", {{"status", name(outcome.status)}, {"reason", outcome.text}});
+  };
+  coordinator_.consensus().stepDown(successor, lifetime_.guard(ended));
 }
 
 void LinkCheck::compare() {

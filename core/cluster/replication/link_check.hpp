@@ -32,6 +32,7 @@ class LinkCheck {
   void onRequest(const LinkCheckRequest& message);
   void onEcho(MemberId from, const LinkEcho& echo);
   void onOffer(MemberId from, const LeadershipOffer& offer);
+  void transferTo(MemberId successor);
   void compare();
   void nextRound();
   void send(MemberId to, Lane lane, const PeerMessage& message);
@@ -45,6 +46,7 @@ class LinkCheck {
   MonotonicTime nextRequest_{}, nextComparison_{};
   MonotonicTime wantedUntil_{};    // The comparison ends then, unless it is requested again.
   MonotonicTime offersAgainAt_{};  // A node that has handed over makes no offer until then.
+  bool transfers_ = false;         // A leadership transfer is in progress.
   bool stopped_ = false;
   LoopTimer timer_;
   Lifetime lifetime_;

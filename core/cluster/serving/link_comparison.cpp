@@ -13,6 +13,8 @@ constexpr Duration kQuickRoundTrip = kMaxRoundTrip / 2;
 // TCP retransmits after 200 ms or more, so a round trip that is this much slower than the best shows loss.
 constexpr Duration kRetransmissionDelay = std::chrono::milliseconds(180);
 constexpr std::size_t kEndedRounds = 5;
+// A lossy link passes some rounds, so one pass proves little, and a few misses count against it.
+constexpr std::size_t kMinPassedRounds = 3, kMaxMissedRounds = 1;
 // One TCP backoff fails many rounds to the leader, so a follower that has seen loss needs more evidence.
 constexpr std::size_t kRoundsAfterLoss = 20;
 constexpr std::size_t kKeptRounds = kEndedRounds + kMaxRoundTrip / LinkComparison::kRoundInterval;
@@ -38,10 +40,24 @@ void LinkComparison::onReply(MemberId from, std::uint64_t number, MonotonicTime 
   if (std::ranges::count(others_, from) == 0) return;
   round->inTime.insert(from);
   if (!round->majorityAfter && isMajority(round->inTime)) round->majorityAfter = now - round->sentAt;
-  if (self_ == leader_ ? isMajority(round->inTime) : from == leader_) leaderPasses_ = true;
 }
 
-bool LinkComparison::leaderFails() const { return !leaderPasses_ && rounds_.size() == kKeptRounds; }
+bool LinkComparison::leaderPasses() const { return rounds_.size() >= kMinPassedRounds && leaderLinksWork(0); }
+
+bool LinkComparison::leaderFails() const {
+  return rounds_.size() == kKeptRounds && !leaderLinksWork(kMaxMissedRounds);
+}
+
+bool LinkComparison::leaderLinksWork(std::size_t maxMissed) const {
+  std::set<MemberId> reached;
+  for (const MemberId other : others_) {
+    std::size_t missed = 0;
+    for (std::size_t i = 0; i < std::min(rounds_.size(), kEndedRounds); ++i)
+      if (!rounds_[i].inTime.contains(other)) ++missed;
+    if (missed <= maxMissed) reached.insert(other);
+  }
+  return self_ == leader_ ? isMajority(reached) : reached.contains(leader_);
+}
 
 bool LinkComparison::offersToLead() const { return self_ != leader_ && leaderFails() && roundsInDoubt_ == 0; }
 

@@ -2,8 +2,8 @@
 // heartbeats or its lease over links that are too slow for requests, or that lose large packets.
 //
 // While requests wait, a few witnesses send large echoes to each other in rounds. A follower that reaches a
-// majority quickly in every round, and never the leader, offers to lead. A leader that reaches a majority in
-// no round accepts the offer. So the leadership stays when one link is bad, and when all links are.
+// majority quickly in every round, and often misses the leader, offers to lead. A leader without reliable
+// links to a majority accepts the offer. So the leadership stays when one link is bad, and when all are.
 //
 // It is pure, and for one thread at a time. It counts rounds instead of time, so a pause of the process is no
 // evidence against a link. One object serves one comparison under one leader.
@@ -32,8 +32,8 @@ class LinkComparison {
   void onReply(MemberId from, std::uint64_t number, MonotonicTime now);
 
   // Returns whether the leader's links have passed, which ends the comparison.
-  bool leaderPasses() const { return leaderPasses_; }
-  // Returns whether enough rounds have ended without that.
+  bool leaderPasses() const;
+  // Returns whether they have missed several of the rounds that ended last.
   bool leaderFails() const;
   // Returns whether this follower should lead instead.
   bool offersToLead() const;
@@ -46,6 +46,7 @@ class LinkComparison {
     std::optional<Duration> majorityAfter;
   };
   void judge(const Round& round);
+  bool leaderLinksWork(std::size_t maxMissed) const;
   bool isMajority(const std::set<MemberId>& others) const;
 
   MemberId self_, leader_;
@@ -53,7 +54,6 @@ class LinkComparison {
   std::deque<Round> rounds_;         // These are the latest rounds, oldest first.
   Duration best_ = Duration::max();  // This is the shortest time in which a majority has replied.
   std::size_t roundsInDoubt_ = 0;    // So many more good rounds must pass before an offer.
-  bool leaderPasses_ = false;
 };
 
 }  // namespace clusterkit

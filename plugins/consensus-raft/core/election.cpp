@@ -231,8 +231,7 @@ void Raft::checkQuorum() {
   // have learned to wait for it.
   const MemberId heir = furthestSilentVoter(*leader, configuration(), now_ - timeout_.at(now_));
   if (heir && !leader->transfer) send(heir, TimeoutNow{});
-  ready_.alarms.push_back(Alarm::QuorumLost);
-  becomeFollower(term_, MemberId{});
+  resign(Alarm::QuorumLost);
 }
 
 // What the others have answered while this node stood still has come and waits to be read. Not after a longer
@@ -253,7 +252,15 @@ void Raft::on(MemberId from, const PreVoteRequest& request, const Message& messa
   const bool granted =
       mayVote() && !storeFull_ && proposed > term_ && !hearsLeaderOtherThan(from) && upToDate;
   if (granted) yieldTo(from, request);
+  const bool awaitsOtherCandidate = votedFor_ && votedFor_ != self_ && !termLeader_;
+  if ((!upToDate || proposed <= term_) && !leader_ && !awaitsOtherCandidate) campaignSoon();
   sendWhenDurable(from, PreVoteReply{proposed, granted});  // it carries our term
+}
+
+// This node has refused a candidate that is behind it, and neither has a leader. The timeout may have grown
+// because of the former leader's links, so it waits no longer than the configured one.
+void Raft::campaignSoon() {
+  electionDeadline_ = std::min(electionDeadline_, std::max(abstainsUntil_, now_ + options_.electionTimeout));
 }
 
 // Followers notice a crash at the same moment, and would split the vote. Of two that ask at once, the one with the
@@ -289,6 +296,8 @@ void Raft::on(MemberId from, const VoteRequest& request, const Message&) {
     if (running() != nullptr) becomeFollower(term_, MemberId{});
     voteFor(from);
     resetElectionTimer();
+  } else if (!votedFor_ && !termLeader_) {
+    campaignSoon();
   }
   sendWhenDurable(from, VoteReply{granted});
 }

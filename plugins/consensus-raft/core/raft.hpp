@@ -266,6 +266,9 @@ class Raft {
   void tickDiskPace();
   void tickFitness();
   void handOver();
+  void campaignSoon();
+  void resign(Alarm why);
+  bool transferIsStuck() const;
   void settleTransfer();
 
   // persistence.cpp
@@ -327,6 +330,7 @@ class Raft {
       suspectUntil_;  // the connection to the leader has closed: until then one missed heartbeat is enough
   MonotonicTime electionDeadline_;
   Term campaignedIn_;
+  MonotonicTime abstainsUntil_{};  // See resign().
   LogIndex commit_, handedOut_, applied_;
   LogIndex verified_;  // follower: the log agrees with this term's leader up to here
   LogIndex acked_;     // follower: last acknowledgement to this term's leader

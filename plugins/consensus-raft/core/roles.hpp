@@ -55,6 +55,7 @@ struct Transfer {
   std::optional<Handle> handle;  // none: the leader itself has decided to hand over
   MonotonicTime deadline;
   bool told = false;  // TimeoutNow was sent
+  MonotonicTime begunAt{};
 };
 
 // Why a leader cannot serve, and since when.

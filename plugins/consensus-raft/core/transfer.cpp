@@ -30,6 +30,7 @@ void Raft::beginTransfer(MemberId asked, MemberId to, std::optional<Handle> hand
   appendGathered();
   const Duration syncs = std::min(4 * leader.disk.commitTime(), 10 * options_.electionTimeout);
   leader.transfer = Transfer{asked, to, handle, now_ + std::max(options_.electionTimeout, syncs)};
+  leader.transfer->begunAt = now_;
   replicateTo(to, *follower(to), Hint::Always);
   tellTransferTarget();
 }
@@ -68,9 +69,26 @@ void Raft::tellTransferTarget() {
   send(leader->transfer->to, TimeoutNow{});
 }
 
+// If the last entry has not reached a majority within a whole timeout, nobody is served by keeping the lead.
+// A caller that has named no target wants any other leader, so it is enough that the best voter has gone silent.
+bool Raft::transferIsStuck() const {
+  const Transfer& transfer = *leading()->transfer;
+  if (now_ - transfer.begunAt < options_.electionTimeout) return false;
+  const auto hasReceived = [this](MemberId id) {
+    const Progress* p = progressOf(id);
+    return id == self_ || (p != nullptr && std::max(p->matchIndex, p->receivedIndex) >= log_.lastIndex());
+  };
+  const bool isSilent = now_ - progressOf(transfer.to)->lastContact >= options_.electionTimeout;
+  return !hasQuorum(configuration(), hasReceived) || (transfer.handle && !transfer.asked && isSilent);
+}
+
 void Raft::tickTransfer() {
   if (LeaderState* leader = leading(); leader != nullptr && leader->transfer) {
     const bool gone = !configuration().isVoter(leader->transfer->to);
+    if (!gone && transferIsStuck()) {
+      send(leader->transfer->to, TimeoutNow{});
+      return resign(Alarm::AppendsLost);
+    }
     if (!gone && now_ < leader->transfer->deadline) return;
     endTransfer(leader->transfer, OutcomeCode::Timeout);
   } else if (departing_ && now_ >= departing_->deadline) {
@@ -90,6 +108,14 @@ void Raft::settleTransfer() {
 void Raft::handOver() {
   const MemberId best = bestVoter();
   if (best) send(best, TimeoutNow{});
+}
+
+// This node has the longest log and would win the next election, so it lets the others campaign first.
+void Raft::resign(Alarm why) {
+  ready_.alarms.push_back(why);
+  becomeFollower(term_, MemberId{});
+  electionDeadline_ += 2 * timeout_.at(now_);
+  abstainsUntil_ = electionDeadline_;
 }
 
 // A majority of the others answers heartbeats, has nothing left to write, and still lacks the first entry that is
@@ -138,8 +164,7 @@ void Raft::tickFitness() {
   if (*why == Alarm::StoreFull && commit_ < log_.lastIndex()) return;
   if (*why == Alarm::LogFull && std::exchange(gaveWayFull_, true)) return;
   handOver();
-  ready_.alarms.push_back(*why);
-  becomeFollower(term_, MemberId{});
+  resign(*why);
 }
 
 // This leader still commits and applies, so it hands over in an orderly way: the target first gets the whole log.

@@ -59,13 +59,23 @@ TEST_F(ComparedLinks, FollowerWaitsLongerAfterARetransmissionOfItsOwn) {
   EXPECT_TRUE(links.offersToLead());
 }
 
-TEST_F(ComparedLinks, LeaderPassesWithOneRoundThatReachesAMajority) {
+TEST_F(ComparedLinks, LeaderPassesOnceEveryRoundReachesAMajority) {
   LinkComparison links = at(1);
   run(links, 8, {{2, 1ms}, {2, 2ms}, {9, 1ms}});
   EXPECT_TRUE(links.leaderFails()) << "neither a duplicate nor another node counts";
-  run(links, 1, {{2, 500ms}, {3, 500ms}});
+  run(links, 8, {{2, 500ms}, {3, 500ms}});
   EXPECT_TRUE(links.leaderPasses());
   EXPECT_FALSE(links.leaderFails());
+}
+
+TEST_F(ComparedLinks, LeaderFailsWhenItsLinksTakeTurnsInLosingRounds) {
+  LinkComparison links = at(1);
+  for (int i = 0; i < 4; ++i) {
+    run(links, 1, {{2, 1ms}, {3, 1ms}});
+    run(links, 1, {{4, 1ms}, {5, 1ms}});
+    EXPECT_FALSE(links.leaderPasses());
+  }
+  EXPECT_TRUE(links.leaderFails());
 }
 
 TEST_F(ComparedLinks, PauseOfTheProcessIsNoEvidence) {
