@@ -91,6 +91,16 @@ TEST(Transfer, LeaderWhoseEntriesReachNobodyResignsAndIsNotReelected) {
   }
 }
 
+TEST(Transfer, LeaderWhoseEntriesReachNobodyStaysIfNobodyElseCouldWin) {
+  SimCluster cluster(1, {A, B});
+  cluster.elect(A);
+  cluster.expectConverged();
+  cluster.network().filter = [](const Message& m) { return !std::holds_alternative<AppendRequest>(m.body); };
+  cluster.propose(A, "stuck");
+  EXPECT_EQ(cluster.await(cluster.transfer(A, B)), OutcomeCode::Timeout);
+  EXPECT_EQ(cluster.leader(), A);
+}
+
 TEST(Transfer, S098_DeadOrLaggingTargetIsGivenUpWithinAnElectionTimeout) {
   for (const bool dead : {true, false}) {
     SimCluster cluster(98, {A, B, C});

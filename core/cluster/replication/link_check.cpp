@@ -88,12 +88,14 @@ void LinkCheck::onOffer(MemberId from, const LeadershipOffer& offer) {
 
 // If the link to the chosen successor is stuck, the consensus may know a node that has the whole log.
 void LinkCheck::transferTo(MemberId successor) {
-  const auto ended = [this, successor](const CallOutcome& outcome) {
-    const bool failed = !outcome.ok() && !stopped_ && coordinator_.leading();
+  const auto ended = [this, successor, term = coordinator_.membership()->term](const CallOutcome& outcome) {
+    const bool failed =
+        !outcome.ok() && !stopped_ && coordinator_.leading() && coordinator_.membership()->term == term;
     if (failed && successor && outcome.status == Status::Timeout) return transferTo(MemberId());
     transfers_ = false;
-    if (failed)
-      log_.warn("leader_links_transfer_failed", {{"status", name(outcome.status)}, {"reason", outcome.text}});
+    if (!failed) return;
+    reset();  // The node takes writes until a new comparison has ended.
+    log_.warn("leader_links_transfer_failed", {{"status", name(outcome.status)}, {"reason", outcome.text}});
   };
   coordinator_.consensus().stepDown(successor, lifetime_.guard(ended));
 }

@@ -267,6 +267,7 @@ class Raft {
   void tickFitness();
   void handOver();
   void campaignSoon();
+  bool othersCouldElect() const;
   void resign(Alarm why);
   bool transferIsStuck() const;
   void settleTransfer();

@@ -72,14 +72,29 @@ void Raft::tellTransferTarget() {
 // If the last entry has not reached a majority within a whole timeout, nobody is served by keeping the lead.
 // A caller that has named no target wants any other leader, so it is enough that the best voter has gone silent.
 bool Raft::transferIsStuck() const {
-  const Transfer& transfer = *leading()->transfer;
-  if (now_ - transfer.begunAt < options_.electionTimeout) return false;
-  const auto hasReceived = [this](MemberId id) {
-    const Progress* p = progressOf(id);
-    return id == self_ || (p != nullptr && std::max(p->matchIndex, p->receivedIndex) >= log_.lastIndex());
+  const LeaderState& leader = *leading();
+  const Transfer& transfer = *leader.transfer;
+  const bool wasPaused = leader.forgivenUntil && now_ < *leader.forgivenUntil;
+  if (now_ - transfer.begunAt < options_.electionTimeout || wasPaused || !othersCouldElect()) return false;
+  const auto responds = [this](MemberId id) {
+    return now_ - progressOf(id)->lastContact < options_.electionTimeout;
   };
-  const bool isSilent = now_ - progressOf(transfer.to)->lastContact >= options_.electionTimeout;
-  return !hasQuorum(configuration(), hasReceived) || (transfer.handle && !transfer.asked && isSilent);
+  const auto receives = [&](MemberId id) {
+    if (id == self_) return true;
+    const Progress& p = *progressOf(id);
+    const bool waitsForItsDisk = p.receivedIndex > p.matchIndex && responds(id);
+    return waitsForItsDisk || std::max(p.matchIndex, p.receivedIndex) >= log_.lastIndex();
+  };
+  if (!hasQuorum(configuration(), receives)) return true;
+  return transfer.handle && !transfer.asked && now_ >= transfer.deadline && !responds(transfer.to);
+}
+
+// A majority without this leader has responded lately, although perhaps over bad links.
+bool Raft::othersCouldElect() const {
+  return hasQuorum(configuration(), [this](MemberId id) {
+    const Progress* p = progressOf(id);
+    return p != nullptr && now_ - p->lastContact < 4 * timeout_.at(now_);
+  });
 }
 
 void Raft::tickTransfer() {
@@ -87,6 +102,7 @@ void Raft::tickTransfer() {
     const bool gone = !configuration().isVoter(leader->transfer->to);
     if (!gone && transferIsStuck()) {
       send(leader->transfer->to, TimeoutNow{});
+      leader->transfer->deadline = now_ + 3 * timeout_.at(now_);  // The caller learns who wins.
       return resign(Alarm::AppendsLost);
     }
     if (!gone && now_ < leader->transfer->deadline) return;
@@ -112,8 +128,10 @@ void Raft::handOver() {
 
 // This node has the longest log and would win the next election, so it lets the others campaign first.
 void Raft::resign(Alarm why) {
+  const bool abstains = othersCouldElect();
   ready_.alarms.push_back(why);
   becomeFollower(term_, MemberId{});
+  if (!abstains) return;
   electionDeadline_ += 2 * timeout_.at(now_);
   abstainsUntil_ = electionDeadline_;
 }

@@ -41,8 +41,8 @@ void Driver::sound(Alarm alarm) {
     case Alarm::AppendsLost:
       host_.log(CK_LOG_ERROR, "appends_lost",
                 {{"effect",
-                  "a majority responds to heartbeats but receives no log entries; leadership is transferred. "
-                  "Check this node's network for loss of large packets (MTU)"}});
+                  "log entries do not reach the other voters; leadership is transferred. "
+                  "Check this node's network for packet loss, and its MTU"}});
       break;
     case Alarm::LogFull:
       host_.log(CK_LOG_ERROR, "log_full",
