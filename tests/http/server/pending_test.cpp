@@ -273,8 +273,10 @@ class NarrowStreams : public Pending {
 };
 
 TEST_F(NarrowStreams, ASlowReaderIsFedSlowlyAndGetsEverythingInOrder) {
-  RawClient client(server_.port());
+  // A buffer that shrinks after the handshake drops packets, and TCP then backs off for many seconds.
+  RawClient client = RawClient::unconnected();
   client.setReceiveBuffer(32 * 1024);
+  client.connect(server_.port());
   client.send(get("/keep"));
   server_.handler().takeKept().stream(saying("begin\n"), std::make_unique<ScriptedStream>(script_));
   constexpr std::uint64_t kLines = 150'000;  // about 1 MB
