@@ -73,6 +73,9 @@ Bounds boundsUnderFault(const GrayPlan& plan) {
     return bounds;
   }
   if (plan.fault == GrayFault::LargeMessageLoss) bounds.recovery = kLinkComparison;
+  // A second victim may take over, and stays if its links pass the comparison.
+  if (plan.fault == GrayFault::SlowLinks && plan.followers > 0 && 2 * plan.delay <= 600ms)
+    bounds.latency = latencyOverSlowLinks(plan);
   bounds.replacement = bounds.recovery;
   // A leader waits for its own disk only to take a snapshot.
   const bool hitsDisk = plan.fault == GrayFault::SlowDisk || plan.fault == GrayFault::HangingDisk;
