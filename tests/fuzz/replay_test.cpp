@@ -7,14 +7,28 @@
 #include "fuzz/targets.hpp"
 #include "support/temp_dir.hpp"
 
-#define FUZZ_TARGETS(X)                                                                               \
-  X(check_answer)                                                                                     \
-  X(cli_input)                                                                                        \
-  X(client_response)                                                                                  \
-  X(command) X(config_ini) X(config_xml) X(consul_body) X(consul_filter) X(dns_query) X(elf_notes)    \
-      X(etcd_record) X(etcd_response) X(folder_record) X(hook_section) X(http_request) X(node_answer) \
-          X(peer_message) X(raft_core) X(raft_message) X(script_event) X(script_output) X(short_text) \
-              X(snapshot) X(sqlite_log) X(tls_frame) X(webhook_answer) X(wire_frame)
+#define FUZZ_TARGETS(X) \
+  X(check_answer)       \
+  X(cli_input)          \
+  X(client_response)    \
+  X(command)            \
+  X(config_ini)         \
+  X(config_xml)         \
+  X(consul_body)        \
+  X(consul_filter)      \
+  X(dns_query)          \
+  X(elf_notes)          \
+  X(etcd_record)        \
+  X(etcd_response)      \
+  X(folder_record)      \
+  X(hook_section)       \
+  X(http_request)       \
+  X(node_answer)        \
+  X(peer_message)       \
+  X(raft_core)          \
+  X(raft_message)       \
+  X(script_event)       \
+  X(script_output) X(short_text) X(snapshot) X(sqlite_log) X(tls_frame) X(webhook_answer) X(wire_frame)
 
 #define DECLARE(name) int fuzz_##name(const std::uint8_t* data, std::size_t size);
 extern "C" {
