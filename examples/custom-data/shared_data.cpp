@@ -21,7 +21,7 @@ std::string textOf(const Object& object) {
 }
 
 // Anybody may write the values by PUT /v1/kv, so they may hold anything.
-Object::Ptr objectIn(const std::string& key, const std::string& json) try {
+Object::Ptr parseObject(const std::string& key, const std::string& json) try {
   return Poco::JSON::Parser().parse(json).extract<Object::Ptr>();
 } catch (const Poco::Exception&) {
   throw std::runtime_error("the value " + key + " holds '" + json + "'; allowed: a JSON object");
@@ -41,7 +41,7 @@ void SharedData::addDefaults() {
   for (const auto& [key, json] : defaults)
     update(key, [&, key = key, json = json](Object& present) {
       if (present.size() > 0) return false;
-      present = *objectIn(key, json);
+      present = *parseObject(key, json);
       return true;
     });
 }
@@ -78,7 +78,7 @@ std::uint64_t SharedData::update(const std::string& key, const Change& change) {
   const auto end = std::chrono::steady_clock::now() + kTimeout;
   for (;;) {
     const DataValue now = node_.getLocalData(key).value_or(DataValue{"{}", 0});
-    Object::Ptr object = objectIn(key, now.bytes);
+    Object::Ptr object = parseObject(key, now.bytes);
     try {
       if (!change(*object)) return now.version;
       const clusterkit::DataChange done = node_.setDataIf(key, textOf(*object), now.version);
@@ -108,7 +108,7 @@ std::string SharedData::asJson() const {
   for (const char* key : {kFlags, kConfig, kCounter}) {
     const DataValue now = node_.getLocalData(key).value_or(DataValue{"{}", 0});
     Object one;
-    one.set("value", objectIn(key, now.bytes));
+    one.set("value", parseObject(key, now.bytes));
     one.set("version", now.version);
     const std::lock_guard lock(mutex_);
     const auto told = told_.find(key);

@@ -25,7 +25,7 @@ NAMES = {
     r"Life": "PluginSession",
     r"Station": "TransportNode",
     r"Dice": "Random",
-    r"(token|check|change|duration|number|port|address|url|settings)In": "parse…",
+    r"(token|check|change|duration|number|port|address|url|settings|\w+Cursor)In": "parse…",
 }
 LITERAL = r"""R"(?P<end>\w*)\(.*?\)(?P=end)"|"(?:\\.|[^"\\\n])*"|(?<!\w)'(?:\\.|[^'\\\n])'"""
 TOKEN = re.compile(rf"(?P<comment>//[^\n]*|/\*.*?\*/)|{LITERAL}|(?P<name>\w+)", re.S)

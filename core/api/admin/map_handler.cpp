@@ -112,7 +112,7 @@ void MapHandler::show(Call& call, MapDocument document) {
 // An empty cursor belongs to no cluster, and so gets the whole map.
 void MapHandler::follow(Call& call) {
   const Query query(call.request.query, {"since", "wait"});
-  const MapCursor since = mapCursorIn(query).value_or(MapCursor());
+  const MapCursor since = parseMapCursor(query).value_or(MapCursor());
   const Duration wait = waitIn(query, Duration{});
   const auto state = api_.reader.state();
   requireMap(api_, *state);

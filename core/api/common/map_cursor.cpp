@@ -9,7 +9,7 @@ std::string MapCursor::text() const {
   return hex64(cluster.value) + "-" + std::to_string(index.value) + "-" + hex64(nodes);
 }
 
-std::optional<MapCursor> mapCursorIn(const Query& query) {
+std::optional<MapCursor> parseMapCursor(const Query& query) {
   const auto since = query.text("since");
   if (!since) return std::nullopt;
   const std::string_view all = *since;

@@ -25,6 +25,6 @@ struct MapCursor {
 };
 
 // Parses the parameter `since`, if there is one. Throws RequestError (400) if it is not a cursor.
-std::optional<MapCursor> mapCursorIn(const Query& query);
+std::optional<MapCursor> parseMapCursor(const Query& query);
 
 }  // namespace clusterkit::http

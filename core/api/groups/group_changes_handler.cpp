@@ -81,8 +81,8 @@ class GroupChangesPoll final : public LongPoll {
 void followGroup(const Cluster& api, Call& call) {
   const Query query(call.request.query, {"since", "wait", "consistency"});
   const Duration wait = waitIn(query, Duration{});
-  const GroupChangesPoll poll(api, call.path[0], mapCursorIn(query).value_or(MapCursor()), wait > Duration(),
-                              StreamAuthorization(call, *api.reader.state()));
+  const GroupChangesPoll poll(api, call.path[0], parseMapCursor(query).value_or(MapCursor()),
+                              wait > Duration(), StreamAuthorization(call, *api.reader.state()));
   auto begin = [poll, until = std::chrono::steady_clock::now() + wait](Responder& to, LogIndex) {
     to.poll(until, std::make_unique<GroupChangesPoll>(poll));
   };

@@ -72,7 +72,7 @@ TEST_F(EtcdLog, WritesTheLargestCommandInPartsAndRefusesALargerOne) {
   std::string largest(settings.maxEntry, 'x');
   largest.back() = 'y';
   ASSERT_EQ(write(1, largest), Status::Ok);
-  EXPECT_EQ(parseCount(keys().partsUpTo(100)), 5u);
+  EXPECT_EQ(countRecords(keys().partsUpTo(100)), 5u);
   ASSERT_EQ(read(2), Status::Ok);
   EXPECT_TRUE(node(2).commands == std::vector{largest});
   EXPECT_EQ(write(1, largest + "z"), Status::Invalid);

@@ -116,8 +116,8 @@ TEST_F(EtcdLog, ANodeThatStartsAgainAtOnceDoesNotTakeItselfForACopy) {
 TEST_F(EtcdLog, ARemovedMemberLearnsOfItAndGivesUpItsLease) {
   found(2);
   node(1).consensus().changeMembers({ChangeKind::Remove, {MemberId(2), "", ""}}, [](const CallOutcome&) {});
-  EXPECT_TRUE(
-      eventually([&] { return node(2).toldRole == Role::Removed && parseCount(keys().holders()) == 1; }, 1s));
+  EXPECT_TRUE(eventually(
+      [&] { return node(2).toldRole == Role::Removed && countRecords(keys().holders()) == 1; }, 1s));
 }
 
 }  // namespace

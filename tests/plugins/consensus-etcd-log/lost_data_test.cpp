@@ -31,7 +31,7 @@ TEST_F(EtcdLog, AnOldNodeTakesNoPartAfterARecovery) {
   recover(1, {}, kSecondLife);
   start(1);
   ASSERT_TRUE(shows(2, EngineProblem::Superseded));
-  EXPECT_EQ(parseCount(keys().all()), 0u) << "the old generation's keys are deleted";
+  EXPECT_EQ(countRecords(keys().all()), 0u) << "the old generation's keys are deleted";
   stop(1);
   kill(2);
   start(2);
@@ -124,7 +124,7 @@ TEST_F(EtcdLogAfterABackup, ANodeThatHasStoppedTakesNoSnapshotOfTheOtherHistoryA
   kill(1);
   start(2);
   writeMany(100);
-  ASSERT_EQ(parseCount(keys().batchesUpTo(10)), 0u);
+  ASSERT_EQ(countRecords(keys().batchesUpTo(10)), 0u);
   start(1);
   EXPECT_TRUE(shows(1, EngineProblem::Rewound));
   EXPECT_THAT(node(1).commands, ElementsAre("lost"));
@@ -132,7 +132,7 @@ TEST_F(EtcdLogAfterABackup, ANodeThatHasStoppedTakesNoSnapshotOfTheOtherHistoryA
 
 TEST_F(EtcdLogAfterABackup, ALeaderPublishesNoSnapshotOfTheLostWrites) {
   server.onWritten = [this](const etcd::Transaction& transaction) {
-    if (server.life() == 0 && parseCount(keys().chunksUpTo(100)) != 0 && !transaction.puts.empty())
+    if (server.life() == 0 && countRecords(keys().chunksUpTo(100)) != 0 && !transaction.puts.empty())
       server.putBack(backup);
   };
   writeMany(16);

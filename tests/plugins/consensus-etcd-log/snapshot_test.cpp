@@ -15,8 +15,8 @@ TEST_F(EtcdLog, TrimsTheLogAndBringsNewAndReturningNodesUpByASnapshot) {
   kill(2);
   writeMany(100);
   runFor(1s);
-  EXPECT_LE(parseCount(keys().batchesAfter(0)), 41u);
-  EXPECT_GT(parseCount(keys().chunks(manifestIn(*this))), 2u);
+  EXPECT_LE(countRecords(keys().batchesAfter(0)), 41u);
+  EXPECT_GT(countRecords(keys().chunks(manifestIn(*this))), 2u);
   start(2);
   add(3);
   for (const int number : {2, 3}) {
@@ -46,11 +46,11 @@ TEST_F(EtcdLog, DeletesWhatItCanDoWithoutWhenEtcdIsFull) {
   writeMany(50);
   runFor(1s);
   const etcd::Manifest manifest = manifestIn(*this);
-  ASSERT_GT(parseCount(keys().batchesUpTo(manifest.checkpoint.at.index)), 0u);
+  ASSERT_GT(countRecords(keys().batchesUpTo(manifest.checkpoint.at.index)), 0u);
   server.fill(false);
   runFor(2s);
-  EXPECT_EQ(parseCount(keys().batchesUpTo(manifest.checkpoint.at.index)), 0u);
-  EXPECT_EQ(parseCount(keys().chunksUpTo(1000)), parseCount(keys().chunks(manifest)));
+  EXPECT_EQ(countRecords(keys().batchesUpTo(manifest.checkpoint.at.index)), 0u);
+  EXPECT_EQ(countRecords(keys().chunksUpTo(1000)), countRecords(keys().chunks(manifest)));
   server.makeRoom();
   runFor(1s);
   add(2);

@@ -111,7 +111,7 @@ class EtcdLog : public testing::Test {
   void writeMany(int count, std::size_t bytes = 10);  // one batch each, at the leader
 
   etcd::Keys keys(ClusterId cluster = kFirstLife) const { return {settings.prefix, cluster.value}; }
-  std::size_t parseCount(const etcd::KeyRange& range) const { return server.recordsIn(range).size(); }
+  std::size_t countRecords(const etcd::KeyRange& range) const { return server.recordsIn(range).size(); }
 
   etcd::LogSettings settings;
   Scheduler scheduler{1};
