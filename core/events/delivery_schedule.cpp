@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/codec/event_codec.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit {
 namespace {
@@ -149,11 +150,7 @@ void DeliverySchedule::retry(DeliveryId id, MonotonicTime now, Duration retryAft
 }
 
 Duration DeliverySchedule::pauseAfter(std::uint32_t attempts) const {
-  constexpr std::uint32_t doublings = 32;  // more would not fit; maxBackoff is long reached
-  const auto factor = std::uint64_t{1} << std::min(attempts - 1, doublings);
-  if (rules_.backoff.count() == 0) return {};
-  const auto limit = static_cast<std::uint64_t>(rules_.maxBackoff.count() / rules_.backoff.count());
-  return factor > limit ? rules_.maxBackoff : rules_.backoff * static_cast<Duration::rep>(factor);
+  return backoffPause(attempts - 1, rules_.backoff, rules_.maxBackoff);
 }
 
 void DeliverySchedule::moveTo(const SinkCursor& cursor) {

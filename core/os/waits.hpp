@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <limits>
 
 namespace clusterkit {
@@ -12,6 +13,15 @@ namespace clusterkit {
 constexpr std::chrono::nanoseconds doubledPause(std::chrono::nanoseconds pause, std::chrono::nanoseconds min,
                                                 std::chrono::nanoseconds max) {
   return std::min(std::max(2 * pause, min), max);
+}
+
+// Returns `first` doubled `doublings` times, but at most `max`. It serves a backoff that counts its failures
+// instead of keeping its last pause. The result never overflows.
+constexpr std::chrono::nanoseconds backoffPause(std::uint64_t doublings, std::chrono::nanoseconds first,
+                                                std::chrono::nanoseconds max) {
+  for (; doublings > 0 && first.count() > 0 && first < max; --doublings)
+    first = first > max / 2 ? max : 2 * first;
+  return std::min(first, max);
 }
 
 inline constexpr std::chrono::milliseconds kMaxPollTimeout{std::numeric_limits<int>::max()};

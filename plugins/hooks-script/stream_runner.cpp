@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "os/waits.hpp"
+
 namespace clusterkit::script {
 
 StreamRunner::StreamRunner(Host host, Settings settings) : host_(host), settings_(std::move(settings)) {}
@@ -62,8 +64,8 @@ void StreamRunner::buryEnded() {
 }
 
 void StreamRunner::pause(const std::string& reason) {
-  constexpr unsigned kMostDoublings = 16;
-  const auto length = std::min(kFirstPause * (1 << std::min(lives_, kMostDoublings)), kLongestPause);
+  const auto length =
+      std::chrono::duration_cast<std::chrono::milliseconds>(backoffPause(lives_, kFirstPause, kLongestPause));
   ++lives_;
   lastEnd_ = reason;
   host_.log(CK_LOG_WARN, "script_ended",

@@ -16,6 +16,18 @@ TEST(DoubledPause, StartsAtTheMinimumAndDoublesUpToTheMaximum) {
 
 TEST(DoubledPause, IsTheMaximumWhenTheMinimumIsAboveIt) { EXPECT_EQ(doubledPause(0s, 2s, 1s), 1s); }
 
+TEST(BackoffPause, DoublesTheFirstPauseUpToTheMaximum) {
+  EXPECT_EQ(backoffPause(0, 100ms, 1s), 100ms);
+  EXPECT_EQ(backoffPause(3, 100ms, 1s), 800ms);
+  EXPECT_EQ(backoffPause(4, 100ms, 1s), 1s);
+  EXPECT_EQ(backoffPause(0, 2s, 1s), 1s);
+}
+
+TEST(BackoffPause, DoesNotOverflowAfterManyFailures) {
+  EXPECT_EQ(backoffPause(UINT64_MAX, 1ns, std::chrono::nanoseconds::max()), std::chrono::nanoseconds::max());
+  EXPECT_EQ(backoffPause(UINT64_MAX, 0s, 1s), 0s);
+}
+
 TEST(PollTimeout, RoundsUpToMilliseconds) {
   EXPECT_EQ(pollTimeout(1ns), 1);
   EXPECT_EQ(pollTimeout(1ms), 1);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "net/lookup.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit::etcd::v3 {
 
@@ -33,9 +34,9 @@ DialTarget::DialTarget(Host host, Address endpoint)
 }
 
 std::optional<std::string> DialTarget::next() {
-  constexpr std::uint64_t kMinRedialPause = 100'000'000;
-  constexpr unsigned kDoublings = 5;
-  if (host_.now() - replacedAt_ < kMinRedialPause << std::min(replacements_, kDoublings)) return std::nullopt;
+  constexpr std::chrono::milliseconds kMinRedialPause{100}, kMaxRedialPause{3200};
+  const std::chrono::nanoseconds pause = backoffPause(replacements_, kMinRedialPause, kMaxRedialPause);
+  if (host_.now() - replacedAt_ < static_cast<std::uint64_t>(pause.count())) return std::nullopt;
   replacedAt_ = host_.now();
   ++replacements_;
   resolve();

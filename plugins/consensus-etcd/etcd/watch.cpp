@@ -4,12 +4,12 @@
 #include <utility>
 
 #include "etcd/messages.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit::etcd::v3 {
 namespace {
 
-constexpr std::uint64_t kFirstPause = 30'000'000;
-constexpr unsigned kMaxDoublings = 5;  // about 1 s
+constexpr std::chrono::milliseconds kMinWatchPause{30}, kMaxWatchPause{960};
 
 }  // namespace
 
@@ -74,6 +74,9 @@ void Watch::lost(Fault fault, std::size_t endpoint, std::string_view detail) {
   retry();
 }
 
-void Watch::retry() { timer_.startAt(host_.now() + (kFirstPause << std::min(failures_++, kMaxDoublings))); }
+void Watch::retry() {
+  const std::chrono::nanoseconds pause = backoffPause(failures_++, kMinWatchPause, kMaxWatchPause);
+  timer_.startAt(host_.now() + static_cast<std::uint64_t>(pause.count()));
+}
 
 }  // namespace clusterkit::etcd::v3

@@ -10,6 +10,7 @@
 #include "clients/cpp/client/attempts.hpp"
 #include "clients/cpp/client/requests.hpp"
 #include "http/common/query.hpp"
+#include "os/waits.hpp"
 
 namespace clusterkit {
 namespace {
@@ -121,7 +122,7 @@ Duration WorkerRequests::pauseAfter(Refusal refusal, std::size_t failures, std::
   const std::size_t rounds = refusal == Refusal::Outage ? failures / nodes : failures;
   const Duration longest = std::clamp<Duration>(options_.ttl / (refusal == Refusal::Lasting ? 10 : 40),
                                                 kFirstWorkerPause, refusal == Refusal::Lasting ? 5s : 1s);
-  return std::min(longest, kFirstWorkerPause * (1 << std::min<std::size_t>(rounds - 1, 8)));
+  return backoffPause(rounds - 1, kFirstWorkerPause, longest);
 }
 
 }  // namespace clusterkit
