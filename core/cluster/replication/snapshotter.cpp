@@ -23,12 +23,9 @@ Snapshotter::Snapshotter(EventLoop& loop, BackgroundWork& background, StorePort&
                          ConsensusPort& consensus, Log& log)
     : loop_(loop), background_(background), store_(store), consensus_(consensus), log_(log) {}
 
-Snapshotter::~Snapshotter() {
-  if (retry_) loop_.cancel(retry_);
-}
-
 void Snapshotter::write(const SnapshotMeta& meta, ClusterState state) {
-  if (retry_) loop_.cancel(std::exchange(retry_, {}));  // the older one is not wanted any more
+  retry_.cancel();  // the older one is not wanted any more
+  failedState_.reset();
   tryWrite(meta, std::move(state));
 }
 
@@ -53,15 +50,19 @@ void Snapshotter::tryWrite(SnapshotMeta meta, ClusterState state) {
           consensus_.compact(written);
         } else if (outcome.status != Status::Stale && outcome.status != Status::Cancelled) {
           log_.warn("snapshot_failed", {{"index", meta.index}, {"reason", outcome.text}});
-          if (retry_) loop_.cancel(retry_);  // Two writes can overlap, and both can fail.
-          retry_ = loop_.timerAfter(kRetry, [this, meta, state = std::move(*kept)]() mutable {
-            retry_ = {};
-            // The leader's is newer, and the consensus has stopped waiting for this one.
-            if (store_.receivesSnapshot()) return;
-            tryWrite(meta, std::move(state));
-          });
+          // Two writes can overlap and both fail. Only the later failure is retried.
+          failedMeta_ = meta;
+          failedState_ = std::move(kept);
+          retry_.startAfter(kRetry);
         }
       }));
+}
+
+void Snapshotter::retry() {
+  const std::unique_ptr<ClusterState> state = std::move(failedState_);
+  // The leader's is newer, and the consensus has stopped waiting for this one.
+  if (store_.receivesSnapshot()) return;
+  tryWrite(failedMeta_, std::move(*state));
 }
 
 // Decoded as it is read: a large state keeps nobody waiting, and its bytes never exist as a whole.

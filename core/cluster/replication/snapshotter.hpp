@@ -10,6 +10,7 @@
 #include "runtime/background_work.hpp"
 #include "runtime/event_loop.hpp"
 #include "runtime/log.hpp"
+#include "runtime/timer.hpp"
 
 namespace clusterkit {
 
@@ -24,7 +25,6 @@ class Snapshotter {
 
   Snapshotter(EventLoop& loop, BackgroundWork& background, StorePort& store, ConsensusPort& consensus,
               Log& log);
-  ~Snapshotter();
   Snapshotter(const Snapshotter&) = delete;
   Snapshotter& operator=(const Snapshotter&) = delete;
 
@@ -37,6 +37,7 @@ class Snapshotter {
 
  private:
   void tryWrite(SnapshotMeta meta, ClusterState state);
+  void retry();
   void verify(std::shared_ptr<SnapshotReader> reader, Restored done);
 
   EventLoop& loop_;
@@ -44,7 +45,10 @@ class Snapshotter {
   StorePort& store_;
   ConsensusPort& consensus_;
   Log& log_;
-  TimerId retry_;
+  // These are the arguments of the last failed write. The state is set exactly while `retry_` is pending.
+  SnapshotMeta failedMeta_;
+  std::unique_ptr<ClusterState> failedState_;
+  LoopTimer retry_{loop_, [this] { retry(); }};
   bool stopped_ = false;
   Lifetime lifetime_;
 };
