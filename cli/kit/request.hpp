@@ -10,7 +10,8 @@
 namespace clusterkit::kit {
 
 struct Request {
-  // ^The plugin file, the ID from --component, and the path from --junit. Each is empty if it was not given.
+  // These are the plugin file, the ID from --component, and the path from --junit. Each is empty if it was
+  // not given.
   std::string file, component, junit;
   bool json = false, list = false;
   std::set<const Rule*> only, left;  // The rules of --rule (empty means all), and those of --skip.

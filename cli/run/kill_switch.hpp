@@ -7,9 +7,9 @@
 
 namespace clusterkit::cli {
 
-// KillSwitch holds both ends of a pipe, each set up to send SIGKILL in place of SIGIO when the other one is
-// closed. The kernel closes them when this process exits. It refers to the target itself and not to its
-// number, so a reused process id is safe.
+// KillSwitch holds both ends of a pipe. Each end is set up to send SIGKILL to the target, in place of SIGIO,
+// when the other end is closed. The kernel closes both when this process exits. It remembers the target
+// process and not its id, so a reused process id is safe.
 //
 // It is a second line of defense, and stays unarmed if no descriptor is free or the target has exited. This
 // process must not fork while a switch exists.

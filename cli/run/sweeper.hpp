@@ -25,6 +25,7 @@ class Sweeper {
   // Returns "NAME=VALUE" for the commands' environment. The name is unique, so that supervision can be
   // nested.
   const std::string& marker() const { return marker_; }
+  // Returns the end of the pipe that each supervisor must keep open. The Sweeper owns the descriptor.
   int pipe() const { return pipe_.get(); }
 
   // A supervisor calls these with its copy of pipe(), before its command starts and after it has ended. They

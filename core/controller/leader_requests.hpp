@@ -74,8 +74,8 @@ struct RenewWorkerDuty {
   ReportWorker report;
   std::vector<PartitionLoad> loads = {};
   std::string by = {};
-  std::optional<std::uint64_t> version =
-      {};  // The worker has seen this version of its grants, if it says so.
+  // The worker has seen this version of its grants. It is unset if the worker does not say.
+  std::optional<std::uint64_t> version = {};
 };
 // Returns the smoothed loads of a group's partitions.
 struct GroupLoadsDuty {

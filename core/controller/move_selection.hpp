@@ -41,7 +41,8 @@ class MoveSelection {
 
   // Call it for every new state.
   void observe(const ClusterState& state) { unseen_ = state.pendingMoves.size(); }
-  // Returns at most `limit` moves that keep each node within `maxMoves`.
+  // Returns at most `limit` pending moves that can begin while no node has more than `maxMoves` moves in
+  // progress.
   Choice next(const ClusterState& state, std::uint32_t maxMoves, std::size_t limit);
   // Returns true if next() may find a move even though the state is the same.
   bool hasUnseen() const { return unseen_ > 0; }

@@ -29,8 +29,8 @@ struct Cluster {
   Proposer& proposer;
   LocalNode& local;
   LeaderRequests& leader;
-  PlanCache* plans =
-      nullptr;  // This has the node's last rebalance plan. Without it, callers compute their own.
+  // This is the cache of the node's last rebalance plan. If it is null, callers compute their own.
+  PlanCache* plans = nullptr;
 };
 
 }  // namespace clusterkit::facade

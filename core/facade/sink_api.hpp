@@ -13,10 +13,8 @@ namespace clusterkit::facade {
 struct SinkView {
   std::string name, plugin;
   std::string scope;  // The scope is "every" or "leader".
-  std::string
-      // The state is "running", "paused", "stuck", "standby", "starting", "restarting", "failed" or
-      // "stopped".
-      state;
+  // The state is "running", "paused", "stuck", "standby", "starting", "restarting", "failed" or "stopped".
+  std::string state;
   EventSeq delivered;  // The sink has finished with every event up to this one.
   EventSeq newest;     // This is the last event that exists.
   std::uint64_t underWay = 0, attempts = 0;

@@ -17,6 +17,7 @@ namespace clusterkit {
 // It is pure: the caller passes the time, and the group's `delay`. It is not thread-safe.
 class RollingDeploy {
  public:
+  // Records that a worker has joined. If another id has left shortly before, the balancing is postponed.
   void onJoin(const std::string& id, Duration delay, MonotonicTime now) {
     joinedAt_ = now;
     if (!leftAt_ || now - *leftAt_ > kMaxStep || id == leaver_) return;
@@ -24,7 +25,7 @@ class RollingDeploy {
     postpone(delay, now);
   }
 
-  // `replaced` means that the worker is older than those that joined last.
+  // Records a graceful leave. `replaced` means that the worker is older than those that joined last.
   void onLeave(const std::string& id, bool replaced, Duration delay, MonotonicTime now) {
     // A deploy that itself waits for the balancing must not prolong the wait with every step.
     const bool awaitedBalance = now >= until_ && now - until_ < 2 * delay;

@@ -8,15 +8,17 @@
 
 namespace clusterkit {
 
-// SmallGroups counts the partitions of small groups for each worker id. The counts come from plans, and not
-// from the state, so that groups which are planned together see each other's choices.
+// A group is small if it has at most 8 partitions, or no more partitions than workers. SmallGroups counts the
+// partitions of such groups for each worker id. The counts come from plans, and not from the state, so that
+// groups which are planned together see each other's choices.
 //
 // It is pure, and not thread-safe.
 class SmallGroups {
  public:
-  // Tells the group's problem what its workers have in other small groups. Does nothing for a large group.
+  // Sets `elsewhere` and `lot` of the workers in the view's ShareProblem, from what they have in other small
+  // groups. Does not change the view of a large group.
   void inform(const Group& group, GroupView& view);
-  // Counts the solved problem. It must follow inform().
+  // Adds the group's partitions to the counts. Call it after inform(), once the view's problem is solved.
   void record(const Group& group, const GroupView& view);
   void forget(const std::string& group);
 

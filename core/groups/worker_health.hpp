@@ -11,9 +11,11 @@
 
 namespace clusterkit {
 
-// Returns how long something must survive to be trusted, after its predecessor has lasted for `lifetime`.
+// Returns how long a worker or a grant must survive to be trusted, after the previous one died at the age
+// `lifetime`. The result is 1.5 * `lifetime` plus half of healthPeriodOf(worker).
 Duration trialAfter(Duration lifetime, const WorkerRecord& worker);
-// Returns whether a death this long after a start or a grant suggests a connection between the two.
+// Returns true if a death `lifetime` after a start or a grant is so early that the start or the grant may
+// have caused it.
 bool isEarlyDeath(Duration lifetime, const WorkerRecord& worker);
 
 // WorkerHealth decides which workers are held back. It only affects who is offered partitions, never safety,
@@ -25,12 +27,14 @@ bool isEarlyDeath(Duration lifetime, const WorkerRecord& worker);
 // It is pure: the caller passes the time. It is not thread-safe.
 class WorkerHealth {
  public:
+  // Contact is what this leader has seen of one worker's requests. Versions are those of WorkerRecord.
   struct Contact {
     std::optional<MonotonicTime> joinedAt;  // This is unset if the worker joined under another leader.
     MonotonicTime heardAt;                  // Its last request arrived then.
     // Its grants have had `version` since `changedAt`.
     LogIndex version;
     MonotonicTime changedAt;
+    // Its last request named this version as seen. It is unset if that request named none.
     std::optional<LogIndex> acknowledged;
     // The responses have had at least the version `awaited` since `awaitedSince`. It is 0 once acknowledged.
     LogIndex awaited;
@@ -41,9 +45,10 @@ class WorkerHealth {
 
   void onJoin(const std::string& id, MonotonicTime now);
   void onLeave(const std::string& id) { contacts_.erase(id); }
+  // Records that the worker was evicted only for a slow release, and will probably join again.
   void expectRejoin(const std::string& id) { contacts_[id].rejoins = true; }
-  // Records a request that names `version` as the last one seen. A worker that names none is not judged by
-  // it.
+  // Records a request in which the worker names `version` as the last version of its grants that it has seen.
+  // missesResponses() is never true for a worker that names none.
   void onRenewal(const WorkerRecord& worker, std::optional<LogIndex> version, MonotonicTime now);
   // Records that the worker's lease has expired. Call it once for each expiry.
   void onExpiry(const WorkerRecord& worker, MonotonicTime now);
@@ -54,7 +59,7 @@ class WorkerHealth {
 
   // Returns an empty contact for a worker that this leader has not seen.
   const Contact& contactOf(const std::string& id) const;
-  // Returns whether the worker has kept asking for a whole TTL without seeing its grants.
+  // Returns true if the worker has sent requests for a whole TTL without acknowledging its newest grants.
   bool missesResponses(const WorkerRecord& worker) const;
   // Returns one of the kHeldFor… reasons, or an empty text.
   std::string_view whyHeldBack(const WorkerRecord& worker, MonotonicTime now) const;

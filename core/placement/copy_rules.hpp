@@ -11,10 +11,11 @@
 namespace clusterkit {
 
 struct CopyRules {
-  // Some set of owners always satisfies these three together.
+  // Partition is the rule for one partition. Some set of owners always satisfies all three fields together.
   struct Partition {
     std::uint16_t copies = 0;
     std::uint16_t maxPerZone = 0;
+    // This node must be an owner. kNobody means that there is no pin.
     NodeNumber pin = kNobody;
   };
 
@@ -23,7 +24,8 @@ struct CopyRules {
   // These are the present owners that can stay without copying, in their present order.
   OwnerTable holders;
   std::vector<Partition> partitions;
-  // Pins and absent nodes can make it impossible to meet all shares.
+  // This has each node's share of the copies, by node number. Pins and absent nodes can make it impossible to
+  // meet all shares.
   std::vector<Share> shares;
 };
 

@@ -25,15 +25,16 @@ inline FailoverOrder failoverOrderOf(std::span<const NodeNumber> owners, NodeNum
 
 inline constexpr std::size_t kMaxSpreadNodes = 256;
 
-// With more nodes than kMaxSpreadNodes it counts nothing, and every rank is 0. Chance alone spreads the
-// pairs there, and the counters would grow with the square of the nodes.
+// FailoverSpread is not thread-safe. With more nodes than kMaxSpreadNodes it counts nothing, and every rank
+// is 0. Chance alone spreads the pairs there, and the counters would grow with the square of the nodes.
 class FailoverSpread {
  public:
   explicit FailoverSpread(const PlacementProblem& problem);
 
   bool enabled() const { return !pairs_.empty(); }
   void add(FailoverOrder owners) { count(owners, 1); }
-  // Returns the rank of the change: the lower, the more even the spread. Its magnitude is below 2^42.
+  // Changes the counts for a partition whose order changes from `before` to `after`. Returns the rank of the
+  // change: the lower, the more even the spread. Its magnitude is below 2^42.
   std::int64_t replace(FailoverOrder before, FailoverOrder after);
   // Returns what replace() would, and leaves the counts as they were.
   std::int64_t rank(FailoverOrder before, FailoverOrder after);

@@ -19,6 +19,8 @@ namespace clusterkit {
 using TransferCost = std::int64_t;
 inline constexpr TransferCost kNoTransfer = TransferCost{1} << 62;
 
+// A search is beginSearch(), then visitNext() with an offer() for each transfer from the visited node,
+// repeatedly, and then endSearch(). NodePrices is pure, and not thread-safe.
 class NodePrices {
  public:
   struct Path {
@@ -33,11 +35,13 @@ class NodePrices {
   // Returns the number of tight transfers from a source of the last search to the node. Returns kNobody if
   // the search did not visit the node, or if the node was excluded since.
   std::uint32_t level(NodeNumber node) const { return levels_[node]; }
+  // Returns whether any node that is not excluded has this level().
   bool hasLevel(std::uint32_t number) const { return levelSizes_[number] > 0; }
   // Tells whether a transfer is tight and leads to the next level.
   bool admits(NodeNumber from, NodeNumber to, TransferCost cost) const {
     return levels_[to] == levels_[from] + 1 && prices_[from] + cost == prices_[to];
   }
+  // Takes a node out of its level until the next search. The node must have a level.
   void exclude(NodeNumber node) { --levelSizes_[std::exchange(levels_[node], kNobody)]; }
 
   void beginSearch(std::span<const NodeNumber> sources);
@@ -45,7 +49,9 @@ class NodePrices {
   NodeNumber visitNext();
   // Returns the path to the node that is being visited, extended by one transfer.
   Path extend(TransferCost cost) const { return {current_.cost + cost, current_.hops + 1}; }
+  // Returns whether `path` is shorter than the best path to `to` that this search knows.
   bool improves(NodeNumber to, Path path) const { return reduced(to, path) < distances_[to]; }
+  // Records `path` as a way to reach `to`, unless a path that is at least as short is known.
   void offer(NodeNumber to, Path path) {
     if (!improves(to, path)) return;
     distances_[to] = reduced(to, path);

@@ -13,7 +13,8 @@ namespace clusterkit {
 using NodeNumber = std::uint32_t;
 inline constexpr NodeNumber kNobody = std::numeric_limits<NodeNumber>::max();
 
-// A row holds at most `width` nodes, which the caller must ensure. A span is valid as long as the table.
+// OwnerTable has one row of owners for each partition `p`. A row holds at most `width` nodes, which the
+// caller must ensure. A span is valid as long as the table. The class is not thread-safe.
 class OwnerTable {
  public:
   OwnerTable() = default;

@@ -18,13 +18,15 @@ namespace clusterkit {
 // | record and hard state are those of the new log | new log                                     |
 class LogInstaller {
  public:
+  // Order describes the replacement of the log `from` by the log `to`, which begins with this snapshot.
   struct Order {
     LogName from, to;
     SnapshotMeta meta;  // Its term must be that of `to`, and above all terms of the old log.
     std::function<SnapshotSource()> source;  // It is called once for each attempt.
   };
 
-  // Begins at once. `delayed` gets the reason for each repetition. Neither callback may destroy the object.
+  // Begins at once. `delayed` gets the reason when a step has failed and will be repeated. `done` is called
+  // once, when the store holds the new log. Neither callback may destroy the object.
   LogInstaller(SwapParts parts, Order order, std::function<void(const std::string&)> delayed,
                std::function<void(StoredLog)> done);
 

@@ -30,9 +30,10 @@ constexpr ClusterId logIdOf(ClusterId cluster, std::uint64_t number) {
 // term of `next`.
 std::string encodeLogRecord(ClusterId cluster, const LogName& current, const LogName& next = {});
 
-// A name without a plugin is absent or cannot be read.
+// LogRecord is the decoded value. A LogName with an empty `plugin` was absent or could not be read.
 struct LogRecord {
   LogName current, next;
+  // Returns true if the store has already committed the first snapshot of `next`.
   bool nextHasBegun(const StoreImage& image) const {
     return !next.plugin.empty() && image.snapshot.term >= next.term;
   }

@@ -16,8 +16,9 @@ struct SealPlan {
   std::string conflict = {};
 };
 
-// Returns a seal if every node is a member of the consensus, and is prepared for the same log as the leader.
-// `reports` are the recent ones about the current log, including the leader's own.
+// Returns a plan with a seal if every node is a member of the consensus, and is prepared for the same log as
+// the leader. Otherwise `seal` is unset. `reports` are the recent ones about the current log, including the
+// leader's own.
 SealPlan planSeal(const ClusterState& state, const Membership& membership,
                   const std::map<MemberId, LogStatus>& reports);
 

@@ -40,7 +40,8 @@ class SnapshotServer {
 class SnapshotFetcher {
  public:
   explicit SnapshotFetcher(SwapParts parts) : parts_(parts) {}
-  // Reports a node that holds `log`. It becomes the source unless the present one responds.
+  // Reports that the node `source` holds `log`. The fetcher changes to that node unless its present source
+  // responds.
   void offer(MemberId source, std::uint64_t log);
   // Repeats the request if no piece has arrived since the last call. Call it periodically.
   void poll();

@@ -12,8 +12,8 @@ namespace clusterkit::tls {
 
 // An Identity is the holder's name, and the period in which the whole chain is valid.
 struct Identity : Period {
-  std::vector<std::string> aliases =
-      {};  // Without a common name, each alternative name identifies the holder.
+  // Without a common name, each of these alternative names identifies the holder.
+  std::vector<std::string> aliases = {};
   bool has(const std::string& wanted) const;
 };
 

@@ -17,6 +17,8 @@ class Rotation {
 
   // Appends a node.
   void add() { restsUntil_.emplace_back(); }
+  // Returns the index of the node to ask. If all nodes are being skipped, it returns the one whose time ends
+  // first.
   std::size_t choose(MonotonicTime now);
   // Records that `node` did not respond, and moves on.
   void silent(std::size_t node, MonotonicTime now);

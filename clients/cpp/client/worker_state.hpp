@@ -35,9 +35,9 @@ class WorkerState {
     bool leaving = false;
     // The cluster may delay the response this long.
     Duration wait{};
-    // This is the group's partition count as last heard, or 0.
+    // This is the group's partition count in the last response, or 0 if none is known.
     std::uint32_t partitionCount = 0;
-    // The request names that count, and so promises that no work uses another one.
+    // The request includes that count, and so promises that no work uses another one.
     bool confirms = false;
     std::vector<Failure> failed = {};
   };
@@ -72,7 +72,7 @@ class WorkerState {
   bool heard(const Request& request, const Response& response, MonotonicTime now);
   // Drops the lease, because the cluster has refused to renew it in response to `request`.
   void ended(const Request& request);
-  // Stops confirming the count until the next response, because the cluster has refused it.
+  // Leaves the partition count out of requests until the next response, because the cluster has refused it.
   void doubtCount() { doubtsCount_ = true; }
 
   // Returns the work to start and to stop now. After each Stop, the caller calls stopped() once that work has

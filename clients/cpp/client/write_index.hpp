@@ -18,7 +18,8 @@ class WriteIndex {
 
   // Returns true if the client knows no recent index, and should read one before it sends the write.
   bool needsProbe() const;
-  // After one refusal per address, the write goes ahead anyway: a proxy may not forward that read.
+  // Records that the read for needsProbe() was refused. After one refusal per address, needsProbe() returns
+  // false, because a proxy may not forward that read.
   void probeRefused() { --probesLeft_; }
   // Adds the index to the next attempt. It no longer changes once an attempt may have been applied.
   void addTo(NodeRequest& request);

@@ -25,7 +25,8 @@ LogIndex mapIndexOf(const ClusterState& state);
 MapCursor mapCursorOf(const ClusterState& state, const Membership& membership);
 // Returns whether the state can tell what has changed since the cursor.
 bool knowsChangesSince(const ClusterState& state, const MapCursor& since);
-// Returns these changes. A state that is behind the cursor has none, and returns the same cursor.
+// Returns the changes after `since`, for which knowsChangesSince() must be true. A state that is behind the
+// cursor has no changes, and returns the same cursor.
 std::string mapChangesJson(const ClusterState& state, const Membership& membership, IpFormat ipFormat,
                            const MapCursor& since);
 

@@ -41,6 +41,7 @@ struct AccessControl {
 
 // Says whether this node's state has every write that was acknowledged before the request arrived.
 enum class Freshness : std::uint8_t { Unknown, Current };
+// AccessGate::check() throws this if only a newer state can decide. Call catchUpForAccess(), and check again.
 struct UnconfirmedRefusal : std::exception {};
 
 // Implements RequestHandler::catchUp() by a read barrier. If that fails, the response is 503.

@@ -20,8 +20,8 @@ void requireExpectedCluster(const Cluster& api, const Route& route, const Reques
 // After a read barrier, that shows that the node has lost writes.
 bool isClientAhead(const Cluster& api, const Request& request);
 
-// Returns true if this caller's word is enough for LocalNode::reportOldCopy(). With authentication, that
-// takes a request which needs write permission.
+// Returns true if this caller is trusted enough to cause LocalNode::reportOldCopy(). With authentication
+// enabled, only a request that needs write permission is.
 bool mayReportOldCopy(const Cluster& api, const Call& call);
 
 // Adds the cluster's id, unless clients should not bind themselves to this node's cluster. With

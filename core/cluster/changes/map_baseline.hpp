@@ -16,8 +16,8 @@ class MapBaseline {
  public:
   explicit MapBaseline(const ClusterState& state);
 
-  // Returns the partitions that may differ in `state`, in ascending order, or nothing if all may. The cost
-  // follows their number.
+  // Returns the partitions that may differ in `state`, in ascending order, or nothing if all may. The cost is
+  // proportional to their number.
   std::optional<std::vector<PartitionId>> changesIn(const ClusterState& state) const;
   // Returns the health of `state`, given the health before the command and the result of changesIn().
   ClusterHealth healthOf(const ClusterState& state, const ClusterHealth& before,

@@ -31,11 +31,11 @@ class LinkComparison {
   // Records a reply. Duplicates, late replies and those of other nodes are ignored.
   void onReply(MemberId from, std::uint64_t number, MonotonicTime now);
 
-  // Returns whether the leader's links have passed, which ends the comparison.
+  // Returns true if the leader's links have missed none of the examined rounds. That ends the comparison.
   bool leaderPasses() const;
-  // Returns whether they have missed several of the rounds that ended last.
+  // Returns true if the leader's links have missed several of the rounds that ended last.
   bool leaderFails() const;
-  // Returns whether this follower should lead instead.
+  // Returns true if this node is a follower that should lead: leaderFails(), and its own links are quick.
   bool offersToLead() const;
 
  private:
@@ -53,7 +53,7 @@ class LinkComparison {
   std::vector<MemberId> others_;
   std::deque<Round> rounds_;         // These are the latest rounds, oldest first.
   Duration best_ = Duration::max();  // This is the shortest time in which a majority has replied.
-  std::size_t roundsInDoubt_ = 0;    // So many more good rounds must pass before an offer.
+  std::size_t roundsInDoubt_ = 0;    // This many more good rounds must pass before an offer.
 };
 
 }  // namespace clusterkit

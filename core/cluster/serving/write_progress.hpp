@@ -20,13 +20,14 @@ class WriteProgress {
   void onLost(std::uint64_t bytes, std::uint64_t maxMessage) {
     if (bytes > kAlwaysOnePacket) minBytes_ = std::max(minBytes_, std::min(bytes, probeBytes(maxMessage)));
   }
-  // `forwardedBytes` is 0 for a write that this node has proposed as the leader.
+  // Records a completed write. `forwardedBytes` is its size, or 0 if this node has proposed it as the leader.
   void onCompleted(std::uint64_t forwardedBytes) {
     if (forwardedBytes != 0 && forwardedBytes < minBytes_) return;
     minBytes_ = 0;
     ++completed_;
   }
 
+  // Returns how many writes have completed, without those that were too small to prove anything.
   std::uint64_t completed() const { return completed_; }
 
  private:

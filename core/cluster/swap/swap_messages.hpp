@@ -14,6 +14,7 @@ struct LogStatus {
   std::uint64_t boot = 0, log = 0;
   std::string plugin;    // This consensus plugin keeps `log`.
   std::string prepared;  // The sender can change to this plugin. Empty means none.
+  // The probe of the plugin `prepared` has returned this (clusterkit/consensus_swap.h).
   std::uint64_t ticket = 0;
   bool soleFounder = false;  // The sender's plugin cannot begin a log with several members.
 };

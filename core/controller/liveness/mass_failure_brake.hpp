@@ -18,8 +18,10 @@ namespace clusterkit {
 // A new leader starts with a new object. It is pure: the caller passes the time. It is not thread-safe.
 class MassFailureBrake {
  public:
-  // Call it for every new state, and at until(). `copies` has an entry for each node that owns a partition.
+  // Engages, updates or ends the brake. Call it for every new state, and at until(). `copies` has an entry
+  // for each node that owns a partition.
   void observe(const ClusterState& state, const std::map<MemberId, std::uint32_t>& copies, MonotonicTime now);
+  // Ends the brake now, so that the copies of the held nodes are replaced.
   void release();
 
   // Returns the nodes that keep their copies beyond `grace`. It is empty unless the brake is engaged.

@@ -17,6 +17,7 @@ class SinkWatch {
   SinkWatch(Log& log, Coordinator& coordinator, ProbePayload& probes)
       : log_(log), coordinator_(coordinator), probes_(probes) {}
 
+  // Records the progress of the sinks that a node has reported in its response to a probe.
   void onAnswer(MemberId node, const ProbeAnswer& answer) {
     pacer_.onReport(node, answer.sinks, coordinator_.now());
   }

@@ -24,9 +24,14 @@ class ClusterMemory {
 
   // From now on, requests ask for the addresses of the members.
   void followMembers();
+  // Appends the headers of client_headers.hpp for what is known: the cluster's id and the highest index.
   void addHeaders(std::vector<Header>& request) const;
+  // Records that the node responds, and learns the id, the index and the members from the response. It learns
+  // nothing from another cluster, or from an error other than 404 and 409.
   void recordResponse(const std::string& address, const ClientAnswer& response);
+  // Records that the node has failed to respond now.
   void recordSilence(const std::string& address);
+  // Records that a TLS handshake with the node has succeeded.
   void recordTls(const std::string& address);
 
   // Returns the cluster's id, "any", or an empty string while none is known.

@@ -13,8 +13,9 @@ class ConsensusSwap;
 class TransportSwap;
 
 struct RunningPlugins {
+  // The plugins must outlive this object.
   const ChosenPlugins& chosen;
-  // The former plugin of this kind still runs.
+  // Each flag is true while the former plugin of that kind still runs.
   bool changesConsensus = false, changesTransport = false;
   // The configured transport has moved from its second port to the configured one.
   bool atOwnPort = false;
@@ -25,6 +26,7 @@ struct RunningPlugins {
   const ChosenPlugin& transport() const {
     return changesTransport && chosen.formerTransport ? *chosen.formerTransport : chosen.transport;
   }
+  // Returns the ids of the running plugins, and of those that the node is to change to.
   PluginNames names() const;
   // Lists the plugins for the status. Either argument is null if the node has no such object.
   std::vector<facade::PluginView> views(const ConsensusSwap* ofConsensus = nullptr,

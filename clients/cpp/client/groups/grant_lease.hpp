@@ -53,7 +53,8 @@ class GrantLease {
     over_ = true;
   }
 
-  // An older cluster takes no failed grant back, so failed starts just continue their backoff.
+  // Returns false if the cluster is too old to accept a failed grant. Failed starts then continue their
+  // backoff.
   bool isReturnable() const { return returnable_; }
   void setReturnable(bool returnable) { returnable_ = returnable; }
   // Ends the grant as failed, unless it is already over.
