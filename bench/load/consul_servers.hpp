@@ -1,4 +1,4 @@
-// Three servers of Consul on the loopback. They ask nobody for updates.
+// Runs three Consul servers on the loopback, with their update checks turned off.
 #pragma once
 
 #include <sys/types.h>
@@ -14,11 +14,11 @@ namespace clusterkit::bench {
 
 class ConsulServers {
  public:
-  // Waits until all three vote. Throws std::runtime_error with the end of a log.
+  // Starts the servers, and waits until all three vote. Throws std::runtime_error with the end of a log.
   explicit ConsulServers(const std::string& program);
 
   const std::string& version() const { return version_; }
-  std::vector<std::uint16_t> ports() const;  // of HTTP, the leader's first
+  std::vector<std::uint16_t> ports() const;  // Returns the HTTP ports, the leader's first.
   std::vector<pid_t> pids() const;
 
  private:

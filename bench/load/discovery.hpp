@@ -1,4 +1,5 @@
-// Lists of a service with 1,000 instances, and 1,000 watchers of it, by Consul's API: ours beside Consul.
+// Compares ClusterKit with Consul through Consul's API: lists of a service with 1,000 instances, and 1,000
+// watchers of that service.
 #pragma once
 
 #include <sys/types.h>
@@ -18,7 +19,8 @@ struct Catalog {
   std::vector<pid_t> pids;
 };
 
-// Registers the service, measures what `settings` asks for, and prints. Ours is the first of `catalogs`.
+// Registers the service, measures what `settings` asks for, and prints the results. The first of `catalogs`
+// must be ClusterKit.
 void measureDiscovery(const std::vector<Catalog>& catalogs, const ThroughputSettings& settings);
 
 }  // namespace clusterkit::bench

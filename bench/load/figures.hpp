@@ -8,7 +8,7 @@
 
 namespace clusterkit::bench {
 
-// One line: median (smallest to largest). Nothing without values.
+// Prints one line, "median (smallest to largest)". Prints nothing if `values` is empty.
 inline void printSpread(const std::string& what, std::vector<double> values, int decimals) {
   if (values.empty()) return;
   std::sort(values.begin(), values.end());

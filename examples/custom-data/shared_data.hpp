@@ -18,31 +18,31 @@ inline constexpr const char* kCounter = "global_counter";
 // All functions are thread-safe. They throw NodeError if the cluster does not accept a write.
 class SharedData {
  public:
-  // Before the node is started: the data follow its events.
+  // Subscribes to the node's events. Construct it before the node is started; the node must outlive it.
   explicit SharedData(clusterkit::Node& node);
-  ~SharedData() { node_.stop(); }  // its hooks use this object
+  ~SharedData() { node_.stop(); }  // The node's hooks use this object.
   SharedData(const SharedData&) = delete;
   SharedData& operator=(const SharedData&) = delete;
 
-  // Writes what the cluster does not have yet. Every node may do so: the first one wins.
+  // Writes the defaults that the cluster does not have yet. Every node may call it: the first write wins.
   void addDefaults();
   // These return the version of the value after the change.
   std::uint64_t setFlag(const std::string& name, bool on);
   std::uint64_t setConfig(const std::string& name, const Poco::Dynamic::Var& setting);
-  // Counts one more. `who` numbers its own requests: one that it repeats, because it got no answer, is not
-  // counted again.
+  // Adds 1 to the counter. The client `who` numbers its requests, so a request that it repeats after a lost
+  // response is not counted again.
   std::uint64_t count(const std::string& who, std::uint64_t number);
 
-  // All three values, their versions, and what this node was told of them.
+  // Returns all three values, their versions, and the events that this node has received about them.
   std::string asJson() const;
-  void stop() { stopping_ = true; }  // changes that wait for the cluster give up
+  void stop() { stopping_ = true; }  // Makes the changes that wait for the cluster fail.
 
  private:
   struct Told {
     std::uint64_t version = 0;
-    double afterMs = 0;  // since the leader took the change
+    double afterMs = 0;  // The event arrived this long after the leader accepted the change.
   };
-  using Change = std::function<bool(Poco::JSON::Object&)>;  // false: there is nothing to change
+  using Change = std::function<bool(Poco::JSON::Object&)>;  // It returns false if there is nothing to change.
 
   std::uint64_t update(const std::string& key, const Change& change);
   void follow(const clusterkit::DataChangedEvent& event);

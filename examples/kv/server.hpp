@@ -15,14 +15,17 @@ class Routes : public Poco::Net::HTTPRequestHandlerFactory {
   const std::string nodeId, mode;
 };
 
-// Where servers, and clients that write to all owners, reach each other.
+// Servers, and clients that write to all owners, send their requests to this path.
 inline const std::string kStorePath = "/clusterkit/store";
 
 struct Answer {
-  int status = 0;  // 421: nobody has got the request, or this server has not the key; 504: no answer came
+  // The status is 421 if the request was not delivered or the server does not own the key, and 504 if there
+  // was no response.
+  int status = 0;
   std::string body;
 };
 // Sends a request to the server at that node.
 Answer ask(const clusterkit::ClusterNode& node, const std::string& target, const std::string& body = {});
-// What the server beside that node has of a partition goes into the table. False: it did not answer.
+// Copies a partition from the server at the node `from` into `table`. Returns false if that server did not
+// respond.
 bool copyPartition(std::uint32_t partition, const clusterkit::ClusterNode& from, Table& table);

@@ -1,4 +1,4 @@
-// The ways in which a key-value server can work, behind one face.
+// The common interface of the modes in which a key-value server can run.
 #pragma once
 
 #include <clusterkit/node.hpp>
@@ -9,10 +9,11 @@
 class Store {
  public:
   virtual ~Store() = default;
-  // Both throw clusterkit::NotPrimary when another server has the key. Without a value: deleted.
+  // Both throw clusterkit::NotPrimary if another server owns the key. A write without a value deletes the
+  // key.
   virtual void write(const std::string& key, const std::optional<std::string>& value) = 0;
   virtual std::optional<std::string> read(const std::string& key) = 0;
-  // A request of another server, or of a client that writes to all owners itself.
+  // Handles a request of another server, or of a client that writes to all owners itself.
   virtual std::string answer(const std::string& request) = 0;
 
   Table table;
@@ -21,5 +22,6 @@ class Store {
 // Creates the store of the modes `sync` and `server`, which loses no acknowledged write and needs handoff =
 // safe. If `beside` is a node's address, the store uses that node instead of an embedded one.
 std::unique_ptr<Store> makeSafeStore(const clusterkit::NodeOptions& ownNode, const std::string& beside);
-// `async`: the primary answers at once and sends the write on. What it has not sent when it dies is lost.
+// Creates the store of the mode `async`. The primary responds at once, and forwards the write afterwards.
+// Writes that it has not forwarded when it dies are lost.
 std::unique_ptr<Store> makeFastStore(const clusterkit::NodeOptions& ownNode);

@@ -1,4 +1,5 @@
-// The data of one server: keys by partition, each with its version, in memory.
+// The data of one server: keys by partition, each with its version, in memory. All functions may be called
+// from any thread.
 #pragma once
 
 #include <clusterkit/sharded_store.hpp>
@@ -6,7 +7,7 @@
 #include <mutex>
 #include <string>
 
-std::uint32_t partitionNumber(const std::string& id);  // "partition-7" is 7
+std::uint32_t partitionNumber(const std::string& id);  // Returns 7 for "partition-7".
 
 class Table {
  public:
@@ -18,9 +19,9 @@ class Table {
   void drop(std::uint32_t partition);
 
   Values valuesOf(std::uint32_t partition);
-  std::size_t keyCount();  // without deleted ones
+  std::size_t keyCount();  // Deleted keys are not counted.
 
-  // A partition as /kv/migrate gives it to another server, and back.
+  // These convert a partition to and from the JSON in which /kv/migrate passes it to another server.
   static std::string asJson(std::uint32_t partition, const Values& values);
   void addJson(const std::string& json);
 

@@ -1,4 +1,4 @@
-// Commands of `clusterkit` that ask a node, in front of the real API on a FakeCluster.
+// Runs the CLI's commands against the real API of a FakeCluster.
 #pragma once
 
 #include <sstream>

@@ -1,4 +1,4 @@
-// A running driver: requests and answers, a line of JSON each.
+// A running driver process. Each request and each response is one line of JSON.
 #pragma once
 
 #include <Poco/JSON/Object.h>
@@ -15,12 +15,13 @@ class DriverProcess {
  public:
   DriverProcess(const std::vector<std::string>& command,
                 const std::map<std::string, std::string>& environment);
-  ~DriverProcess();  // says quit; kills it when it does not end
+  ~DriverProcess();  // Asks the driver to quit, and kills it if it does not exit.
   DriverProcess(const DriverProcess&) = delete;
   DriverProcess& operator=(const DriverProcess&) = delete;
 
   void send(const std::string& request);
-  // To the oldest request that has none yet. Throws std::runtime_error when none comes, or no JSON.
+  // Returns the response to the oldest open request. Throws std::runtime_error if none arrives within
+  // `limit`, or if it is not JSON.
   Poco::JSON::Object::Ptr answer(std::chrono::milliseconds limit = std::chrono::seconds(60));
   Poco::JSON::Object::Ptr ask(const std::string& request) {
     send(request);
@@ -30,7 +31,7 @@ class DriverProcess {
  private:
   pid_t pid_ = 0;
   int socket_ = -1;
-  std::string received_;  // no whole line yet, or more than one
+  std::string received_;  // This has the bytes that answer() has not consumed yet.
 };
 
 }  // namespace clusterkit::test

@@ -1,4 +1,4 @@
-// The clients that all stories run with, and how a story reads their answers.
+// The client libraries that all scenarios run with, and helpers that read their responses.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -43,7 +43,7 @@ inline std::string quoted(const std::vector<std::string>& texts) {
   return "[" + list + "]";
 }
 
-// "version_conflict, not_applied"
+// Returns the code and the outcome of an error, such as "version_conflict, not_applied".
 inline std::string refusal(const Poco::JSON::Object::Ptr& answer) {
   if (!answer->has("error")) return text(answer);
   EXPECT_NE(answer->optValue<std::string>("message", ""), "") << text(answer);

@@ -31,7 +31,7 @@ class LostAnswers {
     const std::lock_guard lock(mutex_);
     return lastWrite_;
   }
-  // A client's own retries do not count.
+  // Returns how many writes are held. A client's own retries do not count.
   std::size_t heldWrites() {
     const std::lock_guard lock(mutex_);
     return heldKeys_.size();

@@ -14,7 +14,7 @@ namespace clusterkit::test {
 
 class Clients : public testing::TestWithParam<Language> {
  protected:
-  // Three nodes for all stories of a run; a story that ends one of them starts it again.
+  // Starts three nodes for all tests of a run. A test that stops a node must start it again.
   static void SetUpTestSuite() {
     cluster_ = std::make_unique<TestCluster>();
     cluster_->startThree();
@@ -27,7 +27,7 @@ class Clients : public testing::TestWithParam<Language> {
 
   static TestCluster& cluster() { return *cluster_; }
 
-  // A client that asks these nodes in this order.
+  // Returns a client that tries these nodes in order.
   static std::unique_ptr<DriverProcess> clientOf(const std::vector<std::string>& addresses) {
     return connected(GetParam(), addresses);
   }
@@ -45,7 +45,7 @@ class Clients : public testing::TestWithParam<Language> {
 
 #define EXPECT_ANSWER(client, request, expected) EXPECT_EQ(text((client)->ask(request)), expected)
 
-// "12" of {"version":12}
+// Returns "12" for {"version":12}.
 inline std::string versionOf(const Poco::JSON::Object::Ptr& answer) {
   EXPECT_TRUE(answer->has("version")) << text(answer);
   return answer->optValue<std::string>("version", "none");

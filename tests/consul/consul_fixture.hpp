@@ -38,7 +38,8 @@ class ConsulTest : public testing::Test {
     server_.start();
   }
 
-  // `headers`: lines that end with CR LF. Without a body there is no Content-Length, as curl -X PUT does it.
+  // Returns the text of a request. Each line of `headers` must end with CR LF. As with `curl -X PUT`, a
+  // request without a body has no Content-Length.
   static std::string textOf(const std::string& method, const std::string& target,
                             const std::string& body = "", const std::string& headers = "") {
     std::string text =
@@ -58,7 +59,7 @@ class ConsulTest : public testing::Test {
   static std::uint64_t indexOf(const RawResponse& response) {
     return std::stoull(response.header("X-Consul-Index"));
   }
-  // The value of `"name":"…"` in the answer.
+  // Returns the value of `"name":"…"` in `json`.
   static std::string fieldIn(const std::string& json, const std::string& name) {
     const std::string before = "\"" + name + "\":\"";
     const std::size_t at = json.find(before) + before.size();
@@ -67,7 +68,7 @@ class ConsulTest : public testing::Test {
   std::string newSession(const std::string& body = R"({"Checks":[]})") const {
     return fieldIn(put("session/create", body).body, "ID");
   }
-  // What the port has told the log of ignored fields.
+  // Returns the ignored fields that the API has logged.
   std::vector<std::string> ignored() const {
     const std::lock_guard guard(ignoring_);
     return ignored_;

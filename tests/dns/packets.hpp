@@ -26,7 +26,7 @@ inline std::string edns(std::uint16_t bytes, char version = 0) {
 inline int parseResponseCode(const std::string& packet) { return packet.at(3) & 15; }
 inline bool isCut(const std::string& packet) { return (packet.at(2) & 2) != 0; }
 
-// With pointers followed.
+// ReadRecord is a record of a response, with its compressed names expanded.
 struct ReadRecord {
   Name owner;
   std::string data;  // the last field: an address or a name

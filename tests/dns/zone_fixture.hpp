@@ -8,7 +8,7 @@
 
 namespace clusterkit::dns {
 
-// "web.service.consul A 10.0.0.7", "… SRV 1 1 80 0a000007.addr.dc1.consul"
+// Returns a text such as "web.service.consul A 10.0.0.7" or "… SRV 1 1 80 0a000007.addr.dc1.consul".
 inline std::string textOf(const Record& record) {
   const std::string name = joined(record.name, 0, record.name.size());
   const std::string target = joined(record.target, 0, record.target.size());
@@ -62,7 +62,7 @@ class ZoneTest : public StateFixture {
     ASSERT_TRUE(outcome.applied()) << outcome.message;
   }
 
-  // The name is the id, up to a "-".
+  // Adds a passing instance on node-1. The service's name is the part of `id` before the first "-".
   void addAt(const std::string& id, const std::string& address, std::uint32_t weight = 1) {
     ServiceRecord weighted;
     weighted.passingWeight = weight;

@@ -16,7 +16,7 @@ inline ClusterSimOptions newestOptions(HandoffMode handoff = HandoffMode::Immedi
           .level = kNewestLevel};
 }
 
-// The applications report each copy that is asked of them, until `time` has passed.
+// Runs the cluster for `time`, while the applications report each copy that is asked of them.
 inline void runAndCopy(ClusterSim& sim, Duration time) {
   for (const Duration end = sim.now + time; sim.now < end;) {
     sim.run(milliseconds(100));

@@ -19,7 +19,8 @@ class CommandScript {
   History take() { return std::move(history_); }
 
  protected:
-  // With every field of a command. Throws unless it is applied: then the state shows what its fields were.
+  // Applies the command with all fields set, and returns its index. Throws if it is refused, because only an
+  // applied command shows its fields in the state.
   LogIndex run(const CommandBody& body) {
     const Outcome outcome = history_.add(commandOf(body, "asked for, " + std::to_string(sequence_ + 1)));
     if (!outcome.applied())
@@ -27,7 +28,8 @@ class CommandScript {
     return outcome.index;
   }
 
-  // Once more, known by its own fields, and then with the same key: a state keeps what became of each key.
+  // Works like run(), then sends the command without a request text, and then repeats that with the same
+  // idempotency key. So the state has an outcome for each kind of key.
   LogIndex runThrice(const CommandBody& body) {
     const LogIndex index = run(body);
     Command again = commandOf(body, "");

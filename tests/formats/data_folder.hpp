@@ -1,4 +1,4 @@
-// The data folder of a real node, to be opened by later versions.
+// Writes the data directory of a real node, which later versions must be able to open.
 #pragma once
 
 #include <filesystem>

@@ -1,6 +1,6 @@
-// Records in which no field has its default value, so that a field that is lost or mixed up with another one
-// shows. Released versions have written them: change no record that is here. A new field or kind gets a new
-// record behind the last one.
+// Records in which no field has its default value, so that a test notices a field that is lost or confused
+// with another. Released versions have written these records, so never change one. For a new field or kind,
+// append a new record.
 #pragma once
 
 #include <vector>
@@ -10,14 +10,14 @@
 
 namespace clusterkit::formats {
 
-// Every kind of command, each applied at least once with all its fields. The last state has every kind of
-// record that a snapshot can have.
+// Returns every kind of command, each applied at least once with all its fields. The last state has every
+// kind of record that a snapshot can have.
 History everyCommand();
 
-// Every kind of event that a state keeps.
+// Returns every kind of event that a state keeps.
 std::vector<ClusterEvent> everyEvent();
 
-// With two services, tags and meta entries. `folder` tells the data folders of one node apart.
+// Returns a node with two services, tags and meta entries. `folder` numbers the data directories of one node.
 NodeSpec fullSpec(std::uint32_t node, std::uint32_t folder = 1);
 
 }  // namespace clusterkit::formats

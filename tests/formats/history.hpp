@@ -23,7 +23,7 @@ struct HistoryEntry {
 std::string writeHistory(const std::vector<HistoryEntry>& entries);
 std::vector<HistoryEntry> readHistory(std::string_view file);
 
-// Applies commands one after another, from the state without a cluster on.
+// History applies commands one after another, beginning with the state that has no cluster.
 class History {
  public:
   Outcome add(const Command& command);

@@ -1,4 +1,5 @@
-// The files of this folder: records, each behind its length in four bytes, lowest first.
+// The format of the files in this directory: each record follows its length, which is four bytes,
+// little-endian.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,7 @@ inline void appendRecord(std::string& list, std::string_view record) {
   list += record;
 }
 
-// Throws when the list does not end with a whole record.
+// Splits a list into its records. Throws std::runtime_error if it ends within one.
 inline std::vector<std::string> recordsOf(std::string_view list) {
   std::vector<std::string> records;
   while (!list.empty()) {

@@ -57,7 +57,7 @@ class FleetFixture : public GroupFixture {
     }
   }
 
-  // Returns the mean number of running partitions.
+  // Runs the workers and the leader for `time`. Returns the mean number of running partitions.
   double pass(Duration time) {
     std::size_t sum = 0;
     for (const MonotonicTime end = time_ + time; time_ < end; time_ += kTick) {

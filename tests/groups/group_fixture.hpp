@@ -37,7 +37,7 @@ class GroupFixture : public StateFixture {
     EXPECT_TRUE(outcome.applied()) << outcome.message;
     return outcome.index;
   }
-  // Its message, behind its code.
+  // Applies the command, and returns its outcome as "code: message".
   std::string refusalOf(CommandBody body) {
     const Outcome outcome = run(std::move(body));
     return std::string(toString(outcome.code)) + ": " + outcome.message;
@@ -61,7 +61,7 @@ class GroupFixture : public StateFixture {
   const GroupPartition& partition(const std::string& name) const {
     return *state().findPartition("mail", name);
   }
-  // "held by ann", "free"
+  // Returns a text such as "held by ann", "free" or "gone".
   std::string stateOf(const std::string& name) const {
     if (state().findPartition("mail", name) == nullptr) return "gone";
     const GroupPartition& one = partition(name);

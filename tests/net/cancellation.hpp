@@ -1,4 +1,4 @@
-// Waiting for as long as it takes.
+// A Cancellation that never cancels.
 #pragma once
 
 #include "net/cancellation.hpp"

@@ -1,4 +1,4 @@
-// A simulated cluster of whole nodes whose leader has its real duties, without faults.
+// Returns the plan of a simulated cluster without faults, whose leader runs the real LeaderDuties.
 #pragma once
 
 #include "simulation/plan.hpp"

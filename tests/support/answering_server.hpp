@@ -78,7 +78,7 @@ class AnsweringServer {
   std::thread thread_;
 };
 
-// An answer with this body.
+// Returns a 200 response with this body.
 inline std::string httpOk(const std::string& body) {
   return "HTTP/1.1 200 OK\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body;
 }

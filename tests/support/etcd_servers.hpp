@@ -24,28 +24,30 @@ class EtcdServers {
   struct Wish {
     std::vector<Place> members = std::vector<Place>(1);
     std::vector<std::string> flags = {};
-    // PEM files for TLS. Clients must then show a certificate of these authorities; etcdctl shows this one.
+    // These are PEM files for TLS. Clients must then present a certificate of these CAs; etcdctl presents
+    // this one.
     std::string certificate = {}, key = {}, authorities = {};
   };
 
-  // Starts all, and waits for their leader. Throws std::runtime_error with the end of etcd's log.
+  // Starts all members, and waits for their leader. Throws std::runtime_error with the end of etcd's log.
   explicit EtcdServers(Wish wish);
   EtcdServers() : EtcdServers(Wish{}) {}
 
   std::size_t size() const { return members_.size(); }
   std::uint16_t port(std::size_t number) const { return members_.at(number - 1).clientPort; }
   std::string address(std::size_t number) const;
-  std::string endpoints() const;  // of all, as the option wants them
-  // For a node on this etcd: "section.key" -> value, with `more` in front.
+  std::string endpoints() const;  // Returns all addresses in the format of the option `endpoints`.
+  // Returns the settings of a node on this etcd, by "section.key". Those in `more` take precedence.
   std::map<std::string, std::string> nodeSettings(std::map<std::string, std::string> more = {}) const;
 
   Process& process(std::size_t number) { return *members_.at(number - 1).process; }
-  void start(std::size_t number);                                    // again, after its end; does not wait
-  void awaitLeader();                                                // until every member that runs knows one
-  double metric(std::size_t number, const std::string& name) const;  // -1 when the member does not tell it
+  void start(std::size_t number);  // Starts a member again after it has exited, and does not wait for it.
+  void awaitLeader();              // Waits until every running member knows a leader.
+  // Returns -1 if the member does not report the metric.
+  double metric(std::size_t number, const std::string& name) const;
   bool leads(std::size_t number) const { return metric(number, "etcd_server_is_leader") == 1; }
 
-  // etcdctl, as root once enableLogin() was called. Returns its output, and throws when it fails.
+  // Runs etcdctl, as root once enableLogin() was called. Returns its output, and throws if it fails.
   std::string control(const std::vector<std::string>& arguments) const;
   // Makes a user who may read and write below `prefix` only, and enables authentication.
   void enableLogin(const std::string& user, const std::string& password, const std::string& prefix);

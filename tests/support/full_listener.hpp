@@ -13,7 +13,7 @@ namespace clusterkit::test {
 
 class FullListener {
  public:
-  // At an IPv4 address of the loopback, 127.0.0.0/8. Port 0: a free one.
+  // `host` is an IPv4 address in 127.0.0.0/8. Port 0 picks a free port.
   explicit FullListener(const std::string& host = "127.0.0.1", std::uint16_t port = 0)
       : listener_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)), address_(loopback(port)) {
     ::inet_pton(AF_INET, host.c_str(), &address_.sin_addr);

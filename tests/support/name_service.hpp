@@ -1,5 +1,5 @@
-// The system's name service, as this program and the plugins in it see it: some names lead where a test says,
-// all others where they always do.
+// Replaces the name service for this program and its plugins. A test can set the addresses of some names; all
+// other names resolve as usual.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace clusterkit::test {
 
-// The name's IP addresses from now on, in this order. [any]
+// Makes the name resolve to these IP addresses, in this order. [any]
 void setAddresses(const std::string& name, std::vector<std::string> addresses);
 
 }  // namespace clusterkit::test

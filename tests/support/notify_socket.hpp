@@ -1,4 +1,4 @@
-// A service manager's end of NOTIFY_SOCKET: what a daemon says is read from here.
+// A service manager's end of NOTIFY_SOCKET, from which a test reads a daemon's notifications.
 #pragma once
 
 #include <sys/socket.h>
@@ -29,7 +29,7 @@ class NotifySocket {
 
   std::string path() const { return (folder_.path() / "notify").string(); }
 
-  // What has come since the last call.
+  // Returns the messages that have arrived since the last call.
   std::vector<std::string> messages() {
     std::vector<std::string> all;
     std::string message(4096, '\0');

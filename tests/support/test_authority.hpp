@@ -1,4 +1,4 @@
-// An authority with its certificates, made for one test.
+// A CA that issues the certificates for one test.
 #pragma once
 
 #include <filesystem>
@@ -12,7 +12,7 @@ struct x509_st;
 
 namespace clusterkit::test {
 
-// PEM files.
+// Certificate has the paths of two PEM files.
 struct Certificate {
   std::string certificate, key;
 };
@@ -22,12 +22,13 @@ class TestAuthority {
   explicit TestAuthority(const std::string& name = "Test authority");
 
   struct Wish {
-    std::string commonName = {};                       // none: the certificate has no common name
-    std::string hosts = "IP:127.0.0.1,DNS:localhost";  // as openssl.cnf writes subjectAltName; empty: none
-    int beginsIn = -3600, endsIn = 3600;               // seconds from now
-    std::string passphrase = {};                       // of the key's file
+    std::string commonName = {};  // Empty means that the certificate has no common name.
+    // This is subjectAltName in the syntax of openssl.cnf, or empty for none.
+    std::string hosts = "IP:127.0.0.1,DNS:localhost";
+    int beginsIn = -3600, endsIn = 3600;  // seconds from now
+    std::string passphrase = {};          // This encrypts the key's file, unless it is empty.
   };
-  // Written as FILE.pem and FILE.key; files that are there already are replaced.
+  // Issues a certificate, and writes it to FILE.pem and FILE.key. Existing files are replaced.
   Certificate issue(const std::string& file, const Wish& wish) const;
   Certificate issue(const std::string& name) const { return issue(name, {.commonName = name}); }
 

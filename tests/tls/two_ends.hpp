@@ -49,7 +49,7 @@ struct TwoEnds {
       : server(std::move(ofServer), sockets.server(), std::string_view()),
         client(std::move(ofClient), sockets.client(), Stream::Host{host}) {}
 
-  // Until both ends have shaken hands, or one has refused to and the other has heard of it.
+  // Advances the handshake at both ends in turn. Returns false if it does not complete.
   bool shakeHands() {
     for (int turns = 0; turns < 20; ++turns) {
       const auto a = client.shakeHands();
@@ -70,7 +70,7 @@ inline Stream::Moved write(Stream& to, std::string_view text) {
   return to.write({&piece, 1});
 }
 
-// What is there now.
+// Returns the bytes that have arrived, without waiting.
 inline std::string read(Stream& from) {
   std::string buffer(Stream::kRoom, '\0');
   const Stream::Moved moved = from.read(buffer.data(), buffer.size());

@@ -18,8 +18,8 @@ class EtcdNemesis {
   EtcdNemesis(OwnNetwork& network, std::size_t nodes, std::uint64_t seed);
 
   Settings nodeSettings(Settings more) const;
-  void strike();  // or not: most of the time etcd is well
-  void heal();    // members go on or are started again; the links are the other nemesis' to mend
+  void strike();  // May inject a fault. Most calls leave etcd healthy.
+  void heal();    // Resumes or restarts the members. The other nemesis repairs the links.
   std::size_t strikes() const { return strikes_; }
 
  private:

@@ -57,7 +57,7 @@ class GrayNemesis {
   const std::size_t count_;
   sim::Dice dice_;
   LinkFaults links_;
-  std::vector<FaultyDisk> disks_;  // of node N at N - 1
+  std::vector<FaultyDisk> disks_;  // The disk of node N is at index N - 1.
   TempDir folder_;
   std::vector<Kind> remaining_;
 };

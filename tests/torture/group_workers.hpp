@@ -22,11 +22,11 @@ class GroupWorkers {
                std::uint64_t seed);
 
   void strike();
-  void heal();  // processes go on or are started again; the caller mends the network
+  void heal();  // Resumes or restarts the processes. The caller repairs the network.
   std::size_t strikes() const { return strikes_; }
 
-  // In a healed cluster all partitions must be held, the workers must leave, and their journal must be right.
-  // Returns a line of figures.
+  // Expects that all partitions are held, that the workers leave, and that their journal is correct. Call it
+  // in a healed cluster. Returns one line of statistics.
   std::string expectNothingWrong();
 
  private:

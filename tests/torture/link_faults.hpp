@@ -13,7 +13,7 @@ class LinkFaults {
  public:
   explicit LinkFaults(const OwnNetwork& network);
 
-  void lose(std::size_t host, std::uint64_t percent);  // to and from this host
+  void lose(std::size_t host, std::uint64_t percent);  // Loses packets to and from this host.
   void loseEverywhere(std::uint64_t percent);
   void loseLargePackets(std::size_t host);  // as behind a tunnel whose MTU is too small
   // Packets to and from this host are queued, so the delay grows with the traffic.

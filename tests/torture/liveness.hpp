@@ -33,7 +33,7 @@ struct FaultPeriod {
 std::vector<std::string> violationsOfService(const NodeHistory& history, FaultPeriod fault);
 std::vector<std::string> violationsOfReadiness(const NodeHistory& history, FaultPeriod fault);
 
-// The longest time within the fault in which some kind of request did not succeed.
+// Returns the longest time within the fault in which some kind of request did not succeed.
 std::chrono::milliseconds longestOutage(const NodeHistory& history, FaultPeriod fault);
 
 }  // namespace clusterkit::test

@@ -10,36 +10,37 @@ namespace clusterkit::test {
 
 class MixedCluster : public TestCluster {
  public:
-  static constexpr std::size_t kNodes = 3;  // others come and go
+  static constexpr std::size_t kNodes = 3;  // Further nodes join and leave.
 
   explicit MixedCluster(const Settings& settings);
 
-  void startAll(const std::filesystem::path& daemon);  // as full members, see isWhole()
+  // Starts the three nodes, and waits until isWhole() is true.
+  void startAll(const std::filesystem::path& daemon);
   TestNode& addWith(const std::filesystem::path& daemon);
 
   bool allRun();
-  // False at once when one of the three has stopped by itself.
+  // Waits for `condition`. Returns false at once if one of the three nodes has exited by itself.
   template <class Condition>
   bool waitUntil(Condition condition) {
     return eventually([&] { return !allRun() || condition(); }) && allRun();
   }
-  // The three are active and vote, and the copies are spread over them.
+  // Returns true if the three nodes are active and vote, and the copies are spread over them.
   bool isWhole() { return allActive(kNodes) && balanced(kNodes, 2) && allVote(kNodes); }
 
-  void lead(const TestNode& node);  // until it is so
-  // Both end when the node is a full member again.
+  void lead(const TestNode& node);  // Makes the node the leader, and waits for that.
+  // Both return when the node is a full member again.
   void restart(TestNode& node, const std::filesystem::path& daemon);
-  void replaceKilled(TestNode& node,
-                     const std::filesystem::path& daemon);  // after its copies have moved away
-  // What operators do, asked of every node: from each version it gets to the leader.
+  // This one restarts the node only after its copies have moved away.
+  void replaceKilled(TestNode& node, const std::filesystem::path& daemon);
+  // Sends the requests of an operator to every node, so that each version has to forward them to the leader.
   void operate();
 
   // Checks that each sink got every membership event since its first, whichever version delivered it.
   void expectSinksWereTold();
 
  private:
-  void ask(const TestNode& asked,
-           const HttpRequest& request);  // again while it is refused for want of a leader
+  // The request is repeated while it is refused for lack of a leader.
+  void ask(const TestNode& asked, const HttpRequest& request);
   void expectReturn(TestNode& node, const std::filesystem::path& daemon, std::uint64_t lifeBefore);
   std::uint64_t lifeOf(const TestNode& node);  // a number that rises with each return
 

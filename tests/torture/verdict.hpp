@@ -1,4 +1,4 @@
-// What must hold of a cluster that went through something while clients worked with it.
+// The checks of a cluster that has been through faults or upgrades while clients used it.
 #pragma once
 
 #include "e2e/support/test_cluster.hpp"
@@ -7,13 +7,13 @@
 
 namespace clusterkit::test {
 
-// Two nodes that have applied the same entries have the same state, whatever their versions. Also while
-// clients write: the nodes are compared at an index that all of them have passed.
+// Expects that nodes which have applied the same entries have the same state, whatever their versions.
+// Clients may keep writing, because the nodes are compared at an index that all of them have passed.
 void expectSameState(TestCluster& cluster, std::size_t nodes);
 
-// Stops clients and followers. The first `nodes` nodes must serve every key and have the same state, every
-// history must have an order that explains it, and every acknowledged write must have happened and been told
-// of once. Returns a line of figures.
+// Stops clients and followers. Expects that the first `nodes` nodes serve every key and have the same state,
+// that every history is linearizable, and that every acknowledged write was applied once and reported once.
+// Returns one line of statistics.
 std::string expectNothingWrong(TestCluster& cluster, std::size_t nodes, Clients& clients,
                                Followers& followers);
 

@@ -18,9 +18,10 @@ class WorkerJournal {
  public:
   void add(const std::string& line);
 
-  // Two holders at one time, an epoch that does not rise, a checkpoint that goes back, and every other line.
+  // Returns the violations: two holders at once, an epoch that does not rise, a checkpoint that goes back,
+  // and any line of another format.
   std::vector<std::string> wrong() const;
-  // How many partitions somebody has held after this time.
+  // Returns how many partitions were held after this time.
   std::size_t heldAfter(std::int64_t time) const;
   std::string figures() const;
   std::size_t checkpoints() const;

@@ -1,4 +1,4 @@
-// One client of the key-value servers, in one of two ways. For one thread.
+// A client of the key-value servers. Only one thread may use it.
 #pragma once
 
 #include <memory>
@@ -9,12 +9,13 @@
 class Client {
  public:
   virtual ~Client() = default;
-  // Both throw std::exception when there is no answer: a write may then take effect, or not.
+  // Both throw std::exception if there is no response. A write may or may not take effect then.
   virtual void set(const std::string& key, const std::string& value) = 0;
   virtual std::optional<std::string> get(const std::string& key) = 0;
 };
 
-// Asks one server, which forwards what others have. When that one is down, it goes on with the next.
+// Creates a client that asks one server, which forwards requests for keys of other servers. When that server
+// is down, the client continues with the next.
 std::unique_ptr<Client> makeServerClient(std::vector<std::string> servers, std::size_t first);
-// Writes to all owners itself; `nodes` tell it who they are.
+// Creates a client that writes to all owners itself, and learns from `nodes` who they are.
 std::unique_ptr<Client> makeOwnersClient(std::vector<std::string> nodes);

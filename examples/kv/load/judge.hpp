@@ -16,22 +16,22 @@ class Judge {
 
   explicit Judge(std::size_t keys) : known_(keys) {}
 
-  // What follows belongs to this row of the table.
+  // Begins a row of the printed table. Later calls count for that row.
   void begin(const std::string& step);
 
   // Returns the minimum that the next read of the key must return: the newest acknowledged write, or the
   // result of an earlier read. Returns 0 if there is neither.
   std::uint64_t known(std::size_t key) const;
   void acknowledged(std::size_t key, std::uint64_t number, Clock::duration took);
-  // `atLeast` is what known() said before the read began.
+  // Records the result of a read. `atLeast` is what known() returned before the read began.
   void returned(std::size_t key, std::uint64_t atLeast, std::optional<std::uint64_t> number);
-  // After all writes: an older value means that an acknowledged write is gone.
+  // Records a read after all writes. An older value means that an acknowledged write is lost.
   void last(std::size_t key, std::optional<std::uint64_t> number);
   void failed(const std::string& why);
 
   void print() const;
-  bool foundNothing() const;           // neither lost nor stale
-  std::uint64_t lostInTheEnd() const;  // in the last step
+  bool foundNothing() const;           // Returns true if no write was lost and no read was stale.
+  std::uint64_t lostInTheEnd() const;  // Returns how many writes were lost in the last step.
 
  private:
   struct Step {

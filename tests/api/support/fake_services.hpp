@@ -1,4 +1,4 @@
-// A ServiceApi without checks that run: what is reported, the FakeCluster has at once.
+// A ServiceApi that runs no checks. It applies each report to the FakeCluster at once.
 #pragma once
 
 #include "api/support/fake_cluster.hpp"
@@ -10,7 +10,7 @@ class FakeServices : public ServiceApi {
  public:
   explicit FakeServices(FakeCluster& cluster) : cluster_(cluster) {}
 
-  std::string refusal;  // of every service
+  std::string refusal;  // refusalOf() returns this for every service.
 
   std::string refusalOf(const ServiceRecord&) const override { return refusal; }
   void reportCheck(SetCheckStatuses::Change report, MonotonicTime, Callback<CheckStatus> done) override {

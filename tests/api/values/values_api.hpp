@@ -17,7 +17,7 @@ class ValuesApi : public ApiTest {
   std::uint64_t set(const std::string& key, const std::string& bytes) {
     return cluster_.apply(SetValue{key, bytes, {}}).version;
   }
-  // Closes access, and returns the header of the token "app".
+  // Enables authentication, and returns the header of the token "app", which has these permissions.
   std::string closeWith(std::vector<AccessRule> rules) {
     const std::string secret(43, 's');
     cluster_.apply(CreateToken{"root", secretHash(secret), everyRule(), {}, true});

@@ -16,7 +16,7 @@ class GroupCommandTest : public CommandTest {
 
   void join(const std::string& worker) { cluster_.apply(ReportWorker{"mail", worker, "1"}); }
   void leave(const std::string& worker) { cluster_.apply(EndWorker{"mail", worker, "1"}); }
-  // Returns the epoch.
+  // Grants the partitions to the worker, and returns the epoch of the grants.
   std::string give(const std::string& worker, const std::vector<int>& partitions) {
     AssignPartitions plan{"mail"};
     for (const int one : partitions) plan.assignments.push_back({"partition-" + std::to_string(one), worker});

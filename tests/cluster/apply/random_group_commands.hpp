@@ -1,4 +1,4 @@
-// Seeded commands about two small groups, most of them about what is there.
+// Generates seeded commands for two small groups. Most refer to workers and partitions that exist.
 #pragma once
 
 #include <array>

@@ -16,7 +16,7 @@ class StoreFixture : public StateFixture {
   using Nodes = std::vector<NodeId>;
   static constexpr PartitionId kPartition{0};
 
-  // Nodes 1 to 4, whose stores have not started.
+  // Bootstraps a cluster with the nodes 1 to 4, whose stores have not started.
   void found(std::uint64_t id, FeatureLevel level = kNewestLevel) {
     ClusterFacts facts = clusterFacts(1, 2);
     facts.id = foundingId(id << 32);
@@ -27,7 +27,7 @@ class StoreFixture : public StateFixture {
     must(SetRebalancePolicy{policy});
     for (const int number : {2, 3, 4}) join(number);
   }
-  // With a new data folder.
+  // Adds the node with a new data directory.
   void join(int number) {
     NodeSpec spec = newest(number);
     spec.member = MemberId(100 + index_);
@@ -72,7 +72,7 @@ class StoreFixture : public StateFixture {
       ASSERT_TRUE(run(ReportPartitionReady{kPartition, copier.member, copier.order}).applied());
     }
   }
-  // The whole owners take it, and mark the partition.
+  // Simulates a write: the in-sync owners mark the partition.
   void write() {
     for (const NodeId& node : whole())
       marks_[node.back() - '0'] = {kPartition, state().facts->id, epoch(), whole()};

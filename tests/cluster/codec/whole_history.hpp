@@ -1,4 +1,4 @@
-// What holds of the history of owners in every state.
+// The invariants of the history of owners.
 #pragma once
 
 #include <algorithm>
@@ -8,7 +8,7 @@
 
 namespace clusterkit {
 
-// Empty, or the first thing that does not hold.
+// Returns the first violation, or an empty string if there is none.
 inline std::string faultOfOwnerHistory(const ClusterState& state, bool datesAreOrdered = true) {
   const PartitionMap& map = *state.partitions;
   if (state.ownerHistory.size() != (state.level < kOwnerHistoryLevel ? 0 : map.partitionCount()))

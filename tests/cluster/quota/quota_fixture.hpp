@@ -18,7 +18,7 @@ inline ServiceCheck ttlCheck(const std::string& id, bool attached = false) {
   return {spec};
 }
 
-// With a check of the same id, and about `kilobytes` in tags.
+// Returns a service with a check of the same id, and with about `kilobytes` of tags.
 inline ServiceRecord serviceOf(const NodeId& node, const std::string& id, std::size_t kilobytes = 0) {
   ServiceRecord service;
   service.node = node;
@@ -29,7 +29,7 @@ inline ServiceRecord serviceOf(const NodeId& node, const std::string& id, std::s
 
 class QuotaFixture : public StoreFixture {
  protected:
-  // Values and services may take a mebibyte each.
+  // Bootstraps a cluster. By default, values and services may take 1 MiB each.
   void foundSmall(FeatureLevel level = kNewestLevel, const ChangeableFacts& settings = kSmall) {
     ClusterFacts facts = clusterFacts();
     static_cast<ChangeableFacts&>(facts) = settings;

@@ -43,7 +43,7 @@ class OnEtcd : public testing::Test {
     return runToEnd({cliPath(), "recover", node.dataDir().string(), "--as-sole-node"}, 60s);
   }
 
-  // A field of the engine in the node's status.
+  // Returns a field of the object "engine" in the node's status.
   static std::string engine(const TestNode& node, const std::string& field) {
     const auto found = node.json("/v1/status")->getObject("engine");
     return found.isNull() ? "" : found->optValue<std::string>(field, "");
@@ -51,7 +51,7 @@ class OnEtcd : public testing::Test {
   static bool shows(const TestNode& node, const std::string& problem) {
     return eventually([&] { return engine(node, "problem") == problem; });
   }
-  // The node takes no writes, and says why in every place where an operator looks.
+  // Expects that the node accepts no writes, and says why in its status, readiness, metrics and log.
   static void expectStoppedBy(const TestNode& node, const std::string& problem, const std::string& remedy) {
     ASSERT_TRUE(shows(node, problem)) << node.get("/v1/status").body;
     const auto namesBoth = testing::AllOf(HasSubstr("etcd"), HasSubstr(remedy));

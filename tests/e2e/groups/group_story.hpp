@@ -22,7 +22,7 @@ class GroupStory : public testing::Test {
   using Words = std::vector<std::string>;
   using Shares = std::map<std::string, int>;
 
-  // Writes a line, and fails loudly if another process works on its partition.
+  // This script writes one line, and "TWO HOLDERS" if another process works on its partition.
   static constexpr const char* kAlone =
       "exec 9>>$DIR/$CLUSTERKIT_PARTITION; flock -n 9 || echo TWO HOLDERS; "
       "echo $CLUSTERKIT_GROUP $CLUSTERKIT_WORKER $CLUSTERKIT_PARTITION $CLUSTERKIT_EPOCH; exec sleep 1000";
@@ -33,7 +33,7 @@ class GroupStory : public testing::Test {
     return node;
   }
 
-  // `clusterkit work` with `script` in a shell. Its standard output and error go to the file `name`.
+  // Starts `clusterkit work` with `script` in a shell. Its standard output and error go to the file `name`.
   Process work(const TestNode& asked, const std::string& name, const Words& options,
                const std::string& script = kAlone) const {
     Words words{cliPath(), "--address", asked.address(), "work", "mail"};
@@ -42,7 +42,7 @@ class GroupStory : public testing::Test {
     return Process({words, fileOf(name), {{"DIR", cluster_.folder()}, {"CLI", cliPath()}}});
   }
   std::filesystem::path fileOf(const std::string& name) const { return cluster_.folder() / name; }
-  // Leaves out the log of gains and losses.
+  // Returns the content of the file, without the CLI's lines about gained and lost partitions.
   std::string outputOf(const std::string& name) const {
     std::istringstream all(readFile(fileOf(name)));
     std::string output;
@@ -58,7 +58,7 @@ class GroupStory : public testing::Test {
   bool writes(const std::string& name, long lines) const {
     return eventually([&] { return linesOf(name) >= lines; });
   }
-  // The first word of the file is the id of a process.
+  // Returns whether the process is running whose id is the first word of the file.
   bool processRuns(const std::string& name) const { return ::kill(std::stoi(outputOf(name)), 0) == 0; }
 
   // Returns "WORKER EPOCH" for each partition that is held.
@@ -81,7 +81,7 @@ class GroupStory : public testing::Test {
     });
   }
 
-  // A C++ worker that counts its callbacks.
+  // Returns the options of a C++ worker that counts its callbacks.
   WorkerOptions counting(const std::string& id, std::uint32_t partitions, Duration ttl = 10s) {
     return {.partitions = partitions,
             .id = id,

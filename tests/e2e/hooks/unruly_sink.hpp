@@ -48,7 +48,7 @@ class UnrulySink : public testing::Test {
   bool takes(const std::string& line) const {
     return eventually([&] { return taken().find(line) != std::string::npos; });
   }
-  // The delivery of the key "held-KEY" goes on as that of KEY.
+  // Lets the held delivery of the key "held-KEY" continue like that of KEY.
   void release(const std::string& key) const { std::ofstream(file_.string() + "." + key).put('\n'); }
 
   TestCluster cluster_{Settings{{"health.threshold", "8"}}};

@@ -1,4 +1,4 @@
-// What the stories of a data folder's plugins share.
+// Helpers for the tests that change the plugins of a data directory.
 #pragma once
 
 #include <Poco/JSON/Parser.h>
@@ -25,7 +25,7 @@ inline std::vector<std::string> otherStores() {
 
 inline std::string nameOfOtherStore(const testing::TestParamInfo<std::string>& info) { return info.param; }
 
-// A snapshot, and entries on both sides of it.
+// Returns settings with which a store has a snapshot, and log entries before and after it.
 inline Settings withOtherPlugins() {
   return {{"plugins.path", CLUSTERKIT_OTHER_PLUGINS},
           {"consensus.snapshot_entries", "20"},
@@ -36,7 +36,7 @@ inline Poco::JSON::Object::Ptr objectIn(const std::string& text) {
   return Poco::JSON::Parser().parse(text.substr(0, text.find('\n'))).extract<Poco::JSON::Object::Ptr>();
 }
 
-// One node that has been a cluster with values, and is stopped.
+// UsedFolder has one stopped node that has been a cluster with some keys.
 class UsedFolder : public testing::Test {
  protected:
   static constexpr int kValues = 30;
@@ -59,7 +59,7 @@ class UsedFolder : public testing::Test {
     ASSERT_EQ(node_.stop(), 0);
     EXPECT_EQ(recorded("store"), store);
   }
-  // The line with which a start ends.
+  // Starts the node, expects it to exit with `exitCode`, and returns its error message.
   std::string refusedStart(int exitCode) {
     node_.start();
     EXPECT_EQ(node_.process().waitExit(60s), exitCode);
@@ -68,7 +68,7 @@ class UsedFolder : public testing::Test {
     return at == std::string::npos ? log : log.substr(at, log.find('\n', at) - at);
   }
 
-  // With the node's configuration as it is now.
+  // Runs a CLI command with --json and the node's current configuration.
   Finished tool(std::vector<std::string> words) const {
     node_.writeConfig();
     words.insert(words.begin(), {cliPath(), "--json"});
@@ -82,7 +82,7 @@ class UsedFolder : public testing::Test {
   std::string recorded(const std::string& field) const {
     return objectIn(readFile(node_.dataDir() / "folder.json"))->get(field).toString();
   }
-  // The files of stores in the data folder that have this name, by their folders.
+  // Returns the directories below the data directory that contain a file with this name.
   std::set<std::string> foldersWith(const std::string& name) const {
     std::set<std::string> found;
     for (const auto& file : std::filesystem::recursive_directory_iterator(node_.dataDir()))

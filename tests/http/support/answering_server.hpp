@@ -34,10 +34,10 @@ class AnsweringServer final : public RequestHandler {
   const Answers answers_;
   mutable std::mutex mutex_;
   std::vector<Request> asked_;
-  HttpServer server_{onFreePort(), {this}};  // ends first
+  HttpServer server_{onFreePort(), {this}};  // It is destroyed first.
 };
 
-// An error of the API with any status; `code` is also its message.
+// Returns an error of the API with any status. `code` is also its message.
 inline Response refusal(int status, const std::string& code) {
   Response response = jsonResponse(R"({"error":{"code":")" + code + R"(","message":")" + code +
                                    R"(","outcome":"not_applied"}})");
@@ -45,7 +45,7 @@ inline Response refusal(int status, const std::string& code) {
   return response;
 }
 
-// "Bearer …"; empty: none was shown.
+// Returns the Authorization header, such as "Bearer …", or an empty string if there is none.
 inline std::string shownBy(const Request& request) {
   const std::string* shown = request.headers.find("Authorization");
   return shown != nullptr ? *shown : "";

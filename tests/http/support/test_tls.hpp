@@ -1,4 +1,4 @@
-// Certificates for servers under test, and whether a whole suite runs over TLS: when the environment has
+// Certificates for servers under test. A whole suite runs over TLS if the environment has
 // CLUSTERKIT_TEST_HTTP_TLS.
 #pragma once
 
@@ -11,7 +11,7 @@ namespace clusterkit::http::test {
 
 bool allByTls();
 
-const clusterkit::test::TestAuthority& testAuthority();  // one for all tests of a program
+const clusterkit::test::TestAuthority& testAuthority();  // All tests of a program share this CA.
 // Returns a server's context. `clients` says whether the server requests certificates signed by the CA.
 std::shared_ptr<tls::ServerContext> testTls(tls::ClientCertificates clients = tls::ClientCertificates::None);
 // Returns a client's context that trusts the CA, and presents a certificate with this name if one is given.

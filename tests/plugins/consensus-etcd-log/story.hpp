@@ -85,22 +85,22 @@ class EtcdLog : public testing::Test {
  public:
   using Pending = std::shared_ptr<std::optional<CallOutcome>>;
 
-  // Node 1 founds the cluster and leads; the others are members, hold leases and have caught up.
+  // Starts `count` nodes. Node 1 bootstraps the cluster and leads; the others hold leases and have caught up.
   void found(int count);
   void add(int number);
   Folder& folder(int number);
   StoryNode& start(int number, Network* wires = nullptr);
   StoryNode& node(int number) { return *nodes.at(number); }
-  void kill(int number);  // its disk keeps all that was written
+  void kill(int number);  // Its disk keeps everything that was written.
   void stop(int number);
-  // What `clusterkit recover` makes of a stopped node's folder.
+  // Changes a stopped node's data directory as `clusterkit recover` does.
   void recover(int number, const std::vector<std::string>& commands, ClusterId cluster);
   void cutBetween(int one, const std::vector<int>& others);
 
   bool eventually(const std::function<bool()>& condition, Duration limit = 30s);
   void runFor(Duration span) { scheduler.runFor(span); }
-  int leader();       // 0: none
-  int awaitLeader();  // fails the test without one
+  int leader();       // Returns 0 if no node leads.
+  int awaitLeader();  // Fails the test if no node becomes the leader.
   bool shows(int number, EngineProblem problem);
 
   Pending propose(int number, std::string command);
@@ -108,7 +108,8 @@ class EtcdLog : public testing::Test {
   CallOutcome await(const Pending& pending);
   Status write(int number, std::string command) { return await(propose(number, std::move(command))).status; }
   Status read(int number) { return await(barrier(number)).status; }
-  void writeMany(int count, std::size_t bytes = 10);  // one batch each, at the leader
+  // Writes at the leader, each command in a batch of its own.
+  void writeMany(int count, std::size_t bytes = 10);
 
   etcd::Keys keys(ClusterId cluster = kFirstLife) const { return {settings.prefix, cluster.value}; }
   std::size_t parseCount(const etcd::KeyRange& range) const { return server.recordsIn(range).size(); }

@@ -26,7 +26,7 @@ inline std::vector<std::string> addressesOf(const EtcdServers& servers) {
   return all;
 }
 
-// No request of a story runs out of time on a busy machine, unless the story wants that.
+// Returns settings with a long timeout, so that no request times out on a busy machine.
 inline v3::Settings patient() {
   v3::Settings settings;
   settings.timeout = 20s;
@@ -57,7 +57,7 @@ class EngineUnderTest {
   Response renew(LeaseId lease) { return await(&Engine::renew, lease); }
   Response revoke(LeaseId lease) { return await(&Engine::revoke, lease); }
 
-  // Returns when the watch is established.
+  // Starts a watch, and returns when it is established.
   void watch(const KeyRange& range) {
     engine_->watch(range, [this](const std::vector<Change>& changes) {
       watches += changes.empty() ? 1 : 0;

@@ -37,12 +37,12 @@ class OnFakeDatabase : public testing::Test {
   void TearDown() override { stop(); }
 
   std::unique_ptr<StoreUnderTest> another(StoreUnderTest::Options options = {}) const;
-  // Stops the store before, if there is one.
+  // Starts a store, after stopping the previous one if there is one.
   StoreUnderTest::Opened start(StoreUnderTest::Options options = {});
   void stop();
-  void write(const BatchOf& batch);  // and waits until it is durable
+  void write(const BatchOf& batch);  // Returns when the batch is durable.
   void append(std::uint64_t first, std::uint64_t last, std::uint64_t term);
-  // Submits until the store refuses; returns how.
+  // Submits batches until the store refuses one, and returns that status.
   ck_status submitUntilRefused();
   std::size_t count(const Range& range);
   std::filesystem::path markFile() const { return folder->path() / "store-fake/high-water"; }
@@ -53,7 +53,7 @@ class OnFakeDatabase : public testing::Test {
   std::unique_ptr<StoreUnderTest> store;
 };
 
-// No two chunks of it are alike.
+// Returns snapshot data of `size` bytes in which no two chunks are equal.
 std::string stateOf(std::size_t size, std::uint64_t seed = 0);
 
 }  // namespace clusterkit::key_value

@@ -10,7 +10,7 @@
 
 namespace clusterkit::sqlite {
 
-// The bytes of each segment in a store's folder.
+// Returns the bytes of each segment in a store's directory.
 std::vector<std::string> segmentsIn(const std::filesystem::path& store);
 
 // Returns a value for the first entry of the next transaction in this store's directory. It is full of
@@ -18,9 +18,9 @@ std::vector<std::string> segmentsIn(const std::filesystem::path& store);
 // later ones. They claim far higher terms, entries and transactions than a test reaches.
 std::string lookAlikesFor(const std::filesystem::path& store, std::size_t size, std::mt19937_64& random);
 
-// The whole frames that a search of all of the segment finds, as that of version 0.2.0 does.
+// Returns the intact frames that a search of the whole segment finds, as version 0.2.0 does it.
 std::vector<Frame> searchedIn(std::string_view segment);
-// Whether such a search would find a look-alike in this store's folder.
+// Returns whether such a search would find a look-alike in this store's directory.
 bool hasBareLookAlikes(const std::filesystem::path& store);
 
 }  // namespace clusterkit::sqlite

@@ -36,7 +36,8 @@ class TlsNetwork : public testing::Test {
   }
 
   bool until(const std::function<bool()>& condition) { return net.until(condition, 60s); }
-  // With the node's clock running on, so that it looks at its files and connections often.
+  // Waits for `condition` while it advances the node's clock, so that the node checks its files and
+  // connections often.
   bool soon(const Node& node, const std::function<bool()>& condition) {
     for (int second = 0; second < 3000 && !condition(); ++second) {
       node.host()->skip(1s);
@@ -44,7 +45,7 @@ class TlsNetwork : public testing::Test {
     }
     return condition();
   }
-  // Sent again now and then: a link may be down just now.
+  // Returns whether a message gets through. It is sent repeatedly, because a link may be down for a moment.
   bool passes(Node& from, const Node& to) {
     const std::size_t before = to.received().size();
     for (int attempt = 0; attempt < 120; ++attempt) {
@@ -53,7 +54,7 @@ class TlsNetwork : public testing::Test {
     }
     return false;
   }
-  // What `node` says of a peer that it cannot reach.
+  // Returns the reason that `node` reports for a peer that it cannot reach.
   std::string refusalAt(const Node& node) {
     const auto isRefused = [&] { return !node.news().empty() && node.news().back().status == CK_DENIED; };
     return until(isRefused) ? node.news().back().why : "(nothing)";

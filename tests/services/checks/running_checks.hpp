@@ -42,7 +42,7 @@ class Checks : public testing::Test {
     return spec;
   }
 
-  // `before`: the status that the cluster is said to have.
+  // Adds a check. `before` is the status that the replicated state is assumed to have.
   void put(const CheckSpec& spec, CheckStatus before = CheckStatus::Passing, bool configured = true) {
     loop_.call([&] {
       if (!runner_) runner_ = std::make_unique<CheckRunner>(loop_.loop(), log_, [] {});
@@ -50,7 +50,7 @@ class Checks : public testing::Test {
       runner_->put({"web", std::make_shared<CheckSpec>(spec), before, configured});
     });
   }
-  // The last result, if its status is another one than the cluster has.
+  // Returns the check's last result, if its status differs from the replicated one.
   std::optional<CheckResult> news(const std::string& id = "x") {
     std::optional<CheckResult> found;
     loop_.call([&] {

@@ -25,8 +25,9 @@ class EngineInvariants {
   EngineInvariants& operator=(const EngineInvariants&) = delete;
 
   void committed(MemberId member, std::span<const Committed> entries);
-  void replaced(MemberId member) { lastApplied_.erase(member); }  // by a start or a snapshot
-  void rewound();                                                 // the engine has been put back
+  // Records that a start or a snapshot has replaced the member's state.
+  void replaced(MemberId member) { lastApplied_.erase(member); }
+  void rewound();  // Records that the engine was restored from a backup.
 
   bool hasRewound() const { return rewoundTo_.has_value(); }
   Command lastAppliedAt(MemberId member) const;

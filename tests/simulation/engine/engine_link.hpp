@@ -9,7 +9,7 @@
 
 namespace clusterkit::sim {
 
-// What an instance gets through its configuration.
+// EngineLinkParts is what a plugin instance gets through its configuration.
 struct EngineLinkParts {
   MemberId member;
   FakeEtcd* etcd;

@@ -1,4 +1,4 @@
-// What a seed draws for a cluster on the consensus "etcd", beside the rest of its Plan.
+// The part of a seed's plan that applies only to a cluster with the consensus "etcd".
 #pragma once
 
 #include <cstdint>
@@ -11,13 +11,13 @@
 namespace clusterkit::sim {
 
 enum class EngineFault : std::uint8_t {
-  Weather,   // lost responses, late requests, refusals and broken watches are drawn anew
-  Outage,    // for all nodes
-  CutOff,    // one node, mostly the leader
-  EndLease,  // before its time
+  Weather,   // The rates of lost responses, late requests, refusals and broken watches are drawn again.
+  Outage,    // No node reaches the engine.
+  CutOff,    // One node, usually the leader, cannot reach the engine.
+  EndLease,  // A lease expires early.
   Full,
   Deny,
-  SilentWatch,  // no change is told, and no watch breaks
+  SilentWatch,  // Watches report no change, and do not break.
 };
 constexpr std::size_t kEngineFaults = static_cast<std::size_t>(EngineFault::SilentWatch) + 1;
 std::string_view name(EngineFault fault);
@@ -28,9 +28,9 @@ struct EnginePlan {
   etcd::LogSettings settings;
   etcd::EngineLimits limits;
   std::vector<EngineFault> faults;
-  EngineWeather weather;  // the worst of it
+  EngineWeather weather;  // These are the worst conditions of the run.
   Duration betweenFaultsMax{};
-  bool rewinds = false;  // at the end of the run
+  bool rewinds = false;  // The engine is restored from a backup at the end of the run.
 };
 
 }  // namespace clusterkit::sim

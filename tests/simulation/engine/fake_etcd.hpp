@@ -21,12 +21,13 @@ namespace clusterkit::sim {
 // Describes the network conditions between a node and the engine.
 struct EngineWeather {
   Duration delayMin{100'000}, delayMax{1'000'000};
-  Duration timeout{300'000'000};        // after which a call without a response ends Unknown
-  std::uint32_t refusedPercent = 0;     // NotDone
-  std::uint32_t lostPercent = 0;        // of requests, and again of responses
-  std::uint32_t latePercent = 0;        // of requests land after their call has ended Unknown
-  Duration lateMax{2'000'000'000};      // after the timeout
-  std::uint32_t watchBreakPercent = 0;  // of changes break a watch for a while
+  Duration timeout{300'000'000};     // A call without a response ends as Unknown after this long.
+  std::uint32_t refusedPercent = 0;  // This share of the calls ends as NotDone.
+  std::uint32_t lostPercent = 0;  // This share of the requests is lost, and the same share of the responses.
+  // This share of the requests takes effect after the call has ended as Unknown.
+  std::uint32_t latePercent = 0;
+  Duration lateMax{2'000'000'000};      // A late request takes effect at most this long after the timeout.
+  std::uint32_t watchBreakPercent = 0;  // This share of the changes breaks a watch for a while.
 };
 
 class FakeEtcd {
@@ -57,26 +58,28 @@ class FakeEtcd {
   FakeEtcd(const FakeEtcd&) = delete;
   FakeEtcd& operator=(const FakeEtcd&) = delete;
 
-  // What it does with a request that has arrived.
+  // These handle a request that has arrived.
   etcd::Response read(const std::vector<etcd::KeyRange>& ranges);
   etcd::Response write(const etcd::Transaction& transaction);
   etcd::Response grant(std::chrono::seconds ttl);
   etcd::Response renew(etcd::LeaseId lease);
   etcd::Response revoke(etcd::LeaseId lease);
-  void watch(const std::shared_ptr<Watch>& watch);  // until its owner drops it
+  void watch(const std::shared_ptr<Watch>& watch);  // The watch lasts until its owner drops it.
 
   // Faults.
   EngineWeather weather;
   std::set<MemberId> cutOff;
   bool denies = false, silentWatches = false;
-  void setAway(bool away);  // no lease ends meanwhile, and all begin anew afterwards
+  // While the engine is away, no lease expires. Afterwards each lease has its full TTL again.
+  void setAway(bool away);
   bool reaches(MemberId member) const { return !away_ && !cutOff.contains(member); }
-  // `applying`: like etcd, it applies the write that finds it full, and reports Full.
+  // Makes the engine full. With `applying`, it acts like etcd: it applies the next write, but reports Full.
   void fill(bool applying);
   void makeRoom() { state.full = appliesOneMore_ = false; }
-  void putBack(Data backup);  // into a new process: requests that are under way never land
+  // Restores a backup into a new process, so requests in progress never take effect.
+  void putBack(Data backup);
   std::uint64_t life() const { return life_; }
-  std::uint64_t largestPut = UINT64_MAX;  // a larger value is NotDone, whatever `limits` says
+  std::uint64_t largestPut = UINT64_MAX;  // A larger value is NotDone, whatever `limits` says.
 
   const Data& data() const { return data_; }
   std::vector<etcd::Record> recordsIn(const etcd::KeyRange& range) const;
@@ -86,7 +89,7 @@ class FakeEtcd {
   etcd::EngineLimits limits;
   etcd::EngineState state;
   Calls calls;
-  std::string misuse;  // the first rule of engine.hpp that a request has broken
+  std::string misuse;  // This is the first rule of engine.hpp that a request has broken.
   std::function<void(const etcd::Transaction&)> onWritten;
 
  private:
@@ -104,6 +107,7 @@ class FakeEtcd {
   bool away_ = false, appliesOneMore_ = false;
 };
 
-etcd::Response responseOf(etcd::Outcome outcome);  // with a text where one is due
+// Returns a response with this outcome, and a text if the outcome needs one.
+etcd::Response responseOf(etcd::Outcome outcome);
 
 }  // namespace clusterkit::sim

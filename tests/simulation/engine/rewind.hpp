@@ -8,7 +8,7 @@
 
 namespace clusterkit::sim {
 
-// Returns how many nodes have stopped because they know more.
+// Runs the rewind. Returns how many nodes have stopped because their log is ahead of the engine's.
 std::size_t rewind(Cluster& cluster, const EnginePlan& plan);
 
 }  // namespace clusterkit::sim

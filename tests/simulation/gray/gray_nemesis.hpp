@@ -18,7 +18,8 @@ class GrayNemesis {
   void crashLeader();
   void heal();
 
-  // Whether the node is neither a victim nor killed. A fault that hits all nodes alike has no victims.
+  // Returns whether the node is neither a victim nor killed. A fault that hits all nodes alike has no
+  // victims.
   bool isHealthy(MemberId member) const;
 
  private:

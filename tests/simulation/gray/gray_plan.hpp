@@ -53,8 +53,8 @@ struct GrayPlan {
   bool onlyLeaderLink = false;  // One-way links: the victim's other links work.
   bool reportsDown = false;     // One-way links: the transport's pings fail, and it reports the peer as down.
   bool blocksLane = false;      // A lost large message blocks all later ones of its lane, as in TCP.
-  bool idleVictims =
-      false;  // No client reads or writes at a victim, which must find out by itself that it is cut off.
+  // No client reads or writes at a victim, which must find out by itself that it is cut off.
+  bool idleVictims = false;
 
   Duration duration{};
   // The leader is killed after `duration`, and the fault then lasts this much longer.

@@ -41,7 +41,7 @@ class SteadyWorker {
   SteadyWorker(const SteadyWorker&) = delete;
   SteadyWorker& operator=(const SteadyWorker&) = delete;
 
-  // Whether its work has begun and was never told to stop.
+  // Returns true if its work has begun and was never told to stop.
   bool holds() const;
   void stop() { stopped_ = true; }
 

@@ -12,7 +12,8 @@ class GroupOperator {
   GroupOperator(const GroupOperator&) = delete;
   GroupOperator& operator=(const GroupOperator&) = delete;
 
-  // Once it is calm, the operator only brings the group back to its plan, without pins and drains.
+  // Starts the operator. After WorkerFleet::calmDown(), it only restores the planned group, without pins and
+  // drains.
   void begin() { turn(); }
   void halt() { halted_ = true; }
 

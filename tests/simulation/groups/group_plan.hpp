@@ -14,14 +14,14 @@ namespace clusterkit::sim {
 inline constexpr const char* kGroup = "mail";
 
 enum class WorkerFault : std::uint8_t {
-  Start,           // one more process, whose id another one may have
-  Crash,           // and often a restart
-  Leave,           // gracefully
-  Pause,           // the process stands still, and its work with it
-  Cut,             // its requests and responses are lost
-  Stall,           // its requests arrive together, just when its lease ends at the leader
-  PartWithLeader,  // it reaches only the leader, which is cut off from the other nodes
-  GiveBack,        // it fails one of its grants
+  Start,           // One more process starts, possibly with the id of another.
+  Crash,           // A process crashes, and is often restarted.
+  Leave,           // A process leaves gracefully.
+  Pause,           // A process is paused, together with its work.
+  Cut,             // Its requests and responses are lost.
+  Stall,           // Its requests arrive together, just when its lease expires at the leader.
+  PartWithLeader,  // It reaches only the leader, which is partitioned from the other nodes.
+  GiveBack,        // It fails one of its grants.
 };
 
 // These faults last, in a cluster that is otherwise healthy.
@@ -38,11 +38,11 @@ enum class LastingFault : std::uint8_t {
 enum class GroupOrder : std::uint8_t { Drain, Evict, Pin, RemoveTask, Delete, Multiply, Suspend };
 
 struct GroupPlan {
-  // Empty in the seeds without workers.
+  // Returns nothing for a seed without workers.
   static std::optional<GroupPlan> of(const Plan& plan);
 
   std::string nameOf(std::size_t partition) const;
-  // Makes the group as it is planned, or brings it back to that.
+  // Returns the command that creates the group as planned, or restores that.
   SetGroup definition() const;
 
   bool hasTasks = false;
@@ -51,18 +51,18 @@ struct GroupPlan {
   std::size_t ids = 3;
   GroupSettings settings;
 
-  // What befalls requests and responses:
+  // These percentages of the requests and responses are lost, duplicated and late.
   std::uint32_t lossPercent = 0, doubledPercent = 0, latePercent = 0;
   Duration lateMax{};
 
-  Duration stopMax{};  // how long work takes to stop
+  Duration stopMax{};  // Work takes at most this long to stop.
   std::vector<WorkerFault> faults;
   LastingFault lasting = LastingFault::None;
   std::vector<GroupOrder> orders;
   Duration betweenFaultsMax{}, betweenOrdersMax{};
 };
 
-// For the trace: the last character of a partition's name, or of a worker's id.
+// Returns the last digit of a partition's name or of a worker's id, for the trace.
 inline std::uint64_t digitOf(const std::string& name) {
   return static_cast<std::uint64_t>(name.back() - '0');
 }

@@ -23,13 +23,14 @@ class Holders {
   // From now on, the process serves the keys whose hash modulo `count` is a partition that it holds.
   void hashesWith(std::uint64_t process, std::uint32_t count);
 
-  // A response with this version gives the process a lease, whether the process hears of it or not.
+  // Records a response with this version. It gives the process a lease, whether or not the process receives
+  // it.
   void promised(std::uint64_t process, LogIndex version, MonotonicTime end);
   void left(std::uint64_t process) { processes_[process].hasLeft = true; }
 
-  // At any node. Each event counts when the first node applies it.
+  // Takes the events that any node has applied. Each event takes effect when the first node applies it.
   void applied(ClusterObserver::Events events);
-  // The log has decided about a write that names this grant.
+  // Records the outcome of a write that is fenced by this grant.
   void wrote(const std::string& partition, LogIndex epoch, const Outcome& outcome);
 
   // Call this at the end. A grant or lease that ends too early is reported only now, because it often leads
@@ -37,23 +38,25 @@ class Holders {
   void judge() const;
 
   std::size_t begun() const { return begun_; }
-  std::size_t fenced() const { return fenced_; }  // writes that were refused
+  std::size_t fenced() const { return fenced_; }  // Counts the writes that were refused.
 
  private:
   struct Process {
-    MonotonicTime leaseEnd, promised;  // as it counts, and as it may count
-    LogIndex expiry;                   // where the log has last ended its lease,
-    MonotonicTime expiredAt;           // and when
+    // These are the lease's end as the process counts it, and the latest end that it was promised.
+    MonotonicTime leaseEnd, promised;
+    LogIndex expiry;          // The log has last ended its lease at this index.
+    MonotonicTime expiredAt;  // That entry was applied at this time.
     bool hasLeft = false;
     std::uint32_t count = 0;
   };
   struct Partition {
-    std::map<std::uint64_t, LogIndex> work;  // the epoch, by process
-    LogIndex newest;                         // epoch with which work has begun,
-    std::uint64_t newestBy = 0;              // and in which process
-    std::map<LogIndex, LogIndex> grants;     // by epoch, the index of its end; 0: it lasts
-    std::string worker;                      // of the last grant
-    LogIndex formerEpoch, splitAt;           // A split gave the grant with `formerEpoch` a second epoch.
+    std::map<std::uint64_t, LogIndex> work;  // This maps a process to the epoch of its work.
+    LogIndex newest;                         // This is the newest epoch with which work has begun.
+    std::uint64_t newestBy = 0;              // This process has begun that work.
+    // This maps an epoch to the index of its end, or to 0 while it lasts.
+    std::map<LogIndex, LogIndex> grants;
+    std::string worker;             // This worker got the last grant.
+    LogIndex formerEpoch, splitAt;  // A split gave the grant with `formerEpoch` a second epoch.
   };
 
   bool hasLease(std::uint64_t process) const { return scheduler_.now() < processes_.at(process).leaseEnd; }

@@ -17,7 +17,7 @@ class WorkerFleet {
   WorkerFleet& operator=(const WorkerFleet&) = delete;
 
   void begin();
-  // Nothing befalls the workers any more, and at least one of them stays.
+  // Stops injecting faults into the workers. At least one worker stays.
   void calmDown();
   // Runs a healed cluster until every partition is being worked on and the shares are even, and sometimes
   // again after one more fault, or under a lasting one. Then all processes end.

@@ -12,14 +12,14 @@
 
 namespace clusterkit::sim {
 
-// What all processes share; outlives them.
+// WorkerParts is what all processes share. It must outlive them.
 struct WorkerParts {
   Cluster& cluster;
   const GroupPlan& plan;
   Dice& dice;
   WorkerRoute& route;
   Holders& holders;
-  bool calm = false;        // nothing is lost, late or doubled any more, and nobody makes fenced writes
+  bool calm = false;        // Nothing is lost, late or duplicated any more, and nobody makes fenced writes.
   bool multiplied = false;  // Some node has applied the multiplication.
   LastingFault lasting = LastingFault::None;
   std::uint64_t victim = 0;  // A lasting fault of one worker affects this process.
@@ -45,7 +45,7 @@ class WorkerProcess {
   std::uint32_t weight() const { return weight_; }
   bool stays() const { return !ended_ && !leaving_; }
   bool works() const { return !work_.empty() && now() < state_.stopsAt(); }
-  // Within its lease, and not told to stop.
+  // Returns true if the work on this grant is within its lease, and was not told to stop.
   bool worksOn(const std::string& partition, LogIndex epoch) const;
   bool worksOn(const std::string& partition) const {
     return work_.contains(partition) && worksOn(partition, work_.at(partition).epoch);
@@ -54,7 +54,7 @@ class WorkerProcess {
  private:
   struct Work {
     LogIndex epoch;
-    MonotonicTime endsAt = MonotonicTime::max();  // once it is told to stop
+    MonotonicTime endsAt = MonotonicTime::max();  // This is set once the work is told to stop.
   };
 
   MonotonicTime now() const { return parts_.cluster.scheduler().now(); }
@@ -79,9 +79,9 @@ class WorkerProcess {
   WorkerState state_;
   std::map<std::string, Work> work_;
   MemberId node_;
-  std::uint64_t awaited_ = 0;  // the last request, until its response has come
+  std::uint64_t awaited_ = 0;  // This numbers the last request, until its response has arrived.
   MonotonicTime asksAt_{}, wakesAt_ = MonotonicTime::max();
-  MonotonicTime lastArrival_{};  // of a request at a node
+  MonotonicTime lastArrival_{};  // A request last arrived at a node at this time.
   MonotonicTime pausedUntil_{}, cutUntil_{}, stalledUntil_{}, keepsNodeUntil_{};
   std::uint32_t count_ = 0;  // It hashes keys with this count.
   // With `fixedCount_`, it acts like a released library: it keeps its count, and names it only until it has

@@ -24,9 +24,9 @@ class WorkerRoute {
 
   explicit WorkerRoute(Cluster& cluster) : cluster_(cluster) {}
 
-  // A node that dies meanwhile does not respond.
+  // Handles a renewal at the node `member`. A node that dies meanwhile does not call `respond`.
   void renew(MemberId member, ReportWorker report, LogIndex version, Duration wait, Respond respond);
-  // Any other request. `decided` is called only with the outcome of a command that the log has.
+  // Handles any other request. `decided` is called only with the outcome of a command that is in the log.
   void propose(MemberId member, CommandBody body, std::function<void(const Outcome&)> decided = {});
   void onState(MemberId member);
 

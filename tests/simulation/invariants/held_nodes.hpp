@@ -20,9 +20,9 @@ class HeldNodesCopyNothing {
   void take(const ClusterEvent& event, Verdict& verdict);
 
   EventSeq nextEvent_;
-  std::map<MemberId, std::uint32_t> failures_;  // under the present leader
+  std::map<MemberId, std::uint32_t> failures_;  // These count the failures under the present leader.
   std::set<MemberId> away_;
-  NodeId flapping_;  // it has returned at this index:
+  NodeId flapping_;  // This flapping node has returned at the index below.
   LogIndex returnedAt_;
 };
 

@@ -37,7 +37,8 @@ class LeaseHistory {
 
  private:
   struct Value {
-    std::string holder = {};  // a fencing number, a run, or any text for what just exists; empty: absent
+    // This is a fencing number, a run, or any text for an object that only exists. Empty means absent.
+    std::string holder = {};
     bool evicted = false;
     friend bool operator==(const Value&, const Value&) = default;
   };

@@ -17,17 +17,17 @@
 
 namespace clusterkit::sim {
 
-inline constexpr std::string_view kTransactionKeys = "t/";  // all keys of transactions begin so
+inline constexpr std::string_view kTransactionKeys = "t/";  // All keys of transactions have this prefix.
 
 struct Transaction {
   ChangeValues command;
   std::string marker;
-  std::uint64_t invoked = 0, returned = 0;  // in the order of all invocations and answers
+  std::uint64_t invoked = 0, returned = 0;  // These are positions in the order of all requests and responses.
   std::optional<Outcome> answer = {};
-  bool refused = false;  // its client was told that it has not happened, and will not
+  bool refused = false;  // Its client was told that it has not been applied, and will not be.
 };
 
-// `last` has all that was answered.
+// Reports a violation to `verdict`. The state `last` must include every acknowledged transaction.
 void judgeTransactions(const std::vector<Transaction>& transactions, const ClusterState& last,
                        Verdict& verdict);
 

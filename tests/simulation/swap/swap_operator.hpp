@@ -1,6 +1,6 @@
-// Changes the consensus, the transport or both, again and again, by restarting one node after the other.
-// Sometimes it takes a node's line back or mistypes its prefix, and corrects that later. Between two changes
-// it may add a node.
+// Changes the consensus, the transport or both, repeatedly, by restarting one node after the other. Sometimes
+// it reverts a node's configuration or mistypes its prefix, and corrects that later. Between two changes it
+// may add a node.
 #pragma once
 
 #include "simulation/cluster.hpp"

@@ -33,8 +33,9 @@ class ClockExcursion {
 
   Cluster& cluster_;
   Dice dice_;
-  Duration error_{};  // of the clocks during the excursion; 0: this seed has none
-  Duration shift_{};  // of the clocks now
+  // The clocks are wrong by this much during the excursion. 0 means that this seed has none.
+  Duration error_{};
+  Duration shift_{};  // The clocks are wrong by this much now.
   WallTime trueZero_{}, begunAt_{};
   std::map<std::string, Duration> lifetimes_;  // by token
   std::set<std::string> expired_;              // tokens of the excursion that a state has shown as expired

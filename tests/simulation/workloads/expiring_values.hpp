@@ -15,7 +15,7 @@ class ExpiringValues {
   // Does nothing without Plan::duties, and in half of the seeds that have them.
   void begin();
   void stop() { stopped_ = true; }
-  bool haveEnded();  // at the leader
+  bool haveEnded();  // Returns whether the keys have expired at the leader.
 
  private:
   void write();
@@ -25,7 +25,7 @@ class ExpiringValues {
   Dice dice_;
   const Duration ttl_;
   LogIndex written_;            // the newest acknowledged write
-  MonotonicTime livesUntil_{};  // counted from its sending
+  MonotonicTime livesUntil_{};  // The TTL of that write ends then, counted from when it was sent.
   bool stopped_ = false;
 };
 

@@ -24,11 +24,11 @@ class Lockers {
 
  private:
   struct Program {
-    std::uint64_t request = 0;     // the last one: answers to earlier ones do not count
-    MonotonicTime patienceEnds{};  // then it is given up
-    std::string session = {};      // empty: none
-    MonotonicTime renewedAt{};     // when the last request that renewed it was begun
-    LogIndex lock = {};            // the fencing number; 0: not held
+    std::uint64_t request = 0;     // This numbers the last request. Responses to earlier ones are ignored.
+    MonotonicTime patienceEnds{};  // The request is given up at this time.
+    std::string session = {};      // It is empty while the client has no session.
+    MonotonicTime renewedAt{};     // The last successful renewal began at this time.
+    LogIndex lock = {};            // This is the fencing number, or 0 while the lock is not held.
   };
 
   void turn(Program& program);
@@ -44,7 +44,7 @@ class Lockers {
   Cluster& cluster_;
   Dice dice_;
   std::vector<Program> programs_;
-  LogIndex highest_;  // fencing number that a holder has shown to what the lock protects
+  LogIndex highest_;  // This is the highest fencing number that a holder has shown to the protected resource.
   std::size_t acquired_ = 0;
   bool stopped_ = false;
 };

@@ -17,10 +17,10 @@ class Stores final : private StoreSurroundings {
 
   void begin() { clientTurn(); }
   void stop() { stopped_ = true; }
-  // One read of each key; isIdle() once all are answered.
+  // Reads each key once. isIdle() is true when all these reads have a response.
   void lastRound();
   bool isIdle() const { return clients_.readsAnswered() >= wanted_; }
-  // Are the histories linearizable?
+  // Reports to `verdict` if a history is not linearizable.
   void judge(Verdict& verdict) const;
 
  private:

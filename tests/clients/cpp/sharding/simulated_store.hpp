@@ -13,20 +13,20 @@ namespace clusterkit {
 
 class SimulatedStore;
 
-// The wires, the other stores, and the node beside each.
+// StoreSurroundings gives a simulated store its network, the other stores, and its node.
 class StoreSurroundings {
  public:
   virtual ~StoreSurroundings() = default;
   virtual Scheduler& scheduler() = 0;
-  virtual Duration delay() = 0;                          // of the next message
-  virtual bool arrives(MemberId from, MemberId to) = 0;  // the next one
-  virtual SimulatedStore* storeOf(MemberId member) = 0;  // null: it is dead
+  virtual Duration delay() = 0;                          // Returns the delay of the next message.
+  virtual bool arrives(MemberId from, MemberId to) = 0;  // Returns whether the next message arrives.
+  virtual SimulatedStore* storeOf(MemberId member) = 0;  // Returns null if the store is dead.
   // Both call `told` exactly once. True means that the node and its store know the state concerned.
   virtual void propose(MemberId from, StoreReport report, StorePorts::Told told) = 0;
   virtual void catchUp(MemberId from, StorePorts::Told told) = 0;
   virtual void heartbeat(MemberId, std::uint64_t /*run*/) {}
   virtual void dropped(MemberId, PartitionId) {}
-  virtual Duration copyDelay() { return delay(); }  // of the next key
+  virtual Duration copyDelay() { return delay(); }  // Returns the time that copying the next key takes.
 };
 
 class SimulatedStore final : public StoreData, public StorePorts {
@@ -42,17 +42,17 @@ class SimulatedStore final : public StoreData, public StorePorts {
   const OwnershipMap& map() const { return map_; }
 
   const Disk& disk() const { return data_; }
-  bool has(const std::string& key, const WriteVersion& version,
-           std::uint32_t partitions) const;  // or a higher one
+  // Returns whether the store has the key with this version or a higher one.
+  bool has(const std::string& key, const WriteVersion& version, std::uint32_t partitions) const;
   bool isBroken() const { return broken_; }
-  const std::string& refusal() const { return refusal_; }  // of its last start
+  const std::string& refusal() const { return refusal_; }  // Returns why its last start was refused.
 
   void start();
   void die();
-  // While it is dead: the disk is empty, or an older copy of itself.
+  // Replaces the disk by an empty one or by an older copy. Call it only while the store is dead.
   void replaceDisk(Disk disk);
   void hear(OwnershipMap map);
-  void breakData(bool broken) { broken_ = broken; }  // it can neither be read nor written
+  void breakData(bool broken) { broken_ = broken; }  // Broken data can be neither read nor written.
 
   // StoreData
   void keep(PartitionId partition, const std::string& key, const VersionedValue& value) override;
@@ -71,7 +71,7 @@ class SimulatedStore final : public StoreData, public StorePorts {
 
  private:
   void copyNext(PartitionId partition, MemberId from, std::vector<std::string> keys, Told told);
-  // Says nothing once the store has died.
+  // Wraps `told`, so that it is not called once the store has died.
   Told untilRestart(Told told);
 
   StoreSurroundings& around_;
@@ -80,13 +80,13 @@ class SimulatedStore final : public StoreData, public StorePorts {
   NoLog log_;
   std::string refusal_;
   std::unique_ptr<SimulatedLoop> loop_;
-  std::unique_ptr<StoreRules> rules_;  // null: it is dead
+  std::unique_ptr<StoreRules> rules_;  // It is null while the store is dead.
   std::shared_ptr<char> running_ = std::make_shared<char>();
   OwnershipMap map_;
   std::uint64_t run_ = 0;
   bool lost_ = false, broken_ = false;
-  bool hasOldMarks_ =
-      false;  // of an image that it could not write to yet: it starts as incomplete, as the manual says
+  // The store has not been able to write to its restored disk yet, so it starts as incomplete.
+  bool hasOldMarks_ = false;
 };
 
 }  // namespace clusterkit

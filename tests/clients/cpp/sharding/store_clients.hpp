@@ -22,7 +22,7 @@ class StoreClients {
 
   void addMember(MemberId member) { members_.push_back(member); }
   void giveNothingUp() { patient_ = true; }
-  // Hears of each write that a primary answers: at which store, and when it began.
+  // Answered is called for each write that a primary acknowledges, with that store and the write's start.
   using Answered =
       std::function<void(const SimulatedStore&, const std::string& key, const WriteVersion&, MonotonicTime)>;
   void onAnswer(Answered answered) { onAnswer_ = std::move(answered); }
@@ -30,16 +30,18 @@ class StoreClients {
   void read(const std::string& key);
 
   const std::map<std::string, sim::History>& histories() const { return histories_; }
-  std::uint64_t answered() const { return answered_; }    // writes
-  std::uint64_t unknown() const { return unknown_; }      // writes that failed, and may have taken effect
-  std::uint64_t overruled() const { return overruled_; }  // later writes, by one that got no answer
+  std::uint64_t answered() const { return answered_; }  // Counts the acknowledged writes.
+  // Counts the writes that failed, but may have taken effect.
+  std::uint64_t unknown() const { return unknown_; }
+  // Counts the reads that show an unacknowledged write in place of a later, acknowledged one.
+  std::uint64_t overruled() const { return overruled_; }
   std::uint64_t readsAnswered() const { return read_; }
 
  private:
   class Writer;
   struct Call {
     std::string key;
-    std::uint64_t value = 0;  // 0: a read
+    std::uint64_t value = 0;  // 0 means a read.
     std::uint64_t started = 0;
     int redirects = 3;
     std::size_t number = 0;  // of the operation, for a write

@@ -16,14 +16,16 @@ class StoreLedger {
  public:
   explicit StoreLedger(std::uint32_t partitions) : partitions_(partitions) {}
 
-  // `whole`: the owners that the primary had, without those whose loss of data is still to be reported.
+  // Records an acknowledged write. `whole` has the primary's in-sync owners, except those whose loss of data
+  // has not been reported yet.
   void answered(const std::string& key, const WriteVersion& version, MonotonicTime began,
                 const Owners& whole);
   void isWhole(const SimulatedStore& store, PartitionId partition);
   void lostDisk(MemberId store, MonotonicTime now);
   void dropped(MemberId store, PartitionId partition);
 
-  const std::string& broken() const { return broken_; }  // empty: the promise holds
+  // Returns the violation, or an empty string while the promise holds.
+  const std::string& broken() const { return broken_; }
 
  private:
   struct Write {

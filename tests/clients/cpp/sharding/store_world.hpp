@@ -20,28 +20,30 @@ struct StorePlan {
   std::uint32_t partitions = 2;
   std::uint32_t replicas = 2;
   int keys = 2;
-  // Per second, each:
+  // These are the rates of the faults, per second.
   double crashes = 0, losses = 0, suspicions = 0, moves = 0, storesAlone = 0;
   double brokenDisks = 0, cuts = 0, lostFolders = 0, removals = 0, restores = 0, recoveries = 0,
          newClusters = 0;
   double messageLoss = 0;
-  double slowCopies = 0;  // of the keys that are copied
-  bool losesAll = false;  // also the last whole owners lose their data: only the ledger can judge
+  double slowCopies = 0;  // This fraction of the keys is copied slowly.
+  // Even the last in-sync owners lose their data, so only the StoreLedger can check the run.
+  bool losesAll = false;
   FeatureLevel level = kNewestLevel;
   StoreClients::Way clients = StoreClients::Way::ByPrimary;
 };
 
-// Stores, their clients and the maps that they get know node N as MemberId(N), whatever its data folder.
+// Stores, their clients and their maps know node N as MemberId(N), even after it has lost its data directory.
 class StoreWorld final : private StoreSurroundings {
  public:
   StoreWorld(std::uint64_t seed, const StorePlan& plan);
   ~StoreWorld() override;
 
-  // Clients and faults, then peace until everything is at rest. Empty, or what is wrong.
+  // Runs clients and faults for the time `faults`, and then continues without faults until nothing changes.
+  // Returns what is wrong, or an empty string.
   std::string run(Duration faults);
   const StoreClients& clients() const { return clients_; }
   StoreClients& clients() { return clients_; }
-  int promotions() const { return promotions_; }  // that the operator had to make
+  int promotions() const { return promotions_; }  // Counts the promotions that the operator had to make.
 
   // --- For stories ---
 
@@ -52,21 +54,22 @@ class StoreWorld final : private StoreSurroundings {
   SimulatedStore& store(MemberId name) { return at(name).store; }
   void cut(MemberId from, MemberId to) { cuts_.emplace(from, to); }
   void heal() { cuts_.clear(); }
-  void stopLog(MemberId name, bool stops);  // its node hears of nothing new
+  void stopLog(MemberId name, bool stops);  // While `stops` is true, the store's node applies no new entries.
 
  private:
-  // The node beside a store: what it has heard of the state.
+  // Node is the node beside a store, with the part of the log that it has applied.
   struct Node {
     Node(StoreSurroundings& around, MemberId name) : store(around, name), member(name) {}
     SimulatedStore store;
-    MemberId member;  // of its data folder
+    MemberId member;  // This is the member id of its data directory.
     bool runs = true, isDeaf = false;
     std::uint64_t boot = 1;
     ClusterState heard;
-    LogIndex newest;  // that it will hear last
+    LogIndex newest;  // This is the newest index that is on its way to the node.
     MonotonicTime hearsAt{}, diedAt{}, beatAt{};
-    std::vector<std::pair<LogIndex, StorePorts::Told>> waiting;  // for it to have heard of an index
-    SimulatedStore::Disk image;                                  // an older copy of the store's disk
+    // These wait until the node has applied an index.
+    std::vector<std::pair<LogIndex, StorePorts::Told>> waiting;
+    SimulatedStore::Disk image;  // an older copy of the store's disk
   };
 
   // StoreSurroundings

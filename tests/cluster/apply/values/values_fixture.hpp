@@ -1,4 +1,4 @@
-// A cluster at feature level 2, with room for 8 MiB of values and 20 outcomes.
+// A cluster at feature level 2, with space for 8 MiB of values and 20 outcomes.
 #pragma once
 
 #include "cluster/apply/state_fixture.hpp"
@@ -24,14 +24,14 @@ class ValuesFixture : public StateFixture {
     ASSERT_TRUE(run(creation).applied());
   }
 
-  // For a new session; returns the fencing number.
+  // Acquires the key's lock for a new session, and returns the fencing number.
   LogIndex acquire(const std::string& key) {
     const std::string session = sessionId(state().facts->seed, run(CreateSession{}).index);
     const Outcome outcome = run(AcquireLock{key, "", session});
     EXPECT_TRUE(outcome.applied()) << outcome.message;
     return outcome.index;
   }
-  // Goes on from a snapshot.
+  // Replaces the state by the result of writing and reading its snapshot.
   void reload() {
     auto loaded = readSnapshot(writeSnapshot(state()));
     ASSERT_TRUE(std::holds_alternative<ClusterState>(loaded)) << std::get<SnapshotError>(loaded).message;
