@@ -81,6 +81,14 @@ TEST_F(SessionTime, ASessionThatHasExpiredIsNotRenewed) {
   EXPECT_FALSE(leader_.renew(state(), "unknown", clock_));
 }
 
+TEST_F(SessionTime, ASessionThatHasEndedMeanwhileDoesNotExpireAgain) {
+  const std::string id = begin({.ttl = 10s});
+  ASSERT_EQ(expiredAfter(10s), Ids{id});
+  tell(EndSession{id, SessionEnd::Expired});
+  leader_.stillThere(id, clock_ + 1s);
+  EXPECT_EQ(expiredAfter(1h), Ids());
+}
+
 TEST_F(SessionTime, ANewLeaderGivesEverySessionItsWholeTimeAgain) {
   const std::string id = begin({.ttl = 10s});
   clock_ += 9s;

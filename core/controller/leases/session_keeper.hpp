@@ -50,7 +50,8 @@ class SessionKeeper {
   // Returns up to `most` expired sessions, each only once. They can no longer be renewed.
   std::vector<std::string> takeExpired(MonotonicTime now, std::size_t most);
   // Makes takeExpired() return the session once more at `again`, because its end may not have been committed.
-  void stillThere(const std::string& id, MonotonicTime again) { leases_.set(id, again); }
+  // Does nothing if the session has ended meanwhile.
+  void stillThere(const std::string& id, MonotonicTime again) { leases_.retryEnd(id, again); }
   // Returns when takeExpired() or takeResumption() next has a result, or MonotonicTime::max() for never.
   MonotonicTime nextExpiry() const { return std::min(leases_.nextExpiry(), resumesAt_); }
 
