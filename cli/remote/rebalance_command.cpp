@@ -1,5 +1,6 @@
 // `clusterkit rebalance`: starts, shows and controls rebalances.
 #include <algorithm>
+#include <chrono>
 
 #include "cli/common/answers.hpp"
 #include "cli/common/waiting.hpp"
@@ -78,21 +79,44 @@ std::optional<Standing> standingOfRebalance(const Session& session, const http::
                   present->requiredNumber("partitions_to_move")};
 }
 
-// `wasUnderWay` means that a rebalance was already in progress, so the last one is what the user has waited
-// for.
-void awaitRebalance(const Session& session, const http::ClientAnswer& begun, Duration longest,
-                    bool wasUnderWay) {
-  const std::string body = awaitChange(session, begun, kRebalance, longest, "the rebalance",
-                                       [&](const http::ClientAnswer& response) {
-                                         auto standing = standingOfRebalance(session, response);
-                                         wasUnderWay = wasUnderWay || standing.has_value();
-                                         return standing;
-                                       })
-                               .body;
-  printRebalance(session, body);
+// Returns the status once no rebalance is in progress. If the awaited rebalance was cancelled, it prints the
+// status and throws CommandFailed. `wasUnderWay` means that a rebalance was already in progress, so the last
+// one is what the user has waited for.
+std::string awaitRebalance(const Session& session, const http::ClientAnswer& begun, Duration longest,
+                           bool wasUnderWay) {
+  std::string body = awaitChange(session, begun, kRebalance, longest, "the rebalance",
+                                 [&](const http::ClientAnswer& response) {
+                                   auto standing = standingOfRebalance(session, response);
+                                   wasUnderWay = wasUnderWay || standing.has_value();
+                                   return standing;
+                                 })
+                         .body;
   const auto last = answerIn(body).object("last");
-  if (wasUnderWay && last && last->text("outcome") == "cancelled")
-    throw CommandFailed(1, "the rebalance was cancelled");
+  if (!wasUnderWay || !last || last->text("outcome") != "cancelled") return body;
+  printRebalance(session, body);
+  throw CommandFailed(1, "the rebalance was cancelled");
+}
+
+// A conflict means that nothing needs to move, or that a rebalance is in progress.
+bool isConflict(const http::ClientAnswer& answer) {
+  const auto refusal = http::parseErrorResponse(answer);
+  return refusal && refusal->code == "conflict";
+}
+
+// The user wants an even map, whoever has started the rebalance. One that was already in progress may have been
+// planned before the latest change of nodes or settings, so a second request follows it.
+void rebalanceAndWait(const Session& session, Duration longest) {
+  const auto deadline = std::chrono::steady_clock::now() + longest;
+  http::ClientAnswer answer = session.client.post(kRebalance, "");
+  if (isConflict(answer)) {
+    awaitRebalance(session, answer, longest, false);
+    answer = session.client.post(kRebalance, "");
+    longest = std::max<Duration>(
+        std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now()), {});
+  }
+  const bool started = !isConflict(answer);
+  if (started) checked(answer);
+  printRebalance(session, awaitRebalance(session, answer, longest, started));
 }
 
 void controlRebalance(const Session& session, const std::string& action) {
@@ -113,15 +137,8 @@ void startRebalance(const Session& session, const Arguments& arguments) {
   if (const std::string what = arguments.word(0, "start"); what != "start")
     throw UsageError("rebalance '" + what + "': expected start, plan, show, pause, resume, cancel, settings" +
                      didYouMean(what, {"start", "plan", "show", "pause", "resume", "cancel", "settings"}));
-  const auto longest = parseWait(arguments);
-  const http::ClientAnswer answer = session.client.post(kRebalance, "");
-  const auto refusal = http::parseErrorResponse(answer);
-  // A conflict means that nothing needs to move, or that a rebalance is in progress. The user wants an even
-  // map, whoever has started the rebalance.
-  if (longest && refusal && refusal->code == "conflict")
-    return awaitRebalance(session, answer, *longest, false);
-  const std::string body = checked(answer);
-  if (longest) return awaitRebalance(session, answer, *longest, true);
+  if (const auto longest = parseWait(arguments)) return rebalanceAndWait(session, *longest);
+  const std::string body = checked(session.client.post(kRebalance, ""));
   if (const auto begun = shownUnlessForPeople(session, body))
     session.out.line("rebalance " + cell(*begun, "plan") +
                      " has begun; to follow it: clusterkit rebalance show --wait");
@@ -147,8 +164,8 @@ void showRebalance(const Session& session, const Arguments& arguments) {
   if (longest && arguments.has("--watch")) arguments.refuse("only one of --wait and --watch is possible");
   const http::ClientAnswer answer = session.client.get(kRebalance);
   const std::string body = checked(answer);
-  longest ? awaitRebalance(session, answer, *longest, answerIn(body).has("rebalance"))
-          : printRebalance(session, body);
+  printRebalance(session,
+                 longest ? awaitRebalance(session, answer, *longest, answerIn(body).has("rebalance")) : body);
 }
 
 void pauseRebalance(const Session& session, const Arguments&) { controlRebalance(session, "pause"); }

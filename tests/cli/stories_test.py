@@ -193,6 +193,18 @@ class Waits(Story):
         self.assertRegex(draining.finish().text, r"\r\x1b\[Kn2 has left and owns nothing: you can stop it\n$")
         self.assertEqual(json.loads(self.done("drain n2 --wait"))["status"], "left")
 
+    def test_wait_for_the_moves_that_an_earlier_rebalance_did_not_plan(self) -> None:
+        self.add_node({"rebalance.handoff": "acknowledged", "cluster.replication_factor": "1"})
+        self.add_node()
+        eventually(lambda: self.nodes[0].json("/v1/rebalance")["state"] == "running")
+        self.done("rebalance settings delay=10m")
+        self.done("settings replication_factor=2")
+        waiting = self.begin("rebalance --wait")
+        waiting.until("waits for n2")
+        eventually(lambda: self.report_copies() and waiting.process.poll() is not None)
+        self.assertEqual(waiting.finish().code, 0)
+        self.assertEqual(json.loads(self.done("rebalance plan"))["partitions_to_move"], 0)
+
     def test_fail_when_somebody_takes_the_work_back(self) -> None:
         self.add_node({"rebalance.handoff": "acknowledged"})
         self.add_node()
