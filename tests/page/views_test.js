@@ -117,6 +117,14 @@ stories('Views', {
     await misses(page.locator('main'), 'node-10');
   },
 
+  async ShowTheSharesOfTheLargestMapWithoutOverflowing({ cluster, window }) {
+    const nodes = await cluster({ cluster: { partition_count: 65536 } }).start(1);
+    const page = await (await window()).open(`${nodes.url()}/ui/`);
+    await page.setViewportSize({ width: 1280, height: 900 });
+    await sees(row(page, 'node-1'), '65,536 / 65,536');
+    assert.ok(await page.locator('.scrolls').evaluateAll((all) => all.every((one) => one.scrollWidth <= one.clientWidth)));
+  },
+
   async ShowTheServicesAndSessionsOfANodeWithoutOverflowing({ cluster, window }) {
     const nodes = await cluster().start(1);
     const name = 'a-long-session-name-'.repeat(6);

@@ -39,7 +39,7 @@ export function nodeTable(brief) {
       { title: 'Lag', cell: (node) => (lag(node) < 0 ? faint('–') : number(lag(node))), sort: lag, style: brief ? 'number wide' : 'number' },
       {
         title: 'Primaries / copies', sort: copies, style: 'grow',
-        cell: (node) => h('span.share', {},
+        cell: (node) => h(brief && most >= 1000 ? 'span.share.stacked' : 'span.share', {},
           bar(most, [primaries(node), 'primary'], [copies(node) - primaries(node), 'replica']), `${number(primaries(node))} / ${number(copies(node))}`),
       },
       !brief && { title: 'Actions', cell: (node) => nodeActions(node, 'small'), style: 'buttons wide' },
