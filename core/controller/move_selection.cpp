@@ -14,11 +14,21 @@ bool isNewOwner(const ClusterState& state, PartitionId partition, MemberId membe
   return !state.partitions->owns(member, partition);
 }
 
+// A plan keeps a present owner only if a live one has the data. If all have gone down since, the move would
+// make an empty node the primary. With handoff = safe, the new owner waits for its copy.
+bool hasLostItsSources(const ClusterState& state, PartitionId partition, const Owners& target) {
+  const auto isLiveOwner = [&](MemberId member) { return state.isLiveMember(member); };
+  const auto stays = [&](MemberId member) { return !isNewOwner(state, partition, member); };
+  return !isSafe(state) && std::ranges::none_of(state.partitions->ownersOf(partition), isLiveOwner) &&
+         std::ranges::any_of(target, stays);
+}
+
 // A suspect recovers or goes down soon, and then the state drops its moves; a node that is drained never
 // takes them.
 enum class Readiness : std::uint8_t { Ready, Wait, Never };
 
 Readiness readinessOf(const ClusterState& state, PartitionId partition, const Owners& target) {
+  if (hasLostItsSources(state, partition, target)) return Readiness::Never;
   Readiness worst = Readiness::Ready;
   for (const MemberId member : target) {
     const NodeRecord* node = state.findNode(member);

@@ -201,10 +201,12 @@ class CopyModel final : public ExchangeModel {
     for (NodeNumber n = 0; n < problem_.nodeCount(); ++n)
       loads.push_back({rules_.shares[n], 0, {}, guessedPrice(n)});
     for (std::uint32_t p = 0; p < owners_.size(); ++p) {
-      if (const NodeNumber pin = rules_.partitions[p].pin; pin != kNobody) {
-        owners_.append(p, pin);
-        ++loads[pin].fixed;
-      }
+      const auto fix = [&](NodeNumber owner) {
+        owners_.append(p, owner);
+        ++loads[owner].fixed;
+      };
+      if (problem_.frozen[p]) std::ranges::for_each(holders_[p], fix);
+      if (rules_.partitions[p].pin != kNobody) fix(rules_.partitions[p].pin);
       while (owners_[p].size() < rules_.partitions[p].copies) {
         const NodeNumber owner = cheapestOwner(p, everyNode);
         owners_.append(p, owner);

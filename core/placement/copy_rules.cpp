@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 namespace clusterkit {
 
@@ -52,13 +53,13 @@ std::uint32_t oversizedZone(const PlacementProblem& problem, std::span<const Sha
 }
 
 // The nodes of an oversized zone share what the zone may hold, and all other nodes share the rest.
-std::vector<Share> copyShares(const PlacementProblem& problem, const CopyRules& rules) {
+std::vector<Share> copyShares(const PlacementProblem& problem, const CopyRules& rules,
+                              std::vector<ShareRequest> outside) {
   std::int64_t total = 0, zoneLimit = 0;
   for (const CopyRules::Partition& partition : rules.partitions) {
     total += partition.copies;
     zoneLimit += partition.maxPerZone;
   }
-  std::vector<ShareRequest> outside = copyRequests(problem, rules);
   std::vector<Share> shares = fairShares(total, outside);
   const std::uint32_t zone = zoneLimit < total ? oversizedZone(problem, shares, total, zoneLimit) : kNobody;
   if (zone == kNobody) return shares;
@@ -73,6 +74,23 @@ std::vector<Share> copyShares(const PlacementProblem& problem, const CopyRules& 
   return shares;
 }
 
+// Frozen copies change the shares only if they exceed one. Otherwise a failure alone could change the
+// rounding, and move a copy between two healthy nodes.
+std::vector<Share> sharesWithFrozenCopies(const PlacementProblem& problem, const CopyRules& rules) {
+  std::vector<ShareRequest> requests = copyRequests(problem, rules);
+  const std::vector<Share> shares = copyShares(problem, rules, requests);
+  std::vector<std::int64_t> frozen(problem.nodeCount());
+  for (std::uint32_t p = 0; p < problem.partitionCount(); ++p)
+    if (problem.frozen[p])
+      for (const NodeNumber n : rules.holders[p]) ++frozen[n];
+  bool exceeds = false;
+  for (NodeNumber n = 0; n < problem.nodeCount(); ++n) {
+    exceeds = exceeds || frozen[n] > shares[n].high;
+    requests[n].floor = std::max(requests[n].floor, frozen[n]);
+  }
+  return exceeds ? copyShares(problem, rules, std::move(requests)) : shares;
+}
+
 }  // namespace
 
 CopyRules::CopyRules(const PlacementProblem& problem, const OwnerTable& present)
@@ -81,6 +99,11 @@ CopyRules::CopyRules(const PlacementProblem& problem, const OwnerTable& present)
   for (NodeNumber n = 0; n < problem.nodeCount(); ++n)
     if (problem.available(n)) zones.insert(problem.zoneOf[n]);
   for (std::uint32_t p = 0; p < present.size(); ++p) {
+    Partition& rule = partitions[p];
+    if (problem.frozen[p]) {
+      rule.copies = rule.maxPerZone = static_cast<std::uint16_t>(holders[p].size());
+      continue;
+    }
     std::size_t candidates = problem.availableCount;
     bool hasSecondZone = zones.size() > 1;
     for (const NodeNumber n : holders[p]) {
@@ -89,7 +112,6 @@ CopyRules::CopyRules(const PlacementProblem& problem, const OwnerTable& present)
       // A zone that is only restarting keeps its copies.
       hasSecondZone = hasSecondZone || (!zones.empty() && !zones.contains(problem.zoneOf[n]));
     }
-    Partition& rule = partitions[p];
     rule.copies = static_cast<std::uint16_t>(std::min(problem.replicationFactor, candidates));
     rule.maxPerZone = rule.copies;
     if (problem.zonePriority == ZonePriority::Survival && hasSecondZone && rule.copies > 1) --rule.maxPerZone;
@@ -97,7 +119,7 @@ CopyRules::CopyRules(const PlacementProblem& problem, const OwnerTable& present)
     if (pin != kNobody && rule.copies > 0 && (problem.available(pin) || holders.contains(p, pin)))
       rule.pin = pin;
   }
-  shares = copyShares(problem, *this);
+  shares = sharesWithFrozenCopies(problem, *this);
 }
 
 }  // namespace clusterkit

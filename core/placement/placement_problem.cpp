@@ -32,6 +32,8 @@ PlacementProblem::PlacementProblem(const PlacementRequest& request)
     for (const MemberId member : request.present[p])
       if (const auto found = numberOf.find(member); found != numberOf.end()) present.append(p, found->second);
   }
+  frozen.resize(present.size());
+  for (const PartitionId partition : request.frozen) frozen[partition.value] = true;
   pinOf.assign(present.size(), kNobody);
   for (NodeNumber n = 0; n < nodes.size(); ++n) {
     for (const PartitionId partition : nodes[n].pinned) {

@@ -34,6 +34,7 @@ struct PlacementProblem {
   ZonePriority zonePriority = ZonePriority::Balance;
   OwnerTable present;             // owners that may keep what they have; all others are left out
   std::vector<NodeNumber> pinOf;  // by partition: an available node, an absent owner, or kNobody
+  std::vector<bool> frozen;       // The index is the partition. See PlacementRequest::frozen.
 };
 
 }  // namespace clusterkit

@@ -44,6 +44,8 @@ struct PlacementRequest {
   std::uint32_t replicationFactor = 1;   // primary included; fewer nodes than this is no error
   const Assignment& present;             // one element per partition; owners may be unknown to `nodes`
   ZonePriority zonePriority = ZonePriority::Balance;
+  // These partitions will keep their owners whatever the result says, so they count towards those shares.
+  std::span<const PartitionId> frozen = {};
 };
 
 class PlacementStrategy {

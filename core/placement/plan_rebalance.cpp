@@ -40,6 +40,20 @@ Owners liveOf(std::span<const MemberId> owners, const std::unordered_set<MemberI
   return alive;
 }
 
+// Returns, in ascending order, the partitions that have no live owner, but one that is expected back.
+std::vector<PartitionId> awaitingAnOwner(const Assignment& present, std::span<const PlacementNode> nodes,
+                                         const std::unordered_set<MemberId>& live) {
+  std::unordered_set<MemberId> expected;
+  for (const PlacementNode& node : nodes)
+    if (!live.contains(node.member)) expected.insert(node.member);
+  std::vector<PartitionId> partitions;
+  for (std::uint32_t p = 0; p < present.size() && !expected.empty(); ++p)
+    if (std::ranges::none_of(present[p], [&](MemberId m) { return live.contains(m); }) &&
+        std::ranges::any_of(present[p], [&](MemberId m) { return expected.contains(m); }))
+      partitions.emplace_back(p);
+  return partitions;
+}
+
 }  // namespace
 
 Owners Move::added() const { return without(to, from); }
@@ -82,9 +96,12 @@ RebalancePlan planRebalance(const PartitionMap& present, std::span<const Placeme
                             std::span<const PlacementNode> serving, ZonePriority zonePriority) {
   Assignment now = present.assignment();
   const std::unordered_set<MemberId> live = liveMembers(serving.empty() ? nodes : serving);
-  Assignment target = strategy.assign({nodes, replicationFactor, now, zonePriority});
+  // A new owner would have nothing to copy from, and would serve the partition without its data.
+  const std::vector<PartitionId> frozen = awaitingAnOwner(now, nodes, live);
+  Assignment target = strategy.assign({nodes, replicationFactor, now, zonePriority, frozen});
   RebalancePlan plan;
   for (std::uint32_t p = 0; p < now.size(); ++p) {
+    if (std::ranges::binary_search(frozen, PartitionId(p))) continue;
     Owners holders = liveOf(now[p], live);
     const bool oneStays =
         std::any_of(holders.begin(), holders.end(), [&](MemberId m) { return contains(target[p], m); });

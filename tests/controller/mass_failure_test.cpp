@@ -78,6 +78,45 @@ TEST_F(Brake, HoldsUnderANewLeader) {
   EXPECT_EQ(sim_.copiesOf(5), 18U);
 }
 
+// The parameter tells whether the nodes join before the failure, so that their moves are pending.
+class BrakeWithJoins : public Brake, public testing::WithParamInterface<bool> {};
+INSTANTIATE_TEST_SUITE_P(JoinFirst, BrakeWithJoins, testing::Bool());
+
+TEST_P(BrakeWithJoins, KeepsTheOwnersOfPartitionsThatAreOffline) {
+  const PartitionMap before = sim_.map();
+  const auto join = [this] {
+    for (const std::uint64_t n : {7U, 8U, 9U}) sim_.join(n);
+  };
+  if (GetParam()) {
+    constexpr std::uint32_t kDelayOption = 1;
+    ASSERT_TRUE(sim_.apply(SetRebalancePolicy{{.delay = 1min}, {kDelayOption}}).applied());
+    join();
+    sim_.run(3s);
+    const RebalancePlan plan = computePlan(sim_.controller.planInput(sim_.nowPair()));
+    ASSERT_TRUE(sim_.apply(StartRebalance{sim_.state().mapEpoch(),
+                                          RebalanceTrigger::Manual,
+                                          {},
+                                          HandoffMode::Immediate,
+                                          plan.ownerChanges()})
+                    .applied());
+    ASSERT_TRUE(sim_.apply(ControlRebalance{{}, ControlRebalance::Action::Pause}).applied());
+  }
+  lose({3, 4, 5, 6});
+  if (GetParam())
+    ASSERT_TRUE(sim_.apply(ControlRebalance{{}, ControlRebalance::Action::Resume}).applied());
+  else
+    join();
+  sim_.run(15s);
+  EXPECT_FALSE(sim_.state().rebalance);
+  EXPECT_GT(sim_.copiesOf(9), 0U);
+  EXPECT_GT(sim_.state().health.partitionsOffline, 0U);
+  for (std::uint32_t p = 0; p < before.partitionCount(); ++p) {
+    const auto owners = before.ownersOf(PartitionId(p));
+    if (std::ranges::any_of(owners, [this](MemberId m) { return !sim_.dead.contains(m); })) continue;
+    EXPECT_TRUE(std::ranges::is_permutation(owners, sim_.map().ownersOf(PartitionId(p)))) << p;
+  }
+}
+
 class BrakeUnderChanges : public Brake, public testing::WithParamInterface<unsigned> {};
 INSTANTIATE_TEST_SUITE_P(Seeds, BrakeUnderChanges, testing::Range(1U, 9U));
 

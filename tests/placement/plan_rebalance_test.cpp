@@ -69,6 +69,24 @@ TEST(PlanRebalance, TheOnlyNodeCannotBeEmptied) {
   EXPECT_THAT(cluster.rebalance().moves, IsEmpty()) << "every partition keeps its last live copy";
 }
 
+TEST(PlanRebalance, NewNodesShareOnlyThePartitionsThatHaveALiveOwner) {
+  PlacedCluster cluster(64, 1);
+  cluster.members = nodes(2);
+  cluster.settle();
+  cluster.member(2).standing = NodeStanding::Absent;
+  for (const std::uint64_t n : {3U, 4U, 5U}) cluster.members.push_back(node(n));
+  EXPECT_EQ(cluster.settle(), 24U);
+  for (const auto& [member, copies] : cluster.copies()) EXPECT_EQ(copies, member == kTwo ? 32 : 8);
+}
+
+TEST(PlanRebalance, CopiesFromAnOnlyOwnerThatIsHeldBack) {
+  const std::vector<PlacementNode> members{node(1, "", 1, NodeStanding::Absent), node(2)};
+  const RebalancePlan plan =
+      planRebalance(test::mapOf({{kOne}}), members, *findPlacementStrategy("balanced"), 2, nodes(2));
+  ASSERT_THAT(plan.moves, SizeIs(1));
+  EXPECT_THAT(plan.moves[0].copyFrom, ElementsAre(kOne));
+}
+
 TEST(PromoteReplicas, PutsALiveOwnerFirstAndKeepsTheDeadOnesCopy) {
   const OwnerChange owners{PartitionId(0), {kOne, kTwo, kThree}};
   const PartitionMap map = PartitionMap(1).withOwners({&owners, 1});

@@ -53,6 +53,11 @@ struct Life {
       return n.member == m && n.standing != NodeStanding::Absent;
     });
   }
+  bool awaitsAnOwner(const Owners& owners) const {
+    const auto owns = [&](const PlacementNode& n) { return std::ranges::count(owners, n.member) > 0; };
+    return std::ranges::none_of(owners, [&](MemberId m) { return isLive(m); }) &&
+           std::ranges::any_of(cluster.members, owns);
+  }
 
   std::mt19937_64 random;
   std::uint32_t partitions, factor;
@@ -83,6 +88,18 @@ TEST_P(RandomClusters, APlanNeverTakesTheLastLiveCopyAndNamesWhereToCopyFrom) {
   }
 }
 
+TEST_P(RandomClusters, APartitionWithoutALiveOwnerWaitsForAnAbsentOne) {
+  for (const char* strategy : {"balanced", "rendezvous-md5"}) {
+    Life life(GetParam());
+    life.cluster = PlacedCluster(life.partitions, life.factor, strategy);
+    for (int step = 0; step < 40; ++step) {
+      life.step();
+      for (const Move& move : life.cluster.rebalance().moves)
+        ASSERT_FALSE(life.awaitsAnOwner(move.from)) << strategy << " at step " << step;
+    }
+  }
+}
+
 TEST_P(RandomClusters, OwnersAreEnoughDistinctAndLedByALiveOne) {
   Life life(GetParam());
   for (int step = 0; step < 40; ++step) {
@@ -90,6 +107,7 @@ TEST_P(RandomClusters, OwnersAreEnoughDistinctAndLedByALiveOne) {
     life.cluster.settle();
     const std::size_t atLeast = std::min<std::size_t>(life.factor, life.available());
     for (const Owners& owners : life.cluster.map.assignment()) {
+      if (life.awaitsAnOwner(owners)) continue;
       EXPECT_GE(owners.size(), atLeast) << "step " << step;
       EXPECT_LE(owners.size(), std::max<std::size_t>(life.factor, 1));
       const bool someLive =
