@@ -7,6 +7,7 @@
 #include "base/text.hpp"
 #include "base/text_encoding.hpp"
 #include "base/units.hpp"
+#include "base/utf8.hpp"
 #include "cli/arguments/arguments.hpp"
 #include "cluster/model/state.hpp"
 
@@ -52,6 +53,8 @@ std::string exportedJson(const ExportedValue& value) {
 }
 
 Export parseExport(std::string_view text, const std::string& name, const std::string& prefix) {
+  // JSON would turn other bytes into different keys.
+  if (!isUtf8(prefix)) throw UsageError("--prefix " + inQuotes(prefix) + " is not valid UTF-8");
   Export all;
   for (const JsonBody& entry : parseEntries(text, name)) {
     try {

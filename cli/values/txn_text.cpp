@@ -7,6 +7,7 @@
 #include "base/text.hpp"
 #include "base/text_encoding.hpp"
 #include "base/units.hpp"
+#include "base/utf8.hpp"
 #include "cli/arguments/arguments.hpp"
 #include "cli/common/commands.hpp"
 #include "clients/cpp/client/value_json.hpp"
@@ -48,6 +49,12 @@ std::vector<std::string> wordsOfLine(std::string_view rest, const std::string& e
   }
 }
 
+// JSON would turn bytes that are not UTF-8 into a different key.
+const std::string& checkedKey(const std::string& key) {
+  if (!isUtf8(key)) throw UsageError("the key " + inQuotes(key) + " is not valid UTF-8");
+  return key;
+}
+
 // Our version is what etcd calls the revision of the last change. etcd's other numbers can only be used to
 // test whether a key exists.
 void addCondition(JsonText& json, std::string_view line) {
@@ -58,9 +65,9 @@ void addCondition(JsonText& json, std::string_view line) {
   const bool known =
       ofChange || words[0] == "create" || words[0] == "c" || words[0] == "version" || words[0] == "ver";
   if (known && words[2] == "=" && (ofChange || *number == 0))
-    json.beginObject().field("key", words[1]).field("version", *number).endObject();
+    json.beginObject().field("key", checkedKey(words[1])).field("version", *number).endObject();
   else if (known && (words[2] == ">" || words[2] == "!=") && *number == 0)
-    json.beginObject().field("key", words[1]).flag("exists", true).endObject();
+    json.beginObject().field("key", checkedKey(words[1])).flag("exists", true).endObject();
   else
     throw UsageError(kConditionsAllowed);
 }
@@ -75,14 +82,14 @@ void addOperation(JsonText& json, std::string_view line) {
     const auto ttl = put.value("--ttl");
     if (ttl && !parseDuration(*ttl))
       throw UsageError("--ttl " + inQuotes(*ttl) + ": expected a time such as 30s or 2m");
-    writeValueBytes(json.field("put", put.word(0)), put.word(1));
+    writeValueBytes(json.field("put", checkedKey(put.word(0))), put.word(1));
     if (ttl) json.field("ttl", *ttl);
   } else if (verb == "del" || verb == "delete") {
     const Arguments del("txn: del", "KEY [--prefix]", Words::Keys, words);
     if (del.word(0).empty()) throw UsageError("the key is empty");
-    json.field(del.has("--prefix") ? "delete_prefix" : "delete", del.word(0));
+    json.field(del.has("--prefix") ? "delete_prefix" : "delete", checkedKey(del.word(0)));
   } else if (verb == "get") {
-    json.field("get", Arguments("txn: get", "KEY", Words::Keys, words).word(0));
+    json.field("get", checkedKey(Arguments("txn: get", "KEY", Words::Keys, words).word(0)));
   } else {
     throw UsageError(inQuotes(verb) + " is not an operation: expected put, del and get");
   }

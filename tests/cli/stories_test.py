@@ -243,6 +243,19 @@ class Values(Story):
         self.assertEqual(self.done("kv export app/"), export)
         self.assertEqual(self.piped("kv get app/large").out, large)
 
+    def test_are_refused_when_their_key_is_not_utf8(self) -> None:
+        node = self.add_node()
+        self.done("kv put caf\ufffd other")
+        lines = (b"put caf\xe9 x", b"del caf\xe9", b"del caf\xe9 --prefix", b"get caf\xe9",
+                 b'mod(caf\xe9) = "1"', b'create(caf\xe9) > "0"')
+        export = b'[{"key":"a","value":""},{"key":"b","value":""}]'
+        for result in (*(self.piped("txn", line) for line in lines), self.piped("kv import --prefix \udce9", export)):
+            self.assertEqual(result.code, 2, result)
+            self.assertIn(b"is not valid UTF-8", result.error)
+        self.assertEqual([one["value"] for one in node.json("/v1/kv?values=true")["keys"]], ["other"])
+        self.done("txn", b"put bytes \xe9")
+        self.assertEqual(self.piped("kv get bytes").out, b"\xe9")
+
     def test_change_together_or_not_at_all(self) -> None:
         self.add_node()
         version = json.loads(self.done("kv put a one"))["version"]
