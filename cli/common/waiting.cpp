@@ -1,5 +1,6 @@
 #include "cli/common/waiting.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <thread>
 #include <utility>
@@ -7,6 +8,7 @@
 #include "base/units.hpp"
 #include "cli/common/node_access.hpp"
 #include "cli/output/progress.hpp"
+#include "http/client/cluster_memory.hpp"
 #include "http/client/error_response.hpp"
 
 namespace clusterkit::cli {
@@ -24,14 +26,40 @@ std::string describeOutage(const http::ClientAnswer& answer) {
   return answer.status >= 502 && answer.status <= 504 ? "the node is not ready" : "";
 }
 
+http::ClusterMemory* memoryOf(const Session& session) {
+  const auto& access = session.client.access();
+  return access ? access->memory.get() : nullptr;
+}
+
 }  // namespace
 
+void Reader::followMembers() {
+  http::ClusterMemory* const memory = memoryOf(session_);
+  needsMembers_ = memory != nullptr;
+  if (needsMembers_) memory->followMembers();
+}
+
+void Reader::chooseNode() {
+  std::vector<std::string> nodes = session_.nodes;
+  if (nodes.empty()) nodes.push_back(session_.client.address());
+  if (const http::ClusterMemory* memory = memoryOf(session_))
+    for (const std::string& member : memory->members())
+      if (std::ranges::find(nodes, member) == nodes.end()) nodes.push_back(member);
+  if (nodes.size() > 1 || other_) other_ = clientForAnyOf(nodes, session_.client.access());
+}
+
 http::ClientAnswer Reader::get(const std::string& target) {
-  if (std::exchange(failed_, true) && !session_.nodes.empty())
-    other_ = clientForAnyOf(session_.nodes, session_.client.access());
-  http::ClientAnswer answer = client().get(target, headers_);
-  failed_ = !describeOutage(answer).empty();
-  return answer;
+  if (std::exchange(failed_, true)) chooseNode();
+  try {
+    // The node may fail during the first long poll, before a response has listed the members.
+    if (needsMembers_) needsMembers_ = !describeOutage(client().get("/v1/access/self")).empty();
+    http::ClientAnswer answer = client().get(target, headers_);
+    failed_ = !describeOutage(answer).empty();
+    return answer;
+  } catch (const http::ClientError&) {
+    if (http::ClusterMemory* memory = memoryOf(session_)) memory->recordSilence(client().address());
+    throw;
+  }
 }
 
 std::optional<http::ClientAnswer> Reader::follow(const std::string& target) {

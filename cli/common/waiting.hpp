@@ -21,6 +21,8 @@ class Reader {
   explicit Reader(const Session& session, std::vector<http::Header> headers = {})
       : session_(session), headers_(std::move(headers)) {}
 
+  // Makes the reader fail over to the cluster's current members too. They then get the session's token.
+  void followMembers();
   // Throws http::ClientError. After that, and after a 429, 502, 503 or 504, the next call chooses a node
   // again.
   http::ClientAnswer get(const std::string& target);
@@ -30,10 +32,12 @@ class Reader {
   http::HttpClient& client() { return other_ ? *other_ : session_.client; }
 
  private:
+  void chooseNode();
+
   const Session& session_;
   const std::vector<http::Header> headers_;
   std::unique_ptr<http::HttpClient> other_;
-  bool failed_ = false, told_ = false;
+  bool failed_ = false, told_ = false, needsMembers_ = false;
 };
 
 inline constexpr std::chrono::hours kUsualWait{1};

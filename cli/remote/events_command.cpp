@@ -16,15 +16,17 @@ namespace {
 constexpr const char* kWait = "10s";  // of one long poll: shorter than the client's patience
 
 struct Wish {
-  bool follow = false;
+  bool follow = false, followsMembers = false;
   std::optional<std::uint64_t> since;
   std::string types;
 };
 
 Wish wishOf(const Arguments& arguments) {
-  if (arguments.inOrder().size() > 3) arguments.refuse();
   Wish wish;
   wish.follow = arguments.has("--follow");
+  wish.followsMembers = arguments.has("--follow-members");
+  if (arguments.inOrder().size() > (wish.followsMembers ? 4U : 3U)) arguments.refuse();
+  if (wish.followsMembers && !wish.follow) arguments.refuse("--follow-members needs --follow");
   for (const std::string& word : arguments.words()) {
     if (const auto number = http::parseDecimal(word))
       wish.since = number;
@@ -41,6 +43,7 @@ class Follower {
   Follower(const Session& session, Wish wish) : session_(session), reader_(session), wish_(std::move(wish)) {}
 
   void run() {
+    if (wish_.followsMembers) reader_.followMembers();
     if (!wish_.since) wish_.since = wish_.follow ? place("last_seq") : place("oldest_seq") - 1;
     while (step() || wish_.follow) {
     }

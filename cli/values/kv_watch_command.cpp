@@ -52,6 +52,7 @@ void kvWatch(const Session& session, const Arguments& arguments) {
   std::vector<http::Header> headers;
   if (arguments.has("--cursors")) headers.push_back({http::kCursorsHeader, "true"});
   Reader reader(session, headers);
+  if (arguments.has("--follow-members")) reader.followMembers();
   const auto from = arguments.value("--from");
   std::string cursor = from ? "&cursor=" + http::percentEncode(*from) : "";
   for (bool begins = true;; begins = false) {

@@ -154,6 +154,22 @@ class Addresses(Story):
         self.assertIn(b"retrying", watching.seen)
         self.assertNotIn(b"other", watching.seen)
 
+    def test_include_the_members_only_for_a_watch_that_follows_them(self) -> None:
+        first, second, _ = (self.add_node() for _ in range(3))
+        eventually(lambda: {one["role"] for one in first.json("/v1/nodes")["nodes"]} == {"leader", "voter"})
+        self.assertEqual(self.piped("events --follow-members").code, 2)
+        self.done("kv put before 1")
+        watch, events, staying = map(self.begin, (
+            "watch --prefix '' --follow-members", "events --follow 0 value_change --follow-members", "watch before"))
+        for running in (watch, events, staying):
+            running.until("before")
+        first.kill()
+        eventually(lambda: ask(second.address, "PUT", "/v1/kv/before", b"after")[0] == 200)
+        watch.until("before = after")
+        events.until(r"before(.*\n)+.*before")
+        staying.until("retrying")
+        self.assertNotIn(b"after", staying.seen)
+
     def test_let_a_watch_resume_from_a_printed_cursor(self) -> None:
         self.add_node()
         watching = self.begin("watch --prefix app/ --cursors")
