@@ -108,7 +108,53 @@ TEST_P(Clients, SendsNothingInClearTextBesideAnAddressWithTls) {
   const std::string down = "https://127.0.0.1:" + std::to_string(freePort());
   const auto client = connected(GetParam(), {down, cluster().node(1).address()}, R"(,"timeout_ms":300)");
   EXPECT_EQ(refusal(client->ask(R"({"do":"set","key":"clear","value":"x"})")), "unreachable, not_applied");
+  const std::string both = down + "," + cluster().node(1).address();
+  EXPECT_EQ(runToEnd({cliPath(), "--address", both, "kv", "put", "clear", "x"}).exitCode, 1);
   EXPECT_EQ(cluster().node(1).value("clear"), std::nullopt);
+}
+
+void watchUntilSynced(DriverProcess& client, const std::string& key) {
+  client.ask(R"({"do":"watch","key":")" + key + "\"}");
+  for (const char* kind : {"reset", "synced"}) ASSERT_THAT(text(client.ask(kNextChange)), HasSubstr(kind));
+}
+
+// The languages share one test, because it outlasts a whole long poll.
+TEST(AllClients, KeepAQuietWatchAwayFromASilentNode) {
+  TestCluster lonely;
+  TestNode& node = lonely.add();
+  startUntilReady(node);
+  Poco::Net::ServerSocket silent(Poco::Net::SocketAddress("127.0.0.1", 0));
+  std::vector<std::unique_ptr<DriverProcess>> clients;
+  for (const Language& language : kLanguages) {
+    clients.push_back(connected(language, {node.address(), silent.address().toString()}));
+    watchUntilSynced(*clients.back(), "quiet");
+    clients.back()->send(R"({"do":"change","wait_ms":11000})");
+  }
+  for (const auto& client : clients) EXPECT_EQ(text(client->answer()), R"({"change":null})");
+  ASSERT_EQ(node.send({"PUT", "/v1/kv/quiet", "news"}).status, 200);
+  for (const auto& client : clients) EXPECT_THAT(text(client->ask(kNextChange)), HasSubstr("news"));
+  EXPECT_FALSE(silent.poll(Poco::Timespan(), Poco::Net::Socket::SELECT_READ));
+}
+
+TEST_P(Clients, LocksWritesAndWatchesWhileWatchesFillTheConnectionsOfItsHost) {
+  TestCluster lonely;
+  TestNode& node = lonely.add({{"http.max_connections_per_source", "256"}});
+  startUntilReady(node);
+  const std::string target =
+      "/v1/watch?key=quiet&cursor=" + node.json("/v1/watch?key=quiet")->getValue<std::string>("cursor");
+  const std::string poll = "GET " + target + "&wait=5m HTTP/1.1\r\nHost: localhost\r\n\r\n";
+  std::vector<Poco::Net::StreamSocket> others;
+  for (int i = 0; i < 252; ++i)  // Polls must leave 1/64 of the connections free.
+    others.emplace_back(Poco::Net::SocketAddress(node.address()))
+        .sendBytes(poll.data(), static_cast<int>(poll.size()));
+  ASSERT_TRUE(eventually([&] { return node.get(target + "&wait=1ms").status == 429; }));
+
+  const auto client = clientOf({node.address()});
+  watchUntilSynced(*client, "mine");
+  EXPECT_GT(client->ask(R"({"do":"lock","key":"job","wait_ms":50000})")->optValue<std::uint64_t>("lock", 0),
+            0U);
+  EXPECT_TRUE(setsMine(*client));
+  EXPECT_THAT(text(client->ask(kNextChange)), HasSubstr(R"("set")"));
 }
 
 // With idempotency_retain = 100, a cluster knows nothing of a key after 1,100 others.

@@ -43,6 +43,8 @@ class Clients : public testing::TestWithParam<Language> {
   inline static std::unique_ptr<TestCluster> cluster_;
 };
 
+inline const std::string kNextChange = R"({"do":"change","wait_ms":50000})";
+
 #define EXPECT_ANSWER(client, request, expected) EXPECT_EQ(text((client)->ask(request)), expected)
 
 // "12" of {"version":12}

@@ -12,8 +12,6 @@ using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
 
-const std::string kNextChange = R"({"do":"change","wait_ms":50000})";
-
 std::string setBy(DriverProcess& client, const std::string& key, const std::string& value) {
   return versionOf(client.ask(R"({"do":"set","key":")" + key + R"(","value":")" + value + "\"}"));
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createServer, request } from 'node:http';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { confirm, question, sees, stories, visit } from './support/browser.js';
 import { SOURCE } from './support/tools.js';
 
@@ -11,12 +11,13 @@ const filesBelow = (folder) => readdirSync(join(SOURCE, 'ui', folder), { withFil
   .flatMap((entry) => (entry.isDirectory() ? filesBelow(join(folder, entry.name)) : join(folder, entry.name)))
   .filter((name) => /\.(html|css|svg|js)$/.test(name));
 
-/** Takes /tools/cluster off each path, and sends the node's own name as Host, as proxies do by default. */
+/** Takes /tools/cluster off each path, normalizes the rest, and sends the node's own name as Host, as nginx does by default. */
 async function proxyTo(address) {
   const proxy = createServer((asked, response) => {
     if (!asked.url.startsWith('/tools/cluster/')) return response.writeHead(404).end();
     const options = { method: asked.method, headers: { ...asked.headers, host: address } };
-    const passed = request(`http://${address}${asked.url.slice('/tools/cluster'.length)}`, options, (answer) => answer.pipe(response.writeHead(answer.statusCode, answer.headers)));
+    const target = asked.url.slice('/tools/cluster'.length).replace(/^[^?]*/, (path) => posix.normalize(path.replaceAll('%2F', '/')));
+    const passed = request(`http://${address}${target}`, options, (answer) => answer.pipe(response.writeHead(answer.statusCode, answer.headers)));
     return asked.pipe(passed.on('error', () => response.writeHead(502).end('Bad Gateway')));
   });
   await once(proxy.listen(0, '127.0.0.1').unref(), 'listening');
@@ -66,5 +67,19 @@ stories('Serving', {
     assert.deepEqual(urls.filter((url) => !url.startsWith(root)), []);
     await nodes.kill(1);
     await sees(page, 'node-1 does not respond.');
+  },
+
+  async HitsItsKeyBehindAProxyThatNormalizesPaths({ cluster, window }) {
+    const nodes = await cluster().start(1);
+    const page = await (await window()).open(await proxyTo(nodes.address()));
+    const keys = ['/registry/pods', 'users/../admin'];
+    for (const key of keys) {
+      await visit(page, `#/values/${encodeURIComponent(key)}`);
+      await page.getByRole('textbox', { name: 'Value' }).fill('x');
+      await confirm(await question(page, 'Create…', `Create ${key}?`), 'Create');
+    }
+    assert.deepEqual((await nodes.get('/v1/kv')).keys.map(({ key }) => key), keys);
+    await visit(page, `#/values/${encodeURIComponent('../../../app')}`);
+    await sees(page, 'A proxy would send this name elsewhere');
   },
 });
