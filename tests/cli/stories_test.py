@@ -154,6 +154,22 @@ class Addresses(Story):
         self.assertIn(b"retrying", watching.seen)
         self.assertNotIn(b"other", watching.seen)
 
+    def test_include_the_members_only_for_a_watch_that_follows_them(self) -> None:
+        first, second, _ = (self.add_node() for _ in range(3))
+        eventually(lambda: {one["role"] for one in first.json("/v1/nodes")["nodes"]} == {"leader", "voter"})
+        self.assertEqual(self.piped("events --follow-members").code, 2)
+        self.done("kv put before 1")
+        watch, events, staying = map(self.begin, (
+            "watch --prefix '' --follow-members", "events --follow 0 value_change --follow-members", "watch before"))
+        for running in (watch, events, staying):
+            running.until("before")
+        first.kill()
+        eventually(lambda: ask(second.address, "PUT", "/v1/kv/before", b"after")[0] == 200)
+        watch.until("before = after")
+        events.until(r"before(.*\n)+.*before")
+        staying.until("retrying")
+        self.assertNotIn(b"after", staying.seen)
+
     def test_let_a_watch_resume_from_a_printed_cursor(self) -> None:
         self.add_node()
         watching = self.begin("watch --prefix app/ --cursors")
@@ -254,6 +270,19 @@ class Values(Story):
         self.done("kv import", export.encode())
         self.assertEqual(self.done("kv export app/"), export)
         self.assertEqual(self.piped("kv get app/large").out, large)
+
+    def test_are_refused_when_their_key_is_not_utf8(self) -> None:
+        node = self.add_node()
+        self.done("kv put caf\ufffd other")
+        lines = (b"put caf\xe9 x", b"del caf\xe9", b"del caf\xe9 --prefix", b"get caf\xe9",
+                 b'mod(caf\xe9) = "1"', b'create(caf\xe9) > "0"')
+        export = b'[{"key":"a","value":""},{"key":"b","value":""}]'
+        for result in (*(self.piped("txn", line) for line in lines), self.piped("kv import --prefix \udce9", export)):
+            self.assertEqual(result.code, 2, result)
+            self.assertIn(b"is not valid UTF-8", result.error)
+        self.assertEqual([one["value"] for one in node.json("/v1/kv?values=true")["keys"]], ["other"])
+        self.done("txn", b"put bytes \xe9")
+        self.assertEqual(self.piped("kv get bytes").out, b"\xe9")
 
     def test_change_together_or_not_at_all(self) -> None:
         self.add_node()
