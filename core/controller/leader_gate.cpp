@@ -49,10 +49,10 @@ LeaderForwarder::SettledBy settledBy(const Duty& duty, const Coordinator& coordi
   return {};
 }
 
-// A leader does not remove itself, but hands over. An engine tells all nodes of that before the leader can answer.
+// A leader does not remove itself, but hands over. The other nodes usually see that before its response.
 MemberId neverDoneBy(const Duty& duty, const Coordinator& coordinator) {
   const auto* removal = std::get_if<RemoveDuty>(&duty);
-  if (removal == nullptr || !coordinator.membership()->quorumOutside) return {};
+  if (removal == nullptr) return {};
   const NodeRecord* node = coordinator.current().findNode(removal->node);
   return node != nullptr ? node->spec.member : MemberId();
 }

@@ -137,12 +137,16 @@ TEST_F(Gate, ANodeThatAskedForItsOwnRemovalTakesBeingRemovedForTheAnswer) {
   EXPECT_EQ(failureOf(handOver), Status::Unknown);
 }
 
-class GateOnAnEngine : public Gate {
+// The parameter says whether an engine has the quorum.
+class GateOnEachConsensus : public Gate, public testing::WithParamInterface<bool> {
  protected:
-  GateOnAnEngine() { cluster_.engine = wellEngine(); }
+  GateOnEachConsensus() {
+    if (GetParam()) cluster_.engine = wellEngine();
+  }
 };
+INSTANTIATE_TEST_SUITE_P(Engine, GateOnEachConsensus, testing::Bool());
 
-TEST_F(GateOnAnEngine, TheRemovalOfALeaderThatHasHandedOverGoesToItsSuccessor) {
+TEST_P(GateOnEachConsensus, TheRemovalOfALeaderThatHasHandedOverGoesToItsSuccessor) {
   const auto ofLeader = ask(2, 10s, RemoveDuty{"node-1", RemoveNode::Consent::KeepLastCopies, {}, {}});
   const auto ofAnother = ask(2, 10s, RemoveDuty{"node-3", RemoveNode::Consent::KeepLastCopies, {}, {}});
   cluster_.runFor(20ms);

@@ -1,4 +1,4 @@
-// A node that is asked to remove itself: the answer must still get out, though the others talk to it no more.
+// Removes a node that takes part in the request. The client must still get its response.
 #include <gtest/gtest.h>
 
 #include "e2e/support/test_cluster.hpp"
@@ -26,6 +26,16 @@ TEST(Removal, ALeaderThatIsAskedToRemoveItselfHandsOverAnswersAndEnds) {
   TestCluster cluster;
   cluster.startThree();
   removeThroughItself(cluster, cluster.leader());
+}
+
+TEST(Removal, RemovesTheLeaderWhenAFollowerIsAsked) {
+  TestCluster cluster;
+  cluster.startThree();
+  TestNode& leader = cluster.leader();
+  const HttpAnswer answer =
+      cluster.follower().send({.method = "DELETE", .target = "/v1/nodes/" + leader.id()});
+  EXPECT_EQ(answer.status, 200) << answer.body;
+  EXPECT_EQ(leader.process().waitExit(15s), 0) << leader.log();
 }
 
 }  // namespace
