@@ -100,6 +100,15 @@ class Swap(unittest.TestCase):
             self.assertEqual(cluster.check_config(node, {}).returncode, 0)
             cluster.change("consensus", "raft")
 
+    def test_a_reload_does_not_take_the_second_port_for_a_changed_setting(self) -> None:
+        with SwapCluster(BUILD) as cluster:
+            self.start(cluster, "transport-tls")
+            node = cluster.nodes[0]
+            cluster.restart(node, {"plugins.transport": "tls"})
+            node.process.send_signal(signal.SIGHUP)
+            eventually(lambda: " reloaded " in node.log.read_text())
+            self.assertIn("reloaded changed=0 wait_for_restart=0", node.log.read_text())
+
     def test_changes_the_transport_at_its_port_after_a_stop_of_all_nodes(self) -> None:
         with SwapCluster(BUILD) as cluster:
             self.start(cluster, "transport-tls")

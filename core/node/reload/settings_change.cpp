@@ -32,6 +32,12 @@ const ChosenPlugin* pluginOf(const Settings& settings, const ChosenPlugins& plug
   return nullptr;
 }
 
+// A transport that was moved to a second port does not run with the options of the configuration.
+const CheckedOptions* configuredOptionsOf(const ChosenPlugin* plugin, const ChosenPlugins& plugins) {
+  if (plugin == &plugins.transport && plugins.ownPortOptions) return &*plugins.ownPortOptions;
+  return plugin != nullptr ? &plugin->options : nullptr;
+}
+
 bool isNumber(const ck_option& row) {
   return row.type == CK_TYPE_INT || row.type == CK_TYPE_BOOL || row.type == CK_TYPE_DURATION ||
          row.type == CK_TYPE_SIZE;
@@ -147,8 +153,8 @@ facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plu
       if (old != nullptr && std::string_view(old->component.id) != known->component.id) old = nullptr;
       // A reload creates a sink again with all its options. See also consensus_reload.hpp.
       const TakenBy way = schema.kind == "sink" ? TakenBy::Reload : TakenBy::Restart;
-      comparison.compare(title, known->options.rows(), old != nullptr ? &old->options : nullptr,
-                         now != nullptr ? &now->options : nullptr, SectionOwner::Plugin,
+      comparison.compare(title, known->options.rows(), configuredOptionsOf(old, plugins),
+                         configuredOptionsOf(now, fresh.plugins), SectionOwner::Plugin,
                          [way](const ck_option&) { return way; });
     }
   }
