@@ -56,8 +56,9 @@ void expectCommands(const ck_consensus_recovery_1& table, void* self, const std:
     const std::string call = "command_of entry " + std::to_string(entry.index);
     ck_span command{};
     ck_error error = makeError(CK_OK, "");
-    expectStatus(table.command_of(self, &entry, &command, &error), isCommand ? CK_OK : CK_NOT_FOUND, call);
-    if (isCommand && view(command) != oracle.chosen()[count - 1].command)
+    const ck_status status = table.command_of(self, &entry, &command, &error);
+    checkStatus(status, isCommand ? CK_OK : CK_NOT_FOUND, call);
+    if (isCommand && status == CK_OK && view(command) != oracle.chosen()[count - 1].command)
       breach(call + " gave other bytes than were committed");
   }
 }
@@ -156,9 +157,10 @@ void recovery(Trial& trial) {
     expectCommands(table, offline.self(), log, cluster.oracle());
     ck_error error = makeError(CK_OK, "");
     std::uint64_t count = 0;
-    expectStatus(table.member_count(offline.self(), &image, log.data(), log.size(), &count, &error), CK_OK,
-                 "member_count");
-    expectEqual("the result of member_count", count, 3);
+    const ck_status counted =
+        table.member_count(offline.self(), &image, log.data(), log.size(), &count, &error);
+    checkStatus(counted, CK_OK, "member_count");
+    if (counted == CK_OK) expectEqual("the result of member_count", count, 3);
     const ck_peer peer = survivor.peer();
     ck_span config{};
     const std::uint64_t index = stored.next(), term = stored.hard.term + 1;

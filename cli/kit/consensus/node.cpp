@@ -14,8 +14,8 @@ bool holdsNothing(const Contents& disk) {
 
 std::string endedText(const char* text, std::size_t capacity, const char* field) {
   if (std::memchr(text, 0, capacity) == nullptr)
-    fail(std::string("the ") + field + " of the engine's status has no end");
-  return text;
+    breach(std::string("the ") + field + " of the engine's status has no end");
+  return {text, ::strnlen(text, capacity)};
 }
 
 }  // namespace
@@ -179,7 +179,7 @@ NodeStore::Listener ConsensusNode::storeListener() {
 
 void ConsensusNode::completeExpected(ck_token token, Answer answer) {
   const auto found = expected_.extract(token);
-  if (found.empty()) fail(name() + " used a token that expect has not made, or used it twice");
+  if (found.empty()) return breach(name() + " used a token that expect has not made, or used it twice");
   later("the done of expect", [done = found.mapped(), answer = std::move(answer)]() mutable {
     const ck_result result{sizeof result,
                            answer.status,
@@ -192,7 +192,10 @@ void ConsensusNode::completeExpected(ck_token token, Answer answer) {
 }
 
 ck_status ConsensusNode::commit(const ck_committed* entries, std::uint64_t count) {
-  if (entries == nullptr || count == 0) fail(name() + " called commit without entries");
+  if (entries == nullptr || count == 0) {
+    breach(name() + " called commit without entries");
+    return CK_OK;
+  }
   if (mustRestore_) breach(name() + " started with a snapshot, and called commit before restore");
   if (busy_) return CK_AGAIN;
   for (std::uint64_t i = 0; i < count; ++i) oracle_.committed(identity_.node, position_++, entries[i]);

@@ -108,9 +108,9 @@ void expectStatus(ck_status got, ck_status expected, std::string_view call) {
 }
 
 std::string messageOf(const ck_error& error) {
-  if (::strnlen(error.msg, sizeof error.msg) == sizeof error.msg)
-    fail("the msg of a ck_error is not zero-terminated");
-  return error.msg;
+  const std::size_t length = ::strnlen(error.msg, sizeof error.msg);
+  if (length == sizeof error.msg) breach("the msg of a ck_error is not zero-terminated");
+  return {error.msg, length};
 }
 
 Circumstance::Circumstance(std::string_view text) { keep(board->circumstance, text); }

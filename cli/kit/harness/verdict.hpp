@@ -58,7 +58,7 @@ std::string statusName(ck_status status);  // Returns a name such as "CK_NOT_FOU
 void expectStatus(ck_status got, ck_status expected, std::string_view call);
 // The same as a breach, for a call on which the rest of the rule does not depend.
 void checkStatus(ck_status got, ck_status expected, std::string_view call);
-// Returns the message of an error that the plugin has filled in. Fails the rule if it is not zero-terminated.
+// Returns the message of an error that the plugin has filled in. A missing terminator is a breach.
 std::string messageOf(const ck_error& error);
 
 // While a Circumstance exists, its text precedes the reason of a failure, such as "after a power cut at step

@@ -143,8 +143,8 @@ Delivery& SinkClient::named(const char* upcall, std::uint64_t batch, std::uint64
          ", which the sink was not given");
   Delivery& delivery = deliveries_[batch - 1];
   if (seq < delivery.seq)
-    fail(std::string(upcall) + " names event " + std::to_string(seq) + ", and its batch has event " +
-         std::to_string(delivery.seq));
+    breach(std::string(upcall) + " names event " + std::to_string(seq) + ", and its batch has event " +
+           std::to_string(delivery.seq));
   return delivery;
 }
 

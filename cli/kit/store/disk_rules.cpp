@@ -51,8 +51,12 @@ bool expectFailureIsFinal(Trial& trial, Disk::Trouble trouble, StoreClient::Form
   if (store.failures() == 0 && store.submit(nextEntry(trial, store, 100)) == CK_OK)
     loop.await([&] { return store.failures() > 0 || store.durable() == store.submitted(); },
                "durable with an error");
-  if (store.failures() == 0 && store.durable() == store.submitted())
-    fail("the store continued, and reported later batches as durable");
+  if (store.failures() == 0 && store.durable() == store.submitted()) {
+    breach(std::string("the store continued after the failed ") +
+           (trouble == Disk::Trouble::NextSyncFails ? "sync" : "write") +
+           ", and reported later batches as durable");
+    return true;
+  }
   loop.await([&] { return store.failures() > 0 && store.instance().fatals() > 0; },
              "durable with an error, and fatal");
   store.submit(nextEntry(trial, store, 100));  // The disk works again, but the store must stay failed.
@@ -144,8 +148,9 @@ void inUse(Trial& trial) {
   {
     StoreClient second(trial, first.instance().folder());
     const Answer answer = second.tryOpen();
-    expectStatus(answer.status, CK_CONFLICT, "open of a directory that is in use");
-    if (answer.message.empty()) breach("open returned CK_CONFLICT without a text");
+    checkStatus(answer.status, CK_CONFLICT, "open of a directory that is in use");
+    if (answer.status == CK_CONFLICT && answer.message.empty())
+      breach("open returned CK_CONFLICT without a text");
   }
   first.store(nextEntry(trial, first, 100));
   first.expectModel();

@@ -132,7 +132,8 @@ bool TransportNode::got(std::uint64_t from, std::uint32_t lane, std::string_view
 
 void TransportNode::arrive(const Parcel& parcel) {
   const auto found = ledger_.records.find(parcel);
-  if (found == ledger_.records.end()) fail("recv gave " + textOf(parcel) + ", which was not sent so");
+  if (found == ledger_.records.end())
+    return breach("recv gave " + textOf(parcel) + ", which was not sent so");
   if (++found->second.arrived > found->second.sent && !ledger_.reconnects)
     breach("recv gave " + textOf(parcel) + " twice, without a reconnect");
   arrivals_.push_back(parcel);

@@ -24,6 +24,11 @@ class Case(unittest.TestCase):
         passed = {name for name, rule in rules_of(ended.stdout).items() if rule["result"] == "passed"}
         self.assertEqual(passed, rules - {"transport-wrong-key"})  # without that fault it has no keys
 
+    def expect_several(self, plugin: Wrapper, fault: str, rule: str, text: str) -> None:
+        """The rule must report more than one breach that contains `text`."""
+        result = rules_of(plugin.run(fault, "--json", "--rule", rule).stdout)[rule]
+        self.assertGreater(sum(text in breach for breach in result["breaches"]), 1, result)
+
     def skipped_by(self, plugin: Wrapper) -> set[str]:
         ended = plugin.run("", "--json")
         self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
@@ -65,9 +70,10 @@ class Stores(Case):
         self.assertEqual(result["breaches"][0], result["reason"])
 
     def test_a_rule_continues_after_a_store_did_not_open(self) -> None:
-        rule = "store-directory-sync"
-        result = rules_of(SQLITE.run("fragile-page", "--json", "--rule", rule).stdout)[rule]
-        self.assertGreater(sum("CK_CORRUPT" in text for text in result["breaches"]), 1, result)
+        self.expect_several(SQLITE, "fragile-page", "store-directory-sync", "CK_CORRUPT")
+
+    def test_a_rule_continues_after_an_error_was_swallowed(self) -> None:
+        self.expect_several(SQLITE, "swallows-errors", "store-failed-sync", "the store continued")
 
     def test_a_rule_continues_after_an_invalid_batch_was_taken(self) -> None:
         result = rules_of(MEMORY.run("takes-gaps", "--json", "--rule", "store-refusals").stdout)["store-refusals"]
@@ -82,6 +88,9 @@ class Transports(Case):
 
     def test_the_transport_passes_without_a_fault(self) -> None:
         self.expect_passes(INPROC, faults.TRANSPORTS)
+
+    def test_a_rule_continues_after_a_damaged_message(self) -> None:
+        self.expect_several(INPROC, "adds-fragments", "transport-order", "which was not sent so")
 
     def test_a_wrong_key_can_be_named_by_options(self) -> None:
         ended = INPROC.run("", "--rule", "transport-wrong-key", "--wrong-key", "queue=1MiB")
@@ -104,6 +113,9 @@ class Consensus(Case):
 
     def test_the_consensus_passes_without_a_fault(self) -> None:
         self.assertEqual(self.skipped_by(RAFT), OF_ENGINES)
+
+    def test_a_rule_continues_after_a_command_was_not_found(self) -> None:
+        self.expect_several(RAFT, "finds-no-command", "consensus-recovery", "returned CK_NOT_FOUND")
 
 
 class RealTime(Case):

@@ -128,6 +128,10 @@ static ck_status member_count(void* self, const ck_store_image* image, const ck_
                                       error);
 }
 
+static ck_status command_of(void* self, const ck_log_entry* entry, ck_span* command, ck_error* error) {
+  return fault("finds-no-command") ? CK_NOT_FOUND : inner_recovery->command_of(self, entry, command, error);
+}
+
 static ck_status engine_status(void* self, ck_engine_status* out) {
   (void)self;
   out->flags = CK_ENGINE_QUORUM_OUTSIDE;
@@ -145,6 +149,7 @@ static const void* wrap_table(void* self, const char* id) {
     inner_recovery = base->iface(self, id);
     recovery = *inner_recovery;
     recovery.member_count = member_count;
+    recovery.command_of = command_of;
     return &recovery;
   }
   if (strcmp(id, CK_CONSENSUS_KIND) != 0) return NULL;

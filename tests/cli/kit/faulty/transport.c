@@ -58,6 +58,8 @@ static void receive(void* cx, uint64_t from, uint32_t lane, ck_buf* message) {
   if (chosen) ++count;
   ck_buf view = {message->data, message->size, NULL, NULL};
   if (chosen && count == 100 && fault("repeats")) host->recv(cx, from, lane, &view);
+  ck_buf half = {message->data, message->size / 2, NULL, NULL};
+  if (chosen && count % 100 == 0 && fault("adds-fragments")) host->recv(cx, from, lane, &half);
   if (chosen && count == 100 && fault("reorders"))
     held = *message;
   else
