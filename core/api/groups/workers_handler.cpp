@@ -80,6 +80,12 @@ std::vector<PartitionLoad> parseLoads(const JsonBody& body) {
   return loads;
 }
 
+// A worker whose node dies has spent up to two waits of its lease, and stops a fifth of the TTL early. An
+// engine needs seconds to replace a dead leader, which the rest of the lease must cover.
+Duration maxWaitOf(const WorkerRecord& worker, const Membership& membership) {
+  return worker.ttl / (membership.quorumOutside ? 6 : 3);
+}
+
 // Waits until the grants of a run differ from those that the worker has seen.
 class GrantsPoll final : public LongPoll {
  public:
@@ -180,7 +186,7 @@ void WorkersHandler::renew(Call& call) const {
     // An older state may have grants that have been revoked.
     requireRenewalApplied(*state, outcome.index);
     const WorkerRecord* worker = findRun(*state, run);
-    const Duration longest = worker != nullptr ? worker->ttl / 3 : Duration{};
+    const Duration longest = worker != nullptr ? maxWaitOf(*worker, *api_.reader.membership()) : Duration{};
     to.poll(came + std::min(wait, longest), std::make_unique<GrantsPoll>(api_, run, version, permit));
   };
   auto done = withAnswer<Outcome>(call.responder, std::move(renewed));

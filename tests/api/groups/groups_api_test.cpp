@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "api/support/api_fixture.hpp"
+#include "api/support/on_an_engine.hpp"
 #include "base/json_body.hpp"
 #include "cluster/codec/token_text.hpp"
 #include "support/eventually.hpp"
@@ -74,6 +75,16 @@ TEST_F(GroupsApi, AWorkerWaitsAThirdOfItsTtlAtMost) {
   const std::string bob = "/v1/groups/mail/workers/bob";
   const auto version = JsonBody(post(bob, R"({"run":"1","ttl":"1s"})").body).requiredNumber("version");
   EXPECT_EQ(post(bob + "?wait=5m", R"({"run":"1","version":)" + std::to_string(version) + "}").status, 200);
+}
+
+TEST_F(GroupsApi, AWorkerOnAnEngineKeepsEnoughOfItsLeaseForAFailover) {
+  putOnEngine(cluster_, etcdWith());
+  RawClient ann = waitingWorker();
+  // After two waits of 2 s, a default worker could not outlast a failover of 4 s. This request is the timer.
+  const std::string known = "If-None-Match: " + get("/v1/groups/mail").header("ETag") + "\r\n";
+  EXPECT_EQ(get("/v1/groups/mail?wait=2s", known).status, 304);
+  give("partition-0");
+  EXPECT_THAT(ann.receive().value_or(RawResponse()).body, HasSubstr(R"("grants":[])"));
 }
 
 TEST_F(GroupsApi, AWaitingWorkerHearsOfItsEviction) {
