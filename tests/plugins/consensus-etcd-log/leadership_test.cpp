@@ -12,6 +12,16 @@ TEST_F(EtcdLog, TheLastOfThreeNodesLeadsWithinTheLeaseAndASecond) {
   EXPECT_TRUE(eventually([&] { return node(3).consensus().engine()->holders == std::vector{MemberId(3)}; }));
 }
 
+TEST_F(EtcdLog, ANodeThatHasJustRestartedLeavesTheElectionToOthers) {
+  found(3);
+  stop(2);
+  start(2);
+  ASSERT_EQ(write(1, "after the restart"), Status::Ok);
+  runFor(1s);
+  kill(1);
+  EXPECT_EQ(awaitLeader(), 3);
+}
+
 TEST_F(EtcdLog, ALeaderKeepsItsOfficeWhenAllFollowersDie) {
   found(3);
   kill(2);

@@ -87,6 +87,7 @@ class Office {
   Reader& reader_;
   const Presence& presence_;
   const Peers& peers_;
+  const MonotonicTime startedAt_ = context_.clock();
 
   std::optional<Leader> term_;
   // The last epoch that this node has led or given up. It is never claimed again.

@@ -64,14 +64,21 @@ bool Office::hearsHalf() const {
 
 // Returns how long this node waits before it campaigns. The preferred successor goes first, and then the
 // lease holders one after another: a hundred simultaneous campaigns would cost the engine a hundred writes.
+// A node that has just restarted goes last, because it may be in a crash loop, and the death of a leader costs
+// a whole lease.
 Duration Office::campaignDelay() const {
+  constexpr std::ptrdiff_t kRanks = 9;
+  constexpr int kProbationLeases = 10;
   const View& view = reader_.view();
   const bool hasSuccessor = view.successor && view.successor->epoch == view.head.epoch &&
                             view.holders.contains(view.successor->member);
   if (hasSuccessor && view.successor->member == context_.self.id) return {};
-  const auto rank = std::distance(view.holders.begin(), view.holders.find(context_.self.id));
+  auto rank = std::min(std::distance(view.holders.begin(), view.holders.find(context_.self.id)), kRanks - 1);
+  const bool justRestarted =
+      context_.local.previousBoot != 0 && context_.now() - startedAt_ < kProbationLeases * context_.lease();
+  if (justRestarted && view.holders.size() > 1) rank += std::min(std::ssize(view.holders), kRanks);
   const Duration step = std::min<Duration>(context_.shortPause() / 2, std::chrono::milliseconds(25));
-  return (hasSuccessor ? context_.longPause() : Duration()) + std::min<std::ptrdiff_t>(rank, 8) * step;
+  return (hasSuccessor ? context_.longPause() : Duration()) + rank * step;
 }
 
 void Office::campaign() {
