@@ -62,12 +62,12 @@ std::uint64_t Office::heirOfTheUnheard(std::uint64_t epoch) const {
 
 // A leader that cannot apply renews no lease of a session or a worker. While its disk hangs its log still
 // grows, so a follower's last report may never reach the end of that log. A follower that has applied more is
-// good enough.
+// good enough. The wait outlasts one slow sync, because equally slow disks stall at different moments.
 std::uint64_t Office::heirOfABadDisk() {
   if (replica_.storeIsFull()) return bestFollower(replica_.end().index);
   const std::optional<MonotonicTime> since = replica_.stalledSince();
-  return since && context_.due(*since + context_.longPause()) ? bestFollower(replica_.applied().index + 1)
-                                                              : 0;
+  if (!since || !context_.due(*since + 2 * context_.longPause())) return 0;
+  return bestFollower(replica_.applied().index + 1);
 }
 
 std::uint64_t Office::bestFollower(std::uint64_t leastApplied) const {
