@@ -33,11 +33,16 @@ bool mayLoseQuorum(const GrayPlan& plan) {
   return 2 * (plan.delay + plan.cluster.raft.heartbeat) > plan.cluster.raft.electionTimeout;
 }
 
-// With slow links, a victim can lead as long as a round trip is shorter than the timeout for unreachability.
+// A victim with slow links can lead as long as its round trips pass the comparison of links. A Raft leader
+// usually steps down sooner, but not if the fault begins between a heartbeat and its response: the delay then
+// arrives as two gaps, and the election timeout adapts to the first.
 bool slowVictimMayLead(const GrayPlan& plan) {
-  if (plan.fault != GrayFault::SlowLinks) return false;
-  if (plan.cluster.engine) return 2 * plan.delay <= 600ms;
-  return 2 * plan.delay <= plan.cluster.raft.electionTimeout + plan.cluster.raft.heartbeat;
+  return plan.fault == GrayFault::SlowLinks && 2 * plan.delay <= 600ms;
+}
+
+// A round trip exceeds the time for which a Raft leader waits for a majority.
+bool mayLoseQuorumBySlowLinks(const GrayPlan& plan) {
+  return 2 * plan.delay > plan.cluster.raft.electionTimeout + plan.cluster.raft.heartbeat;
 }
 
 // On etcd the leader's disk is not on the path of a write. It matters only when its queue is full.
@@ -70,12 +75,13 @@ Bounds boundsUnderFault(const GrayPlan& plan) {
   if (plan.fault == GrayFault::AllLinksSlow || slowVictimMayLead(plan)) {
     bounds.recovery += 8 * plan.delay;
     bounds.latency = latencyOverSlowLinks(plan);
+    if (plan.fault == GrayFault::SlowLinks && !plan.cluster.engine && mayLoseQuorumBySlowLinks(plan)) {
+      bounds.replacement = bounds.recovery;
+      bounds.mayKeepTerm = true;
+    }
     return bounds;
   }
   if (plan.fault == GrayFault::LargeMessageLoss) bounds.recovery = kLinkComparison;
-  // A second victim may take over, and stays if its links pass the comparison.
-  if (plan.fault == GrayFault::SlowLinks && plan.followers > 0 && 2 * plan.delay <= 600ms)
-    bounds.latency = latencyOverSlowLinks(plan);
   bounds.replacement = bounds.recovery;
   // A leader waits for its own disk only to take a snapshot.
   const bool hitsDisk = plan.fault == GrayFault::SlowDisk || plan.fault == GrayFault::HangingDisk;

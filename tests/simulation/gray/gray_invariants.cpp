@@ -44,6 +44,7 @@ void GrayInvariants::checkLeadership() {
                                            " has risen from " + text(term_.value) + " to " +
                                            text(node->term().value));
   replaced_ = replaced_ || (leader != nullptr && leader->member() != leader_);
+  if (bounds_.mayKeepTerm && leader != nullptr && leader->term() == term_) return;
   if (!replaced_ && bounds_.replacement && parts_.cluster.scheduler().now() > began_ + *bounds_.replacement)
     broken("FaultyLeaderIsReplaced", "no other node than member " + text(leader_.value) + " has led");
 }
