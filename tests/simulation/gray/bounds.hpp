@@ -14,7 +14,7 @@ struct Bounds {
   Duration latency{};       // After the recovery, each one completes within this time, retries included.
   std::uint64_t terms = 0;  // The term may rise by this much. With 0, the leader must stay.
   std::optional<Duration> replacement = {};  // Another node leads after this time at the latest.
-  bool mayKeepTerm = false;  // `replacement` applies only once the leader has lost its term.
+  bool mayKeepTerm = false;                  // `replacement` applies only once the leader has lost its term.
   // From the start, each renewal of a session completes within this time.
   std::optional<Duration> renewal = {};
   // While a probe's request fails at a node, all requests of its kind fail there.
