@@ -103,8 +103,8 @@ bool isConflict(const http::ClientAnswer& answer) {
   return refusal && refusal->code == "conflict";
 }
 
-// The user wants an even map, whoever has started the rebalance. One that was already in progress may have been
-// planned before the latest change of nodes or settings, so a second request follows it.
+// The user wants an even map, whoever has started the rebalance. One that was already in progress may have
+// been planned before the latest change of nodes or settings, so a second request follows it.
 void rebalanceAndWait(const Session& session, Duration longest) {
   const auto deadline = std::chrono::steady_clock::now() + longest;
   http::ClientAnswer answer = session.client.post(kRebalance, "");

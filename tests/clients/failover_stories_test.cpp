@@ -144,10 +144,16 @@ TEST_P(Clients, LocksWritesAndWatchesWhileWatchesFillTheConnectionsOfItsHost) {
       "/v1/watch?key=quiet&cursor=" + node.json("/v1/watch?key=quiet")->getValue<std::string>("cursor");
   const std::string poll = "GET " + target + "&wait=5m HTTP/1.1\r\nHost: localhost\r\n\r\n";
   std::vector<Poco::Net::StreamSocket> others;
-  for (int i = 0; i < 252; ++i)  // Polls must leave 1/64 of the connections free.
-    others.emplace_back(Poco::Net::SocketAddress(node.address()))
-        .sendBytes(poll.data(), static_cast<int>(poll.size()));
-  ASSERT_TRUE(eventually([&] { return node.get(target + "&wait=1ms").status == 429; }));
+  ASSERT_TRUE(eventually([&] {
+    // The short poll below can take the place of a long one, which is then refused.
+    std::erase_if(others, [](const Poco::Net::StreamSocket& one) {
+      return one.poll(Poco::Timespan(), Poco::Net::Socket::SELECT_READ);
+    });
+    while (others.size() < 252)  // Polls must leave 1/64 of the connections free.
+      others.emplace_back(Poco::Net::SocketAddress(node.address()))
+          .sendBytes(poll.data(), static_cast<int>(poll.size()));
+    return node.get(target + "&wait=1ms").status == 429;
+  }));
 
   const auto client = clientOf({node.address()});
   watchUntilSynced(*client, "mine");

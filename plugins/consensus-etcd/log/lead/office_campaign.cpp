@@ -64,8 +64,8 @@ bool Office::hearsHalf() const {
 
 // Returns how long this node waits before it campaigns. The preferred successor goes first, and then the
 // lease holders one after another: a hundred simultaneous campaigns would cost the engine a hundred writes.
-// A node that has just restarted goes last, because it may be in a crash loop, and the death of a leader costs
-// a whole lease.
+// A node that has just restarted goes last, because it may be in a crash loop, and the death of a leader
+// costs a whole lease.
 Duration Office::campaignDelay() const {
   constexpr std::ptrdiff_t kRanks = 9;
   constexpr int kProbationLeases = 10;
