@@ -1,6 +1,8 @@
 // On the way into the voters and out of them: scenarios 74 and 76.
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "support/sim_cluster.hpp"
 #include "support/solo_node.hpp"
 
@@ -29,6 +31,34 @@ TEST(Learner, S074_IsPromotedOnlyWhenItIsCloseEnough) {
   node.receive(D, term(2), AppendAccepted{close});
   EXPECT_TRUE(promotes());
   EXPECT_TRUE(node.raft().configuration().isVoter(D));
+}
+
+TEST(Learner, ManyGetLargeEntriesInTurnsWhileVotersGetThemAtOnce) {
+  std::vector<MemberId> learners;
+  for (std::uint64_t id = 100; id < 120; ++id) learners.emplace_back(id);
+  SoloNode node(stateOf(A, configurationOf({A, B, C}, learners), {}, {term(1), {}, {}}));
+  node.lead({B});  // term 2, no-op at 2
+  for (const MemberId id : learners) node.receive(id, term(2), AppendAccepted{at(2)});
+  for (const MemberId id : {B, C}) node.receive(id, term(2), AppendAccepted{at(2)});
+  node.forget();
+  const auto entriesFor = [&](MemberId id) {
+    std::size_t entries = 0;
+    for (const AppendRequest& append : node.all<AppendRequest>(id)) entries += append.entries.size();
+    return entries;
+  };
+  const auto served = [&] { return std::ranges::count_if(learners, entriesFor); };
+  const Bytes large = bytes(std::string(LearnerBudget::kMaxBytes / 2, 'x'));
+  for (std::uint64_t call = 1; call <= 3; ++call) node.step(Propose{{large}, Handle{call}});
+  EXPECT_EQ(entriesFor(B), 3u);
+  EXPECT_EQ(entriesFor(C), 3u);
+  EXPECT_EQ(served(), 2);
+  for (int more = 1; more <= 18; ++more) {
+    ASSERT_EQ(node.raft().nextDeadline(), node.now() + LearnerBudget::kPause);
+    node.wait(LearnerBudget::kPause);
+    EXPECT_EQ(served(), 2 + more);
+  }
+  for (int turn = 0; turn < 20; ++turn) node.wait(LearnerBudget::kPause);
+  for (const MemberId id : learners) EXPECT_EQ(entriesFor(id), 3u);
 }
 
 // Of two live nodes one votes. All that is acknowledged would be lost with its disk.

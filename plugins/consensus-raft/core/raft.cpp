@@ -55,6 +55,7 @@ void Raft::on(const Tick& event) {
   tickElection();
   tickGroupCommit();
   tickCommitNews();
+  tickLearnerBudget();
   tickHeartbeat();
   checkQuorum();
   tickTransfer();
@@ -257,6 +258,7 @@ MonotonicTime Raft::nextDeadline() const {
   if (leader != nullptr && leader->transfer) deadline = std::min(deadline, leader->transfer->deadline);
   if (leader != nullptr) deadline = std::min(deadline, leader->group.due().value_or(deadline));
   if (leader != nullptr) deadline = std::min(deadline, leader->news.due().value_or(deadline));
+  if (leader != nullptr) deadline = std::min(deadline, leader->learnerBudget.due().value_or(deadline));
   if (leader != nullptr && !leader->waitingReads.empty() && !leader->rounds.empty() &&
       leader->rounds.size() < kMaxReadRounds)
     deadline = std::min(deadline, std::max(leader->nextRound, now_));

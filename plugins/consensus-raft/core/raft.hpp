@@ -165,6 +165,7 @@ class Raft {
   bool keepsDenying(Progress& progress, const AppendRejected& reply);
   bool rewinds(Progress& progress);
   void tickCommitNews();
+  void tickLearnerBudget();
   void tickHeartbeat();
   void sendHeartbeats();
   void sendHeartbeat(MemberId member, Progress& progress);

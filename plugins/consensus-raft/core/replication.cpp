@@ -33,7 +33,9 @@ bool Raft::sendAppend(MemberId member, Progress& p, Hint hint) {
   AppendRequest request{prev, *prevTerm, {}, commit_, Answer::Wanted};
   // A probe brings entries once; when it is repeated, an empty one finds out as well.
   const bool windowOpen = p.state == ProgressState::Probe ? !p.entriesProbed : !p.inflight.isFull(options_);
-  if (windowOpen) request.entries = log_.slice(p.nextIndex, log_.lastIndex(), options_.maxAppendBytes);
+  LearnerBudget* const budget = configuration().isVoter(member) ? nullptr : &leading()->learnerBudget;
+  if (windowOpen && (budget == nullptr || !budget->due()))
+    request.entries = log_.slice(p.nextIndex, log_.lastIndex(), options_.maxAppendBytes);
   const bool commitIsNews = p.commitSent < std::min(commit_, prev);
   const bool news = commitIsNews && (hint == Hint::AllNews || !leading()->news.isHeldBack());
   if (request.entries.empty() && !news && hint != Hint::Always) return false;
@@ -42,6 +44,8 @@ bool Raft::sendAppend(MemberId member, Progress& p, Hint hint) {
   if (onlyCommit && p.state == ProgressState::Replicate) request.answer = Answer::NotNeeded;
   p.commitSent = std::max(p.commitSent, commit_);
   const LogIndex last = plus(prev, request.entries.size());
+  if (budget != nullptr && !request.entries.empty())
+    budget->spend(now_, member, log_.bytesAfter(prev) - log_.bytesAfter(last));
   const bool more =
       p.state == ProgressState::Replicate && !request.entries.empty() && last < log_.lastIndex();
   if (p.state == ProgressState::Probe) {
@@ -60,6 +64,18 @@ void Raft::tickCommitNews() {
   if (leader == nullptr || !leader->news.due() || now_ < *leader->news.due()) return;
   leader->news.expired();
   broadcast();
+}
+
+// The learners take turns, so that none of them starves under a lasting load.
+void Raft::tickLearnerBudget() {
+  LeaderState* leader = leading();
+  if (leader == nullptr || !leader->learnerBudget.due() || now_ < *leader->learnerBudget.due()) return;
+  auto& all = leader->progress;
+  auto next = all.upper_bound(leader->learnerBudget.renew());
+  for (std::size_t left = all.size(); left > 0; --left, ++next) {
+    if (next == all.end()) next = all.begin();
+    replicateTo(next->first, next->second, Hint::OnlyNews);
+  }
 }
 
 void Raft::tickHeartbeat() {

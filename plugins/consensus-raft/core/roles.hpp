@@ -9,6 +9,7 @@
 
 #include "batching/commit_news.hpp"
 #include "batching/group_commit.hpp"
+#include "batching/learner_budget.hpp"
 #include "disk_pace.hpp"
 #include "messages.hpp"
 #include "progress.hpp"
@@ -86,6 +87,7 @@ struct LeaderState {
   bool sendsSnapshots = false;   // to some member, since the last look at all of them
   GroupCommit group;
   CommitNews news;
+  LearnerBudget learnerBudget;
   std::optional<LogIndex> earlierEnd;  // where the log ended at least one election timeout ago, at most two
   std::optional<LogIndex> sampledEnd;  // the next one
   MonotonicTime nextSample;
