@@ -61,6 +61,32 @@ TEST(Learner, ManyGetLargeEntriesInTurnsWhileVotersGetThemAtOnce) {
   for (const MemberId id : learners) EXPECT_EQ(entriesFor(id), 3u);
 }
 
+TEST(Learner, ManyThatAreSlowGetOneAppendAtATimeAndFewHeartbeats) {
+  std::vector<MemberId> learners;
+  for (std::uint64_t id = 0; id < testOptions().maxInflightMessages; ++id) learners.emplace_back(100 + id);
+  SoloNode node(stateOf(A, configurationOf({A, B, C}, learners), {}, {term(1), {}, {}}));
+  node.lead({B});  // term 2, no-op at 2
+  for (const MemberId id : learners) node.receive(id, term(2), AppendAccepted{at(2)});
+  node.receive(B, term(2), AppendAccepted{at(2)});
+  node.forget();
+  const auto batchesFor = [&](MemberId id) {
+    std::vector<std::size_t> sizes;
+    for (const AppendRequest& append : node.all<AppendRequest>(id))
+      if (!append.entries.empty()) sizes.push_back(append.entries.size());
+    return sizes;
+  };
+  for (std::uint64_t call = 1; call <= 20; ++call) {
+    node.step(Propose{{bytes("x")}, Handle{call}});
+    node.receive(B, term(2), AppendAccepted{node.status().lastIndex});
+    node.wait(testOptions().heartbeatInterval);
+  }
+  const MemberId slow = learners.back();
+  EXPECT_EQ(batchesFor(B).size(), 20u);
+  EXPECT_LT(2 * node.all<Heartbeat>(slow).size(), node.all<Heartbeat>(B).size());
+  node.receive(slow, term(2), AppendAccepted{at(3)});
+  EXPECT_EQ(batchesFor(slow), (std::vector<std::size_t>{1, 19}));
+}
+
 // Of two live nodes one votes. All that is acknowledged would be lost with its disk.
 TEST(Learner, HasWhatASingleVoterCommitsForAsLongAsItAnswers) {
   SoloNode node(stateOf(A, configurationOf({A}, {D}), {}, {term(1), {}, {}}));
@@ -107,15 +133,17 @@ TEST(Learner, HearsTheLeaderOftenEnoughAndLessOftenThanVoters) {
       << "it forgets the leader after two timeouts or more";
 }
 
-TEST(Learner, GetsAWholeTimeoutToRespondAfterItsPromotion) {
+TEST(Learner, GetsTheLongestTimeoutToRespondAfterItsPromotion) {
   SoloNode node(stateOf(A, configurationOf({A}, {D}), {}, {term(1), {}, {}}));
   node.lead({});
   node.receive(D, term(2), AppendAccepted{at(2)});
   for (int i = 0; i < 9; ++i) node.wait(timeout / 10);
   node.step(ChangeMembers{PromoteLearner{D}, Handle{1}});
   ASSERT_TRUE(node.raft().configuration().isVoter(D));
-  for (int i = 0; i < 9; ++i) node.wait(timeout / 10);
+  for (int i = 1; i < 10 * AdaptiveTimeout::kMaxFactor; ++i) node.wait(timeout / 10);
   EXPECT_EQ(node.status().role, Role::Leader);
+  node.wait(timeout / 5);
+  EXPECT_NE(node.status().role, Role::Leader);
 }
 
 // So much is written that the learner, however quick, always lacks more than a few entries.

@@ -214,7 +214,8 @@ void Raft::checkQuorum() {
     if (id == self_) return true;
     const auto progress = leader->progress.find(id);
     if (progress == leader->progress.end()) return false;
-    const MonotonicTime silentAt = progress->second.lastContact + timeout_.at(now_);
+    const Progress& p = progress->second;
+    const MonotonicTime silentAt = std::max(p.lastContact + timeout_.at(now_), p.graceUntil);
     if (now_ < silentAt) until = std::min(until, silentAt);
     return now_ < silentAt;
   });

@@ -19,7 +19,7 @@ struct Options {
   std::uint64_t maxEntryBytes = 4u << 20;         // a larger command is refused
   std::uint64_t maxAppendBytes = 1u << 20;        // one AppendRequest; at least one entry is always sent
   std::uint64_t maxInflightBytes = 8u << 20;      // per follower, sent and not yet acknowledged
-  std::size_t maxInflightMessages = 64;           // per follower
+  std::size_t maxInflightMessages = 64;           // per voter, and for all learners together
   std::uint64_t maxUncommittedBytes = 64u << 20;  // above it proposals are refused
   std::uint64_t maxLogBytes = 1u << 30;           // log in memory; above it proposals are refused
   std::uint64_t maxApplyBytes = 4u << 20;         // handed out and not yet applied

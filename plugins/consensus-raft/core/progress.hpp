@@ -15,8 +15,9 @@ namespace clusterkit::raft {
 
 class Inflight {
  public:
-  bool isFull(const Options& options) const {
-    return sent_.size() >= options.maxInflightMessages || bytes_ >= options.maxInflightBytes;
+  // `sharers` members divide the limit of messages among themselves, but each may have one in flight.
+  bool isFull(const Options& options, std::size_t sharers) const {
+    return sent_.size() * sharers >= options.maxInflightMessages || bytes_ >= options.maxInflightBytes;
   }
   std::size_t messages() const { return sent_.size(); }
   std::uint64_t bytes() const { return bytes_; }
@@ -57,6 +58,7 @@ struct Progress {
   RoundId ackedRound;
   MonotonicTime ackedAt;  // when that round was first answered
   MonotonicTime lastContact;
+  MonotonicTime graceUntil;  // A new voter does not count as silent before this time.
   bool heardInTerm = false;
   int denials = 0;           // in a row, of entries that it has acknowledged
   MonotonicTime nextDenial;  // one that comes before it may be of the same probe

@@ -162,6 +162,7 @@ class Raft {
   void broadcast();
   void replicateTo(MemberId member, Progress& progress, Hint hint);
   bool sendAppend(MemberId member, Progress& progress, Hint hint);
+  bool isWindowFull(MemberId member, const Progress& p) const;
   bool keepsDenying(Progress& progress, const AppendRejected& reply);
   bool rewinds(Progress& progress);
   void tickCommitNews();

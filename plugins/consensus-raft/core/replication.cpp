@@ -32,7 +32,7 @@ bool Raft::sendAppend(MemberId member, Progress& p, Hint hint) {
   }
   AppendRequest request{prev, *prevTerm, {}, commit_, Answer::Wanted};
   // A probe brings entries once; when it is repeated, an empty one finds out as well.
-  const bool windowOpen = p.state == ProgressState::Probe ? !p.entriesProbed : !p.inflight.isFull(options_);
+  const bool windowOpen = p.state == ProgressState::Probe ? !p.entriesProbed : !isWindowFull(member, p);
   LearnerBudget* const budget = configuration().isVoter(member) ? nullptr : &leading()->learnerBudget;
   if (windowOpen && (budget == nullptr || !budget->due()))
     request.entries = log_.slice(p.nextIndex, log_.lastIndex(), options_.maxAppendBytes);
@@ -57,6 +57,12 @@ bool Raft::sendAppend(MemberId member, Progress& p, Hint hint) {
   }
   send(member, std::move(request));
   return more;
+}
+
+// The learners share one window. The more there are, the larger their batches become, so that their messages
+// do not queue up in front of those of the voters.
+bool Raft::isWindowFull(MemberId member, const Progress& p) const {
+  return p.inflight.isFull(options_, configuration().isVoter(member) ? 1 : leading()->learners);
 }
 
 void Raft::tickCommitNews() {
@@ -95,15 +101,16 @@ void Raft::tickHeartbeat() {
   leaderCommit();  // a learner that has fallen silent is waited for no longer
 }
 
-// Beside keeping followers loyal they carry the newest read round, so that a lost one is asked again. Who does not
-// vote is loyal anyway, and there may be hundreds: once they have everything, they only learn that there still is a leader.
+// Heartbeats also carry the newest read round, so that a lost one is repeated. There may be hundreds of
+// learners, and they do not campaign. So they get fewer heartbeats, unless they lack entries that can be sent.
 void Raft::sendHeartbeats() {
   LeaderState& leader = *leading();
   const bool toAll = now_ >= leader.nextHeartbeatToAll;
   if (toAll) leader.nextHeartbeatToAll = now_ + options_.electionTimeout - options_.heartbeatInterval;
   for (auto& [member, progress] : leader.progress) {
     const bool isBehind = progress.matchIndex < log_.lastIndex() || progress.commitSent < commit_;
-    if (toAll || isBehind || configuration().isVoter(member)) sendHeartbeat(member, progress);
+    if (toAll || configuration().isVoter(member) || (isBehind && !isWindowFull(member, progress)))
+      sendHeartbeat(member, progress);
   }
 }
 

@@ -88,6 +88,7 @@ struct LeaderState {
   GroupCommit group;
   CommitNews news;
   LearnerBudget learnerBudget;
+  std::size_t learners = 0;            // in `progress`
   std::optional<LogIndex> earlierEnd;  // where the log ended at least one election timeout ago, at most two
   std::optional<LogIndex> sampledEnd;  // the next one
   MonotonicTime nextSample;
