@@ -48,11 +48,20 @@ void Exchange::setPeers(std::vector<PeerSpec> specs) {
       ++it;
     } else {
       it->second.link->releaseWaiters();
+      std::erase(active_, &it->second);
       it = members_.erase(it);
     }
   }
   if (!wiring_.keyRules.takesPlain()) acceptor_.takeOnlyKeys();
   for (const PeerSpec& spec : specs) declare(spec, now);
+}
+
+PeerConnection& Exchange::activate(Member& member) {
+  if (!std::exchange(member.isActive, true)) {
+    member.firstWait = member.endWait = 0;
+    active_.push_back(&member);
+  }
+  return *member.link;
 }
 
 void Exchange::declare(const PeerSpec& spec, std::uint64_t now) {
@@ -62,7 +71,7 @@ void Exchange::declare(const PeerSpec& spec, std::uint64_t now) {
     member.peer = spec.peer;
     member.link = std::make_unique<PeerConnection>(wiring_, spec.peer);
   }
-  member.link->setOnDemand(spec.onDemand, now);
+  activate(member).setOnDemand(spec.onDemand, now);
   if (!fresh && member.endpoint == spec.endpoint && member.key == spec.target.key) return;
   member.endpoint = spec.endpoint;
   member.key = spec.target.key;
@@ -76,14 +85,14 @@ void Exchange::setAddresses(std::uint64_t member, const std::string& endpoint,
                             const std::vector<std::string>& addresses, const std::string& problem) {
   const auto it = members_.find(member);
   if (it == members_.end() || it->second.endpoint != endpoint) return;
-  it->second.link->resolved(addresses, problem, wiring_.host.now());
+  activate(it->second).resolved(addresses, problem, wiring_.host.now());
 }
 
 bool Exchange::enqueue(Outgoing::Ptr message) {
   const auto it = members_.find(message->peer()->member);
   // The peer was removed, or removed and declared again, after the message was taken.
   if (it == members_.end() || it->second.peer != message->peer()) return false;
-  return it->second.link->enqueue(std::move(message), wiring_.host.now());
+  return activate(it->second).enqueue(std::move(message), wiring_.host.now());
 }
 
 bool Exchange::service(const std::vector<pollfd>& woken) {
@@ -97,13 +106,17 @@ bool Exchange::service(const std::vector<pollfd>& woken) {
     onFrame(*arrival, now);
   }
   bool more = read == receiveBatch;
-  for (auto& [id, member] : members_) {
-    bool needed = member.link->needsService(now);
-    for (std::size_t i = member.firstWait; i < member.endWait && i < woken.size() && !needed; ++i)
+  if (!woken.empty() && woken.back().revents != 0)  // The waker does not say whose lane has room again.
+    for (auto& [id, member] : members_) activate(member);
+  for (Member* member : active_) {
+    bool needed = member->link->needsService(now);
+    for (std::size_t i = member->firstWait; i < member->endWait && i < woken.size() && !needed; ++i)
       needed = woken[i].revents != 0;
-    if (needed) member.link->service(now);
-    more = more || member.link->dirty();
+    if (needed) member->link->service(now);
+    more = more || member->link->dirty();
+    member->isActive = !member->link->isDormant();
   }
+  std::erase_if(active_, [](const Member* member) { return !member->isActive; });
   return more;
 }
 
@@ -132,7 +145,7 @@ void Exchange::onHello(Acceptor::Arrival& arrival, Member* sender, std::uint64_t
   const bool restarted = sender != nullptr && hello.to == wiring_.localMember &&
                          !sender->received[CK_LANE_CONTROL].knows(hello.session);
   arrival.over.acknowledge(arrival.frame);
-  if (restarted) sender->link->probe(now);
+  if (restarted) activate(*sender).probe(now);
 }
 
 void Exchange::deliver(Listener::Frame& frame, Member& sender) {
@@ -153,16 +166,16 @@ void Exchange::deliver(Listener::Frame& frame, Member& sender) {
 void Exchange::addWaits(std::vector<pollfd>& out) {
   acceptor_.addWaits(out);
   if (zap_) out.push_back({zap_->descriptor(), POLLIN, 0});
-  for (auto& [id, member] : members_) {
-    member.firstWait = out.size();
-    member.link->addWaits(out);
-    member.endWait = out.size();
+  for (Member* member : active_) {
+    member->firstWait = out.size();
+    member->link->addWaits(out);
+    member->endWait = out.size();
   }
 }
 
 std::uint64_t Exchange::deadline() const {
   std::uint64_t first = acceptor_.deadline();
-  for (const auto& [id, member] : members_) first = std::min(first, member.link->deadline());
+  for (const Member* member : active_) first = std::min(first, member->link->deadline());
   return first;
 }
 

@@ -43,7 +43,7 @@ class Exchange {
   bool enqueue(Outgoing::Ptr message);
 
   // Does what can be done now, at most a batch of incoming messages; true when there is more to do at once.
-  // `woken` is what addWaits gave, after poll(2).
+  // `woken` is what addWaits gave, followed by the waker, after poll(2).
   bool service(const std::vector<pollfd>& woken);
   void addWaits(std::vector<pollfd>& out);
   std::uint64_t socketsMade() const { return wiring_.monitors + wiring_.dealers + wiring_.routers; }
@@ -57,8 +57,11 @@ class Exchange {
     std::unique_ptr<PeerConnection> link;
     std::array<SequenceWindow, CK_LANE_COUNT> received;
     std::size_t firstWait = 0, endWait = 0;  // its share of what addWaits gave
+    bool isActive = false;                   // It is in active_.
   };
 
+  // Returns the member's connection for a call that may give it work.
+  PeerConnection& activate(Member& member);
   void declare(const PeerSpec& spec, std::uint64_t now);
   void onFrame(Acceptor::Arrival& arrival, std::uint64_t now);
   void onHello(Acceptor::Arrival& arrival, Member* sender, std::uint64_t now);
@@ -68,6 +71,8 @@ class Exchange {
   std::unique_ptr<ZapHandler> zap_;  // null without keys; there before the first connection comes
   Acceptor acceptor_;
   std::map<std::uint64_t, Member> members_;
+  // These are the members whose connections may have work. In a large cluster, most are dormant.
+  std::vector<Member*> active_;
   std::shared_ptr<ReceiveBudget> budget_ = std::make_shared<ReceiveBudget>();
 };
 

@@ -43,6 +43,12 @@ bool PeerConnection::isNeeded(std::uint64_t now) const {
   return std::any_of(lanes_.begin(), lanes_.end(), [](const Lane& lane) { return !lane.empty(); });
 }
 
+bool PeerConnection::isDormant() const {
+  return rests() && !dirty_ && !monitor_ && deadline() == std::numeric_limits<std::uint64_t>::max() &&
+         std::ranges::all_of(peer_->credit, [](const LaneCredit& credit) { return credit.used() == 0; }) &&
+         !hasCreditNews();
+}
+
 void PeerConnection::dial(const Target& target, std::uint64_t now) {
   fallDown(CK_UNAVAILABLE, "the address has changed");
   target_ = target;

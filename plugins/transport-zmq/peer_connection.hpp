@@ -48,6 +48,9 @@ class PeerConnection {
   std::uint64_t deadline() const;  // ns on the host's clock; UINT64_MAX = none
   bool dirty() const { return dirty_; }
   bool needsService(std::uint64_t now) const { return dirty_ || now >= deadline() || hasCreditNews(); }
+  // Returns true if it has no socket, deadline or message. Then service() has no work until another function
+  // is called, or the waker reports a refill.
+  bool isDormant() const;
 
   // The peer is removed: tells whoever waits for room that nothing will be refused any more.
   void releaseWaiters();
