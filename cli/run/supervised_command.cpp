@@ -49,11 +49,12 @@ void addOwnEnvironment(std::vector<std::string>& variables) {
 }
 
 // Runs in the supervisor.
-pid_t start(char* const* command, char* const* environment, int report, bool apart) {
+pid_t start(char* const* command, char* const* environment, int report, bool apart, const Sweeper& sweeper) {
   ::prctl(PR_SET_CHILD_SUBREAPER, 1);
   const pid_t parent = ::getpid(), child = ::fork();
   if (child < 0) reportErrno(report);
   if (child > 0) return child;
+  sweeper.markThisProcess();
   if (apart) {
     ::setsid();
     ::close(STDIN_FILENO);
@@ -120,7 +121,8 @@ SupervisedCommand::SupervisedCommand(const CommandParent& parent, std::vector<st
   if (supervisor_ == 0) {
     ::signal(SIGPIPE, SIG_IGN);
     Sweeper::signOn(parent.sweeper().pipe());
-    const pid_t started = start(arguments.data(), environment.data(), report.get(), supervision.apart);
+    const pid_t started =
+        start(arguments.data(), environment.data(), report.get(), supervision.apart, parent.sweeper());
     SupervisorChannels channels{parent.signals(), theirOrders.get(), parent.sweeper().pipe()};
     keepOnly(channels);
     supervise(started, channels, killAt, supervision, title);

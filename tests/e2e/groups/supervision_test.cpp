@@ -22,16 +22,24 @@ class SupervisedProgram : public GroupStory, public testing::WithParamInterface<
     return cli;
   }
   void send(const std::string& name, int signal) const { ::kill(std::stoi(outputOf(name)), signal); }
+  // Starts a child through `launcher` while the CLI is frozen, so that no kill switch is armed for it.
+  void expectNewChildToDieWithCliAndSupervisor(const std::string& launcher) {
+    Process cli = run("trap '" + launcher + R"( flock $DIR/lock sh -c "echo begun; exec sleep 60" &' USR1)");
+    cli.freeze();
+    send("program", SIGUSR1);
+    ASSERT_TRUE(says("out", "begun"));
+    send("supervisor", SIGKILL);
+    cli.kill9();
+    EXPECT_EQ(runToEnd({"/bin/sh", "-c", "flock -w 20 $0 true", fileOf("lock")}).exitCode, 0);
+  }
 };
 
 TEST_P(SupervisedProgram, LosesANewChildInAnotherSessionWhenCliAndSupervisorAreKilled) {
-  Process cli = run(R"(trap 'setsid flock $DIR/lock sh -c "echo begun; exec sleep 60" &' USR1)");
-  cli.freeze();
-  send("program", SIGUSR1);
-  ASSERT_TRUE(says("out", "begun"));
-  send("supervisor", SIGKILL);
-  cli.kill9();
-  EXPECT_EQ(runToEnd({"/bin/sh", "-c", "flock -w 20 $0 true", fileOf("lock")}).exitCode, 0);
+  expectNewChildToDieWithCliAndSupervisor("setsid");
+}
+
+TEST_P(SupervisedProgram, LosesANewChildWithoutEnvironmentWhenCliAndSupervisorAreKilled) {
+  expectNewChildToDieWithCliAndSupervisor("env -i setsid");
 }
 
 TEST_P(SupervisedProgram, GetsOneSigtermWhenAServiceManagerSignalsEveryProcess) {
