@@ -79,7 +79,7 @@
     <!-- HTTP addresses (host:port) through which a new node joins; use the same list on all nodes; empty: bootstrap a new cluster (comma-separated). Can be reloaded. -->
     <!-- <seeds></seeds> -->
     <!-- HTTP addresses that a node without seeds asks before it bootstraps; if their cluster lists this node, it joins instead (comma-separated). -->
-    <rejoin>127.0.0.1:8082, 127.0.0.1:8083</rejoin>
+    <!-- <rejoin></rejoin> -->
     <!-- File with the secret that all nodes share. Nodes without it cannot join, and traffic between nodes is encrypted. 'clusterkit new secret' generates one. Can be reloaded. -->
     <!-- <secret_file></secret_file> -->
     <!-- Number of partitions; fixed when the cluster is created. Choose at least 10 per node, such as 1024 for production (1 to 65536). -->

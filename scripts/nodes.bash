@@ -33,11 +33,13 @@ address() { echo "127.0.0.1:$((base + $1))"; }
 get() { curl -sS --max-time 2 "http://$(address "$1")$2"; }
 fail() { echo "NOT SO: $*" >&2; exit 1; }
 
-start() {  # start N [seed-node]
+start() {  # start N [SEED-NODE...]
+  local seed seeds=
+  for seed in "${@:2}"; do [ -z "$seed" ] || seeds+=${seeds:+, }$(address "$seed"); done
   {
     printf '[node]\nid = node-%d\ndata_dir = %s/node%d\n' "$1" "$folder" "$1"
     printf '[http]\nlisten = %s\n[transport]\nlisten = 127.0.0.1:%d\n' "$(address "$1")" $((base + 1000 + $1))
-    [ -z "${2:-}" ] || printf '[cluster]\nseeds = %s\n' "$(address "$2")"
+    [ -z "$seeds" ] || printf '[cluster]\nseeds = %s\n' "$seeds"
   } >"$folder/node$1.ini"
   "$build/bin/clusterkitd" --config "$folder/node$1.ini" >>"$folder/node$1.log" 2>&1 &
   pids[$1]=$!

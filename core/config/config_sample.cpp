@@ -6,12 +6,11 @@
 namespace clusterkit {
 namespace {
 
-// What a first node on this machine would set; everything else shows its default.
+// What a single node on this machine would set; everything else shows its default.
 std::string givenValue(const std::string& kind, const std::string& key) {
   if (kind == "node" && key == "id") return "node-1";
   if (kind == "http" && key == "listen") return "127.0.0.1:8080";
   if (kind == "cluster" && key == "replication_factor") return "1";  // one node is healthy with one copy
-  if (kind == "cluster" && key == "rejoin") return "127.0.0.1:8082, 127.0.0.1:8083";  // node2.ini, node3.ini
   if (kind == "sink" && key == "plugin") return "script";
   if (kind == "service" && key == "address") return "127.0.0.1:7000";
   return "";

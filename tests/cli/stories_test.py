@@ -7,10 +7,12 @@ import json
 import os
 import re
 import unittest
+from contextlib import closing
+from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
-from terminal_support import Node, Response, Story, ask, eventually, free_port
+from terminal_support import TIMEOUT, Node, Response, Story, ask, eventually, free_port
 
 
 class NodeAnnouncements(Story):
@@ -35,7 +37,6 @@ class SampleConfiguration(Story):
         sample = configparser.ConfigParser(interpolation=None)
         sample.read(Path(__file__).parents[2] / "config/clusterkit.ini")
         keys = {f"{section}.{key}": value for section in sample.sections() for key, value in sample[section].items()}
-        del keys["cluster.rejoin"]
         return self.add_node({key: value for key, value in keys.items() if key not in ("node.id", "http.listen")})
 
     def expect_copies(self, summary: str) -> None:
@@ -58,6 +59,35 @@ class SampleConfiguration(Story):
         value = base64.b64encode(bytes(900_000)).decode()
         puts = [{"put": key, "value_base64": value} for key in "ab"]
         self.assertEqual(ask(node.address, "POST", "/v1/kv", {"then": puts})[0], 200)
+
+
+class FalseOldCopy(Story):
+    def test_needs_write_permission_and_ends_with_the_remedy_that_check_names(self) -> None:
+        self.done("new secret cluster.secret")
+        node = self.add_node({"cluster.replication_factor": "1",
+                              "cluster.secret_file": str(self.folder / "cluster.secret")})
+        self.done("kv put a kept")
+        ahead = {"X-ClusterKit-Cluster": node.json("/v1/status")["cluster"]["id"], "X-ClusterKit-Seen-Index": "999999"}
+        reader, writer = (self.done(f"token new {name} values={name}").strip() for name in ("read", "write"))
+        rules = "admin=write nodes=write values=write services=write"
+        self.variables["CLUSTERKIT_TOKEN"] = self.done("token new root " + rules).strip()
+        self.done("access close")
+
+        def send(method: str, token: str) -> int:
+            headers = ahead | ({"Authorization": f"Bearer {token}"} if token else {})
+            with closing(HTTPConnection(node.address, timeout=TIMEOUT)) as connection:
+                connection.request(method, "/v1/kv/b", b"", headers)
+                return connection.getresponse().status
+
+        self.assertEqual([send("PUT", ""), send("GET", reader), send("PUT", reader)], [401, 404, 403])
+        self.done("check")
+        send("PUT", writer)
+        self.assertIn("recover DIR --old-copy --as-sole-voter", self.piped("check").text)
+        node.stop()
+        self.done("recover n1 --old-copy --as-sole-voter --lock-wait 0s")
+        node.start()
+        eventually(lambda: self.piped("check").code == 0)
+        self.assertEqual(self.done("lock job -- true") + self.done("kv get a"), "kept")
 
 
 class Output(Story):

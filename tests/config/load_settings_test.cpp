@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <fstream>
 #include <functional>
+#include <map>
 
 #include "config/config_overrides.hpp"
 #include "config/config_sample.hpp"
@@ -289,20 +290,24 @@ TEST(Samples, EveryKeyOfTheIniSampleIsTaken) {
               HasSubstr("sink example script 30000000000 service example 127.0.0.1:7000"));
 }
 
-TEST(Samples, ThreeNodesFindEachOther) {
-  for (int i = 1; i <= 3; ++i) {
-    const std::string n = std::to_string(i);
-    const fs::path file = std::string(CLUSTERKIT_CONFIG_DIR) + "/node" + n + ".ini";
+// A node that others join, but that has no seeds itself, bootstraps a second cluster when it loses its data.
+TEST(Samples, GiveAllNodesOfAClusterTheSameSeeds) {
+  std::map<std::string, std::vector<std::string>> seedsByAddress;
+  for (const auto& entry : fs::directory_iterator(CLUSTERKIT_CONFIG_DIR)) {
+    const fs::path& file = entry.path();
+    if (file.extension() != ".ini" && file.extension() != ".xml") continue;
+    if (file.stem() == "etcd") continue;  // The prefix in etcd admits only one cluster.
     const Settings s = loadSettings({file, {}, {}, "/srv"}).settings;
-    EXPECT_EQ(s.node.id, "node-" + n);
-    EXPECT_EQ(toString(s.http.listen), "127.0.0.1:808" + n);
-    ASSERT_EQ(s.cluster.seeds.size(), i == 1 ? 0u : 2u);
-    EXPECT_EQ(s.cluster.rejoin.size(), i == 1 ? 2u : 0u);
-    if (i > 1) {
-      EXPECT_EQ(toString(s.cluster.seeds[0]), "127.0.0.1:8080") << "the node of scripts/run";
-      EXPECT_EQ(toString(s.cluster.seeds[1]), "127.0.0.1:8081");
-    }
+    std::vector<std::string> seeds;
+    for (const Address& seed : s.cluster.seeds) seeds.push_back(toString(seed));
+    EXPECT_EQ(seedsByAddress.try_emplace(toString(s.http.listen), seeds).first->second, seeds) << file;
   }
+  EXPECT_THAT(seedsByAddress["127.0.0.1:8080"], IsEmpty()) << "the node of scripts/run serves at once";
+  EXPECT_THAT(seedsByAddress["127.0.0.1:8081"],
+              ElementsAre("127.0.0.1:8081", "127.0.0.1:8082", "127.0.0.1:8083"));
+  for (const auto& [address, seeds] : seedsByAddress)
+    for (const std::string& seed : seeds)
+      EXPECT_EQ(seedsByAddress.at(seed), seeds) << address << " joins " << seed;
 }
 
 }  // namespace
