@@ -68,6 +68,18 @@ std::string countAttributes(const Report& report) {
          attribute("skipped", std::to_string(skipped));
 }
 
+// Returns the lines that follow the first breach.
+std::vector<std::string> furtherLines(const Verdict& verdict) {
+  std::vector<std::string> lines;
+  for (const std::string& more : verdict.further) lines.push_back("also: " + more);
+  if (verdict.repeated != 0)
+    lines.push_back("further breaches with one of these reasons: " + std::to_string(verdict.repeated));
+  if (verdict.unlisted != 0)
+    lines.push_back("further breaches with other reasons: " + std::to_string(verdict.unlisted));
+  if (!verdict.unfinished.empty()) lines.push_back("later cases were not tried: " + verdict.unfinished);
+  return lines;
+}
+
 std::string testCaseOf(const std::string& component, const Result& result) {
   const std::uint64_t ms = millisecondsOf(result.took);
   const std::string start =
@@ -77,7 +89,7 @@ std::string testCaseOf(const std::string& component, const Result& result) {
   if (result.verdict.outcome == Outcome::Passed) return start + "/>\n";
   if (result.verdict.outcome != Outcome::Failed) return start + "><skipped" + message + "/></testcase>\n";
   std::string further;
-  for (const std::string& more : result.verdict.further) further.append("also: ").append(more).append("\n");
+  for (const std::string& line : furtherLines(result.verdict)) further.append(line).append("\n");
   return start + "><failure" + message + ">" + escapedXml(further + result.output) +
          "</failure></testcase>\n";
 }
@@ -105,8 +117,7 @@ std::string resultText(const Report& report, const Result& result) {
       (failed ? "FAILED   " : "skipped  ") + titleOf(*result.rule) + ": " + reasonOf(verdict) + "\n";
   if (!failed) return text;
   const std::string indent(13, ' ');
-  for (const std::string& more : verdict.further)
-    text.append(indent).append("also: ").append(more).append("\n");
+  for (const std::string& line : furtherLines(verdict)) text.append(indent).append(line).append("\n");
   text += indent + "the rule: " + result.rule->demand + "\n";
   text += indent + "to run it alone, add: --rule " + std::to_string(result.rule->number) + " --seed " +
           std::to_string(report.seed) + "\n";
@@ -140,7 +151,9 @@ std::string reportJson(const Report& report) {
       if (result.verdict.outcome == Outcome::Failed) {
         json.field("output", result.output).key("breaches").beginArray().string(result.verdict.reason);
         for (const std::string& more : result.verdict.further) json.string(more);
-        json.endArray();
+        json.endArray().field("repeated_breaches", result.verdict.repeated);
+        json.field("unlisted_breaches", result.verdict.unlisted);
+        if (!result.verdict.unfinished.empty()) json.field("unfinished", result.verdict.unfinished);
       }
       json.endObject();
     }

@@ -29,6 +29,9 @@ namespace {
 namespace fs = std::filesystem;
 using Clock = std::chrono::steady_clock;
 
+// A plugin that hangs in every case must not take hours.
+constexpr int kTimeLimitsPerRule = 3;
+
 int checked(int result, const std::string& what) {
   if (result < 0) throw std::system_error(errno, std::generic_category(), what);
   return result;
@@ -127,12 +130,33 @@ RuleProcesses::~RuleProcesses() {
 }
 
 Result RuleProcesses::run(const Rule& rule, const Subject& subject, const Conditions& conditions) {
-  const fs::path folder = folder_ / (subject.note.id + "-" + std::to_string(rule.number)),
-                 printed = folder / "output";
+  const fs::path folder = folder_ / (subject.note.id + "-" + std::to_string(rule.number));
+  VerdictBoard board;
+  Result result{&rule, {}};
+  const auto start = Clock::now();
+  const Duration budget = kTimeLimitsPerRule * conditions.timeLimit;
+  bool continues = true;
+  // Each child has a directory of its own, because what an earlier one has left may not be removable.
+  for (int number = 1; continues && Clock::now() - start < budget; ++number) {
+    const fs::path own = folder.string() + (number == 1 ? "" : "-" + std::to_string(number));
+    continues = board.childEnded(runChild(rule, subject, conditions, own, board));
+    result.verdict = board.verdict();
+    if (result.verdict.outcome == Outcome::Failed && result.output.empty())
+      result.output = lastLinesOf(own / "output");
+    std::error_code later;
+    fs::remove_all(own, later);
+  }
+  if (continues) result.verdict.unfinished = "the rule has run for " + formatDuration(budget);
+  result.took = Clock::now() - start;
+  return result;
+}
+
+std::string RuleProcesses::runChild(const Rule& rule, const Subject& subject, const Conditions& conditions,
+                                    const fs::path& folder, VerdictBoard& board) {
+  const fs::path printed = folder / "output";
   fs::create_directories(folder);
   const OwnedDescriptor output(
       checked(::open(printed.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600), printed));
-  VerdictBoard board;
   const auto start = Clock::now();
   const pid_t child = checked(::fork(), "fork");
   if (child == 0) {
@@ -144,16 +168,8 @@ Result RuleProcesses::run(const Rule& rule, const Subject& subject, const Condit
   ::setpgid(child, child);
   const Ending ending = awaitChild(child, signals_.get(), start + conditions.timeLimit);
   if (ending.interrupt != 0) throw Interrupted{ending.interrupt};
-
-  const std::string accident =
-      ending.late ? "the time limit of " + formatDuration(conditions.timeLimit) + " was reached"
-                  : endOf(ending.status);
-  Result result{&rule, board.verdict(accident)};
-  result.took = Clock::now() - start;
-  if (result.verdict.outcome == Outcome::Failed) result.output = lastLinesOf(printed);
-  std::error_code later;
-  fs::remove_all(folder, later);
-  return result;
+  return ending.late ? "the time limit of " + formatDuration(conditions.timeLimit) + " was reached"
+                     : endOf(ending.status);
 }
 
 }  // namespace clusterkit::kit

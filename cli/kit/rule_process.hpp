@@ -33,11 +33,16 @@ class RuleProcesses {
   RuleProcesses(const RuleProcesses&) = delete;
   RuleProcesses& operator=(const RuleProcesses&) = delete;
 
-  // Runs the rule and waits for it. A crash or a timeout is a failed result. Throws Interrupted, or
+  // Runs the rule and waits for it, with a new child after each case that has ended one. A crash or a timeout
+  // is a failed result. Throws Interrupted, or
   // std::system_error if the child cannot be started.
   Result run(const Rule& rule, const Subject& subject, const Conditions& conditions);
 
  private:
+  // Returns how the child has ended, in words that apply if it has not concluded.
+  std::string runChild(const Rule& rule, const Subject& subject, const Conditions& conditions,
+                       const std::filesystem::path& folder, VerdictBoard& board);
+
   std::filesystem::path folder_;
   sigset_t maskBefore_{};
   OwnedDescriptor signals_;

@@ -77,12 +77,13 @@ void options(Trial& trial) {
   for (const int node : nodes) const Instance asGiven(trial, {.node = node});
   if (rows.empty()) skip("the component has no options");
   for (const ck_option& row : rows)
-    for (const std::string& value : hardValuesOf(row)) {
-      const Circumstance with(std::string("with ") + row.name + " = " + inQuotes(value));
-      const Instance instance(trial, {.settings = {{row.name, value}}, .mayRefuse = true});
-      if (!instance.created() && messageOf(instance.refusal()).empty())
-        breach("create returned " + statusName(instance.refusal().code) + " without a text");
-    }
+    for (const std::string& value : hardValuesOf(row))
+      runCase([&] {
+        const Circumstance with(std::string("with ") + row.name + " = " + inQuotes(value));
+        const Instance instance(trial, {.settings = {{row.name, value}}, .mayRefuse = true});
+        if (!instance.created() && messageOf(instance.refusal()).empty())
+          breach("create returned " + statusName(instance.refusal().code) + " without a text");
+      });
 }
 
 }  // namespace clusterkit::kit::common_rules

@@ -57,15 +57,16 @@ void leases(Trial& trial) {
 void oneSurvivor(Trial& trial) {
   factsBeforeStart(trial);
   Cluster cluster(trial, 3);
-  for (const int survivor : {3, 1}) {
-    cluster.converge();
-    const int second = survivor % 3 + 1, third = second % 3 + 1;
-    const Circumstance after("after a power cut of all nodes but node " + std::to_string(survivor));
-    cluster.cutPower({second, third});
-    cluster.write();
-    cluster.start(second);
-    cluster.start(third);
-  }
+  for (const int survivor : {3, 1})
+    runCase([&] {
+      cluster.converge();
+      const int second = survivor % 3 + 1, third = second % 3 + 1;
+      const Circumstance after("after a power cut of all nodes but node " + std::to_string(survivor));
+      cluster.cutPower({second, third});
+      cluster.write();
+      cluster.start(second);
+      cluster.start(third);
+    });
   cluster.converge();
 }
 

@@ -1,5 +1,6 @@
 // Rules about a cluster under faults. A rule injects the faults, and the Oracle checks every upcall and
 // result.
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -35,7 +36,6 @@ void partitions(Trial& trial, Cluster& cluster, int rounds) {
     cluster.isolate({});
     cluster.load(milliseconds(random.between(10, 300)));
   }
-  cluster.converge();
 }
 
 void needStore(const Trial& trial) {
@@ -68,92 +68,100 @@ bool allHaveSnapshots(const Cluster& cluster) {
 
 void oneLeader(Trial& trial) {
   Cluster cluster(trial, 3);
-  for (int round = roundsOf(trial, 10); round > 0; --round) {
-    const int old = cutOffLeader(cluster);
-    const Circumstance after("after the leader, node " + std::to_string(old) + ", was cut off");
-    cluster.write();
-    cluster.converge();
-  }
+  for (int round = roundsOf(trial, 10); round > 0; --round)
+    runCase([&] {
+      const int old = cutOffLeader(cluster);
+      const Circumstance after("after the leader, node " + std::to_string(old) + ", was cut off");
+      cluster.write();
+      cluster.converge();
+    });
 }
 
 void equalLogs(Trial& trial) {
   Cluster cluster(trial, 3);
-  partitions(trial, cluster, roundsOf(trial, 240));
+  // A new cluster needs many rounds to build up logs that differ.
+  const int rounds = roundsOf(trial, 240), perCase = std::min(rounds, 40);
+  for (int done = 0; done < rounds; done += perCase) runCase([&] { partitions(trial, cluster, perCase); });
+  cluster.converge();
 }
 
 // A leader whose followers' responses are late or lost cannot know the outcome of its proposals.
 void refusals(Trial& trial) {
   Cluster cluster(trial, 3);
-  for (int round = roundsOf(trial, 6); round > 0; --round) {
-    cluster.follower().propose(3);
-    ConsensusNode& old = cluster.awaitLeader();
-    old.propose(3);
-    trial.loop().runFor(std::chrono::microseconds(trial.random().below(1500)));
-    cluster.isolate({old.identity().node});
-    old.propose(3);
-    cluster.write();
-    trial.loop().runFor(milliseconds(500));
-    cluster.converge();
-  }
+  for (int round = roundsOf(trial, 6); round > 0; --round)
+    runCase([&] {
+      cluster.follower().propose(3);
+      ConsensusNode& old = cluster.awaitLeader();
+      old.propose(3);
+      trial.loop().runFor(std::chrono::microseconds(trial.random().below(1500)));
+      cluster.isolate({old.identity().node});
+      old.propose(3);
+      cluster.write();
+      trial.loop().runFor(milliseconds(500));
+      cluster.converge();
+    });
 }
 
 void barriers(Trial& trial) {
   Cluster cluster(trial, 3);
-  for (int round = roundsOf(trial, 6); round > 0; --round) {
-    for (ConsensusNode* node : cluster.running()) {
+  for (int round = roundsOf(trial, 6); round > 0; --round)
+    runCase([&] {
+      for (ConsensusNode* node : cluster.running()) {
+        cluster.write();
+        const auto passed = std::make_shared<bool>(false);
+        trial.loop().retry(
+            [&] {
+              node->barrier([passed](const Answer& answer) { *passed = *passed || answer.status == CK_OK; });
+            },
+            milliseconds(100), [&] { return *passed; }, "a barrier on " + node->name() + " to return CK_OK");
+      }
+      ConsensusNode& old = cluster.node(cutOffLeader(cluster));
+      // With its timers held, the old leader does not notice that it is alone.
+      old.instance().holdTimers(round % 2 == 0);
       cluster.write();
-      const auto passed = std::make_shared<bool>(false);
-      trial.loop().retry(
-          [&] {
-            node->barrier([passed](const Answer& answer) { *passed = *passed || answer.status == CK_OK; });
-          },
-          milliseconds(100), [&] { return *passed; }, "a barrier on " + node->name() + " to return CK_OK");
-    }
-    ConsensusNode& old = cluster.node(cutOffLeader(cluster));
-    // With its timers held, the old leader does not notice that it is alone.
-    old.instance().holdTimers(round % 2 == 0);
-    cluster.write();
-    old.barrier();
-    old.instance().holdTimers(false);
-    trial.loop().runFor(milliseconds(100));
-    cluster.converge();
-  }
+      old.barrier();
+      old.instance().holdTimers(false);
+      trial.loop().runFor(milliseconds(100));
+      cluster.converge();
+    });
 }
 
 void powerLoss(Trial& trial) {
   Cluster cluster(trial, 3);
-  for (int round = 0; round < roundsOf(trial, 60); ++round) {
-    cluster.load(milliseconds(trial.random().between(10, 150)));
-    cluster.write();  // The power fails at the moment of an acknowledgement.
-    std::vector<int> victims{1, 2, 3};
-    if (round % 3 == 1) victims = {cluster.awaitLeader().identity().node};
-    if (round % 6 == 2) victims = {cluster.follower().identity().node};
-    const Circumstance after(victims.size() == 1 ? "after a power cut of node " + std::to_string(victims[0])
-                                                 : "after a power cut of all nodes");
-    cluster.cutPower(victims);
-    for (const int number : victims) cluster.start(number);
-    cluster.converge();
-  }
+  for (int round = 0; round < roundsOf(trial, 60); ++round)
+    runCase([&] {
+      cluster.load(milliseconds(trial.random().between(10, 150)));
+      cluster.write();  // The power fails at the moment of an acknowledgement.
+      std::vector<int> victims{1, 2, 3};
+      if (round % 3 == 1) victims = {cluster.awaitLeader().identity().node};
+      if (round % 6 == 2) victims = {cluster.follower().identity().node};
+      const Circumstance after(victims.size() == 1 ? "after a power cut of node " + std::to_string(victims[0])
+                                                   : "after a power cut of all nodes");
+      cluster.cutPower(victims);
+      for (const int number : victims) cluster.start(number);
+      cluster.converge();
+    });
   if (trial.has(CK_COMPONENT_NEEDS_STORE) && trial.has(CK_COMPONENT_NEEDS_TRANSPORT))
     outrunTheLeadersDisk(trial, cluster);
 }
 
 void backPressure(Trial& trial) {
   Cluster cluster(trial, 3);
-  for (int round = 0; round < 2 * roundsOf(trial, 6); ++round) {
-    ConsensusNode& node = round % 2 == 0 ? cluster.awaitLeader() : cluster.follower();
-    const ck_status refusal = round % 3 == 0 ? CK_OK : round % 3 == 1 ? CK_AGAIN : CK_NO_SPACE;
-    const Circumstance after(
-        "after " +
-        (refusal == CK_OK ? "commit had returned CK_AGAIN" : "submit had returned " + statusName(refusal)) +
-        " on " + node.name());
-    node.setBusy(refusal == CK_OK);
-    node.store().refuse(refusal);
-    cluster.load(milliseconds(trial.random().between(50, 400)));
-    node.setBusy(false);
-    node.store().refuse(CK_OK);
-    cluster.converge();
-  }
+  for (int round = 0; round < 2 * roundsOf(trial, 6); ++round)
+    runCase([&] {
+      ConsensusNode& node = round % 2 == 0 ? cluster.awaitLeader() : cluster.follower();
+      const ck_status refusal = round % 3 == 0 ? CK_OK : round % 3 == 1 ? CK_AGAIN : CK_NO_SPACE;
+      const Circumstance after(
+          "after " +
+          (refusal == CK_OK ? "commit had returned CK_AGAIN" : "submit had returned " + statusName(refusal)) +
+          " on " + node.name());
+      node.setBusy(refusal == CK_OK);
+      node.store().refuse(refusal);
+      cluster.load(milliseconds(trial.random().between(50, 400)));
+      node.setBusy(false);
+      node.store().refuse(CK_OK);
+      cluster.converge();
+    });
 }
 
 void snapshots(Trial& trial) {
@@ -184,7 +192,10 @@ void repeats(Trial& trial) {
   const auto traceOf = [&] {
     Trial same = trial.again();
     Cluster cluster(same, 3);
-    if (same.has(CK_COMPONENT_NEEDS_TRANSPORT)) partitions(same, cluster, 3);
+    if (same.has(CK_COMPONENT_NEEDS_TRANSPORT)) {
+      partitions(same, cluster, 3);
+      cluster.converge();
+    }
     return cluster.oracle().trace();
   };
   const std::uint64_t first = traceOf();

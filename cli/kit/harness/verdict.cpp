@@ -3,27 +3,42 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cerrno>
 #include <cstring>
 #include <mutex>
 #include <new>
-#include <set>
 #include <system_error>
+#include <utility>
 
 #include "base/text.hpp"
 
 namespace clusterkit::kit {
 
 struct VerdictBoard::Shared {
+  // A case has a number from 1 at each level of nesting. Zeros fill the rest, so paths sort in running order.
+  using CasePath = std::array<std::uint32_t, 4>;
+  struct Breach {
+    std::array<char, 256> circumstance;
+    std::array<char, 2048> reason;
+  };
+
+  // These describe the current child.
   std::atomic<bool> written{false};
   Outcome outcome = Outcome::Passed;
   std::array<char, 2048> reason{};
-  std::atomic<std::size_t> breachCount{0};
-  std::array<std::array<char, 2048>, 31> breaches{};
   std::array<char, 256> circumstance{};
   std::atomic<const char*> call{nullptr};  // a literal has the same address in parent and child
+  CasePath runningCase{};
+  // Until the child has passed failedCase, it repeats what an earlier child has already judged.
+  CasePath failedCase{};
+  std::atomic<bool> repeating{false};
+
+  std::atomic<std::size_t> breachCount{0};
+  std::array<Breach, 32> breaches{};
+  std::uint64_t repeated = 0, unlisted = 0;
 };
 
 namespace {
@@ -35,8 +50,19 @@ void keep(std::array<char, Size>& into, std::string_view text) {
   into[text.copy(into.data(), Size - 1)] = '\0';
 }
 
-std::string prefixOf(const VerdictBoard::Shared& shared) {
-  return shared.circumstance[0] == '\0' ? "" : std::string(shared.circumstance.data()) + ": ";
+void record(VerdictBoard::Shared& shared, std::string_view reason) {
+  VerdictBoard::Shared::Breach found{shared.circumstance, {}};
+  keep(found.reason, reason);
+  const auto listed = shared.breaches.begin() + static_cast<std::ptrdiff_t>(shared.breachCount.load());
+  if (std::any_of(shared.breaches.begin(), listed,
+                  [&](const auto& one) { return one.reason == found.reason; })) {
+    if (!shared.repeating) ++shared.repeated;
+  } else if (listed == shared.breaches.end()) {
+    if (!shared.repeating) ++shared.unlisted;
+  } else {
+    *listed = found;
+    ++shared.breachCount;
+  }
 }
 
 }  // namespace
@@ -51,28 +77,58 @@ VerdictBoard::~VerdictBoard() { ::munmap(shared_, sizeof(Shared)); }
 
 void VerdictBoard::adopt() { board = shared_; }
 
-Verdict VerdictBoard::verdict(const std::string& accident) const {
+bool VerdictBoard::childEnded(const std::string& accident) {
+  Shared& shared = *shared_;
+  const Shared::CasePath failed = std::exchange(shared.runningCase, {});
+  shared.repeating = false;
+  const char* call = shared.call.exchange(nullptr);
+  if (!shared.written.exchange(false)) {
+    shared.outcome = Outcome::Failed;
+    keep(shared.reason, accident + (call != nullptr ? std::string(" in ") + call : ""));
+  }
+  if (shared.outcome != Outcome::Failed) return false;
+  record(shared, shared.reason.data());
+  shared.circumstance = {};
+  shared.failedCase = failed;
+  shared.repeating = failed != Shared::CasePath{};
+  return shared.repeating;
+}
+
+Verdict VerdictBoard::verdict() const {
   std::vector<std::string> all;
-  for (std::size_t i = 0; i < shared_->breachCount; ++i)
-    all.push_back(oneLine(shared_->breaches.at(i).data()));
-  const char* call = shared_->call;
-  if (!shared_->written)
+  for (std::size_t i = 0; i < shared_->breachCount; ++i) {
+    const std::string circumstance = shared_->breaches.at(i).circumstance.data();
     all.push_back(
-        oneLine(prefixOf(*shared_) + accident + (call != nullptr ? std::string(" in ") + call : "")));
-  else if (shared_->outcome == Outcome::Failed)
-    all.push_back(oneLine(prefixOf(*shared_) + shared_->reason.data()));
-  if (all.empty()) return {shared_->outcome, oneLine(shared_->reason.data())};
-  return {Outcome::Failed, all.front(), {all.begin() + 1, all.end()}};
+        oneLine((circumstance.empty() ? "" : circumstance + ": ") + shared_->breaches.at(i).reason.data()));
+  }
+  const std::string last = oneLine(shared_->reason.data());
+  if (all.empty()) return {shared_->outcome, last};
+  return {Outcome::Failed,   all.front(),       {all.begin() + 1, all.end()},
+          shared_->repeated, shared_->unlisted, shared_->outcome == Outcome::Unusable ? last : ""};
 }
 
 void breach(std::string_view reason) {
   static std::mutex mutex;
-  static std::set<std::string> recorded;
   const std::lock_guard lock(mutex);
-  if (!recorded.emplace(reason).second) return;
-  if (board->breachCount == board->breaches.size()) fail(reason);
-  keep(board->breaches.at(board->breachCount), prefixOf(*board).append(reason));
-  ++board->breachCount;
+  record(*board, reason);
+}
+
+bool runCase(const std::function<void()>& body) {
+  static VerdictBoard::Shared::CasePath path{};
+  static std::size_t depth = 0;
+  ++path.at(depth);
+  const auto below = path.begin() + static_cast<std::ptrdiff_t>(depth) + 1;
+  std::fill(below, path.end(), 0);
+  if (path >= board->failedCase) board->repeating = false;
+  const bool enclosesFailed =
+      path != board->failedCase && std::equal(path.begin(), below, board->failedCase.begin());
+  if (path <= board->failedCase && !enclosesFailed) return false;
+  const auto outer = std::exchange(board->runningCase, path);
+  ++depth;
+  body();
+  --depth;
+  board->runningCase = outer;
+  return true;
 }
 
 void conclude(Outcome outcome, std::string_view reason) {

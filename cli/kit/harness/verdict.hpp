@@ -1,11 +1,12 @@
 // How a rule ends. A rule runs in a process of its own. It continues after a breach where it can, and
 // otherwise ends that process, from any thread. No exception therefore unwinds through the plugin. The
-// verdict is in memory shared with the parent.
+// verdict is in memory shared with the parent, which starts another process for the remaining cases.
 #pragma once
 
 #include <clusterkit/plugin.h>
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -20,6 +21,9 @@ struct Verdict {
   Outcome outcome = Outcome::Passed;
   std::string reason;
   std::vector<std::string> further = {};  // These are the breaches after the first, which is `reason`.
+  // This many more breaches had the same reason as a listed one, or came after the list was full.
+  std::uint64_t repeated = 0, unlisted = 0;
+  std::string unfinished = {};  // It says why a failed rule has left cases untried, or is empty.
 };
 
 // VerdictBoard is the shared memory through which a rule's process reports to its parent. It must outlive
@@ -36,9 +40,12 @@ class VerdictBoard {
   // Makes conclude(), Circumstance and InCall write to this board. The child calls it before it uses them.
   void adopt();
 
-  // Returns the child's verdict; the parent calls it after the child ended. If the child did not conclude,
-  // `accident` is the last breach, with the circumstance and the call into the plugin of that moment.
-  Verdict verdict(const std::string& accident) const;
+  // Takes note of how a child has ended. If the child did not conclude, `accident` is a breach, with the
+  // circumstance and the call into the plugin of that moment. Returns true if a case has failed, so that
+  // another child can continue after that case.
+  bool childEnded(const std::string& accident);
+  // Returns the verdict of all children so far. The parent calls it after childEnded().
+  Verdict verdict() const;
 
  private:
   Shared* shared_;
@@ -49,9 +56,14 @@ class VerdictBoard {
 [[noreturn]] void conclude(Outcome outcome, std::string_view reason);
 [[noreturn]] inline void fail(std::string_view reason) { conclude(Outcome::Failed, reason); }
 [[noreturn]] inline void skip(std::string_view why) { conclude(Outcome::Skipped, why); }
-// Fails the rule, but lets it continue and find more. The same reason is recorded once. The 32nd breach ends
-// the rule. [any]
+// Fails the rule, but lets it continue and find more. The first 32 different reasons are listed, and all
+// other breaches are counted. [any]
 void breach(std::string_view reason);
+
+// Runs one case of a rule. If the process fails, crashes or hangs in it, the rule starts again in a new
+// process, and leaves out this case and those before it. So no later code may need a case's effects.
+// Returns false if the case was left out. Cases nest up to four deep. [loop]
+bool runCase(const std::function<void()>& body);
 
 std::string statusName(ck_status status);  // Returns a name such as "CK_NOT_FOUND".
 // Fails the rule if the statuses differ, with a reason such as "<call> returned CK_OK, expected CK_INVALID".

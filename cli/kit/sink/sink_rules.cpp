@@ -64,8 +64,10 @@ void delivers(Trial& trial) {
 void oddEvents(Trial& trial) {
   SinkClient sink(trial);
   const auto deliver = [&](const char* what, const TestEvent::Plan& event) {
-    const Circumstance with(std::string("with ") + what);
-    sink.deliver(event);
+    runCase([&] {
+      const Circumstance with(std::string("with ") + what);
+      sink.deliver(event);
+    });
   };
   deliver("an event of an unknown type", {.seq = 1, .type = "type_of_a_later_version"});
   deliver("an event of 1 MiB", {.seq = 2, .note = std::string(1 << 20, 'x')});

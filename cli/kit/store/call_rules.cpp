@@ -67,6 +67,16 @@ void expectUnfinishedSnapshotsVanish(FilledStore& store) {
   store.expectModel();
 }
 
+// Gives a new store the contents that the steps before a failed one should have left.
+void fillWith(StoreClient& store, const Contents& contents) {
+  const bool logReachesSnapshot = contents.find(contents.snapshot.index) != nullptr;
+  if (contents.snapshot.index != 0 && !logReachesSnapshot) store.snapshot(contents.snapshot);
+  store.store({.hard = contents.hard,
+               .entries = {contents.entries.begin(), contents.entries.end()},
+               .values = {contents.values.begin(), contents.values.end()}});
+  if (logReachesSnapshot) store.snapshot(contents.snapshot);
+}
+
 void expectClosedRefuses(StoreClient& store, const std::string& when) {
   std::vector<Entry> none;
   checkStatus(store.submit({.values = {{"name", "value"}}}), CK_UNAVAILABLE, "submit " + when);
@@ -196,11 +206,14 @@ void model(Trial& trial) {
   const Script script(trial.random(), 150);
   StoreClient store(trial);
   store.open(StoreClient::Form::Newest);
-  for (std::size_t done = 0; done < script.steps.size(); ++done) {
-    const Circumstance at("at step " + std::to_string(done + 1));
-    store.perform(script.steps[done]);
-    store.expectModel();
-  }
+  bool isBehind = false;
+  for (std::size_t done = 0; done < script.steps.size(); ++done)
+    isBehind = !runCase([&] {
+      const Circumstance at("at step " + std::to_string(done + 1));
+      if (isBehind) fillWith(store, script.after[done]);
+      store.perform(script.steps[done]);
+      store.expectModel();
+    });
 }
 
 void refusals(Trial& trial) {
@@ -233,8 +246,8 @@ void refusals(Trial& trial) {
       {"a value without a name", {.values = {{"", "value"}}}},
       {"a name of 256 bytes", {.values = {{std::string(256, 'n'), "value"}}}},
       {"a value of more than 64 KiB", {.values = {{"name", std::string((64 << 10) + 1, 'v')}}}}};
-  for (const auto& [what, batch] : invalid)
-    expectRefusal(filled->submit(batch), CK_INVALID, "submit of " + what);
+  for (const auto& one : invalid)
+    runCase([&] { expectRefusal(filled->submit(one.second), CK_INVALID, "submit of " + one.first); });
   FilledStore& store = *filled;
   std::vector<Entry> none;
   checkStatus(store.read(7, 7, 100, none).status, CK_INVALID, "read of an empty range");

@@ -144,26 +144,29 @@ std::vector<Cut> cutsOf(Trial& trial, const Script& script, Form form, Disk::Los
   return cuts;
 }
 
-void tryPowerCuts(Trial& trial, Disk::Loss loss) {
+void tryPowerCuts(Trial& trial, Disk::Loss loss, Form form) {
   const bool tears = loss == Disk::Loss::Sectors;
   const std::size_t tried = tears ? 48 : 16;
-  for (const Form form : {Form::Oldest, Form::Newest}) {
-    const Script script(trial.random(), kCrashSteps);
-    const std::vector<Cut> cuts = cutsOf(trial, script, form, loss);
-    // The first cut after a report of durability is the hardest, and is always tried. The others hit the
-    // middle of a step, and are sampled. Only those can tear a write.
-    for (std::size_t i = 0; i < cuts.size(); ++i) {
+  const Script script(trial.random(), kCrashSteps);
+  const std::vector<Cut> cuts = cutsOf(trial, script, form, loss);
+  // The first cut after a report of durability is the hardest, and is always tried. The others hit the
+  // middle of a step, and are sampled. Only those can tear a write.
+  for (std::size_t i = 0; i < cuts.size(); ++i)
+    runCase([&] {
       const Cut& cut = cuts[i];
       const bool isPromise = !tears && cut.promised != (i == 0 ? 0 : cuts[i - 1].promised);
-      if (!isPromise && trial.random().below(cuts.size()) >= tried) continue;
+      if (!isPromise && trial.random().below(cuts.size()) >= tried) return;
       const fs::path folder = trial.newFolder();
       cut.image.writeTo(folder);
       const Circumstance after(crashText("a power cut", cut.promised, cut.begun) + " and " +
                                std::to_string(cut.syncs) + " syncs seen");
       expectPrefix(trial, folder, script, cut.promised, cut.begun);
       fs::remove_all(folder);
-    }
-  }
+    });
+}
+
+void tryPowerCuts(Trial& trial, Disk::Loss loss) {
+  for (const Form form : {Form::Oldest, Form::Newest}) runCase([&] { tryPowerCuts(trial, loss, form); });
 }
 
 }  // namespace
@@ -207,10 +210,12 @@ void kills(Trial& trial) {
   }
   Instance::hasStarted();
   skipIfItKeepsNothing(trial, folders);
-  for (const auto& [folder, progress] : victims) {
-    const Circumstance after(crashText("SIGKILL", progress->promised, progress->begun));
-    expectPrefix(trial, folder, script, progress->promised, progress->begun);
-  }
+  for (const Victim& victim : victims)
+    runCase([&] {
+      const Progress& progress = *victim.progress;
+      const Circumstance after(crashText("SIGKILL", progress.promised, progress.begun));
+      expectPrefix(trial, victim.folder, script, progress.promised, progress.begun);
+    });
 }
 
 void powerLoss(Trial& trial) { tryPowerCuts(trial, Disk::Loss::Bytes); }

@@ -159,8 +159,8 @@ void inUse(Trial& trial) {
 void failedSync(Trial& trial) {
   bool synced = false;
   for (const auto form : {StoreClient::Form::Oldest, StoreClient::Form::Newest}) {
-    synced = expectFailureIsFinal(trial, Disk::Trouble::NextSyncFails, form) || synced;
-    expectFailureIsFinal(trial, Disk::Trouble::NextWriteFails, form);
+    runCase([&] { synced = expectFailureIsFinal(trial, Disk::Trouble::NextSyncFails, form) || synced; });
+    runCase([&] { expectFailureIsFinal(trial, Disk::Trouble::NextWriteFails, form); });
   }
   if (!synced) skip("the kit saw no sync that it could fail");
 }
@@ -193,15 +193,16 @@ void fullDisk(Trial& trial) {
 void damage(Trial& trial) {
   int flipped = 0;
   for (const auto form : {StoreClient::Form::Oldest, StoreClient::Form::Newest})
-    for (std::size_t mark = 0; mark < 4; ++mark) {
-      const fs::path folder = trial.newFolder();
-      const Contents written = writeMarked(trial, folder, trial.random().next(), form);
-      const auto [what, bytes] = marksOf(written).at(mark);
-      if (!flipBit(folder, bytes, trial.random().below(bytes.size()))) continue;
-      ++flipped;
-      const Circumstance after(std::string("after a bit of ") + what + " was flipped in the store's files");
-      expectDamageTold(trial, folder, written);
-    }
+    for (std::size_t mark = 0; mark < 4; ++mark)
+      runCase([&] {
+        const fs::path folder = trial.newFolder();
+        const Contents written = writeMarked(trial, folder, trial.random().next(), form);
+        const auto [what, bytes] = marksOf(written).at(mark);
+        if (!flipBit(folder, bytes, trial.random().below(bytes.size()))) return;
+        ++flipped;
+        const Circumstance after(std::string("after a bit of ") + what + " was flipped in the store's files");
+        expectDamageTold(trial, folder, written);
+      });
   if (flipped == 0) skip("no file has the data as it was given; the store may compress or encrypt it");
 }
 

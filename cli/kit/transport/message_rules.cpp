@@ -53,12 +53,13 @@ void messages(Trial& trial) {
   Pair pair(trial);
   const std::uint64_t most = maxMessageOf(pair.a);
   std::uint32_t lane = 0;
-  for (const std::uint64_t size : {0u, 1u, 29u, 4096u, 8193u, 65'536u, 300'000u, 5u}) {
-    const std::string bytes = trial.random().bytes(std::min(size, most));
-    pair.a.deliver(pair.b, lane, {bytes});
-    lane = (lane + 1) % CK_LANE_COUNT;
-    pair.b.deliver(pair.a, lane, {bytes});
-  }
+  for (const std::uint64_t size : {0u, 1u, 29u, 4096u, 8193u, 65'536u, 300'000u, 5u})
+    runCase([&] {
+      const std::string bytes = trial.random().bytes(std::min(size, most));
+      pair.a.deliver(pair.b, lane, {bytes});
+      lane = (lane + 1) % CK_LANE_COUNT;
+      pair.b.deliver(pair.a, lane, {bytes});
+    });
   const std::string body = trial.random().bytes(1000);
   pair.a.deliver(pair.b, CK_LANE_BULK, {"head", body, "", "tail"});
 }
@@ -126,16 +127,17 @@ void backPressure(Trial& trial) {
 
 void expiry(Trial& trial) {
   Pair pair(trial);
-  for (std::uint32_t lane = 0; lane < CK_LANE_COUNT; ++lane) {
-    checkStatus(pair.a.send(pair.b.member(), lane, {"expired"}, trial.loop().now() - 1'000'000), CK_OK,
-                "send of an expired message");
-    trial.loop().retry(
-        [&] { pair.a.send(pair.b.member(), lane, {"in time"}, trial.loop().in(std::chrono::hours(1))); },
-        std::chrono::milliseconds(250), [&] { return pair.b.got(pair.a.member(), lane, "in time"); },
-        "a message that expires in an hour");
-    if (pair.b.got(pair.a.member(), lane, "expired"))
-      breach("a message arrived that had expired before send");
-  }
+  for (std::uint32_t lane = 0; lane < CK_LANE_COUNT; ++lane)
+    runCase([&] {
+      checkStatus(pair.a.send(pair.b.member(), lane, {"expired"}, trial.loop().now() - 1'000'000), CK_OK,
+                  "send of an expired message");
+      trial.loop().retry(
+          [&] { pair.a.send(pair.b.member(), lane, {"in time"}, trial.loop().in(std::chrono::hours(1))); },
+          std::chrono::milliseconds(250), [&] { return pair.b.got(pair.a.member(), lane, "in time"); },
+          "a message that expires in an hour");
+      if (pair.b.got(pair.a.member(), lane, "expired"))
+        breach("a message arrived that had expired before send");
+    });
 }
 
 void stats(Trial& trial) {

@@ -46,6 +46,15 @@ class Common(Case):
         ended = ANY.run("frees-growing-blocks", "--rule", "create-destroy")
         self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
 
+    def test_a_rule_continues_after_a_hang_and_after_a_crash(self) -> None:
+        result = rules_of(ANY.run("hangs-and-crashes", "--json", "--rule", "options", "--timeout", "3s").stdout)
+        self.assertEqual([text.split(": ")[1] for text in result["options"]["breaches"]],
+                         ["the time limit of 3s was reached in create", "the plugin crashed with SIGABRT in create"])
+
+    def test_a_rule_says_that_it_has_left_cases_untried(self) -> None:
+        ended = ANY.run("hangs-at-limits", "--rule", "options", "--timeout", "1s")
+        self.assertIn("later cases were not tried: the rule has run for 3s", ended.stdout)
+
     def test_a_singleton_is_never_made_twice(self) -> None:
         ended = Wrapper("singleton", "store-memory").run("shares-state", "--rule", "two-instances")
         self.assertIn("skipped  113 two-instances: the rule needs two instances, and the component is a SINGLETON",
@@ -68,6 +77,20 @@ class Stores(Case):
         result = rules_of(SQLITE.run("never-syncs", "--json", "--rule", "store-power-loss").stdout)["store-power-loss"]
         self.assertGreater(len(set(result["breaches"])), 1, result)
         self.assertEqual(result["breaches"][0], result["reason"])
+
+    def test_a_rule_counts_the_breaches_that_it_does_not_list(self) -> None:
+        result = rules_of(SQLITE.run("refuses-old-data", "--json", "--rule", "store-torn-write").stdout)
+        self.assertEqual(len(result["store-torn-write"]["breaches"]), 32)
+        self.assertGreater(result["store-torn-write"]["unlisted_breaches"], 0)
+
+    def test_a_rule_tries_every_kill_after_a_crash(self) -> None:
+        ended = SQLITE.run("crashes-on-old-data", "--rule", "store-kill")
+        self.assertIn("further breaches with one of these reasons: 11\n", ended.stdout)
+
+    def test_a_rule_continues_its_script_on_a_new_store_without_false_breaches(self) -> None:
+        result = rules_of(MEMORY.run("crashes-at-batch-8", "--json", "--rule", "store-model").stdout)["store-model"]
+        self.assertEqual(len(result["breaches"]), 1, result)
+        self.assertGreater(result["repeated_breaches"], 10)
 
     def test_a_rule_continues_after_a_store_did_not_open(self) -> None:
         self.expect_several(SQLITE, "fragile-page", "store-directory-sync", "CK_CORRUPT")
@@ -113,6 +136,10 @@ class Consensus(Case):
 
     def test_the_consensus_passes_without_a_fault(self) -> None:
         self.assertEqual(self.skipped_by(RAFT), OF_ENGINES)
+
+    def test_a_rule_continues_with_a_new_cluster_after_logs_have_diverged(self) -> None:
+        result = rules_of(RAFT.run("skips-a-command", "--json", "--rule", "consensus-equal-logs").stdout)
+        self.assertGreater(result["consensus-equal-logs"]["repeated_breaches"], 1)
 
     def test_a_rule_continues_after_a_command_was_not_found(self) -> None:
         self.expect_several(RAFT, "finds-no-command", "consensus-recovery", "returned CK_NOT_FOUND")

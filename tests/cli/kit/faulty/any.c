@@ -104,6 +104,10 @@ static void free_growing_blocks(void) {
 static ck_status wrap_create(const ck_host* host, const ck_config* config, void** self, ck_error* error) {
   const bool at_limit = config->num(config->cx, "fail_at") == 1000000000;
   if (fault("crashes-at-limit") && at_limit) abort();
+  if (fault("hangs-and-crashes") && config->num(config->cx, "queue_limit") == 1024) stay(NULL);
+  if (fault("hangs-and-crashes") && at_limit) abort();
+  if (fault("hangs-at-limits") && config->num(config->cx, "full_for") != 1000000000) stay(NULL);
+  if (fault("hangs-at-limits") && config->num(config->cx, "queue_limit") != 32 << 20) stay(NULL);
   if (fault("refuses-in-silence") && at_limit) return CK_INVALID;
   if (fault("posts-in-create")) host->post(host->cx, nothing, NULL);
   if (fault("create-leaks-memory")) leaked = malloc(100);

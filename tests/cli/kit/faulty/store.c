@@ -39,6 +39,13 @@ static int open_page(const char* data_dir) {
   return size == (ssize_t)sizeof page && memcmp(page, page + 1, sizeof page - 1) == 0;
 }
 
+static int was_opened_before(const char* data_dir) {
+  snprintf(page_file, sizeof page_file, "%s/opened", data_dir);
+  if (access(page_file, F_OK) == 0) return 1;
+  write_page(0);
+  return 0;
+}
+
 static void note_names(const ck_store_batch* batch) {
   for (uint64_t at = 0; at < batch->meta_count; ++at) {
     const ck_named_value* value = &batch->meta[at];
@@ -69,6 +76,7 @@ static ck_status submit(void* self, const ck_store_batch* given, uint64_t seq) {
     batch.hard = &hard;
   }
   if (fault("fragile-page")) write_page(seq);
+  if (fault("crashes-at-batch-8") && seq == 8) abort();
   if (fault("drops-hard-state")) batch.hard = NULL;
   if (fault("forgets-truncation") && batch.entry_count == 0) batch.truncate_from = 0;
   if (fault("forgets-compaction") && batch.compact_to < 5) batch.compact_to = 0;
@@ -88,7 +96,7 @@ static int page_is_damaged;
 
 static void open_store(void* self, ck_token token) {
   if (page_is_damaged) {
-    static int refusals; /* The kit reports equal reasons only once. */
+    static int refusals; /* The kit lists equal reasons only once. */
     ck_result result = {.size = sizeof result, .status = CK_CORRUPT, .error.code = CK_CORRUPT};
     snprintf(result.error.msg, sizeof result.error.msg, "refusal %d", ++refusals);
     real.complete(cx_of(self), token, &result);
@@ -174,6 +182,8 @@ static ck_status wrap_create(const ck_host* wrapped, const ck_config* given, voi
   option_text = given->str;
   if (fault("never-syncs")) config.str = without_syncs;
   page_is_damaged = fault("fragile-page") && !open_page(given->data_dir);
+  if (fault("refuses-old-data")) page_is_damaged = was_opened_before(given->data_dir);
+  if (fault("crashes-on-old-data") && was_opened_before(given->data_dir)) abort();
   memset(names, 0, sizeof names);
   return base->create(wrapped, &config, self, error);
 }
