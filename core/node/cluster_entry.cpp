@@ -128,8 +128,14 @@ void ClusterEntry::prepareSwaps() {
   const SwapParts parts{base_.loop, base_.log, base_.coordinator, startup_.stack()};
   ConsensusSwap::Hooks hooks;
   hooks.obstacle = [this] { return whyNoNewLog(); };
+  hooks.runTrial = [this](CallHandler done) {
+    if (!trial_)
+      trial_ = std::make_unique<EngineTrial>(startup_.plugins().chosen.consensus, identity_.cluster,
+                                             startup_.stack().transport().maxMessage());
+    trial_->probe(base_.loop, std::move(done));
+  };
   hooks.start = [this](const LogName& log) {
-    startup_.consensusChanged(log);
+    startup_.consensusChanged(log, consensusSwap_->takesOverEngine());
     if (!base_.isEnding()) startup_.startConsensus(BootKind::Restart, identity_.cluster);
   };
   hooks.changed = [this] { showPlugins(); };
@@ -180,6 +186,7 @@ void ClusterEntry::showPlugins() {
 
 void ClusterEntry::stopSwaps() {
   if (consensusSwap_) consensusSwap_->stop();
+  if (trial_) trial_->cancel();
   if (transportSwap_) transportSwap_->stop();
 }
 

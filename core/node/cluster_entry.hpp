@@ -9,6 +9,7 @@
 #include "join/membership_check.hpp"
 #include "join/peer_scanner.hpp"
 #include "node/local_member.hpp"
+#include "node/swap/engine_trial.hpp"
 #include "swap/consensus_swap.hpp"
 #include "swap/transport_swap.hpp"
 
@@ -68,6 +69,7 @@ class ClusterEntry {
   std::unique_ptr<PeerScanner> scanner_;
   std::unique_ptr<ConsensusSwap> consensusSwap_;
   std::unique_ptr<TransportSwap> transportSwap_;
+  std::unique_ptr<EngineTrial> trial_;
 };
 
 }  // namespace clusterkit

@@ -6,9 +6,9 @@
 #include "base/cluster_generation.hpp"
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
-#include "datadir/restore_mark.hpp"
 #include "datadir/store_faults.hpp"
 #include "host/ports/consensus_plugin.hpp"
+#include "host/ports/restore_mark.hpp"
 #include "net/listening.hpp"
 #include "net/lookup.hpp"
 #include "node/store_choice.hpp"
@@ -277,9 +277,10 @@ void Startup::transportChanged() {
   folder_.pluginsChanged();
 }
 
-void Startup::consensusChanged(const LogName& log) {
+void Startup::consensusChanged(const LogName& log, bool restored) {
   log_ = log;
-  restored_ = plugins_.changesConsensus = false;
+  restored_ = restored;
+  plugins_.changesConsensus = false;
   folder_.pluginsChanged();
 }
 

@@ -36,8 +36,8 @@ class Startup {
   bool startConsensus(BootKind kind, ClusterId cluster);
   // Stores the number of the log that a joining node is about to receive, and then works like save().
   void saveWithLog(std::uint64_t number, std::function<void()> then);
-  // These report that the node has switched to the configured plugin.
-  void consensusChanged(const LogName& log);
+  // These report that the node has switched to the configured plugin. See CK_RUN_RESTORED for `restored`.
+  void consensusChanged(const LogName& log, bool restored);
   void transportChanged();
   // Stops both transports, and starts the configured one at the port that the former one had. Then calls
   // `then`, unless the node has failed or is stopping.

@@ -200,6 +200,8 @@ CheckedOptions::CheckedOptions(const ConfigSection& section, OptionRows rows, co
   for (const auto& row : values_->rows) values_->read(row, section, rules);
 }
 
+CheckedOptions::CheckedOptions(const CheckedOptions& other)
+    : values_(std::make_unique<Values>(*other.values_)) {}
 CheckedOptions::CheckedOptions(CheckedOptions&&) noexcept = default;
 CheckedOptions& CheckedOptions::operator=(CheckedOptions&&) noexcept = default;
 CheckedOptions::~CheckedOptions() = default;

@@ -51,6 +51,7 @@ class CheckedOptions {
  public:
   // Throws ConfigError for the first thing that is wrong.
   CheckedOptions(const ConfigSection& section, OptionRows rows, const OptionRules& rules);
+  CheckedOptions(const CheckedOptions& other);
   CheckedOptions(CheckedOptions&&) noexcept;
   CheckedOptions& operator=(CheckedOptions&&) noexcept;
   ~CheckedOptions();

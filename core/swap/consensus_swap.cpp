@@ -1,5 +1,7 @@
 #include "swap/consensus_swap.hpp"
 
+#include <algorithm>
+
 #include "base/exit_code.hpp"
 #include "cluster/replication/snapshotter.hpp"
 #include "host/ports/consensus_plugin.hpp"
@@ -74,15 +76,17 @@ void ConsensusSwap::tick() {
 
 void ConsensusSwap::probe() {
   nextProbe_ = MonotonicTime::max();
+  CallHandler done = lifetime_.guard([this](const CallOutcome& outcome) {
+    nextProbe_ = parts_.loop.now() + kProbeInterval;
+    if (outcome.ok())
+      ticket_ = outcome.value0;
+    else
+      ticket_ =
+          Failure{outcome.status, outcome.text.empty() ? std::string(name(outcome.status)) : outcome.text};
+  });
+  if (next().needsTrial()) return hooks_.runTrial(std::move(done));
   next().probe(logIdOf(parts_.coordinator.peers().cluster(), log_.number + 1),
-               parts_.stack.transport().maxMessage(), 0, lifetime_.guard([this](const CallOutcome& outcome) {
-                 nextProbe_ = parts_.loop.now() + kProbeInterval;
-                 if (outcome.ok())
-                   ticket_ = outcome.value0;
-                 else
-                   ticket_ = Failure{outcome.status,
-                                     outcome.text.empty() ? std::string(name(outcome.status)) : outcome.text};
-               }));
+               parts_.stack.transport().maxMessage(), 0, std::move(done));
 }
 
 std::string ConsensusSwap::whyNotPrepared() const {
@@ -151,6 +155,7 @@ void ConsensusSwap::onSeal(const SealLog& seal) {
     return hooks_.fail(kExitPlugin,
                        "consensus " + seal.plugin + " cannot begin its log: " + config.failure().text);
   parts_.log.info("log_sealed", {{"index", state.appliedIndex}, {"from", log_.plugin}, {"to", seal.plugin}});
+  takesOverEngine_ = next().needsTrial() && seal.members.front().member == parts_.coordinator.self();
   leave({log_,
          {log_.number + 1, seal.plugin, term},
          {index, term, std::move(config.value())},
@@ -169,8 +174,20 @@ void ConsensusSwap::onPiece(MemberId from, const LogSnapshotPiece& piece) {
       return (at++)->second;
     };
   };
+  takesOverEngine_ = next().needsTrial() && isSoleMemberOf(copy->meta);
   parts_.coordinator.closeLog();
   leave({log_, {piece.log, next().id(), copy->meta.term}, copy->meta, source}, {});
+}
+
+// The node that is to begin the new log may have missed its own seal. The others then still have the first
+// snapshot, and the seal has taken this node's address from the members of the old log.
+bool ConsensusSwap::isSoleMemberOf(const SnapshotMeta& meta) const {
+  const auto membership = parts_.coordinator.membership();
+  return std::ranges::any_of(membership->members, [&](const Member& member) {
+    if (member.peer.member != parts_.coordinator.self()) return false;
+    const Result<std::string> config = next().soleConfig(meta.index, member.peer);
+    return config && config.value() == meta.config;
+  });
 }
 
 void ConsensusSwap::leave(LogInstaller::Order order, Duration delay) {
@@ -178,6 +195,7 @@ void ConsensusSwap::leave(LogInstaller::Order order, Duration delay) {
   switching_ = true;
   leftAt_ = parts_.loop.now();
   order_ = std::move(order);
+  order_.marksAsRestored = takesOverEngine_;
   tick_.cancel();
   server_.clear();
   fetcher_.clear();

@@ -18,6 +18,8 @@ class ConsensusSwap final : public ClusterObserver {
   struct Hooks {
     // Returns why the node cannot switch now, or an empty text.
     std::function<std::string()> obstacle;
+    // Stands in for the probe of a standby that needs a trial. It calls `done` once, later, on the loop.
+    std::function<void(CallHandler done)> runTrial;
     // Starts the consensus port again, which has the new plugin by now.
     std::function<void(const LogName&)> start;
     std::function<void()> changed;  // problem() or isSwitching() may have another result.
@@ -34,6 +36,8 @@ class ConsensusSwap final : public ClusterObserver {
   const std::string& problem() const { return problem_; }
   // Returns true from the seal until this node has applied an entry of the new log.
   bool isSwitching() const { return switching_; }
+  // Returns true if the new log needs CK_RUN_RESTORED to begin at this node. It is valid in Hooks::start.
+  bool takesOverEngine() const { return takesOverEngine_; }
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role, Term, MemberId) override {}
@@ -52,6 +56,7 @@ class ConsensusSwap final : public ClusterObserver {
   std::string trySeal();
   void onSeal(const SealLog& seal);
   void onPiece(MemberId from, const LogSnapshotPiece& piece);
+  bool isSoleMemberOf(const SnapshotMeta& meta) const;
   void leave(LogInstaller::Order order, Duration delay);
   void stopOldPlugin();
   void enter(StoredLog log);
@@ -62,7 +67,7 @@ class ConsensusSwap final : public ClusterObserver {
   LogName log_;
   bool pending_;
   Stage stage_ = Stage::Following;
-  bool switching_ = false, sealing_ = false;
+  bool switching_ = false, sealing_ = false, takesOverEngine_ = false;
   std::string problem_;
   Result<std::uint64_t> ticket_{Failure{Status::Again, "it is checking the options"}};
   MonotonicTime nextProbe_{}, leftAt_{};

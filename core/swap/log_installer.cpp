@@ -1,11 +1,24 @@
 #include "swap/log_installer.hpp"
 
+#include "host/ports/restore_mark.hpp"
+
 namespace clusterkit {
 
 LogInstaller::LogInstaller(SwapParts parts, Order order, std::function<void(const std::string&)> delayed,
                            std::function<void(StoredLog)> done)
     : parts_(parts), order_(std::move(order)), delayed_(std::move(delayed)), done_(std::move(done)) {
-  announce();
+  mark();
+}
+
+// The mark applies only to a snapshot after the seal, and the old log never has one.
+void LogInstaller::mark() {
+  if (!order_.marksAsRestored) return announce();
+  parts_.stack.store().putMeta(kRestoreMarkName, restoreMarkOf(order_.meta.index),
+                               lifetime_.guard([this](const CallOutcome& outcome) {
+                                 if (!outcome.ok())
+                                   return repeat(&LogInstaller::mark, {outcome.status, outcome.text});
+                                 announce();
+                               }));
 }
 
 void LogInstaller::announce() {

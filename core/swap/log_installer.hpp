@@ -23,6 +23,7 @@ class LogInstaller {
     LogName from, to;
     SnapshotMeta meta;  // Its term must be that of `to`, and above all terms of the old log.
     std::function<SnapshotSource()> source;  // It is called once for each attempt.
+    bool marksAsRestored = false;  // If it is true, the store gets the restore mark before the snapshot.
   };
 
   // Begins at once. `delayed` gets the reason when a step has failed and will be repeated. `done` is called
@@ -32,6 +33,7 @@ class LogInstaller {
 
  private:
   using Step = void (LogInstaller::*)();
+  void mark();
   void announce();
   void writeSnapshot();
   void adopt();

@@ -31,6 +31,9 @@ SealPlan planSeal(const ClusterState& state, const Membership& membership,
     if (node == nullptr || found == reports.end()) return {};
     const LogStatus& report = found->second;
     if (report.prepared != seal.plugin || report.boot != node->spec.boot) return {};
+    if (report.ticket != seal.ticket && report.soleFounder != own->second.soleFounder)
+      return {.conflict =
+                  node->spec.id + " has another version of the plugin: install the same on all nodes"};
     if (report.ticket != seal.ticket)
       return {.conflict = "its options and those of " + node->spec.id +
                           " lead to different places, such as two etcd clusters or prefixes"};

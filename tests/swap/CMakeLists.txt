@@ -3,3 +3,18 @@ set_tests_properties(e2e_rolling_swap PROPERTIES LABELS e2e TIMEOUT 600)
 if(CLUSTERKIT_SANITIZE)
   set_tests_properties(e2e_rolling_swap PROPERTIES ENVIRONMENT CLUSTERKIT_SANITIZED=1)
 endif()
+
+if(TARGET consensus-etcd)
+  add_library(etcd-without-probe MODULE etcd_without_probe.c)
+  target_compile_definitions(etcd-without-probe PRIVATE BASE="$<TARGET_FILE:consensus-etcd>")
+  target_link_libraries(etcd-without-probe PRIVATE ClusterKit::headers clusterkit_warnings ${CMAKE_DL_LIBS})
+  set_target_properties(etcd-without-probe PROPERTIES PREFIX "" OUTPUT_NAME consensus-etcd
+    LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/without-probe)
+  add_dependencies(etcd-without-probe consensus-etcd)
+  add_test(NAME e2e_swap_by_trial COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/trial_test.py ${CMAKE_BINARY_DIR}
+    $<TARGET_FILE:etcd-without-probe>)
+  set_tests_properties(e2e_swap_by_trial PROPERTIES LABELS e2e TIMEOUT 600)
+  if(CLUSTERKIT_SANITIZE)
+    set_tests_properties(e2e_swap_by_trial PROPERTIES ENVIRONMENT CLUSTERKIT_SANITIZED=1)
+  endif()
+endif()

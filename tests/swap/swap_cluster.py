@@ -22,6 +22,12 @@ NO_RESPONSE = (OSError, http.client.HTTPException)
 Settings = Mapping[str, str]
 
 
+def faulty_disk(build: Path, folder: Path, orders: Path) -> dict[str, Path]:
+    """Returns the environment that tests/e2e/support/faulty_disk.hpp describes."""
+    return {"LD_PRELOAD": build / "tests/libfaulty_disk_preload.so", "FAULTY_DISK_FOLDER": folder,
+            "FAULTY_DISK_ORDERS": orders, "FAULTY_DISK_REPORT": orders.with_name("report")}
+
+
 class SwapCluster:
     """A context manager. After an exception, it prints the end of each log."""
 

@@ -11,19 +11,13 @@ import unittest
 from pathlib import Path
 
 from port_forward import forward_to
-from swap_cluster import ETCD, SwapCluster, eventually, free_port
+from swap_cluster import ETCD, SwapCluster, eventually, faulty_disk, free_port
 from swap_load import Operation, check_linearizable
 from swap_torture import SINK, TOUR, owners, run_tour
 
 BUILD = Path(sys.argv.pop(1)).resolve()
 KILL_STRIDE = int(os.environ.get("CLUSTERKIT_SWAP_KILL_STRIDE", 17))
 needs_preload = unittest.skipIf("CLUSTERKIT_SANITIZED" in os.environ, "nothing can be preloaded beside a sanitizer")
-
-
-def faulty_disk(folder: Path, orders: Path) -> dict[str, Path]:
-    """Returns the environment that tests/e2e/support/faulty_disk.hpp describes."""
-    return {"LD_PRELOAD": BUILD / "tests/libfaulty_disk_preload.so", "FAULTY_DISK_FOLDER": folder,
-            "FAULTY_DISK_ORDERS": orders, "FAULTY_DISK_REPORT": orders.with_name("report")}
 
 
 class Swap(unittest.TestCase):
@@ -232,7 +226,7 @@ class Swap(unittest.TestCase):
             for call in itertools.count(KILL_STRIDE, KILL_STRIDE):
                 shutil.copytree(original, node.data)
                 orders.write_text(f"kill {call}")
-                node.options["env"] = faulty_disk(node.data, orders)
+                node.options["env"] = faulty_disk(BUILD, node.data, orders)
                 node.settings |= {"plugins.consensus": "etcd", "consensus.etcd.prefix": f"/{call}"}
                 node.start()
                 eventually(lambda: node.process.poll() is not None or cluster.runs(node, "consensus", "etcd"))
@@ -253,7 +247,7 @@ class Swap(unittest.TestCase):
             first, node, orders = cluster.nodes[0], cluster.nodes[2], cluster.folder / "orders"
             orders.write_text("hang sync")
             node.stop()
-            node.options["env"] = faulty_disk(node.data / "store-rocksdb.data", orders)
+            node.options["env"] = faulty_disk(BUILD, node.data / "store-rocksdb.data", orders)
             node.settings["plugins.store"] = "rocksdb"
             node.start()
             eventually(lambda: cluster.get(first, "/v1/nodes/n3").get("status") == "down")

@@ -37,15 +37,18 @@ const ck_consensus_recovery_1* ConsensusPlugin::recovery() const {
       instance_.tableIfOffered(CK_CONSENSUS_RECOVERY, sizeof(ck_consensus_recovery_1)));
 }
 
-// Without a probe, nothing would show whether the nodes reach an engine, and whether it is the same one.
 bool ConsensusPlugin::canBeginLog() {
-  return swap_ != nullptr || (!engine_ && soleConfig(LogIndex(1), {MemberId(1), "localhost:1", ""}));
+  if (swap_ != nullptr) return true;
+  // A trial runs a second instance beside this one.
+  if (needsTrial() && (needs_ & CK_COMPONENT_SINGLETON) != 0) return false;
+  return static_cast<bool>(soleConfig(LogIndex(1), {MemberId(1), "localhost:1", ""}));
 }
 
 void ConsensusPlugin::probe(ClusterId log, std::uint64_t maxMessage, std::uint32_t flags, CallHandler done) {
   if (swap_ == nullptr)
-    return parts_.tokens.answerLater(
-        std::move(done), canBeginLog() ? CallOutcome() : failed(Status::Unsupported, kCannotBeginLog));
+    return parts_.tokens.answerLater(std::move(done), canBeginLog() && !needsTrial()
+                                                          ? CallOutcome()
+                                                          : failed(Status::Unsupported, kCannotBeginLog));
   const ck_token token = parts_.tokens.issue({&host_.name(), Status::Unavailable}, std::move(done));
   if (token == 0) return;
   const ck_swap_probe request{sizeof(ck_swap_probe), flags, log.value, maxMessage};

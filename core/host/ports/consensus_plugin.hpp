@@ -28,9 +28,11 @@ class ConsensusPlugin {
   bool canBeginLog();
   // Returns true if a log of this plugin can only begin with a single member.
   bool needsSoleFounder() const { return swap_ == nullptr; }
+  // Returns true if the plugin has an engine but no probe. Only running instances can then test its options.
+  bool needsTrial() const { return swap_ == nullptr && engine_ != nullptr; }
 
   // Checks whether a log could begin; see ck_consensus_swap_1. `done` gets the ticket as value0, and never
-  // runs inside this call.
+  // runs inside this call. It fails for a plugin that needs a trial.
   void probe(ClusterId log, std::uint64_t maxMessage, std::uint32_t flags, CallHandler done);
   // These return SnapshotMeta::config for the snapshot at `index` with which a log begins.
   Result<std::string> firstConfig(LogIndex index, std::uint64_t ticket, std::span<const Member> members);

@@ -2,10 +2,12 @@
 // node, not the plugin; its exception must not cross either.
 #include "host/ports/consensus_upcalls.hpp"
 
+#include <algorithm>
 #include <exception>
 #include <utility>
 
 #include "host/instance/plugin_call.hpp"
+#include "host/ports/consensus_plugin.hpp"
 #include "host/ports/engine_port.hpp"
 
 namespace clusterkit {
@@ -89,6 +91,10 @@ void ConsensusPort::members(const ck_member* members, std::uint64_t count, std::
     out.push_back(
         {fromAbi(member.peer), quorumOutside_ ? MemberKind::Learner : static_cast<MemberKind>(member.kind)});
   }
+  // After a seal, only the node that begins the log of such a plugin is a member.
+  if (plugin_->needsTrial() && boot_.kind == BootKind::Restart)
+    engine_->setAwaitsLog(std::ranges::none_of(
+        out, [this](const Member& one) { return one.peer.member == boot_.local.member; }));
   transport_.setMembers(out);
   listener_.members(out, LogIndex(index));
 }

@@ -64,6 +64,13 @@ const SharedEngineStatus& EnginePort::present() {
     silent.text = "the consensus tells nothing of " + silent.name + ": see the log, and restart this node";
     next = std::make_shared<const EngineStatus>(std::move(silent));
   }
+  if (awaitsLog_ && next->problem == EngineProblem::Superseded) {
+    EngineStatus waiting = *next;
+    waiting.problem = EngineProblem::Other;
+    waiting.text = "the node that sealed the old log has not begun the new one in " + waiting.name +
+                   ": start that node if it is down, or run 'clusterkit recover' if it is lost";
+    next = std::make_shared<const EngineStatus>(std::move(waiting));
+  }
   logChange(*next);
   status_ = std::move(next);
   return status_;

@@ -30,6 +30,9 @@ class EnginePort {
   const SharedEngineStatus& present();
   // Makes the next present() call the plugin.
   void expire() { freshUntil_ = {}; }
+  // Set this while another node is to replace a trial log by the cluster's log. The plugin takes the trial
+  // log for another generation, and would advise emptying the data directory.
+  void setAwaitsLog(bool awaits) { awaitsLog_ = awaits; }
 
  private:
   SharedEngineStatus ask();  // Returns null if the plugin's call fails.
@@ -41,6 +44,7 @@ class EnginePort {
   CallMeter meter_;
   SharedEngineStatus status_;
   MonotonicTime freshUntil_{};
+  bool awaitsLog_ = false;
 };
 
 }  // namespace clusterkit

@@ -4,6 +4,7 @@
 
 #include "datadir/offline_host.hpp"
 #include "host/ports/consensus_plugin.hpp"
+#include "node/swap/engine_trial.hpp"
 #include "runtime/line_log.hpp"
 
 namespace clusterkit {
@@ -15,6 +16,12 @@ CallOutcome checkNextConsensus(const ChosenPlugin& consensus, ClusterId cluster)
   OfflineHost host(log);
   ConsensusPlugin plugin(consensus.component, consensus.options.config(), host.parts(), nullptr,
                          [](const Failure&) {});
+  bool needsTrial = false;
+  host.onLoop([&] { needsTrial = plugin.needsTrial() && plugin.canBeginLog(); });
+  if (needsTrial) {
+    host.end();
+    return EngineTrial(consensus, cluster, 0).inspect();
+  }
   host.onLoop([&] {
     plugin.probe(cluster, 0, CK_PROBE_REHEARSAL,
                  [&](const CallOutcome& outcome) { probed.set_value(failed(outcome.status, outcome.text)); });

@@ -9,8 +9,8 @@ namespace clusterkit {
 inline constexpr const char* kNoRollingChange =
     "This plugin allows no rolling change, because it lacks the interface of clusterkit/consensus_swap.h";
 
-// Runs the plugin's probe, which contacts its engine and leaves nothing there. It blocks for up to 30 s.
-// `cluster` is 0 if it is unknown. Throws PluginError if the plugin cannot be created.
+// Runs the plugin's probe or a trial, which contacts its engine and leaves nothing there. It blocks for up to
+// 30 s. `cluster` is 0 if it is unknown. Throws PluginError if the plugin cannot be created.
 CallOutcome checkNextConsensus(const ChosenPlugin& consensus, ClusterId cluster);
 
 }  // namespace clusterkit

@@ -1,4 +1,4 @@
-#include "datadir/restore_mark.hpp"
+#include "host/ports/restore_mark.hpp"
 
 #include <gtest/gtest.h>
 
