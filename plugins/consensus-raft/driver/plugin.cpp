@@ -28,7 +28,8 @@ constexpr ck_option Driver::options[] = {
     option("max_entry", CK_TYPE_SIZE, "4MiB", "maximum size of a log entry", 64 * kKiB, 32 * kMiB),
     option("max_append", CK_TYPE_SIZE, "1MiB", "maximum size of the entries in one message to a follower",
            4 * kKiB, 32 * kMiB),
-    option("max_inflight", CK_TYPE_INT, "64", "maximum messages in flight to one follower", 1, 4096),
+    option("max_inflight", CK_TYPE_INT, "64", "maximum messages in flight to one voter, or to all learners",
+           1, 4096),
     option("max_uncommitted", CK_TYPE_SIZE, "64MiB",
            "proposals beyond this are refused until some are committed", kMiB, 1024 * kMiB),
     endOfOptions};
