@@ -34,8 +34,7 @@ class RuleProcesses {
   RuleProcesses& operator=(const RuleProcesses&) = delete;
 
   // Runs the rule and waits for it, with a new child after each case that has ended one. A crash or a timeout
-  // is a failed result. Throws Interrupted, or
-  // std::system_error if the child cannot be started.
+  // is a failed result. Throws Interrupted, or std::system_error if the child cannot be started.
   Result run(const Rule& rule, const Subject& subject, const Conditions& conditions);
 
  private:

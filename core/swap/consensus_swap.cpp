@@ -18,6 +18,9 @@ constexpr std::uint64_t kTermsBetweenLogs = 1'000'000;
 // The leader's old plugin runs this much longer, to tell the followers that the seal is committed.
 constexpr Duration kLeaderLinger = 100ms;
 constexpr Duration kProbeInterval = 1s, kSealTimeout = 5s, kPluginStopTimeout = 10s;
+// The host keeps about 2 kB of each plugin instance for good, and each trial makes new instances. So trials
+// become rarer: after a day they are a minute apart.
+constexpr Duration kTrialSlowdown = 20ms;
 
 Result<std::string> firstConfigOf(ConsensusPlugin& plugin, const SealLog& seal, LogIndex index) {
   std::vector<Member> members;
@@ -77,7 +80,8 @@ void ConsensusSwap::tick() {
 void ConsensusSwap::probe() {
   nextProbe_ = MonotonicTime::max();
   CallHandler done = lifetime_.guard([this](const CallOutcome& outcome) {
-    nextProbe_ = parts_.loop.now() + kProbeInterval;
+    if (next().needsTrial()) trialDelay_ += kTrialSlowdown;
+    nextProbe_ = parts_.loop.now() + kProbeInterval + trialDelay_;
     if (outcome.ok())
       ticket_ = outcome.value0;
     else
@@ -155,7 +159,9 @@ void ConsensusSwap::onSeal(const SealLog& seal) {
     return hooks_.fail(kExitPlugin,
                        "consensus " + seal.plugin + " cannot begin its log: " + config.failure().text);
   parts_.log.info("log_sealed", {{"index", state.appliedIndex}, {"from", log_.plugin}, {"to", seal.plugin}});
-  takesOverEngine_ = next().needsTrial() && seal.members.front().member == parts_.coordinator.self();
+  // The seal decides, because the plugin may have been upgraded to one with a probe since then.
+  takesOverEngine_ =
+      seal.soleFounder && next().hasEngine() && seal.members.front().member == parts_.coordinator.self();
   leave({log_,
          {log_.number + 1, seal.plugin, term},
          {index, term, std::move(config.value())},
@@ -174,7 +180,7 @@ void ConsensusSwap::onPiece(MemberId from, const LogSnapshotPiece& piece) {
       return (at++)->second;
     };
   };
-  takesOverEngine_ = next().needsTrial() && isSoleMemberOf(copy->meta);
+  takesOverEngine_ = next().hasEngine() && isSoleMemberOf(copy->meta);
   parts_.coordinator.closeLog();
   leave({log_, {piece.log, next().id(), copy->meta.term}, copy->meta, source}, {});
 }

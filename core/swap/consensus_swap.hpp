@@ -71,6 +71,7 @@ class ConsensusSwap final : public ClusterObserver {
   std::string problem_;
   Result<std::uint64_t> ticket_{Failure{Status::Again, "it is checking the options"}};
   MonotonicTime nextProbe_{}, leftAt_{};
+  Duration trialDelay_{};  // It is added to the pause between two probes.
   std::size_t round_ = 0;
   std::map<MemberId, std::pair<MonotonicTime, LogStatus>> reports_;
   SnapshotServer server_{parts_};

@@ -92,6 +92,24 @@ class Trial(unittest.TestCase):
             cluster.restart(cluster.nodes[2], {"consensus.etcd.user": "root"})
             cluster.await_plugin("consensus", "etcd")
 
+    def test_continues_after_a_recovery_before_the_seal(self) -> None:
+        with SwapCluster(BUILD, OLDER) as cluster:
+            cluster.start_etcd()
+            cluster.start()
+            node = cluster.nodes[0]
+            self.assertEqual(cluster.ask(node, "PUT", "/v1/kv/kept", b"yes")[0], 200)
+            cluster.restart(node, TO_ETCD)
+            eventually(lambda: etcdctl(cluster, "get --keys-only --prefix /"), what="the trial log exists")
+            for lost in cluster.nodes:
+                lost.stop()
+            flags = [f"--set={key}={value}" for key, value in node.settings.items()]
+            recovery = cluster.cli("recover", "--as-sole-node", *flags)
+            self.assertEqual(recovery.returncode, 0, recovery.stderr)
+            cluster.nodes = [node]
+            node.start()
+            cluster.await_plugin("consensus", "etcd")
+            self.assertEqual(cluster.ask(node, "GET", "/v1/kv/kept")[1], b"yes")
+
     @needs_preload
     def test_begins_the_log_on_a_leader_that_has_missed_its_own_seal(self) -> None:
         with SwapCluster(BUILD, OLDER) as cluster:

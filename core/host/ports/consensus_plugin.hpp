@@ -28,8 +28,9 @@ class ConsensusPlugin {
   bool canBeginLog();
   // Returns true if a log of this plugin can only begin with a single member.
   bool needsSoleFounder() const { return swap_ == nullptr; }
+  bool hasEngine() const { return engine_ != nullptr; }
   // Returns true if the plugin has an engine but no probe. Only running instances can then test its options.
-  bool needsTrial() const { return swap_ == nullptr && engine_ != nullptr; }
+  bool needsTrial() const { return swap_ == nullptr && hasEngine(); }
 
   // Checks whether a log could begin; see ck_consensus_swap_1. `done` gets the ticket as value0, and never
   // runs inside this call. It fails for a plugin that needs a trial.

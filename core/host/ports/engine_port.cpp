@@ -68,7 +68,8 @@ const SharedEngineStatus& EnginePort::present() {
     EngineStatus waiting = *next;
     waiting.problem = EngineProblem::Other;
     waiting.text = "the node that sealed the old log has not begun the new one in " + waiting.name +
-                   ": start that node if it is down, or run 'clusterkit recover' if it is lost";
+                   ": start that node, or run 'clusterkit recover' if it is lost; if another node was "
+                   "recovered, empty this node's data directory";
     next = std::make_shared<const EngineStatus>(std::move(waiting));
   }
   logChange(*next);

@@ -17,10 +17,11 @@ using namespace std::chrono_literals;
 constexpr Duration kTrialTimeout = 10s, kTrialPollInterval = 20ms, kTrialStopTimeout = 5s;
 constexpr std::uint64_t kAnyMessageSize = 1u << 30;
 
-// A cluster begins with generation 1, so each of its logs may replace the trial log.
+// A cluster begins with generation 1, so each of its logs may replace the trial log. The id keeps only the
+// bits that no recovery changes.
 ClusterId trialIdOf(ClusterId cluster) {
-  constexpr std::uint64_t kGenerationBits = 0xffff'0000;
-  return ClusterId((cluster ? cluster.value : ~std::uint64_t{0}) & ~kGenerationBits);
+  constexpr std::uint64_t kLastingBits = 0xffff'ffff'0000'0000;
+  return ClusterId((cluster ? cluster.value : ~std::uint64_t{0}) & kLastingBits);
 }
 
 // TrialOrder says how an instance starts. Without `toLead`, it joins as no member, and so only reads.

@@ -17,7 +17,8 @@ class Inflight {
  public:
   // `sharers` members divide the limit of messages among themselves, but each may have one in flight.
   bool isFull(const Options& options, std::size_t sharers) const {
-    return sent_.size() * sharers >= options.maxInflightMessages || bytes_ >= options.maxInflightBytes;
+    if (sent_.empty()) return false;
+    return (sent_.size() + 1) * sharers > options.maxInflightMessages || bytes_ >= options.maxInflightBytes;
   }
   std::size_t messages() const { return sent_.size(); }
   std::uint64_t bytes() const { return bytes_; }
