@@ -234,7 +234,8 @@ TEST_P(Clients, DeletesEphemeralKeysWithTheirSession) {
 }
 
 TEST_P(Clients, SendsATransactionWhoseEscapesWouldExceedTheBodyLimit) {
-  const auto client = clientOfAll();
+  // Under a sanitizer, a body of this size takes longer than an attempt may by default.
+  const auto client = connected(GetParam(), {cluster().node(1).address()}, R"(,"timeout_ms":50000)");
   std::string escaped;
   for (int i = 0; i < 720'000; ++i) escaped += "\\u0001";
   EXPECT_THAT(text(client->ask(R"({"do":"transact","then":[{"put":"bitmap","value":")" + escaped +
