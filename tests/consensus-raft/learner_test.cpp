@@ -133,17 +133,29 @@ TEST(Learner, HearsTheLeaderOftenEnoughAndLessOftenThanVoters) {
       << "it forgets the leader after two timeouts or more";
 }
 
-TEST(Learner, GetsTheLongestTimeoutToRespondAfterItsPromotion) {
+TEST(Learner, GetsAWholeTimeoutToRespondAfterItsPromotion) {
   SoloNode node(stateOf(A, configurationOf({A}, {D}), {}, {term(1), {}, {}}));
   node.lead({});
   node.receive(D, term(2), AppendAccepted{at(2)});
   for (int i = 0; i < 9; ++i) node.wait(timeout / 10);
   node.step(ChangeMembers{PromoteLearner{D}, Handle{1}});
   ASSERT_TRUE(node.raft().configuration().isVoter(D));
-  for (int i = 1; i < 10 * AdaptiveTimeout::kMaxFactor; ++i) node.wait(timeout / 10);
+  for (int i = 0; i < 9; ++i) node.wait(timeout / 10);
   EXPECT_EQ(node.status().role, Role::Leader);
-  node.wait(timeout / 5);
-  EXPECT_NE(node.status().role, Role::Leader);
+}
+
+TEST(Learner, ManyMakeTheLeaderWaitLongerForAMajority) {
+  for (const auto& [count, timeouts] : {std::pair{19u, 1}, {40u, 3}, {200u, 5}}) {
+    std::vector<MemberId> learners;
+    for (std::uint64_t id = 0; id < count; ++id) learners.emplace_back(100 + id);
+    SoloNode node(stateOf(A, configurationOf({A, B, C}, learners), {}, {term(1), {}, {}}));
+    node.lead({B});
+    node.receive(B, term(2), AppendAccepted{at(2)});
+    for (int i = 1; i < 10 * timeouts; ++i) node.wait(timeout / 10);
+    EXPECT_EQ(node.status().role, Role::Leader) << count << " learners";
+    node.wait(timeout / 5);
+    EXPECT_NE(node.status().role, Role::Leader) << count << " learners";
+  }
 }
 
 // So much is written that the learner, however quick, always lacks more than a few entries.

@@ -14,11 +14,19 @@ namespace clusterkit::raft {
 class AdaptiveTimeout {
  public:
   static constexpr int kMaxFactor = 5;
+  static constexpr std::size_t kLearnersPerTimeout = 20;
 
   explicit AdaptiveTimeout(const Options& options)
       : heartbeat_(options.heartbeatInterval), configured_(options.electionTimeout) {}
 
   Duration at(MonotonicTime now) const { return now < raisedUntil_ ? raised_ : configured_; }
+
+  // Returns how long a leader waits for a majority. The voters' responses queue behind those of the learners,
+  // so it waits one more timeout for every kLearnersPerTimeout of them.
+  Duration forQuorum(MonotonicTime now, std::size_t learners) const {
+    const auto factor = std::min<std::size_t>(1 + learners / kLearnersPerTimeout, kMaxFactor);
+    return std::max(at(now), static_cast<int>(factor) * configured_);
+  }
 
   // Returns whether a gap between two messages of a live peer says something about the network. A short gap
   // is normal. A very long one was an outage, which no timeout should have covered.

@@ -209,13 +209,13 @@ void Raft::becomeLeader() {
 void Raft::checkQuorum() {
   LeaderState* leader = leading();
   if (leader == nullptr || now_ < leader->heardUntil) return;
+  const Duration patience = timeout_.forQuorum(now_, leader->learners);
   auto until = MonotonicTime::max();
   const bool heard = hasQuorum(configuration(), [&](MemberId id) {
     if (id == self_) return true;
     const auto progress = leader->progress.find(id);
     if (progress == leader->progress.end()) return false;
-    const Progress& p = progress->second;
-    const MonotonicTime silentAt = std::max(p.lastContact + timeout_.at(now_), p.graceUntil);
+    const MonotonicTime silentAt = progress->second.lastContact + patience;
     if (now_ < silentAt) until = std::min(until, silentAt);
     return now_ < silentAt;
   });

@@ -20,13 +20,9 @@ void Raft::on(const ChangeMembers& event) {
     finish(event.handle, code != OutcomeCode::Ok ? code : OutcomeCode::Conflict);
     return;
   }
-  // A learner gets fewer heartbeats, so its silence so far must not count against the quorum. The timeout has
-  // not adapted to its delays either, so it gets the longest one.
-  for (auto& [member, progress] : leader->progress) {
-    if (!following->isVoter(member) || configuration().isVoter(member)) continue;
-    progress.lastContact = now_;
-    progress.graceUntil = now_ + AdaptiveTimeout::kMaxFactor * options_.electionTimeout;
-  }
+  // A learner gets fewer heartbeats, so its silence so far must not count against the quorum.
+  for (auto& [member, progress] : leader->progress)
+    if (following->isVoter(member) && !configuration().isVoter(member)) progress.lastContact = now_;
   const bool joint = following->isJoint();
   appendOwn(std::make_shared<const Configuration>(std::move(*following)));
   if (joint) {

@@ -59,7 +59,6 @@ struct Progress {
   RoundId ackedRound;
   MonotonicTime ackedAt;  // when that round was first answered
   MonotonicTime lastContact;
-  MonotonicTime graceUntil;  // A new voter does not count as silent before this time.
   bool heardInTerm = false;
   int denials = 0;           // in a row, of entries that it has acknowledged
   MonotonicTime nextDenial;  // one that comes before it may be of the same probe
