@@ -87,6 +87,30 @@ TEST(Learner, ManyThatAreSlowGetOneAppendAtATimeAndFewHeartbeats) {
   EXPECT_EQ(batchesFor(slow), (std::vector<std::size_t>{1, 19}));
 }
 
+TEST(Learner, ThatRejectsAFullWindowGetsTheNextHeartbeat) {
+  std::vector<MemberId> learners;
+  for (std::uint64_t id = 0; id < testOptions().maxInflightMessages; ++id) learners.emplace_back(100 + id);
+  SoloNode node(stateOf(A, configurationOf({A, B, C}, learners), {}, {term(1), {}, {}}));
+  node.lead({B});  // term 2, no-op at 2
+  const MemberId learner = learners.back();
+  const auto reject = [&](std::uint64_t last) {
+    AppendRejected rejection;
+    rejection.prevIndex = at(last + 1);
+    rejection.lastIndex = rejection.hintIndex = at(last);
+    rejection.hintTerm = term(2);
+    node.receive(learner, term(2), rejection);
+  };
+  node.receive(learner, term(2), AppendAccepted{at(2)});
+  node.wait(testOptions().heartbeatInterval);  // All learners get this heartbeat, and not the next.
+  for (std::uint64_t call = 1; call <= 3; ++call) node.step(Propose{{bytes("x")}, Handle{call}});
+  reject(2);
+  node.receive(learner, term(2), AppendAccepted{at(3)});
+  reject(3);  // This one is too soon after the first to have an effect.
+  node.forget();
+  node.wait(testOptions().heartbeatInterval);
+  EXPECT_EQ(node.all<Heartbeat>(learner).size(), 1u);
+}
+
 // Of two live nodes one votes. All that is acknowledged would be lost with its disk.
 TEST(Learner, HasWhatASingleVoterCommitsForAsLongAsItAnswers) {
   SoloNode node(stateOf(A, configurationOf({A}, {D}), {}, {term(1), {}, {}}));

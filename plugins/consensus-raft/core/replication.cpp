@@ -109,8 +109,10 @@ void Raft::sendHeartbeats() {
   if (toAll) leader.nextHeartbeatToAll = now_ + options_.electionTimeout - options_.heartbeatInterval;
   for (auto& [member, progress] : leader.progress) {
     const bool isBehind = progress.matchIndex < log_.lastIndex() || progress.commitSent < commit_;
-    if (toAll || configuration().isVoter(member) || (isBehind && !isWindowFull(member, progress)))
-      sendHeartbeat(member, progress);
+    // rewinds() may have ignored a rejection, and then only a heartbeat empties the window.
+    const bool hasRejected = now_ <= progress.nextRewind + options_.heartbeatInterval;
+    const bool canSend = hasRejected || !isWindowFull(member, progress);
+    if (toAll || configuration().isVoter(member) || (isBehind && canSend)) sendHeartbeat(member, progress);
   }
 }
 
