@@ -104,6 +104,20 @@ TEST_F(Gate, WhatAPassedLeaderWasAskedIsUnknownAndNotAskedOfTheNextOne) {
 }
 
 // Who hands leadership over is no leader any more, and may not get round to saying so.
+TEST_F(Gate, PausesBetweenRenewalsWhoseOutcomeTheLeaderDoesNotKnow) {
+  const auto answer = ask(2, 1s, RenewSessionDuty());
+  std::size_t refusals = 0;
+  ASSERT_TRUE(cluster_.runUntil([&] {
+    for (DutyAnswer& waiting : std::exchange(handledAt(1), {})) {
+      waiting(Failure{Status::Unknown, "it may have been done before"});
+      ++refusals;
+    }
+    return answer->has_value() || refusals > 50;
+  }));
+  EXPECT_GT(refusals, 1u);
+  EXPECT_LE(refusals, 50u);
+}
+
 TEST_F(Gate, AHandOverIsDoneWhenTheWantedNodeLeads) {
   const auto toAnybody = ask(2, 10s, TransferDuty{});
   const auto toAnother = ask(2, 10s, TransferDuty{"node-1"});
