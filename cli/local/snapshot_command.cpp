@@ -203,7 +203,8 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   const fs::path file = pathOf(arguments.word(0));
   const Copy copy = load(session, file);
   const NodeSpec& node = nodeIn(copy, file, id);
-  const NodeSpec& first = nodeIn(copy, file, arguments.value("--keep-nodes").value_or(id));
+  const std::string firstId = arguments.value("--keep-nodes").value_or(id);
+  const NodeSpec& first = nodeIn(copy, file, firstId);
   const bool begins = node.member == first.member, mayHarm = begins && !forced;
   if (mayHarm && !onlyShows) refuseRunningCluster(session, copy, file);
   const auto next = nextGeneration(copy.state.facts->id, random64());

@@ -37,6 +37,9 @@ Listener::Listener(Wiring& wiring, Mechanism mechanism)
   router_.set(::zmq::sockopt::tcp_keepalive_idle, net::keepalive::idleSeconds);
   router_.set(::zmq::sockopt::tcp_keepalive_intvl, net::keepalive::intervalSeconds);
   router_.set(::zmq::sockopt::tcp_keepalive_cnt, net::keepalive::probes);
+  // libzmq takes stray bytes for ZMTP 1.0, and from 4.3.5 on never times such a connection out. A domain makes
+  // it refuse that protocol. Without keys, no handler exists that would be asked about the others.
+  if (!wiring.settings.keys.present()) router_.set(::zmq::sockopt::zap_domain, "plain");
   if (mechanism == Mechanism::plain) return;
   requireZap(router_);
   router_.set(::zmq::sockopt::curve_server, true);

@@ -20,7 +20,9 @@ constexpr int kBacklog = 1024;
 // Of an error number without a class of its own, "no descriptors" for one, Poco says the number only.
 std::string reasonOf(const Poco::Exception& failure) {
   const bool numbered = failure.code() != 0 && dynamic_cast<const Poco::IOException*>(&failure) != nullptr;
-  return numbered ? std::generic_category().message(failure.code()) : failure.displayText();
+  // The PollSet of Poco 1.13 uses a descriptor that it could not create, and reports only that second error.
+  const int error = failure.code() == EBADF ? EMFILE : failure.code();
+  return numbered ? std::generic_category().message(error) : failure.displayText();
 }
 
 net::Listening listenOn(const std::string& listen) {
