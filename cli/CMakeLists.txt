@@ -19,6 +19,8 @@ clusterkit_folder(cli/kit/consensus IN kit_parts USES cli/kit/store)
 clusterkit_folder(cli/kit/common IN kit_parts USES cli/kit/transport cli/kit/sink cli/kit/consensus)
 clusterkit_folder(cli/kit IN kit_parts USES cli/arguments cli/kit/common EXCEPT main.cpp)
 
+clusterkit_optimize_for_size(cli_arguments cli_parts kit_parts)
+
 # plugin_template.cpp: the examples as text.
 set(templates "")
 foreach(project sink-file sink-file-c sink-file-rust store-lmdb)

@@ -48,11 +48,22 @@ endfunction()
 
 function(clusterkit_library name)
   add_library(${name} STATIC)
+  clusterkit_precompile(${name})
   target_include_directories(${name} PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/core>)
   target_link_libraries(${name} PUBLIC ClusterKit::headers PRIVATE $<BUILD_INTERFACE:clusterkit_warnings>)
   # Plugins link some of them, and two generations of one plugin must not share statics.
   target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-gnu-unique>)
   if(NOT name MATCHES "^clusterkit_(daemon|cli_arguments|cli_parts|kit_parts)$")  # only our own programs link these
     install(TARGETS ${name} EXPORT ClusterKitTargets ARCHIVE DESTINATION lib/clusterkit COMPONENT development)
+  endif()
+endfunction()
+
+# clusterkit_optimize_for_size(NAME...): for the libraries clusterkit_NAME that serve no frequent request. Their code is then a third
+# smaller, and takes a quarter less time to compile.
+function(clusterkit_optimize_for_size)
+  if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
+    foreach(name ${ARGN})
+      target_compile_options(clusterkit_${name} PRIVATE -Os)
+    endforeach()
   endif()
 endfunction()

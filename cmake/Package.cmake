@@ -12,7 +12,7 @@ function(clusterkit_public name library)
   install(TARGETS clusterkit_public_${name} EXPORT ClusterKitTargets)
 endfunction()
 clusterkit_public(client clusterkit_client)
-clusterkit_public(node clusterkit_node)
+clusterkit_public(node clusterkit_embedded)
 add_executable(ClusterKit::clusterkitd ALIAS clusterkitd)
 add_executable(ClusterKit::check_plugin ALIAS clusterkit_kit)
 
@@ -39,7 +39,7 @@ install(FILES ${PROJECT_BINARY_DIR}/ClusterKitConfig.cmake ${PROJECT_BINARY_DIR}
 
 # The same for builds without CMake.
 include(PkgConfig)
-clusterkit_pkg_config(clusterkit clusterkit_node "A cluster node inside a C++20 program")
+clusterkit_pkg_config(clusterkit clusterkit_embedded "A cluster node inside a C++20 program")
 clusterkit_pkg_config(clusterkit-client clusterkit_client "Asks the nodes of a ClusterKit cluster, from a C++20 program")
 
 install(FILES config/clusterkit.ini config/clusterkit.xml DESTINATION share/clusterkit/config)

@@ -9,7 +9,7 @@ if(PROJECT_IS_TOP_LEVEL)
   endif()
   find_program(CCACHE ccache)
   if(CCACHE)
-    # Without this laxness it keeps nothing of what uses a precompiled header, as the tests do (ccache(1), "Precompiled headers").
+    # Without this laxness it keeps nothing of what uses a precompiled header (ccache(1), "Precompiled headers").
     # In depend mode, a cache miss does not run the preprocessor twice.
     set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
   endif()

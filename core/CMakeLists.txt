@@ -99,9 +99,11 @@ clusterkit_folder(config/sections IN config USES tls http/common events)
 clusterkit_folder(config USES host/loader datadir config/sections LINK Poco::XML Poco::Foundation)
 clusterkit_folder(node/reload IN node USES facade config)
 clusterkit_folder(node/frontends IN node USES dns api consul config)
-clusterkit_folder(node/swap IN node USES swap join config)
+clusterkit_folder(node/swap IN node USES swap isolation join config)
 clusterkit_folder(node USES isolation services/agent node/reload node/frontends node/swap)
 clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp plugin_ends.cpp process_id.cpp)
+
+clusterkit_optimize_for_size(options services_checks swap isolation diagnosis explain services_agent join datadir config node daemon)
 
 # Only their headers: these three libraries are loaded at run time.
 target_include_directories(clusterkit_services_checks SYSTEM PRIVATE ${NGHTTP2_INCLUDE_DIR})

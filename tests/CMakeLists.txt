@@ -1,15 +1,7 @@
-find_package(GTest REQUIRED)
-
-# GoogleTest's headers are a third of what a test file takes to compile: read once, for all of them. A program, because only
-# what is compiled alike can share them; nobody runs it. Poco's definitions change what the system's headers say.
-add_executable(clusterkit_test_headers support/test_headers.cpp)
-target_link_libraries(clusterkit_test_headers PRIVATE clusterkit_warnings GTest::gmock_main)
-set(test_definitions $<TARGET_PROPERTY:Poco::Foundation,INTERFACE_COMPILE_DEFINITIONS>)
-target_compile_definitions(clusterkit_test_headers PRIVATE ${test_definitions})
-target_precompile_headers(clusterkit_test_headers PRIVATE <gmock/gmock.h> <gtest/gtest.h>)
+find_package(GTest REQUIRED GLOBAL)  # GLOBAL: for cmake/PrecompiledHeaders.cmake
 
 # In optimized tests GCC 12 sees copies beyond the end where a std::string is put together from pieces (the kin of GCC bug 105651).
-# The product keeps these warnings, and so do the tests in every other build.
+# The preset `separate` keeps these warnings for the product.
 foreach(warning array-bounds stringop-overflow)
   add_compile_options($<$<AND:$<CXX_COMPILER_ID:GNU>,$<CONFIG:RelWithDebInfo>>:-Wno-${warning}>)
 endforeach()
@@ -29,6 +21,7 @@ function(clusterkit_test_library name)
   cmake_parse_arguments(ARG "" "" "SOURCES;FOLDERS;LINK" ${ARGN})
   clusterkit_glob(found ${ARG_FOLDERS})
   add_library(${name} STATIC ${ARG_SOURCES} ${found})
+  clusterkit_precompile(${name})
   target_include_directories(${name} PUBLIC ${CMAKE_SOURCE_DIR}/tests)
   target_link_libraries(${name} PUBLIC ${ARG_LINK} PRIVATE clusterkit_warnings)
 endfunction()
@@ -45,8 +38,7 @@ function(clusterkit_test name)
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR}/core ${CMAKE_SOURCE_DIR}/tests)
   target_link_libraries(${name} PRIVATE ClusterKit::headers clusterkit_warnings ${ARG_LINK} GTest::gmock_main)
   if(NOT ARG_OWN_HEADERS)
-    target_compile_definitions(${name} PRIVATE ${test_definitions})
-    target_precompile_headers(${name} REUSE_FROM clusterkit_test_headers)
+    clusterkit_precompile(${name})
   endif()
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   if(NOT ARG_TIMEOUT)

@@ -28,7 +28,8 @@
   X(raft_core)          \
   X(raft_message)       \
   X(script_event)       \
-  X(script_output) X(short_text) X(snapshot) X(sqlite_log) X(tls_frame) X(webhook_answer) X(wire_frame)
+  X(script_output)      \
+  X(short_text) X(sink_frame) X(snapshot) X(sqlite_log) X(tls_frame) X(webhook_answer) X(wire_frame)
 
 #define DECLARE(name) int fuzz_##name(const std::uint8_t* data, std::size_t size);
 extern "C" {

@@ -17,7 +17,7 @@ int hexDigit(char c) {
   return -1;
 }
 
-std::string quoted(std::string_view name) { return "'" + std::string(name) + "'"; }
+std::string quotedName(std::string_view name) { return "'" + std::string(name) + "'"; }
 
 using Names = std::initializer_list<std::string_view>;
 
@@ -25,7 +25,7 @@ using Names = std::initializer_list<std::string_view>;
   std::string allowed;
   for (const Names list : {known, repeatable})
     for (const std::string_view one : list) allowed += (allowed.empty() ? "" : ", ") + std::string(one);
-  refuseRequest("unknown query parameter " + quoted(name) +
+  refuseRequest("unknown query parameter " + quotedName(name) +
                 (allowed.empty() ? "; none is allowed here" : "; allowed: " + allowed));
 }
 
@@ -41,7 +41,7 @@ std::pair<std::string, std::optional<std::string_view>> takeParameter(std::strin
 }
 
 std::string decodedValue(std::string_view value, std::string_view name) {
-  return percentDecode(value, PlusSign::Space, "query parameter " + quoted(name));
+  return percentDecode(value, PlusSign::Space, "query parameter " + quotedName(name));
 }
 
 }  // namespace
@@ -118,8 +118,8 @@ Query::Query(std::string_view encoded, std::initializer_list<std::string_view> k
     auto [name, value] = takeParameter(encoded);
     if (!in(known, name) && !in(repeatable, name)) refuseUnknown(name, known, repeatable);
     if (!in(repeatable, name) && has(name))
-      refuseRequest("query parameter " + quoted(name) + " is given twice");
-    if (!value) refuseRequest("query parameter " + quoted(name) + " has no value");
+      refuseRequest("query parameter " + quotedName(name) + " is given twice");
+    if (!value) refuseRequest("query parameter " + quotedName(name) + " has no value");
     std::string decoded = decodedValue(*value, name);
     parameters_.emplace_back(std::move(name), std::move(decoded));
   }
@@ -151,7 +151,7 @@ std::uint64_t Query::number(std::string_view name, std::uint64_t fallback, std::
   if (value == nullptr) return fallback;
   const auto parsed = parseDecimal(*value);
   if (!parsed || *parsed < least || *parsed > most) {
-    refuseRequest("query parameter " + quoted(name) + " must be a number from " + std::to_string(least) +
+    refuseRequest("query parameter " + quotedName(name) + " must be a number from " + std::to_string(least) +
                   " to " + std::to_string(most));
   }
   return *parsed;
@@ -171,7 +171,7 @@ std::size_t Query::choice(std::string_view name, std::initializer_list<std::stri
   if (found != allowed.end()) return static_cast<std::size_t>(found - allowed.begin());
   std::string list;
   for (const std::string_view one : allowed) list += (list.empty() ? "" : ", ") + std::string(one);
-  refuseRequest("query parameter " + quoted(name) + " must be one of: " + list);
+  refuseRequest("query parameter " + quotedName(name) + " must be one of: " + list);
 }
 
 }  // namespace clusterkit::http

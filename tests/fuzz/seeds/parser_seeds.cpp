@@ -2,6 +2,7 @@
 #include "cli/values/export_format.hpp"
 #include "dns/packet_writer.hpp"
 #include "fuzz/seeds/seeds.hpp"
+#include "isolation/messages.hpp"
 #include "log/wire/codec.hpp"
 #include "plugins/transport-tls/frame.hpp"
 
@@ -55,6 +56,11 @@ std::vector<Seed> streamSeeds() {
   return {
       {"tls_frame", "hello",
        "\x02" + wire::frameOf(wire::FrameKind::Hello, {1, 2, 3, 0}) + wire::frameOf(wire::FrameKind::Ping)},
+      {"sink_frame", "reports",
+       "\x02" + isolation::frameOf(isolation::LogLine{1, "event", {{"key", "text"}}}) +
+           isolation::frameOf(isolation::Measure{1, "name", "help", {{"label", "value"}}, 7}) +
+           isolation::frameOf(isolation::Answer{1, 0, "done"}) +
+           isolation::frameOf(isolation::TrialResult{1, true, true, 2, "text"})},
       {"sqlite_log", "salted", '\1' + damaged},
       {"sqlite_log", "unsalted", '\0' + damaged},
   };
