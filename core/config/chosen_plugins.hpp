@@ -14,6 +14,7 @@
 namespace clusterkit {
 
 class IsolatedPlugin;
+struct TrialProgram;
 
 // ChosenPlugin is a loaded component with its checked options. The plugin's library must outlive it.
 struct ChosenPlugin {
@@ -44,6 +45,8 @@ struct ChosenPlugins {
   // The node last ran with these plugins, and needs them until the cluster has changed to the configured
   // ones.
   std::optional<ChosenPlugin> formerTransport = {}, formerConsensus = {};
+  // This is set together with formerConsensus. It runs the trials of `consensus`, if that needs any.
+  std::shared_ptr<const TrialProgram> trialProgram = {};
   // The data directory records these options once the configured plugins run.
   RecordedOptions transportRecord = {}, consensusRecord = {};
   RecordedOptions formerConsensusRecord = {};

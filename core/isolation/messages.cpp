@@ -27,17 +27,20 @@ using OptionTable =
 using FieldTable = Record<Data<1, &LogLine::Field::key>, Data<2, &LogLine::Field::text>,
                           Varint<3, &LogLine::Field::type>, Fixed64<4, &LogLine::Field::bits>>;
 using LabelTable = Record<Data<1, &Measure::Label::name>, Data<2, &Measure::Label::value>>;
+using TextTable = Record<Data<1, &Text::text>>;
+using TrialOptionTable =
+    Record<Data<1, &Trial::Option::name>, Data<2, &Trial::Option::text>, Varint<3, &Trial::Option::number>,
+           Records<4, &Trial::Option::items, TextTable>>;
 
 template <class Of>
 struct Table;
 template <>
 struct Table<Load> : Record<Varint<1, &Load::protocol>, Data<2, &Load::kind>, Data<3, &Load::id>> {};
 template <>
-struct Table<Create>
-    : Record<Data<1, &Create::sink>, Data<2, &Create::origin>, Records<3, &Create::values, ValueTable>,
-             Data<4, &Create::baseFolder>, Data<5, &Create::dataDir>,
-             Records<6, &Create::hostKeys, Record<Data<1, &Text::text>>>, Varint<7, &Create::concurrency>,
-             Varint<8, &Create::logLevel>> {};
+struct Table<Create> : Record<Data<1, &Create::sink>, Data<2, &Create::origin>,
+                              Records<3, &Create::values, ValueTable>, Data<4, &Create::baseFolder>,
+                              Data<5, &Create::dataDir>, Records<6, &Create::hostKeys, TextTable>,
+                              Varint<7, &Create::concurrency>, Varint<8, &Create::logLevel>> {};
 template <>
 struct Table<Deliver>
     : Record<Varint<1, &Deliver::seq>, Varint<2, &Deliver::index>, Varint<3, &Deliver::epoch>,
@@ -63,6 +66,15 @@ struct Table<Measure> : Record<Varint<1, &Measure::kind>, Data<2, &Measure::name
                                Records<4, &Measure::labels, LabelTable>, Fixed64<5, &Measure::bits>> {};
 template <>
 struct Table<Fatal> : Record<Data<1, &Fatal::text>> {};
+template <>
+struct Table<Trial>
+    : Record<Records<1, &Trial::options, TrialOptionTable>, Data<2, &Trial::instance>,
+             Data<3, &Trial::dataDir>, Varint<4, &Trial::log>, Varint<5, &Trial::maxMessage>,
+             Varint<6, &Trial::member>, Varint<7, &Trial::bootstraps>, Varint<8, &Trial::toLead>> {};
+template <>
+struct Table<TrialResult> : Record<Varint<1, &TrialResult::member>, Varint<2, &TrialResult::led>,
+                                   Varint<3, &TrialResult::reachedEngine>, Varint<4, &TrialResult::problem>,
+                                   Data<5, &TrialResult::text>> {};
 
 template <class Of>
 constexpr bool kHasFields = !std::is_empty_v<Of>;

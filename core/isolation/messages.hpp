@@ -29,7 +29,7 @@ struct Text {
 };
 
 // ---- Messages from the node. Each gets one Reply, which the node awaits before the next request. Deliver is
-// the exception: it gets an Answer, and several may be outstanding.
+// an exception: it gets an Answer, and several may be outstanding. A Trial that has run gets a TrialResult.
 
 struct Load {
   std::uint32_t protocol = kProtocol;
@@ -54,6 +54,21 @@ struct Deliver : FlatEvent {
 };
 struct Stop {
   MonotonicTime deadline{};
+};
+// Trial runs the loaded consensus plugin once, on the log `log`; see node/swap/README.md.
+struct Trial {
+  struct Option {
+    std::string name, text;
+    std::int64_t number = 0;
+    std::vector<Text> items;
+  };
+  std::vector<Option> options;  // The node has already checked them.
+  std::string instance, dataDir;
+  std::uint64_t log = 0;
+  std::uint64_t maxMessage = 0;  // 0 means unknown.
+  std::uint64_t member = 0;      // 0 stands for a random one.
+  bool bootstraps = false;       // If this is false, the instance joins.
+  bool toLead = false;           // If this is false, the instance only reads.
 };
 
 // ---- Messages from the process
@@ -104,10 +119,17 @@ struct Measure {
 struct Fatal {
   std::string text;
 };
+// TrialResult is the result of a Trial.
+struct TrialResult {
+  std::uint64_t member = 0;  // This is the only member of the log, or 0 if the instance has not seen the log.
+  bool led = false, reachedEngine = false;
+  std::uint32_t problem = 0;  // This is one of CK_PROBLEM_*.
+  std::string text = {};      // It describes `problem`, or a failure of the plugin with CK_PROBLEM_OTHER.
+};
 
 // The index of an alternative is the kind in a frame, so the order is part of the protocol.
-using Message =
-    std::variant<Load, Create, Probe, Start, Deliver, Stop, Reply, Answer, LogLine, Measure, Fatal>;
+using Message = std::variant<Load, Create, Probe, Start, Deliver, Stop, Reply, Answer, LogLine, Measure,
+                             Fatal, Trial, TrialResult>;
 
 // ProcessEnded means that the sink's process has died, hangs or has broken the protocol. what() says which.
 class ProcessEnded : public std::runtime_error {

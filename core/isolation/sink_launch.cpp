@@ -17,14 +17,13 @@ namespace fs = std::filesystem;
 constexpr const char* kSinkProgram = "clusterkit-sink";
 constexpr std::size_t kMinSecret = 6;  // shorter values, such as 1 and true, are everywhere
 
-fs::path trustedProgram(const fs::path& found) {
+fs::path trustedProgram(const fs::path& found, const std::string& purpose) {
   const fs::path program = fs::canonical(found);
   try {
     checkFolderTrust(program.parent_path(), PluginTrust::ofThisProcess());
     checkFileTrust(program, PluginTrust::ofThisProcess());
   } catch (const PluginRefused& error) {
-    refuse("isolation = process: the program " + oneLine(program.string()) +
-           " is not trusted: " + error.what());
+    refuse(purpose + ": the program " + oneLine(program.string()) + " is not trusted: " + error.what());
   }
   return program;
 }
@@ -45,7 +44,7 @@ bool isSecret(std::string_view value, const std::vector<std::string>& secrets) {
 
 }  // namespace
 
-fs::path findSinkProgram(const PluginCatalog& catalog) {
+fs::path findSinkProgram(const PluginCatalog& catalog, const std::string& purpose) {
   std::vector<std::string> places{builtinPluginFolder().parent_path() / kSinkProgram};
   for (const PluginFile& file : catalog.files()) {
     const std::string place = file.path.parent_path().parent_path() / kSinkProgram;
@@ -53,8 +52,8 @@ fs::path findSinkProgram(const PluginCatalog& catalog) {
   }
   std::error_code ignored;
   for (const std::string& place : places)
-    if (fs::exists(place, ignored)) return trustedProgram(place);
-  refuse("isolation = process needs the program " + std::string(kSinkProgram) +
+    if (fs::exists(place, ignored)) return trustedProgram(place, purpose);
+  refuse(purpose + " needs the program " + std::string(kSinkProgram) +
          " beside a directory of plugins; looked for: " + oneLine(joined(places)));
 }
 

@@ -26,8 +26,9 @@ struct SinkLaunch {
 };
 
 // Looks for clusterkit-sink next to the built-in plugin directory, and then next to the directories of the
-// catalog. Throws PluginRefused if it is not found, or if another user could have changed it.
-std::filesystem::path findSinkProgram(const PluginCatalog& catalog);
+// catalog. Throws PluginRefused if it is not found, or if another user could have changed it. The error
+// begins with `purpose`.
+std::filesystem::path findSinkProgram(const PluginCatalog& catalog, const std::string& purpose);
 
 // Returns this process's environment without the variables of ClusterKit and systemd. Also omits a variable
 // whose value occurs in one of `secrets`, unless the value has fewer than six bytes or is an existing

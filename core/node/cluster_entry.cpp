@@ -130,7 +130,7 @@ void ClusterEntry::prepareSwaps() {
   hooks.obstacle = [this] { return whyNoNewLog(); };
   hooks.runTrial = [this](CallHandler done) {
     if (!trial_)
-      trial_ = std::make_unique<EngineTrial>(startup_.plugins().chosen.consensus, identity_.cluster,
+      trial_ = std::make_unique<EngineTrial>(startup_.plugins().chosen, identity_.cluster,
                                              startup_.stack().transport().maxMessage());
     trial_->probe(base_.loop, std::move(done));
   };

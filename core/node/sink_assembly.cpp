@@ -47,7 +47,7 @@ ChosenPlugin chooseIsolated(const SinkSettings& sink, const Settings& settings, 
   auto isolated = std::make_shared<const IsolatedPlugin>(
       found, sink.section,
       OptionRules{settings.folders.base, settings.node.dataDir.string(), keysOf(*findSection("sink"))},
-      SinkLaunch{.program = findSinkProgram(catalog),
+      SinkLaunch{.program = findSinkProgram(catalog, "isolation = process"),
                  .environment = sinkEnvironment(valuesOfPlugins(settings)),
                  .plugin = libraries.openUnmapped(*found.file),
                  .sink = sink.rules.name,

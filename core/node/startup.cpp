@@ -80,11 +80,8 @@ void Startup::addFormerPlugins() {
     }
     stack_.consensus().exchange();
     plugins_.changesConsensus = true;
-    if (!stack_.consensus().standby()->canBeginLog()) {
-      FolderRecord record;
-      record.consensus = former->component.id;
-      throw ConfigError(ofAnotherConsensus(settings_, record) + ". " + kNoRollingChange);
-    }
+    if (!stack_.consensus().standby()->canBeginLog())
+      throw ConfigError(cannotTakeOver(settings_, former->component.id));
   }
   if (const auto& former = plugins_.chosen.formerTransport) {
     plugins_.changesTransport = true;

@@ -200,6 +200,15 @@ CheckedOptions::CheckedOptions(const ConfigSection& section, OptionRows rows, co
   for (const auto& row : values_->rows) values_->read(row, section, rules);
 }
 
+CheckedOptions::CheckedOptions(OptionRows rows, const std::map<std::string, OptionValue>& values,
+                               std::string instance, std::string dataDir)
+    : values_(std::make_unique<Values>()) {
+  values_->rows = std::move(rows);
+  values_->instance = std::move(instance);
+  values_->dataDir = std::move(dataDir);
+  for (const auto& [name, value] : values) values_->entries.emplace(name, Values::Entry{value, {}});
+}
+
 CheckedOptions::CheckedOptions(const CheckedOptions& other)
     : values_(std::make_unique<Values>(*other.values_)) {}
 CheckedOptions::CheckedOptions(CheckedOptions&&) noexcept = default;

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <span>
 #include <string>
@@ -51,6 +52,9 @@ class CheckedOptions {
  public:
   // Throws ConfigError for the first thing that is wrong.
   CheckedOptions(const ConfigSection& section, OptionRows rows, const OptionRules& rules);
+  // Takes values that another process has already checked.
+  CheckedOptions(OptionRows rows, const std::map<std::string, OptionValue>& values, std::string instance,
+                 std::string dataDir);
   CheckedOptions(const CheckedOptions& other);
   CheckedOptions(CheckedOptions&&) noexcept;
   CheckedOptions& operator=(CheckedOptions&&) noexcept;

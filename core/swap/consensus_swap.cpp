@@ -18,8 +18,8 @@ constexpr std::uint64_t kTermsBetweenLogs = 1'000'000;
 // The leader's old plugin runs this much longer, to tell the followers that the seal is committed.
 constexpr Duration kLeaderLinger = 100ms;
 constexpr Duration kProbeInterval = 1s, kSealTimeout = 5s, kPluginStopTimeout = 10s;
-// The host keeps about 2 kB of each plugin instance for good, and each trial makes new instances. So trials
-// become rarer: after a day they are a minute apart.
+// Each trial starts a process, and a change may wait for days. So trials become rarer: after a day they are a
+// minute apart.
 constexpr Duration kTrialSlowdown = 20ms;
 
 Result<std::string> firstConfigOf(ConsensusPlugin& plugin, const SealLog& seal, LogIndex index) {

@@ -6,7 +6,7 @@ endif()
 
 if(TARGET consensus-etcd)
   add_library(etcd-without-probe MODULE etcd_without_probe.c)
-  target_compile_definitions(etcd-without-probe PRIVATE BASE="$<TARGET_FILE:consensus-etcd>")
+  target_compile_definitions(etcd-without-probe PRIVATE _GNU_SOURCE BASE="$<TARGET_FILE:consensus-etcd>")
   target_link_libraries(etcd-without-probe PRIVATE ClusterKit::headers clusterkit_warnings ${CMAKE_DL_LIBS})
   set_target_properties(etcd-without-probe PROPERTIES PREFIX "" OUTPUT_NAME consensus-etcd
     LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/without-probe)

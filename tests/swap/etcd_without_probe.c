@@ -1,11 +1,36 @@
 /* The etcd plugin in the file BASE, without the interface of consensus_swap.h. It stands for a plugin with an
- * engine that was built before that interface existed. */
+ * engine that was built before that interface existed. It also allows only one instance per process. Its
+ * trials crash while the file in the variable CRASH_IN_TRIAL_WHILE exists. */
 #include <clusterkit/consensus_swap.h>
 #include <dlfcn.h>
+#include <errno.h>
+#include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 static const ck_component* base;
+
+static atomic_int instances;
+
+static ck_status create(const ck_host* host, const ck_config* config, void** self, ck_error* error) {
+  if (atomic_fetch_add(&instances, 1) != 0) abort();
+  const char* crash = getenv("CRASH_IN_TRIAL_WHILE");
+  if (crash != NULL && access(crash, F_OK) == 0 &&
+      strcmp(program_invocation_short_name, "clusterkit-sink") == 0) {
+    fputs("the trial crashes\n", stderr);
+    abort();
+  }
+  const ck_status status = base->create(host, config, self, error);
+  if (status != CK_OK) atomic_store(&instances, 0);
+  return status;
+}
+
+static void destroy(void* self) {
+  base->destroy(self);
+  atomic_store(&instances, 0);
+}
 
 static const void* iface(void* self, const char* id) {
   return strcmp(id, CK_CONSENSUS_SWAP) == 0 ? NULL : base->iface(self, id);
@@ -13,7 +38,7 @@ static const void* iface(void* self, const char* id) {
 
 CK_LIBRARY_NOTE("etcd", "1", 0);
 CK_COMPONENT_NOTE(CK_CONSENSUS_KIND, "etcd", "1", "has no probe",
-                  CK_COMPONENT_NEEDS_STORE | CK_COMPONENT_NEEDS_TRANSPORT);
+                  CK_COMPONENT_NEEDS_STORE | CK_COMPONENT_NEEDS_TRANSPORT | CK_COMPONENT_SINGLETON);
 static ck_component component;
 static const ck_component* const components[] = {&component, NULL};
 CK_EXPORT_ENTRY clusterkit_plugin_v1 = {sizeof(ck_entry), CK_ABI_MAJOR, CK_ABI_MINOR, 0, 0, 0,
@@ -26,5 +51,8 @@ __attribute__((constructor)) static void load_base(void) {
   component = *base;
   component.version = "1";
   component.summary = "has no probe";
+  component.flags |= CK_COMPONENT_SINGLETON;
+  component.create = create;
+  component.destroy = destroy;
   component.iface = iface;
 }

@@ -92,6 +92,20 @@ class Trial(unittest.TestCase):
             cluster.restart(cluster.nodes[2], {"consensus.etcd.user": "root"})
             cluster.await_plugin("consensus", "etcd")
 
+    def test_keeps_serving_while_trials_crash(self) -> None:
+        with SwapCluster(BUILD, OLDER) as cluster:
+            cluster.start_etcd()
+            cluster.start(1)
+            node, crash = cluster.nodes[0], cluster.folder / "crash"
+            crash.touch()
+            node.options["env"] = os.environ | {"CRASH_IN_TRIAL_WHILE": str(crash)}
+            cluster.restart(node, TO_ETCD)
+            self.await_finding(cluster, "it printed: the trial crashes")
+            self.assertEqual(cluster.ask(node, "PUT", "/v1/kv/kept", b"yes")[0], 200)
+            crash.unlink()
+            cluster.await_plugin("consensus", "etcd")
+            self.assertEqual(cluster.ask(node, "GET", "/v1/kv/kept")[1], b"yes")
+
     def test_continues_after_a_recovery_before_the_seal(self) -> None:
         with SwapCluster(BUILD, OLDER) as cluster:
             cluster.start_etcd()

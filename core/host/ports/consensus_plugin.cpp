@@ -39,8 +39,6 @@ const ck_consensus_recovery_1* ConsensusPlugin::recovery() const {
 
 bool ConsensusPlugin::canBeginLog() {
   if (swap_ != nullptr) return true;
-  // A trial runs a second instance beside this one.
-  if (needsTrial() && (needs_ & CK_COMPONENT_SINGLETON) != 0) return false;
   return static_cast<bool>(soleConfig(LogIndex(1), {MemberId(1), "localhost:1", ""}));
 }
 

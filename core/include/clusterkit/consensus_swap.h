@@ -8,9 +8,9 @@
  * cluster id of the new log differs from that of each earlier log, in its lowest 16 bits only.
  *
  * Without this interface, the host uses sole_config() of CK_CONSENSUS_RECOVERY, and the new log depends on
- * one node until that node has added the others. If such a component has an engine, it must be no SINGLETON,
- * because the host tests its options with further instances, on a log of generation 0 of the cluster. An
- * instance that joins this log must report its members, and the real log replaces it by CK_RUN_RESTORED. */
+ * one node until that node has added the others. If such a component has an engine, the host tests its
+ * options with instances in child processes, on a log of generation 0 of the cluster. An instance that joins
+ * this log must report its members, and the real log replaces it by CK_RUN_RESTORED. */
 #ifndef CLUSTERKIT_CONSENSUS_SWAP_H
 #define CLUSTERKIT_CONSENSUS_SWAP_H
 

@@ -1,4 +1,4 @@
-// clusterkit-sink NAME MEMORY FILES: runs the plugin of one sink for the node that has started it.
+// clusterkit-sink NAME MEMORY FILES: runs the plugin of one sink or trial for the node that has started it.
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -58,7 +58,7 @@ void runProgram(SinkLimits limits) {
 int main(int argc, char** argv) try {
   using namespace clusterkit::isolation;
   if (argc != 4 || !isSocket(kChannel) || !isSocket(kLifeline)) {
-    std::fputs("clusterkit-sink: a node starts this program, for a sink with isolation = process\n", stderr);
+    std::fputs("clusterkit-sink: a node starts this program, to run a plugin in its own process\n", stderr);
     return clusterkit::kExitConfiguration;
   }
   runProgram({std::stoull(argv[2]), std::stoull(argv[3])});

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <fstream>
 #include <future>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,6 +21,7 @@
 #include "host/instance/plugin_instance.hpp"
 #include "host/loader/plugin_library.hpp"
 #include "isolation/program/node_link.hpp"
+#include "isolation/program/trial_run.hpp"
 #include "options/options.hpp"
 #include "runtime/thread_loop.hpp"
 #include "runtime/workers.hpp"
@@ -55,15 +57,15 @@ Reply::Option toldOption(const ck_option& row) {
 }
 
 template <class Step>
-Reply replyTo(const Step& step) {
+auto replyTo(const Step& step) -> decltype(step()) {
   try {
     return step();
   } catch (const ConfigError& error) {
-    return {CK_INVALID, error.what(), true};
+    return Reply{CK_INVALID, error.what(), true};
   } catch (const PluginError& error) {
-    return {toAbi(error.status()), error.what()};
+    return Reply{toAbi(error.status()), error.what()};
   } catch (const std::exception& error) {
-    return {CK_INTERNAL, error.what()};
+    return Reply{CK_INTERNAL, error.what()};
   }
 }
 
@@ -83,12 +85,13 @@ class Worker {
   }
 
  private:
-  Reply step(const Message& message) {
+  Message step(const Message& message) {
     if (const auto* request = std::get_if<Load>(&message)) return load(*request);
     if (const auto* request = std::get_if<Create>(&message)) return create(*request);
     if (std::holds_alternative<Start>(message)) return start();
+    if (const auto* request = std::get_if<Trial>(&message)) return trial(*request);
     sink_->probe();
-    return {};
+    return Reply();
   }
 
   Reply load(const Load& request) {
@@ -115,6 +118,18 @@ class Worker {
         *component_, options.config(), {loop_.loop(), workers_, node_, node_, faults_, tokens_},
         [this](const Failure& why) { node_.send(Fatal{why.text}); }, request.concurrency);
     return {};
+  }
+
+  TrialResult trial(const Trial& order) const {
+    if (component_ == nullptr) refuse("is not loaded");
+    std::map<std::string, OptionValue> values;
+    for (const Trial::Option& option : order.options) {
+      OptionValue& value = values[option.name] = {option.text, option.number, {}};
+      for (const Text& item : option.items) value.items.push_back(item.text);
+    }
+    const CheckedOptions options(optionRows(*component_), values, order.instance, order.dataDir);
+    const ck_config config = options.config();
+    return runTrial({*component_, config}, order);
   }
 
   Reply start() {

@@ -9,7 +9,17 @@
 
 namespace clusterkit {
 
-CallOutcome checkNextConsensus(const ChosenPlugin& consensus, ClusterId cluster) {
+std::string cannotTakeOver(const Settings& settings, const std::string& former) {
+  return "plugins.consensus = " + settings.plugins.consensus + ": the data directory " +
+         settings.node.dataDir.string() + " holds the log of consensus " + former + "; allowed: " + former +
+         ", or an empty data directory. The plugin cannot take over a cluster by a rolling restart or a "
+         "restore, "
+         "because it offers neither " CK_CONSENSUS_SWAP " nor " CK_CONSENSUS_RECOVERY
+         " (docs/plugins/swap.md)";
+}
+
+CallOutcome checkNextConsensus(const ChosenPlugins& plugins, ClusterId cluster) {
+  const ChosenPlugin& consensus = plugins.consensus;
   NoLog log;
   std::promise<CallOutcome> probed;
   std::future<CallOutcome> result = probed.get_future();
@@ -20,7 +30,7 @@ CallOutcome checkNextConsensus(const ChosenPlugin& consensus, ClusterId cluster)
   host.onLoop([&] { needsTrial = plugin.needsTrial() && plugin.canBeginLog(); });
   if (needsTrial) {
     host.end();
-    return EngineTrial(consensus, cluster, 0).inspect();
+    return EngineTrial(plugins, cluster, 0).inspect();
   }
   host.onLoop([&] {
     plugin.probe(cluster, 0, CK_PROBE_REHEARSAL,

@@ -1,21 +1,33 @@
 #include "node/swap/engine_trial.hpp"
 
-#include <exception>
-#include <future>
+#include <clusterkit/consensus_engine.h>
 
-#include "node/swap/trial_plugins.hpp"
-#include "runtime/line_log.hpp"
-#include "runtime/thread_loop.hpp"
-#include "runtime/timer.hpp"
-#include "runtime/workers.hpp"
+#include <chrono>
+#include <exception>
+
+#include "base/text.hpp"
+#include "host/loader/plugin_catalog.hpp"
+#include "host/loader/plugin_library.hpp"
+#include "host/ports/engine_status.hpp"
+#include "isolation/sink_process.hpp"
 
 namespace clusterkit {
+
+// Exactly one of the two members is set.
+struct TrialProgram {
+  std::optional<SinkLaunch> launch;
+  std::string whyMissing;
+};
+
 namespace {
 
 using namespace std::chrono_literals;
+using isolation::TrialResult;
 
-constexpr Duration kTrialTimeout = 10s, kTrialPollInterval = 20ms, kTrialStopTimeout = 5s;
-constexpr std::uint64_t kAnyMessageSize = 1u << 30;
+// A step has shorter limits of its own. These end the process of a plugin that hangs.
+constexpr Duration kTrialReadTimeout = 25s, kTrialElectionTimeout = 5min;
+constexpr Duration kTrialCancelInterval = 100ms;
+constexpr std::size_t kTrialOutputKept = 200;
 
 // A cluster begins with generation 1, so each of its logs may replace the trial log. The id keeps only the
 // bits that no recovery changes.
@@ -24,116 +36,45 @@ ClusterId trialIdOf(ClusterId cluster) {
   return ClusterId((cluster ? cluster.value : ~std::uint64_t{0}) & kLastingBits);
 }
 
-// TrialOrder says how an instance starts. Without `toLead`, it joins as no member, and so only reads.
-struct TrialOrder {
-  BootKind kind = BootKind::Join;
-  MemberId member = {};  // 0 stands for a random one.
-  bool toLead = false;
-};
+EngineProblem problemOf(const TrialResult& seen) {
+  return seen.problem <= CK_PROBLEM_DUPLICATE ? static_cast<EngineProblem>(seen.problem)
+                                              : EngineProblem::Other;
+}
 
-struct TrialSighting {
-  MemberId member;  // This is the only member of the trial log, or 0 if the instance has not seen that log.
-  bool led = false, reachedEngine = false;
-  EngineProblem problem = EngineProblem::None;
-  std::string text;  // It describes `problem`, or a failure of the plugin with the problem Other.
-};
+TrialResult failedTrial(std::string why) { return {0, false, false, CK_PROBLEM_OTHER, std::move(why)}; }
 
-// TrialRun is one instance of the plugin, from its start to its stop, on a loop of its own.
-class TrialRun final : private ConsensusListener {
- public:
-  // Throws PluginError.
-  TrialRun(const ChosenPlugin& consensus, std::uint64_t maxMessage, TrialOrder order, std::stop_token stop)
-      : order_(order),
-        stop_(std::move(stop)),
-        config_(consensus.options.config()),
-        plugins_(maxMessage != 0 ? maxMessage : kAnyMessageSize),
-        stack_(plugins_.around({consensus.component, config_}), {loop_, workers_, log_, metrics_}, *this,
-               [this](const std::string& reason, PluginExit) { fail(reason); }) {}
-
-  TrialSighting run(ClusterId log) {
-    loop_.post([this, log] { stack_.startStore([this, log](const Result<StoreImage>&) { start(log); }); });
-    loop_.run();
-    return seen_;
+std::vector<isolation::Trial::Option> trialOptionsOf(const CheckedOptions& options) {
+  std::vector<isolation::Trial::Option> all;
+  for (const ck_option& row : options.rows()) {
+    if (!options.has(row.name)) continue;
+    const OptionValue& value = options.value(row.name);
+    all.push_back({row.name, value.text, value.number, {}});
+    for (const std::string& item : value.items) all.back().items.push_back({item});
   }
+  return all;
+}
 
- private:
-  void start(ClusterId log) try {
-    if (finished_) return;
-    MemberId member = order_.member;
-    while (!member) member = MemberId(loop_.random64());
-    const TransportAddress address = stack_.startTransport(member);
-    stack_.startConsensus({order_.kind, log, {member, address.endpoint, ""}, 1, 0});
-    deadline_ = loop_.now() + kTrialTimeout + (order_.toLead ? stack_.consensus().failover() : Duration());
-    poll();
-  } catch (const PluginError& error) {
-    fail(error.what());
+TrialResult awaitTrialResult(isolation::SinkProcess& process, Duration limit, const std::stop_token& stop) {
+  const auto now = &std::chrono::steady_clock::now;
+  for (const MonotonicTime deadline = now() + limit; now() < deadline && !stop.stop_requested();) {
+    const std::optional<isolation::Message> message = process.receive(now() + kTrialCancelInterval);
+    if (!message) continue;
+    if (const auto* seen = std::get_if<TrialResult>(&*message)) return *seen;
+    const auto* reply = std::get_if<isolation::Reply>(&*message);
+    if (reply == nullptr) isolation::refuseGarbage();
+    if (reply->status != CK_OK) return failedTrial(reply->text);
   }
-
-  void poll() {
-    const SharedEngineStatus engine = stack_.consensus().engine();
-    const Result<ConsensusStatus> status = stack_.consensus().status();
-    seen_.reachedEngine = status && status.value().contactAt;
-    seen_.problem = engine->stopsWrites() ? engine->problem : EngineProblem::None;
-    seen_.text = engine->text;
-    // The data is missing until an instance that bootstraps the log has written it.
-    const bool hasProblem =
-        engine->stopsWrites() && !(order_.toLead && engine->problem == EngineProblem::Deleted);
-    const bool hasResult = order_.toLead ? seen_.led : static_cast<bool>(seen_.member);
-    if (hasProblem || hasResult || loop_.now() >= deadline_ || stop_.stop_requested()) return finish();
-    poll_.startAfter(kTrialPollInterval);
-  }
-
-  void fail(const std::string& reason) {
-    if (finished_) return;
-    seen_ = {{}, false, false, EngineProblem::Other, reason};
-    finish();
-  }
-
-  void finish() {
-    finished_ = true;
-    poll_.cancel();
-    stack_.stop(kTrialStopTimeout, [this](const StopReport&) { loop_.stop(); });
-  }
-
-  bool commit(std::span<const Committed>) override { return true; }
-  void role(Role role, Term, MemberId) override { seen_.led = seen_.led || role == Role::Leader; }
-  void members(std::span<const Member> members, LogIndex) override {
-    if (!members.empty()) seen_.member = members.front().peer.member;
-  }
-  // Without a snapshot the log keeps its first entry, from which other nodes learn the member.
-  void snapshot(const SnapshotMeta&) override {}
-  void restore(const SnapshotMeta&, Restored restored) override { restored({}); }
-
-  const TrialOrder order_;
-  const std::stop_token stop_;
-  const ck_config config_;
-  const TrialPlugins plugins_;
-  NoLog log_;
-  NoMetrics metrics_;
-  ThreadLoop loop_{{.name = "ck-trial"}};
-  ThreadWorkers workers_;
-  PluginStack stack_;
-  LoopTimer poll_{loop_, [this] { poll(); }};
-  MonotonicTime deadline_{};
-  TrialSighting seen_;
-  bool finished_ = false;
-};
-
-TrialSighting runTrial(const ChosenPlugin& consensus, ClusterId cluster, std::uint64_t maxMessage,
-                       TrialOrder order, const std::stop_token& stop) try {
-  return TrialRun(consensus, maxMessage, order, stop).run(trialIdOf(cluster));
-} catch (const std::exception& error) {
-  return {{}, false, false, EngineProblem::Other, error.what()};
+  return {};
 }
 
 // The plugin's own remedies for data that does not fit are meant for a node that runs on it. Some of them,
 // such as emptying the data directory, would do harm here.
-CallOutcome refusalOf(const TrialSighting& seen, const std::string& plugin) {
+CallOutcome refusalOf(const TrialResult& seen, const std::string& plugin) {
   const auto taken = [&](const char* what) {
     return failed(Status::Conflict, "the options of " + plugin + " lead to " + what +
                                         "; allowed: an unused place, such as another prefix");
   };
-  switch (seen.problem) {
+  switch (problemOf(seen)) {
     case EngineProblem::Foreign: return taken("the data of another cluster");
     case EngineProblem::Superseded: return taken("another log of this cluster");
     case EngineProblem::Rewound:
@@ -145,45 +86,90 @@ CallOutcome refusalOf(const TrialSighting& seen, const std::string& plugin) {
   }
 }
 
-bool isUsable(const TrialSighting& seen) {
-  return seen.problem == EngineProblem::Deleted ||
-         (seen.problem == EngineProblem::None && (seen.member || seen.reachedEngine));
+bool isUsable(const TrialResult& seen) {
+  return problemOf(seen) == EngineProblem::Deleted ||
+         (problemOf(seen) == EngineProblem::None && (seen.member != 0 || seen.reachedEngine));
 }
 
 }  // namespace
 
-EngineTrial::EngineTrial(const ChosenPlugin& consensus, ClusterId cluster, std::uint64_t maxMessage)
-    : consensus_(consensus), cluster_(cluster), maxMessage_(maxMessage) {}
+std::shared_ptr<const TrialProgram> findTrialProgram(const std::string& plugin, const PluginCatalog& catalog,
+                                                     const PluginLibraries& libraries) try {
+  return std::make_shared<const TrialProgram>(
+      TrialProgram{SinkLaunch{.program = findSinkProgram(catalog, "a change to consensus " + plugin),
+                              .environment = sinkEnvironment({}),
+                              .plugin = libraries.openUnmapped(*catalog.resolve("consensus", plugin).file),
+                              .sink = "trial-" + plugin,
+                              .limits = {}},
+                   ""});
+} catch (const PluginRefused& error) {
+  return std::make_shared<const TrialProgram>(
+      TrialProgram{std::nullopt, std::string(error.what()) + "; correct that and restart the node"});
+}
+
+EngineTrial::EngineTrial(const ChosenPlugins& plugins, ClusterId cluster, std::uint64_t maxMessage)
+    : consensus_(plugins.consensus),
+      program_(plugins.trialProgram),
+      cluster_(cluster),
+      maxMessage_(maxMessage) {}
 
 CallOutcome EngineTrial::inspect() const {
-  const TrialSighting seen = std::async(std::launch::async, [this] {
-                               return runTrial(consensus_, cluster_, maxMessage_, {}, {});
-                             }).get();
-  const bool mayBeOwn = !cluster_ && seen.problem == EngineProblem::Foreign;
+  const TrialResult seen = run(readingOrder(), {});
+  const bool mayBeOwn = !cluster_ && problemOf(seen) == EngineProblem::Foreign;
   return isUsable(seen) || mayBeOwn ? CallOutcome() : refusalOf(seen, consensus_.component.id);
 }
 
 void EngineTrial::probe(EventLoop& loop, CallHandler done) {
-  // The thread gets a copy of the options, because a reload may change them.
+  // The order has a copy of the options, because a reload may change them.
   thread_ = std::jthread(
-      [this, &loop, consensus = consensus_, done = std::move(done)](const std::stop_token& stop) mutable {
-        loop.post([done = std::move(done), outcome = reserve(consensus, stop)]() mutable {
+      [this, &loop, order = readingOrder(), done = std::move(done)](const std::stop_token& stop) mutable {
+        loop.post([done = std::move(done), outcome = reserve(std::move(order), stop)]() mutable {
           done(std::move(outcome));
         });
       });
 }
 
-CallOutcome EngineTrial::reserve(const ChosenPlugin& consensus, const std::stop_token& stop) {
-  const TrialSighting seen = runTrial(consensus, cluster_, maxMessage_, {}, stop);
-  if (!isUsable(seen) || stop.stop_requested()) return refusalOf(seen, consensus.component.id);
-  if (!seen.member || seen.member != ledAs_) {
-    const TrialOrder order{seen.member ? BootKind::Join : BootKind::New, seen.member, true};
-    const TrialSighting own = runTrial(consensus, cluster_, maxMessage_, order, stop);
-    if (!own.led) return refusalOf(own, consensus.component.id);
+isolation::Trial EngineTrial::readingOrder() const {
+  isolation::Trial order;
+  order.options = trialOptionsOf(consensus_.options);
+  const ck_config config = consensus_.options.config();
+  order.instance = config.instance;
+  order.dataDir = config.data_dir;
+  order.log = trialIdOf(cluster_).value;
+  order.maxMessage = maxMessage_;
+  return order;
+}
+
+TrialResult EngineTrial::run(const isolation::Trial& order, const std::stop_token& stop) const {
+  if (!program_->launch) return failedTrial(program_->whyMissing);
+  std::string output;
+  try {
+    isolation::SinkProcess process(*program_->launch, [&output](std::string_view bytes) {
+      output += bytes.substr(0, kTrialOutputKept - output.size());
+    });
+    process.send(isolation::Load{isolation::kProtocol, consensus_.component.kind, consensus_.component.id});
+    process.send(order);
+    return awaitTrialResult(process, order.toLead ? kTrialElectionTimeout : kTrialReadTimeout, stop);
+  } catch (const std::exception& error) {
+    const std::string firstLine = oneLine(output.substr(0, output.find('\n')));
+    return failedTrial(std::string("a trial of ") + consensus_.component.id + " has failed: " + error.what() +
+                       (firstLine.empty() ? "" : "; it printed: " + firstLine));
+  }
+}
+
+CallOutcome EngineTrial::reserve(isolation::Trial order, const std::stop_token& stop) {
+  const TrialResult seen = run(order, stop);
+  if (!isUsable(seen) || stop.stop_requested()) return refusalOf(seen, consensus_.component.id);
+  if (seen.member == 0 || seen.member != ledAs_) {
+    order.member = seen.member;
+    order.bootstraps = seen.member == 0;
+    order.toLead = true;
+    const TrialResult own = run(order, stop);
+    if (!own.led) return refusalOf(own, consensus_.component.id);
     ledAs_ = own.member;
   }
   CallOutcome outcome;
-  outcome.value0 = ledAs_.value;
+  outcome.value0 = ledAs_;
   return outcome;
 }
 

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <stop_token>
+#include <string>
 #include <thread>
 
 #include "base/call_outcome.hpp"
@@ -11,16 +13,28 @@
 
 namespace clusterkit {
 
-// EngineTrial starts instances of the plugin on a trial log, which holds no data of the cluster. They touch
-// neither the node's store nor its transport. Only one call may be under way at a time.
+class PluginCatalog;
+class PluginLibraries;
+namespace isolation {
+struct TrialResult;
+struct Trial;
+}  // namespace isolation
+
+// Prepares the processes for trials of the consensus `plugin`, on the control thread. A missing program is
+// reported by the first trial, because most plugins need none.
+std::shared_ptr<const TrialProgram> findTrialProgram(const std::string& plugin, const PluginCatalog& catalog,
+                                                     const PluginLibraries& libraries);
+
+// EngineTrial starts instances of the plugin on a trial log, which holds no data of the cluster. Each runs in
+// a child process, without the node's store and transport. Only one call may be under way at a time.
 class EngineTrial {
  public:
-  // `consensus` must outlive the object. `cluster` is 0 if it is unknown, and so is `maxMessage`, the size of
-  // the transport's largest message.
-  EngineTrial(const ChosenPlugin& consensus, ClusterId cluster, std::uint64_t maxMessage);
+  // `plugins` must have a trial program, and outlive the object. `cluster` is 0 if it is unknown, and so is
+  // `maxMessage`, the size of the transport's largest message.
+  EngineTrial(const ChosenPlugins& plugins, ClusterId cluster, std::uint64_t maxMessage);
 
   // Checks that the plugin reaches its engine, and that no other log is there. It writes nothing, and blocks
-  // for up to 15 s.
+  // for up to 25 s.
   CallOutcome inspect() const;
   // Also checks that this node can write, on a thread of its own, and leaves the trial log in the engine.
   // `done` runs on `loop`, and gets a ticket as that of ck_consensus_swap_1.
@@ -29,12 +43,15 @@ class EngineTrial {
   void cancel() { thread_.request_stop(); }
 
  private:
-  CallOutcome reserve(const ChosenPlugin& consensus, const std::stop_token& stop);
+  isolation::Trial readingOrder() const;
+  isolation::TrialResult run(const isolation::Trial& order, const std::stop_token& stop) const;
+  CallOutcome reserve(isolation::Trial order, const std::stop_token& stop);
 
   const ChosenPlugin& consensus_;
+  const std::shared_ptr<const TrialProgram> program_;
   const ClusterId cluster_;
   const std::uint64_t maxMessage_;
-  MemberId ledAs_;  // This node has written to the trial log that has this member.
+  std::uint64_t ledAs_ = 0;  // This node has written to the trial log that has this member.
   std::jthread thread_;
 };
 

@@ -7,6 +7,7 @@
 #include "datadir/recorded_options.hpp"
 #include "host/loader/plugin_refused.hpp"
 #include "net/address.hpp"
+#include "node/swap/engine_trial.hpp"
 #include "node/swap/peer_survey.hpp"
 
 namespace clusterkit {
@@ -100,10 +101,12 @@ ChosenPlugin choosePlugin(const Settings& settings, const ConfigSection& section
 
 std::string chooseFormerPlugins(Settings& settings, const FolderRecord& record, ChosenPlugins& chosen,
                                 const PluginCatalog& catalog, PluginLibraries& libraries) {
-  if (record.member && !record.consensus.empty() && record.consensus != settings.plugins.consensus)
+  if (record.member && !record.consensus.empty() && record.consensus != settings.plugins.consensus) {
     chosen.formerConsensus.emplace(choosePlugin(
         settings, formerSection(settings, "consensus", record.consensus, record.consensusOptions), catalog,
         libraries, record.consensus));
+    chosen.trialProgram = findTrialProgram(settings.plugins.consensus, catalog, libraries);
+  }
   std::string whyAtOnce;
   if (record.member && !record.transport.empty() && record.transport != settings.plugins.transport)
     whyAtOnce = chooseFormerTransport(settings, record, chosen, catalog, libraries);

@@ -31,8 +31,9 @@ TEST_F(KnownFolder, AnotherConsensusIsRefusedInOneLine) {
   ASSERT_NO_FATAL_FAILURE(use());
   for (const char* key : {"consensus.snapshot_entries", "consensus.trailing_entries"}) node_.unset(key);
   node_.set("plugins.consensus", "idle");
-  const auto refused = AllOf(HasSubstr("plugins.consensus = idle"),
-                             HasSubstr("holds the log of consensus raft"), HasSubstr("docs/plugins/etcd.md"));
+  const auto refused =
+      AllOf(HasSubstr("plugins.consensus = idle"), HasSubstr("holds the log of consensus raft"),
+            HasSubstr("offers neither"), testing::Not(HasSubstr("snapshot save")));
   EXPECT_THAT(node_.checkConfig().output, refused);
   EXPECT_THAT(refusedStart(2), refused);
   node_.unset("plugins.consensus");

@@ -1,4 +1,4 @@
-// The storage plugin and the transport on which a consensus runs during a trial; see engine_trial.hpp.
+// The storage plugin and the transport on which a consensus runs during a trial; see trial_run.hpp.
 #pragma once
 
 #include <cstdint>

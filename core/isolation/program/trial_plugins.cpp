@@ -1,4 +1,4 @@
-#include "node/swap/trial_plugins.hpp"
+#include "isolation/program/trial_plugins.hpp"
 
 #include <clusterkit/log_shape.hpp>
 #include <clusterkit/store.hpp>

@@ -1,0 +1,108 @@
+#include "isolation/program/trial_run.hpp"
+
+#include <clusterkit/consensus_engine.h>
+
+#include <future>
+
+#include "isolation/program/trial_plugins.hpp"
+#include "runtime/line_log.hpp"
+#include "runtime/thread_loop.hpp"
+#include "runtime/timer.hpp"
+#include "runtime/workers.hpp"
+
+namespace clusterkit::isolation {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr Duration kTrialTimeout = 10s, kTrialPollInterval = 20ms, kTrialStopTimeout = 5s;
+constexpr std::uint64_t kAnyMessageSize = 1u << 30;
+
+// TrialRun is one instance of the plugin, from its start to its stop, on a loop of its own.
+class TrialRun final : private ConsensusListener {
+ public:
+  // Throws PluginError.
+  TrialRun(PluginChoice consensus, const Trial& order)
+      : order_(order),
+        plugins_(order.maxMessage != 0 ? order.maxMessage : kAnyMessageSize),
+        stack_(plugins_.around(consensus), {loop_, workers_, log_, metrics_}, *this,
+               [this](const std::string& reason, PluginExit) { fail(reason); }) {}
+
+  TrialResult run() {
+    loop_.post([this] { stack_.startStore([this](const Result<StoreImage>&) { start(); }); });
+    loop_.run();
+    return seen_;
+  }
+
+ private:
+  void start() try {
+    if (finished_) return;
+    MemberId member(order_.member);
+    while (!member) member = MemberId(loop_.random64());
+    const TransportAddress address = stack_.startTransport(member);
+    stack_.startConsensus({order_.bootstraps ? BootKind::New : BootKind::Join,
+                           ClusterId(order_.log),
+                           {member, address.endpoint, ""},
+                           1,
+                           0});
+    deadline_ = loop_.now() + kTrialTimeout + (order_.toLead ? stack_.consensus().failover() : Duration());
+    poll();
+  } catch (const PluginError& error) {
+    fail(error.what());
+  }
+
+  void poll() {
+    const SharedEngineStatus engine = stack_.consensus().engine();
+    const Result<ConsensusStatus> status = stack_.consensus().status();
+    seen_.reachedEngine = status && status.value().contactAt;
+    seen_.problem = static_cast<std::uint32_t>(engine->stopsWrites() ? engine->problem : EngineProblem::None);
+    seen_.text = engine->text;
+    // The data is missing until an instance that bootstraps the log has written it.
+    const bool hasProblem =
+        engine->stopsWrites() && !(order_.toLead && engine->problem == EngineProblem::Deleted);
+    const bool hasResult = order_.toLead ? seen_.led : seen_.member != 0;
+    if (hasProblem || hasResult || loop_.now() >= deadline_) return finish();
+    poll_.startAfter(kTrialPollInterval);
+  }
+
+  void fail(const std::string& reason) {
+    if (finished_) return;
+    seen_ = {0, false, false, CK_PROBLEM_OTHER, reason};
+    finish();
+  }
+
+  void finish() {
+    finished_ = true;
+    poll_.cancel();
+    stack_.stop(kTrialStopTimeout, [this](const StopReport&) { loop_.stop(); });
+  }
+
+  bool commit(std::span<const Committed>) override { return true; }
+  void role(Role role, Term, MemberId) override { seen_.led = seen_.led || role == Role::Leader; }
+  void members(std::span<const Member> members, LogIndex) override {
+    if (!members.empty()) seen_.member = members.front().peer.member.value;
+  }
+  // Without a snapshot the log keeps its first entry, from which other nodes learn the member.
+  void snapshot(const SnapshotMeta&) override {}
+  void restore(const SnapshotMeta&, Restored restored) override { restored({}); }
+
+  const Trial& order_;
+  const TrialPlugins plugins_;
+  NoLog log_;
+  NoMetrics metrics_;
+  ThreadLoop loop_{{.name = "ck-trial"}};
+  ThreadWorkers workers_;
+  PluginStack stack_;
+  LoopTimer poll_{loop_, [this] { poll(); }};
+  MonotonicTime deadline_{};
+  TrialResult seen_;
+  bool finished_ = false;
+};
+
+}  // namespace
+
+TrialResult runTrial(PluginChoice consensus, const Trial& order) {
+  return std::async(std::launch::async, [&] { return TrialRun(consensus, order).run(); }).get();
+}
+
+}  // namespace clusterkit::isolation
