@@ -39,7 +39,7 @@ function(clusterkit_assign_precompiled_headers)
       clusterkit_headers_for(holder ${target} ${sets})
       target_precompile_headers(${target} REUSE_FROM ${holder})
       # With a precompiled <string>, GCC 12 reports false overflows in an optimized `"text" + std::string()`.
-      target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow>)
+      target_compile_options(${target} PRIVATE "$<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow;-Wno-array-bounds>")
     endif()
   endforeach()
 endfunction()
