@@ -46,7 +46,7 @@ std::vector<std::string> hardValuesOf(const ck_option& row) {
 void tables(Trial& trial) {
   const auto surroundings = surroundingsOf(trial);
   const Instance instance(trial, {});
-  kindOf(trial.subject().note).checkTables(instance);
+  runCase([&] { kindOf(trial.subject().note).checkTables(instance); });
   const char* kind = trial.subject().note.kind.c_str();
   const void* first = instance.find(kind);
   if (instance.find(kind) != first) breach("iface gave another table at its second call");

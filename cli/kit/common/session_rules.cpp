@@ -36,13 +36,14 @@ void threads(Trial& trial) {
 }
 
 void tokens(Trial& trial) {
-  for (int round = 0; round < 3; ++round) {
-    const auto session = sessionOf(trial, trial.component());
-    if (round > 0) session->work();
-    session->beginWork();
-    if (round > 1) trial.loop().runFor(std::chrono::microseconds(trial.random().below(2000)));
-    session->stop();
-  }
+  for (int round = 0; round < 3; ++round)
+    runCase([&] {
+      const auto session = sessionOf(trial, trial.component());
+      if (round > 0) session->work();
+      session->beginWork();
+      if (round > 1) trial.loop().runFor(std::chrono::microseconds(trial.random().below(2000)));
+      session->stop();
+    });
 }
 
 void quietEnd(Trial& trial) {

@@ -29,8 +29,8 @@ void expectMembers(Trial& trial, Cluster& cluster, const std::map<int, std::uint
   };
   for (const auto& member : kinds) {
     const ConsensusNode& node = cluster.node(member.first);
-    trial.loop().await([&] { return std::ranges::equal(node.members(), expected, same); },
-                       "the upcall members of " + node.name() + " to tell that " + change);
+    trial.loop().expect([&] { return std::ranges::equal(node.members(), expected, same); },
+                        "the upcall members of " + node.name() + " to tell that " + change);
   }
   cluster.converge();
 }
@@ -114,8 +114,8 @@ void stepDown(Trial& trial) {
     const Answer answer = before.stepDown(done == 1 ? 0 : cluster.follower().identity().member);
     if (answer.status != CK_OK) continue;
     ++done;
-    trial.loop().await([&] { return cluster.awaitLeader().epoch() > epoch; },
-                       "a leader in a later epoch, after step_down had returned CK_OK");
+    trial.loop().expect([&] { return cluster.awaitLeader().epoch() > epoch; },
+                        "a leader in a later epoch, after step_down had returned CK_OK");
   }
   if (done == 0) fail("step_down has not returned CK_OK in 20 attempts, in a cluster without faults");
   cluster.converge();
@@ -154,13 +154,15 @@ void recovery(Trial& trial) {
     const Instance offline(trial, {});
     const auto& table = offline.table<ck_consensus_recovery_1>(CK_CONSENSUS_RECOVERY);
     const InCall call(CK_CONSENSUS_RECOVERY);
-    expectCommands(table, offline.self(), log, cluster.oracle());
+    runCase([&] { expectCommands(table, offline.self(), log, cluster.oracle()); });
     ck_error error = makeError(CK_OK, "");
-    std::uint64_t count = 0;
-    const ck_status counted =
-        table.member_count(offline.self(), &image, log.data(), log.size(), &count, &error);
-    checkStatus(counted, CK_OK, "member_count");
-    if (counted == CK_OK) expectEqual("the result of member_count", count, 3);
+    runCase([&] {
+      std::uint64_t count = 0;
+      const ck_status counted =
+          table.member_count(offline.self(), &image, log.data(), log.size(), &count, &error);
+      checkStatus(counted, CK_OK, "member_count");
+      if (counted == CK_OK) expectEqual("the result of member_count", count, 3);
+    });
     const ck_peer peer = survivor.peer();
     ck_span config{};
     const std::uint64_t index = stored.next(), term = stored.hard.term + 1;

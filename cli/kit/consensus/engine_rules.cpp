@@ -28,8 +28,8 @@ EngineSight factsBeforeStart(Trial& trial) {
 void awaitHolders(Trial& trial, Cluster& cluster, const std::string& which) {
   std::set<std::uint64_t> running;
   for (const ConsensusNode* node : cluster.running()) running.insert(node->identity().member);
-  trial.loop().await([&] { return sightOf(cluster.awaitLeader().instance()).holders == running; },
-                     "the leader to tell that " + which + " hold a lease");
+  trial.loop().expect([&] { return sightOf(cluster.awaitLeader().instance()).holders == running; },
+                      "the leader to tell that " + which + " hold a lease");
 }
 
 }  // namespace

@@ -174,13 +174,13 @@ void snapshots(Trial& trial) {
     cluster.awaitLeader().propose(500);
     cluster.converge();
   }
-  {
+  runCase([&] {
     const Circumstance after("after a start with a snapshot");
     cluster.cutPower({1, 2});
     cluster.start(1);
     cluster.start(2);
     cluster.converge();
-  }
+  });
   const Circumstance after("after a member was added after a snapshot");
   cluster.network().lose(10);
   cluster.add(3);

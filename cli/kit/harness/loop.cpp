@@ -88,12 +88,18 @@ void Loop::runFor(Duration time) {
   runUntil([] { return false; }, time);
 }
 
-void Loop::giveUp(const std::string& what) const {
-  fail("waited " + formatDuration(timeout_) + (simulated() ? " of simulated time" : "") + " for " + what);
+std::string Loop::waitedFor(const std::string& what) const {
+  return "waited " + formatDuration(timeout_) + (simulated() ? " of simulated time" : "") + " for " + what;
 }
 
 void Loop::await(const Condition& done, const std::string& what) {
-  if (!runUntil(done, timeout_)) giveUp(what);
+  if (!runUntil(done, timeout_)) fail(waitedFor(what));
+}
+
+bool Loop::expect(const Condition& done, const std::string& what) {
+  if (runUntil(done, timeout_)) return true;
+  breach(waitedFor(what));
+  return false;
 }
 
 void Loop::retry(const std::function<void()>& attempt, Duration pause, const Condition& done,
@@ -102,7 +108,7 @@ void Loop::retry(const std::function<void()>& attempt, Duration pause, const Con
     attempt();
     if (runUntil(done, pause)) return;
   }
-  giveUp(what);
+  fail(waitedFor(what));
 }
 
 }  // namespace clusterkit::kit

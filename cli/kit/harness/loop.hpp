@@ -51,6 +51,8 @@ class Loop {
   void runFor(Duration time);
   // Runs the loop until `done` returns true. After timeout(), fails the rule with "waited 30s for <what>".
   void await(const Condition& done, const std::string& what);
+  // Works like await(), but the rule continues after the breach. Returns whether `done` has become true.
+  bool expect(const Condition& done, const std::string& what);
   // Works like await(), and also calls `attempt` at once and after each `pause`.
   void retry(const std::function<void()>& attempt, Duration pause, const Condition& done,
              const std::string& what);
@@ -58,7 +60,7 @@ class Loop {
  private:
   // Runs one turn. If nothing is posted, it first waits for work, at most until the time `until`.
   void turn(std::uint64_t until);
-  [[noreturn]] void giveUp(const std::string& what) const;
+  std::string waitedFor(const std::string& what) const;
 
   const Time time_;
   const Duration timeout_;

@@ -81,7 +81,7 @@ void failingReceiver(Trial& trial) {
   SinkClient sink(trial);
   needServer(sink);
   TestEvent::Plan event = sink.nextEvent();
-  {
+  runCase([&] {
     const Circumstance during("while the receiver returned 503");
     sink.receiver().set(Receiver::Mood::Fails);
     event.deadline = trial.loop().in(1s);
@@ -92,7 +92,7 @@ void failingReceiver(Trial& trial) {
     trial.loop().runUntil([&] { return refused.reply != Reply::None; }, 1s);
     sink.receiver().set(Receiver::Mood::Takes);
     expectKept(sink.await(refused), "had failed");
-  }
+  });
   const Circumstance after("after the receiver had failed once");
   ++event.attempt;
   expectDone(sink.deliver(event));
@@ -102,7 +102,7 @@ void slowReceiver(Trial& trial) {
   SinkClient sink(trial);
   needServer(sink);
   TestEvent::Plan event = sink.nextEvent();
-  {
+  runCase([&] {
     const Circumstance during("while the receiver did not respond");
     event.deadline = trial.loop().in(200ms);
     const Delivery& late = beginStalled(trial, sink, event);
@@ -110,7 +110,7 @@ void slowReceiver(Trial& trial) {
     trial.loop().runUntil([&] { return late.reply != Reply::None; }, 3s);
     sink.receiver().set(Receiver::Mood::Takes);
     expectKept(sink.await(late), "was slow");
-  }
+  });
   const Circumstance after("after the receiver had been slow once");
   ++event.attempt;
   expectDone(sink.deliver(event));

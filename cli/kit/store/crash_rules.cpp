@@ -17,6 +17,7 @@
 #include "cli/kit/store/disk.hpp"
 #include "cli/kit/store/store_client.hpp"
 #include "cli/kit/store/store_rules.hpp"
+#include "cli/kit/store/store_steps.hpp"
 #include "cli/kit/store/survival.hpp"
 
 namespace clusterkit::kit::store_rules {
@@ -174,18 +175,29 @@ void tryPowerCuts(Trial& trial, Disk::Loss loss) {
 void reopening(Trial& trial) {
   const Script script(trial.random(), 48);
   const fs::path folder = trial.newFolder();
-  for (std::size_t done = 0;;) {
-    StoreClient store(trial, folder);
-    const Circumstance after("after a stop after step " + std::to_string(done));
-    store.model() = reopened(store, script.names, done >= 24 ? Form::Newest : Form::Oldest);
-    if (const std::string wrong = difference(store.model(), script.after[done]); !wrong.empty()) fail(wrong);
-    store.expectNames();
-    if (done == script.steps.size()) return;
-    for (const std::size_t end = done + (done < 12 ? 2 : 6); done < end; ++done)
-      store.perform(script.steps[done]);
-    store.store({});
-    store.stop();
-    skipIfItKeepsNothing(trial, folder);
+  bool isBehind = false;
+  for (std::size_t done = 0, end = 0; done <= script.steps.size(); done = end) {
+    end = done + (done < 12 ? 2 : 6);
+    isBehind = !runCase([&] {
+      const Circumstance after("after a stop after step " + std::to_string(done));
+      if (isBehind) {
+        StoreClient refilled(trial, folder);
+        refilled.open();
+        fillWith(refilled, script.after[done]);
+        refilled.stop();
+        skipIfItKeepsNothing(trial, folder);
+      }
+      StoreClient store(trial, folder);
+      store.model() = reopened(store, script.names, done >= 24 ? Form::Newest : Form::Oldest);
+      if (const std::string wrong = difference(store.model(), script.after[done]); !wrong.empty())
+        fail(wrong);
+      store.expectNames();
+      if (done == script.steps.size()) return;
+      for (std::size_t step = done; step < end; ++step) store.perform(script.steps[step]);
+      store.store({});
+      store.stop();
+      skipIfItKeepsNothing(trial, folder);
+    });
   }
 }
 

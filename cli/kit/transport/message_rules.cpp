@@ -90,16 +90,22 @@ void largest(Trial& trial) {
 
 void refusals(Trial& trial) {
   Pair pair(trial);
-  if (const std::uint64_t most = maxMessageOf(pair.a); most <= kLargestTried) {
+  runCase([&] {
+    const std::uint64_t most = maxMessageOf(pair.a);
+    if (most > kLargestTried) return;
     const std::string block(1 << 20, 'x');
     checkStatus(pair.a.send(pair.b.member(), CK_LANE_BULK, partsOf(block, most + 1)), CK_INVALID,
                 "send of one byte more than max_message");
-  }
-  checkStatus(pair.a.send(pair.b.member(), CK_LANE_COUNT, {"x"}), CK_INVALID, "send on an unknown lane");
-  ck_peer nobody = pair.b.asPeer();
-  nobody.member = 0;
-  checkStatus(pair.a.table().set_peers(pair.a.instance().self(), &nobody, 1), CK_INVALID,
-              "set_peers with the member 0");
+  });
+  runCase([&] {
+    checkStatus(pair.a.send(pair.b.member(), CK_LANE_COUNT, {"x"}), CK_INVALID, "send on an unknown lane");
+  });
+  runCase([&] {
+    ck_peer nobody = pair.b.asPeer();
+    nobody.member = 0;
+    checkStatus(pair.a.table().set_peers(pair.a.instance().self(), &nobody, 1), CK_INVALID,
+                "set_peers with the member 0");
+  });
   pair.a.reach(pair.b);
 }
 
@@ -119,8 +125,8 @@ void backPressure(Trial& trial) {
   for (const std::uint32_t lane : {CK_LANE_CONTROL, CK_LANE_LOG})
     checkStatus(pair.a.send(to, lane, {"beside it"}), CK_OK,
                 "send on lane " + std::to_string(lane) + ", while the bulk lane is full,");
-  trial.loop().await([&] { return pair.a.writables(to, CK_LANE_BULK) > before; },
-                     "writable, after send had returned CK_AGAIN");
+  trial.loop().expect([&] { return pair.a.writables(to, CK_LANE_BULK) > before; },
+                      "writable, after send had returned CK_AGAIN");
   pair.a.reach(pair.b);
   expectOrder(pair, pair.b);
 }
@@ -144,10 +150,10 @@ void stats(Trial& trial) {
   Pair pair(trial);
   const std::uint64_t count = pair.b.arrivals().size() + 10;
   for (int i = 0; i < 10; ++i) pair.a.deliver(pair.b, CK_LANE_LOG, {"counted " + std::to_string(i)});
-  trial.loop().await([&] { return statsOf(pair.a, pair.b).sent >= count; },
-                     "stats to count " + std::to_string(count) + " messages as sent");
-  trial.loop().await([&] { return statsOf(pair.b, pair.a).received >= count; },
-                     "stats to count " + std::to_string(count) + " messages as received");
+  trial.loop().expect([&] { return statsOf(pair.a, pair.b).sent >= count; },
+                      "stats to count " + std::to_string(count) + " messages as sent");
+  trial.loop().expect([&] { return statsOf(pair.b, pair.a).received >= count; },
+                      "stats to count " + std::to_string(count) + " messages as received");
 }
 
 }  // namespace clusterkit::kit::transport_rules

@@ -36,18 +36,19 @@ void reachEachOther(TransportNode& one, TransportNode& other) {
 
 void peers(Trial& trial) {
   Pair pair(trial);
-  auto& [ledger, a, b] = pair;
-  TransportNode c(trial, ledger, {.node = 3});
-  checkStatus(a.send(c.member(), CK_LANE_LOG, {"to nobody"}), CK_OK, "send to an unknown peer");
+  TransportNode &a = pair.a, &b = pair.b;
+  TransportNode c(trial, pair.ledger, {.node = 3});
+  runCase(
+      [&] { checkStatus(a.send(c.member(), CK_LANE_LOG, {"to nobody"}), CK_OK, "send to an unknown peer"); });
   a.setPeers({c.asPeer(), a.asPeer()});
   c.setPeers({a.asPeer()});
   reachEachOther(a, c);
   if (c.got(a.member(), CK_LANE_LOG, "to nobody")) breach("a message to an unknown peer was not dropped");
-  expectSilence(trial, a, b, "a peer that had been removed");
-  ledger.reconnects = true;
+  runCase([&] { expectSilence(trial, a, b, "a peer that had been removed"); });
+  pair.ledger.reconnects = true;
   a.setPeers({b.asPeer(), c.asPeer()});
   const Circumstance after("after a removed peer was named again");
-  reachEachOther(a, b);
+  runCase([&] { reachEachOther(a, b); });
   reachEachOther(a, c);
 }
 
@@ -69,17 +70,17 @@ void restart(Trial& trial) {
         b && b->started() ? *b : b.emplace(trial, ledger, TransportNode::Plan{.node = 2, .folder = folder});
     if (std::exchange(endpoint, again.endpoint()) != again.endpoint()) a.setPeers({again.asPeer()});
     again.setPeers({a.asPeer()});
-    reachEachOther(a, again);
+    runCase([&] { reachEachOther(a, again); });
   }
 }
 
 void upAndDown(Trial& trial) {
   Pair pair(trial);
-  trial.loop().await([&] { return pair.a.seesUp(pair.b.member()) && pair.b.seesUp(pair.a.member()); },
-                     "the upcall peer to tell that a peer is up, whose messages arrive");
+  trial.loop().expect([&] { return pair.a.seesUp(pair.b.member()) && pair.b.seesUp(pair.a.member()); },
+                      "the upcall peer to tell that a peer is up, whose messages arrive");
   pair.b.stop();
-  trial.loop().await([&] { return !pair.a.seesUp(pair.b.member()); },
-                     "the upcall peer to tell that a stopped peer is down");
+  trial.loop().expect([&] { return !pair.a.seesUp(pair.b.member()); },
+                      "the upcall peer to tell that a stopped peer is down");
 }
 
 void onDemand(Trial& trial) { const Pair pair(trial, nullptr, 1, CK_PEER_ON_DEMAND); }
@@ -104,7 +105,7 @@ void wrongKey(Trial& trial) {
   if (wrong.empty() && impostor.key() == b.key())
     skip("all nodes have the same key; give each its own by --set, or name a wrong one by --wrong-key");
   impostor.setPeers({a.asPeer()});
-  expectSilence(trial, a, impostor, "a node with a wrong key");
+  runCase([&] { expectSilence(trial, pair.a, impostor, "a node with a wrong key"); });
 
   const Circumstance after("after the node with the wrong key took the member's endpoint");
   ck_peer moved = impostor.asPeer();

@@ -92,6 +92,16 @@ class Stores(Case):
         self.assertEqual(len(result["breaches"]), 1, result)
         self.assertGreater(result["repeated_breaches"], 10)
 
+    def test_a_rule_reaches_its_last_step_after_crashes_in_the_steps_before(self) -> None:
+        ended = MEMORY.run("crashes-at-truncation", "--json", "--rule", "store-truncation")
+        result = rules_of(ended.stdout)["store-truncation"]
+        self.assertEqual(result["repeated_breaches"], 3, result)
+        self.assertRegex("\n".join(result["breaches"]),
+                         "from 8: .*SIGABRT.*\nafter a truncation from 1, and new .*CK_IO")
+
+    def test_a_rule_continues_after_a_reopened_store_has_differed(self) -> None:
+        self.expect_several(SQLITE, "drops-hard-state", "store-reopen", "the hard state's term is 0")
+
     def test_a_rule_continues_after_a_store_did_not_open(self) -> None:
         self.expect_several(SQLITE, "fragile-page", "store-directory-sync", "CK_CORRUPT")
 

@@ -77,6 +77,8 @@ static ck_status submit(void* self, const ck_store_batch* given, uint64_t seq) {
   }
   if (fault("fragile-page")) write_page(seq);
   if (fault("crashes-at-batch-8") && seq == 8) abort();
+  if (fault("crashes-at-truncation") && batch.truncate_from != 0) abort();
+  if (fault("crashes-at-truncation") && batch.entry_count == 3) return CK_IO;
   if (fault("drops-hard-state")) batch.hard = NULL;
   if (fault("forgets-truncation") && batch.entry_count == 0) batch.truncate_from = 0;
   if (fault("forgets-compaction") && batch.compact_to < 5) batch.compact_to = 0;
