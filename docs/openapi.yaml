@@ -2816,6 +2816,7 @@ components:
           required: [node_id, cluster_id, node_count, index, members]
           properties:
             log: {$ref: '#/components/schemas/Count', description: How often the consensus plugin was changed. Absent if never.}
+            needs_snapshot: {type: boolean, description: The node must fetch a snapshot before its consensus plugin starts. Absent if false.}
             node_id: {$ref: '#/components/schemas/NodeId'}
             cluster_id: {$ref: '#/components/schemas/Hex64'}
             node_count: {$ref: '#/components/schemas/Count'}

@@ -16,6 +16,7 @@
 #include "cluster/apply/apply.hpp"
 #include "cluster/codec/command_codec.hpp"
 #include "cluster/model/sink_cursor.hpp"
+#include "host/ports/log_shift.hpp"
 #include "os/random.hpp"
 #include "swap/log_record.hpp"
 
@@ -40,6 +41,11 @@ class Patient {
       next = LogIndex(some.back().index.value + 1);
       std::move(some.begin(), some.end(), std::back_inserter(log_));
     }
+    shift_ = LogShift::of(survivor_.image.snapshot);
+    for (StoredEntry& entry : log_) {
+      entry.index.value = shift_.pluginIndex(entry.index.value);
+      entry.term = shift_.pluginTerm(entry.term);
+    }
     survivor_.state = stateAtTheEnd();
   }
 
@@ -56,7 +62,7 @@ class Patient {
         kept.emplace(nameOfLocalCursor(sink), *std::move(cursor));
     return kept;
   }
-  std::size_t members() { return consensus_.membersOf(survivor_.image, log_); }
+  std::size_t members() { return consensus_.membersOf(shift_.toPlugin(survivor_.image), log_); }
 
  private:
   // After a crash, folder.json may still name the former consensus, which would misread the new log.
@@ -78,15 +84,15 @@ class Patient {
     if (const auto snapshot = store_.snapshot()) state = stateOf(*snapshot);
     StateBuilder builder(std::move(state));
     for (const StoredEntry& entry : log_) {
-      if (entry.index <= survivor_.image.snapshot.index) continue;
+      const LogIndex index(entry.index.value + shift_.index);
+      if (index <= survivor_.image.snapshot.index) continue;
       const auto bytes = consensus_.commandOf(entry);
       if (!bytes) continue;
       const auto decoded = decodeCommand(*bytes);
       if (const auto* error = std::get_if<CommandError>(&decoded))
-        throw StoreRefused("the command at index " + std::to_string(entry.index.value) + ": " +
-                           error->message);
+        throw StoreRefused("the command at index " + std::to_string(index.value) + ": " + error->message);
       const auto& command = std::get<clusterkit::Command>(decoded);
-      const bool applied = builder.apply(entry.index, Term(entry.term), command).applied();
+      const bool applied = builder.apply(index, Term(entry.term + shift_.term), command).applied();
       if (applied && std::holds_alternative<SealLog>(command.body))
         break;  // Later entries never take effect.
     }
@@ -96,7 +102,8 @@ class Patient {
   StoppedStore store_;
   OfflineConsensus consensus_;
   Survivor survivor_;
-  std::vector<StoredEntry> log_;
+  LogShift shift_;
+  std::vector<StoredEntry> log_;  // It has the plugin's indexes and terms.
 };
 
 Facts factsOf(const Survivor& survivor, const RecoveryPlan& plan) {

@@ -244,7 +244,6 @@ void checkSwaps(Settings settings, const FolderRecord& record, const PluginCatal
   }
   if (!chosen.formerConsensus) return;
   const CallOutcome probed = checkNextConsensus(chosen, record.cluster);
-  if (probed.status == Status::Unsupported) throw ConfigError(cannotTakeOver(settings, record.consensus));
   if (!probed.ok()) throw ConfigError(consensus + probed.text);
   notes.push_back(consensus + rolling(record.consensus));
 }

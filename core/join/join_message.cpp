@@ -157,6 +157,7 @@ std::string joinReplyBody(const JoinReply& reply) {
   json.key("data").beginObject().field("node_id", reply.accepted.node);
   json.field("cluster_id", hex64(reply.accepted.cluster.value)).field("node_count", reply.accepted.nodeCount);
   if (reply.log != 0) json.field("log", reply.log);
+  if (reply.needsSnapshot) json.flag("needs_snapshot", true);
   json.field("index", reply.accepted.index.value).key("members").beginArray();
   for (const JoinMember& member : reply.members) {
     json.beginObject().field("id", member.id).field("member", hex64(member.member.value));
@@ -177,6 +178,7 @@ JoinReply parseJoinReply(std::string_view text) {
   reply.accepted.nodeCount = small(data->number("node_count").value_or(0), "node_count");
   reply.accepted.index = LogIndex(data->number("index").value_or(0));
   reply.log = data->number("log").value_or(0);
+  reply.needsSnapshot = data->flag("needs_snapshot").value_or(false);
   for (const JsonBody& one : data->objects("members")) {
     reply.members.push_back({one.requiredText("id"), MemberId(hexNumber(one, "member")),
                              one.requiredText("ip"), one.text("transport_address").value_or(""),

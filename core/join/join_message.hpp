@@ -28,7 +28,9 @@ struct JoinMember {
 struct JoinReply {
   facade::JoinAccepted accepted;
   std::vector<JoinMember> members;
-  std::uint64_t log = 0;  // See Membership::log.
+  // See Membership::log and Membership::shifted.
+  std::uint64_t log = 0;
+  bool needsSnapshot = false;
 };
 
 std::string joinReplyBody(const JoinReply& reply);

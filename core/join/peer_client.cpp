@@ -127,7 +127,8 @@ std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
     if (answer.status == 410) return JoinRefusal{Kind::Removed, parseRefusalReason(answer)};
     if (answer.status != 200) return JoinRefusal{Kind::Refused, parseRefusalReason(answer)};
     const http::JoinReply reply = http::parseJoinReply(answer.body);
-    JoinAcceptance accepted{reply.accepted.cluster, reply.accepted.nodeCount, {}, reply.log};
+    JoinAcceptance accepted{
+        reply.accepted.cluster, reply.accepted.nodeCount, {}, reply.log, reply.needsSnapshot};
     for (const http::JoinMember& member : reply.members)
       accepted.members.push_back({member.member, member.transportAddress, member.transportKey});
     return accepted;

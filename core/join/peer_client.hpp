@@ -19,8 +19,9 @@ namespace clusterkit {
 struct JoinAcceptance {
   ClusterId cluster;
   std::uint32_t nodes = 0;
-  std::vector<Peer> members;  // The joining node must accept messages from these members.
-  std::uint64_t log = 0;      // See Membership::log.
+  std::vector<Peer> members;   // The joining node must accept messages from these members.
+  std::uint64_t log = 0;       // See Membership::log.
+  bool needsSnapshot = false;  // See Membership::shifted.
 };
 struct JoinRefusal {
   enum class Kind { NoAnswer, Refused, Removed };  // Removed means that this member was removed permanently.

@@ -4,6 +4,7 @@
 
 #include "base/cluster_generation.hpp"
 #include "controller/join_check.hpp"
+#include "host/ports/consensus_plugin.hpp"
 #include "join/formation.hpp"
 #include "join/join_message.hpp"
 #include "node/swap/former_plugins.hpp"
@@ -107,8 +108,29 @@ void ClusterEntry::joined(JoinAcceptance accepted) {
   std::vector<Peer>& members = accepted.members;
   // The node accepts messages from these members until the log brings the configuration.
   std::erase_if(members, [this](const Peer& member) { return member.member == identity_.member; });
+  std::vector<MemberId> sources;
+  for (const Peer& member : members) sources.push_back(member.member);
   startup_.stack().transport().listenTo(std::move(members));
-  startup_.saveWithLog(accepted.log, [this] { startConsensus(BootKind::Join); });
+  if (accepted.needsSnapshot && startup_.refusesToFetch()) return;
+  startup_.saveWithLog(accepted.log, [this, fetches = accepted.needsSnapshot, sources] {
+    fetches ? fetchSnapshot(sources) : startConsensus(BootKind::Join);
+  });
+}
+
+void ClusterEntry::fetchSnapshot(std::vector<MemberId> sources) {
+  if (base_.isEnding()) return;
+  const auto waits = [this](const std::string& why) {
+    status_.notice([&](StatusTracker::Notices& notices) { notices.waitsFor = why; });
+  };
+  const auto start = [this](const LogName& log) {
+    startup_.consensusChanged(log, false);
+    startConsensus(BootKind::Restart);
+  };
+  waits("it is fetching a snapshot from another node");
+  joinSnapshot_ =
+      std::make_unique<JoinSnapshot>(SwapParts{base_.loop, base_.log, base_.coordinator, startup_.stack()},
+                                     startup_.log(), std::move(sources), JoinSnapshot::Hooks{waits, start});
+  checkMembership();
 }
 
 void ClusterEntry::startConsensus(BootKind kind) {
@@ -118,10 +140,15 @@ void ClusterEntry::startConsensus(BootKind kind) {
   if (!startup_.startConsensus(kind, identity_.cluster)) return;
   status_.notice([](StatusTracker::Notices& notices) { notices = {}; });
   status_.watchConsensus();
+  checkMembership();
+  lookOut();
+}
+
+void ClusterEntry::checkMembership() {
+  if (membershipCheck_) return;
   membershipCheck_ = std::make_unique<MembershipCheck>(
       base_.loop, base_.workers, base_.coordinator, startup_.stack().transport(), peers_, base_.log,
       joinQuestion(), otherSeeds(), [this] { base_.end("removed from the cluster"); });
-  lookOut();
 }
 
 void ClusterEntry::prepareSwaps() {
@@ -131,7 +158,8 @@ void ClusterEntry::prepareSwaps() {
   hooks.runTrial = [this](CallHandler done) {
     if (!trial_)
       trial_ = std::make_unique<EngineTrial>(startup_.plugins().chosen, identity_.cluster,
-                                             startup_.stack().transport().maxMessage());
+                                             startup_.stack().transport().maxMessage(),
+                                             startup_.stack().consensus().standby()->needsShift());
     trial_->probe(base_.loop, std::move(done));
   };
   hooks.start = [this](const LogName& log) {
@@ -186,6 +214,7 @@ void ClusterEntry::showPlugins() {
 
 void ClusterEntry::stopSwaps() {
   if (consensusSwap_) consensusSwap_->stop();
+  if (joinSnapshot_) joinSnapshot_->stop();
   if (trial_) trial_->cancel();
   if (transportSwap_) transportSwap_->stop();
 }

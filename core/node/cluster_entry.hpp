@@ -11,6 +11,7 @@
 #include "node/local_member.hpp"
 #include "node/swap/engine_trial.hpp"
 #include "swap/consensus_swap.hpp"
+#include "swap/join_snapshot.hpp"
 #include "swap/transport_swap.hpp"
 
 namespace clusterkit {
@@ -39,7 +40,9 @@ class ClusterEntry {
   void foundCluster();
   void joinCluster();
   void joined(JoinAcceptance accepted);
+  void fetchSnapshot(std::vector<MemberId> sources);
   void startConsensus(BootKind kind);
+  void checkMembership();
   void prepareSwaps();
   void prepareTransportSwap(const SwapParts& parts);
   std::string whyNoNewLog() const;
@@ -67,6 +70,7 @@ class ClusterEntry {
   std::unique_ptr<Joiner> joiner_;
   std::unique_ptr<MembershipCheck> membershipCheck_;
   std::unique_ptr<PeerScanner> scanner_;
+  std::unique_ptr<JoinSnapshot> joinSnapshot_;
   std::unique_ptr<ConsensusSwap> consensusSwap_;
   std::unique_ptr<TransportSwap> transportSwap_;
   std::unique_ptr<EngineTrial> trial_;

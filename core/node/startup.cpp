@@ -7,12 +7,10 @@
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
 #include "datadir/store_faults.hpp"
-#include "host/ports/consensus_plugin.hpp"
 #include "host/ports/restore_mark.hpp"
 #include "net/listening.hpp"
 #include "net/lookup.hpp"
 #include "node/store_choice.hpp"
-#include "node/swap/consensus_check.hpp"
 
 namespace clusterkit {
 namespace {
@@ -80,8 +78,6 @@ void Startup::addFormerPlugins() {
     }
     stack_.consensus().exchange();
     plugins_.changesConsensus = true;
-    if (!stack_.consensus().standby()->canBeginLog())
-      throw ConfigError(cannotTakeOver(settings_, former->component.id));
   }
   if (const auto& former = plugins_.chosen.formerTransport) {
     plugins_.changesTransport = true;
@@ -329,6 +325,14 @@ bool Startup::refusesToFound() {
   base_.fail(kExitStore, "the data directory " + settings_.node.dataDir.string() + lost +
                              ": name other members in cluster.seeds to get it from them; of a cluster of one "
                              "restore a copy; to bootstrap a new cluster, remove the data directory");
+  return true;
+}
+
+// A fetched snapshot resets the vote, which this member may already have given.
+bool Startup::refusesToFetch() {
+  if (image_.empty() && !image_.repairing()) return false;
+  base_.fail(kExitStore, "the data directory " + settings_.node.dataDir.string() +
+                             " has lost its whole log: empty it, and join as a new member");
   return true;
 }
 

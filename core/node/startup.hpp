@@ -36,6 +36,9 @@ class Startup {
   bool startConsensus(BootKind kind, ClusterId cluster);
   // Stores the number of the log that a joining node is about to receive, and then works like save().
   void saveWithLog(std::uint64_t number, std::function<void()> then);
+  // Returns true, and fails the node, if the store cannot safely receive a snapshot before the consensus
+  // starts.
+  bool refusesToFetch();
   // These report that the node has switched to the configured plugin. See CK_RUN_RESTORED for `restored`.
   void consensusChanged(const LogName& log, bool restored);
   void transportChanged();

@@ -22,7 +22,9 @@ constexpr Duration kProbeInterval = 1s, kSealTimeout = 5s, kPluginStopTimeout = 
 // minute apart.
 constexpr Duration kTrialSlowdown = 20ms;
 
-Result<std::string> firstConfigOf(ConsensusPlugin& plugin, const SealLog& seal, LogIndex index) {
+Result<std::string> firstConfigOf(ConsensusPlugin& plugin, const SealLog& seal, LogIndex index,
+                                  std::uint64_t term) {
+  if (seal.shifts) return LogShift{index.value, term, seal.members.front().member}.toHost({}).config;
   std::vector<Member> members;
   for (const SwapMember& member : seal.members)
     members.push_back({{member.member, member.endpoint, member.key},
@@ -101,8 +103,8 @@ std::string ConsensusSwap::whyNotPrepared() const {
 LogStatus ConsensusSwap::status() const {
   if (!pending_ || !whyNotPrepared().empty())
     return {parts_.coordinator.boot(), log_.number, log_.plugin, "", 0, false};
-  return {parts_.coordinator.boot(), log_.number, log_.plugin, next().id(), ticket_.value(),
-          next().needsSoleFounder()};
+  return {parts_.coordinator.boot(), log_.number,        log_.plugin, next().id(), ticket_.value(),
+          next().needsSoleFounder(), next().needsShift()};
 }
 
 void ConsensusSwap::report(MemberId to) {
@@ -132,7 +134,8 @@ std::string ConsensusSwap::trySeal() {
   SealPlan plan = planSeal(coordinator.current(), *membership, recent);
   if (!plan.seal) return plan.conflict;
   // A seal is never taken back, so the plugin must accept its members first.
-  if (const auto config = firstConfigOf(next(), *plan.seal, coordinator.current().appliedIndex); !config)
+  const LogIndex index = coordinator.current().appliedIndex;
+  if (const auto config = firstConfigOf(next(), *plan.seal, index, membership->term.value); !config)
     return config.failure().text;
   sealing_ = true;
   coordinator.propose(*std::move(plan.seal), {}, parts_.loop.now() + kSealTimeout,
@@ -143,6 +146,7 @@ std::string ConsensusSwap::trySeal() {
 void ConsensusSwap::onState(const ClusterState& state, Events) {
   if (stage_ != Stage::Following) return;
   if (const SealLog* seal = parts_.coordinator.seal()) return onSeal(*seal);
+  introduceFounder();
   const bool switching = state.appliedTerm.value + kTermsBetweenLogs <= log_.term;
   if (std::exchange(switching_, switching) != switching) hooks_.changed();
 }
@@ -154,14 +158,14 @@ void ConsensusSwap::onSeal(const SealLog& seal) {
   const ClusterState& state = parts_.coordinator.current();
   const LogIndex index(state.appliedIndex.value + 1);
   const std::uint64_t term = state.appliedTerm.value + kTermsBetweenLogs;
-  Result<std::string> config = firstConfigOf(next(), seal, index);
+  Result<std::string> config = firstConfigOf(next(), seal, index, term);
   if (!config)
     return hooks_.fail(kExitPlugin,
                        "consensus " + seal.plugin + " cannot begin its log: " + config.failure().text);
   parts_.log.info("log_sealed", {{"index", state.appliedIndex}, {"from", log_.plugin}, {"to", seal.plugin}});
   // The seal decides, because the plugin may have been upgraded to one with a probe since then.
-  takesOverEngine_ =
-      seal.soleFounder && next().hasEngine() && seal.members.front().member == parts_.coordinator.self();
+  takesOverEngine_ = seal.soleFounder && !seal.shifts && next().hasEngine() &&
+                     seal.members.front().member == parts_.coordinator.self();
   leave({log_,
          {log_.number + 1, seal.plugin, term},
          {index, term, std::move(config.value())},
@@ -174,15 +178,9 @@ void ConsensusSwap::onPiece(MemberId from, const LogSnapshotPiece& piece) {
   const std::shared_ptr<const SnapshotCopy> copy = fetcher_.take(from, piece);
   if (!copy) return;
   parts_.log.info("seal_missed", {{"snapshot_index", copy->meta.index}, {"member", from}});
-  const auto source = [copy]() -> SnapshotSource {
-    return [copy, at = copy->pieces.begin()]() mutable -> std::optional<std::string> {
-      if (at == copy->pieces.end()) return std::nullopt;
-      return (at++)->second;
-    };
-  };
   takesOverEngine_ = next().hasEngine() && isSoleMemberOf(copy->meta);
   parts_.coordinator.closeLog();
-  leave({log_, {piece.log, next().id(), copy->meta.term}, copy->meta, source}, {});
+  leave({log_, {piece.log, next().id(), copy->meta.term}, copy->meta, sourcesOf(copy)}, {});
 }
 
 // The node that is to begin the new log may have missed its own seal. The others then still have the first
@@ -235,7 +233,19 @@ void ConsensusSwap::enter(StoredLog log) {
   parts_.stack.setImage(std::move(log.image));
   parts_.coordinator.openLog(log_.number);
   hooks_.start(log_);
+  introduceFounder();
   hooks_.changed();
+}
+
+// A plugin that joins a shifted log knows no member yet, and its founder may have missed the seal. A node
+// that has joined the cluster since then has newer addresses than the state of the seal.
+void ConsensusSwap::introduceFounder() {
+  const ClusterState& state = parts_.coordinator.current();
+  ConsensusPort& consensus = parts_.stack.consensus();
+  if (!consensus.awaitedFounder() || state.findNode(parts_.coordinator.self()) == nullptr) return;
+  if (const NodeRecord* founder = state.findNode(consensus.awaitedFounder()))
+    consensus.introduceFounder(
+        {founder->spec.member, founder->spec.transportAddress, founder->spec.transportKey});
 }
 
 void ConsensusSwap::setProblem(std::string problem) {

@@ -60,6 +60,7 @@ class ConsensusSwap final : public ClusterObserver {
   void leave(LogInstaller::Order order, Duration delay);
   void stopOldPlugin();
   void enter(StoredLog log);
+  void introduceFounder();
   void setProblem(std::string problem);
 
   const SwapParts parts_;

@@ -31,13 +31,15 @@ SealPlan planSeal(const ClusterState& state, const Membership& membership,
     if (node == nullptr || found == reports.end()) return {};
     const LogStatus& report = found->second;
     if (report.prepared != seal.plugin || report.boot != node->spec.boot) return {};
-    if (report.ticket != seal.ticket && report.soleFounder != own->second.soleFounder)
+    if (report.ticket != seal.ticket &&
+        (report.soleFounder != own->second.soleFounder || report.shifts != own->second.shifts))
       return {.conflict =
                   node->spec.id + " has another version of the plugin: install the same on all nodes"};
     if (report.ticket != seal.ticket)
       return {.conflict = "its options and those of " + node->spec.id +
                           " lead to different places, such as two etcd clusters or prefixes"};
     seal.soleFounder = seal.soleFounder || report.soleFounder;
+    seal.shifts = seal.shifts || report.shifts;
     seal.members.insert(
         peer.member == membership.leader ? seal.members.begin() : seal.members.end(),
         {peer.member, report.boot, peer.endpoint, peer.publicKey, member.kind == MemberKind::Voter});

@@ -14,6 +14,15 @@ constexpr unsigned kMaxIdlePolls = 10;
 
 }  // namespace
 
+std::function<SnapshotSource()> sourcesOf(std::shared_ptr<const SnapshotCopy> copy) {
+  return [copy = std::move(copy)]() -> SnapshotSource {
+    return [copy, at = copy->pieces.begin()]() mutable -> std::optional<std::string> {
+      if (at == copy->pieces.end()) return std::nullopt;
+      return (at++)->second;
+    };
+  };
+}
+
 void SnapshotServer::serve(MemberId to, const LogSnapshotRequest& request) {
   expiry_.startAfter(kCopyLifetime);
   if (!copy_) return load();

@@ -19,6 +19,9 @@ struct SnapshotCopy {
   }
 };
 
+// Returns a function that makes a new source of the copy's bytes at each call.
+std::function<SnapshotSource()> sourcesOf(std::shared_ptr<const SnapshotCopy> copy);
+
 // SnapshotServer keeps the store's newest snapshot in memory for as long as nodes request it.
 class SnapshotServer {
  public:

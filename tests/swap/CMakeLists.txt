@@ -4,17 +4,26 @@ if(CLUSTERKIT_SANITIZE)
   set_tests_properties(e2e_rolling_swap PROPERTIES ENVIRONMENT CLUSTERKIT_SANITIZED=1)
 endif()
 
+# Builds DIRECTORY/consensus-NAME.so from plainer_consensus.c.
+function(plainer_consensus target name directory)
+  add_library(${target} MODULE plainer_consensus.c)
+  target_compile_definitions(${target} PRIVATE _GNU_SOURCE NAME="${name}" BASE="$<TARGET_FILE:consensus-${name}>" ${ARGN})
+  target_link_libraries(${target} PRIVATE ClusterKit::headers clusterkit_warnings ${CMAKE_DL_LIBS})
+  set_target_properties(${target} PROPERTIES PREFIX "" OUTPUT_NAME consensus-${name}
+    LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/${directory})
+  add_dependencies(${target} consensus-${name})
+endfunction()
+
 if(TARGET consensus-etcd)
-  add_library(etcd-without-probe MODULE etcd_without_probe.c)
-  target_compile_definitions(etcd-without-probe PRIVATE _GNU_SOURCE BASE="$<TARGET_FILE:consensus-etcd>")
-  target_link_libraries(etcd-without-probe PRIVATE ClusterKit::headers clusterkit_warnings ${CMAKE_DL_LIBS})
-  set_target_properties(etcd-without-probe PROPERTIES PREFIX "" OUTPUT_NAME consensus-etcd
-    LIBRARY_OUTPUT_DIRECTORY ${CMAKE_CURRENT_BINARY_DIR}/without-probe)
-  add_dependencies(etcd-without-probe consensus-etcd)
+  plainer_consensus(etcd-without-probe etcd without-probe)
+  plainer_consensus(etcd-without-recovery etcd without-recovery WITHOUT_RECOVERY)
+  plainer_consensus(raft-without-recovery raft without-recovery WITHOUT_RECOVERY)
   add_test(NAME e2e_swap_by_trial COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/trial_test.py ${CMAKE_BINARY_DIR}
     $<TARGET_FILE:etcd-without-probe>)
-  set_tests_properties(e2e_swap_by_trial PROPERTIES LABELS e2e TIMEOUT 600)
+  add_test(NAME e2e_swap_by_shift COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shift_test.py ${CMAKE_BINARY_DIR}
+    $<TARGET_FILE_DIR:raft-without-recovery>)
+  set_tests_properties(e2e_swap_by_trial e2e_swap_by_shift PROPERTIES LABELS e2e TIMEOUT 600)
   if(CLUSTERKIT_SANITIZE)
-    set_tests_properties(e2e_swap_by_trial PROPERTIES ENVIRONMENT CLUSTERKIT_SANITIZED=1)
+    set_tests_properties(e2e_swap_by_trial e2e_swap_by_shift PROPERTIES ENVIRONMENT CLUSTERKIT_SANITIZED=1)
   endif()
 endif()

@@ -91,8 +91,8 @@ void JoinHandler::join(Call& call) const {
                answerTo<JoinAccepted>(call.responder, [this](JoinAccepted accepted) {
                  const auto state = api_.reader.state();
                  const auto membership = api_.reader.membership();
-                 return jsonResponse(
-                     joinReplyBody({std::move(accepted), membersOf(*state, *membership), membership->log}));
+                 return jsonResponse(joinReplyBody({std::move(accepted), membersOf(*state, *membership),
+                                                    membership->log, membership->shifted}));
                }));
 }
 

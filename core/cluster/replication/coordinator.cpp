@@ -170,6 +170,7 @@ void Coordinator::takeRole(Role role, Term term, MemberId leader) {
   next->role = role;
   next->term = term;
   next->leader = leader;
+  next->shifted = consensus().isShifted();
   membership_.publish(shared(std::move(*next)));
   log_.info("role", {{"role", name(role)}, {"term", term}, {"leader", current().nodeIdOf(leader)}});
   leaderPath_->roleChanged(role, term, leader);

@@ -18,6 +18,7 @@ struct Membership {
   std::vector<Member> members;
   bool quorumOutside = false;  // an engine has the quorum: nobody votes, and every member may lead
   std::uint64_t log = 0;       // The consensus plugin has been changed this many times.
+  bool shifted = false;        // A new node must fetch a snapshot first; see log_shift.hpp.
 
   std::vector<MemberId> all(MemberKind kind) const {
     std::vector<MemberId> out;

@@ -32,6 +32,8 @@ struct SealLog {
   std::uint64_t ticket = 0;  // See clusterkit/consensus_swap.h.
   // If this is set, the new log begins with the first member alone, who then adds the others.
   bool soleFounder = false;
+  // If this is also set, that member bootstraps an empty log, whose indexes and terms the host shifts.
+  bool shifts = false;
 };
 Outcome applyBody(ApplyStep& step, const SealLog& command);
 
@@ -57,8 +59,9 @@ namespace fields {
 auto tableOf(Type<SwapMember>)
     -> Table<Fixed64<1, &SwapMember::member>, Varint<2, &SwapMember::boot>, Data<3, &SwapMember::endpoint>,
              Data<4, &SwapMember::key>, Varint<5, &SwapMember::votes>>;
-auto tableOf(Type<SealLog>) -> Table<Data<1, &SealLog::plugin>, Message<2, &SealLog::members>,
-                                     Fixed64<3, &SealLog::ticket>, Varint<4, &SealLog::soleFounder>>;
+auto tableOf(Type<SealLog>)
+    -> Table<Data<1, &SealLog::plugin>, Message<2, &SealLog::members>, Fixed64<3, &SealLog::ticket>,
+             Varint<4, &SealLog::soleFounder>, Varint<5, &SealLog::shifts>>;
 auto tableOf(Type<SwitchTransport>) -> Table<Message<1, &SwitchTransport::members>>;
 auto tableOf(Type<ExtendGrace>) -> Table<Fixed64<1, &ExtendGrace::member>>;
 }  // namespace fields

@@ -17,6 +17,7 @@ struct LogStatus {
   // The probe of the plugin `prepared` has returned this (clusterkit/consensus_swap.h).
   std::uint64_t ticket = 0;
   bool soleFounder = false;  // The sender's plugin cannot begin a log with several members.
+  bool shifts = false;       // It cannot begin a log with a snapshot either.
 };
 
 // A node that has missed a seal fetches a snapshot of the new log with these two messages.
@@ -45,9 +46,10 @@ struct TransportPeers {
 };
 
 namespace fields {
-auto tableOf(Type<LogStatus>) -> Table<Varint<1, &LogStatus::boot>, Varint<2, &LogStatus::log>,
-                                       Data<3, &LogStatus::plugin>, Data<4, &LogStatus::prepared>,
-                                       Fixed64<5, &LogStatus::ticket>, Varint<6, &LogStatus::soleFounder>>;
+auto tableOf(Type<LogStatus>)
+    -> Table<Varint<1, &LogStatus::boot>, Varint<2, &LogStatus::log>, Data<3, &LogStatus::plugin>,
+             Data<4, &LogStatus::prepared>, Fixed64<5, &LogStatus::ticket>,
+             Varint<6, &LogStatus::soleFounder>, Varint<7, &LogStatus::shifts>>;
 auto tableOf(Type<LogSnapshotRequest>)
     -> Table<Varint<1, &LogSnapshotRequest::log>, Varint<2, &LogSnapshotRequest::offset>>;
 auto tableOf(Type<LogSnapshotPiece>)

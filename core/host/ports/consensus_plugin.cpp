@@ -15,8 +15,7 @@ HostServices& withConsensusUpcalls(HostServices& host, ConsensusPort* port) {
   return host;
 }
 
-constexpr const char* kCannotBeginLog =
-    "the plugin cannot take over a running cluster, because it lacks " CK_CONSENSUS_SWAP;
+constexpr const char* kLacksSwapTable = "the plugin lacks " CK_CONSENSUS_SWAP;
 
 }  // namespace
 
@@ -37,16 +36,16 @@ const ck_consensus_recovery_1* ConsensusPlugin::recovery() const {
       instance_.tableIfOffered(CK_CONSENSUS_RECOVERY, sizeof(ck_consensus_recovery_1)));
 }
 
-bool ConsensusPlugin::canBeginLog() {
-  if (swap_ != nullptr) return true;
-  return static_cast<bool>(soleConfig(LogIndex(1), {MemberId(1), "localhost:1", ""}));
+bool ConsensusPlugin::needsShift() {
+  if (!needsShift_)
+    needsShift_ = swap_ == nullptr && !soleConfig(LogIndex(1), {MemberId(1), "localhost:1", ""});
+  return *needsShift_;
 }
 
 void ConsensusPlugin::probe(ClusterId log, std::uint64_t maxMessage, std::uint32_t flags, CallHandler done) {
   if (swap_ == nullptr)
-    return parts_.tokens.answerLater(std::move(done), canBeginLog() && !needsTrial()
-                                                          ? CallOutcome()
-                                                          : failed(Status::Unsupported, kCannotBeginLog));
+    return parts_.tokens.answerLater(
+        std::move(done), !needsTrial() ? CallOutcome() : failed(Status::Unsupported, kLacksSwapTable));
   const ck_token token = parts_.tokens.issue({&host_.name(), Status::Unavailable}, std::move(done));
   if (token == 0) return;
   const ck_swap_probe request{sizeof(ck_swap_probe), flags, log.value, maxMessage};
@@ -56,7 +55,7 @@ void ConsensusPlugin::probe(ClusterId log, std::uint64_t maxMessage, std::uint32
 
 Result<std::string> ConsensusPlugin::firstConfig(LogIndex index, std::uint64_t ticket,
                                                  std::span<const Member> members) {
-  if (swap_ == nullptr) return Failure{Status::Unsupported, kCannotBeginLog};
+  if (swap_ == nullptr) return Failure{Status::Unsupported, kLacksSwapTable};
   std::vector<ck_member> all;
   for (const Member& member : members)
     all.push_back({sizeof(ck_member), static_cast<std::uint32_t>(member.kind), toAbi(member.peer)});
@@ -71,7 +70,7 @@ Result<std::string> ConsensusPlugin::firstConfig(LogIndex index, std::uint64_t t
 
 Result<std::string> ConsensusPlugin::soleConfig(LogIndex index, const Peer& founder) try {
   const ck_consensus_recovery_1* table = recovery();
-  if (table == nullptr) return Failure{Status::Unsupported, kCannotBeginLog};
+  if (table == nullptr) return Failure{Status::Unsupported, "the plugin lacks " CK_CONSENSUS_RECOVERY};
   const ck_peer peer = toAbi(founder);
   ck_span config{};
   ck_error error = makeError(CK_OK, "");

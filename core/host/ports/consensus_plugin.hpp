@@ -3,12 +3,14 @@
 
 #include <clusterkit/consensus_swap.h>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include "base/cluster_types.hpp"
 #include "host/instance/plugin_instance.hpp"
 #include "host/ports/consensus_meters.hpp"
 #include "host/ports/engine_port.hpp"
+#include "host/ports/shifted_store.hpp"
 
 namespace clusterkit {
 
@@ -24,13 +26,13 @@ class ConsensusPlugin {
 
   PluginInstance& instance() { return instance_; }
   const std::string& id() const { return instance_.name().id; }
-  // Returns true if the plugin has the interfaces to take over a running cluster.
-  bool canBeginLog();
+  // Returns true if the plugin cannot begin a log with a snapshot; see log_shift.hpp.
+  bool needsShift();
   // Returns true if a log of this plugin can only begin with a single member.
   bool needsSoleFounder() const { return swap_ == nullptr; }
   bool hasEngine() const { return engine_ != nullptr; }
-  // Returns true if the plugin has an engine but no probe. Only running instances can then test its options.
-  bool needsTrial() const { return swap_ == nullptr && hasEngine(); }
+  // Returns true if only running instances can test the plugin's options.
+  bool needsTrial() { return swap_ == nullptr && (hasEngine() || needsShift()); }
 
   // Checks whether a log could begin; see ck_consensus_swap_1. `done` gets the ticket as value0, and never
   // runs inside this call. It fails for a plugin that needs a trial.
@@ -41,10 +43,13 @@ class ConsensusPlugin {
 
  private:
   friend class ConsensusPort;
+  friend struct ConsensusUpcalls;
   const ck_consensus_recovery_1* recovery() const;
 
   const HostParts parts_;
   const std::uint32_t needs_;  // These are the flags CK_COMPONENT_NEEDS_*.
+  std::optional<bool> needsShift_;
+  std::unique_ptr<ShiftedStore> shiftedStore_;  // The instance may use it until it is destroyed.
   HostServices host_;
   PluginInstance instance_;
   const ck_consensus_1* const table_;

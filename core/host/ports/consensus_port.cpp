@@ -21,24 +21,27 @@ std::optional<MonotonicTime> timeOrNever(std::uint64_t ns) {
   return MonotonicTime(Duration(static_cast<std::int64_t>(ns)));
 }
 
-MemberProgress progressOf(const ck_progress& p) {
-  return {MemberId(p.member),      static_cast<MemberKind>(p.kind),
-          LogIndex(p.match_index), timeOrNever(p.last_contact),
-          p.active != 0,           p.snapshotting != 0};
+MemberProgress progressOf(const ck_progress& p, const LogShift& shift) {
+  return {MemberId(p.member),
+          static_cast<MemberKind>(p.kind),
+          LogIndex(shift.indexOrNone(p.match_index)),
+          timeOrNever(p.last_contact),
+          p.active != 0,
+          p.snapshotting != 0};
 }
 
-ConsensusStatus statusOf(const ck_consensus_status& raw) {
+ConsensusStatus statusOf(const ck_consensus_status& raw, const LogShift& shift) {
   ConsensusStatus out;
-  out.term = Term(raw.epoch);
+  out.term = Term(raw.epoch + shift.term);
   out.leader = MemberId(raw.leader);
-  out.commitIndex = LogIndex(raw.commit_index);
-  out.appliedIndex = LogIndex(raw.applied_index);
-  out.lastIndex = LogIndex(raw.last_index);
-  out.durableIndex = LogIndex(raw.durable_index);
-  out.firstIndex = LogIndex(raw.first_index);
-  out.snapshotIndex = LogIndex(raw.snapshot_index);
-  out.configIndex = LogIndex(raw.config_index);
-  out.lastTerm = raw.last_term;
+  out.commitIndex = LogIndex(raw.commit_index + shift.index);
+  out.appliedIndex = LogIndex(raw.applied_index + shift.index);
+  out.lastIndex = LogIndex(raw.last_index + shift.index);
+  out.durableIndex = LogIndex(raw.durable_index + shift.index);
+  out.firstIndex = LogIndex(shift.indexOrNone(raw.first_index));
+  out.snapshotIndex = LogIndex(raw.snapshot_index + shift.index);
+  out.configIndex = LogIndex(raw.config_index + shift.index);
+  out.lastTerm = raw.last_term + shift.term;
   out.electedAt = timeOrNever(raw.elected_at);
   out.contactAt = timeOrNever(raw.contact_at);
   out.memberCount = raw.member_count;
@@ -100,43 +103,7 @@ void ConsensusPort::usePlugin() {
 ConsensusPort::~ConsensusPort() {
   store_.detach();
   transport_.detach();
-  const bool idle = phase_ == Phase::Created || phase_ == Phase::StartFailed || phase_ == Phase::Stopped;
-  if (!idle) instance_->abandon();
-}
-
-void ConsensusPort::start(const ClusterBoot& boot, const StoreImage& image) {
-  boot_ = boot;
-  const ck_store_image abiImage = image.abi();
-  ck_cluster_boot abi{};
-  abi.size = sizeof abi;
-  abi.kind = static_cast<std::uint32_t>(boot.kind);
-  abi.cluster = boot.cluster.value;
-  abi.local = toAbi(boot.local);
-  abi.image_in = &abiImage;
-  ck_error error = makeError(CK_OK, "");
-  ck_status status = CK_OK;
-  phase_ = Phase::Running;  // upcalls may come inside start
-  {
-    PluginCall call(meters_->start);
-    status = table_->start(self_, &abi, &error);
-  }
-  if (status == CK_OK) return;
-  phase_ = Phase::StartFailed;
-  parts_.tokens.cancelAll(host_->name());
-  throw PluginError(host_->name(), "start", toStatus(status), textOf(error));
-}
-
-void ConsensusPort::stop(CallHandler done) {
-  phase_ = Phase::Stopping;
-  const ck_token token = parts_.tokens.issue({&host_->name(), Status::Unavailable},
-                                             [this, done = std::move(done)](CallOutcome outcome) mutable {
-                                               if (outcome.ok()) phase_ = Phase::Stopped;
-                                               parts_.tokens.cancelAll(host_->name());
-                                               done(std::move(outcome));
-                                             });
-  if (token == 0) return;
-  PluginCall call(meters_->stop);
-  table_->stop(self_, token);
+  if (phase_ == Phase::Running || phase_ == Phase::Stopping) instance_->abandon();
 }
 
 bool ConsensusPort::refusesAsTooLarge(const std::string& command, CallHandler& done) {
@@ -175,12 +142,22 @@ void ConsensusPort::handOver(std::span<std::string> commands, std::span<CallHand
                                 failed(Status::Unavailable, "the consensus does not run"));
     return;
   }
+  if (shift_)
+    for (CallHandler& handler : handlers) handler = shiftingIndex(std::move(handler));
   const ck_token first = parts_.tokens.issueRange({&host_->name(), Status::Unknown}, handlers);
   if (first == 0) return;
   spans_.clear();
   for (const std::string& command : commands) spans_.push_back(span(command));
   PluginCall call(meters_->propose);
   table_->propose(self_, spans_.data(), spans_.size(), first);
+}
+
+CallHandler ConsensusPort::shiftingIndex(CallHandler done) const {
+  if (!shift_) return done;
+  return [base = shift_.index, done = std::move(done)](CallOutcome outcome) mutable {
+    if (outcome.ok()) outcome.value0 += base;
+    done(std::move(outcome));
+  };
 }
 
 ck_token ConsensusPort::issue(CallHandler done, Status ifLost) {
@@ -190,14 +167,14 @@ ck_token ConsensusPort::issue(CallHandler done, Status ifLost) {
 }
 
 void ConsensusPort::barrier(CallHandler done) {
-  const ck_token token = issue(std::move(done), Status::Unavailable);
+  const ck_token token = issue(shiftingIndex(std::move(done)), Status::Unavailable);
   if (token == 0) return;
   PluginCall call(meters_->barrier);
   table_->barrier(self_, token);
 }
 
 void ConsensusPort::changeMembers(const MemberChange& change, CallHandler done) {
-  const ck_token token = issue(std::move(done), Status::Unknown);
+  const ck_token token = issue(shiftingIndex(std::move(done)), Status::Unknown);
   if (token == 0) return;
   ck_member_change abi{};
   abi.size = sizeof abi;
@@ -217,12 +194,13 @@ void ConsensusPort::stepDown(MemberId to, CallHandler done) {
 void ConsensusPort::applied(LogIndex index) {
   if (!usable()) return;
   PluginCall call(meters_->applied);
-  table_->applied(self_, index.value);
+  table_->applied(self_, shift_.pluginIndex(index.value));
 }
 
 void ConsensusPort::compact(const SnapshotMeta& meta) {
   if (!usable()) return;
-  const ck_snap_meta abi = meta.abi();
+  const SnapshotMeta own = shift_.toPlugin(meta);
+  const ck_snap_meta abi = own.abi();
   PluginCall call(meters_->compact);
   table_->compact(self_, &abi);
 }
@@ -245,12 +223,12 @@ Result<ConsensusStatus> ConsensusPort::status() {
       progress.resize(std::min(raw.progress_count, maxMembers));
       continue;
     }
-    ConsensusStatus out = statusOf(raw);
+    ConsensusStatus out = statusOf(raw, shift_);
     out.role = roleOf(raw.role);
     out.engine = engine();
     const std::size_t count = std::min<std::size_t>(raw.progress_count, progress.size());
     out.progress.reserve(count);
-    for (std::size_t i = 0; i < count; ++i) out.progress.push_back(progressOf(progress[i]));
+    for (std::size_t i = 0; i < count; ++i) out.progress.push_back(progressOf(progress[i], shift_));
     return out;
   }
 }

@@ -17,6 +17,7 @@
 #include "base/lifetime.hpp"
 #include "host/instance/plugin_instance.hpp"
 #include "host/ports/engine_status.hpp"
+#include "host/ports/log_shift.hpp"
 #include "host/ports/store_port.hpp"
 #include "host/ports/transport_port.hpp"
 
@@ -110,7 +111,8 @@ class ConsensusPort final : private StoreClient, private TransportClient {
   ConsensusPort(const ConsensusPort&) = delete;
   ConsensusPort& operator=(const ConsensusPort&) = delete;
 
-  // Throws PluginError.
+  // Throws PluginError. If the image has the base snapshot of a shifted log, the plugin starts after the
+  // listener has restored that, and its failure goes to `onFatal` instead.
   void start(const ClusterBoot& boot, const StoreImage& image);
   // Proposals that wait end with UNKNOWN. Only once.
   void stop(CallHandler done);
@@ -137,6 +139,12 @@ class ConsensusPort final : private StoreClient, private TransportClient {
   bool quorumOutside() const { return quorumOutside_; }
   // How long an outside engine lets a dead leader keep its office; zero without an engine.
   Duration failover() const;
+  // Returns true if the plugin has been started on a shifted log; see log_shift.hpp.
+  bool isShifted() const { return static_cast<bool>(shift_); }
+  // Returns the founder of a shifted log that the plugin joins, until a member has been reported; otherwise 0.
+  MemberId awaitedFounder() const { return awaitedFounder_; }
+  // Reports that founder as the only member, to the transport and to the listener.
+  void introduceFounder(const Peer& founder);
 
   // The plugin is of no more use: every call but stop() is refused from now on; what waits ends as lost.
   void poison();
@@ -151,7 +159,7 @@ class ConsensusPort final : private StoreClient, private TransportClient {
 
  private:
   friend struct ConsensusUpcalls;
-  enum class Phase { Created, StartFailed, Running, Stopping, Stopped };
+  enum class Phase { Created, AwaitsBase, StartFailed, Running, Stopping, Stopped };
   struct Proposals {
     std::vector<std::string> commands;
     std::vector<CallHandler> handlers;
@@ -169,6 +177,9 @@ class ConsensusPort final : private StoreClient, private TransportClient {
   bool alive() const { return (phase_ == Phase::Running || phase_ == Phase::Stopping) && !failed_; }
   std::unique_ptr<ConsensusPlugin> create(const ck_component& component, const ck_config& config);
   void usePlugin();
+  void startFromBase(const StoreImage& image);
+  void startPlugin(const StoreImage& image);
+  CallHandler shiftingIndex(CallHandler done) const;
   Role roleOf(std::uint32_t role) const;
   bool refusesAsTooLarge(const std::string& command, CallHandler& done);
   void flushProposals();
@@ -205,6 +216,8 @@ class ConsensusPort final : private StoreClient, private TransportClient {
   EnginePort* engine_ = nullptr;
   bool quorumOutside_ = false;
   ClusterBoot boot_;
+  LogShift shift_;
+  MemberId awaitedFounder_;
 
   Phase phase_ = Phase::Created;
   bool failed_ = false;

@@ -42,7 +42,8 @@ bool ConsensusPort::checkCommit(const ck_committed* entries, std::uint64_t count
   Term term = lastCommitTerm_;
   committed_.clear();
   for (std::uint64_t i = 0; i < count; ++i) {
-    const ck_committed& entry = entries[i];
+    const ck_committed entry{entries[i].index + shift_.index, entries[i].epoch + shift_.term,
+                             entries[i].data};
     if (!require(entry.data.data != nullptr || entry.data.size == 0, "commit", "a command's bytes are null"))
       return false;
     if (entry.index <= index.value) {
@@ -64,13 +65,14 @@ ck_status ConsensusPort::commit(const ck_committed* entries, std::uint64_t count
   if (!require(entries != nullptr && count > 0, "commit", "no entries")) return CK_INVALID;
   if (!checkCommit(entries, count)) return CK_FATAL;
   if (!listener_.commit(committed_)) return CK_AGAIN;
-  lastCommitted_ = LogIndex(entries[count - 1].index);
-  lastCommitTerm_ = Term(entries[count - 1].epoch);
+  lastCommitted_ = LogIndex(entries[count - 1].index + shift_.index);
+  lastCommitTerm_ = Term(entries[count - 1].epoch + shift_.term);
   return CK_OK;
 }
 
 void ConsensusPort::role(std::uint32_t role, std::uint64_t epoch, std::uint64_t leader) {
   if (!require(role <= CK_ROLE_REMOVED, "role", "unknown role")) return;
+  epoch += shift_.term;
   if (epoch < lastRoleTerm_.value)
     return broken("epoch fell from " + std::to_string(lastRoleTerm_.value) + " to " + std::to_string(epoch));
   lastRoleTerm_ = Term(epoch);
@@ -80,6 +82,8 @@ void ConsensusPort::role(std::uint32_t role, std::uint64_t epoch, std::uint64_t 
 
 void ConsensusPort::members(const ck_member* members, std::uint64_t count, std::uint64_t index) {
   if (!require(members != nullptr || count == 0, "members", "members are null")) return;
+  if (shift_ && count == 0) return;  // The founder stays known until the log names the members.
+  awaitedFounder_ = {};
   std::vector<Member> out;
   out.reserve(count);
   for (std::uint64_t i = 0; i < count; ++i) {
@@ -92,16 +96,16 @@ void ConsensusPort::members(const ck_member* members, std::uint64_t count, std::
         {fromAbi(member.peer), quorumOutside_ ? MemberKind::Learner : static_cast<MemberKind>(member.kind)});
   }
   // After a seal, only the node that begins the log of such a plugin is a member.
-  if (plugin_->needsTrial() && boot_.kind == BootKind::Restart)
+  if (engine_ && plugin_->needsSoleFounder() && !shift_ && boot_.kind == BootKind::Restart)
     engine_->setAwaitsLog(std::ranges::none_of(
         out, [this](const Member& one) { return one.peer.member == boot_.local.member; }));
   transport_.setMembers(out);
-  listener_.members(out, LogIndex(index));
+  listener_.members(out, LogIndex(index + shift_.index));
 }
 
 void ConsensusPort::snapshot(const ck_snap_meta* meta) {
   if (!require(isWhole(meta), "snapshot", "meta is null or too short")) return;
-  listener_.snapshot(SnapshotMeta::fromAbi(*meta));
+  listener_.snapshot(shift_.toHost(SnapshotMeta::fromAbi(*meta)));
 }
 
 void ConsensusPort::restore(const ck_snap_meta* meta, ck_token token) {
@@ -112,13 +116,14 @@ void ConsensusPort::restore(const ck_snap_meta* meta, ck_token token) {
       [this, token](CallOutcome outcome) { parts_.tokens.answer(token, std::move(outcome)); });
   if (!require(isWhole(meta), "restore", "meta is null or too short"))
     return answer(clusterkit::failed(Status::Invalid, "meta is null or too short"));
-  if (meta->index < lastCommitted_.value) {
+  const SnapshotMeta snapshot = shift_.toHost(SnapshotMeta::fromAbi(*meta));
+  if (snapshot.index < lastCommitted_) {
     answer(clusterkit::failed(Status::Invalid, "the snapshot is older than the state"));
-    return broken("restore of a snapshot at " + std::to_string(meta->index) + " after index " +
+    return broken("restore of a snapshot at " + std::to_string(snapshot.index.value) + " after index " +
                   std::to_string(lastCommitted_.value) + " was committed");
   }
-  lastCommitted_ = LogIndex(meta->index);
-  listener_.restore(SnapshotMeta::fromAbi(*meta), answer);
+  lastCommitted_ = snapshot.index;
+  listener_.restore(snapshot, answer);
 }
 
 ck_token ConsensusPort::expect(void (*done)(void* arg, const ck_result* result) noexcept, void* arg) {
@@ -166,7 +171,9 @@ const Table* ConsensusUpcalls::hand(Port& port, void** selfOut) {
 
 const ck_store_1* ConsensusUpcalls::store(void* cx, void** self) noexcept {
   return enter<const ck_store_1*>(cx, "store", nullptr, [&](ConsensusPort& port) -> const ck_store_1* {
-    return (port.needs_ & CK_COMPONENT_NEEDS_STORE) != 0 ? hand<ck_store_1>(port.store_, self) : nullptr;
+    if ((port.needs_ & CK_COMPONENT_NEEDS_STORE) == 0) return nullptr;
+    return port.shift_ ? hand<ck_store_1>(*port.plugin_->shiftedStore_, self)
+                       : hand<ck_store_1>(port.store_, self);
   });
 }
 

@@ -10,7 +10,11 @@
  * Without this interface, the host uses sole_config() of CK_CONSENSUS_RECOVERY, and the new log depends on
  * one node until that node has added the others. If such a component has an engine, the host tests its
  * options with instances in child processes, on a log of generation 0 of the cluster. An instance that joins
- * this log must report its members, and the real log replaces it by CK_RUN_RESTORED. */
+ * this log must report its members, and the real log replaces it by CK_RUN_RESTORED.
+ *
+ * A component with neither interface gets CK_BOOT_NEW on one node and CK_BOOT_JOIN on the others, with a
+ * store that appears empty, and whose log must begin at index 1. The host adds a base to its indexes and
+ * epochs. Its trial instances get CK_BOOT_JOIN, and are never added as members. */
 #ifndef CLUSTERKIT_CONSENSUS_SWAP_H
 #define CLUSTERKIT_CONSENSUS_SWAP_H
 

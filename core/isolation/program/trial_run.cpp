@@ -53,6 +53,10 @@ class TrialRun final : private ConsensusListener {
 
   void poll() {
     const SharedEngineStatus engine = stack_.consensus().engine();
+    if (!engine) {  // The plugin has started, and nothing more can be observed.
+      seen_ = {.reachedEngine = true};
+      return finish();
+    }
     const Result<ConsensusStatus> status = stack_.consensus().status();
     seen_.reachedEngine = status && status.value().contactAt;
     seen_.problem = static_cast<std::uint32_t>(engine->stopsWrites() ? engine->problem : EngineProblem::None);

@@ -9,15 +9,6 @@
 
 namespace clusterkit {
 
-std::string cannotTakeOver(const Settings& settings, const std::string& former) {
-  return "plugins.consensus = " + settings.plugins.consensus + ": the data directory " +
-         settings.node.dataDir.string() + " holds the log of consensus " + former + "; allowed: " + former +
-         ", or an empty data directory. The plugin cannot take over a cluster by a rolling restart or a "
-         "restore, "
-         "because it offers neither " CK_CONSENSUS_SWAP " nor " CK_CONSENSUS_RECOVERY
-         " (docs/plugins/swap.md)";
-}
-
 CallOutcome checkNextConsensus(const ChosenPlugins& plugins, ClusterId cluster) {
   const ChosenPlugin& consensus = plugins.consensus;
   NoLog log;
@@ -26,11 +17,14 @@ CallOutcome checkNextConsensus(const ChosenPlugins& plugins, ClusterId cluster) 
   OfflineHost host(log);
   ConsensusPlugin plugin(consensus.component, consensus.options.config(), host.parts(), nullptr,
                          [](const Failure&) {});
-  bool needsTrial = false;
-  host.onLoop([&] { needsTrial = plugin.needsTrial() && plugin.canBeginLog(); });
+  bool needsTrial = false, needsShift = false;
+  host.onLoop([&] {
+    needsTrial = plugin.needsTrial();
+    needsShift = plugin.needsShift();
+  });
   if (needsTrial) {
     host.end();
-    return EngineTrial(plugins, cluster, 0).inspect();
+    return EngineTrial(plugins, cluster, 0, needsShift).inspect();
   }
   host.onLoop([&] {
     plugin.probe(cluster, 0, CK_PROBE_REHEARSAL,

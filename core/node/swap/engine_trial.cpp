@@ -107,14 +107,16 @@ std::shared_ptr<const TrialProgram> findTrialProgram(const std::string& plugin, 
       TrialProgram{std::nullopt, std::string(error.what()) + "; correct that and restart the node"});
 }
 
-EngineTrial::EngineTrial(const ChosenPlugins& plugins, ClusterId cluster, std::uint64_t maxMessage)
+EngineTrial::EngineTrial(const ChosenPlugins& plugins, ClusterId cluster, std::uint64_t maxMessage,
+                         bool onlyReads)
     : consensus_(plugins.consensus),
       program_(plugins.trialProgram),
       cluster_(cluster),
-      maxMessage_(maxMessage) {}
+      maxMessage_(maxMessage),
+      onlyReads_(onlyReads) {}
 
 CallOutcome EngineTrial::inspect() const {
-  const TrialResult seen = run(readingOrder(), {});
+  const TrialResult seen = read(readingOrder(), {});
   const bool mayBeOwn = !cluster_ && problemOf(seen) == EngineProblem::Foreign;
   return isUsable(seen) || mayBeOwn ? CallOutcome() : refusalOf(seen, consensus_.component.id);
 }
@@ -157,10 +159,16 @@ TrialResult EngineTrial::run(const isolation::Trial& order, const std::stop_toke
   }
 }
 
+TrialResult EngineTrial::read(const isolation::Trial& order, const std::stop_token& stop) const {
+  TrialResult seen = run(order, stop);
+  if (onlyReads_ && seen.member != 0) seen.problem = CK_PROBLEM_SUPERSEDED;
+  return seen;
+}
+
 CallOutcome EngineTrial::reserve(isolation::Trial order, const std::stop_token& stop) {
-  const TrialResult seen = run(order, stop);
+  const TrialResult seen = read(order, stop);
   if (!isUsable(seen) || stop.stop_requested()) return refusalOf(seen, consensus_.component.id);
-  if (seen.member == 0 || seen.member != ledAs_) {
+  if (!onlyReads_ && (seen.member == 0 || seen.member != ledAs_)) {
     order.member = seen.member;
     order.bootstraps = seen.member == 0;
     order.toLead = true;

@@ -1,4 +1,4 @@
-// Tests the options of a consensus plugin that has an engine but no probe. README.md has the steps.
+// Tests the options of a consensus plugin that has no probe. README.md has the steps.
 #pragma once
 
 #include <cstdint>
@@ -30,11 +30,12 @@ std::shared_ptr<const TrialProgram> findTrialProgram(const std::string& plugin, 
 class EngineTrial {
  public:
   // `plugins` must have a trial program, and outlive the object. `cluster` is 0 if it is unknown, and so is
-  // `maxMessage`, the size of the transport's largest message.
-  EngineTrial(const ChosenPlugins& plugins, ClusterId cluster, std::uint64_t maxMessage);
+  // `maxMessage`, the size of the transport's largest message. `onlyReads` is for a plugin that could not
+  // replace a trial log: probe() then does no more than inspect(), and its ticket is 0.
+  EngineTrial(const ChosenPlugins& plugins, ClusterId cluster, std::uint64_t maxMessage, bool onlyReads);
 
-  // Checks that the plugin reaches its engine, and that no other log is there. It writes nothing, and blocks
-  // for up to 25 s.
+  // Checks that the plugin starts and reaches its engine, and that no other log is there. It writes nothing,
+  // and blocks for up to 25 s.
   CallOutcome inspect() const;
   // Also checks that this node can write, on a thread of its own, and leaves the trial log in the engine.
   // `done` runs on `loop`, and gets a ticket as that of ck_consensus_swap_1.
@@ -45,12 +46,14 @@ class EngineTrial {
  private:
   isolation::Trial readingOrder() const;
   isolation::TrialResult run(const isolation::Trial& order, const std::stop_token& stop) const;
+  isolation::TrialResult read(const isolation::Trial& order, const std::stop_token& stop) const;
   CallOutcome reserve(isolation::Trial order, const std::stop_token& stop);
 
   const ChosenPlugin& consensus_;
   const std::shared_ptr<const TrialProgram> program_;
   const ClusterId cluster_;
   const std::uint64_t maxMessage_;
+  const bool onlyReads_;
   std::uint64_t ledAs_ = 0;  // This node has written to the trial log that has this member.
   std::jthread thread_;
 };

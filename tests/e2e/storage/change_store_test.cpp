@@ -83,9 +83,6 @@ TEST_P(ChangeStore, FoldersOfBothReleasesKeepEveryValue) {
     node_.set("plugins.store", "memory");
     EXPECT_THAT(refusedStart(2), HasSubstr("holds the data of store sqlite"));
     node_.set("plugins.store", GetParam());
-    node_.set("plugins.consensus", "idle");
-    EXPECT_THAT(refusedStart(2), HasSubstr("holds the log of consensus raft"));
-    node_.unset("plugins.consensus");
     node_.start();
     ASSERT_TRUE(eventually([&] { return node_.ready(); }));
     EXPECT_EQ(node_.json("/v1/kv?limit=1000")->getArray("keys")->size(), old->getArray("values")->size());

@@ -27,15 +27,18 @@ class KnownFolder : public UsedFolder {
   }
 };
 
-TEST_F(KnownFolder, AnotherConsensusIsRefusedInOneLine) {
+TEST_F(KnownFolder, AConsensusThatDoesNotStartNeverGetsTheCluster) {
   ASSERT_NO_FATAL_FAILURE(use());
   for (const char* key : {"consensus.snapshot_entries", "consensus.trailing_entries"}) node_.unset(key);
   node_.set("plugins.consensus", "idle");
-  const auto refused =
-      AllOf(HasSubstr("plugins.consensus = idle"), HasSubstr("holds the log of consensus raft"),
-            HasSubstr("offers neither"), testing::Not(HasSubstr("snapshot save")));
-  EXPECT_THAT(node_.checkConfig().output, refused);
-  EXPECT_THAT(refusedStart(2), refused);
+  const Finished check = node_.checkConfig();
+  EXPECT_EQ(check.exitCode, 2);
+  EXPECT_THAT(check.output, AllOf(HasSubstr("plugins.consensus = idle"), HasSubstr("it runs no cluster")));
+  node_.start();
+  EXPECT_TRUE(eventually([&] { return node_.log().find("it runs no cluster") != std::string::npos; }));
+  EXPECT_TRUE(eventually([&] { return node_.ready(); }));
+  ASSERT_EQ(node_.stop(), 0);
+  EXPECT_THAT(node_.log(), Not(HasSubstr("log_sealed")));
   node_.unset("plugins.consensus");
   expectValuesWith("sqlite");
 }

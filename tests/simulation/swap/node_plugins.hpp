@@ -14,6 +14,7 @@ struct NodePlugins {
   PluginSetup configured = {};
   PluginSetup recorded = {};  // This stands for folder.json.
   std::uint64_t joinedLog = 0;
+  bool joinsShiftedLog = false;
   bool wrongPrefix = false;  // An etcd plugin that does not run yet gets another prefix.
 };
 

@@ -8,16 +8,23 @@ namespace clusterkit::sim {
 
 namespace {
 
-// This stands for a plugin that was written before the interface existed.
-const ck_component& raftWithoutSwapTable() {
+// This stands for a plugin that offers fewer of the optional interfaces.
+template <bool recovers>
+const ck_component& plainerRaft() {
   static const ck_component component = [] {
-    ck_component older = raftComponent();
-    older.iface = [](void* self, const char* id) noexcept -> const void* {
-      return std::string_view(id) == CK_CONSENSUS_SWAP ? nullptr : raftComponent().iface(self, id);
+    ck_component plainer = raftComponent();
+    plainer.iface = [](void* self, const char* id) noexcept -> const void* {
+      const std::string_view name(id);
+      const bool hidden = name == CK_CONSENSUS_SWAP || (!recovers && name == CK_CONSENSUS_RECOVERY);
+      return hidden ? nullptr : raftComponent().iface(self, id);
     };
-    return older;
+    return plainer;
   }();
   return component;
+}
+
+const ck_component& raftOfSeed(std::uint64_t seed) {
+  return seed % 4 == 0 ? plainerRaft<true>() : seed % 4 == 1 ? plainerRaft<false>() : raftComponent();
 }
 
 }  // namespace
@@ -28,8 +35,7 @@ void SimNode::addStandbys() {
     if (plugins_.wrongPrefix) engineParts_.settings.prefix += "-wrong";
     stack_->consensus().addStandby(etcdComponent(), configOf(engineParts_, "consensus"));
   } else if (!wanted.etcd && setup().etcd) {
-    stack_->consensus().addStandby(parts_.plan.seed % 4 == 0 ? raftWithoutSwapTable() : raftComponent(),
-                                   parts_.plan.raft.config());
+    stack_->consensus().addStandby(raftOfSeed(parts_.plan.seed), parts_.plan.raft.config());
   }
   if (wanted.secondTransport == setup().secondTransport) return;
   const NetworkTransportParts other = transportParts(wanted.secondTransport, disk_);
@@ -42,8 +48,9 @@ void SimNode::openLog(const StoreImage& image) {
     const LogName joined{plugins_.joinedLog, running, 0};
     return stack_->store().putMeta(kLogRecordName, encodeLogRecord(identity_.cluster, joined),
                                    [this, image, joined](const CallOutcome& outcome) {
-                                     outcome.ok() ? startWith(image, joined)
-                                                  : fatal(outcome.text, PluginExit::StoreFailed);
+                                     if (!outcome.ok()) return fatal(outcome.text, PluginExit::StoreFailed);
+                                     plugins_.joinsShiftedLog ? fetchSnapshot(joined)
+                                                              : startWith(image, joined);
                                    });
   }
   loadLog(stack_->store(), identity_.cluster, image, [this, running](Result<StoredLog> log) {
@@ -61,12 +68,28 @@ void SimNode::openLog(const StoreImage& image) {
   });
 }
 
+void SimNode::fetchSnapshot(const LogName& log) {
+  stack_->startTransport(member());
+  takeSinks();
+  running_ = true;
+  harmSwitch();
+  std::vector<MemberId> older;
+  for (std::uint64_t other = 1; other < member().value; ++other) older.emplace_back(other);
+  const auto start = [this](const LogName& fetched) {
+    takeSwaps(fetched);
+    startConsensus(BootKind::Restart, fetched.number);
+  };
+  joinSnapshot_.emplace(SwapParts{loop_, log_, coordinator_, *stack_}, log, older,
+                        JoinSnapshot::Hooks{[](const std::string&) {}, start});
+}
+
 void SimNode::takeSwaps(const LogName& log) {
   const SwapParts parts{loop_, log_, coordinator_, *stack_};
   ConsensusSwap::Hooks hooks;
   hooks.obstacle = [this] {
     return transportSwap_ && !transportSwap_->isFinished() ? "the transport changes first" : "";
   };
+  hooks.runTrial = [this](CallHandler done) { stack_->tokens().answerLater(std::move(done), {}); };
   hooks.start = [this](const LogName& next) {
     plugins_.recorded.etcd = plugins_.configured.etcd;
     recordSetupSoon();

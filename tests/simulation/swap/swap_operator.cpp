@@ -42,7 +42,7 @@ void SwapOperator::turn() {
 void SwapOperator::chooseGoal(SimNode& leader) {
   if (finished_ > 0 && cluster_.members().size() < 6 && dice_.oneIn(4)) {
     cluster_.plugins(MemberId(cluster_.members().back().value + 1)) = {
-        goal_, goal_, leader.coordinator().membership()->log};
+        goal_, goal_, leader.coordinator().membership()->log, leader.coordinator().membership()->shifted};
     joiner_ = cluster_.add();
     return;
   }

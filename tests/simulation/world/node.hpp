@@ -16,6 +16,7 @@
 #include "simulation/world/disk_store.hpp"
 #include "simulation/world/network_transport.hpp"
 #include "swap/consensus_swap.hpp"
+#include "swap/join_snapshot.hpp"
 #include "swap/transport_swap.hpp"
 
 namespace clusterkit::sim {
@@ -104,6 +105,7 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
   bool awaitsTransport() const { return plugins_.configured.secondTransport != setup().secondTransport; }
   void addStandbys();
   void openLog(const StoreImage& image);
+  void fetchSnapshot(const LogName& log);
   void takeSwaps(const LogName& log);
   void recordSetupSoon();
   void harmSwitch();
@@ -140,6 +142,7 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
   std::optional<PluginStack> stack_;
   std::optional<Duties> duties_;
   std::optional<SimSinks> sinks_;
+  std::optional<JoinSnapshot> joinSnapshot_;
   std::optional<ConsensusSwap> consensusSwap_;
   std::optional<TransportSwap> transportSwap_;
   bool running_ = false;

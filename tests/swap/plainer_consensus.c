@@ -1,6 +1,6 @@
-/* The etcd plugin in the file BASE, without the interface of consensus_swap.h. It stands for a plugin with an
- * engine that was built before that interface existed. It also allows only one instance per process. Its
- * trials crash while the file in the variable CRASH_IN_TRIAL_WHILE exists. */
+/* The consensus plugin NAME in the file BASE, without the interface of consensus_swap.h. With
+ * WITHOUT_RECOVERY, it has no recovery interface either. It stands for a third-party plugin, and allows only
+ * one instance per process. Its trials crash while the file in the variable CRASH_IN_TRIAL_WHILE exists. */
 #include <clusterkit/consensus_swap.h>
 #include <dlfcn.h>
 #include <errno.h>
@@ -33,16 +33,19 @@ static void destroy(void* self) {
 }
 
 static const void* iface(void* self, const char* id) {
+#ifdef WITHOUT_RECOVERY
+  if (strcmp(id, CK_CONSENSUS_RECOVERY) == 0) return NULL;
+#endif
   return strcmp(id, CK_CONSENSUS_SWAP) == 0 ? NULL : base->iface(self, id);
 }
 
-CK_LIBRARY_NOTE("etcd", "1", 0);
-CK_COMPONENT_NOTE(CK_CONSENSUS_KIND, "etcd", "1", "has no probe",
+CK_LIBRARY_NOTE(NAME, "1", 0);
+CK_COMPONENT_NOTE(CK_CONSENSUS_KIND, NAME, "1", "has no probe",
                   CK_COMPONENT_NEEDS_STORE | CK_COMPONENT_NEEDS_TRANSPORT | CK_COMPONENT_SINGLETON);
 static ck_component component;
 static const ck_component* const components[] = {&component, NULL};
-CK_EXPORT_ENTRY clusterkit_plugin_v1 = {sizeof(ck_entry), CK_ABI_MAJOR, CK_ABI_MINOR, 0, 0, 0,
-                                        "etcd",           "1",          components};
+CK_EXPORT_ENTRY clusterkit_plugin_v1 = {sizeof(ck_entry), CK_ABI_MAJOR, CK_ABI_MINOR, 0, 0, 0, NAME, "1",
+                                        components};
 
 __attribute__((constructor)) static void load_base(void) {
   void* library = dlopen(BASE, RTLD_NOW);
@@ -51,7 +54,7 @@ __attribute__((constructor)) static void load_base(void) {
   component = *base;
   component.version = "1";
   component.summary = "has no probe";
-  component.flags |= CK_COMPONENT_SINGLETON;
+  component.flags = CK_COMPONENT_NEEDS_STORE | CK_COMPONENT_NEEDS_TRANSPORT | CK_COMPONENT_SINGLETON;
   component.create = create;
   component.destroy = destroy;
   component.iface = iface;

@@ -1,0 +1,132 @@
+"""Changes to plugins that can only begin an empty log: shift_test.py BUILD PLUGIN_DIRECTORY [TEST...]"""
+
+import itertools
+import os
+import shutil
+import sys
+import unittest
+from pathlib import Path
+
+from swap_cluster import ETCD, Node, SwapCluster, eventually, faulty_disk, free_port
+from swap_torture import SINK, run_tour
+
+BUILD, PLUGINS = Path(sys.argv.pop(1)).resolve(), Path(sys.argv.pop(1)).resolve()
+PLAINER = {"plugins.path": str(PLUGINS)}
+KILL_STRIDE = int(os.environ.get("CLUSTERKIT_SWAP_KILL_STRIDE", 13))
+needs_preload = unittest.skipIf("CLUSTERKIT_SANITIZED" in os.environ, "nothing can be preloaded beside a sanitizer")
+
+
+@unittest.skipUnless(ETCD, "needs etcd")
+class Shift(unittest.TestCase):
+    def put(self, cluster: SwapCluster, key: str) -> None:
+        eventually(lambda: cluster.ask(cluster.nodes[0], "PUT", f"/v1/kv/{key}", b"yes")[0] == 200)
+
+    def expect_key(self, cluster: SwapCluster, node: Node, key: str) -> None:
+        eventually(lambda: cluster.ask(node, "GET", f"/v1/kv/{key}")[1] == b"yes", what=f"{node.data.name} has {key}")
+
+    def test_keeps_writes_leases_and_cursors_and_admits_a_node_afterwards(self) -> None:
+        with SwapCluster(BUILD, SINK | PLAINER) as cluster:
+            cluster.start_etcd()
+            cluster.start()
+            self.put(cluster, "before")
+            run_tour(cluster, [("consensus", "etcd"), ("consensus", "raft")])
+            self.expect_key(cluster, cluster.add(), "before")
+            refused = cluster.check_config(cluster.nodes[0], {"plugins.consensus": "etcd"})
+            self.assertIn("another log of this cluster", refused.stderr)
+
+    def test_finds_a_wrong_endpoint_before_the_seal_and_admits_a_node_to_the_engine(self) -> None:
+        with SwapCluster(BUILD, PLAINER) as cluster:
+            cluster.start_etcd()
+            cluster.start(1)
+            self.put(cluster, "before")
+            node, closed = cluster.nodes[0], f"127.0.0.1:{free_port()}"
+            wrong = {"plugins.consensus": "etcd", "consensus.etcd.endpoints": closed}
+            self.assertIn(closed, cluster.check_config(node, wrong).stderr)
+            cluster.restart(node, wrong)
+            eventually(lambda: closed in cluster.cli("--json", "check").stdout)
+            self.assertNotIn("log_sealed", node.log.read_text())
+            cluster.restart(node, {"consensus.etcd.endpoints": cluster.settings["consensus.etcd.endpoints"]})
+            cluster.await_plugin("consensus", "etcd")
+            self.expect_key(cluster, cluster.add(), "before")
+
+    def test_restarts_joins_and_recovers_before_and_after_a_snapshot(self) -> None:
+        with SwapCluster(BUILD, PLAINER | {"consensus.raft.snapshot_entries": "100"}) as cluster:
+            cluster.start_etcd()
+            cluster.start(1)
+            self.put(cluster, "before")
+            cluster.change("consensus", "etcd")
+            cluster.change("consensus", "raft")
+            node = cluster.nodes[0]
+            self.put(cluster, "after")
+            node.kill()
+            self.assertEqual(cluster.check_config(node, {}).returncode, 0)
+            cluster.restart(node, {})
+            self.expect_key(cluster, node, "after")
+            snapshots = node.log.read_text().count("snapshot_written")
+            while node.log.read_text().count("snapshot_written") == snapshots:
+                self.put(cluster, "filler")
+            self.expect_key(cluster, cluster.add(), "before")
+            self.put(cluster, "last")
+            for each in cluster.nodes:
+                each.stop()
+            # The installed Raft stands for a later version of the plugin, which has the recovery interface.
+            del node.settings["plugins.path"]
+            flags = [f"--set={key}={value}" for key, value in node.settings.items()]
+            recovery = cluster.cli("recover", "--as-sole-node", *flags)
+            self.assertEqual(recovery.returncode, 0, recovery.stderr)
+            cluster.restart(node, {})
+            for key in "before", "after", "last":
+                self.expect_key(cluster, node, key)
+
+    @needs_preload
+    def test_reaches_a_founder_that_has_missed_its_seal_after_all_nodes_have_restarted(self) -> None:
+        with SwapCluster(BUILD, PLAINER) as cluster:
+            etcd = cluster.start_etcd()
+            cluster.start()
+            self.put(cluster, "before")
+            etcd.stop()
+            for node in cluster.nodes:
+                node.options["env"] = faulty_disk(BUILD, node.data, node.data.with_suffix(".orders"))
+                cluster.restart(node, {"plugins.consensus": "etcd"})
+            eventually(lambda: "n1, n2, n3 cannot change" in cluster.cli("--json", "check").stdout)
+            leader = eventually(lambda: next((n for n in cluster.nodes if cluster.status(n)["role"] == "leader"), None))
+            leader.data.with_suffix(".orders").write_text("hang write")
+            etcd.start()
+            eventually(lambda: sum("consensus_changed" in node.log.read_text() for node in cluster.nodes) == 2)
+            for node in cluster.nodes:
+                node.kill()
+                node.options["env"] = None
+            for node in cluster.nodes:
+                node.start()
+            for node in cluster.nodes:
+                self.expect_key(cluster, node, "before")
+            self.assertIn("seal_missed", leader.log.read_text())
+
+    @needs_preload
+    def test_finishes_the_change_after_a_kill_at_any_write(self) -> None:
+        with SwapCluster(BUILD, PLAINER | {"consensus.etcd.lease": "2s"}) as cluster:
+            cluster.start_etcd()
+            cluster.start(1)
+            node, orders, original = cluster.nodes[0], cluster.folder / "orders", cluster.folder / "original"
+            self.put(cluster, "kept")
+            node.stop()
+            node.data.rename(original)
+            for call in itertools.count(KILL_STRIDE, KILL_STRIDE):
+                shutil.copytree(original, node.data)
+                orders.write_text(f"kill {call}")
+                node.options["env"] = faulty_disk(BUILD, node.data, orders)
+                node.settings |= {"plugins.consensus": "etcd", "consensus.etcd.prefix": f"/{call}"}
+                node.start()
+                eventually(lambda: node.process.poll() is not None or cluster.runs(node, "consensus", "etcd"))
+                survived = node.process.poll() is None
+                node.options["env"] = None
+                cluster.change("consensus", "etcd")
+                self.expect_key(cluster, node, "kept")
+                node.kill()
+                shutil.rmtree(node.data)
+                if survived:
+                    break
+
+
+if __name__ == "__main__":
+    unittest.main()
