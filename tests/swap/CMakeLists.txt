@@ -1,7 +1,7 @@
 add_test(NAME e2e_rolling_swap COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/swap_test.py ${CMAKE_BINARY_DIR})
 set_tests_properties(e2e_rolling_swap PROPERTIES LABELS e2e TIMEOUT 600)
 if(CLUSTERKIT_SANITIZE)
-  set_tests_properties(e2e_rolling_swap PROPERTIES ENVIRONMENT CLUSTERKIT_SANITIZED=1)
+  set_tests_properties(e2e_rolling_swap PROPERTIES TIMEOUT 1500 ENVIRONMENT CLUSTERKIT_SANITIZED=1)
 endif()
 
 # Builds DIRECTORY/consensus-NAME.so from plainer_consensus.c.
@@ -24,6 +24,6 @@ if(TARGET consensus-etcd)
     $<TARGET_FILE_DIR:raft-without-recovery>)
   set_tests_properties(e2e_swap_by_trial e2e_swap_by_shift PROPERTIES LABELS e2e TIMEOUT 600)
   if(CLUSTERKIT_SANITIZE)
-    set_tests_properties(e2e_swap_by_trial e2e_swap_by_shift PROPERTIES ENVIRONMENT CLUSTERKIT_SANITIZED=1)
+    set_tests_properties(e2e_swap_by_trial e2e_swap_by_shift PROPERTIES TIMEOUT 1500 ENVIRONMENT CLUSTERKIT_SANITIZED=1)
   endif()
 endif()

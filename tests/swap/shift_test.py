@@ -63,8 +63,9 @@ class Shift(unittest.TestCase):
             cluster.restart(node, {})
             self.expect_key(cluster, node, "after")
             snapshots = node.log.read_text().count("snapshot_written")
-            while node.log.read_text().count("snapshot_written") == snapshots:
+            for _ in range(110):
                 self.put(cluster, "filler")
+            eventually(lambda: node.log.read_text().count("snapshot_written") > snapshots, what="a snapshot")
             self.expect_key(cluster, cluster.add(), "before")
             self.put(cluster, "last")
             for each in cluster.nodes:
