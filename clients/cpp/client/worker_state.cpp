@@ -98,6 +98,10 @@ bool WorkerState::heard(const Request& request, const Response& response, Monoto
   if (response.partitionCount != 0) count_ = response.partitionCount;
   doubtsCount_ = false;
   upgraded_ = response.featureLevel >= 3;
+  // A split also changes an epoch, so a new one shows the end of a grant only after the lease has ended.
+  for (const Grant& grant : response.grants)
+    if (const auto work = work_.find(grant.partition); work != work_.end() && now >= leaseEnd_)
+      work->second.forfeited |= work->second.epoch != grant.epoch;
   leaseEnd_ = std::max(leaseEnd_, end);
   hasLease_ = true;
   grants_.clear();

@@ -89,6 +89,13 @@ class WorkerStateTest(unittest.TestCase):
         self.hear(11, 4, Granted("a", 9, True))
         self.assertEqual(self.state.request(11).released, [Granted("a", 9)])
 
+    def test_gives_back_such_a_grant_if_no_response_has_lacked_the_partition(self) -> None:
+        self.hear(0, 1, A)
+        self.assertEqual([self.state.advance(9), self.hear(19, 3, Granted("a", 9))], [[STOP], []])
+        self.assertEqual([one.epoch for one in self.state.request(19).failed], [9])
+        self.hear(19, 4, Granted("a", 9, True))
+        self.assertEqual(self.state.request(19).released, [Granted("a", 9)])
+
     def test_retries_a_failed_grant_locally_in_an_older_cluster(self) -> None:
         self.state.heard(self.state.request(0), Response(1, 10, [A]), 0)
         self.state.fail("a", 5, "disk full", 0)

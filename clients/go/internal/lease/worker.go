@@ -125,6 +125,12 @@ func (w *Worker) Heard(request Report, response Response, now time.Duration) boo
 	if response.PartitionCount != 0 {
 		w.count = response.PartitionCount
 	}
+	// A split also changes an epoch, so a new one shows the end of a grant only after the lease has ended.
+	for _, grant := range response.Grants {
+		if epoch, works := w.work[grant.Partition]; works && now >= w.leaseEnd && epoch != grant.Epoch {
+			w.forfeited[grant.Partition] = true
+		}
+	}
 	if end > w.leaseEnd {
 		w.leaseEnd = end
 	}

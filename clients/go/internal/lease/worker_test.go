@@ -137,6 +137,16 @@ func TestGivesBackAGrantThatHungWorkFromAnEndedGrantBlocks(t *testing.T) {
 	expect.Equal(t, w.Request(11*s).Released, []Grant{{"a", 9, false}})
 }
 
+func TestGivesBackSuchAGrantIfNoResponseHasLackedThePartition(t *testing.T) {
+	w := NewWorker(2 * s)
+	hear(t, w, 0, 1, a)
+	expect.Equal(t, advance(w, 9*s), stops(a))
+	expect.Equal(t, hear(t, w, 19*s, 3, Grant{"a", 9, false}), steps{})
+	expect.Equal(t, len(w.Request(19*s).Failed), 1)
+	hear(t, w, 19*s, 4, Grant{"a", 9, true})
+	expect.Equal(t, w.Request(19*s).Released, []Grant{{"a", 9, false}})
+}
+
 func TestFailsAGrantAfterRepeatedFailedStarts(t *testing.T) {
 	w := NewWorker(2 * s)
 	hear(t, w, 0, 1, a)

@@ -97,6 +97,30 @@ TEST_F(WorkerRules, GiveBackAGrantThatHungWorkFromAnEndedGrantBlocks) {
   EXPECT_EQ(worker_.request(now_).released.size(), 1U);
 }
 
+TEST_F(WorkerRules, GiveBackSuchAGrantIfNoResponseHasLackedThePartition) {
+  ask(1, {{"a", 1}});
+  steps();
+  now_ += 9s;
+  EXPECT_EQ(steps(), "-a");
+  now_ += 10s;
+  ask(3, {{"a", 3}});
+  EXPECT_EQ(steps(), "");
+  EXPECT_EQ(worker_.request(now_).failed.size(), 1U);
+  ask(4, {{"a", 3, true}});
+  EXPECT_EQ(worker_.request(now_).released.size(), 1U);
+}
+
+TEST_F(WorkerRules, KeepAGrantWhoseEpochChangesDuringTheLeaseWhileItsWorkStops) {
+  ask(1, {{"a", 1}});
+  steps();
+  for (int round = 0; round < 5; ++round) {
+    ask(2, {{"a", 2}});
+    steps();
+    now_ += 4s;
+  }
+  EXPECT_TRUE(worker_.request(now_).failed.empty());
+}
+
 TEST_F(WorkerRules, CountTheLeaseFromTheRequest) {
   const WorkerState::Request slow = worker_.request(now_);
   now_ += 5s;

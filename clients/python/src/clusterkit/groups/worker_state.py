@@ -115,6 +115,11 @@ class WorkerState:
         self._version, self._lease, self._has_lease = response.version, response.lease, True
         self.partition_count, self._doubts_count = response.partition_count or self.partition_count, False
         self._upgraded = response.feature_level >= 3
+        # A split also changes an epoch, so a new one shows the end of a grant only after the lease has ended.
+        if now >= self.lease_end:
+            for partition, epoch, _ in response.grants:
+                if self._work.get(partition, epoch) != epoch:
+                    self._forfeited.add(partition)
         self.lease_end = max(self.lease_end, end)
         self._grants = {grant.partition: grant for grant in response.grants}
         return True
