@@ -41,6 +41,13 @@ void Requests::tidy() {
   SimNode* const leader = cluster_.leader();
   if (leader == nullptr) return;
   const ClusterState& state = leader->coordinator().current();
+  // A new leader may drop the entry that added a node. A real node then finds no leader, and asks again.
+  const std::vector<MemberId> members = cluster_.consensusMembers(*leader);
+  for (SimNode* node : cluster_.running())
+    if (const NodeRecord* known = state.findNode(node->member());
+        known != nullptr && known->status == NodeStatus::Down && !node->coordinator().membership()->leader &&
+        std::ranges::count(members, node->member()) == 0)
+      cluster_.askToJoin(node->member(), *leader, [](const Result<DutyResult>&) {});
   if (state.rebalance && state.rebalance->phase == RebalancePhase::Paused)
     return propose(*leader, ControlRebalance{LogIndex(), ControlRebalance::Action::Resume});
   for (const auto& entry : state.nodes)
