@@ -1,6 +1,6 @@
 // The restore mark is a named value that `snapshot restore` and `recover` write to a store, for a consensus
-// with an outside engine. It holds the index of the snapshot that they wrote. See CK_RUN_RESTORED. A change
-// of the consensus writes it only on the node that bootstraps the new log.
+// with an outside engine. It holds the index of the snapshot that they wrote. See CK_RUN_RESTORED. When the
+// consensus plugin changes, only the node that bootstraps the new log stores the mark.
 #pragma once
 
 #include <string>
