@@ -70,9 +70,10 @@ template <>
 struct Table<Trial>
     : Record<Records<1, &Trial::options, TrialOptionTable>, Data<2, &Trial::instance>,
              Data<3, &Trial::dataDir>, Varint<4, &Trial::log>, Varint<5, &Trial::maxMessage>,
-             Varint<6, &Trial::member>, Varint<7, &Trial::bootstraps>, Varint<8, &Trial::toLead>> {};
+             Varint<6, &Trial::member>, Varint<7, &Trial::bootstraps>, Varint<8, &Trial::toLead>,
+             Varint<9, &Trial::node>, Data<10, &Trial::endpoint>, Data<11, &Trial::key>> {};
 template <>
-struct Table<TrialResult> : Record<Varint<1, &TrialResult::member>, Varint<2, &TrialResult::led>,
+struct Table<TrialResult> : Record<Varint<1, &TrialResult::member>, Varint<2, &TrialResult::wrote>,
                                    Varint<3, &TrialResult::reachedEngine>, Varint<4, &TrialResult::problem>,
                                    Data<5, &TrialResult::text>> {};
 

@@ -69,6 +69,9 @@ struct Trial {
   std::uint64_t member = 0;      // 0 stands for a random one.
   bool bootstraps = false;       // If this is false, the instance joins.
   bool toLead = false;           // If this is false, the instance only reads.
+  // If `node` is not 0, the elected instance makes it a member, with this address and key.
+  std::uint64_t node = 0;
+  std::string endpoint, key;
 };
 
 // ---- Messages from the process
@@ -121,8 +124,9 @@ struct Fatal {
 };
 // TrialResult is the result of a Trial.
 struct TrialResult {
-  std::uint64_t member = 0;  // This is the only member of the log, or 0 if the instance has not seen the log.
-  bool led = false, reachedEngine = false;
+  std::uint64_t member = 0;  // This is the log's placeholder, or 0 if the instance has not seen the log.
+  bool wrote = false;        // The instance was elected, and has added Trial::node.
+  bool reachedEngine = false;
   std::uint32_t problem = 0;  // This is one of CK_PROBLEM_*.
   std::string text = {};      // It describes `problem`, or a failure of the plugin with CK_PROBLEM_OTHER.
 };

@@ -155,12 +155,12 @@ void ClusterEntry::prepareSwaps() {
   const SwapParts parts{base_.loop, base_.log, base_.coordinator, startup_.stack()};
   ConsensusSwap::Hooks hooks;
   hooks.obstacle = [this] { return whyNoNewLog(); };
-  hooks.runTrial = [this](CallHandler done) {
+  hooks.runTrial = [this](ClusterId nextLog, const Peer& self, CallHandler done) {
     if (!trial_)
       trial_ = std::make_unique<EngineTrial>(startup_.plugins().chosen, identity_.cluster,
                                              startup_.stack().transport().maxMessage(),
-                                             startup_.stack().consensus().standby()->needsShift());
-    trial_->probe(base_.loop, std::move(done));
+                                             startup_.stack().consensus().standby()->trialKind());
+    trial_->probe(base_.loop, nextLog, self, std::move(done));
   };
   hooks.start = [this](const LogName& log) {
     startup_.consensusChanged(log, consensusSwap_->takesOverEngine());

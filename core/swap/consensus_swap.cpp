@@ -22,9 +22,17 @@ constexpr Duration kProbeInterval = 1s, kSealTimeout = 5s, kPluginStopTimeout = 
 // minute apart.
 constexpr Duration kTrialSlowdown = 20ms;
 
+Peer peerOf(const NodeRecord& node) {
+  return {node.spec.member, node.spec.transportAddress, node.spec.transportKey};
+}
+
 Result<std::string> firstConfigOf(ConsensusPlugin& plugin, const SealLog& seal, LogIndex index,
                                   std::uint64_t term) {
-  if (seal.shifts) return LogShift{index.value, term, seal.members.front().member}.toHost({}).config;
+  if (seal.shifts) {
+    // The ticket is the placeholder that has bootstrapped a trial log, which all nodes then join.
+    const MemberId founder = seal.ticket != 0 ? MemberId(seal.ticket) : seal.members.front().member;
+    return LogShift{index.value, term, founder}.toHost({}).config;
+  }
   std::vector<Member> members;
   for (const SwapMember& member : seal.members)
     members.push_back({{member.member, member.endpoint, member.key},
@@ -67,7 +75,7 @@ void ConsensusSwap::stop() {
 
 void ConsensusSwap::tick() {
   tick_.startAfter(kSwapReportInterval);
-  if (parts_.loop.now() >= nextProbe_) probe();
+  if (parts_.loop.now() >= nextProbe_ && mayProbe()) probe();
   const auto membership = parts_.coordinator.membership();
   report(membership->leader);
   // Any member may know of a seal that this node has missed.
@@ -77,6 +85,13 @@ void ConsensusSwap::tick() {
   std::string problem = whyNotPrepared();
   if (problem.empty() && parts_.coordinator.leading()) problem = trySeal();
   setProblem(std::move(problem));
+}
+
+// A trial log that is kept needs this node's final address. A node that has missed the seal never catches up
+// in the old log, so it does not write to a log that is in use.
+bool ConsensusSwap::mayProbe() const {
+  return next().trialKind() != TrialKind::KeptLog ||
+         (whyNoSwitch(parts_.coordinator).empty() && hooks_.obstacle().empty());
 }
 
 void ConsensusSwap::probe() {
@@ -90,14 +105,16 @@ void ConsensusSwap::probe() {
       ticket_ =
           Failure{outcome.status, outcome.text.empty() ? std::string(name(outcome.status)) : outcome.text};
   });
-  if (next().needsTrial()) return hooks_.runTrial(std::move(done));
-  next().probe(logIdOf(parts_.coordinator.peers().cluster(), log_.number + 1),
-               parts_.stack.transport().maxMessage(), 0, std::move(done));
+  const ClusterId nextLog = logIdOf(parts_.coordinator.peers().cluster(), log_.number + 1);
+  if (!next().needsTrial())
+    return next().probe(nextLog, parts_.stack.transport().maxMessage(), 0, std::move(done));
+  const NodeRecord* self = parts_.coordinator.current().findNode(parts_.coordinator.self());
+  hooks_.runTrial(nextLog, self != nullptr ? peerOf(*self) : Peer(), std::move(done));
 }
 
 std::string ConsensusSwap::whyNotPrepared() const {
   if (std::string why = whyNoSwitch(parts_.coordinator); !why.empty()) return why;
-  return ticket_ ? hooks_.obstacle() : ticket_.failure().text;
+  return ticket_ || !mayProbe() ? hooks_.obstacle() : ticket_.failure().text;
 }
 
 LogStatus ConsensusSwap::status() const {
@@ -244,8 +261,7 @@ void ConsensusSwap::introduceFounder() {
   ConsensusPort& consensus = parts_.stack.consensus();
   if (!consensus.awaitedFounder() || state.findNode(parts_.coordinator.self()) == nullptr) return;
   if (const NodeRecord* founder = state.findNode(consensus.awaitedFounder()))
-    consensus.introduceFounder(
-        {founder->spec.member, founder->spec.transportAddress, founder->spec.transportKey});
+    consensus.introduceFounder(peerOf(*founder));
 }
 
 void ConsensusSwap::setProblem(std::string problem) {

@@ -19,7 +19,7 @@ class ConsensusSwap final : public ClusterObserver {
     // Returns why the node cannot switch now, or an empty text.
     std::function<std::string()> obstacle;
     // Stands in for the probe of a standby that needs a trial. It calls `done` once, later, on the loop.
-    std::function<void(CallHandler done)> runTrial;
+    std::function<void(ClusterId nextLog, const Peer& self, CallHandler done)> runTrial;
     // Starts the consensus port again, which has the new plugin by now.
     std::function<void(const LogName&)> start;
     std::function<void()> changed;  // problem() or isSwitching() may have another result.
@@ -48,6 +48,7 @@ class ConsensusSwap final : public ClusterObserver {
 
   ConsensusPlugin& next() const { return *parts_.stack.consensus().standby(); }
   void tick();
+  bool mayProbe() const;
   void probe();
   std::string whyNotPrepared() const;
   LogStatus status() const;

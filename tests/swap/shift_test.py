@@ -7,11 +7,14 @@ import sys
 import unittest
 from pathlib import Path
 
-from swap_cluster import ETCD, Node, SwapCluster, eventually, faulty_disk, free_port
+from swap_cluster import (ETCD, Node, SwapCluster, add_etcd_users, await_text, etcdctl, eventually, faulty_disk,
+                          free_port)
+from swap_load import Writers
 from swap_torture import SINK, run_tour
 
 BUILD, PLUGINS = Path(sys.argv.pop(1)).resolve(), Path(sys.argv.pop(1)).resolve()
 PLAINER = {"plugins.path": str(PLUGINS)}
+TO_ETCD = {"plugins.consensus": "etcd"}
 KILL_STRIDE = int(os.environ.get("CLUSTERKIT_SWAP_KILL_STRIDE", 13))
 needs_preload = unittest.skipIf("CLUSTERKIT_SANITIZED" in os.environ, "nothing can be preloaded beside a sanitizer")
 
@@ -31,8 +34,45 @@ class Shift(unittest.TestCase):
             self.put(cluster, "before")
             run_tour(cluster, [("consensus", "etcd"), ("consensus", "raft")])
             self.expect_key(cluster, cluster.add(), "before")
-            refused = cluster.check_config(cluster.nodes[0], {"plugins.consensus": "etcd"})
-            self.assertIn("another log of this cluster", refused.stderr)
+            cluster.restart(cluster.nodes[0], TO_ETCD)
+            await_text(cluster, "another log of this cluster")
+
+    def test_keeps_the_old_consensus_until_every_node_can_write_to_the_same_place(self) -> None:
+        with SwapCluster(BUILD, PLAINER | {"consensus.etcd.password": "word"}) as cluster:
+            cluster.start_etcd()
+            cluster.settings["consensus.etcd.user"] = "root"
+            cluster.start()
+            add_etcd_users(cluster)
+            first, second, third = cluster.nodes
+            with Writers(cluster) as writers:
+                cluster.restart(first, TO_ETCD)
+                eventually(lambda: etcdctl(cluster, "--user root:word get --keys-only --prefix /"), what="a log exists")
+                self.assertEqual(cluster.check_config(second, TO_ETCD).returncode, 0)
+                cluster.restart(second, TO_ETCD)
+                cluster.restart(third, TO_ETCD | {"consensus.etcd.user": "reader"})
+                await_text(cluster, "permission")
+                cluster.restart(third, {"consensus.etcd.user": "root", "consensus.etcd.prefix": "/other"})
+                await_text(cluster, "lead to different places")
+                writers.await_progress()
+                self.assertFalse(any("log_sealed" in node.log.read_text() for node in cluster.nodes))
+                cluster.restart(third, {"consensus.etcd.prefix": "/clusterkit"})
+                cluster.await_plugin("consensus", "etcd")
+                writers.await_progress()
+            writers.check()
+
+    def test_removes_the_members_of_the_trial_that_are_not_nodes_and_can_change_again(self) -> None:
+        with SwapCluster(BUILD, PLAINER) as cluster:
+            cluster.start_etcd()
+            cluster.start()
+            self.put(cluster, "before")
+            gone = cluster.nodes.pop()
+            cluster.restart(gone, TO_ETCD)
+            eventually(lambda: "/log/" in etcdctl(cluster, "get --keys-only --prefix /"), what="a log exists")
+            gone.kill()
+            eventually(lambda: cluster.cli("remove", "n3").returncode == 0, what="n3 is removed")
+            cluster.change("consensus", "etcd")
+            cluster.change("consensus", "raft")
+            self.expect_key(cluster, cluster.nodes[1], "before")
 
     def test_finds_a_wrong_endpoint_before_the_seal_and_admits_a_node_to_the_engine(self) -> None:
         with SwapCluster(BUILD, PLAINER) as cluster:
@@ -80,7 +120,7 @@ class Shift(unittest.TestCase):
                 self.expect_key(cluster, node, key)
 
     @needs_preload
-    def test_reaches_a_founder_that_has_missed_its_seal_after_all_nodes_have_restarted(self) -> None:
+    def test_reaches_a_leader_that_has_missed_its_seal_after_all_nodes_have_restarted(self) -> None:
         with SwapCluster(BUILD, PLAINER) as cluster:
             etcd = cluster.start_etcd()
             cluster.start()

@@ -145,3 +145,20 @@ class SwapCluster:
         for node in self.nodes:
             self.restart(node, {f"plugins.{kind}": plugin})
         self.await_plugin(kind, plugin)
+
+
+def etcdctl(cluster: SwapCluster, line: str) -> str:
+    assert ETCD
+    command = [str(Path(ETCD).with_name("etcdctl")), "--endpoints", cluster.settings["consensus.etcd.endpoints"]]
+    return subprocess.run(command + line.split(), capture_output=True, text=True, check=True, timeout=60).stdout
+
+
+def await_text(cluster: SwapCluster, text: str) -> None:
+    eventually(lambda: text in cluster.cli("--json", "check").stdout, what=f"check says '{text}'")
+
+
+def add_etcd_users(cluster: SwapCluster) -> None:
+    """Enables authentication in etcd, with the users root and reader. Both have the password "word"."""
+    for line in ("user add root:word", "user grant-role root root", "user add reader:word", "role add reader",
+                 "role grant-permission reader --prefix read /", "user grant-role reader reader", "auth enable"):
+        etcdctl(cluster, line)

@@ -3,12 +3,12 @@
 import itertools
 import os
 import shutil
-import subprocess
 import sys
 import unittest
 from pathlib import Path
 
-from swap_cluster import ETCD, Node, SwapCluster, eventually, faulty_disk, free_port
+from swap_cluster import (ETCD, Node, SwapCluster, add_etcd_users, await_text, etcdctl, eventually, faulty_disk,
+                          free_port)
 from swap_load import Writers
 from swap_torture import SINK, run_tour
 
@@ -17,16 +17,6 @@ OLDER = {"plugins.path": str(PLUGIN.parent)}
 TO_ETCD = {"plugins.consensus": "etcd"}
 KILL_STRIDE = int(os.environ.get("CLUSTERKIT_SWAP_KILL_STRIDE", 7))
 needs_preload = unittest.skipIf("CLUSTERKIT_SANITIZED" in os.environ, "nothing can be preloaded beside a sanitizer")
-
-
-def etcdctl(cluster: SwapCluster, line: str) -> str:
-    assert ETCD
-    command = [str(Path(ETCD).with_name("etcdctl")), "--endpoints", cluster.settings["consensus.etcd.endpoints"]]
-    return subprocess.run(command + line.split(), capture_output=True, text=True, check=True, timeout=60).stdout
-
-
-def await_text(cluster: SwapCluster, text: str) -> None:
-    eventually(lambda: text in cluster.cli("--json", "check").stdout, what=f"check says '{text}'")
 
 
 @unittest.skipUnless(ETCD, "needs etcd")
@@ -81,10 +71,7 @@ class Trial(unittest.TestCase):
             cluster.start_etcd()
             cluster.settings["consensus.etcd.user"] = "root"
             cluster.start()
-            for line in ("user add root:word", "user grant-role root root", "user add reader:word", "role add reader",
-                         "role grant-permission reader --prefix read /", "user grant-role reader reader",
-                         "auth enable"):
-                etcdctl(cluster, line)
+            add_etcd_users(cluster)
             for node in cluster.nodes[:2]:
                 cluster.restart(node, TO_ETCD)
             cluster.restart(cluster.nodes[2], TO_ETCD | {"consensus.etcd.user": "reader"})

@@ -42,6 +42,13 @@ bool ConsensusPlugin::needsShift() {
   return *needsShift_;
 }
 
+// A placeholder can hand a log over only if the members that it adds can be elected without its vote.
+TrialKind ConsensusPlugin::trialKind() {
+  if (swap_ != nullptr) return TrialKind::None;
+  if (!needsShift()) return hasEngine() ? TrialKind::ReplacedLog : TrialKind::None;
+  return hasEngine() && engine_->last()->quorumOutside ? TrialKind::KeptLog : TrialKind::ReadOnly;
+}
+
 void ConsensusPlugin::probe(ClusterId log, std::uint64_t maxMessage, std::uint32_t flags, CallHandler done) {
   if (swap_ == nullptr)
     return parts_.tokens.answerLater(

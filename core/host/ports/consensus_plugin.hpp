@@ -16,6 +16,17 @@ namespace clusterkit {
 
 class ConsensusPort;
 
+// This is the address of the placeholder member that bootstraps a trial log. No transport gets it.
+inline constexpr const char* kTrialEndpoint = "trial.invalid:1";
+
+// TrialKind says how running instances test a plugin's options; see node/swap/README.md.
+enum class TrialKind {
+  None,         // The plugin has a probe, or nothing outside the node.
+  ReadOnly,     // No log is written.
+  ReplacedLog,  // The real log replaces the trial log.
+  KeptLog,      // The trial log becomes the real log.
+};
+
 // ConsensusPlugin is created and destroyed on the control thread, and used on the loop. Only a ConsensusPort
 // starts it.
 class ConsensusPlugin {
@@ -31,8 +42,8 @@ class ConsensusPlugin {
   // Returns true if a log of this plugin can only begin with a single member.
   bool needsSoleFounder() const { return swap_ == nullptr; }
   bool hasEngine() const { return engine_ != nullptr; }
-  // Returns true if only running instances can test the plugin's options.
-  bool needsTrial() { return swap_ == nullptr && (hasEngine() || needsShift()); }
+  TrialKind trialKind();
+  bool needsTrial() { return trialKind() != TrialKind::None; }
 
   // Checks whether a log could begin; see ck_consensus_swap_1. `done` gets the ticket as value0, and never
   // runs inside this call. It fails for a plugin that needs a trial.

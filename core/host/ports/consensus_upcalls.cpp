@@ -99,7 +99,9 @@ void ConsensusPort::members(const ck_member* members, std::uint64_t count, std::
   if (engine_ && plugin_->needsSoleFounder() && !shift_ && boot_.kind == BootKind::Restart)
     engine_->setAwaitsLog(std::ranges::none_of(
         out, [this](const Member& one) { return one.peer.member == boot_.local.member; }));
-  transport_.setMembers(out);
+  std::vector<Member> reachable = out;
+  std::erase_if(reachable, [](const Member& one) { return one.peer.endpoint == kTrialEndpoint; });
+  transport_.setMembers(reachable);
   listener_.members(out, LogIndex(index + shift_.index));
 }
 

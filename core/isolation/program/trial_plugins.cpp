@@ -8,6 +8,8 @@
 #include <span>
 #include <string>
 
+#include "host/ports/consensus_plugin.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -90,7 +92,7 @@ class TrialTransport final : public Transport {
   explicit TrialTransport(const Setup& setup)
       : host_(setup.host), maxMessage_(setup.config.size("max_message")) {}
 
-  Local start(std::uint64_t) override { return {"trial.invalid:1", ""}; }
+  Local start(std::uint64_t) override { return {kTrialEndpoint, ""}; }
   ck_status setPeers(const ck_peer*, std::uint64_t) override { return CK_OK; }
   ck_status send(const ck_message*, std::uint64_t count, std::uint64_t& accepted) override {
     accepted = count;

@@ -3,7 +3,9 @@
 #include <clusterkit/consensus_engine.h>
 
 #include <future>
+#include <optional>
 
+#include "host/ports/consensus_plugin.hpp"
 #include "isolation/program/trial_plugins.hpp"
 #include "runtime/line_log.hpp"
 #include "runtime/thread_loop.hpp"
@@ -61,12 +63,25 @@ class TrialRun final : private ConsensusListener {
     seen_.reachedEngine = status && status.value().contactAt;
     seen_.problem = static_cast<std::uint32_t>(engine->stopsWrites() ? engine->problem : EngineProblem::None);
     seen_.text = engine->text;
+    if (inUse_) seen_.problem = CK_PROBLEM_SUPERSEDED;
+    if (leads_ && !inUse_) addNode();
     // The data is missing until an instance that bootstraps the log has written it.
     const bool hasProblem =
         engine->stopsWrites() && !(order_.toLead && engine->problem == EngineProblem::Deleted);
-    const bool hasResult = order_.toLead ? seen_.led : seen_.member != 0;
-    if (hasProblem || hasResult || loop_.now() >= deadline_) return finish();
+    const bool hasResult = order_.toLead ? seen_.wrote : seen_.member != 0;
+    if (inUse_ || hasProblem || hasResult || loop_.now() >= deadline_) return finish();
     poll_.startAfter(kTrialPollInterval);
+  }
+
+  // A change that fails is repeated until the deadline.
+  void addNode() {
+    const Peer node{MemberId(order_.node), order_.endpoint, order_.key};
+    if (changing_) return;
+    seen_.wrote = !node.member || listed_ == node;
+    if (seen_.wrote) return;
+    changing_ = true;
+    stack_.consensus().changeMembers({listed_ ? ChangeKind::UpdatePeer : ChangeKind::AddLearner, node},
+                                     [this](const CallOutcome&) { changing_ = false; });
   }
 
   void fail(const std::string& reason) {
@@ -81,10 +96,20 @@ class TrialRun final : private ConsensusListener {
     stack_.stop(kTrialStopTimeout, [this](const StopReport&) { loop_.stop(); });
   }
 
-  bool commit(std::span<const Committed>) override { return true; }
-  void role(Role role, Term, MemberId) override { seen_.led = seen_.led || role == Role::Leader; }
+  bool commit(std::span<const Committed>) override {
+    inUse_ = true;
+    return true;
+  }
+  void role(Role role, Term, MemberId) override { leads_ = role == Role::Leader; }
   void members(std::span<const Member> members, LogIndex) override {
-    if (!members.empty()) seen_.member = members.front().peer.member.value;
+    if (members.empty()) return;
+    seen_.member = 0;
+    listed_.reset();
+    for (const Member& one : members) {
+      if (one.peer.endpoint == kTrialEndpoint) seen_.member = one.peer.member.value;
+      if (one.peer.member.value == order_.node) listed_ = one.peer;
+    }
+    inUse_ = inUse_ || seen_.member == 0;
   }
   // Without a snapshot the log keeps its first entry, from which other nodes learn the member.
   void snapshot(const SnapshotMeta&) override {}
@@ -100,7 +125,9 @@ class TrialRun final : private ConsensusListener {
   LoopTimer poll_{loop_, [this] { poll(); }};
   MonotonicTime deadline_{};
   TrialResult seen_;
-  bool finished_ = false;
+  std::optional<Peer> listed_;  // The log has this entry for Trial::node.
+  bool inUse_ = false;          // The log has commands or no placeholder, so it is not a trial log.
+  bool leads_ = false, changing_ = false, finished_ = false;
 };
 
 }  // namespace

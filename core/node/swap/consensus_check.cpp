@@ -17,14 +17,11 @@ CallOutcome checkNextConsensus(const ChosenPlugins& plugins, ClusterId cluster) 
   OfflineHost host(log);
   ConsensusPlugin plugin(consensus.component, consensus.options.config(), host.parts(), nullptr,
                          [](const Failure&) {});
-  bool needsTrial = false, needsShift = false;
-  host.onLoop([&] {
-    needsTrial = plugin.needsTrial();
-    needsShift = plugin.needsShift();
-  });
-  if (needsTrial) {
+  TrialKind trial = TrialKind::None;
+  host.onLoop([&] { trial = plugin.trialKind(); });
+  if (trial != TrialKind::None) {
     host.end();
-    return EngineTrial(plugins, cluster, 0, needsShift).inspect();
+    return EngineTrial(plugins, cluster, 0, trial).inspect();
   }
   host.onLoop([&] {
     plugin.probe(cluster, 0, CK_PROBE_REHEARSAL,

@@ -108,23 +108,32 @@ std::shared_ptr<const TrialProgram> findTrialProgram(const std::string& plugin, 
 }
 
 EngineTrial::EngineTrial(const ChosenPlugins& plugins, ClusterId cluster, std::uint64_t maxMessage,
-                         bool onlyReads)
+                         TrialKind kind)
     : consensus_(plugins.consensus),
       program_(plugins.trialProgram),
       cluster_(cluster),
       maxMessage_(maxMessage),
-      onlyReads_(onlyReads) {}
+      kind_(kind) {}
 
 CallOutcome EngineTrial::inspect() const {
   const TrialResult seen = read(readingOrder(), {});
-  const bool mayBeOwn = !cluster_ && problemOf(seen) == EngineProblem::Foreign;
+  // Only a running node knows the id of a log that is kept.
+  const bool mayBeOwn = (!cluster_ && problemOf(seen) == EngineProblem::Foreign) ||
+                        (kind_ == TrialKind::KeptLog && problemOf(seen) == EngineProblem::Superseded);
   return isUsable(seen) || mayBeOwn ? CallOutcome() : refusalOf(seen, consensus_.component.id);
 }
 
-void EngineTrial::probe(EventLoop& loop, CallHandler done) {
+void EngineTrial::probe(EventLoop& loop, ClusterId nextLog, const Peer& self, CallHandler done) {
   // The order has a copy of the options, because a reload may change them.
+  isolation::Trial order = readingOrder();
+  if (kind_ == TrialKind::KeptLog) {
+    order.log = nextLog.value;
+    order.node = self.member.value;
+    order.endpoint = self.endpoint;
+    order.key = self.publicKey;
+  }
   thread_ = std::jthread(
-      [this, &loop, order = readingOrder(), done = std::move(done)](const std::stop_token& stop) mutable {
+      [this, &loop, order = std::move(order), done = std::move(done)](const std::stop_token& stop) mutable {
         loop.post([done = std::move(done), outcome = reserve(std::move(order), stop)]() mutable {
           done(std::move(outcome));
         });
@@ -161,19 +170,19 @@ TrialResult EngineTrial::run(const isolation::Trial& order, const std::stop_toke
 
 TrialResult EngineTrial::read(const isolation::Trial& order, const std::stop_token& stop) const {
   TrialResult seen = run(order, stop);
-  if (onlyReads_ && seen.member != 0) seen.problem = CK_PROBLEM_SUPERSEDED;
+  if (kind_ == TrialKind::ReadOnly && seen.member != 0) seen.problem = CK_PROBLEM_SUPERSEDED;
   return seen;
 }
 
 CallOutcome EngineTrial::reserve(isolation::Trial order, const std::stop_token& stop) {
   const TrialResult seen = read(order, stop);
   if (!isUsable(seen) || stop.stop_requested()) return refusalOf(seen, consensus_.component.id);
-  if (!onlyReads_ && (seen.member == 0 || seen.member != ledAs_)) {
+  if (kind_ != TrialKind::ReadOnly && (seen.member == 0 || seen.member != ledAs_)) {
     order.member = seen.member;
     order.bootstraps = seen.member == 0;
     order.toLead = true;
     const TrialResult own = run(order, stop);
-    if (!own.led) return refusalOf(own, consensus_.component.id);
+    if (!own.wrote) return refusalOf(own, consensus_.component.id);
     ledAs_ = own.member;
   }
   CallOutcome outcome;

@@ -9,6 +9,7 @@
 
 #include "base/call_outcome.hpp"
 #include "config/chosen_plugins.hpp"
+#include "host/ports/consensus_plugin.hpp"
 #include "runtime/event_loop.hpp"
 
 namespace clusterkit {
@@ -30,16 +31,17 @@ std::shared_ptr<const TrialProgram> findTrialProgram(const std::string& plugin, 
 class EngineTrial {
  public:
   // `plugins` must have a trial program, and outlive the object. `cluster` is 0 if it is unknown, and so is
-  // `maxMessage`, the size of the transport's largest message. `onlyReads` is for a plugin that could not
-  // replace a trial log: probe() then does no more than inspect(), and its ticket is 0.
-  EngineTrial(const ChosenPlugins& plugins, ClusterId cluster, std::uint64_t maxMessage, bool onlyReads);
+  // `maxMessage`, the size of the transport's largest message. With TrialKind::ReadOnly, probe() does no
+  // more than inspect(), and its ticket is 0.
+  EngineTrial(const ChosenPlugins& plugins, ClusterId cluster, std::uint64_t maxMessage, TrialKind kind);
 
   // Checks that the plugin starts and reaches its engine, and that no other log is there. It writes nothing,
   // and blocks for up to 25 s.
   CallOutcome inspect() const;
   // Also checks that this node can write, on a thread of its own, and leaves the trial log in the engine.
-  // `done` runs on `loop`, and gets a ticket as that of ck_consensus_swap_1.
-  void probe(EventLoop& loop, CallHandler done);
+  // `done` runs on `loop`, and gets a ticket as that of ck_consensus_swap_1. A log that is kept gets the id
+  // `nextLog` and the member `self`; neither may differ between calls.
+  void probe(EventLoop& loop, ClusterId nextLog, const Peer& self, CallHandler done);
   // Ends a probe early. The destructor waits for it.
   void cancel() { thread_.request_stop(); }
 
@@ -53,7 +55,7 @@ class EngineTrial {
   const std::shared_ptr<const TrialProgram> program_;
   const ClusterId cluster_;
   const std::uint64_t maxMessage_;
-  const bool onlyReads_;
+  const TrialKind kind_;
   std::uint64_t ledAs_ = 0;  // This node has written to the trial log that has this member.
   std::jthread thread_;
 };

@@ -89,7 +89,9 @@ void SimNode::takeSwaps(const LogName& log) {
   hooks.obstacle = [this] {
     return transportSwap_ && !transportSwap_->isFinished() ? "the transport changes first" : "";
   };
-  hooks.runTrial = [this](CallHandler done) { stack_->tokens().answerLater(std::move(done), {}); };
+  hooks.runTrial = [this](ClusterId, const Peer&, CallHandler done) {
+    stack_->tokens().answerLater(std::move(done), {});
+  };
   hooks.start = [this](const LogName& next) {
     plugins_.recorded.etcd = plugins_.configured.etcd;
     recordSetupSoon();
