@@ -98,7 +98,8 @@ void ConsensusSwap::probe() {
   nextProbe_ = MonotonicTime::max();
   CallHandler done = lifetime_.guard([this](const CallOutcome& outcome) {
     if (next().needsTrial()) trialDelay_ += kTrialSlowdown;
-    nextProbe_ = parts_.loop.now() + kProbeInterval + trialDelay_;
+    probedAt_ = parts_.loop.now();
+    nextProbe_ = probedAt_ + kProbeInterval + trialDelay_;
     if (outcome.ok())
       ticket_ = outcome.value0;
     else
@@ -150,7 +151,11 @@ std::string ConsensusSwap::trySeal() {
     if (parts_.loop.now() - received.first <= kSwapReportLifetime) recent.emplace(member, received.second);
   SealPlan plan = planSeal(coordinator.current(), *membership, recent);
   if (!plan.seal) return plan.conflict;
-  // A seal is never taken back, so the plugin must accept its members first.
+  // A seal is never taken back. So the trial log must still be there, and the plugin must accept its members.
+  if (next().needsTrial() && parts_.loop.now() - probedAt_ > kProbeInterval) {
+    if (nextProbe_ != MonotonicTime::max()) nextProbe_ = parts_.loop.now();
+    return {};
+  }
   const LogIndex index = coordinator.current().appliedIndex;
   if (const auto config = firstConfigOf(next(), *plan.seal, index, membership->term.value); !config)
     return config.failure().text;

@@ -72,7 +72,7 @@ class ConsensusSwap final : public ClusterObserver {
   bool switching_ = false, sealing_ = false, takesOverEngine_ = false;
   std::string problem_;
   Result<std::uint64_t> ticket_{Failure{Status::Again, "it is checking the options"}};
-  MonotonicTime nextProbe_{}, leftAt_{};
+  MonotonicTime nextProbe_{}, probedAt_{}, leftAt_{};
   Duration trialDelay_{};  // It is added to the pause between two probes.
   std::size_t round_ = 0;
   std::map<MemberId, std::pair<MonotonicTime, LogStatus>> reports_;

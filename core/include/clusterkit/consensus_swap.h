@@ -14,8 +14,8 @@
  *
  * A component with neither interface gets CK_BOOT_NEW on one node and CK_BOOT_JOIN on the others, with a
  * store that appears empty, and whose log must begin at index 1. The host adds a base to its indexes and
- * epochs. With CK_ENGINE_QUORUM_OUTSIDE, a placeholder member bootstraps that log in a child process before
- * the seal and adds each node, and every node then gets CK_BOOT_JOIN. */
+ * epochs. If it has CK_ENGINE_QUORUM_OUTSIDE, all nodes get CK_BOOT_JOIN instead, because a placeholder in a
+ * child process has bootstrapped the log and added them before the seal. */
 #ifndef CLUSTERKIT_CONSENSUS_SWAP_H
 #define CLUSTERKIT_CONSENSUS_SWAP_H
 
