@@ -41,6 +41,22 @@ TEST_F(LateOwnVote, S040_IsAwaitedWithoutATimeout) {
   EXPECT_EQ(node.status().role, Role::Candidate) << "the voters get a whole timeout";
 }
 
+TEST_F(LateOwnVote, GivesTheVotersAsMuchTimeForTheirDisks) {
+  node.wait(3 * timeout);
+  node.step(Durable{lateVote});
+  node.wait(4 * timeout - 1ms);
+  EXPECT_TRUE(node.all<PreVoteRequest>().empty());
+  node.wait(timeout + 1ms);
+  EXPECT_FALSE(node.all<PreVoteRequest>().empty());
+}
+
+TEST_F(LateOwnVote, DelaysTheNextElectionOnlyBrieflyAfterAHang) {
+  node.wait(100 * timeout);
+  node.step(Durable{lateVote});
+  node.wait(6 * timeout);
+  EXPECT_FALSE(node.all<PreVoteRequest>().empty());
+}
+
 TEST_F(LateOwnVote, S040_IsNoVoteForTheCandidateOfTheNextTerm) {
   campaignForTerm7();
   node.step(Durable{lateVote});

@@ -12,6 +12,8 @@ namespace {
 
 // When entries do not arrive from the next leader either, the fault is not in one node's links.
 constexpr int kKeepLeadTimeouts = 100;
+// A disk that takes longer for a vote has hung, which says nothing about the disks of the other voters.
+constexpr int kSlowVoteTimeouts = 4;
 
 // Returns the voter with the longest log among those that have not responded after `since`.
 MemberId furthestSilentVoter(const LeaderState& leader, const Configuration& configuration,
@@ -123,6 +125,7 @@ void Raft::campaign(VoteReason reason) {
   candidate.campaign = Campaign::Vote;
   candidate.reason = reason;
   candidate.selfVote = hardStateBatch();
+  candidate.votedAt = now_;
   roleState_ = std::move(candidate);
   resetElectionTimer();
 }
@@ -132,6 +135,8 @@ void Raft::requestVotes() {
   CandidateState& candidate = *running();
   candidate.askedAt = now_;
   candidate.votes[self_] = true;
+  // The voters may need as long for their votes. A further term would depose the winner of this one.
+  electionDeadline_ += std::min(now_ - candidate.votedAt, kSlowVoteTimeouts * options_.electionTimeout);
   for (const Member& m : configuration().members) {
     if (m.id != self_ && configuration().isVoter(m.id)) {
       send(m.id, VoteRequest{log_.lastIndex(), log_.lastTerm(), candidate.reason});

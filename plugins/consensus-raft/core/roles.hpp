@@ -31,6 +31,7 @@ struct CandidateState {
   // with a slow disk or link costs time, but no further term. Empty unless this node has asked for votes.
   std::map<MemberId, bool> lateVotes;
   bool withdrawn = false;  // from this pre-vote, in favor of another candidate
+  MonotonicTime votedAt;   // when the write of the own vote began
   MonotonicTime askedAt;   // when the vote requests of the current term left
 };
 
