@@ -194,7 +194,9 @@ void Nemesis::restartSoon(MemberId member) {
 void Nemesis::heal() {
   healed_ = true;
   cluster_.network().mendAll();
+  // Raft repeats overtaken appends once per heartbeat, so its progress depends on the transport's order.
   cluster_.network().faults = {};
+  cluster_.network().faults.keepsOrder = true;
   for (const MemberId member : cluster_.members()) {
     Disk& disk = cluster_.disk(member);
     disk.free();

@@ -1,5 +1,6 @@
 #include "simulation/world/network.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "simulation/world/network_transport.hpp"
@@ -128,10 +129,15 @@ void Network::sendByRoute(MemberId from, MemberId to, std::uint32_t lane, Letter
 
 void Network::post(MemberId from, MemberId to, std::uint32_t lane, Duration delayMax, Letter::Ptr letter) {
   const bool late = dice_.chance(faults.stragglerPercent);
-  scheduler_.after(dice_.between(faults.delayMin, late ? faults.stragglerMax : delayMax),
-                   [this, from, to, lane, late, l = std::move(letter)]() mutable {
-                     if (late || !cuts_.contains(from, to)) deliver(from, to, lane, std::move(l));
-                   });
+  MonotonicTime arrival =
+      scheduler_.now() + dice_.between(faults.delayMin, late ? faults.stragglerMax : delayMax);
+  if (faults.keepsOrder) {
+    MonotonicTime& last = lastArrivals_[{{from, to}, lane}];
+    arrival = last = std::max(arrival, last + 1ns);
+  }
+  scheduler_.at(arrival, [this, from, to, lane, late, l = std::move(letter)]() mutable {
+    if (late || !cuts_.contains(from, to)) deliver(from, to, lane, std::move(l));
+  });
 }
 
 void Network::deliver(MemberId from, MemberId to, std::uint32_t lane, Letter::Ptr letter) {

@@ -1,5 +1,5 @@
 // The wires between simulated nodes: each direction of each pair is a link with its own delays and faults. It
-// promises less than a transport has to: messages may be lost, repeated and overtaken at any time.
+// promises less than a transport has to: until it is healed, messages may be lost, repeated and overtaken.
 #pragma once
 
 #include <clusterkit/transport.h>
@@ -26,6 +26,7 @@ struct LinkFaults {
   // Some messages take far longer than all others, and come even over a link that is cut meanwhile.
   std::uint32_t stragglerPercent = 0;
   Duration stragglerMax{};
+  bool keepsOrder = false;  // If this is set, the messages sent from now on keep their order in each lane.
 };
 
 // What is under way on a wire. Letters are written again and again: a message costs no allocation.
@@ -88,7 +89,8 @@ class Network {
   std::map<MemberId, NetworkTransport*> attached_;
   std::array<NetworkTransport*, MemberSet::kIds> stations_{};  // the same, for messages
   LinkSet cuts_;
-  std::set<Link> connected_;  // lower member first
+  std::set<Link> connected_;                                              // lower member first
+  std::map<std::pair<Link, std::uint32_t>, MonotonicTime> lastArrivals_;  // by link and lane
 };
 
 }  // namespace clusterkit::sim
