@@ -64,6 +64,8 @@ target_link_libraries(throughput
 target_compile_definitions(throughput PRIVATE
   CLUSTERKIT_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}" CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}"
   CLUSTERKIT_BUILD_DIR="${CMAKE_BINARY_DIR}")
+# gRPC brings the shared OpenSSL, which must not use the functions of the static one.
+target_link_options(throughput PRIVATE -Wl,--exclude-libs,libcrypto.a)
 add_dependencies(throughput clusterkitd plugins)
 
 # The least that a replicated put can cost, as a cluster of its own.
