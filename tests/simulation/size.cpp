@@ -77,8 +77,8 @@ class ManyNodes {
   static constexpr MemberId kFirst{1};
 
   void start(MemberId member) {
-    const NodeParts parts{plan_,  scheduler_, network_,           dice_,
-                          trace_, counter_,   somebodyLostPower_, calmSinks_};
+    const NodeParts parts{plan_,    scheduler_,         network_,   dice_,  trace_,
+                          counter_, somebodyLostPower_, calmSinks_, nullptr};
     const NodeIdentity identity{member, 1, plan_.facts.id, member == kFirst ? BootKind::New : BootKind::Join};
     nodes_[member] = std::make_unique<SimNode>(parts, identity, disks_.at(member), std::span(&kFirst, 1));
   }
