@@ -3,6 +3,7 @@
 
 #include "adaptive_timeout.hpp"
 #include "support/sim_cluster.hpp"
+#include "support/solo_node.hpp"
 
 namespace clusterkit::raft::test {
 namespace {
@@ -34,6 +35,22 @@ TEST(BadLink, CrashedLeaderIsReplacedInOneTermAfterOneMissedHeartbeat) {
     for (const MemberId id : cluster.upMembers()) cluster.step(id, PeerDown{leader});
     EXPECT_TRUE(cluster.awaitLeader(120ms)) << seed;
     EXPECT_EQ(cluster.highestTerm(), next(before)) << seed;
+  }
+}
+
+TEST(BadLink, SplitVoteAfterACrashIsRepeatedWithinAHeartbeat) {
+  for (const bool allHaveVoted : {false, true}) {
+    SoloNode node(stateOf(A, configurationOf({A, B, C, D, E}), {}, HardState{term(5), {}, {}}));
+    node.receive(E, term(5), Heartbeat{});
+    node.step(PeerDown{E});
+    node.timeOut();
+    for (const MemberId voter : {B, C}) node.receive(voter, term(5), PreVoteReply{term(6), true});
+    node.receive(B, term(6), VoteReply{true});
+    node.receive(C, term(6), VoteReply{false});
+    if (allHaveVoted) node.receive(D, term(6), VoteReply{false});
+    node.forget();
+    node.wait(testOptions().heartbeatInterval);
+    EXPECT_EQ(!node.all<PreVoteRequest>().empty(), allHaveVoted);
   }
 }
 

@@ -117,6 +117,7 @@ void Raft::preCampaign() {
 
 void Raft::campaign(VoteReason reason) {
   if (campaignedIn_ && campaignedIn_ == term_ && !termLeader_) timeout_.noteFailedElection(now_);
+  const bool afterCrash = suspectsLeader();
   adoptTerm(next(term_));
   campaignedIn_ = term_;
   voteFor(self_);
@@ -126,6 +127,7 @@ void Raft::campaign(VoteReason reason) {
   candidate.reason = reason;
   candidate.selfVote = hardStateBatch();
   candidate.votedAt = now_;
+  candidate.afterCrash = afterCrash;
   roleState_ = std::move(candidate);
   resetElectionTimer();
 }
@@ -148,7 +150,7 @@ void Raft::requestVotes() {
 void Raft::countVotes() {
   const CandidateState& candidate = *running();
   switch (tally(configuration(), candidate.votes)) {
-    case VoteResult::Pending: return;
+    case VoteResult::Pending: return retrySplitVote();
     case VoteResult::Lost: becomeFollower(term_, MemberId{}); return;
     case VoteResult::Won: break;
   }
@@ -157,6 +159,19 @@ void Raft::countVotes() {
   } else {
     becomeLeader();
   }
+}
+
+// If only the crashed leader has not responded, nobody can win this term, and waiting for it gains nothing.
+void Raft::retrySplitVote() {
+  const CandidateState& candidate = *running();
+  if (!candidate.afterCrash || now_ - candidate.votedAt > options_.heartbeatInterval) return;
+  const auto silent = std::ranges::count_if(configuration().members, [&](const Member& m) {
+    return configuration().isVoter(m.id) && !candidate.votes.contains(m.id);
+  });
+  if (silent != 1 || std::ranges::all_of(candidate.votes, [](const auto& vote) { return vote.second; }))
+    return;
+  const auto spread = static_cast<std::uint64_t>(options_.heartbeatInterval.count());
+  electionDeadline_ = now_ + Duration(static_cast<Duration::rep>(prng_.below(spread)));
 }
 
 void Raft::becomeFollower(Term term, MemberId leader) {

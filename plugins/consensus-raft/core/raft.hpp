@@ -148,6 +148,7 @@ class Raft {
   void campaign(VoteReason reason);
   void requestVotes();
   void countVotes();
+  void retrySplitVote();
   void becomeFollower(Term term, MemberId leader);
   void becomeLeader();
   void checkQuorum();

@@ -30,9 +30,10 @@ struct CandidateState {
   // The votes of the current term, while a pre-vote for the next one runs. They still elect this node, so a voter
   // with a slow disk or link costs time, but no further term. Empty unless this node has asked for votes.
   std::map<MemberId, bool> lateVotes;
-  bool withdrawn = false;  // from this pre-vote, in favor of another candidate
-  MonotonicTime votedAt;   // when the write of the own vote began
-  MonotonicTime askedAt;   // when the vote requests of the current term left
+  bool withdrawn = false;   // from this pre-vote, in favor of another candidate
+  bool afterCrash = false;  // the connection to the last leader had closed when this vote began
+  MonotonicTime votedAt;    // when the write of the own vote began
+  MonotonicTime askedAt;    // when the vote requests of the current term left
 };
 
 // A read point is `index` once a majority has answered a heartbeat of `round`, sent after the read came in.
