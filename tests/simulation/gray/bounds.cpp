@@ -8,6 +8,8 @@ using namespace std::chrono_literals;
 constexpr Duration kNormalLatency = 100ms;
 constexpr Duration kLinkComparison = 4s;  // It includes the time until a client writes.
 constexpr std::uint64_t kMaxTerms = 3;
+// With more loss, retransmissions can hold up one node's renewals for the 5 s that a lock holder has to spare.
+constexpr std::uint32_t kMaxLossForLeases = 15;
 
 // Includes the time in which the fault is noticed.
 Duration failoverTime(const GrayPlan& plan) {
@@ -68,6 +70,7 @@ Bounds boundsUnderFault(const GrayPlan& plan) {
                 .probesShowService = serviceIsAllOrNothing(plan),
                 .victimsAreCutOff = plan.idleVictims};
   if (plan.fault == GrayFault::PacketLoss) bounds.terms = kMaxTerms;
+  bounds.leasesSurvive = plan.lossPercent <= kMaxLossForLeases;
   if (!plan.hitsLeader && !(plan.fault == GrayFault::AllLinksSlow && mayLoseQuorum(plan))) return bounds;
   bounds.terms = kMaxTerms;
   if (diskIsOffPath(plan)) return bounds;

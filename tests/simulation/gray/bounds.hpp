@@ -20,6 +20,7 @@ struct Bounds {
   // While a probe's request fails at a node, all requests of its kind fail there.
   bool probesShowService = true;
   bool victimsAreCutOff = false;  // No read can complete at a victim, whether a client tries or not.
+  bool leasesSurvive = true;
 };
 
 Bounds boundsUnderFault(const GrayPlan& plan);

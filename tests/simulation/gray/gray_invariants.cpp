@@ -60,6 +60,7 @@ void GrayInvariants::checkService() {
 }
 
 void GrayInvariants::checkLeases() {
+  if (!bounds_.leasesSurvive) return;
   for (const NodeLeases& at : parts_.leases) {
     if (!parts_.nemesis.isHealthy(at.member)) continue;
     if (bounds_.renewal && isOverdue(at.lock.renewsAt(), *bounds_.renewal))

@@ -51,7 +51,8 @@ class SinkDeliveries {
     SinkCursor durable;
     std::set<EventSeq> replays;  // from where it was asked to go on
     bool ordered = false;
-    EventSeq keptAfter;  // The cluster could know of the sink when this event was the newest.
+    bool removed = false;  // Its node is not in the cluster, which therefore keeps no events for it.
+    EventSeq keptAfter;    // The cluster could know of the sink when this event was the newest.
   };
 
   Course& courseOf(MemberId member, const SinkRules& sink);
