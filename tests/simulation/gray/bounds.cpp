@@ -8,7 +8,7 @@ using namespace std::chrono_literals;
 constexpr Duration kNormalLatency = 100ms;
 constexpr Duration kLinkComparison = 4s;  // It includes the time until a client writes.
 constexpr std::uint64_t kMaxTerms = 3;
-// With more loss, retransmissions can hold up one node's renewals for the 5 s that a lock holder has to spare.
+// With more loss, retransmissions can delay a renewal for the 5 s that a lock holder has to spare.
 constexpr std::uint32_t kMaxLossForLeases = 15;
 
 // Includes the time in which the fault is noticed.
