@@ -34,7 +34,7 @@ class GrayRun {
     cluster_.found();
     if (holds()) startClients();
     if (holds()) observe(boundsUnderFault(plan_), plan_.duration, &GrayNemesis::inject);
-    if (holds() && plan_.afterCrash) expect([this] { return cluster_.leader() != nullptr; }, "a node leads");
+    if (holds() && plan_.afterCrash) expect([this] { return hasRecovered(); }, "the first outage ends");
     if (holds() && plan_.afterCrash)
       observe(boundsAfterCrash(plan_), *plan_.afterCrash, &GrayNemesis::crashLeader);
     if (holds()) heal();
@@ -94,6 +94,14 @@ class GrayRun {
            "all members reach the same state");
     if (!holds()) return;
     for (const SimNode* node : runningMembers(cluster_)) clients_.judge(*node, cluster_.verdict());
+  }
+
+  // A lease outlasts each outage, but not two of them without a renewal in between.
+  bool hasRecovered() {
+    const MonotonicTime overdue = cluster_.scheduler().now() - std::chrono::seconds(1);
+    return cluster_.leader() != nullptr && std::ranges::none_of(leases_, [&](const NodeLeases& at) {
+             return nemesis_.isHealthy(at.member) && at.lock.holds() && at.lock.renewsAt() < overdue;
+           });
   }
 
   void expect(const std::function<bool()>& condition, const std::string& what) {
