@@ -174,6 +174,11 @@ void Nemesis::onLoss(MemberId member) {
 // its next run finds nothing missing. One without term and vote never is; the operator replaces it.
 void Nemesis::corrupt(MemberId member) {
   if (corrupted_ && corrupted_ != member) return;
+  // A damaged node does not vote, so it takes three voters to elect the leader that repairs it.
+  for (SimNode* node : cluster_.running()) {
+    const auto membership = node->coordinator().membership();
+    if (std::ranges::count(membership->members, MemberKind::Voter, &Member::kind) == 2) return;
+  }
   corrupted_ = member;
   const Disk::Part part = cluster_.disk(member).flipBit(dice_);
   ++flipped_[static_cast<std::size_t>(part)];
