@@ -27,8 +27,6 @@ std::string reasonOf(const CallOutcome& outcome) {
   return outcome.text.empty() ? std::string(name(outcome.status)) : outcome.text;
 }
 
-Peer peerOf(const NodeSpec& spec) { return {spec.member, spec.transportAddress, spec.transportKey}; }
-
 }  // namespace
 
 Result<DutyResult> dutyResultOf(const WriteResult& result, ClusterId cluster) {

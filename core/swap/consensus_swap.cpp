@@ -22,10 +22,6 @@ constexpr Duration kProbeInterval = 1s, kSealTimeout = 5s, kPluginStopTimeout = 
 // minute apart.
 constexpr Duration kTrialSlowdown = 20ms;
 
-Peer peerOf(const NodeRecord& node) {
-  return {node.spec.member, node.spec.transportAddress, node.spec.transportKey};
-}
-
 Result<std::string> firstConfigOf(ConsensusPlugin& plugin, const SealLog& seal, LogIndex index,
                                   std::uint64_t term) {
   if (seal.shifts) {
@@ -110,7 +106,7 @@ void ConsensusSwap::probe() {
   if (!next().needsTrial())
     return next().probe(nextLog, parts_.stack.transport().maxMessage(), 0, std::move(done));
   const NodeRecord* self = parts_.coordinator.current().findNode(parts_.coordinator.self());
-  hooks_.runTrial(nextLog, self != nullptr ? peerOf(*self) : Peer(), std::move(done));
+  hooks_.runTrial(nextLog, self != nullptr ? peerOf(self->spec) : Peer(), std::move(done));
 }
 
 std::string ConsensusSwap::whyNotPrepared() const {
@@ -266,7 +262,7 @@ void ConsensusSwap::introduceFounder() {
   ConsensusPort& consensus = parts_.stack.consensus();
   if (!consensus.awaitedFounder() || state.findNode(parts_.coordinator.self()) == nullptr) return;
   if (const NodeRecord* founder = state.findNode(consensus.awaitedFounder()))
-    consensus.introduceFounder(peerOf(*founder));
+    consensus.introduceFounder(peerOf(founder->spec));
 }
 
 void ConsensusSwap::setProblem(std::string problem) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/cluster_types.hpp"
+#include "cluster/model/node.hpp"
 
 namespace clusterkit {
 
@@ -45,5 +46,7 @@ constexpr std::size_t votersAmong(std::size_t nodes, std::size_t maxVoters) {
 constexpr std::size_t disksPerWrite(std::size_t voters, std::size_t liveNodes) {
   return voters == 1 ? std::min<std::size_t>(2, std::max<std::size_t>(1, liveNodes)) : voters / 2 + 1;
 }
+
+inline Peer peerOf(const NodeSpec& spec) { return {spec.member, spec.transportAddress, spec.transportKey}; }
 
 }  // namespace clusterkit
