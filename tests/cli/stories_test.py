@@ -26,7 +26,12 @@ class NodeAnnouncements(Story):
         closed = f"127.0.0.1:{free_port()}"
         service = {"service.db.address": closed, "service.db.check": "tcp", "service.db.interval": "1s"}
         first, _ = (self.add_node(service) for _ in range(2))
-        eventually(lambda: json.dumps(first.json("/v1/services/db?passing=false")).count("refused") == 2)
+
+        def refused() -> list[str]:
+            instances = first.json("/v1/services/db?passing=false")["instances"]
+            return [one["node"] for one in instances if "refused" in one.get("problem", "")]
+
+        eventually(lambda: refused() == ["n1", "n2"], what="both nodes report the result of their check")
         events = first.json("/v1/events?since=0&types=service_change")["events"]
         self.assertEqual({event["passing"] for event in events}, {False})
 
