@@ -85,6 +85,9 @@ Bounds boundsUnderFault(const GrayPlan& plan) {
     return bounds;
   }
   if (plan.fault == GrayFault::LargeMessageLoss) bounds.recovery = kLinkComparison;
+  // All followers look equally slow to such a leader, so it may name the other victim, which then hands over.
+  if (plan.fault == GrayFault::SlowLinks && plan.followers != 0 && !plan.cluster.engine)
+    bounds.recovery += kLinkComparison;
   bounds.replacement = bounds.recovery;
   // A leader waits for its own disk only to take a snapshot.
   const bool hitsDisk = plan.fault == GrayFault::SlowDisk || plan.fault == GrayFault::HangingDisk;
