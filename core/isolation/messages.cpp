@@ -67,15 +67,15 @@ struct Table<Measure> : Record<Varint<1, &Measure::kind>, Data<2, &Measure::name
 template <>
 struct Table<Fatal> : Record<Data<1, &Fatal::text>> {};
 template <>
-struct Table<Trial>
-    : Record<Records<1, &Trial::options, TrialOptionTable>, Data<2, &Trial::instance>,
-             Data<3, &Trial::dataDir>, Varint<4, &Trial::log>, Varint<5, &Trial::maxMessage>,
-             Varint<6, &Trial::member>, Varint<7, &Trial::bootstraps>, Varint<8, &Trial::toLead>,
-             Varint<9, &Trial::node>, Data<10, &Trial::endpoint>, Data<11, &Trial::key>> {};
+struct Table<Trial> : Record<Records<1, &Trial::options, TrialOptionTable>, Data<2, &Trial::instance>,
+                             Data<3, &Trial::dataDir>, Varint<4, &Trial::log>, Varint<5, &Trial::maxMessage>,
+                             Varint<6, &Trial::member>, Varint<7, &Trial::bootstraps>,
+                             Varint<8, &Trial::toLead>, Varint<9, &Trial::node>, Data<10, &Trial::endpoint>,
+                             Data<11, &Trial::key>, Varint<12, &Trial::nodesVote>> {};
 template <>
 struct Table<TrialResult> : Record<Varint<1, &TrialResult::member>, Varint<2, &TrialResult::wrote>,
                                    Varint<3, &TrialResult::reachedEngine>, Varint<4, &TrialResult::problem>,
-                                   Data<5, &TrialResult::text>> {};
+                                   Data<5, &TrialResult::text>, Varint<6, &TrialResult::voter>> {};
 
 template <class Of>
 constexpr bool kHasFields = !std::is_empty_v<Of>;

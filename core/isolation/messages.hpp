@@ -72,6 +72,7 @@ struct Trial {
   // If `node` is not 0, the elected instance makes it a member, with this address and key.
   std::uint64_t node = 0;
   std::string endpoint, key;
+  bool nodesVote = false;  // The placeholder is a learner, and the node that bootstraps is the only voter.
 };
 
 // ---- Messages from the process
@@ -125,10 +126,11 @@ struct Fatal {
 // TrialResult is the result of a Trial.
 struct TrialResult {
   std::uint64_t member = 0;  // This is the log's placeholder, or 0 if the instance has not seen the log.
-  bool wrote = false;        // The instance was elected, and has added Trial::node.
+  bool wrote = false;        // The instance was elected, and has made its changes of members.
   bool reachedEngine = false;
   std::uint32_t problem = 0;  // This is one of CK_PROBLEM_*.
   std::string text = {};      // It describes `problem`, or a failure of the plugin with CK_PROBLEM_OTHER.
+  std::uint64_t voter = 0;  // An instance must join as this member to be elected. It is 0 if there is no log.
 };
 
 // The index of an alternative is the kind in a frame, so the order is part of the protocol.

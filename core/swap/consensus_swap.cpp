@@ -25,7 +25,7 @@ constexpr Duration kTrialSlowdown = 20ms;
 Result<std::string> firstConfigOf(ConsensusPlugin& plugin, const SealLog& seal, LogIndex index,
                                   std::uint64_t term) {
   if (seal.shifts) {
-    // The ticket is the placeholder that has bootstrapped a trial log, which all nodes then join.
+    // A seal's ticket is the member that has bootstrapped a trial log, which all nodes then join.
     const MemberId founder = seal.ticket != 0 ? MemberId(seal.ticket) : seal.members.front().member;
     return LogShift{index.value, term, founder}.toHost({}).config;
   }
@@ -86,7 +86,7 @@ void ConsensusSwap::tick() {
 // A trial log that is kept needs this node's final address. A node that has missed the seal never catches up
 // in the old log, so it does not write to a log that is in use.
 bool ConsensusSwap::mayProbe() const {
-  return next().trialKind() != TrialKind::KeptLog ||
+  return !keepsTrialLog(next().trialKind()) ||
          (whyNoSwitch(parts_.coordinator).empty() && hooks_.obstacle().empty());
 }
 
@@ -96,6 +96,7 @@ void ConsensusSwap::probe() {
     if (next().needsTrial()) trialDelay_ += kTrialSlowdown;
     probedAt_ = parts_.loop.now();
     nextProbe_ = probedAt_ + kProbeInterval + trialDelay_;
+    trialFounder_ = MemberId(outcome.value1);
     if (outcome.ok())
       ticket_ = outcome.value0;
     else
@@ -147,6 +148,12 @@ std::string ConsensusSwap::trySeal() {
     if (parts_.loop.now() - received.first <= kSwapReportLifetime) recent.emplace(member, received.second);
   SealPlan plan = planSeal(coordinator.current(), *membership, recent);
   if (!plan.seal) return plan.conflict;
+  if (next().trialKind() == TrialKind::KeptVotingLog) {
+    if (coordinator.current().findNode(trialFounder_) == nullptr)
+      return "the node that bootstrapped the log of " + next().id() +
+             " has been removed: delete that unused log, or choose another place, such as another prefix";
+    plan.seal->ticket = trialFounder_.value;
+  }
   // A seal is never taken back. So the trial log must still be there, and the plugin must accept its members.
   if (next().needsTrial() && parts_.loop.now() - probedAt_ > kProbeInterval) {
     if (nextProbe_ != MonotonicTime::max()) nextProbe_ = parts_.loop.now();

@@ -72,6 +72,7 @@ class ConsensusSwap final : public ClusterObserver {
   bool switching_ = false, sealing_ = false, takesOverEngine_ = false;
   std::string problem_;
   Result<std::uint64_t> ticket_{Failure{Status::Again, "it is checking the options"}};
+  MemberId trialFounder_;  // This member has bootstrapped the trial log of ticket_.
   MonotonicTime nextProbe_{}, probedAt_{}, leftAt_{};
   Duration trialDelay_{};  // It is added to the pause between two probes.
   std::size_t round_ = 0;

@@ -17,11 +17,12 @@ endfunction()
 if(TARGET consensus-etcd)
   plainer_consensus(etcd-without-probe etcd without-probe)
   plainer_consensus(etcd-without-recovery etcd without-recovery WITHOUT_RECOVERY)
+  plainer_consensus(etcd-with-votes etcd with-votes WITHOUT_RECOVERY NODES_VOTE)
   plainer_consensus(raft-without-recovery raft without-recovery WITHOUT_RECOVERY)
   add_test(NAME e2e_swap_by_trial COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/trial_test.py ${CMAKE_BINARY_DIR}
     $<TARGET_FILE:etcd-without-probe>)
   add_test(NAME e2e_swap_by_shift COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shift_test.py ${CMAKE_BINARY_DIR}
-    $<TARGET_FILE_DIR:raft-without-recovery>)
+    $<TARGET_FILE_DIR:raft-without-recovery> $<TARGET_FILE_DIR:etcd-with-votes>)
   set_tests_properties(e2e_swap_by_trial e2e_swap_by_shift PROPERTIES LABELS e2e TIMEOUT 600)
   if(CLUSTERKIT_SANITIZE)
     set_tests_properties(e2e_swap_by_trial e2e_swap_by_shift PROPERTIES TIMEOUT 1500 ENVIRONMENT CLUSTERKIT_SANITIZED=1)

@@ -1,6 +1,8 @@
 /* The consensus plugin NAME in the file BASE, without the interface of consensus_swap.h. With
- * WITHOUT_RECOVERY, it has no recovery interface either. It stands for a third-party plugin, and allows only
- * one instance per process. Its trials crash while the file in the variable CRASH_IN_TRIAL_WHILE exists. */
+ * WITHOUT_RECOVERY, it has no recovery interface either, and with NODES_VOTE it does not report that its
+ * quorum is in its engine. It stands for a third-party plugin, and allows only one instance per process. Its
+ * trials crash while the file in the variable CRASH_IN_TRIAL_WHILE exists. */
+#include <clusterkit/consensus_engine.h>
 #include <clusterkit/consensus_swap.h>
 #include <dlfcn.h>
 #include <errno.h>
@@ -32,7 +34,21 @@ static void destroy(void* self) {
   atomic_store(&instances, 0);
 }
 
+#ifdef NODES_VOTE
+static ck_status engine_status(void* self, ck_engine_status* out) {
+  const ck_consensus_engine_1* engine = base->iface(self, CK_CONSENSUS_ENGINE);
+  const ck_status status = engine->status(self, out);
+  out->flags &= ~CK_ENGINE_QUORUM_OUTSIDE;
+  return status;
+}
+
+static const ck_consensus_engine_1 voting_engine = {sizeof voting_engine, 0, engine_status};
+#endif
+
 static const void* iface(void* self, const char* id) {
+#ifdef NODES_VOTE
+  if (strcmp(id, CK_CONSENSUS_ENGINE) == 0) return &voting_engine;
+#endif
 #ifdef WITHOUT_RECOVERY
   if (strcmp(id, CK_CONSENSUS_RECOVERY) == 0) return NULL;
 #endif

@@ -1,4 +1,7 @@
-"""Changes to plugins that can only begin an empty log: shift_test.py BUILD PLUGIN_DIRECTORY [TEST...]"""
+"""Changes to plugins that can only begin an empty log: shift_test.py BUILD PLUGINS VOTING_PLUGINS [TEST...]
+
+Both directories of plugins have an etcd plugin. The one in VOTING_PLUGINS claims that the nodes form its quorum.
+"""
 
 import itertools
 import os
@@ -12,8 +15,8 @@ from swap_cluster import (ETCD, Node, SwapCluster, add_etcd_users, await_text, e
 from swap_load import Writers
 from swap_torture import SINK, run_tour
 
-BUILD, PLUGINS = Path(sys.argv.pop(1)).resolve(), Path(sys.argv.pop(1)).resolve()
-PLAINER = {"plugins.path": str(PLUGINS)}
+BUILD, PLUGINS, VOTING_PLUGINS = (Path(sys.argv.pop(1)).resolve() for _ in range(3))
+PLAINER, VOTING = {"plugins.path": str(PLUGINS)}, {"plugins.path": str(VOTING_PLUGINS)}
 TO_ETCD = {"plugins.consensus": "etcd"}
 KILL_STRIDE = int(os.environ.get("CLUSTERKIT_SWAP_KILL_STRIDE", 13))
 needs_preload = unittest.skipIf("CLUSTERKIT_SANITIZED" in os.environ, "nothing can be preloaded beside a sanitizer")
@@ -38,7 +41,13 @@ class Shift(unittest.TestCase):
             await_text(cluster, "another log of this cluster")
 
     def test_keeps_the_old_consensus_until_every_node_can_write_to_the_same_place(self) -> None:
-        with SwapCluster(BUILD, PLAINER | {"consensus.etcd.password": "word"}) as cluster:
+        self.correct_wrong_options(PLAINER)
+
+    def test_tests_the_options_of_every_node_also_if_the_nodes_vote(self) -> None:
+        self.correct_wrong_options(VOTING)
+
+    def correct_wrong_options(self, plugins: dict[str, str]) -> None:
+        with SwapCluster(BUILD, plugins | {"consensus.etcd.password": "word"}) as cluster:
             cluster.start_etcd()
             cluster.settings["consensus.etcd.user"] = "root"
             cluster.start()
@@ -71,6 +80,43 @@ class Shift(unittest.TestCase):
             gone.kill()
             eventually(lambda: cluster.cli("remove", "n3").returncode == 0, what="n3 is removed")
             cluster.change("consensus", "etcd")
+            cluster.change("consensus", "raft")
+            self.expect_key(cluster, cluster.nodes[1], "before")
+
+    def test_tells_two_logs_of_the_same_voter_apart(self) -> None:
+        with SwapCluster(BUILD, VOTING) as cluster:
+            cluster.start_etcd()
+            cluster.start()
+            self.put(cluster, "before")
+            first, second, third = cluster.nodes
+            for prefix in "/a/", "/b/":
+                cluster.restart(first, TO_ETCD | {"consensus.etcd.prefix": prefix.rstrip("/")})
+                eventually(lambda: "/log/" in etcdctl(cluster, f"get --keys-only --prefix {prefix}"), what="a log")
+            cluster.restart(second, TO_ETCD | {"consensus.etcd.prefix": "/a"})
+            cluster.restart(third, TO_ETCD | {"consensus.etcd.prefix": "/b"})
+            await_text(cluster, "lead to different places")
+            cluster.restart(second, {"consensus.etcd.prefix": "/b"})
+            cluster.await_plugin("consensus", "etcd")
+            self.expect_key(cluster, second, "before")
+
+    def test_does_not_seal_for_a_log_whose_only_voter_was_removed(self) -> None:
+        with SwapCluster(BUILD, VOTING) as cluster:
+            cluster.start_etcd()
+            cluster.start()
+            self.put(cluster, "before")
+            gone = cluster.nodes.pop()
+            cluster.restart(gone, TO_ETCD)
+            eventually(lambda: "/log/" in etcdctl(cluster, "get --keys-only --prefix /"), what="a log exists")
+            gone.kill()
+            eventually(lambda: cluster.cli("remove", "n3").returncode == 0, what="n3 is removed")
+            for node in cluster.nodes:
+                cluster.restart(node, TO_ETCD)
+            await_text(cluster, "delete that unused log")
+            self.put(cluster, "meanwhile")
+            etcdctl(cluster, "del --prefix /")
+            cluster.await_plugin("consensus", "etcd")
+            shutil.rmtree(gone.data)  # The next node gets this directory.
+            self.expect_key(cluster, cluster.add(), "meanwhile")
             cluster.change("consensus", "raft")
             self.expect_key(cluster, cluster.nodes[1], "before")
 

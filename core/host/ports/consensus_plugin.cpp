@@ -46,7 +46,8 @@ bool ConsensusPlugin::needsShift() {
 TrialKind ConsensusPlugin::trialKind() {
   if (swap_ != nullptr) return TrialKind::None;
   if (!needsShift()) return hasEngine() ? TrialKind::ReplacedLog : TrialKind::None;
-  return hasEngine() && engine_->last()->quorumOutside ? TrialKind::KeptLog : TrialKind::ReadOnly;
+  if (!hasEngine()) return TrialKind::ReadOnly;
+  return engine_->last()->quorumOutside ? TrialKind::KeptLog : TrialKind::KeptVotingLog;
 }
 
 void ConsensusPlugin::probe(ClusterId log, std::uint64_t maxMessage, std::uint32_t flags, CallHandler done) {

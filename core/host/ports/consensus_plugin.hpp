@@ -21,11 +21,16 @@ inline constexpr const char* kTrialEndpoint = "trial.invalid:1";
 
 // TrialKind says how running instances test a plugin's options; see node/swap/README.md.
 enum class TrialKind {
-  None,         // The plugin has a probe, or nothing outside the node.
-  ReadOnly,     // No log is written.
-  ReplacedLog,  // The real log replaces the trial log.
-  KeptLog,      // The trial log becomes the real log.
+  None,           // The plugin has a probe, or nothing outside the node.
+  ReadOnly,       // The plugin has no engine, so the trial only starts it.
+  ReplacedLog,    // The real log replaces the trial log.
+  KeptLog,        // The trial log becomes the real log, and lists all nodes.
+  KeptVotingLog,  // The trial log becomes the real log, and has one node as its only voter.
 };
+
+constexpr bool keepsTrialLog(TrialKind kind) {
+  return kind == TrialKind::KeptLog || kind == TrialKind::KeptVotingLog;
+}
 
 // ConsensusPlugin is created and destroyed on the control thread, and used on the loop. Only a ConsensusPort
 // starts it.

@@ -22,8 +22,8 @@ void ConsensusPort::start(const ClusterBoot& boot, const StoreImage& image) {
 // The plugin does not see the base snapshot, so the port asks the listener to restore it.
 void ConsensusPort::startFromBase(const StoreImage& image) {
   const StoreImage own = shift_.toPlugin(image);
-  // A founder that has lost entries must not bootstrap a second log.
-  const bool bootstraps = shift_.founder == boot_.local.member && !own.repairing();
+  // A founder that has lost entries must not bootstrap a second log. An engine already has the trial log.
+  const bool bootstraps = shift_.founder == boot_.local.member && !own.repairing() && engine_ == nullptr;
   boot_.kind = own.last ? BootKind::Restart : bootstraps ? BootKind::New : BootKind::Join;
   if (boot_.rehearsal) return startPlugin(own);
   if (boot_.kind == BootKind::Join && shift_.founder != boot_.local.member) awaitedFounder_ = shift_.founder;

@@ -15,7 +15,7 @@ namespace clusterkit {
 // before the plugin's own config.
 struct LogShift {
   std::uint64_t index = 0, term = 0;  // These are the numbers of the base snapshot.
-  MemberId founder;                   // This member bootstraps the plugin's log, and the others join it.
+  MemberId founder;                   // This member bootstraps the log, in a trial if there is an engine.
 
   // Returns the shift that a snapshot records, or the default.
   static LogShift of(const SnapshotMeta& meta);

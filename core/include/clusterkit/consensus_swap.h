@@ -14,8 +14,11 @@
  *
  * A component with neither interface gets CK_BOOT_NEW on one node and CK_BOOT_JOIN on the others, with a
  * store that appears empty, and whose log must begin at index 1. The host adds a base to its indexes and
- * epochs. If it has CK_ENGINE_QUORUM_OUTSIDE, all nodes get CK_BOOT_JOIN instead, because a placeholder in a
- * child process has bootstrapped the log and added them before the seal. */
+ * epochs. If it has an engine, all nodes get CK_BOOT_JOIN instead, because an instance in a child process has
+ * bootstrapped the log before the seal.
+ *
+ * An instance that joins a log whose only voter it is must be elected. Several nodes may run such an instance
+ * at once, so the engine must accept the writes of only one leader. */
 #ifndef CLUSTERKIT_CONSENSUS_SWAP_H
 #define CLUSTERKIT_CONSENSUS_SWAP_H
 

@@ -64,7 +64,7 @@ class TrialRun final : private ConsensusListener {
     seen_.problem = static_cast<std::uint32_t>(engine->stopsWrites() ? engine->problem : EngineProblem::None);
     seen_.text = engine->text;
     if (inUse_) seen_.problem = CK_PROBLEM_SUPERSEDED;
-    if (leads_ && !inUse_) addNode();
+    if (leads_ && !inUse_) changeMembers();
     // The data is missing until an instance that bootstraps the log has written it.
     const bool hasProblem =
         engine->stopsWrites() && !(order_.toLead && engine->problem == EngineProblem::Deleted);
@@ -73,15 +73,27 @@ class TrialRun final : private ConsensusListener {
     poll_.startAfter(kTrialPollInterval);
   }
 
-  // A change that fails is repeated until the deadline.
-  void addNode() {
+  // Voting nodes may elect a leader without the engine, so each run proves its access by a new key for the
+  // placeholder.
+  std::optional<MemberChange> nextChange() const {
+    if (order_.nodesVote && !placeholder_)
+      return MemberChange{ChangeKind::AddLearner, marked(MemberId(mark_))};
+    if (order_.nodesVote && *placeholder_ != marked(placeholder_->member))
+      return MemberChange{ChangeKind::UpdatePeer, marked(placeholder_->member)};
     const Peer node{MemberId(order_.node), order_.endpoint, order_.key};
+    if (!node.member || listed_ == node) return std::nullopt;
+    return MemberChange{listed_ ? ChangeKind::UpdatePeer : ChangeKind::AddLearner, node};
+  }
+  Peer marked(MemberId member) const { return {member, kTrialEndpoint, std::to_string(mark_)}; }
+
+  // A change that fails is repeated until the deadline.
+  void changeMembers() {
     if (changing_) return;
-    seen_.wrote = !node.member || listed_ == node;
+    const std::optional<MemberChange> change = nextChange();
+    seen_.wrote = !change;
     if (seen_.wrote) return;
     changing_ = true;
-    stack_.consensus().changeMembers({listed_ ? ChangeKind::UpdatePeer : ChangeKind::AddLearner, node},
-                                     [this](const CallOutcome&) { changing_ = false; });
+    stack_.consensus().changeMembers(*change, [this](const CallOutcome&) { changing_ = false; });
   }
 
   void fail(const std::string& reason) {
@@ -103,13 +115,21 @@ class TrialRun final : private ConsensusListener {
   void role(Role role, Term, MemberId) override { leads_ = role == Role::Leader; }
   void members(std::span<const Member> members, LogIndex) override {
     if (members.empty()) return;
-    seen_.member = 0;
+    seen_.voter = 0;
+    placeholder_.reset();
     listed_.reset();
     for (const Member& one : members) {
-      if (one.peer.endpoint == kTrialEndpoint) seen_.member = one.peer.member.value;
+      if (order_.nodesVote && one.kind == MemberKind::Voter)
+        seen_.voter = one.peer.member.value;
+      else if (one.peer.endpoint == kTrialEndpoint)
+        placeholder_ = one.peer;
       if (one.peer.member.value == order_.node) listed_ = one.peer;
     }
-    inUse_ = inUse_ || seen_.member == 0;
+    seen_.member = placeholder_ ? placeholder_->member.value : 0;
+    if (!order_.nodesVote) seen_.voter = seen_.member;
+    // The voter gets its real address only after it has added the placeholder.
+    const bool justBootstrapped = members.size() == 1 && members.front().peer.endpoint == kTrialEndpoint;
+    inUse_ = inUse_ || (!placeholder_ && !justBootstrapped) || (order_.nodesVote && members.size() > 2);
   }
   // Without a snapshot the log keeps its first entry, from which other nodes learn the member.
   void snapshot(const SnapshotMeta&) override {}
@@ -125,8 +145,10 @@ class TrialRun final : private ConsensusListener {
   LoopTimer poll_{loop_, [this] { poll(); }};
   MonotonicTime deadline_{};
   TrialResult seen_;
+  const std::uint64_t mark_ = loop_.random64() | 1;
+  std::optional<Peer> placeholder_;
   std::optional<Peer> listed_;  // The log has this entry for Trial::node.
-  bool inUse_ = false;          // The log has commands or no placeholder, so it is not a trial log.
+  bool inUse_ = false;          // The log's commands or members show that it is not a trial log.
   bool leads_ = false, changing_ = false, finished_ = false;
 };
 

@@ -81,7 +81,8 @@ CallOutcome refusalOf(const TrialResult& seen, const std::string& plugin) {
     case EngineProblem::Duplicate: return failed(Status::Again, "another node is testing its options");
     case EngineProblem::None:
     case EngineProblem::Deleted:
-      return failed(Status::Timeout, "a trial of " + plugin + " did not use its engine in time");
+      return failed(Status::Timeout,
+                    "a trial of " + plugin + " did not use its engine, or was not elected, in time");
     default: return failed(Status::Unavailable, seen.text);
   }
 }
@@ -116,17 +117,18 @@ EngineTrial::EngineTrial(const ChosenPlugins& plugins, ClusterId cluster, std::u
       kind_(kind) {}
 
 CallOutcome EngineTrial::inspect() const {
-  const TrialResult seen = read(readingOrder(), {});
+  const TrialResult seen = run(readingOrder(), {});
   // Only a running node knows the id of a log that is kept.
   const bool mayBeOwn = (!cluster_ && problemOf(seen) == EngineProblem::Foreign) ||
-                        (kind_ == TrialKind::KeptLog && problemOf(seen) == EngineProblem::Superseded);
+                        (keepsTrialLog(kind_) && problemOf(seen) == EngineProblem::Superseded);
   return isUsable(seen) || mayBeOwn ? CallOutcome() : refusalOf(seen, consensus_.component.id);
 }
 
 void EngineTrial::probe(EventLoop& loop, ClusterId nextLog, const Peer& self, CallHandler done) {
   // The order has a copy of the options, because a reload may change them.
   isolation::Trial order = readingOrder();
-  if (kind_ == TrialKind::KeptLog) {
+  if (keepsTrialLog(kind_)) {
+    order.nodesVote = kind_ == TrialKind::KeptVotingLog;
     order.log = nextLog.value;
     order.node = self.member.value;
     order.endpoint = self.endpoint;
@@ -168,25 +170,33 @@ TrialResult EngineTrial::run(const isolation::Trial& order, const std::stop_toke
   }
 }
 
-TrialResult EngineTrial::read(const isolation::Trial& order, const std::stop_token& stop) const {
-  TrialResult seen = run(order, stop);
-  if (kind_ == TrialKind::ReadOnly && seen.member != 0) seen.problem = CK_PROBLEM_SUPERSEDED;
-  return seen;
+// `voter` is 0 if there is no log yet.
+TrialResult EngineTrial::lead(isolation::Trial order, std::uint64_t voter,
+                              const std::stop_token& stop) const {
+  order.member = voter;
+  order.bootstraps = voter == 0;
+  order.toLead = true;
+  if (!order.nodesVote) return run(order, stop);
+  if (order.bootstraps) {
+    order.member = order.node;
+    if (TrialResult first = run(order, stop); !first.wrote) return first;
+    order.bootstraps = false;  // This node will join its log after the seal, so that must work too.
+  }
+  if (order.member != order.node) order.node = 0;  // The voter adds the other nodes after the seal.
+  return run(order, stop);
 }
 
 CallOutcome EngineTrial::reserve(isolation::Trial order, const std::stop_token& stop) {
-  const TrialResult seen = read(order, stop);
+  TrialResult seen = run(order, stop);
   if (!isUsable(seen) || stop.stop_requested()) return refusalOf(seen, consensus_.component.id);
-  if (kind_ != TrialKind::ReadOnly && (seen.member == 0 || seen.member != ledAs_)) {
-    order.member = seen.member;
-    order.bootstraps = seen.member == 0;
-    order.toLead = true;
-    const TrialResult own = run(order, stop);
-    if (!own.wrote) return refusalOf(own, consensus_.component.id);
-    ledAs_ = own.member;
+  if (kind_ != TrialKind::ReadOnly && (seen.member == 0 || seen.member != writtenTo_)) {
+    seen = lead(std::move(order), seen.voter, stop);
+    if (!seen.wrote) return refusalOf(seen, consensus_.component.id);
+    writtenTo_ = seen.member;
   }
   CallOutcome outcome;
-  outcome.value0 = ledAs_;
+  outcome.value0 = seen.member;
+  outcome.value1 = seen.voter;
   return outcome;
 }
 

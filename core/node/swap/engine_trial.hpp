@@ -39,8 +39,9 @@ class EngineTrial {
   // and blocks for up to 25 s.
   CallOutcome inspect() const;
   // Also checks that this node can write, on a thread of its own, and leaves the trial log in the engine.
-  // `done` runs on `loop`, and gets a ticket as that of ck_consensus_swap_1. A log that is kept gets the id
-  // `nextLog` and the member `self`; neither may differ between calls.
+  // `done` runs on `loop`, and gets a ticket as that of ck_consensus_swap_1, and as value1 the member that
+  // has bootstrapped the log. A log that is kept gets the id `nextLog`, and may get the member `self`;
+  // neither may differ between calls.
   void probe(EventLoop& loop, ClusterId nextLog, const Peer& self, CallHandler done);
   // Ends a probe early. The destructor waits for it.
   void cancel() { thread_.request_stop(); }
@@ -48,7 +49,7 @@ class EngineTrial {
  private:
   isolation::Trial readingOrder() const;
   isolation::TrialResult run(const isolation::Trial& order, const std::stop_token& stop) const;
-  isolation::TrialResult read(const isolation::Trial& order, const std::stop_token& stop) const;
+  isolation::TrialResult lead(isolation::Trial order, std::uint64_t voter, const std::stop_token& stop) const;
   CallOutcome reserve(isolation::Trial order, const std::stop_token& stop);
 
   const ChosenPlugin& consensus_;
@@ -56,7 +57,7 @@ class EngineTrial {
   const ClusterId cluster_;
   const std::uint64_t maxMessage_;
   const TrialKind kind_;
-  std::uint64_t ledAs_ = 0;  // This node has written to the trial log that has this member.
+  std::uint64_t writtenTo_ = 0;  // This node has written to the trial log that has this placeholder.
   std::jthread thread_;
 };
 
