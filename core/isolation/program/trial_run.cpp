@@ -84,7 +84,9 @@ class TrialRun final : private ConsensusListener {
     if (!node.member || listed_ == node) return std::nullopt;
     return MemberChange{listed_ ? ChangeKind::UpdatePeer : ChangeKind::AddLearner, node};
   }
-  Peer marked(MemberId member) const { return {member, kTrialEndpoint, std::to_string(mark_)}; }
+  Peer marked(MemberId member) const {
+    return {member, kTrialEndpoint, std::to_string(mark_ + failedChanges_)};
+  }
 
   // A change that fails is repeated until the deadline.
   void changeMembers() {
@@ -93,7 +95,10 @@ class TrialRun final : private ConsensusListener {
     seen_.wrote = !change;
     if (seen_.wrote) return;
     changing_ = true;
-    stack_.consensus().changeMembers(*change, [this](const CallOutcome&) { changing_ = false; });
+    stack_.consensus().changeMembers(*change, [this](const CallOutcome& outcome) {
+      changing_ = false;
+      if (!outcome.ok()) ++failedChanges_;
+    });
   }
 
   void fail(const std::string& reason) {
@@ -146,6 +151,8 @@ class TrialRun final : private ConsensusListener {
   MonotonicTime deadline_{};
   TrialResult seen_;
   const std::uint64_t mark_ = loop_.random64() | 1;
+  // members() may show a change that then fails, so the next attempt needs another key.
+  std::uint64_t failedChanges_ = 0;
   std::optional<Peer> placeholder_;
   std::optional<Peer> listed_;  // The log has this entry for Trial::node.
   bool inUse_ = false;          // The log's commands or members show that it is not a trial log.
