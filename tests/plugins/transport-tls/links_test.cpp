@@ -131,7 +131,10 @@ TEST_F(TlsLinks, AHundredNodesTalkWithTheirLeaderAndLeaveNoDescriptorBehind) {
   ASSERT_TRUE(net.until([&] { return std::all_of(nodes.begin(), nodes.end(), heard); }, 240s));
   // Each node has its port and its epoll instance, and a connection has two ends.
   const std::uint64_t connections = 4 * (kNodes - 1) + (kVoters - 1) * (kVoters - 2);
-  EXPECT_LE(openDescriptors() - before, static_cast<std::ptrdiff_t>(2 * kNodes + 2 * connections));
+  const auto most = before + static_cast<std::ptrdiff_t>(2 * kNodes + 2 * connections);
+  // On a slow machine some callers time out and dial again, and the other end closes at its next turn. The
+  // wait is shorter than the time after which idle connections end.
+  EXPECT_TRUE(net.until([&] { return openDescriptors() <= most; }, 5s)) << openDescriptors() << " > " << most;
   for (Node* node : nodes) net.stop(*node);
   EXPECT_EQ(openDescriptors(), before);
 }
