@@ -1,5 +1,7 @@
 #include "simulation/gray/bounds.hpp"
 
+#include "cluster/serving/stall_detector.hpp"
+
 namespace clusterkit::sim {
 namespace {
 
@@ -58,7 +60,8 @@ bool serviceIsAllOrNothing(const GrayPlan& plan) {
     case GrayFault::SlowDisk:
     case GrayFault::AllLinksSlow:
     case GrayFault::PacketLoss: return false;
-    case GrayFault::SlowLinks: return plan.delay > 1500ms;  // A round trip exceeds the client's timeout.
+    // The node's own probes wait longer than a client. On etcd, a write crosses the slow link only once.
+    case GrayFault::SlowLinks: return (plan.cluster.engine ? 1 : 2) * plan.delay > StallDetector::kStallAfter;
     default: return true;
   }
 }

@@ -76,7 +76,7 @@ void GrayPlan::drawSeverity(Dice& dice) {
   switch (fault) {
     case GrayFault::SlowDisk: delay = dice.between(Duration(400ms), Duration(3s)); break;
     case GrayFault::AllDisksSlow: delay = dice.between(Duration(400ms), Duration(700ms)); break;
-    case GrayFault::SlowLinks: delay = dice.between(Duration(20ms), dice.oneIn(2) ? 200ms : 2000ms); break;
+    case GrayFault::SlowLinks: delay = dice.between(Duration(20ms), dice.oneIn(2) ? 200ms : 3000ms); break;
     case GrayFault::AllLinksSlow: delay = dice.between(Duration(50ms), Duration(200ms)); break;
     case GrayFault::OneWayLinks:
       cutsIncoming = dice.oneIn(2);
