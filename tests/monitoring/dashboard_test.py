@@ -14,6 +14,13 @@ VARIABLES = {"$job": "clusterkit", "$instance": ".*", "$__rate_interval": "10s"}
 PATIENCE = 30  # seconds
 # They judge the machine that runs this test.
 OF_THE_MACHINE = {"ClusterKitDiskAlmostFull", "ClusterKitDiskSlow", "ClusterKitLeaderChanges"}
+# These nodes are not stalled, and have no engine, certificate or token.
+ABSENT_METRICS = (
+    "clusterkit_requests_wait",
+    "clusterkit_engine_",  # see tests/api/admin/engine_test.cpp
+    "clusterkit_certificate_",  # see tests/secured/expiry_test.py
+    "clusterkit_admin_token_",  # see tests/secured/expiry_test.py
+)
 
 
 def ask(path, **parameters):
@@ -67,9 +74,7 @@ class Alerts(unittest.TestCase):
 
     def test_every_metric_is_there(self):
         names = {name for rule in self.rules for name in re.findall(r"\b(?:up|clusterkit_\w+)\b", rule["query"])}
-        # These nodes have no engine: tests/api/admin/engine_test.cpp looks for those metrics.
-        names.discard("clusterkit_requests_wait")  # only a stalled node has it
-        expect_answers(sorted(name for name in names if not name.startswith("clusterkit_engine_")))
+        expect_answers(sorted(name for name in names if not name.startswith(ABSENT_METRICS)))
 
     def test_none_fires_in_a_healthy_cluster(self):
         active = {rule["name"] for rule in self.rules if rule["state"] != "inactive"}
