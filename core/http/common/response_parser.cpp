@@ -42,6 +42,7 @@ void padWithZeros(std::string& bytes, std::size_t from) {
   const std::size_t blanks = bytes.find_first_not_of("0123456789abcdefABCDEF", digits);
   const std::size_t end = bytes.find_first_not_of(" \t", blanks);
   if (end == std::string::npos || blanks == digits) return;
+  if (bytes[end] != '\r' && bytes[end] != ';') return;  // "1 2" must not become the size "012".
   const std::string size = std::string(end - blanks, '0') + bytes.substr(digits, blanks - digits);
   // The change is in place, because the caller has a view of the bytes.
   size.copy(&bytes[digits], size.size());

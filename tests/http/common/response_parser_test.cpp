@@ -44,6 +44,13 @@ TEST(ResponseParser, TakesBlanksBehindTheSizeOfAChunkAndLeavesThoseOfTheBody) {
       Progress::Whole, "1 \r\nab");
 }
 
+TEST(ResponseParser, RefusesBlanksWithinTheSizeOfAChunk) {
+  const std::string head = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
+  expectAnswer(head + "0 2\r\nab\r\n0\r\n\r\n", Progress::Broken, "");
+  expectAnswer(head + "0  2  \r\nab\r\n0\r\n\r\n", Progress::Broken, "");
+  expectAnswer(head + "2 ;x=y\r\nab\r\n0\r\n\r\n", Progress::Whole, "ab");
+}
+
 TEST(ResponseParser, TakesTheHeadsThatSmallServersWrite) {
   expectAnswer("HTTP/1.1 200 OK\nContent-Length: 4\n\nfine", Progress::Whole, "fine");
   expectAnswer(
