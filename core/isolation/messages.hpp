@@ -32,7 +32,7 @@ struct Text {
 // an exception: it gets an Answer, and several may be outstanding. A Trial that has run gets a TrialResult.
 
 struct Load {
-  std::uint32_t protocol = kProtocol;
+  std::uint32_t protocol = 0;  // The node sends kProtocol.
   std::string kind, id;
 };
 struct Create {
