@@ -79,6 +79,10 @@ class PartitionExplainer {
       return;
     }
     const std::vector<PastOwners> changes = changesIn(*history);
+    if (changes.empty()) {
+      out_.reasons.emplace_back("Its history is unknown: the stored history of owners is damaged.");
+      return;
+    }
     const auto before = [&](std::size_t at) { return at + 1 < changes.size() ? &changes[at + 1] : nullptr; };
     if (changes.front().mark != HistoryMark::Upgrade) out_.since = changes.front().at;
     const auto primaryIn = [](const PastOwners& change) {

@@ -43,6 +43,15 @@ TEST(OwnerHistory, KeepsTheNewestSixteenThroughASnapshot) {
             changes);
 }
 
+TEST(OwnerHistory, IsExplainedAsUnknownIfItIsDamaged) {
+  const ClusterSim sim(newestOptions(), 2);
+  const PartitionId partition(0);
+  explain::Situation situation = situationIn(sim);
+  situation.state.ownerHistory.set(BigEndianKey(partition), OwnerHistory{partition, {}}, 0);
+  EXPECT_THAT(explain::explainPartition(situation, partition).reasons,
+              testing::Contains(testing::HasSubstr("the stored history of owners is damaged")));
+}
+
 TEST(OwnerHistory, BeginsWhenTheFeatureLevelRises) {
   ClusterSim sim({.rebalance = {}, .level = 1}, 2);
   EXPECT_TRUE(sim.state().ownerHistory.empty());

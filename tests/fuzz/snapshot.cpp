@@ -46,7 +46,8 @@ Loaded readTwice(std::string_view bytes) {
 }
 
 void check(const ClusterState& state) {
-  const std::string fault = faultOf(state);
+  // The history of owners only explains the map, so the reader does not refuse a snapshot for a gap in it.
+  const std::string fault = faultOf(state, /*withOwnerHistory=*/false);
   require(fault.empty(), "a state that loads is whole", fault);
   const Loaded again = readSnapshot(writeSnapshot(state));
   const auto* error = std::get_if<SnapshotError>(&again);

@@ -115,6 +115,7 @@ void showOwners(const Cluster& cluster, Call& call) {
                         0,
                         "the history of owners needs feature level 2: see clusterkit upgrade"}));
   const std::vector<PastOwners> changes = changesIn(*history);
+  if (changes.empty()) refuseUnknown("the stored history of " + toString(partition) + " is damaged");
   std::size_t first = 0, end = changes.size();
   if (when) {
     while (first < end && changes[first].at > *when) ++first;

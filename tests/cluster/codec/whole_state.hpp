@@ -88,7 +88,7 @@ inline std::string faultOfQueries(const ClusterState& state) {
 }
 
 // Empty, or the first thing that does not hold.
-inline std::string faultOf(const ClusterState& state) {
+inline std::string faultOf(const ClusterState& state, bool withOwnerHistory = true) {
   const auto& map = *state.partitions;
   if (state.exists() && state.health != computeHealth(state))
     return "health is not what nodes and owners say";
@@ -98,7 +98,7 @@ inline std::string faultOf(const ClusterState& state) {
       if (!state.findNode(owner)) return "an owner is no member";
     }
   }
-  if (std::string fault = faultOfOwnerHistory(state); !fault.empty()) return fault;
+  if (std::string fault = faultOfOwnerHistory(state); withOwnerHistory && !fault.empty()) return fault;
   const bool moves = !state.pendingMoves.empty() || !state.handoffs.empty();
   if (state.rebalance.has_value() != moves) return "moves and rebalance do not belong together";
   if (state.oldestEvent().value + state.events.size() != state.nextEvent.value) return "events have a gap";
