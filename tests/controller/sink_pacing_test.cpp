@@ -28,7 +28,7 @@ class SinkPacing : public testing::Test {
     for (const std::uint64_t n : {1U, 3U, 4U}) pacer_.onReport(MemberId(n), {}, now);
     if (sim_.reachable(MemberId(2))) pacer_.onReport(MemberId(2), std::vector(paused_ ? 0U : 1U, sink_), now);
     pacer_.update(state(), now);
-    if (const auto cursor = pacer_.nextCursor(state())) {
+    if (const auto cursor = pacer_.nextCursor(state(), leader_)) {
       EXPECT_TRUE(sim_.apply(*cursor).applied());
     }
     sim_.controller.onSinkPace(pacer_.pace());
@@ -63,6 +63,7 @@ class SinkPacing : public testing::Test {
   SinkPacer pacer_;
   SinkProgress sink_{"copy", {}};
   bool paused_ = false;
+  MemberId leader_{1};
 };
 
 TEST_F(SinkPacing, RebalanceWaitsForASlowSinkAndFinishes) {
@@ -86,6 +87,18 @@ TEST_F(SinkPacing, NewLeaderKeepsTheEventsOfARestartingNode) {
   step();
   sim_.restart(2);
   EXPECT_GT(deliverAll(), 400U);
+}
+
+// A removed node can win an election until it has lost its vote.
+TEST_F(SinkPacing, RemovedLeaderKeepsTheEventsOfTheSinksThatItDoesNotRun) {
+  leader_ = MemberId(9);
+  paused_ = true;
+  sim_.kill(3);
+  sim_.run(3s);
+  steps(10);
+  leader_ = MemberId(1);
+  paused_ = false;
+  EXPECT_GT(deliverAll(), kRetain);
 }
 
 TEST_F(SinkPacing, EventsOfANodeThatStaysDownAreDropped) {

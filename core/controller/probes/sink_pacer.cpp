@@ -58,8 +58,8 @@ void SinkPacer::update(const ClusterState& state, MonotonicTime now) {
   pace_ = slowestLive ? paceFor(state, *slowestLive) : SinkPace();
 }
 
-std::optional<SetSinkCursor> SinkPacer::nextCursor(const ClusterState& state) const {
-  if (state.level < kSinkRetentionLevel) return std::nullopt;
+std::optional<SetSinkCursor> SinkPacer::nextCursor(const ClusterState& state, MemberId leader) const {
+  if (state.level < kSinkRetentionLevel || state.findNode(leader) == nullptr) return std::nullopt;
   const SinkCursor* saved = state.sinkCursors.find(kSlowestSinkCursor);
   const bool freesEvents = state.events.size() > state.facts->eventsRetain && slowest_ >= state.oldestEvent();
   if (saved == nullptr ? !hasSeenSink_ : !freesEvents) return std::nullopt;

@@ -42,8 +42,9 @@ class SinkPacer {
 
   const SinkPace& pace() const { return pace_; }
   // Returns the command that starts keeping events or lets the state drop some, or nothing if neither is due.
-  // `state` must be that of the last update().
-  std::optional<SetSinkCursor> nextCursor(const ClusterState& state) const;
+  // `state` must be that of the last update(). A leader that was removed from the cluster gets nothing,
+  // because the sinks with `scope = leader` are then missing from the reports.
+  std::optional<SetSinkCursor> nextCursor(const ClusterState& state, MemberId leader) const;
 
  private:
   struct Sink {

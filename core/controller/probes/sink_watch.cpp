@@ -20,7 +20,7 @@ void SinkWatch::update() {
   pacer_.onReport(coordinator_.self(), probes_.ownSinks(), now);
   pacer_.update(coordinator_.current(), now);
   if (now < saveAt_) return;
-  std::optional<SetSinkCursor> command = pacer_.nextCursor(coordinator_.current());
+  std::optional<SetSinkCursor> command = pacer_.nextCursor(coordinator_.current(), coordinator_.self());
   if (!command) return;
   saveAt_ = now + kCursorSaveTimeout;
   auto done = [this](const WriteResult& result) {
