@@ -71,6 +71,7 @@ bool serviceIsAllOrNothing(const GrayPlan& plan) {
 Bounds boundsUnderFault(const GrayPlan& plan) {
   Bounds bounds{.latency = latencyUnder(plan),
                 .probesShowService = serviceIsAllOrNothing(plan),
+                .newLeaderRestartsWait = plan.fault == GrayFault::LargeMessageLoss,
                 .victimsAreCutOff = plan.idleVictims};
   if (plan.fault == GrayFault::PacketLoss) bounds.terms = kMaxTerms;
   bounds.leasesSurvive = plan.lossPercent <= kMaxLossForLeases;
@@ -105,15 +106,14 @@ Bounds boundsAfterCrash(const GrayPlan& plan) {
   Bounds bounds{.recovery = failoverTime(plan),
                 .latency = latencyUnder(plan),
                 .terms = kMaxTerms,
-                .probesShowService = serviceIsAllOrNothing(plan)};
+                .probesShowService = serviceIsAllOrNothing(plan),
+                .newLeaderRestartsWait = plan.fault == GrayFault::LargeMessageLoss};
   if (plan.fault == GrayFault::AllDisksSlow || plan.fault == GrayFault::AllLinksSlow)
     bounds.recovery += 8 * plan.delay;
   if (slowVictimMayLead(plan)) bounds.latency = latencyOverSlowLinks(plan);
   if (plan.fault == GrayFault::LeaderCrash && !plan.crashIsSilent && !plan.cluster.engine)
     bounds.recovery = plan.cluster.raft.electionTimeout / 2;
   bounds.replacement = bounds.recovery;
-  // A small write may reach the new leader before any large one is lost.
-  if (plan.fault == GrayFault::LargeMessageLoss) bounds.probesShowService = false;
   // A victim may win the election, and then hands over.
   if (plan.fault == GrayFault::LargeMessageLoss ||
       (plan.fault == GrayFault::SlowLinks && plan.cluster.engine))

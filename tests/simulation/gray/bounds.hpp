@@ -19,6 +19,8 @@ struct Bounds {
   std::optional<Duration> renewal = {};
   // While a probe's request fails at a node, all requests of its kind fail there.
   bool probesShowService = true;
+  // A small write may reach a new leader before any large one is lost, so the wait starts again with it.
+  bool newLeaderRestartsWait = false;
   bool victimsAreCutOff = false;  // No read can complete at a victim, whether a client tries or not.
   bool leasesSurvive = true;
 };

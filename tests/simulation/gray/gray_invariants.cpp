@@ -43,6 +43,10 @@ void GrayInvariants::checkLeadership() {
       return broken("ElectionsAreFew", "the term of member " + text(node->member().value) +
                                            " has risen from " + text(term_.value) + " to " +
                                            text(node->term().value));
+  if (leader != nullptr && leader->term() > newestTerm_) {
+    newestTerm_ = leader->term();
+    electedAt_ = parts_.cluster.scheduler().now();
+  }
   replaced_ = replaced_ || (leader != nullptr && leader->member() != leader_);
   if (bounds_.mayKeepTerm && leader != nullptr && leader->term() == term_) return;
   if (!replaced_ && bounds_.replacement && parts_.cluster.scheduler().now() > began_ + *bounds_.replacement)
@@ -85,6 +89,7 @@ void GrayInvariants::checkReadiness(SimNode& node) {
   if (!healthy && bounds_.victimsAreCutOff && now - began_ > kMaxReadyWithoutService)
     broken("StalledNodesAreNotReady", "member " + text(member.value) + " is cut off and ready");
   if (!bounds_.probesShowService) return;
+  if (bounds_.newLeaderRestartsWait && now - electedAt_ <= kMaxReadyWithoutService) return;
   for (const ServiceProbes::Probe& probe : parts_.probes.probes())
     if (probe.member == member && !probe.stopped &&
         now - probe.waitsSince.value_or(now) > kMaxReadyWithoutService)

@@ -50,6 +50,8 @@ class GrayInvariants {
   const MonotonicTime began_;
   const MemberId leader_;
   const Term term_;
+  Term newestTerm_ = term_;
+  MonotonicTime electedAt_{};  // The leader of `newestTerm_` was first seen then, unless that is `term_`.
   bool replaced_ = false;
   std::map<MemberId, MonotonicTime> lastReady_;
 };
