@@ -367,6 +367,7 @@ void HookSink::fail(const std::string& reason) {
 // What ends well meanwhile is still written down, as far as the time goes.
 void HookSink::stop(MonotonicTime deadline, Task done) {
   if (std::exchange(stopping_, true)) return parts_.loop.post(std::move(done));
+  stoppedInStandby_ = phase_ == Phase::Standby;
   if (phase_ != Phase::Failed) phase_ = Phase::Stopped;
   if (letter_) deliverLetter();  // refuses one that waits
   if (parts_.crashes) parts_.crashes->unwatch();

@@ -165,6 +165,7 @@ class HookSink {
   std::vector<Answered> loading_;  // who waits for the cursor
   Task stopped_;
   bool stopping_ = false;
+  bool stoppedInStandby_ = false;  // It has no position to report.
 
   LoopTimer waking_;
   LoopTimer stuckTimer_;

@@ -121,8 +121,8 @@ void HookSink::changeElsewhere(const Edit& edit, const std::string& by, Answered
 }
 
 std::optional<SinkProgress> HookSink::progress() const {
-  if (state_ == nullptr || phase_ == Phase::Standby || phase_ == Phase::Failed || paused_ || guilt_)
-    return std::nullopt;
+  if (phase_ == Phase::Standby || stoppedInStandby_) return std::nullopt;
+  if (state_ == nullptr || phase_ == Phase::Failed || paused_ || guilt_) return std::nullopt;
   std::vector<bool> needed;
   for (const std::string_view type : eventTypes())
     needed.push_back(isPartitionEvent(needed.size()) && schedule_.wants(type));

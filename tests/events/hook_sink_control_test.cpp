@@ -47,6 +47,17 @@ TEST_F(HookSinkTest, ReportsProgressOnPartitionEventsUnlessPaused) {
   EXPECT_FALSE(sink_->progress());
 }
 
+TEST_F(HookSinkTest, ReportsNoProgressInStandbyEvenAfterAStop) {
+  history_.partition(0);
+  initial_ = SinkCursor{};
+  start();
+  EXPECT_TRUE(sink_->progress());
+  sink_->setActive(false);
+  EXPECT_FALSE(sink_->progress());
+  sink_->stop(loop_.now(), [] {});
+  EXPECT_FALSE(sink_->progress());
+}
+
 TEST_F(HookSinkTest, AControlIsSavedWithTheNamesOfThoseWhoWantedIt) {
   history_.value("a");
   initial_ = SinkCursor{};
