@@ -269,7 +269,7 @@ void LeaderDuties::tick() {
   }
   const auto view = lookAtConsensus();
   if (!view || !sinks_) return;
-  if (probesRarely_) sinks_->poll();
+  sinks_->poll(probesRarely_);
   sinks_->update();
   if (sinks_) controller_.onSinkPace(sinks_->pace());
   carryOut(controller_.onTick(now()));

@@ -112,6 +112,28 @@ TEST_F(SinkPacing, EventsOfANodeThatStaysDownAreDropped) {
   EXPECT_EQ(state().events.size(), kRetain);
 }
 
+TEST_F(SinkPacing, DrainedNodeIsPolledUntilItsSinkHasCaughtUpOrStalls) {
+  sim_.join(4);
+  steps(10);
+  deliverAll();
+  EXPECT_TRUE(sim_.apply(DrainNode{MemberId(2)}).applied());
+  step();
+  EXPECT_FALSE(pacer_.awaitsDrainedNode());
+  const EventSeq beforeDrain = sink_.delivered;
+  sim_.controller.onSinkPace({});
+  sim_.run(10s);
+  ASSERT_EQ(state().findNode(MemberId(2))->status, NodeStatus::Left);
+  sink_.delivered = EventSeq(state().nextEvent.value - 1);
+  step();
+  EXPECT_FALSE(pacer_.awaitsDrainedNode());
+  sink_.delivered = beforeDrain;
+  step();
+  EXPECT_TRUE(pacer_.awaitsDrainedNode());
+  sim_.run(kSinkStallTimeout);
+  step();
+  EXPECT_FALSE(pacer_.awaitsDrainedNode());
+}
+
 TEST_F(SinkPacing, RebalanceContinuesWhenTheSinkStalls) {
   sink_.timeout = kSinkStallTimeout;
   joinAndWaitForSink();

@@ -43,6 +43,7 @@ void SinkPacer::update(const ClusterState& state, MonotonicTime now) {
   followEvents(state);
   followNodes(state, now);
   slowest_ = newest_;
+  awaitsDrainedNode_ = false;
   std::optional<AwaitedSink> slowestLive;
   for (auto& [member, node] : nodes_) {
     for (Sink& sink : node.sinks) {
@@ -53,6 +54,7 @@ void SinkPacer::update(const ClusterState& state, MonotonicTime now) {
       slowest_ = std::min(slowest_, sink.progress.delivered);
       if (node.live && (!slowestLive || backlog > slowestLive->backlog))
         slowestLive = AwaitedSink{member, sink.progress.name, backlog};
+      if (node.drained && backlog > 0) awaitsDrainedNode_ = true;
     }
   }
   pace_ = slowestLive ? paceFor(state, *slowestLive) : SinkPace();
@@ -73,6 +75,7 @@ void SinkPacer::followNodes(const ClusterState& state, MonotonicTime now) {
     const auto [at, isNew] = nodes_.try_emplace(entry.value->spec.member);
     Node& node = at->second;
     if (isNew) node.sinks.push_back({{"", saved != nullptr ? saved->delivered : newest_}, now});
+    node.drained = entry.value->status == NodeStatus::Left;
     const bool wasLive = std::exchange(node.live, isLive(entry.value->status));
     // A return orders copies, and the node's sinks could not work while it was down.
     if (node.live && !wasLive)

@@ -41,6 +41,9 @@ class SinkPacer {
   void update(const ClusterState& state, MonotonicTime now);
 
   const SinkPace& pace() const { return pace_; }
+  // Returns true while a working sink on a drained node is behind. The failure detector does not probe such a
+  // node, so the caller must, or the sink would count as stalled.
+  bool awaitsDrainedNode() const { return awaitsDrainedNode_; }
   // Returns the command that starts keeping events or lets the state drop some, or nothing if neither is due.
   // `state` must be that of the last update(). A leader that was removed from the cluster gets nothing,
   // because the sinks with `scope = leader` are then missing from the reports.
@@ -54,6 +57,7 @@ class SinkPacer {
   struct Node {
     std::vector<Sink> sinks;
     bool live = true;
+    bool drained = false;
   };
 
   void followNodes(const ClusterState& state, MonotonicTime now);
@@ -66,6 +70,7 @@ class SinkPacer {
   EventSeq newest_;
   EventSeq slowest_;  // No working sink needs a partition event up to this one.
   bool hasSeenSink_ = false;
+  bool awaitsDrainedNode_ = false;
   SinkPace pace_;
 };
 

@@ -9,8 +9,8 @@ constexpr Duration kCursorSaveTimeout = std::chrono::seconds(10);
 
 }  // namespace
 
-void SinkWatch::poll() {
-  if (coordinator_.now() < pollAt_) return;
+void SinkWatch::poll(bool probesRarely) {
+  if (!(probesRarely || pacer_.awaitsDrainedNode()) || coordinator_.now() < pollAt_) return;
   pollAt_ = coordinator_.now() + kInterval;
   probes_.probeAll(kInterval);
 }

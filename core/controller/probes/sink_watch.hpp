@@ -21,8 +21,9 @@ class SinkWatch {
   void onAnswer(MemberId node, const ProbeAnswer& answer) {
     pacer_.onReport(node, answer.sinks, coordinator_.now());
   }
-  // Probes all nodes if kInterval has passed. Call it when the failure detector probes less often, or never.
-  void poll();
+  // Probes all nodes, at most once per kInterval, if the failure detector's probes do not bring the reports.
+  // `probesRarely` means that it probes less often than that, or never.
+  void poll(bool probesRarely);
   // Updates the pace, and saves the position of the slowest sink if that is due.
   void update();
   const SinkPace& pace() const { return pacer_.pace(); }
