@@ -153,7 +153,9 @@ std::optional<Outcome> LeaderSessions::whyNotNow(const CommandBody& body) const 
   for (const LockRequest& request : lockRequestsOf(body)) {
     auto refusal = request.freedBefore ? std::nullopt
                                        : whyNotAcquire(state, request.space, request.key, request.session);
-    const Duration delay = keeper_.delayOf(request.space, request.key, loop_.now());
+    // A held lock has no delay. The keeper misses an acquisition whose event a snapshot no longer has.
+    const bool held = state.findLock(request.space, request.key) != nullptr;
+    const Duration delay = held ? Duration{} : keeper_.delayOf(request.space, request.key, loop_.now());
     const Duration wait = keeper_.lockWait(loop_.now());
     if (!refusal && wait > delay)
       refusal = delayed(wait, "the cluster was restored, and a holder from before may still run", kAskAgain);

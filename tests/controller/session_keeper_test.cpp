@@ -124,6 +124,19 @@ TEST_F(SessionTime, ANodeThatBeginsWithASnapshotKnowsTheDelaysThatAreNotOver) {
   EXPECT_EQ(delayAt(late), 0s);
 }
 
+TEST_F(SessionTime, ASnapshotEndsTheDelayOfALockThatWasAcquiredSince) {
+  const std::string first = begin({.ttl = 10s, .lockDelay = 1h}), second = begin({.ttl = 10s});
+  tell(AcquireLock{"job", "", first});
+  tell(EndSession{first, SessionEnd::Expired});
+  SessionKeeper lagging = follower_, fresh;
+  tell(AcquireLock{"job", "", second});
+  tell(ReleaseLock{"job", "", second});
+  for (SessionKeeper* node : {&lagging, &fresh}) {
+    node->onState(state(), {}, clock_);
+    EXPECT_EQ(delayAt(*node), 0s);
+  }
+}
+
 using SessionTimeAfterARestore = StoreFixture;
 
 TEST_F(SessionTimeAfterARestore, EachLeaderWaitsUntilTheClusterKnowsThatItIsOver) {

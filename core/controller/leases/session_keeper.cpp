@@ -77,7 +77,7 @@ void SessionKeeper::indexPendingDelays(MonotonicTime now) {
 }
 
 // Replays the session events of a snapshot. A delay that is over according to the leaders' timestamps is
-// skipped.
+// skipped. An acquisition never is, because it removes an earlier delay.
 void SessionKeeper::catchUp(const ClusterState& state, MonotonicTime now) {
   changedAt_.clear();
   snapshotIndex_ = state.appliedIndex;
@@ -86,7 +86,8 @@ void SessionKeeper::catchUp(const ClusterState& state, MonotonicTime now) {
     if (state.events.typeOf(seq) != kSessionChange) continue;
     const auto event = findEvent(state, seq);
     const auto& change = std::get<SessionChange>(event->body);
-    if (event->stamp + change.lockDelay >= state.lastStamp) take(state, change, now);
+    if (change.kind == SessionChange::Kind::Acquired || event->stamp + change.lockDelay >= state.lastStamp)
+      take(state, change, now);
   }
 }
 

@@ -66,6 +66,14 @@ TEST_F(ManyLockDelays, LongOnesRefuseFurtherLongOnesAndAllAreHonored) {
     EXPECT_EQ(acquire("ended-" + std::to_string(n), usual), OutcomeCode::LockDelayed);
 }
 
+TEST_F(ManyLockDelays, DoNotRefuseTheHolderOfALockWhoseAcquisitionThisNodeHasMissed) {
+  const std::string holder = session(15s), other = session(15s);
+  ASSERT_EQ(acquire("ended-0", holder), OutcomeCode::Applied);
+  delay(1, 1h);
+  EXPECT_EQ(acquire("ended-0", holder), OutcomeCode::Applied);
+  EXPECT_EQ(acquire("ended-0", other), OutcomeCode::Locked);
+}
+
 TEST_F(ManyLockDelays, MakeRoomWhenTheyAreOverAlthoughNothingIsWritten) {
   const std::string usual = session(15s), hasty = session(0s);
   delay(kMaxLockDelays, 1s);
