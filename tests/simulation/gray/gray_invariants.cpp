@@ -88,7 +88,8 @@ void GrayInvariants::checkReadiness(SimNode& node) {
   lastReady_[member] = now;
   if (!healthy && bounds_.victimsAreCutOff && now - began_ > kMaxReadyWithoutService)
     broken("StalledNodesAreNotReady", "member " + text(member.value) + " is cut off and ready");
-  if (!bounds_.probesShowService) return;
+  // A write that was in progress when the fault began may be older than others that had completed by then.
+  if (!bounds_.probesShowService || now - began_ <= kMaxReadyWithoutService) return;
   if (bounds_.newLeaderRestartsWait && now - electedAt_ <= kMaxReadyWithoutService) return;
   for (const ServiceProbes::Probe& probe : parts_.probes.probes())
     if (probe.member == member && !probe.stopped &&
