@@ -1,6 +1,7 @@
 #include "controller/leases/session_keeper.hpp"
 
 #include <algorithm>
+#include <unordered_set>
 
 #include "cluster/codec/event_codec.hpp"
 
@@ -59,9 +60,13 @@ void SessionKeeper::Delays::dropExpired(MonotonicTime now) {
   }
 }
 
+std::uint64_t SessionKeeper::hashOf(LockSpace space, std::string_view key) const {
+  return sipHash(seed_, lockName(space, key));
+}
+
 // An acquisition has a lock delay of 0, which removes an earlier delay.
 void SessionKeeper::setDelay(const SessionChange& change, MonotonicTime now) {
-  pending_.push_back({sipHash(seed_, lockName(change.space, change.key)), now, change.lockDelay});
+  pending_.push_back({hashOf(change.space, change.key), now, change.lockDelay});
 }
 
 void SessionKeeper::indexPendingDelays(MonotonicTime now) {
@@ -77,17 +82,25 @@ void SessionKeeper::indexPendingDelays(MonotonicTime now) {
 }
 
 // Replays the session events of a snapshot. A delay that is over according to the leaders' timestamps is
-// skipped. An acquisition never is, because it removes an earlier delay.
+// skipped. An acquisition is queued only behind a pending delay, or a large journal would fill `pending_`.
 void SessionKeeper::catchUp(const ClusterState& state, MonotonicTime now) {
   changedAt_.clear();
   snapshotIndex_ = state.appliedIndex;
+  std::unordered_set<std::uint64_t> pendingLocks;
+  for (const PendingDelay& one : pending_) pendingLocks.insert(one.lock);
   static const std::size_t kSessionChange = EventBody(SessionChange()).index();
   for (EventSeq seq = std::max(state.oldestEvent(), nextEvent_); seq < state.nextEvent; ++seq.value) {
     if (state.events.typeOf(seq) != kSessionChange) continue;
     const auto event = findEvent(state, seq);
     const auto& change = std::get<SessionChange>(event->body);
-    if (change.kind == SessionChange::Kind::Acquired || event->stamp + change.lockDelay >= state.lastStamp)
+    if (change.kind == SessionChange::Kind::Acquired) {
+      const std::uint64_t lock = hashOf(change.space, change.key);
+      for (Delays* delays : {&shortDelays_, &longDelays_}) delays->ends.erase(lock);
+      if (pendingLocks.erase(lock) != 0) setDelay(change, now);
+    } else if (event->stamp + change.lockDelay >= state.lastStamp) {
+      if (change.lockDelay > Duration{}) pendingLocks.insert(hashOf(change.space, change.key));
       take(state, change, now);
+    }
   }
 }
 
@@ -131,7 +144,7 @@ std::vector<std::string> SessionKeeper::takeExpired(MonotonicTime now, std::size
 }
 
 Duration SessionKeeper::delayOf(LockSpace space, std::string_view key, MonotonicTime now) const {
-  const std::uint64_t lock = sipHash(seed_, lockName(space, key));
+  const std::uint64_t lock = hashOf(space, key);
   const auto newest = std::ranges::find(pending_.rbegin(), pending_.rend(), lock, &PendingDelay::lock);
   if (newest != pending_.rend()) return std::max(Duration{}, newest->start + newest->length - now);
   for (const Delays* delays : {&shortDelays_, &longDelays_})

@@ -91,6 +91,7 @@ class SessionKeeper {
     Duration length;
   };
 
+  std::uint64_t hashOf(LockSpace space, std::string_view key) const;
   void setDelay(const SessionChange& change, MonotonicTime now);
   void indexPendingDelays(MonotonicTime now);
   void take(const ClusterState& state, const SessionChange& change, MonotonicTime now);
