@@ -88,11 +88,12 @@ void GrayInvariants::checkReadiness(SimNode& node) {
   lastReady_[member] = now;
   if (!healthy && bounds_.victimsAreCutOff && now - began_ > kMaxReadyWithoutService)
     broken("StalledNodesAreNotReady", "member " + text(member.value) + " is cut off and ready");
-  // A write that was in progress when the fault began may be older than others that had completed by then.
-  if (!bounds_.probesShowService || now - began_ <= kMaxReadyWithoutService) return;
+  if (!bounds_.probesShowService) return;
   if (bounds_.newLeaderRestartsWait && now - electedAt_ <= kMaxReadyWithoutService) return;
+  // A healthy node served until the fault began. Newer writes may have completed while an older one waited.
+  const bool wroteRecently = healthy && now - began_ <= kMaxReadyWithoutService;
   for (const ServiceProbes::Probe& probe : parts_.probes.probes())
-    if (probe.member == member && !probe.stopped &&
+    if (probe.member == member && !probe.stopped && !(probe.writes && wroteRecently) &&
         now - probe.waitsSince.value_or(now) > kMaxReadyWithoutService)
       broken("StalledNodesAreNotReady", requestOf(probe) + " has waited for 5 s, and that member is ready");
 }
