@@ -26,11 +26,15 @@ struct PutView {
 using PutTable = Table<Data<1, &PutView::key>, Data<2, &PutView::value>, Varint<3, &PutView::lease>>;
 
 constexpr std::uint32_t kCompareVersion = 0, kCompareValue = 3;
+constexpr std::uint32_t kEqual = 0, kGreater = 1;
+// A version is compared with 0, which is the version of an absent key.
 struct Compare {
   std::uint32_t target;
   std::string_view key, value;
+  std::uint32_t result = kEqual;
 };
-using CompareTable = Table<Varint<2, &Compare::target>, Data<3, &Compare::key>, Data<7, &Compare::value>>;
+using CompareTable = Table<Varint<1, &Compare::result>, Varint<2, &Compare::target>, Data<3, &Compare::key>,
+                           Data<7, &Compare::value>>;
 
 struct Operation {
   std::vector<KeyRange> read = {};
@@ -103,6 +107,8 @@ std::string writeRequest(const Transaction& transaction) {
   for (const Condition& condition : transaction.conditions)
     txn.compare.push_back(condition.value ? Compare{kCompareValue, condition.key, *condition.value}
                                           : Compare{kCompareVersion, condition.key, {}});
+  if (transaction.requiredKey)
+    txn.compare.push_back({kCompareVersion, *transaction.requiredKey, {}, kGreater});
   for (const Put& put : transaction.puts) txn.success.push_back({.put = {{put.key, put.value, put.lease}}});
   for (const KeyRange& range : transaction.deletes)
     txn.success.push_back({.erase = {{range.key, range.end}}});

@@ -65,6 +65,8 @@ struct Transaction {
   std::vector<Condition> conditions;
   std::vector<Put> puts;
   std::vector<KeyRange> deletes;
+  // This is one more condition: the key must exist, with any value.
+  std::optional<std::string> requiredKey = {};
 };
 
 // The result of a call. Unless the outcome is Done or ConditionFailed, `text` is one line for the operator

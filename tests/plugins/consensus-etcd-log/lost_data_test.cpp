@@ -1,3 +1,4 @@
+#include "log/wire/codec.hpp"
 #include "plugins/consensus-etcd-log/story.hpp"
 
 namespace clusterkit::sim {
@@ -150,6 +151,46 @@ TEST_F(EtcdLogAfterABackup, ANodeGoesOnAfterARestartWhenANewerBackupContinuesIts
   start(1);
   EXPECT_EQ(write(awaitLeader(), "found again"), Status::Ok);
 }
+
+// The backup lacks only one piece of a value that takes several transactions, so no node knows a lost write.
+class EtcdLogAfterALostPiece : public EtcdLog, public testing::WithParamInterface<std::size_t> {
+ protected:
+  void restoreWithoutPieceIn(const etcd::KeyRange& range) {
+    server.onWritten = [this, range](const etcd::Transaction&) {
+      if (server.life() != 0 || countRecords(range) != GetParam()) return;
+      FakeEtcd::Data backup = server.data();
+      backup.keys.erase(server.recordsIn(range).back().key);
+      server.putBack(std::move(backup));
+    };
+  }
+};
+
+TEST_P(EtcdLogAfterALostPiece, TheLeaderWritesAllPartsOfACommandAgain) {
+  found(2);
+  restoreWithoutPieceIn(keys().partsUpTo(100));
+  const std::string largest(settings.maxEntry, 'x');
+  ASSERT_EQ(write(1, largest), Status::Ok);
+  ASSERT_EQ(server.life(), 1u);
+  EXPECT_EQ(countRecords(keys().partsUpTo(100)), 5u);
+  ASSERT_EQ(read(2), Status::Ok);
+  EXPECT_TRUE(node(2).commands == std::vector{largest});
+}
+
+TEST_P(EtcdLogAfterALostPiece, TheLeaderPublishesOnlyAWholeSnapshot) {
+  settings.snapshotEntries = 20;
+  found(1);
+  restoreWithoutPieceIn(keys().chunksUpTo(100));
+  writeMany(22, 200'000);
+  ASSERT_TRUE(eventually([&] { return server.data().keys.contains(keys().manifest()); }));
+  ASSERT_EQ(server.life(), 1u);
+  const auto manifest = etcd::decode<etcd::Manifest>(server.data().keys.at(keys().manifest()).bytes);
+  ASSERT_TRUE(manifest);
+  std::uint64_t size = 0;
+  for (const etcd::Record& chunk : server.recordsIn(keys().chunks(*manifest))) size += chunk.value.size();
+  EXPECT_EQ(size, manifest->size);
+}
+
+INSTANTIATE_TEST_SUITE_P(Piece, EtcdLogAfterALostPiece, testing::Values(1, 2, 5));
 
 }  // namespace
 }  // namespace clusterkit::sim

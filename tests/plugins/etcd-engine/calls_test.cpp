@@ -32,6 +32,19 @@ TEST(EtcdEngine, WritesOnlyWhenAllConditionsHoldAndReadsRanges) {
   EXPECT_THAT(engine.read({{"a/", "a0"}}).records, ElementsAre(ElementsAre(Record{"a/head", "1"})));
 }
 
+TEST(EtcdEngine, WritesOnlyWhileTheRequiredKeyExists) {
+  EtcdServers etcd;
+  EngineUnderTest engine(etcd);
+  const Transaction second{{}, {{"a/part/2", "two"}}, {}, "a/part/1"};
+  EXPECT_EQ(engine.write(second).outcome, Outcome::ConditionFailed);
+  for (const char* value : {"", "one"}) {
+    ASSERT_EQ(engine.write({{}, {{"a/part/1", value}}, {}}).outcome, Outcome::Done);
+    EXPECT_EQ(engine.write(second).outcome, Outcome::Done);
+  }
+  ASSERT_EQ(engine.write({{}, {}, {{"a/part/1", ""}}}).outcome, Outcome::Done);
+  EXPECT_EQ(engine.write(second).outcome, Outcome::ConditionFailed);
+}
+
 TEST(EtcdEngine, TellsOfAKeyThatEndsWithItsLease) {
   EtcdServers etcd;
   EngineUnderTest engine(etcd);

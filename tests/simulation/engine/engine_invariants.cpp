@@ -34,8 +34,7 @@ void EngineInvariants::written(const etcd::Transaction& transaction) {
   if (!etcd_.misuse.empty()) verdict_.broken("EngineIsUsedByItsRules", etcd_.misuse);
   for (const etcd::Put& put : transaction.puts)
     if (keys_.isBatch(put.key)) append(put.value);
-  // A backup may lack chunks of an upload that goes on after it.
-  if (!transaction.deletes.empty() && !hasRewound()) checkWholeness();
+  if (!transaction.deletes.empty()) checkWholeness();
 }
 
 void EngineInvariants::append(const std::string& bytes) {

@@ -74,7 +74,7 @@ void FakeEtcd::check(const etcd::Transaction& transaction) {
   const auto require = [this](bool holds, const char* rule) {
     if (!holds && misuse.empty()) misuse = rule;
   };
-  std::uint64_t bytes = 0;
+  std::uint64_t bytes = transaction.requiredKey.value_or("").size();
   std::set<std::string> keys;
   for (const etcd::Condition& condition : transaction.conditions)
     bytes += condition.key.size() + (condition.value ? condition.value->size() : 0);
@@ -89,8 +89,8 @@ void FakeEtcd::check(const etcd::Transaction& transaction) {
     require(range.end.empty() || range.key < range.end, "a range ends before it begins");
   }
   require(bytes <= limits.transactionBytes, "a transaction is too large");
-  require(transaction.conditions.size() + transaction.puts.size() + transaction.deletes.size() <=
-              kMaxTxnOperations,
+  const std::size_t conditions = transaction.conditions.size() + (transaction.requiredKey ? 1 : 0);
+  require(conditions + transaction.puts.size() + transaction.deletes.size() <= kMaxTxnOperations,
           "a transaction has too many operations");
 }
 
@@ -109,6 +109,8 @@ etcd::Response FakeEtcd::write(const etcd::Transaction& transaction) {
     if (found == data_.keys.end() ? condition.value.has_value() : condition.value != found->second.bytes)
       return end(etcd::Outcome::ConditionFailed);
   }
+  if (transaction.requiredKey && !data_.keys.contains(*transaction.requiredKey))
+    return end(etcd::Outcome::ConditionFailed);
   for (const etcd::Put& put : transaction.puts)
     if (put.lease != 0 && !data_.leases.contains(put.lease)) return end(etcd::Outcome::LeaseGone);
   std::vector<etcd::Change> changes;

@@ -136,12 +136,14 @@ void Appender::follow(Flight& flight) {
   }
 }
 
-// The parts are written first, each in its own transaction. Only the last transaction moves `head`.
+// The parts are written first, each in its own transaction. Only the last transaction moves `head`. Each
+// requires the part before it, which etcd lacks if it was restored from a backup in between.
 void Appender::send(Flight& flight) {
   const Keys& keys = context_.keys;
   const Batch& batch = flight.batch;
   Transaction transaction = context_.fenced(flight.term);
   transaction.conditions.push_back({keys.head(), encode(batch.before)});
+  if (flight.partsWritten != 0) transaction.requiredKey = keys.part(batch.after, flight.partsWritten - 1);
   if (flight.partsWritten < batch.parts) {
     const std::uint64_t size = context_.largestValue();
     transaction.puts.push_back(
@@ -176,7 +178,10 @@ void Appender::onResponse(Flight& flight, const Response& response) {
       }
       return;
     case Outcome::Full: flight.full = response.text; [[fallthrough]];
-    case Outcome::ConditionFailed: flight.awaitedRead = reader_.askHead(); return;
+    case Outcome::ConditionFailed:
+      flight.awaitedRead = reader_.askHead();
+      if (!flight.mayLand) flight.partsWritten = 0;
+      return;
     case Outcome::Unknown: flight.mayLand = movesHead; return;
     case Outcome::Denied:
       if (!flight.mayLand) abandon(CK_UNAVAILABLE, response.text);

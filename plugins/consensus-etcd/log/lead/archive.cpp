@@ -91,17 +91,19 @@ void Archive::readChunk(Upload& upload, std::uint64_t size) {
 
 void Archive::putChunk(Upload& upload) {
   Transaction transaction = context_.fenced(upload.term);
+  transaction.requiredKey = upload.lastChunkKey;
   transaction.puts.push_back({context_.keys.chunk(upload.manifest, upload.offset), upload.chunk});
   context_.write(std::move(transaction), [this, &upload](const Response& response) {
     upload.busy = false;
     const bool isLost = response.outcome == Outcome::Unknown || response.outcome == Outcome::NotDone;
     if (response.outcome == Outcome::Done) {
+      upload.lastChunkKey = context_.keys.chunk(upload.manifest, upload.offset);
       upload.offset += std::exchange(upload.chunk, {}).size();
       upload.failures = 0;
     } else if (isLost && ++upload.failures < kTriesOfAChunk) {
       retryAt_ = context_.now() + context_.shortPause();
     } else {
-      end(response.text.empty() ? "this node does not lead any more" : response.text);
+      end(response.text.empty() ? "the leader has changed, or etcd has lost a chunk" : response.text);
     }
   });
 }
@@ -111,6 +113,7 @@ void Archive::publish(Upload& upload) {
   const std::uint64_t index = upload.manifest.checkpoint.at.index;
   Transaction transaction = context_.fenced(upload.term);
   transaction.conditions.push_back({keys.manifest(), upload.replacedBytes});
+  transaction.requiredKey = upload.lastChunkKey;
   transaction.puts.push_back({keys.manifest(), encode(upload.manifest)});
   // Keep only the chunks of this snapshot and the previous one. This also deletes what aborted uploads have
   // left.

@@ -35,6 +35,9 @@ class Archive {
     Manifest manifest;
     std::uint64_t offset = 0;  // The position of `chunk` in the snapshot.
     std::string chunk;
+    // The key of the last chunk that was put. The next write requires it, because etcd may have been restored
+    // from a backup that lacks it.
+    std::optional<std::string> lastChunkKey;
     Crc64 checksum;
     int failures = 0;  // Failed attempts to put `chunk`.
     // The read between the last chunk and the manifest; 0 = not requested yet.
