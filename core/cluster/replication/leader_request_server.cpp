@@ -31,9 +31,13 @@ LeaderRequestServer::LeaderRequestServer(EventLoop& loop, PluginStack& stack, Pe
   peers_.on<LeaderRequest>([this](MemberId from, const LeaderRequest& m) { onRequest(from, m); });
 }
 
+// The intakes take the first term that they are given as the newest that an earlier run may have led. A
+// term without a leader may come from a disk that is behind, so they get none before a leader is known.
 void LeaderRequestServer::roleChanged(Role role, Term term, MemberId leader) {
-  commands_.onRole(role, term);
-  requests_.onRole(role, term);
+  if (role == Role::Leader || leader || leader_) {
+    commands_.onRole(role, term);
+    requests_.onRole(role, term);
+  }
   leader_ = leader;
 }
 

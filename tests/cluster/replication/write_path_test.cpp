@@ -131,6 +131,20 @@ TEST_F(Writes, WhatAnEarlierRunSentIsNotAppliedAgainByALateRepetition) {
   EXPECT_EQ(valueAt(1), "new");
 }
 
+// On etcd, a leader commits without its own disk, so it can restart with a term before the one it led.
+TEST_F(Writes, ALeaderThatRestartsWithAnOlderTermDoesNotDenyWhatItTook) {
+  cluster_.lead(1, 2);
+  cluster_.commits = false;
+  const auto fate = cluster_.propose(2, put("taken"));
+  cluster_.runFor(5ms);
+  const CarriedMessage repeated = carried("taken");
+  cluster_.start(1, 2);
+  cluster_.lead(0, 1, 1);
+  cluster_.runFor(5ms);
+  cluster_.deliver(repeated);
+  EXPECT_EQ(fateOf(fate), Fate::Unknown);
+}
+
 TEST_F(Writes, WhatAnEarlierRunLeftInTheLogAnswersNobodyNow) {
   cluster_.commits = false;
   cluster_.propose(2, put("old"));
