@@ -11,11 +11,12 @@ namespace {
 
 class Caller {
  public:
-  // `from`: the last number of its own address of the loopback.
+  // The caller's address is 127.0.1.`from`. Its port stays in use for a minute after the close, so it must not
+  // be at an address where other tests listen.
   explicit Caller(const Node& node, std::uint32_t from = 1)
       : socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
     sockaddr_in own = test::loopback(0);
-    own.sin_addr.s_addr = htonl(INADDR_LOOPBACK - 1 + from);
+    own.sin_addr.s_addr = htonl(INADDR_LOOPBACK - 1 + 256 + from);
     const sockaddr_in to = test::loopback(parseAddress(node.endpoint()).value_or(Address{}).port);
     if (::bind(socket_.get(), reinterpret_cast<const sockaddr*>(&own), sizeof own) != 0 ||
         ::connect(socket_.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to) != 0)

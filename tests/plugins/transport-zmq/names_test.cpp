@@ -17,7 +17,7 @@ TEST_F(Names, APeerGivenByNameIsLookedUpAndReached) {
 }
 
 TEST_F(Names, APeerIsReachedBehindDeadAddresses) {
-  Node &a = net.start(1), &b = net.start(2);
+  Node &a = net.start(1), &b = net.start(2, {{"listen", local(test::freePort())}});
   const test::FullListener silent("127.0.0.3", portOf(b));
   test::setAddresses("peer.example", {"127.0.0.2", "127.0.0.3", "127.0.0.1"});
   a.setPeers({{2, "peer.example:" + std::to_string(portOf(b))}});
@@ -27,8 +27,8 @@ TEST_F(Names, APeerIsReachedBehindDeadAddresses) {
 }
 
 TEST_F(Names, APeerIsReachedBehindAnAddressOfAnotherMember) {
-  Node &a = net.start(1), &b = net.start(2);
-  const std::string port = std::to_string(portOf(b));
+  const std::string port = std::to_string(test::freePort());
+  Node &a = net.start(1), &b = net.start(2, {{"listen", "127.0.0.1:" + port}});
   net.start(3, {{"listen", "127.0.0.2:" + port}});
   test::setAddresses("both.example", {"127.0.0.2", "127.0.0.1"});
   a.setPeers({{2, "both.example:" + port}});
