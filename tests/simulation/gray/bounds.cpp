@@ -71,7 +71,7 @@ bool serviceIsAllOrNothing(const GrayPlan& plan) {
 Bounds boundsUnderFault(const GrayPlan& plan) {
   Bounds bounds{.latency = latencyUnder(plan),
                 .probesShowService = serviceIsAllOrNothing(plan),
-                .newLeaderRestartsWait = plan.fault == GrayFault::LargeMessageLoss,
+                .smallWritesGetThrough = plan.fault == GrayFault::LargeMessageLoss,
                 .victimsAreCutOff = plan.idleVictims};
   if (plan.fault == GrayFault::PacketLoss) bounds.terms = kMaxTerms;
   bounds.leasesSurvive = plan.lossPercent <= kMaxLossForLeases;
@@ -107,7 +107,7 @@ Bounds boundsAfterCrash(const GrayPlan& plan) {
                 .latency = latencyUnder(plan),
                 .terms = kMaxTerms,
                 .probesShowService = serviceIsAllOrNothing(plan),
-                .newLeaderRestartsWait = plan.fault == GrayFault::LargeMessageLoss};
+                .smallWritesGetThrough = plan.fault == GrayFault::LargeMessageLoss};
   if (plan.fault == GrayFault::AllDisksSlow || plan.fault == GrayFault::AllLinksSlow)
     bounds.recovery += 8 * plan.delay;
   if (slowVictimMayLead(plan)) bounds.latency = latencyOverSlowLinks(plan);

@@ -19,8 +19,9 @@ struct Bounds {
   std::optional<Duration> renewal = {};
   // While a probe's request fails at a node, all requests of its kind fail there.
   bool probesShowService = true;
-  // A small write may reach a new leader before any large one is lost, so the wait starts again with it.
-  bool newLeaderRestartsWait = false;
+  // A completed write then proves nothing. One may also reach a new leader before any large one is lost, so
+  // the wait starts again with that leader.
+  bool smallWritesGetThrough = false;
   bool victimsAreCutOff = false;  // No read can complete at a victim, whether a client tries or not.
   bool leasesSurvive = true;
 };

@@ -80,6 +80,7 @@ void GrayInvariants::checkReadiness(SimNode& node) {
   const MonotonicTime now = parts_.cluster.scheduler().now();
   const MemberId member = node.member();
   const bool healthy = parts_.nemesis.isHealthy(member);
+  const MonotonicTime wroteAt = lastWriteAt(node);
   if (!node.coordinator().serving().isServing()) {
     if (healthy && isOverdue(lastReady_[member], bounds_.latency + kReadinessDelay))
       broken("HealthyNodesAreReady", "member " + text(member.value) + " is not ready");
@@ -89,13 +90,21 @@ void GrayInvariants::checkReadiness(SimNode& node) {
   if (!healthy && bounds_.victimsAreCutOff && now - began_ > kMaxReadyWithoutService)
     broken("StalledNodesAreNotReady", "member " + text(member.value) + " is cut off and ready");
   if (!bounds_.probesShowService) return;
-  if (bounds_.newLeaderRestartsWait && now - electedAt_ <= kMaxReadyWithoutService) return;
-  // A healthy node served until the fault began. Newer writes may have completed while an older one waited.
-  const bool wroteRecently = healthy && now - began_ <= kMaxReadyWithoutService;
+  if (bounds_.smallWritesGetThrough && now - electedAt_ <= kMaxReadyWithoutService) return;
+  // A newer write may complete while an older one waits.
+  const bool wroteRecently = now - wroteAt <= kMaxReadyWithoutService;
   for (const ServiceProbes::Probe& probe : parts_.probes.probes())
     if (probe.member == member && !probe.stopped && !(probe.writes && wroteRecently) &&
         now - probe.waitsSince.value_or(now) > kMaxReadyWithoutService)
       broken("StalledNodesAreNotReady", requestOf(probe) + " has waited for 5 s, and that member is ready");
+}
+
+// The start of the stage counts as a write. Later ones do not count if they may be too small to prove anything.
+MonotonicTime GrayInvariants::lastWriteAt(SimNode& node) {
+  const std::uint64_t count = node.coordinator().leaderPath().writeCounts().completed;
+  CompletedWrites& seen = writes_.try_emplace(node.member(), CompletedWrites{count, began_}).first->second;
+  if (count != seen.count && !bounds_.smallWritesGetThrough) seen = {count, parts_.cluster.scheduler().now()};
+  return seen.lastAt;
 }
 
 // The time of the recovery does not count.
