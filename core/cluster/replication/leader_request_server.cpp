@@ -27,18 +27,41 @@ LeaderRequestServer::LeaderRequestServer(EventLoop& loop, PluginStack& stack, Pe
           consensus_.quorumOutside() ? "Time from a proposal on the leader to its commit by the engine."
                                      : "Time from a proposal on the leader to its commit by a majority.",
           {})) {
-  peers_.on<ForwardCommand>([this](MemberId from, const ForwardCommand& m) { onCommand(from, m); });
-  peers_.on<LeaderRequest>([this](MemberId from, const LeaderRequest& m) { onRequest(from, m); });
+  peers_.on<ForwardCommand>([this](MemberId from, const ForwardCommand& m) {
+    if (!mustHold(m.command.size())) return onCommand(from, m);
+    hold(m.command.size(), [this, from, m] { onCommand(from, m); });
+  });
+  peers_.on<LeaderRequest>([this](MemberId from, const LeaderRequest& m) {
+    if (!mustHold(m.request.size())) return onRequest(from, m);
+    hold(m.request.size(), [this, from, m] { onRequest(from, m); });
+  });
 }
 
 // The intakes take the first term that they are given as the newest that an earlier run may have led. A
 // term without a leader may come from a disk that is behind, so they get none before a leader is known.
 void LeaderRequestServer::roleChanged(Role role, Term term, MemberId leader) {
-  if (role == Role::Leader || leader || leader_) {
-    commands_.onRole(role, term);
-    requests_.onRole(role, term);
-  }
   leader_ = leader;
+  knewLeader_ = knewLeader_ || role == Role::Leader || leader;
+  if (!knewLeader_) return;
+  commands_.onRole(role, term);
+  requests_.onRole(role, term);
+  // The rest of the node has not heard of the new role yet.
+  if (!held_.empty()) loop_.post(lifetime_.guard([this] { releaseHeld(); }));
+}
+
+// No message overtakes those that are still held, unless it exceeds a limit.
+bool LeaderRequestServer::mustHold(std::size_t bytes) const {
+  return (!knewLeader_ || !held_.empty()) && held_.size() < kMaxHeld && heldBytes_ + bytes <= kMaxHeldBytes;
+}
+
+void LeaderRequestServer::hold(std::size_t bytes, UniqueFunction<void()> handle) {
+  heldBytes_ += bytes;
+  held_.push_back(std::move(handle));
+}
+
+void LeaderRequestServer::releaseHeld() {
+  heldBytes_ = 0;
+  for (auto& handle : std::exchange(held_, {})) handle();
 }
 
 void LeaderRequestServer::onCommand(MemberId from, const ForwardCommand& message) {

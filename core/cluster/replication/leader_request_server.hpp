@@ -1,11 +1,13 @@
 // The leader's side of forwarding: it proposes the commands of all nodes, and carries out their requests.
 //
 // A forwarded message is accepted at most once, and only in the term that it names (forward_intake.hpp). It
-// is never forwarded again: after a refusal, the sender decides where to send it next.
+// is never forwarded again: after a refusal, the sender decides where to send it next. Messages that
+// arrive before this run of the node knows a leader are held until it does, because it may be that leader.
 #pragma once
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cluster/codec/command_codec.hpp"
 #include "cluster/replication/cluster_clock.hpp"
@@ -31,6 +33,9 @@ class RequestHandler {
 // LeaderRequestServer must be used on the node loop. The arguments of its constructor must outlive it.
 class LeaderRequestServer {
  public:
+  // A message that would exceed one of these limits is not held, and its sender is told Unknown.
+  static constexpr std::size_t kMaxHeld = 512, kMaxHeldBytes = std::size_t{8} << 20;
+
   LeaderRequestServer(EventLoop& loop, PluginStack& stack, PeerLink& peers, ClusterClock& clock);
 
   // Sets the handler of requests. While it is null, requests fail with Unavailable.
@@ -55,6 +60,9 @@ class LeaderRequestServer {
   void carryOut(std::string_view request, MonotonicTime deadline, RequestAnswer answer);
 
  private:
+  bool mustHold(std::size_t bytes) const;
+  void hold(std::size_t bytes, UniqueFunction<void()> handle);
+  void releaseHeld();
   void onCommand(MemberId from, const ForwardCommand& message);
   void refuse(MemberId to, CommandRefused refusal, const CallOutcome& outcome);
   void onRequest(MemberId from, const LeaderRequest& request);
@@ -68,6 +76,9 @@ class LeaderRequestServer {
   RequestHandler* handler_ = nullptr;
   MemberId leader_;
   ForwardIntake commands_, requests_;  // Commands and requests are numbered separately.
+  bool knewLeader_ = false;
+  std::vector<UniqueFunction<void()>> held_;
+  std::size_t heldBytes_ = 0;
   Lifetime lifetime_;
 };
 

@@ -142,7 +142,37 @@ TEST_F(Writes, ALeaderThatRestartsWithAnOlderTermDoesNotDenyWhatItTook) {
   cluster_.lead(0, 1, 1);
   cluster_.runFor(5ms);
   cluster_.deliver(repeated);
+  cluster_.runFor(5ms);
+  cluster_.lead(3, 3, 1);
   EXPECT_EQ(fateOf(fate), Fate::Unknown);
+}
+
+// On etcd, the followers can read the result of an election before the winner does.
+TEST_F(Writes, ARestartedNodeTakesWhatArrivedBeforeItKnewThatItLeads) {
+  cluster_.start(1, 2);
+  cluster_.lead(0, 2);
+  cluster_.lead(1, 2, 2);
+  const auto fate = cluster_.propose(2, put("early"));
+  cluster_.runFor(5ms);
+  cluster_.deliver(carried("early"));
+  cluster_.runFor(5ms);
+  cluster_.lead(1, 2, 1);
+  EXPECT_EQ(fateOf(fate), Fate::Applied);
+  EXPECT_EQ(timesLogged("early"), 1U);
+}
+
+TEST_F(Writes, ANodeThatKnowsNoLeaderYetHoldsALimitedNumberOfMessages) {
+  cluster_.start(1, 2);
+  cluster_.lead(0, 2);
+  cluster_.lead(1, 2, 2);
+  std::vector<ScriptedCluster::Fate> fates;
+  for (std::size_t i = 0; i <= LeaderRequestServer::kMaxHeld; ++i)
+    fates.push_back(cluster_.propose(2, put("many")));
+  cluster_.runFor(5ms);
+  cluster_.lead(1, 2, 1);
+  EXPECT_EQ(fateOf(fates.front()), Fate::Applied);
+  EXPECT_EQ(fateOf(fates.back()), Fate::Unknown);
+  EXPECT_EQ(timesLogged("many"), LeaderRequestServer::kMaxHeld);
 }
 
 TEST_F(Writes, WhatAnEarlierRunLeftInTheLogAnswersNobodyNow) {
