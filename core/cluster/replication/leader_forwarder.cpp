@@ -372,8 +372,8 @@ void LeaderForwarder::onAnswer(MemberId from, const LeaderAnswer& answered) {
   if (status == Status::Ok) return answer(ticket, answered.answer);
   requests_.erase(sent);
   if (status != Status::Unknown) return refused(ticket->first, status, answered.text);
-  // A leader that has restarted gives this response at once, until its former term has ended. The caller may
-  // ask again immediately, so the pause prevents a busy loop.
+  // A leader that has restarted may give this response at once, until its former term has ended. The caller
+  // may ask again immediately, so the pause prevents a busy loop.
   loop_.timerAfter(kSweep, lifetime_.guard([this, id = ticket->first, answered] {
     const auto same = tickets_.find(id);
     if (same != tickets_.end() && same->second.stage == Stage::Sent &&

@@ -49,9 +49,17 @@ void LeaderRequestServer::roleChanged(Role role, Term term, MemberId leader) {
   if (!held_.empty()) loop_.post(lifetime_.guard([this] { releaseHeld(); }));
 }
 
+void LeaderRequestServer::stop() {
+  stopped_ = true;
+  commands_.stop();
+  requests_.stop();
+  releaseHeld();
+}
+
 // No message overtakes those that are still held, unless it exceeds a limit.
 bool LeaderRequestServer::mustHold(std::size_t bytes) const {
-  return (!knewLeader_ || !held_.empty()) && held_.size() < kMaxHeld && heldBytes_ + bytes <= kMaxHeldBytes;
+  if (stopped_ || (knewLeader_ && held_.empty())) return false;
+  return held_.size() < kMaxHeld && heldBytes_ + bytes <= kMaxHeldBytes;
 }
 
 void LeaderRequestServer::hold(std::size_t bytes, UniqueFunction<void()> handle) {

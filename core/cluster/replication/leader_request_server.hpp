@@ -33,7 +33,7 @@ class RequestHandler {
 // LeaderRequestServer must be used on the node loop. The arguments of its constructor must outlive it.
 class LeaderRequestServer {
  public:
-  // A message that would exceed one of these limits is not held, and its sender is told Unknown.
+  // A message that would exceed one of these limits is handled at once.
   static constexpr std::size_t kMaxHeld = 512, kMaxHeldBytes = std::size_t{8} << 20;
 
   LeaderRequestServer(EventLoop& loop, PluginStack& stack, PeerLink& peers, ClusterClock& clock);
@@ -41,8 +41,8 @@ class LeaderRequestServer {
   // Sets the handler of requests. While it is null, requests fail with Unavailable.
   void serve(RequestHandler* handler) { handler_ = handler; }
   void roleChanged(Role role, Term term, MemberId leader);
-  // Makes the server refuse all further forwarded messages.
-  void stop() { commands_.stop(), requests_.stop(); }
+  // Makes the server refuse the held messages and all further ones.
+  void stop();
 
   // Stamps and proposes a command while this node is the leader. `refused(CallOutcome)` is called if the
   // command is not in the log, or may not be. Success is reported only through the log.
@@ -76,7 +76,7 @@ class LeaderRequestServer {
   RequestHandler* handler_ = nullptr;
   MemberId leader_;
   ForwardIntake commands_, requests_;  // Commands and requests are numbered separately.
-  bool knewLeader_ = false;
+  bool knewLeader_ = false, stopped_ = false;
   std::vector<UniqueFunction<void()>> held_;
   std::size_t heldBytes_ = 0;
   Lifetime lifetime_;

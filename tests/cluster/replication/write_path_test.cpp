@@ -161,6 +161,16 @@ TEST_F(Writes, ARestartedNodeTakesWhatArrivedBeforeItKnewThatItLeads) {
   EXPECT_EQ(timesLogged("early"), 1U);
 }
 
+TEST_F(Writes, ANodeThatStopsRespondsToWhatItHolds) {
+  cluster_.start(1, 2);
+  cluster_.propose(2, put("held"));
+  cluster_.runFor(5ms);
+  EXPECT_EQ(cluster_.carried.back().from, MemberId(2));
+  cluster_.node(1).coordinator.stop();
+  cluster_.runFor(5ms);
+  EXPECT_EQ(carried("it may have been taken before").to, MemberId(2));
+}
+
 TEST_F(Writes, ANodeThatKnowsNoLeaderYetHoldsALimitedNumberOfMessages) {
   cluster_.start(1, 2);
   cluster_.lead(0, 2);

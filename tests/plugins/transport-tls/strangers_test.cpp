@@ -11,8 +11,8 @@ namespace {
 
 class Caller {
  public:
-  // The caller's address is 127.0.1.`from`. Its port stays in use for a minute after the close, so it must not
-  // be at an address where other tests listen.
+  // The caller's address is 127.0.1.`from`. Its port stays in use for a minute after the close, so it must
+  // not be at an address where other tests listen.
   explicit Caller(const Node& node, std::uint32_t from = 1)
       : socket_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
     sockaddr_in own = test::loopback(0);

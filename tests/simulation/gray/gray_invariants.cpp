@@ -99,7 +99,7 @@ void GrayInvariants::checkReadiness(SimNode& node) {
       broken("StalledNodesAreNotReady", requestOf(probe) + " has waited for 5 s, and that member is ready");
 }
 
-// The start of the stage counts as a write. Later ones do not count if they may be too small to prove anything.
+// The start of the stage counts as a write. Later ones do not count where only small ones get through.
 MonotonicTime GrayInvariants::lastWriteAt(SimNode& node) {
   const std::uint64_t count = node.coordinator().leaderPath().writeCounts().completed;
   CompletedWrites& seen = writes_.try_emplace(node.member(), CompletedWrites{count, began_}).first->second;
