@@ -120,7 +120,8 @@ void SinkDeliveries::state(MemberId member, const ClusterState& state, Events ev
   newest_ = state.appliedIndex;
   if (!keptFrom_ && state.sinkCursors.find(kSlowestSinkCursor) != nullptr) keptFrom_ = state.nextEvent;
   for (auto& [key, course] : courses_) {
-    course.removed = key.first && state.findNode(key.first) == nullptr;
+    if (key.first && state.findNode(key.first) == nullptr)
+      course.keptAfter = std::max(course.keptAfter, before(state.nextEvent));
     if (key.first) continue;  // a node's own
     const SinkCursor* cursor = state.sinkCursors.find(key.second);
     if (cursor == nullptr || *cursor == course.durable) continue;
@@ -136,7 +137,7 @@ bool SinkDeliveries::isCovered(const Course& course, EventSeq seq) {
 
 // The faults of a run end long before a sink counts as stalled, so only an operator ends its protection.
 void SinkDeliveries::checkGap(const Course& course, const Gap& gap, Verdict& verdict) const {
-  if (!keptFrom_ || !course.start || course.ordered || course.removed) return;
+  if (!keptFrom_ || !course.start || course.ordered) return;
   const EventSeq first = std::max({gap.from, *keptFrom_, after(course.keptAfter), after(course.doneUpTo)});
   for (EventSeq seq = first; seq <= gap.to; seq = after(seq)) {
     const Known* lost = known(seq);

@@ -51,8 +51,8 @@ class SinkDeliveries {
     SinkCursor durable;
     std::set<EventSeq> replays;  // from where it was asked to go on
     bool ordered = false;
-    bool removed = false;  // Its node is not in the cluster, which therefore keeps no events for it.
-    EventSeq keptAfter;    // The cluster could know of the sink when this event was the newest.
+    // Up to this event, the sink had not started or its node was not a member, so none is kept for it.
+    EventSeq keptAfter;
   };
 
   Course& courseOf(MemberId member, const SinkRules& sink);
