@@ -5,7 +5,9 @@
  * the same ticket, the old log is sealed. Every node then stores the same snapshot, with the config of
  * first_config() and a term above all earlier ones, and calls start() with CK_BOOT_RESTART. A node that has
  * missed the seal stores a later snapshot of another node instead. The store keeps its named values. The
- * cluster id of the new log differs from that of each earlier log, in its lowest 16 bits only.
+ * lowest 16 bits of the cluster id rise by 1 with each log, and wrap around. A recovery raises the next 16
+ * bits by 1, and sets the lowest at random. A node that has missed a seal or a recovery continues to probe
+ * with its earlier id, and such a probe must not invalidate the ticket of a later log.
  *
  * Without this interface, the host uses sole_config() of CK_CONSENSUS_RECOVERY, and the new log depends on
  * one node until that node has added the others. If such a component has an engine, the host tests its

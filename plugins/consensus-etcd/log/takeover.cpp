@@ -34,11 +34,10 @@ bool TakeoverProbe::isOwnCluster(std::optional<std::uint64_t> cluster) const {
 void TakeoverProbe::checkOwner() {
   const std::optional<std::uint64_t> owner = owner_ ? decodeOwner(*owner_) : std::nullopt;
   if (owner_ && !isOwnCluster(owner)) return refuse("belongs to another cluster");
-  if (ticket_ && !isOwnCluster(numberInHex(ticket_->substr(0, 16))))
-    return refuse(
-        "is reserved by another cluster (if that one has given up its change to etcd, run 'etcdctl del " +
-        settings_.prefix + "/ticket')");
+  if (ticket_ && !isOwnCluster(numberInHex(ticket_->substr(0, 16)))) return refuseReserved("another cluster");
   if ((request_.flags & CK_PROBE_REHEARSAL) != 0) return writeAndDelete();
+  if (ticket_ && !mayReplaceTicket(*ticket_, request_.cluster))
+    return refuseReserved("another copy of this cluster");
   if (!owner) return writeTicket();
   if (*owner == request_.cluster || *owner >> 16 > request_.cluster >> 16)
     return refuse("holds a newer log of this cluster");
@@ -91,6 +90,11 @@ void TakeoverProbe::refuse(const std::string& why) const {
   host_.fail(
       token_, CK_CONFLICT,
       "the prefix '" + settings_.prefix.substr(0, 64) + "' in etcd " + why + "; allowed: an unused prefix");
+}
+
+void TakeoverProbe::refuseReserved(const std::string& holder) const {
+  refuse("is reserved by " + holder + " (if that one has given up its change to etcd, run 'etcdctl del " +
+         settings_.prefix + "/ticket')");
 }
 
 std::string firstConfig(const ck_log_origin& origin) {

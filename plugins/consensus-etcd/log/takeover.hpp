@@ -2,6 +2,7 @@
 //
 // The probes of all nodes agree on a random ticket in the engine. The transaction that begins the log
 // requires that ticket and deletes it. So the log begins only once, and only where all nodes have probed.
+// A sealed cluster cannot continue without its ticket, so only a later log of that cluster may replace it.
 #pragma once
 
 #include <clusterkit/consensus_swap.h>
@@ -29,6 +30,7 @@ class TakeoverProbe {
   bool isOwnCluster(std::optional<std::uint64_t> cluster) const;
   bool succeeded(const Response& response) const;  // Fails the token if not.
   void refuse(const std::string& why) const;
+  void refuseReserved(const std::string& holder) const;
 
   const Host host_;
   const LogSettings& settings_;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "log/recovery.hpp"
+#include "log/takeover.hpp"
 
 namespace clusterkit::sim {
 namespace {
@@ -16,6 +17,17 @@ std::string linesOf(const std::vector<std::string>& commands) {
   std::string lines = "state\n";
   for (const std::string& command : commands) lines += command + "\n";
   return lines;
+}
+
+constexpr std::uint64_t kOriginIndex = 6'000'000, kOriginTerm = 50;
+
+Disk diskWith(const std::vector<std::string>& commands, const std::string& config) {
+  const std::string state = linesOf(commands);
+  const DiskSnapshot snapshot{kOriginIndex, kOriginTerm, crc64(state), config, state};
+  Disk disk;
+  disk.durable.set({kOriginTerm, 0, 0});
+  disk.durable.take(SnapshotCommit{std::make_shared<const DiskSnapshot>(snapshot), 0});
+  return disk;
 }
 
 CallHandler into(const EtcdLog::Pending& pending) {
@@ -41,6 +53,7 @@ StoryNode::StoryNode(EtcdLog& story, Folder& folder, Network& network)
                 [](const std::string& reason, PluginExit) { ADD_FAILURE() << reason; });
   stack->startStore([this, &folder](Result<StoreImage> image) {
     stack->startTransport(folder.member);
+    if (folder.standby) return consensus().addStandby(etcdComponent(), consensusConfig_);
     const std::uint64_t previous = folder.boot++;
     stack->startConsensus({image.value().empty() ? folder.empty : BootKind::Restart, folder.cluster,
                            peerOf(folder.member), folder.boot, previous, folder.restored, folder.rehearsal});
@@ -121,17 +134,19 @@ void EtcdLog::stop(int number) {
 }
 
 void EtcdLog::recover(int number, const std::vector<std::string>& commands, ClusterId cluster) {
-  constexpr std::uint64_t index = 6'000'000, term = 50;
   Folder& restored = folder(number);
   const Peer peer = peerOf(restored.member);
-  const std::string state = linesOf(commands);
-  const DiskSnapshot snapshot{index, term, crc64(state), etcd::recovery::soleConfig(index, toAbi(peer)),
-                              state};
   restored.cluster = cluster;
   restored.restored = true;
-  restored.disk = Disk();
-  restored.disk.durable.set({term, 0, 0});
-  restored.disk.durable.take(SnapshotCommit{std::make_shared<const DiskSnapshot>(snapshot), 0});
+  restored.disk = diskWith(commands, etcd::recovery::soleConfig(kOriginIndex, toAbi(peer)));
+}
+
+void EtcdLog::seal(int number, ClusterId log, std::uint64_t ticket) {
+  Folder& sealed = folder(number);
+  const Peer peer = peerOf(sealed.member);
+  const ck_member member{sizeof(ck_member), CK_MEMBER_VOTER, toAbi(peer)};
+  sealed.cluster = log;
+  sealed.disk = diskWith({}, etcd::firstConfig({sizeof(ck_log_origin), 0, kOriginIndex, ticket, &member, 1}));
 }
 
 void EtcdLog::cutBetween(int one, const std::vector<int>& others) {

@@ -34,6 +34,7 @@ struct Folder {
   BootKind empty = BootKind::Join;
   std::uint64_t boot = 0;
   bool restored = false, rehearsal = false;
+  bool standby = false;  // The node has not changed to etcd yet, so its plugin is only probed.
   Disk disk;
 };
 
@@ -95,6 +96,8 @@ class EtcdLog : public testing::Test {
   void stop(int number);
   // Changes a stopped node's data directory as `clusterkit recover` does.
   void recover(int number, const std::vector<std::string>& commands, ClusterId cluster);
+  // Changes a stopped node's data directory as a change to etcd does. The node is the only member.
+  void seal(int number, ClusterId log, std::uint64_t ticket);
   void cutBetween(int one, const std::vector<int>& others);
 
   bool eventually(const std::function<bool()>& condition, Duration limit = 30s);

@@ -25,18 +25,28 @@ bool Founding::isUnderWay() const {
   return !reader_.owner() || otherGeneration();
 }
 
-// A restored data directory that is started late must not wipe a cluster that has continued without it,
-// whether or not that cluster is running.
 std::optional<Problem> Founding::problem() const {
-  if (replica_.ticket() != 0) {
-    // One refusal means that another node was first.
-    if (refusals_ < 2 || !isUnderWay()) return std::nullopt;
-    return Problem{CK_PROBLEM_DELETED,
-                   "the reservation of the prefix is gone from etcd: check [consensus] endpoints and prefix; "
-                   "if its key was deleted, stop all nodes and run 'clusterkit recover'"};
-  }
-  const std::optional<std::uint64_t> owner = isUnderWay() ? otherGeneration() : std::nullopt;
+  if (!isUnderWay()) return std::nullopt;
+  if (auto why = whySuperseded()) return why;
+  if (isReserved())
+    return Problem{CK_PROBLEM_FOREIGN,
+                   "the prefix is reserved by another cluster, or another copy of this one, that is changing "
+                   "to etcd: choose another [consensus] prefix; or, if it has given up, run 'etcdctl del " +
+                       context_.keys.ticket() + "'"};
+  // One refusal means that another node was first.
+  if (replica_.ticket() == 0 || refusals_ < 2) return std::nullopt;
+  return Problem{CK_PROBLEM_DELETED,
+                 "the reservation of the prefix is gone from etcd: check [consensus] endpoints and prefix; "
+                 "if its key was deleted, stop all nodes and run 'clusterkit recover'"};
+}
+
+// A data directory that is started late must not wipe a cluster that has continued without it, whether or not
+// that cluster is running. With a ticket, it replaces an earlier log of its own generation too.
+std::optional<Problem> Founding::whySuperseded() const {
+  const std::optional<std::uint64_t> owner = otherGeneration();
   if (!owner || generationIn(*owner) < generationIn(context_.cluster)) return std::nullopt;
+  if (replica_.ticket() != 0)
+    return generationIn(*owner) > generationIn(context_.cluster) ? reader_.problem() : std::nullopt;
   return Problem{CK_PROBLEM_SUPERSEDED, "etcd holds another generation of this cluster (" + hex64(*owner) +
                                             "), which is not older than this restored one: stop this node; "
                                             "or, to give that one up, stop its nodes "
@@ -44,11 +54,16 @@ std::optional<Problem> Founding::problem() const {
                                             context_.settings.prefix + "/'"};
 }
 
+bool Founding::isReserved() const {
+  return reservation_ && !mayReplaceTicket(*reservation_, context_.cluster);
+}
+
 void Founding::advance() {
   over_ = over_ || reader_.isGood();
-  if (busy_ || !isUnderWay() || problem() || reader_.lastAnswered() < awaitedRead_) return;
+  if (busy_ || !isUnderWay() || (problem() && !isReserved()) || reader_.lastAnswered() < awaitedRead_) return;
   if (replica_.durable() < replica_.end().index || !context_.due(retryAt_)) return;
   busy_ = true;
+  if (isReserved()) return readReservation();
   found(otherGeneration());
 }
 
@@ -66,18 +81,31 @@ void Founding::found(std::optional<std::uint64_t> owner) {
     batch.body = encodeBody(batch);
     transaction.puts.push_back({keys.batch(end.index), encodeBatch(batch)});
   }
-  if (const std::uint64_t ticket = replica_.ticket(); ticket != 0) {
-    transaction.conditions.push_back({keys.ticket(), encodeTicket(context_.cluster, ticket)});
-    transaction.deletes.push_back({keys.ticket(), {}});
-  }
+  const std::optional<std::string> ticket =
+      replica_.ticket() != 0 ? encodeTicket(context_.cluster, replica_.ticket()) : reservation_;
+  transaction.conditions.push_back({keys.ticket(), ticket});
+  if (ticket) transaction.deletes.push_back({keys.ticket(), {}});
   if (owner) transaction.deletes.push_back(Keys(context_.settings.prefix, *owner).all());
   context_.write(std::move(transaction), [this, owner](const Response& response) {
-    if (response.outcome == Outcome::ConditionFailed) ++refusals_;
+    if (response.outcome == Outcome::ConditionFailed) {
+      if (replica_.ticket() == 0) return readReservation();
+      ++refusals_;
+    }
     if (response.outcome == Outcome::Done) {
       context_.host.log(
           CK_LOG_INFO, "etcd_prefix_taken",
           {{"prefix", context_.settings.prefix}, {"replaces", owner ? hex64(*owner) : "nothing"}});
       if (owner) context_.engine.reclaim();
+    }
+    pause();
+  });
+}
+
+void Founding::readReservation() {
+  context_.read({{context_.keys.ticket(), {}}}, [this](const Response& response) {
+    if (response.outcome == Outcome::Done) {
+      const std::vector<Record>& records = response.records.at(0);
+      reservation_ = records.empty() ? std::nullopt : std::optional(records.front().value);
     }
     pause();
   });

@@ -1,10 +1,12 @@
 // Writes the beginning of a log to the engine: that of a new cluster, or of a restored one, which replaces
 // the previous generation. Only a node at which the log begins ever writes the key `owner`. After a change
-// from another consensus that is every node, and the first one wins (takeover.hpp).
+// from another consensus that is every node, and the first one wins (takeover.hpp). No ticket outlives
+// the beginning of a log, so a node that was sealed earlier cannot replace that log.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "log/follow/reader.hpp"
 #include "log/node/context.hpp"
@@ -23,13 +25,17 @@ class Founding {
 
   // Returns whether this node is about to claim the prefix. If so, problem() replaces Reader::problem().
   bool isUnderWay() const;
-  // Returns a problem if the engine has a generation of this cluster that is not older than the restored one.
+  // Returns a problem if the prefix has an owner or a reservation that this node must not replace, or if the
+  // reservation of this node's log is gone.
   std::optional<Problem> problem() const;
 
  private:
   // Returns the prefix's owner if this node was restored, and the owner is another generation of its cluster.
   std::optional<std::uint64_t> otherGeneration() const;
+  std::optional<Problem> whySuperseded() const;
+  bool isReserved() const;
   void found(std::optional<std::uint64_t> owner);
+  void readReservation();
   void pause();
 
   Context& context_;
@@ -37,7 +43,9 @@ class Founding {
   Reader& reader_;
   bool over_ = false, busy_ = false;
   std::uint64_t awaitedRead_ = 0;
-  unsigned refusals_ = 0;  // The conditions of this many transactions have failed.
+  unsigned refusals_ = 0;  // The conditions of this many transactions with this node's ticket have failed.
+  // A node without a ticket reads the key `ticket` into this after its conditions have failed.
+  std::optional<std::string> reservation_;
   MonotonicTime retryAt_;
 };
 

@@ -1,5 +1,7 @@
 #include "log/wire/codec.hpp"
 
+#include <clusterkit/consensus_engine.h>
+
 #include <algorithm>
 #include <charconv>
 #include <clusterkit/checksum.hpp>
@@ -193,6 +195,15 @@ std::optional<std::uint64_t> numberInHex(std::string_view sixteenDigits) {
 
 std::string encodeTicket(std::uint64_t cluster, std::uint64_t ticket) {
   return hex64(cluster) + hex64(ticket);
+}
+
+bool mayReplaceTicket(std::string_view bytes, std::uint64_t cluster) {
+  // The ids of two recoveries from one generation begin at random, and are usually further apart than this.
+  constexpr std::uint16_t kMaxChanges = 255;
+  const std::optional<std::uint64_t> holder = numberInHex(bytes.substr(0, 16));
+  if (!holder || !CK_SAME_CLUSTER(*holder, cluster)) return false;
+  if (*holder >> 16 != cluster >> 16) return *holder < cluster;
+  return static_cast<std::uint16_t>(cluster - *holder) <= kMaxChanges;
 }
 
 }  // namespace clusterkit::etcd

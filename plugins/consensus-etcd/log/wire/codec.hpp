@@ -38,6 +38,8 @@ std::optional<std::uint64_t> decodeOwner(std::string_view bytes);
 
 // Encodes the value of the key `ticket`: both numbers as hex64() writes them.
 std::string encodeTicket(std::uint64_t cluster, std::uint64_t ticket);
+// Returns whether that value reserves the prefix for the log `cluster`, or for an earlier log or generation.
+bool mayReplaceTicket(std::string_view bytes, std::uint64_t cluster);
 
 // Parses exactly what hex64() writes. Returns nothing for any other text.
 std::optional<std::uint64_t> numberInHex(std::string_view sixteenDigits);
