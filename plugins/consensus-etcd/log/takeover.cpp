@@ -39,8 +39,8 @@ void TakeoverProbe::checkOwner() {
   if (ticket_ && !mayReplaceTicket(*ticket_, request_.cluster))
     return refuseReserved("another copy of this cluster");
   if (!owner) return writeTicket();
-  if (*owner == request_.cluster || *owner >> 16 > request_.cluster >> 16)
-    return refuse("holds a newer log of this cluster");
+  if (!isEarlierLog(*owner, request_.cluster))
+    return refuse("holds a log of this cluster that is not older than this node's");
   engine_.read({Keys(settings_.prefix, *owner).holders()}, [this](const Response& response) {
     if (!succeeded(response)) return;
     if (!response.records.at(0).empty()) return refuse("is still in use");

@@ -100,6 +100,28 @@ TEST_F(EtcdTakeover, ASealedNodeDoesNotWipeTheClusterThatWasRecoveredWithoutIt) 
   EXPECT_EQ(write(3, "undisturbed"), Status::Ok);
 }
 
+TEST_F(EtcdTakeover, ReservesNoPrefixWhoseStoppedLogIsNotEarlier) {
+  const ClusterId log = logIdOf(nextGeneration(kFirstLife, 0x5000).value(), 3);
+  seal(2, log, probe(log).value0);
+  start(2);
+  awaitLeader();
+  stop(2);
+  for (const ClusterId stale : {log, ClusterId(log.value - 2), logIdOf(log, 0x4000), kFirstLife})
+    EXPECT_THAT(probe(stale).text, HasSubstr("not older")) << stale.value;
+  EXPECT_EQ(countRecords({keys().ticket(), {}}), 0u);
+}
+
+TEST_F(EtcdTakeover, ASealedNodeThatHasMissedLaterChangesIsSuperseded) {
+  const ClusterId first = logIdOf(kFirstLife, 1), third = logIdOf(kFirstLife, 3);
+  seal(2, first, probe(first).value0);
+  seal(3, third, probe(third).value0);
+  start(3);
+  awaitLeader();
+  start(2, &elsewhere);
+  EXPECT_FALSE(eventually([&] { return node(2).leads() || !node(3).leads(); }));
+  EXPECT_EQ(node(2).problem(), EngineProblem::Superseded);
+}
+
 TEST_F(EtcdTakeover, ANewOrRestoredClusterLeavesAReservedPrefixAlone) {
   seal(2, kSecondLife, probe(kSecondLife).value0);
   folder(3).empty = BootKind::New;

@@ -46,7 +46,7 @@ std::optional<Problem> Founding::whySuperseded() const {
   const std::optional<std::uint64_t> owner = otherGeneration();
   if (!owner || generationIn(*owner) < generationIn(context_.cluster)) return std::nullopt;
   if (replica_.ticket() != 0)
-    return generationIn(*owner) > generationIn(context_.cluster) ? reader_.problem() : std::nullopt;
+    return isEarlierLog(*owner, context_.cluster) ? std::nullopt : reader_.problem();
   return Problem{CK_PROBLEM_SUPERSEDED, "etcd holds another generation of this cluster (" + hex64(*owner) +
                                             "), which is not older than this restored one: stop this node; "
                                             "or, to give that one up, stop its nodes "

@@ -197,13 +197,17 @@ std::string encodeTicket(std::uint64_t cluster, std::uint64_t ticket) {
   return hex64(cluster) + hex64(ticket);
 }
 
-bool mayReplaceTicket(std::string_view bytes, std::uint64_t cluster) {
+bool isEarlierLog(std::uint64_t log, std::uint64_t than) {
   // The ids of two recoveries from one generation begin at random, and are usually further apart than this.
   constexpr std::uint16_t kMaxChanges = 255;
+  if (log == than || !CK_SAME_CLUSTER(log, than)) return false;
+  if (log >> 16 != than >> 16) return log < than;
+  return static_cast<std::uint16_t>(than - log) <= kMaxChanges;
+}
+
+bool mayReplaceTicket(std::string_view bytes, std::uint64_t cluster) {
   const std::optional<std::uint64_t> holder = numberInHex(bytes.substr(0, 16));
-  if (!holder || !CK_SAME_CLUSTER(*holder, cluster)) return false;
-  if (*holder >> 16 != cluster >> 16) return *holder < cluster;
-  return static_cast<std::uint16_t>(cluster - *holder) <= kMaxChanges;
+  return holder && (*holder == cluster || isEarlierLog(*holder, cluster));
 }
 
 }  // namespace clusterkit::etcd

@@ -38,7 +38,10 @@ std::optional<std::uint64_t> decodeOwner(std::string_view bytes);
 
 // Encodes the value of the key `ticket`: both numbers as hex64() writes them.
 std::string encodeTicket(std::uint64_t cluster, std::uint64_t ticket);
-// Returns whether that value reserves the prefix for the log `cluster`, or for an earlier log or generation.
+// Returns whether the id `log` precedes `than` in one cluster's history, by a recovery or a change of the
+// consensus. Neither of two recoveries from one generation precedes the other.
+bool isEarlierLog(std::uint64_t log, std::uint64_t than);
+// Returns whether a value of the key `ticket` reserves the prefix for the log `cluster` or an earlier one.
 bool mayReplaceTicket(std::string_view bytes, std::uint64_t cluster);
 
 // Parses exactly what hex64() writes. Returns nothing for any other text.
