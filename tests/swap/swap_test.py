@@ -55,6 +55,26 @@ class Swap(unittest.TestCase):
             cluster.change("consensus", "raft")
             self.assertFalse(any("log_sealed" in node.log.read_text() for node in cluster.nodes))
 
+    def test_an_old_data_directory_does_not_replace_the_log_in_etcd(self) -> None:
+        with SwapCluster(BUILD) as cluster:
+            self.start(cluster, "consensus-etcd", size=1)
+            node, old, current = cluster.nodes[0], cluster.folder / "old", cluster.folder / "current"
+            node.stop()
+            shutil.copytree(node.data, old)
+            for plugin in "etcd", "raft", "etcd":
+                cluster.change("consensus", plugin)
+            self.assertLess(cluster.ask(node, "PUT", "/v1/kv/kept", b"value")[0], 300)
+            node.stop()
+            node.data.rename(current)
+            old.rename(node.data)
+            node.start()
+            self.await_finding(cluster, "holds a log of this cluster that is not older")
+            node.stop()
+            node.data.rename(old)
+            current.rename(node.data)
+            cluster.restart(node, {})
+            self.assertEqual(cluster.ask(node, "GET", "/v1/kv/kept")[:2], (200, b"value"))
+
     def test_recovers_only_with_the_consensus_that_wrote_the_log(self) -> None:
         with SwapCluster(BUILD) as cluster:
             self.start(cluster, "consensus-etcd", size=1)
