@@ -76,9 +76,9 @@ typedef struct ck_consensus_engine_1 {
 
 /* Flags of ck_local_run. */
 /* `clusterkit snapshot restore`, `recover` or a change of the consensus (consensus_swap.h) wrote the store's
- * snapshot, and its log has not grown since. Only such a run may take over the engine's data from another
- * generation of its cluster, or start again where the data is gone. The plugin must therefore make an entry
- * durable in the store as soon as it has taken over. */
+ * snapshot, and its log has not grown since. Only such a run may take over the engine's data from an earlier
+ * generation or log of its cluster, or start again where the data is gone; a later one supersedes this node.
+ * The plugin must therefore make an entry durable in the store as soon as it has taken over. */
 #define CK_RUN_RESTORED 1u
 /* --check-config: stop() follows start() at once. Nothing may be written to the engine. */
 #define CK_RUN_REHEARSAL 2u
