@@ -188,6 +188,9 @@ void PeerScanner::judgeOne(const Target& target, const ScannedPeer& seen) {
 }
 
 void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
+  if (runsFromOlderCopy(seen))
+    return meet(target.address, "the data directory of " + seen.node + " at " + target.address +
+                                    " is an older copy: it has run elsewhere since; empty it");
   const auto membership = coordinator_.membership();
   PluginNames theirs = seen.plugins;
   const PluginNames& own = self_.plugins;
@@ -201,9 +204,7 @@ void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
     theirs.consensus.clear();
   auto misfit = pluginMismatch(seen.node, theirs, "this node", own);
   if (!misfit) misfit = certificateRefusal(membership->members, seen.peer);
-  if (!misfit && !follow(seen))
-    return meet(target.address, "the data directory of " + seen.node + " at " + target.address +
-                                    " is an older copy: it has run elsewhere since; empty it");
+  if (!misfit) follow(seen);
   // A node without a cluster learns of the mismatch when it asks to join.
   if (!misfit || !seen.cluster) return forget(target.address);
   misfits_[target.address] = target.expected;
@@ -250,26 +251,32 @@ void PeerScanner::judgeCaller(const NodeId& expected, const ScannedPeer& caller)
        true);
 }
 
+bool PeerScanner::runsFromOlderCopy(const ScannedPeer& seen) const {
+  const NodeRecord* record = coordinator_.current().findNode(seen.peer.member);
+  if (record == nullptr || seen.peer.endpoint.empty() || !seen.takesPart) return false;
+  // The scan may be older than the record. A copy of a connected member detects the original by itself.
+  if (transport_.isUp(seen.peer.member)) return false;
+  NodeSpec spec;
+  spec.member = seen.peer.member;
+  spec.boot = seen.boot;
+  spec.transportAddress = seen.peer.endpoint;
+  return isOlderCopy(record->spec, spec, seen.previousBoot);
+}
+
 // Only a leader can record a member's new address, but without that member there may be no leader. So the
 // transport is told the address directly.
-bool PeerScanner::follow(const ScannedPeer& moved) {
+void PeerScanner::follow(const ScannedPeer& moved) {
   const MemberId member = moved.peer.member;
-  if (moved.peer.endpoint.empty() || !moved.takesPart || transport_.isUp(member)) return true;
+  if (moved.peer.endpoint.empty() || !moved.takesPart || transport_.isUp(member)) return;
   const auto membership = coordinator_.membership();
   const auto known = std::find_if(membership->members.begin(), membership->members.end(),
                                   [member](const Member& each) { return each.peer.member == member; });
-  if (known == membership->members.end()) return true;
+  if (known == membership->members.end()) return;
   if (known->peer == moved.peer) {
     followed_.erase(member);
     transport_.removeCandidate(member);
-    return true;
+    return;
   }
-  const NodeRecord* record = coordinator_.current().findNode(member);
-  NodeSpec spec;
-  spec.member = member;
-  spec.boot = moved.boot;
-  spec.transportAddress = moved.peer.endpoint;
-  if (record != nullptr && isOlderCopy(record->spec, spec, moved.previousBoot)) return false;
   if (std::exchange(followed_[member], moved.peer) != moved.peer)
     log_.info("member_moved", {{"member", member}, {"endpoint", moved.peer.endpoint}});
   // Learners stay passive, as they do without a move. So even if all members have moved, not every node
@@ -282,7 +289,6 @@ bool PeerScanner::follow(const ScannedPeer& moved) {
     transport_.listenTo({moved.peer});
   else
     transport_.addCandidate(moved.peer);
-  return true;
 }
 
 void PeerScanner::meet(const std::string& address, std::string text, bool isProblem) {

@@ -89,7 +89,8 @@ class PeerScanner final : public ClusterObserver {
   void judgeTwin(const PeerScanRound::Target& target, const ScannedPeer& seen);
   void judgeCaller(const NodeId& expected, const ScannedPeer& caller);
   void judgeMember(const PeerScanRound::Target& target, const ScannedPeer& seen);
-  bool follow(const ScannedPeer& moved);  // Returns false if the peer is an older copy of the member.
+  bool runsFromOlderCopy(const ScannedPeer& seen) const;
+  void follow(const ScannedPeer& moved);
   void meet(const std::string& address, std::string text, bool isProblem = false);
   void forget(const std::string& address);
   void tellMet();

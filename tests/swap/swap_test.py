@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 
 from port_forward import forward_to
-from swap_cluster import ETCD, SwapCluster, eventually, faulty_disk, free_port
+from swap_cluster import ETCD, Node, SwapCluster, eventually, faulty_disk, free_port
 from swap_load import Operation, check_linearizable
 from swap_torture import SINK, TOUR, owners, run_tour
 
@@ -178,6 +178,29 @@ class Swap(unittest.TestCase):
             eventually(lambda: cluster.ask(second, "GET", "/livez")[0] != 0)
             cluster.restart(first, {})
             eventually(lambda: cluster.ask(first, "PUT", "/v1/kv/after", b"")[0] == 200)
+
+    def test_does_not_follow_an_older_copy_to_the_new_transport(self) -> None:
+        with SwapCluster(BUILD) as cluster:
+            self.start(cluster, "transport-tls")
+            first, second, third = cluster.nodes
+            first.stop()
+            shutil.copytree(first.data, cluster.folder / "copy")
+            cluster.restart(first, {})
+            cluster.restart(third, {"plugins.transport": "tls"})
+            first.kill()
+            second.kill()
+            # The copy reaches no peer when it starts, so it runs only the new transport.
+            record = cluster.folder / "copy/folder.json"
+            record.write_text(json.dumps(json.loads(record.read_text()) | {"peers": [second.address]}))
+            moved = {"plugins.transport": "tls", "transport.listen": f"127.0.0.1:{free_port(also_above=1000)}"}
+            settings = {key: text for key, text in first.settings.items() if not key.startswith(("http.", "node."))}
+            copy = Node(BUILD / "bin/clusterkitd", "n1", record.parent, settings | moved, cwd=cluster.folder)
+            cluster.programs.append(copy)
+            copy.start()
+            eventually(lambda: "is an older copy" in third.log.read_text())
+            self.assertIn("former_transport_not_started", copy.log.read_text())
+            cluster.restart(second, {})
+            self.assertEqual(cluster.ask(third, "PUT", "/v1/kv/after", b"")[0], 200)
 
     def test_changes_the_transport_with_a_pause_if_a_node_is_dead_and_second_ports_are_closed(self) -> None:
         with SwapCluster(BUILD) as cluster:
