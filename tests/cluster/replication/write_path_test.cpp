@@ -1,65 +1,12 @@
-// Writes on their way to the leader and back: what is lost, doubled, late or out of order on the way, and who
-// restarts meanwhile.
+// Writes on their way to the leader and back: what is lost, doubled, late or out of order on the way.
 #include "cluster/replication/leader_forwarder.hpp"
 
-#include <gmock/gmock.h>
-
-#include "cluster/codec/command_codec.hpp"
-#include "cluster/replication/scripted_cluster.hpp"
+#include "cluster/replication/writes_fixture.hpp"
 
 namespace clusterkit::test {
 namespace {
 
 using namespace std::chrono_literals;
-using Fate = WriteResult::Fate;
-
-class Writes : public testing::Test {
- protected:
-  void SetUp() override {
-    for (const std::uint64_t member : {1, 2, 3}) cluster_.start(member);
-    cluster_.found();
-  }
-
-  static SetValue put(const std::string& value) { return SetValue{"k", value, {}}; }
-  Fate fateOf(const ScriptedCluster::Fate& fate) {
-    if (!cluster_.runUntil([&] { return fate->has_value(); })) ADD_FAILURE() << "never answered";
-    return fate->has_value() ? (*fate)->fate : Fate::Unknown;
-  }
-  // How often a write of this value stands in the log.
-  std::size_t timesLogged(const std::string& value) const {
-    std::size_t times = 0;
-    for (const std::string& bytes : cluster_.log()) {
-      const Command command = std::get<Command>(decodeCommand(bytes));
-      const auto* set = std::get_if<SetValue>(&command.body);
-      times += set != nullptr && *set->bytes == value ? 1 : 0;
-    }
-    return times;
-  }
-  // What node 1 has proposed is lost with its office: node 3 leads, and commits. The token of what is lost.
-  ck_token loseWithTheOffice() {
-    auto& waiting = cluster_.node(1).consensus.object->waiting;
-    EXPECT_EQ(waiting.size(), 1U);
-    const ck_token token = waiting.empty() ? 0 : waiting.front().token;
-    waiting.clear();
-    cluster_.lead(3, 2);
-    cluster_.commits = true;
-    EXPECT_EQ(fateOf(cluster_.propose(3, put("of the new term"))), Fate::Applied);
-    return token;
-  }
-  // The last message that carries this text.
-  CarriedMessage carried(const std::string& text) const {
-    for (auto message = cluster_.carried.rbegin(); message != cluster_.carried.rend(); ++message)
-      if (message->bytes.find(text) != std::string::npos) return *message;
-    ADD_FAILURE() << "nothing was sent with " << text;
-    return {};
-  }
-  std::string valueAt(std::uint64_t member) {
-    const StoredValue* value = cluster_.node(member).coordinator.current().findValue("k");
-    return value != nullptr ? *value->bytes : "(absent)";
-  }
-
-  ScriptedCluster cluster_;
-};
 
 TEST_F(Writes, AFollowersWriteKeepsTheNameOfWhoAskedForIt) {
   const auto namedBy = [&](const std::string& by) {
@@ -110,120 +57,6 @@ TEST_F(Writes, MessagesThatOvertakeEachOtherAllArrive) {
   EXPECT_EQ(fateOf(first), Fate::Applied);
 }
 
-TEST_F(Writes, ARestartedNodeIsHeardWhateverItsClockSays) {
-  EXPECT_EQ(fateOf(cluster_.propose(2, put("before"))), Fate::Applied);
-  cluster_.start(2, 2).loop.shiftWall(-24h);
-  cluster_.lead(1, 1, 2);
-  const auto fate = cluster_.propose(2, put("after"));
-  EXPECT_EQ(fateOf(fate), Fate::Applied);
-  EXPECT_EQ(valueAt(1), "after");
-}
-
-TEST_F(Writes, WhatAnEarlierRunSentIsNotAppliedAgainByALateRepetition) {
-  EXPECT_EQ(fateOf(cluster_.propose(2, put("old"))), Fate::Applied);
-  const CarriedMessage old = carried("old");
-  cluster_.start(2, 2);
-  cluster_.lead(1, 1, 2);
-  EXPECT_EQ(fateOf(cluster_.propose(2, put("new"))), Fate::Applied);
-  cluster_.deliver(old);
-  cluster_.runFor(100ms);
-  EXPECT_EQ(timesLogged("old"), 1U);
-  EXPECT_EQ(valueAt(1), "new");
-}
-
-// On etcd, a leader commits without its own disk, so it can restart with a term before the one it led.
-TEST_F(Writes, ALeaderThatRestartsWithAnOlderTermDoesNotDenyWhatItTook) {
-  cluster_.lead(1, 2);
-  cluster_.commits = false;
-  const auto fate = cluster_.propose(2, put("taken"));
-  cluster_.runFor(5ms);
-  const CarriedMessage repeated = carried("taken");
-  cluster_.start(1, 2);
-  cluster_.lead(0, 1, 1);
-  cluster_.runFor(5ms);
-  cluster_.deliver(repeated);
-  cluster_.runFor(5ms);
-  cluster_.lead(3, 3, 1);
-  EXPECT_EQ(fateOf(fate), Fate::Unknown);
-}
-
-// On etcd, the followers can read the result of an election before the winner does.
-TEST_F(Writes, ARestartedNodeTakesWhatArrivedBeforeItKnewThatItLeads) {
-  cluster_.start(1, 2);
-  cluster_.lead(0, 2);
-  cluster_.lead(1, 2, 2);
-  const auto fate = cluster_.propose(2, put("early"));
-  cluster_.runFor(5ms);
-  cluster_.deliver(carried("early"));
-  cluster_.runFor(5ms);
-  cluster_.lead(1, 2, 1);
-  EXPECT_EQ(fateOf(fate), Fate::Applied);
-  EXPECT_EQ(timesLogged("early"), 1U);
-}
-
-TEST_F(Writes, ANodeThatStopsRespondsToWhatItHolds) {
-  cluster_.start(1, 2);
-  cluster_.propose(2, put("held"));
-  cluster_.runFor(5ms);
-  EXPECT_EQ(cluster_.carried.back().from, MemberId(2));
-  cluster_.node(1).coordinator.stop();
-  cluster_.runFor(5ms);
-  EXPECT_EQ(carried("it may have been taken before").to, MemberId(2));
-}
-
-TEST_F(Writes, ANodeThatKnowsNoLeaderYetHoldsALimitedNumberOfMessages) {
-  cluster_.start(1, 2);
-  cluster_.lead(0, 2);
-  cluster_.lead(1, 2, 2);
-  std::vector<ScriptedCluster::Fate> fates;
-  for (std::size_t i = 0; i <= LeaderRequestServer::kMaxHeld; ++i)
-    fates.push_back(cluster_.propose(2, put("many")));
-  cluster_.runFor(5ms);
-  cluster_.lead(1, 2, 1);
-  EXPECT_EQ(fateOf(fates.front()), Fate::Applied);
-  EXPECT_EQ(fateOf(fates.back()), Fate::Unknown);
-  EXPECT_EQ(timesLogged("many"), LeaderRequestServer::kMaxHeld);
-}
-
-TEST_F(Writes, WhatAnEarlierRunLeftInTheLogAnswersNobodyNow) {
-  cluster_.commits = false;
-  cluster_.propose(2, put("old"));
-  cluster_.runFor(5ms);
-  cluster_.start(2, 2);
-  cluster_.lead(1, 1, 2);
-  const auto fate = cluster_.propose(2, put("new"));
-  cluster_.faults = [](const CarriedMessage&) { return 0; };  // the new command does not arrive
-  cluster_.commits = true;
-  cluster_.runFor(100ms);
-  EXPECT_EQ(valueAt(2), "old");
-  EXPECT_FALSE(fate->has_value()) << "it was the answer to another life's command";
-}
-
-// Found by the simulation (seed 100801): the new run sent its write again, and it was applied twice.
-TEST_F(Writes, ARefusalOfAnEarlierRunsWriteSaysNothingAboutThisOnes) {
-  cluster_.commits = false;
-  cluster_.propose(2, put("old"));
-  cluster_.runFor(5ms);
-  auto& consensus = *cluster_.node(1).consensus.object;
-  ASSERT_EQ(consensus.waiting.size(), 1U);
-  cluster_.faults = [](const CarriedMessage& message) { return message.to == MemberId(2) ? 0 : 1; };
-  consensus.host.fail(consensus.waiting.front().token, CK_NOT_LEADER, "deposed");
-  consensus.waiting.clear();
-  cluster_.runFor(5ms);
-  const CarriedMessage late = carried("deposed");
-  cluster_.faults = [](const CarriedMessage&) { return 1; };
-
-  cluster_.start(2, 2);
-  cluster_.lead(1, 1, 2);
-  const auto fate = cluster_.propose(2, put("new"));
-  cluster_.runFor(5ms);
-  cluster_.deliver(late);
-  cluster_.runFor(500ms);
-  cluster_.commitAll();
-  EXPECT_EQ(fateOf(fate), Fate::Applied);
-  EXPECT_EQ(timesLogged("new"), 1U);
-}
-
 TEST_F(Writes, ALateRepetitionFindsItsTermOfOfficeGone) {
   EXPECT_EQ(fateOf(cluster_.propose(2, put("old"))), Fate::Applied);
   const CarriedMessage old = carried("old");
@@ -234,22 +67,6 @@ TEST_F(Writes, ALateRepetitionFindsItsTermOfOfficeGone) {
   cluster_.runFor(100ms);
   EXPECT_EQ(timesLogged("old"), 1U);
   EXPECT_EQ(valueAt(2), "new");
-}
-
-TEST_F(Writes, ARestartedLeaderDoesNotRefuseWhatItsFormerRunTook) {
-  cluster_.commits = false;
-  const auto fate = cluster_.propose(2, put("once"));
-  cluster_.runFor(5ms);
-  const CarriedMessage sent = carried("once");
-  ASSERT_EQ(cluster_.node(1).consensus.object->waiting.size(), 1U);
-  cluster_.start(1, 2);
-  cluster_.lead(0, 1, 1);  // what it hears of first is the term that it led in
-  cluster_.deliver(sent);  // the transport repeats across the reconnect
-  cluster_.runFor(100ms);
-  ASSERT_FALSE(fate->has_value());
-  cluster_.lead(3, 2);
-  EXPECT_EQ(fateOf(fate), Fate::Unknown);
-  EXPECT_TRUE(cluster_.node(3).consensus.object->waiting.empty()) << "it was sent a second time";
 }
 
 TEST_F(Writes, ADefiniteRefusalIsTriedAgainAtTheNewLeader) {
@@ -310,7 +127,7 @@ TEST_F(Writes, WhatADeposedLeaderProposedItselfGoesToTheNewOneWhenItIsLost) {
   cluster_.commits = false;
   const auto fate = cluster_.propose(1, put("own"));
   cluster_.runFor(5ms);
-  const ck_token token = loseWithTheOffice();
+  const ck_token token = loseWithLeadership();
   EXPECT_FALSE(fate->has_value()) << "its own consensus has not yet said what became of it";
   cluster_.node(1).consensus.object->host.fail(token, CK_UNKNOWN, "leadership was lost");
   EXPECT_EQ(fateOf(fate), Fate::Applied);
@@ -426,7 +243,7 @@ TEST_F(Writes, WhatALeaderDecidesAsSuchIsNotForItsSuccessorToCarryOut) {
       put("decided"), {}, leader.loop.now() + 10s, [&](WriteResult r) { result = std::move(r); },
       Route::HereOnly);
   cluster_.runFor(5ms);
-  const ck_token token = loseWithTheOffice();
+  const ck_token token = loseWithLeadership();
   leader.consensus.object->host.fail(token, CK_UNKNOWN, "leadership was lost");
   ASSERT_TRUE(cluster_.runUntil([&] { return result.has_value(); }));
   EXPECT_EQ(result->fate, Fate::NotDone);
