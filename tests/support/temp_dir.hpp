@@ -37,7 +37,11 @@ class TempDir {
 
 inline std::string readFile(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), {}};
+  std::string bytes;
+  char block[16384];
+  while (const auto count = in.rdbuf()->sgetn(block, sizeof block))
+    bytes.append(block, static_cast<std::size_t>(count));
+  return bytes;
 }
 
 }  // namespace clusterkit::test

@@ -35,11 +35,7 @@ class LogInFiles : public Reopen, public testing::WithParamInterface<std::string
     for (const auto& file : fs::directory_iterator(storeFolder() / "log")) all += file.file_size();
     return all;
   }
-  std::string segment() const { return contentOf(storeFolder() / "log" / "segment-1"); }
-  static std::string contentOf(const fs::path& path) {
-    std::ifstream in(path, std::ios::binary);
-    return {std::istreambuf_iterator<char>(in), {}};
-  }
+  std::string segment() const { return test::readFile(storeFolder() / "log" / "segment-1"); }
   void write(std::uint64_t offset, const std::string& bytes) const {
     std::fstream file(storeFolder() / "log" / "segment-1", std::ios::in | std::ios::out | std::ios::binary);
     file.seekp(static_cast<std::streamoff>(offset));
