@@ -1,5 +1,6 @@
+# COST starts these long tests early, so that a first run does not end by waiting for them alone.
 add_test(NAME e2e_rolling_swap COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/swap_test.py ${CMAKE_BINARY_DIR})
-set_tests_properties(e2e_rolling_swap PROPERTIES LABELS e2e TIMEOUT 600)
+set_tests_properties(e2e_rolling_swap PROPERTIES LABELS e2e TIMEOUT 600 COST 100)
 if(CLUSTERKIT_SANITIZE)
   set_tests_properties(e2e_rolling_swap PROPERTIES TIMEOUT 1500 ENVIRONMENT CLUSTERKIT_SANITIZED=1)
 endif()
@@ -23,7 +24,7 @@ if(TARGET consensus-etcd)
     $<TARGET_FILE:etcd-without-probe>)
   add_test(NAME e2e_swap_by_shift COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/shift_test.py ${CMAKE_BINARY_DIR}
     $<TARGET_FILE_DIR:raft-without-recovery> $<TARGET_FILE_DIR:etcd-with-votes>)
-  set_tests_properties(e2e_swap_by_trial e2e_swap_by_shift PROPERTIES LABELS e2e TIMEOUT 600)
+  set_tests_properties(e2e_swap_by_trial e2e_swap_by_shift PROPERTIES LABELS e2e TIMEOUT 600 COST 100)
   if(CLUSTERKIT_SANITIZE)
     set_tests_properties(e2e_swap_by_trial e2e_swap_by_shift PROPERTIES TIMEOUT 1500 ENVIRONMENT CLUSTERKIT_SANITIZED=1)
   endif()
