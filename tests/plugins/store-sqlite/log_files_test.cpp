@@ -3,6 +3,7 @@
 
 #include "log_frames.hpp"
 #include "reopened_store.hpp"
+#include "support/temp_dir.hpp"
 
 namespace clusterkit::sqlite {
 namespace {
