@@ -1,6 +1,8 @@
 # Shared objects that the loader must take, or must refuse for one reason each.
 set(CLUSTERKIT_PLUGIN_DIR ${CMAKE_CURRENT_BINARY_DIR})
 
+set(CMAKE_MODULE_LINKER_FLAGS_DEBUG "")  # They keep their symbols, because a test strips them.
+
 function(test_plugin name source)
   clusterkit_add_plugin(test_plugin_${name} KIND sink SOURCES ${source} NO_INSTALL)
   set_target_properties(test_plugin_${name} PROPERTIES OUTPUT_NAME ${name})
