@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { launch, misses, newWindow, PHONE, question, sees, visit } from './support/browser.js';
 import { Cluster } from './support/cluster.js';
-import { scene, SETTINGS } from './support/scene.js';
+import { addDeadLetters, scene, SETTINGS } from './support/scene.js';
 
 const LOOKS = { light: {}, dark: { colorScheme: 'dark' }, phone: PHONE };
 const folder = process.argv[2] ?? 'build/pictures';
 mkdirSync(folder, { recursive: true });
 
 const nodes = new Cluster({ ...SETTINGS, rebalance: { grace: '1h' } });
-const places = await scene(nodes, 4);
+const places = await scene(nodes, 4, { deadLetters: false });
 
 const browser = await launch();
 const pages = {};
@@ -36,7 +36,9 @@ for (let step = 0; step < 240; step++) {
 await nodes.post('/v1/services/api/api-1/pass');
 await visit(pages.light, '#/');
 await misses(pages.light, 'critical instances');
+await sees(pages.light, 'The cluster is healthy');
 await pages.light.screenshot({ path: join(folder, 'page.png'), animations: 'disabled' });
+await addDeadLetters(nodes);
 await nodes.post('/v1/services/api/api-1/fail?note=the+connection+pool+is+empty');
 for (const [name, place] of Object.entries(places)) await shoot(name, place);
 await shoot('question', places.node, (page) => question(page, 'Drain node-2', 'Nodes afterwards'));
@@ -54,6 +56,7 @@ await nodes.stop();
 const closed = await new Cluster().start(1);
 await closed.put('/v1/tokens/root', { rules: ['admin=write'] });
 await closed.post('/v1/access/close');
+for (const page of Object.values(pages)) await page.reload(); // A page refuses another cluster until it is reloaded.
 await shoot('sign-in', '#/', (page) => sees(page, 'authentication is required'));
 await closed.stop();
 await browser.close();

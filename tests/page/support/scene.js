@@ -10,8 +10,6 @@ const VALUES = {
   'config/checkout/currency': 'EUR',
   'flags/new-basket': 'on',
   motd: 'Inventory on Friday',
-  'bad/order-1041': '{}',
-  'bad/order-1057': '{}',
 };
 
 /** One request of a worker that releases what it should, and reports a load for the rest. */
@@ -42,15 +40,21 @@ async function addServices(cluster, nodes) {
   await cluster.post('/v1/services/search/search-1/warn?note=the+index+is+9+minutes+old');
 }
 
+/** Writes two keys that the sink refuses. The overview then reports a problem. */
+export async function addDeadLetters(cluster) {
+  for (const order of [1041, 1057]) await cluster.put(`/v1/kv/bad/order-${order}`, '{}');
+  await eventually('two dead letters', async () => (await cluster.get('/v1/sinks/billing/dead-letters')).total === 2);
+}
+
 /** Starts the nodes and fills the cluster. Returns the places by name. */
-export async function scene(cluster, nodes) {
+export async function scene(cluster, nodes, { deadLetters = true } = {}) {
   await cluster.start(nodes, (n) => ({ node: { zone: ['fra', 'ams', 'par'][(n - 1) % 3] }, 'sink.billing': cluster.pickySink() }));
   for (const [key, value] of Object.entries(VALUES)) await cluster.put(`/v1/kv/${key}`, value);
+  if (deadLetters) await addDeadLetters(cluster);
   await addServices(cluster, nodes);
   await addGroups(cluster);
   const { id } = await cluster.post('/v1/sessions', { name: 'nightly-backup', ttl: '1h' });
   await cluster.put(`/v1/kv/jobs/backup?acquire=${id}`, 'host-7');
-  await eventually('two dead letters', async () => (await cluster.get('/v1/sinks/billing/dead-letters')).total === 2);
   return {
     overview: '#/',
     nodes: '#/nodes',
