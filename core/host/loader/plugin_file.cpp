@@ -45,8 +45,31 @@ bool othersCanWrite(const struct stat& st, const PluginTrust& trust) {
          ", expected a mode without 0022");
 }
 
-void checkFile(const struct stat& st, const PluginTrust& trust) {
+bool isWithin(const std::filesystem::path& path, const std::filesystem::path& directory) {
+  return std::mismatch(directory.begin(), directory.end(), path.begin(), path.end()).first == directory.end();
+}
+
+// Whether the path was installed with the program, and everybody who can change it can also change the program.
+bool isAsSafeAsTheProgram(const std::filesystem::path& path, const struct stat& st,
+                          const PluginTrust& trust) {
+  const auto libraries = trust.program.parent_path().parent_path() / "lib";
+  if (path != libraries && !isWithin(path, libraries / "clusterkit")) return false;
+  bool owner = st.st_uid == 0 || st.st_uid == trust.user;
+  bool group = (st.st_mode & S_IWGRP) == 0;
+  for (auto at = trust.program; at.has_relative_path(); at = at.parent_path()) {
+    struct stat own {};
+    if (::stat(at.c_str(), &own) != 0) continue;  // An upgrade may have replaced the running program.
+    owner = owner || own.st_uid == st.st_uid;
+    if ((own.st_mode & S_ISVTX) != 0) continue;
+    if ((own.st_mode & S_IWOTH) != 0) return true;
+    group = group || ((own.st_mode & S_IWGRP) != 0 && own.st_gid == st.st_gid);
+  }
+  return owner && group && (st.st_mode & S_IWOTH) == 0;
+}
+
+void checkFile(const std::filesystem::path& file, const struct stat& st, const PluginTrust& trust) {
   if (!S_ISREG(st.st_mode)) refuse("is not a regular file");
+  if (isAsSafeAsTheProgram(file, st, trust)) return;
   checkOwner(st, "", trust);
   if (othersCanWrite(st, trust)) refuseMode(st, "");
 }
@@ -67,19 +90,23 @@ std::vector<std::uint8_t> readAll(int fd, std::size_t size) {
 }  // namespace
 
 PluginTrust PluginTrust::ofThisProcess(std::vector<std::string> allow) {
-  return PluginTrust{::geteuid(), std::move(allow)};
+  std::error_code unknown;  // Without /proc, every directory is checked.
+  return PluginTrust{::geteuid(), std::move(allow), std::filesystem::read_symlink("/proc/self/exe", unknown)};
 }
 
 void checkFolderTrust(const std::filesystem::path& folder, const PluginTrust& trust) {
   std::filesystem::path at = folder;
   for (bool above = false;; above = true) {
+    if (above && isWithin(trust.program, at)) return;
     const std::string what = "directory " + oneLine(at.string()) + " ";
     struct stat st {};
     if (::lstat(at.c_str(), &st) != 0) refuse(what + "cannot be examined: " + errnoText(errno));
     if (!S_ISDIR(st.st_mode)) refuse(what + "is not a directory");
-    checkOwner(st, what, trust);
-    const bool sticky = (st.st_mode & S_ISVTX) != 0;
-    if (!(sticky && above) && othersCanWrite(st, trust)) refuseMode(st, what);
+    if (!isAsSafeAsTheProgram(at, st, trust)) {
+      checkOwner(st, what, trust);
+      const bool sticky = (st.st_mode & S_ISVTX) != 0;
+      if (!(sticky && above) && othersCanWrite(st, trust)) refuseMode(st, what);
+    }
     if (at == at.parent_path()) return;
     at = at.parent_path();
   }
@@ -88,7 +115,7 @@ void checkFolderTrust(const std::filesystem::path& folder, const PluginTrust& tr
 void checkFileTrust(const std::filesystem::path& file, const PluginTrust& trust) {
   struct stat st {};
   if (::stat(file.c_str(), &st) != 0) refuse("cannot be examined: " + errnoText(errno));
-  checkFile(st, trust);
+  checkFile(file, st, trust);
 }
 
 std::vector<std::uint8_t> readPluginFile(const std::filesystem::path& file, const PluginTrust& trust) {
@@ -97,7 +124,7 @@ std::vector<std::uint8_t> readPluginFile(const std::filesystem::path& file, cons
   if (fd.get() < 0) refuse("cannot be opened: " + errnoText(errno));
   struct stat st {};
   if (::fstat(fd.get(), &st) != 0) refuse("cannot be examined: " + errnoText(errno));
-  checkFile(st, trust);
+  checkFile(file, st, trust);
   if (st.st_size > kLargestFile)
     refuse("has " + std::to_string(st.st_size) + " bytes, at most 536870912 are taken");
   return readAll(fd.get(), static_cast<std::size_t>(st.st_size));

@@ -18,6 +18,9 @@ namespace clusterkit {
 struct PluginTrust {
   uid_t user;                      // the daemon's user; root is always trusted
   std::vector<std::string> allow;  // "sha256:<64 hex digits>"; empty = every file of a trusted owner
+  // The running executable, PREFIX/bin/NAME. Whoever can replace it gains nothing by replacing a plugin. So the
+  // directories that contain it are not checked, and PREFIX/lib/clusterkit may have the same writers as it has.
+  std::filesystem::path program = {};
 
   static PluginTrust ofThisProcess(std::vector<std::string> allow = {});
 };
