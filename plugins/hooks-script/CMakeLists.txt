@@ -1,5 +1,5 @@
 find_package(PkgConfig REQUIRED)
-pkg_check_modules(LUA54 REQUIRED IMPORTED_TARGET GLOBAL lua5.4)
+pkg_search_module(LUA54 REQUIRED IMPORTED_TARGET GLOBAL lua5.4 lua-5.4 lua54 lua>=5.4)
 
 # Everything but the registration, so that the tests can link its parts.
 file(GLOB sources CONFIGURE_DEPENDS *.cpp lua/*.cpp)

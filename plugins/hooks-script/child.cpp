@@ -101,7 +101,8 @@ std::optional<ExitStatus> Child::reap() {
     return status;
   }
   siginfo_t info{};
-  const int rc = ::waitid(P_PIDFD, static_cast<id_t>(pidfd_.get()), &info, WEXITED | WNOHANG);
+  const auto byPidfd = static_cast<idtype_t>(3);  // glibc declares P_PIDFD only from 2.36.
+  const int rc = ::waitid(byPidfd, static_cast<id_t>(pidfd_.get()), &info, WEXITED | WNOHANG);
   if (rc != 0 && errno == ECHILD) {
     reaped_ = childrenAreTaken = true;
     return ExitStatus{};

@@ -61,13 +61,21 @@ int protectedCall(lua_State* lua, lua_CFunction function, const void* argument, 
   return lua_pcall(lua, 1, results, 0);
 }
 
+lua_State* newState(LuaBudget& budget) {
+#if LUA_VERSION_NUM >= 505
+  return lua_newstate(LuaBudget::allocate, &budget, luaL_makeseed(nullptr));
+#else
+  return lua_newstate(LuaBudget::allocate, &budget);
+#endif
+}
+
 }  // namespace
 
 LuaScript::LuaScript(Host host, const Settings& settings, const std::atomic<bool>& cancelled)
     : settings_(settings),
       budget_(host, settings.maxMemory, settings.maxInstructions, cancelled),
       output_(host, settings.name, settings.maxOutput),
-      lua_(lua_newstate(LuaBudget::allocate, &budget_)) {
+      lua_(newState(budget_)) {
   if (!lua_) throw Error(CK_INVALID, "max_memory is too small for Lua itself");
   setContext(lua_.get(), &context_);
   budget_.begin(host.now() + kLongestLoad);
