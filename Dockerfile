@@ -6,7 +6,7 @@ ARG WITH_ETCD=
 
 FROM $DEBIAN AS build
 WORKDIR /src/clusterkit
-COPY scripts/install-deps scripts/
+COPY scripts/install-deps scripts/requirements scripts/
 ARG WITH_ETCD
 RUN scripts/install-deps --build \
  && if [ -n "$WITH_ETCD" ]; then apt-get update && apt-get install --yes --no-install-recommends libgrpc++-dev; fi

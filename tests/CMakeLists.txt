@@ -27,13 +27,16 @@ function(clusterkit_test_library name)
 endfunction()
 
 # clusterkit_test(NAME LABEL unit|contract|e2e SOURCES... FOLDERS... LINK libraries...): one GoogleTest binary, one ctest entry.
-# FOLDERS: every *_test.cpp in them.
+# FOLDERS: every *_test.cpp in them, but for the files after EXCEPT.
 # OWN_HEADERS: one that stands in for functions of the system's headers, and must not get others' definitions.
 # BY_FILE: one ctest entry for each file, LABEL_FILE, so that a failure names its story and ctest runs them side by side.
 function(clusterkit_test name)
-  cmake_parse_arguments(ARG "OWN_HEADERS;BY_FILE" "LABEL;TIMEOUT" "SOURCES;FOLDERS;LINK" ${ARGN})
+  cmake_parse_arguments(ARG "OWN_HEADERS;BY_FILE" "LABEL;TIMEOUT" "SOURCES;FOLDERS;EXCEPT;LINK" ${ARGN})
   clusterkit_glob(found ${ARG_FOLDERS})
   list(FILTER found INCLUDE REGEX "_test.cpp$")
+  foreach(file ${ARG_EXCEPT})
+    list(FILTER found EXCLUDE REGEX "/${file}$")
+  endforeach()
   add_executable(${name} ${ARG_SOURCES} ${found})
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR}/core ${CMAKE_SOURCE_DIR}/tests)
   target_link_libraries(${name} PRIVATE ClusterKit::headers clusterkit_warnings ${ARG_LINK} GTest::gmock_main)
@@ -75,3 +78,6 @@ foreach(folder examples consensus-raft contract cli/kit plugins simulation forma
                docs openapi page image monitoring planted real-clients secured swap tidy)
   add_subdirectory(${folder})
 endforeach()
+
+add_test(NAME suite_scripts COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/suite/suite_test.py)
+set_tests_properties(suite_scripts PROPERTIES LABELS unit TIMEOUT 120)

@@ -22,11 +22,10 @@ clusterkit_test(http_server_test LABEL unit FOLDERS http/common http/server LINK
 clusterkit_test(services_test LABEL unit FOLDERS services/spec services/checks
   LINK clusterkit_services_checks simulated_loop clusterkit_test_support test_authority)
 
-clusterkit_test(cluster_state_test LABEL unit FOLDERS cluster/model cluster/codec cluster/apply LINK clusterkit_state replicated_proto)
+clusterkit_test(cluster_state_test LABEL unit FOLDERS cluster/model cluster/codec cluster/apply EXCEPT cluster/codec/codec_test.cpp
+  LINK clusterkit_state)
 clusterkit_test(quota_test LABEL unit FOLDERS cluster/quota LINK clusterkit_controller scripted_cluster)
-if(NOT CLUSTERKIT_SANITIZE)  # It measures with the daemon's allocator.
-  find_package(PkgConfig REQUIRED)
-  pkg_check_modules(JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
+if(JEMALLOC_FOUND)  # It measures with the daemon's allocator.
   clusterkit_test(memory_test LABEL unit FOLDERS cluster/memory LINK clusterkit_controller clusterkit_services_checks PkgConfig::JEMALLOC)
 endif()
 clusterkit_test(groups_test LABEL unit FOLDERS groups LINK clusterkit_groups)
@@ -45,9 +44,6 @@ clusterkit_test_library(simulated_stores SOURCES clients/cpp/sharding/simulated_
 clusterkit_test(sharding_test LABEL unit FOLDERS clients/cpp/sharding
   SOURCES clients/cpp/sharding/store_faults.cpp clients/cpp/sharding/store_ledger.cpp clients/cpp/sharding/store_world.cpp
   LINK simulated_stores)
-if(CLUSTERKIT_SANITIZE)
-  set_tests_properties(sharding_test PROPERTIES ENVIRONMENT CLUSTERKIT_STORE_SEEDS=5)  # 100 would take longer than its limit
-endif()
 
 clusterkit_test(api_test LABEL unit FOLDERS api api/common api/groups api/data api/admin
   LINK clusterkit_http_test_support clusterkit_test_support name_service)

@@ -7,6 +7,7 @@
 #include <system_error>
 #include <vector>
 
+#include "base/version.hpp"
 #include "cli/common/commands.hpp"
 #include "host/loader/plugin_catalog.hpp"
 
@@ -28,7 +29,9 @@ void checkPlugin(const Session& session, const Arguments& arguments) {
   const int error = errno;
   throw CommandFailed(
       1, kit.string() + " cannot be run: " + std::generic_category().message(error) +
-             (error == ENOENT ? "; in the sources, `scripts/build release clusterkit_kit` builds it" : ""));
+             (error == ENOENT ? std::string("; in the sources, `scripts/build ") +
+                                    (kIsOptimized ? "release" : "dev") + " clusterkit_kit` builds it"
+                              : ""));
 }
 
 }  // namespace clusterkit::cli

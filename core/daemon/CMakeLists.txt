@@ -1,11 +1,12 @@
 add_executable(clusterkitd main.cpp)
 target_link_libraries(clusterkitd PRIVATE clusterkit_daemon clusterkit_warnings)
-# Only the daemon: whoever embeds a node chooses its own allocator. Sanitizers bring theirs.
+# Only the daemon replaces functions of the C library. Whoever embeds a node chooses its own, and sanitizers bring theirs.
 if(NOT CLUSTERKIT_SANITIZE)
-  find_package(PkgConfig REQUIRED)
-  pkg_check_modules(JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
+  target_sources(clusterkitd PRIVATE plugin_ends.cpp process_id.cpp)
+endif()
+if(JEMALLOC_FOUND)
   target_compile_definitions(clusterkitd PRIVATE CLUSTERKIT_JEMALLOC)
-  target_sources(clusterkitd PRIVATE allocator.cpp plugin_ends.cpp process_id.cpp)
+  target_sources(clusterkitd PRIVATE allocator.cpp)
   target_link_libraries(clusterkitd PRIVATE PkgConfig::JEMALLOC)
 endif()
 # What is linked in of OpenSSL must not answer for the shared one that a plugin may bring.

@@ -1,4 +1,4 @@
-// The daemon's use of jemalloc. Builds with a sanitizer have the sanitizer's allocator instead.
+// The daemon's use of jemalloc. A build without it has the allocator of the C library or of a sanitizer.
 #pragma once
 
 namespace clusterkit {

@@ -212,7 +212,10 @@ int act(const CommandLine& line) {
     case CommandLine::Action::Reload: reloadNodeAt(line.reloadSocket); return 0;
     case CommandLine::Action::ListPlugins: return listPlugins(line);
     case CommandLine::Action::PluginHelp: return helpOnPlugin(line);
-    case CommandLine::Action::Version: std::cout << "clusterkitd " << kVersion << "\n"; return 0;
+    case CommandLine::Action::Version:
+      std::cout << "clusterkitd " << kVersion << "\n";
+      if (!kIsOptimized) std::cout << "This build is unoptimized; " << kUnoptimizedAdvice << ".\n";
+      return 0;
     case CommandLine::Action::Help: std::cout << usage(); return 0;
   }
   return 0;

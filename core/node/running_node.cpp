@@ -93,6 +93,7 @@ void RunningNode::announceStart(const char* manner) {
   const auto named = [](const ChosenPlugin& p) { return std::string(p.component.id) + " " + p.version; };
   base_.log.info("clusterkit",
                  {{"version", kVersion}, {"node", self.id}, {"member", self.member}, {"start", manner}});
+  if (!kIsOptimized) base_.log.info("unoptimized_build", {{"advice", kUnoptimizedAdvice}});
   base_.log.info("cluster", {{"name", settings_.cluster.name},
                              {"id", cluster ? hex64(cluster.value) : "not known yet"}});
   base_.log.info("addresses", {{"http", self.httpAddress}, {"transport", self.transportAddress}});

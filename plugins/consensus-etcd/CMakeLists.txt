@@ -5,7 +5,7 @@ include(Grpc)
 # The thread sanitizer does not see the atomics inside the library, and would report races.
 if(NOT TARGET Grpc::Grpc OR CLUSTERKIT_GRPC_VERSION VERSION_LESS 1.46 OR CLUSTERKIT_GRPC_VERSION VERSION_GREATER_EQUAL 1.65
    OR CLUSTERKIT_SANITIZE STREQUAL thread)
-  message(STATUS "consensus-etcd is not built: it needs libgrpc++-dev 1.46 to 1.64, and no thread sanitizer")
+  clusterkit_leave_out("the plugin consensus-etcd" "gRPC 1.46 to 1.64, and no thread sanitizer")
   return()
 endif()
 

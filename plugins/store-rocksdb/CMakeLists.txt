@@ -2,7 +2,7 @@ find_path(ROCKSDB_INCLUDE_DIR rocksdb/db.h)
 find_library(ROCKSDB_LIBRARY rocksdb)
 # The thread sanitizer does not see the atomics inside the library, and would report races.
 if(NOT ROCKSDB_INCLUDE_DIR OR NOT ROCKSDB_LIBRARY OR CLUSTERKIT_SANITIZE STREQUAL thread)
-  message(STATUS "store-rocksdb is not built: it needs librocksdb-dev, and no thread sanitizer")
+  clusterkit_leave_out("the plugin store-rocksdb" "RocksDB, and no thread sanitizer")
   return()
 endif()
 

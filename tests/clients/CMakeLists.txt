@@ -13,8 +13,6 @@ add_test(NAME clients_stories_python COMMAND clients_stories)
 set_tests_properties(clients_stories_python PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/python")
 add_test(NAME clients_stories_asyncio COMMAND clients_stories)
 set_tests_properties(clients_stories_asyncio PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/asyncio")
-add_test(NAME clients_stories_go COMMAND clients_stories)  # go/CMakeLists.txt builds its driver
-set_tests_properties(clients_stories_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/go")
 
 # A test sets the clock that counts a suspend forward.
 clusterkit_test(clients_forks LABEL e2e SOURCES forks_test.cpp LINK clusterkit_e2e_support ClusterKit::client ClusterKit::node)

@@ -26,7 +26,9 @@ inline std::string nameOfLanguage(const testing::TestParamInfo<Language>& langua
 inline const std::string kPython = CLUSTERKIT_SOURCE_DIR "/clients/python/";
 inline const Language kLanguages[] = {
     {"cpp", {CLUSTERKIT_CLIENT_DRIVER}, {}},
+#ifdef CLUSTERKIT_GO_DRIVER
     {"go", {CLUSTERKIT_GO_DRIVER}, {}},
+#endif
     {"python", {"/usr/bin/python3", kPython + "tests/driver.py"}, {{"PYTHONPATH", kPython + "src"}}},
     {"asyncio", {"/usr/bin/python3", kPython + "tests/driver_asyncio.py"}, {{"PYTHONPATH", kPython + "src"}}},
 };

@@ -5,6 +5,7 @@
 
 #include "invariant.hpp"
 #include "support/every_message.hpp"
+#include "support/sampling.hpp"
 #include "support/sim_cluster.hpp"
 #include "support/solo_node.hpp"
 
@@ -178,7 +179,7 @@ class Rounds {
 
 // All stand still until the last of their timers is over, so that all ask at the same moment.
 TEST(Election, S010_FiveNodesThatTimeOutTogetherElectOneSoon) {
-  constexpr std::uint64_t seeds = 2500;
+  const auto seeds = clusterkit::test::sampled<std::uint64_t>(200, 2500);
   std::vector<std::uint64_t> all;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     SimCluster cluster(seed, {A, B, C, D, E});
@@ -191,7 +192,7 @@ TEST(Election, S010_FiveNodesThatTimeOutTogetherElectOneSoon) {
     if (HasFailure()) FAIL() << "seed " << seed;
     all.push_back(std::max(rounds.count(), cluster.highestTerm().value - 1));
   }
-  std::nth_element(all.begin(), all.begin() + seeds / 2, all.end());
+  std::nth_element(all.begin(), all.begin() + std::ssize(all) / 2, all.end());
   EXPECT_LE(all[seeds / 2], 2u) << "the median election takes too many rounds";
   EXPECT_LE(*std::max_element(all.begin(), all.end()), 5u);
 }

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "support/sampling.hpp"
 #include "support/sim_cluster.hpp"
 
 namespace clusterkit::raft::test {
@@ -177,11 +178,7 @@ std::uint64_t fromEnvironment(const char* name, std::uint64_t otherwise) {
   return text == nullptr ? otherwise : std::strtoull(text, nullptr, 10);
 }
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr std::uint64_t usualSeeds = 60;  // a sanitizer costs a factor of ten
-#else
-constexpr std::uint64_t usualSeeds = 600;
-#endif
+const auto usualSeeds = clusterkit::test::sampled<std::uint64_t>(40, 600);
 
 // CLUSTERKIT_RAFT_SEED runs one seed again, CLUSTERKIT_RAFT_SEEDS says how many a run takes.
 TEST(Random, SafetyHoldsUnderAllFaultsAndProgressReturns) {

@@ -42,4 +42,4 @@ set_tests_properties(examples_workers PROPERTIES LABELS e2e TIMEOUT 480)
 
 add_test(NAME examples_c_headers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/c_headers)
 add_test(NAME examples_rust_sink COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/rust_sink ${CMAKE_BINARY_DIR}/bin)
-set_tests_properties(examples_c_headers examples_rust_sink PROPERTIES LABELS e2e TIMEOUT 240)
+set_tests_properties(examples_c_headers examples_rust_sink PROPERTIES LABELS e2e TIMEOUT 240 SKIP_RETURN_CODE 77)

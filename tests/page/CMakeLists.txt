@@ -3,5 +3,5 @@ foreach(file ${stories})
   string(REGEX REPLACE "(.*)_test.js$" "page_\\1" entry ${file})
   add_test(NAME ${entry} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_page ${CMAKE_BINARY_DIR} ${file})
   # One browser at a time.
-  set_tests_properties(${entry} PROPERTIES LABELS "e2e;page" TIMEOUT 1200 RESOURCE_LOCK browser)
+  set_tests_properties(${entry} PROPERTIES LABELS "e2e;page" TIMEOUT 1200 RESOURCE_LOCK browser SKIP_RETURN_CODE 77)
 endforeach()

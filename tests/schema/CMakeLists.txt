@@ -1,5 +1,13 @@
 # The schemas of what is replicated and sent, as protobuf's own tools read them. The product has no generated code.
-find_package(Protobuf REQUIRED)
+# From version 22, only Protobuf's own CMake package knows the libraries that it needs. Debian has no such package.
+find_package(Protobuf CONFIG QUIET)
+if(NOT Protobuf_FOUND)
+  find_package(Protobuf QUIET)
+endif()
+if(NOT Protobuf_FOUND OR NOT TARGET protobuf::protoc)
+  clusterkit_leave_out("the tests of the schemas" "Protobuf with protoc")
+  return()
+endif()
 
 # clusterkit_protobuf(TARGET file.proto): a static library of the generated code (lite runtime), headers by basename.
 function(clusterkit_protobuf target proto)
@@ -30,3 +38,7 @@ add_custom_target(schema_descriptors DEPENDS ${descriptors})
 clusterkit_test(schema_test LABEL unit SOURCES schema_test.cpp LINK clusterkit_controller protobuf::libprotobuf)
 target_compile_definitions(schema_test PRIVATE SCHEMA_DESCRIPTORS="${descriptors}")
 add_dependencies(schema_test schema_descriptors)
+
+# These tests of the codecs compare with the generated code.
+clusterkit_test(codec_schema_test LABEL unit SOURCES ../cluster/codec/codec_test.cpp LINK clusterkit_state replicated_proto)
+clusterkit_test(raft_schema_test LABEL unit SOURCES ../consensus-raft/wire_schema_test.cpp LINK raft_test_support raft_proto)

@@ -10,20 +10,8 @@ target_compile_definitions(simulation_parts PRIVATE
   CLUSTERKIT_CONSENSUS_PLUGIN="${CLUSTERKIT_PLUGIN_DIR}/consensus-raft.so")
 add_dependencies(simulation_parts consensus-raft)
 
-# The code that a seed runs is optimized in every build. -O2 would take longer to compile than it saves in one test run.
-if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT CLUSTERKIT_SANITIZE)
-  set_target_properties(sharding_test PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
-  foreach(target clusterkit_base clusterkit_placement clusterkit_runtime clusterkit_host clusterkit_services_spec clusterkit_state
-                 clusterkit_replication clusterkit_sharding clusterkit_groups clusterkit_controller clusterkit_events raft_core
-                 consensus-raft etcd_log linearizability simulated_loop simulated_stores simulation_parts sharding_test)
-    target_compile_options(${target} PRIVATE -O1)
-  endforeach()
-endif()
-
 # A fifth of a seed's time is malloc, and the daemon allocates by jemalloc too.
-if(NOT CLUSTERKIT_SANITIZE)
-  find_package(PkgConfig REQUIRED)
-  pkg_check_modules(JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
+if(JEMALLOC_FOUND)
   target_link_libraries(simulation_parts PUBLIC PkgConfig::JEMALLOC)
   target_sources(simulation_parts INTERFACE ${CMAKE_CURRENT_SOURCE_DIR}/allocator.cpp)
 endif()
@@ -37,11 +25,17 @@ add_executable(clusterkit_sim_size EXCLUDE_FROM_ALL size.cpp)
 target_link_libraries(clusterkit_sim_size PRIVATE simulation_parts clusterkit_warnings)
 set_target_properties(clusterkit_sim_size PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
+add_test(NAME simulation_sample COMMAND clusterkit_sim --seeds 6 --seed 5000)
+set_tests_properties(simulation_sample PROPERTIES LABELS simulation TIMEOUT 600)
+
 set(usual_seeds 2000)
 set(etcd_seeds 240)
 if(CLUSTERKIT_SANITIZE)
   set(usual_seeds 20)
   set(etcd_seeds 5)
+elseif(CMAKE_BUILD_TYPE STREQUAL "Debug")
+  set(usual_seeds 200)
+  set(etcd_seeds 24)
 endif()
 set(CLUSTERKIT_SIM_SEEDS ${usual_seeds} CACHE STRING "Seeds that the simulation_seeds tests run together")
 set(shards 2)  # One test for each core. A shard of fewer than 1,000 seeds does not check that every kind of fault occurred.

@@ -35,6 +35,16 @@ class TempDir {
   std::filesystem::path path_;
 };
 
+// Copies a plugin or a hook with a mode that a node accepts. In some workspaces, everybody can write to the original.
+inline std::filesystem::path trustedCopy(const std::filesystem::path& file,
+                                         const std::filesystem::path& directory) {
+  auto copy = directory / file.filename();
+  std::filesystem::create_directories(directory);
+  std::filesystem::copy_file(file, copy, std::filesystem::copy_options::overwrite_existing);
+  std::filesystem::permissions(copy, std::filesystem::perms(0755));
+  return copy;
+}
+
 inline std::string readFile(const std::filesystem::path& file) {
   std::ifstream in(file, std::ios::binary);
   std::string bytes;

@@ -17,5 +17,5 @@ set_target_properties(wrong_clock_preload PROPERTIES
   LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests POSITION_INDEPENDENT_CODE ON)
 target_sources(torture_test PRIVATE gray_nemesis.cpp link_faults.cpp liveness.cpp liveness_test.cpp node_probes.cpp)
 target_compile_definitions(torture_test PRIVATE
-  CLUSTERKIT_FAULTY_DISK="$<TARGET_FILE:faulty_disk_preload>" CLUSTERKIT_WRONG_CLOCK="$<TARGET_FILE:wrong_clock_preload>")
+  CLUSTERKIT_FAULTY_DISK="$<TARGET_FILE:faulty_disk_preload>" CLUSTERKIT_WRONG_CLOCK="$<TARGET_FILE_NAME:wrong_clock_preload>")
 add_dependencies(torture_test faulty_disk_preload wrong_clock_preload)

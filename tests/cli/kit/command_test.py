@@ -149,4 +149,4 @@ class Arguments(WithFolder):
         (self.folder / "bin").mkdir()
         alone = shutil.copy(COMMAND[0], self.folder / "bin")
         ended = subprocess.run([alone, "check-plugin", "--list"], capture_output=True, text=True, check=False)
-        self.expect_refused(ended, "`scripts/build release clusterkit_kit` builds it", 1)
+        self.expect_refused(ended, " clusterkit_kit` builds it", 1)

@@ -1,4 +1,8 @@
-find_program(GO go REQUIRED)
+find_program(GO go)
+if(NOT GO)
+  clusterkit_leave_out("the tests of the Go client" Go)
+  return()
+endif()
 set(module ${CMAKE_SOURCE_DIR}/clients/go)
 set(go ${CMAKE_CURRENT_SOURCE_DIR}/go ${CMAKE_BINARY_DIR})
 
@@ -12,6 +16,8 @@ add_custom_command(OUTPUT ${driver} DEPENDS ${sources} WORKING_DIRECTORY ${modul
 add_custom_target(go_driver DEPENDS ${driver})
 add_dependencies(clients_stories go_driver)
 target_compile_definitions(clients_stories PRIVATE CLUSTERKIT_GO_DRIVER="${driver}")
+add_test(NAME clients_stories_go COMMAND clients_stories)
+set_tests_properties(clients_stories_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/go")
 
 add_test(NAME clients_go COMMAND ${go} test -count=1 . ./internal/known ./internal/lease WORKING_DIRECTORY ${module})
 set_tests_properties(clients_go PROPERTIES LABELS unit TIMEOUT 480)

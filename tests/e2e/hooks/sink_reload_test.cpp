@@ -83,8 +83,8 @@ TEST_F(SinkReload, FindsAPluginThatHasComeSinceTheStart) {
   const HttpAnswer early = reload(node);
   EXPECT_EQ(early.status, 400) << early.body;
   EXPECT_THAT(early.body, HasSubstr("counter"));
-  std::filesystem::copy(
-      std::filesystem::path(CLUSTERKIT_BUILD_DIR) / "tests/host/loader/bad_plugins/counter.so", plugins);
+  trustedCopy(std::filesystem::path(CLUSTERKIT_BUILD_DIR) / "tests/host/loader/bad_plugins/counter.so",
+              plugins);
   const HttpAnswer answer = reload(node);
   EXPECT_EQ(answer.status, 200) << answer.body;
   EXPECT_THAT(answer.body, HasSubstr("\"plugin\":\"counter\""));

@@ -11,7 +11,10 @@ namespace clusterkit::test {
 
 class UnrulySink : public testing::Test {
  protected:
-  UnrulySink() { std::filesystem::copy(CLUSTERKIT_UNRULY_SINKS, plugins()); }
+  UnrulySink() {
+    for (const auto& file : std::filesystem::directory_iterator(CLUSTERKIT_UNRULY_SINKS))
+      trustedCopy(file, plugins());
+  }
 
   std::filesystem::path plugins() const { return cluster_.folder() / "plugins"; }
   TestNode& add(const Settings& settings) {

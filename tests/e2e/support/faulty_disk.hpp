@@ -16,7 +16,9 @@ class FaultyDisk {
  public:
   // For the environment of the process whose files below `folder` are meant.
   std::map<std::string, std::string> environment(const std::filesystem::path& folder) const {
-    return {{"LD_PRELOAD", CLUSTERKIT_FAULTY_DISK},
+    const std::filesystem::path library = CLUSTERKIT_FAULTY_DISK;  // LD_PRELOAD splits a path at a space.
+    return {{"LD_PRELOAD", library.filename().string()},
+            {"LD_LIBRARY_PATH", library.parent_path().string()},
             {"FAULTY_DISK_FOLDER", folder.string()},
             {"FAULTY_DISK_ORDERS", orders().string()},
             {"FAULTY_DISK_REPORT", report().string()}};

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "script_under_test.hpp"
+#include "support/temp_dir.hpp"
 
 namespace clusterkit::script {
 namespace {
@@ -9,7 +10,9 @@ namespace {
 using testing::ElementsAre;
 
 Options sample(const std::string& option, const std::string& file, const std::string& mode) {
-  return {{"mode", mode}, {option, std::string(CLUSTERKIT_SOURCE_DIR) + "/config/hooks/" + file}};
+  static const test::TempDir copies;
+  return {{"mode", mode},
+          {option, test::trustedCopy(CLUSTERKIT_SOURCE_DIR "/config/hooks/" + file, copies.path())}};
 }
 
 TEST(Samples, LogEventPrintsOneLine) {

@@ -4,6 +4,7 @@
 
 #include "clients/cpp/sharding/store_world.hpp"
 #include "simulation/invariants/linearizability.hpp"
+#include "support/sampling.hpp"
 
 namespace clusterkit {
 namespace {
@@ -15,7 +16,8 @@ std::uint64_t numberFromEnvironment(const char* variable, std::uint64_t otherwis
   return text != nullptr ? std::stoull(text) : otherwise;
 }
 
-const std::uint64_t kSeeds = numberFromEnvironment("CLUSTERKIT_STORE_SEEDS", 100);  // of each kind
+const std::uint64_t kSeeds =
+    numberFromEnvironment("CLUSTERKIT_STORE_SEEDS", test::sampled(6u, 100u));  // of each kind
 const std::uint64_t kFirstSeed = numberFromEnvironment("CLUSTERKIT_STORE_SEED", 1);
 
 struct Trouble {
@@ -143,12 +145,13 @@ INSTANTIATE_TEST_SUITE_P(After, StoreHistory, ::testing::ValuesIn(kDisasters), k
 // The stores' marks say who has everything: the operator is needed only when a disaster meets another one.
 TEST(StoreRestores, GoOnByThemselvesWhenNoStoreHasLostAnything) {
   int promotions = 0;
-  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+  const auto seeds = test::sampled(20u, 100u);
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     StoreWorld world(seed, {.nodes = 4, .suspicions = 0.3, .moves = 1, .restores = 0.1});
     ASSERT_EQ(world.run(10s), "") << "seed " << seed;
     promotions += world.promotions();
   }
-  EXPECT_LE(promotions, 5);
+  EXPECT_LE(promotions, static_cast<int>(seeds / 20));
 }
 
 // A primary forwards a write, gets it back, and forwards it to a store that missed the epoch in between.

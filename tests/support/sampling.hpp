@@ -1,0 +1,14 @@
+// Tests with many seeds or crash points run a sample of them, unless the environment has CLUSTERKIT_EXHAUSTIVE.
+// scripts/test --long sets that variable.
+#pragma once
+
+#include <cstdlib>
+
+namespace clusterkit::test {
+
+template <class Value>
+Value sampled(Value sample, Value exhaustive) {
+  return std::getenv("CLUSTERKIT_EXHAUSTIVE") != nullptr ? exhaustive : sample;
+}
+
+}  // namespace clusterkit::test
