@@ -109,7 +109,7 @@ void PeerScanner::addCallers(std::vector<Target>& targets) {
 void PeerScanner::addMisfits(std::vector<Target>& targets) const {
   for (const auto& [address, expected] : misfits_) {
     if (targets.size() >= PeerScanRound::kMaxAsked) return;
-    const auto isThere = [&address = address](const Target& target) { return target.address == address; };
+    const auto isThere = [&wanted = address](const Target& target) { return target.address == wanted; };
     if (std::none_of(targets.begin(), targets.end(), isThere)) targets.push_back({address, expected});
   }
 }
