@@ -39,9 +39,9 @@ void SharedData::addDefaults() {
       {kConfig, R"({"api_version":"v2","max_connections":100,"timeout_seconds":30})"},
       {kCounter, R"({"request_count":0})"}};
   for (const auto& [key, json] : defaults)
-    update(key, [&, key = key, json = json](Object& present) {
+    update(key, [&, name = key, text = json](Object& present) {
       if (present.size() > 0) return false;
-      present = *parseObject(key, json);
+      present = *parseObject(name, text);
       return true;
     });
 }

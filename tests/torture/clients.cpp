@@ -151,9 +151,9 @@ bool Clients::readAll(const HttpServer& server) {
     sim::Operation operation;
     std::optional<sim::RegisterValue> value;
     const bool answered = eventually(
-        [&, &key = key] {
+        [&, &name = key] {
           operation.invoked = ++clock_;
-          value = valueIn(httpGet(server, "/v1/kv/" + key, kPatience));
+          value = valueIn(httpGet(server, "/v1/kv/" + name, kPatience));
           return value.has_value();
         },
         30s);

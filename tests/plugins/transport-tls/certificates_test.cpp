@@ -137,7 +137,7 @@ TEST_F(TlsCertificates, OpenConnectionsEndWhenTheCertificateExpires) {
 TEST(TlsValidity, EndsSoonInTheLastFifthAndAtMostThirtyDays) {
   using std::chrono::days;
   const std::chrono::sys_seconds begin(days(20'000));
-  const tls::Identity brief{"a", begin, begin + days(10)}, lasting{"a", begin, begin + days(825)};
+  const tls::Identity brief{{"a", begin, begin + days(10)}}, lasting{{"a", begin, begin + days(825)}};
   EXPECT_EQ(validityOf(brief, begin - 1s), Validity::OutOfTime);
   EXPECT_EQ(validityOf(brief, begin + days(8)), Validity::Good);
   EXPECT_EQ(validityOf(brief, begin + days(8) + 1s), Validity::EndsSoon);

@@ -83,7 +83,7 @@ TEST(ClientAccess, ReadsATokenFromAPipeOnce) {
 TEST(ClientAccess, ARefusalIsThatOfEveryNode) {
   for (const auto& [status, code] : {std::pair(401, "unauthorized"), std::pair(403, "forbidden")}) {
     const AnsweringServer refusing(
-        [status = status, code = code](const http::Request&) { return refusal(status, code); }),
+        [number = status, word = code](const http::Request&) { return refusal(number, word); }),
         other(stored);
     Client client({refusing.address(), other.address()});
     EXPECT_EQ(codeOf([&client] { client.setData("k", "1"); }), code);
