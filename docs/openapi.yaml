@@ -173,7 +173,12 @@ paths:
       responses:
         '200':
           description: The owners of each key, in the order of the request.
-          headers: *position
+          headers: &aged
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content:
             application/json:
               schema: {oneOf: [{$ref: '#/components/schemas/KeyOwners'}, {$ref: '#/components/schemas/KeyWorkers'}]}
@@ -189,14 +194,15 @@ paths:
       responses:
         '200':
           description: The whole map.
-          headers: &cached
+          headers: &cachedMap
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             ETag: {$ref: '#/components/headers/ETag'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content: {application/json: {schema: {$ref: '#/components/schemas/ClusterMap'}}}
-        '304': {description: The client has the present map., headers: *cached}
+        '304': {description: The client has the present map., headers: *cachedMap}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /partitions:
@@ -208,7 +214,7 @@ paths:
       responses:
         '200':
           description: All partitions, in the order of their numbers.
-          headers: *cached
+          headers: *cachedMap
           content:
             application/json:
               schema:
@@ -217,7 +223,7 @@ paths:
                 properties:
                   partitions: {type: array, items: {$ref: '#/components/schemas/Partition'}}
                   count: {$ref: '#/components/schemas/Count'}
-        '304': {description: The client has the present partitions., headers: *cached}
+        '304': {description: The client has the present partitions., headers: *cachedMap}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/partitions:
@@ -230,7 +236,7 @@ paths:
       responses:
         '200':
           description: All partitions, in the order of their numbers.
-          headers: *cached
+          headers: *cachedMap
           content:
             application/json:
               schema:
@@ -239,7 +245,7 @@ paths:
                 properties:
                   partitions: {type: array, items: {$ref: '#/components/schemas/Partition'}}
                   count: {$ref: '#/components/schemas/Count'}
-        '304': {description: The client has the present partitions., headers: *cached}
+        '304': {description: The client has the present partitions., headers: *cachedMap}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /partitions/stats:
@@ -250,7 +256,7 @@ paths:
       responses:
         '200':
           description: The numbers of primaries and replicas, by the id of the node.
-          headers: *position
+          headers: *aged
           content:
             application/json:
               schema:
@@ -271,7 +277,7 @@ paths:
       responses:
         '200':
           description: The partition.
-          headers: *position
+          headers: *aged
           content: {application/json: {schema: {$ref: '#/components/schemas/PartitionDetails'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -290,7 +296,7 @@ paths:
       responses:
         '200':
           description: The changes, newest first.
-          headers: *position
+          headers: *aged
           content: {application/json: {schema: {$ref: '#/components/schemas/OwnerHistory'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: the history begins at feature level 2.'}
@@ -470,7 +476,7 @@ paths:
       responses:
         '200':
           description: The changes, which may be none, or the whole map.
-          headers: *position
+          headers: *aged
           content: {application/json: {schema: {$ref: '#/components/schemas/MapChanges'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -505,7 +511,7 @@ paths:
       responses:
         '200':
           description: One page of nodes.
-          headers: *position
+          headers: *aged
           content: {application/json: {schema: {$ref: '#/components/schemas/NodePage'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -524,7 +530,7 @@ paths:
       responses:
         '200':
           description: One page of nodes.
-          headers: *position
+          headers: *aged
           content: {application/json: {schema: {$ref: '#/components/schemas/NodePage'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -571,7 +577,7 @@ paths:
       responses:
         '200':
           description: The node.
-          headers: *position
+          headers: *aged
           content: {application/json: {schema: {$ref: '#/components/schemas/NodeDetails'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -648,7 +654,7 @@ paths:
       responses:
         '200': &ownedPartitions
           description: The partitions that the node owns.
-          headers: *position
+          headers: *aged
           content: {application/json: {schema: {$ref: '#/components/schemas/OwnedPartitions'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1138,7 +1144,12 @@ paths:
       responses:
         '200':
           description: The group with all its workers and partitions.
-          headers: *cached
+          headers: &cached
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            ETag: {$ref: '#/components/headers/ETag'}
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupMap'}}}
         '304': {description: The client has the present map., headers: *cached}
         '404': {$ref: '#/components/responses/NotFound'}
@@ -1489,7 +1500,7 @@ paths:
       responses:
         '200':
           description: The services by name.
-          headers: *position
+          headers: *aged
           content:
             application/json:
               schema:
@@ -1514,7 +1525,7 @@ paths:
       responses:
         '200':
           description: The instances by node and id; none for a service that nobody offers.
-          headers: *position
+          headers: *aged
           content:
             application/json:
               schema:
@@ -1629,7 +1640,7 @@ paths:
       responses:
         '200':
           description: One group for each instance.
-          headers: *position
+          headers: *aged
           content:
             application/json:
               schema:
@@ -2130,6 +2141,11 @@ components:
     Age:
       description: >-
         Only with `consistency=local`: milliseconds since this node last heard the leader. `unknown`: not since it was started.
+      schema: {type: string, pattern: '^([0-9]+|unknown)$'}
+    StateAge:
+      description: >-
+        Milliseconds since a quorum last confirmed that this node had applied every change. A healthy node reports up to about 300 while it gets
+        such requests several times per second, and up to about 1,300 otherwise. Add the time since you sent the request. Treat `unknown` as too old.
       schema: {type: string, pattern: '^([0-9]+|unknown)$'}
     RetryAfter: {description: Seconds; on every 503, required: true, schema: {type: integer}}
     Allow: {description: 'With 405: the methods that are possible', schema: {type: string}}

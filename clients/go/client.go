@@ -46,6 +46,7 @@ func NewClient(config Config) (*Client, error) {
 		workers: map[*Worker]struct{}{},
 	}
 	c.owners.client, c.goodbyeTimeout = c, time.Second
+	c.owners.age.limit, c.owners.age.onStale = config.MaxAge, config.OnStale
 	return c, nil
 }
 
@@ -55,6 +56,9 @@ func newCalls(config Config) (*calls, error) {
 	}
 	if config.Timeout < 0 {
 		return nil, fmt.Errorf("Config.Timeout is %v: expected a positive time, or 0 for the default", config.Timeout)
+	}
+	if err := checkMaxAge(config); err != nil {
+		return nil, err
 	}
 	made := &calls{timeout: or(config.Timeout, defaultTimeout), life: new(lifetime)}
 	for _, address := range config.Addresses {

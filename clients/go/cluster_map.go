@@ -192,6 +192,15 @@ func (m *clusterMap) partitionOf(key string) *Partition {
 	return m.partition(partitionNumber(key, m.cluster.Config.PartitionCount))
 }
 
+// partitionByID returns nil for an unknown id.
+func (m *clusterMap) partitionByID(id string) *Partition {
+	number, err := strconv.Atoi(strings.TrimPrefix(id, "partition-"))
+	if err != nil || number < 0 || m.cluster.Config == nil || number >= m.cluster.Config.PartitionCount {
+		return nil
+	}
+	return m.partition(number)
+}
+
 func (m *clusterMap) wholeCluster() *Cluster {
 	whole := m.cluster.clone()
 	for number := 0; number < whole.Config.PartitionCount; number++ {

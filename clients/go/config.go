@@ -38,6 +38,15 @@ type Config struct {
 	// FollowMembers adds the addresses that the cluster's members advertise, so that the client keeps working when
 	// all nodes are replaced. Leave it off if the nodes can only be reached through a proxy.
 	FollowMembers bool
+
+	// MaxAge is the maximum age of the partition map, from 1 s to 24 h; 2 s is recommended, and zero sets no limit.
+	// While the map may lag behind the cluster by more, [Client.Owners] fails with [ErrStaleMap], and
+	// [ClusterKit.IsPrimary] and [ClusterKit.IsReplica] return false. That happens when the client or all its nodes
+	// are cut off, and when the cluster has no quorum.
+	MaxAge time.Duration
+	// OnStale is called with true when the map exceeds MaxAge, and with false when it is current again. The calls
+	// come from one goroutine, which begins with the first map.
+	OnStale func(stale bool)
 }
 
 // ConfigFromEnv reads the variables of the command clusterkit: CLUSTERKIT_ADDRESS, which may name several nodes

@@ -35,6 +35,7 @@ const (
 	ErrUnexpectedResponse Code = "unexpected_answer" // something responded that is not a node
 	ErrCanceled           Code = "canceled"          // the context has ended; errors.Is also finds its error
 	ErrClosed             Code = "closed"            // the client was closed before or during the call
+	ErrStaleMap           Code = "stale_map"         // the partition map is older than Config.MaxAge
 	ErrLockLost           Code = "lock_lost"         // a lock could not be kept
 	ErrLeaseLost          Code = "lease_lost"        // a worker's lease was not renewed in time
 	ErrLeaseOverrun       Code = "lease_overrun"     // a worker's callback still runs, and the lease is over

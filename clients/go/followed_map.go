@@ -24,12 +24,16 @@ var ownersChange = []string{
 }
 
 // Owners returns the nodes that have a key. Only the first call costs a request: from then on a goroutine follows
-// the changes. While no node responds, Owners goes by the last map.
+// the changes. While no node responds, Owners goes by the last map, up to Config.MaxAge.
 func (c *Client) Owners(ctx context.Context, key string) (Owners, error) {
-	known, err := c.owners.get(ctx)
-	if err != nil {
+	if _, err := c.owners.get(ctx); err != nil {
 		return Owners{}, err
 	}
+	if c.owners.isStale() {
+		const message = "the partition map is older than Config.MaxAge: no node with a quorum has confirmed it"
+		return Owners{}, newError(ErrStaleMap, NoChange, message)
+	}
+	known := c.owners.known.Load()
 	partition := known.partitionOf(key)
 	return Owners{partition, known.node(partition.PrimaryNode), known.nodes(partition.ReplicaNodes)}, nil
 }
@@ -56,7 +60,11 @@ type followedMap struct {
 	client *Client
 	known  atomic.Pointer[clusterMap]
 	follow sync.Once
+	age    mapAge
 }
+
+// isStale must be called before the map is loaded, because a confirmation says nothing about an earlier map.
+func (f *followedMap) isStale() bool { return f.age.isStale(f.client.clock) }
 
 func (f *followedMap) get(ctx context.Context) (*clusterMap, error) {
 	if f.client.calls.life.hasEnded() {
@@ -64,9 +72,21 @@ func (f *followedMap) get(ctx context.Context) (*clusterMap, error) {
 	}
 	known, err := f.atLeast(ctx, 0)
 	if err == nil {
-		f.follow.Do(func() { f.client.calls.life.spawn(context.Background(), f.keepUp) })
+		f.follow.Do(func() { err = f.begin(ctx) })
 	}
 	return known, err
+}
+
+// begin starts the goroutines. It repeats a first read that took too long, such as one that met a silent node.
+func (f *followedMap) begin(ctx context.Context) (err error) {
+	if f.isStale() {
+		err = f.refresh(ctx, 0)
+	}
+	f.client.calls.life.spawn(context.Background(), f.keepUp)
+	if f.age.onStale != nil {
+		f.client.calls.life.spawn(context.Background(), f.notify)
+	}
+	return err
 }
 
 // atLeast returns a map that has the log up to index in it.
@@ -92,6 +112,7 @@ func (f *followedMap) refresh(ctx context.Context, atLeast uint64) error {
 	known := f.known.Load()
 	r := changesSince(known, 0, &update)
 	r.atLeast = atLeast
+	sentAt := f.client.clock()
 	in, err := f.client.calls.send(ctx, r)
 	if errors.Is(err, ErrNotFound) {
 		r.target = "/cluster"
@@ -100,8 +121,12 @@ func (f *followedMap) refresh(ctx context.Context, atLeast uint64) error {
 		}
 		in, err = f.client.calls.send(ctx, r)
 	}
-	if err == nil {
-		_, err = f.take(ctx, known, in, update)
+	if err != nil {
+		return err
+	}
+	taken, err := f.take(ctx, known, in, update)
+	if taken {
+		f.age.confirm(sentAt, in)
 	}
 	return err
 }
@@ -141,7 +166,7 @@ func (f *followedMap) keepUp(ctx context.Context) {
 	trouble := complaint{log: f.client.log, what: "the partition map is not up to date"}
 	for turn := f.client.calls.rotation(); ; {
 		known := f.known.Load()
-		isFresh, err := f.poll(ctx, turn.choose(), known)
+		isFresh, err := f.poll(ctx, turn, known)
 		if ctx.Err() != nil {
 			return
 		}
@@ -162,12 +187,17 @@ func (f *followedMap) keepUp(ctx context.Context) {
 }
 
 // poll returns false without an error if another node should be asked.
-func (f *followedMap) poll(ctx context.Context, place int, known *clusterMap) (bool, error) {
+func (f *followedMap) poll(ctx context.Context, turn *rotation, known *clusterMap) (bool, error) {
 	var update mapUpdate
-	in, failure := f.client.calls.ask(ctx, place, changesSince(known, mapWait, &update), mapWait+mapGrace)
+	sentAt, wait, grace := f.client.clock(), f.age.wait(mapWait), f.age.grace(f.client.clock)
+	in, failure := f.client.calls.ask(ctx, turn.choose(), changesSince(known, wait, &update), wait+grace)
 	switch {
 	case failure == nil:
-		return f.take(ctx, known, in, update)
+		taken, err := f.take(ctx, known, in, update)
+		if taken && !f.age.confirm(sentAt, in) {
+			turn.failed(ctx, pauseAfterLag) // The pauses do not grow, because all nodes lag during an election.
+		}
+		return taken, err
 	case failure.Code == ErrNotFound:
 		return true, f.pollOlderNode(ctx)
 	case failure.passing:
@@ -188,7 +218,7 @@ func (f *followedMap) pollOlderNode(ctx context.Context) error {
 	if err := f.refresh(ctx, start); err != nil {
 		return err
 	}
-	silence := time.NewTimer(longestSilence)
+	silence := time.NewTimer(f.age.wait(longestSilence))
 	defer silence.Stop()
 	select {
 	case _, ok := <-events.C:

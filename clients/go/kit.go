@@ -158,14 +158,30 @@ func (ck *ClusterKit) GetNodes(partition *Partition) []Node {
 	return ck.known().nodes(partition.ownerIDs())
 }
 
-// IsPrimary reports whether the own node is the primary of a partition.
+// IsPrimary reports whether the own node is the primary of a partition. With Config.MaxAge, it also requires that
+// the present map agrees and is not stale. A false result is then no reason to delete data.
 func (ck *ClusterKit) IsPrimary(partition *Partition) bool {
-	return partition != nil && partition.PrimaryNode != "" && partition.PrimaryNode == ck.GetMyNodeID()
+	return ck.mayAct(partition, func(p *Partition) bool { return p.PrimaryNode != "" && p.PrimaryNode == ck.GetMyNodeID() })
 }
 
-// IsReplica reports whether the own node is a replica of a partition.
+// IsReplica reports whether the own node is a replica of a partition. Config.MaxAge applies as in IsPrimary.
 func (ck *ClusterKit) IsReplica(partition *Partition) bool {
-	return partition != nil && contains(partition.ReplicaNodes, ck.GetMyNodeID())
+	return ck.mayAct(partition, func(p *Partition) bool { return contains(p.ReplicaNodes, ck.GetMyNodeID()) })
+}
+
+// IsStale reports whether Config.MaxAge is set, and the partition map is older or has not been read yet.
+func (ck *ClusterKit) IsStale() bool { return ck.client.owners.isStale() }
+
+// mayAct checks the present map too, because the caller may have read the partition while the map was stale.
+func (ck *ClusterKit) mayAct(partition *Partition, hasRole func(*Partition) bool) bool {
+	if partition == nil || !hasRole(partition) || ck.IsStale() {
+		return false
+	}
+	if ck.client.owners.age.limit == 0 {
+		return true
+	}
+	present := ck.known().partitionByID(partition.ID)
+	return present != nil && hasRole(present)
 }
 
 // GetMyNodeID returns the id of the own node. Before Start it is Options.NodeID.

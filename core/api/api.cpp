@@ -1,5 +1,6 @@
 #include "api/api.hpp"
 
+#include "api/common/age_header.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/cluster_identity.hpp"
 #include "api/common/endpoint_call.hpp"
@@ -151,6 +152,7 @@ void Api::addHeaders(const Request& request, Response& response) const {
     listsMembers = route != nullptr && !(*route)->need.isNothing();
   }
   addClusterHeaders(cluster_, listsMembers, response);
+  addAgeHeader(cluster_, request, response);
 }
 
 Position Api::position() const { return positionOf(*cluster_.reader.state()); }

@@ -152,6 +152,9 @@ class LocalNode {
   virtual NodeView node() const = 0;
   // Returns node().isStalled(), but is cheap enough to call for every watcher at every change.
   virtual bool isStalled() const { return node().isStalled(); }
+  // Returns how far the state may lag behind the cluster, or nullopt if that is unknown; see StateAge::age().
+  // This is cheap enough to call for every request, and makes the node confirm its state more often.
+  virtual std::optional<Duration> stateAge(std::optional<Epoch> /*shown*/) const { return node().age(); }
   // Returns nullopt if the size of the disk is not known.
   virtual std::optional<DiskRoom> disk() const = 0;
   virtual std::vector<PluginView> plugins() const = 0;

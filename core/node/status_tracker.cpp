@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 #include "net/named_key.hpp"
+#include "os/alarm.hpp"
 
 namespace clusterkit {
 namespace {
@@ -41,7 +42,8 @@ StatusTracker::StatusTracker(EventLoop& loop, Coordinator& coordinator, const Me
       startedAt_(loop.now()),
       status_(statusBeforeStart(coordinator.consensus())),
       exposure_(std::make_unique<const Exposure>()),
-      notices_(std::make_unique<const Notices>()) {
+      notices_(std::make_unique<const Notices>()),
+      age_(loop, bootNow, [this](StateAge::Confirmed confirmed) { confirmState(std::move(confirmed)); }) {
   coordinator_.addObserver(*this);
 }
 
@@ -49,6 +51,7 @@ void StatusTracker::watchConsensus() {
   consensusRuns_ = true;
   refresh();
   coordinator_.serving().start();
+  age_.tick(static_cast<bool>(coordinator_.membership()->leader));
   refreshLater();
 }
 
@@ -106,7 +109,17 @@ void StatusTracker::refreshLater() { refreshTimer_.startAfter(kRefresh, kRefresh
 void StatusTracker::onRefreshTimer() {
   if (!consensusRuns_) return;
   refresh();
+  age_.tick(static_cast<bool>(coordinator_.membership()->leader));
   refreshLater();
+}
+
+void StatusTracker::confirmState(StateAge::Confirmed confirmed) {
+  if (!consensusRuns_) return;
+  coordinator_.readBarrier(
+      loop_.now() + StallDetector::kStallAfter,
+      lifetime_.guard([this, done = std::move(confirmed)](const Result<LogIndex>& result) {
+        if (result.ok()) done(coordinator_.state()->mapEpoch());
+      }));
 }
 
 facade::NodeView StatusTracker::node() const {
@@ -194,8 +207,9 @@ void StatusTracker::onState(const ClusterState&, Events) {
   if (consensusRuns_) refresh();
 }
 
-void StatusTracker::onRole(Role, Term, MemberId) {
+void StatusTracker::onRole(Role, Term, MemberId leader) {
   if (consensusRuns_) refresh();
+  if (leader) age_.probe();
 }
 
 }  // namespace clusterkit

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cluster/replication/serving_monitor.hpp"
+#include "cluster/replication/state_age.hpp"
 #include "controller/store_watch.hpp"
 #include "datadir/disk_space.hpp"
 #include "facade/load_history.hpp"
@@ -78,6 +79,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   std::vector<facade::CertificateEnd> certificates() const override;
   facade::LoopPulse pulse() const override { return sources_.pulse ? sources_.pulse() : facade::LoopPulse{}; }
   bool isStalled() const override { return coordinator_.serving().isStalled(); }
+  std::optional<Duration> stateAge(std::optional<Epoch> shown) const override { return age_.age(shown); }
   // See facade::NodeView::caughtUp.
   bool caughtUp() const { return coordinator_.serving().status().caughtUp; }
   facade::Lineage lineage() const override { return {secondCluster_, ended_, oldCopy_}; }
@@ -93,6 +95,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   void refresh();
   void refreshLater();
   void onRefreshTimer();
+  void confirmState(StateAge::Confirmed confirmed);
 
   EventLoop& loop_;
   Coordinator& coordinator_;
@@ -118,6 +121,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   std::function<void()> oldCopyFound_;
   std::function<void(const std::string&)> seen_;
   Sources sources_;
+  mutable StateAge age_;
   LoopTimer refreshTimer_{loop_, [this] { onRefreshTimer(); }};
   Lifetime lifetime_;
 };

@@ -11,7 +11,10 @@ int main(int count, char** arguments) {
   std::vector<std::string> addresses(arguments + 2, arguments + count);
   if (addresses.empty()) addresses = {"127.0.0.1:8081", "127.0.0.1:8082", "127.0.0.1:8083"};
   try {
-    const clusterkit::Client client(addresses);
+    const auto onStale = [](bool stale) {
+      std::cerr << (stale ? "the map is stale\n" : "the map is current\n");
+    };
+    const clusterkit::Client client(addresses, {.maxAge = std::chrono::seconds(2), .onStale = onStale});
     clusterkit::Partition partition = client.getPartition(key);
     for (;;) {
       std::cout << key << " is in " << partition.id << ", epoch " << partition.epoch.value << ":";

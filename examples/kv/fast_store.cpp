@@ -15,6 +15,7 @@ constexpr int kMaxUnsent = 100'000;
 class FastStore final : public Store, public Poco::ActiveDispatcher {
  public:
   explicit FastStore(clusterkit::NodeOptions options) {
+    options.maxAge = std::chrono::seconds(2);  // A node that is cut off stops acting as a primary.
     options.hooks.onNodeRejoin = [this, id = options.nodeId](const auto& event) {
       if (event.node != id) return;
       for (const std::string& partition : event.partitionsBeforeLeave) table.drop(partitionNumber(partition));
@@ -62,6 +63,7 @@ class FastStore final : public Store, public Poco::ActiveDispatcher {
   }
 
   clusterkit::Partition mine(const std::string& key) const {
+    if (node_->isStale()) throw clusterkit::StoreError("this node is cut off from the cluster", 0);
     clusterkit::Partition partition = node_->getPartition(key);
     if (!node_->isPrimary(partition)) throw clusterkit::NotPrimary(node_->getPrimary(partition));
     return partition;

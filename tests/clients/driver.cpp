@@ -14,6 +14,7 @@
 #include <functional>
 #include <iostream>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <set>
 
@@ -105,6 +106,7 @@ class Driver {
                                                     {"delete", &Driver::remove},
                                                     {"list", &Driver::list},
                                                     {"owners", &Driver::owners},
+                                                    {"stale", &Driver::stale},
                                                     {"nodes", &Driver::nodes},
                                                     {"follow", &Driver::follow},
                                                     {"next", &Driver::next},
@@ -155,7 +157,13 @@ class Driver {
                 .certificate = given("certificate"),
                 .key = given("key"),
                 .clusterId = given("cluster_id"),
-                .followMembers = request.optValue("follow_members", false)};
+                .followMembers = request.optValue("follow_members", false),
+                .maxAge = std::chrono::milliseconds(request.optValue("max_age_ms", 0))};
+    if (request.has("max_age_ms"))
+      options_.onStale = [this](bool isStale) {
+        const std::lock_guard guard(mutex_);
+        staleCalls_.add(isStale);
+      };
     client_ = std::make_unique<clusterkit::Client>(addresses_, options_);
     services_ = std::make_unique<clusterkit::Services>(addresses_, options_);
     return with("ok", true);
@@ -260,6 +268,10 @@ class Driver {
     answer.set("replicas", listOf(partition.replicas, [](const std::string& id) { return id; }));
     return answer;
   }
+  Object stale(const Object&) {
+    const std::lock_guard guard(mutex_);
+    return with("calls", staleCalls_);
+  }
   Object nodes(const Object&) {
     return with("nodes", listOf(client_->getNodes(), &clusterkit::ClusterNode::id));
   }
@@ -333,6 +345,8 @@ class Driver {
 
   Object quit(const Object&) { return with("ok", true); }
 
+  std::mutex mutex_;  // It guards staleCalls_.
+  Array staleCalls_;
   std::vector<std::string> addresses_;
   clusterkit::ClientOptions options_;
   std::unique_ptr<clusterkit::Client> client_;

@@ -205,6 +205,25 @@ TEST_F(Forks, LeaveTheShardedStoreWithTheParent) {
   EXPECT_NO_THROW(store->primaryOf("k"));
 }
 
+TEST_F(Forks, TellsAChildThatTheMapWhichWasStaleInItsParentIsCurrent) {
+  std::atomic<bool> stale = false;
+  ClientOptions options = options_;
+  options.maxAge = 1min;
+  options.onStale = [&](bool now) { stale = now; };
+  const Client client(nodes_, options);
+  const auto lookUp = [&] { return codeOf([&] { client.getPartition("k"); }); };
+  ASSERT_TRUE(eventually([&] { return lookUp() == "no error"; }));
+  cluster_->node(1).process().freeze();
+  secondsSuspended = 3600;
+  EXPECT_EQ(lookUp(), "stale_map");
+  EXPECT_TRUE(eventually([&] { return stale.load(); }));
+  const pid_t child =
+      startChild([&] { EXPECT_TRUE(eventually([&] { return lookUp() == "no error" && !stale; })); });
+  cluster_->node(1).process().signal(SIGCONT);
+  awaitChild(child);
+  secondsSuspended = 0;
+}
+
 class Suspend : public Forks {
   void SetUp() override {}  // no fork, so also under the sanitizers
   void TearDown() override { secondsSuspended = 0; }

@@ -59,14 +59,23 @@ std::optional<ClusterNode> findNode(const Topology& map, const std::string& id) 
   return found != map.nodes->end() ? std::optional(found->second) : std::nullopt;
 }
 
+ClientOptions withCheckedMaxAge(ClientOptions options) {
+  const std::string problem = maxAgeProblem(options.maxAge, options.onStale != nullptr);
+  if (!problem.empty()) throw ClientError("bad_option", problem);
+  if (options.onStale) options.onStale = changesOnly(std::move(options.onStale));
+  return options;
+}
+
 }  // namespace
 
 struct Client::Parts {
   Parts(const std::vector<std::string>& addresses, ClientOptions chosen)
-      : options(std::move(chosen)),
+      : options(withCheckedMaxAge(std::move(chosen))),
         access(accessOf(options, addresses)),
         connections(addresses, access),
-        follower([this, addresses] { return std::make_unique<MapFollower>(addresses, access); }) {}
+        follower([this, addresses] {
+          return std::make_unique<MapFollower>(addresses, access, options.maxAge, options.onStale);
+        }) {}
 
   http::ClientAnswer get(const std::string& target) {
     return ask(connections, {.target = target}, endOf(options.timeout), {404});
@@ -112,7 +121,9 @@ Client::~Client() = default;
 
 std::string Client::clusterId() const { return parts_->access->memory->id(); }
 
-Partition Client::getPartition(std::string_view key) const { return parts_->map()->partitionOf(key); }
+Partition Client::getPartition(std::string_view key) const {
+  return parts_->follower->currentMap(parts_->options.timeout)->partitionOf(key);
+}
 
 std::optional<ClusterNode> Client::getPrimary(const Partition& partition) const {
   return findNode(*parts_->map(), partition.primary);

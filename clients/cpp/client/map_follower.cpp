@@ -1,6 +1,7 @@
 #include "clients/cpp/client/map_follower.hpp"
 
 #include "clients/cpp/client/requests.hpp"
+#include "os/alarm.hpp"
 
 namespace clusterkit {
 namespace {
@@ -15,14 +16,19 @@ constexpr auto kPause = 100ms;    // This pause follows a failure or an outdated
 }  // namespace
 
 // The feed has the events that change the map, but not those of keys, which may change all the time.
-MapFollower::MapFollower(const std::vector<std::string>& addresses, Access access)
+MapFollower::MapFollower(const std::vector<std::string>& addresses, Access access, Duration maxAge,
+                         const std::function<void(bool)>& report)
     : feed_(addresses,
             {"node_join", "node_rejoin", "node_leave", "partition_change", "partition_released",
              "partition_ready", "service_change"},
             std::move(access)),
-      problem_("unreachable", "no node has responded yet") {}
+      age_(maxAge),
+      problem_("unreachable", "no node has responded yet") {
+  if (report) notifier_.emplace([this] { return age_.timeLeft(bootNow()); }, report);
+}
 
 MapFollower::~MapFollower() {
+  if (notifier_) notifier_->stop();
   {
     const std::lock_guard lock(mutex_);
     feed_.connections().abort();
@@ -35,6 +41,16 @@ std::shared_ptr<const Topology> MapFollower::map(Duration limit) {
   if (auto known = mapThat([](const Topology&) { return true; }, limit)) return known;
   const std::lock_guard lock(mutex_);
   throw problem_;
+}
+
+std::shared_ptr<const Topology> MapFollower::currentMap(Duration limit) {
+  auto known = map(limit);
+  if (!age_.isLimited()) return known;
+  const std::lock_guard lock(mutex_);
+  if (age_.isStale(bootNow()))
+    throw ClientError("stale_map",
+                      "the partition map is older than maxAge: no node with a quorum has confirmed it");
+  return map_;
 }
 
 std::shared_ptr<const Topology> MapFollower::mapThat(const Wanted& wanted, Duration limit) {
@@ -62,11 +78,21 @@ void MapFollower::follow() {
 bool MapFollower::pollChanges(Duration limit) {
   Connections& nodes = feed_.connections();
   const std::string before = position_.cursor, target = position_.changesTarget();
-  const http::ClientAnswer answer = before.empty()
-                                        ? ask(nodes, {.target = target}, endOf(limit), {404})
-                                        : longPoll(nodes, target, endOf(EventFeed::kTurn + limit), {404});
+  MonotonicTime sentAt;
+  const MonotonicTime until = endOf(before.empty() ? limit : EventFeed::kTurn + limit);
+  const auto poll = [&] {
+    sentAt = bootNow();
+    NodeRequest request{.target = target};
+    if (before.empty()) return request;
+    const Duration wait =
+        std::clamp<Duration>(until - std::chrono::steady_clock::now(), 0s, age_.wait(EventFeed::kTurn));
+    request.target += "&wait=" + std::to_string(wait / 1ms) + "ms";
+    request.silence = wait + age_.grace(request.silence, sentAt);
+    return request;
+  };
+  const http::ClientAnswer answer = askAnew(nodes, poll, before.empty() ? until : until + kTry, {404});
   if (answer.status == 404) return false;
-  if (!take(answer))
+  if (!take(answer, sentAt))
     tryAnotherNode();
   else if (position_.cursor == before)
     nodes.afterQuietPoll();
@@ -77,16 +103,18 @@ bool MapFollower::pollChanges(Duration limit) {
 // have no event, such as the start of a drain.
 void MapFollower::pollWholeMap(Duration limit) {
   const LogIndex least = feed_.beginNow(endOf(limit));
+  const MonotonicTime sentAt = bootNow();
   const http::ClientAnswer answer = ask(
       feed_.connections(), {.target = "/cluster", .headers = position_.conditions()}, endOf(limit), {304});
-  if ((answer.status == 304 || take(answer)) && indexOf(answer) >= least)
-    feed_.next(endOf(EventFeed::kTurn));
+  if ((answer.status == 304 ? age_.confirm(sentAt, answer) : take(answer, sentAt)) &&
+      indexOf(answer) >= least)
+    feed_.next(endOf(age_.wait(EventFeed::kTurn)));
   else
     tryAnotherNode();
 }
 
-// Returns false if the response is older than the known map.
-bool MapFollower::take(const http::ClientAnswer& answer) {
+// Returns false if the response is older than the known map, or too old for the maximum age.
+bool MapFollower::take(const http::ClientAnswer& answer, MonotonicTime sentAt) {
   const auto askFor = [this](const std::string& target) {
     return ask(feed_.connections(), {.target = target}, endOf(kTry));
   };
@@ -99,8 +127,10 @@ bool MapFollower::take(const http::ClientAnswer& answer) {
   position_ = update.position;
   const std::lock_guard lock(mutex_);
   map_ = std::move(next);
+  const bool isRecent = age_.confirm(sentAt, answer);
+  if (notifier_) notifier_->start();
   changed_.notify_all();
-  return true;
+  return isRecent;
 }
 
 void MapFollower::tryAnotherNode() {

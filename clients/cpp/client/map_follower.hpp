@@ -12,6 +12,8 @@
 #include <vector>
 
 #include "clients/cpp/client/event_feed.hpp"
+#include "clients/cpp/client/map_age.hpp"
+#include "clients/cpp/client/stale_notifier.hpp"
 #include "clients/cpp/client/topology.hpp"
 
 namespace clusterkit {
@@ -20,7 +22,9 @@ namespace clusterkit {
 // after each event. Its thread starts on first use. Any thread may use it.
 class MapFollower {
  public:
-  MapFollower(const std::vector<std::string>& addresses, Access access);
+  // `report` may be empty. It is called as by a StaleNotifier, from the first map on.
+  MapFollower(const std::vector<std::string>& addresses, Access access, Duration maxAge = {},
+              const std::function<void(bool)>& report = {});
   ~MapFollower();
   MapFollower(const MapFollower&) = delete;
   MapFollower& operator=(const MapFollower&) = delete;
@@ -28,6 +32,8 @@ class MapFollower {
   // Returns the newest known map. It waits only for the first map, and throws ClientError if none arrives
   // within `limit`.
   std::shared_ptr<const Topology> map(Duration limit);
+  // Works like map(), but throws the ClientError "stale_map" if the map is older than `maxAge`.
+  std::shared_ptr<const Topology> currentMap(Duration limit);
   using Wanted = std::function<bool(const Topology&)>;
   // Waits for a map that satisfies `wanted`. Returns null if there is none within `limit`.
   std::shared_ptr<const Topology> mapThat(const Wanted& wanted, Duration limit);
@@ -36,12 +42,14 @@ class MapFollower {
   void follow();
   bool pollChanges(Duration limit);
   void pollWholeMap(Duration limit);
-  bool take(const http::ClientAnswer& answer);
+  bool take(const http::ClientAnswer& answer, MonotonicTime sentAt);
   void tryAnotherNode();
 
   // Only the thread uses feed_ and position_, which belongs to map_. The destructor aborts the feed.
   EventFeed feed_;
   MapPosition position_;
+  MapAge age_;
+  std::optional<StaleNotifier> notifier_;
   // The mutex guards the members below.
   std::mutex mutex_;
   std::condition_variable changed_;

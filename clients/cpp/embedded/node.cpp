@@ -1,6 +1,7 @@
 // The library's Node: the daemon's parts behind the public header.
 #include <clusterkit/node.hpp>
 
+#include <algorithm>
 #include <condition_variable>
 #include <mutex>
 #include <utility>
@@ -14,6 +15,7 @@
 #include "facade/cluster_health.hpp"
 #include "facade/leader_calls.hpp"
 #include "host/loader/plugin_refused.hpp"
+#include "os/alarm.hpp"
 
 namespace clusterkit {
 namespace {
@@ -32,6 +34,18 @@ std::vector<std::filesystem::path> absolute(const std::vector<std::string>& path
   std::vector<std::filesystem::path> out;
   for (const std::string& path : paths) out.push_back(std::filesystem::absolute(path));
   return out;
+}
+
+Duration checkedMaxAge(const NodeOptions& options) {
+  const std::string problem = maxAgeProblem(options.maxAge, options.onStale != nullptr);
+  if (!problem.empty()) throw NodeError(problem, kExitConfiguration);
+  return options.maxAge;
+}
+
+bool hasPrimary(const Partition& partition, const std::string& nodeId) { return partition.primary == nodeId; }
+
+bool hasReplica(const Partition& partition, const std::string& nodeId) {
+  return std::ranges::find(partition.replicas, nodeId) != partition.replicas.end();
 }
 
 // What the plugins and the configuration throw, as the library's one error.
@@ -53,7 +67,8 @@ auto translated(F&& call) {
 }  // namespace
 
 Node::Parts::Parts(const NodeOptions& options)
-    : settings(settingsOf(options)),
+    : maxAge(checkedMaxAge(options)),
+      settings(settingsOf(options)),
       log({settings.log.format,
            settings.log.level,
            settings.log.file ? settings.log.file->string() : "",
@@ -66,9 +81,26 @@ Node::Parts::Parts(const NodeOptions& options)
              failure = reason;
              failureExit = exitCode;
            },
-           {.hooks = options.hooks, .dataHooks = {}, .source = {}, .droppedLogLines = [this] {
-              return log.lost();
-            }}) {}
+           {.hooks = options.hooks,
+            .dataHooks = {},
+            .source = {},
+            .droppedLogLines = [this] { return log.lost(); }}),
+      notifier([this] { return timeUntilStale().value_or(startedAt + maxAge - bootNow()); },
+               changesOnly(options.onStale)) {}
+
+std::optional<Duration> Node::Parts::timeUntilStale() {
+  const auto age = started ? node.cluster().local.stateAge(std::nullopt) : std::nullopt;
+  return age ? std::optional(maxAge - *age) : std::nullopt;
+}
+
+// The age says nothing about `partition`, which the caller may have read while the map was stale.
+bool Node::Parts::mayAct(const Partition& partition, bool (*hasRole)(const Partition&, const std::string&)) {
+  if (maxAge == Duration()) return true;
+  if (timeUntilStale().value_or(Duration()) <= Duration()) return false;
+  const auto state = node.coordinator().state();
+  return partition.number < state->partitions->partitionCount() &&
+         hasRole(publicPartition(*state, PartitionId(partition.number)), settings.node.id);
+}
 
 std::string Node::Parts::whyNotRunning() {
   const std::lock_guard lock(mutex);
@@ -110,10 +142,14 @@ void Node::start() {
     parts_->phase = Parts::Phase::Stopped;  // until it runs
   }
   translated([&] { parts_->node.start(); });
+  parts_->startedAt = bootNow();
+  parts_->started = true;
   parts_->enter(Parts::Phase::Running);
+  if (parts_->maxAge > Duration()) parts_->notifier.start();
 }
 
 void Node::stop() {
+  parts_->notifier.stop();
   parts_->enter(Parts::Phase::Stopped);
   parts_->node.stop();
 }
@@ -124,7 +160,7 @@ bool Node::waitReady(Duration limit) {
   std::mutex mutex;
   std::condition_variable never;
   std::unique_lock lock(mutex);
-  while (!health().ready) {
+  while (!health().ready || isStale()) {
     if (parts_->node.loop().now() >= until) return false;
     never.wait_for(lock, 5ms);
   }
@@ -161,12 +197,16 @@ std::vector<ClusterNode> Node::getNodes(const Partition& partition) const {
   return owners;
 }
 
-bool Node::isPrimary(const Partition& partition) const { return partition.primary == myNodeId(); }
+bool Node::isPrimary(const Partition& partition) const {
+  return hasPrimary(partition, myNodeId()) && parts_->mayAct(partition, hasPrimary);
+}
 
 bool Node::isReplica(const Partition& partition) const {
-  for (const std::string& id : partition.replicas)
-    if (id == myNodeId()) return true;
-  return false;
+  return hasReplica(partition, myNodeId()) && parts_->mayAct(partition, hasReplica);
+}
+
+bool Node::isStale() const {
+  return parts_->maxAge > Duration() && parts_->timeUntilStale().value_or(Duration()) <= Duration();
 }
 
 ClusterSummary Node::cluster() const {

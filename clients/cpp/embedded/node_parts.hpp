@@ -1,10 +1,12 @@
 // The implementation of the public Node.
 #pragma once
 
+#include <atomic>
 #include <clusterkit/node.hpp>
 #include <mutex>
 #include <string>
 
+#include "clients/cpp/client/stale_notifier.hpp"
 #include "node/launch.hpp"
 #include "runtime/line_log.hpp"
 
@@ -26,11 +28,16 @@ struct Node::Parts {
   // Proposes a command and waits for its outcome. Throws NodeError if there is none, or if the node is not
   // running.
   Outcome propose(CommandBody change);
+  // Returns the time until the map exceeds maxAge, or nullopt before its first confirmation.
+  std::optional<Duration> timeUntilStale();
+  // Returns whether maxAge lets the node act on `partition`: the map is not stale, and `hasRole` holds in it.
+  bool mayAct(const Partition& partition, bool (*hasRole)(const Partition&, const std::string& nodeId));
   void enter(Phase next) {
     const std::lock_guard lock(mutex);
     phase = next;
   }
 
+  const Duration maxAge;
   Settings settings;
   LineLog log;
   PluginCatalog catalog;
@@ -42,6 +49,11 @@ struct Node::Parts {
   int failureExit = 0;
   Phase phase = Phase::Created;
   RunningNode node;
+  // `startedAt` is on CLOCK_BOOTTIME, and is written once, before `started` is set.
+  MonotonicTime startedAt;
+  std::atomic<bool> started = false;
+  // It also runs without a callback, because its requests for the age keep the age low.
+  StaleNotifier notifier;
 };
 
 }  // namespace clusterkit

@@ -51,11 +51,14 @@ class Driver:
         self.events: clusterkit.Events
         self.held: clusterkit.Lock
         self.session: clusterkit.EphemeralSession | None = None
+        self.stale_calls: list[bool] = []
 
     def connect(self, asked: Words) -> Words:
-        known = ("do", "addresses", "timeout_ms")
+        known = ("do", "addresses", "timeout_ms", "max_age_ms")
         access = {name: value for name, value in asked.items() if name not in known}
         timeout = asked.get("timeout_ms", 10_000) / 1000
+        if "max_age_ms" in asked:
+            access |= {"max_age": asked["max_age_ms"] / 1000, "on_stale": self.stale_calls.append}
         try:
             self.client = self.package.Client(asked["addresses"], timeout, **access)
             self.services = self.package.Services(asked["addresses"], **access)
@@ -173,6 +176,9 @@ class Driver:
     def route(self, asked: Words) -> Words:
         owner = self.client.group(asked["group"]).owner(asked["key"])
         return {"owner": f"{owner.partition} {owner.worker.id}" if owner.worker else ""}
+
+    def stale(self, _: Words) -> Words:
+        return {"calls": list(self.stale_calls)}
 
     def quit(self, _: Words) -> Words:
         if hasattr(self, "services"):

@@ -116,6 +116,7 @@ void MapHandler::follow(Call& call) {
   const Duration wait = waitIn(query, Duration{});
   const auto state = api_.reader.state();
   requireMap(api_, *state);
+  api_.local.stateAge(std::nullopt);  // This makes an idle node confirm its state while the poll waits.
   call.responder.poll(std::chrono::steady_clock::now() + wait,
                       std::make_unique<MapChangesPoll>(api_, documents_, since, wait > Duration(),
                                                        StreamAuthorization(call, *state)));

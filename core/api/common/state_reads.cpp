@@ -1,6 +1,7 @@
 #include "api/common/state_reads.hpp"
 
 #include "api/common/api_answers.hpp"
+#include "http/common/client_headers.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -23,7 +24,7 @@ void answerFromState(const Cluster& api, Call& call, const Query& query,
   const auto state = api.reader.state();
   requireCluster(*state);
   Response response = answer(*state);
-  response.with("X-ClusterKit-Age-Ms", ageMillis(api.local.node()));
+  response.with(kAgeHeader, ageMillis(api.local.node()));
   call.responder.respond(std::move(response));
 }
 
@@ -36,7 +37,7 @@ void listFromState(const Cluster& api, Call& call, const Query& query,
     return respondWithList(api, call.responder, isLarge(*state),
                            [&api, answer = std::move(answer)](const ClusterState& newest) {
                              Response response = answer(newest);
-                             response.with("X-ClusterKit-Age-Ms", ageMillis(api.local.node()));
+                             response.with(kAgeHeader, ageMillis(api.local.node()));
                              return response;
                            });
   }

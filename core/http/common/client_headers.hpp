@@ -13,6 +13,8 @@ inline constexpr const char* kSeenIndexHeader = "X-ClusterKit-Seen-Index";
 // A request with this header gets the addresses of up to kMaxListedMembers live nodes in the same header.
 inline constexpr const char* kMembersHeader = "X-ClusterKit-Members";
 inline constexpr std::size_t kMaxListedMembers = 8;
+// This is how many milliseconds a response may lag behind the cluster, or "unknown".
+inline constexpr const char* kAgeHeader = "X-ClusterKit-Age-Ms";
 // This is the path as the client has sent it, without the prefix of a proxy.
 inline constexpr const char* kPathHeader = "X-ClusterKit-Path";
 // A watch with this header gets a cursor in each item after which the watcher's keys are consistent.

@@ -18,6 +18,7 @@
 #include <clusterkit/types.hpp>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <stdexcept>
@@ -37,6 +38,8 @@ class ClientError : public std::runtime_error {
   //   "bad_answer"   the response came from a program other than a node
   //   "bad_address"  an address is invalid
   //   "bad_access"   a file or the cluster id in ClientOptions cannot be used
+  //   "bad_option"   ClientOptions::maxAge or onStale is invalid
+  //   "stale_map"    the map is older than ClientOptions::maxAge
   //   "forked"       the object belongs to the parent process
   const std::string& code() const { return code_; }
   Applied applied() const { return applied_; }  // always No for a read
@@ -67,6 +70,13 @@ struct ClientOptions {
   // Also uses the addresses that the cluster's members advertise, so that the client keeps working when all
   // nodes are replaced. Leave it off if the nodes can only be reached through a proxy.
   bool followMembers = false;
+  // The maximum age of a Client's map, from 1 s to 24 h; 2 s is recommended, and zero sets no limit. While the
+  // map may lag behind the cluster by more, getPartition throws "stale_map". That happens when the client or
+  // all its nodes are cut off, and when the cluster has no quorum.
+  Duration maxAge = {};
+  // Is called with true when the map exceeds maxAge, and with false when it is current again. The calls come
+  // from one thread, which the first lookup in a process starts. It must not throw or destroy the Client.
+  std::function<void(bool stale)> onStale = {};
 };
 
 // Identifies the grant or lock on which a fenced write depends. Get it from Grant::fence() (worker.hpp) or
@@ -85,7 +95,7 @@ struct NamedValue {
 class Client {
  public:
   // Takes the HTTP addresses of one or more nodes, as "host:port" or "http(s)://host[:port][/path]". Sends no
-  // request. Throws ClientError if an address is invalid or a file cannot be used.
+  // request. Throws ClientError if an address or option is invalid, or a file cannot be used.
   explicit Client(std::vector<std::string> addresses, ClientOptions options = {});
   ~Client();
   Client(const Client&) = delete;
@@ -97,7 +107,7 @@ class Client {
 
   // These functions read the cached cluster map. The first call fetches the map and starts a thread that
   // follows the map's changes. Later calls send no request, and use the last known map while no node
-  // responds. Owners can compare Partition::epoch to see whose map is newer.
+  // responds, up to ClientOptions::maxAge. Owners can compare Partition::epoch to see whose map is newer.
   Partition getPartition(std::string_view key) const;
   std::optional<ClusterNode> getPrimary(const Partition& partition) const;
   std::vector<ClusterNode> getReplicas(const Partition& partition) const;

@@ -39,6 +39,13 @@ struct NodeOptions {
   // package gives {CLUSTERKIT_PLUGINS}, the folder of that package.
   std::vector<std::string> pluginPath{};
   Hooks hooks{};  // what the program is told
+  // The maximum age of the map, from 1 s to 24 h; 2 s is recommended, and zero sets no limit. While the map may
+  // lag behind the cluster by more, isPrimary and isReplica return false. That happens when the node is cut
+  // off, and when the cluster has no quorum.
+  Duration maxAge{};
+  // Is called with true when the map exceeds maxAge, and with false when it is current again. It runs on a
+  // thread of its own, for which stop() waits. It must not throw or destroy the Node.
+  std::function<void(bool stale)> onStale{};
 };
 
 class NodeError : public std::runtime_error {
@@ -94,7 +101,7 @@ class Node {
   void start();
   // Stops within 5 s and joins every thread. Harmless when repeated.
   void stop();
-  // True as soon as health().ready, false after `limit`.
+  // True as soon as health().ready and not isStale(), false after `limit`.
   bool waitReady(Duration limit);
 
   std::string myNodeId() const;
@@ -103,8 +110,12 @@ class Node {
   std::vector<ClusterNode> getReplicas(const Partition& partition) const;
   std::vector<ClusterNode> getNodes() const;
   std::vector<ClusterNode> getNodes(const Partition& partition) const;  // its owners, the primary first
+  // With NodeOptions::maxAge, these two also require that the present map agrees and is not stale. A false
+  // result is then no reason to delete data.
   bool isPrimary(const Partition& partition) const;
   bool isReplica(const Partition& partition) const;
+  // Returns true if NodeOptions::maxAge is set, and the map is older or has not been confirmed yet.
+  bool isStale() const;
   ClusterSummary cluster() const;
   NodeMetrics metrics() const;
   NodeHealth health() const;

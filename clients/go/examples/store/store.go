@@ -62,19 +62,26 @@ func (s *store) copyPartition(event *clusterkit.PartitionChangeEvent) {
 	}
 }
 
+// dropReleased does not use IsPrimary and IsReplica, which are false for all partitions while the map is stale.
 func (s *store) dropReleased() {
-	partitions := s.ck.GetCluster().PartitionMap.Partitions
-	s.table.keepOnly(func(id string) bool { return s.ck.IsPrimary(partitions[id]) || s.ck.IsReplica(partitions[id]) })
+	owned := map[string]bool{}
+	for _, partition := range s.ck.GetPartitionsForNode(s.ck.GetMyNodeID()) {
+		owned[partition.ID] = true
+	}
+	s.table.keepOnly(func(id string) bool { return owned[id] })
 }
 
 func (s *store) serveClient(w http.ResponseWriter, r *http.Request) {
 	key := strings.TrimPrefix(r.URL.Path, "/kv/")
+	stale := s.ck.IsStale()
 	partition, err := s.ck.GetPartition(key)
 	switch {
 	case key == "" || !utf8.ValidString(key):
 		http.Error(w, "the path needs a key in UTF-8", http.StatusBadRequest)
 	case err != nil:
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
+	case stale:
+		http.Error(w, "this store is cut off from the cluster", http.StatusServiceUnavailable)
 	case r.Method == http.MethodGet:
 		s.get(w, partition, key)
 	case r.Method == http.MethodPut:

@@ -10,6 +10,7 @@ import (
 	"log"
 	"os"
 	"sort"
+	"sync"
 	"time"
 
 	"clusterkit"
@@ -25,6 +26,7 @@ type request struct {
 	TokenFile                            string `json:"token_file"`
 	ClusterID                            string `json:"cluster_id"`
 	FollowMembers                        bool   `json:"follow_members"`
+	MaxAgeMs                             int    `json:"max_age_ms"`
 
 	Value    string
 	Prefix   *string
@@ -55,6 +57,9 @@ type driver struct {
 	worker  *clusterkit.Worker
 	session *clusterkit.EphemeralSession
 	last    clusterkit.Change
+
+	mutex      sync.Mutex // It guards staleCalls.
+	staleCalls []bool
 }
 
 var (
@@ -71,7 +76,7 @@ func main() {
 		"follow": d.follow, "next": d.next, "lock": d.lock, "release": d.release,
 		"offer": d.offer, "report": d.report, "find": d.find, "withdraw": d.withdraw,
 		"work": d.work, "grants": d.grants, "route": d.route,
-		"cursor": d.cursor, "keep": d.keep, "end_session": d.endSession,
+		"cursor": d.cursor, "keep": d.keep, "end_session": d.endSession, "stale": d.stale,
 	}
 	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	in.DisallowUnknownFields()
@@ -120,12 +125,26 @@ func receive[Item any](stream *clusterkit.Stream[Item], waitMs int) (*Item, erro
 }
 
 func (d *driver) connect(r request) (_ words, err error) {
+	var onStale func(bool)
+	if r.MaxAgeMs != 0 {
+		onStale = func(stale bool) {
+			d.mutex.Lock()
+			defer d.mutex.Unlock()
+			d.staleCalls = append(d.staleCalls, stale)
+		}
+	}
 	d.client, err = clusterkit.NewClient(clusterkit.Config{
 		Addresses: r.Addresses, Timeout: milliseconds(r.TimeoutMs), Token: r.Token, TokenFile: r.TokenFile,
 		Authorities: r.Authorities, Certificate: r.Certificate, Key: r.Key,
-		ClusterID: r.ClusterID, FollowMembers: r.FollowMembers,
+		ClusterID: r.ClusterID, FollowMembers: r.FollowMembers, MaxAge: milliseconds(r.MaxAgeMs), OnStale: onStale,
 	})
 	return ok, err
+}
+
+func (d *driver) stale(request) (words, error) {
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	return words{"calls": append([]bool{}, d.staleCalls...)}, nil
 }
 
 func (d *driver) quit(request) (words, error) {

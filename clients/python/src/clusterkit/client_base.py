@@ -19,7 +19,7 @@ class ClientBase(WithOptions, Generic[W]):
     """Holds the plans, maps and workers of a client. A subclass adds the calls that run the plans."""
 
     def _prepare(self, access: Access) -> None:
-        self._values, self._map = Values(self._nodes), FollowedMap(self._nodes)
+        self._values, self._map = Values(self._nodes), FollowedMap(self._nodes, self._map_age)
         self._groups: dict[str, FollowedGroup] = {}
         self._workers: PerProcess[list[W]] = PerProcess(list)  # that have joined
 

@@ -8,12 +8,14 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from clusterkit.clock import lease_clock
 from clusterkit.cluster_map import ClusterMap, Node, node_of
 from clusterkit.errors import Closed, ClusterKitError, Forked
 from clusterkit.events import EventFeed
-from clusterkit.messages import Answer, NoAnswer, Request
+from clusterkit.map_age import MapAge
+from clusterkit.messages import Answer, NoAnswer, Request, duration_text
 from clusterkit.nodes import Nodes
-from clusterkit.plans import Pause, Plan
+from clusterkit.plans import Pause, Plan, Start
 from clusterkit.retrying import Refused, pause_before
 
 OWNERS_CHANGE = (
@@ -29,6 +31,7 @@ LONGEST_SILENCE = 10.0  # seconds; some changes have no event, such as the start
 _WAIT = 5  # One poll waits for this many seconds.
 _GRACE = 3.0  # The response may take this many seconds longer.
 _PAUSE = 1.0  # after what should not happen
+_PAUSE_AFTER_LAG = 0.05  # It does not grow, because all nodes lag during an election.
 
 _log = logging.getLogger("clusterkit")
 
@@ -69,11 +72,21 @@ def _read_whole_map(nodes: Nodes, since: Position, at_least: int) -> Plan[Answer
     return nodes.read("/cluster", at_least, {"If-None-Match": since.etag} if since.etag else {})
 
 
-def _poll(nodes: Nodes, place: int, since: Position, take: Take) -> Plan[bool]:
+def _take_and_confirm(read: Plan[Answer], since: Position, take: Take, age: MapAge) -> Plan[bool]:
+    sent_at = lease_clock()
+    answer = yield from read
+    if taken := (yield from take(since, answer)):
+        age.confirm(sent_at, answer)
+    return taken
+
+
+def _poll(nodes: Nodes, place: int, since: Position, take: Take, age: MapAge) -> Plan[bool]:
     """Returns False if this node has failed, or has an older map."""
-    request = Request("GET", "/v1/map" + (since.cursor and f"?since={since.cursor}&wait={_WAIT}s"))
+    wait = age.wait(_WAIT)
+    query = since.cursor and f"?since={since.cursor}&wait={duration_text('wait', wait)}"
+    poll = nodes.ask(place, Request("GET", "/v1/map" + query), wait + age.grace(_GRACE))
     try:
-        return (yield from take(since, (yield from nodes.ask(place, request, _WAIT + _GRACE))))
+        return (yield from _take_and_confirm(poll, since, take, age))
     except NoAnswer:
         return False
     except Refused as refusal:
@@ -85,19 +98,21 @@ def _poll(nodes: Nodes, place: int, since: Position, take: Take) -> Plan[bool]:
     # The node is older. The feed begins before the map is read, so that no change is missed.
     events = EventFeed(nodes, types=OWNERS_CHANGE)
     yield from events.begin()
-    if not (yield from take(since, (yield from _read_whole_map(nodes, since, events.index)))):
+    if not (yield from _take_and_confirm(_read_whole_map(nodes, since, events.index), since, take, age)):
         return False
-    yield from events.next(LONGEST_SILENCE)
+    yield from events.next(age.wait(LONGEST_SILENCE))
     return True
 
 
-def keep_up(nodes: Nodes, position: Callable[[], Position], take: Take) -> Plan[None]:
+def keep_up(
+    nodes: Nodes, position: Callable[[], Position], take: Take, age: MapAge | None = None
+) -> Plan[None]:
     """Passes each change of the map to `take`, until the client is closed."""
-    place, failures = nodes.preferred, 0
+    place, failures, age = nodes.preferred, 0, age or MapAge()
     while True:
         since, place = position(), nodes.endpoints.choose(place)
         try:
-            failures = 0 if (yield from _poll(nodes, place, since, take)) else failures + 1
+            failures = 0 if (yield from _poll(nodes, place, since, take, age)) else failures + 1
         except (Closed, Forked):
             return
         except ClusterKitError as error:
@@ -106,6 +121,9 @@ def keep_up(nodes: Nodes, position: Callable[[], Position], take: Take) -> Plan[
         if failures:
             place = nodes.after(place)
             yield Pause(pause_before(failures, len(nodes.addresses), random.random()))
+        elif age.node_lags:
+            place = nodes.after(place)
+            yield Pause(_PAUSE_AFTER_LAG)
         elif position() == since:
             place = nodes.endpoints.after_quiet_poll(place, time.monotonic())
 
@@ -113,20 +131,34 @@ def keep_up(nodes: Nodes, position: Callable[[], Position], take: Take) -> Plan[
 class FollowedMap:
     """One plan at a time. Any thread may call get() after read()."""
 
-    def __init__(self, nodes: Nodes) -> None:
-        self._nodes = nodes
+    def __init__(self, nodes: Nodes, age: MapAge) -> None:
+        self._nodes, self._age = nodes, age
         self._map: ClusterMap | None = None
         self._position = Position()
 
     def get(self) -> ClusterMap:
+        if self._age.is_stale:
+            message = "the partition map is older than max_age: no node with a quorum has confirmed it"
+            raise ClusterKitError("stale_map", message)
         assert self._map is not None
         return self._map
 
     def read(self) -> Plan[None]:
-        yield from self._take(self._position, (yield from read_map(self._nodes, self._position)))
+        """Repeats a read that took too long, such as one that met a silent node."""
+        for _ in range(2):
+            since = self._position
+            yield from _take_and_confirm(read_map(self._nodes, since), since, self._take, self._age)
+            if not self._age.is_stale:
+                return
 
     def keep_up(self) -> Plan[None]:
-        return keep_up(self._nodes, lambda: self._position, self._take)
+        is_followed = True
+        try:
+            if self._age.on_stale is not None:
+                yield Start(self._age.notify(lambda: is_followed), "clusterkit-stale")
+            yield from keep_up(self._nodes, lambda: self._position, self._take, self._age)
+        finally:
+            is_followed = False
 
     def _take(self, _: Position, answer: Answer) -> Plan[bool]:
         if answer.status == 304:

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import ssl
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 from clusterkit.access import Access, File
 from clusterkit.addresses import checked_address, with_shared_tls
 from clusterkit.identity import Identity
+from clusterkit.map_age import MapAge
 from clusterkit.nodes import Nodes
 
 
@@ -30,6 +31,8 @@ class WithOptions(ABC):
         context: ssl.SSLContext | None = None,
         cluster_id: str | None = None,
         follow_members: bool = False,
+        max_age: float | None = None,
+        on_stale: Callable[[bool], object] | None = None,
     ) -> None:
         """`addresses` are HOST:PORT or http(s)://HOST[:PORT][/PATH] of one or more nodes.
 
@@ -40,6 +43,11 @@ class WithOptions(ABC):
         The client keeps to the cluster `cluster_id`, by default the first one that responds; nodes of others
         refuse it with `wrong_cluster`. With "any" it uses whichever cluster is at its addresses. With
         `follow_members` it also uses the addresses that the members advertise, and so outlives its nodes.
+
+        `max_age` limits the age of a Client's partition map; 2 seconds are recommended. While the map may lag
+        behind the cluster by more, owners() raises `stale_map`. That happens when the client or all its nodes
+        are cut off, and when the cluster has no quorum. From the first owners() on, another thread or task
+        calls `on_stale(True)` when that begins, and `on_stale(False)` when it ends.
         """
         checked = [checked_address(address) for address in listed(addresses)]
         if not checked:
@@ -54,6 +62,7 @@ class WithOptions(ABC):
         )
         checked = checked if access.uses_tls else with_shared_tls(checked)
         self._nodes = Nodes(checked, timeout, identity=Identity(cluster_id), follow_members=follow_members)
+        self._map_age = MapAge(max_age, on_stale)
         self._prepare(access)
 
     @property

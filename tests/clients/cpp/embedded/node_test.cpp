@@ -85,6 +85,40 @@ TEST_F(LibraryNode, BeforeItsStartItSaysThatItIsNotStarted) {
   EXPECT_TRUE(node.getReplicas(Partition()).empty());
 }
 
+TEST_F(LibraryNode, RefusesABadMaximumAge) {
+  NodeOptions chosen = options();
+  chosen.onStale = [](bool) {};
+  EXPECT_EQ(errorOf([&] { const Node node(chosen); }), "onStale needs maxAge; 2s is recommended");
+  chosen.maxAge = 2ms;
+  EXPECT_EQ(errorOf([&] { const Node node(chosen); }),
+            "maxAge is 2ms: expected 1s to 24h, or 0 for no limit");
+}
+
+TEST_F(LibraryNode, OwnsNothingWhileItsMapExceedsTheMaximumAge) {
+  const NodeOptions first = real("first", freePort());
+  NodeOptions second = real("second", freePort());
+  std::atomic<bool> stale = false;
+  second.settings["cluster.seeds"] = first.httpListen;
+  second.maxAge = 1s;
+  second.onStale = [&](bool now) { stale = now; };
+  std::optional<Node> voter(first);
+  Node node(second);
+  EXPECT_TRUE(node.isStale());
+  voter->start();
+  node.start();
+  ASSERT_TRUE(node.waitReady(60s));
+  const auto owns = [&] {
+    return std::ranges::any_of(node.cluster().partitions, [&](const Partition& one) {
+      return node.isPrimary(one) || node.isReplica(one);
+    });
+  };
+  ASSERT_TRUE(eventually(owns));
+  voter.reset();
+  EXPECT_TRUE(eventually([&] { return stale && node.isStale() && !owns(); }));
+  voter.emplace(first).start();
+  EXPECT_TRUE(eventually([&] { return !stale && owns(); }));
+}
+
 TEST_F(LibraryNode, AfterItsStopItAnswersLookupsFromWhatItKnewLast) {
   Node node(options());
   node.start();

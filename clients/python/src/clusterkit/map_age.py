@@ -1,0 +1,74 @@
+"""The age of the partition map, and the timing of the polls that keep it below `max_age`. It does no I/O."""
+
+from __future__ import annotations
+
+import logging
+import math
+from collections.abc import Callable
+from functools import partial
+
+from clusterkit.clock import lease_clock
+from clusterkit.errors import Closed, Forked
+from clusterkit.messages import Answer
+from clusterkit.plans import Call, Plan, Sleep
+
+_MAX_SLEEP = 0.1  # Seconds. The clock of a sleep stops while the machine is suspended.
+
+_log = logging.getLogger("clusterkit")
+
+
+class MapAge:
+    """One plan at a time confirms, and any thread may read. With a limit, an unconfirmed map is stale."""
+
+    def __init__(self, limit: float | None = None, on_stale: Callable[[bool], object] | None = None) -> None:
+        if limit is None and on_stale is not None:
+            raise ValueError("on_stale needs max_age; 2 seconds are recommended")
+        if limit is not None and not (isinstance(limit, int | float) and 1 <= limit <= 86400):
+            raise ValueError(f"max_age is {limit!r}: expected 1s to 24h in seconds, or None for no limit")
+        self.on_stale, self._limit = on_stale, limit or math.inf
+        self._stale_at = -math.inf if limit else math.inf
+        self._told = False  # The child of a fork continues from what its parent has reported.
+        self.node_lags = False  # The last response was so old that another node should be tried.
+
+    @property
+    def is_stale(self) -> bool:
+        return lease_clock() >= self._stale_at
+
+    def confirm(self, sent_at: float, answer: Answer) -> None:
+        """Records a response after it has been applied to the map.
+
+        The age counts from the start of the request, because the response may have been delayed. An older
+        node reports no age, so only its silence counts.
+        """
+        text = answer.headers.get("x-clusterkit-age-ms", "0")
+        age = float(text) / 1000 if text.isdecimal() else math.inf
+        if age < self._limit:
+            self._stale_at = max(self._stale_at, sent_at - age + self._limit)
+        self.node_lags = age > self._limit / 2
+
+    def wait(self, usual: float) -> float:
+        """Returns how long a poll waits for changes."""
+        return min(usual, self._limit / 10)
+
+    def grace(self, usual: float) -> float:
+        """Returns how much longer the response may take.
+
+        A silent node is abandoned in time to try another one. Once the map is stale, a slow response is
+        better than none.
+        """
+        return usual if self.is_stale else min(usual, self._limit / 4)
+
+    def notify(self, is_followed: Callable[[], bool]) -> Plan[None]:
+        """Calls `on_stale`. It is a separate plan, so that a request which hangs does not delay the call."""
+        while self.on_stale is not None and is_followed():
+            left = self._stale_at - lease_clock()
+            if (left <= 0) != self._told:
+                self._told = left <= 0
+                try:
+                    yield Call(partial(self.on_stale, self._told))
+                except Exception:
+                    _log.exception("on_stale has failed")
+            try:
+                yield Sleep(left if 0 < left < _MAX_SLEEP else _MAX_SLEEP)
+            except (Closed, Forked):
+                return
