@@ -10,8 +10,8 @@
 
 namespace clusterkit {
 
-// MapAge does no I/O. Its times are on CLOCK_BOOTTIME. One thread calls confirm(), and any thread may call the
-// other functions. With a limit, the map is stale until the first confirmation.
+// MapAge does no I/O. Its times are on CLOCK_BOOTTIME. One thread calls confirm(), and any thread may call
+// the other functions. With a limit, the map is stale until the first confirmation.
 class MapAge {
  public:
   // A limit of zero means that the map is never stale.
@@ -37,8 +37,8 @@ class MapAge {
 
   // Returns how long a poll waits for changes.
   Duration wait(Duration usual) const { return isLimited() ? std::min(usual, limit_ / 10) : usual; }
-  // Returns how much longer the response may take. A silent node is abandoned in time to try another one. Once
-  // the map is stale, a slow response is better than none.
+  // Returns how much longer the response may take. A silent node is abandoned in time to try another one.
+  // Once the map is stale, a slow response is better than none.
   Duration grace(Duration usual, MonotonicTime now) const {
     return isLimited() && !isStale(now) ? std::min(usual, limit_ / 4) : usual;
   }

@@ -1,6 +1,7 @@
-// Measures how far this node's published state may lag behind the cluster. The age is the time since the start
-// of the last read barrier that completed, so the state has every change that is older. A heartbeat would
-// prove less: it may come from a deposed leader, wait in a socket, or announce entries that are not applied.
+// Measures how far this node's published state may lag behind the cluster. The age is the time since the
+// start of the last read barrier that completed, so the state has every change that is older. A heartbeat
+// would prove less: it may come from a deposed leader, wait in a socket, or announce entries that are not
+// applied.
 //
 // Barriers are frequent only while somebody asks for the age. Those of an idle node take the place of the
 // ServingMonitor's read probes. A barrier that fails lets the age grow; the monitor reports the cause.
@@ -38,9 +39,9 @@ class StateAge {
   // Sends a barrier now.
   void probe();
 
-  // [any] Returns the age of a state that the caller has read, and whose map has the epoch `shown`, or else of
-  // any state that it reads next. Returns nullopt before the first barrier has completed, and if that map was
-  // replaced before the last one completed.
+  // [any] Returns the age of a state that the caller has read, and whose map has the epoch `shown`, or else
+  // of any state that it reads next. Returns nullopt before the first barrier has completed, and if that map
+  // was replaced before the last one completed.
   std::optional<Duration> age(std::optional<Epoch> shown = {});
 
  private:

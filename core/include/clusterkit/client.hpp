@@ -70,9 +70,9 @@ struct ClientOptions {
   // Also uses the addresses that the cluster's members advertise, so that the client keeps working when all
   // nodes are replaced. Leave it off if the nodes can only be reached through a proxy.
   bool followMembers = false;
-  // The maximum age of a Client's map, from 1 s to 24 h; 2 s is recommended, and zero sets no limit. While the
-  // map may lag behind the cluster by more, getPartition throws "stale_map". That happens when the client or
-  // all its nodes are cut off, and when the cluster has no quorum.
+  // The maximum age of a Client's map, from 1 s to 24 h; 2 s is recommended, and zero sets no limit. While
+  // the map may lag behind the cluster by more, getPartition throws "stale_map". That happens when the client
+  // or all its nodes are cut off, and when the cluster has no quorum.
   Duration maxAge = {};
   // Is called with true when the map exceeds maxAge, and with false when it is current again. The calls come
   // from one thread, which the first lookup in a process starts. It must not throw or destroy the Client.

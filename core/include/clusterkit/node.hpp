@@ -39,9 +39,9 @@ struct NodeOptions {
   // package gives {CLUSTERKIT_PLUGINS}, the folder of that package.
   std::vector<std::string> pluginPath{};
   Hooks hooks{};  // what the program is told
-  // The maximum age of the map, from 1 s to 24 h; 2 s is recommended, and zero sets no limit. While the map may
-  // lag behind the cluster by more, isPrimary and isReplica return false. That happens when the node is cut
-  // off, and when the cluster has no quorum.
+  // The maximum age of the map, from 1 s to 24 h; 2 s is recommended, and zero sets no limit. While the map
+  // may lag behind the cluster by more, isPrimary and isReplica return false. That happens when the node is
+  // cut off, and when the cluster has no quorum.
   Duration maxAge{};
   // Is called with true when the map exceeds maxAge, and with false when it is current again. It runs on a
   // thread of its own, for which stop() waits. It must not throw or destroy the Node.
