@@ -37,10 +37,11 @@ struct Table;
 template <>
 struct Table<Load> : Record<Varint<1, &Load::protocol>, Data<2, &Load::kind>, Data<3, &Load::id>> {};
 template <>
-struct Table<Create> : Record<Data<1, &Create::sink>, Data<2, &Create::origin>,
-                              Records<3, &Create::values, ValueTable>, Data<4, &Create::baseFolder>,
-                              Data<5, &Create::dataDir>, Records<6, &Create::hostKeys, TextTable>,
-                              Varint<7, &Create::concurrency>, Varint<8, &Create::logLevel>> {};
+struct Table<Create>
+    : Record<Data<1, &Create::sink>, Data<2, &Create::origin>, Records<3, &Create::values, ValueTable>,
+             Data<4, &Create::baseFolder>, Data<5, &Create::dataDir>,
+             Records<6, &Create::hostKeys, TextTable>, Varint<7, &Create::concurrency>,
+             Varint<8, &Create::logLevel>, Records<9, &Create::provided, ValueTable>> {};
 template <>
 struct Table<Deliver>
     : Record<Varint<1, &Deliver::seq>, Varint<2, &Deliver::index>, Varint<3, &Deliver::epoch>,

@@ -45,6 +45,7 @@ struct Create {
   std::vector<Text> hostKeys;
   std::uint32_t concurrency = 0;
   std::uint32_t logLevel = 0;
+  std::vector<Value> provided = {};  // See CheckedOptions::provide().
 };
 struct Probe {};
 struct Start {};

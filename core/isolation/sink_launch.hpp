@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@ struct SinkLaunch {
   OwnedDescriptor plugin;  // This is the verified copy of the plugin, so every restart maps the same bytes.
   std::string sink;
   SinkLimits limits;
+  std::map<std::string, std::string> provided = {};  // See CheckedOptions::provide().
 };
 
 // Looks for clusterkit-sink next to the built-in plugin directory, and then next to the directories of the

@@ -1,6 +1,7 @@
 #include "node/sink_assembly.hpp"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "events/plugin_sink.hpp"
 #include "isolation/isolated_plugin.hpp"
 #include "isolation/process_sink.hpp"
+#include "node/settings_view.hpp"
 
 namespace clusterkit {
 namespace {
@@ -41,6 +43,13 @@ std::vector<std::string> valuesOfPlugins(const Settings& settings) {
   return values;
 }
 
+std::map<std::string, std::string> providedValues(const SinkSettings& sink, const Settings& settings) {
+  const char* scheme = settings.http.tls.certificate.empty() ? "" : "https://";
+  return {{CK_SINK_NODE_ID, settings.node.id},
+          {CK_SINK_NODE_ADDRESS, scheme + advertisedHttp(settings.http)},
+          {CK_SINK_SCOPE, std::string(toString(sink.rules.scope))}};
+}
+
 ChosenPlugin chooseIsolated(const SinkSettings& sink, const Settings& settings, const PluginCatalog& catalog,
                             const PluginLibraries& libraries) {
   const ResolvedPlugin found = catalog.resolve("sink", sink.plugin);
@@ -51,7 +60,8 @@ ChosenPlugin chooseIsolated(const SinkSettings& sink, const Settings& settings, 
                  .environment = sinkEnvironment(valuesOfPlugins(settings)),
                  .plugin = libraries.openUnmapped(*found.file),
                  .sink = sink.rules.name,
-                 .limits = {sink.isolationMemory, sink.isolationFiles}});
+                 .limits = {sink.isolationMemory, sink.isolationFiles},
+                 .provided = providedValues(sink, settings)});
   return {isolated->standIn(),      isolated->checkOptions(), found.file->path.string(),
           found.component->version, found.file->sha256,       isolated};
 }
@@ -72,6 +82,7 @@ ChosenPlugin chooseSinkPlugin(const SinkSettings& sink, const Settings& settings
                             ? chooseIsolated(sink, settings, catalog, libraries)
                             : chooseInline(sink, settings, catalog, libraries);
   checkSink(sink, chosen);
+  for (const auto& [key, text] : providedValues(sink, settings)) chosen.options.provide(key, text);
   return chosen;
 }
 

@@ -223,6 +223,10 @@ void CheckedOptions::copyValues(const CheckedOptions& other, bool reloadable) {
   }
 }
 
+void CheckedOptions::provide(const std::string& name, std::string text) {
+  values_->entries[name].value.text = std::move(text);
+}
+
 ck_config CheckedOptions::config() const {
   ck_config out{};
   out.size = sizeof out;

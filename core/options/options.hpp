@@ -80,6 +80,9 @@ class CheckedOptions {
   // Takes the values of either the reloadable rows or all other rows from `other`. Earlier results for these
   // rows become invalid.
   void copyValues(const CheckedOptions& other, bool reloadable);
+  // Adds a text that the plugin reads through config() without declaring it. `name` has a dot, which no
+  // option has.
+  void provide(const std::string& name, std::string text);
 
  private:
   struct Values;

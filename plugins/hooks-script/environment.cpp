@@ -21,6 +21,8 @@ std::vector<std::string> environmentOf(const Settings& settings, const Event* ev
   all.emplace("HOME", home != nullptr ? home : "/");
   all.emplace("LANG", "C.UTF-8");
   all.emplace("CLUSTERKIT_SINK", settings.sink);
+  if (!settings.node.empty()) all.emplace("CLUSTERKIT_NODE", settings.node);
+  if (!settings.address.empty()) all.emplace("CLUSTERKIT_ADDRESS", settings.address);
   if (event != nullptr) {
     all.emplace("CLUSTERKIT_EVENT_TYPE", event->type());
     all.emplace("CLUSTERKIT_EVENT_SEQ", std::to_string(event->seq()));

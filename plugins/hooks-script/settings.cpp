@@ -93,6 +93,8 @@ Settings readSettings(const Config& config) {
   s.mode = modeOf(mode);
   refuseOptionsOfOtherModes(config, mode);
   s.sink = config.instance();
+  s.node = config.str(CK_SINK_NODE_ID);
+  s.address = config.str(CK_SINK_NODE_ADDRESS);
   s.onFailure = config.str("on_failure") == "dead_letter" ? CK_INVALID : CK_RETRY;
   s.maxOutput = config.size("max_output");
   s.mode == Mode::lua ? readLuaOptions(config, mode, s) : readProcessOptions(config, mode, s);

@@ -14,9 +14,10 @@ enum class Mode { perEvent, stream, lua };
 
 struct Settings {
   Mode mode = Mode::perEvent;
-  std::string sink;  // the section's name: "audit" of [sink.audit]
-  std::string file;  // command or script, absolute
-  std::string name;  // of the file without its folders, for the log
+  std::string sink;           // the section's name: "audit" of [sink.audit]
+  std::string file;           // command or script, absolute
+  std::string name;           // of the file without its folders, for the log
+  std::string node, address;  // Both are empty if the host does not provide them.
   ck_status onFailure = CK_RETRY;
   std::uint64_t maxOutput = 0;
 

@@ -113,7 +113,8 @@ class Worker {
       section.values[value.key] = {value.text, value.origin, value.comment};
     OptionRules rules{request.baseFolder, request.dataDir, {}};
     for (const Text& key : request.hostKeys) rules.hostKeys.push_back(key.text);
-    const CheckedOptions& options = options_.emplace(section, optionRows(*component_), rules);
+    CheckedOptions& options = options_.emplace(section, optionRows(*component_), rules);
+    for (const Create::Value& value : request.provided) options.provide(value.key, value.text);
     sink_ = makePluginSink(
         *component_, options.config(), {loop_.loop(), workers_, node_, node_, faults_, tokens_},
         [this](const Failure& why) { node_.send(Fatal{why.text}); }, request.concurrency);

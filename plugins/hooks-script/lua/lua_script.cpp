@@ -32,11 +32,16 @@ struct Source {
   const std::string& text;
   std::string chunk;  // how messages name it
   LuaLibraries libraries;
+  const Settings& settings;
 };
 
 int loadSource(lua_State* lua) {
   const auto& source = argument<Source>(lua);
   openLibraries(lua, source.libraries);
+  lua_pushstring(lua, source.settings.node.c_str());
+  lua_setglobal(lua, "CLUSTERKIT_NODE");
+  lua_pushstring(lua, source.settings.address.c_str());
+  lua_setglobal(lua, "CLUSTERKIT_ADDRESS");
   if (luaL_loadbufferx(lua, source.text.data(), source.text.size(), source.chunk.c_str(), "t") != LUA_OK)
     return lua_error(lua);
   lua_call(lua, 0, 0);
@@ -83,7 +88,7 @@ LuaScript::LuaScript(Host host, const Settings& settings, const std::atomic<bool
 }
 
 void LuaScript::load(const std::string& text) {
-  const Source source{text, "@" + settings_.name, {settings_.allowOs, settings_.allowIo}};
+  const Source source{text, "@" + settings_.name, {settings_.allowOs, settings_.allowIo}, settings_};
   const int status = protectedCall(lua_.get(), loadSource, &source, 0);
   output_.finish();
   if (status != LUA_OK) throw Error(CK_INVALID, "script = '" + settings_.file + "': " + errorText());
