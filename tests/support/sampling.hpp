@@ -1,4 +1,4 @@
-// Tests with many seeds or crash points run a sample of them, unless the environment has CLUSTERKIT_EXHAUSTIVE.
+// Tests with many seeds or crash points run a sample of them, unless the environment has EXHAUSTIVE_TESTS.
 // scripts/test --long sets that variable.
 #pragma once
 
@@ -8,7 +8,7 @@ namespace clusterkit::test {
 
 template <class Value>
 Value sampled(Value sample, Value exhaustive) {
-  return std::getenv("CLUSTERKIT_EXHAUSTIVE") != nullptr ? exhaustive : sample;
+  return std::getenv("EXHAUSTIVE_TESTS") != nullptr ? exhaustive : sample;
 }
 
 }  // namespace clusterkit::test

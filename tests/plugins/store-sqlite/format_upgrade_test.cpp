@@ -3,6 +3,7 @@
 
 #include "look_alikes.hpp"
 #include "store_model.hpp"
+#include "support/sampling.hpp"
 #include "volatile_disk.hpp"
 
 namespace clusterkit::sqlite {
@@ -100,7 +101,7 @@ TEST_P(FormatUpgrade, AFolderKeepsItsFormatUntilTheLevelHasRisen) {
 
 TEST_P(FormatUpgrade, PowerIsLostBeforeAnyChange) {
   std::uint64_t change = 1;
-  for (bool reached = true; reached; ++change)
+  for (bool reached = true; reached; change += test::sampled(3, 1))
     for (std::uint64_t seed = 1; reached && seed <= 3; ++seed) {
       SCOPED_TRACE("change " + std::to_string(change) + ", seed " + std::to_string(seed));
       std::uint64_t told = 0;

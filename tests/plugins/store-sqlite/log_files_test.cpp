@@ -3,6 +3,7 @@
 
 #include "log_frames.hpp"
 #include "reopened_store.hpp"
+#include "support/sampling.hpp"
 #include "support/temp_dir.hpp"
 
 namespace clusterkit::sqlite {
@@ -101,6 +102,7 @@ TEST_P(LogInFiles, ADamagedByteIsFoundAndNoWrongEntryIsServed) {
   std::size_t places = 0;
   for (const Frame& frame : frames)
     for (std::uint64_t at = 0; at < sizeof frame + frame.size; at += at < sizeof frame ? 13 : 7, ++places) {
+      if (places % test::sampled(5U, 1U) != 0) continue;
       SCOPED_TRACE("frame at " + std::to_string(frame.offset) + ", byte " + std::to_string(at));
       const std::uint64_t offset = frame.offset + at;
       write(offset, std::string(1, static_cast<char>(bytes.at(offset) ^ 0x20)));

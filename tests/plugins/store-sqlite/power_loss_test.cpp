@@ -5,6 +5,7 @@
 #include <random>
 
 #include "store_model.hpp"
+#include "support/sampling.hpp"
 #include "volatile_disk.hpp"
 
 namespace clusterkit::sqlite {
@@ -90,7 +91,7 @@ void PowerLoss::expectWhole(const fs::path& folder, Model& model, std::uint64_t 
 TEST_P(PowerLoss, S048_AStoreThatIsBeingMadeIsThenAbsentOrComplete) {
   TempFolder folder(contract::memoryFolder());
   std::uint64_t change = 1;
-  for (bool reached = true; reached; ++change) {
+  for (bool reached = true; reached; change += test::sampled(3, 1)) {
     for (std::uint64_t seed = 1; reached && seed <= (GetParam() == "sqlite" ? 5 : 1); ++seed) {
       SCOPED_TRACE("change " + std::to_string(change) + ", seed " + std::to_string(seed));
       const fs::path data = freshFolder(folder, "data"), image = folder.path() / "image";
@@ -191,7 +192,8 @@ Life liveWith(StoreUnderTest& store, const Model& model) {
 TEST_P(PowerLoss, S054_S055_AFailureOfAnyOneChangeIsReportedOrHarmless) {
   TempFolder folder(contract::memoryFolder());
   std::uint64_t change = 1, refusedOpens = 0, failed = 0;
-  for (bool reached = true; reached; ++change) {
+  const std::uint64_t stride = GetParam() == "rocksdb" ? 1 : test::sampled(7, 1);
+  for (bool reached = true; reached; change += stride) {
     SCOPED_TRACE("change " + std::to_string(change));
     const fs::path data = freshFolder(folder, "data"), image = folder.path() / "image";
     Life life;
@@ -214,8 +216,8 @@ TEST_P(PowerLoss, S054_S055_AFailureOfAnyOneChangeIsReportedOrHarmless) {
     fs::remove_all(data);
     fs::remove_all(image);
   }
-  EXPECT_GT(refusedOpens, 5u);
-  EXPECT_GT(failed, GetParam() == "rocksdb" ? 30u : 100u);  // it makes fewer changes
+  EXPECT_GT(refusedOpens * stride, 5u);
+  EXPECT_GT(failed * stride, GetParam() == "rocksdb" ? 30u : 100u);  // it makes fewer changes
 }
 
 TEST_P(PowerLoss, S055_ASnapshotWhoseFileFailsDoesNotEndTheStore) {
