@@ -72,7 +72,8 @@ void awaitDrain(const Session& session, const Arguments& arguments, const http::
     if (!hasLeft && node.flag("drain_requested") == false)
       throw RequestRefused("the drain of " + id + " was cancelled");
     most = std::max(most, left);
-    return Standing{id + " is " + cell(node, "status") + " and has " + counted(left, "partition"),
+    return Standing{id + " is " + cell(node, "status") + " and has " + counted(left, "partition") +
+                        (left == 0 ? "; its vote or the hooks of the moves are pending" : ""),
                     most - left, most};
   };
   printDone(session, awaitChange(session, begun, nodeTarget(arguments), longest, "the drain", judge).body,

@@ -5,18 +5,11 @@
 #include "base/json_text.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/output/words.hpp"
+#include "cli/remote/service_instance.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
 namespace {
-
-std::string serviceTarget(const Arguments& arguments) {
-  const std::string& name = arguments.word(0);
-  const auto node = arguments.value("--node");
-  return "/v1/services/" + http::percentEncode(name) + "/" +
-         http::percentEncode(arguments.value("--id").value_or(name)) +
-         (node ? "?node=" + http::percentEncode(*node) : "");
-}
 
 // Returns the API's field for a flag: "--deregister-after" gives "deregister_after".
 std::string checkFieldOf(const std::string& flag) {
@@ -141,17 +134,8 @@ Table servicesTable(const JsonBody& answer) {
   return table;
 }
 
-std::string instanceOf(const JsonBody& answer) {
-  const std::string service = cell(answer, "service"), id = cell(answer, "id");
-  return service + (id == service ? "" : " (" + id + ")") + " at node " + cell(answer, "node");
-}
-
 void reportTtlCheck(const Session& session, const Arguments& arguments, const std::string& verb) {
-  std::string query;
-  for (const std::string name : {"check", "note"})
-    if (const auto value = arguments.value("--" + name))
-      query += (query.empty() ? "?" : "&") + name + "=" + http::percentEncode(*value);
-  const std::string target = serviceTarget(arguments) + "/" + verb + query;
+  const std::string target = serviceTarget(arguments, "/" + verb);
   if (const auto report = shownUnlessForPeople(session, checked(session.client.post(target, ""))))
     session.out.spans({"check " + cell(*report, "check") + " is ", stateSpan(cell(*report, "status"))});
 }

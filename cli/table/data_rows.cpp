@@ -5,8 +5,8 @@ namespace clusterkit::cli {
 // In cli/values
 CommandBody kvDelete, kvExport, kvGet, kvImport, kvList, kvPut, kvWatch, transact;
 // In cli/remote
-CommandBody deregisterService, endSession, failService, listLocks, listServices, passService, registerService,
-    resumeLocks, sessions, warnService;
+CommandBody announceStart, beginMaintenance, deregisterService, endMaintenance, endSession, failService,
+    listLocks, listServices, passService, registerService, resumeLocks, sessions, warnService;
 // In cli/groups
 CommandBody addTasks, deleteGroup, drainWorker, evictWorker, listGroups, pauseGroup, pinToWorker, removeTasks,
     resumeGroup, setGroup, showGroup, undrainWorker, unpinFromWorker;
@@ -156,6 +156,40 @@ std::vector<Command> serviceRows() {
       checkReportRow("service pass", "reports a service's TTL check as passing", passService),
       checkReportRow("service warn", "reports a service's TTL check as warning", warnService),
       checkReportRow("service fail", "reports a service's TTL check as critical", failService),
+  };
+}
+
+std::vector<Command> deployRows() {
+  constexpr Flag id{"--id", "the instance ID; default: NAME"};
+  constexpr Flag node{"--node", "the instance's node; default: the node you connect to"};
+  return {
+      {"service maintenance",
+       "NAME [--wait [TIME]] {[--reason TEXT] [--id ID] [--node NODE]}",
+       "takes an instance out of service",
+       "kv --wait",
+       beginMaintenance,
+       {{"--wait", "waits until a followed service has no primaries; default: 1h"},
+        {"--reason", "a note that is shown with the instance"},
+        id,
+        node},
+       Words::Names},
+      {"service resume",
+       "NAME [--wait [TIME]] {[--id ID] [--node NODE]}",
+       "ends the maintenance of an instance",
+       "kv --wait",
+       endMaintenance,
+       {{"--wait", "waits until a followed service passes and is in sync; default: 1h"}, id, node},
+       Words::Names},
+      {"service starting",
+       "NAME [--complete] {[--wait TIME] [--id ID] [--node NODE]}",
+       "announces that an instance is about to start empty",
+       "kv",
+       announceStart,
+       {{"--complete", "it still has every write that it acknowledged"},
+        {"--wait", "how long to wait for the cluster; default: 1m"},
+        id,
+        node},
+       Words::Names},
   };
 }
 
@@ -310,6 +344,7 @@ std::vector<Command> workerRows() {
 std::vector<CommandGroup> dataRows() {
   return {{"Key-value", valueRows()},
           {"Services", serviceRows()},
+          {"Deploys", deployRows()},
           {"Locks", lockRows()},
           {"Workers", workerRows()}};
 }

@@ -39,6 +39,7 @@ type NodeRejoinEvent struct {
 	LastSeenAt            time.Time     `json:"last_seen_at"`
 	PartitionsBeforeLeave []string      `json:"partitions_before_leave"`
 	Timestamp             time.Time     `json:"timestamp"`
+	CleanStop             bool          `json:"clean_stop"` // Its previous run announced its stop, as at SIGTERM.
 }
 
 // A NodeLeaveEvent says that a node is down, drained or removed.
@@ -48,6 +49,7 @@ type NodeLeaveEvent struct {
 	PartitionsOwned   []string  `json:"partitions_owned"`
 	PartitionsReplica []string  `json:"partitions_replica"`
 	Timestamp         time.Time `json:"timestamp"`
+	CleanStop         bool      `json:"clean_stop"` // It announced its stop, as at SIGTERM, and did not crash.
 }
 
 // A RebalanceEvent says that a rebalance begins or is over.

@@ -68,6 +68,7 @@ class SettingsReader {
       if (s.kind == "sink") settings_.sinks.push_back(readSink(check(s), s));
       if (s.kind == "service") settings_.services.push_back(readService(check(s), s, settings_.checks));
     }
+    checkCopyHooks(settings_.sinks);
     return std::move(settings_);
   }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/common/endpoint_call.hpp"
+#include "api/common/service_edit.hpp"
 #include "base/text.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/wire/check_fields.hpp"
@@ -160,37 +161,27 @@ void RegistrationHandler::report(http::Call& call, CheckStatus status, std::stri
                         whenNotFound(std::move(respond), words));
 }
 
-// Maintenance mode is a check that fails until it is removed.
 void RegistrationHandler::setMaintenance(http::Call& call, const std::string& service) const {
   const Parameters parameters(call.request.query);
   if (parameters.text("enable").empty()) http::refuseRequest("Missing value for enable: true or false");
-  ServiceCheck failing;
-  failing.spec.id = maintenanceCheckId(service);
-  failing.spec.name = service.empty() ? "Node Maintenance Mode" : "Service Maintenance Mode";
-  failing.spec.notes = parameters.text("reason");
   edit(call.responder, optionsFor(call), service,
-       [failing, enable = parameters.flag("enable")](ServiceRecord& record) {
-         dropCheck(record, failing.spec.id);
-         if (enable) attachCheck(record, failing);
+       [reason = parameters.text("reason"), enable = parameters.flag("enable")](ServiceRecord& record) {
+         http::setMaintenance(record, enable, reason);
        });
 }
 
 void RegistrationHandler::edit(http::Responder& responder, const facade::WriteOptions& options,
                                const std::string& service, const Edit& change) const {
-  const NodeId node = api_.local.node().id;
-  const auto state = api_.reader.state();
-  const ServiceRecord* present = findService(*state, node, service);
-  if (present == nullptr && !service.empty()) unknown("service", service);
-  ServiceRecord record = present != nullptr ? *present : ServiceRecord{};
-  record.node = node;
-  change(record);
-  const auto finish = [this, options, service, change](http::Responder& kept, const Outcome& outcome) {
-    if (outcome.code == OutcomeCode::VersionConflict && std::chrono::steady_clock::now() < options.deadline)
-      return edit(kept, options, service, change);
-    kept.respond(doneOrError(outcome));
+  const auto changed = [node = api_.local.node().id, service, change](const ClusterState& state) {
+    const ServiceRecord* present = findService(state, node, service);
+    if (present == nullptr && !service.empty()) unknown("service", service);
+    ServiceRecord record = present != nullptr ? *present : ServiceRecord{};
+    record.node = node;
+    change(record);
+    return record;
   };
-  api_.proposer.propose(RegisterService{std::move(record), present != nullptr ? present->changedAt.value : 0},
-                        options, http::withAnswer<Outcome>(responder, finish));
+  http::editService(api_, responder, options,
+                    {changed, [](const Outcome& outcome) { return doneOrError(outcome); }});
 }
 
 }  // namespace clusterkit::consul

@@ -64,6 +64,7 @@ void Controller::onBecomeLeader(const ClusterState& state, ConsensusView consens
   onStepDown();
   leads_ = true;
   heardAt_ = heardAt;
+  ledSince_ = now.steady;
   liveThen_.clear();
   for (const auto& entry : state.nodes)
     if (isLive(entry.value->status)) liveThen_[entry.value->spec.member] = entry.value->incarnation;

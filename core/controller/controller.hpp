@@ -129,6 +129,8 @@ class Controller {
   void watchNodes(const ClusterState& before, MonotonicTime now);
   void declareDowns(Now now, Actions& actions);
   bool awaitsDown() const;
+  bool awaitsRestart(const NodeRecord& node, Now now) const;
+  bool awaitsHooks(const NodeRecord& node) const;
   std::optional<CommandBody> nextStatusChange(Now now) const;
   std::optional<CommandBody> statusChangeFor(const NodeRecord& node, Now now) const;
   std::shared_ptr<const FailoverPlan> planFailover(Now now) const;
@@ -151,6 +153,7 @@ class Controller {
   FailureDetector detector_;
   std::map<MemberId, Run> runs_;
   std::optional<MonotonicTime> heardAt_;
+  MonotonicTime ledSince_{};
   std::map<MemberId, std::uint64_t> liveThen_;  // in which of their lives
   FlapDamping damping_;
   std::vector<MemberId> heldBack_;  // not told yet

@@ -12,9 +12,9 @@ namespace clusterkit {
 // Partitions without a primary wait for these commands, so the commands wait for no other one. Below feature
 // level 2 each is guarded by the map's epoch, and they go one at a time.
 void Controller::declareDowns(Now now, Actions& actions) {
-  const auto isDead = [this](const NodeRecord* node) {
+  const auto isDead = [this, now](const NodeRecord* node) {
     return node != nullptr && isLive(node->status) && seen(*node) == Verdict::Down &&
-           !(node->status == NodeStatus::Draining && hasLeft(*node));
+           !(node->status == NodeStatus::Draining && hasLeft(*node)) && !awaitsRestart(*node, now);
   };
   std::erase_if(downLanes_,
                 [&](const auto& item) { return !item.second.busy && !isDead(state_.findNode(item.first)); });
@@ -55,6 +55,20 @@ void Controller::declareDowns(Now now, Actions& actions) {
   }
 }
 
+// The application keeps serving while its daemon restarts. Nobody checks it meanwhile, so the wait is short.
+bool Controller::awaitsRestart(const NodeRecord& node, Now now) const {
+  constexpr Duration kRestartTimeout = std::chrono::seconds(5);
+  return node.stopping && node.application == ApplicationStatus::Passing && announcesStarts(state_, node) &&
+         now.steady - detector_.lastSeen(node.spec.member).value_or(ledSince_) < kRestartTimeout;
+}
+
+// New owners may still be copying from a drained node. A node that stops or is gone cannot wait for them.
+bool Controller::awaitsHooks(const NodeRecord& node) const {
+  const Verdict verdict = seen(node);
+  return rebalancer_.pace().behind && !node.leaving && verdict != Verdict::Suspect &&
+         verdict != Verdict::Down;
+}
+
 bool Controller::awaitsDown() const { return !downLanes_.empty(); }
 
 std::optional<CommandBody> Controller::nextStatusChange(Now now) const {
@@ -85,7 +99,7 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
       if (verdict == Verdict::Alive && mayBecomeActive(node)) return become(NodeStatus::Active);
       return std::nullopt;
     case NodeStatus::Draining:
-      if (hasLeft(node)) return become(NodeStatus::Left);
+      if (hasLeft(node) && !awaitsHooks(node)) return become(NodeStatus::Left);
       [[fallthrough]];
     case NodeStatus::Active:
       if (verdict == Verdict::Suspect) return become(NodeStatus::Suspect);

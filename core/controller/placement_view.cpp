@@ -29,12 +29,14 @@ bool isOverdue(const std::map<MemberId, MonotonicTime>& since, MemberId member, 
 
 }  // namespace
 
-std::vector<MemberId> nodesFailing(const ClusterState& state, const std::string& service) {
+std::vector<MemberId> nodesFailing(const ClusterState& state, std::string_view service) {
   std::vector<MemberId> failing;
-  for (const auto& store : state.stores) {
-    const NodeRecord* node = state.findNode(store.key);
-    if (node != nullptr && isLive(node->status) && !storeWorks(state, node->spec.member))
-      failing.push_back(node->spec.member);
+  for (const auto& entry : state.nodes) {
+    const NodeRecord& node = *entry.value;
+    if (!isLive(node.status)) continue;
+    if (isOutOfService(node.application) || handsOverPrimaries(state, node) ||
+        (!state.stores.empty() && !storeWorks(state, node.spec.member)))
+      failing.push_back(node.spec.member);
   }
   if (service.empty()) return failing;
   for (const ServiceView& instance : findInstances(state, {service})) {

@@ -34,8 +34,8 @@ class Absences {
   bool anyWell_ = true;
 };
 
-// Live nodes whose store has failed, or whose instance of this service is critical.
-std::vector<MemberId> nodesFailing(const ClusterState& state, const std::string& service);
+// Live nodes whose store has failed, whose instance of this service is critical or gone, or that hand over to stop.
+std::vector<MemberId> nodesFailing(const ClusterState& state, std::string_view service);
 
 // Active: may own. Draining, or with an application that fails for longer than `grace`: gives away. Joining, held back for
 // flapping, or failing or away but not for long: keeps what it has. Away for longer than `grace`: not listed. A suspect

@@ -61,6 +61,7 @@ class Rebalancer {
 
   // Limits the moves that next() begins, until the next call.
   void setPace(const SinkPace& pace) { pace_ = pace; }
+  const SinkPace& pace() const { return pace_; }
   // Returns true if only the brake keeps the copies of some node from being replaced.
   bool isBraking(MonotonicTime now) const;
   EntryLimit& entryLimit() { return entryLimit_; }

@@ -4,10 +4,6 @@
 
 namespace clusterkit {
 
-std::string followed(const ClusterState& state) {
-  return state.rebalancePolicy ? state.rebalancePolicy->follow : std::string();
-}
-
 ClusterState topologyOf(const ClusterState& state) {
   ClusterState out;
   out.facts = state.facts;

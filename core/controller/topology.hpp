@@ -7,9 +7,6 @@
 
 namespace clusterkit {
 
-// Returns the service whose health affects the ownership of partitions, or an empty string if none does.
-std::string followed(const ClusterState& state);
-
 // Returns a copy of `state` with only what the controller decides by. The controller keeps its copy until the
 // topology changes, so a full state would keep keys and events alive long after they were deleted.
 ClusterState topologyOf(const ClusterState& state);

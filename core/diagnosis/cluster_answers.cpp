@@ -93,12 +93,16 @@ void askNode(NodeAnswer& node, const Connect& connect) {
     readStatus(parseResponse(checked(answer)), before, after, node);
     const JsonBody sinks = askIfThere(*client, "/v1/sinks");
     node.sinksKnown = sinks.has("sinks");
-    for (const JsonBody& sink : sinks.objects("sinks"))
+    for (const JsonBody& sink : sinks.objects("sinks")) {
       node.sinks.push_back({textIn(sink, "name"), textIn(sink, "state"), textIn(sink, "last_error"),
                             sink.requiredNumber("lag"), sink.number("restarts_total").value_or(0),
                             sink.number("crashed_at").value_or(0), sink.number("delivered").value_or(0),
                             sink.number("attempts").value_or(0), sink.number("recent_restarts").value_or(0),
                             sink.number("recent_dead_letters").value_or(0)});
+      if (sink.flag("copies") != true) continue;
+      node.copyHook = node.sinks.back();
+      node.sinks.pop_back();
+    }
   } catch (const JsonError& error) {
     node.silence = std::string("its response cannot be read: ") + error.what();
   } catch (const std::exception& error) {
@@ -159,6 +163,7 @@ void readPartitions(Source& client, ClusterAnswer& cluster) {
     const std::vector<std::string> replicas = partition.texts("replica_nodes");
     std::set<std::string> owners(replicas.begin(), replicas.end());
     owners.insert(textIn(partition, "primary_node"));
+    cluster.primaries.insert(textIn(partition, "primary_node"));
     noteZoneRisk(cluster, zones, textIn(partition, "id"), owners);
     cluster.hasPins = cluster.hasPins || partition.has("pinned_to");
     cluster.owners.insert(std::move(owners));
@@ -176,14 +181,34 @@ void readPartitions(Source& client, ClusterAnswer& cluster) {
   cluster.awaitedSink = describeAwaitedSink(rebalance);
 }
 
+std::vector<JsonBody> instancesOf(Source& client, const std::string& service) {
+  return askIfThere(client, "/v1/services/" + http::percentEncode(service)).objects("instances");
+}
+
+// These are needed only for a suggestion, so a token without the permission still gets its report.
+void readCriticalServices(Source& client, ClusterAnswer& cluster) {
+  constexpr std::size_t kMaxServices = 8;
+  const http::ClientAnswer all = client.get("/v1/services");
+  if (all.status != 200) return;
+  for (const JsonBody& service : client.parse(all.body).objects("services")) {
+    if (service.number("critical") == 0U || cluster.criticalAt.size() == kMaxServices) continue;
+    std::set<std::string>& nodes = cluster.criticalAt[textIn(service, "service")];
+    for (const JsonBody& instance : instancesOf(client, textIn(service, "service")))
+      if (instance.text("status") == "critical") nodes.insert(textIn(instance, "node"));
+  }
+}
+
 void readRebalanceSettings(Source& client, ClusterAnswer& cluster) {
   const JsonBody settings = askIfThere(client, "/v1/rebalance/settings");
   cluster.strictZones = settings.flag("strict_zones") == true;
   cluster.followed = textIn(settings, "follow");
-  if (cluster.followed.empty()) return;
-  const JsonBody service = askIfThere(client, "/v1/services/" + http::percentEncode(cluster.followed));
-  for (const JsonBody& instance : service.objects("instances"))
-    if (instance.text("status") == "critical") cluster.failingAt.insert(textIn(instance, "node"));
+  if (cluster.followed.empty()) return readCriticalServices(client, cluster);
+  for (const JsonBody& instance : instancesOf(client, cluster.followed)) {
+    const std::string node = textIn(instance, "node");
+    cluster.registeredAt.insert(node);
+    if (instance.objects("checks").empty()) cluster.uncheckedAt.insert(node);
+    if (instance.text("status") == "critical") cluster.failingAt.insert(node);
+  }
 }
 
 void readVersions(Source& client, ClusterAnswer& cluster) {
@@ -236,6 +261,8 @@ ClusterAnswer askCluster(Source& client, const Connect& connect, Topology topolo
     listed.status = textIn(node, "status");
     listed.zone = textIn(node, "zone");
     listed.weight = node.number("weight").value_or(1);
+    listed.application = textIn(node, "application");
+    listed.announcedService = textIn(node, "announced_service");
   }
   if (cluster.nodes.empty()) {
     NodeAnswer& alone = cluster.nodes.emplace_back();

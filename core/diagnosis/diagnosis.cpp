@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "diagnosis/application_check.hpp"
 #include "diagnosis/expiry.hpp"
 #include "diagnosis/placement_check.hpp"
 #include "diagnosis/plugin_check.hpp"
@@ -279,6 +280,12 @@ Subject sinksOf(const ClusterAnswer& cluster) {
   return subject;
 }
 
+bool hasFailedService(const ClusterAnswer& cluster) {
+  return std::ranges::any_of(cluster.nodes, [](const NodeAnswer& node) {
+    return !isAway(node) && !node.application.empty() && node.application != "passing";
+  });
+}
+
 std::string helpForCopies(const ClusterAnswer& cluster) {
   const std::size_t nodes = cluster.nodes.size() - withStatus(cluster, "left");
   if (cluster.replicationFactor > nodes)
@@ -288,7 +295,7 @@ std::string helpForCopies(const ClusterAnswer& cluster) {
   if (withStatus(cluster, "down") > 0)
     return "start the nodes that are down, or replace them (docs/operate/manage.md)";
   if (!cluster.storeProblems.empty()) return "repair the application stores, see clusterkit stores";
-  if (cluster.replicationFactor + cluster.failingAt.size() > nodes)
+  if (cluster.replicationFactor + cluster.failingAt.size() > nodes || hasFailedService(cluster))
     return "make service " + cluster.followed + " healthy again, or add nodes (docs/operate/manage.md)";
   if (cluster.rebalance == "paused") return "the rebalance is paused: clusterkit rebalance resume";
   return "the cluster creates them automatically, see clusterkit rebalance show";
@@ -328,8 +335,10 @@ Subject partitionsOf(const ClusterAnswer& cluster) {
                                ", which alone has all their writes: start it again, or see clusterkit "
                                "promote in docs/concepts/replication.md");
   else if (cluster.offline > cluster.withoutWhole)
-    subject.findings.push_back(count(cluster.offline - cluster.withoutWhole, "partition") +
-                               " without a live owner: start the nodes that are down");
+    subject.findings.push_back(
+        count(cluster.offline - cluster.withoutWhole, "partition") + " without a live owner: " +
+        (hasFailedService(cluster) ? "make service " + cluster.followed + " healthy again"
+                                   : "start the nodes that are down"));
   if (cluster.withFewCopies > 0)
     subject.findings.push_back(count(cluster.withFewCopies, "partition") +
                                " with too few live copies: " + helpForCopies(cluster));
@@ -378,6 +387,7 @@ std::vector<Subject> diagnose(const ClusterAnswer& cluster) {
   if (cluster.engine) all.push_back(engineOf(cluster, *cluster.engine));
   all.insert(all.end(), {lagOf(cluster), disksOf(cluster), clocksOf(cluster), sinksOf(cluster),
                          partitionsOf(cluster), versionsOf(cluster)});
+  if (auto application = applicationOf(cluster)) all.push_back(*std::move(application));
   if (auto plugins = pluginsOf(cluster)) all.push_back(*std::move(plugins));
   if (Subject quotas = quotasOf(cluster); !quotas.findings.empty()) all.push_back(std::move(quotas));
   if (auto expiry = expiryOf(cluster)) all.push_back(*std::move(expiry));

@@ -76,6 +76,9 @@ struct NodeAnswer {
   std::string zone = {};  // this and the weight are known even if the node does not respond
   std::uint64_t weight = 1;
   std::vector<PluginAnswer> plugins = {};
+  // These are the status of the followed service, and the service that announces its starts.
+  std::string application = {}, announcedService = {};
+  std::optional<SinkAnswer> copyHook = {};  // It is not among `sinks`.
 };
 
 struct QuotaAnswer {
@@ -105,6 +108,11 @@ struct ClusterAnswer {
   EvennessAnswer evenness;
   std::string followed;             // the service of rebalance.follow
   std::set<std::string> failingAt;  // the nodes on which that service is critical
+  // These nodes have the followed service, and these have it without a check.
+  std::set<std::string> registeredAt, uncheckedAt;
+  std::set<std::string> primaries;
+  // Without a followed service, this maps a few services to the nodes on which they are critical.
+  std::map<std::string, std::set<std::string>> criticalAt;
   std::uint64_t level = 0, newestLevel = 0;
   std::vector<std::string> notUpgraded;  // nodes that do not know the newest level
   std::vector<QuotaAnswer> quotas;

@@ -56,6 +56,7 @@ class Caller {
     out.offlineDuration = body.offlineDuration;
     out.lastSeenAt = body.lastSeenAt;
     out.partitionsBeforeLeave = names(body.partitionsBeforeLeave);
+    out.cleanStop = body.cleanStop;
     hooks_.onNodeRejoin(out);
   }
   void operator()(const NodeLeave& body) const {
@@ -65,6 +66,7 @@ class Caller {
     out.reason = toString(body.reason);
     out.partitionsOwned = names(body.partitionsOwned);
     out.partitionsReplica = names(body.partitionsReplica);
+    out.cleanStop = body.node->stopping;
     hooks_.onNodeLeave(out);
   }
   void operator()(const RebalanceStart& body) const {

@@ -23,7 +23,8 @@ void describe(SinkStatus& status, const EventJournal::Plugin& plugin, SinkScope 
 
 EventJournal::EventJournal(const Parts& parts) : parts_(parts) { parts_.coordinator.addObserver(*this); }
 
-std::unique_ptr<HookSink> EventJournal::makeSink(NewSink& sink) {
+std::unique_ptr<RunningSink> EventJournal::makeSink(NewSink& sink) {
+  if (sink.make != nullptr) return sink.make(parts_, sink);
   HookSink::Parts parts{parts_.loop,
                         parts_.log,
                         parts_.metrics,
@@ -59,6 +60,15 @@ const EventJournal::Entry* EventJournal::find(std::string_view name, HookSink::A
   return found;
 }
 
+const EventJournal::Entry* EventJournal::findOfEvents(std::string_view name, HookSink::Answered& answered) {
+  const Entry* found = find(name, answered);
+  if (found == nullptr || found->sink->ofEvents() != nullptr) return found;
+  refuse(std::move(answered),
+         {Status::Conflict,
+          "copy and drop hooks follow the present map, so nothing can be skipped or sent again"});
+  return nullptr;
+}
+
 void EventJournal::pause(std::string_view sink, HookSink::Answered answered, const std::string& by) {
   if (const Entry* found = find(sink, answered))
     found->sink->pause(complete(*found, "sink_paused", by, std::move(answered)), by);
@@ -71,26 +81,26 @@ void EventJournal::resume(std::string_view sink, HookSink::Answered answered, co
 
 void EventJournal::replay(std::string_view sink, EventSeq after, HookSink::Answered answered,
                           const std::string& by) {
-  if (const Entry* found = find(sink, answered))
-    found->sink->replay(after, complete(*found, "sink_replays", by, std::move(answered)), by);
+  if (const Entry* found = findOfEvents(sink, answered))
+    found->sink->ofEvents()->replay(after, complete(*found, "sink_replays", by, std::move(answered)), by);
 }
 
 void EventJournal::skip(std::string_view sink, HookSink::Answered answered, const std::string& by) {
-  if (const Entry* found = find(sink, answered))
-    found->sink->skip(complete(*found, "sink_skips", by, std::move(answered)));
+  if (const Entry* found = findOfEvents(sink, answered))
+    found->sink->ofEvents()->skip(complete(*found, "sink_skips", by, std::move(answered)));
 }
 
 void EventJournal::sendAgain(std::string_view sink, OutgoingEvent letter, HookSink::Answered answered,
                              const std::string& by) {
-  const Entry* found = find(sink, answered);
+  const Entry* found = findOfEvents(sink, answered);
   if (found == nullptr) return;
   parts_.log.infoBy(by, "sink_sends_again", {{"sink", found->sink->name()}, {"seq", letter.event->seq}});
-  found->sink->sendAgain(std::move(letter),
-                         [plugin = found->plugin, scope = found->scope,
-                          answered = std::move(answered)](Result<SinkStatus> result) mutable {
-                           if (result) describe(result.value(), plugin, scope);
-                           answered(std::move(result));
-                         });
+  found->sink->ofEvents()->sendAgain(std::move(letter),
+                                     [plugin = found->plugin, scope = found->scope,
+                                      answered = std::move(answered)](Result<SinkStatus> result) mutable {
+                                       if (result) describe(result.value(), plugin, scope);
+                                       answered(std::move(result));
+                                     });
 }
 
 std::optional<Failure> EventJournal::cannotReplace(std::string_view sink,
@@ -165,7 +175,7 @@ void EventJournal::putInPlace(Entry& entry, NewSink sink, HookSink::Answered ans
 
 // An instance may wait for its threads and children when it is destroyed. Workers that have too much to do
 // leave that to the loop.
-void EventJournal::dispose(HookSink& sink) {
+void EventJournal::dispose(RunningSink& sink) {
   (void)parts_.workers.tryRun([port = sink.releasePort()] {});
 }
 
@@ -196,7 +206,8 @@ SinkStatus EventJournal::statusOf(const Entry& entry) const {
 std::vector<SinkProgress> EventJournal::progress() const {
   std::vector<SinkProgress> out;
   for (const Entry& entry : sinks_)
-    if (auto one = entry.sink->progress()) out.push_back(*std::move(one));
+    if (const HookSink* sink = entry.sink->ofEvents())
+      if (auto one = sink->progress()) out.push_back(*std::move(one));
   return out;
 }
 
@@ -215,7 +226,8 @@ bool EventJournal::inOffice() const {
 
 void EventJournal::setActivity() {
   const bool leads = inOffice();
-  for (const Entry& entry : sinks_) entry.sink->setActive(entry.scope == SinkScope::Every || leads);
+  for (const Entry& entry : sinks_)
+    if (HookSink* sink = entry.sink->ofEvents()) sink->setActive(entry.scope == SinkScope::Every || leads);
 }
 
 void EventJournal::onState(const ClusterState& state, Events) {

@@ -34,6 +34,8 @@ class EventJournal final : public ClusterObserver {
     std::unique_ptr<CursorStore> cursors;
     std::shared_ptr<CrashRecord> crashes = {};  // null: its crashes are not noted
     std::string by = {};                        // who had it made anew, for the log
+    // Creates what runs the sink. Null stands for a HookSink.
+    std::unique_ptr<RunningSink> (*make)(const Parts&, NewSink&) = nullptr;
   };
 
   // Registers itself with the coordinator; everything given outlives this object.
@@ -77,22 +79,23 @@ class EventJournal final : public ClusterObserver {
 
  private:
   struct Entry {
-    std::unique_ptr<HookSink> sink;
+    std::unique_ptr<RunningSink> sink;
     Plugin plugin;
     SinkScope scope;
     bool beingReplaced = false;
     Task stopped = {};  // of a stop that waits for the end of the replacement
   };
 
-  std::unique_ptr<HookSink> makeSink(NewSink& sink);
+  std::unique_ptr<RunningSink> makeSink(NewSink& sink);
   const Entry* find(std::string_view name) const;
   Entry& known(std::string_view name) { return sinks_[static_cast<std::size_t>(find(name) - sinks_.data())]; }
   // Begins the end of a sink that cannotReplace() let pass. `ended` runs unless this object has gone.
   void end(std::string_view name, MonotonicTime deadline, UniqueFunction<void(Entry&)> ended);
   const Entry* find(std::string_view name, HookSink::Answered& answered);
+  const Entry* findOfEvents(std::string_view name, HookSink::Answered& answered);
   void refuse(HookSink::Answered answered, Failure why);
   void putInPlace(Entry& entry, NewSink sink, HookSink::Answered answered);
-  void dispose(HookSink& sink);
+  void dispose(RunningSink& sink);
   HookSink::Answered complete(const Entry& entry, std::string_view logged, const std::string& by,
                               HookSink::Answered answered);
   SinkStatus statusOf(const Entry& entry) const;

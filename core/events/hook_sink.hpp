@@ -19,6 +19,7 @@
 #include "events/dead_letters.hpp"
 #include "events/delivery_schedule.hpp"
 #include "events/recent_failures.hpp"
+#include "events/running_sink.hpp"
 #include "events/sink_meters.hpp"
 #include "events/sink_port.hpp"
 #include "events/sink_status.hpp"
@@ -29,7 +30,7 @@
 
 namespace clusterkit {
 
-class HookSink {
+class HookSink final : public RunningSink {
  public:
   struct Parts {
     EventLoop& loop;
@@ -40,7 +41,6 @@ class HookSink {
     std::function<std::shared_ptr<const std::string>(const ClusterEvent&)> line;
     std::shared_ptr<CrashRecord> crashes = {};  // null: its crashes are not noted
   };
-  using Answered = UniqueFunction<void(Result<SinkStatus>)>;
 
   // Throws PluginError when the port does not start.
   HookSink(SinkRules rules, Parts parts, std::unique_ptr<SinkPort> port, std::unique_ptr<CursorStore> cursors,
@@ -48,33 +48,34 @@ class HookSink {
   HookSink(const HookSink&) = delete;
   HookSink& operator=(const HookSink&) = delete;
 
-  const std::string& name() const { return rules_.name; }
+  const std::string& name() const override { return rules_.name; }
+  HookSink* ofEvents() override { return this; }
   // The state that is current from now on; it lives until the next call.
-  void onState(const ClusterState& state);
+  void onState(const ClusterState& state) override;
   // May this node deliver? A sink of the leader's stands by elsewhere. Its cursor is loaded anew each time.
   void setActive(bool active);
   // The plugin has called for its own end.
-  void fail(const std::string& reason);
+  void fail(const std::string& reason) override;
   // Once it has been stopped, a further stop is done at once.
-  void stop(MonotonicTime deadline, Task done);
+  void stop(MonotonicTime deadline, Task done) override;
   // Of a sink that was stopped: its port, to be destroyed where that may block.
-  std::unique_ptr<SinkPort> releasePort();
+  std::unique_ptr<SinkPort> releasePort() override;
 
   // What an operator does; `by` says who.
-  void pause(Answered answered, const std::string& by = {});
-  void resume(Answered answered, const std::string& by = {});
+  void pause(Answered answered, const std::string& by = {}) override;
+  void resume(Answered answered, const std::string& by = {}) override;
   // Goes on with the event after `seq`, back or forwards; what is kept no more is told as a gap.
   void replay(EventSeq seq, Answered answered, const std::string& by = {});
   // Gives up the event at which the sink has crashed the node twice, and goes on. resume() tries it again.
   void skip(Answered answered);
   // Delivers an event that was given up: once, alone, and before the events that wait. The cursor stays.
   void sendAgain(OutgoingEvent letter, Answered answered);
-  SinkStatus status() const;
+  SinkStatus status() const override;
   // Returns nothing if a rebalance need not wait for this sink: it takes no partition events, is paused, has
   // failed, or is served by another node.
   std::optional<SinkProgress> progress() const;
   // Answers with the status once the cursor is known.
-  void whenLoaded(Answered answered);
+  void whenLoaded(Answered answered) override;
 
  private:
   enum class Phase : std::uint8_t { Standby, Loading, WaitingForStart, Running, Stopped, Failed };

@@ -9,6 +9,12 @@
 namespace clusterkit {
 
 FlatEvent flatten(const OutgoingEvent& out) {
+  if (out.local) {
+    FlatEvent local = *out.local;
+    local.attempt = out.attempt;
+    local.deadline = out.deadline;
+    return local;
+  }
   const ClusterEvent& event = *out.event;
   return {.seq = event.seq.value,
           .index = event.index.value,

@@ -11,6 +11,7 @@
 
 #include "base/call_outcome.hpp"
 #include "cluster/model/event.hpp"
+#include "events/abi_event.hpp"
 #include "events/sink_status.hpp"
 
 namespace clusterkit {
@@ -36,6 +37,8 @@ struct OutgoingEvent {
   std::shared_ptr<const std::string> json;  // one line, without its end
   std::uint32_t attempt = 1;
   MonotonicTime deadline;
+  // This replaces `event` and `json` for something that is not in the log.
+  std::shared_ptr<const FlatEvent> local = {};
 };
 
 class SinkPort {

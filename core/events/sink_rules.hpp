@@ -9,6 +9,9 @@
 
 namespace clusterkit {
 
+// A sink that names these types gets the calls of core/application instead of the cluster's events.
+inline constexpr std::string_view kCopyCall = "partition_copy", kDropCall = "partition_drop";
+
 struct DeliveryRules {
   std::uint32_t concurrency = 1;               // deliveries at once
   std::uint32_t maxAttempts = 0;               // of one event; 0: no limit
@@ -32,6 +35,8 @@ struct SinkRules {
   SinkScope scope = SinkScope::Every;
   SinkStart start = SinkStart::New;  // of a sink without a cursor
   bool deadLetter = true;            // keep what was given up; false: only log it
+
+  bool copies() const { return delivery.types.contains(kCopyCall); }
 };
 
 std::string_view toString(SinkScope scope);

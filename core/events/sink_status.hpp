@@ -30,6 +30,7 @@ struct SinkStatus {
   EventSeq crashedAt;                        // the event at which it has crashed the node twice; 0: none
   std::optional<SinkProcessStatus> process;  // with isolation = process
   std::uint64_t recentDeadLetters = 0;
+  bool copies = false;  // It has the copy hook. `delivered` and `newest` then count calls.
 };
 
 }  // namespace clusterkit

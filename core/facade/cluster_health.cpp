@@ -50,6 +50,16 @@ std::vector<std::string> newsOf(const ClusterState& state, const NodeView& node)
   return reasons;
 }
 
+// Returns an empty string unless the followed service is out of service on this live node.
+std::string applicationProblem(const ClusterState& state, const NodeRecord& node) {
+  if (followed(state).empty()) return {};
+  const std::string service = "service " + std::string(followed(state));
+  if (node.application == ApplicationStatus::Maintenance) return service + " is in maintenance";
+  for (const ServiceView& instance : findInstances(state, {.service = followed(state), .node = node.spec.id}))
+    if (instance.status == CheckStatus::Critical) return service + " fails a check";
+  return node.application == ApplicationStatus::Failed ? service + " is deregistered" : "";
+}
+
 }  // namespace
 
 std::string_view raftStateName(ConsensusRole role) {
@@ -153,6 +163,10 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
       disksPerWriteNow(state, membership, node) == 1U)
     reasons.push_back("each write is on one disk only, until another node is up");
   for (const std::string& id : health.unhealthyNodeIds) reasons.push_back("node " + id + " does not respond");
+  for (const auto& entry : state.nodes)
+    if (isLive(entry.value->status) && isOutOfService(entry.value->application) &&
+        health.status != HealthStatus::Healthy)
+      reasons.push_back(applicationProblem(state, *entry.value) + " on node " + entry.key);
   if (health.partitionsOffline > 0) {
     reasons.push_back(std::to_string(health.partitionsOffline) + " partitions have no live owner");
   }
@@ -196,13 +210,10 @@ std::optional<NoPartitions> whyNoPartitions(const ClusterState& state, const Nod
   if (node.status != NodeStatus::Active || node.drainRequested) return std::nullopt;
   for (const HeldNode& held : news.heldBack)
     if (held.node == node.spec.member) return NoPartitions{"it went down too often", held.until};
-  if (!storeWorks(state, node.spec.member))
+  if (reportsForItself(state.findStore(node.spec.member)) && !storeWorks(state, node.spec.member))
     return NoPartitions{"its application store has failed", std::nullopt};
-  const std::string followed = state.rebalancePolicy ? state.rebalancePolicy->follow : "";
-  if (followed.empty()) return std::nullopt;
-  for (const ServiceView& instance : findInstances(state, {.service = followed, .node = node.spec.id}))
-    if (instance.status == CheckStatus::Critical)
-      return NoPartitions{"its service " + followed + " fails a check", std::nullopt};
+  if (const std::string problem = applicationProblem(state, node); !problem.empty())
+    return NoPartitions{"its " + problem, std::nullopt};
   return std::nullopt;
 }
 

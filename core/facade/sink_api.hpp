@@ -29,6 +29,7 @@ struct SinkView {
   std::string lastExit = {};
   // Both counts return to 0 after ten minutes without an increase.
   std::uint64_t recentRestarts = 0, recentDeadLetters = 0;
+  bool copies = false;  // It has the copy hook. `delivered` and `newest` then count calls.
 };
 
 struct PauseSink {};

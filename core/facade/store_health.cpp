@@ -60,6 +60,7 @@ std::vector<const StoreRecord*> failedStores(const ClusterState& state) {
   std::vector<const StoreRecord*> failed;
   for (const auto& entry : state.stores) {
     const NodeRecord* node = state.findNode(entry.key);
+    if (!reportsForItself(&entry.value)) continue;
     if (node == nullptr || !isLive(node->status) || storeWorks(state, node->spec.member)) continue;
     if (node->spec.weight > 0 || state.partitions->ownsAny(node->spec.member)) failed.push_back(&entry.value);
   }

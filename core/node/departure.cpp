@@ -10,6 +10,7 @@ constexpr Duration kPoll = std::chrono::milliseconds(10);
 constexpr Duration kUndrainLimit = std::chrono::milliseconds(300);
 // An election takes less; without a leader nothing moves.
 constexpr Duration kLeaderless = std::chrono::seconds(2);
+constexpr Duration kAnnounceTimeout = std::chrono::milliseconds(500);
 
 }  // namespace
 
@@ -31,6 +32,39 @@ void Departure::leave(MonotonicTime deadline, Task done) {
                            return end(result.outcome.message);
                          await();
                        }));
+}
+
+void Departure::announceStop(Task done) {
+  if (coordinator_.current().level < AnnounceStop::since || !coordinator_.membership()->leader ||
+      !anybodyStays() || hasLeft())
+    return done();
+  deadline_ = loop_.now() + 2 * kAnnounceTimeout;
+  done_ = std::move(done);
+  coordinator_.propose(
+      AnnounceStop{coordinator_.self(), coordinator_.boot()}, {}, loop_.now() + kAnnounceTimeout,
+      lifetime_.guard([this](const WriteResult& result) {
+        if (result.fate != WriteResult::Fate::Applied || !result.outcome.applied())
+          log_.info("stop_not_announced", {{"reason", result.outcome.message + result.text}});
+        awaitHandOver();
+      }));
+}
+
+bool Departure::hasPrimaryToHandOver() const {
+  const ClusterState& state = coordinator_.current();
+  const NodeRecord* self = state.findNode(coordinator_.self());
+  if (self == nullptr || !handsOverPrimaries(state, *self)) return false;
+  const auto stays = [&state](MemberId owner) {
+    return state.isLiveMember(owner) && !state.findNode(owner)->stopping;
+  };
+  return std::ranges::any_of(state.partitions->ownedBy(coordinator_.self()), [&](PartitionId partition) {
+    return state.partitions->primaryOf(partition) == coordinator_.self() &&
+           std::ranges::any_of(state.partitions->replicasOf(partition), stays);
+  });
+}
+
+void Departure::awaitHandOver() {
+  if (loop_.now() >= deadline_ || !hasPrimaryToHandOver()) return loop_.post(std::move(done_));
+  loop_.timerAfter(kPoll, lifetime_.guard([this] { awaitHandOver(); }));
 }
 
 bool Departure::hasLeft() const {

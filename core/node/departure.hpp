@@ -1,5 +1,5 @@
 // A planned stop that takes the node out of the cluster first: drained, its vote given up, seen as left by
-// all. Everything [loop].
+// all; or one that only announces itself. Everything [loop].
 #pragma once
 
 #include <memory>
@@ -17,12 +17,17 @@ class Departure {
   // Done: the node has left, cannot (nobody could take over, no leader), or the time is over. Not inside this
   // call.
   void leave(MonotonicTime deadline, Task done);
+  // For a node that stays a member: tells the cluster that the stop is clean, and waits until the leader has
+  // moved the node's primaries, if it will. `done` runs within a second.
+  void announceStop(Task done);
 
  private:
   bool hasLeft() const;
   bool anybodyStays() const;
   void await();
   void stay();
+  bool hasPrimaryToHandOver() const;
+  void awaitHandOver();
   void end(std::string_view why);  // empty: it has left
 
   EventLoop& loop_;

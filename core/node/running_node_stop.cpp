@@ -9,8 +9,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Together, with the second that the HTTP loop gives its readers, below the 5 s that a stop may take beside
-// node.leave_timeout.
+// Together, with a second each for the announcement and for the HTTP loop's readers, below the 5 s that a stop
+// may take beside node.leave_timeout.
 constexpr Duration kHandOver = 300ms;
 constexpr Duration kSinkStop = 700ms;
 constexpr Duration kStackStop = 1s;
@@ -47,9 +47,14 @@ void RunningNode::stop() {
 void RunningNode::stopOnLoop(std::promise<void>& stopped) {
   const bool member = member_ && !base_.hasFailed() &&
                       base_.coordinator.current().findNode(member_->self().member) != nullptr;
-  if (!settings_.node.leaveOnStop || !member) return handOver(stopped);
+  // Without failure detection, nothing moves when a node is gone.
+  if (!member || (!settings_.node.leaveOnStop && !settings_.health.enabled)) return handOver(stopped);
   departure_ = std::make_unique<Departure>(base_.loop, base_.log, base_.coordinator);
-  departure_->leave(base_.loop.now() + settings_.node.leaveTimeout, [this, &stopped] { handOver(stopped); });
+  const auto next = [this, &stopped] { handOver(stopped); };
+  if (settings_.node.leaveOnStop)
+    departure_->leave(base_.loop.now() + settings_.node.leaveTimeout, next);
+  else
+    departure_->announceStop(next);
 }
 
 // A planned stop costs writes no election: the leader hands over first.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "application/partition_sink.hpp"
 #include "events/callback_sink.hpp"
 #include "events/local_cursor.hpp"
 #include "events/replicated_cursor.hpp"
@@ -103,12 +104,15 @@ EventJournal::NewSink Sinks::placed(const SinkSettings& sink, const ChosenPlugin
   if (sink.rules.scope == SinkScope::Leader)
     cursors = std::make_unique<ReplicatedCursor>(base_.loop, base_.coordinator, sink.rules.name);
   else
-    cursors = std::make_unique<LocalCursor>(stack_.store(), sink.rules.name);
+    cursors = std::make_unique<LocalCursor>(stack_.store(),
+                                            sink.rules.name + (sink.rules.copies() ? ".drops" : ""));
   return {sink.rules,
           {sink.plugin, plugin.version, plugin.file},
           std::move(port),
           std::move(cursors),
-          std::move(crashes)};
+          std::move(crashes),
+          {},
+          sink.rules.copies() ? PartitionSink::make : nullptr};
 }
 
 // Creates a sink off the node loop, and has it confirm that it would work.

@@ -1,6 +1,7 @@
 #include "environment.hpp"
 
 #include <cstdlib>
+#include "partition_call.hpp"
 
 namespace clusterkit::script {
 
@@ -24,6 +25,7 @@ std::vector<std::string> environmentOf(const Settings& settings, const Event* ev
   if (!settings.node.empty()) all.emplace("CLUSTERKIT_NODE", settings.node);
   if (!settings.address.empty()) all.emplace("CLUSTERKIT_ADDRESS", settings.address);
   if (event != nullptr) {
+    if (isPartitionCall(*event)) all.merge(variablesOfCall(*event));
     all.emplace("CLUSTERKIT_EVENT_TYPE", event->type());
     all.emplace("CLUSTERKIT_EVENT_SEQ", std::to_string(event->seq()));
     all.emplace("CLUSTERKIT_EVENT_SUBJECT", event->subject());

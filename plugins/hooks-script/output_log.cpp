@@ -25,6 +25,7 @@ void OutputLog::finish() {
 }
 
 void OutputLog::write(Stream stream, std::string_view line) {
+  if (!line.empty()) (stream == Stream::output ? lastOutput_ : lastError_) = line;
   if (dropped_ > 0 || bytes_ + line.size() > limit_ || lines_ == kMostLines) {
     dropped_ += line.size() + 1;
     return;

@@ -25,6 +25,8 @@ class OutputLog {
   void begin(std::uint64_t seq);  // the event that output belongs to from now on
   void add(Stream stream, std::string_view bytes);
   void finish();  // lines without an end, and how much was dropped
+  // Returns the last line that was not empty, from standard error if that had one.
+  const std::string& lastLine() const { return lastError_.empty() ? lastOutput_ : lastError_; }
 
  private:
   void write(Stream stream, std::string_view line);
@@ -32,6 +34,7 @@ class OutputLog {
 
   Host host_;
   std::string script_;
+  std::string lastOutput_, lastError_;
   std::uint64_t limit_;
   std::uint64_t seq_ = 0;
   std::uint64_t bytes_ = 0, lines_ = 0, dropped_ = 0;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "environment.hpp"
+#include "partition_call.hpp"
 
 namespace clusterkit::script {
 namespace {
@@ -32,8 +33,10 @@ Verdict PerEventRunner::deliver(const Event& event) try {
   const Ended ended = runToEnd(process, event.deadline());
   // Exit code 0 after SIGTERM says that the script obeyed, not that it had finished its work.
   if (ended == Ended::byCancel || !process.exit()) return retry("the sink is stopping");
-  if (ended == Ended::byDeadline) return retry("deadline exceeded, " + describe(*process.exit()));
-  return verdictOf(*process.exit());
+  std::string reason = describe(*process.exit());
+  if (isPartitionCall(event) && !output.lastLine().empty()) reason += ": " + output.lastLine();
+  if (ended == Ended::byDeadline) return retry("deadline exceeded, " + reason);
+  return verdictOf(*process.exit(), reason);
 } catch (const LaunchFailure& failure) {
   host_.log(CK_LOG_ERROR, "script_not_run", {{"seq", event.seq()}, {"reason", failure.what()}});
   return failure.transient() ? retry(failure.what()) : settings_.failed(failure.what());
@@ -58,11 +61,11 @@ PerEventRunner::Ended PerEventRunner::runToEnd(ScriptProcess& process, std::uint
   return ended;
 }
 
-Verdict PerEventRunner::verdictOf(const ExitStatus& status) const {
-  if (status.kind == ExitStatus::Kind::unknown) return retry(describe(status));
+Verdict PerEventRunner::verdictOf(const ExitStatus& status, const std::string& reason) const {
+  if (status.kind == ExitStatus::Kind::unknown) return retry(reason);
   if (status.kind == ExitStatus::Kind::code && status.number == 0) return ack();
-  if (status.kind == ExitStatus::Kind::code && status.number == kTryAgain) return retry(describe(status));
-  return settings_.failed(describe(status));
+  if (status.kind == ExitStatus::Kind::code && status.number == kTryAgain) return retry(reason);
+  return settings_.failed(reason);
 }
 
 }  // namespace clusterkit::script

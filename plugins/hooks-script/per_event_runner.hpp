@@ -20,7 +20,7 @@ class PerEventRunner final : public Sink {
   enum class Ended { byItself, byDeadline, byCancel };
 
   Ended runToEnd(ScriptProcess& process, std::uint64_t deadline);
-  Verdict verdictOf(const ExitStatus& status) const;
+  Verdict verdictOf(const ExitStatus& status, const std::string& reason) const;
 
   Host host_;
   const Settings settings_;

@@ -107,6 +107,15 @@ class ClusterSim {
     return outcome;
   }
 
+  // Continues with a state that restoredState() has made for node 1.
+  void restore(ClusterState restored) {
+    index_ = restored.appliedIndex.value;
+    term_ = restored.appliedTerm;
+    builder_ = StateBuilder(std::move(restored));
+    due_.clear();
+    controller.onBecomeLeader(state(), consensus, std::nullopt, nowPair());
+  }
+
   // From one thing that happens to the next: a message, an answer of the consensus, or the wake-up the
   // controller asked for. A wake-up that it forgets to ask for is missed here too.
   void run(Duration duration) {
@@ -208,7 +217,7 @@ class ClusterSim {
     Command command;
     command.stamp = nowPair().wall;
     command.body = std::move(body);
-    const Outcome outcome = builder_.apply(LogIndex(++index_), Term(1), command);
+    const Outcome outcome = builder_.apply(LogIndex(++index_), term_, command);
     for (auto& event : builder_.takeEvents()) events.push_back(std::move(event));
     return outcome;
   }
@@ -313,6 +322,7 @@ class ClusterSim {
 
   StateBuilder builder_{ClusterState{}};
   std::uint64_t index_ = 0;
+  Term term_{1};
   std::deque<Due> due_;
   Duration wake_{};
   std::optional<Duration> disturbedAt_;  // when an operator or a node last changed the state

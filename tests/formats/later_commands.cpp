@@ -15,6 +15,7 @@ class LaterCommands : public CommandScript {
     holdBackAndAdjustTheClock();
     splitAndReportInBatches();
     changePlugins();
+    followAnApplication();
   }
 
  private:
@@ -148,6 +149,24 @@ class LaterCommands : public CommandScript {
     runThrice(ExtendGrace{members.front().member});
     runThrice(SwitchTransport{members});
     runThrice(SealLog{"etcd", members, 7, true});
+  }
+
+  void followAnApplication() {
+    const auto nodes = state().nodes;
+    for (const auto& entry : nodes) {
+      NodeSpec spec = entry.value->spec;
+      spec.version = "0.5.0+level.4";
+      spec.services = {{"shards", "", "", 6379, {}, {}}};
+      run(UpdateNode{spec});
+    }
+    run(RaiseLevel{4});
+    run(SetRebalancePolicy{{.handoff = HandoffMode::Safe, .follow = "shards"}});
+    NodeSpec spec = state().nodes.first()->value->spec;
+    runThrice(StartStore{.member = spec.member, .data = StoredData::Complete, .byHooks = true});
+    runThrice(AnnounceStart{spec.id, "shards", "shards", StoredData::Complete});
+    runThrice(AnnounceStop{spec.member, spec.boot});
+    ++spec.boot;
+    run(RejoinNode{spec, now_ - 1s});
   }
 
   void splitAndReportInBatches() {

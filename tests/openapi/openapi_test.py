@@ -161,6 +161,10 @@ class RealNodes(unittest.TestCase):
         checks = [{"ttl": "1h", "deregister_after": "1h"}, {"id": "mine", "ttl": "1h", "output_bytes": 100}]
         service = {"port": 80, "tags": ["eu"], "meta": {"rack": "7"}, "checks": checks}
         self.ask("PUT /v1/services/{name}/{id}", body=service)
+        self.ask("PUT /v1/services/{name}/{id}/maintenance", query={"reason": "deploy"})
+        self.ask("POST /v1/services/{name}/{id}/starting", query={"complete": "true"})
+        self.ask("DELETE /v1/services/{name}/{id}/maintenance")
+        self.ask("GET /v1/lookup", query={"key": "k", "consistency": "linearizable"})
         for name in ("warn", "fail", "pass"):
             self.ask("POST /v1/services/{name}/{id}/" + name, query={"check": "mine", "note": name})
         self.ask("PUT /v1/services/{name}/{id}", path={"id": "short-lived"})

@@ -1,5 +1,5 @@
 // The simulation from a command line: clusterkit_sim --seeds N --seed S [--consensus raft|etcd|swap] [--gray]
-// [--until-broken] [--trace]
+// [--applications] [--until-broken] [--trace]
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -7,6 +7,7 @@
 #include <iostream>
 #include <string_view>
 
+#include "simulation/applications/application_run.hpp"
 #include "simulation/gray/gray_run.hpp"
 #include "simulation/simulation.hpp"
 
@@ -19,13 +20,13 @@ struct Arguments {
   Trace::Echo echo = Trace::Echo::Silent;
   Backend backend = Backend::Raft;
   bool untilBroken = false;
-  bool onlyGray = false;
+  bool onlyGray = false, onlyApplications = false;
 };
 
 [[noreturn]] void usage(std::string_view wrong) {
-  std::cerr
-      << "clusterkit_sim: '" << wrong
-      << "': expected --seed S, --seeds N, --consensus raft|etcd|swap, --gray, --until-broken and --trace\n";
+  std::cerr << "clusterkit_sim: '" << wrong
+            << "': expected --seed S, --seeds N, --consensus raft|etcd|swap, --gray, --applications, "
+               "--until-broken and --trace\n";
   std::exit(2);
 }
 
@@ -43,6 +44,8 @@ Arguments parse(int argc, char** argv) {
       arguments.untilBroken = true;
     else if (name == "--gray")
       arguments.onlyGray = true;
+    else if (name == "--applications")
+      arguments.onlyApplications = true;
     else if (name == "--trace")
       arguments.echo = Trace::Echo::Everything;
     else if (name == "--consensus" && i + 1 < argc)
@@ -117,7 +120,9 @@ int main(int argc, char** argv) {
   const double begun = cpuSeconds();
   SeedResult sum;
   std::uint64_t seeds = 0, broken = 0;
-  const auto run = arguments.onlyGray ? simulateGray : simulate;
+  const auto run = arguments.onlyGray           ? simulateGray
+                   : arguments.onlyApplications ? simulateApplications
+                                                : simulate;
   for (std::uint64_t seed = arguments.first; seed < arguments.first + arguments.count; ++seed) {
     if (arguments.onlyGray && !hasGrayRun(seed)) continue;
     ++seeds;

@@ -5,6 +5,7 @@
 #include <ostream>
 #include <utility>
 
+#include "simulation/applications/application_run.hpp"
 #include "simulation/engine/rewind.hpp"
 #include "simulation/gray/gray_run.hpp"
 #include "simulation/groups/worker_fleet.hpp"
@@ -226,11 +227,12 @@ SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo, Bac
     run.run();
     return run.result(out);
   }();
-  if (result.violation || plan.swaps || !hasGrayRun(seed)) return result;
-  const SeedResult gray = simulateGray(seed, out, echo, backend);
-  result.add(gray);
-  result.violation = gray.violation;
-  result.traceHash ^= gray.traceHash;
+  if (result.violation || plan.swaps || !(hasGrayRun(seed) || hasApplicationRun(seed))) return result;
+  const SeedResult second =
+      (hasGrayRun(seed) ? simulateGray : simulateApplications)(seed, out, echo, backend);
+  result.add(second);
+  result.violation = second.violation;
+  result.traceHash ^= second.traceHash;
   return result;
 }
 

@@ -55,6 +55,15 @@ void writeOwned(JsonText& json, const ClusterState& state, MemberId member) {
   json.endObject();
 }
 
+std::size_t countNotInSync(const ClusterState& state, MemberId member) {
+  std::size_t count = 0;
+  for (const auto& entry : state.copies)
+    if (state.partitions->owns(member, entry.value.partition) &&
+        std::ranges::count(entry.value.whole, member) == 0)
+      ++count;
+  return count;
+}
+
 class NodesHandler {
  public:
   explicit NodesHandler(const Cluster& api) : api_(api) {}
@@ -92,6 +101,7 @@ std::string NodesHandler::describe(const NodeId& id) const {
   more.field("transport_address", node->spec.transportAddress).field("version", node->spec.version);
   more.field("joined_at", rfc3339(node->joinedAt)).flag("drain_requested", node->drainRequested);
   writeOwned(more.key("partitions"), *state, node->spec.member);
+  if (isSafe(*state)) more.field("partitions_not_in_sync", countNotInSync(*state, node->spec.member));
   if (const auto none = whyNoPartitions(*state, *node, api_.local.node().news))
     writeNoPartitions(more, *none);
   more.endObject();

@@ -21,6 +21,7 @@ void writeSink(JsonText& json, const SinkView& sink) {
   json.field("isolation", sink.isolated ? "process" : "inline").field("restarts_total", sink.restartsTotal);
   if (sink.recentRestarts != 0) json.field("recent_restarts", sink.recentRestarts);
   if (sink.recentDeadLetters != 0) json.field("recent_dead_letters", sink.recentDeadLetters);
+  if (sink.copies) json.flag("copies", true);
   if (sink.pid != 0) json.field("pid", sink.pid);
   if (!sink.lastExit.empty()) json.field("last_exit", sink.lastExit);
   if (sink.crashedAt) json.field("crashed_at", sink.crashedAt.value);

@@ -4,10 +4,23 @@
 #include "api/data/routes.hpp"
 #include "api/groups/group_json.hpp"
 #include "base/json_text.hpp"
+#include "cluster/model/services.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
 namespace {
+
+std::string ownersJson(const ClusterState& state, PartitionId partition) {
+  JsonText json;
+  json.beginArray();
+  for (const MemberId owner : writeOrder(state, partition)) {
+    json.beginObject()
+        .field("node", state.nodeIdOf(owner))
+        .field("address", applicationAddress(state, owner));
+    json.flag("in_sync", state.holdsLiveCopy(owner, partition)).endObject();
+  }
+  return json.endArray().take();
+}
 
 class LookupHandler {
  public:
@@ -16,6 +29,7 @@ class LookupHandler {
 
  private:
   void lookup(Call& call) const;
+  Response respond(const Query& query, const std::vector<std::string>& keys) const;
 
   const Cluster& api_;
   TopologyCache& topology_;
@@ -27,16 +41,27 @@ void LookupHandler::addTo(Router& router) {
 }
 
 void LookupHandler::lookup(Call& call) const {
-  const Query query(call.request.query, {"group"}, {"key"});
+  const Query query(call.request.query, {"group", "consistency"}, {"key"});
   const std::vector<std::string> keys = query.all("key");
   if (keys.empty()) throw RequestError(ErrorCode::invalid, "query parameter 'key' is missing", Applied::no);
+  if (query.choice("consistency", {"local", "linearizable"}) == 0)
+    return call.responder.respond(respond(query, keys));
+  // The topology cache belongs to the HTTP loop.
+  const Continuation then = [this, query, keys](Responder& to) { to.respond(respond(query, keys)); };
+  api_.proposer.readBarrier(
+      clusterDeadline(),
+      withAnswer<LogIndex>(call.responder, [then](Responder& to, LogIndex) { to.resume(then); }));
+}
+
+Response LookupHandler::respond(const Query& query, const std::vector<std::string>& keys) const {
   const auto state = api_.reader.state();
   requireCluster(*state);
   if (const auto group = query.text("group")) {
     Response response = jsonResponse(groupLookupJson(*state, requireGroup(*state, *group), keys));
     response.position = positionOf(*state);
-    return call.responder.respond(std::move(response));
+    return response;
   }
+  const bool withOwners = query.text("consistency").has_value();
   std::string text = "{\"keys\":[";
   for (const std::string& key : keys) {
     if (text.back() == '}') text += ',';
@@ -44,13 +69,15 @@ void LookupHandler::lookup(Call& call) const {
     one.beginObject().field("key", key).field("hash", partitionHash(key)).endObject();
     text += one.text();
     text.back() = ',';  // the owners follow in the same object
-    topology_.appendOwners(text, *state, state->partitions->partitionOf(key));
+    const PartitionId partition = state->partitions->partitionOf(key);
+    topology_.appendOwners(text, *state, partition);
+    if (withOwners) text += ",\"owners\":" + ownersJson(*state, partition);
     text += '}';
   }
   text += "],\"map_epoch\":" + std::to_string(state->mapEpoch().value) + "}";
   Response response = jsonResponse(std::move(text));
   response.position = positionOf(*state);
-  call.responder.respond(std::move(response));
+  return response;
 }
 
 }  // namespace

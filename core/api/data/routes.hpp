@@ -9,6 +9,7 @@
 namespace clusterkit::http {
 
 void addEventsRoutes(Router& router, const Backends& backends);
+void addLifecycleRoutes(Router& router, const Backends& backends);
 void addLookupRoutes(Router& router, const Backends& backends, TopologyCache& topology);
 void addPartitionsRoutes(Router& router, const Backends& backends);
 void addServicesRoutes(Router& router, const Backends& backends);

@@ -5,6 +5,7 @@
 
 #include "api/common/api_answers.hpp"
 #include "api/common/list_size.hpp"
+#include "api/common/service_edit.hpp"
 #include "api/common/service_message.hpp"
 #include "api/common/shared_answers.hpp"
 #include "api/common/state_reads.hpp"
@@ -35,22 +36,6 @@ std::string instanceJson(const ClusterState& state, const NodeId& node, const st
   JsonText json;
   writeService(json, state, {*service, status});
   return json.take();
-}
-
-// Returns the instance on `node`, or throws RequestError. Another node may have an instance with the same id.
-const ServiceRecord& require(const ClusterState& state, const NodeId& node, const std::string& name,
-                             const std::string& id) {
-  const ServiceRecord* service = findService(state, node, id);
-  if (service != nullptr && service->spec.service == name) return *service;
-  std::string message = "node " + node + " has no service " + name + " with id " + id;
-  for (const ServiceView& other : findInstances(state, {name}))
-    if (other.service->spec.id == id) {
-      const NodeRecord* where = state.findNode(other.service->node);
-      message +=
-          ", node " + other.service->node + " has one: ask " + (where ? where->spec.httpAddress : "there");
-      break;
-    }
-  throw RequestError(ErrorCode::notFound, message, Applied::no);
 }
 
 // Returns the check to which a report without a check's id applies.
@@ -222,7 +207,7 @@ void ServicesHandler::remove(Call& call) const {
   // With an Idempotency-Key, an earlier attempt of this request may have removed the service.
   if (call.request.headers.find("Idempotency-Key") == nullptr || findService(*state, node, id) != nullptr) {
     requireServices(*state);
-    require(*state, node, name, id);
+    requireInstance(*state, node, name, id);
   }
   proposeFor(cluster_, call, DeregisterService{node, id}, [node, name, id](const Outcome& outcome) {
     JsonText json;
@@ -238,7 +223,7 @@ void ServicesHandler::report(Call& call, CheckStatus status) const {
   const auto state = cluster_.reader.state();
   requireServices(*state);
   const NodeId self = cluster_.local.node().id;
-  const ServiceRecord& service = require(*state, self, name, id);
+  const ServiceRecord& service = requireInstance(*state, self, name, id);
   const auto asked = query.text("check");
   if (asked && !hasCheck(service, *asked))
     throw RequestError(ErrorCode::notFound, "service " + id + " has no check " + *asked, Applied::no);

@@ -32,6 +32,7 @@ Outcome dispatch(ApplyStep& step, const CommandBody& body) {
   if (auto refusal = notYet(step.state, body)) return *std::move(refusal);
   const std::optional<AuditView> before = auditView(step.state, body);
   Outcome outcome = std::visit([&step](const auto& command) { return applyBody(step, command); }, body);
+  followApplications(step);
   if (before && outcome.applied()) tellAdminAction(step, body, *before);
   return outcome;
 }

@@ -12,7 +12,8 @@ namespace clusterkit {
 CopyChanges::Change::Change(const ApplyStep& step, PartitionId partition)
     : copies(step.state.copiesOf(partition)),
       gathering(step.state, partition, copies, step.index),
-      oldPrimary(step.state.partitions->primaryOf(partition)) {
+      oldPrimary(step.state.partitions->primaryOf(partition)),
+      oldSource(copies.source()) {
   step.spend(3);
 }
 
@@ -64,6 +65,7 @@ void CopyChanges::settle(PartitionId partition, Change& change) {
   change.copies.settle([this](MemberId member) { return isUp(member); }, change.preferred);
   endHandoff(partition, change);
   withdrawOrdersOfHeldNodes(change.copies);
+  if (change.copies.source() != change.oldSource) renewOrdersOfHooks(change.copies);
   const auto hasStarted = [&state](MemberId member) { return storeAnswers(state, member); };
   if (std::ranges::any_of(change.copies.whole(), hasStarted)) change.copies.setUnwritten(false);
   save(partition, change);
@@ -76,6 +78,15 @@ void CopyChanges::withdrawOrdersOfHeldNodes(PartitionCopies& copies) const {
   for (const FillingOwner& copier : std::vector(copies.filling())) {
     const NodeRecord* node = step_.state.findNode(copier.member);
     if (copier.order == step_.index && node != nullptr && node->heldBack) copies.away(copier.member);
+  }
+}
+
+// A hook cannot ask its source whether it has stayed in sync. A new order makes the report of its copy void.
+void CopyChanges::renewOrdersOfHooks(PartitionCopies& copies) const {
+  if (copies.whole().empty()) return;
+  for (const FillingOwner& copier : std::vector(copies.filling())) {
+    const StoreRecord* store = step_.state.findStore(copier.member);
+    if (store != nullptr && store->byHooks) copies.returned(copier.member, StoredData::Complete, step_.index);
   }
 }
 

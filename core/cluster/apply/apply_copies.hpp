@@ -40,6 +40,7 @@ class CopyChanges {
     PartitionCopies copies;
     Gathering gathering;  // It refers to `copies`.
     MemberId oldPrimary;
+    MemberId oldSource;  // Copy hooks read from this owner before the command.
     MemberId preferred = {};
     MemberId ready = {};  // This member has reported that its copy is complete.
     Owners released = {};
@@ -53,6 +54,7 @@ class CopyChanges {
   bool givesUpByItself(const Change& change) const;
   void settle(PartitionId partition, Change& change);
   void withdrawOrdersOfHeldNodes(PartitionCopies& copies) const;
+  void renewOrdersOfHooks(PartitionCopies& copies) const;
   void endHandoff(PartitionId partition, Change& change);
   void save(PartitionId partition, const Change& change);
   void tell(PartitionId partition, const Change& change);
@@ -106,5 +108,7 @@ void doubtAllStores(ApplyStep& step, ClusterId before, MemberId survivor);
 void awaitAdoptedStores(ApplyStep& step);
 // Records a store's failure. It stays in sync only for the partitions whose last in-sync owner it is.
 void storeFailed(ApplyStep& step, MemberId member, const StoreRecord& store);
+// Does the same for a store whose failure is recorded already.
+void storeWentAway(ApplyStep& step, MemberId member);
 
 }  // namespace clusterkit

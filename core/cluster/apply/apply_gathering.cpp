@@ -9,7 +9,7 @@ namespace {
 bool canMerge(const ClusterState& state, MemberId member) {
   const StoreRecord* store = state.findStore(member);
   return state.isLiveMember(member) && store != nullptr && store->state == StoreState::Running &&
-         store->run != 0;
+         (store->run != 0 || store->byHooks);
 }
 
 }  // namespace

@@ -14,6 +14,7 @@ Outcome applyBody(ApplyStep& step, const RaiseLevel& command) {
   if (before < kOwnerHistoryLevel) markOwnerHistory(step, HistoryMark::Upgrade);
   if (before < kStoreLevel && tracksStores(step.state)) beginToTrackStores(step);
   if (before < kWatchMarkLevel && step.state.level >= kWatchMarkLevel) applyBody(step, renewWatchMark());
+  if (before < kApplicationLevel) followAnotherService(step);
   return {};
 }
 

@@ -41,6 +41,7 @@ struct EarlierLife {
   std::uint64_t incarnation = 0;
   WallTime joinedAt{}, lastSeenAt{};
   std::vector<PartitionId> partitions;
+  bool stoppedCleanly = false;
 };
 
 // Older nodes skip the field, so it must have no effect while one of them may be a member.
@@ -62,7 +63,8 @@ std::shared_ptr<const NodeRecord> newLife(const ApplyStep& step, const NodeSpec&
 
 void emitRejoin(ApplyStep& step, std::shared_ptr<const NodeRecord> node, const EarlierLife& before) {
   const auto offline = duration_cast<milliseconds>(step.now - before.lastSeenAt);
-  step.emit(NodeRejoin{std::move(node), offline, before.lastSeenAt, before.partitions});
+  step.emit(
+      NodeRejoin{std::move(node), offline, before.lastSeenAt, before.partitions, before.stoppedCleanly});
 }
 
 // The same id with a new data folder: the old member is gone for good. So are the copies that it held, unless
@@ -128,6 +130,10 @@ NodeStatus statusAfterReturn(const ClusterState& state, const NodeRecord& node) 
   return node.drainRequested ? NodeStatus::Draining : NodeStatus::Active;
 }
 
+bool ordersCopiesOnReturn(const ClusterState& state) {
+  return state.level >= kApplicationLevel ? !isSafe(state) : movesAtOnce(state);
+}
+
 Outcome returnOf(ApplyStep& step, const NodeRecord& old, const RejoinNode& command) {
   const NodeSpec& spec = command.node;
   const bool sameRun = spec.boot != 0 && spec.boot == old.spec.boot;
@@ -135,24 +141,34 @@ Outcome returnOf(ApplyStep& step, const NodeRecord& old, const RejoinNode& comma
   NodeRecord node = old;
   const EarlierLife before{
       old.incarnation, old.joinedAt, lastSign(step, old, command.lastSeenAt),
-      isLive(old.status) ? ownedBy(step.state, spec.member).all() : old.partitionsBeforeLeave};
+      isLive(old.status) ? ownedBy(step.state, spec.member).all() : old.partitionsBeforeLeave,
+      old.stopping && !sameRun};
+  const bool onlyDaemon = isLive(old.status) && announcesStarts(step.state, old);
+  if (before.stoppedCleanly) {
+    node.stopping = false;
+    if (!node.drainRequested) node.primariesBeforeDrain.clear();
+  }
   node.spec = specAtLevel(step.state.level, spec);
   if (!sameRun && node.leaving) node.drainRequested = node.leaving = false;
   node.status = statusAfterReturn(step.state, node);
   node.incarnation = old.incarnation + 1;
   node.lastSeenAt = step.now;
   node.absentSince = {};
-  node.heldBack = command.heldBack;
+  node.heldBack = onlyDaemon ? old.heldBack : command.heldBack;
   node.partitionsBeforeLeave.clear();
   const auto record = std::make_shared<const NodeRecord>(std::move(node));
   const bool wasLive = isLive(old.status), wasHeldBack = old.heldBack;
   emitRejoin(step, record, before);
   if (!sameRun && !wasLive) forgetCheckResults(step, spec.id);
   putNode(step, record);
-  // A store that restarts with its node says so itself.
+  followApplications(step);
+  if (onlyDaemon) return {};
+  // A store that restarts with its node says so itself. An unmodified server may have restarted unnoticed.
+  if (const StoreRecord* store = step.state.findStore(spec.member); wasLive && store && store->byHooks)
+    applicationCatchesUp(step, spec.member);
   if (isSafe(step.state) && !wasLive) nodeCameBack(step, spec.member);
   if (isSafe(step.state) && wasLive && wasHeldBack && !command.heldBack) nodeIsReadmitted(step, spec.member);
-  if (movesAtOnce(step.state)) serveAfterOthers(step, spec.member);
+  if (ordersCopiesOnReturn(step.state)) applicationCatchesUp(step, spec.member);
   return {};
 }
 
@@ -222,7 +238,8 @@ Outcome applyBody(ApplyStep& step, const ReadmitNode& command) {
   node.heldBack = false;
   putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
   if (isSafe(step.state)) nodeIsReadmitted(step, command.member);
-  if (movesAtOnce(step.state)) copyToReplica(step, command.member);
+  if (ordersCopiesOnReturn(step.state) && step.state.canServe(command.member))
+    copyToReplica(step, command.member);
   return {};
 }
 

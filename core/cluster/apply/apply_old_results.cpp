@@ -33,6 +33,12 @@ void forgetCheckResults(ApplyStep& step, const NodeId& node) {
   }
 }
 
+void forgetCheckResults(ApplyStep& step, ServiceRecord service) {
+  for (ServiceCheck& check : service.checks)
+    if (check.spec.interval > Duration{}) check = withoutResult(step, check.spec);
+  storeService(step, std::move(service));
+}
+
 void parkConfiguredChecks(ApplyStep& step, const ServiceRecord& service) {
   if (step.state.level < 2 || !service.fixed) return;
   ServiceRecord parked = service;

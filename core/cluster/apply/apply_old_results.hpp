@@ -10,6 +10,8 @@ namespace clusterkit {
 
 // Makes the checks of `node` critical until they have a new result. A check with a TTL of 0 keeps its status.
 void forgetCheckResults(ApplyStep& step, const NodeId& node);
+// Does the same for one service, including its checks that are critical already.
+void forgetCheckResults(ApplyStep& step, ServiceRecord service);
 
 // Parks the checks of a configured service that is being removed. The service returns with the next run of
 // its node, but a node's record names no checks. Without the parked checks, the service would be passing

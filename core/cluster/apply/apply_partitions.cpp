@@ -13,6 +13,13 @@ std::string epochText(const ClusterState& state) {
   return "the map is at epoch " + std::to_string(state.mapEpoch().value);
 }
 
+// Below feature level 4, this is the same as being live.
+bool isInService(const ClusterState& state, MemberId member) {
+  const NodeRecord* node = state.findNode(member);
+  return node != nullptr && isLive(node->status) && !handsOverPrimaries(state, *node) &&
+         (!isOutOfService(node->application) || reportsForItself(state.findStore(member)));
+}
+
 // The owners without this member, the first live one in front.
 Owners ownersWithout(const ClusterState& state, std::span<const MemberId> owners, MemberId member) {
   Owners rest;
@@ -154,7 +161,7 @@ void serveAfterOthers(ApplyStep& step, MemberId member) {
     const auto present = state.partitions->ownersOf(partition);
     Owners owners(present.begin(), present.end());
     const auto rest = std::stable_partition(owners.begin(), owners.end(), [&](MemberId owner) {
-      return owner != member && state.isLiveMember(owner);
+      return owner != member && isInService(state, owner);
     });
     if (rest == owners.begin()) continue;  // nobody has more than it
     std::stable_partition(rest, owners.end(), [member](MemberId owner) { return owner == member; });
@@ -256,8 +263,10 @@ std::vector<PartitionId> lastCopiesAt(const ClusterState& state, MemberId member
 std::vector<NodeId> copySources(const ClusterState& state, const Owners& owners, MemberId copyTo) {
   std::vector<NodeId> sources;
   bool itself = false;
+  const bool anyServes =
+      std::ranges::any_of(owners, [&](MemberId owner) { return isInService(state, owner); });
   for (const MemberId owner : owners) {
-    if (!state.isLiveMember(owner)) continue;
+    if (anyServes ? !isInService(state, owner) : !state.isLiveMember(owner)) continue;
     if (owner == copyTo) {
       itself = true;
     } else {

@@ -27,8 +27,10 @@ std::string checkFields(const SetRebalancePolicy& command) {
 void setPolicy(ApplyStep& step, RebalancePolicy policy) {
   const HandoffMode before = presentHandoff(step.state);
   policy.version = step.index.value;
+  const bool followsAnother = followed(step.state) != policy.follow;
   step.state.rebalancePolicy = policy;
   if (policy.handoff != before) changeHandoffMode(step, policy.handoff);
+  if (followsAnother) followAnotherService(step);
   if (isSafe(step.state) && policy.noWholeOwner == NoWholeOwner::Promote) promoteWhatWaits(step);
 }
 

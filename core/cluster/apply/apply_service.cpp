@@ -211,6 +211,8 @@ void storeService(ApplyStep& step, ServiceRecord service) {
   const CheckStatus statusBefore = before ? statusOf(step, *before) : CheckStatus::Critical;
   const ServicePointer record = putService(step, before.get(), std::move(service));
   if (before) endSessions(step, *before, record.get());
+  if (before) noteServiceChange(step, *before);
+  noteServiceChange(step, *record);
   if (record->external && record->ofNode()) step.state.serviceIndex.listedAt = step.index;
   if (record->ofNode())
     return markServicesOf(step, record->node);  // Their readers see the node and its checks.
@@ -233,6 +235,7 @@ void removeService(ApplyStep& step, ServicePointer service) {
   state.services.erase(keyOf(service));
   state.serviceIndex.checkedAt = step.index;
   endSessions(step, *service, nullptr);
+  noteServiceChange(step, *service);
   if (service->external) state.serviceIndex.listedAt = step.index;
   if (service->ofNode()) return markServicesOf(step, service->node);
   markListed(step, service->spec.service);

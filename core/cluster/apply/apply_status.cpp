@@ -57,6 +57,17 @@ OwnedPartitions beforeDrain(const NodeRecord& node) {
   return owned;
 }
 
+// node_leave lists the primaries that a node has handed over at its stop, as it would after a crash.
+OwnedPartitions beforeStop(const NodeRecord& node, const OwnedPartitions& now) {
+  OwnedPartitions owned;
+  for (const PartitionId partition : now.all()) {
+    const bool wasPrimary = std::ranges::binary_search(node.primariesBeforeDrain, partition) ||
+                            std::ranges::binary_search(now.asPrimary, partition);
+    (wasPrimary ? owned.asPrimary : owned.asReplica).push_back(partition);
+  }
+  return owned;
+}
+
 // On the map that the leader saw, a partition without a promotion has no heir that the leader wanted.
 std::vector<OwnerChange> promotionsOf(const ClusterState& state, const SetNodeStatus& command) {
   if (!command.onAnyMap) return command.promotions;
@@ -73,6 +84,7 @@ std::vector<OwnerChange> promotionsOf(const ClusterState& state, const SetNodeSt
 void goAbsent(ApplyStep& step, const NodeRecord& old, const SetNodeStatus& command) {
   const MemberId member = old.spec.member;
   OwnedPartitions owned = ownedBy(step.state, member);
+  if (old.stopping) owned = beforeStop(old, owned);
   if (command.status == NodeStatus::Left && owned.all().empty()) owned = beforeDrain(old);
   NodeRecord node = old;
   node.status = command.status;

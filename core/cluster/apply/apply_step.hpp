@@ -30,6 +30,7 @@ struct ApplyStep {
   std::string_view by = {};        // who asked for the command
   WorkBudget* budget = nullptr;
   WallTime stamp{};  // as the leader wrote it, also if that is below `now`; 0: it knew no time
+  std::vector<NodeId> changedApplications = {};  // followApplications() looks at these nodes.
 
   HashSeed seed() const { return state.facts->seed; }
   // A loop whose length depends on the state calls this, or emit(), in each iteration. Both may throw.
@@ -107,6 +108,17 @@ void parkServices(ApplyStep& step, const NodeId& node);
 void unparkServices(ApplyStep& step, const NodeId& node);
 std::vector<ServicePointer> takeParkedServices(ClusterState& state, const NodeId& node);
 
+// --- The followed service (apply_application.cpp) ---
+
+// Records that a service has changed or is gone, in case it is the followed one.
+void noteServiceChange(ApplyStep& step, const ServiceRecord& service);
+// Updates NodeRecord::application after those changes, and the partitions of the nodes. Every command ends with it.
+void followApplications(ApplyStep& step);
+// Does the same for all nodes, and forgets which of them have had the service.
+void followAnotherService(ApplyStep& step);
+// Orders a node's application to copy what it may have missed, unless it cannot serve.
+void applicationCatchesUp(ApplyStep& step, MemberId member);
+
 // --- Values (apply_values.cpp) ---
 
 // Writes one that was checked, and tells of it. `ttl` 0: it has none from now on.
@@ -142,10 +154,10 @@ void countHealth(ClusterState& state, PartitionId partition);
 void markOwnerHistory(ApplyStep& step, HistoryMark mark);
 // Takes the member (whose node had this id) out of every owner list and tells of it.
 void stripOwner(ApplyStep& step, MemberId member, const NodeId& id);
-// A node is back and may lack something, with handoff = immediate: the other live owners of its partitions come before
+// A node is back and may lack something, without handoff = safe: the other live owners of its partitions come before
 // it, and it is told to copy from them unless it is held back.
 void serveAfterOthers(ApplyStep& step, MemberId member);
-// With handoff = immediate: tells a node to copy the partitions of which it is a replica.
+// Without handoff = safe: tells a node to copy the partitions of which it is a replica.
 void copyToReplica(ApplyStep& step, MemberId member);
 // Tells of owners that have changed without anything to copy.
 void emitOwners(ApplyStep& step, PartitionId partition, NodeId oldPrimary, ChangeReason reason);
@@ -157,7 +169,8 @@ void promote(ApplyStep& step, const std::vector<OwnerChange>& changes);
 std::vector<OwnerChange> fittingPromotions(const ClusterState& state, const std::vector<OwnerChange>& wished);
 // The partitions that this member owns and no other live node holds; ascending.
 std::vector<PartitionId> lastCopiesAt(const ClusterState& state, MemberId member);
-// Live holders, in the order of `owners`; without `copyTo` unless only that is left.
+// Live holders, in the order of `owners`; without `copyTo` unless only that is left. Those whose application is
+// out of service are named only if no other holder is left.
 std::vector<NodeId> copySources(const ClusterState& state, const Owners& owners, MemberId copyTo);
 std::string listPartitions(
     const std::vector<PartitionId>& partitions);  // "partition-1, partition-2 and 5 more"
@@ -207,6 +220,8 @@ Outcome applyBody(ApplyStep& step, const SetSinkCursor& command);
 Outcome applyBody(ApplyStep& step, const RecoverCluster& command);
 Outcome applyBody(ApplyStep& step, const RaiseLevel& command);
 Outcome applyBody(ApplyStep& step, const StartStore& command);
+Outcome applyBody(ApplyStep& step, const AnnounceStart& command);
+Outcome applyBody(ApplyStep& step, const AnnounceStop& command);
 Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command);
 Outcome applyBody(ApplyStep& step, const TransferLeadership& command);
 Outcome applyBody(ApplyStep& step, const AdjustClock& command);

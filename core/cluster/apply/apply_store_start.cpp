@@ -52,6 +52,9 @@ std::optional<Outcome> whyNotStart(const ClusterState& state, const StartStore& 
     return refused(OutcomeCode::IllegalTransition,
                    "stores start only with handoff = safe: clusterkit rebalance settings handoff=safe");
   }
+  if (start.byHooks && node->application != ApplicationStatus::Passing)
+    return refused(OutcomeCode::IllegalTransition,
+                   "the followed service is not passing on node " + node->spec.id);
   const bool isStale =
       (start.cluster && start.cluster != state.facts->id) ||
       (start.after && *start.after != node->storeStart.value);  // rule RefuseStaleStartReport
@@ -120,7 +123,8 @@ class StoreStart {
 
   void carryOut() {
     if (const StoreRecord* before = state_.stores.find(node_)) givenUp_ = before->lastCopies;
-    put(step_.state.stores, step_.seed(), StoreRecord{node_, StoreState::Running, start_.run});
+    put(step_.state.stores, step_.seed(),
+        StoreRecord{.node = node_, .run = start_.run, .byHooks = start_.byHooks});
     isLastAwaited_ = awaitedStores(state_).empty();
     Marks marks;
     std::uint64_t ahead = 0;

@@ -96,6 +96,10 @@ void storeFailed(ApplyStep& step, MemberId member, const StoreRecord& store) {
   put(step.state.stores, step.seed(), store);
   step.state.topologyIndex = step.index;
   step.nodesChanged = true;
+  storeWentAway(step, member);
+}
+
+void storeWentAway(ApplyStep& step, MemberId member) {
   CopyChanges changes(step, ChangeReason::StoreFailure);
   for (const PartitionId partition : ownedBy(step.state, member).all()) changes.of(partition).away(member);
   changes.commit();
@@ -106,7 +110,8 @@ Outcome applyBody(ApplyStep& step, const ReportStoreFailure& command) {
   if (!isFailure || command.problem.size() > kMaxStoreProblemBytes || !isUtf8(command.problem))
     return refused(OutcomeCode::InvalidArgument, "the problem of a store may have 512 bytes of UTF-8");
   const StoreRecord* store = step.state.findStore(command.member);
-  if (store == nullptr || store->run != command.run || !storeAnswers(step.state, command.member))
+  if (store == nullptr || store->byHooks || store->run != command.run ||
+      !storeAnswers(step.state, command.member))
     return refused(OutcomeCode::StaleNode, "no store runs at this node under this run");
   if (store->state != command.state)
     storeFailed(step, command.member, {store->node, command.state, command.run, command.problem});

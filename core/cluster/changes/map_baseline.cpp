@@ -45,7 +45,8 @@ void MapBaseline::addByAvailability(const ClusterState& state, std::vector<Parti
   state.nodesByMember.forEachChangeSince(nodes_, [&members](const auto* was, const auto* is) {
     if (was == nullptr || is == nullptr) return;
     const NodeRecord &before = *was->value, &after = *is->value;
-    if (isLive(before.status) != isLive(after.status) || before.heldBack != after.heldBack)
+    if (isLive(before.status) != isLive(after.status) || before.heldBack != after.heldBack ||
+        before.application != after.application)
       members.insert(after.spec.member);
   });
   state.stores.forEachChangeSince(stores_, [&](const auto* was, const auto* is) {

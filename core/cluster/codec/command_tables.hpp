@@ -83,7 +83,11 @@ auto tableOf(Type<SetSinkCursor>) -> Table<Message<1, &SetSinkCursor::to>, Word<
 auto tableOf(Type<StartStore>)
     -> Table<Fixed64<1, &StartStore::member>, Word<2, &StartStore::data>,
              Since<2, Fixed64<3, &StartStore::run>>, Since<2, Fixed64<4, &StartStore::cluster>>,
-             Since<2, OptionalVarint<5, &StartStore::after>>, Since<2, Message<6, &StartStore::marks>>>;
+             Since<2, OptionalVarint<5, &StartStore::after>>, Since<2, Message<6, &StartStore::marks>>,
+             Since<4, Varint<7, &StartStore::byHooks>>>;
+auto tableOf(Type<AnnounceStart>) -> Table<Data<1, &AnnounceStart::node>, Data<2, &AnnounceStart::service>,
+                                           Data<3, &AnnounceStart::id>, Word<4, &AnnounceStart::data>>;
+auto tableOf(Type<AnnounceStop>) -> Table<Fixed64<1, &AnnounceStop::member>, Varint<2, &AnnounceStop::boot>>;
 auto tableOf(Type<GiveUpWaiting>)
     -> Table<Varint<1, &GiveUpWaiting::partition>, Since<2, Varint<2, &GiveUpWaiting::all>>>;
 auto tableOf(Type<TransferLeadership>) -> Table<Fixed64<1, &TransferLeadership::to>>;

@@ -37,6 +37,7 @@ class Fields {
     out_.key("offline_duration_ms").integer(e.offlineDuration.count());
     out_.field("last_seen_at", rfc3339(e.lastSeenAt));
     addPartitions(out_, "partitions_before_leave", e.partitionsBeforeLeave);
+    if (e.cleanStop) out_.flag("clean_stop", true);
   }
 
   void operator()(const NodeLeave& e) {
@@ -44,6 +45,7 @@ class Fields {
     out_.field("reason", toString(e.reason));
     addPartitions(out_, "partitions_owned", e.partitionsOwned);
     addPartitions(out_, "partitions_replica", e.partitionsReplica);
+    if (e.node->stopping) out_.flag("clean_stop", true);
   }
 
   void operator()(const RebalanceStart& e) {
@@ -186,6 +188,8 @@ void writeNode(JsonText& out, const NodeRecord& node, std::string_view role) {
   out.field("zone", spec.zone).field("weight", spec.weight);
   if (!role.empty()) out.field("role", role);
   out.field("incarnation", node.incarnation).field("last_seen_at", rfc3339(node.lastSeenAt));
+  if (node.application != ApplicationStatus::None) out.field("application", toString(node.application));
+  if (!node.announcedService.empty()) out.field("announced_service", node.announcedService);
   out.endObject();
 }
 

@@ -17,7 +17,8 @@ auto tableOf(Type<NodeJoin>)
     -> Table<Message<1, &NodeJoin::node>, Varint<2, &NodeJoin::clusterSize>, Word<3, &NodeJoin::kind>>;
 auto tableOf(Type<NodeRejoin>)
     -> Table<Message<1, &NodeRejoin::node>, Varint<2, &NodeRejoin::offlineDuration>,
-             Varint<3, &NodeRejoin::lastSeenAt>, Varints<4, &NodeRejoin::partitionsBeforeLeave>>;
+             Varint<3, &NodeRejoin::lastSeenAt>, Varints<4, &NodeRejoin::partitionsBeforeLeave>,
+             Since<4, Varint<5, &NodeRejoin::cleanStop>>>;
 auto tableOf(Type<NodeLeave>)
     -> Table<Message<1, &NodeLeave::node>, Word<2, &NodeLeave::reason>,
              Varints<3, &NodeLeave::partitionsOwned>, Varints<4, &NodeLeave::partitionsReplica>>;

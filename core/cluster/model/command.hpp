@@ -238,6 +238,25 @@ struct StartStore {
   std::optional<std::uint64_t> after =
       {};  // guard: NodeRecord::storeStart, so that a late start does not count
   std::optional<MarkList> marks = {};
+  bool byHooks = false;  // See StoreRecord::byHooks.
+};
+
+// AnnounceStart says that a service is about to start, which a check may be too slow to see. The checks of the
+// instance are critical until they have a new result. The instance need not be registered yet.
+struct AnnounceStart {
+  static constexpr std::string_view name = "announce_start";
+  static constexpr std::uint32_t since = 4;
+  NodeId node;
+  std::string service, id;
+  StoredData data = StoredData::Incomplete;
+};
+
+// AnnounceStop says that this run of a node is about to stop cleanly.
+struct AnnounceStop {
+  static constexpr std::string_view name = "announce_stop";
+  static constexpr std::uint32_t since = 4;
+  MemberId member;
+  std::uint64_t boot = 0;
 };
 
 // All whole owners of the partition are down: another one takes over, and the writes that only they have are lost.
@@ -303,17 +322,16 @@ struct SetSinkCursor {
   CursorChange change = CursorChange::Progress;
 };
 
-using CommandKinds =
-    std::variant<CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode,
-                 RemoveNode, AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady,
-                 ControlRebalance, PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster,
-                 RaiseLevel, SetRebalancePolicy, StartStore, GiveUpWaiting, SetClusterSettings, CreateToken,
-                 RevokeToken, SetAccess, TransferLeadership, RegisterService, DeregisterService,
-                 SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues,
-                 ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
-                 ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions,
-                 PinPrimary, SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues, ReadmitNode,
-                 AdjustClock, ReportPartitionsReady, SealLog, SwitchTransport, ExtendGrace>;
+using CommandKinds = std::variant<
+    CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode, RemoveNode,
+    AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady, ControlRebalance,
+    PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster, RaiseLevel, SetRebalancePolicy,
+    StartStore, GiveUpWaiting, SetClusterSettings, CreateToken, RevokeToken, SetAccess, TransferLeadership,
+    RegisterService, DeregisterService, SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock,
+    ChangeConsulValues, ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
+    ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions, PinPrimary,
+    SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues, ReadmitNode, AdjustClock,
+    ReportPartitionsReady, SealLog, SwitchTransport, ExtendGrace, AnnounceStart, AnnounceStop>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

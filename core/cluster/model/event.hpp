@@ -41,6 +41,7 @@ struct NodeRejoin {
   std::chrono::milliseconds offlineDuration{};
   WallTime lastSeenAt{};
   std::vector<PartitionId> partitionsBeforeLeave;
+  bool cleanStop = false;  // The previous run announced its stop. The field exists from feature level 4 on.
 };
 
 struct NodeLeave {

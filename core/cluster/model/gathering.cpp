@@ -67,6 +67,17 @@ std::vector<NodeId> waitsFor(const ClusterState& state, PartitionId partition) {
   return idsOf(state, awaited);
 }
 
+Owners writeOrder(const ClusterState& state, PartitionId partition) {
+  const PartitionCopies copies = state.copiesOf(partition);
+  Owners owners = copies.owners();
+  if (owners.empty() || !state.holdsLiveCopy(owners.front(), partition) || copies.isUnwritten()) return {};
+  std::erase_if(owners, [&](MemberId owner) {
+    return isSafe(state) ? !copies.isWhole(owner) : !state.canServe(owner);
+  });
+  for (const FillingOwner& copier : copies.filling()) owners.push_back(copier.member);
+  return owners;
+}
+
 Owners outOfSync(const ClusterState& state, PartitionId partition) {
   if (!tracksStores(state) || state.copies.find(BigEndianKey(partition)) == nullptr) return {};
   if (!state.holdsLiveCopy(state.partitions->primaryOf(partition), partition)) return {};

@@ -62,6 +62,9 @@ Owners mergeSources(const ClusterState& state, PartitionId partition);
 // Returns the nodes that a partition without a primary waits for. The list is empty if it waits for the
 // operator, or for a running merge.
 std::vector<NodeId> waitsFor(const ClusterState& state, PartitionId partition);
+// Returns the owners that a client must write to, in that order: the primary, the other in-sync owners, and
+// those that are catching up. The list is empty while nobody may serve the partition.
+Owners writeOrder(const ClusterState& state, PartitionId partition);
 // Returns the owners that are up, but do not receive the writes of the partition's primary.
 Owners outOfSync(const ClusterState& state, PartitionId partition);
 

@@ -71,6 +71,18 @@ struct NodeRun {
 enum class LeaveReason : std::uint8_t { HealthCheckFailure = 1, GracefulShutdown = 2, RemovedByAdmin = 3 };
 std::string_view toString(LeaveReason reason);  // "health_check_failure", ...
 
+// ApplicationStatus is the state of the followed service on one node, whether or not the node is up.
+enum class ApplicationStatus : std::uint8_t {
+  None = 0,  // No service is followed, or the node has never had it.
+  Passing = 1,
+  Maintenance = 2,  // It is in maintenance, and its checks pass.
+  Failed = 3,       // A check is critical, or the instance was deregistered.
+};
+std::string_view toString(ApplicationStatus status);
+constexpr bool isOutOfService(ApplicationStatus s) {
+  return s == ApplicationStatus::Maintenance || s == ApplicationStatus::Failed;
+}
+
 // Not called Node: clusterkit::Node is the library's public class (include/clusterkit/node.hpp).
 struct NodeRecord {
   NodeSpec spec;
@@ -83,9 +95,13 @@ struct NodeRecord {
   WallTime absentSince{};         // Down or Left: the stamp of that change
   std::vector<PartitionId>
       partitionsBeforeLeave;  // owned when it was last declared Down, or drained; ascending
-  std::vector<PartitionId> primariesBeforeDrain;  // of these, while it is drained
+  std::vector<PartitionId> primariesBeforeDrain;  // of these, while it is drained or stops
   LogIndex storeStart;    // of the last StartStore; 0: its application has never started a store
   bool heldBack = false;  // since level 3; it came back while flapping, and has not been told to copy yet
+  // The remaining fields exist from feature level 4 on.
+  ApplicationStatus application = ApplicationStatus::None;
+  std::string announcedService = {};  // This service announces its starts on the node.
+  bool stopping = false;              // This run has announced a clean stop.
 
   friend bool operator==(const NodeRecord&, const NodeRecord&) = default;
 };

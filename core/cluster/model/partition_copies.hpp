@@ -65,6 +65,9 @@ class PartitionCopies {
   const Owners& owners() const { return owners_; }  // The primary comes first.
   const Owners& whole() const { return whole_; }
   const std::vector<FillingOwner>& filling() const { return filling_; }
+  // Returns the in-sync owner that copy hooks read from, or 0. While an owner is catching up, the source
+  // changes only by leaving the in-sync owners.
+  MemberId source() const { return whole_.empty() ? MemberId() : whole_.front(); }
   bool owns(MemberId member) const;
   bool isWhole(MemberId member) const;
   // Returns whether the member is in sync or catching up.

@@ -154,6 +154,12 @@ std::vector<ServiceView> findInstances(const ClusterState& state, const ServiceQ
   return found;
 }
 
+std::string applicationAddress(const ClusterState& state, MemberId member) {
+  const std::string prefix = serviceKey(followed(state), keyOnNode(state.nodeIdOf(member), ""));
+  const auto first = state.serviceIndex.byName.from(prefix);
+  return first && first->key.starts_with(prefix) ? addressOf(state, *first->value) : std::string();
+}
+
 std::vector<std::string> spellingsOf(const ClusterState& state, std::string_view service) {
   std::vector<std::string> names;
   const std::string prefix = serviceKey(lowered(service), "");

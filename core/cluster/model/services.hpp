@@ -53,6 +53,9 @@ struct ServiceQuery {
 // By node, then by id.
 std::vector<ServiceView> findInstances(const ClusterState& state, const ServiceQuery& query);
 
+// Returns the address of the followed service on a node, or an empty string if the node has no instance.
+std::string applicationAddress(const ClusterState& state, MemberId member);
+
 // The names of services that differ from this one in case at most; ascending.
 std::vector<std::string> spellingsOf(const ClusterState& state, std::string_view service);
 

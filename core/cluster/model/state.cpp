@@ -53,9 +53,12 @@ const StoreRecord* ClusterState::findStore(MemberId member) const noexcept {
 }
 
 bool ClusterState::canServe(MemberId member) const noexcept {
+  const NodeRecord* node = findNode(member);
+  if (node == nullptr || !isLive(node->status)) return false;
   const StoreRecord* store = findStore(member);
-  return isLiveMember(member) &&
-         (store == nullptr || (store->state != StoreState::Silent && store->state != StoreState::Foreign));
+  if (store == nullptr || store->state == StoreState::Awaited || store->state == StoreState::Removed)
+    return !isOutOfService(node->application);
+  return store->state != StoreState::Silent && store->state != StoreState::Foreign;
 }
 
 PartitionCopies ClusterState::copiesOf(PartitionId partition) const {

@@ -177,7 +177,7 @@ struct ClusterState : StateHeader, GroupState {
   std::string_view nodeIdOf(MemberId member) const noexcept;
   bool isLiveMember(MemberId member) const noexcept;
   const StoreRecord* findStore(MemberId member) const noexcept;
-  // Lives, and so does its store as far as anybody knows.
+  // Lives, and so does its store or followed service as far as anybody knows.
   bool canServe(MemberId member) const noexcept;
   // Can serve, and is not known to lack anything of the partition.
   bool holdsLiveCopy(MemberId owner, PartitionId partition) const noexcept;
@@ -211,6 +211,21 @@ inline bool isSafe(const ClusterState& state) {
 // Since feature level 1 a cluster says that it has handoff = immediate.
 inline bool movesAtOnce(const ClusterState& state) {
   return state.rebalancePolicy && state.rebalancePolicy->handoff == HandoffMode::Immediate;
+}
+
+// Returns the name of the service that ownership follows, or an empty string.
+inline std::string_view followed(const ClusterState& state) {
+  return state.rebalancePolicy ? std::string_view(state.rebalancePolicy->follow) : std::string_view();
+}
+
+// Returns whether a restart of this node says nothing about its application, which announces its own starts.
+inline bool announcesStarts(const ClusterState& state, const NodeRecord& node) {
+  return node.application != ApplicationStatus::None && node.announcedService == followed(state);
+}
+
+// Returns whether the node is about to stop and, as far as anybody knows, takes its application with it.
+inline bool handsOverPrimaries(const ClusterState& state, const NodeRecord& node) {
+  return node.stopping && movesAtOnce(state) && followed(state).empty();
 }
 
 // What is replicated as records of its own; the other maps follow from these. A snapshot has each under its

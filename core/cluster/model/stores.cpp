@@ -80,11 +80,16 @@ PartitionMark MarkList::markOf(const Entry& entry) const {
 
 bool tracksStores(const ClusterState& state) { return state.level >= kStoreLevel && isSafe(state); }
 
+bool reportsForItself(const StoreRecord* store) {
+  return store != nullptr && !store->byHooks && store->state != StoreState::Awaited &&
+         store->state != StoreState::Removed;
+}
+
 bool storeWorks(const ClusterState& state, MemberId member) {
+  const NodeRecord* node = state.findNode(member);
+  if (node == nullptr || !isLive(node->status)) return false;
   const StoreRecord* store = state.findStore(member);
-  return state.isLiveMember(member) &&
-         (store == nullptr || store->state == StoreState::Running || store->state == StoreState::Awaited ||
-          store->state == StoreState::Removed);
+  return reportsForItself(store) ? store->state == StoreState::Running : !isOutOfService(node->application);
 }
 
 bool storeAnswers(const ClusterState& state, MemberId member) {
@@ -112,6 +117,7 @@ bool isOwnData(const ClusterState& state, ClusterId cluster) {
 }
 
 std::string problemOf(const ClusterState& state, const StoreRecord& store) {
+  if (store.byHooks) return {};  // The problems of the followed service are reported as such.
   const std::string name = "the store of node " + store.node + " ";
   switch (store.state) {
     case StoreState::Silent: return name + "is dead or stands still: start it again";

@@ -20,6 +20,8 @@ struct ClusterState;
 struct Outcome;
 
 inline constexpr FeatureLevel kStoreLevel = 2;
+// From this level on, the state tracks the followed service of each node.
+inline constexpr FeatureLevel kApplicationLevel = 4;
 // A store sends a heartbeat every tick. It is considered failed after kStoreTimeoutTicks ticks without one.
 inline constexpr Duration kStoreTick = std::chrono::milliseconds(500);
 inline constexpr int kStoreTimeoutTicks = 6;
@@ -107,6 +109,9 @@ struct StoreRecord {
   std::string problem = {};
   ForeignData foreign = {};
   std::vector<PartitionId> lastCopies = {};  // The last copies of these were given up with the node.
+  // `byHooks` is true if the store is the followed service, for which its node reports and calls hooks. Its
+  // health check replaces the heartbeats. Such a store has no `run`, but can merge.
+  bool byHooks = false;
 
   friend bool operator==(const StoreRecord&, const StoreRecord&) = default;
 };
@@ -148,6 +153,9 @@ Outcome applyBody(ApplyStep& step, const AdoptStores& command);
 
 // Returns whether the cluster has `handoff = safe` and at least kStoreLevel.
 bool tracksStores(const ClusterState& state);
+// Returns whether a store has started and reports its own state, which then counts instead of the followed
+// service. `store` may be null.
+bool reportsForItself(const StoreRecord* store);
 // Returns whether the node is up and its store is not known to have failed. The store need not have started.
 bool storeWorks(const ClusterState& state, MemberId member);
 // Returns whether the node is up and its store has started and is readable.
@@ -180,7 +188,7 @@ auto tableOf(Type<ForeignData>) -> Table<Fixed64<1, &ForeignData::cluster>, Vari
 auto tableOf(Type<StoreRecord>)
     -> Table<Data<1, &StoreRecord::node>, Word<2, &StoreRecord::state>, Fixed64<3, &StoreRecord::run>,
              Data<4, &StoreRecord::problem>, Message<5, &StoreRecord::foreign>,
-             Varints<6, &StoreRecord::lastCopies>>;
+             Varints<6, &StoreRecord::lastCopies>, Since<4, Varint<7, &StoreRecord::byHooks>>>;
 auto tableOf(Type<ReportStoreFailure>)
     -> Table<Fixed64<1, &ReportStoreFailure::member>, Fixed64<2, &ReportStoreFailure::run>,
              Word<3, &ReportStoreFailure::state>, Data<4, &ReportStoreFailure::problem>>;

@@ -23,6 +23,16 @@ std::string_view toString(NodeStatus status) {
   return {};
 }
 
+std::string_view toString(ApplicationStatus status) {
+  switch (status) {
+    case ApplicationStatus::Passing: return "passing";
+    case ApplicationStatus::Maintenance: return "maintenance";
+    case ApplicationStatus::Failed: return "failed";
+    case ApplicationStatus::None: break;
+  }
+  return {};
+}
+
 std::string_view toString(LeaveReason reason) {
   switch (reason) {
     case LeaveReason::HealthCheckFailure: return "health_check_failure";

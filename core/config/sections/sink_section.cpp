@@ -23,7 +23,8 @@ constexpr SectionKey<SinkSettings> kSinkKeys[] = {
         reloadable(option("concurrency", CK_TYPE_INT, "1",
                           "Concurrent deliveries; above 1, events are ordered per partition only", 1, 50))),
     into<&SinkSettings::rules, &SinkRules::timeout>(reloadable(
-        option("timeout", CK_TYPE_DURATION, "30s", "Timeout of one delivery", kMillisecond, 24 * kHour))),
+        option("timeout", CK_TYPE_DURATION, "30s", "Timeout of one delivery; a copy hook gets 2h by default",
+               kMillisecond, 24 * kHour))),
     into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::maxAttempts>(reloadable(
         option("max_attempts", CK_TYPE_INT, "0",
                "Attempts before an event is dead-lettered or dropped; 0: no limit", 0, 1'000'000))),
@@ -50,7 +51,8 @@ constexpr SectionKey<SinkSettings> kSinkKeys[] = {
 };
 
 std::set<std::string, std::less<>> readEventTypes(const CheckedOptions& options) {
-  const auto known = eventTypes();
+  std::vector<std::string_view> known(eventTypes().begin(), eventTypes().end());
+  known.insert(known.end(), {kCopyCall, kDropCall});
   std::set<std::string, std::less<>> types;
   for (const std::string& type : options.list("events")) {
     if (std::find(known.begin(), known.end(), type) == known.end()) {
@@ -61,6 +63,22 @@ std::set<std::string, std::less<>> readEventTypes(const CheckedOptions& options)
     types.insert(type);
   }
   return types;
+}
+
+void readCopyHook(const CheckedOptions& options, SinkSettings& sink) {
+  SinkRules& rules = sink.rules;
+  if (!rules.copies() || rules.delivery.types.size() > 1 + rules.delivery.types.count(kDropCall))
+    throw options.fault("events",
+                        "is not possible in one sink; allowed: partition_copy, alone or with partition_drop");
+  const std::pair<const char*, bool> unsupported[] = {{"scope", rules.scope != SinkScope::Every},
+                                                      {"start", rules.start != SinkStart::New},
+                                                      {"max_attempts", rules.delivery.maxAttempts != 0}};
+  for (const auto& [key, isSet] : unsupported)
+    if (isSet) throw options.fault(key, "does not apply to a sink with partition_copy; allowed: the default");
+  // A copy may take long, and must not keep the others waiting. Other plugins may take one call at a time.
+  if (!sink.section.values.contains("timeout")) rules.timeout = std::chrono::hours(2);
+  if (!sink.section.values.contains("concurrency") && (sink.plugin == "script" || sink.plugin == "webhook"))
+    rules.delivery.concurrency = 4;
 }
 
 }  // namespace
@@ -84,7 +102,19 @@ SinkSettings readSink(const CheckedOptions& options, const ConfigSection& sectio
   rules.start = options.text("start") == "oldest" ? SinkStart::Oldest : SinkStart::New;
   sink.isolation = options.text("isolation") == "process" ? SinkIsolation::Process : SinkIsolation::Inline;
   sink.section = section;
+  if (rules.copies() || rules.delivery.types.contains(kDropCall)) readCopyHook(options, sink);
   return sink;
+}
+
+void checkCopyHooks(const std::vector<SinkSettings>& sinks) {
+  const SinkSettings* first = nullptr;
+  for (const SinkSettings& sink : sinks) {
+    if (!sink.rules.copies()) continue;
+    if (first != nullptr)
+      throw configFault(sink.section, "events", sink.section.values.at("events"),
+                        "[sink." + first->rules.name + "] has partition_copy too; allowed: one such sink");
+    first = &sink;
+  }
 }
 
 }  // namespace clusterkit

@@ -24,5 +24,7 @@ struct SinkSettings {
 
 SectionSchema sinkSection();
 SinkSettings readSink(const CheckedOptions& options, const ConfigSection& section);
+// Throws ConfigError if several sinks have the copy hook.
+void checkCopyHooks(const std::vector<SinkSettings>& sinks);
 
 }  // namespace clusterkit

@@ -37,12 +37,14 @@ struct NodeRejoinedEvent : NodeEvent {
   std::chrono::milliseconds offlineDuration{};
   WallTime lastSeenAt{};
   std::vector<std::string> partitionsBeforeLeave;
+  bool cleanStop = false;  // Its previous run announced its stop, as at SIGTERM.
 };
 
 struct NodeLeftEvent : NodeEvent {
   std::string node;
   std::string reason;  // health_check_failure, graceful_shutdown, removed_by_admin
   std::vector<std::string> partitionsOwned, partitionsReplica;
+  bool cleanStop = false;  // It announced its stop, as at SIGTERM, and did not crash.
 };
 
 struct RebalanceStartedEvent : NodeEvent {

@@ -30,7 +30,8 @@ facade::SinkView viewOf(const SinkStatus& status) {
           process.restarts,
           process.lastEnd,
           process.recentRestarts,
-          status.recentDeadLetters};
+          status.recentDeadLetters,
+          status.copies};
 }
 
 facade::Failure failureOf(const Failure& failure) {

@@ -32,6 +32,14 @@ CheckSchedule::Known knownOf(const ClusterState& state, const ServicePointer& se
   return {service->spec.id, {service, &check.spec}, check.status, service->configures(check), explained};
 }
 
+// A service that announces its start makes the earlier results void.
+bool wasReset(const ServiceCheck& before, const ServiceRecord& after) {
+  return std::ranges::any_of(after.checks, [&before](const ServiceCheck& check) {
+    return check.spec.id == before.spec.id && check.output == kNoResultYet &&
+           check.changedAt != before.changedAt;
+  });
+}
+
 }  // namespace
 
 CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, const facade::Cluster& api,
@@ -85,7 +93,8 @@ void CheckReporter::follow() {
   for (const auto& [before, after] : changes) {
     if (!before) continue;
     for (const ServiceCheck& check : before->checks)
-      if (!after || !hasCheck(*after, check.spec.id)) runner_.remove(check.spec.id);
+      if (!after || !hasCheck(*after, check.spec.id) || (present && !begins && wasReset(check, *after)))
+        runner_.remove(check.spec.id);
   }
   if (begins) changes = serviceChanges(PersistentMap<ServicePointer>(), state->services, self_.node);
   for (const auto& [before, service] : changes) {

@@ -1,0 +1,84 @@
+// The commands of a deploy: `clusterkit service maintenance`, `resume` and `starting`.
+#include <random>
+
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "cli/common/answers.hpp"
+#include "cli/common/waiting.hpp"
+#include "cli/output/words.hpp"
+#include "cli/remote/service_instance.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+// This is below the 90 s that systemd allows for a start.
+constexpr std::chrono::minutes kAnnounceTimeout{1};
+
+using NodeJudge = std::optional<Standing> (*)(const JsonBody& node);
+
+std::optional<Standing> whilePrimary(const JsonBody& node) {
+  const std::size_t left = node.requiredObject("partitions").texts("primary").size();
+  if (left == 0) return std::nullopt;
+  return Standing{cell(node, "id") + " is the primary of " + counted(left, "partition") +
+                  " that no other owner has taken over"};
+}
+
+std::optional<Standing> whileCatchingUp(const JsonBody& node) {
+  if (node.text("application").value_or("passing") != "passing" || node.text("status") == "down")
+    return Standing{"the service is not passing on " + cell(node, "id")};
+  const std::uint64_t left = node.number("partitions_not_in_sync").value_or(0);
+  if (left == 0) return std::nullopt;
+  return Standing{cell(node, "id") + " is catching up on " + counted(left, "partition")};
+}
+
+// Partitions do not depend on a service that is not followed, so there is nothing to wait for then.
+void finishChange(const Session& session, const http::ClientAnswer& change, std::optional<Duration> wait,
+                  NodeJudge judge, const std::string& result) {
+  const JsonBody instance = answerIn(checked(change));
+  if (wait && instance.flag("followed") == true)
+    awaitChange(session, change, "/v1/nodes/" + http::percentEncode(cell(instance, "node")), *wait,
+                "the handoff",
+                [judge](const http::ClientAnswer& node) { return judge(answerIn(checked(node))); });
+  printDone(session, change.body, instanceOf(instance) + result);
+}
+
+}  // namespace
+
+void beginMaintenance(const Session& session, const Arguments& arguments) {
+  const auto wait = parseWait(arguments);
+  finishChange(session, session.client.put(serviceTarget(arguments, "/maintenance"), ""), wait, whilePrimary,
+               " is in maintenance");
+}
+
+void endMaintenance(const Session& session, const Arguments& arguments) {
+  const auto wait = parseWait(arguments);
+  finishChange(session, session.client.del(serviceTarget(arguments, "/maintenance")), wait, whileCatchingUp,
+               " is out of maintenance");
+}
+
+// The node may be starting at the same time, so the command waits for it. The key keeps a late attempt from
+// taking effect after the service has started.
+void announceStart(const Session& session, const Arguments& arguments) {
+  const Duration timeout = parseWait(arguments).value_or(kAnnounceTimeout);
+  std::random_device random;
+  const http::Header key{"Idempotency-Key",
+                         "starting-" + hex64(std::uniform_int_distribution<std::uint64_t>()(random))};
+  http::ClientAnswer answer;
+  const Waited waited = waitUntil(timeout, [&]() -> std::optional<Standing> {
+    try {
+      answer = session.client.post(serviceTarget(arguments, "/starting"), "", {key});
+      if (answer.status == 429 || answer.status >= 502) checked(answer);
+      return std::nullopt;
+    } catch (const http::ClientError& error) {
+      return Standing{error.what()};
+    } catch (const RequestRefused& error) {
+      return Standing{error.what()};
+    }
+  });
+  if (!waited.done)
+    throw RequestRefused("the start is not announced after " + formatDuration(timeout) + ": " + waited.last);
+  printDone(session, answer.body, instanceOf(answerIn(checked(answer))) + " may start now");
+}
+
+}  // namespace clusterkit::cli

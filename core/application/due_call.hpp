@@ -1,0 +1,38 @@
+// Derives from the replicated state what the followed service on one node has to copy or drop. The functions
+// are pure, and any thread may call them.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "cluster/model/state.hpp"
+
+namespace clusterkit {
+
+enum class CallAction : std::uint8_t { Copy, Drop };
+
+// DueCall is the work that one partition needs on this node.
+struct DueCall {
+  CallAction action = CallAction::Copy;
+  LogIndex order;  // This entry ordered the copy, or released the partition.
+  // A copy has one source. Only the merge for a partition without an in-sync owner has several.
+  Owners sources = {};
+
+  friend bool operator==(const DueCall&, const DueCall&) = default;
+};
+
+// Returns why the cluster's settings or this node's service rule out all calls, with the remedy. Returns an
+// empty string if they do not.
+std::string whyNoCalls(const ClusterState& state, const NodeRecord& self);
+
+// Releases up to the index `droppedUpTo` need no call. Nor do those from before the store's start, because
+// the cluster did not know then which data the service had.
+std::optional<DueCall> dueCall(const ClusterState& state, const NodeRecord& self, PartitionId partition,
+                               LogIndex droppedUpTo);
+
+// Returns whether other nodes allow the call now: the sources of a copy are readable, or a primary serves the
+// partition that is to be dropped.
+bool mayCall(const ClusterState& state, PartitionId partition, const DueCall& call);
+
+}  // namespace clusterkit

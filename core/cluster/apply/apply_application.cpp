@@ -1,0 +1,180 @@
+// Makes ownership follow the application: the followed service fails, enters maintenance, restarts and
+// returns independently of its node. The entry that changes the service also changes the partitions.
+#include <algorithm>
+#include <utility>
+
+#include "base/text.hpp"
+#include "cluster/apply/apply_copies.hpp"
+#include "cluster/apply/apply_moves.hpp"
+#include "cluster/apply/apply_old_results.hpp"
+#include "cluster/codec/collections.hpp"
+#include "cluster/model/services.hpp"
+
+namespace clusterkit {
+namespace {
+
+ApplicationStatus statusByChecks(const ServiceRecord& service) {
+  ApplicationStatus status = ApplicationStatus::Passing;
+  for (const ServiceCheck& check : service.checks)
+    if (check.status == CheckStatus::Critical)
+      status = std::max(
+          status, isMaintenance(check.spec.id) ? ApplicationStatus::Maintenance : ApplicationStatus::Failed);
+  return status;
+}
+
+// Returns None if the node has no instance now.
+ApplicationStatus statusOfInstances(const ClusterState& state, const NodeId& node) {
+  ApplicationStatus status = ApplicationStatus::None;
+  for (const ServiceView& instance : findInstances(state, {.service = followed(state), .node = node}))
+    status = std::max(status, statusByChecks(*instance.service));
+  const ServiceRecord* own = findService(state, node, "");
+  return status == ApplicationStatus::None || own == nullptr ? status
+                                                             : std::max(status, statusByChecks(*own));
+}
+
+// A store in maintenance is Failing: it gets no writes, but serves and can be copied where it has the last
+// copy.
+void updateStoreOfHooks(ApplyStep& step, const NodeRecord& node) {
+  const StoreRecord* known = step.state.stores.find(node.spec.id);
+  if (known == nullptr || !known->byHooks) return;
+  StoreRecord store = *known;
+  store.state = node.application == ApplicationStatus::Failed        ? StoreState::Silent
+                : node.application == ApplicationStatus::Maintenance ? StoreState::Failing
+                                                                     : StoreState::Running;
+  put(step.state.stores, step.seed(), store);
+}
+
+// The leader would promote them a moment later. Until then, discovery would name no primary.
+void promoteOtherOwners(ApplyStep& step, MemberId member) {
+  std::vector<OwnerChange> changes;
+  for (const PartitionId partition : ownedBy(step.state, member).asPrimary) {
+    Owners owners = presentOwners(step.state, partition);
+    const auto heir =
+        std::ranges::find_if(owners, [&](MemberId owner) { return step.state.canServe(owner); });
+    if (heir == owners.end()) continue;
+    std::rotate(owners.begin(), heir, owners.end());
+    changes.push_back({partition, std::move(owners)});
+  }
+  promote(step, changes);
+}
+
+void applicationWentAway(ApplyStep& step, MemberId member, ApplicationStatus status) {
+  step.spendOnPartitionsOf(member);
+  if (isSafe(step.state))
+    storeWentAway(step, member);
+  else if (status == ApplicationStatus::Maintenance)
+    promoteOtherOwners(step, member);
+  dropMovesTo(step, member);
+  completeIfDone(step);
+}
+
+void setApplication(ApplyStep& step, const NodeRecord& old, ApplicationStatus status) {
+  if (old.application == status) return;
+  const auto node = std::make_shared<NodeRecord>(old);
+  const ApplicationStatus before = std::exchange(node->application, status);
+  const MemberId member = node->spec.member;
+  putNode(step, node);
+  updateStoreOfHooks(step, *node);
+  if (!isLive(node->status) || reportsForItself(step.state.findStore(member))) return;
+  if (isOutOfService(status))
+    applicationWentAway(step, member, status);
+  else if (isOutOfService(before))
+    applicationCatchesUp(step, member);
+}
+
+void forgetData(ApplyStep& step, MemberId member) {
+  CopyChanges changes(step, ChangeReason::StoreStart);
+  for (const PartitionId partition : ownedBy(step.state, member).all()) {
+    changes.of(partition).returned(member, StoredData::Incomplete, step.index);  // rule AnnouncedStartIsEmpty
+    changes.gatheringOf(partition).started(member, StoredData::Incomplete, nullptr);
+  }
+  changes.commit();
+}
+
+// While no service is followed, the first one that announces itself is taken for the one that will be.
+bool isTheApplication(const ClusterState& state, const NodeRecord& node, const std::string& service) {
+  if (!followed(state).empty()) return service == followed(state);
+  return node.announcedService.empty() || node.announcedService == service;
+}
+
+}  // namespace
+
+void noteServiceChange(ApplyStep& step, const ServiceRecord& service) {
+  const std::string_view name = followed(step.state);
+  if (step.state.level >= kApplicationLevel && !name.empty() &&
+      (service.ofNode() || service.spec.service == name))
+    step.changedApplications.push_back(service.node);
+}
+
+void followApplications(ApplyStep& step) {
+  for (const NodeId& id : std::exchange(step.changedApplications, {})) {
+    const NodeRecord* node = step.state.findNode(id);
+    if (node == nullptr) continue;
+    step.spend();
+    const ApplicationStatus status = statusOfInstances(step.state, id);
+    const bool isGone = status == ApplicationStatus::None && node->application != ApplicationStatus::None;
+    setApplication(step, *node, isGone ? ApplicationStatus::Failed : status);
+  }
+}
+
+void followAnotherService(ApplyStep& step) {
+  if (step.state.level < kApplicationLevel) return;
+  const auto nodes = step.state.nodes;
+  step.spend(nodes.size());
+  for (const auto& entry : nodes)
+    setApplication(step, *entry.value, statusOfInstances(step.state, entry.key));
+}
+
+void applicationCatchesUp(ApplyStep& step, MemberId member) {
+  if (!storeWorks(step.state, member)) return;
+  if (!isSafe(step.state)) return serveAfterOthers(step, member);
+  CopyChanges changes(step, ChangeReason::StoreReturn);
+  for (const PartitionId partition : ownedBy(step.state, member).all()) {
+    PartitionCopies& copies = changes.of(partition);
+    const auto isAnother = [&](MemberId owner) { return owner != member && storeWorks(step.state, owner); };
+    if (std::ranges::any_of(copies.whole(), isAnother)) copies.fallBehind(member);
+    copies.returned(member, StoredData::Complete, step.index);
+  }
+  changes.commit();
+}
+
+Outcome applyBody(ApplyStep& step, const AnnounceStart& command) {
+  const ClusterState& state = step.state;
+  const NodeRecord* known = state.findNode(command.node);
+  if (known == nullptr) return refused(OutcomeCode::NotFound, "there is no node " + inQuotes(command.node));
+  const ServiceRecord* instance = findService(state, command.node, command.id);
+  const bool isRegistered = instance != nullptr && instance->spec.service == command.service;
+  if (command.service.empty() || (!isRegistered && command.service != followed(state)))
+    return refused(OutcomeCode::NotFound, "service " + inQuotes(command.service) +
+                                              " is neither followed nor registered on node " + command.node);
+  if (isRegistered) forgetCheckResults(step, *instance);
+  if (!isTheApplication(state, *known, command.service)) return {};
+  const auto node = std::make_shared<NodeRecord>(*known);
+  node->announcedService = command.service;
+  const MemberId member = node->spec.member;
+  putNode(step, node);
+  followApplications(step);
+  const StoreRecord* store = state.findStore(member);
+  if (reportsForItself(store) || (followed(state).empty() && store == nullptr)) return {};
+  if (isSafe(state) && command.data == StoredData::Incomplete)
+    forgetData(step, member);
+  else
+    applicationCatchesUp(step, member);  // A service with a check does so only when that passes.
+  return {};
+}
+
+Outcome applyBody(ApplyStep& step, const AnnounceStop& command) {
+  const NodeRecord* known = step.state.findNode(command.member);
+  if (known == nullptr || known->spec.boot != command.boot || !isLive(known->status))
+    return refused(OutcomeCode::StaleNode, "this run of the node is not up");
+  if (known->stopping) return {};
+  const auto node = std::make_shared<NodeRecord>(*known);
+  node->stopping = true;
+  step.spendOnPartitionsOf(command.member);
+  if (handsOverPrimaries(step.state, *node) && !node->drainRequested)
+    node->primariesBeforeDrain = ownedBy(step.state, command.member).asPrimary;
+  putNode(step, node);
+  return {};
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,13 @@
+clusterkit_test(application_test LABEL unit FOLDERS . LINK clusterkit_application clusterkit_controller)
+
+find_program(REDIS_SERVER redis-server)
+find_program(HAPROXY haproxy)
+find_program(RSYNC rsync)
+if(NOT REDIS_SERVER OR NOT HAPROXY OR NOT RSYNC)
+  clusterkit_leave_out("the tests with real servers" "Redis with its Python client, HAProxy and rsync")
+  return()
+endif()
+add_test(NAME application_servers COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/servers_test.py ${CMAKE_BINARY_DIR})
+add_test(NAME application_torture COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/torture.py ${CMAKE_BINARY_DIR} 6 1)
+add_test(NAME examples_redis COMMAND ${CMAKE_SOURCE_DIR}/examples/redis/run.sh ${CMAKE_BINARY_DIR})
+set_tests_properties(application_servers application_torture examples_redis PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77)

@@ -1,0 +1,89 @@
+"""figures.py --build DIR [--only PART]: measures a sharded Redis, and Redis Cluster's failover beside it."""
+import argparse
+import statistics
+import subprocess
+import time
+
+import redis
+
+from load import (Cluster, ThroughHaproxy, Writers, changes_by_restarting_daemons, grow_drain_and_deploy, kill, server,
+                  wait_for)
+from machines import Machine
+
+
+def seconds_of(action):
+    start = time.monotonic()
+    action()
+    return time.monotonic() - start
+
+
+def planned(build):
+    with Cluster(build, ThroughHaproxy.SETTING) as cluster:
+        cluster.add(3)
+        print(f"partition events of a rolling restart of the daemons: {len(changes_by_restarting_daemons(cluster))}")
+        with Writers(cluster, 4, timeout=0) as writers, ThroughHaproxy(cluster) as readers:
+            grow_drain_and_deploy(cluster)
+        print(f"growth, drain and deploy: {len(writers.failures)} of {writers.requests} reads with a write failed, and "
+              f"{len(readers.failures)} of {readers.requests} reads through HAProxy; "
+              f"{len(writers.wrong_keys())} keys are wrong")
+
+
+def failover(build):
+    pauses = []
+    with Cluster(build) as cluster:
+        cluster.add(3)
+        client = cluster.client()
+        for _ in range(10):
+            name = client.lookup("key", "linearizable")["primary"]["id"]
+            primary = next(machine for machine in cluster.machines if machine.name == name)
+            kill(primary.server)
+            pauses.append(seconds_of(lambda: client.set("key", b"value")))
+            primary.start_server()
+            cluster.settle()
+    print(f"pause after the primary's Redis dies: median {statistics.median(pauses):.2f} s, most {max(pauses):.2f} s")
+
+
+def redis_cluster(build):
+    def responds(address, *command):
+        try:
+            return server(address).execute_command(*command)
+        except redis.RedisError:
+            return None
+
+    with Cluster(build) as cluster:
+        machines = [Machine(cluster, number) for number in range(1, 7)]
+        servers = {f"{m.host}:6379": m.spawn(*cluster.server_command(m), "--cluster-enabled", "yes",
+                                             "--cluster-announce-ip", m.host) for m in machines}
+        wait_for("Redis runs", lambda: all(responds(address, "PING") for address in servers))
+        subprocess.run(["redis-cli", "--cluster", "create", *servers, "--cluster-replicas", "1", "--cluster-yes"],
+                       stdout=subprocess.DEVNULL, check=True, timeout=120)
+
+        def primary():
+            return next((address for address in servers if responds(address, "SET", "key", "value")), None)
+        wait_for("a replica is in sync", lambda: (address := primary()) and responds(address, "WAIT", 1, 500))
+        kill(servers[primary()])
+        print(f"the same pause in Redis Cluster: {seconds_of(lambda: wait_for('a replica takes over', primary)):.2f} s")
+
+
+def growth(build):
+    for partitions in 1024, 10240:
+        with Cluster(build, f"cluster.partition_count={partitions}", "service.kv.timeout=10s") as cluster:
+            cluster.add(3, timeout=1200)
+            for machine in cluster.machines:
+                batch = server(f"{machine.host}:6379").pipeline(transaction=False)
+                for partition in range(partitions):
+                    batch.hset(f"partition-{partition}", mapping={key: "0" * 140 for key in range(10)})
+                batch.execute()
+            seconds = seconds_of(lambda: cluster.add(timeout=1200))
+            copies = server(f"{cluster.machines[3].host}:6379").dbsize()
+            print(f"growth from 3 to 4 nodes with {partitions} partitions: {copies} copies in {seconds:.1f} s")
+
+
+if __name__ == "__main__":
+    parts = {part.__name__: part for part in (planned, failover, redis_cluster, growth)}
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--build", default="build/release")
+    parser.add_argument("--only", choices=parts, action="append")
+    arguments = parser.parse_args()
+    for name in arguments.only or parts:
+        parts[name](arguments.build)
