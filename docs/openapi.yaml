@@ -170,6 +170,10 @@ paths:
           schema: {type: array, minItems: 1, items: {type: string}}
           example: ['user:123']
         - {name: group, in: query, description: 'The workers of this group in place of the nodes. In a group of tasks a key is a task.', schema: {type: string}}
+        - name: consistency
+          in: query
+          description: Adds `owners`. With `linearizable`, the response reflects every change that was committed before the request.
+          schema: {enum: [local, linearizable]}
       responses:
         '200':
           description: The owners of each key, in the order of the request.
@@ -1628,6 +1632,52 @@ paths:
       summary: The service says that it cannot serve
       parameters: *report
       responses: *reported
+  /v1/services/{name}/{id}/maintenance:
+    parameters: &instanceOnNode
+      - {$ref: '#/components/parameters/ServiceName'}
+      - {$ref: '#/components/parameters/ServiceId'}
+      - {name: node, in: query, description: "The instance's node; by default the node that receives the request", schema: {type: string}}
+    put:
+      tags: [services]
+      operationId: beginMaintenance
+      summary: Take an instance out of service
+      description: If the service is followed, other owners take over the node's primaries. `GET /v1/nodes/{id}` shows those that remain.
+      parameters:
+        - {name: reason, in: query, description: A note that is shown with the instance, schema: {type: string}}
+      responses: &lifecycle
+        '200':
+          description: The change is committed.
+          headers: *position
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [service, id, node, followed, index]
+                properties:
+                  service: {type: string}
+                  id: {type: string}
+                  node: {$ref: '#/components/schemas/NodeId'}
+                  followed: {type: boolean, description: Whether partitions follow this service}
+                  index: {type: integer, format: int64}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': *noServices
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+    delete:
+      tags: [services]
+      operationId: endMaintenance
+      summary: End the maintenance of an instance
+      responses: *lifecycle
+  /v1/services/{name}/{id}/starting:
+    parameters: *instanceOnNode
+    post:
+      tags: [services]
+      operationId: announceServiceStart
+      summary: Announce that an instance is about to start
+      description: Start the server only after the response. Its checks are critical until they pass again. Needs feature level 4.
+      parameters:
+        - {name: complete, in: query, description: The server still has every write that it acknowledged, schema: {type: boolean, default: false}}
+      responses: *lifecycle
   /v1/prometheus-targets:
     get:
       tags: [services]
@@ -2640,6 +2690,8 @@ components:
         role: {enum: [leader, voter, learner, follower], description: '`follower` where nodes do not vote'}
         incarnation: {type: integer, format: int64, description: Rises with every life of the node}
         last_seen_at: {$ref: '#/components/schemas/Time', description: 'Of a live node, its last change of status'}
+        application: {enum: [passing, maintenance, failed], description: 'The followed service, if the node has ever had it'}
+        announced_service: {type: string, description: The service that announces its starts on this node}
         no_partitions:
           type: object
           description: Only while an active node gets no further partitions
@@ -2656,6 +2708,7 @@ components:
             version: {type: string, description: 'Version and feature level: `0.4.0+level.3`'}
             joined_at: {$ref: '#/components/schemas/Time'}
             drain_requested: {type: boolean}
+            partitions_not_in_sync: {$ref: '#/components/schemas/Count', description: Only with `handoff = safe`}
             partitions:
               type: object
               required: [primary, replica]
@@ -3019,6 +3072,16 @@ components:
               epoch: {$ref: '#/components/schemas/Epoch', description: The fencing token of the partition}
               primary: {oneOf: [{$ref: '#/components/schemas/Node'}, {type: 'null'}]}
               replicas: {type: array, items: {$ref: '#/components/schemas/Node'}}
+              owners:
+                description: Only with `consistency`. The servers that must get each write, primary first; empty while the partition is offline.
+                type: array
+                items:
+                  type: object
+                  required: [node, address, in_sync]
+                  properties:
+                    node: {$ref: '#/components/schemas/NodeId'}
+                    address: {type: string, description: The address of the followed service}
+                    in_sync: {type: boolean}
         map_epoch: {$ref: '#/components/schemas/Epoch'}
 
     KeyPage:
@@ -3757,6 +3820,7 @@ components:
         name: {type: string}
         plugin: {type: string}
         scope: {enum: [every, leader], description: Which nodes deliver}
+        copies: {const: true, description: 'Only for the sink with the copy hook, whose `delivered`, `newest` and `lag` count calls'}
         state:
           description: >-
             `starting`: the cursor is not yet known. `standby`: another node leads. `stuck`: a delivery has outlived its deadline. `failed`:
@@ -3870,6 +3934,7 @@ components:
           required: [node, offline_duration_ms, last_seen_at, partitions_before_leave]
           properties:
             type: {const: node_rejoin}
+            clean_stop: {const: true, description: Only if the node announced its stop}
             node: {$ref: '#/components/schemas/Node'}
             offline_duration_ms: {type: integer, format: int64}
             last_seen_at: {$ref: '#/components/schemas/Time'}
@@ -3882,6 +3947,7 @@ components:
           required: [node, reason, partitions_owned, partitions_replica]
           properties:
             type: {const: node_leave}
+            clean_stop: {const: true, description: Only if the node announced its stop}
             node: {$ref: '#/components/schemas/Node'}
             reason:
               description: '`health_check_failure`: down, may return. `graceful_shutdown`: drained.'
