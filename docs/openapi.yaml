@@ -1674,7 +1674,7 @@ paths:
       tags: [services]
       operationId: announceServiceStart
       summary: Announce that an instance is about to start
-      description: Start the server only after the response. Its checks are critical until they pass again. Needs feature level 4.
+      description: Call it after the old process has exited, and start the new one after the response. Its checks are critical until they pass again. Needs feature level 4.
       parameters:
         - {name: complete, in: query, description: The server still has every write that it acknowledged, schema: {type: boolean, default: false}}
       responses: *lifecycle
@@ -3073,7 +3073,7 @@ components:
               primary: {oneOf: [{$ref: '#/components/schemas/Node'}, {type: 'null'}]}
               replicas: {type: array, items: {$ref: '#/components/schemas/Node'}}
               owners:
-                description: Only with `consistency`. The servers that must get each write, primary first; empty while the partition is offline.
+                description: Only with `consistency`. The servers that must get each write, in this order, primary first; empty while the partition is offline.
                 type: array
                 items:
                   type: object

@@ -15,6 +15,13 @@ namespace {
 // This is below the 90 s that systemd allows for a start.
 constexpr std::chrono::minutes kAnnounceTimeout{1};
 
+// Which of several nodes responds is a matter of chance, and a start announced for the wrong one loses data.
+std::string targetOnOneNode(const Session& session, const Arguments& arguments, const std::string& action) {
+  if (session.nodes.size() > 1 && !arguments.has("--node"))
+    throw UsageError("with several addresses, name the instance's node with --node");
+  return serviceTarget(arguments, action);
+}
+
 using NodeJudge = std::optional<Standing> (*)(const JsonBody& node);
 
 std::optional<Standing> whilePrimary(const JsonBody& node) {
@@ -47,14 +54,14 @@ void finishChange(const Session& session, const http::ClientAnswer& change, std:
 
 void beginMaintenance(const Session& session, const Arguments& arguments) {
   const auto wait = parseWait(arguments);
-  finishChange(session, session.client.put(serviceTarget(arguments, "/maintenance"), ""), wait, whilePrimary,
-               " is in maintenance");
+  finishChange(session, session.client.put(targetOnOneNode(session, arguments, "/maintenance"), ""), wait,
+               whilePrimary, " is in maintenance");
 }
 
 void endMaintenance(const Session& session, const Arguments& arguments) {
   const auto wait = parseWait(arguments);
-  finishChange(session, session.client.del(serviceTarget(arguments, "/maintenance")), wait, whileCatchingUp,
-               " is out of maintenance");
+  finishChange(session, session.client.del(targetOnOneNode(session, arguments, "/maintenance")), wait,
+               whileCatchingUp, " is out of maintenance");
 }
 
 // The node may be starting at the same time, so the command waits for it. The key keeps a late attempt from
@@ -67,7 +74,7 @@ void announceStart(const Session& session, const Arguments& arguments) {
   http::ClientAnswer answer;
   const Waited waited = waitUntil(timeout, [&]() -> std::optional<Standing> {
     try {
-      answer = session.client.post(serviceTarget(arguments, "/starting"), "", {key});
+      answer = session.client.post(targetOnOneNode(session, arguments, "/starting"), "", {key});
       if (answer.status == 429 || answer.status >= 502) checked(answer);
       return std::nullopt;
     } catch (const http::ClientError& error) {

@@ -35,8 +35,11 @@ Table factsOfSink(const JsonBody& sink) {
   add("sink",
       cell(sink, "name") + ", plugin " + cell(sink, "plugin", "-") + ", scope " + cell(sink, "scope"));
   add("state", stateSpan(cell(sink, "state")));
-  add("place", "event " + cell(sink, "delivered") + " of " + cell(sink, "newest") + ", " + cell(sink, "lag") +
-                   " behind");
+  if (sink.flag("copies") == true)
+    add("due", counted(sink.requiredNumber("lag"), "call"));
+  else
+    add("place", "event " + cell(sink, "delivered") + " of " + cell(sink, "newest") + ", " +
+                     cell(sink, "lag") + " behind");
   add("so far", cell(sink, "delivered_total") + " delivered, " + cell(sink, "retries_total") + " repeated, " +
                     cell(sink, "dead_letters_total") + " given up");
   if (sink.number("attempts") > 0U)

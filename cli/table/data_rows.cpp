@@ -182,7 +182,7 @@ std::vector<Command> deployRows() {
        Words::Names},
       {"service starting",
        "NAME [--complete] {[--wait TIME] [--id ID] [--node NODE]}",
-       "announces that an instance is about to start empty",
+       "announces that a stopped instance will start empty",
        "kv",
        announceStart,
        {{"--complete", "it still has every write that it acknowledged"},

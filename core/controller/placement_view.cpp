@@ -30,11 +30,15 @@ bool isOverdue(const std::map<MemberId, MonotonicTime>& since, MemberId member, 
 }  // namespace
 
 std::vector<MemberId> nodesFailing(const ClusterState& state, std::string_view service) {
+  bool hasHooks = false;  // A node without the service could then never finish a copy.
+  for (const auto& entry : state.stores) hasHooks |= entry.value.byHooks && isSafe(state) && !service.empty();
   std::vector<MemberId> failing;
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
     if (!isLive(node.status)) continue;
     if (isOutOfService(node.application) || handsOverPrimaries(state, node) ||
+        (hasHooks && node.application == ApplicationStatus::None &&
+         !reportsForItself(state.findStore(node.spec.member))) ||
         (!state.stores.empty() && !storeWorks(state, node.spec.member)))
       failing.push_back(node.spec.member);
   }

@@ -48,7 +48,14 @@ void describeFollowed(const ClusterAnswer& cluster, bool hasHooks, Subject& subj
   if (!gone.empty())
     subject.findings.push_back("service " + cluster.followed + " is deregistered on " + gone +
                                ", which counts as a failure: register it again, or drain the node");
+  const std::string warned =
+      ownersWhere(cluster, [&](const NodeAnswer& node) { return cluster.warningAt.contains(node.id); });
+  mention(warned, "; it has a warning on ");
   if (!hasHooks) return;
+  if (!warned.empty())
+    subject.findings.push_back("a warning moves no partition: see clusterkit service list " +
+                               cluster.followed +
+                               "; a check script must exit with 2 when the server is down");
   mention(
       ownersWhere(cluster, [&](const NodeAnswer& node) { return node.announcedService != cluster.followed; }),
       "; a quick restart can lose data, because clusterkit service starting has never run on ");
@@ -56,8 +63,9 @@ void describeFollowed(const ClusterAnswer& cluster, bool hasHooks, Subject& subj
     return node.silence.empty() && node.sinksKnown && !node.copyHook;
   });
   if (!without.empty())
-    subject.findings.push_back("there is no copy hook on " + without +
-                               ": add the sink of the other nodes (docs/develop/shard.md)");
+    subject.findings.push_back(
+        "there is no copy hook on " + without +
+        ": add the sink of the other nodes, or set node.weight = 0 (docs/develop/shard.md)");
 }
 
 }  // namespace

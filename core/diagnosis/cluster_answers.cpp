@@ -208,6 +208,7 @@ void readRebalanceSettings(Source& client, ClusterAnswer& cluster) {
     cluster.registeredAt.insert(node);
     if (instance.objects("checks").empty()) cluster.uncheckedAt.insert(node);
     if (instance.text("status") == "critical") cluster.failingAt.insert(node);
+    if (instance.text("status") == "warning") cluster.warningAt.insert(node);
   }
 }
 

@@ -233,7 +233,7 @@ Subject sinksOf(const ClusterAnswer& cluster) {
   std::size_t sinks = 0, restarts = 0, unknown = 0;
   for (const NodeAnswer& node : cluster.nodes) {
     unknown += node.sinksKnown ? 0 : 1;
-    sinks += node.sinks.size();
+    sinks += node.sinks.size() + (node.copyHook ? 1 : 0);
     for (const SinkAnswer& sink : node.sinks) {
       const std::string name = "sink " + sink.name + " of " + node.id;
       const std::string control = "/v1/sinks/" + sink.name + "/";

@@ -110,7 +110,7 @@ struct ClusterAnswer {
   std::set<std::string> failingAt;  // the nodes on which that service is critical
   // These nodes have the followed service, and these have it without a check.
   std::set<std::string> registeredAt, uncheckedAt;
-  std::set<std::string> primaries;
+  std::set<std::string> warningAt, primaries;
   // Without a followed service, this maps a few services to the nodes on which they are critical.
   std::map<std::string, std::set<std::string>> criticalAt;
   std::uint64_t level = 0, newestLevel = 0;

@@ -150,7 +150,7 @@ std::optional<Wait> Forecast::troubleOf(const NodeRecord& node) const {
   if (node.status == NodeStatus::Joining)
     return Wait{id + " is joining: it is assigned nothing until it has caught up with the log.",
                 node.lastSeenAt, "clusterkit check shows how far behind it is."};
-  if (!storeWorks(state_, node.spec.member))
+  if (!storeWorks(state_, node.spec.member) && reportsForItself(state_.findStore(node.spec.member)))
     return Wait{
         id + " is assigned nothing, because " + problemOf(state_, *state_.findStore(node.spec.member)) + ".",
         std::nullopt, "clusterkit stores lists the application stores."};

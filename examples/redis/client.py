@@ -17,6 +17,8 @@ DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 @cache
 def server(address: str) -> Any:
+    if not address:
+        raise ConnectionError("the owner has no followed service")
     return redis.from_url(f"redis://{address}", socket_timeout=1)
 
 

@@ -42,11 +42,13 @@ class Machine:
         self.cluster, self.name, self.host = cluster, f"node-{number}", f"{cluster.network}.{number}"
         self.address, self.directory = f"{self.host}:8080", cluster.directory / self.name
         self.directory.mkdir()
-        shutil.copyfile(HERE / "node.ini", self.directory / "node.ini")
+        for name in "node.ini", "check.sh":
+            shutil.copyfile(HERE / name, self.directory / name)
         shutil.copyfile(cluster.hook, self.directory / "hook.sh").chmod(0o755)
 
     def spawn(self, *command: str | Path) -> subprocess.Popen[bytes]:
-        environment = {**os.environ, "NODE": self.name, "HOST": self.host, "SEEDS": ",".join(self.cluster.seeds)}
+        environment = {**os.environ, "NODE": self.name, "HOST": self.host, "SEEDS": ",".join(self.cluster.seeds),
+                       "PWD": str(self.directory)}
         with open(self.directory / f"{Path(command[0]).name}.log", "ab") as log:
             process = subprocess.Popen(command, cwd=self.directory, env=environment, stdin=subprocess.DEVNULL,
                                        stdout=log, stderr=log)

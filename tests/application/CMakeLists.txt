@@ -1,4 +1,4 @@
-clusterkit_test(application_test LABEL unit FOLDERS . LINK clusterkit_application clusterkit_controller)
+clusterkit_test(application_test LABEL unit FOLDERS . LINK clusterkit_application clusterkit_explain)
 
 find_program(REDIS_SERVER redis-server)
 find_program(HAPROXY haproxy)

@@ -143,6 +143,36 @@ TEST(CopyHooks, RunAfterARestartOfTheNodeIfTheServerDoesNotAnnounceItsStarts) {
   EXPECT_EQ(cluster.begin(2).size(), 12u);
 }
 
+TEST(CopyHooks, RunWhenTheServiceMovesToAnotherAddress) {
+  HookedServers cluster;
+  ServiceRecord service = *findService(cluster.state(), "node-2", "kv");
+  service.spec.tags = {"new"};
+  cluster.must(RegisterService{service});
+  EXPECT_THAT(cluster.begin(2), testing::IsEmpty());
+  service.spec.port = 6380;
+  cluster.must(RegisterService{service});
+  EXPECT_EQ(cluster.begin(2).size(), 12u);
+}
+
+TEST(CopyHooks, MustRunOnANodeBeforeClientsWriteToIt) {
+  HookedServers cluster;
+  cluster.join(4);
+  cluster.work(3s);
+  EXPECT_EQ(cluster.copiesOf(4), 0u);
+  cluster.offer(4);
+  cluster.pass(4);
+  cluster.run(3s);
+  cluster.write(1);
+  EXPECT_THAT(cluster.data[4], testing::IsEmpty());
+  const auto moving = cluster.state().handoffs.first();
+  ASSERT_TRUE(moving);
+  const PartitionId partition = moving->value.partition;
+  const Epoch before = cluster.map().epochOf(partition);
+  cluster.must(StartStore{.member = cluster.member(4), .data = StoredData::Complete, .byHooks = true});
+  EXPECT_GT(cluster.map().epochOf(partition), before);
+  EXPECT_EQ(writeOrder(cluster.state(), partition).back(), cluster.member(4));
+}
+
 TEST(DropHooks, RunOnceAndOnlyWhileOthersServe) {
   HookedServers cluster(1);
   cluster.add(4);

@@ -1,6 +1,7 @@
 // The events and the health of a cluster without `handoff = safe` follow the application.
 #include "application/followed_cluster.hpp"
 #include "cluster/codec/event_json.hpp"
+#include "explain/situation_fixture.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -26,6 +27,15 @@ TEST_P(FollowedService, GetsOrdersOnlyOnceItPassesAfterAnAnnouncedStart) {
   cluster_.pass(2);
   EXPECT_EQ(cluster_.ordersTo(2), 12u);
   EXPECT_EQ(cluster_.primariesOf(2), 0u);
+}
+
+TEST(FailedService, IsExplainedInEveryMode) {
+  for (const HandoffMode mode : {HandoffMode::Immediate, HandoffMode::Acknowledged, HandoffMode::Safe}) {
+    FollowedCluster cluster(mode);
+    cluster.fail(2);
+    EXPECT_THAT(explainNode(situationIn(cluster), cluster.node(2)).waiting.at(0).what,
+                testing::HasSubstr("service kv fails a check"));
+  }
 }
 
 TEST_P(FollowedService, RefusesTheAnnouncementOfAMisspelledName) {

@@ -68,6 +68,9 @@ class ShardedRedis(unittest.TestCase):
         wait_for("all is offline", lambda: self.first.get("/health/detailed")["cluster"]["partitions_offline"] == 12)
         self.assertTrue(self.first.get("/readyz")["ready"])
         self.assertEqual(self.client.lookup("key-1", "linearizable")["owners"], [])
+        # With several addresses, the start would be announced for whichever node responds.
+        cli = [self.cluster.programs / "clusterkit", "--address", ",".join(self.cluster.seeds)]
+        self.assertEqual(subprocess.run([*cli, "service", "starting", "kv"]).returncode, 2)
 
     def test_drops_after_a_restart_of_the_node_but_nothing_after_a_restore(self):
         self.start()
@@ -87,7 +90,7 @@ class ShardedRedis(unittest.TestCase):
         for machine in machines:
             shutil.rmtree(machine.directory / "data")
         self.first.cli("snapshot", "restore", backup, "--set", f"node.data_dir={self.first.directory}/data",
-                       "--set", "node.id=node-1")
+                       "--set", "node.id=node-1", "--set", f"http.listen={self.first.address}")
         for machine in machines:
             machine.start_node()
         wait_for("all stores run", lambda: self.first.cli("stores", check=False).count(" running\n") == 4)

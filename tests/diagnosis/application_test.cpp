@@ -46,6 +46,9 @@ TEST(ApplicationCheck, NamesANodeWithoutTheHookAndAServerThatNeverAnnouncedAStar
   const Subject subject = applicationOf(cluster).value_or(Subject());
   EXPECT_THAT(subject.summary, testing::EndsWith("has never run on n1"));
   EXPECT_THAT(subject.findings, testing::ElementsAre(testing::HasSubstr("no copy hook on n2:")));
+  cluster.warningAt = {"n1"};
+  EXPECT_THAT(applicationOf(cluster).value_or(Subject()).findings,
+              testing::Contains(testing::HasSubstr("exit with 2")));
 }
 
 }  // namespace

@@ -101,19 +101,26 @@ bool isTheApplication(const ClusterState& state, const NodeRecord& node, const s
 
 void noteServiceChange(ApplyStep& step, const ServiceRecord& service) {
   const std::string_view name = followed(step.state);
-  if (step.state.level >= kApplicationLevel && !name.empty() &&
-      (service.ofNode() || service.spec.service == name))
-    step.changedApplications.push_back(service.node);
+  if (step.state.level < kApplicationLevel || name.empty() ||
+      (!service.ofNode() && service.spec.service != name))
+    return;
+  if (const NodeRecord* node = step.state.findNode(service.node))
+    step.changedApplications.try_emplace(service.node, applicationAddress(step.state, node->spec.member));
 }
 
 void followApplications(ApplyStep& step) {
-  for (const NodeId& id : std::exchange(step.changedApplications, {})) {
+  for (const auto& [id, oldAddress] : std::exchange(step.changedApplications, {})) {
     const NodeRecord* node = step.state.findNode(id);
     if (node == nullptr) continue;
     step.spend();
     const ApplicationStatus status = statusOfInstances(step.state, id);
     const bool isGone = status == ApplicationStatus::None && node->application != ApplicationStatus::None;
-    setApplication(step, *node, isGone ? ApplicationStatus::Failed : status);
+    const MemberId member = node->spec.member;
+    if (status != ApplicationStatus::Passing || status != node->application)
+      setApplication(step, *node, isGone ? ApplicationStatus::Failed : status);
+    else if (applicationAddress(step.state, member) != oldAddress &&
+             !reportsForItself(step.state.findStore(member)))
+      applicationCatchesUp(step, member);  // Another address may be another server.
   }
 }
 

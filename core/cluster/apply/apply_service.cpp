@@ -209,10 +209,10 @@ void storeService(ApplyStep& step, ServiceRecord service) {
   const auto* known = step.state.services.find(keyOnNode(service.node, service.spec.id));
   const ServicePointer before = known != nullptr ? *known : nullptr;
   const CheckStatus statusBefore = before ? statusOf(step, *before) : CheckStatus::Critical;
+  if (before) noteServiceChange(step, *before);
+  noteServiceChange(step, service);
   const ServicePointer record = putService(step, before.get(), std::move(service));
   if (before) endSessions(step, *before, record.get());
-  if (before) noteServiceChange(step, *before);
-  noteServiceChange(step, *record);
   if (record->external && record->ofNode()) step.state.serviceIndex.listedAt = step.index;
   if (record->ofNode())
     return markServicesOf(step, record->node);  // Their readers see the node and its checks.
@@ -231,11 +231,11 @@ void removeService(ApplyStep& step, ServicePointer service) {
   ClusterState& state = step.state;
   const CheckStatus status = statusOf(step, *service);
   step.spend(1 + service->checks.size());
+  noteServiceChange(step, *service);
   dropFromIndex(state.serviceIndex, *service);
   state.services.erase(keyOf(service));
   state.serviceIndex.checkedAt = step.index;
   endSessions(step, *service, nullptr);
-  noteServiceChange(step, *service);
   if (service->external) state.serviceIndex.listedAt = step.index;
   if (service->ofNode()) return markServicesOf(step, service->node);
   markListed(step, service->spec.service);

@@ -4,6 +4,7 @@
 // trace.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,7 +31,8 @@ struct ApplyStep {
   std::string_view by = {};        // who asked for the command
   WorkBudget* budget = nullptr;
   WallTime stamp{};  // as the leader wrote it, also if that is below `now`; 0: it knew no time
-  std::vector<NodeId> changedApplications = {};  // followApplications() looks at these nodes.
+  // followApplications() looks at these nodes. The value is the application's address before the change.
+  std::map<NodeId, std::string> changedApplications = {};
 
   HashSeed seed() const { return state.facts->seed; }
   // A loop whose length depends on the state calls this, or emit(), in each iteration. Both may throw.

@@ -74,7 +74,11 @@ Owners writeOrder(const ClusterState& state, PartitionId partition) {
   std::erase_if(owners, [&](MemberId owner) {
     return isSafe(state) ? !copies.isWhole(owner) : !state.canServe(owner);
   });
-  for (const FillingOwner& copier : copies.filling()) owners.push_back(copier.member);
+  // A node whose hooks have not started may have no server. Their start renews its order and the epoch.
+  const StoreRecord* primary = state.findStore(copies.owners().front());
+  for (const FillingOwner& copier : copies.filling())
+    if (primary == nullptr || !primary->byHooks || state.findStore(copier.member) != nullptr)
+      owners.push_back(copier.member);
   return owners;
 }
 
