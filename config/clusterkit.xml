@@ -136,7 +136,7 @@
     <!-- <start>new</start> -->
     <!-- Concurrent deliveries; above 1, events are ordered per partition only (1 to 50). Can be reloaded. -->
     <!-- <concurrency>1</concurrency> -->
-    <!-- Timeout of one delivery (1ms to 24h). Can be reloaded. -->
+    <!-- Timeout of one delivery; a copy hook gets 2h by default (1ms to 24h). Can be reloaded. -->
     <!-- <timeout>30s</timeout> -->
     <!-- Attempts before an event is dead-lettered or dropped; 0: no limit (0 to 1000000). Can be reloaded. -->
     <!-- <max_attempts>0</max_attempts> -->

@@ -178,6 +178,7 @@ void RegistrationHandler::edit(http::Responder& responder, const facade::WriteOp
     ServiceRecord record = present != nullptr ? *present : ServiceRecord{};
     record.node = node;
     change(record);
+    record.changedAt = present != nullptr ? present->changedAt : LogIndex();  // `change` may replace it.
     return record;
   };
   http::editService(api_, responder, options,

@@ -217,7 +217,7 @@ TEST_F(Duties, TheLevelDoesNotRiseOverANodeThatIsJustBeingTakenIn) {
     return handle(AnnounceDuty{encodeCommand({{MemberId(member), 0, 1}, {}, {}, RejoinNode{spec, {}}})});
   };
   for (const std::uint64_t member : {1, 2})
-    EXPECT_NE(indexOf(announce(member, "0.4.0+level.3")), 0U) << reason_;
+    EXPECT_NE(indexOf(announce(member, versionWithLevel("0.4.0", kNewestLevel))), 0U) << reason_;
   cluster_.commits = false;
   const Answer goesBack = announce(2, "0.1.0");
   cluster_.runFor(10ms);
@@ -228,9 +228,9 @@ TEST_F(Duties, TheLevelDoesNotRiseOverANodeThatIsJustBeingTakenIn) {
   EXPECT_NE(indexOf(goesBack), 0U);
   EXPECT_EQ(indexOf(handle(FinishUpgradeDuty())), 0U);
   EXPECT_EQ(reason_, "the upgrade cannot be finished: upgrade or remove node-2 (0.1.0)");
-  EXPECT_NE(indexOf(announce(2, "0.4.0+level.3")), 0U);
+  EXPECT_NE(indexOf(announce(2, versionWithLevel("0.4.0", kNewestLevel))), 0U);
   EXPECT_NE(indexOf(handle(FinishUpgradeDuty{"token deploy"})), 0U);
-  EXPECT_EQ(state().level, 3U);
+  EXPECT_EQ(state().level, kNewestLevel);
   EXPECT_EQ(findEvent(state(), state().events.newest())->by, "token deploy") << "no older node is left";
 }
 
