@@ -18,6 +18,8 @@
     <!-- <leave_on_stop>false</leave_on_stop> -->
     <!-- Timeout for leave_on_stop; after it the node stops and stays a member. With rebalance.handoff = acknowledged or safe, other nodes must copy the data within this time (100ms to 1h). Can be reloaded. -->
     <!-- <leave_timeout>5s</leave_timeout> -->
+    <!-- Disk space for each sink's undelivered events; 0: none (0B to 64GiB). -->
+    <!-- <sink_backlog>1GiB</sink_backlog> -->
   </node>
 
   <!-- The HTTP API and its limits. -->

@@ -1436,7 +1436,7 @@ paths:
     post:
       tags: [events]
       operationId: skipSinkEvent
-      summary: Skips the event at which the hook sink has crashed this node twice
+      summary: Skips the event that is being retried, or at which the hook sink has crashed this node twice
       responses: *changedSink
   /v1/sinks/{name}/dead-letters:
     parameters: [{$ref: '#/components/parameters/SinkName'}]
@@ -3838,6 +3838,11 @@ components:
         isolation: {enum: [inline, process]}
         recent_restarts: {type: integer, description: Absent after ten minutes without a restart}
         recent_dead_letters: {type: integer, description: Absent after ten minutes without a dead letter}
+        gaps_total: {type: integer, description: Absent if 0}
+        recent_gaps: {type: integer, description: Absent after ten minutes without a gap}
+        backlog_bytes: {type: integer, format: int64, description: Absent if 0}
+        backlog_error: {type: string, description: Why the backlog drops or cannot save events}
+        cannot_start: {type: boolean, description: The plugin's start is being retried}
         restarts_total: {type: integer, format: int64, description: Of the sink's own process}
         pid: {type: integer, description: Of the sink's own process while it runs}
         last_exit: {type: string, description: Why the sink's own process has ended last}

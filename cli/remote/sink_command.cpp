@@ -1,5 +1,6 @@
 // `clusterkit sink`: shows and controls the hook sinks of one node.
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "base/json_text.hpp"
@@ -46,6 +47,9 @@ Table factsOfSink(const JsonBody& sink) {
     add("attempts", {cell(sink, "attempts") + " at the next event", Tone::Warning});
   if (const std::string error = cell(sink, "last_error"); !error.empty())
     add("last error", {error, Tone::Bad});
+  if (sink.has("backlog_bytes")) add("backlog", cell(sink, "backlog_bytes") + " bytes on disk");
+  if (const auto error = sink.text("backlog_error")) add("backlog error", {*error, Tone::Bad});
+  if (const auto gaps = sink.number("gaps_total")) add("lost", {counted(*gaps, "gap"), Tone::Bad});
   if (sink.text("isolation") == "process")
     add("process",
         cell(sink, "pid") + ", after " + counted(sink.requiredNumber("restarts_total"), "restart"));
@@ -96,6 +100,32 @@ void controlSink(const Session& session, const Arguments& arguments, const std::
     session.out.spans({"sink " + cell(*sink, "name") + " " + done + "; state ",
                        stateSpan(cell(*sink, "state")),
                        ", " + counted(sink->requiredNumber("lag"), "event") + " behind"});
+}
+
+// A letter that is refused stays, and does not hold up the others.
+void sendAllLetters(const Session& session, const std::string& sink) {
+  checked(session.client.get(sink));
+  const auto letters = lettersOf(session, sink, true);
+  if (!letters) throw RequestRefused("this node's version cannot list dead letters");
+  std::set<std::uint64_t> events;
+  for (const JsonBody& letter : letters->newest)
+    if (const auto event = letter.object("event")) events.insert(event->requiredNumber("seq"));
+  std::uint64_t left = 0;
+  std::string firstRefusal;
+  for (const std::uint64_t seq : events) {
+    const auto response = session.client.post(sink + "/dead-letters/" + std::to_string(seq) + "/send", "");
+    try {
+      checked(response);
+    } catch (const RequestRefused& refusal) {
+      if (response.status != 409) throw;
+      if (left++ == 0) firstRefusal = "event " + std::to_string(seq) + ": " + refusal.what();
+    }
+  }
+  const std::uint64_t sent = events.size() - left;
+  JsonText json;
+  if (shown(session, json.beginObject().field("sent", sent).field("left", left).endObject().take()))
+    session.out.line("sent " + counted(sent, "dead letter"));
+  if (left != 0) throw RequestRefused(counted(left, "dead letter") + " left; " + firstRefusal);
 }
 
 }  // namespace
@@ -151,6 +181,9 @@ void replaySink(const Session& session, const Arguments& arguments) {
 }
 
 void sendLetter(const Session& session, const Arguments& arguments) {
+  if (arguments.has("--all") == (arguments.words().size() > 1))
+    arguments.refuse("give either EVENT or --all");
+  if (arguments.has("--all")) return sendAllLetters(session, sinkTarget(arguments));
   const std::string seq = parseEventNumber(arguments);
   controlSink(session, arguments, "dead-letters/" + seq + "/send", "has received event " + seq + " again");
 }

@@ -40,10 +40,16 @@ std::vector<Command> sinkRows() {
       {"sink resume", "NAME", "resumes a paused or failed sink", "audit", resumeSink},
       {"sink reload", "NAME", "recreates a sink from the configuration, keeping its cursor", "audit",
        reloadSink},
-      {"sink skip", "NAME", "skips the event on which a sink crashed the node", "audit", skipEventOfSink},
+      {"sink skip", "NAME", "skips the event that is being retried, or that crashed the node", "audit",
+       skipEventOfSink},
       {"sink replay", "NAME SINCE", "moves a sink's cursor back or forward, to the event after SINCE",
        "audit 100", replaySink},
-      {"sink send", "NAME EVENT", "redelivers one dead letter", "audit 70", sendLetter},
+      {"sink send",
+       "NAME [EVENT] [--all]",
+       "redelivers dead letters",
+       "audit 70",
+       sendLetter,
+       {{"--all", "redelivers all dead letters, the oldest first"}}},
   };
 }
 

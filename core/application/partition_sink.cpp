@@ -77,6 +77,7 @@ void PartitionSink::pump() {
                        .byHooks = true});
   meters_.lag.set(static_cast<double>(schedule_.pending()));
   meters_.down.set(port_->ready() ? 0 : 1);
+  meters_.active.set(1);
 }
 
 void PartitionSink::work(const NodeRecord& node) {
@@ -200,6 +201,8 @@ SinkStatus PartitionSink::status() const {
   if (stopping_) return with("stopped", {});
   if (!port_->ready() && out.process && out.process->restarts > 0)
     return with("restarting", out.process->lastEnd);
+  out.cannotStart = !port_->startError().empty();
+  if (out.cannotStart) return with("starting", port_->startError());
   if (!cursor_ || node == nullptr || !port_->ready()) return with("starting", {});
   if (const std::string why = whyNoCalls(state(), *node); !why.empty()) return with("standby", why);
   if (const std::string stuck = whatIsStuck(); !stuck.empty()) return with("stuck", stuck);

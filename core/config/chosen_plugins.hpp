@@ -26,6 +26,8 @@ struct ChosenPlugin {
   std::string sha256 = {};
   // This is set only for a sink with isolation = process. `component` is then a stand-in for the plugin.
   std::shared_ptr<const IsolatedPlugin> isolated = {};
+  // For each option of a sink with CK_OPTION_WATCHED_FILE, this has the hash of the file.
+  std::map<std::string, std::string> watchedFiles = {};
 };
 
 struct ChosenSink {

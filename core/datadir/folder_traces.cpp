@@ -110,7 +110,8 @@ FolderRecord traced(const fs::path& dataDir, const WantedPlugins& wanted, bool i
 }  // namespace
 
 bool isOfTheHost(const std::string& name) {
-  return name == "plugins" || name == "dead-letters" || name == "lost+found" || name.starts_with("check-");
+  return name == "plugins" || name == "dead-letters" || name == "sink-backlog" || name == "lost+found" ||
+         name.starts_with("check-");
 }
 
 KnownFolder recognize(const fs::path& dataDir, const WantedPlugins& wanted) try {

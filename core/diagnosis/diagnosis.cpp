@@ -10,6 +10,7 @@
 #include "diagnosis/expiry.hpp"
 #include "diagnosis/placement_check.hpp"
 #include "diagnosis/plugin_check.hpp"
+#include "diagnosis/sink_check.hpp"
 #include "diagnosis/stalls.hpp"
 
 namespace clusterkit::diagnosis {
@@ -17,9 +18,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr std::uint64_t kFarBehind = 1000;  // entries of the log, or events of a sink
-constexpr std::uint64_t kManyAttempts = 5;  // for one event; a short outage of a receiver takes fewer
-constexpr std::uint64_t kManyRestarts = 3;
+constexpr std::uint64_t kFarBehind = 1000;  // entries of the log
 constexpr std::uint64_t kLittleRoom = std::uint64_t{1} << 30;
 constexpr std::uint64_t kAlmostUsedPercent = 80;  // the alerts use the same share of a quota
 constexpr milliseconds kClockDrift{1000};
@@ -225,58 +224,6 @@ Subject clocksOf(const ClusterAnswer& cluster) {
           " the others, and times in events are wrong: synchronize it with NTP, for example with chrony");
   }
   subject.summary = most.count() == 0 ? "agree" : "up to " + std::to_string(most.count()) + " ms apart";
-  return subject;
-}
-
-Subject sinksOf(const ClusterAnswer& cluster) {
-  Subject subject{"sinks", "", {}};
-  std::size_t sinks = 0, restarts = 0, unknown = 0;
-  for (const NodeAnswer& node : cluster.nodes) {
-    unknown += node.sinksKnown ? 0 : 1;
-    sinks += node.sinks.size() + (node.copyHook ? 1 : 0);
-    for (const SinkAnswer& sink : node.sinks) {
-      const std::string name = "sink " + sink.name + " of " + node.id;
-      const std::string control = "/v1/sinks/" + sink.name + "/";
-      restarts += sink.restarts;
-      if (sink.crashedAt != 0)
-        subject.findings.push_back(
-            name + " is failed (" + sink.lastError + "): POST " + control +
-            "skip skips the event; or set isolation = process or fix the plugin, and POST " + control +
-            "reload (docs/develop/hooks.md)");
-      else if (sink.state == "restarting")
-        subject.findings.push_back(name + " is restarting, " + count(sink.restarts, "time") + " so far (" +
-                                   sink.lastError + "): see the node's log and docs/develop/hooks.md");
-      else if (sink.state == "paused")
-        subject.findings.push_back(name + " is paused: POST " + control + "resume resumes it");
-      else if (sink.state == "failed" || sink.state == "stuck")
-        subject.findings.push_back(
-            name + " is " + sink.state + (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") +
-            ": see docs/develop/hooks.md, and POST " + control + "reload after fixing its settings");
-      else if (sink.attempts >= kManyAttempts && sink.state == "running")
-        subject.findings.push_back(
-            name + " is at attempt " + std::to_string(sink.attempts) + " of event " +
-            std::to_string(sink.delivered + 1) + (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") +
-            ", and is " + count(sink.lag, "event") +
-            " behind: repair the receiver, or set max_attempts (docs/develop/hooks.md)");
-      else if (sink.lag > kFarBehind && sink.state == "running")
-        subject.findings.push_back(name + " is " + std::to_string(sink.lag) + " events behind" +
-                                   (sink.lastError.empty() ? "" : " (" + sink.lastError + ")") +
-                                   ": see docs/develop/hooks.md, before it misses events");
-      else if (sink.recentRestarts >= kManyRestarts)
-        subject.findings.push_back(name + " keeps crashing, " + count(sink.recentRestarts, "time") +
-                                   " recently: see the node's log, and POST " + control +
-                                   "reload after fixing it");
-      else if (sink.recentDeadLetters > 0)
-        subject.findings.push_back(name + " has had " + count(sink.recentDeadLetters, "new dead letter") +
-                                   ": GET " + control +
-                                   "dead-letters lists those that are left (docs/develop/hooks.md)");
-    }
-  }
-  subject.summary = sinks == 0 ? "none"
-                               : std::to_string(sinks - subject.findings.size()) + " of " +
-                                     std::to_string(sinks) + " healthy";
-  if (restarts != 0) subject.summary += ", " + count(restarts, "restart");
-  if (unknown != 0) subject.summary += ", not known at " + count(unknown, "node");
   return subject;
 }
 

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "events/crash_record.hpp"
+#include "events/crashes/crash_record.hpp"
 #include "host/instance/current_plugin.hpp"
 
 namespace clusterkit {
@@ -49,7 +49,7 @@ AsyncSink::AsyncSink(const ck_component& component, const ck_config& config, Hos
 }
 
 AsyncSink::~AsyncSink() {
-  if (!hasLeft_) leaveLoop();
+  if (!hasLeft_ && wasStarted_) leaveLoop();
   if (!running_) return;
   instance_->abandon();
   keepForEver(std::move(underWay_));
@@ -80,6 +80,7 @@ void AsyncSink::probe() {
 }
 
 void AsyncSink::start() {
+  wasStarted_ = true;
   ck_error error = makeError(CK_OK, "");
   ck_status status = CK_OK;
   {

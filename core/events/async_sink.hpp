@@ -55,7 +55,8 @@ class AsyncSink final : public PluginSink {
   UnderWayMap underWay_;
   std::uint64_t lastBatch_ = 0;
   bool running_ = false;
-  bool hasLeft_ = false;  // the loop
+  bool wasStarted_ = false;  // Before that it has no tokens, and any thread may destroy it.
+  bool hasLeft_ = false;     // the loop
 };
 
 }  // namespace clusterkit

@@ -1,5 +1,6 @@
 #include "events/callback_sink.hpp"
 
+#include <condition_variable>
 #include <mutex>
 #include <utility>
 
@@ -139,6 +140,11 @@ struct CallbackSink::Calls {
   Counter& exceptions;
   std::mutex mutex;
   bool over = false;  // log and counter may be gone: a thread inside a hook is not waited for
+  bool closed = false, inHook = false;
+  std::condition_variable hookEnded;
+  std::recursive_mutex inNode;
+  const void* destroyedNode = nullptr;  // `inNode` guards it.
+  static inline thread_local Calls* ofThisThread = nullptr;
 
   void call(const OutgoingEvent& event) {
     if (hooks.onEvent) guarded(event, [&] { hooks.onEvent(common<NodeEvent>(event)); });
@@ -151,6 +157,11 @@ struct CallbackSink::Calls {
 
   template <class F>
   void guarded(const OutgoingEvent& event, F&& what) {
+    std::unique_lock lock(mutex);
+    if (closed) return;
+    inHook = true;
+    lock.unlock();
+    ofThisThread = this;
     try {
       what();
     } catch (const std::exception& error) {
@@ -158,6 +169,10 @@ struct CallbackSink::Calls {
     } catch (...) {
       report(event, "something that is not a std::exception");
     }
+    ofThisThread = nullptr;
+    lock.lock();
+    inHook = false;
+    hookEnded.notify_all();
   }
   void report(const OutgoingEvent& event, const char* what) {
     const std::lock_guard lock(mutex);
@@ -189,6 +204,25 @@ void CallbackSink::deliver(OutgoingEvent event, Answered answered) {
         return {};
       },
       std::move(answered));
+}
+
+void CallbackSink::awaitHooks(const void* node) {
+  std::unique_lock lock(calls_->mutex);
+  calls_->closed = true;
+  const auto isIdle = [this] { return !calls_->inHook || Calls::ofThisThread == calls_.get(); };
+  if (!isIdle()) calls_->log.warn("hook_awaited");
+  calls_->hookEnded.wait_for(lock, std::chrono::seconds(5), isIdle);
+  lock.unlock();
+  const std::lock_guard outside(calls_->inNode);
+  calls_->destroyedNode = node;
+}
+
+std::optional<std::unique_lock<std::recursive_mutex>> CallbackSink::enterNode(const void* node) {
+  Calls* calls = Calls::ofThisThread;
+  if (calls == nullptr) return std::unique_lock<std::recursive_mutex>();
+  std::unique_lock lock(calls->inNode);
+  if (calls->destroyedNode == node) return std::nullopt;
+  return lock;
 }
 
 void CallbackSink::stop(MonotonicTime deadline, Task done) {

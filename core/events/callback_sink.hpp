@@ -3,6 +3,8 @@
 #pragma once
 
 #include <clusterkit/hooks.hpp>
+#include <mutex>
+#include <optional>
 
 #include "base/lifetime.hpp"
 #include "events/cursor_store.hpp"
@@ -19,6 +21,12 @@ class CallbackSink final : public SinkPort {
 
   void deliver(OutgoingEvent event, Answered answered) override;
   void stop(MonotonicTime deadline, Task done) override;
+  // Waits up to 5 s for a hook that still runs, because `node` is about to be destroyed. No hook is called
+  // afterwards. [any]
+  void awaitHooks(const void* node);
+  // On a hook's thread, the result keeps awaitHooks() from returning while it is held. There is no result if
+  // awaitHooks(node) has returned. Other threads get a lock without a mutex. [any]
+  static std::optional<std::unique_lock<std::recursive_mutex>> enterNode(const void* node);
 
  private:
   struct Calls;  // what a thread inside a hook may still use when this object is gone

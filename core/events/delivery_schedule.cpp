@@ -28,7 +28,8 @@ EventSeq before(EventSeq seq) { return EventSeq(seq.value - 1); }
 
 }  // namespace
 
-DeliverySchedule::DeliverySchedule(DeliveryRules rules, const SinkCursor& cursor) : rules_(std::move(rules)) {
+DeliverySchedule::DeliverySchedule(DeliveryRules rules, const SinkCursor& cursor, OlderEvents older)
+    : rules_(std::move(rules)), older_(std::move(older)) {
   moveTo(cursor);
 }
 
@@ -50,25 +51,43 @@ std::string DeliverySchedule::laneOf(const ClusterEvent& event) const {
   return ofOneThing ? eventSubject(body) : std::string();
 }
 
-void DeliverySchedule::scan(const ClusterState& state) {
-  while (pending_.size() < window()) {
+void DeliverySchedule::scan(const ClusterState& state, std::size_t window) {
+  while (pending_.size() < window) {
     const EventSeq seq = after(scanned_);
     if (seq >= state.nextEvent) break;
-    const EventSeq oldest = state.oldestEvent();
-    if (seq < oldest) {
-      const EventSeq last = before(oldest);
-      admit(last, gapEvent(state, seq, last), seq);
-      continue;
+    if (seq < state.oldestEvent()) {
+      if (!scanDropped(state)) break;
+    } else if (wants(eventTypes()[state.events.typeOf(seq)])) {
+      admitWanted(findEvent(state, seq));
+    } else {
+      scanned_ = seq;
     }
-    scanned_ = seq;
-    const bool doneBefore = doneAbove_.erase(seq) != 0;
-    if (!wants(eventTypes()[state.events.typeOf(seq)])) continue;
-    admit(seq, findEvent(state, seq), seq);
-    // It keeps its place until those before it are done: the next cursor must name it again.
-    if (!doneBefore) continue;
-    pending_.at(seq).step = Step::Done;
-    dropDone();  // at the head it is in nobody's way, and takes up none of the window
   }
+  doneAbove_.erase(doneAbove_.begin(), doneAbove_.upper_bound(scanned_));
+}
+
+// Returns false while the backlog is being read.
+bool DeliverySchedule::scanDropped(const ClusterState& state) {
+  const EventSeq seq = after(scanned_);
+  const auto step = older_ ? older_(scanned_) : SinkBacklog::Step{before(state.oldestEvent()), nullptr, true};
+  if (!step) return false;
+  if (step->lost)
+    admit(step->upTo, gapEvent(state, seq, step->upTo), seq);
+  else if (step->event && wants(eventType(step->event->body)))
+    admitWanted(step->event);
+  else
+    scanned_ = step->upTo;
+  return true;
+}
+
+void DeliverySchedule::admitWanted(std::shared_ptr<const ClusterEvent> event) {
+  const EventSeq seq = event->seq;
+  const bool doneBefore = doneAbove_.contains(seq);
+  admit(seq, std::move(event), seq);
+  // It keeps its place until those before it are done: the next cursor must name it again.
+  if (!doneBefore) return;
+  pending_.at(seq).step = Step::Done;
+  dropDone();  // at the head it is in nobody's way, and takes up none of the window
 }
 
 void DeliverySchedule::admit(EventSeq seq, std::shared_ptr<const ClusterEvent> event, EventSeq begin) {
@@ -78,27 +97,46 @@ void DeliverySchedule::admit(EventSeq seq, std::shared_ptr<const ClusterEvent> e
   pending.begin = begin;
   pending_.emplace(seq, std::move(pending));
   scanned_ = seq;
-  doneAbove_.erase(doneAbove_.begin(), doneAbove_.upper_bound(seq));
 }
 
 std::vector<Delivery> DeliverySchedule::next(const ClusterState& state, MonotonicTime now, std::size_t room) {
   std::vector<Delivery> out;
   if (!orphans_.empty()) return out;
-  scan(state);
+  scan(state, window());
   if (running_.size() >= rules_.concurrency || room == 0) return out;
   std::set<std::string_view> busy;
   for (auto& [seq, pending] : pending_) {
     if (pending.step == Step::Done || !busy.insert(pending.lane).second) continue;
-    const bool due = pending.step == Step::Waiting && pending.notBefore <= now;
-    if (!due) continue;
     if (running_.size() >= rules_.concurrency || out.size() >= room) break;
-    lastId_ = DeliveryId(lastId_.value + 1);
-    pending.step = Step::Running;
-    ++pending.attempts;
-    running_.emplace(lastId_, seq);
-    out.push_back({lastId_, pending.event, pending.attempts});
+    if (pending.step == Step::Waiting && pending.notBefore <= now) out.push_back(start(seq, pending));
+    if (rules_.concurrency == 1) break;
   }
   return out;
+}
+
+Delivery DeliverySchedule::start(EventSeq seq, Pending& pending) {
+  lastId_ = DeliveryId(lastId_.value + 1);
+  pending.step = Step::Running;
+  running_.emplace(lastId_, seq);
+  return {lastId_, pending.event, ++pending.attempts};
+}
+
+std::optional<Delivery> DeliverySchedule::nextOfBatch(const ClusterState& state) {
+  scan(state, running_.size() + 1);
+  const auto found = pending_.upper_bound(running_.rbegin()->second);
+  if (found == pending_.end()) return std::nullopt;
+  Pending& pending = found->second;
+  if (pending.step != Step::Waiting || std::holds_alternative<Gap>(pending.event->body)) return std::nullopt;
+  return start(found->first, pending);
+}
+
+EventSeq DeliverySchedule::hurryFailed() {
+  for (auto& [seq, pending] : pending_) {
+    if (pending.step == Step::Done || pending.attempts <= (pending.step == Step::Waiting ? 0U : 1U)) continue;
+    pending.notBefore = {};
+    return seq;
+  }
+  return {};
 }
 
 DeliverySchedule::Pending* DeliverySchedule::underWay(DeliveryId id) {
@@ -181,6 +219,7 @@ MonotonicTime DeliverySchedule::nextWake() const {
   for (const auto& [seq, pending] : pending_) {
     if (pending.step == Step::Done || !busy.insert(pending.lane).second) continue;
     if (pending.step == Step::Waiting) wake = std::min(wake, pending.notBefore);
+    if (rules_.concurrency == 1) break;
   }
   return wake;
 }

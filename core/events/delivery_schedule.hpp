@@ -6,7 +6,7 @@
 // wait.
 //
 // Memory is bounded by the window: events begun, or waiting behind one that is. Everything else stays where
-// it is, in the replicated state. What the state no longer has becomes one Gap event in its place.
+// it is, in the replicated state or the backlog. What neither has becomes one Gap event in its place.
 #pragma once
 
 #include <map>
@@ -17,6 +17,7 @@
 
 #include "cluster/model/sink_cursor.hpp"
 #include "cluster/model/state.hpp"
+#include "events/backlog/sink_backlog.hpp"
 #include "events/sink_rules.hpp"
 
 namespace clusterkit {
@@ -33,10 +34,18 @@ class DeliverySchedule {
  public:
   enum class Fate : std::uint8_t { Retried, GivenUp };
 
-  explicit DeliverySchedule(DeliveryRules rules, const SinkCursor& cursor = {});
+  // This reads events that the state has dropped, as SinkBacklog::next() does. Without it, they are lost.
+  using OlderEvents = std::function<std::optional<SinkBacklog::Step>(EventSeq after)>;
+
+  explicit DeliverySchedule(DeliveryRules rules, const SinkCursor& cursor = {}, OlderEvents older = {});
 
   // At most `room` deliveries to begin now. The state's numbers never fall.
   std::vector<Delivery> next(const ClusterState& state, MonotonicTime now, std::size_t room);
+  // With a concurrency of 1, begins the event that follows those in progress, for the same batch. Returns
+  // nothing if there is none yet, or if it is a gap.
+  std::optional<Delivery> nextOfBatch(const ClusterState& state);
+  // Makes the oldest event that has failed due at once, and returns its number. Returns 0 if none has failed.
+  EventSeq hurryFailed();
 
   // The event of this delivery is done with. False: the delivery is not known (any more), nothing changes.
   bool finish(DeliveryId id);
@@ -73,7 +82,10 @@ class DeliverySchedule {
   };
   using Queue = std::map<EventSeq, Pending>;
 
-  void scan(const ClusterState& state);
+  void scan(const ClusterState& state, std::size_t window);
+  bool scanDropped(const ClusterState& state);
+  void admitWanted(std::shared_ptr<const ClusterEvent> event);
+  Delivery start(EventSeq seq, Pending& pending);
   void admit(EventSeq seq, std::shared_ptr<const ClusterEvent> event, EventSeq begin);
   std::string laneOf(const ClusterEvent& event) const;
   std::size_t window() const;
@@ -82,6 +94,7 @@ class DeliverySchedule {
   void dropDone();
 
   DeliveryRules rules_;
+  OlderEvents older_;
   EventSeq scanned_;              // all up to here were looked at
   std::set<EventSeq> doneAbove_;  // of an earlier life, not yet reached by scanned_
   Queue pending_;

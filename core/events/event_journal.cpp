@@ -30,14 +30,46 @@ std::unique_ptr<RunningSink> EventJournal::makeSink(NewSink& sink) {
                         parts_.metrics,
                         parts_.deadLetters,
                         [&lines = parts_.lines](const ClusterEvent& event) { return lines.line(event); },
-                        std::move(sink.crashes)};
+                        std::move(sink.crashes),
+                        backlogOf(sink.rules.name),
+                        [this] { return static_cast<bool>(parts_.coordinator.membership()->leader); },
+                        parts_.nodeId};
   return std::make_unique<HookSink>(std::move(sink.rules), std::move(parts), std::move(sink.port),
                                     std::move(sink.cursors), parts_.self);
+}
+
+std::shared_ptr<SinkBacklog> EventJournal::backlogOf(const std::string& sink) {
+  if (!parts_.makeBacklog) return nullptr;
+  if (const auto found = backlogs_.find(sink); found != backlogs_.end()) return found->second;
+  auto backlog = parts_.makeBacklog(sink);
+  if (backlog) backlogs_.emplace(sink, backlog);
+  return backlog;
+}
+
+void EventJournal::discardBacklog(const std::string& sink) {
+  if (auto backlog = backlogs_.extract(sink)) backlog.mapped()->discard();
+}
+
+// Every node keeps the backlog of a leader's sink, because it may be the next leader.
+void EventJournal::feedBacklogs(const ClusterState& state, Events events) {
+  for (const Entry& entry : sinks_) {
+    const auto found = backlogs_.find(entry.sink->name());
+    if (found == backlogs_.end()) continue;
+    SinkBacklog& backlog = *found->second;
+    if (entry.scope == SinkScope::Leader) {
+      if (const SinkCursor* cursor = state.sinkCursors.find(found->first))
+        backlog.setCursor(cursor->delivered);
+      else if (!inOffice())
+        backlog.setCursor(std::nullopt);
+    }
+    backlog.onState(state, events);
+  }
 }
 
 void EventJournal::add(NewSink sink) {
   const SinkScope scope = sink.rules.scope;
   sinks_.push_back({makeSink(sink), std::move(sink.plugin), scope});
+  feedBacklogs(parts_.coordinator.current(), {});
   setActivity();
   sinks_.back().sink->onState(parts_.coordinator.current());
 }
@@ -135,6 +167,9 @@ void EventJournal::remove(std::string_view sink, MonotonicTime deadline, Task do
     const SinkMeters meters(parts_.metrics, entry.sink->name());  // nobody waits for it any more
     meters.lag.set(0);
     meters.down.set(0);
+    meters.active.set(0);
+    meters.standby.set(0);
+    discardBacklog(entry.sink->name());
     dispose(*entry.sink);
     sinks_.erase(sinks_.begin() + (&entry - sinks_.data()));
     d();
@@ -168,6 +203,9 @@ void EventJournal::putInPlace(Entry& entry, NewSink sink, HookSink::Answered ans
     return answered(Failure{Status::Invalid, error.what() + std::string("; the sink is stopped")});
   }
   entry.plugin = std::move(plugin);
+  // A reload can turn a sink of events into one with the copy hook, and back.
+  if (entry.sink->ofEvents() == nullptr) discardBacklog(entry.sink->name());
+  feedBacklogs(parts_.coordinator.current(), {});
   setActivity();
   entry.sink->onState(parts_.coordinator.current());
   entry.sink->whenLoaded(complete(entry, "sink_replaced", by, std::move(answered)));
@@ -230,7 +268,8 @@ void EventJournal::setActivity() {
     if (HookSink* sink = entry.sink->ofEvents()) sink->setActive(entry.scope == SinkScope::Every || leads);
 }
 
-void EventJournal::onState(const ClusterState& state, Events) {
+void EventJournal::onState(const ClusterState& state, Events events) {
+  feedBacklogs(state, events);
   setActivity();
   for (const Entry& entry : sinks_) entry.sink->onState(state);
 }

@@ -23,6 +23,9 @@ class EventJournal final : public ClusterObserver {
     EventLines& lines;
     DeadLetters& deadLetters;
     NodeRun self;
+    // Creates the backlog of a sink. If this is empty or returns null, the sink has none.
+    std::function<std::shared_ptr<SinkBacklog>(const std::string& sink)> makeBacklog = {};
+    std::string nodeId = {};
   };
   struct Plugin {
     std::string id, version, file;
@@ -99,11 +102,15 @@ class EventJournal final : public ClusterObserver {
   HookSink::Answered complete(const Entry& entry, std::string_view logged, const std::string& by,
                               HookSink::Answered answered);
   SinkStatus statusOf(const Entry& entry) const;
+  std::shared_ptr<SinkBacklog> backlogOf(const std::string& sink);
+  void discardBacklog(const std::string& sink);
+  void feedBacklogs(const ClusterState& state, Events events);
   bool inOffice() const;
   void setActivity();
 
   Parts parts_;
   std::vector<Entry> sinks_;
+  std::map<std::string, std::shared_ptr<SinkBacklog>> backlogs_;  // A reloaded sink keeps its backlog.
   bool stopping_ = false;
   Lifetime lifetime_;
 };

@@ -4,19 +4,23 @@
 #include <utility>
 
 #include "cluster/codec/event_codec.hpp"
+#include "cluster/codec/event_json.hpp"
 
 namespace clusterkit {
 namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kStuckAfter = 1s;            // past the deadline of a delivery
-constexpr Duration kBusyPause = 100ms;          // before a sink that takes no more is asked again
-constexpr Duration kSaveRetry = 1s;             // of a cursor that could not be saved
-constexpr std::uint64_t kSkippedPerSave = 256;  // events that the filter held back
+constexpr Duration kStuckAfter = 1s;    // past the deadline of a delivery
+constexpr Duration kBusyPause = 100ms;  // before a sink that takes no more is asked again
 
 // Attempts that are worth a line: the first ones, then ever fewer.
 bool isPowerOfTwo(std::uint32_t n) { return (n & (n - 1)) == 0; }
+
+DeliverySchedule::OlderEvents readerOf(SinkBacklog* backlog) {
+  if (backlog == nullptr) return {};
+  return [backlog](EventSeq after) { return backlog->next(after); };
+}
 
 }  // namespace
 
@@ -28,7 +32,7 @@ HookSink::HookSink(SinkRules rules, Parts parts, std::unique_ptr<SinkPort> port,
       cursors_(std::move(cursors)),
       self_(self),
       meters_(parts_.metrics, rules_.name),
-      schedule_(rules_.delivery),
+      schedule_(rules_.delivery, {}, readerOf(parts_.backlog.get())),
       waking_(parts_.loop, [this] { wake(); }),
       stuckTimer_(parts_.loop, [this] {
         reportStuck();
@@ -37,6 +41,8 @@ HookSink::HookSink(SinkRules rules, Parts parts, std::unique_ptr<SinkPort> port,
   watchCrashes();
   port_->onChange(lifetime_.guard([this] { pump(); }));
   port_->start();
+  if (parts_.backlog) parts_.backlog->attach(rules_.delivery.types, lifetime_.guard([this] { pump(); }));
+  if (rules_.scope == SinkScope::Leader) watchLeader();
 }
 
 void HookSink::onState(const ClusterState& state) {
@@ -48,10 +54,12 @@ void HookSink::onState(const ClusterState& state) {
 }
 
 void HookSink::setActive(bool active) {
+  watchQuorum();
   if (phase_ == Phase::Stopped || phase_ == Phase::Failed) return;
   if (active == (phase_ != Phase::Standby)) return;
   if (active) return load();
   phase_ = Phase::Standby;
+  startAnnounced_ = false;
   adopt({});
   measure();
 }
@@ -80,6 +88,7 @@ void HookSink::loaded(Result<std::optional<SinkCursor>> cursor) {
     return pump();
   }
   phase_ = Phase::WaitingForStart;
+  if (parts_.backlog) parts_.backlog->setCursor(std::nullopt);
   awaitStart();
 }
 
@@ -94,9 +103,9 @@ void HookSink::begin(const SinkCursor& cursor) {
 void HookSink::adopt(const SinkCursor& cursor) {
   paused_ = cursor.paused;
   generation_ = cursor.generation;
-  schedule_.moveTo(cursor);
-  judge();
+  moveSchedule(cursor);
   savedUpTo_ = cursor.delivered;
+  if (parts_.backlog && phase_ == Phase::Running) parts_.backlog->setCursor(cursor.delivered);
   unsaved_ = 0;
   dirty_ = control_ = false;
   controlling_ = 0;
@@ -146,7 +155,10 @@ void HookSink::measure() {
   const bool serves = phase_ == Phase::Running || phase_ == Phase::Failed;
   const std::uint64_t newest = state_ != nullptr && serves ? state_->nextEvent.value - 1 : 0;
   meters_.lag.set(static_cast<double>(newest - std::min(newest, schedule_.delivered().value)));
-  meters_.down.set(phase_ == Phase::Failed || guilt_ || isRestarting() ? 1 : 0);
+  const bool cannotStart = !stopping_ && !port_->startError().empty();
+  meters_.down.set(phase_ == Phase::Failed || guilt_ || isRestarting() || cannotStart ? 1 : 0);
+  meters_.active.set(!stopping_ && phase_ != Phase::Standby ? 1 : 0);
+  meters_.standby.set(phase_ == Phase::Standby ? 1 : 0);
 }
 
 bool HookSink::isRestarting() const {
@@ -158,7 +170,8 @@ bool HookSink::isRestarting() const {
 void HookSink::deliverDue() {
   if (removingCrashes_) return;
   if (letter_) deliverLetter();
-  if (letter_) return;
+  announceStart();
+  if (letter_ || deliverNotice()) return;
   if (phase_ != Phase::Running || paused_ || guilt_ || state_ == nullptr || !port_->ready()) return;
   suspects_.forgetUpTo(schedule_.delivered());
   const std::size_t limit = suspects_.any() ? 1 : rules_.delivery.concurrency;
@@ -174,18 +187,28 @@ void HookSink::deliver(Delivery delivery) {
   const MonotonicTime now = parts_.loop.now();
   const MonotonicTime deadline = now + rules_.timeout;
   underWay_.emplace(delivery.id, UnderWay{delivery.event, delivery.attempt, deadline});
-  if (skipped_ && skipped_->seq == delivery.event->seq)
-    return parts_.loop.post(lifetime_.guard([this, id = delivery.id, why = skipped_->reason] {
-      answered(id, {Status::Invalid, "skipped by an operator: " + why, {}});
-    }));
+  reportIfGap(delivery);
+  const bool crashed = skipped_ && skipped_->seq == delivery.event->seq;
+  if (crashed || abandoned_ == delivery.event->seq)
+    return parts_.loop.post(
+        lifetime_.guard([this, id = delivery.id, why = crashed ? skipped_->reason : lastError_] {
+          answered(id, {Status::Invalid, "skipped by an operator: " + why, {}});
+        }));
   watchDeadlines();
   if (parts_.crashes) parts_.crashes->begun(delivery.event->seq);
-  auto line = parts_.line(*delivery.event);
+  if (takesBatchFrom(*delivery.event)) return deliverBatch(std::move(delivery), deadline);
+  auto line = jsonOf(*delivery.event);
   port_->deliver({delivery.event, std::move(line), delivery.attempt, deadline},
                  lifetime_.guard([this, id = delivery.id, now](SinkAnswer answer) {
                    meters_.seconds.observe(std::chrono::duration<double>(parts_.loop.now() - now).count());
                    answered(id, std::move(answer));
                  }));
+}
+
+// Nobody shares the lines of a sink that is far behind, so they would only fill the cache.
+std::shared_ptr<const std::string> HookSink::jsonOf(const ClusterEvent& event) const {
+  if (event.seq.value + CK_SINK_MAX_BATCH >= state_->nextEvent.value) return parts_.line(event);
+  return std::make_shared<const std::string>(eventJson(event));
 }
 
 void HookSink::answered(DeliveryId id, SinkAnswer answer) {
@@ -203,7 +226,7 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
     schedule_.putBack(id, parts_.loop.now(), kBusyPause);
     return pump();
   }
-  const bool hopeless = isLethal(seq, answer) || !answer.mayRetry();
+  const bool hopeless = isLethal(seq, answer) || !answer.mayRetry() || abandoned_ == seq;
   lastError_ = answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
   if (hopeless || schedule_.fail(id, parts_.loop.now(), answer.retryAfter) == DeliverySchedule::Fate::GivenUp)
     return giveUp(id, was, answer);
@@ -259,7 +282,7 @@ void HookSink::done(DeliveryId id, Ending ending) {
     save();
   }
   // An event that waits for its next attempt keeps its error, whatever other lanes deliver.
-  if (taken && underWay_.empty() && schedule_.headAttempts() == 0) lastError_.clear();
+  if (taken && underWay_.empty() && schedule_.headAttempts() == 0 && notices_.empty()) lastError_.clear();
   pump();
 }
 
@@ -279,73 +302,13 @@ void HookSink::reportStuck() {
   for (auto& [id, delivery] : underWay_) {
     if (delivery.reported || !isStuck(delivery)) continue;
     delivery.reported = true;
-    parts_.log.error("sink_stuck", {{"sink", rules_.name},
-                                    {"seq", delivery.event->seq},
-                                    {"type", eventType(delivery.event->body)},
-                                    {"effect", "its further events wait; other sinks and the node do not"}});
+    const ClusterEvent* event = delivery.event.get();
+    parts_.log.error("sink_stuck",
+                     {{"sink", rules_.name},
+                      {"seq", event != nullptr ? event->seq : EventSeq()},
+                      {"type", event != nullptr ? eventType(event->body) : notices_.front().event->type},
+                      {"effect", "its further events wait; other sinks and the node do not"}});
   }
-}
-
-SinkCursor HookSink::cursor() const {
-  SinkCursor out = schedule_.cursor();
-  out.paused = paused_;
-  out.generation = generation_;
-  return out;
-}
-
-void HookSink::save() {
-  dirty_ = true;
-  if (saving_ || (phase_ != Phase::Running && phase_ != Phase::Stopped)) return;
-  saving_ = true;
-  dirty_ = false;
-  const bool control = std::exchange(control_, false);
-  Save save{cursor(), control ? CursorChange::Control : CursorChange::Progress, unsaved_, course_};
-  if (control) controlling_ = ++save.cursor.generation;
-  savedUpTo_ = save.cursor.delivered;
-  cursors_->save(
-      save.cursor, save.change, std::exchange(controlledBy_, {}),
-      lifetime_.guard([this, save, waiting = std::exchange(waiting_, {})](CallOutcome outcome) mutable {
-        saved(save, outcome, std::move(waiting));
-      }));
-}
-
-void HookSink::saved(const Save& save, const CallOutcome& outcome, std::vector<Answered> answered) {
-  saving_ = false;
-  controlling_ = 0;
-  const bool current = save.course == course_;
-  if (outcome.ok() && current) {
-    generation_ = save.cursor.generation;
-    unsaved_ -= std::min(unsaved_, save.covered);
-    forgetOldCrashes(save.cursor);
-  }
-  for (Answered& answer : answered) {
-    if (outcome.ok())
-      answer(status());
-    else
-      answer(Failure{outcome.status, outcome.text});
-  }
-  if (!outcome.ok() && current && phase_ == Phase::Running) {
-    parts_.log.warn("sink_cursor_not_saved", {{"sink", rules_.name}, {"reason", outcome.text}});
-    // What an operator was refused must not be in force, and what others have set must be.
-    if (save.change == CursorChange::Control || outcome.status == Status::Conflict) return reload();
-    dirty_ = true;
-    waking_.startNoLaterThan(parts_.loop.now() + kSaveRetry);
-  } else if (dirty_) {
-    this->save();
-  }
-  pump();
-  if (!saving_) endStop();
-}
-
-void HookSink::reload() {
-  cursors_->load(lifetime_.guard([this, course = course_](Result<std::optional<SinkCursor>> cursor) {
-    if (phase_ != Phase::Running || course != course_) return;
-    if (!cursor) return fail(cursor.failure().text);
-    adopt(cursor.value().value_or(SinkCursor{}));
-    if (cursor.value()) return pump();
-    phase_ = Phase::WaitingForStart;  // it has never had one: it begins as it did
-    awaitStart();
-  }));
 }
 
 void HookSink::wake() {

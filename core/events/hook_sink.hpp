@@ -6,6 +6,7 @@
 // crash it is told again only of those, and of nothing that it had acknowledged and whose cursor was saved.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -14,7 +15,8 @@
 
 #include "base/lifetime.hpp"
 #include "cluster/quota/event_retention.hpp"
-#include "events/crash_record.hpp"
+#include "events/crashes/crash_record.hpp"
+#include "events/crashes/suspects.hpp"
 #include "events/cursor_store.hpp"
 #include "events/dead_letters.hpp"
 #include "events/delivery_schedule.hpp"
@@ -23,7 +25,6 @@
 #include "events/sink_meters.hpp"
 #include "events/sink_port.hpp"
 #include "events/sink_status.hpp"
-#include "events/suspects.hpp"
 #include "runtime/event_loop.hpp"
 #include "runtime/log.hpp"
 #include "runtime/timer.hpp"
@@ -40,6 +41,9 @@ class HookSink final : public RunningSink {
     // The JSON line of an event, the same object for all who ask.
     std::function<std::shared_ptr<const std::string>(const ClusterEvent&)> line;
     std::shared_ptr<CrashRecord> crashes = {};  // null: its crashes are not noted
+    std::shared_ptr<SinkBacklog> backlog = {};  // null: what the state drops is lost
+    std::function<bool()> knowsLeader = {};     // setActive() is called whenever its result changes
+    std::string nodeId = {};
   };
 
   // Throws PluginError when the port does not start.
@@ -66,7 +70,7 @@ class HookSink final : public RunningSink {
   void resume(Answered answered, const std::string& by = {}) override;
   // Goes on with the event after `seq`, back or forwards; what is kept no more is told as a gap.
   void replay(EventSeq seq, Answered answered, const std::string& by = {});
-  // Gives up the event at which the sink has crashed the node twice, and goes on. resume() tries it again.
+  // Gives up the event that is being retried, or at which the sink has crashed the node twice, and goes on.
   void skip(Answered answered);
   // Delivers an event that was given up: once, alone, and before the events that wait. The cursor stays.
   void sendAgain(OutgoingEvent letter, Answered answered);
@@ -78,10 +82,14 @@ class HookSink final : public RunningSink {
   void whenLoaded(Answered answered) override;
 
  private:
+  // A cursor or a dead letter that could not be saved is tried again after this time.
+  static constexpr Duration kSaveRetry = std::chrono::seconds(1);
+  static constexpr std::uint64_t kSkippedPerSave = 256;  // events that the filter held back
+
   enum class Phase : std::uint8_t { Standby, Loading, WaitingForStart, Running, Stopped, Failed };
 
   struct UnderWay {
-    std::shared_ptr<const ClusterEvent> event;
+    std::shared_ptr<const ClusterEvent> event;  // the first of a batch; null for a notice
     std::uint32_t attempt;
     MonotonicTime deadline;
     bool reported = false;  // as stuck
@@ -98,6 +106,20 @@ class HookSink final : public RunningSink {
   void measure();
   bool isRestarting() const;
   void deliver(Delivery delivery);
+  std::shared_ptr<const std::string> jsonOf(const ClusterEvent& event) const;
+  bool takesBatchFrom(const ClusterEvent& first) const;
+  void deliverBatch(Delivery first, MonotonicTime deadline);
+  void batchAnswered(const std::vector<DeliveryId>& ids, SinkAnswer answer);
+  void watchQuorum();
+  void loseQuorum();
+  void announceStart();
+  void addNotice(const char* type);
+  bool deliverNotice();
+  void noticeAnswered(const SinkAnswer& answer);
+  void reportIfGap(const Delivery& delivery);
+  void watchLeader();
+  bool hasWorkAfter(EventSeq delivered) const;
+  bool skipRetried();
   std::optional<Failure> cannotSendAgain() const;
   void deliverLetter();
   void answered(DeliveryId id, SinkAnswer answer);
@@ -122,6 +144,7 @@ class HookSink final : public RunningSink {
   using Edit = std::function<void(SinkCursor&)>;
   void change(const Edit& edit, const std::string& by, Answered answered);
   void changeElsewhere(const Edit& edit, const std::string& by, Answered answered);
+  void moveSchedule(const SinkCursor& cursor);
   void adopt(const SinkCursor& cursor);
   SinkCursor cursor() const;
   void watchCrashes();
@@ -151,6 +174,19 @@ class HookSink final : public RunningSink {
     Answered answered;
   };
   std::optional<Letter> letter_;  // of sendAgain(); while it is under way, its id in underWay_ is 0
+  struct Notice {
+    std::shared_ptr<const FlatEvent> event;
+    std::uint32_t failures = 0;
+    MonotonicTime notBefore{};
+    bool skipped = false;
+  };
+  std::deque<Notice> notices_;  // While the first is under way, its id in underWay_ is 0.
+  bool startAnnounced_ = false, quorumLost_ = false;
+  std::size_t batchLimit_ = CK_SINK_MAX_BATCH;  // It is 1 after a failure, and doubles with each success.
+  EventSeq replayEnd_;                          // The sink had come this far when an operator moved it back.
+  EventSeq abandoned_;                      // An operator has skipped this event while it was being retried.
+  std::optional<EventSeq> leaderBehindAt_;  // In standby: the leader's cursor, while events wait behind it.
+  bool leaderReported_ = false;
   Suspects suspects_;
   std::optional<CrashHistory::Verdict> guilt_;    // holds the sink up
   std::optional<CrashHistory::Verdict> skipped_;  // by an operator
@@ -170,8 +206,11 @@ class HookSink final : public RunningSink {
 
   LoopTimer waking_;
   LoopTimer stuckTimer_;
-  std::uint64_t delivered_ = 0, retries_ = 0, given_ = 0;
-  RecentFailures recentLetters_;
+  LoopTimer quorumTimer_{parts_.loop, [this] { loseQuorum(); }};
+  LoopTimer leaderTimer_{parts_.loop, [this] { watchLeader(); }};
+  std::uint64_t delivered_ = 0, retries_ = 0, given_ = 0, gaps_ = 0;
+  RecentFailures recentLetters_, recentGaps_;
+  std::weak_ptr<const ClusterEvent> reportedGap_;
   std::string lastError_;
   Lifetime lifetime_;
 };

@@ -23,6 +23,18 @@ void HookSink::replay(EventSeq seq, Answered answered, const std::string& by) {
       by, std::move(answered));
 }
 
+// An attempt that is in progress is the last one.
+bool HookSink::skipRetried() {
+  if (!notices_.empty() && notices_.front().failures != 0) {
+    notices_.front().skipped = true;
+    notices_.front().notBefore = {};
+    return true;
+  }
+  if (phase_ != Phase::Running) return false;
+  abandoned_ = schedule_.hurryFailed();
+  return static_cast<bool>(abandoned_);
+}
+
 std::optional<Failure> HookSink::cannotSendAgain() const {
   const std::string state = status().state;
   if (state != "running" && state != "standby") return Failure{Status::Conflict, "the sink is " + state};
@@ -89,10 +101,7 @@ void HookSink::change(const Edit& edit, const std::string& by, Answered answered
   const SinkCursor before = cursor();
   SinkCursor wanted = before;
   edit(wanted);
-  if (wanted.delivered != before.delivered || wanted.above != before.above) {
-    schedule_.moveTo(wanted);
-    judge();
-  }
+  if (wanted.delivered != before.delivered || wanted.above != before.above) moveSchedule(wanted);
   paused_ = wanted.paused;
   control_ = true;  // several that come while a save is under way are one step
   if (!controlledBy_.empty() && !by.empty() && controlledBy_ != by) controlledBy_ += ", " + by;
@@ -130,7 +139,9 @@ std::optional<SinkProgress> HookSink::progress() const {
   const std::uint64_t end = state_->nextEvent.value;
   std::uint64_t next = std::max(schedule_.delivered().value + 1, state_->oldestEvent().value);
   while (next < end && !needed[state_->events.typeOf(EventSeq(next))]) ++next;
-  const bool idle = next >= end;
+  // The backlog may have partition events that the state has dropped.
+  const bool inBacklog = parts_.backlog && schedule_.delivered().value + 1 < state_->oldestEvent().value;
+  const bool idle = next >= end && !inBacklog;
   return SinkProgress{rules_.name, idle ? EventSeq(end - 1) : schedule_.delivered(), idle, delivered_,
                       rules_.timeout};
 }
@@ -151,12 +162,20 @@ SinkStatus HookSink::status() const {
   out.delivered = schedule_.delivered();
   if (state_ != nullptr) out.newest = EventSeq(state_->nextEvent.value - 1);
   out.underWay = underWay_.size();
-  out.attempts = schedule_.headAttempts();
+  out.attempts = std::max(schedule_.headAttempts(), notices_.empty() ? 0 : notices_.front().failures);
+  out.gapsTotal = gaps_;
+  out.recentGaps = recentGaps_.count(parts_.loop.now());
+  if (parts_.backlog) {
+    out.backlogBytes = parts_.backlog->bytes();
+    out.backlogError = parts_.backlog->problem();
+  }
   out.deliveredTotal = delivered_;
   out.retriesTotal = retries_;
   out.deadLettersTotal = given_;
   out.recentDeadLetters = recentLetters_.count(parts_.loop.now());
   out.lastError = lastError_;
+  out.cannotStart = port_ && !port_->startError().empty();
+  if (out.cannotStart) out.lastError = port_->startError();
   if (port_) out.process = port_->process();
   if (out.process && phase_ != Phase::Failed && isRestarting()) {
     out.state = "restarting";

@@ -55,10 +55,12 @@ std::string HookSink::guiltText() const {
 
 // The crash record stays until the cursor is saved. If the node restarts before that, the sink fails again.
 void HookSink::skip(Answered answered) {
-  Result<SinkStatus> result = Failure{
-      Status::Conflict, "no event that has crashed this node holds the sink up; replay moves its cursor"};
-  if (guilt_ && phase_ == Phase::Running) {
-    skipped_ = std::exchange(guilt_, std::nullopt);
+  Result<SinkStatus> result = Failure{Status::Conflict,
+                                      "no event that has crashed this node holds the sink up, and none is "
+                                      "being retried; replay moves its cursor"};
+  const bool crashed = guilt_ && phase_ == Phase::Running;
+  if (crashed) skipped_ = std::exchange(guilt_, std::nullopt);
+  if (crashed || skipRetried()) {
     pump();
     result = status();
   }

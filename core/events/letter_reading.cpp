@@ -16,6 +16,7 @@ namespace {
 
 using LetterPath = std::filesystem::path;
 
+constexpr std::size_t kLetterWriteBytes = std::size_t{64} << 10;
 constexpr std::string_view kEventField = ",\"event\":";
 
 // Returns the paths of the sink's two files, the older one first.
@@ -79,9 +80,12 @@ void eraseLetters(const LetterPath& file, EventSeq seq) {
   try {
     FileReplacement next(file,
                          {.exactMode = static_cast<mode_t>(std::filesystem::status(file).permissions())});
+    std::string kept;
     forEachLetter(file, [&](const std::string& line) {
-      if (!isLetterOf(line, seq)) next.write(line + '\n');
+      if (!isLetterOf(line, seq)) kept.append(line) += '\n';
+      if (kept.size() >= kLetterWriteBytes) next.write(std::exchange(kept, {}));
     });
+    next.write(kept);
     next.commit();
   } catch (const ReplaceError& error) {
     if (error.step() != ReplaceError::Step::Write) throw;

@@ -28,6 +28,13 @@ FlatEvent flatten(const OutgoingEvent& out) {
           .deadline = out.deadline};
 }
 
+void PluginSink::deliverBatch(std::vector<OutgoingEvent> events, Answered answered) {
+  std::vector<FlatEvent> flat;
+  flat.reserve(events.size());
+  for (const OutgoingEvent& event : events) flat.push_back(flatten(event));
+  takeBatch(std::move(flat), std::move(answered));
+}
+
 bool isSimpleSink(const ck_component& component) {
   return std::string_view(component.kind) == CK_SINK_SIMPLE_KIND;
 }

@@ -19,6 +19,10 @@ class PluginSink : public SinkPort {
   void deliver(OutgoingEvent event, Answered answered) final { take(flatten(event), std::move(answered)); }
   // Works like deliver(), for an event that is already flat. The process of an isolated sink calls this.
   virtual void take(FlatEvent event, Answered answered) = 0;
+  void deliverBatch(std::vector<OutgoingEvent> events, Answered answered) final;
+  virtual void takeBatch(std::vector<FlatEvent> events, Answered answered) {
+    take(std::move(events.front()), std::move(answered));
+  }
 };
 
 // Returns true for the kind CK_SINK_SIMPLE_KIND, whose `deliver` blocks.

@@ -20,6 +20,8 @@ class SimpleSink final : public PluginSink {
   ~SimpleSink() override;
 
   void take(FlatEvent event, Answered answered) override;
+  std::size_t maxBatch() const override { return maxBatch_; }
+  void takeBatch(std::vector<FlatEvent> events, Answered answered) override;
   void stop(MonotonicTime deadline, Task done) override;
 
  private:
@@ -27,6 +29,8 @@ class SimpleSink final : public PluginSink {
   std::unique_ptr<HostServices> host_;
   std::unique_ptr<PluginInstance> instance_;
   const ck_sink_simple_1* table_ = nullptr;
+  const ck_sink_batch_1* batches_ = nullptr;
+  std::size_t maxBatch_ = 1;
   std::unique_ptr<DeliveryThreads> threads_;
   Lifetime lifetime_;
 };

@@ -19,6 +19,12 @@ struct SinkMeters {
                           {{"sink", sink}})),
         down(metrics.gauge("clusterkit_sink_down",
                            "1 while a hook sink has failed, or its process starts again.", {{"sink", sink}})),
+        gaps(metrics.counter("clusterkit_sink_gaps_total", "Ranges of events that a hook sink has lost.",
+                             {{"sink", sink}})),
+        active(
+            metrics.gauge("clusterkit_sink_active", "1 while this node runs a hook sink.", {{"sink", sink}})),
+        standby(metrics.gauge("clusterkit_sink_standby",
+                              "1 while this node leaves a hook sink to the leader.", {{"sink", sink}})),
         seconds(metrics.timing("clusterkit_sink_delivery_seconds",
                                "Time from handing an event to a sink until its result.", {{"sink", sink}})) {}
   Counter& delivered;
@@ -26,6 +32,9 @@ struct SinkMeters {
   Counter& deadLetters;
   Gauge& lag;
   Gauge& down;
+  Counter& gaps;
+  Gauge& active;
+  Gauge& standby;
   Timing& seconds;
 };
 

@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "base/call_outcome.hpp"
 #include "cluster/model/event.hpp"
@@ -24,6 +25,7 @@ struct SinkAnswer {
   // The sink's process has died meanwhile: with only this event under way, or with others too.
   enum class Death : std::uint8_t { None, Alone, Shared };
   Death death = Death::None;
+  std::uint64_t done = 0;  // In a batch that has failed, this many events were delivered first.
 
   // Worth another attempt. What is neither done nor this is given up at once.
   bool mayRetry() const {
@@ -53,6 +55,11 @@ class SinkPort {
   virtual void start() {}
   // Answers exactly once, on the loop, never inside this call; possibly long after the deadline.
   virtual void deliver(OutgoingEvent event, Answered answered) = 0;
+  // deliverBatch() works like deliver() for 1 to maxBatch() events. The limit is known once the port is ready.
+  virtual std::size_t maxBatch() const { return 1; }
+  virtual void deliverBatch(std::vector<OutgoingEvent> events, Answered answered) {
+    deliver(std::move(events.front()), std::move(answered));
+  }
   // Asks what is under way to end. Done: nothing is any more; or the time is over, and what is left behind
   // may never be destroyed under its own threads.
   virtual void stop(MonotonicTime deadline, Task done) = 0;
@@ -64,6 +71,7 @@ class SinkPort {
   // there is news of the process; given before start().
   virtual bool ready() const { return true; }
   virtual std::optional<SinkProcessStatus> process() const { return std::nullopt; }
+  virtual std::string startError() const { return {}; }  // Returns why the plugin has not started yet.
   virtual void onChange(std::function<void()> /*changed*/) {}
 };
 

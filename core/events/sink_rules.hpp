@@ -11,6 +11,9 @@ namespace clusterkit {
 
 // A sink that names these types gets the calls of core/application instead of the cluster's events.
 inline constexpr std::string_view kCopyCall = "partition_copy", kDropCall = "partition_drop";
+// Notices are about the sink's own node. They are not in the log, and only a sink that names them gets them.
+inline constexpr const char *kSinkStart = "sink_start", *kQuorumLost = "quorum_lost",
+                            *kQuorumRegained = "quorum_regained";
 
 struct DeliveryRules {
   std::uint32_t concurrency = 1;               // deliveries at once

@@ -30,6 +30,9 @@ struct SinkView {
   // Both counts return to 0 after ten minutes without an increase.
   std::uint64_t recentRestarts = 0, recentDeadLetters = 0;
   bool copies = false;  // It has the copy hook. `delivered` and `newest` then count calls.
+  std::uint64_t gapsTotal = 0, recentGaps = 0, backlogBytes = 0;
+  std::string backlogError = {};  // It says why the backlog has dropped events recently, or cannot be saved.
+  bool cannotStart = false;       // The plugin has failed to start, and is being retried.
 };
 
 struct PauseSink {};
@@ -40,7 +43,7 @@ struct ReplaySink {
 };
 // ReloadSink creates the sink again from the current configuration.
 struct ReloadSink {};
-// SkipEvent skips the event at which the sink has crashed the node.
+// SkipEvent skips the event that is being retried, or at which the sink has crashed the node.
 struct SkipEvent {};
 // SendLetter delivers one dead letter once. The sink's cursor does not move.
 struct SendLetter {

@@ -50,14 +50,18 @@ struct Table<Deliver>
              Varint<10, &Deliver::deadline>, Varint<11, &Deliver::delivery>, Varint<12, &Deliver::logLevel>> {
 };
 template <>
+struct Table<DeliverBatch> : Record<Records<1, &DeliverBatch::events, Table<Deliver>>> {};
+template <>
 struct Table<Stop> : Record<Varint<1, &Stop::deadline>> {};
 template <>
 struct Table<Reply>
     : Record<Varint<1, &Reply::status>, Data<2, &Reply::text>, Varint<3, &Reply::ofConfiguration>,
-             Varint<4, &Reply::pid>, Records<5, &Reply::options, OptionTable>> {};
+             Varint<4, &Reply::pid>, Records<5, &Reply::options, OptionTable>, Varint<6, &Reply::maxBatch>> {
+};
 template <>
-struct Table<Answer> : Record<Varint<1, &Answer::delivery>, Varint<2, &Answer::status>,
-                              Data<3, &Answer::text>, Varint<4, &Answer::retryAfter>> {};
+struct Table<Answer>
+    : Record<Varint<1, &Answer::delivery>, Varint<2, &Answer::status>, Data<3, &Answer::text>,
+             Varint<4, &Answer::retryAfter>, Varint<5, &Answer::done>> {};
 template <>
 struct Table<LogLine>
     : Record<Varint<1, &LogLine::level>, Data<2, &LogLine::event>, Records<3, &LogLine::fields, FieldTable>> {

@@ -53,6 +53,11 @@ struct Deliver : FlatEvent {
   std::uint64_t delivery = 0;
   std::uint32_t logLevel = 0;  // Each event carries the log level, because a reload may change it.
 };
+// DeliverBatch gets one Answer, with the `delivery` of its first event. Only a process that has reported a
+// `maxBatch` above 1 receives it.
+struct DeliverBatch {
+  std::vector<Deliver> events;
+};
 struct Stop {
   MonotonicTime deadline{};
 };
@@ -88,9 +93,10 @@ struct Reply {
   std::int32_t status = 0;  // This is a ck_status.
   std::string text = {};
   bool ofConfiguration = false;  // If this is true, `text` is the message of a ConfigError.
-  // Only the reply to Load sets the following fields.
+  // Only the reply to Load sets the next two fields.
   std::uint64_t pid = 0;
   std::vector<Option> options = {};
+  std::uint64_t maxBatch = 0;  // Only the reply to Create sets this.
 };
 // Answer is the result of the Deliver that has the same `delivery` number.
 struct Answer {
@@ -98,6 +104,7 @@ struct Answer {
   std::int32_t status = 0;
   std::string text;
   Duration retryAfter{};
+  std::uint64_t done = 0;
 };
 struct LogLine {
   struct Field {
@@ -136,7 +143,7 @@ struct TrialResult {
 
 // The index of an alternative is the kind in a frame, so the order is part of the protocol.
 using Message = std::variant<Load, Create, Probe, Start, Deliver, Stop, Reply, Answer, LogLine, Measure,
-                             Fatal, Trial, TrialResult>;
+                             Fatal, Trial, TrialResult, DeliverBatch>;
 
 // ProcessEnded means that the sink's process has died, hangs or has broken the protocol. what() says which.
 class ProcessEnded : public std::runtime_error {

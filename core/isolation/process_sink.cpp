@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "events/retried_sink.hpp"
 #include "host/instance/plugin_instance.hpp"
 
 namespace clusterkit {
@@ -45,10 +46,14 @@ ProcessSink::ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules
   else if (plugin_->knowsOptions())
     news_.wait_for(lock, kMaxNodeDelay, [this] { return created_ || firstEnd_; });
   if (use_ == SinkUse::Run) awaited_ = false;
-  if (created_ || !firstEnd_ || (use_ == SinkUse::Run && !firstEnd_->refusal)) return;
+  if (created_ || !firstEnd_ || (use_ == SinkUse::Run && !firstEnd_->isPermanent())) return;
   lock.unlock();
   finish();
   throwFirstEnd("create");
+}
+
+bool ProcessSink::End::isPermanent() const {
+  return refusal && isPermanentRefusal(toStatus(refusal->status));
 }
 
 ProcessSink::~ProcessSink() { finish(); }
@@ -89,11 +94,19 @@ void ProcessSink::start() {
 }
 
 void ProcessSink::deliver(OutgoingEvent event, Answered answered) {
+  enqueue({{std::move(event)}, std::move(answered), false});
+}
+
+void ProcessSink::deliverBatch(std::vector<OutgoingEvent> events, Answered answered) {
+  enqueue({std::move(events), std::move(answered), true});
+}
+
+void ProcessSink::enqueue(Order order) {
   change([&] {
-    if (ready_)
-      orders_.push_back({std::move(event), std::move(answered)});
+    if (ready_ && order.events.size() <= maxBatch_)
+      orders_.push_back(std::move(order));
     else
-      answer(std::move(answered), {Status::Again, {}, {}});
+      answer(std::move(order.answered), {Status::Again, {}, {}});
   });
 }
 

@@ -31,7 +31,7 @@ namespace clusterkit {
 class ProcessSink final : public SinkPort {
  public:
   // Starts the process, and has it create the plugin instance. Throws PluginError or ConfigError if the
-  // plugin refuses. With SinkUse::Check it also throws if the process dies or hangs. With SinkUse::Run it
+  // options are invalid. With SinkUse::Check it also throws for any other failure. With SinkUse::Run it
   // waits for at most 5 s. Once `nodeStops` is true, neither a check nor probe() waits any longer.
   ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules rules, SinkUse use, HostParts parts,
               const std::atomic<bool>& nodeStops);
@@ -40,6 +40,8 @@ class ProcessSink final : public SinkPort {
   void probe() override;
   void start() override;
   void deliver(OutgoingEvent event, Answered answered) override;
+  std::size_t maxBatch() const override { return maxBatch_; }
+  void deliverBatch(std::vector<OutgoingEvent> events, Answered answered) override;
   void stop(MonotonicTime deadline, Task done) override;
   bool ready() const override;
   std::optional<SinkProcessStatus> process() const override;
@@ -47,8 +49,9 @@ class ProcessSink final : public SinkPort {
 
  private:
   struct Order {
-    OutgoingEvent event;
+    std::vector<OutgoingEvent> events;
     Answered answered;
+    bool isBatch;
   };
   struct Sent {
     MonotonicTime deadline;
@@ -58,6 +61,9 @@ class ProcessSink final : public SinkPort {
   struct End {
     std::string reason;
     std::optional<isolation::Reply> refusal = {};  // This is set if the plugin itself refused a request.
+    bool timedOut = false;  // A delivery did not finish, which the receiver may have caused.
+
+    bool isPermanent() const;
   };
 
   template <class Change>
@@ -65,6 +71,7 @@ class ProcessSink final : public SinkPort {
   void awaitNews(std::unique_lock<std::mutex>& lock, const bool& wanted);
   [[noreturn]] void throwFirstEnd(const char* function) const;
   void finish();
+  void enqueue(Order order);
   void answer(Answered answered, SinkAnswer result);
 
   // Only the sink's thread calls these (see process_sink_thread.cpp).
@@ -92,6 +99,7 @@ class ProcessSink final : public SinkPort {
   Log& log_;
   Counter& restarts_;
   WakeFlag wake_;
+  std::atomic<std::size_t> maxBatch_{1};
 
   // The mutex guards the members from awaited_ to status_.
   mutable std::mutex mutex_;

@@ -37,6 +37,11 @@ class PluginSaidNo : public ProcessEnded {
   Reply reply;
 };
 
+class DeliveryTimedOut : public ProcessEnded {
+ public:
+  using ProcessEnded::ProcessEnded;
+};
+
 }  // namespace
 
 void ProcessSink::run() {
@@ -66,12 +71,14 @@ std::optional<ProcessSink::End> ProcessSink::live() try {
   isolation::Create create = plugin_->createRequest();
   create.concurrency = rules_.delivery.concurrency;
   create.logLevel = reports_.logLevel();
-  ask(process, create, "create the sink");
+  maxBatch_ = std::clamp<std::size_t>(ask(process, create, "create the sink").maxBatch, 1, CK_SINK_MAX_BATCH);
   change([this] { created_ = true; });
   serve(process);
   return std::nullopt;
 } catch (const PluginSaidNo& no) {
   return End{no.what(), no.reply};
+} catch (const DeliveryTimedOut& late) {
+  return End{late.what(), {}, true};
 } catch (const std::exception& error) {
   return End{error.what()};
 }
@@ -113,8 +120,8 @@ void ProcessSink::checkHang(SinkProcess& process) {
     if (hear(process, end)) isolation::refuseGarbage();
     if (steadyNow() < hangsAt()) return;
   }
-  throw ProcessEnded("its process hangs: no response within the timeout of " +
-                     formatDuration(rules_.timeout));
+  throw DeliveryTimedOut("its process hangs: no response within the timeout of " +
+                         formatDuration(rules_.timeout));
 }
 
 void ProcessSink::sendOrders(SinkProcess& process) {
@@ -122,8 +129,14 @@ void ProcessSink::sendOrders(SinkProcess& process) {
   std::deque<Order> orders = std::exchange(orders_, {});
   lock.unlock();
   for (Order& order : orders) {
-    sent_.emplace(++lastDelivery_, Sent{order.event.deadline, std::move(order.answered)});
-    process.send(isolation::Deliver{flatten(order.event), lastDelivery_, reports_.logLevel()});
+    sent_.emplace(++lastDelivery_, Sent{order.events.front().deadline, std::move(order.answered)});
+    isolation::DeliverBatch batch;
+    for (const OutgoingEvent& event : order.events)
+      batch.events.push_back({flatten(event), lastDelivery_, reports_.logLevel()});
+    if (order.isBatch && maxBatch_ > 1)
+      process.send(std::move(batch));
+    else
+      process.send(std::move(batch.events.front()));
   }
 }
 
@@ -174,8 +187,9 @@ void ProcessSink::take(const isolation::Answer& told) {
   auto sent = sent_.extract(told.delivery);
   if (!sent) isolation::refuseGarbage();
   if (told.status == CK_OK) hasDelivered_ = true;
-  answer(std::move(sent.mapped().answered), {toStatus(told.status), oneLine(told.text),
-                                             std::clamp(told.retryAfter, Duration(0), kMaxRetryAfter)});
+  answer(std::move(sent.mapped().answered),
+         {toStatus(told.status), oneLine(told.text), std::clamp(told.retryAfter, Duration(0), kMaxRetryAfter),
+          SinkAnswer::Death::None, told.done});
 }
 
 void ProcessSink::bury(const End& end, Duration pause) {
@@ -183,13 +197,14 @@ void ProcessSink::bury(const End& end, Duration pause) {
     if (!firstEnd_) firstEnd_ = end;
     ready_ = false;
     status_ = {0, status_.restarts + 1, end.reason};
-    crashes_.add(std::chrono::steady_clock::now());
+    if (!end.timedOut && !end.refusal) crashes_.add(std::chrono::steady_clock::now());
     if (changed_) loop_.post(changed_);
-    if (awaited_ && !probed_ && (use_ == SinkUse::Check || end.refusal)) return;
+    if (awaited_ && !probed_ && (use_ == SinkUse::Check || end.isPermanent())) return;
     restarts_.add(1);
     log_.warn("sink_process_ended",
               {{"sink", rules_.name}, {"reason", end.reason}, {"restart_in_ms", pause}});
   });
+  if (end.timedOut && sent_.size() == 1) return answerOpen({Status::Timeout, end.reason, {}});
   answerOpen({Status::Unavailable,
               end.reason,
               {},

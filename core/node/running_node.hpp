@@ -51,6 +51,7 @@ class RunningNode {
   RunningNode& operator=(const RunningNode&) = delete;
 
   void addDataHook(DataHook hook) { extras_.dataHooks.push_back(std::move(hook)); }  // before start()
+  void awaitHooks(const void* node) { sinks_.awaitHooks(node); }                     // after stop()
   // Returns when the HTTP API answers. A node that has to join does so in the background. Throws NodeFailure.
   void start();
   // Instead of start(): as far into one as nobody else notices, which is the store, the identity, and the transport and

@@ -1,13 +1,16 @@
 #include "node/sink_assembly.hpp"
 
 #include <algorithm>
+#include <fstream>
 #include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/sha256.hpp"
 #include "config/settings_schema.hpp"
 #include "events/plugin_sink.hpp"
+#include "events/retried_sink.hpp"
 #include "isolation/isolated_plugin.hpp"
 #include "isolation/process_sink.hpp"
 #include "node/settings_view.hpp"
@@ -50,6 +53,22 @@ std::map<std::string, std::string> providedValues(const SinkSettings& sink, cons
           {CK_SINK_SCOPE, std::string(toString(sink.rules.scope))}};
 }
 
+// The plugin itself reports a file that cannot be read.
+std::map<std::string, std::string> hashWatchedFiles(const CheckedOptions& options) {
+  std::map<std::string, std::string> hashes;
+  for (const ck_option& row : options.rows()) {
+    if (row.type != CK_TYPE_PATH || (row.flags & CK_OPTION_WATCHED_FILE) == 0) continue;
+    std::error_code unreadable;
+    std::ifstream file;
+    if (std::filesystem::is_regular_file(options.text(row.name), unreadable))
+      file.open(options.text(row.name));
+    std::string& hash = hashes[row.name];
+    for (char piece[16384]; file.read(piece, sizeof piece).gcount() > 0;)
+      hash = sha256(hash.append(piece, static_cast<std::size_t>(file.gcount())));
+  }
+  return hashes;
+}
+
 ChosenPlugin chooseIsolated(const SinkSettings& sink, const Settings& settings, const PluginCatalog& catalog,
                             const PluginLibraries& libraries) {
   const ResolvedPlugin found = catalog.resolve("sink", sink.plugin);
@@ -83,6 +102,7 @@ ChosenPlugin chooseSinkPlugin(const SinkSettings& sink, const Settings& settings
                             : chooseInline(sink, settings, catalog, libraries);
   checkSink(sink, chosen);
   for (const auto& [key, text] : providedValues(sink, settings)) chosen.options.provide(key, text);
+  chosen.watchedFiles = hashWatchedFiles(chosen.options);
   return chosen;
 }
 
@@ -91,8 +111,17 @@ std::unique_ptr<SinkPort> makeSinkPort(const SinkSettings& sink, const ChosenPlu
                                        HostServices::FatalHandler onFatal) {
   if (plugin.isolated)
     return std::make_unique<ProcessSink>(plugin.isolated, sink.rules, use, parts, nodeStops);
-  return makePluginSink(plugin.component, plugin.options.config(), parts, std::move(onFatal),
-                        sink.rules.delivery.concurrency);
+  const std::uint32_t concurrency = sink.rules.delivery.concurrency;
+  if (use == SinkUse::Check)
+    return makePluginSink(plugin.component, plugin.options.config(), parts, std::move(onFatal), concurrency);
+  // A reload replaces `plugin`, so later attempts need a copy.
+  auto make = [plugin, parts, concurrency,
+               fatal = std::make_shared<HostServices::FatalHandler>(std::move(onFatal))] {
+    return makePluginSink(
+        plugin.component, plugin.options.config(), parts, [fatal](const Failure& why) { (*fatal)(why); },
+        concurrency);
+  };
+  return std::make_unique<RetriedSink>(parts.loop, parts.log, sink.rules, std::move(make));
 }
 
 }  // namespace clusterkit

@@ -124,9 +124,17 @@ EventJournal::NewSink Sinks::probedSink(const SinkSettings& sink, const ChosenPl
 
 void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
                   std::vector<DataHook> dataHooks) {
-  journal_ = std::make_unique<EventJournal>(EventJournal::Parts{base_.loop, base_.workers, base_.log,
-                                                                base_.metrics, base_.coordinator,
-                                                                base_.eventLines, deadLetters_, run});
+  removeUnusedBacklogs();
+  EventJournal::Parts parts{base_.loop,        base_.workers,    base_.log,    base_.metrics,
+                            base_.coordinator, base_.eventLines, deadLetters_, run};
+  parts.nodeId = settings_.node.id;
+  if (settings_.node.sinkBacklog != 0)
+    parts.makeBacklog = [this](const std::string& sink) {
+      return std::make_shared<SinkBacklog>(
+          SinkBacklog::Parts{base_.loop, base_.diskWorker, base_.log, base_.metrics}, sink,
+          backlogDirectory(settings_.node.dataDir, sink), settings_.node.sinkBacklog);
+    };
+  journal_ = std::make_unique<EventJournal>(parts);
   reload_ = std::make_unique<SinkReload>(
       base_.loop, base_.workers, *journal_, turns, std::move(source),
       [this](const SinkSettings& sink, const ChosenPlugin& plugin) { return probedSink(sink, plugin); },
@@ -141,11 +149,35 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
   if (!hooks.any() && dataHooks.empty()) return;
   SinkRules rules;
   rules.name = kCallbacks;
-  journal_->add({std::move(rules),
-                 {},
-                 std::make_unique<CallbackSink>(std::move(hooks), std::move(dataHooks), base_.loop, base_.log,
-                                                base_.metrics),
-                 std::make_unique<ForgottenCursor>()});
+  auto port = std::make_unique<CallbackSink>(std::move(hooks), std::move(dataHooks), base_.loop, base_.log,
+                                             base_.metrics);
+  callbacks_ = port.get();
+  journal_->add({std::move(rules), {}, std::move(port), std::make_unique<ForgottenCursor>()});
+}
+
+void Sinks::awaitHooks(const void* node) {
+  if (callbacks_ != nullptr) callbacks_->awaitHooks(node);
+}
+
+// The hooks of an embedding program begin with each start, so their backlog is removed too.
+void Sinks::removeUnusedBacklogs() {
+  std::set<std::string> used;
+  for (const SinkSettings& sink : settings_.sinks)
+    if (settings_.node.sinkBacklog != 0) used.insert(sink.rules.name);
+  // The worker's queue cannot be full while the node starts.
+  (void)base_.diskWorker.tryRun([&log = base_.log, used, all = settings_.node.dataDir / kBacklogDirectory] {
+    std::string sink;
+    try {
+      if (!std::filesystem::exists(all)) return;
+      for (const auto& entry : std::filesystem::directory_iterator(all)) {
+        sink = entry.path().filename();
+        if (!used.contains(sink) && std::filesystem::remove_all(entry) > 1)
+          log.info("sink_backlog_removed", {{"sink", sink}});
+      }
+    } catch (const std::filesystem::filesystem_error& error) {
+      log.warn("sink_backlog_failed", {{"sink", sink}, {"reason", error.what()}});
+    }
+  });
 }
 
 // Stores the names of the node's own sinks, so that `clusterkit recover` can keep their cursors.
@@ -172,9 +204,26 @@ bool Sinks::needsNewInstance(const SinkSettings& sink, const ChosenPlugin& plugi
   return false;
 }
 
+// A watched file with new content counts as a change of the key that names it.
+void Sinks::noteChangedFiles(const std::string& sink, const ChosenPlugin& plugin,
+                             facade::ReloadView& view) const {
+  for (std::size_t i = 0; i < settings_.sinks.size(); ++i) {
+    if (settings_.sinks[i].rules.name != sink || touches(view, "sink." + sink)) continue;
+    for (const auto& [option, hash] : plugin.watchedFiles) {
+      const auto before = plugins_[i].watchedFiles.find(option);
+      if (before == plugins_[i].watchedFiles.end() || before->second == hash) continue;
+      auto& key = view.taken.emplace_back();
+      key.key.append("sink.").append(sink).append(".").append(option);
+      key.before = plugin.options.text(option);
+      key.after = plugin.options.text(option) + " (edited)";
+    }
+  }
+}
+
 void Sinks::prepare(Reload::Prepared& prepared, const std::vector<ChosenPlugin>& plugins) {
   for (std::size_t i = 0; i < prepared.settings.sinks.size(); ++i) {
     SinkSettings sink = prepared.settings.sinks[i];
+    noteChangedFiles(sink.rules.name, plugins[i], prepared.view);
     if (!touches(prepared.view, "sink." + sink.rules.name) && !needsNewInstance(sink, plugins[i])) continue;
     const bool isNew = !hasSink(settings_, sink.rules.name);
     if (isNew && sink.rules.start == SinkStart::New) sink.rules.start = SinkStart::Next;

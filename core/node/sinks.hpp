@@ -16,6 +16,8 @@
 
 namespace clusterkit {
 
+class CallbackSink;
+
 // Sinks owns the configured sinks, the callbacks of an embedding program, their event journal and their dead
 // letters. Use it on the node loop unless a function says otherwise.
 class Sinks {
@@ -44,6 +46,8 @@ class Sinks {
   void reconfigure() { listLocalSinks(); }
   // Stops all sinks, waiting for them until `deadline` at most, and then calls `done`.
   void stop(MonotonicTime deadline, Task done);
+  // See CallbackSink::awaitHooks(). Call it after the loop has ended.
+  void awaitHooks(const void* node);
 
  private:
   std::unique_ptr<SinkPort> makeSink(const SinkSettings& sink, const ChosenPlugin& plugin, SinkUse use);
@@ -55,6 +59,8 @@ class Sinks {
   EventJournal::NewSink probedSink(const SinkSettings& sink, const ChosenPlugin& plugin);
   void sinkTaken(ChosenSink sink);
   void listLocalSinks();
+  void removeUnusedBacklogs();
+  void noteChangedFiles(const std::string& sink, const ChosenPlugin& plugin, facade::ReloadView& view) const;
 
   NodeBase& base_;
   PluginStack& stack_;
@@ -67,6 +73,7 @@ class Sinks {
   // These are the crash records that the node found at its start, by sink name.
   std::map<std::string, std::shared_ptr<CrashRecord>> crashes_;
   std::unique_ptr<EventJournal> journal_;
+  CallbackSink* callbacks_ = nullptr;  // The journal owns it.
   std::unique_ptr<SinkReload> reload_;
   std::unique_ptr<JournalControl> control_;
 };

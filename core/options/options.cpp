@@ -138,6 +138,9 @@ std::optional<CheckedOptions::Values::Entry> CheckedOptions::Values::given(const
     if (row.type == CK_TYPE_SECRET)
       throw ConfigError(
           faultText(section, at->second.origin, std::string(row.name) + " (secret): " + e.what()));
+    // A sink's list may hold credentials, such as the headers of a webhook or the environment of a script.
+    if (row.type == CK_TYPE_LIST && section.kind == "sink" && (row.flags & kOptionWithoutBlanks) == 0)
+      throw ConfigError(faultText(section, at->second.origin, std::string(row.name) + ": " + e.what()));
     throw configFault(section, row.name, at->second, e.what());
   }
 }

@@ -241,6 +241,25 @@ groups:
           summary: 'The sink {{ $labels.sink }} of {{ $labels.instance }} is down'
           runbook: docs/operate/monitoring.md#clusterkitsinkdown
 
+      - alert: ClusterKitSinkNotRun
+        expr: max by (job, sink) (clusterkit_sink_standby) == 1 unless max by (job, sink) (clusterkit_sink_active) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'No node runs the sink {{ $labels.sink }}'
+          runbook: docs/operate/monitoring.md#clusterkitsinknotrun
+
+      # A gap right after a start precedes the first scrape, and increase() would miss it.
+      - alert: ClusterKitEventsLost
+        expr: >-
+          increase(clusterkit_sink_gaps_total[1h]) > 0
+          or (clusterkit_sink_gaps_total > 0 unless clusterkit_sink_gaps_total offset 1h)
+          or increase(clusterkit_sink_backlog_drops_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: 'The sink {{ $labels.sink }} of {{ $labels.instance }} has lost events'
+          runbook: docs/operate/monitoring.md#clusterkiteventslost
+
       - alert: ClusterKitEventsGivenUp
         expr: increase(clusterkit_sink_dead_letters_total[1h]) > 0
         for: 1m

@@ -84,12 +84,26 @@ void LineFile::check() const {
     fail("no file can be made in its directory");
 }
 
-void LineFile::append(std::string_view line) {
+std::vector<std::string> LineFile::lastLines(std::size_t count, std::size_t bytes) {
+  if (fd_ < 0) open();
+  const off_t end = statOf(fd_).st_size;
+  const std::string tail = before(fd_, end, std::min(bytes, static_cast<std::size_t>(end)));
+  std::vector<std::string> lines;
+  for (std::string_view rest = tail; !rest.empty() && lines.size() < count;) {
+    rest.remove_suffix(1);
+    const std::size_t start = rest.rfind('\n') + 1;
+    lines.emplace_back(rest.substr(start));
+    rest = rest.substr(0, start);
+  }
+  return lines;
+}
+
+void LineFile::append(std::string_view lines) {
   if (fd_ >= 0 && isMoved()) close();
   if (fd_ < 0) open();
   const off_t end = statOf(fd_).st_size;
   try {
-    write(std::string(line) + '\n');
+    write(lines);
     if (sync_ == Sync::Yes && ::fdatasync(fd_) != 0) fail("cannot be written to the disk");
   } catch (...) {
     (void)::ftruncate(fd_, end);  // If this fails, the next open() cuts the line off.

@@ -5,6 +5,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace clusterkit::file {
 
@@ -22,10 +23,12 @@ class LineFile {
   // Throws std::runtime_error if the path is not a writable regular file and none can be created there. It
   // creates and changes nothing.
   void check() const;
-  // Appends `line` and a newline. With Sync::Yes the line is durable on return. Throws std::system_error on
+  // Appends whole lines. With Sync::Yes the file is durable on return. Throws std::system_error on
   // failure, and then removes what it has written. If the file was moved away, for example by logrotate, the
-  // line goes to a new file.
-  void append(std::string_view line);
+  // lines go to a new file.
+  void append(std::string_view lines);
+  // Returns up to `count` lines from the last `bytes` of the file. Throws std::system_error.
+  std::vector<std::string> lastLines(std::size_t count, std::size_t bytes);
 
  private:
   void open();

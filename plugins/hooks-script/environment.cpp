@@ -5,16 +5,6 @@
 
 namespace clusterkit::script {
 
-std::string idText(const Event& event) {
-  static constexpr char kHex[] = "0123456789abcdef";
-  std::string text;
-  for (const std::uint8_t byte : event.raw().id) {
-    text += kHex[byte >> 4];
-    text += kHex[byte & 15];
-  }
-  return text;
-}
-
 std::vector<std::string> environmentOf(const Settings& settings, const Event* event) {
   const char* home = std::getenv("HOME");
   std::map<std::string, std::string> all = settings.environment;
@@ -32,7 +22,7 @@ std::vector<std::string> environmentOf(const Settings& settings, const Event* ev
     all.emplace("CLUSTERKIT_EVENT_INDEX", std::to_string(event->index()));
     all.emplace("CLUSTERKIT_EVENT_EPOCH", std::to_string(event->epoch()));
     all.emplace("CLUSTERKIT_EVENT_ATTEMPT", std::to_string(event->attempt()));
-    all.emplace("CLUSTERKIT_EVENT_ID", idText(*event));
+    all.emplace("CLUSTERKIT_EVENT_ID", event->id());
   }
   std::vector<std::string> out;
   for (const auto& [name, value] : all) out.push_back(name + "=" + value);

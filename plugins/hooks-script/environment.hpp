@@ -14,6 +14,4 @@ namespace clusterkit::script {
 // _ATTEMPT and _ID.
 std::vector<std::string> environmentOf(const Settings& settings, const Event* event = nullptr);
 
-std::string idText(const Event& event);  // 32 hexadecimal digits
-
 }  // namespace clusterkit::script

@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -19,16 +20,22 @@ constexpr const char* kAllowed = "; expected a regular file that only its owner 
   throw Error(CK_INVALID, option + " = '" + path + "': " + what);
 }
 
+// Kubernetes mounts a ConfigMap read-only, with the mode 2777.
+bool isOnReadOnlyMount(const std::string& path) {
+  struct statvfs mount {};
+  return ::statvfs(path.c_str(), &mount) == 0 && (mount.f_flag & ST_RDONLY) != 0;
+}
+
 void check(const std::string& option, const std::string& path, int access, const char* lacks) {
   Stat file, folder;
   if (::stat(path.c_str(), &file) != 0)
     refuseFile(option, path, std::generic_category().message(errno) + kAllowed);
   if (!S_ISREG(file.st_mode)) refuseFile(option, path, std::string("is not a regular file") + kAllowed);
-  if ((file.st_mode & S_IWOTH) != 0)
+  if ((file.st_mode & S_IWOTH) != 0 && !isOnReadOnlyMount(path))
     refuseFile(option, path, std::string("everybody can write to it") + kAllowed);
   const std::string parent = std::filesystem::path(path).parent_path();
   if (::stat(parent.c_str(), &folder) == 0 && (folder.st_mode & S_IWOTH) != 0 &&
-      (folder.st_mode & S_ISVTX) == 0)
+      (folder.st_mode & S_ISVTX) == 0 && !isOnReadOnlyMount(parent))
     refuseFile(option, path, std::string("everybody can write to its directory") + kAllowed);
   if (::faccessat(AT_FDCWD, path.c_str(), access, AT_EACCESS) != 0) refuseFile(option, path, lacks);
 }

@@ -20,15 +20,18 @@ void PerEventRunner::cancel() {
   cancelFlag_.raise();
 }
 
-Verdict PerEventRunner::deliver(const Event& event) try {
+Verdict PerEventRunner::deliverBatch(SinkBatch& batch) try {
+  const Event& event = batch.events.front();
   if (cancelled_) return retry("the sink is stopping");
   OutputLog output(host_, settings_.name, settings_.maxOutput);
   output.begin(event.seq());
   const Launch launch{settings_.file, settings_.arguments, environmentOf(settings_, &event),
                       settings_.directory};
   ScriptProcess process(host_, launch, output);
-  process.send(event.json());
-  process.send("\n");
+  for (const Event& each : batch.events) {
+    process.send(each.json());
+    process.send("\n");
+  }
   process.closeInputWhenSent();
   const Ended ended = runToEnd(process, event.deadline());
   // Exit code 0 after SIGTERM says that the script obeyed, not that it had finished its work.
@@ -38,7 +41,8 @@ Verdict PerEventRunner::deliver(const Event& event) try {
   if (ended == Ended::byDeadline) return retry("deadline exceeded, " + reason);
   return verdictOf(*process.exit(), reason);
 } catch (const LaunchFailure& failure) {
-  host_.log(CK_LOG_ERROR, "script_not_run", {{"seq", event.seq()}, {"reason", failure.what()}});
+  host_.log(CK_LOG_ERROR, "script_not_run",
+            {{"seq", batch.events.front().seq()}, {"reason", failure.what()}});
   return failure.transient() ? retry(failure.what()) : settings_.failed(failure.what());
 }
 

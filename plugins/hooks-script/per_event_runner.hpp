@@ -10,11 +10,12 @@
 
 namespace clusterkit::script {
 
-class PerEventRunner final : public Sink {
+class PerEventRunner final : public BatchingSink {
  public:
   PerEventRunner(Host host, Settings settings);
-  Verdict deliver(const Event& event) override;  // [pool], several at once
-  void cancel() override;                        // [any]
+  std::uint32_t maxBatch() const noexcept override { return settings_.batch; }
+  Verdict deliverBatch(SinkBatch& batch) override;  // [pool], several at once
+  void cancel() override;                           // [any]
 
  private:
   enum class Ended { byItself, byDeadline, byCancel };

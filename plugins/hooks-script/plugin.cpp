@@ -9,7 +9,7 @@
 namespace clusterkit::script {
 namespace {
 
-std::unique_ptr<Sink> makeRunner(Host host, Settings settings) {
+std::unique_ptr<BatchingSink> makeRunner(Host host, Settings settings) {
   switch (settings.mode) {
     case Mode::stream: return std::make_unique<StreamRunner>(host, std::move(settings));
     case Mode::lua: return std::make_unique<LuaRunner>(host, std::move(settings));
@@ -18,14 +18,15 @@ std::unique_ptr<Sink> makeRunner(Host host, Settings settings) {
   return std::make_unique<PerEventRunner>(host, std::move(settings));
 }
 
-class ScriptSink final : public Sink {
+class ScriptSink final : public BatchingSink {
  public:
   static constexpr const ck_option* options = kOptions;
 
   explicit ScriptSink(const Setup& setup) : runner_(makeRunner(setup.host, readSettings(setup.config))) {}
+  std::uint32_t maxBatch() const noexcept override { return runner_->maxBatch(); }
   // For want of descriptors, processes or memory nothing can be said about the event.
-  Verdict deliver(const Event& event) override try {
-    return runner_->deliver(event);
+  Verdict deliverBatch(SinkBatch& batch) override try {
+    return runner_->deliverBatch(batch);
   } catch (const std::system_error& e) {
     return retry(e.what());
   } catch (const std::bad_alloc&) {
@@ -34,7 +35,7 @@ class ScriptSink final : public Sink {
   void cancel() override { runner_->cancel(); }
 
  private:
-  std::unique_ptr<Sink> runner_;
+  std::unique_ptr<BatchingSink> runner_;
 };
 
 }  // namespace

@@ -96,6 +96,7 @@ Settings readSettings(const Config& config) {
   s.node = config.str(CK_SINK_NODE_ID);
   s.address = config.str(CK_SINK_NODE_ADDRESS);
   s.onFailure = config.str("on_failure") == "dead_letter" ? CK_INVALID : CK_RETRY;
+  s.batch = static_cast<std::uint32_t>(config.num("batch"));
   s.maxOutput = config.size("max_output");
   s.mode == Mode::lua ? readLuaOptions(config, mode, s) : readProcessOptions(config, mode, s);
   s.name = std::filesystem::path(s.file).filename();

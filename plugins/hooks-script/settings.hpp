@@ -20,6 +20,7 @@ struct Settings {
   std::string node, address;  // Both are empty if the host does not provide them.
   ck_status onFailure = CK_RETRY;
   std::uint64_t maxOutput = 0;
+  std::uint32_t batch = 1;
 
   // per-event and stream
   std::vector<std::string> arguments;
@@ -54,7 +55,9 @@ inline constexpr ck_option kOptions[] = {
                  "what becomes of an event on an exit code other than 0 and 75, a signal, a Lua error"),
     option("max_output", CK_TYPE_SIZE, "64KiB",
            "what one event may print into the log; the rest is dropped and counted", 0, 16 * kMib),
-    option("script", CK_TYPE_PATH, nullptr, "lua: a file that defines the function on_event(event)"),
+    option("batch", CK_TYPE_INT, "1", "events per delivery, with concurrency = 1; a crash repeats this many",
+           1, CK_SINK_MAX_BATCH),
+    watchedFileOption("script", "lua: a file that defines the function on_event(event)"),
     option("max_memory", CK_TYPE_SIZE, "16MiB", "lua: what the script may hold in memory", kMib, 1024 * kMib),
     option("max_instructions", CK_TYPE_INT, "10000000", "lua: virtual machine instructions per event", 10'000,
            1'000'000'000'000),

@@ -59,16 +59,30 @@ void StreamChild::waitEnd() {
   if (thread_.joinable()) thread_.join();
 }
 
-Verdict StreamChild::deliver(const Event& event) {
-  Waiter waiter{event.deadline(), std::nullopt};
+Verdict StreamChild::deliver(SinkBatch& batch) {
+  std::size_t open = batch.events.size();
+  std::vector<Waiter> waiters(open, Waiter{batch.events.front().deadline(), std::nullopt, open});
+  std::map<std::uint64_t, Waiter*> added;
+  std::string lines;
   std::unique_lock lock(mutex_);
   if (!refusal_.empty()) return retry(refusal_);
-  if (!waiting_.emplace(event.seq(), &waiter).second) return retry("the script has this event already");
-  outbox_.append(event.json()).append("\n");
-  newest_ = event.seq();
+  for (const Event& event : batch.events) {
+    if (waiting_.contains(event.seq()) || !added.emplace(event.seq(), &waiters[added.size()]).second)
+      return retry("the script has this event already");
+    lines.append(event.json()).append("\n");
+  }
+  outbox_ += lines;
+  waiting_.merge(added);
+  newest_ = batch.events.back().seq();
+  lock.unlock();
   wake_.raise();
-  answered_.wait(lock, [&] { return waiter.verdict.has_value(); });
-  return *std::move(waiter.verdict);
+  lock.lock();
+  answered_.wait(lock, [&] { return open == 0 || !refusal_.empty(); });
+  for (const Waiter& waiter : waiters) {
+    if (waiter.verdict->status != CK_OK) return *waiter.verdict;
+    ++batch.done;
+  }
+  return ack();
 }
 
 void StreamChild::serve() noexcept {
@@ -121,10 +135,10 @@ void StreamChild::onAckLine(const LineSplitter::Piece& piece) {
     return;
   }
   found->second->verdict = answer->verdict;
+  if (--found->second->open == 0) answered_.notify_all();
   waiting_.erase(found);
   useful_ = true;
   badInARow_ = 0;
-  answered_.notify_all();
 }
 
 void StreamChild::ignoreLine(std::string_view line) {

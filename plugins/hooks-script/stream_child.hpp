@@ -28,8 +28,8 @@ class StreamChild {
   StreamChild(Host host, const Settings& settings);
   ~StreamChild();  // stops the script and waits for its end
 
-  // Returns when the script has answered, the deadline has passed or the script has ended. [pool]
-  Verdict deliver(const Event& event);
+  // Returns when the script has answered all events, the deadline has passed or the script has ended. [pool]
+  Verdict deliver(SinkBatch& batch);
 
   // Answers all deliveries with retry and ends the script. [any]
   void stop();
@@ -46,6 +46,7 @@ class StreamChild {
   struct Waiter {
     std::uint64_t deadline;
     std::optional<Verdict> verdict;
+    std::size_t& open;  // This many events of its batch have no verdict yet.
   };
 
   void serve() noexcept;

@@ -23,7 +23,7 @@ void StreamRunner::replaceCurrent(std::shared_ptr<StreamChild> child) {
   child_.swap(child);
 }
 
-Verdict StreamRunner::deliver(const Event& event) try {
+Verdict StreamRunner::deliverBatch(SinkBatch& batch) try {
   std::shared_ptr<StreamChild> child;
   {
     const std::lock_guard lock(starting_);
@@ -38,9 +38,10 @@ Verdict StreamRunner::deliver(const Event& event) try {
     child = current();
     if (cancelled_) child->stop();  // cancel may have come before it could see this child
   }
-  return child->deliver(event);
+  return child->deliver(batch);
 } catch (const LaunchFailure& failure) {
-  host_.log(CK_LOG_ERROR, "script_not_run", {{"seq", event.seq()}, {"reason", failure.what()}});
+  host_.log(CK_LOG_ERROR, "script_not_run",
+            {{"seq", batch.events.front().seq()}, {"reason", failure.what()}});
   return failure.transient() ? retry(failure.what()) : settings_.failed(failure.what());
 }
 

@@ -12,14 +12,15 @@
 
 namespace clusterkit::script {
 
-class StreamRunner final : public Sink {
+class StreamRunner final : public BatchingSink {
  public:
   // Between a script's end and its next start, doubled each time that a life has answered no event.
   static constexpr std::chrono::milliseconds kFirstPause{100}, kLongestPause{30'000};
 
   StreamRunner(Host host, Settings settings);
-  Verdict deliver(const Event& event) override;  // [pool], several at once
-  void cancel() override;                        // [any]
+  std::uint32_t maxBatch() const noexcept override { return settings_.batch; }
+  Verdict deliverBatch(SinkBatch& batch) override;  // [pool], several at once
+  void cancel() override;                           // [any]
 
  private:
   std::shared_ptr<StreamChild> current();

@@ -12,23 +12,29 @@ std::string signatureOf(const std::string& secret, const std::string& timestamp,
   return "sha256=" + hexOfBytes(hmac(secret, timestamp + "." + std::string(body)));
 }
 
-std::string requestText(const Settings& settings, const Event& event, std::int64_t wallSeconds) {
-  const std::string id(std::begin(event.raw().id), std::end(event.raw().id));
+std::string requestText(const Settings& settings, const std::vector<http::Header>& configured,
+                        const std::vector<Event>& events, std::int64_t wallSeconds) {
+  const Event& event = events.front();
+  const bool isArray = settings.batch > 1;
+  std::string body;
+  for (const Event& each : events) body.append(body.empty() ? "" : ",").append(each.json());
+  if (isArray) body = '[' + body + ']';
+  const std::string id = event.id() + (events.size() > 1 ? '-' + events.back().id() : "");
   std::vector<http::Header> headers = {{"Host", settings.target.authority()},
                                        {"User-Agent", "clusterkit/" CLUSTERKIT_VERSION},
                                        {"Content-Type", "application/json"},
-                                       {"Content-Length", std::to_string(event.json().size())},
-                                       {"Idempotency-Key", hexOfBytes(id)},
-                                       {"X-ClusterKit-Event", std::string(event.type())},
+                                       {"Content-Length", std::to_string(body.size())},
+                                       {"Idempotency-Key", id},
+                                       {"X-ClusterKit-Event", isArray ? "batch" : std::string(event.type())},
                                        {"X-ClusterKit-Seq", std::to_string(event.seq())},
                                        {"X-ClusterKit-Attempt", std::to_string(event.attempt())}};
   if (!settings.secret.empty()) {
     const std::string timestamp = std::to_string(wallSeconds);
     headers.push_back({"X-ClusterKit-Timestamp", timestamp});
-    headers.push_back({"X-ClusterKit-Signature", signatureOf(settings.secret, timestamp, event.json())});
+    headers.push_back({"X-ClusterKit-Signature", signatureOf(settings.secret, timestamp, body)});
   }
-  headers.insert(headers.end(), settings.headers.begin(), settings.headers.end());
-  return http::requestBytes("POST", settings.target.target, headers, event.json());
+  headers.insert(headers.end(), configured.begin(), configured.end());
+  return http::requestBytes("POST", settings.target.target, headers, body);
 }
 
 }  // namespace clusterkit::webhook

@@ -12,7 +12,8 @@ namespace clusterkit::webhook {
 // so that a receiver can refuse a request that was recorded and is sent again later.
 std::string signatureOf(const std::string& secret, const std::string& timestamp, std::string_view body);
 
-// Head and body. `wallSeconds` since 1970.
-std::string requestText(const Settings& settings, const Event& event, std::int64_t wallSeconds);
+// Head and body. `wallSeconds` since 1970. With `batch` above 1, the body is an array even for one event.
+std::string requestText(const Settings& settings, const std::vector<http::Header>& configured,
+                        const std::vector<Event>& events, std::int64_t wallSeconds);
 
 }  // namespace clusterkit::webhook

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
+#include <fstream>
 #include <stdexcept>
 
 #include "base/text.hpp"
@@ -33,10 +35,9 @@ bool isReserved(const std::string& name) {
 }
 
 // A value may be a credential, so errors name the header only.
-http::Header parseHeader(const std::string& item, std::size_t number) {
+http::Header parseHeader(const std::string& item, const std::string& place) {
   const auto refuse = [&](const std::string& what) {
-    throw Error(CK_INVALID, "headers: item " + std::to_string(number) + " " + what +
-                                "; allowed: \"Name: value\" without control characters");
+    throw Error(CK_INVALID, place + " " + what + "; allowed: \"Name: value\" without control characters");
   };
   const std::size_t colon = item.find(':');
   if (colon == std::string::npos) refuse("has no colon");
@@ -46,6 +47,19 @@ http::Header parseHeader(const std::string& item, std::size_t number) {
   if (isReserved(lowered(header.name)))
     refuse("('" + header.name + "') is a header that the webhook sets itself");
   return header;
+}
+
+// An empty file is refused, because it may be half written, and the receiver could reject the event for that.
+std::string readHeadersFile(const std::string& path) {
+  constexpr std::uintmax_t kMaxBytes = 65536;
+  std::error_code error;
+  const std::uintmax_t size = std::filesystem::file_size(path, error);
+  if (error) throw Error(CK_INVALID, "headers_file: " + error.message());
+  if (size == 0 || size > kMaxBytes) throw Error(CK_INVALID, "headers_file: must have 1 byte to 64KiB");
+  std::string text(size, '\0');
+  if (!std::ifstream(path).read(text.data(), std::ssize(text)))
+    throw Error(CK_INVALID, "headers_file: cannot be read");
+  return text;
 }
 
 tls::Files readTls(const Config& config, const Url& target) {
@@ -68,6 +82,18 @@ tls::Files readTls(const Config& config, const Url& target) {
 
 }  // namespace
 
+std::vector<http::Header> currentHeaders(const Settings& settings) {
+  std::vector<http::Header> headers = settings.headers;
+  if (settings.headersFile.empty()) return headers;
+  std::size_t number = 0;
+  for (std::string& line : splitTrimmed(readHeadersFile(settings.headersFile), '\n')) {
+    ++number;
+    if (line.ends_with('\r')) line.pop_back();
+    if (!line.empty()) headers.push_back(parseHeader(line, "headers_file: line " + std::to_string(number)));
+  }
+  return headers;
+}
+
 Settings readSettings(const Config& config) {
   Settings settings;
   try {
@@ -78,7 +104,10 @@ Settings readSettings(const Config& config) {
   settings.secret = config.str("secret");
   std::size_t number = 0;
   for (const std::string& item : config.list("headers"))
-    settings.headers.push_back(parseHeader(item, ++number));
+    settings.headers.push_back(parseHeader(item, "headers: item " + std::to_string(++number)));
+  settings.headersFile = config.str("headers_file");
+  currentHeaders(settings);  // refuses an invalid file
+  settings.batch = static_cast<std::uint32_t>(config.num("batch"));
   settings.connectTimeout = config.duration("connect_timeout");
   settings.tls = readTls(config, settings.target);
   return settings;

@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/text.hpp"
+
 namespace clusterkit::webhook {
 namespace {
 
@@ -40,7 +42,9 @@ const std::string& formOf(const std::string& date) {
   return date.find('-') == std::string::npos ? DateTimeFormat::HTTP_FORMAT : DateTimeFormat::RFC850_FORMAT;
 }
 
-bool isTemporary(int status) { return status == 408 || status == 425 || status == 429 || status / 100 == 5; }
+bool isTemporary(int status) {
+  return status == 401 || status == 408 || status == 425 || status == 429 || status / 100 == 5;
+}
 
 }  // namespace
 
@@ -56,8 +60,30 @@ std::chrono::milliseconds waitAskedFor(const std::string& retryAfter, std::int64
   return bounded(date.timestamp().epochTime() - wallSeconds);
 }
 
+std::string excerptOf(std::string body, const std::vector<std::string>& secrets) {
+  constexpr std::size_t kMinSecret = 4, kShown = 120;
+  const std::string original = body;
+  for (const std::string& secret : secrets)
+    for (std::size_t start = 0, end = 0; start < secret.size(); start = end + 1) {
+      end = std::min(secret.find_first_of(" /?&=", start), secret.size());
+      if (end - start < kMinSecret) continue;
+      const std::string word = secret.substr(start, end - start);
+      // The body may end within the word.
+      for (std::size_t at = 0; at + kMinSecret <= original.size(); ++at)
+        if (const auto piece = std::string_view(original).substr(at, word.size()); word.starts_with(piece))
+          body.replace(at, piece.size(), piece.size(), '*');
+    }
+  std::string line;
+  for (const char c : body) {
+    const char shown = c == '\n' || c == '\r' || c == '\t' ? ' ' : c;
+    if (!(shown == ' ' && line.ends_with(' ')) && !(shown == '*' && line.ends_with("***"))) line += shown;
+  }
+  return oneLine(trimmed(line).substr(0, kShown));
+}
+
 Verdict verdictOf(const Answer& answer, const std::string& who, std::int64_t wallSeconds, Conflict conflict) {
-  const std::string text = who + ": responded with " + named(answer.status);
+  const std::string text =
+      who + ": responded with " + named(answer.status) + (answer.body.empty() ? "" : ": " + answer.body);
   const auto later = [&](const std::string& why) {
     return retry(why, waitAskedFor(answer.retryAfter, wallSeconds));
   };

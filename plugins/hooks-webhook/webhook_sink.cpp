@@ -18,19 +18,21 @@ constexpr std::chrono::nanoseconds kDeadline = 60s;
 constexpr std::chrono::nanoseconds kFinishTime = 1s;
 constexpr std::size_t kBodyLimit = 64 * 1024;
 
-// Reads the answer's body away, so that the next request can be sent. False: the connection is of no more use.
-bool finish(http::ClientConnection& connection, const http::WaitLimits& limits) {
+// Reads the answer's body away, so that the next request can be sent, and keeps its start. False: the
+// connection is of no more use.
+bool finish(http::ClientConnection& connection, const http::WaitLimits& limits, std::string& start) try {
+  constexpr std::size_t kKept = 1024;
   std::size_t total = 0;
-  const auto discard = [&total](std::string_view piece) {
-    total += piece.size();
-    if (total > kBodyLimit) throw http::ExchangeError(Cause::BadResponse, "the body is too large");
-  };
-  try {
-    if (connection.keepsAlive()) connection.readBody(discard, limits.within(kFinishTime, limits.tooLate));
-    return connection.keepsAlive();
-  } catch (const http::ExchangeError&) {
-    return false;  // the answer has been taken; only the connection is lost
-  }
+  connection.readBody(
+      [&](std::string_view piece) {
+        start += piece.substr(0, kKept - start.size());
+        total += piece.size();
+        if (total > kBodyLimit) throw http::ExchangeError(Cause::BadResponse, "the body is too large");
+      },
+      limits.within(kFinishTime, limits.tooLate));
+  return connection.keepsAlive();
+} catch (const http::ExchangeError&) {
+  return false;  // the answer has been taken; only the connection is lost
 }
 
 // core/tls gives advice with the names of the client library's options.
@@ -53,12 +55,18 @@ WebhookSink::WebhookSink(const Setup& setup)
                {"meaning", "verify = none: events and signatures go to whoever responds"}});
 }
 
-Verdict WebhookSink::deliver(const Event& event) {
+Verdict WebhookSink::deliverBatch(SinkBatch& batch) {
+  const Event& event = batch.events.front();
   const std::string who = settings_.target.authority();
   // What an earlier life of the node had under way comes again before anything else is done with.
-  const bool known = event.attempt() > 1 || !settled_;
+  const bool known = event.attempt() > 1 || !settled_ || settings_.batch > 1;
   try {
-    const auto [answer, repeated] = exchange(requestText(settings_, event, wallSeconds()), limitsOf(event));
+    const std::vector<http::Header> headers = currentHeaders(settings_);
+    auto [answer, repeated] =
+        exchange(requestText(settings_, headers, batch.events, wallSeconds()), limitsOf(event));
+    std::vector<std::string> secrets{settings_.target.target, settings_.secret};
+    for (const http::Header& header : headers) secrets.push_back(header.value);
+    answer.body = excerptOf(std::move(answer.body), secrets);
     const Conflict conflict = conflicts_.meaningOf(answer, event.seq(), known || repeated, host_.now());
     Verdict verdict = verdictOf(answer, who, wallSeconds(), conflict);
     if (verdict.status != CK_RETRY) settled_ = true;
@@ -102,9 +110,10 @@ Answer WebhookSink::post(std::unique_ptr<http::ClientConnection> connection, con
   const http::ResponseHead& head = connection->request(request, limits);
   const std::string* retryAfter = head.headers.find("Retry-After");
   const std::string* length = head.headers.find("Content-Length");
-  const Answer answer{head.status, retryAfter != nullptr ? *retryAfter : ""};
+  Answer answer{head.status, retryAfter != nullptr ? *retryAfter : ""};
   const bool large = length != nullptr && http::parseDecimal(*length) > kBodyLimit;
-  if (!large && finish(*connection, limits)) pool_.put(std::move(connection));
+  const bool worthReading = answer.status / 100 != 2 || (!large && connection->keepsAlive());
+  if (worthReading && finish(*connection, limits, answer.body)) pool_.put(std::move(connection));
   return answer;
 }
 

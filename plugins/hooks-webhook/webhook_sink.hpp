@@ -1,4 +1,4 @@
-// The sink: one POST per event.
+// The sink: one POST per event, or per batch.
 #pragma once
 
 #include <atomic>
@@ -12,14 +12,15 @@
 
 namespace clusterkit::webhook {
 
-class WebhookSink : public Sink {
+class WebhookSink : public BatchingSink {
  public:
   static constexpr const ck_option* options = kOptions;
 
   explicit WebhookSink(const Setup& setup);
 
   // [pool] On any number of threads at once.
-  Verdict deliver(const Event& event) override;
+  Verdict deliverBatch(SinkBatch& batch) override;
+  std::uint32_t maxBatch() const noexcept override { return settings_.batch; }
   // [any] What is under way ends within milliseconds, a later deliver at once.
   void cancel() override;
 

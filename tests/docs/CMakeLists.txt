@@ -21,6 +21,7 @@ extract_blocks(develop/cpp.md cpp)
 build_project(${CMAKE_CURRENT_BINARY_DIR}/cpp cpp)
 
 # These snippets are parts of plugins, so they are compiled but not linked.
+extract_blocks(plugins/sinks.md plugins)
 extract_blocks(plugins/write.md plugins)
 file(GLOB snippets ${CMAKE_CURRENT_BINARY_DIR}/plugins/*.cpp)
 add_library(docs_plugin_snippets OBJECT ${snippets})

@@ -26,8 +26,17 @@ class FakePort final : public SinkPort {
     Answered answered;
   };
   void deliver(OutgoingEvent event, Answered answered) override {
-    seen.push_back(event.event->seq.value);
-    open.push_back({event.event->seq.value, event.attempt, event.deadline, std::move(answered)});
+    const std::uint64_t seq = event.local ? event.local->seq : event.event->seq.value;
+    if (event.local) notices.push_back(event.local->type);
+    if (const auto* gap = event.local ? nullptr : std::get_if<Gap>(&event.event->body)) gaps.push_back(*gap);
+    seen.push_back(seq);
+    open.push_back({seq, event.attempt, event.deadline, std::move(answered)});
+  }
+  std::size_t maxBatch() const override { return batchLimit; }
+  void deliverBatch(std::vector<OutgoingEvent> events, Answered answered) override {
+    batches.push_back(events.size());
+    for (const OutgoingEvent& event : events) seen.push_back(event.event->seq.value);
+    open.push_back({events[0].event->seq.value, events[0].attempt, events[0].deadline, std::move(answered)});
   }
   void stop(MonotonicTime, Task done) override {
     stopped = true;
@@ -40,6 +49,10 @@ class FakePort final : public SinkPort {
   }
 
   std::vector<std::uint64_t> seen;
+  std::size_t batchLimit = 1;
+  std::vector<std::size_t> batches;
+  std::vector<std::string> notices;
+  std::vector<Gap> gaps;
   std::deque<Call> open;
   bool stopped = false;
 };
@@ -113,6 +126,7 @@ class HookSinkTest : public ::testing::Test {
     auto port = std::make_unique<FakePort>();
     auto cursors = std::make_unique<FakeCursors>();
     port_ = port.get();
+    port_->batchLimit = batch_;
     cursors_ = cursors.get();
     cursors_->stored = initial_;
     cursors_->prompt = prompt_;
@@ -120,7 +134,8 @@ class HookSinkTest : public ::testing::Test {
         rules_,
         HookSink::Parts{
             loop_, log_, metrics_, *letters_,
-            [](const ClusterEvent& event) { return std::make_shared<const std::string>(eventJson(event)); }},
+            [](const ClusterEvent& event) { return std::make_shared<const std::string>(eventJson(event)); },
+            nullptr, backlog_, [this] { return knowsLeader_; }},
         std::move(port), std::move(cursors), NodeRun{MemberId(1), kBoot});
     sink_->setActive(true);
     sink_->onState(history_.state);
@@ -150,6 +165,9 @@ class HookSinkTest : public ::testing::Test {
   SinkRules rules_;
   std::optional<SinkCursor> initial_;
   bool prompt_ = true;
+  bool knowsLeader_ = true;
+  std::size_t batch_ = 1;
+  std::shared_ptr<SinkBacklog> backlog_;
   History history_;
   std::unique_ptr<HookSink> sink_;
   FakePort* port_ = nullptr;

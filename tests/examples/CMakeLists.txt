@@ -6,6 +6,13 @@ foreach(plugin sink-file.cpp sink-file-c.c)
     LIBRARIES clusterkit_warnings NO_INSTALL)
 endforeach()
 
+# tests/real-clients runs it.
+find_package(PostgreSQL QUIET)
+if(PostgreSQL_FOUND)
+  clusterkit_add_plugin(sink-postgres KIND sink SOURCES ${CMAKE_SOURCE_DIR}/examples/sink-postgres/sink-postgres.cpp
+    LIBRARIES PostgreSQL::PostgreSQL clusterkit_warnings NO_INSTALL)
+endif()
+
 clusterkit_test(examples_test LABEL unit SOURCES sink_file_test.cpp LINK contract_support)
 target_compile_definitions(examples_test PRIVATE CLUSTERKIT_EXAMPLES="${CMAKE_CURRENT_BINARY_DIR}")
 add_dependencies(examples_test sink-file sink-file-c)

@@ -65,6 +65,7 @@ clusterkit_fuzz(webhook_answer LINK hooks_webhook_parts)
 clusterkit_fuzz(wire_frame LINK transport_zmq_parts)
 
 # These come last and include a plugin's header by its full path, because several plugins have headers of the same name.
+clusterkit_fuzz(backlog_chunk IN parsers LINK clusterkit_events)
 clusterkit_fuzz(cli_input IN parsers LINK clusterkit_cli_parts)
 clusterkit_fuzz(client_response IN parsers LINK clusterkit_client)
 clusterkit_fuzz(consul_body IN parsers LINK clusterkit_consul)

@@ -8,6 +8,7 @@
 #include "support/temp_dir.hpp"
 
 #define FUZZ_TARGETS(X) \
+  X(backlog_chunk)      \
   X(check_answer)       \
   X(cli_input)          \
   X(client_response)    \

@@ -360,6 +360,35 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'clusterkit_sink_standby{instance="follower", sink="bad"}', values: '1x10'}
+      - {series: 'clusterkit_sink_active{instance="follower", sink="bad"}', values: '0x10'}
+      - {series: 'clusterkit_sink_standby{instance="follower", sink="good"}', values: '1x10'}
+      - {series: 'clusterkit_sink_active{instance="leader", sink="good"}', values: '1x10'}
+      - {series: 'clusterkit_sink_gaps_total{instance="bad", sink="audit"}', values: '1x10'}
+      - {series: 'clusterkit_sink_gaps_total{instance="good", sink="audit"}', values: '0x10'}
+      - {series: 'clusterkit_sink_backlog_drops_total{instance="full", sink="audit"}', values: '0x5 1x5'}
+    alert_rule_test:
+      - alertname: ClusterKitSinkNotRun
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, sink: bad}
+            exp_annotations:
+              summary: No node runs the sink bad
+              runbook: docs/operate/monitoring.md#clusterkitsinknotrun
+      - alertname: ClusterKitEventsLost
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad, sink: audit}
+            exp_annotations:
+              summary: The sink audit of bad has lost events
+              runbook: docs/operate/monitoring.md#clusterkiteventslost
+          - exp_labels: {severity: warning, instance: full, sink: audit}
+            exp_annotations:
+              summary: The sink audit of full has lost events
+              runbook: docs/operate/monitoring.md#clusterkiteventslost
+
+  - interval: 1m
+    input_series:
       - {series: 'clusterkit_sink_dead_letters_total{instance="bad", sink="audit"}', values: '0x5 1x10'}
       - {series: 'clusterkit_sink_dead_letters_total{instance="good", sink="audit"}', values: '0x15'}
     alert_rule_test:

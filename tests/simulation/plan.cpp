@@ -173,6 +173,7 @@ void Plan::drawSinks(Dice& dice) {
   const std::size_t count = dice.between(1, 3);
   for (std::size_t number = 0; number < count; ++number) sinks.push_back(someSink(dice, number));
   ordersSinks = dice.oneIn(2);
+  keepsBacklogs = seed % 4 == 3;  // Without a backlog, gaps are common.
 }
 
 SinkPlan Plan::someSink(Dice& dice, std::size_t number) const {

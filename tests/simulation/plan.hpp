@@ -91,6 +91,7 @@ struct Plan {
   bool stores = false;
   std::vector<SinkPlan> sinks;
   bool ordersSinks = false;  // they are held, let go, and told to repeat
+  bool keepsBacklogs = false;
 
  private:
   void drawOptions(Dice& dice);

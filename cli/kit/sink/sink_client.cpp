@@ -136,6 +136,30 @@ const Delivery& SinkClient::deliver(TestEvent::Plan plan) {
   }
 }
 
+std::uint64_t SinkClient::deliverBatch() {
+  const void* offered = simple_ != nullptr ? instance_.find(CK_SINK_BATCH) : nullptr;
+  if (offered == nullptr || offered == simple_) return 0;
+  const auto& table = instance_.table<ck_sink_batch_1>(CK_SINK_BATCH, sizeof(ck_sink_batch_1));
+  const std::uint32_t count = std::min(table.max_events(instance_.self()), 10U);
+  if (count < 2) return 0;
+  std::vector<Delivery*> batch;
+  std::vector<const ck_event*> events;
+  for (std::uint32_t i = 0; i < count; ++i) {
+    batch.push_back(&deliveries_.emplace_back(nextEvent()));
+    events.push_back(batch.back()->event.abi());
+  }
+  threads_.emplace_back([this, &table, batch, events] {
+    ck_error error = makeError(CK_OK, "");
+    std::uint64_t done = 0;
+    const InCall call("deliver");
+    const ck_status status = table.deliver(instance_.self(), events.data(), events.size(), &done, &error);
+    for (Delivery* delivery : batch) answer(*delivery, replyOf(status), answerText(status, error));
+  });
+  if (await(*batch.back()).reply != Reply::Done)
+    breach("the sink completed a batch with " + batch.back()->text);
+  return count;
+}
+
 Delivery& SinkClient::named(const char* upcall, std::uint64_t batch, std::uint64_t seq) {
   const std::lock_guard lock(mutex_);
   if (batch == 0 || batch > deliveries_.size())

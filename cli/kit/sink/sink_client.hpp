@@ -56,6 +56,9 @@ class SinkClient {
   // Delivers the event, and repeats it while the sink asks for that, up to attempt 5. Returns the last
   // delivery.
   const Delivery& deliver(TestEvent::Plan plan);
+  // Delivers one batch of new events, and returns its size, or 0 if the sink takes no batches. Fails the rule
+  // unless the sink acknowledges it.
+  std::uint64_t deliverBatch();
   // Calls the sink's `probe`, if it has one. An error fails the rule if the sink uses the receiver.
   void probe();
   // Stops the sink and ends the deliveries in progress, as a node does.

@@ -47,8 +47,9 @@ void delivers(Trial& trial) {
   SinkClient sink(trial);
   if (!sink.receiver().used())
     skip("no option has {file} or {url}, so the kit does not see where the events go");
-  constexpr std::uint64_t count = 20;
-  for (std::uint64_t i = 0; i < count; ++i) expectDone(sink.deliver(sink.nextEvent()));
+  constexpr std::uint64_t singles = 20;
+  for (std::uint64_t i = 0; i < singles; ++i) expectDone(sink.deliver(sink.nextEvent()));
+  const std::uint64_t count = singles + sink.deliverBatch();
   const std::string taken = sink.receiver().taken();
   std::size_t last = 0;
   for (std::uint64_t seq = 1; seq <= count; ++seq) {
@@ -140,6 +141,21 @@ void concurrent(Trial& trial) {
   }
 }
 
+void acknowledges(Trial& trial) {
+  SinkClient sink(trial);
+  bool acknowledged = false;
+  std::string last;
+  for (int i = 0; i < 3 && !acknowledged; ++i) {
+    const Delivery& delivery = sink.deliver(sink.nextEvent());
+    acknowledged = delivery.reply == Reply::Done;
+    last = delivery.text;
+  }
+  if (!acknowledged)
+    breach("the sink acknowledged none of 3 events, and completed the last with " + last +
+           "; its receiver must be up");
+  sink.deliverBatch();
+}
+
 constexpr Rule kSinkRules[] = {
     {401, "sink-answers", "Every event gets one result, and is not read past its end or after the result.",
      answers},
@@ -155,6 +171,8 @@ constexpr Rule kSinkRules[] = {
     {406, "sink-end", "cancel or stop ends a delivery that is in progress, and its event is not dropped.",
      endInDelivery},
     {407, "sink-concurrent", "A CONCURRENT sink delivers four events at once.", concurrent},
+    {408, "sink-acknowledges", "The sink acknowledges an ordinary event, and a batch if it takes batches.",
+     acknowledges, Stated::Later},
 };
 
 class SinkSession final : public PluginSession {

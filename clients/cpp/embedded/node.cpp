@@ -119,14 +119,21 @@ void Node::Parts::requireRunning() {
   if (!why.empty()) throw NodeError(why, failure.empty() ? kExitConfiguration : failureExit);
 }
 
-RunningNode& Node::running() const { return parts_->node; }
+RunningNode& Node::running() const {
+  const auto entered = enterNode(this);
+  return parts_->node;
+}
 
 Node::Node(const NodeOptions& options)
     : parts_(translated([&] { return std::make_unique<Parts>(options); })) {}
 
-Node::~Node() { stop(); }
+Node::~Node() {
+  stop();
+  parts_->node.awaitHooks(this);
+}
 
 void Node::onDataChange(DataHook hook) {
+  const auto entered = enterNode(this);
   if (!hook) throw NodeError("the hook for changes of data is empty; give a function", kExitConfiguration);
   const std::lock_guard lock(parts_->mutex);
   if (parts_->phase != Parts::Phase::Created)
@@ -135,6 +142,7 @@ void Node::onDataChange(DataHook hook) {
 }
 
 void Node::start() {
+  const auto entered = enterNode(this);
   {
     const std::lock_guard lock(parts_->mutex);
     if (parts_->phase != Parts::Phase::Created)
@@ -149,12 +157,15 @@ void Node::start() {
 }
 
 void Node::stop() {
+  const auto entered = CallbackSink::enterNode(this);
+  if (!entered) return;
   parts_->notifier.stop();
   parts_->enter(Parts::Phase::Stopped);
   parts_->node.stop();
 }
 
 bool Node::waitReady(Duration limit) {
+  const auto entered = enterNode(this);
   parts_->requireRunning();
   const MonotonicTime until = parts_->node.loop().now() + limit;
   std::mutex mutex;
@@ -167,21 +178,27 @@ bool Node::waitReady(Duration limit) {
   return true;
 }
 
-std::string Node::myNodeId() const { return parts_->settings.node.id; }
+std::string Node::myNodeId() const {
+  const auto entered = enterNode(this);
+  return parts_->settings.node.id;
+}
 
 Partition Node::getPartition(std::string_view key) const {
+  const auto entered = enterNode(this);
   const auto state = parts_->node.coordinator().state();
   if (!state->exists()) throw NodeError("this node is not part of a cluster yet", 0);
   return publicPartition(*state, state->partitions->partitionOf(key));
 }
 
 std::optional<ClusterNode> Node::getPrimary(const Partition& partition) const {
+  const auto entered = enterNode(this);
   const auto state = parts_->node.coordinator().state();
   const NodeRecord* record = state->findNode(partition.primary);
   return record != nullptr ? std::optional(publicNode(*record)) : std::nullopt;
 }
 
 std::vector<ClusterNode> Node::getReplicas(const Partition& partition) const {
+  const auto entered = enterNode(this);
   const auto state = parts_->node.coordinator().state();
   std::vector<ClusterNode> out;
   for (const std::string& id : partition.replicas)
@@ -198,18 +215,22 @@ std::vector<ClusterNode> Node::getNodes(const Partition& partition) const {
 }
 
 bool Node::isPrimary(const Partition& partition) const {
+  const auto entered = enterNode(this);
   return hasPrimary(partition, myNodeId()) && parts_->mayAct(partition, hasPrimary);
 }
 
 bool Node::isReplica(const Partition& partition) const {
+  const auto entered = enterNode(this);
   return hasReplica(partition, myNodeId()) && parts_->mayAct(partition, hasReplica);
 }
 
 bool Node::isStale() const {
+  const auto entered = enterNode(this);
   return parts_->maxAge > Duration() && parts_->timeUntilStale().value_or(Duration()) <= Duration();
 }
 
 ClusterSummary Node::cluster() const {
+  const auto entered = enterNode(this);
   const auto state = parts_->node.coordinator().state();
   ClusterSummary out;
   out.id = hex64(state->facts->id.value);
@@ -225,6 +246,7 @@ ClusterSummary Node::cluster() const {
 }
 
 NodeMetrics Node::metrics() const {
+  const auto entered = enterNode(this);
   parts_->requireRunning();
   const facade::NodeView view = parts_->node.cluster().local.node();
   const auto state = parts_->node.coordinator().state();
@@ -241,6 +263,7 @@ NodeMetrics Node::metrics() const {
 }
 
 NodeHealth Node::health() const {
+  const auto entered = enterNode(this);
   NodeHealth out;
   if (const std::string why = parts_->whyNotRunning(); !why.empty()) {
     out.clusterHealth = toString(HealthStatus::Critical);
@@ -258,6 +281,7 @@ NodeHealth Node::health() const {
 }
 
 std::uint32_t Node::rebalance() {
+  const auto entered = enterNode(this);
   parts_->requireRunning();
   Answered<Outcome> answered;
   facade::startRebalance(parts_->node.cluster(), {parts_->deadline(), std::nullopt}, answered.callback());

@@ -28,16 +28,19 @@ Outcome Node::Parts::propose(CommandBody change) {
 }
 
 std::uint64_t Node::setData(const std::string& key, const std::string& bytes) {
+  const auto entered = enterNode(this);
   const Outcome outcome = parts_->propose(SetValue{key, bytes, std::nullopt});
   if (!outcome.applied()) throw NodeError(outcome.message, 0);
   return outcome.version;
 }
 
 DataChange Node::setDataIf(const std::string& key, const std::string& bytes, std::uint64_t expectedVersion) {
+  const auto entered = enterNode(this);
   return changeOf(parts_->propose(SetValue{key, bytes, expectedVersion}));
 }
 
 std::optional<DataValue> Node::getData(const std::string& key) const {
+  const auto entered = enterNode(this);
   parts_->requireRunning();
   Answered<LogIndex> answered;
   parts_->node.cluster().proposer.readBarrier(parts_->deadline(), answered.callback());
@@ -46,10 +49,12 @@ std::optional<DataValue> Node::getData(const std::string& key) const {
 }
 
 std::optional<DataValue> Node::getLocalData(const std::string& key) const {
+  const auto entered = enterNode(this);
   return valueIn(*parts_->node.coordinator().state(), key);
 }
 
 bool Node::deleteData(const std::string& key) {
+  const auto entered = enterNode(this);
   const Outcome outcome = parts_->propose(DeleteValue{key, std::nullopt});
   if (outcome.code == OutcomeCode::NotFound) return false;
   if (!outcome.applied()) throw NodeError(outcome.message, 0);
@@ -57,10 +62,12 @@ bool Node::deleteData(const std::string& key) {
 }
 
 DataChange Node::deleteDataIf(const std::string& key, std::uint64_t expectedVersion) {
+  const auto entered = enterNode(this);
   return changeOf(parts_->propose(DeleteValue{key, expectedVersion}));
 }
 
 std::vector<DataEntry> Node::listData(const std::string& prefix) const {
+  const auto entered = enterNode(this);
   const auto state = parts_->node.coordinator().state();
   std::vector<DataEntry> out;
   for (auto at = state->values.from(prefix); at && at->key.starts_with(prefix); ++at)

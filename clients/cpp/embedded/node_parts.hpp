@@ -7,10 +7,19 @@
 #include <string>
 
 #include "clients/cpp/client/stale_notifier.hpp"
+#include "events/callback_sink.hpp"
 #include "node/launch.hpp"
 #include "runtime/line_log.hpp"
 
 namespace clusterkit {
+
+// A hook can outlive its Node. So each function of Node that uses its parts first takes this lock, which
+// throws NodeError in such a hook, without reading the object.
+[[nodiscard]] inline std::unique_lock<std::recursive_mutex> enterNode(const Node* node) {
+  auto lock = CallbackSink::enterNode(node);
+  if (!lock) throw NodeError("the node was destroyed while this hook ran", 0);
+  return std::move(*lock);
+}
 
 // Parts holds the same components as the daemon, and the node's phase.
 struct Node::Parts {

@@ -22,6 +22,11 @@ void writeSink(JsonText& json, const SinkView& sink) {
   if (sink.recentRestarts != 0) json.field("recent_restarts", sink.recentRestarts);
   if (sink.recentDeadLetters != 0) json.field("recent_dead_letters", sink.recentDeadLetters);
   if (sink.copies) json.flag("copies", true);
+  if (sink.gapsTotal != 0) json.field("gaps_total", sink.gapsTotal);
+  if (sink.recentGaps != 0) json.field("recent_gaps", sink.recentGaps);
+  if (sink.backlogBytes != 0) json.field("backlog_bytes", sink.backlogBytes);
+  if (!sink.backlogError.empty()) json.field("backlog_error", sink.backlogError);
+  if (sink.cannotStart) json.flag("cannot_start", true);
   if (sink.pid != 0) json.field("pid", sink.pid);
   if (!sink.lastExit.empty()) json.field("last_exit", sink.lastExit);
   if (sink.crashedAt) json.field("crashed_at", sink.crashedAt.value);

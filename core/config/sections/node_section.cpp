@@ -28,6 +28,9 @@ constexpr SectionKey<NodeSettings> kNodeKeys[] = {
                "Timeout for leave_on_stop; after it the node stops and stays a member. With "
                "rebalance.handoff = acknowledged or safe, other nodes must copy the data within this time",
                100 * kMillisecond, kHour))),
+    into<&NodeSettings::sinkBacklog>(option("sink_backlog", CK_TYPE_SIZE, "1GiB",
+                                            "Disk space for each sink's undelivered events; 0: none", 0,
+                                            64 * kGiB)),
 };
 
 bool isNodeId(std::string_view id) {

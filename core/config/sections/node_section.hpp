@@ -20,6 +20,8 @@ struct NodeSettings {
   std::uint32_t weight = 1;
   bool leaveOnStop = false;
   Duration leaveTimeout{};
+  // This limits the backlog of each sink, in bytes. 0 means that sinks have none.
+  std::uint64_t sinkBacklog = 0;
 };
 
 SectionSchema nodeSection();

@@ -52,7 +52,7 @@ constexpr SectionKey<SinkSettings> kSinkKeys[] = {
 
 std::set<std::string, std::less<>> readEventTypes(const CheckedOptions& options) {
   std::vector<std::string_view> known(eventTypes().begin(), eventTypes().end());
-  known.insert(known.end(), {kCopyCall, kDropCall});
+  known.insert(known.end(), {kCopyCall, kDropCall, kSinkStart, kQuorumLost, kQuorumRegained});
   std::set<std::string, std::less<>> types;
   for (const std::string& type : options.list("events")) {
     if (std::find(known.begin(), known.end(), type) == known.end()) {

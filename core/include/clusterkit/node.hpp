@@ -88,7 +88,9 @@ class Node {
  public:
   // Checks the options and finds the plugins; starts nothing. Throws NodeError (exit codes 2 and 3).
   explicit Node(const NodeOptions& options);
-  ~Node();  // stops
+  // Stops, and waits up to 5 s more for a hook that still runs. After that, the hook's calls of this node throw
+  // NodeError.
+  ~Node();
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 

@@ -4,7 +4,9 @@
  *
  * An event is acknowledged only when its receiver has taken it. One that the receiver refuses, does not answer in
  * time, or that the sink's end interrupts, is not dropped; the last of these is no dead letter either. Events may
- * be large, may come again, and may be of types that a sink does not know. */
+ * be large, may come again, and may be of types that a sink does not know. A notice of the sink's own node has seq 0.
+ *
+ * A create or start that fails with INVALID or UNSUPPORTED stops the node's start. Other failures are retried. */
 #ifndef CLUSTERKIT_SINK_H
 #define CLUSTERKIT_SINK_H
 
@@ -23,6 +25,9 @@ extern "C" {
 #define CK_SINK_NODE_ID "node.id"
 #define CK_SINK_NODE_ADDRESS "node.address" /* the node's HTTP API: HOST:PORT, or https://HOST:PORT */
 #define CK_SINK_SCOPE "sink.scope"          /* "every" or "leader" */
+
+/* A flag for an option of CK_TYPE_PATH: a reload creates the sink again if the content of this file has changed. */
+#define CK_OPTION_WATCHED_FILE 4u
 
 #define CK_NACK_RETRY 0u
 #define CK_NACK_DROP 1u
@@ -71,6 +76,23 @@ typedef struct ck_sink_simple_1 {
    * by CANCELLED unless it is done. Once. */
   void (*cancel)(void* self) CK_NOEXCEPT;
 } ck_sink_simple_1;
+
+/* Optional, by iface() of a sink.simple: it takes the events that are waiting in one call. The host never waits to
+ * fill a batch, and a crash repeats at most one batch. Gaps, notices, dead letters, replayed events, and all events
+ * of a section with concurrency above 1 still go to ck_sink_simple_1.deliver. */
+#define CK_SINK_BATCH "clusterkit.sink.batch/1"
+#define CK_SINK_MAX_BATCH 1000u          /* events */
+#define CK_SINK_MAX_BATCH_BYTES 1048576u /* of JSON, unless the batch has only one event */
+
+typedef struct ck_sink_batch_1 {
+  uint32_t size, flags;
+  uint32_t (*max_events)(void* self) CK_NOEXCEPT; /* [ctl] once, after create; below 2 = no batches */
+  /* [pool] Takes one or more events in their order, with one deadline. OK = all are done. Otherwise the first
+   * *done_out are done, which is 0 at the call, and the next one comes again alone. Only the failure of a batch of
+   * one event counts as an attempt or makes a dead letter. */
+  ck_status (*deliver)(void* self, const ck_event* const* events_in, uint64_t count, uint64_t* done_out,
+                       ck_error* error) CK_NOEXCEPT;
+} ck_sink_batch_1;
 
 #ifdef __cplusplus
 }

@@ -2,6 +2,8 @@
 // "summary"). deliver may block: it runs on the sink's own worker, one event at a time.
 #pragma once
 
+#include <type_traits>
+
 #include "plugin.hpp"
 #include "sink.h"
 
@@ -12,6 +14,13 @@ class Event {
  public:
   explicit Event(const ck_event& raw) : raw_(raw) {}
   std::uint64_t seq() const { return raw_.seq; }
+  // Returns the `id` of the JSON: 32 hexadecimal digits, the same in every attempt and on every node.
+  std::string id() const {
+    std::string text;
+    for (const std::uint8_t byte : raw_.id)
+      for (const int digit : {byte >> 4, byte & 15}) text += "0123456789abcdef"[digit];
+    return text;
+  }
   std::uint64_t index() const { return raw_.index; }
   std::uint64_t epoch() const { return raw_.epoch; }
   std::uint32_t attempt() const { return raw_.attempt; }
@@ -48,22 +57,52 @@ class Sink {
   virtual void cancel() {}
 };
 
+// One or more events in their order, with one deadline. They are valid until deliverBatch returns.
+struct SinkBatch {
+  std::vector<Event> events;
+  std::size_t done = 0;  // A sink that fails may set how many events, from the first, it has delivered.
+};
+
+// A sink that takes the waiting events together; see CK_SINK_BATCH. Register it with CK_SINK.
+class BatchingSink : public Sink {
+ public:
+  // ack() acknowledges all events. After any other verdict, the first event that is not done comes alone.
+  virtual Verdict deliverBatch(SinkBatch& batch) = 0;
+  virtual std::uint32_t maxBatch() const noexcept { return CK_SINK_MAX_BATCH; }
+  Verdict deliver(const Event& event) override {
+    SinkBatch one{{event}};
+    return deliverBatch(one);
+  }
+};
+
+// An option for a file that the constructor reads. A reload creates the sink again when the file has changed.
+constexpr ck_option watchedFileOption(const char* name, const char* help) {
+  return {name, CK_TYPE_PATH, CK_OPTION_WATCHED_FILE, nullptr, 0, 0, nullptr, help};
+}
+
 namespace sdk {
+
+template <class T>
+struct SinkBatchTraits;
 
 template <class T>
 struct SinkTraits {
   static ck_status deliver(void* s, const ck_event* event, ck_error* error) noexcept {
-    return guardedError<T>(s, error, [&](T& o) {
-      const Verdict verdict = verdictOf(o, Event(*event));
-      if (verdict.status == CK_OK) return CK_OK;
-      if (error != nullptr) error->retry_after_ms = verdict.retryAfterMs;
-      return setError(error, verdict.status, verdict.text);
-    });
+    return guardedError<T>(s, error, [&](T& o) { return statusOf(verdictOf(o, Event(*event)), error); });
+  }
+  static ck_status statusOf(const Verdict& verdict, ck_error* error) {
+    if (verdict.status == CK_OK) return CK_OK;
+    if (error != nullptr) error->retry_after_ms = verdict.retryAfterMs;
+    return setError(error, verdict.status, verdict.text);
+  }
+  static Verdict verdictOf(T& sink, const Event& event) {
+    return retryIfThrown([&] { return sink.deliver(event); });
   }
   // What the author did not think of may pass; only he can say that an event is hopeless.
-  static Verdict verdictOf(T& sink, const Event& event) {
+  template <class Call>
+  static Verdict retryIfThrown(const Call& call) {
     try {
-      return sink.deliver(event);
+      return call();
     } catch (const Error&) {
       throw;
     } catch (const std::exception& e) {
@@ -77,8 +116,32 @@ struct SinkTraits {
   }
   static constexpr ck_sink_simple_1 table{sizeof(ck_sink_simple_1), 0, deliver, cancel};
   static const void* iface(void*, const char* id) noexcept {
+    if constexpr (std::is_base_of_v<BatchingSink, T>) {
+      if (std::string_view(id) == CK_SINK_BATCH) return &SinkBatchTraits<T>::table;
+    }
     return sdk::iface<T>(CK_SINK_SIMPLE_KIND, table, id);
   }
+};
+
+template <class T>
+struct SinkBatchTraits {
+  static std::uint32_t maxEvents(void* s) noexcept {
+    const BatchingSink& sink = static_cast<Instance<T>*>(s)->object;
+    return sink.maxBatch();
+  }
+  static ck_status deliver(void* s, const ck_event* const* events, std::uint64_t count, std::uint64_t* done,
+                           ck_error* error) noexcept {
+    return guardedError<T>(s, error, [&](BatchingSink& sink) {
+      SinkBatch batch;
+      const Verdict verdict = SinkTraits<T>::retryIfThrown([&] {
+        for (std::uint64_t i = 0; i < count; ++i) batch.events.emplace_back(*events[i]);
+        return sink.deliverBatch(batch);
+      });
+      *done = batch.done;
+      return SinkTraits<T>::statusOf(verdict, error);
+    });
+  }
+  static constexpr ck_sink_batch_1 table{sizeof(ck_sink_batch_1), 0, maxEvents, deliver};
 };
 
 }  // namespace sdk

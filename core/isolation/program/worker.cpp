@@ -76,6 +76,8 @@ class Worker {
     while (std::optional<Message> message = node_.receive()) {
       if (auto* event = std::get_if<Deliver>(&*message))
         deliver(std::move(*event));
+      else if (auto* batch = std::get_if<DeliverBatch>(&*message))
+        deliverBatch(std::move(*batch));
       else if (const auto* order = std::get_if<Stop>(&*message))
         return stop(order->deadline);
       else
@@ -118,7 +120,7 @@ class Worker {
     sink_ = makePluginSink(
         *component_, options.config(), {loop_.loop(), workers_, node_, node_, faults_, tokens_},
         [this](const Failure& why) { node_.send(Fatal{why.text}); }, request.concurrency);
-    return {};
+    return {.maxBatch = sink_->maxBatch()};
   }
 
   TrialResult trial(const Trial& order) const {
@@ -149,10 +151,21 @@ class Worker {
     node_.setLogLevel(order.logLevel);
     loop_.loop().post([this, order = std::move(order)]() mutable {
       const std::uint64_t delivery = order.delivery;
-      sink_->take(std::move(order), [this, delivery](const SinkAnswer& answer) {
-        node_.send(Answer{delivery, toAbi(answer.status), answer.text, answer.retryAfter});
-      });
+      sink_->take(std::move(order), answerTo(delivery));
     });
+  }
+
+  void deliverBatch(DeliverBatch batch) {
+    node_.setLogLevel(batch.events.at(0).logLevel);
+    loop_.loop().post([this, events = std::move(batch.events)] {
+      sink_->takeBatch({events.begin(), events.end()}, answerTo(events.front().delivery));
+    });
+  }
+
+  SinkPort::Answered answerTo(std::uint64_t delivery) {
+    return [this, delivery](const SinkAnswer& answer) {
+      node_.send(Answer{delivery, toAbi(answer.status), answer.text, answer.retryAfter, answer.done});
+    };
   }
 
   void stop(MonotonicTime deadline) {

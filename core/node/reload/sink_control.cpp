@@ -31,7 +31,12 @@ facade::SinkView viewOf(const SinkStatus& status) {
           process.lastEnd,
           process.recentRestarts,
           status.recentDeadLetters,
-          status.copies};
+          status.copies,
+          status.gapsTotal,
+          status.recentGaps,
+          status.backlogBytes,
+          status.backlogError,
+          status.cannotStart};
 }
 
 facade::Failure failureOf(const Failure& failure) {

@@ -1,7 +1,5 @@
 #include "lua/lua_event.hpp"
 
-#include "environment.hpp"
-
 namespace clusterkit::script {
 namespace {
 
@@ -48,7 +46,7 @@ void pushItem(lua_State* lua, const EventItem& item) {
 }  // namespace
 
 LuaEvent::LuaEvent(const Event& from)
-    : event(from), items(itemsOf(std::string(from.json()))), id(idText(from)) {}
+    : event(from), items(itemsOf(std::string(from.json()))), id(from.id()) {}
 
 void pushEvent(lua_State* lua, const LuaEvent& from) {
   for (const EventItem& item : from.items) pushItem(lua, item);

@@ -23,4 +23,10 @@ Verdict LuaRunner::deliver(const Event& event) try {
   return cancelled_ ? retry("the sink is stopping") : settings_.failed(e.what());
 }
 
+Verdict LuaRunner::deliverBatch(SinkBatch& batch) {
+  for (; batch.done < batch.events.size(); ++batch.done)
+    if (Verdict verdict = deliver(batch.events[batch.done]); verdict.status != CK_OK) return verdict;
+  return ack();
+}
+
 }  // namespace clusterkit::script

@@ -11,9 +11,11 @@
 
 namespace clusterkit::script {
 
-class LuaRunner final : public Sink {
+class LuaRunner final : public BatchingSink {
  public:
-  LuaRunner(Host host, Settings settings);       // throws Error(CK_INVALID) when the script cannot be loaded
+  LuaRunner(Host host, Settings settings);  // throws Error(CK_INVALID) when the script cannot be loaded
+  std::uint32_t maxBatch() const noexcept override { return settings_.batch; }
+  Verdict deliverBatch(SinkBatch& batch) override;
   Verdict deliver(const Event& event) override;  // [pool]; several at once wait for each other
   void cancel() override { cancelled_ = true; }  // [any]
 

@@ -13,6 +13,7 @@ set(launcher_of_consensus-etcd ${CMAKE_CURRENT_SOURCE_DIR}/with_etcd)
 get_property(folders DIRECTORY ${CMAKE_SOURCE_DIR}/plugins PROPERTY SUBDIRECTORIES)
 foreach(folder ${folders} ${CMAKE_SOURCE_DIR}/tests/examples)
   get_property(targets DIRECTORY ${folder} PROPERTY BUILDSYSTEM_TARGETS)
+  list(REMOVE_ITEM targets sink-postgres)  # tests/real-clients has its server, and runs the kit on it.
   foreach(target ${targets})
     get_target_property(type ${target} TYPE)
     if(type STREQUAL "MODULE_LIBRARY")

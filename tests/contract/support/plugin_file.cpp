@@ -1,5 +1,6 @@
 #include "contract/support/plugin_file.hpp"
 
+#include <clusterkit/sink.h>
 #include <dlfcn.h>
 
 #include <sstream>
@@ -28,6 +29,7 @@ FakeConfig::FakeConfig(const ck_component& component, std::filesystem::path data
       values.erase(set);
     }
   }
+  values_.insert(values.extract(CK_SINK_SCOPE));  // The host provides it.
   if (!values.empty()) throw std::runtime_error("the component has no option " + values.begin()->first);
   table_.size = sizeof table_;
   table_.cx = this;

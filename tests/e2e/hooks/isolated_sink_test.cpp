@@ -117,6 +117,7 @@ TEST_F(IsolatedSink, IsKilledWhenItHangs) {
   ASSERT_EQ(node.put("hang", "1").status, 200);
   ASSERT_TRUE(becomes(node, "dead_letters_total", "1"));
   EXPECT_THAT(field(node, "last_exit"), HasSubstr("hangs"));
+  EXPECT_EQ(field(node, "recent_restarts"), "(missing)") << "a timeout is not a crash";
   EXPECT_FALSE(isAlive(pid));
 }
 

@@ -216,7 +216,7 @@ TEST_F(HookedCluster, ASinkIsPausedResumedAndReplayedOverTheApi) {
 }
 
 TEST_F(HookedCluster, ASinkThatWasAwayLongerThanTheHistoryIsToldOfTheGap) {
-  TestNode& node = addHooked({{"events.retain", "100"}});
+  TestNode& node = addHooked({{"events.retain", "100"}, {"node.sink_backlog", "0"}});
   ASSERT_TRUE(eventually([&] { return isDone(node); }));
   ASSERT_EQ(node.send({.method = "POST", .target = "/v1/sinks/audit/pause"}).status, 200);
   const std::uint64_t stopped = hook(1).told().back().seq;
@@ -231,6 +231,10 @@ TEST_F(HookedCluster, ASinkThatWasAwayLongerThanTheHistoryIsToldOfTheGap) {
   EXPECT_EQ(gaps[0].json->getValue<std::uint64_t>("from_seq"), stopped + 1);
   const auto told = hook(1).told();
   EXPECT_EQ(told.back().seq, stopped + 150);
+  EXPECT_THAT(node.log(), testing::HasSubstr("sink_gap"));
+  EXPECT_THAT(node.get("/metrics").body, testing::HasSubstr("clusterkit_sink_gaps_total{sink=\"audit\"} 1"));
+  EXPECT_THAT(runToEnd({cliPath(), "--address", node.address(), "check"}).output,
+              testing::HasSubstr("has lost events in 1 gap"));
 }
 
 }  // namespace

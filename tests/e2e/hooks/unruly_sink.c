@@ -21,7 +21,8 @@ typedef struct Sink {
 static const ck_option options[] = {
     {"path", CK_TYPE_PATH, CK_OPTION_REQUIRED, NULL, 0, 0, NULL, "Gets a line for each event"},
     {"secret", CK_TYPE_SECRET, 0, NULL, 0, 0, NULL, "Is written to the file"},
-    {"at", CK_TYPE_ENUM, 0, "ease", 0, 0, "ease|refuse|crash|probe|hang", "What goes wrong before any event"},
+    {"at", CK_TYPE_ENUM, 0, "ease", 0, 0, "ease|refuse|crash|probe|hang|outage",
+     "What goes wrong before any event"},
     {0}};
 
 static int is(const char* text, const char* word) { return text != NULL && strcmp(text, word) == 0; }
@@ -124,6 +125,10 @@ static ck_status create(const ck_host* host, const ck_config* config, void** sel
   if (is(at, "refuse")) {
     snprintf(error->msg, sizeof error->msg, "it will not");
     return CK_INVALID;
+  }
+  if (is(at, "outage") && access(config->str(config->cx, "path"), F_OK) != 0) {
+    snprintf(error->msg, sizeof error->msg, "connection refused");
+    return CK_UNAVAILABLE;
   }
   Sink* sink = *self = calloc(1, sizeof *sink);
   sink->host = host;

@@ -1,6 +1,8 @@
 // The seeds of the targets in ../parsers.
 #include "cli/values/export_format.hpp"
+#include "cluster/codec/event_codec.hpp"
 #include "dns/packet_writer.hpp"
+#include "events/backlog/chunk.hpp"
 #include "fuzz/seeds/seeds.hpp"
 #include "isolation/messages.hpp"
 #include "log/wire/codec.hpp"
@@ -8,6 +10,15 @@
 
 namespace clusterkit::fuzz {
 namespace {
+
+std::string backlogRecords() {
+  ClusterEvent event;
+  event.seq = EventSeq(2);
+  event.body = ValueChange{"key", 1, 1};
+  std::string records;
+  appendChunkRecord(records, encodeEvent(event));
+  return records;
+}
 
 std::vector<Seed> dnsSeeds() {
   using dns::Type;
@@ -56,6 +67,8 @@ std::vector<Seed> streamSeeds() {
   return {
       {"tls_frame", "hello",
        "\x02" + wire::frameOf(wire::FrameKind::Hello, {1, 2, 3, 0}) + wire::frameOf(wire::FrameKind::Ping)},
+      {"backlog_chunk", "records", backlogRecords()},
+      {"backlog_chunk", "name", chunkName({EventSeq(1), EventSeq(9), ClusterId(7)})},
       {"sink_frame", "reports",
        "\x02" + isolation::frameOf(isolation::LogLine{1, "event", {{"key", "text"}}}) +
            isolation::frameOf(isolation::Measure{1, "name", "help", {{"label", "value"}}, 7}) +

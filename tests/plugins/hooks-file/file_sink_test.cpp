@@ -4,6 +4,7 @@
 #include <sys/resource.h>
 
 #include <clusterkit/sink.hpp>
+#include <deque>
 #include <filesystem>
 
 #include "contract/support/fake_host.hpp"
@@ -58,6 +59,18 @@ class FileSinks : public testing::Test {
     const ck_status status = table->deliver(sink->self(), &event, &error);
     EXPECT_TRUE(status == CK_OK || status == CK_RETRY) << status << " " << error.msg;
     return error.msg;
+  }
+  static void deliverBatch(const Instance& sink, std::initializer_list<int> seqs) {
+    std::deque<std::pair<std::string, ck_event>> events;
+    std::vector<const ck_event*> batch;
+    for (const int seq : seqs) {
+      auto& [json, event] = events.emplace_back(jsonOf(seq), ck_event{});
+      event.json = span(json);
+      batch.push_back(&event);
+    }
+    std::uint64_t done = 0;
+    const auto* table = sink->iface<ck_sink_batch_1>(CK_SINK_BATCH);
+    EXPECT_EQ(table->deliver(sink->self(), batch.data(), batch.size(), &done, nullptr), CK_OK);
   }
   std::string text() const { return test::readFile(path_); }
 
@@ -155,6 +168,26 @@ TEST_F(FileSinks, TwoSinksDoNotMixTheirLines) {
   first.reset();
   EXPECT_EQ(deliver(second, 2), "");
   EXPECT_EQ(text(), linesOf({1, 2}));
+}
+
+TEST_F(FileSinks, LeavesOutWhatItWroteBeforeACrashButNotAReplay) {
+  deliverBatch(sinkFor(path_), {1, 2, 3, 4});
+  fs::resize_file(path_, fs::file_size(path_) - 5);
+  const Instance sink = sinkFor(path_);
+  deliverBatch(sink, {1, 2});
+  deliverBatch(sink, {3, 4, 5});
+  deliver(sink, 2);
+  EXPECT_EQ(text(), linesOf({1, 2, 3, 4, 5, 2}));
+}
+
+TEST_F(FileSinks, TakesBatchesForTheLeaderOnlyOnRequest) {
+  const auto limit = [this](Options options) {
+    const Instance sink = sinkFor(path_, std::move(options));
+    return sink->iface<ck_sink_batch_1>(CK_SINK_BATCH)->max_events(sink->self());
+  };
+  EXPECT_EQ(limit({{CK_SINK_SCOPE, "every"}}), 1000U);
+  EXPECT_EQ(limit({{CK_SINK_SCOPE, "leader"}}), 1U);
+  EXPECT_EQ(limit({{CK_SINK_SCOPE, "leader"}, {"batch", "50"}}), 50U);
 }
 
 }  // namespace

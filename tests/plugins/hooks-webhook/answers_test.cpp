@@ -24,7 +24,7 @@ TEST(WebhookAnswers, TemporaryRefusalIsTriedAgain) {
 }
 
 TEST(WebhookAnswers, LastingRefusalGoesToTheDeadLetters) {
-  for (const int status : {400, 401, 404, 410, 422}) {
+  for (const int status : {400, 403, 404, 410, 422}) {
     const Delivered delivered = deliveredTo(answer(status));
     EXPECT_EQ(delivered.status, CK_INVALID) << status;
     EXPECT_THAT(delivered.text, HasSubstr("responded with " + std::to_string(status)));

@@ -14,9 +14,9 @@ ck_status statusOf(int answer) { return verdictOf({answer, ""}, "a:1", kNow).sta
 
 TEST(WebhookVerdict, EveryStatusHasItsMeaning) {
   for (const int done : {200, 201, 202, 204, 299}) EXPECT_EQ(statusOf(done), CK_OK) << done;
-  for (const int again : {408, 425, 429, 500, 501, 502, 503, 504, 599})
+  for (const int again : {401, 408, 425, 429, 500, 501, 502, 503, 504, 599})
     EXPECT_EQ(statusOf(again), CK_RETRY) << again;
-  for (const int never : {300, 301, 302, 304, 307, 308, 400, 401, 403, 404, 409, 410, 413, 422, 451, 499})
+  for (const int never : {300, 301, 302, 304, 307, 308, 400, 403, 404, 409, 410, 413, 422, 451, 499})
     EXPECT_EQ(statusOf(never), CK_INVALID) << never;
   for (const int nonsense : {0, 42, 101, 600, 999}) EXPECT_EQ(statusOf(nonsense), CK_RETRY) << nonsense;
 }
@@ -48,6 +48,12 @@ TEST(WebhookVerdict, BoundsTheWaitByAnHourAndTakesNoNonsense) {
   EXPECT_EQ(waitAskedFor("Tue, 14 Nov 2023 22:13:00 GMT", kNow), 0s);  // in the past
   for (const char* nonsense : {"", "soon", "-5", "1,5", "1.5", "5 s", "Tue, 99 Nov 2023 22:14:20 GMT", "+3"})
     EXPECT_EQ(waitAskedFor(nonsense, kNow), 0s) << nonsense;
+}
+
+TEST(WebhookVerdict, ShowsOneShortLineOfTheResponseWithoutEchoedSecrets) {
+  EXPECT_EQ(excerptOf("Cannot POST\r\n /v1/s3cr3t with made-up", {"/v1/s3cr3t", "Bearer made-up-token"}),
+            "Cannot POST /v1/*** with ***");
+  EXPECT_EQ(excerptOf(std::string(1000, 'x'), {}), std::string(120, 'x'));
 }
 
 }  // namespace

@@ -96,6 +96,12 @@ void Oracle::sinkTold(MemberId member, const SinkRules& sink, const ClusterEvent
   sinks_.told(member, sink, event, inOffice, verdict_);
 }
 
+void Oracle::backlogLost(MemberId member, const SinkRules& sink, const Gap& gap) {
+  verdict_.broken("BacklogsLoseNothing", sink.name + " at member " + text(member.value) +
+                                             " gets a gap from " + text(gap.from.value) + " to " +
+                                             text(gap.to.value));
+}
+
 void Oracle::sinkDone(MemberId member, const SinkRules& sink, const ClusterEvent& event) {
   trace_.note(Step::SinkDone, member.value, event.seq.value);
   sinks_.done(member, sink, event, verdict_);

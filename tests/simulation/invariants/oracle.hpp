@@ -37,6 +37,7 @@ class Oracle final : public Witness {
              std::span<const std::shared_ptr<const ClusterEvent>> events) override;
   void sinkTold(MemberId member, const SinkRules& sink, const ClusterEvent& event) override;
   void sinkDone(MemberId member, const SinkRules& sink, const ClusterEvent& event) override;
+  void backlogLost(MemberId member, const SinkRules& sink, const Gap& gap) override;
   void sinkLoaded(MemberId member, const SinkRules& sink, const std::optional<SinkCursor>& cursor) override;
   void sinkSaving(MemberId member, const SinkRules& sink, const SinkCursor& cursor) override;
   void sinkSaved(MemberId member, const SinkRules& sink, const SinkCursor& cursor) override;

@@ -37,6 +37,8 @@ class Witness {
   // then its dead letter is kept, where there are any.
   virtual void sinkTold(MemberId, const SinkRules&, const ClusterEvent&) {}
   virtual void sinkDone(MemberId, const SinkRules&, const ClusterEvent&) {}
+  // A sink is given a gap in place of events that its backlog had to keep.
+  virtual void backlogLost(MemberId, const SinkRules&, const Gap&) {}
   // The cursor of a node's own sink was read, is given to the disk, is durable.
   virtual void sinkLoaded(MemberId, const SinkRules&, const std::optional<SinkCursor>&) {}
   virtual void sinkSaving(MemberId, const SinkRules&, const SinkCursor&) {}

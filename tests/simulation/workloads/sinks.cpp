@@ -13,11 +13,15 @@ constexpr Duration kLateMost = 3s;  // after its time is over: long enough to be
 
 class SimSink final : public SinkPort {
  public:
-  SimSink(const SinkParts& parts, const SinkPlan& plan) : parts_(parts), plan_(plan) {}
+  SimSink(const SinkParts& parts, const SinkPlan& plan, SimBacklogs& backlogs)
+      : parts_(parts), plan_(plan), backlogs_(backlogs) {}
 
   void deliver(OutgoingEvent event, Answered answered) override {
     if (!parts_.power.spend()) return;  // nobody will ever hear of it
     parts_.witness.sinkTold(parts_.member, plan_.rules, *event.event);
+    if (const auto* gap = std::get_if<Gap>(&event.event->body);
+        gap != nullptr && backlogs_.mustHaveKept(plan_.rules.name, *gap))
+      parts_.witness.backlogLost(parts_.member, plan_.rules, *gap);
     SinkAnswer answer = someAnswer();
     parts_.loop.timerAfter(someTime(), [this, event = std::move(event), answer = std::move(answer),
                                         answered = std::move(answered)]() mutable {
@@ -62,6 +66,7 @@ class SimSink final : public SinkPort {
 
   const SinkParts parts_;
   const SinkPlan& plan_;
+  SimBacklogs& backlogs_;
 };
 
 // A node's own cursor, seen by the invariants.
@@ -92,22 +97,26 @@ class WatchedCursor final : public CursorStore {
 
 }  // namespace
 
-SimSinks::SimSinks(const SinkParts& parts, const std::vector<SinkPlan>& plans, Log& log,
-                   Coordinator& coordinator, StorePort& store, std::uint64_t boot)
+SimSinks::SimSinks(const SinkParts& parts, const Plan& whole, Disk& disk, Log& log, Coordinator& coordinator,
+                   StorePort& store, std::uint64_t boot)
     : parts_(parts),
-      letters_(parts_, plans),
+      letters_(parts_, whole.sinks),
       workers_(parts_.loop),
       lines_([](const ClusterEvent&) { return std::string(); }),  // nobody reads them
+      backlogs_(parts_, whole, disk, log, coordinator),
       journal_({parts_.loop, workers_, log, metrics_, coordinator, lines_, letters_,
-                NodeRun{parts_.member, boot}}) {
-  for (const SinkPlan& plan : plans) {
+                NodeRun{parts_.member, boot},
+                [this](const std::string& sink) { return backlogs_.make(sink); }}) {
+  for (const SinkPlan& plan : whole.sinks) {
     std::unique_ptr<CursorStore> cursors;
     if (plan.rules.scope == SinkScope::Leader)
       cursors = std::make_unique<ReplicatedCursor>(parts_.loop, coordinator, plan.rules.name);
     else
       cursors = std::make_unique<WatchedCursor>(parts_, plan.rules, store);
-    journal_.add(
-        {plan.rules, {"simulated", "", ""}, std::make_unique<SimSink>(parts_, plan), std::move(cursors)});
+    journal_.add({plan.rules,
+                  {"simulated", "", ""},
+                  std::make_unique<SimSink>(parts_, plan, backlogs_),
+                  std::move(cursors)});
   }
 }
 

@@ -5,13 +5,14 @@
 #include "cluster/codec/event_lines.hpp"
 #include "events/event_journal.hpp"
 #include "runtime/workers.hpp"
+#include "simulation/workloads/backlogs.hpp"
 #include "simulation/workloads/letters.hpp"
 
 namespace clusterkit::sim {
 
 class SimSinks {
  public:
-  SimSinks(const SinkParts& parts, const std::vector<SinkPlan>& plans, Log& log, Coordinator& coordinator,
+  SimSinks(const SinkParts& parts, const Plan& whole, Disk& disk, Log& log, Coordinator& coordinator,
            StorePort& store, std::uint64_t boot);
   SimSinks(const SimSinks&) = delete;
   SimSinks& operator=(const SimSinks&) = delete;
@@ -26,6 +27,7 @@ class SimSinks {
   NoMetrics metrics_;
   LoopWorkers workers_;
   EventLines lines_;
+  SimBacklogs backlogs_;
   EventJournal journal_;
 };
 

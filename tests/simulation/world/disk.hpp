@@ -89,6 +89,11 @@ class Disk {
   std::uint64_t submittedTerm = 0;
   bool markDamaged = false;  // the note of how far it had come
   bool unreadable = false;   // what nobody else has is gone: it is never opened again
+  struct Backlog {
+    std::map<std::string, std::string> files;
+    std::vector<std::string> everWritten;
+  };
+  std::map<std::string, Backlog> backlogs;  // by sink
   DiskFaults faults;
   std::function<void()> onSpace;  // of the store that has the disk open
 

@@ -70,7 +70,7 @@ SimNode::Duties::Duties(const LeaderDuties::Parts& parts, const ControllerOption
 void SimNode::takeSinks() {
   if (parts_.plan.sinks.empty()) return;
   const SinkParts parts{identity_.member, loop_, power_, parts_.dice, parts_.witness, parts_.calmSinks};
-  sinks_.emplace(parts, parts_.plan.sinks, log_, coordinator_, stack_->store(), identity_.boot);
+  sinks_.emplace(parts, parts_.plan, disk_, log_, coordinator_, stack_->store(), identity_.boot);
   if (duties_) duties_->leader.readSinksFrom([this] { return sinks_->journal().progress(); });
 }
 

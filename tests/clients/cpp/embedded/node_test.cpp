@@ -364,9 +364,16 @@ TEST_F(LibraryNode, AHookThatThrowsIsCaughtAndTheNextEventGoesOn) {
 TEST_F(LibraryNode, S120_AHookThatNeverReturnsHoldsUpNeitherWritesNorTheStop) {
   std::promise<void> release;
   NodeOptions hooked = options();
-  hooked.hooks.onEvent = [end = release.get_future().share()](const NodeEvent&) { end.wait(); };
+  const Node* used = nullptr;
+  const auto late = std::make_shared<std::promise<std::string>>();
+  auto refusal = late->get_future();
+  hooked.hooks.onEvent = [&used, late, end = release.get_future().share()](const NodeEvent&) {
+    end.wait();
+    late->set_value(errorOf([&] { used->getPartition("k"); }));
+  };
   {
     Node node(hooked);
+    used = &node;
     node.start();
     EXPECT_TRUE(node.waitReady(20s));
     node.setData("k", "v");
@@ -376,6 +383,7 @@ TEST_F(LibraryNode, S120_AHookThatNeverReturnsHoldsUpNeitherWritesNorTheStop) {
     EXPECT_LT(std::chrono::steady_clock::now() - before, 6s);
   }
   release.set_value();
+  EXPECT_EQ(refusal.get(), "the node was destroyed while this hook ran");
 }
 
 // Of /v1/status; 0 when it has none of this name.
@@ -451,6 +459,49 @@ TEST_F(LibraryNode, S120_HooksThatNeverReturnOnThreeNodesCostNoElection) {
   for (const std::uint16_t port : ports) EXPECT_EQ(statusNumber(port, "term"), term);
   EXPECT_EQ(hanging, 3) << "and nobody was told of a second event";
   release.set_value();
+}
+
+TEST_F(LibraryNode, TheDestructorWaitsForAHookThatOutlastsTheStop) {
+  Heard heard;
+  NodeOptions logged = options();
+  const test::TempDir logs;
+  const auto log = logs.path() / "node.log";
+  logged.settings["log.file"] = log;
+  logged.settings["log.level"] = "warn";
+  {
+    Node node(logged);
+    node.onDataChange([&](const DataChangedEvent&) {
+      heard.add("begun");
+      EXPECT_TRUE(
+          test::eventually([&] { return test::readFile(log).find("hook_awaited") != std::string::npos; }));
+      EXPECT_THROW(node.setData("late", "v"), NodeError);
+      heard.add(node.getLocalData("k").value_or(DataValue{}).bytes);
+    });
+    node.start();
+    ASSERT_TRUE(node.waitReady(20s));
+    node.setData("k", "v");
+    ASSERT_TRUE(heard.waitFor(1));
+  }
+  EXPECT_THAT(heard.all(), ElementsAre("begun", "v"));
+}
+
+TEST_F(LibraryNode, ASlowHookGetsMoreEventsThanTheClusterRetains) {
+  Heard heard;
+  std::atomic<bool> written = false;
+  NodeOptions forgetful = options();
+  forgetful.settings["events.retain"] = "100";
+  Node node(forgetful);
+  node.onDataChange([&](const DataChangedEvent& event) {
+    EXPECT_TRUE(eventually([&] { return written.load(); }, 2min));
+    heard.add(event.key);
+  });
+  node.start();
+  ASSERT_TRUE(node.waitReady(20s));
+  std::vector<std::string> keys;
+  for (int i = 0; i < 200; ++i) node.setData(keys.emplace_back(std::to_string(i)), "v");
+  written = true;
+  ASSERT_TRUE(heard.waitFor(keys.size()));
+  EXPECT_EQ(heard.all(), keys);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-#include "events/crash_record.hpp"
+#include "events/crashes/crash_record.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>

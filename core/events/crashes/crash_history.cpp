@@ -1,4 +1,4 @@
-#include "events/crash_history.hpp"
+#include "events/crashes/crash_history.hpp"
 
 #include <algorithm>
 #include <set>

@@ -9,7 +9,7 @@
 #include <string>
 #include <system_error>
 
-#include "events/crash_history.hpp"
+#include "events/crashes/crash_history.hpp"
 #include "runtime/event_loop.hpp"
 
 namespace clusterkit {

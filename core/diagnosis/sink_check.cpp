@@ -1,0 +1,92 @@
+#include "diagnosis/sink_check.hpp"
+
+#include <algorithm>
+
+namespace clusterkit::diagnosis {
+namespace {
+
+constexpr std::uint64_t kManyEventsBehind = 1000;
+constexpr std::uint64_t kManyAttempts = 5;  // A short outage of a receiver takes fewer.
+constexpr std::uint64_t kManyRestarts = 3;
+
+std::string amount(std::size_t number, const std::string& what) {
+  return std::to_string(number) + " " + what + (number == 1 ? "" : "s");
+}
+
+// This and the next two functions return the rest of a sentence that begins with the sink's name, or nothing.
+std::string deliveryProblemOf(const SinkAnswer& sink) {
+  const std::string control = "/v1/sinks/" + sink.name + "/";
+  const std::string error = sink.lastError.empty() ? "" : " (" + sink.lastError + ")";
+  if (sink.crashedAt != 0)
+    return " is failed" + error + ": POST " + control +
+           "skip skips the event; or set isolation = process or fix the plugin, and POST " + control +
+           "reload (docs/develop/hooks.md)";
+  if (sink.state == "restarting")
+    return " is restarting, " + amount(sink.restarts, "time") + " so far" + error +
+           ": see the node's log and docs/develop/hooks.md";
+  if (sink.cannotStart) return " cannot start" + error + ": repair the receiver; the node keeps trying";
+  if (sink.state == "paused") return " is paused: POST " + control + "resume resumes it";
+  if (sink.state == "failed" || sink.state == "stuck")
+    return " is " + sink.state + error + ": see docs/develop/hooks.md, and POST " + control +
+           "reload after fixing its settings";
+  if (sink.attempts >= kManyAttempts && sink.state == "running")
+    return " is at attempt " + std::to_string(sink.attempts) + " of event " +
+           std::to_string(sink.delivered + 1) + error + ", and is " + amount(sink.lag, "event") +
+           " behind: repair the receiver, or set max_attempts (docs/develop/hooks.md)";
+  if (sink.lag > kManyEventsBehind && sink.state == "running")
+    return " is " + std::to_string(sink.lag) + " events behind" + error + ": see docs/develop/hooks.md" +
+           (sink.recentGaps == 0 && sink.backlogError.empty() ? ", before it misses events" : "");
+  if (sink.recentRestarts >= kManyRestarts)
+    return " keeps crashing, " + amount(sink.recentRestarts, "time") +
+           " recently: see the node's log, and POST " + control + "reload after fixing it";
+  if (sink.recentDeadLetters > 0)
+    return " has had " + amount(sink.recentDeadLetters, "new dead letter") + ": GET " + control +
+           "dead-letters lists those that are left (docs/develop/hooks.md)";
+  return {};
+}
+
+std::string lossOf(const SinkAnswer& sink) {
+  const std::string cause = sink.backlogError.empty() ? "" : " (" + sink.backlogError + ")";
+  if (sink.recentGaps != 0)
+    return " has lost events in " + amount(sink.recentGaps, "gap") + cause +
+           ": sink_gap in the node's log has the ranges; let the receiver read the current state";
+  if (cause.empty()) return {};
+  return " cannot keep its backlog" + cause + ": repair the receiver or the disk, or raise node.sink_backlog";
+}
+
+std::string absenceOf(const SinkAnswer& sink, const ClusterAnswer& cluster) {
+  const auto lacksIt = [&](const NodeAnswer& node) {
+    return node.id == cluster.leader && node.silence.empty() && node.sinksKnown &&
+           std::ranges::none_of(node.sinks, [&](const SinkAnswer& own) { return own.name == sink.name; });
+  };
+  if (sink.state != "standby" || std::ranges::none_of(cluster.nodes, lacksIt)) return {};
+  return " has scope = leader, and nobody runs it: add [sink." + sink.name + "] to the leader " +
+         cluster.leader + " and all other nodes, and run clusterkit reload";
+}
+
+}  // namespace
+
+Subject sinksOf(const ClusterAnswer& cluster) {
+  Subject subject{"sinks", "", {}};
+  std::size_t sinks = 0, healthy = 0, restarts = 0, unknown = 0;
+  for (const NodeAnswer& node : cluster.nodes) {
+    unknown += node.sinksKnown ? 0 : 1;
+    const std::size_t copyHooks = node.copyHook ? 1 : 0;  // The subject "service" has its findings.
+    sinks += node.sinks.size() + copyHooks;
+    healthy += copyHooks;
+    for (const SinkAnswer& sink : node.sinks) {
+      restarts += sink.restarts;
+      const std::size_t before = subject.findings.size();
+      for (const std::string& problem : {deliveryProblemOf(sink), lossOf(sink), absenceOf(sink, cluster)})
+        if (!problem.empty()) subject.findings.push_back("sink " + sink.name + " of " + node.id + problem);
+      healthy += subject.findings.size() == before ? 1 : 0;
+    }
+  }
+  subject.summary =
+      sinks == 0 ? "none" : std::to_string(healthy) + " of " + std::to_string(sinks) + " healthy";
+  if (restarts != 0) subject.summary += ", " + amount(restarts, "restart");
+  if (unknown != 0) subject.summary += ", not known at " + amount(unknown, "node");
+  return subject;
+}
+
+}  // namespace clusterkit::diagnosis

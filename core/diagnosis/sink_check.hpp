@@ -1,0 +1,11 @@
+// Reports hook sinks that fail, lag, have lost events, or run nowhere. It is pure.
+#pragma once
+
+#include "diagnosis/diagnosis.hpp"
+
+namespace clusterkit::diagnosis {
+
+// Returns the subject "sinks". A loss is reported in addition to any other problem of the same sink.
+Subject sinksOf(const ClusterAnswer& cluster);
+
+}  // namespace clusterkit::diagnosis

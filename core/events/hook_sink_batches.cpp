@@ -1,0 +1,72 @@
+// How a HookSink delivers the waiting events together, to a port that takes batches.
+#include <algorithm>
+#include <bit>
+#include <utility>
+
+#include "events/hook_sink.hpp"
+
+namespace clusterkit {
+
+// A sink may leave out the events of a batch that it already has, which must not apply to a replay.
+bool HookSink::takesBatchFrom(const ClusterEvent& first) const {
+  return port_->maxBatch() > 1 && rules_.delivery.concurrency == 1 && first.seq > replayEnd_ &&
+         !std::holds_alternative<Gap>(first.body);
+}
+
+void HookSink::deliverBatch(Delivery first, MonotonicTime deadline) {
+  const MonotonicTime now = parts_.loop.now();
+  const std::size_t limit = suspects_.any() ? 1 : std::min(batchLimit_, port_->maxBatch());
+  std::vector<DeliveryId> ids;
+  std::vector<OutgoingEvent> events;
+  std::size_t bytes = 0;
+  for (std::optional<Delivery> next = std::move(first); next;) {
+    auto line = jsonOf(*next->event);
+    bytes += line->size();
+    if (!ids.empty() && bytes > CK_SINK_MAX_BATCH_BYTES) {
+      schedule_.putBack(next->id, now, {});
+      break;
+    }
+    ids.push_back(next->id);
+    events.push_back({next->event, std::move(line), next->attempt, deadline});
+    next = ids.size() < limit ? schedule_.nextOfBatch(*state_) : std::nullopt;
+  }
+  // After a crash, both ends of the batch are suspects, so the events between them come one at a time.
+  const EventSeq last = events.back().event->seq;
+  if (parts_.crashes && ids.size() > 1) parts_.crashes->begun(last);
+  port_->deliverBatch(
+      std::move(events), lifetime_.guard([this, ids = std::move(ids), last, now](SinkAnswer answer) {
+        meters_.seconds.observe(std::chrono::duration<double>(parts_.loop.now() - now).count());
+        if (parts_.crashes && ids.size() > 1) parts_.crashes->ended(last);
+        batchAnswered(ids, std::move(answer));
+      }));
+}
+
+// Any event of a batch may have caused its failure, so only an event that fails alone is blamed.
+void HookSink::batchAnswered(const std::vector<DeliveryId>& ids, SinkAnswer answer) {
+  const bool ok = answer.status == Status::Ok;
+  batchLimit_ = ok ? std::min<std::size_t>(2 * batchLimit_, CK_SINK_MAX_BATCH) : 1;
+  if (ids.size() == 1) return answered(ids.front(), std::move(answer));
+  const EventSeq first = underWay_.extract(ids.front()).mapped().event->seq;
+  if (parts_.crashes) parts_.crashes->ended(first);
+  const std::size_t taken = ok ? ids.size() : std::min<std::size_t>(answer.done, ids.size() - 1);
+  std::size_t finished = 0;
+  for (std::size_t i = 0; i < taken; ++i) finished += schedule_.finish(ids[i]) ? 1 : 0;
+  for (std::size_t i = taken; i < ids.size(); ++i)
+    schedule_.putBack(ids[i], parts_.loop.now(), answer.retryAfter);
+  if (ok && notices_.empty()) lastError_.clear();
+  if (!ok && phase_ == Phase::Running) {
+    lastError_ = answer.text;
+    meters_.retries.add(1);
+    if (std::has_single_bit(++retries_))
+      parts_.log.warn("sink_batch_failed", {{"sink", rules_.name}, {"seq", first}, {"reason", answer.text}});
+  }
+  if (finished != 0) {
+    delivered_ += finished;
+    meters_.delivered.add(static_cast<double>(finished));
+    ++unsaved_;
+    save();
+  }
+  pump();
+}
+
+}  // namespace clusterkit
