@@ -31,7 +31,8 @@ def ask(url, method="GET", body=None):
 class Cluster:
     """Nodes have the numbers 1 to `size`."""
 
-    def __init__(self, size=3):
+    def __init__(self, size=3, settings=None):
+        self.settings = settings or {}
         self.folder = tempfile.mkdtemp(prefix="clusterkit-clients-")
         os.chmod(self.folder, 0o755)
         self.consul, self.dns = (dict(enumerate(free_ports(size), 1)) for _ in range(2))
@@ -47,6 +48,7 @@ class Cluster:
     def configure(self, number):
         name = f"node-{number}"
         settings = {"consul.listen": f"127.0.0.1:{self.consul[number]}", "dns.listen": f"127.0.0.1:{self.dns[number]}"}
+        settings.update(self.settings)
         return Node(f"{BUILD}/bin/clusterkitd", name, Path(self.folder, name), settings, start_new_session=True)
 
     def start(self, number):
