@@ -73,7 +73,7 @@ Subject sinksOf(const ClusterAnswer& cluster) {
     unknown += node.sinksKnown ? 0 : 1;
     const std::size_t copyHooks = node.copyHook ? 1 : 0;  // The subject "service" has its findings.
     sinks += node.sinks.size() + copyHooks;
-    healthy += copyHooks;
+    healthy += node.copyHook && node.copyHook->state == "running" && node.copyHook->attempts == 0 ? 1 : 0;
     for (const SinkAnswer& sink : node.sinks) {
       restarts += sink.restarts;
       const std::size_t before = subject.findings.size();

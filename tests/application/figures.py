@@ -68,8 +68,12 @@ def redis_cluster(build):
 def growth(build):
     for partitions in 1024, 10240:
         with Cluster(build, f"cluster.partition_count={partitions}", "service.kv.timeout=10s") as cluster:
+            cluster.hook = cluster.directory / "nothing.sh"  # The first servers have no data to copy.
+            cluster.hook.write_text("#!/bin/sh\n")
             cluster.add(3, timeout=1200)
+            cluster.hook = Cluster.hook
             for machine in cluster.machines:
+                (machine.directory / "hook.sh").write_text(cluster.hook.read_text())
                 batch = server(f"{machine.host}:6379").pipeline(transaction=False)
                 for partition in range(partitions):
                     batch.hset(f"partition-{partition}", mapping={key: "0" * 140 for key in range(10)})
