@@ -130,9 +130,12 @@ std::optional<Delivery> DeliverySchedule::nextOfBatch(const ClusterState& state)
   return start(found->first, pending);
 }
 
-EventSeq DeliverySchedule::hurryFailed() {
+EventSeq DeliverySchedule::hurryFailed(MonotonicTime now) {
   for (auto& [seq, pending] : pending_) {
-    if (pending.step == Step::Done || pending.attempts <= (pending.step == Step::Waiting ? 0U : 1U)) continue;
+    // A failed batch counts as no attempt, but its receiver may have asked for a pause.
+    const bool failed = pending.step == Step::Waiting ? pending.attempts > 0 || pending.notBefore > now
+                                                      : pending.attempts > 1;
+    if (pending.step == Step::Done || !failed) continue;
     pending.notBefore = {};
     return seq;
   }

@@ -45,7 +45,7 @@ class DeliverySchedule {
   // nothing if there is none yet, or if it is a gap.
   std::optional<Delivery> nextOfBatch(const ClusterState& state);
   // Makes the oldest event that has failed due at once, and returns its number. Returns 0 if none has failed.
-  EventSeq hurryFailed();
+  EventSeq hurryFailed(MonotonicTime now);
 
   // The event of this delivery is done with. False: the delivery is not known (any more), nothing changes.
   bool finish(DeliveryId id);

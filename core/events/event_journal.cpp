@@ -196,6 +196,8 @@ void EventJournal::putInPlace(Entry& entry, NewSink sink, HookSink::Answered ans
   const std::string by = std::move(sink.by);
   try {
     auto fresh = makeSink(sink);
+    if (fresh->ofEvents() != nullptr && entry.sink->ofEvents() != nullptr)
+      fresh->ofEvents()->continueFrom(*entry.sink->ofEvents());
     dispose(*entry.sink);
     entry.sink = std::move(fresh);
   } catch (const std::exception& error) {

@@ -58,6 +58,8 @@ class HookSink final : public RunningSink {
   void onState(const ClusterState& state) override;
   // May this node deliver? A sink of the leader's stands by elsewhere. Its cursor is loaded anew each time.
   void setActive(bool active);
+  // Takes over the quorum notices and the replay of the stopped instance that a reload replaces.
+  void continueFrom(const HookSink& old);
   // The plugin has called for its own end.
   void fail(const std::string& reason) override;
   // Once it has been stopped, a further stop is done at once.
@@ -176,7 +178,7 @@ class HookSink final : public RunningSink {
   std::optional<Letter> letter_;  // of sendAgain(); while it is under way, its id in underWay_ is 0
   struct Notice {
     std::shared_ptr<const FlatEvent> event;
-    std::uint32_t failures = 0;
+    std::uint32_t failures = 0, deaths = 0;
     MonotonicTime notBefore{};
     bool skipped = false;
   };

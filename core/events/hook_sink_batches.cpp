@@ -52,7 +52,7 @@ void HookSink::batchAnswered(const std::vector<DeliveryId>& ids, SinkAnswer answ
   std::size_t finished = 0;
   for (std::size_t i = 0; i < taken; ++i) finished += schedule_.finish(ids[i]) ? 1 : 0;
   for (std::size_t i = taken; i < ids.size(); ++i)
-    schedule_.putBack(ids[i], parts_.loop.now(), answer.retryAfter);
+    schedule_.putBack(ids[i], parts_.loop.now(), i == taken ? answer.retryAfter : Duration());
   if (ok && notices_.empty()) lastError_.clear();
   if (!ok && phase_ == Phase::Running) {
     lastError_ = answer.text;

@@ -31,7 +31,7 @@ bool HookSink::skipRetried() {
     return true;
   }
   if (phase_ != Phase::Running) return false;
-  abandoned_ = schedule_.hurryFailed();
+  abandoned_ = schedule_.hurryFailed(parts_.loop.now());
   return static_cast<bool>(abandoned_);
 }
 

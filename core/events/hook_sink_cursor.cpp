@@ -7,7 +7,7 @@
 namespace clusterkit {
 
 void HookSink::moveSchedule(const SinkCursor& cursor) {
-  replayEnd_ = phase_ == Phase::Running ? std::max(replayEnd_, schedule_.delivered()) : EventSeq();
+  if (phase_ == Phase::Running) replayEnd_ = std::max(replayEnd_, schedule_.delivered());
   abandoned_ = {};
   schedule_.moveTo(cursor);
   judge();

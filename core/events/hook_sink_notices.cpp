@@ -34,6 +34,14 @@ FlatEvent noticeOf(const char* type, const ClusterState& state, const std::strin
 
 }  // namespace
 
+void HookSink::continueFrom(const HookSink& old) {
+  replayEnd_ = old.replayEnd_;
+  quorumLost_ = old.quorumLost_;
+  for (const Notice& notice : old.notices_)
+    if (notice.event->type != kSinkStart && rules_.delivery.types.contains(notice.event->type))
+      notices_.push_back({notice.event});
+}
+
 void HookSink::watchQuorum() {
   const auto& types = rules_.delivery.types;
   if (!parts_.knowsLeader || !(types.contains(kQuorumLost) || types.contains(kQuorumRegained))) return;
@@ -111,7 +119,8 @@ void HookSink::noticeAnswered(const SinkAnswer& answer) {
   notice.notBefore =
       parts_.loop.now() +
       std::max(answer.retryAfter, backoffPause(notice.failures, rules.backoff, rules.maxBackoff));
-  if (++notice.failures == rules.maxAttempts || !answer.mayRetry() || notice.skipped) {
+  const bool lethal = answer.death == SinkAnswer::Death::Alone && ++notice.deaths >= Suspects::kMostDeaths;
+  if (++notice.failures == rules.maxAttempts || lethal || !answer.mayRetry() || notice.skipped) {
     ++given_;
     meters_.deadLetters.add(1);
     parts_.log.error("sink_gave_up", {{"sink", rules_.name},

@@ -83,6 +83,14 @@ TEST_F(SinkSkip, MakesADeadLetterOfTheEventThatIsBeingRetried) {
   EXPECT_THAT(letter(), testing::HasSubstr("skipped by an operator: busy"));
 }
 
+TEST_F(SinkSkip, EndsThePauseThatAFailedBatchAskedFor) {
+  startWith(3);
+  port_->answer({Status::Retry, "busy", 1h});
+  EXPECT_TRUE(skip());
+  answerAll();
+  EXPECT_EQ(sink_->status().deliveredTotal, 2U);
+}
+
 class SinkNotices : public SinkBatches {
  protected:
   void setLeader(bool known, Duration lasting, bool active = true) {
@@ -109,6 +117,30 @@ TEST_F(SinkNotices, ReportALostQuorumInOrderAlsoInStandbyButNoElection) {
   setLeader(true, 2s, false);
   answerAll();
   EXPECT_THAT(port_->notices, ElementsAre("quorum_lost", "quorum_lost", "quorum_regained"));
+}
+
+TEST_F(SinkNotices, AreGivenUpAfterThreeCrashes) {
+  rules_.delivery.types = {kQuorumLost};
+  startWith(0);
+  setLeader(false, 4s);
+  for (int i = 0; i < 10 && !port_->open.empty(); ++i) {
+    port_->answer({Status::Retry, "crashed", {}, SinkAnswer::Death::Alone});
+    scheduler_.runFor(10s);
+  }
+  EXPECT_EQ(port_->notices.size(), 3U);
+}
+
+TEST_F(SinkNotices, SurviveAReload) {
+  rules_.delivery.types = {kQuorumLost, kQuorumRegained};
+  startWith(0);
+  setLeader(false, 4s);
+  port_->answer({Status::Retry, "busy", 1h});
+  const auto old = std::move(sink_);
+  start();
+  sink_->continueFrom(*old);
+  setLeader(true, 1s);
+  answerAll();
+  EXPECT_THAT(port_->notices, ElementsAre("quorum_lost", "quorum_regained"));
 }
 
 TEST_F(SinkNotices, PassAFailingEventAndCanBeSkipped) {

@@ -53,6 +53,8 @@ TEST(WebhookVerdict, BoundsTheWaitByAnHourAndTakesNoNonsense) {
 TEST(WebhookVerdict, ShowsOneShortLineOfTheResponseWithoutEchoedSecrets) {
   EXPECT_EQ(excerptOf("Cannot POST\r\n /v1/s3cr3t with made-up", {"/v1/s3cr3t", "Bearer made-up-token"}),
             "Cannot POST /v1/*** with ***");
+  for (const char* header : {"Key k=\"s3cr3t\"", "id=s3cr3t; a=b", "ann:s3cr3t"})
+    EXPECT_EQ(excerptOf("s3cr3t is wrong", {header}), "*** is wrong") << header;
   EXPECT_EQ(excerptOf(std::string(1000, 'x'), {}), std::string(120, 'x'));
 }
 
