@@ -111,6 +111,11 @@ clusterkit_optimize_for_size(options services_checks swap isolation diagnosis ex
 # Only their headers: these three libraries are loaded at run time.
 target_include_directories(clusterkit_services_checks SYSTEM PRIVATE ${NGHTTP2_INCLUDE_DIR})
 target_include_directories(clusterkit_tls SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
+# glibc has iconv, but the header of an installed GNU libiconv redirects the calls to that library.
+find_library(ICONV_LIBRARY iconv)
+if(ICONV_LIBRARY)
+  target_link_libraries(clusterkit_base PRIVATE ${ICONV_LIBRARY})
+endif()
 target_include_directories(clusterkit_dns SYSTEM PRIVATE ${LDNS_INCLUDE_DIR})
 
 target_include_directories(clusterkit_pattern SYSTEM PRIVATE ${RE2_INCLUDE_DIRS})
