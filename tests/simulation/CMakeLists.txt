@@ -40,7 +40,7 @@ endif()
 set(CLUSTERKIT_SIM_SEEDS ${usual_seeds} CACHE STRING "Seeds that the simulation_seeds tests run together")
 set(shards 2)  # One test for each core. A shard of fewer than 1,000 seeds does not check that every kind of fault occurred.
 math(EXPR each "(${CLUSTERKIT_SIM_SEEDS} + ${shards} - 1) / ${shards}")
-math(EXPR timeout "300 + ${each}")
+math(EXPR timeout "900 + ${each}")  # An unoptimized seed takes about a second of CPU time.
 
 clusterkit_test(simulation_test LABEL simulation TIMEOUT ${timeout} SOURCES simulation_test.cpp LINK simulation_parts)
 target_compile_definitions(simulation_test PRIVATE CLUSTERKIT_SIM_SEEDS=${each} CLUSTERKIT_SIM_ETCD_SEEDS=${etcd_seeds})
