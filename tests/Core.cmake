@@ -36,6 +36,7 @@ clusterkit_test(duties_test LABEL unit FOLDERS controller/running LINK clusterki
 set_target_properties(duties_test PROPERTIES UNITY_BUILD OFF)  # each has an "Answer" of its own
 clusterkit_test(events_test LABEL unit FOLDERS events isolation LINK clusterkit_isolation simulated_loop)
 clusterkit_test(dns_test LABEL unit FOLDERS discovery dns LINK clusterkit_dns)
+target_include_directories(dns_test SYSTEM PRIVATE ${LDNS_INCLUDE_DIR})
 clusterkit_test(client_test LABEL unit FOLDERS clients/cpp/client clients/cpp/client/groups
   LINK clusterkit_client clusterkit_http_test_support clusterkit_test_support)
 
