@@ -27,7 +27,8 @@ TEST(Failure, OneOfThreeDiesAndTwoGoOn) {
 
   EXPECT_TRUE(eventually([&] { return leader.status(follower->id()) == "down"; }));
   EXPECT_TRUE(eventually([&] { return noPrimaryOn(leader, follower->id()); }));
-  EXPECT_THAT(leader.log(), testing::HasSubstr("node_is_down node=" + follower->id()));
+  EXPECT_TRUE(eventually(
+      [&] { return leader.log().find("node_is_down node=" + follower->id()) != std::string::npos; }));
   EXPECT_EQ(leader.put("after", "death").status, 200);
   for (TestNode* node : cluster.running()) {
     EXPECT_TRUE(eventually([&] { return node->ready(); })) << node->id();

@@ -1,6 +1,7 @@
 // mode = lua: scripts that want too much, by mistake or by design, end soon and leave the sink usable.
 #include <gmock/gmock.h>
 
+#include <lua.hpp>
 #include <thread>
 
 #include "script_under_test.hpp"
@@ -120,7 +121,7 @@ TEST(LuaLimits, MemoryIsLimited) {
   constexpr const char* kMemory = "more than max_memory was needed";
   expectResetWith("local t = {} while true do t[#t + 1] = {} end", kMemory);
   expectResetWith("local s = 'x' while true do s = s .. s end", kMemory);
-  expectResetWith("local s = ('x'):rep(12 * 1024 * 1024)", kMemory);
+  expectResetWith("local s = ('x'):rep(12 * 1024 * 1024) local t = ('y'):rep(#s)", kMemory);
   expectRefusal("return ('x'):rep(1e10)", "resulting string too large");
 }
 
@@ -142,7 +143,8 @@ TEST(LuaLimits, LibraryFunctionsThatWouldNeverEndAreRefused) {
   expectRefusal("table.move({}, math.mininteger, -2, 2)", "too many elements to move");
   expectRefusal("table.remove(setmetatable({}, { __len = function() return 1 << 60 end }), 1)",
                 "without a metatable");
-  // Of a table with holes # may be any border, here one at 1 << 62.
+  // Of a table with holes # may be any border, here one at 1 << 62. Lua 5.5 finds a harmless one.
+  if (LUA_VERSION_NUM != 504) return;
   expectRefusal(
       "local t = {} for i = 1, 260 do t['room' .. i] = i end for i = 0, 62 do t[1 << i] = 1 end "
       "table.insert(t, 1, 1)",
@@ -184,7 +186,7 @@ TEST(LuaLimits, ALoopOverSlowLibraryFunctionsIsSeenByTheDeadline) {
 }
 
 TEST(LuaLimits, SortingAndShiftingAreSeenByTheDeadline) {
-  const Options plenty{{"max_instructions", "1000000000000"}};
+  const Options plenty{{"max_instructions", "1000000000000"}, {"max_memory", "256MiB"}};
   for (const char* body :
        {"local t, s = {}, ('a'):rep(8e6) for i = 1, 10000 do t[i] = s end table.sort(t)",
         "local t = {} for i = 1, 500000 do t[i] = i end while true do table.insert(t, 1, 1) end",
