@@ -5,8 +5,15 @@ endforeach()
 install(FILES packaging/completion/_clusterkit DESTINATION share/zsh/vendor-completions COMPONENT node)
 
 # Messages and alerts name pages of the manual as docs/..., which is relative to this directory.
-install(FILES README.md DESTINATION share/doc/clusterkit COMPONENT node)
-install(DIRECTORY docs DESTINATION share/doc/clusterkit COMPONENT node)
+install(CODE "set(install_docs \"${PROJECT_SOURCE_DIR}/packaging/install-docs\")" COMPONENT node)
+install(CODE [[
+  set(manual "${CMAKE_INSTALL_PREFIX}/share/doc/clusterkit")
+  execute_process(COMMAND "${install_docs}" "$ENV{DESTDIR}${manual}"
+    OUTPUT_VARIABLE documents OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+  string(REPLACE "\n" ";" documents "${documents}")
+  list(TRANSFORM documents PREPEND "${manual}/")
+  list(APPEND CMAKE_INSTALL_MANIFEST_FILES ${documents})
+]] COMPONENT node)
 
 # What only a package of the system may install.
 install(FILES packaging/debian/clusterkit.service DESTINATION /lib/systemd/system COMPONENT service EXCLUDE_FROM_ALL)

@@ -1,6 +1,8 @@
 """Checks the structure of the manual: its links, index, tables and size."""
 import os
 import re
+import subprocess
+import tempfile
 import unittest
 from functools import cache
 from pathlib import Path
@@ -50,6 +52,15 @@ class Manual(unittest.TestCase):
         broken = [f"{file.relative_to(ROOT)}: {link}"
                   for file in markdown_files() for link in links_of(file) if is_broken(file, link)]
         self.assertEqual(broken, [])
+
+    def test_the_installed_manual_is_unchanged_and_has_no_dead_links(self) -> None:
+        with tempfile.TemporaryDirectory(prefix="installed manual ") as directory:
+            subprocess.run([ROOT / "packaging/install-docs", directory], check=True, stdout=subprocess.DEVNULL)
+            for page in [ROOT / "README.md", *MANUAL]:
+                self.assertEqual(Path(directory, page.relative_to(ROOT)).read_bytes(), page.read_bytes(), page)
+            broken = [f"{file.relative_to(directory)}: {link}"
+                      for file in Path(directory).rglob("*.md") for link in links_of(file) if is_broken(file, link)]
+            self.assertEqual(broken, [])
 
     def test_the_index_lists_every_page(self) -> None:
         index = ROOT / "docs/README.md"
