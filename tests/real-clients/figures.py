@@ -1,4 +1,4 @@
-"""figures.py NAME...: measures what docs/reference/performance.md says of services, Consul's clients and DNS.
+"""figures.py NAME...: measures what bench/components.md says of services, Consul's clients and DNS.
 
 Names: killed, dead, many, watchers, dns. CLUSTERKIT_BUILD is a release build. dnsperf is Debian's.
 """
