@@ -4,7 +4,7 @@
 // moved is refused on every node.
 //
 // Each has a name, for logs and metrics. One that older versions do not know also has `since`, the feature
-// level that it needs: ARCHITECTURE.md, "To replicate something new". Only RaiseLevel has none, for it comes
+// level that it needs: CONTRIBUTING.md, "To replicate something new". Only RaiseLevel has none, for it comes
 // before its level.
 #pragma once
 

@@ -230,7 +230,7 @@ inline bool handsOverPrimaries(const ClusterState& state, const NodeRecord& node
 
 // What is replicated as records of its own; the other maps follow from these. A snapshot has each under its
 // field of SnapshotRecord, in this order, and the state's hash has their hashes in it. New ones come at the
-// end, from 16 on, for 15 is the trailer: ARCHITECTURE.md, "To replicate something new".
+// end, from 16 on, for 15 is the trailer: CONTRIBUTING.md, "To replicate something new".
 template <int number, auto collection>
 struct Collection {
   static constexpr int field = number;
