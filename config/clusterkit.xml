@@ -260,6 +260,8 @@
     <!-- <strict_zones>true</strict_zones> -->
     <!-- How long copying waits when at least 2 nodes and 30 % of the nodes are down; 0: only 'grace' applies (0s to 168h). -->
     <!-- <mass_failure_grace>30m</mass_failure_grace> -->
+    <!-- How long a node without copies or a vote may be gone before it is removed; 0: never (0s to 8760h). -->
+    <!-- <remove_after>72h</remove_after> -->
   </rebalance>
 
   <!-- The event journal. This applies to a new cluster only; change it later with 'clusterkit settings'. -->

@@ -606,6 +606,34 @@ paths:
         '409': {$ref: '#/components/responses/Conflict'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/nodes/{id}/can-stop:
+    parameters: [{$ref: '#/components/parameters/NodeId'}]
+    get:
+      tags: [nodes]
+      operationId: canStopNode
+      summary: Tells whether the cluster can spare the node now
+      description: >-
+        The other voters must be a quorum that can write, and every partition must keep a live, in-sync owner. The verdict reserves nothing.
+        Without a leader it is a refusal, which takes up to 10 s. A leader of version 0.4.0 or earlier causes a 501.
+      parameters:
+        - {name: wait, in: query, description: 'How long to wait until the node can stop, up to 5m', schema: {$ref: '#/components/schemas/Duration'}}
+      responses:
+        '200':
+          description: The verdict. A refusal has this status too.
+          headers: *position
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [node, can_stop, permanent, reason]
+                properties:
+                  node: {type: string}
+                  can_stop: {type: boolean}
+                  permanent: {type: boolean, description: 'Waiting does not help, as with a single voter'}
+                  reason: {type: string}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
   /v1/nodes/{id}/drain:
     parameters: [{$ref: '#/components/parameters/NodeId'}]
     post:
@@ -3527,11 +3555,12 @@ components:
         even_after: {$ref: '#/components/schemas/Duration', description: 'How long a node is up and in sync before it gets primaries back; 0s (never) to 24h'}
         strict_zones: {type: boolean, description: 'Each partition has copies in at least two zones, even at the cost of balance; from feature level 3'}
         mass_failure_grace: {$ref: '#/components/schemas/Duration', description: 'How long copying waits after a mass failure; 0s (off) to 168h; from feature level 3'}
+        remove_after: {$ref: '#/components/schemas/Duration', description: 'How long a node without copies or a vote may be gone before it is removed; 0s (never) to 8760h; from feature level 4'}
     RebalanceSettings:
       allOf:
         - $ref: '#/components/schemas/RebalanceSettingsChange'
         - type: object
-          required: [delay, grace, max_moves, handoff, handoff_timeout, no_whole_owner, follow, even_after, strict_zones, mass_failure_grace, version]
+          required: [delay, grace, max_moves, handoff, handoff_timeout, no_whole_owner, follow, even_after, strict_zones, mass_failure_grace, remove_after, version]
           properties: {version: {$ref: '#/components/schemas/Version'}}
     ClusterSettingsChange:
       type: object
@@ -3675,6 +3704,7 @@ components:
               seconds_left: {type: integer, minimum: 0}
               soon: {type: boolean, description: It is time to renew it}
               renewal_refused: {type: boolean, description: 'The files have changed, but the node cannot use them'}
+        stale_seeds: {type: boolean, description: Present if none of the node's seeds leads to a live member}
         forming:
           type: object
           description: Only while this node waits for its first cluster

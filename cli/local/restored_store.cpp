@@ -60,8 +60,9 @@ void fill(const fs::path& folder, const RestoredNode& restored, const ClusterSta
   BlockingStore store(node.store(), node.storeOptions(node.storeSection(), folder), log);
   const std::string name(kIdentityName), identity = encodeIdentity(restored.identity);
   if (!store.image().empty() || store.value(name))
-    throw StoreRefused("store " + store.id() + " holds data in a place that its options name, and cannot " +
-                       "write a new store beside it: empty that place for a restore, or change the store");
+    throw StoreRefused(
+        "store " + store.id() + " holds data in a place that its options name, and cannot " +
+        "write a new store beside it: move that data aside for a restore, or change the store");
   OfflineConsensus consensus(store.host(), node.consensus(), node.consensusOptions(folder));
   std::vector<ck_named_value> values{{name.c_str(), span(identity)}};
   for (const auto& [key, value] : restored.values) values.push_back({key.c_str(), span(value)});

@@ -1,5 +1,6 @@
 // `clusterkit snapshot save|inspect|restore`: a copy of the whole replicated state, made while the cluster
 // runs, and a new life of the cluster that begins with it.
+#include <algorithm>
 #include <cerrno>
 #include <chrono>
 #include <filesystem>
@@ -113,12 +114,19 @@ bool isGuardedNode(const std::string& address) try {
 }
 
 // Says which node of the copy's cluster takes part, or may do so; empty when there is none.
-std::string runningOf(const ClusterState& copy, const std::shared_ptr<const http::ClientAccess>& access) {
-  for (const auto& entry : copy.nodes) {
-    const NodeSpec& node = entry.value->spec;
-    const std::string who = "node " + node.id + " at " + node.httpAddress;
+// The seeds matter where the nodes have been replaced since the backup.
+std::string runningOf(const ClusterState& copy, const std::vector<std::string>& seeds,
+                      const std::shared_ptr<const http::ClientAccess>& access) {
+  std::vector<std::pair<std::string, std::string>> asked;  // Each address comes with its description.
+  for (const auto& entry : copy.nodes)
+    asked.emplace_back(entry.value->spec.httpAddress,
+                       "node " + entry.key + " at " + entry.value->spec.httpAddress);
+  for (const std::string& seed : seeds)
+    if (std::ranges::none_of(asked, [&seed](const auto& known) { return known.first == seed; }))
+      asked.emplace_back(seed, "the seed " + seed);
+  for (const auto& [address, who] : asked) {
     try {
-      const JsonBody status = answerIn(clientFor(node.httpAddress, access, kGlance)->get("/v1/status").body);
+      const JsonBody status = answerIn(clientFor(address, access, kGlance)->get("/v1/status").body);
       if (const auto cluster = status.object("cluster")) {
         const ClusterId id(std::stoull(cluster->requiredText("id"), nullptr, 16));
         if (!status.has("problem") && sameCluster(id, copy.facts->id))
@@ -128,19 +136,22 @@ std::string runningOf(const ClusterState& copy, const std::shared_ptr<const http
     } catch (const std::exception&) {
       // nobody there, somebody else, or a node that does not trust this command
     }
-    if (isGuardedNode(node.httpAddress))
+    if (isGuardedNode(address))
       return "without a token or a CA that it accepts, " + who +
              " does not tell its cluster: it may be one of this cluster that still runs";
   }
   return {};
 }
 
-void refuseRunningCluster(const Session& session, const Copy& copy, const fs::path& file) {
-  if (const std::string runs = runningOf(copy.state, session.client.access()); !runs.empty())
+void refuseRunningCluster(const Session& session, const StoppedNode& stopped, const Copy& copy,
+                          const fs::path& file) {
+  if (const std::string runs = runningOf(copy.state, stopped.configuredPeers(), session.client.access());
+      !runs.empty())
     throw FileError(file,
                     runs +
                         ", and would be superseded by the restored one. A node that lost its data joins with "
-                        "an empty directory; otherwise stop all nodes first, or pass --force");
+                        "an empty directory. To test a backup, pass --drill. To replace the cluster, stop "
+                        "all nodes first, or pass --force");
 }
 
 const NodeSpec& nodeIn(const Copy& copy, const fs::path& file, const std::string& id) {
@@ -201,12 +212,15 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   const std::string id = arguments.word(2, stopped.configuredId().value_or("").c_str());
   if (id.empty()) arguments.refuse("NODE or --config is missing");
   const fs::path file = pathOf(arguments.word(0));
-  const Copy copy = load(session, file);
+  const bool isDrill = arguments.has("--drill");
+  if (isDrill && options.keepsNodes) arguments.refuse("only one of --drill and --keep-nodes is possible");
+  Copy copy = load(session, file);
+  if (isDrill) copy.state = asUnrelatedCluster(std::move(copy.state), random64());
   const NodeSpec& node = nodeIn(copy, file, id);
   const std::string firstId = arguments.value("--keep-nodes").value_or(id);
   const NodeSpec& first = nodeIn(copy, file, firstId);
-  const bool begins = node.member == first.member, mayHarm = begins && !forced;
-  if (mayHarm && !onlyShows) refuseRunningCluster(session, copy, file);
+  const bool begins = node.member == first.member, mayHarm = begins && !forced && !isDrill;
+  if (mayHarm && !onlyShows) refuseRunningCluster(session, stopped, copy, file);
   const auto next = nextGeneration(copy.state.facts->id, random64());
   if (!next) throw FileError(file, "the cluster has had 65535 generations: bootstrap a new one");
   stopped.planFolder(store, consensus);
@@ -228,7 +242,7 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   if (!onlyShows) return;
   // A dry run refuses last: an operator wants to see the differences before the cluster is stopped.
   session.out.flush();
-  if (mayHarm) refuseRunningCluster(session, copy, file);
+  if (mayHarm) refuseRunningCluster(session, stopped, copy, file);
   checkNewStore(stopped);
 }
 

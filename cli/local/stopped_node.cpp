@@ -63,6 +63,14 @@ std::optional<std::string> StoppedNode::configuredId() const {
   return settings_ ? std::optional(settings_->node.id) : std::nullopt;
 }
 
+std::vector<std::string> StoppedNode::configuredPeers() const {
+  std::vector<std::string> all;
+  if (!settings_) return all;
+  for (const Address& seed : settings_->cluster.seeds) all.push_back(toString(seed));
+  for (const Address& peer : settings_->cluster.rejoin) all.push_back(toString(peer));
+  return all;
+}
+
 StoppedNode::Locks StoppedNode::lock(FolderLock::Use use) const {
   auto folder = FolderLock::take(dataDir_, use);
   auto store = FolderLock::take(storeLockOf(dataDir_), FolderLock::Use::Read);

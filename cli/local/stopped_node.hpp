@@ -36,6 +36,8 @@ class StoppedNode {
 
   const std::filesystem::path& dataDir() const { return dataDir_; }
   std::optional<std::string> configuredId() const;  // Returns node.id, or nothing without a configuration.
+  // Returns the addresses in cluster.seeds and cluster.rejoin.
+  std::vector<std::string> configuredPeers() const;
   // Keeps a node from starting while the result exists. Throws StoreNotReadable if the directory is in use.
   Locks lock(FolderLock::Use use) const;
 

@@ -95,11 +95,12 @@ std::vector<Command> backupRows() {
        Words::Any,
        Asks::Nobody},
       {"snapshot restore",
-       "FILE [DIR [NODE]] [--config FILE] {[--dry-run] [--force] [--lock-wait TIME] [--keep-level] "
+       "FILE [DIR [NODE]] [--config FILE] {[--dry-run] [--drill] [--force] [--lock-wait TIME] [--keep-level] "
        "[--keep-nodes FIRST] [--set KEY=VALUE]... [--plugin-path DIR]...} [STORE [CONSENSUS]]",
        "bootstraps a new cluster from a saved snapshot", "backup.snap --config node-1.ini", snapshotRestore,
        withConfiguration(
            {{"--dry-run", "writes nothing, and shows what would change"},
+            {"--drill", "restores as an unrelated cluster, which cannot replace the original"},
             {"--force", "restores even if a node of the original cluster may still run"},
             kLockWait,
             kKeepLevel,

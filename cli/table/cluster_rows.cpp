@@ -7,7 +7,7 @@ CommandBody adopt, cancelRebalance, changeClusterSettings, changeRebalanceSettin
     listStores, lookup, movePrimary, nodes, partitions, pauseRebalance, planRebalance, promote, reload,
     removeNode, resumeRebalance, showRebalance, startRebalance, status, transfer, undrain, unpinPrimary,
     upgrade, waitUntilReady;
-CommandBody explainSubject, pastOwners, simulateChanges;
+CommandBody canStop, explainSubject, pastOwners, simulateChanges;
 
 namespace {
 
@@ -50,6 +50,12 @@ std::vector<Command> lookRows() {
 
 std::vector<Command> nodeRows() {
   return {
+      {"can-stop",
+       "[NODE] [--wait [TIME]]",
+       "exits with 0 if the cluster can spare a node now; NODE defaults to the one that is asked",
+       "node-3 --wait 5m",
+       canStop,
+       {{"--wait", "waits until the node can stop, at most TIME (default: 1h)"}}},
       {"drain",
        "NODE [--dry-run] [--wait [TIME]]",
        "moves all partitions and the vote away from a node",

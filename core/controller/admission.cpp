@@ -45,7 +45,7 @@ Result<DutyResult> dutyResultOf(const WriteResult& result, ClusterId cluster) {
 
 Admission::Admission(EventLoop& loop, Coordinator& coordinator, TransportPort& transport,
                      const NodeSpec& self, LastSeen lastSeen, HoldsBack holdsBack, WhyNotRemove whyNotRemove,
-                     WhyNotTransfer whyNotTransfer)
+                     WhyNotTransfer whyNotTransfer, Successor successor)
     : loop_(loop),
       coordinator_(coordinator),
       transport_(transport),
@@ -53,7 +53,8 @@ Admission::Admission(EventLoop& loop, Coordinator& coordinator, TransportPort& t
       lastSeen_(std::move(lastSeen)),
       holdsBack_(std::move(holdsBack)),
       whyNotRemove_(std::move(whyNotRemove)),
-      whyNotTransfer_(std::move(whyNotTransfer)) {}
+      whyNotTransfer_(std::move(whyNotTransfer)),
+      successor_(std::move(successor)) {}
 
 void Admission::answerLater(DutyAnswer answer, Result<DutyResult> result) {
   loop_.post([a = std::move(answer), r = std::move(result)]() mutable { a(std::move(r)); });
@@ -267,7 +268,7 @@ void Admission::handOverFirst(DutyAnswer answer) {
     if (!coordinator_.membership()->quorumOutside) why += "; drain it first, which gives another node a vote";
     return answerLater(std::move(answer), Failure{Status::Conflict, "the leader cannot hand over: " + why});
   }
-  coordinator_.consensus().stepDown(MemberId(), [a = std::move(answer)](CallOutcome outcome) mutable {
+  coordinator_.consensus().stepDown(successor_(), [a = std::move(answer)](CallOutcome outcome) mutable {
     a(outcome.ok() ? Failure{Status::NotLeader, "leadership was handed over first"}
                    : Failure{Status::Conflict, "the leader cannot hand over: " + reasonOf(outcome)});
   });
@@ -284,6 +285,7 @@ void Admission::transfer(const TransferDuty& duty, DutyAnswer answer) {
   }
   if (std::string why = whyNotTransfer_(to); !why.empty())
     return answerLater(std::move(answer), Failure{Status::Conflict, std::move(why)});
+  if (!to) to = successor_();
   coordinator_.consensus().stepDown(
       to, [this, alive = lifetime_.watch(), to, a = std::move(answer)](CallOutcome outcome) mutable {
         if (!outcome.ok())

@@ -22,9 +22,11 @@ class Admission {
   // What would break if a node was removed now, or leadership handed over to it (0: to any); empty: nothing.
   using WhyNotRemove = UniqueFunction<std::string(MemberId, RemoveNode::Consent)>;
   using WhyNotTransfer = UniqueFunction<std::string(MemberId)>;
+  using Successor = UniqueFunction<MemberId()>;  // See preferredSuccessor().
 
   Admission(EventLoop& loop, Coordinator& coordinator, TransportPort& transport, const NodeSpec& self,
-            LastSeen lastSeen, HoldsBack holdsBack, WhyNotRemove whyNotRemove, WhyNotTransfer whyNotTransfer);
+            LastSeen lastSeen, HoldsBack holdsBack, WhyNotRemove whyNotRemove, WhyNotTransfer whyNotTransfer,
+            Successor successor);
 
   void join(const JoinDuty& duty, MonotonicTime deadline, DutyAnswer answer);
   // On any node, while nobody leads: a member that asks from another address is tried there, for it may be its
@@ -75,6 +77,7 @@ class Admission {
   HoldsBack holdsBack_;
   WhyNotRemove whyNotRemove_;
   WhyNotTransfer whyNotTransfer_;
+  Successor successor_;
   std::shared_ptr<int> underWay_ = std::make_shared<int>(0);  // announcements of this term
   std::map<MemberId, std::uint64_t> announcedBoots_;          // Each member has last announced this run.
   Lifetime lifetime_;

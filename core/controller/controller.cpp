@@ -76,6 +76,7 @@ void Controller::onBecomeLeader(const ClusterState& state, ConsensusView consens
   plan_ = LogIndex();
   runs_.clear();
   rebalancer_.reset();
+  deadNodes_ = {};
   levelRise_.reset();
   clockSteps_ = {};
   clockSteps_.onState(state);
@@ -181,6 +182,7 @@ Actions Controller::onTick(Now now) {
   if (state_.exists()) {
     // Who lives is settled before anything moves: a plan made on stale news would only be refused.
     declareDowns(now, actions);
+    deadNodes_.observe(state_, consensus_, now.steady);
     if (statusLane_.ready(now.steady)) {
       if (auto command = nextStatusChange(now)) propose(statusLane_, *std::move(command), actions);
     }
@@ -198,7 +200,7 @@ Actions Controller::onTick(Now now) {
       if (auto command = clockSteps_.next(now)) propose(clockLane_, *command, actions);
     }
     if (!votersAtRest_ && voterLane_.ready(now.steady)) {
-      VoterChange change = nextVoterChange(consensus_, state_, state_.facts->maxVoters);
+      VoterChange change = wantedVoterChange();
       voterReason_ = change.reason;
       if (change) {
         voterLane_.busy = true;

@@ -24,11 +24,12 @@
 #include "cluster/replication/cluster_clock.hpp"
 #include "cluster/replication/node_conditions.hpp"
 #include "clusterkit/types.hpp"
+#include "controller/dead_nodes.hpp"
 #include "controller/level_rise.hpp"
 #include "controller/liveness/failure_detector.hpp"
 #include "controller/liveness/flap_damping.hpp"
+#include "controller/operator_guards.hpp"
 #include "controller/rebalancer.hpp"
-#include "controller/voter_balance.hpp"
 
 namespace clusterkit {
 
@@ -98,6 +99,10 @@ class Controller {
     return clusterkit::whyNotRemove(node, consent, consensus_, state_);
   }
   std::string whyNotTransfer(MemberId to) const { return clusterkit::whyNotTransfer(to, consensus_, state_); }
+  StopVerdict judgeStop(const NodeRecord& node) const;
+  VoterChange wantedVoterChange() const {
+    return nextVoterChange(consensus_, state_, state_.facts->maxVoters);
+  }
   // Nodes that get nothing new for a while: they went down too often.
   std::vector<HeldNode> heldNodes(Now now) const;
   // Returns the nodes whose copies the brake keeps from being replaced, or nothing.
@@ -159,6 +164,7 @@ class Controller {
   std::vector<MemberId> heldBack_;  // not told yet
   RebalancePolicy ownPolicy_;
   Rebalancer rebalancer_;
+  DeadNodes deadNodes_;
   LevelRise levelRise_;
   ClockSteps clockSteps_;
   LogIndex plan_;               // the rebalance that runs

@@ -76,6 +76,7 @@ std::optional<CommandBody> Controller::nextStatusChange(Now now) const {
     if (downLanes_.contains(entry.value->spec.member)) continue;
     if (auto change = statusChangeFor(*entry.value, now)) return change;
   }
+  if (auto removal = deadNodes_.nextRemoval(state_, consensus_, now)) return *removal;
   return std::nullopt;
 }
 
@@ -147,6 +148,13 @@ bool Controller::hasLeft(const NodeRecord& node) const {
   const ConsensusMember* member = consensus_.find(id);
   if (id == self_.member || (member && member->vote == Vote::Voter)) return false;
   return !rebalancer_.ownsAny(id);
+}
+
+StopVerdict Controller::judgeStop(const NodeRecord& node) const {
+  const auto responds = [this](const NodeRecord& other) {
+    return seen(other) == Verdict::Alive && isSameRun(other);
+  };
+  return clusterkit::judgeStop(node, consensus_, state_, {responds, rebalancer_.pace().behind});
 }
 
 bool Controller::isSameRun(const NodeRecord& node) const {

@@ -21,7 +21,6 @@ constexpr Duration kRetry = 200ms;
 constexpr Duration kCatchUpPoll = 10ms;
 constexpr Duration kProgressPoll = 500ms;
 constexpr Duration kProgressSlack = 100ms;  // the heartbeats of consensus turn the loop more often than that
-constexpr Duration kMoment = 300ms;  // in which a follower that keeps up gets what was committed before it
 
 bool probesRarely(const ControllerOptions& options) {
   return options.healthChecks == HealthChecks::Disabled || options.health.interval > SinkWatch::kInterval;
@@ -74,7 +73,9 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
               return "the disk of " + std::string(parts_.coordinator.current().nodeIdOf(to)) + " is full";
             lookAtConsensus();
             return controller_.whyNotTransfer(to);
-          }),
+          },
+          [this] { return successor(); }),
+      sessionKeeper_(parts.loop.wall()),
       valueExpiry_(parts.loop, parts.coordinator),
       news_(parts.loop, parts.coordinator, [this](NodeConditions& news) { addDecisions(news); }),
       probes_(parts.loop, parts.coordinator.peers(), news_, probeTimeout_,
@@ -86,7 +87,8 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
                 if (!isRoutine(parts_.coordinator.current(), node, answer)) return wake();
                 nextTick_.startNoLaterThan(parts_.loop.now() + betweenTicks_, kProgressSlack);
               }),
-      nextTick_(parts.loop, [this] { tick(); }) {
+      nextTick_(parts.loop, [this] { tick(); }),
+      rollCall_(parts.loop, parts.coordinator, writeWatch_, [this] { lookAtConsensus(); }) {
   parts_.coordinator.addObserver(*this);
   parts_.coordinator.peers().on<IndirectAnswer>([this](MemberId from, const IndirectAnswer& answer) {
     if (!controller_.leads()) return;
@@ -189,6 +191,8 @@ void LeaderDuties::leaveOffice() {
   earlierCommit_ = sampledCommit_ = std::nullopt;
   nextSample_ = {};
   nextTick_.cancel();
+  writeWatch_ = {};
+  rollCall_.cancel();
   endManual(Failure{Status::Unknown, "leadership changed"});
 }
 
@@ -207,44 +211,6 @@ void LeaderDuties::onMembers(std::span<const Member> members, LogIndex) {
     if (member.peer.member != parts_.coordinator.self()) others.push_back(member.peer.member);
   news_.setOthers(std::move(others));
   if (controller_.leads()) wake();
-}
-
-ConsensusView LeaderDuties::consensusView(const ConsensusStatus& status) {
-  if (parts_.loop.now() >= nextSample_) {
-    earlierCommit_ = std::exchange(sampledCommit_, status.commitIndex);
-    nextSample_ = parts_.loop.now() + kMoment;
-  }
-  std::map<MemberId, const MemberProgress*> progressOf;
-  for (const MemberProgress& progress : status.progress) progressOf.emplace(progress.member, &progress);
-  ConsensusView view;
-  view.leader = status.leader;
-  view.quorumOutside = parts_.consensus.quorumOutside();
-  view.addsAbsentNodes = !view.quorumOutside && parts_.coordinator.membership()->log > 0;
-  if (view.quorumOutside) view.leaseHolders = status.engine->holders;
-  for (const Member& member : members_) {
-    ConsensusMember& shown = view.members.emplace_back();
-    shown.member = member.peer.member;
-    shown.vote = member.kind == MemberKind::Voter ? Vote::Voter : Vote::Learner;
-    const bool self = shown.member == parts_.coordinator.self();
-    shown.catchUp = self ? CatchUp::CaughtUp : CatchUp::Behind;
-    shown.contact = self ? Contact::Heard : Contact::Silent;
-    const auto progress = progressOf.find(shown.member);
-    if (progress == progressOf.end()) continue;
-    shown.catchUp = catchUpOf(progress->second->matchIndex, status.commitIndex, earlierCommit_);
-    // A connection that has just ended tells sooner than the silence.
-    const bool heard = progress->second->active && parts_.transport.isUp(shown.member);
-    shown.contact = heard ? Contact::Heard : Contact::Silent;
-  }
-  return view;
-}
-
-// As it is now: whoever asks for a decision must not get one that rests on an older look.
-std::optional<ConsensusView> LeaderDuties::lookAtConsensus() {
-  const Result<ConsensusStatus> status = parts_.consensus.status();
-  if (!status) return std::nullopt;
-  ConsensusView view = consensusView(status.value());
-  controller_.onConsensus(view);
-  return view;
 }
 
 bool LeaderDuties::someoneCatchesUp(const ConsensusView& view) const {
@@ -292,7 +258,7 @@ void LeaderDuties::carryOut(Actions actions) {
   logVoterReason(actions.voterChange && *actions.voterChange);
   if (actions.nextWake != MonotonicTime::max())
     nextTick_.startNoLaterThan(std::max(actions.nextWake, parts_.loop.now() + betweenTicks_));
-  if (actions.voterChange && *actions.voterChange) change(*actions.voterChange);
+  if (actions.voterChange && *actions.voterChange) changeAfterRollCall(*actions.voterChange);
 }
 
 void LeaderDuties::addDecisions(NodeConditions& news) {
@@ -357,6 +323,8 @@ void LeaderDuties::propose(Proposal proposal) {
   if (const auto* step = std::get_if<AdjustClock>(&proposal.body))
     parts_.log.warn("clock_stepped",
                     {{"from", rfc3339Seconds(step->from)}, {"to", rfc3339Seconds(step->to)}});
+  if (const auto* removal = std::get_if<RemoveNode>(&proposal.body))
+    parts_.log.info("dead_node_removal", {{"node", parts_.coordinator.current().nodeIdOf(removal->member)}});
   const std::string command(commandName(proposal.body));
   parts_.log.debug("duty", {{"command", command}});
   auto done = [this, id = proposal.id, term = term_, byHand, command](const WriteResult& result) {

@@ -14,6 +14,7 @@
 #include "controller/planning/failover_planner.hpp"
 #include "controller/probes/probe_responder.hpp"
 #include "controller/probes/sink_watch.hpp"
+#include "controller/roll_call.hpp"
 #include "controller/term_leases.hpp"
 #include "runtime/timer.hpp"
 
@@ -48,6 +49,8 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void onNews(ProbePayload::Listener listener) { news_.onNews(std::move(listener)); }
   // Sets the source of this node's sink progress, which paces rebalances under any leader.
   void readSinksFrom(ProbePayload::SinkReader sinks) { news_.readSinksFrom(std::move(sinks)); }
+  // Returns the target for ConsensusPort::stepDown() when any other node may lead.
+  MemberId successor();
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role role, Term term, MemberId leader) override;
@@ -83,7 +86,10 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void sendProbe(const SendProbe& probe);
   void askIndirect(const AskIndirect& question);
   void propose(Proposal proposal);
+  void changeAfterRollCall(const VoterChange& wanted);
   void change(const VoterChange& change);
+  void removeAfterRollCall(const RemoveDuty& duty, MonotonicTime deadline, DutyAnswer answer);
+  void checkStop(const StopCheckDuty& duty, DutyAnswer answer);
   void logVoterReason(bool changes);
   void addDecisions(NodeConditions& news);
   void logLink(const LinkChange& link);
@@ -122,6 +128,8 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   std::vector<Member> members_;
   std::optional<ManualRebalance> manual_;
   LoopTimer nextTick_;
+  WriteWatch writeWatch_;
+  RollCall rollCall_;
   std::string lastVoterReason_;
   std::optional<LogIndex> earlierCommit_, sampledCommit_;  // at least kMoment ago, and since
   MonotonicTime nextSample_{};

@@ -1,10 +1,14 @@
-// The leader changes the members of the consensus, as the controller decides.
+// The leader observes the members of the consensus, changes them, and tells whether it can spare one.
 #include "controller/leader_duties.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace clusterkit {
 namespace {
+
+// A follower that keeps up receives a committed entry within this time.
+constexpr Duration kMoment = std::chrono::milliseconds(300);
 
 ProposalResult resultOf(const CallOutcome& outcome) {
   if (outcome.ok()) return ProposalResult::Applied;
@@ -25,7 +29,116 @@ std::string whyNoVoterChange(const CallOutcome& outcome) {
   }
 }
 
+std::vector<MemberId> membersOtherThan(const std::vector<Member>& members, MemberId excluded) {
+  std::vector<MemberId> others;
+  for (const Member& member : members)
+    if (member.peer.member != excluded) others.push_back(member.peer.member);
+  return others;
+}
+
 }  // namespace
+
+ConsensusView LeaderDuties::consensusView(const ConsensusStatus& status) {
+  if (parts_.loop.now() >= nextSample_) {
+    earlierCommit_ = std::exchange(sampledCommit_, status.commitIndex);
+    nextSample_ = parts_.loop.now() + kMoment;
+  }
+  std::map<MemberId, const MemberProgress*> progressOf;
+  for (const MemberProgress& progress : status.progress) progressOf.emplace(progress.member, &progress);
+  ConsensusView view;
+  view.leader = status.leader;
+  view.quorumOutside = parts_.consensus.quorumOutside();
+  view.addsAbsentNodes = !view.quorumOutside && parts_.coordinator.membership()->log > 0;
+  if (view.quorumOutside) view.leaseHolders = status.engine->holders;
+  for (const Member& member : members_) {
+    ConsensusMember& shown = view.members.emplace_back();
+    shown.member = member.peer.member;
+    shown.vote = member.kind == MemberKind::Voter ? Vote::Voter : Vote::Learner;
+    const bool self = shown.member == parts_.coordinator.self();
+    shown.catchUp = self ? CatchUp::CaughtUp : CatchUp::Behind;
+    shown.contact = self ? Contact::Heard : Contact::Silent;
+    const auto progress = progressOf.find(shown.member);
+    if (progress == progressOf.end()) continue;
+    shown.catchUp = catchUpOf(progress->second->matchIndex, status.commitIndex, earlierCommit_);
+    // A connection that has just ended tells sooner than the silence.
+    const bool heard = progress->second->active && parts_.transport.isUp(shown.member);
+    shown.contact = heard ? Contact::Heard : Contact::Silent;
+  }
+  std::vector<WriteWatch::Sample> samples;
+  for (const ConsensusMember& m : view.members) {
+    const bool self = m.member == parts_.coordinator.self();
+    if (!self && m.contact == Contact::Silent) continue;
+    // With an engine, no member acknowledges entries. Another plugin may not report its durable index.
+    LogIndex stored = self ? status.durableIndex : progressOf.at(m.member)->matchIndex;
+    if (view.quorumOutside || (self && !stored)) stored = status.commitIndex;
+    samples.push_back({m.member, m.vote == Vote::Voter || view.quorumOutside, stored,
+                       news_.hasFullDisk(m.member), news_.diskDelayOf(m.member)});
+  }
+  writeWatch_.observe(samples, status.commitIndex, parts_.loop.now());
+  for (ConsensusMember& m : view.members) m.failsWrites = writeWatch_.fails(m.member);
+  return view;
+}
+
+// A decision must not rest on an older view.
+std::optional<ConsensusView> LeaderDuties::lookAtConsensus() {
+  const Result<ConsensusStatus> status = parts_.consensus.status();
+  if (!status) return std::nullopt;
+  ConsensusView view = consensusView(status.value());
+  controller_.onConsensus(view);
+  return view;
+}
+
+MemberId LeaderDuties::successor() {
+  const auto view = controller_.leads() ? lookAtConsensus() : std::nullopt;
+  return view ? preferredSuccessor(*view, parts_.coordinator.current()) : MemberId();
+}
+
+void LeaderDuties::removeAfterRollCall(const RemoveDuty& duty, MonotonicTime deadline, DutyAnswer answer) {
+  const NodeRecord* node = parts_.coordinator.current().findNode(duty.node);
+  const std::vector<MemberId> voters = parts_.coordinator.membership()->all(MemberKind::Voter);
+  if (node == nullptr || std::ranges::count(voters, node->spec.member) == 0)
+    return admission_.remove(duty, deadline, std::move(answer));
+  rollCall_.afterTestWrite(membersOtherThan(members_, node->spec.member),
+                           [this, duty, deadline, a = std::move(answer)](bool) mutable {
+                             if (!controller_.leads())
+                               return a(Failure{Status::NotLeader, "leadership changed"});
+                             admission_.remove(duty, deadline, std::move(a));
+                           });
+}
+
+// Only a permission needs a roll call. So a caller that waits for one causes no writes meanwhile.
+void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer answer) {
+  const auto judge = [this, id = duty.node](bool writesComplete) -> Result<DutyResult> {
+    if (!controller_.leads() || !lookAtConsensus()) return Failure{Status::NotLeader, "leadership changed"};
+    const NodeRecord* node = parts_.coordinator.current().findNode(id);
+    if (node == nullptr) return Failure{Status::NotFound, "no node '" + id + "'"};
+    DutyResult result;
+    result.stop = writesComplete ? controller_.judgeStop(*node)
+                                 : StopVerdict{false, false, "the cluster does not complete writes"};
+    return result;
+  };
+  Result<DutyResult> first = judge(true);
+  if (!first || !first.value().stop.value_or(StopVerdict()).canStop) return answer(std::move(first));
+  rollCall_.afterTestWrite(
+      membersOtherThan(members_, parts_.coordinator.current().findNode(duty.node)->spec.member),
+      [judge, a = std::move(answer)](bool completed) mutable { a(judge(completed)); });
+}
+
+// If the roll call leads to another decision, the controller makes that one in its next tick.
+void LeaderDuties::changeAfterRollCall(const VoterChange& wanted) {
+  if (wanted.kind == VoterChange::Kind::AddLearner || parts_.consensus.quorumOutside()) return change(wanted);
+  std::vector<MemberId> needed = parts_.coordinator.membership()->all(MemberKind::Voter);
+  std::erase(needed, wanted.member);
+  if (wanted.kind == VoterChange::Kind::Promote || wanted.kind == VoterChange::Kind::TransferLeadership)
+    needed.push_back(wanted.member);
+  rollCall_.afterLastWrite(std::move(needed), [this, wanted](bool completed) {
+    if (!completed) return;
+    const VoterChange present = controller_.wantedVoterChange();
+    if (present.kind == wanted.kind && present.member == wanted.member) return change(present);
+    controller_.onVoterChangeDone(ProposalResult::Applied, now());
+    wake();
+  });
+}
 
 void LeaderDuties::change(const VoterChange& change) {
   const ClusterState& state = parts_.coordinator.current();

@@ -61,7 +61,9 @@ LocalRefusal LeaderDuties::dispatch(const Duty& duty, MonotonicTime deadline, Du
   else if (const auto* announcement = std::get_if<AnnounceDuty>(&duty))
     admission_.announce(*announcement, deadline, std::move(answer));
   else if (const auto* removal = std::get_if<RemoveDuty>(&duty))
-    admission_.remove(*removal, deadline, std::move(answer));
+    removeAfterRollCall(*removal, deadline, std::move(answer));
+  else if (const auto* stop = std::get_if<StopCheckDuty>(&duty))
+    checkStop(*stop, std::move(answer));
   else if (const auto* transfer = std::get_if<TransferDuty>(&duty))
     admission_.transfer(*transfer, std::move(answer));
   else if (const auto* rebalance = std::get_if<RebalanceDuty>(&duty))

@@ -11,6 +11,7 @@
 #include "cluster/fields/one_of.hpp"
 #include "cluster/model/command.hpp"
 #include "cluster/replication/join_claims.hpp"
+#include "controller/operator_guards.hpp"
 #include "placement/plan_rebalance.hpp"
 
 namespace clusterkit {
@@ -81,11 +82,15 @@ struct RenewWorkerDuty {
 struct GroupLoadsDuty {
   std::string group;
 };
+// Asks whether `node` may stop now.
+struct StopCheckDuty {
+  NodeId node;
+};
 
 // Add new kinds at the end. An older leader responds that it does not support them.
-using Duty =
-    std::variant<JoinDuty, AnnounceDuty, RemoveDuty, TransferDuty, RebalanceDuty, PreviewDuty,
-                 FinishUpgradeDuty, RenewSessionDuty, AcquireLockDuty, RenewWorkerDuty, GroupLoadsDuty>;
+using Duty = std::variant<JoinDuty, AnnounceDuty, RemoveDuty, TransferDuty, RebalanceDuty, PreviewDuty,
+                          FinishUpgradeDuty, RenewSessionDuty, AcquireLockDuty, RenewWorkerDuty,
+                          GroupLoadsDuty, StopCheckDuty>;
 
 // The result of a request that the leader has carried out. If it has not, the enclosing LeaderAnswer has the
 // reason instead.
@@ -108,6 +113,8 @@ struct DutyResult {
   // If this is not empty, it is the encoding of the result, and the other fields are unset. A plan passes
   // through the node loops in this form, because converting a large one would take them too long.
   std::string encoded = {};
+  // Only a StopCheckDuty returns a verdict.
+  std::optional<StopVerdict> stop = {};
 };
 
 namespace fields {
@@ -135,13 +142,16 @@ auto tableOf(Type<RenewWorkerDuty>)
     -> Table<Message<1, &RenewWorkerDuty::report>, Message<2, &RenewWorkerDuty::loads>,
              Data<3, &RenewWorkerDuty::by>, OptionalVarint<4, &RenewWorkerDuty::version>>;
 auto tableOf(Type<GroupLoadsDuty>) -> Table<Data<1, &GroupLoadsDuty::group>>;
+auto tableOf(Type<StopCheckDuty>) -> Table<Data<1, &StopCheckDuty::node>>;
+auto tableOf(Type<StopVerdict>) -> Table<Varint<1, &StopVerdict::canStop>, Varint<2, &StopVerdict::permanent>,
+                                         Data<3, &StopVerdict::reason>>;
 auto tableOf(Type<Move>) -> Table<Varint<1, &Move::partition>, Fixed64s<2, &Move::from>,
                                   Fixed64s<3, &Move::to>, Fixed64s<4, &Move::copyFrom>>;
 auto tableOf(Type<DutyResult>)
     -> Table<Varint<1, &DutyResult::index>, Fixed64<2, &DutyResult::cluster>, Fixed64<3, &DutyResult::leader>,
              Varint<4, &DutyResult::outcomeCode>, Varint<5, &DutyResult::outcomeVersion>,
              Data<6, &DutyResult::outcomeMessage>, Message<7, &DutyResult::moves>,
-             Message<8, &DutyResult::loads>>;
+             Message<8, &DutyResult::loads>, Message<9, &DutyResult::stop>>;
 
 }  // namespace fields
 

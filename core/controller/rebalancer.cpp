@@ -4,6 +4,7 @@
 #include <iterator>
 #include <set>
 #include <unordered_map>
+#include <utility>
 
 #include "controller/cancellation.hpp"
 #include "controller/first_policy.hpp"
@@ -93,6 +94,14 @@ class NothingToCopy {
   std::vector<bool> waits_;
 };
 
+RebalancePlan withoutOwnedOnlyBy(const std::set<MemberId>& nodes, RebalancePlan plan) {
+  std::erase_if(plan.moves, [&nodes](const Move& move) {
+    return !move.from.empty() &&
+           std::ranges::all_of(move.from, [&nodes](MemberId owner) { return nodes.contains(owner); });
+  });
+  return plan;
+}
+
 }  // namespace
 
 RebalancePlan withoutWaiting(const ClusterState& state, const RebalancePlan& plan) {
@@ -131,7 +140,10 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
   noteCancellation(state);
   ownership_.count(state);
   brake_.observe(state, ownership_.copies(), now);
-  Basis basis{placementNodes(state, absences_, damping, policy_.grace, now, brake_.held()),
+  const bool onlyOffline = brake_.holdsOnlyOffline();
+  if (std::exchange(brakedOnlyOffline_, onlyOffline) != onlyOffline) doneAtEpoch_.reset();
+  Basis basis{placementNodes(state, absences_, damping, policy_.grace, now,
+                             onlyOffline ? std::set<MemberId>() : brake_.held()),
               state.facts->replicationFactor, lastPinOf(state), zonePriorityOf(state)};
   selection_.observe(state);
   serving_ = servingOf(state, basis);
@@ -294,6 +306,8 @@ std::optional<StartRebalance> Rebalancer::start(const ClusterState& state, Monot
   doneAtEpoch_ = state.mapEpoch();
   if (std::ranges::any_of(computed->moves, NothingToCopy(state)))
     computed = std::make_shared<const RebalancePlan>(withoutWaiting(state, *computed));
+  if (brakedOnlyOffline_)
+    computed = std::make_shared<const RebalancePlan>(withoutOwnedOnlyBy(brake_.held(), *computed));
   const RebalancePlan& plan = *computed;
   if (plan.empty()) continues_ = false;
   const bool waits = !manual && !continues_ && !movesCopies(plan);

@@ -96,6 +96,7 @@ class Rebalancer {
   Absences absences_;
   Ownership ownership_;
   MassFailureBrake brake_;
+  bool brakedOnlyOffline_ = false;
   std::optional<Basis> basis_;
   Basis serving_;            // the same nodes as sources of copies
   Basis heirs_;              // as a promotion sees them: a node whose application fails is no heir

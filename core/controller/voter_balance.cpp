@@ -21,16 +21,6 @@ Liveness livenessOf(const ClusterState& state, MemberId member) {
   return live ? Liveness::Live : Liveness::Gone;
 }
 
-// Would vote and acknowledge now, as far as both sources know; one that is far behind, or repairs its log,
-// would not. The leader itself, whatever the state says.
-bool isUp(const ConsensusView& consensus, const ClusterState& state, const ConsensusMember& member) {
-  if (member.member == consensus.leader) return true;
-  // A removed node votes and acknowledges until the consensus lets it go.
-  const bool lives =
-      state.findNode(member.member) == nullptr || livenessOf(state, member.member) == Liveness::Live;
-  return member.contact == Contact::Heard && member.catchUp == CatchUp::CaughtUp && lives;
-}
-
 struct Count {
   std::size_t voters = 0;
   std::size_t live = 0;
@@ -42,18 +32,9 @@ Count votersOf(const ConsensusView& consensus, const ClusterState& state) {
   for (const ConsensusMember& m : consensus.members) {
     if (m.vote != Vote::Voter) continue;
     ++count.voters;
-    count.live += isUp(consensus, state, m) ? 1 : 0;
+    count.live += canWrite(consensus, state, m) ? 1 : 0;
   }
   return count;
-}
-
-bool staysInCluster(const NodeRecord& node) {
-  return !node.drainRequested && node.status != NodeStatus::Draining && node.status != NodeStatus::Left;
-}
-
-std::string nameOf(const ClusterState& state, MemberId member) {
-  const std::string_view id = state.nodeIdOf(member);
-  return id.empty() ? "member " + hex64(member.value) : "node " + std::string(id);
 }
 
 struct Candidate {
@@ -78,15 +59,16 @@ std::vector<Candidate> candidatesOf(const ConsensusView& consensus, const Cluste
     // A suspicion is too short-lived to move votes for.
     const bool isLeader = node.spec.member == consensus.leader;
     const Liveness liveness = isLeader || isLive(node.status) ? Liveness::Live : Liveness::Gone;
-    const bool promotable = member->catchUp == CatchUp::CaughtUp && node.status == NodeStatus::Active;
+    const bool promotable =
+        member->catchUp == CatchUp::CaughtUp && !member->failsWrites && node.status == NodeStatus::Active;
     if (member->vote == Vote::Learner && !promotable) continue;
     candidates.push_back({member, &node, liveness});
   }
   return candidates;
 }
 
-// A living voter in a zone that has none yet is worth more than one that votes already; a dead one is worth
-// least.
+// A living voter in a zone that has none yet is worth more than one that votes already. One that cannot write is
+// worth less, and a dead one least.
 std::vector<MemberId> chooseVoters(std::vector<Candidate> candidates, MemberId leader, std::size_t count) {
   std::vector<MemberId> chosen;
   std::map<std::string, int> inZone;
@@ -94,8 +76,8 @@ std::vector<MemberId> chooseVoters(std::vector<Candidate> candidates, MemberId l
     const auto key = [&](const Candidate& c) {
       const auto zone = inZone.find(c.node->spec.zone);
       const int crowd = zone == inZone.end() ? 0 : zone->second;
-      return std::tuple(c.member->member == leader ? 0 : 1, c.liveness == Liveness::Live ? 0 : 1, crowd,
-                        rank(c));
+      return std::tuple(c.liveness != Liveness::Live, c.member->failsWrites, c.member->member != leader,
+                        crowd, rank(c));
     };
     const auto best =
         std::min_element(candidates.begin(), candidates.end(),
@@ -120,14 +102,6 @@ bool moreToCome(const ConsensusView& consensus, const ClusterState& state) {
   });
 }
 
-// With everybody back who stays: nodes that are down count, so a failure alone never shrinks the cluster. Until then a live voter too many, also one that is drained, keeps its vote:
-// fewer would bear fewer losses, and of a single voter's disk hangs all that was acknowledged.
-std::size_t votersAtRest(const ClusterState& state, std::uint32_t maxVoters) {
-  std::size_t staying = 0;
-  for (const auto& entry : state.nodes) staying += staysInCluster(*entry.value) ? 1 : 0;
-  return votersAmong(staying, maxVoters);
-}
-
 // Who stays and has no vote: "node a or node b".
 std::string heirsOf(const ConsensusView& consensus, const ClusterState& state) {
   std::string names;
@@ -135,7 +109,7 @@ std::string heirsOf(const ConsensusView& consensus, const ClusterState& state) {
     const MemberId member = entry.value->spec.member;
     const ConsensusMember* known = consensus.find(member);
     if (!staysInCluster(*entry.value) || (known && known->vote == Vote::Voter)) continue;
-    names += (names.empty() ? "" : " or ") + nameOf(state, member);
+    names += (names.empty() ? "" : " or ") + describeMember(state, member);
   }
   return names.empty() ? "another" : names;
 }
@@ -157,7 +131,7 @@ bool quorumShrinksWithoutTheDead(const ConsensusView& consensus, const ClusterSt
 VoterChange none(std::string reason) { return {VoterChange::Kind::None, MemberId(), std::move(reason)}; }
 
 VoterChange withoutQuorum(const ClusterState& state, MemberId member, const char* verb, const Count& after) {
-  return none(std::string("cannot ") + verb + " " + nameOf(state, member) + " now: " +
+  return none(std::string("cannot ") + verb + " " + describeMember(state, member) + " now: " +
               std::to_string(after.live) + " of " + std::to_string(after.voters) + " voters would be live");
 }
 
@@ -165,19 +139,14 @@ VoterChange withoutQuorum(const ClusterState& state, MemberId member, const char
 VoterChange takeAway(const ConsensusView& consensus, const ClusterState& state, const ConsensusMember& member,
                      VoterChange::Kind kind, std::string reason) {
   if (member.member == consensus.leader) {
-    for (const ConsensusMember& next : consensus.members) {
-      // Not to one that leaves too: it would hand over in turn.
-      const NodeRecord* node = state.findNode(next.member);
-      const bool able = next.vote == Vote::Voter && next.member != consensus.leader && node != nullptr &&
-                        staysInCluster(*node) && isUp(consensus, state, next);
-      if (able) return {VoterChange::Kind::TransferLeadership, next.member, std::move(reason)};
-    }
-    return none(nameOf(state, member.member) + " leads and no other voter can take over");
+    if (const auto next = successorsOf(consensus, state); !next.empty())
+      return {VoterChange::Kind::TransferLeadership, next.front(), std::move(reason)};
+    return none(describeMember(state, member.member) + " leads and no other voter can take over");
   }
   if (member.vote == Vote::Voter) {
     Count after = votersOf(consensus, state);
     --after.voters;
-    after.live -= isUp(consensus, state, member) ? 1 : 0;
+    after.live -= canWrite(consensus, state, member) ? 1 : 0;
     const char* verb = kind == VoterChange::Kind::Demote ? "demote" : "remove";
     if (!after.hasQuorum()) return withoutQuorum(state, member.member, verb, after);
   }
@@ -186,8 +155,8 @@ VoterChange takeAway(const ConsensusView& consensus, const ClusterState& state, 
 
 VoterChange promote(const ConsensusView& consensus, const ClusterState& state, MemberId member,
                     std::string reason) {
-  if (!isUp(consensus, state, *consensus.find(member)))
-    return none("cannot promote " + nameOf(state, member) + " now: it does not respond");
+  if (!canWrite(consensus, state, *consensus.find(member)))
+    return none("cannot promote " + describeMember(state, member) + " now: it does not respond");
   Count after = votersOf(consensus, state);
   ++after.voters;
   ++after.live;
@@ -195,53 +164,59 @@ VoterChange promote(const ConsensusView& consensus, const ClusterState& state, M
   return {VoterChange::Kind::Promote, member, std::move(reason)};
 }
 
-// With an outside quorum: the member could lead, and would not hand over in turn.
-bool mayTakeOver(const ConsensusView& consensus, const ClusterState& state, const ConsensusMember& member) {
-  const NodeRecord* node = state.findNode(member.member);
-  return member.member != consensus.leader && node != nullptr && staysInCluster(*node) &&
-         member.contact == Contact::Heard;
-}
-
 VoterChange nextChangeWithoutVotes(const ConsensusView& consensus, const ClusterState& state) {
   for (const ConsensusMember& m : consensus.members)
     if (m.member != consensus.leader && state.findNode(m.member) == nullptr)
-      return {VoterChange::Kind::Remove, m.member, nameOf(state, m.member) + " was removed from the cluster"};
+      return {VoterChange::Kind::Remove, m.member,
+              describeMember(state, m.member) + " was removed from the cluster"};
   const NodeRecord* leader = state.findNode(consensus.leader);
   if (leader != nullptr && staysInCluster(*leader)) return none("");
-  const std::string leaves = nameOf(state, consensus.leader) + " leads and is to leave";
-  for (const ConsensusMember& next : consensus.members)
-    if (mayTakeOver(consensus, state, next) && isUp(consensus, state, next))
-      return {VoterChange::Kind::TransferLeadership, next.member, leaves};
+  const std::string leaves = describeMember(state, consensus.leader) + " leads and is to leave";
+  if (const auto next = successorsOf(consensus, state); !next.empty())
+    return {VoterChange::Kind::TransferLeadership, next.front(), leaves};
   return none(leaves + ", and no other node can take over");
 }
 
-std::string whyNotTransferWithoutVotes(MemberId to, const ConsensusView& consensus,
-                                       const ClusterState& state) {
-  const auto able = [&](const ConsensusMember& m) {
-    return (!to || m.member == to) && mayTakeOver(consensus, state, m);
-  };
-  if (std::any_of(consensus.members.begin(), consensus.members.end(), able)) return {};
-  if (!to) return "no other node is up and stays in the cluster";
-  const NodeRecord* node = state.findNode(to);
-  return nameOf(state, to) +
-         (node != nullptr && !staysInCluster(*node) ? " is drained" : " does not respond");
-}
-
-// Of how many partitions nobody else who lives has a copy.
-std::size_t lastCopiesAt(MemberId member, const ClusterState& state) {
-  std::size_t copies = 0;
-  for (const PartitionId partition : state.partitions->ownedBy(member)) {
-    const auto owners = state.partitions->ownersOf(partition);
-    const bool elsewhere = std::any_of(owners.begin(), owners.end(), [&](MemberId owner) {
-      const NodeRecord* other = state.findNode(owner);
-      return owner != member && other && isLive(other->status);
-    });
-    copies += elsewhere ? 0 : 1;
-  }
-  return copies;
-}
-
 }  // namespace
+
+bool staysInCluster(const NodeRecord& node) {
+  return !node.drainRequested && node.status != NodeStatus::Draining && node.status != NodeStatus::Left;
+}
+
+std::string describeMember(const ClusterState& state, MemberId member) {
+  const std::string_view id = state.nodeIdOf(member);
+  return id.empty() ? "member " + hex64(member.value) : "node " + std::string(id);
+}
+
+// With everybody back who stays: nodes that are down count, so a failure alone never shrinks the cluster. Until then a live voter too many, also one that is drained, keeps its vote:
+// fewer would bear fewer losses, and of a single voter's disk hangs all that was acknowledged.
+std::size_t votersAtRest(const ClusterState& state, std::uint32_t maxVoters) {
+  std::size_t staying = 0;
+  for (const auto& entry : state.nodes) staying += staysInCluster(*entry.value) ? 1 : 0;
+  return votersAmong(staying, maxVoters);
+}
+
+// One that is far behind, or repairs its log, would not acknowledge. The leader is up, whatever the state says.
+bool canWrite(const ConsensusView& consensus, const ClusterState& state, const ConsensusMember& member) {
+  if (member.failsWrites) return false;
+  if (member.member == consensus.leader) return true;
+  // A removed node votes and acknowledges until the consensus lets it go.
+  const NodeRecord* node = state.findNode(member.member);
+  const bool lives =
+      node == nullptr || (livenessOf(state, member.member) == Liveness::Live && !node->stopping);
+  return member.contact == Contact::Heard && member.catchUp == CatchUp::CaughtUp && lives;
+}
+
+std::vector<MemberId> successorsOf(const ConsensusView& consensus, const ClusterState& state) {
+  std::vector<MemberId> able;
+  for (const ConsensusMember& m : consensus.members) {
+    const NodeRecord* node = state.findNode(m.member);
+    if (m.member != consensus.leader && (m.vote == Vote::Voter || consensus.quorumOutside) &&
+        node != nullptr && staysInCluster(*node) && canWrite(consensus, state, m))
+      able.push_back(m.member);
+  }
+  return able;
+}
 
 CatchUp catchUpOf(LogIndex matchIndex, LogIndex commitIndex, std::optional<LogIndex> earlierCommit) {
   const bool lacksFew = matchIndex.value + kMaxLag >= commitIndex.value;
@@ -281,11 +256,10 @@ VoterChange nextVoterChange(const ConsensusView& consensus, const ClusterState& 
   bool heirsWait = false;
   for (const MemberId member : target) {
     if (consensus.find(member)->vote == Vote::Voter) continue;
-    VoterChange change = promote(consensus, state, member, nameOf(state, member) + " has caught up");
+    VoterChange change = promote(consensus, state, member, describeMember(state, member) + " has caught up");
     if (consider(change)) return change;
     heirsWait = true;
   }
-  // The dead, the leaving and the removed before the living.
   std::vector<const ConsensusMember*> surplus;
   const bool noneTooMany = votersOf(consensus, state).voters <= votersAtRest(state, maxVoters);
   const bool deadCost = quorumShrinksWithoutTheDead(consensus, state, target);
@@ -297,64 +271,25 @@ VoterChange nextVoterChange(const ConsensusView& consensus, const ClusterState& 
         node && ((isLive(node->status) && needed) || (noneTooMany && (heirsWait || !deadCost)));
     if (!node || (voterTooMany && !spared)) surplus.push_back(&m);
     if (voterTooMany && spared && !staysInCluster(*node))
-      consider(none(nameOf(state, m.member) + " keeps its vote until " + heirsOf(consensus, state) +
+      consider(none(describeMember(state, m.member) + " keeps its vote until " + heirsOf(consensus, state) +
                     " can take it, or is removed"));
   }
-  std::stable_sort(surplus.begin(), surplus.end(), [&](const ConsensusMember* a, const ConsensusMember* b) {
-    return livenessOf(state, a->member) == Liveness::Gone && livenessOf(state, b->member) == Liveness::Live;
+  // Each step relies on those that go later. So the dead and the removed go first, then those that cannot
+  // write, and then the leaving ones.
+  std::ranges::stable_sort(surplus, {}, [&](const ConsensusMember* m) {
+    const NodeRecord* node = state.findNode(m->member);
+    return std::tuple(livenessOf(state, m->member) == Liveness::Live, canWrite(consensus, state, *m),
+                      node != nullptr && staysInCluster(*node));
   });
   for (const ConsensusMember* m : surplus) {
     const bool removed = !state.findNode(m->member);
     const auto kind = removed ? VoterChange::Kind::Remove : VoterChange::Kind::Demote;
-    const std::string reason = removed ? nameOf(state, m->member) + " was removed from the cluster"
+    const std::string reason = removed ? describeMember(state, m->member) + " was removed from the cluster"
                                        : "the cluster needs fewer voters, or others";
     VoterChange change = takeAway(consensus, state, *m, kind, reason);
     if (consider(change)) return change;
   }
   return refused;
-}
-
-std::string whyNotRemove(MemberId member, RemoveNode::Consent consent, const ConsensusView& consensus,
-                         const ClusterState& state) {
-  const NodeRecord* node = state.findNode(member);
-  if (!node) return "no such node";
-  if (state.nodes.size() == 1) return "node " + node->spec.id + " is the last one";
-  const std::size_t copies = lastCopiesAt(member, state);
-  if (copies > 0 && consent == RemoveNode::Consent::KeepLastCopies)
-    return "node " + node->spec.id + " has the last live copy of " + std::to_string(copies) +
-           " partitions; drain it first, or consent by lose_last_copies=true";
-
-  const ConsensusMember* inConsensus = consensus.find(member);
-  if (!inConsensus || inConsensus->vote == Vote::Learner) return {};
-  Count after = votersOf(consensus, state);
-  --after.voters;
-  after.live -= isUp(consensus, state, *inConsensus) ? 1 : 0;
-  // A learner that has caught up takes the vote over before it is given up.
-  for (const ConsensusMember& m : consensus.members) {
-    const bool heir = m.vote == Vote::Learner && m.member != member && state.findNode(m.member) != nullptr &&
-                      isUp(consensus, state, m);
-    if (!heir) continue;
-    ++after.voters;
-    ++after.live;
-    break;
-  }
-  if (after.hasQuorum()) return {};
-  return "without node " + node->spec.id + " only " + std::to_string(after.live) + " of " +
-         std::to_string(after.voters) + " voters would be live, and no quorum remains";
-}
-
-std::string whyNotTransfer(MemberId to, const ConsensusView& consensus, const ClusterState& state) {
-  if (to && to == consensus.leader) return nameOf(state, to) + " leads already";
-  if (consensus.quorumOutside) return whyNotTransferWithoutVotes(to, consensus, state);
-  const auto votes = [&](const ConsensusMember& m) {
-    return m.vote == Vote::Voter && m.member != consensus.leader;
-  };
-  if (!to) {
-    const bool someone = std::any_of(consensus.members.begin(), consensus.members.end(), votes);
-    return someone ? "" : "no other node has a vote";
-  }
-  const ConsensusMember* const member = consensus.find(to);
-  return member != nullptr && votes(*member) ? "" : nameOf(state, to) + " has no vote";
 }
 
 }  // namespace clusterkit

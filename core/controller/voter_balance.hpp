@@ -37,6 +37,7 @@ struct ConsensusMember {
   Vote vote = Vote::Learner;
   CatchUp catchUp = CatchUp::Behind;
   Contact contact = Contact::Heard;
+  bool failsWrites = false;  // It responds, but does not store new entries (liveness/write_watch.hpp).
 
   bool operator==(const ConsensusMember&) const = default;
 };
@@ -60,6 +61,14 @@ struct ConsensusView {
   bool operator==(const ConsensusView&) const = default;
 };
 
+// Returns whether the member would vote and acknowledge a write now. Every decision that relies on a member
+// uses this: who votes, who leads next, and who may be removed or stopped.
+bool canWrite(const ConsensusView& consensus, const ClusterState& state, const ConsensusMember& member);
+// Returns whether the node is neither drained nor being drained.
+bool staysInCluster(const NodeRecord& node);
+// Returns the number of voters once all nodes that stay are up.
+std::size_t votersAtRest(const ClusterState& state, std::uint32_t maxVoters);
+
 struct VoterChange {
   enum class Kind : std::uint8_t { None, AddLearner, Promote, Demote, Remove, TransferLeadership };
   Kind kind = Kind::None;
@@ -75,12 +84,9 @@ inline constexpr const char* kVotersAtRest = "the voters are as they should be";
 VoterChange nextVoterChange(const ConsensusView& consensus, const ClusterState& state,
                             std::uint32_t maxVoters);
 
-// Empty when the node may leave the cluster for good; otherwise what would break, in one line. Copies may be
-// lost with consent, the quorum never.
-std::string whyNotRemove(MemberId member, RemoveNode::Consent consent, const ConsensusView& consensus,
-                         const ClusterState& state);
-
-// Empty when leadership may be handed over to this member, or with 0 to any; otherwise why not.
-std::string whyNotTransfer(MemberId to, const ConsensusView& consensus, const ClusterState& state);
+// Returns the other members that could lead now, and would not hand over in turn.
+std::vector<MemberId> successorsOf(const ConsensusView& consensus, const ClusterState& state);
+// Returns "node ID", or the member's number if it has no node.
+std::string describeMember(const ClusterState& state, MemberId member);
 
 }  // namespace clusterkit

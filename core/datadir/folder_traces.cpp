@@ -102,7 +102,7 @@ FolderRecord traced(const fs::path& dataDir, const WantedPlugins& wanted, bool i
     throw NodeFailure(kExitStore, "the data directory " + dataDir.string() +
                                       " holds files of another store than " + wanted.store +
                                       ", and no record that names it: name the plugin that " + "wrote " +
-                                      usual.string() + ", or empty the data directory");
+                                      usual.string() + ", or move the data directory aside");
   record.member = hasRun && wanted.store != kMemoryStore && !loaded.stores.contains(kMemoryStore);
   return record;
 }

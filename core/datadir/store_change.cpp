@@ -102,7 +102,7 @@ void Changer::checkOld(BlockingStore& old) {
   // For a store other than the default one, a missing identity may mean that the options are wrong.
   if (!identity && (record_.member || from_ != kDefaultStore))
     refuse("store " + from_ +
-           " is empty or gone; if its data is lost, empty the data directory and name other " +
+           " is empty or gone; if its data is lost, move the data directory aside and name other " +
            "members in cluster.seeds");
   // The interface cannot tell a new store what is missing, and the node would vote as if it had everything.
   if (old.image().repairing())
@@ -144,7 +144,7 @@ void Changer::copy(BlockingStore& old) {
     BlockingStore fresh(change_.to, change_.toOptions, log_, cancelled_);
     if (!fresh.image().empty() || fresh.value(std::string(kIdentityName)))
       throw StoreFailure(to_, Status::Conflict,
-                         "it holds data already, in a place that its options name; empty it");
+                         "it holds data already, in a place that its options name; move that data aside");
     copy.writeTo(fresh);
     fresh.close();
   }

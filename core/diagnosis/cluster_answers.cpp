@@ -65,6 +65,7 @@ void readStateHash(const JsonBody& status, NodeAnswer& node) {
 void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeAnswer& node) {
   node.problem = textIn(status, "problem");
   node.warnings = status.texts("warnings");
+  node.staleSeeds = status.flag("stale_seeds") == true;
   node.appliedIndex = status.number("applied_index").value_or(0);
   node.engine = parseEngine(status);
   node.serving = parseServing(status);

@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "diagnosis/application_check.hpp"
 #include "diagnosis/expiry.hpp"
+#include "diagnosis/membership_check.hpp"
 #include "diagnosis/placement_check.hpp"
 #include "diagnosis/plugin_check.hpp"
 #include "diagnosis/sink_check.hpp"
@@ -74,13 +75,11 @@ std::optional<std::string> splitOf(const ClusterAnswer& cluster) {
 }
 
 Subject nodesOf(const ClusterAnswer& cluster) {
-  Subject subject{"nodes", "", {}};
+  Subject subject{"nodes", "", downNodeFindings(cluster)};
   std::size_t answering = 0;
   for (const NodeAnswer& node : cluster.nodes) {
     answering += answers(node) ? 1 : 0;
-    if (node.status == "down")
-      subject.findings.push_back(node.id + " is down: restart it, or replace it (docs/operate/manage.md)");
-    else if (!answers(node) && node.status != "left")
+    if (!answers(node) && !isAway(node))
       subject.findings.push_back(node.id + ": " + node.silence +
                                  "; check its process, its log and the network");
     if (!node.problem.empty()) subject.findings.push_back(node.id + ": " + node.problem);
@@ -93,6 +92,7 @@ Subject nodesOf(const ClusterAnswer& cluster) {
   subject.summary = std::to_string(answering) + " of " + std::to_string(cluster.nodes.size()) + " answer";
   if (const std::size_t left = withStatus(cluster, "left"); left > 0)
     subject.summary += ", " + std::to_string(left) + " left the cluster";
+  subject.summary += seedWarning(cluster);
   return subject;
 }
 
@@ -123,6 +123,7 @@ Subject votersOf(const ClusterAnswer& cluster) {
   const std::size_t spare = live > majority ? live - majority : 0;
   Subject subject{"voters", std::to_string(live) + " of " + std::to_string(all) + " answer, ", {}};
   subject.summary += spare == 0 ? "none may fail" : std::to_string(spare) + " may fail";
+  subject.summary += voterZoneWarning(cluster);
   if (silent.empty()) return subject;
   const std::string who = allOf(silent) + (silent.size() == 1 ? " does not respond: " : " do not respond: ");
   if (live < majority)
@@ -240,7 +241,9 @@ std::string helpForCopies(const ClusterAnswer& cluster) {
            "replication_factor=" +
            std::to_string(nodes);
   if (withStatus(cluster, "down") > 0)
-    return "start the nodes that are down, or replace them (docs/operate/manage.md)";
+    return cluster.leader.empty() || cluster.offline > 0
+               ? "start the nodes that are down"
+               : "start the nodes that are down, or replace them (docs/operate/manage.md)";
   if (!cluster.storeProblems.empty()) return "repair the application stores, see clusterkit stores";
   if (cluster.replicationFactor + cluster.failingAt.size() > nodes || hasFailedService(cluster))
     return "make service " + cluster.followed + " healthy again, or add nodes (docs/operate/manage.md)";

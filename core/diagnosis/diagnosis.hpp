@@ -82,6 +82,7 @@ struct NodeAnswer {
   // These are the status of the followed service, and the service that announces its starts.
   std::string application = {}, announcedService = {};
   std::optional<SinkAnswer> copyHook = {};  // It is not among `sinks`.
+  bool staleSeeds = false;                  // None of its seeds leads to a live member.
 };
 
 struct QuotaAnswer {

@@ -122,6 +122,19 @@ void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteO
   cluster.leader.ask(TransferDuty{std::move(to).value_or("")}, deadline, std::move(record));
 }
 
+void checkStop(const Cluster& cluster, NodeId node, MonotonicTime deadline, Callback<StopVerdict> done) {
+  cluster.leader.ask(
+      StopCheckDuty{std::move(node)}, deadline, [done = std::move(done)](Answer<DutyResult> answer) {
+        if (answer)
+          return done(answer.value().stop.value_or(StopVerdict{false, false, "the leader gave no verdict"}));
+        const Failure& failure = answer.failure();
+        if (failure.kind == FailureKind::NotFound) return done(failure);
+        if (failure.kind == FailureKind::Unsupported)
+          return done(Failure{failure.kind, "the leader runs an older version: use clusterkit can-stop"});
+        done(StopVerdict{false, false, "no leader has responded: " + failure.message});
+      });
+}
+
 void finishUpgrade(const Cluster& cluster, WriteOptions options, Callback<Outcome> done) {
   Callback<Outcome> explain = [done = std::move(done)](Answer<Outcome> answer) {
     if (!answer && answer.failure().kind == FailureKind::Unsupported)

@@ -44,6 +44,8 @@ struct NodeView {
   std::string problem;
   // `warnings` describe lesser problems, such as nodes that this node has met and that should not exist.
   std::vector<std::string> warnings;
+  // `staleSeeds` is true if none of the node's seeds leads to a live member.
+  bool staleSeeds = false;
   // `exposure` says what unauthenticated clients on the network can do with this node, and which settings
   // prevent it. It is empty if they can do nothing.
   std::string exposure;

@@ -25,4 +25,27 @@ std::vector<PeerScanRound::Target> PeerScanRound::next(const ClusterState& state
   return all;
 }
 
+void PeerScanRound::noteSeed(const std::string& address, bool isMember) {
+  if (isMember)
+    failedSeeds_.erase(address);
+  else if (std::ranges::count(seeds_, address) > 0)
+    failedSeeds_.insert(address);
+}
+
+bool PeerScanRound::seedsAreStale(const ClusterState& state) const {
+  std::set<std::string> others(seeds_.begin(), seeds_.end());
+  others.erase(address_);
+  if (others.empty() || !std::ranges::includes(failedSeeds_, others)) return false;
+  for (const auto& entry : state.nodes)
+    if (isLive(entry.value->status) && others.contains(entry.value->spec.httpAddress)) return false;
+  return true;
+}
+
+bool runsLaterState(const ScannedPeer& peer, const ClusterState& state, LogIndex lastIndex) {
+  const MemberId member = peer.peer.member;
+  if (peer.cluster != state.facts->id || state.tombstones.find(BigEndianKey(member)) != nullptr) return false;
+  // A known member that leads alone is the old copy itself, and may have written more entries since.
+  return state.findNode(member) == nullptr || (peer.commitIndex > lastIndex && !peer.leadsAlone);
+}
+
 }  // namespace clusterkit

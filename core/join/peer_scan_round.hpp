@@ -1,10 +1,12 @@
-// Chooses the addresses that PeerScanner contacts in each round.
+// The pure parts of PeerScanner: which addresses it contacts in each round, and what the responses prove.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
 #include "cluster/model/state.hpp"
+#include "join/peer_status.hpp"
 
 namespace clusterkit {
 
@@ -32,11 +34,23 @@ class PeerScanRound {
   std::vector<Target> next(const ClusterState& state, Whom whom);
   void setSeeds(std::vector<std::string> seeds) { seeds_ = std::move(seeds); }
 
+  // Records whether a member of this cluster has responded at an address. Other addresses than seeds are ignored.
+  void noteSeed(const std::string& address, bool isMember);
+  // Returns true if this node has other seeds than itself, and none leads to a live member. A seed may be a DNS
+  // name or a load balancer, so one that is not the address of a node is judged by its last scan.
+  bool seedsAreStale(const ClusterState& state) const;
+
  private:
   const MemberId self_;
   const std::string address_;
   std::vector<std::string> seeds_;
+  std::set<std::string> failedSeeds_;
   std::size_t asked_ = 0;
 };
+
+// Returns true if `peer` proves that a leader without other voters runs on an old copy of its data. Such a leader
+// has written every committed entry, and knows every member. `state` must include all earlier terms, and
+// `lastIndex` is the end of the leader's log after the scan.
+bool runsLaterState(const ScannedPeer& peer, const ClusterState& state, LogIndex lastIndex);
 
 }  // namespace clusterkit

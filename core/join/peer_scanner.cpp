@@ -16,7 +16,7 @@ using Whom = PeerScanRound::Whom;
 constexpr Duration kFirstScanPause = 200ms, kPause = 3s, kPauseSlack = 500ms;
 constexpr Duration kRemembered = 90s;  // A caller that does not call again is forgotten after this.
 constexpr std::size_t kMaxCallers = 8;
-constexpr unsigned kRoundsBetweenSeeds = 20, kRoundsAfterNewTransport = 5;
+constexpr unsigned kRoundsBetweenSeeds = 20, kEagerRounds = 5;
 
 std::string clusterOf(const ScannedPeer& seen) {
   return "'" + seen.clusterName + "' (" + hex64(seen.cluster.value) + ")";
@@ -62,7 +62,7 @@ void PeerScanner::setPlugins(PluginNames plugins) {
   const bool sameTransport = plugins.transport == self_.plugins.transport;
   self_.plugins = std::move(plugins);
   if (sameTransport || stopped_) return;
-  eagerRounds_ = kRoundsAfterNewTransport;
+  eagerRounds_ = kEagerRounds;
   pause_ = kFirstScanPause;
   lookLater();
 }
@@ -71,6 +71,27 @@ void PeerScanner::setPlugins(PluginNames plugins) {
 // can finish an election.
 void PeerScanner::onState(const ClusterState& state, Events) {
   if (state.exists() && !lookedAround_) lookedAround_ = look(round_.next(state, Whom::Everybody));
+  if (hasLed_ || stopped_ || !coordinator_.leading()) return;
+  // The first scan may have ended before this node could judge it as a leader.
+  hasLed_ = true;
+  if (coordinator_.membership()->all(MemberKind::Voter).size() != 1) return;
+  eagerRounds_ = kEagerRounds;
+  pause_ = kFirstScanPause;
+  lookLater();
+}
+
+bool PeerScanner::leadsAlone() const {
+  const auto membership = coordinator_.membership();
+  return coordinator_.leading() && membership->all(MemberKind::Voter).size() == 1 &&
+         coordinator_.current().appliedTerm == membership->term;
+}
+
+// During a change of the consensus, two nodes may report the indexes of different logs.
+bool PeerScanner::isOutdatedBy(const ScannedPeer& seen) const {
+  if (!leadsAlone() || seen.plugins.consensus != self_.plugins.consensus) return false;
+  const Result<ConsensusStatus> status = coordinator_.consensus().status();
+  return status && runsLaterState(seen, coordinator_.current(),
+                                  std::max(status.value().lastIndex, status.value().commitIndex));
 }
 
 bool PeerScanner::reachesLeader() const {
@@ -162,6 +183,7 @@ void PeerScanner::judge(const std::vector<Target>& targets, const Seen& seen) {
                                     [&](const ScannedPeer& each) { return each.address == target.address; });
     const auto unproved = seen.unproved.find(target.address);
     misfits_.erase(target.address);
+    round_.noteSeed(target.address, found != seen.nodes.end() && found->cluster == self_.cluster);
     if (found != seen.nodes.end())
       judgeOne(target, *found);
     else if (unproved != seen.unproved.end())
@@ -188,9 +210,18 @@ void PeerScanner::judgeOne(const Target& target, const ScannedPeer& seen) {
 }
 
 void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
+  if (isOutdatedBy(seen))
+    return meet(target.address,
+                "this node runs on an old copy of its data directory, because " + seen.node + " at " +
+                    target.address +
+                    " has a later state of the cluster: stop this node, move its data directory aside, and "
+                    "let it join again (cluster.seeds). "
+                    "If the other nodes then have no leader, run clusterkit recover on " +
+                    seen.node + " (docs/operate/recovery.md)",
+                true);
   if (runsFromOlderCopy(seen))
     return meet(target.address, "the data directory of " + seen.node + " at " + target.address +
-                                    " is an older copy: it has run elsewhere since; empty it");
+                                    " is an older copy: it has run elsewhere since; move it aside");
   const auto membership = coordinator_.membership();
   PluginNames theirs = seen.plugins;
   const PluginNames& own = self_.plugins;
@@ -246,7 +277,8 @@ void PeerScanner::judgeCaller(const NodeId& expected, const ScannedPeer& caller)
   meet(caller.address,
        "this node bootstrapped a cluster of its own, while the one that has it as " + expected + ", " +
            there +
-           ", is still running: stop it, name that address in cluster.seeds, empty the data directory and "
+           ", is still running: stop it, name that address in cluster.seeds, move the data directory aside "
+           "and "
            "start it again",
        true);
 }
@@ -306,6 +338,9 @@ void PeerScanner::forget(const std::string& address) {
 }
 
 void PeerScanner::tellMet() {
+  const bool stale = round_.seedsAreStale(coordinator_.current());
+  if (std::exchange(toldStaleSeeds_, stale) != stale && findings_.seedsAreStale)
+    findings_.seedsAreStale(stale);
   std::string problem;
   std::vector<std::string> warnings;
   for (const auto& [address, stranger] : strangers_) {

@@ -1,6 +1,8 @@
 // Detects, over HTTP, problems that the transport cannot report because it drops messages from non-members:
 //   - The cluster continued without this node: `clusterkit recover` made a survivor the whole cluster.
 //   - This node's data directory is a copy of that of another running node.
+//   - This node leads alone from an old copy of its data directory, beside its real cluster.
+//   - No seed leads to a member any more.
 //   - A member has moved to another address while there was no leader to announce it.
 //   - Another cluster runs at the address of a node of this cluster, or at a seed.
 //   - A node does not have the cluster's secret.
@@ -40,6 +42,8 @@ class PeerScanner final : public ClusterObserver {
     std::function<void(const Peer& member)> hasSwitched = {};
     // This member is to change to the same transport as this node.
     std::function<void(MemberId member)> isPreparing = {};
+    // This is called whenever PeerScanRound::seedsAreStale() changes.
+    std::function<void(bool stale)> seedsAreStale = {};
   };
 
   // Registers the scanner as an observer of the coordinator. `self.expected` is ignored. All references must
@@ -78,6 +82,8 @@ class PeerScanner final : public ClusterObserver {
   };
 
   bool reachesLeader() const;
+  bool leadsAlone() const;
+  bool isOutdatedBy(const ScannedPeer& seen) const;
   void lookLater();
   void runRound();
   void addCallers(std::vector<PeerScanRound::Target>& targets);
@@ -115,6 +121,7 @@ class PeerScanner final : public ClusterObserver {
   Duration pause_;
   unsigned rounds_ = 0;
   unsigned eagerRounds_ = 0;  // This many rounds run as if there were no leader.
+  bool toldStaleSeeds_ = false, hasLed_ = false;
   bool looking_ = false, lookedAround_ = false, stopped_ = false;
   const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
   Lifetime lifetime_;

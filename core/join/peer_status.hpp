@@ -25,6 +25,8 @@ struct ScannedPeer {
   // This is set only for a node without a cluster and without data. It is the seed that must bootstrap.
   std::optional<std::string> founder;
   PluginNames plugins = {};
+  LogIndex commitIndex = {};
+  bool leadsAlone = false;  // It is the leader, and the only voter.
 };
 
 // Parses the body of GET /v1/status. Returns nothing if it is not the status of a node.

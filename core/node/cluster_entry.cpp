@@ -22,12 +22,14 @@ std::vector<std::string> seedsOf(const Settings& settings) {
 std::string whatToDo(ClusterId own, ClusterId by) {
   if (own == by)
     return "the data directory of this node is a copy of another's that runs: it takes no part; stop it, "
-           "empty its data directory, give it a node.id of its own and let it join the cluster "
+           "move its data directory aside, give it a node.id of its own and let it join the cluster "
            "(cluster.seeds)";
   return "this node is of generation " + std::to_string(generationOf(own)) + " of the cluster, generation " +
          std::to_string(generationOf(by)) +
-         " has replaced it since a recovery: this node no longer takes part; stop it, empty its data "
-         "directory and let it join the recovered cluster (cluster.seeds)";
+         " has replaced it since a recovery: this node no longer takes part; stop it, move its data "
+         "directory aside and let it join the recovered cluster (cluster.seeds). If that restore or recovery "
+         "was a mistake, stop its node instead, and run clusterkit recover here to keep the later writes "
+         "(docs/operate/recovery.md)";
 }
 
 }  // namespace
@@ -229,6 +231,9 @@ void ClusterEntry::lookOut() {
       notices.warnings = warnings;
     });
   };
+  findings.seedsAreStale = [this](bool stale) {
+    status_.notice([stale](StatusTracker::Notices& notices) { notices.staleSeeds = stale; });
+  };
   findings.hasSwitched = [this](const Peer& peer) { transportSwap_->sawSwitched(peer); };
   findings.isPreparing = [this](MemberId member) { transportSwap_->sawPreparing(member); };
   scanner_ = std::make_unique<PeerScanner>(base_.loop, base_.workers, base_.coordinator,
@@ -287,7 +292,7 @@ std::string ClusterEntry::joinQuestion() const {
 // --- Superseded nodes ---
 //
 // A node that a recovery has left behind, or whose data directory is a copy, no longer takes part. It still
-// serves reads of its last state, and reports the problem until an operator empties its data directory.
+// serves reads of its last state, and reports the problem until an operator replaces its data directory.
 
 void ClusterEntry::standAside(const std::string& original) {
   base_.log.error("copied_folder", {{"member", identity_.member}, {"runs_at", original}});

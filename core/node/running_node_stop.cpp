@@ -67,7 +67,7 @@ void RunningNode::handOver(std::promise<void>& stopped) {
     if (!std::exchange(*once, true)) stopSinks(stopped);
   };
   base_.loop.timerAfter(kHandOver, next);
-  startup_.stack().consensus().stepDown(MemberId(), [next](CallOutcome) { next(); });
+  startup_.stack().consensus().stepDown(member_->duties().successor(), [next](CallOutcome) { next(); });
 }
 
 void RunningNode::stopSinks(std::promise<void>& stopped) {

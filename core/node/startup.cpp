@@ -6,6 +6,7 @@
 #include "base/cluster_generation.hpp"
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
+#include "datadir/diverged_mark.hpp"
 #include "datadir/store_faults.hpp"
 #include "host/ports/restore_mark.hpp"
 #include "net/listening.hpp"
@@ -125,6 +126,14 @@ void Startup::open(std::function<void()> then) {
 
 // If the consensus fails at a restart, the store may have given it damaged data. Then the store is blamed.
 void Startup::pluginFailed(const std::string& reason, PluginExit exit) {
+  if (exit == PluginExit::InvariantBroken && showsDivergence(reason)) {
+    try {
+      markDiverged(settings_.node.dataDir, identity_.cluster);
+    } catch (const std::system_error& error) {
+      base_.log.error("diverged_not_stored", {{"reason", error.what()}});
+    }
+    return base_.fail(kExitInvariant, reason + "; " + divergenceAdvice(settings_.node.dataDir));
+  }
   const auto fail = [this, reason, exit] { base_.fail(static_cast<int>(exit), reason); };
   if (exit == PluginExit::StoreFailed || !restarted_ || base_.coordinator.current().exists()) return fail();
   base_.loop.timerAfter(kFaultSearchTimeout, fail);
@@ -141,7 +150,7 @@ void Startup::blameStore(const std::string& fault) {
       kExitStore,
       "store " + settings_.plugins.store + " is at fault in the data directory " +
           settings_.node.dataDir.string() + ": " + fault +
-          ". Empty the directory and join as a new member, or restore a copy made after its last stop");
+          ". Move the directory aside and join as a new member, or restore a copy made after its last stop");
 }
 
 void Startup::storeOpened(const StoreImage& image) {
@@ -185,16 +194,19 @@ bool Startup::refusesStore(const std::optional<Identity>& found) {
   FolderRecord record = folder_.record();
   if (!log_.plugin.empty()) record.consensus = log_.plugin;
   if (!found && !image_.empty())
-    base_.fail(kExitStore,
-               "the data directory " + settings_.node.dataDir.string() +
-                   " holds a log but no identity: remove it and join as a new member, or restore a copy made "
-                   "after its last stop");
+    base_.fail(
+        kExitStore,
+        "the data directory " + settings_.node.dataDir.string() +
+            " holds a log but no identity: move it aside and join as a new member, or restore a copy made "
+            "after its last stop");
   else if (!found && folder_.inDoubt())
     base_.fail(
         kExitStore,
         "store " + settings_.plugins.store + " is empty, and the data directory " +
             settings_.node.dataDir.string() +
             " holds data of store sqlite: start once with plugins.store = sqlite, then change the store");
+  else if (found && isMarkedDiverged(settings_.node.dataDir, found->cluster))
+    base_.fail(kExitInvariant, divergenceAdvice(settings_.node.dataDir));
   else if (found && found->nodeId != settings_.node.id)
     base_.fail(kExitConfiguration, belongsToAnother(settings_.node.dataDir, *found, settings_.node.id));
   else if (!image_.empty() && !record.consensus.empty() && record.consensus != consensus)
@@ -324,7 +336,7 @@ bool Startup::refusesToFound() {
                                                     settings_.plugins.store + " is empty or gone";
   base_.fail(kExitStore, "the data directory " + settings_.node.dataDir.string() + lost +
                              ": name other members in cluster.seeds to get it from them; of a cluster of one "
-                             "restore a copy; to bootstrap a new cluster, remove the data directory");
+                             "restore a copy; to bootstrap a new cluster, move the data directory aside");
   return true;
 }
 
@@ -332,7 +344,7 @@ bool Startup::refusesToFound() {
 bool Startup::refusesToFetch() {
   if (image_.empty() && !image_.repairing()) return false;
   base_.fail(kExitStore, "the data directory " + settings_.node.dataDir.string() +
-                             " has lost its whole log: empty it, and join as a new member");
+                             " has lost its whole log: move it aside, and join as a new member");
   return true;
 }
 

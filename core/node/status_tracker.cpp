@@ -139,6 +139,7 @@ facade::NodeView StatusTracker::node() const {
   view.exposure = exposure.advice();
   view.warnings = notices->warnings;
   if (oldCopy_ != 0) view.warnings.emplace_back(facade::kOldCopyAdvice);
+  view.staleSeeds = notices->staleSeeds;
   view.founder = notices->founder;
   view.waitsFor = notices->waitsFor;
   view.news = notices->news;

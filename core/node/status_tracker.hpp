@@ -51,6 +51,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
     std::optional<std::string> founder;
     std::string waitsFor;
     NodeConditions news;
+    bool staleSeeds = false;
   };
   // Lets `change` edit the notices, and publishes the result.
   void notice(const std::function<void(Notices&)>& change);

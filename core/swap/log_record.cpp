@@ -41,7 +41,7 @@ void loadLog(StorePort& store, ClusterId cluster, StoreImage image, StoredLogHan
     if (image.snapshot.term < current.term)
       return done(Failure{Status::Corrupt, "the store has lost the first snapshot of consensus " +
                                                current.plugin +
-                                               ": empty the data directory, and join as a new member"});
+                                               ": move the data directory aside, and join as a new member"});
     done(StoredLog{current, image});
   });
 }

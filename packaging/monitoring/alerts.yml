@@ -33,7 +33,7 @@ groups:
             {{- else if eq $labels.problem "full" }}Compact and defragment {{ $labels.engine }}, then disarm its alarm.
             {{- else if eq $labels.problem "deleted" "rewound" }}Stop all nodes, and run clusterkit recover on the newest data directory.
             {{- else if eq $labels.problem "foreign" }}Give each cluster its own consensus.prefix.
-            {{- else if eq $labels.problem "superseded" "duplicate" }}Stop the node, empty its data directory, and let it join again.
+            {{- else if eq $labels.problem "superseded" "duplicate" }}Stop the node, move its data directory aside, and let it join again.
             {{- else }}Run clusterkit check.{{ end }}
           runbook: docs/operate/monitoring.md#clusterkitenginestopswrites
 

@@ -167,10 +167,11 @@ int Journal::checkedFormat() {
   const std::string which = options_.folder.string() + " has format " + std::to_string(found) +
                             "; this version reads format " + std::to_string(formatWithRows) + " to " +
                             std::to_string(formatWithSalts);
-  throw Error(CK_INVALID, found > formatWithSalts ? which + ". Use the newer version that wrote it"
-                                                  : which +
-                                                        ", the first released. Use the build that wrote it, "
-                                                        "or remove the directory and join as a new member");
+  throw Error(CK_INVALID, found > formatWithSalts
+                              ? which + ". Use the newer version that wrote it"
+                              : which +
+                                    ", the first released. Use the build that wrote it, "
+                                    "or move the directory aside and join as a new member");
 }
 
 void Journal::createTables() {

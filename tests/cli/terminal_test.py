@@ -137,6 +137,7 @@ class EveryCommand(Story):
         yield Step("drain n2 --dry-run", "n2 would give away 8 partitions")
         yield Step("drain n2", "n2 gives away")
         yield Step("drain n2 --wait", "n2 has left and owns nothing")
+        yield Step("can-stop n2 --wait 30s", "n2 can stop")
         yield Step("undrain n2", "n2 takes partitions again")
         yield Step("remove n2", "n2 is removed")
         yield Step("events 0", r"\n +\d+  [-\d: ]+  node_leave +n2 is out")

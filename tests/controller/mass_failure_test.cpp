@@ -78,6 +78,33 @@ TEST_F(Brake, HoldsUnderANewLeader) {
   EXPECT_EQ(sim_.copiesOf(5), 18U);
 }
 
+TEST_F(Brake, EndsWhenNewNodesReplaceTheFailedOnes) {
+  for (const std::uint64_t old : {5U, 3U, 15U}) {
+    lose({old, old + 1});
+    ASSERT_TRUE(holds());
+    ASSERT_EQ(sim_.state().health.partitionsOffline, 0U);
+    sim_.join(old + 10);
+    sim_.join(old + 11);
+    sim_.run(3s);
+    EXPECT_EQ(sim_.state().health.partitionsUnderReplicated, 0U);
+  }
+}
+
+TEST_F(Brake, RepairsAllButTheOfflinePartitionsWhenReplacementsJoin) {
+  lose({3, 4, 5, 6});
+  const std::uint32_t offline = sim_.state().health.partitionsOffline;
+  sim_.join(7);
+  sim_.run(3s);
+  EXPECT_GT(sim_.state().health.partitionsUnderReplicated, 0U) << "one node does not replace four";
+  for (const std::uint64_t n : {8U, 9U}) sim_.join(n);
+  sim_.controller.onBecomeLeader(sim_.state(), sim_.consensus, std::nullopt, sim_.nowPair());
+  sim_.run(15s);
+  EXPECT_EQ(sim_.state().health.partitionsUnderReplicated, 0U);
+  EXPECT_EQ(sim_.state().health.partitionsOffline, offline);
+  sim_.run(50s);
+  EXPECT_EQ(sim_.state().health.partitionsOffline, 0U);
+}
+
 // The parameter tells whether the nodes join before the failure, so that their moves are pending.
 class BrakeWithJoins : public Brake, public testing::WithParamInterface<bool> {};
 INSTANTIATE_TEST_SUITE_P(JoinFirst, BrakeWithJoins, testing::Bool());

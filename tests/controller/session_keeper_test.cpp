@@ -58,6 +58,27 @@ TEST_F(SessionTime, DelaysEveryLockWhenOneCommandReleasesThousands) {
   }
 }
 
+TEST_F(SessionTime, RevivesALockDelayAtARestartUnlessBothClocksSayThatItHasEnded) {
+  SessionChange change{SessionChange::Kind::Released, "session", ""};
+  change.space = LockSpace::Values;
+  change.key = "job";
+  change.lockDelay = 1h;
+  ClusterEvent event;
+  event.stamp = state().lastStamp;
+  event.body = change;
+  const auto delayAfterReplay = [&](Duration startedAfter, Duration nextStampAfter) {
+    SessionKeeper restarted(event.stamp + startedAfter);
+    restarted.onState(state(), std::vector{std::make_shared<const ClusterEvent>(event)}, clock_);
+    ClusterState later = state();
+    later.lastStamp += nextStampAfter;
+    restarted.onState(later, {}, clock_);
+    return delayAt(restarted);
+  };
+  EXPECT_EQ(delayAfterReplay(2h, 2h), 0s);
+  EXPECT_EQ(delayAfterReplay(2h, 1min), 1h);
+  EXPECT_EQ(delayAfterReplay(1min, 2h), 1h);
+}
+
 TEST_F(SessionTime, EndsWhenNobodyRenewsTheSession) {
   const std::string id = begin({.ttl = 10s});
   begin({.ttl = 0s});  // has no end

@@ -117,8 +117,8 @@ TEST_F(Diagnosis, NoNodeIsLeftForTheCopiesOfOneWhoseFollowedServiceFails) {
 TEST_F(Diagnosis, ADeadNodeIsToBeStartedOrReplaced) {
   stop(2);
   cluster_.withFewCopies = 40;
-  EXPECT_THAT(of("nodes").findings,
-              ElementsAre("n2 is down: restart it, or replace it (docs/operate/manage.md)"));
+  EXPECT_THAT(of("nodes").findings, ElementsAre("n2 is down: read its log and restart it, or move its data "
+                                                "directory aside and replace it (docs/operate/manage.md)"));
   EXPECT_THAT(of("voters").findings,
               ElementsAre(HasSubstr("n2 does not respond: no other voter may fail until")));
   EXPECT_THAT(

@@ -89,11 +89,13 @@ std::vector<std::string> everyDuty() {
 
 std::vector<std::string> everyNewDuty() {
   const auto bytes = [](const Duty& duty) { return DutyRecord::encode({}, duty); };
-  return {bytes(FinishUpgradeDuty{"token deploy"}), bytes(RenewSessionDuty{"session"}),
+  return {bytes(FinishUpgradeDuty{"token deploy"}),
+          bytes(RenewSessionDuty{"session"}),
           bytes(AcquireLockDuty{raw("command")}),
           bytes(RenewWorkerDuty{
               {"mail", "pod-3", "7f3a"}, {PartitionLoad::of("partition-2", 0.5)}, "token mail"}),
-          bytes(GroupLoadsDuty{"mail"})};
+          bytes(GroupLoadsDuty{"mail"}),
+          bytes(StopCheckDuty{"node-2"})};
 }
 
 std::vector<std::string> everyDutyResult() {

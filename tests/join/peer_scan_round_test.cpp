@@ -47,6 +47,37 @@ TEST_F(LookoutRoundIn, TheSilentAreThoseThatTheClusterDoesNotHear) {
   EXPECT_THAT(next(Whom::TheSilent), UnorderedElementsAre(at(2), at(3)));
 }
 
+TEST_F(LookoutRoundIn, CallsSeedsStaleOnlyWhenNoneLeadsToALiveMember) {
+  createOf(3);
+  EXPECT_FALSE(round_.seedsAreStale(state()));
+  round_.setSeeds({addressOf(1), addressOf(2), "balancer:80"});
+  round_.noteSeed(addressOf(2), false);
+  round_.noteSeed("balancer:80", false);
+  EXPECT_FALSE(round_.seedsAreStale(state()));
+  ASSERT_TRUE(run(status(2, NodeStatus::Down)).applied());
+  EXPECT_TRUE(round_.seedsAreStale(state()));
+  round_.noteSeed("balancer:80", true);
+  EXPECT_FALSE(round_.seedsAreStale(state()));
+}
+
+TEST_F(LookoutRoundIn, BlamesALoneVoterOnlyForAnUnknownMemberOrALongerLog) {
+  createOf(3);
+  ASSERT_TRUE(run(RemoveNode{MemberId(3)}).applied());
+  const auto proves = [this](std::uint64_t member, std::uint64_t commit, bool leadsAlone = false) {
+    ScannedPeer peer;
+    peer.cluster = state().facts->id;
+    peer.peer.member = MemberId(member);
+    peer.commitIndex = LogIndex(commit);
+    peer.leadsAlone = leadsAlone;
+    return runsLaterState(peer, state(), LogIndex(50));
+  };
+  EXPECT_TRUE(proves(9, 1));
+  EXPECT_TRUE(proves(2, 51));
+  EXPECT_FALSE(proves(2, 50));
+  EXPECT_FALSE(proves(2, 51, true));
+  EXPECT_FALSE(proves(3, 51));
+}
+
 TEST_F(LookoutRoundIn, ANodeAloneHasNowhereToLook) {
   createOf(1);
   EXPECT_THAT(next(Whom::Everybody), IsEmpty());

@@ -485,7 +485,7 @@ tests:
           - exp_labels: {severity: critical, instance: duplicate, engine: etcd, problem: duplicate}
             exp_annotations:
               summary: 'duplicate cannot write to etcd: duplicate'
-              remedy: Stop the node, empty its data directory, and let it join again.
+              remedy: Stop the node, move its data directory aside, and let it join again.
               runbook: docs/operate/monitoring.md#clusterkitenginestopswrites
           - exp_labels: {severity: critical, instance: other, engine: etcd, problem: other}
             exp_annotations:

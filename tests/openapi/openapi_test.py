@@ -268,6 +268,7 @@ class RealNodes(unittest.TestCase):
 
     def change_members(self):
         self.ask("POST /v1/nodes/{id}/undrain", path={"id": "node-3"})
+        self.ask("GET /v1/nodes/{id}/can-stop", path={"id": "node-3"}, query={"wait": "1s"})
         self.ask("DELETE /v1/nodes/{id}", path={"id": "node-3"}, query={"lose_last_copies": "true"})
         self.ask("POST /v1/upgrade/finish")
         status = self.ask("GET /v1/status", node=1).json()

@@ -148,7 +148,7 @@ std::optional<std::string> StoreRegistration::untrackedRefusal() const {
     if (mark == nullptr || !mark->hasData() || sameCluster(mark->cluster, map_.cluster)) continue;
     return "the store has the data of another cluster (" + hex64(mark->cluster.value) +
            "): if this cluster is to continue with that data, upgrade it, start the store again and run " +
-           "'clusterkit adopt'; otherwise empty the store";
+           "'clusterkit adopt'; otherwise move the store's data aside";
   }
   return std::nullopt;
 }

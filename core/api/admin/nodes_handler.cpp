@@ -165,6 +165,7 @@ void NodesHandler::remove(Call& call) const {
 
 void addNodesRoutes(Router& router, const Backends& backends) {
   router.mount<NodesHandler>(backends.cluster);
+  addCanStopRoute(router, backends);
 }
 
 }  // namespace clusterkit::http

@@ -30,6 +30,7 @@ void addLoadRoutes(Router& router, const Backends& backends);
 void addMapRoutes(Router& router, const Backends& backends, IpFormat ipFormat);
 void addMetricsRoutes(Router& router, const Backends& backends, const ServerMeters& meters);
 void addNodesRoutes(Router& router, const Backends& backends);
+void addCanStopRoute(Router& router, const Backends& backends);
 void addOpenApiRoutes(Router& router);
 void addProbeRoutes(Router& router, const Backends& backends);
 void addRebalanceRoutes(Router& router, const Backends& backends);

@@ -55,6 +55,7 @@ void writeNode(JsonText& json, const NodeView& node) {
   if (!node.problem.empty()) json.field("problem", node.problem);
   writeWarnings(json, node);
   if (!node.exposure.empty()) json.field("exposure", node.exposure);
+  if (node.staleSeeds) json.flag("stale_seeds", true);
   if (node.founder)
     json.key("forming")
         .beginObject()

@@ -77,7 +77,8 @@ void updateHealth(ApplyStep& step, const ClusterHealth& before, const MapBaselin
     step.spend(count / kPartitionsPerWorkUnit);
     health = computeHealth(step.state);
   }
-  health.status = healthStatus(health);
+  if (changed == nullptr || !changed->empty() || health != before)
+    health.status = healthStatus(health, step.state);
   if (isNews(before, health)) step.emit(ClusterHealthChange{health});
 }
 

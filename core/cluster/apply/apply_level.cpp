@@ -15,6 +15,7 @@ Outcome applyBody(ApplyStep& step, const RaiseLevel& command) {
   if (before < kStoreLevel && tracksStores(step.state)) beginToTrackStores(step);
   if (before < kWatchMarkLevel && step.state.level >= kWatchMarkLevel) applyBody(step, renewWatchMark());
   if (before < kApplicationLevel) followAnotherService(step);
+  if (before < kReplacedNodesLevel && step.state.level >= kReplacedNodesLevel) step.nodesChanged = true;
   return {};
 }
 

@@ -240,6 +240,8 @@ Outcome applyBody(ApplyStep& step, const RemoveNode& command) {
   if (!found) return notFound();
   const auto record = std::make_shared<const NodeRecord>(*found);  // outlives the maps' own
   const bool wasLive = isLive(record->status);
+  if (command.ifAbsentIn != 0 && (wasLive || record->incarnation != command.ifAbsentIn))
+    return refused(OutcomeCode::StaleNode, "node " + record->spec.id + " has returned");
   if (state.liveNodeCount() == (wasLive ? 1u : 0u)) {
     return refused(OutcomeCode::LastNode, "node " + record->spec.id + " is the last one");
   }

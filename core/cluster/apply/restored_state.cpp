@@ -5,6 +5,7 @@
 #include "base/cluster_generation.hpp"
 #include "cluster/apply/apply.hpp"
 #include "cluster/apply/apply_step.hpp"
+#include "cluster/codec/collections.hpp"
 
 namespace clusterkit {
 
@@ -50,6 +51,21 @@ ClusterState restoredState(ClusterState state, const NewLife& life) {
   if (const Outcome outcome = builder.apply(index, term, recovery); !outcome.applied())
     throw NotRestorable(outcome.message);
   return builder.state();
+}
+
+ClusterState asUnrelatedCluster(ClusterState state, std::uint64_t random) {
+  ClusterFacts facts = *state.facts;
+  facts.id = foundingId(sameCluster(foundingId(random), facts.id) ? ~random : random);
+  state.facts = std::make_shared<const ClusterFacts>(facts);
+  const auto nodes = state.nodes;
+  for (const auto& entry : nodes) {
+    NodeRecord node = *entry.value;
+    node.spec.httpAddress = "127.0.0.1:1";  // The node announces its own address when it starts.
+    const auto record = std::make_shared<const NodeRecord>(std::move(node));
+    put(state.nodes, facts.seed, record);
+    state.nodesByMember.set(BigEndianKey(record->spec.member), record, 0);
+  }
+  return state;
 }
 
 }  // namespace clusterkit

@@ -93,7 +93,7 @@ ClusterHealth MapBaseline::healthOf(const ClusterState& state, const ClusterHeal
     if (std::uint32_t* counter = counterOf(health, earlier, partition)) --*counter;
     if (std::uint32_t* counter = counterOf(health, state, partition)) ++*counter;
   }
-  health.status = healthStatus(health);
+  health.status = healthStatus(health, state);
   return health;
 }
 

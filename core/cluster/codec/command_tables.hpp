@@ -52,7 +52,8 @@ auto tableOf(Type<SetNodeStatus>)
 auto tableOf(Type<DrainNode>) -> Table<Fixed64<1, &DrainNode::member>, Varint<2, &DrainNode::leaving>>;
 auto tableOf(Type<UndrainNode>) -> Table<Fixed64<1, &UndrainNode::member>>;
 auto tableOf(Type<RemoveNode>)
-    -> Table<Fixed64<1, &RemoveNode::member>, Word<2, &RemoveNode::reason>, Word<3, &RemoveNode::consent>>;
+    -> Table<Fixed64<1, &RemoveNode::member>, Word<2, &RemoveNode::reason>, Word<3, &RemoveNode::consent>,
+             Since<4, Varint<4, &RemoveNode::ifAbsentIn>>>;
 auto tableOf(Type<AnnounceLeader>) -> Table<Fixed64<1, &AnnounceLeader::leader>>;
 auto tableOf(Type<StartRebalance>)
     -> Table<Varint<1, &StartRebalance::mapEpoch>, Word<2, &StartRebalance::trigger>,

@@ -72,6 +72,7 @@ void add(HashChain& chain, const RebalancePolicy& p) {
   chain.add(p.delay, p.grace, p.maxMoves, p.handoff, p.handoffTimeout, p.noWholeOwner, p.version, p.follow);
   if (p.evenAfter != Duration{}) chain.add(p.evenAfter);
   if (p.strictZones || p.massFailureGrace != Duration{}) chain.add(p.strictZones, p.massFailureGrace);
+  if (p.removeAfter != Duration{}) chain.add(p.removeAfter);
 }
 
 void add(HashChain& chain, const FinishedRebalance& f) {

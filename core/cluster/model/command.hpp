@@ -134,6 +134,8 @@ struct RemoveNode {
   MemberId member;
   LeaveReason reason = LeaveReason::RemovedByAdmin;
   Consent consent = Consent::KeepLastCopies;
+  // Unless this is 0, the command is refused if the node has returned since this incarnation (level 4).
+  std::uint64_t ifAbsentIn = 0;
 };
 
 std::string_view toString(RemoveNode::Consent consent);

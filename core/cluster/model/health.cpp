@@ -7,8 +7,14 @@
 
 namespace clusterkit {
 
-HealthStatus healthStatus(const ClusterHealth& health) {
-  const bool fewHealthy = health.totalNodes > 0 && health.healthyNodes * 2 <= health.totalNodes;
+HealthStatus healthStatus(const ClusterHealth& health, const ClusterState& state) {
+  // The state does not say who votes. If too many voters are down, healthSeenBy() reports the missing leader.
+  std::uint32_t needed = health.totalNodes;
+  if (state.level >= kReplacedNodesLevel && health.healthyNodes * 2 <= needed)
+    for (const auto& entry : state.nodes)
+      if (entry.value->status == NodeStatus::Down && !state.partitions->ownsAny(entry.value->spec.member))
+        --needed;
+  const bool fewHealthy = health.totalNodes > 0 && health.healthyNodes * 2 <= needed;
   if (health.partitionsOffline > 0 || fewHealthy) return HealthStatus::Critical;
   const bool whole = health.unhealthyNodeIds.empty() && health.partitionsUnderReplicated == 0;
   return whole ? HealthStatus::Healthy : HealthStatus::Degraded;
@@ -59,7 +65,7 @@ ClusterHealth computeHealth(const ClusterState& state) {
       ++health.partitionsUnderReplicated;
     }
   }
-  health.status = healthStatus(health);
+  health.status = healthStatus(health, state);
   return health;
 }
 

@@ -29,8 +29,10 @@ struct ClusterHealth {
   friend bool operator==(const ClusterHealth&, const ClusterHealth&) = default;
 };
 
+// From this feature level on, nodes that are down and own nothing do not make the status critical.
+inline constexpr std::uint32_t kReplacedNodesLevel = 4;
 // The status that these numbers mean.
-HealthStatus healthStatus(const ClusterHealth& health);
+HealthStatus healthStatus(const ClusterHealth& health, const ClusterState& state);
 
 // Returns a health in which only the nodes are counted, and the status is not set.
 ClusterHealth healthOfNodes(const ClusterState& state);

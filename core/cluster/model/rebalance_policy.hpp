@@ -26,7 +26,8 @@ std::string_view toString(NoWholeOwner choice);
 // The default of `even_after` in the configuration, and therefore in a new cluster.
 inline constexpr Duration kDefaultEvenAfter = std::chrono::minutes(1);
 // These are the options' numbers in SetRebalancePolicy::only.
-inline constexpr std::uint32_t kEvenAfterOption = 8, kStrictZonesOption = 9, kMassFailureGraceOption = 10;
+inline constexpr std::uint32_t kEvenAfterOption = 8, kStrictZonesOption = 9, kMassFailureGraceOption = 10,
+                               kRemoveAfterOption = 11;
 
 // The defaults are those of the configuration (policy_options.hpp), except for the fields from `evenAfter`
 // on, which older versions do not have.
@@ -49,6 +50,8 @@ struct RebalancePolicy {
   bool strictZones = false;
   // After a mass failure, the nodes that are down keep their copies for this long. 0 turns the brake off.
   Duration massFailureGrace{};
+  // A node that has been gone for this long is removed. 0 means never. It exists from feature level 4 on.
+  Duration removeAfter{};
 
   friend bool operator==(const RebalancePolicy&, const RebalancePolicy&) = default;
 };
@@ -74,7 +77,8 @@ auto tableOf(fields::Type<RebalancePolicy>) -> fields::Table<
     fields::Varint<7, &RebalancePolicy::version>, fields::Data<8, &RebalancePolicy::follow>,
     fields::Since<2, fields::Varint<9, &RebalancePolicy::evenAfter>>,
     fields::Since<3, fields::Varint<10, &RebalancePolicy::strictZones>>,
-    fields::Since<3, fields::Varint<11, &RebalancePolicy::massFailureGrace>>>;
+    fields::Since<3, fields::Varint<11, &RebalancePolicy::massFailureGrace>>,
+    fields::Since<4, fields::Varint<12, &RebalancePolicy::removeAfter>>>;
 // Naming an option requires its feature level even if its value is 0, because an older version would refuse
 // the unknown option.
 struct NamedPolicyOptions : fields::Varints<2, &SetRebalancePolicy::only> {
@@ -82,6 +86,7 @@ struct NamedPolicyOptions : fields::Varints<2, &SetRebalancePolicy::only> {
     const auto names = [&command](std::uint32_t option) {
       return std::ranges::count(command.only, option) > 0;
     };
+    if (names(kRemoveAfterOption)) return 4;
     if (names(kStrictZonesOption) || names(kMassFailureGraceOption)) return 3;
     return names(kEvenAfterOption) ? 2 : 0;
   }

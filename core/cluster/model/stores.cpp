@@ -13,10 +13,10 @@ std::string foreignProblem(const ClusterState& state, const ForeignData& data) {
   if (data.partitionCount == state.facts->partitionCount)
     return known +
            ": if this cluster is to go on with that data, run 'clusterkit adopt' and start the store " +
-           "again; otherwise empty the store";
+           "again; otherwise move the store's data aside";
   const std::string count = std::to_string(data.partitionCount);
   return known + " in " + count + " partitions: found a cluster with cluster.partition_count = " + count +
-         " and run 'clusterkit adopt' there, or empty the store";
+         " and run 'clusterkit adopt' there, or move the store's data aside";
 }
 
 template <class Enum>

@@ -80,8 +80,6 @@ ServingStatus ServingMonitor::status() const {
 
 bool ServingMonitor::isStalled() const { return stalled_ || loopIsOverdue(); }
 
-bool ServingMonitor::isServing() const { return published_.read()->caughtUp && !isStalled(); }
-
 void ServingMonitor::assessLater() { timer_.startAfter(kSampleInterval, kSampleSlack); }
 
 void ServingMonitor::assess() {

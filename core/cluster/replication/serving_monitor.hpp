@@ -42,7 +42,6 @@ class ServingMonitor {
   // [any] These also report a stall while the node loop does not run.
   ServingStatus status() const;
   bool isStalled() const;  // This is cheap enough for every watcher at every change.
-  bool isServing() const;
 
   // The leader's probes carry these two. commitWait() returns what this node's log waits for while it is the
   // leader. setConditions() records what the leader knows about all nodes.

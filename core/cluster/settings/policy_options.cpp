@@ -37,12 +37,16 @@ constexpr ck_option kOptions[kPolicyOptions] = {
     option("mass_failure_grace", CK_TYPE_DURATION, "30m",
            "How long copying waits when at least 2 nodes and 30 % of the nodes are down; 0: only 'grace' "
            "applies",
-           0, 168 * kHour)};
+           0, 168 * kHour),
+    option("remove_after", CK_TYPE_DURATION, "72h",
+           "How long a node without copies or a vote may be gone before it is removed; 0: never", 0,
+           8760 * kHour)};
 
 constexpr OptionMembers<&RebalancePolicy::delay, &RebalancePolicy::grace, &RebalancePolicy::maxMoves,
                         &RebalancePolicy::handoff, &RebalancePolicy::handoffTimeout,
                         &RebalancePolicy::noWholeOwner, &RebalancePolicy::follow, &RebalancePolicy::evenAfter,
-                        &RebalancePolicy::strictZones, &RebalancePolicy::massFailureGrace>
+                        &RebalancePolicy::strictZones, &RebalancePolicy::massFailureGrace,
+                        &RebalancePolicy::removeAfter>
     kPolicyMembers{kOptions};
 
 }  // namespace
@@ -67,6 +71,7 @@ RebalancePolicy limitedToLevel(RebalancePolicy policy, FeatureLevel level) {
     policy.strictZones = false;
     policy.massFailureGrace = {};
   }
+  if (level < 4) policy.removeAfter = {};
   return policy;
 }
 

@@ -16,7 +16,7 @@
 
 namespace clusterkit {
 
-inline constexpr std::size_t kPolicyOptions = 10;
+inline constexpr std::size_t kPolicyOptions = 11;
 inline constexpr std::uint32_t kFollowOption = 7;  // This is its number in SetRebalancePolicy::only.
 // Returns the name, range, default and help of each option. Apply validates with these ranges, so changing
 // one needs a new feature level.

@@ -21,11 +21,13 @@ void SessionKeeper::onState(const ClusterState& state, Events events, MonotonicT
     const auto* change = std::get_if<SessionChange>(&event->body);
     if (change == nullptr) continue;
     take(state, *change, now);
+    noteReplayed(*change, event->stamp);
     if (change->kind == SessionChange::Kind::Ended)
       changedAt_.erase(change->session);
     else
       changedAt_[change->session] = event->index;
   }
+  endReplayedDelays(state.lastStamp, now);
   indexPendingDelays(now);
   nextEvent_ = state.nextEvent;
   if (state.lockWait > Duration{}) return;
@@ -66,7 +68,26 @@ std::uint64_t SessionKeeper::hashOf(LockSpace space, std::string_view key) const
 
 // An acquisition has a lock delay of 0, which removes an earlier delay.
 void SessionKeeper::setDelay(const SessionChange& change, MonotonicTime now) {
-  pending_.push_back({hashOf(change.space, change.key), now, change.lockDelay});
+  const std::uint64_t lock = hashOf(change.space, change.key);
+  pending_.push_back({lock, now, change.lockDelay});
+  if (const auto earlier = replayedEnds_.extract(lock)) replayedByEnd_.erase({earlier.mapped(), lock});
+}
+
+void SessionKeeper::noteReplayed(const SessionChange& change, WallTime stamp) {
+  const WallTime end = stamp + change.lockDelay;
+  if (change.kind != SessionChange::Kind::Released || change.lockDelay == Duration{} || end >= startedAt_)
+    return;
+  const std::uint64_t lock = hashOf(change.space, change.key);
+  replayedEnds_.emplace(lock, end);
+  replayedByEnd_.emplace(end, lock);
+}
+
+void SessionKeeper::endReplayedDelays(WallTime lastStamp, MonotonicTime now) {
+  while (!replayedByEnd_.empty() && replayedByEnd_.begin()->first < lastStamp) {
+    const std::uint64_t lock = replayedByEnd_.extract(replayedByEnd_.begin()).value().second;
+    replayedEnds_.erase(lock);
+    pending_.push_back({lock, now, Duration{}});
+  }
 }
 
 void SessionKeeper::indexPendingDelays(MonotonicTime now) {
@@ -100,6 +121,7 @@ void SessionKeeper::catchUp(const ClusterState& state, MonotonicTime now) {
     } else if (event->stamp + change.lockDelay >= state.lastStamp) {
       if (change.lockDelay > Duration{}) pendingLocks.insert(hashOf(change.space, change.key));
       take(state, change, now);
+      noteReplayed(change, event->stamp);
     }
   }
 }
@@ -111,6 +133,7 @@ void SessionKeeper::countFrom(const std::string& id, const Session& session, Mon
 void SessionKeeper::onBecomeLeader(const ClusterState& state, MonotonicTime now) {
   onStepDown();
   leads_ = true;
+  startedAt_ = {};  // The replay is over, even if the clock has been set back since the start.
   for (const auto& entry : state.sessions) countFrom(entry.key, entry.value, now);
   if (state.lockWait > Duration{}) waitsUntil_ = resumesAt_ = now + state.lockWait;
 }

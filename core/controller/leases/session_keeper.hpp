@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <queue>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -33,6 +34,10 @@ inline constexpr Duration kShortLockDelay = std::chrono::minutes(1);
 class SessionKeeper {
  public:
   using Events = std::span<const std::shared_ptr<const ClusterEvent>>;
+
+  // `startedAt` is when this process started, by its own clock. Replaying the log does not revive a delay that
+  // had ended by then, once a leader's timestamp confirms that.
+  explicit SessionKeeper(WallTime startedAt = {}) : startedAt_(startedAt) {}
 
   // Updates sessions and lock delays. Call it after every applied batch of entries. After a snapshot, call it
   // without events: it then reads them from `state`.
@@ -93,11 +98,17 @@ class SessionKeeper {
 
   std::uint64_t hashOf(LockSpace space, std::string_view key) const;
   void setDelay(const SessionChange& change, MonotonicTime now);
+  void noteReplayed(const SessionChange& change, WallTime stamp);
+  void endReplayedDelays(WallTime lastStamp, MonotonicTime now);
   void indexPendingDelays(MonotonicTime now);
   void take(const ClusterState& state, const SessionChange& change, MonotonicTime now);
   void catchUp(const ClusterState& state, MonotonicTime now);
   void countFrom(const std::string& id, const Session& session, MonotonicTime now);
 
+  WallTime startedAt_;
+  // These delays ended before `startedAt_`, and wait for that confirmation. Both have the same entries.
+  std::unordered_map<std::uint64_t, WallTime> replayedEnds_;
+  std::set<std::pair<WallTime, std::uint64_t>> replayedByEnd_;
   bool leads_ = false;
   // The table has the sessions with a TTL, by id. It is empty unless this node leads.
   LeaseTable leases_;

@@ -50,6 +50,7 @@ void FailureDetector::setNodes(std::span<const WatchedNode> nodes, MonotonicTime
     Watch watch;
     watch.status = node.status;
     watch.incarnation = node.incarnation;
+    watch.watchedSince = now;
     // New ones are spread over the interval, so that probes do not go out in one burst.
     watch.nextProbeAt = now + options_.interval * fresh++ / std::max<std::size_t>(nodes.size(), 1);
     next.emplace(node.member, std::move(watch));
@@ -62,8 +63,12 @@ std::vector<DetectorOutput> FailureDetector::tick(MonotonicTime now) {
   forgiveStandstill(now);
   gatherProbes(now);
   const bool mayJudge = majorityAnswers(now);
+  const Duration connecting = connectTime();
   for (auto& [node, watch] : watches_) {
     expireProbe(watch, now);
+    if (watch.verdict == Verdict::Unknown && now - watch.watchedSince < connecting &&
+        std::ranges::count(voters_, node) == 0)
+      watch.failures = 0;
     closeInquiry(watch, now);
     if (mayJudge) {
       investigate(node, watch, now);
@@ -75,6 +80,15 @@ std::vector<DetectorOutput> FailureDetector::tick(MonotonicTime now) {
   }
   plannedWake_ = nextWake();
   return std::exchange(outputs_, {});
+}
+
+// A new leader has no connection to the nodes that do not vote. Their first response needs the handshakes of TCP,
+// of the encryption and of the transport, in both directions. On a local network this is less than one timeout.
+Duration FailureDetector::connectTime() const {
+  constexpr int kRoundTrips = 16, kMaxTimeouts = 8;
+  Duration longest{};
+  for (const auto& [node, watch] : watches_) longest = std::max(longest, watch.roundTrip);
+  return std::min<Duration>(kRoundTrips * longest, kMaxTimeouts * options_.timeout);
 }
 
 // The first contact may need a new connection, and is not hurried.
@@ -191,6 +205,7 @@ void FailureDetector::probeAnswered(MemberId node, std::uint64_t seq, MonotonicT
   };
   if (!isOf(watch.probe) && !(isOf(watch.overtaken) && now <= watch.overtaken->sentAt + options_.timeout))
     return;
+  watch.roundTrip = now - (isOf(watch.probe) ? watch.probe : watch.overtaken)->sentAt;
   watch.probe.reset();
   watch.overtaken.reset();
   signOfLife(node, watch, now);

@@ -138,9 +138,12 @@ class FailureDetector {
         overtaken;  // the next probe did not wait for it; its answer counts until its timeout
     std::optional<Inquiry> inquiry;
     std::optional<MonotonicTime> seenAt;
+    MonotonicTime watchedSince{};
+    Duration roundTrip{};  // The last probe that was answered took this long.
   };
 
   std::uint32_t suspectAt() const { return options_.threshold > 1 ? options_.threshold - 1 : 1; }
+  Duration connectTime() const;
   Duration headStart(const Watch& watch) const;
   MonotonicTime endOfProbe(const Watch& watch) const;
   MonotonicTime endOf(const Inquiry& inquiry) const;

@@ -15,6 +15,10 @@ namespace clusterkit {
 // every owner that is down, until `mass_failure_grace` has passed or release() is called. When all but one
 // have returned, it ends after one more `grace`. A released node does not count again until it has been up.
 //
+// Nodes that join after the failure count as replacements, as those of an autoscaler are. Once the remaining
+// loss is no mass failure, the brake ends. If partitions are offline, it continues for those alone: there is
+// nothing to copy from, and their owners may still return.
+//
 // A new leader starts with a new object. It is pure: the caller passes the time. It is not thread-safe.
 class MassFailureBrake {
  public:
@@ -26,11 +30,14 @@ class MassFailureBrake {
 
   // Returns the nodes that keep their copies beyond `grace`. It is empty unless the brake is engaged.
   const std::set<MemberId>& held() const { return held_; }
+  // Returns whether held() applies only to the partitions that have no other owner.
+  bool holdsOnlyOffline() const { return replaced_ && !held_.empty(); }
   // Returns when the brake ends by itself, or MonotonicTime::max() if it is not engaged.
   MonotonicTime until() const { return held_.empty() ? MonotonicTime::max() : until_; }
 
  private:
   std::set<MemberId> held_, released_;
+  bool replaced_ = false;
   MonotonicTime engagedAt_{}, until_{};
   MonotonicTime severalDownAt_{};  // More than one node was held until this time.
 };

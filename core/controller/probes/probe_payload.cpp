@@ -82,6 +82,16 @@ void ProbePayload::leaveOffice() {
   troubled_.clear();
 }
 
+bool ProbePayload::hasFullDisk(MemberId member) const {
+  return member == coordinator_.self() ? coordinator_.storeIsFull() : fullDisks_.contains(member);
+}
+
+Duration ProbePayload::diskDelayOf(MemberId member) const {
+  if (member == coordinator_.self()) return coordinator_.serving().status().diskDelay;
+  const auto found = troubled_.find(member);
+  return found != troubled_.end() ? found->second.diskDelay : Duration();
+}
+
 ProbeAnswer ProbePayload::answerTo(const Probe& probe) const {
   const ServingStatus serving = coordinator_.serving().status();
   return {probe.sequence,    coordinator_.boot(), loop_.wall(), coordinator_.storeIsFull(),

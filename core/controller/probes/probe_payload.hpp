@@ -46,7 +46,9 @@ class ProbePayload {
   void agreeOnTime(Task then);
   // Drops a pending agreeOnTime() without calling it, and forgets the reported disk and serving problems.
   void leaveOffice();
-  bool hasFullDisk(MemberId member) const { return fullDisks_.contains(member); }
+  // On the leader, these two return the last known state of a member's disk, or that of its own.
+  bool hasFullDisk(MemberId member) const;
+  Duration diskDelayOf(MemberId member) const;
   // On the leader: rebuilds the node conditions if they are at least 500 ms old. It is cheap to call often.
   void lookAround();
 

@@ -69,7 +69,7 @@ const SharedEngineStatus& EnginePort::present() {
     waiting.problem = EngineProblem::Other;
     waiting.text = "the node that sealed the old log has not begun the new one in " + waiting.name +
                    ": start that node, or run 'clusterkit recover' if it is lost; if another node was "
-                   "recovered, empty this node's data directory";
+                   "recovered, move this node's data directory aside";
     next = std::make_shared<const EngineStatus>(std::move(waiting));
   }
   logChange(*next);

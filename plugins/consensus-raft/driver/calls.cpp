@@ -129,6 +129,7 @@ ck_status Driver::status(ck_consensus_status& out) {
 void Driver::stop(ck_token token) {
   stopped_ = true;
   timer_.cancel();
+  applyTimer_.cancel();
   host_.post([host = host_, token] { host.complete(token, CK_OK); });
 }
 

@@ -16,6 +16,9 @@ constexpr Duration kGroupCommitPatience = 1ms;
 constexpr Duration kCommitNewsPatience = 3ms;
 constexpr Duration kReadRoundSpacing = 1ms;
 constexpr Duration kSoon = 10ms;
+// Each applied batch makes the core hand out the next one. After this many bytes, the loop gets a turn first.
+constexpr std::size_t kMaxApplyCost = 1 << 20, kApplyCostPerEntry = 256;
+constexpr Duration kApplyPause = 1ms;
 
 ck_status statusOf(OutcomeCode code) {
   switch (code) {
@@ -34,7 +37,10 @@ ck_status statusOf(OutcomeCode code) {
 
 }  // namespace
 
-Driver::Driver(const Setup& setup) : host_(setup.host), timer_(setup.host, [this] { wake(); }) {
+Driver::Driver(const Setup& setup)
+    : host_(setup.host),
+      timer_(setup.host, [this] { wake(); }),
+      applyTimer_(setup.host, [this] { applied(0); }) {
   const Config& config = setup.config;
   options_.heartbeatInterval = config.duration("heartbeat");
   options_.electionTimeout = config.duration("election_timeout");
@@ -94,6 +100,7 @@ void Driver::pump(Ready& first) {
     handle(step(event));
   }
   pumping_ = false;
+  appliedInPump_ = 0;
   if (stopped_) return;
   if (!raft_->isSendingSnapshot()) sender_->idle();
   if (raft_->counters() != counted_) countDropped();
@@ -196,12 +203,16 @@ void Driver::apply(std::vector<Entry>& committed) {
 
 void Driver::commitKept() {
   if (committed_.empty()) return;
+  if (appliedInPump_ >= kMaxApplyCost)
+    return applyTimer_.startAt(static_cast<std::uint64_t>((now() + kApplyPause).time_since_epoch().count()));
   handing_.clear();
   for (const Entry& entry : committed_)
     if (entry.isCommand()) handing_.push_back({entry.index.value, entry.term.value, span(entry.command())});
   const LogIndex last = committed_.back().index;
   if (!handing_.empty() && ports_->up->commit(ports_->cx(), handing_.data(), handing_.size()) != CK_OK)
     return;
+  for (const Entry& entry : committed_)
+    appliedInPump_ += kApplyCostPerEntry + (entry.isCommand() ? entry.command().size() : 0);
   committed_.clear();
   feed(Applied{last});
 }

@@ -94,7 +94,9 @@ class Driver final : public Consensus {
   std::unique_ptr<SnapshotSender> sender_;
   MonotonicTime now_;  // when the event that is handled came: its clock is read once
   Timer timer_;
-  MonotonicTime timerAt_;  // while it runs
+  Timer applyTimer_;               // It continues to apply a long log in a later turn.
+  std::size_t appliedInPump_ = 0;  // See kMaxApplyCost.
+  MonotonicTime timerAt_;          // while it runs
 
   InitialState initial_;
   std::uint64_t lastToRead_ = 0;

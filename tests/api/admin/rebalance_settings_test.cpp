@@ -31,13 +31,13 @@ TEST_F(RebalanceSettingsApi, AreShownAndChangedByTheirNamesInTheConfiguration) {
   EXPECT_EQ(get(kPath).body,
             R"({"delay":"200ms","grace":"10s","max_moves":8,"handoff":"immediate",)"
             R"("handoff_timeout":"5m","no_whole_owner":"wait","follow":"","even_after":"0s",)"
-            R"("strict_zones":false,"mass_failure_grace":"0s","version":)" +
+            R"("strict_zones":false,"mass_failure_grace":"0s","remove_after":"0s","version":)" +
                 version() + "}");
   const RawResponse changed = patch(R"({"grace":"30s","max_moves":2,"handoff":"safe"})");
   EXPECT_EQ(changed.status, 200);
   EXPECT_EQ(changed.body, R"({"delay":"200ms","grace":"30s","max_moves":2,"handoff":"safe",)"
                           R"("handoff_timeout":"5m","no_whole_owner":"wait","follow":"","even_after":"0s",)"
-                          R"("strict_zones":false,"mass_failure_grace":"0s","version":)" +
+                          R"("strict_zones":false,"mass_failure_grace":"0s","remove_after":"0s","version":)" +
                               version() + "}");
   EXPECT_EQ(get(kPath).body, changed.body);
 }

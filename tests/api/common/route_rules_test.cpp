@@ -49,6 +49,7 @@ const std::map<std::string, std::string> kRules = {
     {"DELETE /v1/nodes/{id}", "nodes=write"},
     {"POST /v1/nodes/{id}/drain", "nodes=write"},
     {"POST /v1/nodes/{id}/undrain", "nodes=write"},
+    {"GET /v1/nodes/{id}/can-stop", "nodes=read"},
     {"POST /v1/partitions/{id}/promote", "nodes=write"},
     {"GET /v1/map", "nodes=read"},
     {"POST /v1/partitions/ready", "services=write"},

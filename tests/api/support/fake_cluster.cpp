@@ -286,6 +286,10 @@ Answer<DutyResult> FakeCluster::carryOut(const GroupLoadsDuty&) const {
   return result;
 }
 
+Answer<DutyResult> FakeCluster::carryOut(const StopCheckDuty&) {
+  return facade::Failure{facade::FailureKind::Unsupported, "a request of a newer version"};
+}
+
 Answer<DutyResult> FakeCluster::carryOut(const JoinDuty& duty) {
   const NodeSpec node = std::get<AddNode>(std::get<Command>(decodeCommand(duty.command)).body).node;
   {

@@ -98,6 +98,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   Answer<DutyResult> carryOut(const AcquireLockDuty& duty);
   Answer<DutyResult> carryOut(const RenewWorkerDuty& duty);
   Answer<DutyResult> carryOut(const GroupLoadsDuty& duty) const;
+  static Answer<DutyResult> carryOut(const StopCheckDuty& duty);
   DutyResult write(CommandBody body, const WriteOptions& options);
 
   const Cluster parts_{*this, *this, *this, *this};

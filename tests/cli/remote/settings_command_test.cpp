@@ -34,7 +34,8 @@ TEST_F(SettingsCommand, ShowsAndChangesThem) {
       "follow\n"
       "even_after          0s\n"
       "strict_zones        false\n"
-      "mass_failure_grace  0s\n";
+      "mass_failure_grace  0s\n"
+      "remove_after        0s\n";
   EXPECT_EQ(run({"grace=30s", "handoff=safe", "max_moves=2"}), changed);
   EXPECT_EQ(run({}), changed);
   EXPECT_THAT(run({}, Output::Json), HasSubstr(R"("grace":"30s","max_moves":2,)"));

@@ -159,8 +159,10 @@ TEST(PolicyOptions, AreReadAsTheyAreWritten) {
   EXPECT_EQ(copy, policy);
   RebalancePolicy defaults = policy;
   for (std::size_t i = 0; i < kPolicyOptions; ++i) setPolicyText(defaults, i, policyOptions()[i].fallback);
-  EXPECT_EQ(defaults,
-            (RebalancePolicy{.evenAfter = kDefaultEvenAfter, .strictZones = true, .massFailureGrace = 30min}))
+  EXPECT_EQ(defaults, (RebalancePolicy{.evenAfter = kDefaultEvenAfter,
+                                       .strictZones = true,
+                                       .massFailureGrace = 30min,
+                                       .removeAfter = 72h}))
       << "the struct begins with the defaults of the configuration, but for what older versions lack";
 }
 

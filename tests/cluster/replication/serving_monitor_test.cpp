@@ -10,6 +10,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
+bool serves(const ServingMonitor& monitor) { return monitor.status().caughtUp && !monitor.isStalled(); }
+
 class ServingMonitoring : public testing::Test {
  protected:
   ServingMonitoring() {
@@ -33,7 +35,7 @@ class ServingMonitoring : public testing::Test {
 
 TEST_F(ServingMonitoring, WritesNothingWhenIdle) {
   const std::size_t entries = cluster_.log().size();
-  EXPECT_FALSE(cluster_.runUntil([&] { return !at(1).isServing() || !at(2).isServing(); }, 20s));
+  EXPECT_FALSE(cluster_.runUntil([&] { return !serves(at(1)) || !serves(at(2)); }, 20s));
   EXPECT_EQ(cluster_.log().size(), entries);
   EXPECT_TRUE(cluster_.node(2).store.seqs.empty());
 }
@@ -43,7 +45,7 @@ TEST_F(ServingMonitoring, NamesTheOwnDiskWhenReadsStopWhileItHangs) {
   node.stack->store().putMeta("core.test", "never durable", [](const CallOutcome&) {});
   node.consensus.answersBarriers = false;
   cluster_.runFor(5s);
-  EXPECT_FALSE(at(2).isServing());
+  EXPECT_FALSE(serves(at(2)));
   EXPECT_EQ(waitsAt(2), (std::vector<Wait>{{WaitCause::Disk, MemberId(2)}}));
   EXPECT_EQ(notices_, 1);
   EXPECT_EQ(node.log.count("requests_stalled"), 1U);
@@ -51,7 +53,7 @@ TEST_F(ServingMonitoring, NamesTheOwnDiskWhenReadsStopWhileItHangs) {
 
   node.store.object->durable(1);
   node.consensus.answersBarriers = true;
-  EXPECT_TRUE(cluster_.runUntil([&] { return at(2).isServing(); }, 2s));
+  EXPECT_TRUE(cluster_.runUntil([&] { return serves(at(2)); }, 2s));
   EXPECT_EQ(node.log.count("requests_resumed"), 1U);
 }
 
@@ -65,7 +67,7 @@ TEST_F(ServingMonitoring, StaysStalledWhenAPatientClientsReadCompletesLate) {
   const ck_token token = node.consensus.object->barriers.back();
   cluster_.runFor(7s);
   node.consensus.object->host.complete(token, CK_OK, std::uint64_t{0});
-  EXPECT_FALSE(cluster_.runUntil([&] { return at(2).isServing(); }, 1s));
+  EXPECT_FALSE(cluster_.runUntil([&] { return serves(at(2)); }, 1s));
   EXPECT_TRUE(read);
 }
 
@@ -73,10 +75,10 @@ TEST_F(ServingMonitoring, StaysStalledWhileItsLinkLosesLargeMessages) {
   cluster_.faults = [](const CarriedMessage& message) { return message.bytes.size() > 400 ? 0 : 1; };
   cluster_.propose(2, SetValue{"k", std::string(600, 'v'), {}}, {}, 100ms);
   cluster_.runFor(5s);
-  EXPECT_FALSE(cluster_.runUntil([&] { return at(2).isServing(); }, 10s));
+  EXPECT_FALSE(cluster_.runUntil([&] { return serves(at(2)); }, 10s));
 
   cluster_.faults = [](const CarriedMessage&) { return 1; };
-  EXPECT_TRUE(cluster_.runUntil([&] { return at(2).isServing(); }, 10s));
+  EXPECT_TRUE(cluster_.runUntil([&] { return serves(at(2)); }, 10s));
 }
 
 TEST_F(ServingMonitoring, ProbesWithAWriteThatChangesNothingAfterTheClientHasGivenUp) {
@@ -84,13 +86,13 @@ TEST_F(ServingMonitoring, ProbesWithAWriteThatChangesNothingAfterTheClientHasGiv
   cluster_.propose(2, SetValue{"k", "v", {}}, {}, 100ms);
   cluster_.runFor(5s);
   EXPECT_EQ(waitsAt(2), (std::vector<Wait>{{WaitCause::Link, MemberId(1)}}));
-  EXPECT_FALSE(cluster_.runUntil([&] { return at(2).isServing(); }, 10s));
-  EXPECT_TRUE(at(1).isServing());
+  EXPECT_FALSE(cluster_.runUntil([&] { return serves(at(2)); }, 10s));
+  EXPECT_TRUE(serves(at(1)));
 
   const std::size_t entries = cluster_.log().size();
   const EventSeq nextEvent = cluster_.node(2).coordinator.current().nextEvent;
   cluster_.faults = [](const CarriedMessage&) { return 1; };
-  EXPECT_TRUE(cluster_.runUntil([&] { return at(2).isServing(); }, 5s));
+  EXPECT_TRUE(cluster_.runUntil([&] { return serves(at(2)); }, 5s));
   cluster_.runFor(10s);
   EXPECT_EQ(cluster_.log().size(), entries + 1);
   EXPECT_EQ(cluster_.node(2).coordinator.current().nextEvent, nextEvent);
@@ -105,7 +107,7 @@ TEST_F(ServingMonitoring, StallsAFollowerWhileItsLeaderReportsThatItCannotCommit
   EXPECT_EQ(waitsAt(2), (std::vector<Wait>{{WaitCause::Disk, MemberId(3)}}));
   cluster_.node(2).consensus.object->lastIndex = 8;
   cluster_.runFor(300ms);
-  EXPECT_TRUE(at(2).isServing());
+  EXPECT_TRUE(serves(at(2)));
 }
 
 }  // namespace

@@ -137,7 +137,7 @@ TEST_F(Recover, NodesOnTheirOldFoldersAreFencedAndSayWhatToDo) {
   for (std::size_t number : {1u, 2u}) {
     TestNode& old = lost(number);
     ASSERT_TRUE(eventually([&] { return !problemOf(old).empty(); })) << old.id();
-    EXPECT_THAT(problemOf(old), HasSubstr("empty its data directory"));
+    EXPECT_THAT(problemOf(old), HasSubstr("move its data directory aside"));
     EXPECT_THAT(old.log(), HasSubstr("superseded cluster="));
     const HttpAnswer ready = old.get("/ready");
     EXPECT_EQ(ready.status, 503);

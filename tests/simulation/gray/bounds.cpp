@@ -1,7 +1,5 @@
 #include "simulation/gray/bounds.hpp"
 
-#include "cluster/serving/stall_detector.hpp"
-
 namespace clusterkit::sim {
 namespace {
 
@@ -54,23 +52,10 @@ bool diskIsOffPath(const GrayPlan& plan) {
   return plan.cluster.engine && (plan.fault == GrayFault::SlowDisk || plan.fault == GrayFault::HangingDisk);
 }
 
-// Under the other faults, a node completes only some requests, so one client cannot tell whether it serves.
-bool serviceIsAllOrNothing(const GrayPlan& plan) {
-  switch (plan.fault) {
-    case GrayFault::SlowDisk:
-    case GrayFault::AllLinksSlow:
-    case GrayFault::PacketLoss: return false;
-    // The node's own probes wait longer than a client. On etcd, a write crosses the slow link only once.
-    case GrayFault::SlowLinks: return (plan.cluster.engine ? 1 : 2) * plan.delay > StallDetector::kStallAfter;
-    default: return true;
-  }
-}
-
 }  // namespace
 
 Bounds boundsUnderFault(const GrayPlan& plan) {
   Bounds bounds{.latency = latencyUnder(plan),
-                .probesShowService = serviceIsAllOrNothing(plan),
                 .smallWritesGetThrough = plan.fault == GrayFault::LargeMessageLoss,
                 .victimsAreCutOff = plan.idleVictims};
   if (plan.fault == GrayFault::PacketLoss) bounds.terms = kMaxTerms;
@@ -106,7 +91,6 @@ Bounds boundsAfterCrash(const GrayPlan& plan) {
   Bounds bounds{.recovery = failoverTime(plan),
                 .latency = latencyUnder(plan),
                 .terms = kMaxTerms,
-                .probesShowService = serviceIsAllOrNothing(plan),
                 .smallWritesGetThrough = plan.fault == GrayFault::LargeMessageLoss};
   if (plan.fault == GrayFault::AllDisksSlow || plan.fault == GrayFault::AllLinksSlow)
     bounds.recovery += 8 * plan.delay;

@@ -17,10 +17,8 @@ struct Bounds {
   bool mayKeepTerm = false;                  // `replacement` applies only once the leader has lost its term.
   // From the start, each renewal of a session completes within this time.
   std::optional<Duration> renewal = {};
-  // While a probe's request fails at a node, all requests of its kind fail there.
-  bool probesShowService = true;
-  // A completed write then proves nothing. One may also reach a new leader before any large one is lost, so
-  // the wait starts again with that leader.
+  // A small write may reach a new leader before any large one is lost, so the wait for a stall starts again
+  // with that leader.
   bool smallWritesGetThrough = false;
   bool victimsAreCutOff = false;  // No read can complete at a victim, whether a client tries or not.
   bool leasesSurvive = true;

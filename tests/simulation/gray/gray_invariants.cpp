@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/replication/serving_monitor.hpp"
+#include "facade/cluster_health.hpp"
 
 namespace clusterkit::sim {
 namespace {
@@ -16,6 +17,20 @@ std::string inMilliseconds(Duration span) {
 
 std::string requestOf(const ServiceProbes::Probe& probe) {
   return std::string(probe.writes ? "a write" : "a read") + " at member " + text(probe.member.value);
+}
+
+// Asks what /readyz asks. A partition without a primary is left out, because it would hide a missed stall.
+bool isReady(SimNode& node) {
+  Coordinator& coordinator = node.coordinator();
+  const ServingStatus serving = coordinator.serving().status();
+  facade::NodeView view;
+  view.member = node.member();
+  view.boot = node.boot();
+  view.caughtUp = serving.caughtUp;
+  view.stall = serving.stall;
+  view.engine = coordinator.consensus().engine();
+  const ClusterState& state = coordinator.current();
+  return !facade::whyNotReady(state, state.partitions->partitionCount(), *coordinator.membership(), view);
 }
 
 }  // namespace
@@ -80,8 +95,7 @@ void GrayInvariants::checkReadiness(SimNode& node) {
   const MonotonicTime now = parts_.cluster.scheduler().now();
   const MemberId member = node.member();
   const bool healthy = parts_.nemesis.isHealthy(member);
-  const MonotonicTime wroteAt = lastWriteAt(node);
-  if (!node.coordinator().serving().isServing()) {
+  if (!isReady(node)) {
     if (healthy && isOverdue(lastReady_[member], bounds_.latency + kReadinessDelay))
       broken("HealthyNodesAreReady", "member " + text(member.value) + " is not ready");
     return;
@@ -89,22 +103,11 @@ void GrayInvariants::checkReadiness(SimNode& node) {
   lastReady_[member] = now;
   if (!healthy && bounds_.victimsAreCutOff && now - began_ > kMaxReadyWithoutService)
     broken("StalledNodesAreNotReady", "member " + text(member.value) + " is cut off and ready");
-  if (!bounds_.probesShowService) return;
   if (bounds_.smallWritesGetThrough && now - electedAt_ <= kMaxReadyWithoutService) return;
-  // A newer write may complete while an older one waits.
-  const bool wroteRecently = now - wroteAt <= kMaxReadyWithoutService;
   for (const ServiceProbes::Probe& probe : parts_.probes.probes())
-    if (probe.member == member && !probe.stopped && !(probe.writes && wroteRecently) &&
-        now - probe.waitsSince.value_or(now) > kMaxReadyWithoutService)
+    if (probe.member == member && !probe.stopped &&
+        now - std::max({probe.waitsSince.value_or(now), probe.servedAt, began_}) > kMaxReadyWithoutService)
       broken("StalledNodesAreNotReady", requestOf(probe) + " has waited for 5 s, and that member is ready");
-}
-
-// The start of the stage counts as a write. Later ones do not count where only small ones get through.
-MonotonicTime GrayInvariants::lastWriteAt(SimNode& node) {
-  const std::uint64_t count = node.coordinator().leaderPath().writeCounts().completed;
-  CompletedWrites& seen = writes_.try_emplace(node.member(), CompletedWrites{count, began_}).first->second;
-  if (count != seen.count && !bounds_.smallWritesGetThrough) seen = {count, parts_.cluster.scheduler().now()};
-  return seen.lastAt;
 }
 
 // The time of the recovery does not count.

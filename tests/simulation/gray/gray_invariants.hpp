@@ -38,16 +38,10 @@ class GrayInvariants {
   void check();
 
  private:
-  struct CompletedWrites {
-    std::uint64_t count;
-    MonotonicTime lastAt;
-  };
-
   void checkLeadership();
   void checkService();
   void checkLeases();
   void checkReadiness(SimNode& node);
-  MonotonicTime lastWriteAt(SimNode& node);
   bool isOverdue(MonotonicTime since, Duration limit) const;
   void broken(std::string_view invariant, const std::string& detail);
 
@@ -60,7 +54,6 @@ class GrayInvariants {
   MonotonicTime electedAt_{};  // The leader of `newestTerm_` was first seen then, unless that is `term_`.
   bool replaced_ = false;
   std::map<MemberId, MonotonicTime> lastReady_;
-  std::map<MemberId, CompletedWrites> writes_;
 };
 
 }  // namespace clusterkit::sim

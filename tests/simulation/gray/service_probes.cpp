@@ -8,6 +8,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kAttemptTimeout = 3s;  // The client library waits this long for a node.
+constexpr Duration kServerTimeout = 10s;
 constexpr Duration kRetryPause = 20ms;
 constexpr Duration kMaxProbePause = 800ms;
 
@@ -32,22 +33,39 @@ void ServiceProbes::stopAt(MemberId member) {
 void ServiceProbes::pause(Probe& probe) {
   cluster_.scheduler().after(dice_.between(Duration(1ms), kMaxProbePause), [this, &probe] {
     probe.waitsSince = cluster_.scheduler().now();
+    sendAlongside(probe, cluster_.scheduler().now());
     attempt(probe);
   });
 }
 
 void ServiceProbes::attempt(Probe& probe) {
+  send(probe, kAttemptTimeout, [this, &probe](bool served) { finish(probe, served); });
+}
+
+// One unlucky request does not show that a node is stalled. So while it waits, more patient clients try too.
+void ServiceProbes::sendAlongside(Probe& probe, MonotonicTime waitsSince) {
+  cluster_.scheduler().after(kMaxProbePause, [this, &probe, waitsSince] {
+    if (stopped_ || probe.waitsSince != waitsSince) return;
+    send(probe, kServerTimeout, [](bool) {});
+    sendAlongside(probe, waitsSince);
+  });
+}
+
+void ServiceProbes::send(Probe& probe, Duration timeout, const std::function<void(bool)>& done) {
   SimNode* const node = cluster_.node(probe.member);
   if (stopped_ || probe.stopped || node == nullptr || !node->isRunning()) return;
-  const MonotonicTime deadline = cluster_.scheduler().now() + kAttemptTimeout;
+  const MonotonicTime deadline = cluster_.scheduler().now() + timeout;
+  const auto end = [this, &probe, done](bool served) {
+    if (served) probe.servedAt = cluster_.scheduler().now();
+    done(served);
+  };
   if (!probe.writes)
-    return node->coordinator().readBarrier(
-        deadline, [this, &probe](const Result<LogIndex>& point) { finish(probe, point.ok()); });
+    return node->coordinator().readBarrier(deadline,
+                                           [end](const Result<LogIndex>& point) { end(point.ok()); });
   std::string value(probe.small ? 1 : valueBytes_, 'x');
   node->coordinator().propose(SetValue{"probe-" + text(probe.member.value), std::move(value), {}}, {},
-                              deadline, [this, &probe](const WriteResult& result) {
-                                finish(probe,
-                                       result.fate == WriteResult::Fate::Applied && result.outcome.applied());
+                              deadline, [end](const WriteResult& result) {
+                                end(result.fate == WriteResult::Fate::Applied && result.outcome.applied());
                               });
 }
 

@@ -16,7 +16,8 @@ class ServiceProbes {
     bool writes = false;
     std::optional<MonotonicTime> waitsSince = {};  // The first attempt of the open request began then.
     bool stopped = false;
-    bool small = false;  // It writes one byte, whatever the other probes write.
+    bool small = false;        // It writes one byte, whatever the other probes write.
+    MonotonicTime servedAt{};  // A request of this kind last succeeded at the member then.
   };
 
   ServiceProbes(Cluster& cluster, Dice& dice, std::size_t valueBytes)
@@ -34,6 +35,8 @@ class ServiceProbes {
  private:
   void pause(Probe& probe);
   void attempt(Probe& probe);
+  void sendAlongside(Probe& probe, MonotonicTime waitsSince);
+  void send(Probe& probe, Duration timeout, const std::function<void(bool served)>& done);
   void finish(Probe& probe, bool served);
 
   Cluster& cluster_;

@@ -9,13 +9,13 @@ Problem ofAnotherOwner(const std::string& where, std::optional<std::uint64_t> ow
   if (owner && CK_SAME_CLUSTER(*owner, cluster))
     return {CK_PROBLEM_SUPERSEDED, where + " belongs to another generation of this cluster (" +
                                        hex64(*owner) +
-                                       ") since a recovery or a restore: stop this node, empty its data "
-                                       "directory and let it join (cluster.seeds)"};
-  return {CK_PROBLEM_FOREIGN, where + " belongs to " +
-                                  (owner ? "the cluster " + hex64(*owner) : "something else") +
-                                  ": give each cluster its own [consensus] prefix; to join that cluster, "
-                                  "empty this node's data directory and set cluster.seeds; if none of its "
-                                  "nodes has a data directory left, see docs/operate/recovery.md"};
+                                       ") since a recovery or a restore: stop this node, move its data "
+                                       "directory aside and let it join (cluster.seeds)"};
+  return {CK_PROBLEM_FOREIGN,
+          where + " belongs to " + (owner ? "the cluster " + hex64(*owner) : "something else") +
+              ": give each cluster its own [consensus] prefix; to join that cluster, "
+              "move this node's data directory aside and set cluster.seeds; if none of its "
+              "nodes has a data directory left, see docs/operate/recovery.md"};
 }
 
 }  // namespace

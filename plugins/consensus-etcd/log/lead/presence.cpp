@@ -20,10 +20,11 @@ std::optional<Problem> Presence::problem() const {
   const bool isLater = rival_->boot > context_.local.previousBoot;
   const Duration ttl = std::max<Duration>(std::chrono::seconds(rival_->seconds), context_.lease());
   if (!isLater && reader_.view().surveyedAt - rivalSince_ <= 2 * ttl) return std::nullopt;
-  return Problem{CK_PROBLEM_DUPLICATE,
-                 "another process holds the lease of this member in etcd, so one of the two runs on a copy "
-                 "of the other's data directory: stop the copy, empty its data directory, give it a node.id "
-                 "of its own and let it join (cluster.seeds)"};
+  return Problem{
+      CK_PROBLEM_DUPLICATE,
+      "another process holds the lease of this member in etcd, so one of the two runs on a copy "
+      "of the other's data directory: stop the copy, move its data directory aside, give it a node.id "
+      "of its own and let it join (cluster.seeds)"};
 }
 
 void Presence::advance(bool wanted, std::uint64_t misses) {

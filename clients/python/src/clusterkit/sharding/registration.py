@@ -190,6 +190,6 @@ class Registration:
                 return (
                     f"the store has the data of another cluster ({mark.cluster:016x}): if this cluster is to "
                     "continue with that data, upgrade it, start the store again and run 'clusterkit adopt'; "
-                    "otherwise empty the store"
+                    "otherwise move the store's data aside"
                 )
         return None

@@ -1,0 +1,104 @@
+// `clusterkit can-stop` tells whether the cluster can spare a node now, for rolling restarts.
+#include <algorithm>
+#include <chrono>
+
+#include "base/json_text.hpp"
+#include "cli/common/answers.hpp"
+#include "cli/common/node_access.hpp"
+#include "cli/common/waiting.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::cli {
+namespace {
+
+using namespace std::chrono_literals;
+
+struct StopAnswer {
+  bool canStop = false, permanent = false;
+  std::string reason;
+};
+
+bool isNodeReady(const std::string& address, http::HttpClient& client) try {
+  return clientFor(address, client.access(), {.connect = 2s, .answer = 2s, .whole = 2s})
+             ->get("/ready")
+             .status == 200;
+} catch (const http::ClientError&) {
+  return false;
+}
+
+// Version 0.4.0 and earlier ones cannot judge, but a rolling upgrade begins with them. Their rule is stricter:
+// the cluster is healthy, and all other nodes are ready.
+StopAnswer judgeByHealth(http::HttpClient& client, const std::string& id, const JsonBody& node) {
+  const JsonBody status = answerIn(checked(client.get("/v1/status")));
+  std::size_t others = 0;
+  for (const JsonBody& other : listIn(answerIn(checked(client.get("/nodes?limit=1000"))), "nodes")) {
+    if (cell(other, "id") == id || cell(other, "status") == "left") continue;
+    if (!isNodeReady(cell(other, "ip"), client))
+      return {false, false, "node " + cell(other, "id") + " is not ready"};
+    ++others;
+  }
+  if (others == 0) return {false, true, "it is the only node of the cluster"};
+  const http::ClientAnswer response = client.get("/v1/cluster/settings");
+  const JsonBody settings = answerIn(response.status == 200 ? response.body : "{}");
+  const std::vector<std::string> voters = status.texts("voters");
+  if (voters.size() < 3 && std::ranges::count(voters, id) > 0)
+    return {false, others == 1 || settings.number("max_voters").value_or(3) < 3,
+            "the other voters are no quorum"};
+  // A cluster with fewer nodes than copies is never healthy.
+  const std::string health = cell(status.requiredObject("cluster"), "health");
+  if (health == "critical" ||
+      (health != "healthy" && settings.number("replication_factor").value_or(0) <= others + 1))
+    return {false, false, "the cluster is " + health + "; see clusterkit check"};
+  if (settings.number("replication_factor") == 1U && cell(node, "status") != "left")
+    return {false, cell(node, "status") != "draining", "the replication factor is 1; drain it first"};
+  return {true, false, "all other nodes are ready"};
+}
+
+StopAnswer askAboutStop(Reader& reader, const std::string& id) {
+  const std::string target = "/v1/nodes/" + http::percentEncode(id);
+  const http::ClientAnswer response = reader.get(target + "/can-stop");
+  if (response.status == 404 || response.status == 501) {
+    const JsonBody node = answerIn(checked(reader.get(target)));
+    return judgeByHealth(reader.client(), id, node);
+  }
+  if (response.status == 429 || response.status > 501)
+    return {false, false,
+            reader.client().address() + " responds with status " + std::to_string(response.status)};
+  const JsonBody body = answerIn(checked(response));
+  return {body.flag("can_stop") == true, body.flag("permanent") == true, body.requiredText("reason")};
+}
+
+}  // namespace
+
+void canStop(const Session& session, const Arguments& arguments) {
+  const std::optional<Duration> longest = parseWait(arguments);
+  if (arguments.words().empty() && session.nodes.size() > 1)
+    arguments.refuse("NODE is needed with several addresses");
+  const std::string id =
+      arguments.words().empty()
+          ? cell(answerIn(checked(session.client.get("/v1/status"))).requiredObject("node"), "id")
+          : arguments.word(0);
+  Reader reader(session);
+  StopAnswer answer;
+  waitUntil(longest.value_or(Duration()), [&]() -> std::optional<Standing> {
+    try {
+      answer = askAboutStop(reader, id);
+    } catch (const http::ClientError& error) {
+      if (!longest) throw;
+      answer = {false, false,
+                error.what()};  // The node that is asked may be the one that has just restarted.
+    }
+    return answer.canStop || answer.permanent ? std::nullopt : std::optional(Standing{answer.reason});
+  });
+  if (session.output == Output::Json) {
+    JsonText json;
+    json.beginObject().field("node", id).flag("can_stop", answer.canStop).flag("permanent", answer.permanent);
+    session.out.json(json.field("reason", answer.reason).endObject().take());
+  } else {
+    const char* refusal = answer.permanent ? " cannot stop without an outage: " : " must not stop now: ";
+    session.out.line(id + (answer.canStop ? " can stop: " : refusal) + answer.reason);
+  }
+  if (!answer.canStop) throw CommandFailed(1, "");
+}
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,54 @@
+#include "controller/dead_nodes.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+constexpr Duration kMinObservedAbsence = std::chrono::hours(1);
+
+bool isNeeded(const NodeRecord& node, const ClusterState& state, const ConsensusView& consensus) {
+  const ConsensusMember* member = consensus.find(node.spec.member);
+  if ((member != nullptr && member->vote == Vote::Voter) || state.partitions->ownsAny(node.spec.member))
+    return true;
+  for (const auto& pin : state.pins)
+    if (pin.value.node == node.spec.id) return true;
+  return false;
+}
+
+}  // namespace
+
+// A drained node is not probed, but the consensus hears it for as long as it runs.
+void DeadNodes::observe(const ClusterState& state, const ConsensusView& consensus, MonotonicTime now) {
+  if (!firstTickAt_) firstTickAt_ = now;
+  const auto before = std::exchange(missedSince_, {});
+  for (const auto& entry : state.nodes) {
+    if (isLive(entry.value->status)) continue;
+    const MemberId id = entry.value->spec.member;
+    const ConsensusMember* member = consensus.find(id);
+    if (entry.value->status == NodeStatus::Left && member != nullptr && member->contact == Contact::Heard)
+      continue;
+    const auto known = before.find(id);
+    missedSince_.emplace(id, known != before.end() ? known->second : now);
+  }
+}
+
+std::optional<RemoveNode> DeadNodes::nextRemoval(const ClusterState& state, const ConsensusView& consensus,
+                                                 Now now) const {
+  const Duration limit = state.rebalancePolicy ? state.rebalancePolicy->removeAfter : Duration();
+  if (limit == Duration() || state.health.partitionsOffline > 0) return std::nullopt;
+  for (const auto& [member, since] : missedSince_) {
+    const NodeRecord* node = state.findNode(member);
+    if (node == nullptr) continue;
+    const bool stampApplies = since == firstTickAt_;  // Otherwise this leader has seen the node go.
+    const Duration missed = now.steady - since;
+    const bool overdue = missed >= limit || (stampApplies && missed >= kMinObservedAbsence &&
+                                             now.wall - node->absentSince >= limit);
+    if (overdue && !isNeeded(*node, state, consensus))
+      return RemoveNode{.member = member, .ifAbsentIn = node->incarnation};
+  }
+  return std::nullopt;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,182 @@
+#include "controller/operator_guards.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <unordered_set>
+
+#include "base/text.hpp"
+
+namespace clusterkit {
+namespace {
+
+// Counts the partitions of which no other live node has a copy.
+std::size_t lastCopiesAt(MemberId member, const ClusterState& state) {
+  std::size_t copies = 0;
+  for (const PartitionId partition : state.partitions->ownedBy(member)) {
+    const auto owners = state.partitions->ownersOf(partition);
+    const bool elsewhere = std::any_of(owners.begin(), owners.end(), [&](MemberId owner) {
+      const NodeRecord* other = state.findNode(owner);
+      return owner != member && other && isLive(other->status);
+    });
+    copies += elsewhere ? 0 : 1;
+  }
+  return copies;
+}
+
+bool mayLeadNext(const ConsensusView& consensus, const ConsensusMember& member) {
+  return member.member != consensus.leader && (member.vote == Vote::Voter || consensus.quorumOutside);
+}
+
+std::string whyNotTransferWithoutVotes(MemberId to, const ConsensusView& consensus,
+                                       const ClusterState& state) {
+  const auto able = [&](const ConsensusMember& m) {
+    const NodeRecord* node = state.findNode(m.member);
+    return (!to || m.member == to) && mayLeadNext(consensus, m) && node != nullptr && staysInCluster(*node) &&
+           m.contact == Contact::Heard;
+  };
+  if (std::ranges::any_of(consensus.members, able)) return {};
+  if (!to) return "no other node is up and stays in the cluster";
+  const NodeRecord* node = state.findNode(to);
+  return describeMember(state, to) +
+         (node != nullptr && !staysInCluster(*node) ? " is drained" : " does not respond");
+}
+
+// Describes a member that a decision cannot rely on.
+std::string describeUnfit(const ClusterState& state, const ConsensusMember& member) {
+  const NodeRecord* node = state.findNode(member.member);
+  const std::string name = describeMember(state, member.member);
+  if (node == nullptr) return name + " is removed";
+  if (!isLive(node->status)) return name + " is down";
+  if (node->stopping) return name + " is stopping or restarting";
+  if (member.contact == Contact::Silent) return name + " does not respond";
+  if (member.failsWrites) return name + " cannot store writes; check its disk and its network";
+  return name + (member.catchUp == CatchUp::Behind ? " is catching up" : " has not confirmed that it is up");
+}
+
+StopVerdict notNow(std::string reason) { return {false, false, std::move(reason)}; }
+StopVerdict notEver(std::string reason) { return {false, true, std::move(reason)}; }
+
+// `others` are the other nodes that are up and can write.
+using OtherNodes = std::unordered_set<MemberId>;
+
+std::optional<StopVerdict> quorumObjection(const NodeRecord& node, const OtherNodes& others,
+                                           const ConsensusView& consensus, const ClusterState& state) {
+  const MemberId member = node.spec.member;
+  if (consensus.quorumOutside)
+    return others.empty() ? std::optional(notNow("no other node could lead")) : std::nullopt;
+  std::size_t voters = 0, remaining = 0;
+  std::vector<std::string> unfit;
+  for (const ConsensusMember& m : consensus.members) {
+    if (m.vote != Vote::Voter) continue;
+    ++voters;
+    if (others.contains(m.member))
+      ++remaining;
+    else if (m.member != member)
+      unfit.push_back(describeUnfit(state, m));
+  }
+  if (remaining > voters / 2) return std::nullopt;
+  if (voters == 1 && unfit.empty() && staysInCluster(node) &&
+      votersAtRest(state, state.facts->maxVoters) == 1)
+    return notEver(
+        "it is the only voter, so writes stop until it is back; drain it first, or run three voters");
+  return notNow("only " + std::to_string(remaining) + " of " + std::to_string(voters) +
+                " voters could write, which is no quorum: " +
+                (unfit.empty() ? "the other nodes do not vote yet" : joined(unfit)));
+}
+
+std::optional<StopVerdict> partitionObjection(const NodeRecord& node, OtherNodes others,
+                                              const ClusterState& state) {
+  const MemberId member = node.spec.member;
+  if (!state.canServe(member)) return std::nullopt;
+  std::erase_if(others, [&state](MemberId other) { return !state.canServe(other); });
+  std::vector<PartitionId> last;
+  auto record = state.copies.begin();  // The records and ownedBy() are both in the order of partitions.
+  for (const PartitionId partition : state.partitions->ownedBy(member)) {
+    while (record && record->value.partition < partition) ++record;
+    const bool hasRecord = record && record->value.partition == partition;
+    if (hasRecord && record->value.unwritten) continue;
+    const std::span<const MemberId> inSync =
+        hasRecord ? std::span<const MemberId>(record->value.whole) : state.partitions->ownersOf(partition);
+    if (std::ranges::count(inSync, member) > 0 &&
+        std::ranges::none_of(inSync, [&others](MemberId owner) { return others.contains(owner); }))
+      last.push_back(partition);
+  }
+  if (last.empty()) return std::nullopt;
+  const std::string which =
+      toString(last.front()) + (last.size() > 1 ? " and " + std::to_string(last.size() - 1) + " more" : "");
+  if (state.facts->replicationFactor == 1 && staysInCluster(node))
+    return notEver("it is the only owner of " + which +
+                   ", because the replication factor is 1; drain it first");
+  return notNow(std::string("it is the last ") + (isSafe(state) ? "in-sync" : "live") + " owner of " + which);
+}
+
+}  // namespace
+
+std::string whyNotRemove(MemberId member, RemoveNode::Consent consent, const ConsensusView& consensus,
+                         const ClusterState& state) {
+  const NodeRecord* node = state.findNode(member);
+  if (node == nullptr) return "no such node";
+  if (state.nodes.size() == 1) return "node " + node->spec.id + " is the last one";
+  const std::size_t copies = lastCopiesAt(member, state);
+  if (copies > 0 && consent == RemoveNode::Consent::KeepLastCopies)
+    return "node " + node->spec.id + " has the last live copy of " + std::to_string(copies) +
+           " partitions; drain it first, or consent by lose_last_copies=true";
+
+  const ConsensusMember* inConsensus = consensus.find(member);
+  if (inConsensus == nullptr || inConsensus->vote == Vote::Learner) return {};
+  // A learner that has caught up takes the vote over before it is given up.
+  std::size_t voters = 0, live = 0, heirs = 0;
+  for (const ConsensusMember& m : consensus.members) {
+    if (m.member == member) continue;
+    const NodeRecord* other = state.findNode(m.member);
+    const bool writes = other != nullptr && canWrite(consensus, state, m);
+    if (m.vote == Vote::Learner && writes && staysInCluster(*other)) heirs = 1;
+    if (m.vote == Vote::Learner || other == nullptr)
+      continue;  // An earlier removal is about to take that vote.
+    ++voters;
+    live += writes ? 1 : 0;
+  }
+  if (live + heirs > (voters + heirs) / 2) return {};
+  return "without node " + node->spec.id + " only " + std::to_string(live + heirs) + " of " +
+         std::to_string(voters + heirs) + " voters would be live, and no quorum remains";
+}
+
+std::string whyNotTransfer(MemberId to, const ConsensusView& consensus, const ClusterState& state) {
+  if (to && to == consensus.leader) return describeMember(state, to) + " leads already";
+  const ConsensusMember* const member = consensus.find(to);
+  if (member != nullptr && member->failsWrites) return describeUnfit(state, *member);
+  if (consensus.quorumOutside) return whyNotTransferWithoutVotes(to, consensus, state);
+  const auto votes = [&](const ConsensusMember& m) { return mayLeadNext(consensus, m); };
+  if (!to) return std::ranges::any_of(consensus.members, votes) ? "" : "no other node has a vote";
+  return member != nullptr && votes(*member) ? "" : describeMember(state, to) + " has no vote";
+}
+
+MemberId preferredSuccessor(const ConsensusView& consensus, const ClusterState& state) {
+  const std::vector<MemberId> able = successorsOf(consensus, state);
+  const auto candidates = std::ranges::count_if(consensus.members, [&](const ConsensusMember& m) {
+    return mayLeadNext(consensus, m) && m.contact == Contact::Heard;
+  });
+  return able.empty() || std::ssize(able) == candidates ? MemberId() : able.front();
+}
+
+StopVerdict judgeStop(const NodeRecord& node, const ConsensusView& consensus, const ClusterState& state,
+                      const StopEvidence& evidence) {
+  if (state.nodes.size() == 1) return notEver("it is the only node of the cluster");
+  OtherNodes others;
+  for (const ConsensusMember& m : consensus.members) {
+    const NodeRecord* other = state.findNode(m.member);
+    if (other != nullptr && m.member != node.spec.member && !other->stopping &&
+        canWrite(consensus, state, m) && evidence.responds(*other))
+      others.insert(m.member);
+  }
+  if (auto objection = quorumObjection(node, others, consensus, state)) return *std::move(objection);
+  // The next configuration may need this node.
+  if (nextVoterChange(consensus, state, state.facts->maxVoters)) return notNow("the membership is changing");
+  if (auto objection = partitionObjection(node, std::move(others), state)) return *std::move(objection);
+  // Without handoffs, only the hooks know whether the other owners have their copies yet.
+  if (evidence.hooksAreBehind && !isSafe(state) && isLive(node.status))
+    return notNow("hook sinks are still handling partition changes");
+  return {true, false, "the other nodes can write, and no partition depends on it"};
+}
+
+}  // namespace clusterkit

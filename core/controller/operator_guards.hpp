@@ -1,0 +1,40 @@
+// Decides whether an operator's action is safe now: removing a node, stopping it, or making it the leader.
+// The functions are pure, and take the leader's view of the members.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "controller/voter_balance.hpp"
+
+namespace clusterkit {
+
+// Returns what would break if the node left permanently, or an empty string. Copies may be lost with consent,
+// but never the quorum.
+std::string whyNotRemove(MemberId member, RemoveNode::Consent consent, const ConsensusView& consensus,
+                         const ClusterState& state);
+
+// Returns why the leadership cannot go to this member, or with 0 to any. It is empty if it can.
+std::string whyNotTransfer(MemberId to, const ConsensusView& consensus, const ClusterState& state);
+// Returns the target of a transfer that names none. It is 0 if all candidates are equally fit, because the
+// consensus then knows best which one can take over soonest.
+MemberId preferredSuccessor(const ConsensusView& consensus, const ClusterState& state);
+
+// A StopVerdict is about one node, and assumes that no other one stops meanwhile.
+struct StopVerdict {
+  bool canStop = false;
+  bool permanent = false;  // Waiting does not change a refusal.
+  std::string reason;
+};
+// StopEvidence is what the leader knows in addition to the state and the consensus.
+struct StopEvidence {
+  // Returns whether the run of this node that the state describes responds to probes.
+  std::function<bool(const NodeRecord&)> responds;
+  bool hooksAreBehind = false;  // Hook sinks may still be copying partitions.
+};
+// Takes time in proportion to the partitions of the node.
+StopVerdict judgeStop(const NodeRecord& node, const ConsensusView& consensus, const ClusterState& state,
+                      const StopEvidence& evidence);
+
+}  // namespace clusterkit

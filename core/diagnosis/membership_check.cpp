@@ -1,0 +1,66 @@
+#include "diagnosis/membership_check.hpp"
+
+#include <algorithm>
+
+#include "diagnosis/evenness.hpp"
+
+namespace clusterkit::diagnosis {
+
+std::vector<std::string> downNodeFindings(const ClusterAnswer& cluster) {
+  std::set<std::string> needed(cluster.voters.begin(), cluster.voters.end());
+  for (const std::set<std::string>& owners : cluster.owners) needed.insert(owners.begin(), owners.end());
+  const bool mayHaveLastCopy = cluster.leader.empty() || cluster.offline > 0;
+  std::vector<std::string> findings, replaced;
+  for (const NodeAnswer& node : cluster.nodes) {
+    if (node.status != "down") continue;
+    if (!node.problem.empty())  // The node's own report has the remedy.
+      findings.push_back(node.id + " is down");
+    else if (mayHaveLastCopy)
+      findings.push_back(
+          node.id +
+          " is down: restart it, and keep its data, which may be the last copy (docs/operate/recovery.md)");
+    else if (needed.contains(node.id))
+      findings.push_back(node.id +
+                         " is down: read its log and restart it, or move its data directory aside and "
+                         "replace it (docs/operate/manage.md)");
+    else
+      replaced.push_back(node.id);
+  }
+  if (replaced.size() == 1)
+    findings.push_back(replaced.front() +
+                       " is down, and has no copies and no vote: read its log and restart it, or, if its "
+                       "machine is gone, run clusterkit remove " +
+                       replaced.front());
+  else if (!replaced.empty())
+    findings.push_back(firstOf(replaced) +
+                       " are down, and have no copies and no votes: read their logs and restart them, or run "
+                       "clusterkit remove NODE for each whose machine is gone");
+  return findings;
+}
+
+std::string seedWarning(const ClusterAnswer& cluster) {
+  std::vector<std::string> nodes;
+  for (const NodeAnswer& node : cluster.nodes)
+    if (node.staleSeeds) nodes.push_back(node.id);
+  if (nodes.empty()) return {};
+  return "; warning: no seed of " + firstOf(nodes) +
+         " is a live member, so a node with these seeds cannot join; update cluster.seeds";
+}
+
+// A cluster in one zone is not meant to survive the loss of that zone.
+std::string voterZoneWarning(const ClusterAnswer& cluster) {
+  std::map<std::string, std::size_t> votersByZone;
+  for (const NodeAnswer& node : cluster.nodes) {
+    const bool votes = std::ranges::count(cluster.voters, node.id) > 0;
+    if (votes || node.status != "left") votersByZone[node.zone] += votes ? 1 : 0;
+  }
+  if (votersByZone.size() < 2) return {};
+  for (const auto& [zone, voters] : votersByZone)
+    if (!zone.empty() && voters > cluster.voters.size() / 2)
+      return "; warning: zone " + zone + " has " + std::to_string(voters) + " of " +
+             std::to_string(cluster.voters.size()) +
+             " voters, so its loss stops writes; spread the nodes evenly over three zones";
+  return {};
+}
+
+}  // namespace clusterkit::diagnosis

@@ -1,0 +1,19 @@
+// Advises on nodes that are down, and warns of risks that the next failure would expose. The functions are pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "diagnosis/diagnosis.hpp"
+
+namespace clusterkit::diagnosis {
+
+// Returns the findings about the nodes that are down. They advise replacing or removing a node only while the
+// cluster has a leader and all its partitions without it.
+std::vector<std::string> downNodeFindings(const ClusterAnswer& cluster);
+
+// These two return an addition to a subject's summary, or an empty string. A warning does not fail the check.
+std::string seedWarning(const ClusterAnswer& cluster);
+std::string voterZoneWarning(const ClusterAnswer& cluster);
+
+}  // namespace clusterkit::diagnosis

@@ -1,0 +1,62 @@
+// Tests the advice on nodes that are down, and the warnings of standing risks.
+#include <gmock/gmock.h>
+
+#include "diagnosis/membership_check.hpp"
+#include "diagnosis/report.hpp"
+
+namespace clusterkit::diagnosis {
+namespace {
+
+using testing::HasSubstr;
+
+// Has one node for each letter, which names its zone. The first three vote, and own all partitions.
+ClusterAnswer clusterInZones(const std::string& zones) {
+  ClusterAnswer cluster;
+  cluster.leader = "n1";
+  cluster.voters = {"n1", "n2", "n3"};
+  cluster.owners = {{"n1", "n2", "n3"}};
+  for (const char zone : zones) {
+    NodeAnswer& node = cluster.nodes.emplace_back();
+    node.id = "n" + std::to_string(cluster.nodes.size());
+    node.status = "active";
+    node.zone = zone;
+  }
+  return cluster;
+}
+
+TEST(DownNodeAdvice, NamesRemoveOnlyForANodeWithoutCopiesOrAVote) {
+  ClusterAnswer cluster = clusterInZones("aaaa");
+  cluster.nodes[2].status = cluster.nodes[3].status = "down";
+  EXPECT_THAT(downNodeFindings(cluster),
+              testing::ElementsAre(HasSubstr("aside"), HasSubstr("clusterkit remove n4")));
+}
+
+TEST(DownNodeAdvice, KeepsTheDataWhenItMayBeTheLastCopy) {
+  for (const bool hasLeader : {false, true}) {
+    ClusterAnswer cluster = clusterInZones("aaaa");
+    cluster.nodes[2].status = cluster.nodes[3].status = "down";
+    cluster.leader = hasLeader ? "n1" : "";
+    cluster.offline = hasLeader ? 1 : 0;
+    EXPECT_THAT(downNodeFindings(cluster),
+                testing::ElementsAre(HasSubstr("keep its data"), HasSubstr("keep its data")));
+  }
+}
+
+TEST(StandingRisks, WarnWhenOneOfSeveralZonesHasMostVoters) {
+  EXPECT_THAT(voterZoneWarning(clusterInZones("aba")), HasSubstr("zone a has 2 of 3 voters"));
+  EXPECT_THAT(voterZoneWarning(clusterInZones("aaab")), HasSubstr("zone a has 3 of 3 voters"));
+  EXPECT_EQ(voterZoneWarning(clusterInZones("abca")), "");
+  EXPECT_EQ(voterZoneWarning(clusterInZones("aaa")), "");
+}
+
+TEST(StandingRisks, DoNotFailTheCheck) {
+  ClusterAnswer cluster = clusterInZones("aba");
+  cluster.nodes[1].staleSeeds = true;
+  const std::vector<Subject> subjects = diagnose(cluster);
+  EXPECT_THAT(subjects.at(0).summary, HasSubstr("warning: no seed of n2"));
+  EXPECT_THAT(subjects.at(2).summary, HasSubstr("warning: zone a"));
+  EXPECT_TRUE(isWell(subjects));
+}
+
+}  // namespace
+}  // namespace clusterkit::diagnosis
