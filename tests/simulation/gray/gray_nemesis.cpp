@@ -59,6 +59,8 @@ void GrayNemesis::harm(MemberId victim) {
   switch (plan_.fault) {
     case GrayFault::SlowDisk: disk.syncMin = disk.syncMax = plan_.delay; return;
     case GrayFault::HangingDisk:
+      disk.full = plan_.diskIsFull;
+      if (disk.full) return;
       // The hang outlasts the last check of the invariants.
       disk.hangsUntil =
           cluster_.scheduler().now() + plan_.duration + plan_.afterCrash.value_or(Duration()) + 1ms;

@@ -109,6 +109,7 @@ std::string GrayPlan::describe() const {
   if (fault == GrayFault::OneWayLinks) line += cutsIncoming ? ", incoming" : ", outgoing";
   if (onlyLeaderLink) line += ", only the leader's link";
   if (reportsDown) line += ", reported as down";
+  if (diskIsFull) line += ", full instead";
   if (blocksLane) line += ", blocks the lane";
   if (idleVictims) line += ", no clients there";
   if (afterCrash) line += crashIsSilent ? ", then the leader's machine dies" : ", then the leader is killed";

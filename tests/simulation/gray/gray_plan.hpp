@@ -53,6 +53,7 @@ struct GrayPlan {
   bool onlyLeaderLink = false;  // One-way links: the victim's other links work.
   bool reportsDown = false;     // One-way links: the transport's pings fail, and it reports the peer as down.
   bool blocksLane = false;      // A lost large message blocks all later ones of its lane, as in TCP.
+  bool diskIsFull = false;      // Hanging disk: it refuses writes instead. Only an operator's run sets this.
   // No client reads or writes at a victim, which must find out by itself that it is cut off.
   bool idleVictims = false;
 

@@ -5,6 +5,7 @@
 #include "cluster/replication/serving_monitor.hpp"
 #include "controller/liveness/flap_damping.hpp"
 #include "simulation/gray/gray_invariants.hpp"
+#include "simulation/gray/operator_run.hpp"
 #include "simulation/invariants/convergence.hpp"
 #include "simulation/workloads/clients.hpp"
 
@@ -123,7 +124,9 @@ class GrayRun {
 
 SeedResult simulateGray(std::uint64_t seed, std::ostream& out, Trace::Echo echo, Backend backend) {
   const GrayPlan plan(seed, backend);
-  return GrayRun(plan, echo).run(out);
+  SeedResult result = GrayRun(plan, echo).run(out);
+  if (!result.violation) simulateOperator(plan, out, echo, result);
+  return result;
 }
 
 }  // namespace clusterkit::sim

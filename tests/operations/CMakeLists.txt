@@ -1,0 +1,7 @@
+foreach(name routine remedies)
+  add_test(NAME operations_${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${CMAKE_BINARY_DIR})
+  set_tests_properties(operations_${name} PROPERTIES LABELS e2e TIMEOUT 900 COST 100)
+  if(CLUSTERKIT_SANITIZE)
+    set_tests_properties(operations_${name} PROPERTIES ENVIRONMENT CLUSTERKIT_SANITIZED=1)
+  endif()
+endforeach()

@@ -1,0 +1,114 @@
+"""Restarts, drains and replaces real nodes while something else is wrong."""
+import os
+import signal
+import sys
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from operated_cluster import BUILD, OperatedCluster, name
+from nodes import eventually, free_port
+from swap_cluster import ETCD, faulty_disk
+
+
+class ClusterWithFaultyDisks(OperatedCluster):
+    def machine(self):
+        node = super().machine()
+        node.options["env"] = os.environ | faulty_disk(BUILD, node.data, node.data.with_suffix(".orders"))
+        return node
+
+
+class DistantCluster(OperatedCluster):
+    def machine(self):
+        node, port = super().machine(), str(free_port())
+        self.spawn(f"link-{port}", sys.executable, Path(__file__).resolve().with_name("slow_link.py"), port,
+                   node.settings["transport.listen"].split(":")[1], "0.15")
+        node.settings["transport.advertise"] = f"127.0.0.1:{port}"
+        return node
+
+
+class RoutineOperations(unittest.TestCase):
+    def restart_all(self, cluster):
+        for node in cluster.nodes:
+            self.assertTrue(cluster.can_stop(node, "--wait", "1m")["can_stop"])
+            node.stop()
+            cluster.write(next(other for other in cluster.nodes if other is not node), 1)
+            node.start()
+        cluster.expect_all_writes()
+
+    def test_a_rolling_restart_waits_for_a_frozen_node(self):
+        with OperatedCluster() as cluster, ThreadPoolExecutor() as pool:
+            first, = cluster.grow(1)
+            self.assertTrue(cluster.can_stop(first, "--wait")["permanent"])
+            self.assertIn("nobody", cluster.cli("can-stop", "nobody", "--wait").stderr)
+            second, third = cluster.grow(2)
+            third.process.send_signal(signal.SIGSTOP)
+            waiting = pool.submit(cluster.get, second, "/v1/nodes/n2/can-stop?wait=18s")
+            refusal = cluster.get(first, "/v1/nodes/n2/can-stop?wait=1s")
+            self.assertEqual((refusal["can_stop"], refusal["permanent"]), (False, False))
+            self.assertIn("node n3", refusal["reason"])
+            self.assertFalse(waiting.done())
+            third.process.send_signal(signal.SIGCONT)
+            self.assertTrue(waiting.result()["can_stop"])
+            self.restart_all(cluster)
+
+    @unittest.skipUnless(ETCD and (BUILD / "lib/clusterkit/plugins/consensus-etcd.so").exists(), "needs etcd")
+    def test_two_nodes_on_etcd_can_restart_in_turn(self):
+        with OperatedCluster({"plugins.consensus": "etcd"}) as cluster:
+            cluster.start_etcd()
+            cluster.grow(2)
+            self.restart_all(cluster)
+
+    @unittest.skipIf(os.environ.get("CLUSTERKIT_SANITIZED"), "a sanitizer does not allow preloading")
+    def test_a_disk_that_hangs_in_an_idle_cluster_is_found_and_its_node_drained(self):
+        with ClusterWithFaultyDisks() as cluster:
+            cluster.grow(3)
+            leader = cluster.leader()
+            healthy, sick = sorted((node for node in cluster.nodes if node is not leader),
+                                   key=lambda node: cluster.status(node)["node"]["member"])
+            cluster.nodes = [leader, healthy, sick]
+            self.assertTrue(cluster.can_stop(healthy, "--wait", "1m")["can_stop"])
+            sick.data.with_suffix(".orders").write_text("hang sync")
+            self.assertFalse(cluster.can_stop(healthy)["can_stop"])
+            self.assertIn("no quorum remains", cluster.cli("remove", name(healthy)).stderr)
+            cluster.await_advice("is slow or hangs", f"clusterkit drain {name(sick)} --wait")
+            cluster.write(healthy)
+            cluster.run("drain", name(sick), "--wait", "1m")
+            cluster.lose(sick)
+            cluster.write(healthy)
+            cluster.expect_all_writes()
+
+    def test_an_autoscaler_replaces_all_machines_in_pairs(self):
+        with OperatedCluster({"rebalance.grace": "1s"}) as cluster:
+            def health():
+                return cluster.get(cluster.nodes[0], "/health/detailed")["cluster"]
+
+            seed = cluster.grow(6)[0]
+            cluster.write(seed)
+            for _ in range(3):
+                cluster.lose(*cluster.nodes[:2])
+                eventually(lambda: "mass_failure" in cluster.get(cluster.nodes[0], "/v1/rebalance"))
+                self.assertEqual(health()["partitions_offline"], 0)
+                cluster.grow(2)
+            eventually(lambda: health()["status"] == "degraded")
+            cluster.await_advice("no copies and no votes", "clusterkit remove")
+            cluster.run("remove", "n1")
+            cluster.run("rebalance", "settings", "remove_after=1s")
+            eventually(lambda: health()["status"] == "healthy")
+            cluster.await_advice("ok  nodes", "warning: no seed of n7")
+            cluster.expect_all_writes()
+
+    def test_a_clean_stop_of_a_distant_leader_marks_no_other_node_down(self):
+        with DistantCluster({"cluster.max_voters": "3", "cluster.partition_count": "8"}) as cluster:
+            cluster.grow(4)
+            leader = cluster.leader()
+            cluster.nodes.remove(leader)
+            since = cluster.get(leader, "/v1/events?wait=0s")["last_seq"]
+            leader.stop()
+            cluster.grow(0)
+            events = cluster.get(cluster.leader(), f"/v1/events?since={since}&types=node_leave")["events"]
+            self.assertEqual([event["node"]["id"] for event in events], [name(leader)])
+
+
+if __name__ == "__main__":
+    unittest.main()
