@@ -139,7 +139,7 @@ void refuseOtherStore(const StoppedNode& node) {
   if (unknown || !isVacant(dataDir / "store") || placeOf(dataDir, before) || placeOf(dataDir, planned) ||
       !isVacant(dataDir / ownFolderOf(planned.store)))
     throw StoreNotReadable(dataDir.string() +
-                           " holds a store already: name another directory, or remove it first");
+                           " holds a store already: name another directory, or move it aside first");
 }
 
 // The record goes first. A node whose restore was cut short knows that it lacks a store, and founds no cluster.
@@ -147,7 +147,7 @@ void install(const Draft& draft, const fs::path& dataDir, FolderRecord record) {
   for (const fs::directory_entry& entry : fs::directory_iterator(draft.folder()))
     if (!isVacant(dataDir / entry.path().filename()))
       throw StoreNotReadable(dataDir.string() +
-                             " holds a store already: name another directory, or remove it first");
+                             " holds a store already: name another directory, or move it aside first");
   writeRecord(dataDir, record);
   fs::remove(net::boundNameFile(dataDir));
   if (moveUp(draft.folder(), record.store)) return;

@@ -143,10 +143,19 @@ std::string runningOf(const ClusterState& copy, const std::vector<std::string>& 
   return {};
 }
 
+bool respondsToStatus(const Session& session) try {
+  return clientFor(session.client.address(), session.client.access(), kGlance)->get("/v1/status").status ==
+         200;
+} catch (const http::ClientError&) {
+  return false;
+}
+
 void refuseRunningCluster(const Session& session, const StoppedNode& stopped, const Copy& copy,
                           const fs::path& file) {
-  if (const std::string runs = runningOf(copy.state, stopped.configuredPeers(), session.client.access());
-      !runs.empty())
+  std::vector<std::string> seeds = stopped.configuredPeers();
+  // The CLI's own address is only a guess, so a node there that hides its cluster is no reason to refuse.
+  if (seeds.empty() && respondsToStatus(session)) seeds.push_back(session.client.address());
+  if (const std::string runs = runningOf(copy.state, seeds, session.client.access()); !runs.empty())
     throw FileError(file,
                     runs +
                         ", and would be superseded by the restored one. A node that lost its data joins with "

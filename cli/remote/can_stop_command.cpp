@@ -13,7 +13,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-struct StopAnswer {
+struct StopResult {
   bool canStop = false, permanent = false;
   std::string reason;
 };
@@ -26,9 +26,9 @@ bool isNodeReady(const std::string& address, http::HttpClient& client) try {
   return false;
 }
 
-// Version 0.4.0 and earlier ones cannot judge, but a rolling upgrade begins with them. Their rule is stricter:
-// the cluster is healthy, and all other nodes are ready.
-StopAnswer judgeByHealth(http::HttpClient& client, const std::string& id, const JsonBody& node) {
+// Version 0.4.0 and earlier ones cannot judge, but a rolling upgrade begins with them. Their rule is
+// stricter: the cluster is healthy, and all other nodes are ready.
+StopResult judgeByHealth(http::HttpClient& client, const std::string& id, const JsonBody& node) {
   const JsonBody status = answerIn(checked(client.get("/v1/status")));
   std::size_t others = 0;
   for (const JsonBody& other : listIn(answerIn(checked(client.get("/nodes?limit=1000"))), "nodes")) {
@@ -54,7 +54,7 @@ StopAnswer judgeByHealth(http::HttpClient& client, const std::string& id, const 
   return {true, false, "all other nodes are ready"};
 }
 
-StopAnswer askAboutStop(Reader& reader, const std::string& id) {
+StopResult askAboutStop(Reader& reader, const std::string& id) {
   const std::string target = "/v1/nodes/" + http::percentEncode(id);
   const http::ClientAnswer response = reader.get(target + "/can-stop");
   if (response.status == 404 || response.status == 501) {
@@ -71,7 +71,7 @@ StopAnswer askAboutStop(Reader& reader, const std::string& id) {
 }  // namespace
 
 void canStop(const Session& session, const Arguments& arguments) {
-  const std::optional<Duration> longest = parseWait(arguments);
+  const std::optional<Duration> timeout = parseWait(arguments);
   if (arguments.words().empty() && session.nodes.size() > 1)
     arguments.refuse("NODE is needed with several addresses");
   const std::string id =
@@ -79,26 +79,26 @@ void canStop(const Session& session, const Arguments& arguments) {
           ? cell(answerIn(checked(session.client.get("/v1/status"))).requiredObject("node"), "id")
           : arguments.word(0);
   Reader reader(session);
-  StopAnswer answer;
-  waitUntil(longest.value_or(Duration()), [&]() -> std::optional<Standing> {
+  StopResult result;
+  waitUntil(timeout.value_or(Duration()), [&]() -> std::optional<Standing> {
     try {
-      answer = askAboutStop(reader, id);
+      result = askAboutStop(reader, id);
     } catch (const http::ClientError& error) {
-      if (!longest) throw;
-      answer = {false, false,
+      if (!timeout) throw;
+      result = {false, false,
                 error.what()};  // The node that is asked may be the one that has just restarted.
     }
-    return answer.canStop || answer.permanent ? std::nullopt : std::optional(Standing{answer.reason});
+    return result.canStop || result.permanent ? std::nullopt : std::optional(Standing{result.reason});
   });
   if (session.output == Output::Json) {
     JsonText json;
-    json.beginObject().field("node", id).flag("can_stop", answer.canStop).flag("permanent", answer.permanent);
-    session.out.json(json.field("reason", answer.reason).endObject().take());
+    json.beginObject().field("node", id).flag("can_stop", result.canStop).flag("permanent", result.permanent);
+    session.out.json(json.field("reason", result.reason).endObject().take());
   } else {
-    const char* refusal = answer.permanent ? " cannot stop without an outage: " : " must not stop now: ";
-    session.out.line(id + (answer.canStop ? " can stop: " : refusal) + answer.reason);
+    const char* refusal = result.permanent ? " cannot stop without an outage: " : " must not stop now: ";
+    session.out.line(id + (result.canStop ? " can stop: " : refusal) + result.reason);
   }
-  if (!answer.canStop) throw CommandFailed(1, "");
+  if (!result.canStop) throw CommandFailed(1, "");
 }
 
 }  // namespace clusterkit::cli

@@ -13,8 +13,8 @@ namespace clusterkit {
 // offline, because such a partition may wait for any former owner.
 //
 // Where machines are replaced routinely, no leader lasts for days. So the time counts from the stamp in the
-// state. Clocks can jump and clusters can be switched off, so the leader must also miss the node itself for an
-// hour. One object serves one term of a leader. It is pure, and not thread-safe.
+// state. Clocks can jump and clusters can be switched off, so the leader must also miss the node itself for
+// an hour. One object serves one term of a leader. It is pure, and not thread-safe.
 class DeadNodes {
  public:
   // Call it at every tick.

@@ -89,6 +89,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void changeAfterRollCall(const VoterChange& wanted);
   void change(const VoterChange& change);
   void removeAfterRollCall(const RemoveDuty& duty, MonotonicTime deadline, DutyAnswer answer);
+  void transferAfterRollCall(const TransferDuty& duty, DutyAnswer answer);
   void checkStop(const StopCheckDuty& duty, DutyAnswer answer);
   void logVoterReason(bool changes);
   void addDecisions(NodeConditions& news);

@@ -71,8 +71,8 @@ ConsensusView LeaderDuties::consensusView(const ConsensusStatus& status) {
     // With an engine, no member acknowledges entries. Another plugin may not report its durable index.
     LogIndex stored = self ? status.durableIndex : progressOf.at(m.member)->matchIndex;
     if (view.quorumOutside || (self && !stored)) stored = status.commitIndex;
-    samples.push_back({m.member, m.vote == Vote::Voter || view.quorumOutside, stored,
-                       news_.hasFullDisk(m.member), news_.diskDelayOf(m.member)});
+    samples.push_back(
+        {m.member, m.vote == Vote::Voter, stored, news_.hasFullDisk(m.member), news_.diskDelayOf(m.member)});
   }
   writeWatch_.observe(samples, status.commitIndex, parts_.loop.now());
   for (ConsensusMember& m : view.members) m.failsWrites = writeWatch_.fails(m.member);
@@ -104,6 +104,17 @@ void LeaderDuties::removeAfterRollCall(const RemoveDuty& duty, MonotonicTime dea
                                return a(Failure{Status::NotLeader, "leadership changed"});
                              admission_.remove(duty, deadline, std::move(a));
                            });
+}
+
+// Without a target there is no roll call, because that transfer may be the remedy for writes that hang.
+void LeaderDuties::transferAfterRollCall(const TransferDuty& duty, DutyAnswer answer) {
+  const NodeRecord* node = parts_.coordinator.current().findNode(duty.node);
+  if (node == nullptr || parts_.consensus.quorumOutside())
+    return admission_.transfer(duty, std::move(answer));
+  rollCall_.afterTestWrite({node->spec.member}, [this, duty, a = std::move(answer)](bool) mutable {
+    if (!controller_.leads()) return a(Failure{Status::NotLeader, "leadership changed"});
+    admission_.transfer(duty, std::move(a));
+  });
 }
 
 // Only a permission needs a roll call. So a caller that waits for one causes no writes meanwhile.

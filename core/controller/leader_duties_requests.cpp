@@ -65,7 +65,7 @@ LocalRefusal LeaderDuties::dispatch(const Duty& duty, MonotonicTime deadline, Du
   else if (const auto* stop = std::get_if<StopCheckDuty>(&duty))
     checkStop(*stop, std::move(answer));
   else if (const auto* transfer = std::get_if<TransferDuty>(&duty))
-    admission_.transfer(*transfer, std::move(answer));
+    transferAfterRollCall(*transfer, std::move(answer));
   else if (const auto* rebalance = std::get_if<RebalanceDuty>(&duty))
     startRebalance(*rebalance, std::move(answer));
   else if (const auto* finish = std::get_if<FinishUpgradeDuty>(&duty))

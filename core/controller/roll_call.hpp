@@ -10,8 +10,8 @@
 namespace clusterkit {
 
 // A member whose disk has just begun to hang looks healthy, and in an idle cluster it does so forever. A roll
-// call therefore waits until each member has stored a recent entry, or has failed to (WriteWatch). Among healthy
-// members that takes one write, and otherwise a few seconds.
+// call therefore waits until each member has stored a recent entry, or has failed to (WriteWatch). Among
+// healthy members that takes one write, and otherwise a few seconds.
 //
 // It runs on the node loop. No callback runs inside the call that takes it. The references must outlive the
 // object, whose destruction drops the waiting callbacks.

@@ -67,8 +67,8 @@ std::vector<Candidate> candidatesOf(const ConsensusView& consensus, const Cluste
   return candidates;
 }
 
-// A living voter in a zone that has none yet is worth more than one that votes already. One that cannot write is
-// worth less, and a dead one least.
+// A living voter in a zone that has none yet is worth more than one that votes already. One that cannot write
+// is worth less, and a dead one least.
 std::vector<MemberId> chooseVoters(std::vector<Candidate> candidates, MemberId leader, std::size_t count) {
   std::vector<MemberId> chosen;
   std::map<std::string, int> inZone;
@@ -196,7 +196,8 @@ std::size_t votersAtRest(const ClusterState& state, std::uint32_t maxVoters) {
   return votersAmong(staying, maxVoters);
 }
 
-// One that is far behind, or repairs its log, would not acknowledge. The leader is up, whatever the state says.
+// One that is far behind, or repairs its log, would not acknowledge. The leader is up, whatever the state
+// says.
 bool canWrite(const ConsensusView& consensus, const ClusterState& state, const ConsensusMember& member) {
   if (member.failsWrites) return false;
   if (member.member == consensus.leader) return true;

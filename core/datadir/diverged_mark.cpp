@@ -26,11 +26,12 @@ bool isMarkedDiverged(const std::filesystem::path& dataDir, ClusterId cluster) {
 }
 
 std::string divergenceAdvice(const std::filesystem::path& dataDir) {
-  return "this node has acknowledged writes that the leader lacks, so the leader probably runs on an old "
-         "copy of its data. "
-         "To keep those writes, stop all nodes and run 'clusterkit recover " +
-         dataDir.string() +
-         "' (docs/operate/recovery.md). To continue without them, move that directory aside";
+  return "this node and its leader have different acknowledged writes, so one of them was rolled back to an "
+         "old copy of its data. "
+         "If this node was, move its data directory aside, and let it join again. If the leader was, this "
+         "node may have the last copy of later writes: "
+         "stop all nodes, and run 'clusterkit recover " +
+         dataDir.string() + "' (docs/operate/recovery.md)";
 }
 
 }  // namespace clusterkit

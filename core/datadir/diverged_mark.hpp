@@ -1,9 +1,9 @@
 // The file `diverged` marks a data directory that has committed writes which its cluster's leader lacks. That
-// happens when the leader runs on an old copy of its own directory.
+// happens when either of the two runs on an old copy of its directory, and only the operator knows which.
 //
-// A restarted node would let that leader overwrite the last copy of those writes, and supervisors restart nodes
-// by themselves. So a marked directory does not start. The mark holds the cluster's ID, and a recovery, which
-// changes that ID, ends its effect. The functions block.
+// A restarted node would let that leader overwrite the last copy of those writes, and supervisors restart
+// nodes by themselves. So a marked directory does not start. The mark holds the cluster's ID, and a recovery,
+// which changes that ID, ends its effect. The functions block.
 #pragma once
 
 #include <filesystem>

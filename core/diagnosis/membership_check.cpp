@@ -35,6 +35,11 @@ std::vector<std::string> downNodeFindings(const ClusterAnswer& cluster) {
     findings.push_back(firstOf(replaced) +
                        " are down, and have no copies and no votes: read their logs and restart them, or run "
                        "clusterkit remove NODE for each whose machine is gone");
+  // No majority protects the writes of a sole voter, and the node that notices their loss exits.
+  if (!findings.empty() && cluster.voters.size() == 1 && !mayHaveLastCopy)
+    findings.back() += "; but if " + cluster.voters.front() +
+                       " was rolled back to an old copy, keep the other data directories, and see clusterkit "
+                       "recover in docs/operate/recovery.md";
   return findings;
 }
 

@@ -1,4 +1,5 @@
-// Advises on nodes that are down, and warns of risks that the next failure would expose. The functions are pure.
+// Advises on nodes that are down, and warns of risks that the next failure would expose. The functions are
+// pure.
 #pragma once
 
 #include <string>

@@ -34,10 +34,11 @@ class PeerScanRound {
   std::vector<Target> next(const ClusterState& state, Whom whom);
   void setSeeds(std::vector<std::string> seeds) { seeds_ = std::move(seeds); }
 
-  // Records whether a member of this cluster has responded at an address. Other addresses than seeds are ignored.
+  // Records whether a member of this cluster has responded at an address. Other addresses than seeds are
+  // ignored.
   void noteSeed(const std::string& address, bool isMember);
-  // Returns true if this node has other seeds than itself, and none leads to a live member. A seed may be a DNS
-  // name or a load balancer, so one that is not the address of a node is judged by its last scan.
+  // Returns true if this node has other seeds than itself, and none leads to a live member. A seed may be a
+  // DNS name or a load balancer, so one that is not the address of a node is judged by its last scan.
   bool seedsAreStale(const ClusterState& state) const;
 
  private:
@@ -48,9 +49,9 @@ class PeerScanRound {
   std::size_t asked_ = 0;
 };
 
-// Returns true if `peer` proves that a leader without other voters runs on an old copy of its data. Such a leader
-// has written every committed entry, and knows every member. `state` must include all earlier terms, and
-// `lastIndex` is the end of the leader's log after the scan.
+// Returns true if `peer` proves that a leader without other voters runs on an old copy of its data. Such a
+// leader has written every committed entry, and knows every member. `state` must include all earlier terms,
+// and `lastIndex` is the end of the leader's log after the scan.
 bool runsLaterState(const ScannedPeer& peer, const ClusterState& state, LogIndex lastIndex);
 
 }  // namespace clusterkit

@@ -104,7 +104,7 @@ void PeerScanner::lookLater() { later_.startAfter(pause_, std::min(pause_, kPaus
 void PeerScanner::runRound() {
   const bool eager = eagerRounds_ > 0 || !reachesLeader();
   if (eagerRounds_ > 0) --eagerRounds_;
-  const bool everybody = eager || ++rounds_ % kRoundsBetweenSeeds == 0;
+  const bool everybody = eager || leadsAlone() || ++rounds_ % kRoundsBetweenSeeds == 0;
   std::vector<Target> targets =
       round_.next(coordinator_.current(), everybody ? Whom::Everybody : Whom::TheSilent);
   addCallers(targets);
@@ -219,6 +219,12 @@ void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
                     "If the other nodes then have no leader, run clusterkit recover on " +
                     seen.node + " (docs/operate/recovery.md)",
                 true);
+  // After a hand-over, the next round ends this warning.
+  if (seen.leadsAlone && seen.cluster == self_.cluster && leadsAlone())
+    return meet(target.address,
+                seen.node + " at " + target.address +
+                    " also leads this cluster, so one of the two runs on an old copy of its data directory: "
+                    "stop the node that was rolled back, and move its data directory aside");
   if (runsFromOlderCopy(seen))
     return meet(target.address, "the data directory of " + seen.node + " at " + target.address +
                                     " is an older copy: it has run elsewhere since; move it aside");

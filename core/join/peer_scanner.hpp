@@ -26,9 +26,9 @@
 
 namespace clusterkit {
 
-// PeerScanner contacts all other nodes at the start, while it reaches no leader, and in every 20th round.
-// Otherwise it contacts only those that are down or suspect. Each request identifies this node, so the other
-// side learns the same facts. Use it on the node loop; the requests run on a worker.
+// PeerScanner contacts all other nodes at the start, while it reaches no leader or is the sole voter, and in
+// every 20th round. Otherwise it contacts only those that are down or suspect. Each request identifies this
+// node, so the other side learns the same facts. Use it on the node loop; the requests run on a worker.
 class PeerScanner final : public ClusterObserver {
  public:
   struct Findings {

@@ -23,7 +23,7 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
       status_(base.loop, base.coordinator, base.metrics,
               {self_.id, self_.name, self_.member, self_.httpAddress, startup.self(), self_.boot,
                startup.previousBoot(), startup.plugins().views()}),
-      api_(base.loop, base.coordinator, gate_, base.metrics, base.eventLines, self_.id),
+      api_(base.loop, base.coordinator, gate_, base.metrics, base.eventLines, self_.id, status_),
       announcer_(base.loop, base.coordinator, gate_, base.log, self_),
       membershipLog_(base.coordinator, status_, base.log),
       services_(base.loop, base.coordinator, cluster_, base.log,

@@ -59,7 +59,7 @@ facade::Answer<Outcome> answerOf(WriteResult result, const ClusterState& state) 
 }  // namespace
 
 NodeApi::NodeApi(EventLoop& loop, Coordinator& coordinator, LeaderGate& gate, MetricsSink& metrics,
-                 EventLines& lines, NodeId self)
+                 EventLines& lines, NodeId self, const facade::LocalNode& local)
     : loop_(loop),
       coordinator_(coordinator),
       gate_(gate),
@@ -68,7 +68,8 @@ NodeApi::NodeApi(EventLoop& loop, Coordinator& coordinator, LeaderGate& gate, Me
       readSeconds_(metrics.timing("clusterkit_linearizable_read_seconds",
                                   "Time from a linearizable read request on this node to its response.", {})),
       lines_(lines),
-      self_(std::move(self)) {
+      self_(std::move(self)),
+      local_(local) {
   coordinator_.addObserver(*this);
   // Watches and streams look again, find the node stalled, and end.
   coordinator_.serving().onStall(lifetime_.guard([this] {
@@ -91,7 +92,14 @@ void NodeApi::observe(Timing& timing, MonotonicTime since) {
   timing.observe(std::chrono::duration<double>(loop_.now() - since).count());
 }
 
+// Beside its real cluster, this node's consensus still works, but every result would be wrong.
+std::optional<facade::Failure> NodeApi::whyNoService() const {
+  if (!local_.lineage().secondCluster) return std::nullopt;
+  return facade::Failure{FailureKind::NotReady, local_.node().problem};
+}
+
 void NodeApi::propose(CommandBody body, facade::WriteOptions options, facade::Callback<Outcome> done) {
+  if (auto refusal = whyNoService()) return done(*std::move(refusal));
   loop_.post(
       lifetime_.guard([this, body = std::make_unique<CommandBody>(std::move(body)),
                        options = std::move(options), done = std::move(done), asked = loop_.now()]() mutable {
@@ -105,6 +113,7 @@ void NodeApi::propose(CommandBody body, facade::WriteOptions options, facade::Ca
 }
 
 void NodeApi::readBarrier(MonotonicTime deadline, facade::Callback<LogIndex> done) {
+  if (auto refusal = whyNoService()) return done(*std::move(refusal));
   loop_.post(lifetime_.guard([this, deadline, done = std::move(done), asked = loop_.now()]() mutable {
     coordinator_.readBarrier(deadline, lifetime_.guard([this, done = std::move(done),
                                                         asked](Result<LogIndex> result) {
@@ -121,6 +130,8 @@ void NodeApi::readBarrier(MonotonicTime deadline, facade::Callback<LogIndex> don
 }
 
 void NodeApi::ask(Duty duty, MonotonicTime deadline, facade::Callback<DutyResult> done) {
+  if (auto refusal = whyNoService(); refusal && std::holds_alternative<JoinDuty>(duty))
+    return done(*std::move(refusal));
   // A node that is removed sees no more of the log.
   const auto* removal = std::get_if<RemoveDuty>(&duty);
   const bool waits = removal == nullptr || removal->node != self_;

@@ -9,6 +9,7 @@
 #include "cluster/replication/value_history.hpp"
 #include "controller/leader_gate.hpp"
 #include "facade/cluster.hpp"
+#include "facade/local_node.hpp"
 #include "runtime/metrics.hpp"
 #include "runtime/timer.hpp"
 
@@ -21,7 +22,7 @@ class NodeApi final : public facade::StateReader,
  public:
   // Registers itself with the coordinator; everything given outlives this object.
   NodeApi(EventLoop& loop, Coordinator& coordinator, LeaderGate& gate, MetricsSink& metrics,
-          EventLines& lines, NodeId self);
+          EventLines& lines, NodeId self, const facade::LocalNode& local);
   NodeApi(const NodeApi&) = delete;
   NodeApi& operator=(const NodeApi&) = delete;
 
@@ -63,6 +64,7 @@ class NodeApi final : public facade::StateReader,
   // not here yet.
   void whenApplied(LogIndex index, MonotonicTime deadline, Task ready);
   void observe(Timing& timing, MonotonicTime since);
+  std::optional<facade::Failure> whyNoService() const;
   void renewMark();
   void release(WaitList::iterator waiting);
 
@@ -72,6 +74,7 @@ class NodeApi final : public facade::StateReader,
   Timing &writeSeconds_, &readSeconds_;
   EventLines& lines_;
   const NodeId self_;
+  const facade::LocalNode& local_;
   ValueHistory valueHistory_;
   bool renewsMark_ = false;  // A renewal of the watch mark is in progress.
   WaitList waiting_;

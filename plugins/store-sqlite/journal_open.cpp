@@ -32,7 +32,7 @@ struct Refusal : Error {
 void Journal::refuse(const std::string& why) const {
   // A copy that is older than what the node acknowledged would break its word, and nothing in it would show.
   throw Refusal(options_.folder.string() + ": " + why.substr(0, 100) +
-                ". Remove it and join as a new member, or restore a copy made after its last stop");
+                ". Move it aside and join as a new member, or restore a copy made after its last stop");
 }
 
 void Journal::lock() {

@@ -90,6 +90,18 @@ TEST_F(Brake, EndsWhenNewNodesReplaceTheFailedOnes) {
   }
 }
 
+TEST(MassFailure, IsNoneWhenTheReplacementsHaveJoinedShortlyBefore) {
+  for (const Duration age : {1min, 60min}) {
+    test::ClusterSim sim({.maxVoters = 1, .rebalance = {.massFailureGrace = 1h}, .level = 3}, 4);
+    sim.now += age;
+    for (const std::uint64_t n : {5U, 6U}) sim.join(n);
+    sim.run(5s);
+    for (const std::uint64_t n : {3U, 4U}) sim.kill(n);
+    sim.run(15s);
+    EXPECT_EQ(sim.copiesOf(3) == 0, age == 60min);
+  }
+}
+
 TEST_F(Brake, RepairsAllButTheOfflinePartitionsWhenReplacementsJoin) {
   lose({3, 4, 5, 6});
   const std::uint32_t offline = sim_.state().health.partitionsOffline;

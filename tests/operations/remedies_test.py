@@ -41,7 +41,7 @@ class Remedies(unittest.TestCase):
         learner.start()  # A supervisor does this.
         self.assertNotEqual(learner.process.wait(60), 0)
         self.assertGreaterEqual(learner.log.read_text().count(f"clusterkit recover {learner.data}"), 2)
-        cluster.await_advice("n2 is down", "read its log")
+        cluster.await_advice("n2 is down", "if n1 was rolled back", "clusterkit recover")
         cluster.recover_from(learner)
         cluster.expect_all_writes()
 
@@ -56,7 +56,8 @@ class Remedies(unittest.TestCase):
         cluster.roll_back(first, copy)
         cluster.await_advice("n1: this node runs on an old copy", "aside")
         self.assertNotEqual(cluster.ask(first, "PUT", "/v1/kv/key-0", b"stale")[0], 200)
-        self.assertEqual(cluster.ask(first, "GET", "/readyz")[0], 503)
+        for path in ("/readyz", "/v1/snapshot", "/v1/lookup?key=a&consistency=linearizable"):
+            self.assertEqual(cluster.ask(first, "GET", path)[0], 503, path)
         cluster.move_aside_and_join(first, second)
         cluster.expect_all_writes()
 
@@ -92,6 +93,7 @@ class Remedies(unittest.TestCase):
         cluster.write(new)
         spare = cluster.machine()
         self.assertIn(f"the seed {new.address} of this cluster still runs", self.restore(spare).stderr)
+        self.assertIn("still runs", cluster.cli("snapshot", "restore", "backup", "spare", "n1").stderr)
         self.restore(spare, "--force").check_returncode()
         spare.start()
         cluster.await_advice("was a mistake", "clusterkit recover")
@@ -108,14 +110,14 @@ class Remedies(unittest.TestCase):
         self.restore(spare, "--drill").check_returncode()
         cluster.restart(spare, {})
         self.assertEqual(cluster.ask(spare, "GET", cluster.written[-1])[0], 200)
-        cluster.await_advice("a node of another cluster", "looks for members here")
+        cluster.await_advice(f"runs at {spare.address}")
         cluster.write(node)
         cluster.expect_all_writes()
         self.assertEqual(cluster.ask(spare, "GET", cluster.written[-1])[0], 404)
 
     def test_no_message_advises_destroying_a_data_directory(self):
-        destroys = re.compile(r"\b(empty|delete|remove|wipe) (its|the|this node's|that) (data )?(directory|store)\b",
-                              re.IGNORECASE)
+        destroys = re.compile(r"\b(empty|delete|remove|wipe) (its|the|this node's|that) (data )?(directory|store)\b"
+                              r"|(empty|remove) it,? (first|and join)", re.IGNORECASE)
         for top in ("core", "cli", "plugins", "clients/cpp"):
             for path in (SOURCE / top).rglob("*.[ch]pp"):
                 code = re.sub(r'"\s+"', "", re.sub(r"(^|\s)// .*", "", path.read_text()))

@@ -98,16 +98,16 @@ class RoutineOperations(unittest.TestCase):
             cluster.await_advice("ok  nodes", "warning: no seed of n7")
             cluster.expect_all_writes()
 
-    def test_a_clean_stop_of_a_distant_leader_marks_no_other_node_down(self):
-        with DistantCluster({"cluster.max_voters": "3", "cluster.partition_count": "8"}) as cluster:
-            cluster.grow(4)
+    def test_a_clean_stop_of_a_distant_leader_makes_no_other_node_a_suspect(self):
+        with DistantCluster({"cluster.max_voters": "3", "rebalance.grace": "2s"}) as cluster:
+            cluster.grow(5)
             leader = cluster.leader()
             cluster.nodes.remove(leader)
             since = cluster.get(leader, "/v1/events?wait=0s")["last_seq"]
             leader.stop()
             cluster.grow(0)
-            events = cluster.get(cluster.leader(), f"/v1/events?since={since}&types=node_leave")["events"]
-            self.assertEqual([event["node"]["id"] for event in events], [name(leader)])
+            events = cluster.get(cluster.leader(), f"/v1/events?since={since}&types=cluster_health_change")["events"]
+            self.assertEqual({node for event in events for node in event["unhealthy_node_ids"]}, {name(leader)})
 
 
 if __name__ == "__main__":

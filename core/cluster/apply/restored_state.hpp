@@ -38,8 +38,8 @@ struct NewLife {
 // Throws NotRestorable: the state is of no cluster, or the survivor is no member of it.
 ClusterState restoredState(ClusterState state, const NewLife& life);
 
-// Returns the state under the ID of another cluster, and without the addresses of its nodes. A cluster that is
-// restored from it neither supersedes nor contacts the original. `random` is any 64 random bits.
+// Returns the state under the ID of another cluster, and without the addresses of its nodes. A cluster that
+// is restored from it neither supersedes nor contacts the original. `random` is any 64 random bits.
 ClusterState asUnrelatedCluster(ClusterState state, std::uint64_t random);
 
 }  // namespace clusterkit

@@ -35,8 +35,8 @@ class SessionKeeper {
  public:
   using Events = std::span<const std::shared_ptr<const ClusterEvent>>;
 
-  // `startedAt` is when this process started, by its own clock. Replaying the log does not revive a delay that
-  // had ended by then, once a leader's timestamp confirms that.
+  // `startedAt` is when this process started, by its own clock. Replaying the log does not revive a delay
+  // that had ended by then, once a leader's timestamp confirms that.
   explicit SessionKeeper(WallTime startedAt = {}) : startedAt_(startedAt) {}
 
   // Updates sessions and lock delays. Call it after every applied batch of entries. After a snapshot, call it

@@ -82,8 +82,9 @@ std::vector<DetectorOutput> FailureDetector::tick(MonotonicTime now) {
   return std::exchange(outputs_, {});
 }
 
-// A new leader has no connection to the nodes that do not vote. Their first response needs the handshakes of TCP,
-// of the encryption and of the transport, in both directions. On a local network this is less than one timeout.
+// A new leader has no connection to the nodes that do not vote. Their first response needs the handshakes of
+// TCP, of the encryption and of the transport, in both directions. On a local network this is less than one
+// timeout.
 Duration FailureDetector::connectTime() const {
   constexpr int kRoundTrips = 16, kMaxTimeouts = 8;
   Duration longest{};

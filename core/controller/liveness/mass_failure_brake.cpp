@@ -17,11 +17,15 @@ bool isMassFailure(std::size_t failed, std::size_t owners) {
 std::size_t countReplacements(const ClusterState& state, const std::set<MemberId>& down) {
   constexpr Duration kMaxDetection =
       std::chrono::seconds(5);  // A new leader may not know the last sign of life.
-  WallTime failedAt = WallTime::max();
+  // An autoscaler may also start the new machines first. They are then much younger than those that it ends.
+  constexpr Duration kMaxHeadStart = std::chrono::minutes(15);
+  WallTime failedAt = WallTime::max(), youngest{};
   for (const MemberId member : down) {
     const NodeRecord& node = *state.findNode(member);
     failedAt = std::min(failedAt, std::max<WallTime>(node.lastSeenAt, node.absentSince - kMaxDetection));
+    youngest = std::max(youngest, node.joinedAt);
   }
+  if (failedAt - youngest > 2 * kMaxHeadStart) failedAt -= kMaxHeadStart;
   std::size_t count = 0;
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;

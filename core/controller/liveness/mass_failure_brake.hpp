@@ -15,7 +15,7 @@ namespace clusterkit {
 // every owner that is down, until `mass_failure_grace` has passed or release() is called. When all but one
 // have returned, it ends after one more `grace`. A released node does not count again until it has been up.
 //
-// Nodes that join after the failure count as replacements, as those of an autoscaler are. Once the remaining
+// Nodes that join after the failure, or shortly before it, count as replacements. Once the remaining
 // loss is no mass failure, the brake ends. If partitions are offline, it continues for those alone: there is
 // nothing to copy from, and their owners may still return.
 //

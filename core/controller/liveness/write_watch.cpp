@@ -7,11 +7,14 @@
 namespace clusterkit {
 
 void WriteWatch::observe(std::span<const Sample> samples, LogIndex commit, MonotonicTime now) {
+  // A majority of the voters is needed. Where no member votes, half of the members suffice.
+  const bool hasVoters = std::ranges::any_of(samples, &Sample::votes);
   std::vector<Duration> delays;
   for (const Sample& sample : samples)
-    if (sample.mayLead) delays.push_back(sample.diskDelay);
+    if (sample.votes || !hasVoters) delays.push_back(sample.diskDelay);
   std::ranges::sort(delays);
-  const Duration tolerated = delays.empty() ? Duration() : 2 * delays[delays.size() / 2];
+  const Duration tolerated =
+      delays.empty() ? Duration() : 2 * delays[(delays.size() - (hasVoters ? 0 : 1)) / 2];
 
   const auto before = std::exchange(lags_, {});
   failing_.clear();

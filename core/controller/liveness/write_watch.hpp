@@ -9,9 +9,9 @@
 
 namespace clusterkit {
 
-// A member fails writes if its disk is full, if its disk is much slower than that of a majority of the voters,
-// or if it has lacked a committed entry for kMaxWriteLag. The last rule needs no cause, so it also covers links
-// that lose large messages. Disks that are equally slow do not fail.
+// A member fails writes if its disk is full, if its disk is much slower than that of a majority of the
+// voters, or if it has lacked a committed entry for kMaxWriteLag. The last rule needs no cause, so it also
+// covers links that lose large messages. Disks that are equally slow do not fail.
 //
 // An idle cluster shows nothing, so a caller that needs a current verdict writes first (roll_call.hpp). One
 // object serves one term of a leader. It is pure, and not thread-safe.
@@ -21,8 +21,8 @@ class WriteWatch {
 
   struct Sample {
     MemberId member;
-    bool mayLead = false;  // It votes, or no member does.
-    LogIndex stored;       // It has acknowledged the entries up to this one.
+    bool votes = false;
+    LogIndex stored;  // It has acknowledged the entries up to this one.
     bool diskFull = false;
     Duration diskDelay{};  // See ServingStatus::diskDelay.
   };

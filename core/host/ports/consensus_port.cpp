@@ -37,7 +37,7 @@ ConsensusStatus statusOf(const ck_consensus_status& raw, const LogShift& shift) 
   out.commitIndex = LogIndex(raw.commit_index + shift.index);
   out.appliedIndex = LogIndex(raw.applied_index + shift.index);
   out.lastIndex = LogIndex(raw.last_index + shift.index);
-  out.durableIndex = LogIndex(raw.durable_index + shift.index);
+  out.durableIndex = LogIndex(shift.indexOrNone(raw.durable_index));
   out.firstIndex = LogIndex(shift.indexOrNone(raw.first_index));
   out.snapshotIndex = LogIndex(raw.snapshot_index + shift.index);
   out.configIndex = LogIndex(raw.config_index + shift.index);

@@ -95,7 +95,7 @@ TEST_F(RocksFiles, ALostCurrentIsNamedWithItsRemedyAtEachStartAndCostsNoOtherFil
     EXPECT_THAT(
         opened.error,
         testing::HasSubstr(
-            "database/CURRENT is missing, so this store is damaged. Remove it and join as a new member"));
+            "database/CURRENT is missing, so this store is damaged. Move it aside and join as a new member"));
   }
   std::filesystem::rename(aside, current);
   EXPECT_EQ(verdictAfter({}, [](const Path&) {}), "whole");

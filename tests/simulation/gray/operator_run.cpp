@@ -51,6 +51,7 @@ class OperatorRun {
     for (SimNode* node : cluster_.running()) node->coordinator().serving().start();
     if (dice_.oneIn(2)) clients_.begin();
     cluster_.runFor(1s);
+    firstLeader_ = cluster_.leader()->member();
     nemesis_.inject();
     if (plan_.fault == GrayFault::LeaderCrash) nemesis_.crashLeader();
     for (const MemberId member : cluster_.members())
@@ -79,9 +80,11 @@ class OperatorRun {
       case 1: return remove(target);
       case 2: return replace(target);
       case 3: return restart(target);
-      default: note("transfer", target, ask(TransferDuty{dice_.oneIn(3) ? "" : idOf(target)}).ok());
+      default: return transfer(dice_.oneIn(3) ? MemberId() : target);
     }
   }
+
+  void transfer(MemberId to) { note("transfer", to, ask(TransferDuty{to ? idOf(to) : ""}).ok()); }
 
   void drain(MemberId target) {
     leavers_.insert(target);  // Even a request that times out may take effect.
@@ -136,11 +139,19 @@ class OperatorRun {
     if (cluster_.runUntil(runs, 1s)) cluster_.node(member)->coordinator().serving().start();
   }
 
+  // A single bad link has two ends. Once the victim leads, the other end is the minority.
+  bool isBehindTheBadLink(MemberId member) {
+    const SimNode* leader = cluster_.leader();
+    return plan_.onlyLeaderLink && member == firstLeader_ && leader != nullptr &&
+           !nemesis_.isHealthy(leader->member());
+  }
+
   void expectService() {
     for (const MemberId member : healthyNodes()) {
       const MonotonicTime end = cluster_.scheduler().now() + 2 * kOperatorTimeout;
       const SetValue large{"probe", std::string(GrayLinks::kPacketBytes + 1, 'x'), {}};
-      while (cluster_.verdict().holds() && !write(member, large, kOperatorTimeout)) {
+      while (cluster_.verdict().holds() && !isBehindTheBadLink(member) &&
+             !write(member, large, kOperatorTimeout)) {
         if (cluster_.scheduler().now() >= end)
           cluster_.verdict().broken("ActionsKeepService",
                                     "member " + text(member.value) + " completes no write");
@@ -181,6 +192,7 @@ class OperatorRun {
   GrayNemesis nemesis_;
   Clients clients_;
   MemberId via_;  // The operator sends the requests of the present action to this healthy node.
+  MemberId firstLeader_;
   std::set<MemberId> leavers_;
   std::string story_;
   std::size_t accepted_ = 0;

@@ -42,7 +42,7 @@ class Journal {
       if (why.code != CK_CORRUPT) throw Error(why.code, why.msg, why.os_errno);
       throw Error(CK_CORRUPT,
                   where + std::string(why.msg).substr(0, 100) +
-                      ". Remove it and join as a new member, or restore a copy made after its last stop");
+                      ". Move it aside and join as a new member, or restore a copy made after its last stop");
     }
   }
 
