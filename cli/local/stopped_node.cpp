@@ -15,9 +15,13 @@ namespace clusterkit::cli {
 namespace {
 
 std::optional<Settings> configurationOf(const Arguments& arguments) try {
-  const std::optional<std::string> file = arguments.value("--config");
-  if (!file && !arguments.has("--set")) return std::nullopt;
-  return loadSettings({file, arguments.values("--set"), processEnvironment(), fs::current_path()}).settings;
+  const std::vector<std::string> files = arguments.values("--config");
+  if (files.empty() && !arguments.has("--set")) return std::nullopt;
+  return loadSettings({{files.begin(), files.end()},
+                       arguments.values("--set"),
+                       processEnvironment(),
+                       fs::current_path()})
+      .settings;
 } catch (const ConfigError& error) {
   throw UsageError(error.what());
 }
@@ -25,7 +29,7 @@ std::optional<Settings> configurationOf(const Arguments& arguments) try {
 PluginSettings pluginsOfEnvironment() try {
   Environment variables = processEnvironment();
   std::erase_if(variables, [](const auto& entry) { return !entry.first.starts_with("CLUSTERKIT_PLUGINS_"); });
-  return loadPluginSettings({std::nullopt, {}, variables, fs::current_path()});
+  return loadPluginSettings({{}, {}, variables, fs::current_path()});
 } catch (const ConfigError& error) {
   throw UsageError(error.what());
 }

@@ -12,7 +12,7 @@ CommandBody checkPlugin, newCertificates, newSecret, newSink, newStore, recover,
 namespace {
 
 constexpr const char* kStoreSyntax =
-    "[DIR [PLUGIN]] [--config FILE] {[--set KEY=VALUE]... [--plugin-path DIR]...}";
+    "[DIR [PLUGIN]] [--config FILE]... {[--set KEY=VALUE]... [--plugin-path DIR]...}";
 constexpr Flag kLockWait{
     "--lock-wait",
     "how long the new cluster grants no locks or partitions, because earlier holders may still run"},
@@ -95,8 +95,8 @@ std::vector<Command> backupRows() {
        Words::Any,
        Asks::Nobody},
       {"snapshot restore",
-       "FILE [DIR [NODE]] [--config FILE] {[--dry-run] [--drill] [--force] [--lock-wait TIME] [--keep-level] "
-       "[--keep-nodes FIRST] [--set KEY=VALUE]... [--plugin-path DIR]...} [STORE [CONSENSUS]]",
+       "FILE [DIR [NODE]] [--config FILE]... {[--dry-run] [--drill] [--force] [--lock-wait TIME] "
+       "[--keep-level] [--keep-nodes FIRST] [--set KEY=VALUE]... [--plugin-path DIR]...} [STORE [CONSENSUS]]",
        "bootstraps a new cluster from a saved snapshot", "backup.snap --config node-1.ini", snapshotRestore,
        withConfiguration(
            {{"--dry-run", "writes nothing, and shows what would change"},
@@ -106,7 +106,7 @@ std::vector<Command> backupRows() {
             kKeepLevel,
             {"--keep-nodes", "keeps all nodes as members; FIRST is the node that starts with the data"}})},
       {"recover",
-       "[DIR] [--config FILE] [--as-sole-voter] {[--as-sole-node] [--old-copy] [--lock-wait TIME] "
+       "[DIR] [--config FILE]... [--as-sole-voter] {[--as-sole-node] [--old-copy] [--lock-wait TIME] "
        "[--keep-level] [--set KEY=VALUE]... [--plugin-path DIR]...} [STORE [CONSENSUS]]",
        "turns a stopped survivor into a single-node cluster; works offline",
        "--config node-1.ini --as-sole-voter", recover,

@@ -60,7 +60,13 @@ bool possiblyDone(Status status) {
 
 std::string textOf(const ck_error& error) {
   const char* const end = static_cast<const char*>(std::memchr(error.msg, '\0', sizeof error.msg));
-  return oneLine({error.msg, end != nullptr ? static_cast<std::size_t>(end - error.msg) : sizeof error.msg});
+  std::string text(error.msg, end != nullptr ? static_cast<std::size_t>(end - error.msg) : sizeof error.msg);
+  // Libraries such as libpq continue a message on indented lines, and end it with a line break.
+  text.erase(text.find_last_not_of("\r\n") + 1);
+  for (std::size_t at = text.find('\n'); at != std::string::npos; at = text.find('\n', at + 1))
+    if (const std::size_t next = text.find_first_not_of(" \t", at + 1); next > at + 1)
+      text.replace(at, next - at, " ");
+  return oneLine(text);
 }
 
 }  // namespace clusterkit

@@ -189,7 +189,9 @@ bool JsonBody::has(std::string_view name) const { return !value_->get(name).isEm
 
 void JsonBody::allowOnly(std::initializer_list<std::string_view> names) const {
   for (const std::string& name : value_->object->getNames())
-    if (std::find(names.begin(), names.end(), name) == names.end()) refuse(name, "is not known here");
+    if (std::find(names.begin(), names.end(), name) == names.end())
+      refuse(name,
+             "is not known here; allowed: " + joined(std::vector<std::string>(names.begin(), names.end())));
 }
 
 std::optional<std::string> JsonBody::text(std::string_view name) const {

@@ -69,7 +69,6 @@ std::optional<std::int64_t> scaled(std::string_view digits, std::string_view fra
 
 template <std::size_t N>
 std::optional<std::int64_t> parseWithUnit(std::string_view text, const std::array<Unit, N>& units) {
-  if (text == "0") return 0;
   const auto digits = takeDigits(text);
   if (digits.empty()) return std::nullopt;
   std::string_view fraction;
@@ -94,12 +93,35 @@ std::string formatWithUnit(std::int64_t value, std::span<const Unit> units) {
 }  // namespace
 
 std::optional<Duration> parseDuration(std::string_view text) {
-  const auto nanoseconds = parseWithUnit(text, kDurationUnits);
-  if (!nanoseconds) return std::nullopt;
-  return Duration(*nanoseconds);
+  if (text == "0") return Duration(0);
+  if (text.empty()) return std::nullopt;
+  std::int64_t sum = 0;
+  while (!text.empty()) {
+    const std::size_t unitAt = text.find_first_not_of("0123456789.");
+    if (unitAt == std::string_view::npos) return std::nullopt;
+    std::string part(text.substr(0, text.find_first_of("0123456789", unitAt)));
+    text.remove_prefix(part.size());
+    if (part.substr(unitAt) == "\u00B5s") part.replace(unitAt, std::string::npos, "us");
+    const auto nanoseconds = parseWithUnit(part, kDurationUnits);
+    if (!nanoseconds || __builtin_add_overflow(sum, *nanoseconds, &sum)) return std::nullopt;
+  }
+  return Duration(sum);
 }
 
-std::optional<std::int64_t> parseSize(std::string_view text) { return parseWithUnit(text, kSizeUnits); }
+std::optional<std::int64_t> parseSize(std::string_view text) {
+  const bool lacksB = !text.empty() && (isDigit(text.back()) || text.back() == 'i');
+  return parseWithUnit(std::string(text) + (lacksB ? "B" : ""), kSizeUnits);
+}
+
+std::optional<std::int64_t> parseScientific(std::string_view text) {
+  const std::size_t mark = text.find("e+");
+  if (mark == std::string_view::npos) return std::nullopt;
+  const auto exponent = parseInteger(text.substr(mark + 1));
+  if (!exponent || *exponent > 18) return std::nullopt;
+  std::int64_t scale = 1;
+  for (std::int64_t i = 0; i < *exponent; ++i) scale *= 10;
+  return parseWithUnit(text.substr(0, mark), std::array{Unit{"", scale}});
+}
 
 std::optional<std::int64_t> parseInteger(std::string_view text) {
   if (!text.empty() && text.front() == '+') {

@@ -11,19 +11,22 @@
 
 namespace clusterkit {
 
-// A whole number with one unit of ns, us, ms, s, m, h, d; a fraction is allowed ("1.5s") where it is a whole
-// number of nanoseconds. "0" needs no unit, everything else does. Negative and overflowing values are
-// refused.
+// Parses one or more numbers, each with a unit of ns, us, µs, ms, s, m, h, d, such as "1m30s". A fraction is
+// allowed ("1.5s") where it is a whole number of nanoseconds. Only "0" needs no unit. Negative and
+// overflowing values are refused.
 std::optional<Duration> parseDuration(std::string_view text);
 
-// A whole number with one unit of B, KiB, MiB, GiB, TiB (1024) or kB, MB, GB, TB (1000). "0" needs no unit.
-// At most 2^63-1 bytes.
+// Parses a number of bytes, or a number with one unit of B, KiB, MiB, GiB, TiB (1024) or kB, MB, GB, TB
+// (1000). Kubernetes' Ki, Mi, Gi and Ti are accepted too. The result is at most 2^63-1.
 std::optional<std::int64_t> parseSize(std::string_view text);
+
+// Parses a whole number as Helm prints a large one, such as "1.34217728e+08".
+std::optional<std::int64_t> parseScientific(std::string_view text);
 
 // A decimal number with an optional sign, nothing before or behind it.
 std::optional<std::int64_t> parseInteger(std::string_view text);
 
-// true, yes, on, 1 or false, no, off, 0; lower case only.
+// true, yes, on, 1 or false, no, off, 0; in any case.
 std::optional<bool> parseBoolean(std::string_view text);
 
 // The shortest text with a whole number that parses back to the same value: 500ms, 2s, 5m, 1MiB.

@@ -1,9 +1,11 @@
 #include "config/config_file.hpp"
 
 #include <unistd.h>
+#include <algorithm>
 
 #include "base/text.hpp"
 #include "config/config_text.hpp"
+#include "options/options.hpp"
 
 namespace clusterkit {
 
@@ -19,47 +21,130 @@ Environment processEnvironment() {
   return out;
 }
 
-std::string substituteEnvironment(const std::string& value, const Environment& environment,
-                                  const std::string& where) {
-  static constexpr std::string_view opening = "${env:";
-  std::string out;
-  std::size_t at = 0;
-  for (;;) {
-    const std::size_t start = value.find(opening, at);
-    if (start == std::string::npos) return out + value.substr(at);
-    out += value.substr(at, start - at);
-    if (!out.empty() && start > at && out.back() == '$') {  // $${env: stands for itself
-      out.pop_back();
-      out += opening;
-      at = start + opening.size();
-      continue;
+namespace {
+
+constexpr std::string_view kOwnVariable = "${env:", kPocoVariable = "${system.env.";
+
+// Expansion replaces the variables in one value.
+struct Expansion {
+  const Environment& environment;
+  std::string where;  // Errors start with this text.
+  bool withPoco = true;
+
+  // An unset variable is an error only in the form ${env:NAME} and outside a comment. Otherwise it stays.
+  std::string of(std::string_view text, bool isComment) const {
+    std::string out;
+    for (std::size_t start = text.find("${"); start != text.npos; start = text.find("${")) {
+      const bool escaped = start > 0 && text[start - 1] == '$';
+      out += text.substr(0, start);
+      text.remove_prefix(start);
+      const bool own = text.starts_with(kOwnVariable),
+                 known = own || (withPoco && text.starts_with(kPocoVariable));
+      const std::string* value = known && !escaped ? lookUp(text, own && !isComment) : nullptr;
+      if (known && escaped) out.pop_back();
+      out += value != nullptr ? *value : "${";
+      text.remove_prefix(value != nullptr ? text.find('}') + 1 : 2);
     }
-    const std::size_t end = value.find('}', start);
-    if (end == std::string::npos) throw ConfigError(where + ": ${env: without its closing }");
-    const std::string name = value.substr(start + opening.size(), end - start - opening.size());
-    const auto found = environment.find(name);
-    if (found == environment.end())
-      throw ConfigError(where + ": environment variable " + inQuotes(name) + " is not set");
-    out += found->second;
-    at = end + 1;
+    return out.append(text);
   }
+
+  // Returns the value of the variable at the start of `text`, or null.
+  const std::string* lookUp(std::string_view text, bool required) const {
+    text.remove_prefix(text.starts_with(kOwnVariable) ? kOwnVariable.size() : kPocoVariable.size());
+    const std::string name(text.substr(0, text.find('}')));
+    const bool closed = name.size() < text.size();
+    if (const auto found = environment.find(name); closed && found != environment.end())
+      return &found->second;
+    if (!required) return nullptr;
+    throw ConfigError(where + (closed ? ": environment variable " + inQuotes(name) + " is not set"
+                                      : ": ${env: without its closing }"));
+  }
+};
+
+void expandVariables(ConfigValue& value, Expansion expansion) {
+  const std::string bare = value.text.substr(0, value.text.size() - value.comment.size());
+  // Versions up to 0.4 took Poco's form literally, so a data directory may exist under that name.
+  if (bare.find(kPocoVariable) != std::string::npos) {
+    expansion.withPoco = false;
+    std::string literal = expansion.of(bare, false);
+    std::erase_if(literal, [](char c) { return c == '"' || c == '\''; });
+    std::error_code absent;
+    expansion.withPoco = !fs::is_directory(fs::path(value.directory) / literal, absent);
+  }
+  value.comment = expansion.of(value.comment, true);
+  value.text = expansion.of(bare, false) + value.comment;
 }
 
-std::vector<ConfigSection> readConfigFile(const fs::path& path, const Environment& environment) {
+ConfigFormat formatOfFile(const fs::path& path, const std::string& bytes) {
+  const std::string extension = lowered(path.extension().string());
+  // This skips white space, byte order marks and the zero bytes of UTF-16.
+  const auto first = std::ranges::find_if(bytes, [](unsigned char c) { return c > ' ' && c < 0x80; });
+  const bool xml = extension == ".xml" || (extension != ".ini" && first != bytes.end() && *first == '<');
+  return xml ? ConfigFormat::Xml : ConfigFormat::Ini;
+}
+
+std::vector<ConfigSection> parseConfigFile(const fs::path& path, const std::string& bytes,
+                                           const Environment& environment) {
   const std::string file = oneLine(path.string());
-  const std::string ending = lowered(path.extension().string());
-  if (ending != ".ini" && ending != ".xml")
-    throw ConfigError(file + ": has the ending " + inQuotes(path.extension().string()) +
-                      "; allowed: .ini or .xml");
-  const ConfigFormat format = ending == ".ini" ? ConfigFormat::Ini : ConfigFormat::Xml;
-  const std::string text = configText(readConfigBytes(path, file), format, file);
+  const ConfigFormat format = formatOfFile(path, bytes);
+  const std::string text = configText(bytes, format, file);
   auto sections = format == ConfigFormat::Ini ? parseIni(text, file) : parseXml(text, file);
+  const std::string directory = fs::absolute(path).lexically_normal().parent_path().string();
   for (auto& section : sections) {
     for (auto& [key, value] : section.values) {
-      const std::string where = value.origin + ": [" + section.kind +
-                                (section.instance.empty() ? "" : "." + section.instance) + "] " + key;
-      value.text = substituteEnvironment(value.text, environment, where);
-      value.comment = substituteEnvironment(value.comment, environment, where);
+      value.directory = directory;
+      expandVariables(value, {environment, value.origin + ": " + sectionTitle(section) + " " + key});
+    }
+  }
+  return sections;
+}
+
+bool hasOnlyComments(std::string bytes) {
+  std::ranges::replace(bytes, '\r', '\n');
+  return std::ranges::all_of(splitTrimmed(bytes, '\n'), [](const std::string& line) {
+    return line.empty() || line.front() == '#' || line.front() == ';';
+  });
+}
+
+std::vector<fs::path> configFilesAt(const fs::path& path) {
+  std::error_code error;
+  if (!fs::is_directory(path, error)) return {path};
+  std::vector<fs::path> files;
+  for (fs::directory_iterator at(path, error), end; !error && at != end; at.increment(error)) {
+    const std::string name = lowered(at->path().filename().string());
+    if (!name.starts_with('.') &&
+        (name.ends_with(".ini") || name.ends_with(".xml") || name.ends_with(".conf")))
+      files.push_back(at->path());
+  }
+  if (error) throw ConfigError(oneLine(path.string()) + ": cannot be read: " + error.message());
+  std::ranges::sort(files);
+  return files;
+}
+
+void mergeSection(std::vector<ConfigSection>& sections, const ConfigSection& later) {
+  const auto earlier = std::ranges::find_if(sections, [&later](const ConfigSection& section) {
+    return section.kind == later.kind && section.instance == later.instance;
+  });
+  if (earlier == sections.end()) return sections.push_back(later);
+  for (const auto& [key, value] : later.values) earlier->set(key, value);
+}
+
+}  // namespace
+
+std::vector<ConfigSection> readConfigFile(const fs::path& path, const Environment& environment) {
+  return parseConfigFile(path, readConfigBytes(path, oneLine(path.string())), environment);
+}
+
+std::vector<ConfigSection> readConfigFiles(const std::vector<fs::path>& paths,
+                                           const Environment& environment) {
+  std::vector<ConfigSection> sections;
+  for (const fs::path& path : paths) {
+    for (const fs::path& file : configFilesAt(path)) {
+      if (paths.size() == 1 && file == path) return readConfigFile(file, environment);
+      const std::string bytes = readConfigBytes(file, oneLine(file.string()));
+      if (hasOnlyComments(bytes)) continue;
+      for (const ConfigSection& section : parseConfigFile(file, bytes, environment))
+        mergeSection(sections, section);
     }
   }
   return sections;

@@ -1,5 +1,6 @@
 // Reads a configuration file into raw sections, strictly: whatever cannot be meant is an error that names
-// file and line. The ending decides the format, in upper or lower case. [ctl]
+// file and line. The extensions .ini and .xml decide the format; any other file is XML if it starts with "<".
+// [ctl]
 //
 // INI: lines `[section]`, `[sink.audit]`, `key = value`, blank lines, and comments that start with ; or #. A
 //   value reaches to the end of its line, blanks around it removed; there are no continued lines. Whether quotes
@@ -8,7 +9,8 @@
 //   deeper elements, no DTD, no entities but the five of XML itself and character references.
 //
 // In both a section or key may be there once, keys are lower-case, the text is UTF-8 without control
-// characters (converted from other encodings: `config_text.hpp`), and ${env:NAME} in a value is replaced ($${env:NAME} stays, with one $ less).
+// characters (converted from other encodings: `config_text.hpp`). ${env:NAME} and Poco's ${system.env.NAME}
+// in a value are replaced; with a second $ in front, they stay and lose that $.
 #pragma once
 
 #include <filesystem>
@@ -32,8 +34,10 @@ std::vector<ConfigSection> readConfigFile(const std::filesystem::path& path, con
 std::vector<ConfigSection> parseIni(std::string_view text, const std::string& file);
 std::vector<ConfigSection> parseXml(std::string_view text, const std::string& file);
 
-// `value` with ${env:NAME} replaced. Throws ConfigError naming `where` if the variable is not set.
-std::string substituteEnvironment(const std::string& value, const Environment& environment,
-                                  const std::string& where);
+// Reads files and directories in order. A later file adds to the sections of earlier ones, and overrides
+// their keys. A directory stands for its *.ini, *.xml and *.conf files, sorted by name, except hidden ones.
+// Only a single named file must not be empty. Throws ConfigError.
+std::vector<ConfigSection> readConfigFiles(const std::vector<std::filesystem::path>& paths,
+                                           const Environment& environment);
 
 }  // namespace clusterkit

@@ -162,7 +162,7 @@ void declareSections(std::vector<ConfigSection>& sections, std::span<const KeyOv
 void applyAssignments(std::vector<ConfigSection>& sections, std::span<const KeyOverride> assignments) {
   for (const auto& assignment : assignments) {
     auto& section = sectionOf(sections, assignment.kind, assignment.instance, "--set");
-    section.values[assignment.key] = {assignment.value, "--set"};
+    section.set(assignment.key, {assignment.value, "--set"});
   }
 }
 
@@ -182,7 +182,7 @@ std::vector<std::string> applyEnvironment(std::vector<ConfigSection>& sections,
       continue;
     }
     const std::string origin = "environment " + name;
-    sectionOf(sections, target->schema->kind, target->instance, origin).values[target->key] = {value, origin};
+    sectionOf(sections, target->schema->kind, target->instance, origin).set(target->key, {value, origin});
   }
   return ignored;
 }

@@ -2,8 +2,6 @@
 
 #include "base/text.hpp"
 #include "config/config_overrides.hpp"
-#include "config/settings_schema.hpp"
-#include "options/written_value.hpp"
 
 namespace clusterkit {
 
@@ -17,10 +15,11 @@ struct Gathered {
 
 Gathered gather(const ConfigSources& sources) {
   Gathered out{{}, {sources.workingFolder, sources.workingFolder, "no configuration file"}, {}};
-  if (sources.file) {
-    out.sections = readConfigFile(*sources.file, sources.environment);
-    out.folders.base = (sources.workingFolder / *sources.file).lexically_normal().parent_path();
-    out.folders.origin = oneLine(sources.file->string());
+  if (!sources.files.empty()) {
+    out.sections = readConfigFiles(sources.files, sources.environment);
+    const std::filesystem::path first = (sources.workingFolder / sources.files.front()).lexically_normal();
+    out.folders.base = std::filesystem::is_directory(first) ? first : first.parent_path();
+    out.folders.origin = oneLine(sources.files.front().string());
   }
   const auto assignments = parseAssignments(sources.assignments);
   declareSections(out.sections, assignments);
@@ -29,29 +28,19 @@ Gathered gather(const ConfigSources& sources) {
   return out;
 }
 
-std::vector<std::string> doubtfulTexts(const std::vector<ConfigSection>& sections) {
-  std::vector<std::string> out;
-  for (const ConfigSection& section : sections) {
-    for (const ck_option& row : findSection(section.kind)->rows) {
-      const auto value = section.values.find(row.name);
-      if (value == section.values.end() || !keepsDecoration(row, value->second)) continue;
-      out.push_back(value->second.origin + ": " + sectionTitle(section) + " " + row.name + " = " +
-                    inQuotes(value->second.text));
-    }
-  }
-  return out;
-}
-
 }  // namespace
 
 LoadedSettings loadSettings(const ConfigSources& sources) {
   Gathered given = gather(sources);
+  if (given.sections.empty() && !sources.files.empty())
+    throw ConfigError(given.folders.origin +
+                      ": no section was found; a directory needs files named *.ini, *.xml or *.conf");
   if (given.sections.empty())
     throw ConfigError(
         "no configuration: use --config FILE, --set node.id=NAME, or environment variables such as "
         "CLUSTERKIT_NODE_ID; see --help");
   Settings settings = readSettings(given.sections, given.folders);
-  return {std::move(settings), std::move(given.ignoredVariables), doubtfulTexts(given.sections)};
+  return {std::move(settings), std::move(given.ignoredVariables)};
 }
 
 PluginSettings loadPluginSettings(const ConfigSources& sources) {

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <filesystem>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -13,8 +12,8 @@
 namespace clusterkit {
 
 struct ConfigSources {
-  std::optional<std::filesystem::path> file;
-  std::vector<std::string> assignments;  // of --set, "section.key=value"
+  std::vector<std::filesystem::path> files;  // These are the files and directories of --config.
+  std::vector<std::string> assignments;      // of --set, "section.key=value"
   Environment environment;
   std::filesystem::path workingFolder;  // absolute
 };
@@ -22,8 +21,6 @@ struct ConfigSources {
 struct LoadedSettings {
   Settings settings;
   std::vector<std::string> ignoredVariables;  // CLUSTERKIT_… that name no section of ours; worth a log line
-  // "c.ini:3: [node] zone = 'a ; b'": free text with quotes or a comment in it, which may not be meant.
-  std::vector<std::string> doubtfulTexts;
 };
 
 // Throws ConfigError: one line for the first thing that is wrong.

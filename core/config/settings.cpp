@@ -22,7 +22,8 @@ const SectionSchema& schemaOf(const ConfigSection& section) {
                       "; allowed: " + joined(sectionKinds()));
   }
   if (schema->named && !isInstanceName(section.instance)) {
-    throw ConfigError(at + "this section needs a name; allowed: " + section.kind + "." +
+    throw ConfigError(at + (section.instance.empty() ? "this section needs a name" : "invalid name") +
+                      "; allowed: " + section.kind + "." +
                       "NAME with a NAME of 1 to 32 lower-case letters, digits and '-'");
   }
   if (!schema->named && !section.instance.empty() && schema->owner != SectionOwner::Plugin)
@@ -38,10 +39,25 @@ CheckedOptions checked(const ConfigSection& section, const std::filesystem::path
   return CheckedOptions(section, schema.rows, rules);
 }
 
+// Removes the core's keys whose empty value stands for the default, so that they do not count as given.
+std::vector<ConfigSection> withoutEmptyKeys(std::vector<ConfigSection> sections) {
+  for (ConfigSection& section : sections) {
+    for (const ck_option& row : schemaOf(section).rows) {
+      const auto given = section.values.find(row.name);
+      const bool emptyIsValue =
+          row.type == CK_TYPE_LIST || (row.fallback != nullptr && *row.fallback == '\0');
+      if (given != section.values.end() && !emptyIsValue && isEmptyValue(row, given->second) &&
+          mayBeEmpty(section, row))
+        section.values.erase(given);
+    }
+  }
+  return sections;
+}
+
 class SettingsReader {
  public:
   SettingsReader(const std::vector<ConfigSection>& sections, const SettingsFolders& folders)
-      : sections_(sections), folders_(folders) {}
+      : sections_(withoutEmptyKeys(sections)), folders_(folders) {}
 
   Settings read() {
     checkSections();
@@ -51,7 +67,7 @@ class SettingsReader {
     settings_.http = readHttp(options("http"));
     settings_.cluster = readCluster(options("cluster"));
     checkReachable();
-    settings_.plugins = readPlugins(options("plugins"), folders_);
+    settings_.plugins = plugins();
     settings_.health = readHealth(options("health"));
     settings_.rebalance = readRebalance(section("rebalance"), options("rebalance"));
     settings_.events = readEvents(options("events"));
@@ -64,9 +80,10 @@ class SettingsReader {
     settings_.checks = readChecks(options("checks"));
     settings_.consul = readConsul(options("consul"), settings_.http);
     settings_.dns = readDns(options("dns"));
+    const std::string host = settings_.http.advertise.value_or(settings_.http.listen).host;
     for (const auto& s : sections_) {
       if (s.kind == "sink") settings_.sinks.push_back(readSink(check(s), s));
-      if (s.kind == "service") settings_.services.push_back(readService(check(s), s, settings_.checks));
+      if (s.kind == "service") settings_.services.push_back(readService(check(s), s, settings_.checks, host));
     }
     checkCopyHooks(settings_.sinks);
     return std::move(settings_);
@@ -74,10 +91,17 @@ class SettingsReader {
 
   PluginSettings readPluginsOnly() const {
     checkSections();
-    return readPlugins(options("plugins"), folders_);
+    return plugins();
   }
 
  private:
+  PluginSettings plugins() const {
+    SettingsFolders folders = folders_;
+    if (const std::string directory = section("plugins").values["path"].directory; !directory.empty())
+      folders.base = directory;
+    return readPlugins(options("plugins"), folders);
+  }
+
   // A node that joins tells the others where to ask it; one that is alone may take any port.
   void checkReachable() {
     const HttpSettings& http = settings_.http;
@@ -111,7 +135,7 @@ class SettingsReader {
 
   CheckedOptions options(const std::string& kind) const { return check(section(kind)); }
 
-  const std::vector<ConfigSection>& sections_;
+  const std::vector<ConfigSection> sections_;
   const SettingsFolders& folders_;
   Settings settings_;
 };

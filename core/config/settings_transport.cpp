@@ -93,6 +93,7 @@ void addTransportDefaults(Settings& settings, const ck_component& transport) {
     const auto written = settings.transport.values.find(key);
     if (written == settings.transport.values.end()) continue;
     written->second = {meantText(address, written->second, settings.folders.base), written->second.origin};
+    if (written->second.text.empty()) settings.transport.values.erase(written);
   }
   if (settings.http.advertise && given.lacks("advertise"))
     settings.transport.values["advertise"] = {hostOf(*settings.http.advertise),

@@ -20,13 +20,14 @@ struct Flag {
 
 // In the order of the help text, from which the manual page and the completion of shells are made.
 constexpr Flag kFlags[] = {
-    {"c", "config", "FILE", "the configuration file, .ini or .xml"},
+    {"c", "config", "FILE", "a configuration file (INI or XML) or a directory of them; repeatable", true},
     {"s", "set", "KEY=VALUE", "set one key, for example node.id=node-1; repeatable", true},
     {"", "plugin-path", "DIR", "a directory to search for plugins first; repeatable", true},
     {"", "check-config", "", "check the configuration and the plugins, and exit"},
+    {"", "print-config", "", "print every key's value and origin, without secrets, and exit"},
     {"", "reload", "SOCKET", "reload the node that has this CLUSTERKITD_RELOAD_SOCKET, and wait"},
     {"", "list-plugins", "", "list the available plugins, and why any are refused"},
-    {"", "json", "", "with --list-plugins: as JSON"},
+    {"", "json", "", "with --list-plugins or --print-config: as JSON"},
     {"", "plugin-help", "KIND.ID", "print a commented sample section, for example for consensus.raft"},
     {"", "version", "", "print the version"},
     {"h", "help", "", "print this text"},
@@ -44,7 +45,7 @@ Poco::Util::OptionSet options() {
 
 void take(CommandLine& out, const std::string& name, const std::string& value) {
   if (name == "config")
-    out.config = std::filesystem::absolute(value);
+    out.config.push_back(std::filesystem::absolute(value));
   else if (name == "set")
     out.assignments.push_back(value);
   else if (name == "plugin-path")
@@ -53,6 +54,8 @@ void take(CommandLine& out, const std::string& name, const std::string& value) {
     out.json = true;
   else if (name == "check-config")
     out.action = Action::CheckConfig;
+  else if (name == "print-config")
+    out.action = Action::PrintConfig;
   else if (name == "list-plugins")
     out.action = Action::ListPlugins;
   else if (name == "version")

@@ -2,16 +2,15 @@
 #pragma once
 
 #include <filesystem>
-#include <optional>
 #include <string>
 #include <vector>
 
 namespace clusterkit {
 
 struct CommandLine {
-  enum class Action { Run, CheckConfig, Reload, ListPlugins, PluginHelp, Version, Help };
+  enum class Action { Run, CheckConfig, PrintConfig, Reload, ListPlugins, PluginHelp, Version, Help };
   Action action = Action::Run;
-  std::optional<std::filesystem::path> config;
+  std::vector<std::filesystem::path> config;
   std::vector<std::string> assignments;           // of --set
   std::vector<std::filesystem::path> pluginPath;  // absolute
   std::string pluginHelp;                         // "sink.script"

@@ -8,7 +8,9 @@
 #include <memory>
 
 #include "base/exit_code.hpp"
+#include "base/text.hpp"
 #include "base/version.hpp"
+#include "config/effective_config.hpp"
 #include "config/load_settings.hpp"
 #include "daemon/allocator.hpp"
 #include "daemon/command_line.hpp"
@@ -37,18 +39,47 @@ ConfigSources sourcesOf(const CommandLine& line) {
   return {line.config, line.assignments, processEnvironment(), std::filesystem::current_path()};
 }
 
-constexpr const char* kTakenAsWritten = "quotes and what looks like a comment are part of this text";
+constexpr const char* kNamesNoSection = "names no section of the configuration";
+
+void printWarnings(const LoadedSettings& loaded, const std::vector<EffectiveKey>& keys) {
+  for (const std::string& variable : loaded.ignoredVariables)
+    std::cerr << "clusterkitd: environment " << oneLine(variable) << ": is ignored, because it "
+              << kNamesNoSection << "\n";
+  for (const EffectiveKey& key : keys)
+    if (!key.doubt.empty()) std::cerr << "clusterkitd: " << key.quoted << ": " << key.doubt << "\n";
+}
+
+void logDoubts(const Settings& settings, const ChosenPlugins& plugins, Log& log) {
+  for (const EffectiveKey& key : effectiveConfig(settings, &plugins))
+    if (!key.doubt.empty()) log.warn("taken_as_written", {{"value", key.quoted}, {"reason", key.doubt}});
+}
+
+std::vector<EffectiveKey> allKeysOf(Settings settings, const PluginCatalog& catalog,
+                                    PluginLibraries& libraries) {
+  const ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::LeaveAlone);
+  return effectiveConfig(settings, &plugins);
+}
+
+int printConfig(const CommandLine& line) {
+  const LoadedSettings loaded = loadSettings(sourcesOf(line));
+  const PluginCatalog catalog = findPlugins(line.pluginPath, loaded.settings.plugins);
+  PluginLibraries libraries({}, PluginTrust::ofThisProcess(loaded.settings.plugins.allow));
+  const std::vector<EffectiveKey> keys = allKeysOf(loaded.settings, catalog, libraries);
+  std::cout << (line.json ? effectiveConfigJson(keys) : effectiveConfigText(keys));
+  printWarnings(loaded, keys);
+  return 0;
+}
 
 int checkConfig(const CommandLine& line) {
   LoadedSettings loaded = loadSettings(sourcesOf(line));
   const PluginCatalog catalog = findPlugins(line.pluginPath, loaded.settings.plugins);
   PluginLibraries libraries({}, PluginTrust::ofThisProcess(loaded.settings.plugins.allow));
+  // The warnings come first, because they may explain why a plugin refuses its options.
+  printWarnings(loaded, allKeysOf(loaded.settings, catalog, libraries));
   const std::vector<std::string> notes = checkStart(loaded.settings, catalog, libraries);
   std::cout << "configuration ok: node " << loaded.settings.node.id << ", consensus "
             << loaded.settings.plugins.consensus << ", transport " << loaded.settings.plugins.transport
             << ", store " << loaded.settings.plugins.store << "\n";
-  for (const std::string& text : loaded.doubtfulTexts)
-    std::cerr << "clusterkitd: " << text << ": " << kTakenAsWritten << "\n";
   for (const std::string& note : notes) std::cerr << "clusterkitd: " << note << "\n";
   return 0;
 }
@@ -116,6 +147,7 @@ ConfigurationSource sourceFor(const CommandLine& line, PluginLibraries& librarie
     Settings fresh = loadSettings(sourcesOf(line)).settings;
     const PluginCatalog catalog = findPlugins(line.pluginPath, fresh.plugins);
     ChosenPlugins plugins = choosePlugins(fresh, catalog, libraries, DataFolder::LeaveAlone);
+    logDoubts(fresh, plugins, log);
     return Configuration{std::move(fresh), std::move(plugins)};
   };
   source.readSink = [&](const std::string& name) {
@@ -153,6 +185,7 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
   ReloadSocket reloads;
   ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::Prepare,
                                         {&log, [&signals] { return signals.endIsWanted(); }});
+  logDoubts(settings, plugins, log);
   startReturningFreeMemory();
   RunningNode node(
       settings, std::move(plugins), log,
@@ -192,10 +225,7 @@ int run(const CommandLine& line) {
   LoadedSettings loaded = loadSettings(sourcesOf(line));
   LineLog log(loaded.settings.log.level, outputOf(loaded.settings.log, false));
   for (const std::string& variable : loaded.ignoredVariables)
-    log.warn("environment_ignored",
-             {{"variable", variable}, {"reason", "names no section of the configuration"}});
-  for (const std::string& text : loaded.doubtfulTexts)
-    log.warn("taken_as_written", {{"value", text}, {"reason", kTakenAsWritten}});
+    log.warn("environment_ignored", {{"variable", variable}, {"reason", kNamesNoSection}});
   try {
     return runNode(line, loaded.settings, log, signals);
   } catch (const std::exception& error) {
@@ -209,6 +239,7 @@ int act(const CommandLine& line) {
   switch (line.action) {
     case CommandLine::Action::Run: return run(line);
     case CommandLine::Action::CheckConfig: return checkConfig(line);
+    case CommandLine::Action::PrintConfig: return printConfig(line);
     case CommandLine::Action::Reload: reloadNodeAt(line.reloadSocket); return 0;
     case CommandLine::Action::ListPlugins: return listPlugins(line);
     case CommandLine::Action::PluginHelp: return helpOnPlugin(line);

@@ -18,7 +18,7 @@ RecordedOptions recordOptions(const ConfigSection& section, const CheckedOptions
     if (row.type != CK_TYPE_SECRET) {
       // A default path depends on where the configuration lies.
       const bool defaultPath = row.type == CK_TYPE_PATH && !options.text(name).empty();
-      if (given || defaultPath) recorded.values[name] = options.text(name);
+      if ((given && options.has(name)) || defaultPath) recorded.values[name] = options.text(name);
     } else if (given) {
       recorded.secrets.push_back(name);
     } else if (const auto file = section.values.find(name + "_file"); file != section.values.end()) {

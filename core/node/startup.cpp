@@ -48,13 +48,23 @@ std::string withAdvice(Status status, const std::string& reason) {
   return disk ? reason + "; check the disk, then restart the node" : reason;
 }
 
+// Returns the plugin's own words. They are taken from the message, which is all that an isolated sink sends.
+std::string reasonOf(const PluginError& error) {
+  constexpr std::string_view before = ", create: ", after = " (invalid)";
+  std::string_view text = error.what();
+  const std::size_t start = text.find(before);
+  if (start == text.npos || !text.ends_with(after)) return std::string(text);
+  text.remove_prefix(start + before.size());
+  return std::string(text.substr(0, text.rfind(after)));
+}
+
 }  // namespace
 
 void refuseOptions(const std::string& section, const std::string& origin, const PluginError& error) {
   if (error.status() != Status::Invalid) throw;
   // An empty origin means that the section was not set in the file.
   const std::string at = origin.empty() ? "" : origin + ": ";
-  throw ConfigError(at + "[" + section + "] " + error.what());
+  throw ConfigError(at + "[" + section + "] " + reasonOf(error));
 }
 
 Startup::Startup(NodeBase& base, const Settings& settings, const ChosenPlugins& plugins)

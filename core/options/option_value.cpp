@@ -44,6 +44,7 @@ std::optional<std::int64_t> parseNumber(const ck_option& row, const std::string&
 }
 
 void readNumber(const ck_option& row, OptionValue& value) {
+  if (const auto whole = parseScientific(value.text)) value.text = std::to_string(*whole);
   const auto number = parseNumber(row, value.text);
   if (!number) {
     const char* name = row.type == CK_TYPE_INT    ? "is not a number"
@@ -56,9 +57,14 @@ void readNumber(const ck_option& row, OptionValue& value) {
   value.number = *number;
 }
 
-void readChoice(const ck_option& row, const OptionValue& value) {
+void readChoice(const ck_option& row, OptionValue& value) {
   const auto choices = choicesOf(row);
   if (std::find(choices.begin(), choices.end(), value.text) != choices.end()) return;
+  for (const std::string& choice : choices) {
+    if (!equalsIgnoreCase(choice, value.text)) continue;
+    value.text = choice;
+    return;
+  }
   const auto nearest = nearestName(value.text, choices);
   refuse(nearest.empty() ? "is unknown" : "is unknown, did you mean " + inQuotes(nearest) + "?", row);
 }
@@ -100,7 +106,7 @@ std::vector<std::string> parseList(const std::string& text) {
       items.emplace_back(item);
       rest.remove_prefix(std::min(rest.find(','), rest.size()));
     }
-    if (rest.empty()) return items;
+    if (rest.empty() || rest == ",") return items;
     rest.remove_prefix(1);
   }
 }

@@ -49,6 +49,11 @@ std::string faultText(const ConfigSection& section, const std::string& origin, c
   return (origin.empty() ? section.origin : origin) + ": " + sectionTitle(section) + " " + rest;
 }
 
+std::string withSyntaxHint(const std::string& what, std::string_view text) {
+  const std::string hint = syntaxHint(text);
+  return hint.empty() ? what : what + "; " + hint;
+}
+
 }  // namespace
 
 struct CheckedOptions::Values {
@@ -131,7 +136,13 @@ std::optional<CheckedOptions::Values::Entry> CheckedOptions::Values::given(const
   const auto at = from.values.find(row.name);
   if (at == from.values.end()) return fromSecretFile(row, from, rules);
   fromSecretFile(row, from, rules);  // refuses both at once
+  // An empty string or list is a value, whose meaning its reader decides.
+  const bool empty = row.type != CK_TYPE_STRING && row.type != CK_TYPE_LIST && isEmptyValue(row, at->second);
+  if (empty && mayBeEmpty(section, row)) return std::nullopt;
   try {
+    if (empty && (row.flags & CK_OPTION_REQUIRED) == 0)
+      throw std::invalid_argument("is empty; allowed: " + allowedText(row) +
+                                  "; this key protects access or data, so omit it if it is not needed");
     const std::string text = meantText(row, at->second, rules.baseFolder);
     return Entry{parseOption(row, text, rules.baseFolder), at->second.origin};
   } catch (const std::invalid_argument& e) {
@@ -188,9 +199,9 @@ std::string sectionTitle(const ConfigSection& section) {
 
 ConfigError configFault(const ConfigSection& section, const std::string& key, const ConfigValue& value,
                         const std::string& what) {
-  return ConfigError(
-      faultText(section, value.origin,
-                oneLine(key) + " = " + inQuotes(withCredentialsHidden(value.text)) + ": " + what));
+  return ConfigError(faultText(section, value.origin,
+                               oneLine(key) + " = " + inQuotes(withCredentialsHidden(value.text)) + ": " +
+                                   withSyntaxHint(what, value.text)));
 }
 
 CheckedOptions::CheckedOptions(const ConfigSection& section, OptionRows rows, const OptionRules& rules)
@@ -284,7 +295,8 @@ ConfigError CheckedOptions::fault(std::string_view name, const std::string& what
                             : values_->row(name)->type == CK_TYPE_SECRET
                                 ? " (secret)"
                                 : " = " + inQuotes(withCredentialsHidden(text(name)));
-  return ConfigError(faultText(values_->section, origin(name), std::string(name) + value + ": " + what));
+  return ConfigError(faultText(values_->section, origin(name),
+                               std::string(name) + value + ": " + withSyntaxHint(what, text(name))));
 }
 
 }  // namespace clusterkit

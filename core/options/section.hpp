@@ -6,6 +6,7 @@
 #include <map>
 #include <stdexcept>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace clusterkit {
@@ -16,6 +17,11 @@ struct ConfigValue {
   std::string origin;
   // The end of `text` that looks like a comment. Whether it is one depends on the key: `written_value.hpp`.
   std::string comment = {};
+  // A relative path starts in this directory, which holds the value's file. If it is empty, the reader
+  // decides.
+  std::string directory = {};
+  // This is the origin of a non-empty value that this one overrides, or empty.
+  std::string overrides = {};
 };
 
 // One section: [http], or [sink.audit] with kind "sink" and instance "audit".
@@ -24,6 +30,13 @@ struct ConfigSection {
   std::string instance;  // empty for unnamed sections
   std::string origin;
   std::map<std::string, ConfigValue> values;
+
+  // Sets a key from a source with higher precedence.
+  void set(const std::string& key, ConfigValue value) {
+    ConfigValue& present = values[key];
+    value.overrides = present.text.empty() ? present.overrides : present.origin;
+    present = std::move(value);
+  }
 };
 
 // A configuration that cannot be used: one line that names file, line, key, value and what is allowed. Exit

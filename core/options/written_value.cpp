@@ -63,9 +63,41 @@ bool isPlainComment(std::string_view comment) {
   return comment.size() < 2 || comment[1] == ' ' || comment[1] == '\t';
 }
 
-}  // namespace
+bool isQuotedUrl(const ck_option& row, const ConfigValue& value) {
+  const std::string_view bare = withoutComment(value), url = unquoted(bare);
+  return std::string_view(row.name) == "url" && url != bare &&
+         (url.starts_with("http://") || url.starts_with("https://"));
+}
 
-std::string meantPath(const ConfigValue& value, const fs::path& baseFolder) {
+// A plugin does not declare which of its options protect something, so their names have to tell.
+bool concernsSecurity(std::string_view name) {
+  constexpr std::string_view kStems[] = {"tls",    "ssl",   "cert",     "key",      "auth",
+                                         "secret", "secur", "password", "token",    "credential",
+                                         "verify", "crypt", "headers",  "isolation"};
+  return ("_" + std::string(name) + "_").find("_ca_") != std::string::npos ||
+         std::ranges::any_of(kStems, [name](std::string_view stem) { return name.find(stem) != name.npos; });
+}
+
+bool hasBetween(std::string_view text, std::string_view open, std::string_view close) {
+  return text.find(close, text.find(open)) != std::string_view::npos;
+}
+
+// Recognizes ${NAME} anywhere, and $NAME or $(NAME) as the whole value or the start of a path.
+bool hasForeignVariable(std::string_view text) {
+  for (std::size_t at = text.find("${"); at != text.npos; at = text.find("${", at + 1))
+    if (!text.substr(at).starts_with("${env:") && text.find('}', at) != text.npos) return true;
+  const std::string_view first = text.substr(0, text.find_first_of("/:"));
+  return first.size() > 2 && first.front() == '$' &&
+         first.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_()", 1) == first.npos;
+}
+
+// An IPv6 address has brackets too.
+bool isBracketedList(std::string_view text) {
+  if (!text.starts_with('[') || text.find(']') + 1 != text.size()) return false;
+  return std::ranges::count(text, ':') < 2 || text.find_first_of("'\", ") != text.npos;
+}
+
+std::string writtenPath(const ConfigValue& value, const fs::path& baseFolder) {
   const std::string_view bare = withoutComment(value);
   const std::string meant(unquoted(bare));
   const bool quoteStaysOpen = meant == bare && opensQuote(bare);
@@ -88,15 +120,54 @@ std::string meantPath(const ConfigValue& value, const fs::path& baseFolder) {
   return meant;
 }
 
+}  // namespace
+
+std::string meantPath(const ConfigValue& value, const fs::path& baseFolder) {
+  if (value.directory.empty()) return writtenPath(value, baseFolder);
+  const std::string path = writtenPath(value, value.directory);
+  return path.empty() ? path : (fs::path(value.directory) / path).string();
+}
+
 std::string meantText(const ck_option& row, const ConfigValue& value, const fs::path& baseFolder) {
-  if (takesAnyText(row)) return value.text;
+  if (takesAnyText(row) && !isQuotedUrl(row, value)) return value.text;
   return row.type == CK_TYPE_PATH ? meantPath(value, baseFolder)
                                   : std::string(unquoted(withoutComment(value)));
 }
 
-bool keepsDecoration(const ck_option& row, const ConfigValue& value) {
-  if (!takesAnyText(row) || row.type == CK_TYPE_SECRET) return false;
-  return !value.comment.empty() || (row.type == CK_TYPE_STRING && unquoted(value.text) != value.text);
+bool isEmptyValue(const ck_option& row, const ConfigValue& value) {
+  if (takesAnyText(row)) return value.text.empty();
+  return unquoted(withoutComment(value)).empty() && isPlainComment(value.comment);
+}
+
+bool mayBeEmpty(const ConfigSection& section, const ck_option& row) {
+  if ((row.flags & CK_OPTION_REQUIRED) != 0 || row.type == CK_TYPE_SECRET) return false;
+  if (row.type == CK_TYPE_INT || row.type == CK_TYPE_DURATION || row.type == CK_TYPE_SIZE) return true;
+  const std::string_view name = row.name;
+  const bool locatesData = row.type == CK_TYPE_PATH && (section.kind == "node" || section.kind == "store");
+  return !locatesData && !concernsSecurity(name) && (section.kind != "plugins" || name != "transport");
+}
+
+std::string syntaxHint(std::string_view text) {
+  text = unquoted(text);
+  if (hasBetween(text, "${system.env.", "}"))
+    return "the variable was not expanded; set it, and write ${env:NAME} in a configuration file";
+  if (hasForeignVariable(text))
+    return "this variable is not expanded; write ${env:NAME} in a configuration file";
+  if (hasBetween(text, "{{", "}}") || text == "<no value>" || text == "<nil>")
+    return "a template has not filled in this value";
+  return isBracketedList(text) ? "write a list without brackets and single quotes, such as: a, b" : "";
+}
+
+std::string doubtAbout(const ck_option& row, const ConfigValue& value) {
+  const std::string_view bare = withoutComment(value);
+  if (std::string hint = syntaxHint(bare); !hint.empty()) return hint;
+  if (value.directory.empty() && hasBetween(bare, "${env:", "}"))
+    return "${env:NAME} is expanded only in a configuration file";
+  if (!takesAnyText(row) || isQuotedUrl(row, value)) return {};
+  const bool keepsQuotes =
+      row.type == CK_TYPE_LIST ? opensQuote(bare) && !bare.starts_with('"') : unquoted(bare) != bare;
+  if (!keepsQuotes && value.comment.empty()) return {};
+  return "quotes and what looks like a comment are part of this text; remove them if they are not meant";
 }
 
 }  // namespace clusterkit

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <string>
+#include <string_view>
 
 #include "options/section.hpp"
 
@@ -33,7 +34,18 @@ std::string meantText(const ck_option& row, const ConfigValue& value,
 // text is kept: version 0.1.0 created such data directories, and their data must be found again.
 std::string meantPath(const ConfigValue& value, const std::filesystem::path& baseFolder);
 
-// Returns whether quotes or a comment stay part of the value, although the user may not have meant them to.
-bool keepsDecoration(const ck_option& row, const ConfigValue& value);
+// Returns whether the user wrote nothing but, where the table above removes them, quotes and a comment.
+bool isEmptyValue(const ck_option& row, const ConfigValue& value);
+
+// Returns whether an empty value may stand for an absent key. It may not if the key is required, protects
+// something, or says where the data is, because a template prints nothing for a misspelled variable, too.
+bool mayBeEmpty(const ConfigSection& section, const ck_option& row);
+
+// Returns the right form if `text` has a variable or a list in another program's syntax, and otherwise an
+// empty string. The hint does not quote the text, which may be a secret.
+std::string syntaxHint(std::string_view text);
+
+// Returns why a valid value may not be what the user meant, or an empty string. It does not quote the value.
+std::string doubtAbout(const ck_option& row, const ConfigValue& value);
 
 }  // namespace clusterkit

@@ -26,9 +26,10 @@ std::uint32_t batchSizeOf(const Config& config) {
 
 class FileSink final : public BatchingSink {
  public:
+  static constexpr const char* kDefaultMode = "0640";
   static constexpr ck_option options[] = {
       requiredOption("path", CK_TYPE_PATH, "The file to which each event is appended as a line of JSON"),
-      option("mode", CK_TYPE_STRING, "0640", "Permissions of a file that the sink makes"),
+      option("mode", CK_TYPE_STRING, kDefaultMode, "Permissions of a file that the sink makes"),
       option("sync", CK_TYPE_BOOL, "true", "Acknowledge an event only when the disk has it"),
       option("batch", CK_TYPE_INT, nullptr, "Events per write; if not set 1000, or 1 with scope = leader", 1,
              CK_SINK_MAX_BATCH),
@@ -37,7 +38,7 @@ class FileSink final : public BatchingSink {
   explicit FileSink(const Setup& setup)
       : path_(setup.config.str("path")),
         maxBatch_(batchSizeOf(setup.config)),
-        file_(path_, parseMode(setup.config.str("mode")),
+        file_(path_, parseMode(setup.config.str("mode").empty() ? kDefaultMode : setup.config.str("mode")),
               setup.config.flag("sync") ? LineFile::Sync::Yes : LineFile::Sync::No) {
     try {
       file_.check();

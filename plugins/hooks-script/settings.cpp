@@ -19,10 +19,10 @@ Mode modeOf(const std::string& name) {
 void refuseOptionsOfOtherModes(const Config& config, const std::string& mode) {
   const bool lua = modeOf(mode) == Mode::lua;
   for (const char* option : {"command", "args", "env", "directory"})
-    if (lua && config.has(option))
+    if (lua && !config.str(option).empty())
       refuse(option, config.str(option), "has no meaning with mode = lua; allowed there: script, allow");
   for (const char* option : {"script", "allow"})
-    if (!lua && config.has(option))
+    if (!lua && !config.str(option).empty())
       refuse(option, config.str(option), "has no meaning with mode = " + mode + "; it belongs to mode = lua");
 }
 
@@ -63,6 +63,13 @@ std::string workingDirectory(const Config& config) {
 
 void readProcessOptions(const Config& config, const std::string& mode, Settings& s) {
   s.file = requiredPath(config, "command", mode);
+  // The error does not quote the arguments, which may hold a secret.
+  std::error_code absent;
+  for (auto space = s.file.find(' '); space != std::string::npos; space = s.file.find(' ', space + 1))
+    if (!std::filesystem::exists(s.file, absent) &&
+        (s.file[space + 1] == '-' || std::filesystem::is_regular_file(s.file.substr(0, space), absent)))
+      refuse("command", s.file.substr(0, space) + " ...",
+             "expected only a path; put the arguments into args, comma-separated");
   checkExecutable("command", s.file);
   s.arguments = config.list("args");
   s.environment = variables(config.list("env"));

@@ -23,6 +23,7 @@ TEST(Text, QuotedTextIsOneShortReadableLine) {
 }
 
 TEST(Text, WhatAPluginSaysIsOneLine) {
+  EXPECT_EQ(textOf(makeError(CK_INVALID, "refused\n\tIs it running?\n")), "refused Is it running?");
   EXPECT_EQ(textOf(makeError(CK_INVALID, "env = 'A\nB': is wrong")), "env = 'A\\x0aB': is wrong");
 }
 

@@ -22,8 +22,11 @@ TEST(Units, DurationsNeedAUnitAndKeepTheirValue) {
 }
 
 TEST(Units, TextThatIsNoDurationIsRefused) {
-  for (const char* bad : {"", "5", "s", "-5s", "+5s", "5 s", " 5s", "5s ", "5S", "5sec", "1m30s", "0x5s",
-                          ".5s", "5.s", "1.5ns", "1e3s", "99999999999999999999s", "2562048h"})
+  for (const char* bad : {"",        "5",   "s",      "-5s",        "+5s",
+                          "5 s",     " 5s", "5s ",    "5S",         "5sec",
+                          "1m30",    "1m0", "1m 30s", "2562047h1h", "0x5s",
+                          ".5s",     "5.s", "1.5ns",  "1e3s",       "99999999999999999999s",
+                          "2562048h"})
     EXPECT_FALSE(parseDuration(bad)) << bad;
   EXPECT_TRUE(parseDuration("2562047h"));
 }
@@ -35,7 +38,7 @@ TEST(Units, SizesKnowBinaryAndDecimalUnits) {
   EXPECT_EQ(parseSize("1MiB"), 1 << 20);
   EXPECT_EQ(parseSize("1.5GiB"), std::int64_t{3} << 29);
   EXPECT_EQ(parseSize("10MB"), 10'000'000);
-  for (const char* bad : {"", "1", "1k", "1KB", "1mib", "-1B", "1.5B", "9000000TiB", "1 MiB"})
+  for (const char* bad : {"", "1.5", "1i", "1k", "1KB", "1mib", "-1B", "1.5B", "9000000TiB", "1 MiB"})
     EXPECT_FALSE(parseSize(bad)) << bad;
 }
 
@@ -65,6 +68,17 @@ TEST(Units, FormattedTextIsShortAndParsesBack) {
     EXPECT_EQ(parseSize(formatSize(n)), n);
     EXPECT_EQ(parseDuration(formatDuration(Duration(n))), Duration(n));
   }
+}
+
+TEST(Units, AcceptsWhatGoAndHelmPrint) {
+  EXPECT_EQ(parseDuration("1m30s"), 90s);
+  EXPECT_EQ(parseDuration("1h0m0.5s"), 1h + 500ms);
+  EXPECT_EQ(parseDuration("1.5\u00B5s"), 1500ns);
+  EXPECT_EQ(parseSize("4096"), 4096);
+  EXPECT_EQ(parseSize("4Ki"), 4096);
+  EXPECT_EQ(parseScientific("1.048576e+06"), 1 << 20);
+  for (const char* bad : {"1.55e+01", "1e+19", "10e+18", "e+1", "1e+", "1e+-1"})
+    EXPECT_FALSE(parseScientific(bad)) << bad;
 }
 
 }  // namespace

@@ -219,7 +219,7 @@ TEST_F(ConfigFile, FilesThatAreNoneAreRefused) {
   EXPECT_THAT(fileError("a.ini", ""), HasSubstr("a.ini: is empty"));
   EXPECT_THAT(fileError("a.ini", "\xEF\xBB\xBF \n"), HasSubstr("a.ini: is empty"));
   EXPECT_THAT(fileError("a.ini", "; nothing\n"), HasSubstr("a.ini: there is no section in it"));
-  EXPECT_THAT(fileError("a.yaml", "[node]\n"), HasSubstr("has the ending '.yaml'; allowed: .ini or .xml"));
+  EXPECT_THAT(fileError("a.yaml", "node:\n"), HasSubstr("a.yaml:1: this line is not valid INI"));
   EXPECT_THAT(fileError("a.ini", std::string(1024 * 1024 + 1, '#')),
               HasSubstr("is too large; allowed: at most 1MiB"));
   EXPECT_THAT(errorOf([&] { readConfigFile(folder_ / "none.ini", {}); }),

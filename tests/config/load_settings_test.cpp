@@ -37,7 +37,7 @@ class LoadSettings : public testing::Test {
   ConfigSources sources(std::vector<std::string> assignments, Environment environment,
                         const std::string& text = kIni) {
     std::ofstream(file_) << text;
-    return {file_, std::move(assignments), std::move(environment), folder_.path()};
+    return {{file_}, std::move(assignments), std::move(environment), folder_.path()};
   }
   std::string errorOf(std::vector<std::string> assignments, Environment environment = {}) {
     try {
@@ -128,14 +128,6 @@ TEST_F(LoadSettings, CommentsBehindValuesAreUnderstoodWhereNoTextIsMeant) {
   EXPECT_EQ(s.http.threads, 2u);
   EXPECT_EQ(s.cluster.seeds.size(), 2u);
   EXPECT_EQ(s.sinks.at(0).section.values.at("args").text, "-c, a; b #c");
-}
-
-TEST_F(LoadSettings, TextThatMayNotBeMeantAsItIsWrittenIsNamed) {
-  const std::string text =
-      "[node]\nid = n1\nname = \"First\"\nzone = a ; b\n[http]\nlisten = :1\n[cluster]\nname = it's\n";
-  EXPECT_THAT(loadSettings(sources({}, {}, text)).doubtfulTexts,
-              ElementsAre(HasSubstr("c.ini:3: [node] name = '\"First\"'"),
-                          HasSubstr("c.ini:4: [node] zone = 'a ; b'")));
 }
 
 TEST_F(LoadSettings, RelativePathsStartAtTheFolderOfTheFile) {
@@ -257,7 +249,7 @@ std::string sampleWith(const std::string& text, const std::string& ending) {
   test::TempDir folder;
   const fs::path file = folder.path() / ("sample" + ending);
   std::ofstream(file) << text;
-  return describe(loadSettings({file, {}, {}, "/srv"}).settings);
+  return describe(loadSettings({{file}, {}, {}, "/srv"}).settings);
 }
 
 TEST(Samples, GiveTheDefaultSettingsInBothFormats) {
@@ -297,7 +289,7 @@ TEST(Samples, GiveAllNodesOfAClusterTheSameSeeds) {
     const fs::path& file = entry.path();
     if (file.extension() != ".ini" && file.extension() != ".xml") continue;
     if (file.stem() == "etcd") continue;  // The prefix in etcd admits only one cluster.
-    const Settings s = loadSettings({file, {}, {}, "/srv"}).settings;
+    const Settings s = loadSettings({{file}, {}, {}, "/srv"}).settings;
     std::vector<std::string> seeds;
     for (const Address& seed : s.cluster.seeds) seeds.push_back(toString(seed));
     EXPECT_EQ(seedsByAddress.try_emplace(toString(s.http.listen), seeds).first->second, seeds) << file;

@@ -47,7 +47,7 @@ void loadConfig(std::string_view text, const std::string& ending, Parse parse, R
   std::ofstream(file, std::ios::binary) << text;
   const Environment environment{{"NAME", "value"}};
   try {
-    loadSettings({file, {}, environment, "/srv"});
+    loadSettings({{file}, {}, environment, "/srv"});
     const ConfigFormat format = ending == ".ini" ? ConfigFormat::Ini : ConfigFormat::Xml;
     checkSections(parse(configText(std::string(text), format, file), file), reread);
   } catch (const ConfigError& refusal) {

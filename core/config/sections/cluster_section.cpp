@@ -78,7 +78,6 @@ SectionSchema clusterSection() {
 
 ClusterSettings readCluster(const CheckedOptions& options) {
   auto cluster = readKeys(kClusterKeys, options);
-  if (cluster.name.empty()) throw options.fault("name", "is empty; allowed: 1 to 128 bytes");
   checkName(options, "name");
   cluster.seeds = readAddresses(options, "seeds");
   if (options.has("rejoin")) cluster.rejoin = readAddresses(options, "rejoin");

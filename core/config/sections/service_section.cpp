@@ -143,7 +143,7 @@ SectionSchema serviceSection() {
 }
 
 ServiceSettings readService(const CheckedOptions& options, const ConfigSection& section,
-                            const CheckRules& rules) {
+                            const CheckRules& rules, const std::string& nodeHost) {
   auto service = readKeys(kServiceKeys, options);
   service.name = section.instance;
   service.address = readReachable(options, "address");
@@ -152,6 +152,8 @@ ServiceSettings readService(const CheckedOptions& options, const ConfigSection& 
     throw options.fault("tags",
                         "is too much; allowed: 64 tags of 1024 bytes each, without control characters");
   service.check = readCheck(options, service, rules);
+  // The check stays on loopback, which may be all that checks.targets allows.
+  if (options.text("address").starts_with(':')) service.address.host = nodeHost;
   return service;
 }
 

@@ -20,8 +20,9 @@ struct ServiceSettings {
 };
 
 SectionSchema serviceSection();
+// An address without a host gets `nodeHost`, at which others reach this node.
 ServiceSettings readService(const CheckedOptions& options, const ConfigSection& section,
-                            const CheckRules& rules);
+                            const CheckRules& rules, const std::string& nodeHost);
 SectionSchema checksSection();
 CheckRules readChecks(const CheckedOptions& options);
 

@@ -58,7 +58,7 @@ std::set<std::string, std::less<>> readEventTypes(const CheckedOptions& options)
     if (std::find(known.begin(), known.end(), type) == known.end()) {
       const std::vector<std::string> all(known.begin(), known.end());
       throw options.fault("events",
-                          "has no type of event in " + inQuotes(type) + "; allowed: " + joined(all));
+                          "has the unknown event type " + inQuotes(type) + "; allowed: " + joined(all));
     }
     types.insert(type);
   }

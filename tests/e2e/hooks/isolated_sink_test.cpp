@@ -250,7 +250,7 @@ TEST_F(IsolatedSink, IsCheckedAsInsideTheNode) {
   };
   refused("sink.x.at", "will", 2, "allowed: one of ease");
   refused("sink.x.pth", "x", 2, "did you mean 'path'");
-  refused("sink.x.at", "refuse", 2, "create: it will not");
+  refused("sink.x.at", "refuse", 2, "[sink.x] it will not");
   refused("sink.x.at", "crash", 3, "its process has ended");
   node.unset("sink.x.isolation");
   refused("sink.x.isolation_memory", "1GiB", 2, "only with isolation = process");

@@ -118,9 +118,8 @@ TEST(Configuration, CheckConfigSaysOkAndStartsNothing) {
 // What only the plugins themselves can judge: a check that lets it pass would be worth little.
 TEST(Configuration, CheckConfigFindsWhatAStartWouldAndNamesFileAndSection) {
   const std::map<std::string, std::string> mistakes = {
-      {"[transport]\nlisten = 127.0.0.1:0\nsecret_key = abc\n",
-       "[transport] plugin transport zmq, create: secret_key"},
-      {"[consensus]\nheartbeat = 400ms\n", "[consensus] plugin consensus raft, create: election_timeout"},
+      {"[transport]\nlisten = 127.0.0.1:0\nsecret_key = abc\n", "[transport] secret_key"},
+      {"[consensus]\nheartbeat = 400ms\n", "[consensus] election_timeout"},
       {"[sink.a]\nplugin = script\ncommand = /no/such\n", "command = '/no/such'"},
       {"[sink.a]\nplugin = script\n", "command is missing"},
       {"[sink.a]\nplugin = webhook\nurl = nonsense\n", "url: has no scheme"}};

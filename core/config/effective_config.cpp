@@ -1,0 +1,140 @@
+#include "config/effective_config.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "base/json_text.hpp"
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "base/url_credentials.hpp"
+#include "config/settings_schema.hpp"
+#include "options/written_value.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr const char* kHidden = "(hidden)";
+
+// A plugin's free text may be a credential, such as a header of a webhook or an argument of a script.
+bool mayBeSecret(const ConfigSection& section, const ck_option& row, SectionOwner owner) {
+  if (row.type == CK_TYPE_SECRET) return true;
+  if (owner == SectionOwner::Core || (row.type != CK_TYPE_STRING && row.type != CK_TYPE_LIST)) return false;
+  const std::string_view name = row.name;
+  return section.kind != "transport" || (name != "listen" && name != "advertise");
+}
+
+// The arguments of a check's script, and the query of its URL, may hold a token.
+std::string withoutCredentials(std::string_view key, const std::string& text) {
+  std::string shown = withCredentialsHidden(text);
+  std::size_t end = std::string::npos;
+  if (key == "check_command") end = shown.find_first_of(" \t");
+  if (key == "check") end = shown.find('?');
+  return end == std::string::npos ? shown : shown.substr(0, end + 1) + kHidden;
+}
+
+// Returns the values that the readers of the sections derive from other keys.
+std::map<std::string, std::string> derivedValues(const Settings& settings) {
+  std::map<std::string, std::string> values{
+      {"node.name", settings.node.name},
+      {"node.data_dir", settings.node.dataDir.string()},
+      {"http.advertise", toString(settings.http.advertise.value_or(settings.http.listen))}};
+  for (const ServiceSettings& service : settings.services)
+    values["service." + service.name + ".address"] = toString(service.address);
+  for (const SinkSettings& sink : settings.sinks) {
+    values["sink." + sink.rules.name + ".timeout"] = formatDuration(sink.rules.timeout);
+    values["sink." + sink.rules.name + ".concurrency"] = std::to_string(sink.rules.delivery.concurrency);
+  }
+  return values;
+}
+
+std::string doubtAboutKey(const std::string& name, const ck_option& row, const ConfigValue& value) {
+  const bool isAllowList =
+      name == "http.allowed_hosts" || name == "plugins.allow" || name == "checks.targets";
+  if (isAllowList && !value.overrides.empty() && isEmptyValue(row, value))
+    return "this empty list lifts the restriction from " + value.overrides + "; omit the key to keep it";
+  return value.origin.starts_with("default from ") ? "" : doubtAbout(row, value);
+}
+
+class KeyCollector {
+ public:
+  explicit KeyCollector(const Settings& settings) : derived_(derivedValues(settings)) {}
+
+  void add(const ConfigSection& section, const CheckedOptions& options, SectionOwner owner) {
+    const std::string prefix = section.kind + "." + (section.instance.empty() ? "" : section.instance + ".");
+    for (const ck_option& row : options.rows()) {
+      const std::string name = prefix + row.name;
+      const auto derived = derived_.find(name);
+      if (derived == derived_.end() && !options.has(row.name)) continue;
+      const std::string& text = derived != derived_.end() ? derived->second : options.text(row.name);
+      const auto given = section.values.find(row.name);
+      const bool written = given != section.values.end();
+      const bool isSet = written || section.values.contains(std::string(row.name) + "_file");
+      const bool hidden =
+          mayBeSecret(section, row, owner) && !text.empty() && (written || row.type == CK_TYPE_SECRET);
+      EffectiveKey& key = keys.emplace_back();
+      key.name = name;
+      key.value = hidden ? kHidden : withoutCredentials(row.name, text);
+      key.origin = isSet && hidden ? options.origin(row.name) : written ? given->second.origin : "default";
+      key.quoted = key.origin + ": " + sectionTitle(section) + " " + row.name +
+                   (hidden ? "" : " = " + inQuotes(key.value));
+      if (written) key.doubt = doubtAboutKey(name, row, given->second);
+    }
+  }
+
+  std::vector<EffectiveKey> keys;
+
+ private:
+  const std::map<std::string, std::string> derived_;
+};
+
+std::vector<ConfigSection> sectionsOfKind(const Settings& settings, const SectionSchema& schema) {
+  std::vector<ConfigSection> found;
+  for (const ConfigSection& section : settings.sections)
+    if (section.kind == schema.kind) found.push_back(section);
+  if (found.empty() && !schema.named) found.push_back({schema.kind, "", settings.folders.origin, {}});
+  return found;
+}
+
+}  // namespace
+
+std::vector<EffectiveKey> effectiveConfig(const Settings& settings, const ChosenPlugins* plugins) {
+  KeyCollector all(settings);
+  std::size_t nextSink = 0;
+  for (const SectionSchema& schema : settingsSchema()) {
+    for (const ConfigSection& section : sectionsOfKind(settings, schema)) {
+      all.add(section, coreOptions(settings, section), SectionOwner::Core);
+      if (plugins != nullptr && schema.kind == "sink")
+        all.add(section, plugins->sinks.at(nextSink++).options, SectionOwner::Plugin);
+    }
+    if (plugins == nullptr || schema.kind != "plugins") continue;
+    all.add(settings.consensus, plugins->consensus.options, SectionOwner::Plugin);
+    all.add(settings.transport, plugins->transport.options, SectionOwner::Plugin);
+    all.add(settings.store, plugins->store.options, SectionOwner::Plugin);
+  }
+  return std::move(all.keys);
+}
+
+std::string effectiveConfigText(const std::vector<EffectiveKey>& keys) {
+  constexpr std::size_t kOriginColumn = 48;
+  std::string text;
+  for (const EffectiveKey& key : keys) {
+    std::string line = key.name + " = " + oneLine(key.value);
+    line.resize(std::max(line.size(), kOriginColumn), ' ');
+    text += line + "  # " + key.origin + "\n";
+  }
+  return text;
+}
+
+std::string effectiveConfigJson(const std::vector<EffectiveKey>& keys) {
+  JsonText json;
+  json.beginObject().key("keys").beginArray();
+  for (const EffectiveKey& key : keys)
+    json.beginObject()
+        .field("key", key.name)
+        .field("value", key.value)
+        .field("origin", key.origin)
+        .endObject();
+  return json.endArray().endObject().take() + "\n";
+}
+
+}  // namespace clusterkit
