@@ -42,7 +42,7 @@ paths:
       responses:
         '200':
           description: The process is up.
-          headers: &position
+          headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -63,11 +63,15 @@ paths:
       responses:
         '200':
           description: This node can serve.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Readiness'}}}
         '503':
           description: This node cannot serve now. `message` says why.
-          headers: &retryLater
+          headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -87,7 +91,11 @@ paths:
       responses:
         '200':
           description: The node loop runs.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: &liveProbe
             application/json:
               schema:
@@ -96,7 +104,12 @@ paths:
                 properties: {live: {type: boolean}, message: {type: string, description: Why not}}
         '503':
           description: The node loop hangs.
-          headers: *retryLater
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            Retry-After: {$ref: '#/components/headers/RetryAfter'}
           content: *liveProbe
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -111,7 +124,11 @@ paths:
       responses:
         '200':
           description: This node can serve.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: &readyProbe
             application/json:
               schema:
@@ -120,7 +137,12 @@ paths:
                 properties: {ready: {type: boolean}, message: {type: string, description: Why not}}
         '503':
           description: This node cannot serve now.
-          headers: *retryLater
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            Retry-After: {$ref: '#/components/headers/RetryAfter'}
           content: *readyProbe
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -132,7 +154,11 @@ paths:
       responses:
         '200':
           description: The health of this node and of the cluster.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/DetailedHealth'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -177,7 +203,7 @@ paths:
       responses:
         '200':
           description: The owners of each key, in the order of the request.
-          headers: &aged
+          headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -198,7 +224,7 @@ paths:
       responses:
         '200':
           description: The whole map.
-          headers: &cachedMap
+          headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -206,7 +232,15 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content: {application/json: {schema: {$ref: '#/components/schemas/ClusterMap'}}}
-        '304': {description: The client has the present map., headers: *cachedMap}
+        '304':
+          description: The client has the present map.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            ETag: {$ref: '#/components/headers/ETag'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /partitions:
@@ -218,7 +252,13 @@ paths:
       responses:
         '200':
           description: All partitions, in the order of their numbers.
-          headers: *cachedMap
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            ETag: {$ref: '#/components/headers/ETag'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content:
             application/json:
               schema:
@@ -227,7 +267,15 @@ paths:
                 properties:
                   partitions: {type: array, items: {$ref: '#/components/schemas/Partition'}}
                   count: {$ref: '#/components/schemas/Count'}
-        '304': {description: The client has the present partitions., headers: *cachedMap}
+        '304':
+          description: The client has the present partitions.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            ETag: {$ref: '#/components/headers/ETag'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/partitions:
@@ -240,7 +288,13 @@ paths:
       responses:
         '200':
           description: All partitions, in the order of their numbers.
-          headers: *cachedMap
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            ETag: {$ref: '#/components/headers/ETag'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content:
             application/json:
               schema:
@@ -249,7 +303,15 @@ paths:
                 properties:
                   partitions: {type: array, items: {$ref: '#/components/schemas/Partition'}}
                   count: {$ref: '#/components/schemas/Count'}
-        '304': {description: The client has the present partitions., headers: *cachedMap}
+        '304':
+          description: The client has the present partitions.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            ETag: {$ref: '#/components/headers/ETag'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /partitions/stats:
@@ -260,7 +322,12 @@ paths:
       responses:
         '200':
           description: The numbers of primaries and replicas, by the id of the node.
-          headers: *aged
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content:
             application/json:
               schema:
@@ -281,7 +348,12 @@ paths:
       responses:
         '200':
           description: The partition.
-          headers: *aged
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content: {application/json: {schema: {$ref: '#/components/schemas/PartitionDetails'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -300,7 +372,12 @@ paths:
       responses:
         '200':
           description: The changes, newest first.
-          headers: *aged
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content: {application/json: {schema: {$ref: '#/components/schemas/OwnerHistory'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: the history begins at feature level 2.'}
@@ -318,7 +395,11 @@ paths:
       responses:
         '200':
           description: Sentences for people, from the state of this node.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Explanation'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -346,7 +427,11 @@ paths:
       responses:
         '200':
           description: The way from the live map to the map at rest.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Simulation'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -370,10 +455,7 @@ paths:
                     The order to copy: `index` of the event `partition_change`. Required with `handoff = safe`. With `acknowledged`, the
                     default is the order that is in progress.
       responses:
-        '200': &changedPartition
-          description: The partition after the change.
-          headers: *position
-          content: {application/json: {schema: {$ref: '#/components/schemas/ChangedPartition'}}}
+        '200': {$ref: '#/components/responses/ChangedPartition'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: '`not_waiting`: the partition does not wait for this report.'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -391,7 +473,7 @@ paths:
           application/json:
             schema: {type: object, required: [node], properties: {node: {$ref: '#/components/schemas/NodeId'}}}
       responses:
-        '200': *changedPartition
+        '200': {$ref: '#/components/responses/ChangedPartition'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: '`node_unavailable`: the node is not active, or has the weight 0.'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -402,7 +484,7 @@ paths:
       summary: Lets the cluster choose the primary again
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
       responses:
-        '200': *changedPartition
+        '200': {$ref: '#/components/responses/ChangedPartition'}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -421,7 +503,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
       responses:
-        '200': *changedPartition
+        '200': {$ref: '#/components/responses/ChangedPartition'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409':
           $ref: '#/components/responses/Conflict'
@@ -456,7 +538,11 @@ paths:
       responses:
         '200':
           description: The reports are applied. Those that no partition waits for are skipped.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -480,7 +566,12 @@ paths:
       responses:
         '200':
           description: The changes, which may be none, or the whole map.
-          headers: *aged
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content: {application/json: {schema: {$ref: '#/components/schemas/MapChanges'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -491,12 +582,7 @@ paths:
       summary: The same for every partition that waits
       parameters: *promotion
       responses:
-        '200': &done
-          description: It is done.
-          headers: *position
-          content:
-            application/json:
-              schema: {type: object, required: [index], properties: {index: {$ref: '#/components/schemas/LogIndex'}}}
+        '200': {$ref: '#/components/responses/Done'}
         '409': {$ref: '#/components/responses/Conflict', description: '`not_waiting`: no partition waits that could be promoted.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -515,7 +601,12 @@ paths:
       responses:
         '200':
           description: One page of nodes.
-          headers: *aged
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content: {application/json: {schema: {$ref: '#/components/schemas/NodePage'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -534,7 +625,12 @@ paths:
       responses:
         '200':
           description: One page of nodes.
-          headers: *aged
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content: {application/json: {schema: {$ref: '#/components/schemas/NodePage'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -550,7 +646,11 @@ paths:
       responses:
         '200':
           description: The node is a member.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/JoinAnswer'}}}
         '409': {$ref: '#/components/responses/Conflict'}
         '410': {$ref: '#/components/responses/Gone'}
@@ -568,7 +668,11 @@ paths:
       responses:
         '200':
           description: The node keeps its partitions.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {type: object, required: [success], properties: {success: {const: true}}}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -581,7 +685,12 @@ paths:
       responses:
         '200':
           description: The node.
-          headers: *aged
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content: {application/json: {schema: {$ref: '#/components/schemas/NodeDetails'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -600,7 +709,11 @@ paths:
       responses:
         '200':
           description: The node is removed.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/RemovedNode'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict'}
@@ -620,7 +733,12 @@ paths:
       responses:
         '200':
           description: The verdict. A refusal has this status too.
-          headers: *position
+          headers:
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -647,7 +765,11 @@ paths:
       responses:
         '200':
           description: 'The node as it is now. If a repeated request finds it removed, `node_id` and `index` only. With `dry_run=true`, what will be left.'
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -669,7 +791,11 @@ paths:
       responses:
         '200':
           description: The node as it is now. If a repeated request finds it removed, `node_id` and `index` only.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema: {oneOf: [{$ref: '#/components/schemas/NodeDetails'}, {$ref: '#/components/schemas/RemovedNode'}]}
@@ -684,10 +810,7 @@ paths:
       operationId: getNodePartitions
       summary: The partitions that the node owns
       responses:
-        '200': &ownedPartitions
-          description: The partitions that the node owns.
-          headers: *aged
-          content: {application/json: {schema: {$ref: '#/components/schemas/OwnedPartitions'}}}
+        '200': {$ref: '#/components/responses/OwnedPartitions'}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -707,7 +830,7 @@ paths:
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/StoreStart'}}}
       responses:
-        '200': *ownedPartitions
+        '200': {$ref: '#/components/responses/OwnedPartitions'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: '`foreign_data`: the data of the store is of another cluster.'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -730,7 +853,11 @@ paths:
       responses:
         '200':
           description: When this differs from the last response, the store reads the owners again.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -745,7 +872,7 @@ paths:
       tags: [nodes]
       operationId: reportStoreFailure
       summary: Reports that the store cannot write. Its next start ends that
-      parameters: &repeatable
+      parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
       requestBody:
@@ -759,7 +886,7 @@ paths:
                 run: {$ref: '#/components/schemas/StoreRun'}
                 problem: {type: string, description: For people; up to 512 bytes}
       responses:
-        '200': *done
+        '200': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -770,7 +897,9 @@ paths:
       tags: [nodes]
       operationId: reportOwnerSync
       summary: A primary reports that the store beside this node does not take its writes, or has recovered
-      parameters: *repeatable
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
       requestBody:
         required: true
         content:
@@ -782,7 +911,7 @@ paths:
                 primary: {$ref: '#/components/schemas/NodeId'}
                 in_sync: {type: boolean}
       responses:
-        '200': *done
+        '200': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -793,17 +922,7 @@ paths:
       operationId: listStores
       summary: The stores of applications, with `handoff = safe`, and what is wrong with them
       responses:
-        '200': &stores
-          description: The stores.
-          headers: *position
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [stores, problems]
-                properties:
-                  stores: {$ref: '#/components/schemas/Stores'}
-                  problems: {type: array, items: {type: string}, description: 'For people: what is wrong, and what helps'}
+        '200': {$ref: '#/components/responses/Stores'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/stores/adopt:
@@ -819,7 +938,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
       responses:
-        '200': *stores
+        '200': {$ref: '#/components/responses/Stores'}
         '409': {$ref: '#/components/responses/Conflict', description: '`not_waiting`: no store has reported such data.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -986,16 +1105,7 @@ paths:
         description: The value, up to 1 MiB.
         content: {application/octet-stream: {}}
       responses:
-        '200': &writtenValue
-          description: The change is durable on a majority.
-          headers:
-            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
-            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
-            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
-            Cache-Control: {$ref: '#/components/headers/CacheControl'}
-            X-ClusterKit-Version: {$ref: '#/components/headers/Version'}
-            X-ClusterKit-Lock-Index: {$ref: '#/components/headers/LockIndex'}
-          content: {application/json: {schema: {$ref: '#/components/schemas/WrittenValue'}}}
+        '200': {$ref: '#/components/responses/WrittenValue'}
         '409':
           $ref: '#/components/responses/Conflict'
           description: >-
@@ -1016,7 +1126,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
       responses:
-        '200': *writtenValue
+        '200': {$ref: '#/components/responses/WrittenValue'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: '`version_conflict`, `fenced`'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1034,7 +1144,7 @@ paths:
       responses:
         '200':
           description: One page of sessions, in the order of their ids.
-          headers: &readPosition
+          headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
@@ -1051,10 +1161,7 @@ paths:
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/NewSession'}}}
       responses:
-        '200': &session
-          description: The session.
-          headers: *readPosition
-          content: {application/json: {schema: {$ref: '#/components/schemas/Session'}}}
+        '200': {$ref: '#/components/responses/Session'}
         '404': {$ref: '#/components/responses/NotFound', description: There is no such `node`.}
         '409': {$ref: '#/components/responses/Conflict', description: '`check_fails`, or `quota_exceeded`: a cluster may have 10,000 sessions.'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1067,7 +1174,7 @@ paths:
       summary: A session and its locks
       parameters: [{$ref: '#/components/parameters/Consistency'}]
       responses:
-        '200': *session
+        '200': {$ref: '#/components/responses/Session'}
         '404': {$ref: '#/components/responses/NotFound', description: It has ended.}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1079,7 +1186,11 @@ paths:
       responses:
         '200':
           description: It has ended.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -1096,7 +1207,7 @@ paths:
       operationId: renewSession
       summary: Renews the TTL of a session
       responses:
-        '200': *session
+        '200': {$ref: '#/components/responses/Session'}
         '404': {$ref: '#/components/responses/NotFound', description: It has ended.}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1112,7 +1223,12 @@ paths:
       responses:
         '200':
           description: One page of locks, in the order of their keys. Those of Consul's API come last.
-          headers: *readPosition
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/Age'}
           content:
             application/json:
               schema:
@@ -1139,9 +1255,11 @@ paths:
       tags: [locks]
       operationId: resumeLocks
       summary: After a restore, gives locks again, because no holder from before runs
-      parameters: *repeatable
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
       responses:
-        '200': *done
+        '200': {$ref: '#/components/responses/Done'}
         '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1159,7 +1277,12 @@ paths:
       responses:
         '200':
           description: One page of groups, in the order of their names.
-          headers: *readPosition
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/Age'}
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupPage'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1176,14 +1299,21 @@ paths:
       responses:
         '200':
           description: The group with all its workers and partitions.
-          headers: &cached
+          headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             ETag: {$ref: '#/components/headers/ETag'}
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupMap'}}}
-        '304': {description: The client has the present map., headers: *cached}
+        '304':
+          description: The client has the present map.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            ETag: {$ref: '#/components/headers/ETag'}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1195,8 +1325,7 @@ paths:
         - name: force
           in: query
           description: >-
-            While workers run, allows a count of `partitions` that is not a multiple of the present one. With the present count, it ends a
-            split. In both cases, two workers that use different counts may serve the same key.
+            With the present count of `partitions`, ends a split. Two workers that use different counts may then serve the same key.
           schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
@@ -1206,9 +1335,13 @@ paths:
       responses:
         '200':
           description: The group as it is now.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/ChangedGroup'}}}
-        '409': {$ref: '#/components/responses/Conflict', description: '`group_in_use`: it is being deleted, or the count needs `force`; `quota_exceeded`; `upgrade_needed`.'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`group_in_use`: it is being deleted; `quota_exceeded`; `upgrade_needed`.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
     delete:
@@ -1222,7 +1355,11 @@ paths:
       responses:
         '200':
           description: It is deleted, or goes with the last lease.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/DeletedGroup'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: '`group_in_use`: it has workers.'}
@@ -1237,7 +1374,11 @@ paths:
       responses:
         '200':
           description: The loads.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupLoads'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1252,7 +1393,11 @@ paths:
       responses:
         '200':
           description: The changes, which may be none, or the whole map.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/GroupMapChanges'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1263,9 +1408,11 @@ paths:
       tags: [groups]
       operationId: resumeGroup
       summary: After a restore, grants again, because no worker from before runs
-      parameters: *repeatable
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
       responses: &groupControl
-        '200': *done
+        '200': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1278,7 +1425,9 @@ paths:
       tags: [groups]
       operationId: pinGroupPartition
       summary: Keeps a partition with one worker
-      parameters: *repeatable
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
       requestBody:
         required: true
         content: {application/json: {schema: {type: object, required: [worker], properties: {worker: {$ref: '#/components/schemas/WorkerName'}}}}}
@@ -1287,7 +1436,9 @@ paths:
       tags: [groups]
       operationId: unpinGroupPartition
       summary: Takes a pin back
-      parameters: *repeatable
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
       responses: *groupControl
   /v1/groups/{group}/workers/{worker}:
     parameters: &worker
@@ -1309,7 +1460,11 @@ paths:
       responses:
         '200':
           description: The lease is renewed.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/WorkerGrants'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: '`worker_runs`, `partitions_differ`, `group_in_use`, `quota_exceeded`, `upgrade_needed`'}
@@ -1327,7 +1482,11 @@ paths:
       responses:
         '200':
           description: The worker has left, or is evicted.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/EndedWorker'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: '`worker_runs`: another run has the id.'}
@@ -1339,7 +1498,9 @@ paths:
       tags: [groups]
       operationId: drainWorker
       summary: Moves its partitions to other workers
-      parameters: *repeatable
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
       responses: *groupControl
   /v1/groups/{group}/workers/{worker}/undrain:
     parameters: *worker
@@ -1347,7 +1508,9 @@ paths:
       tags: [groups]
       operationId: undrainWorker
       summary: Takes a drain back
-      parameters: *repeatable
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
       responses: *groupControl
   /v1/groups/{group}/workers/{worker}/evict:
     parameters: *worker
@@ -1355,7 +1518,9 @@ paths:
       tags: [groups]
       operationId: evictWorker
       summary: Renews its lease no more
-      parameters: *repeatable
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
       responses: *groupControl
 
   /v1/events:
@@ -1410,7 +1575,11 @@ paths:
       responses:
         '200':
           description: All hook sinks.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -1426,10 +1595,7 @@ paths:
       operationId: getSink
       summary: One hook sink
       responses:
-        '200': &sink
-          description: The hook sink as it is now.
-          headers: *position
-          content: {application/json: {schema: {$ref: '#/components/schemas/Sink'}}}
+        '200': {$ref: '#/components/responses/Sink'}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1440,7 +1606,7 @@ paths:
       operationId: pauseSink
       summary: Begins no further delivery, also after a restart
       responses: &changedSink
-        '200': *sink
+        '200': {$ref: '#/components/responses/Sink'}
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: The hook sink cannot do it now.}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1478,7 +1644,11 @@ paths:
       responses:
         '200':
           description: The letters, the newest first. A damaged line of the file has only `reason`.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -1532,7 +1702,12 @@ paths:
       responses:
         '200':
           description: The services by name.
-          headers: *aged
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content:
             application/json:
               schema:
@@ -1541,7 +1716,7 @@ paths:
                 properties:
                   services: {type: array, items: {$ref: '#/components/schemas/ServiceSummary'}}
                   instances: {type: array, description: Only with `node`, items: {$ref: '#/components/schemas/ServiceInstance'}}
-        '409': &noServices {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/services/{name}:
@@ -1554,10 +1729,17 @@ paths:
         - {name: passing, in: query, description: Only instances whose checks all pass, schema: {type: boolean, default: false}}
         - {name: tag, in: query, description: Only instances with this tag; may be repeated, schema: {type: string}}
         - {name: node, in: query, description: Only instances of this node, schema: {$ref: '#/components/schemas/NodeId'}}
+        - *mapSince
+        - *mapWait
       responses:
         '200':
           description: The instances by node and id; none for a service that nobody offers.
-          headers: *aged
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content:
             application/json:
               schema:
@@ -1566,8 +1748,9 @@ paths:
                 properties:
                   service: {type: string}
                   changed_at: {$ref: '#/components/schemas/LogIndex', description: Nothing in this response has changed since}
+                  cursor: {type: string, description: The next request's `since`}
                   instances: {type: array, items: {$ref: '#/components/schemas/ServiceInstance'}}
-        '409': *noServices
+        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/services/{name}/{id}:
@@ -1589,7 +1772,11 @@ paths:
       responses:
         '200':
           description: The instance as lookups give it.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/ServiceInstance'}}}
         '404': {$ref: '#/components/responses/NotFound', description: There is no such node.}
         '409':
@@ -1605,7 +1792,11 @@ paths:
       responses:
         '200':
           description: The instance is removed.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -1626,14 +1817,19 @@ paths:
       tags: [services]
       operationId: passCheck
       summary: The service reports that it is healthy
-      description: Only the node that has the service takes it, for a check with a `ttl`.
+      description: For a check with a `ttl`. From feature level 4, any node forwards it to an unambiguous instance.
       parameters: &report
+        - *serviceNode
         - {name: check, in: query, description: The id of the check; needed if several have a `ttl`, schema: {type: string}}
         - {name: note, in: query, description: Becomes the `output` of the check when its status changes, schema: {type: string}}
       responses: &reported
         '200':
           description: The cluster knows the status.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -1641,7 +1837,7 @@ paths:
                 required: [check, status]
                 properties: {check: {type: string}, status: {$ref: '#/components/schemas/CheckStatus'}}
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': *noServices
+        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/services/{name}/{id}/warn:
@@ -1675,7 +1871,11 @@ paths:
       responses: &lifecycle
         '200':
           description: The change is committed.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -1688,7 +1888,7 @@ paths:
                   followed: {type: boolean, description: Whether partitions follow this service}
                   index: {type: integer, format: int64}
         '404': {$ref: '#/components/responses/NotFound'}
-        '409': *noServices
+        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
     delete:
@@ -1718,7 +1918,12 @@ paths:
       responses:
         '200':
           description: One group for each instance.
-          headers: *aged
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
           content:
             application/json:
               schema:
@@ -1729,7 +1934,7 @@ paths:
                   properties:
                     targets: {type: array, items: {type: string}}
                     labels: {type: object, additionalProperties: {type: string}}
-        '409': *noServices
+        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: some nodes know no services yet.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
 
@@ -1742,7 +1947,11 @@ paths:
       responses:
         '200':
           description: The rebalance. With `dry_run=true`, what would move.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema: {oneOf: [{$ref: '#/components/schemas/Rebalance'}, {$ref: '#/components/schemas/RebalancePreview'}]}
@@ -1759,11 +1968,19 @@ paths:
       responses:
         '200':
           description: With `dry_run=true`, what would move.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/RebalancePreview'}}}
         '202':
           description: The rebalance has started.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema: {type: object, required: [plan], properties: {plan: {$ref: '#/components/schemas/Plan'}}}
@@ -1785,7 +2002,11 @@ paths:
       responses: &controlled
         '200':
           description: The rebalance as it is now.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Rebalance'}}}
         '409': {$ref: '#/components/responses/Conflict', description: '`stale_plan`: this rebalance is not in progress.'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1810,10 +2031,7 @@ paths:
       operationId: getRebalanceSettings
       summary: The cluster's settings of rebalancing
       responses:
-        '200': &settings
-          description: The settings.
-          headers: *position
-          content: {application/json: {schema: {$ref: '#/components/schemas/RebalanceSettings'}}}
+        '200': {$ref: '#/components/responses/Settings'}
         '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: the cluster is not at feature level 1.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1829,7 +2047,7 @@ paths:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/RebalanceSettingsChange'}}}
       responses:
-        '200': *settings
+        '200': {$ref: '#/components/responses/Settings'}
         '409':
           $ref: '#/components/responses/Conflict'
           description: '`version_conflict`, `upgrade_needed`, or `rebalance_running`: `handoff` cannot change now.'
@@ -1842,10 +2060,7 @@ paths:
       operationId: getClusterSettings
       summary: The settings of the running cluster
       responses:
-        '200': &clusterSettings
-          description: The settings.
-          headers: *position
-          content: {application/json: {schema: {$ref: '#/components/schemas/ClusterSettings'}}}
+        '200': {$ref: '#/components/responses/ClusterSettings'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
     patch:
@@ -1857,7 +2072,7 @@ paths:
         required: true
         content: {application/json: {schema: {$ref: '#/components/schemas/ClusterSettingsChange'}}}
       responses:
-        '200': *clusterSettings
+        '200': {$ref: '#/components/responses/ClusterSettings'}
         '409':
           $ref: '#/components/responses/Conflict'
           description: '`version_conflict`, or `upgrade_needed`: the cluster is not at feature level 1.'
@@ -1870,10 +2085,7 @@ paths:
       operationId: getAccess
       summary: Whether a token is needed
       responses:
-        '200': &access
-          description: Who may do something.
-          headers: *position
-          content: {application/json: {schema: {$ref: '#/components/schemas/Access'}}}
+        '200': {$ref: '#/components/responses/Access'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/access/close:
@@ -1883,7 +2095,7 @@ paths:
       summary: From now on each request needs a token
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
       responses:
-        '200': *access
+        '200': {$ref: '#/components/responses/Access'}
         '409':
           $ref: '#/components/responses/Conflict'
           description: '`no_administrator`: no token has the permission `admin=write`. `upgrade_needed`: the cluster is not at feature level 1.'
@@ -1896,7 +2108,7 @@ paths:
       summary: Who shows no token may do everything again
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
       responses:
-        '200': *access
+        '200': {$ref: '#/components/responses/Access'}
         '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: the cluster is not at feature level 1.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1908,7 +2120,11 @@ paths:
       responses:
         '200':
           description: The permissions of the token or the client certificate.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/OwnAccess'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1920,7 +2136,11 @@ paths:
       responses:
         '200':
           description: The tokens.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -1938,7 +2158,11 @@ paths:
       responses:
         '200':
           description: The token.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Token'}}}
         '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -1960,7 +2184,11 @@ paths:
       responses:
         '200':
           description: The new token. No other response has its secret.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/NewToken'}}}
         '409':
           $ref: '#/components/responses/Conflict'
@@ -1977,7 +2205,11 @@ paths:
       responses:
         '200':
           description: It has ended.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -1999,7 +2231,11 @@ paths:
       responses:
         '200':
           description: The leader.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Leader'}}}
         '404': {$ref: '#/components/responses/NotFound', description: There is no leader.}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -2012,7 +2248,11 @@ paths:
       responses:
         '200':
           description: Role, term and indexes.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/ConsensusStats'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -2026,7 +2266,11 @@ paths:
       responses:
         '200':
           description: The new leader.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema: {type: object, required: [leader_id], properties: {leader_id: {$ref: '#/components/schemas/NodeId'}}}
@@ -2043,9 +2287,21 @@ paths:
       responses:
         '200':
           description: The description.
-          headers: *cached
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            ETag: {$ref: '#/components/headers/ETag'}
           content: {application/yaml: {schema: {type: string}}}
-        '304': {description: The client has this description., headers: *cached}
+        '304':
+          description: The client has this description.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            ETag: {$ref: '#/components/headers/ETag'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/openapi.yaml:
@@ -2057,9 +2313,21 @@ paths:
       responses:
         '200':
           description: The description.
-          headers: *cached
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            ETag: {$ref: '#/components/headers/ETag'}
           content: {application/yaml: {schema: {type: string}}}
-        '304': {description: The client has this description., headers: *cached}
+        '304':
+          description: The client has this description.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+            ETag: {$ref: '#/components/headers/ETag'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/check:
@@ -2070,7 +2338,11 @@ paths:
       responses:
         '200':
           description: Also when something is wrong.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Diagnosis'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -2091,7 +2363,11 @@ paths:
       responses:
         '200':
           description: The node, its consensus, its cluster and its plugins.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
         '404': {$ref: '#/components/responses/NotFound', description: The hash at `index` is not kept.}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -2104,7 +2380,11 @@ paths:
       responses:
         '200':
           description: What has changed in the configuration, and which changes took effect.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {$ref: '#/components/schemas/Reload'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -2116,7 +2396,11 @@ paths:
       responses:
         '200':
           description: A sample for about every 2 s, the oldest first. A node that has just started has none.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema:
@@ -2132,13 +2416,9 @@ paths:
                         at: {type: string, format: date-time, description: its end}
                         length_ms: {type: integer}
                         entries: {type: integer, description: log entries that the node has applied}
-                        writes: &timedCalls
-                          type: object
-                          description: Writes and linearizable reads that the node has served, and commits as the leader.
-                          required: [count, time_us]
-                          properties: {count: {type: integer}, time_us: {type: integer, description: of all together}}
-                        reads: *timedCalls
-                        commits: *timedCalls
+                        writes: {$ref: '#/components/schemas/TimedCalls'}
+                        reads: {$ref: '#/components/schemas/TimedCalls'}
+                        commits: {$ref: '#/components/schemas/TimedCalls'}
                         apply_lag: {type: integer, description: entries in its log that it has not applied}
                         sink_lag: {type: integer, description: events that its slowest hook sink is behind}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -2151,7 +2431,11 @@ paths:
       responses:
         '200':
           description: The plugins.
-          headers: *position
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content:
             application/json:
               schema: {type: object, required: [plugins], properties: {plugins: {$ref: '#/components/schemas/Plugins'}}}
@@ -2164,7 +2448,14 @@ paths:
       summary: All replicated data as of now, for `clusterkit snapshot restore`
       parameters: [{$ref: '#/components/parameters/Consistency'}]
       responses:
-        '200': {description: The data. A response that ends before its last chunk is incomplete., headers: *position, content: {application/octet-stream: {}}}
+        '200':
+          description: The data. A response that ends before its last chunk is incomplete.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+          content: {application/octet-stream: {}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/upgrade:
@@ -2173,10 +2464,7 @@ paths:
       operationId: getUpgrade
       summary: The feature level of the cluster and the version of each node
       responses:
-        '200': &upgrade
-          description: How far the upgrade is.
-          headers: *position
-          content: {application/json: {schema: {$ref: '#/components/schemas/Upgrade'}}}
+        '200': {$ref: '#/components/responses/Upgrade'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/upgrade/finish:
@@ -2185,7 +2473,7 @@ paths:
       operationId: finishUpgrade
       summary: Raises the feature level to the newest one
       responses:
-        '200': *upgrade
+        '200': {$ref: '#/components/responses/Upgrade'}
         '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: `message` names the nodes that are older.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -2306,9 +2594,114 @@ components:
     IfNoneMatch: {name: If-None-Match, in: header, description: '`ETag` of the response that the client has', schema: {type: string}}
 
   responses:
+    Upgrade:
+      description: How far the upgrade is.
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
+      content: {application/json: {schema: {$ref: '#/components/schemas/Upgrade'}}}
+    Access:
+      description: Who may do something.
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
+      content: {application/json: {schema: {$ref: '#/components/schemas/Access'}}}
+    ClusterSettings:
+      description: The settings.
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
+      content: {application/json: {schema: {$ref: '#/components/schemas/ClusterSettings'}}}
+    Settings:
+      description: The settings.
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
+      content: {application/json: {schema: {$ref: '#/components/schemas/RebalanceSettings'}}}
+    Sink:
+      description: The hook sink as it is now.
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
+      content: {application/json: {schema: {$ref: '#/components/schemas/Sink'}}}
+    Session:
+      description: The session.
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
+        X-ClusterKit-Age-Ms: {$ref: '#/components/headers/Age'}
+      content: {application/json: {schema: {$ref: '#/components/schemas/Session'}}}
+    WrittenValue:
+      description: The change is durable on a majority.
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
+        X-ClusterKit-Version: {$ref: '#/components/headers/Version'}
+        X-ClusterKit-Lock-Index: {$ref: '#/components/headers/LockIndex'}
+      content: {application/json: {schema: {$ref: '#/components/schemas/WrittenValue'}}}
+    Stores:
+      description: The stores.
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [stores, problems]
+            properties:
+              stores: {$ref: '#/components/schemas/Stores'}
+              problems: {type: array, items: {type: string}, description: 'For people: what is wrong, and what helps'}
+    OwnedPartitions:
+      description: The partitions that the node owns.
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
+        X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
+      content: {application/json: {schema: {$ref: '#/components/schemas/OwnedPartitions'}}}
+    ChangedPartition:
+      description: The partition after the change.
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
+      content: {application/json: {schema: {$ref: '#/components/schemas/ChangedPartition'}}}
+    Done:
+      description: It is done.
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
+      content:
+        application/json:
+          schema: {type: object, required: [index], properties: {index: {$ref: '#/components/schemas/LogIndex'}}}
     NotFound:
       description: What the path or a parameter names is not there.
-      headers: *position
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
       content:
         application/json:
           schema:
@@ -2368,7 +2761,11 @@ components:
                           - member_removed
     Gone:
       description: The member was removed. Its data directory cannot come back.
-      headers: *position
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
       content:
         application/json:
           schema:
@@ -2377,7 +2774,11 @@ components:
               - properties: {error: {properties: {code: {enum: [gone]}}}}
     WorkerEnded:
       description: The worker was evicted, or its lease has expired. It stops all work, and asks again.
-      headers: *position
+      headers:
+        X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+        X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+        X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+        Cache-Control: {$ref: '#/components/headers/CacheControl'}
       content:
         application/json:
           schema:
@@ -2468,6 +2869,25 @@ components:
                           - version_not_supported  # 505
 
   schemas:
+    HashConfig:
+      type: object
+      description: The number of the partition is the first 4 bytes of the MD5 of the key, modulo `modulo`.
+      required: [algorithm, encoding, modulo, format]
+      properties:
+        algorithm: {const: md5}
+        encoding: {const: big_endian_uint32}
+        modulo: {$ref: '#/components/schemas/Count'}
+        format: {const: partition-%d}
+    LastSync:
+      type: [string, 'null']
+      format: date-time
+      description: When this node last heard the leader, or as the leader a majority. Null before it knows of a cluster.
+    NodeShare: {type: object, required: [primaries, copies], properties: {primaries: {type: integer}, copies: {type: integer}}}
+    TimedCalls:
+      type: object
+      description: Writes and linearizable reads that the node has served, and commits as the leader.
+      required: [count, time_us]
+      properties: {count: {type: integer}, time_us: {type: integer, description: of all together}}
     Error:
       type: object
       required: [error]
@@ -2586,8 +3006,8 @@ components:
               zone: {type: string}
               weight: {type: integer}
               change: {enum: ['', added, removed, failed]}
-              before: &nodeShare {type: object, required: [primaries, copies], properties: {primaries: {type: integer}, copies: {type: integer}}}
-              after: *nodeShare
+              before: {$ref: '#/components/schemas/NodeShare'}
+              after: {$ref: '#/components/schemas/NodeShare'}
         offline: {$ref: '#/components/schemas/PartitionIds', description: Without a live copy before anything is copied}
         last_copies: {$ref: '#/components/schemas/PartitionIds', description: 'With only one then, where the cluster wants more'}
     OwnerHistory:
@@ -2631,10 +3051,7 @@ components:
         node_count: {$ref: '#/components/schemas/Count'}
         partition_count: {$ref: '#/components/schemas/Count'}
         raft_state: {$ref: '#/components/schemas/RaftState'}
-        last_sync: &lastSync
-          type: [string, 'null']
-          format: date-time
-          description: When this node last heard the leader, or as the leader a majority. Null before it knows of a cluster.
+        last_sync: {$ref: '#/components/schemas/LastSync'}
         age_ms: &age
           type: [integer, 'null']
           format: int64
@@ -2697,7 +3114,7 @@ components:
         partition_count: {$ref: '#/components/schemas/Count'}
         request_count: {type: integer, format: int64}
         error_count: {type: integer, format: int64}
-        last_sync: *lastSync
+        last_sync: {$ref: '#/components/schemas/LastSync'}
         is_leader: {type: boolean}
         raft_state: {$ref: '#/components/schemas/RaftState'}
         uptime_seconds: {type: integer, format: int64}
@@ -2838,6 +3255,7 @@ components:
         meta: {type: object, additionalProperties: {type: string}}
         weights: {$ref: '#/components/schemas/ServiceWeights'}
         enable_tag_override: {type: boolean}
+        cluster_wide: {type: boolean, description: Present only if true}
         configured: {type: boolean, description: By the configuration of its node}
         checks: {type: array, items: {$ref: '#/components/schemas/ServiceCheck'}}
         created_at: {$ref: '#/components/schemas/LogIndex'}
@@ -2874,6 +3292,7 @@ components:
         meta: {type: object, additionalProperties: {type: string}}
         weights: {$ref: '#/components/schemas/ServiceWeights'}
         enable_tag_override: {type: boolean, default: false}
+        cluster_wide: {type: boolean, default: false, description: Replaces this id on all nodes. Needs `address` and feature level 4.}
         checks: {type: array, maxItems: 32, items: {$ref: '#/components/schemas/NewCheck'}}
     NewCheck:
       type: object
@@ -3059,15 +3478,7 @@ components:
                 cluster_name: {type: string}
                 partition_count: {$ref: '#/components/schemas/Count'}
                 replication_factor: {$ref: '#/components/schemas/Count'}
-        hash_config: &hashConfig
-          type: object
-          description: The number of the partition is the first 4 bytes of the MD5 of the key, modulo `modulo`.
-          required: [algorithm, encoding, modulo, format]
-          properties:
-            algorithm: {const: md5}
-            encoding: {const: big_endian_uint32}
-            modulo: {$ref: '#/components/schemas/Count'}
-            format: {const: partition-%d}
+        hash_config: {$ref: '#/components/schemas/HashConfig'}
         stores: {$ref: '#/components/schemas/Stores', description: 'Only with `handoff = safe`, from feature level 2 on'}
     MapCursor:
       type: object
@@ -3082,7 +3493,7 @@ components:
         - required: [cluster, hash_config]
           properties:
             cluster: {type: object, required: [id, name, partition_map, config], properties: *clusterFields}
-            hash_config: *hashConfig
+            hash_config: {$ref: '#/components/schemas/HashConfig'}
             stores: {$ref: '#/components/schemas/Stores'}
     KeyOwners:
       type: object
@@ -3299,7 +3710,7 @@ components:
       allOf:
         - $ref: '#/components/schemas/Group'
         - required: [created, index]
-          properties: {created: {type: boolean}, index: {$ref: '#/components/schemas/LogIndex'}}
+          properties: {created: {type: boolean}, index: {$ref: '#/components/schemas/LogIndex'}, warnings: *warnings}
     DeletedGroup:
       type: object
       required: [name, state, index]
@@ -3621,7 +4032,7 @@ components:
       allOf:
         - $ref: '#/components/schemas/Token'
         - properties: {token: {type: string, description: 'Send it as `Authorization: Bearer`. Not there for a client certificate.'}}
-    Duration: {type: string, description: 'A number with a unit: `200ms`, `30s`, `1.5h`'}
+    Duration: {type: string, description: 'A number with a unit: `200ms`, `1m30s`, `1.5h`'}
 
     Leader:
       type: object
@@ -3745,7 +4156,7 @@ components:
             nodes: {$ref: '#/components/schemas/Count'}
             health: {$ref: '#/components/schemas/HealthStatus'}
             feature_level: {$ref: '#/components/schemas/Count'}
-        last_sync: *lastSync
+        last_sync: {$ref: '#/components/schemas/LastSync'}
         age_ms: *age
         uptime_ms: {type: integer, format: int64}
         time: {$ref: '#/components/schemas/Time', description: By the clock of the node}

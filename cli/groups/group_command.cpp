@@ -174,6 +174,8 @@ void setGroup(const Session& session, const Arguments& arguments) {
   const std::string target = groupTarget(arguments.word(0)) + (force ? "?force=true" : "");
   const auto group = shown(session, groupResponse(putJson(session, target, json)));
   if (!group) return;
+  for (const std::string& warning : group->texts("warnings"))
+    standardError().line("clusterkit: warning: " + warning);
   if (!change.empty()) {
     session.out.line(change);
     session.out.line();

@@ -86,6 +86,10 @@ std::string serviceBody(const Arguments& arguments) {
   JsonText json;
   json.beginObject();
   if (const auto address = arguments.value("--host")) json.field("address", *address);
+  if (arguments.has("--cluster-wide")) {
+    if (!arguments.has("--host")) arguments.refuse("--cluster-wide needs --host");
+    json.flag("cluster_wide", true);
+  }
   if (const auto port = arguments.value("--port")) {
     const auto number = http::parseDecimal(*port);
     if (!number) arguments.refuse("--port '" + *port + "' is not a number");

@@ -97,13 +97,14 @@ std::vector<Command> valueRows() {
 
 Command checkReportRow(const char* name, const char* about, CommandBody* run) {
   return {name,
-          "NAME [--id ID] [--check ID] [--note TEXT]",
+          "NAME [--id ID] [--check ID] [--note TEXT] {[--node NODE]}",
           about,
           "web",
           run,
           {{"--id", "the instance ID; default: NAME"},
            {"--check", "the check, if the service has several TTL checks"},
-           {"--note", "the text to show as the check's output"}},
+           {"--note", "the text to show as the check's output"},
+           {"--node", "the instance's node, if the ID is ambiguous"}},
           Words::Names,
           Asks::Node,
           "Connect to the node on which the service is registered."};
@@ -118,7 +119,7 @@ std::vector<Command> serviceRows() {
        "[--script PROGRAM] [--interval TIME] [--timeout TIME] [--deregister-after TIME] "
        "[--successes-before-passing N] [--failures-before-warning N] [--failures-before-critical N] "
        "[--output-bytes N] [--no-redirects] [--tls] [--server-name NAME] [--any-certificate] [--id ID] "
-       "[--node NODE] [--host HOST] [--tag TAG]... [--meta KEY=VALUE]...}",
+       "[--cluster-wide] [--node NODE] [--host HOST] [--tag TAG]... [--meta KEY=VALUE]...}",
        "registers a service instance",
        "web --port 3000 --http http://127.0.0.1:3000/health",
        registerService,
@@ -140,6 +141,7 @@ std::vector<Command> serviceRows() {
         {"--server-name", "the name that the certificate must have"},
         {"--any-certificate", "the check skips certificate verification"},
         {"--id", "the instance ID; default: NAME"},
+        {"--cluster-wide", "the ID is unique in the cluster, as behind a load balancer; needs --host"},
         {"--node", "the instance's node; default: the node you connect to"},
         {"--host", "the host that clients connect to; default: the node's host"},
         {"--tag", "a tag by which clients select instances; may be repeated"},
@@ -151,7 +153,7 @@ std::vector<Command> serviceRows() {
        "web",
        deregisterService,
        {{"--id", "the instance ID; default: NAME"},
-        {"--node", "the instance's node; default: the node you connect to"}},
+        {"--node", "the instance's node, if the ID is ambiguous"}},
        Words::Names},
       checkReportRow("service pass", "reports a service's TTL check as passing", passService),
       checkReportRow("service warn", "reports a service's TTL check as warning", warnService),
@@ -308,7 +310,7 @@ std::vector<Command> workerRows() {
        {{"--partitions", "the number of partitions"},
         {"--tasks", "the complete list of tasks"},
         file,
-        {"--force", "allows any --partitions while workers run; two may then serve one key"}},
+        {"--force", "with the present --partitions, ends a split; two workers may then serve one key"}},
        Words::NoFlags,
        Asks::Node,
        "The settings are grace, delay, max_ttl, release_timeout, tolerance and allow_empty."},

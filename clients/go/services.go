@@ -27,6 +27,10 @@ type Service struct {
 	Tags    []string          `json:"tags,omitempty"`
 	Meta    map[string]string `json:"meta,omitempty"`
 	Checks  []Check           `json:"-"`
+
+	// ClusterWide makes the ID unique in the cluster, so the client's first address may be a load balancer.
+	// It needs Address.
+	ClusterWide bool `json:"cluster_wide,omitempty"`
 }
 
 // A Check tells the node how a service is. It has one of TTL, HTTP, TCP, GRPC and Script.

@@ -60,6 +60,7 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
   addSinksRoutes(router_, backends);
   addReloadRoutes(router_, backends);
   addServicesRoutes(router_, backends);
+  addInstancesRoutes(router_, backends);
   addLifecycleRoutes(router_, backends);
   if (!inquiries) inquiries = makeInquiries(backends, nullptr);
   addCheckRoutes(router_, gate_, inquiries);

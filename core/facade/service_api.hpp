@@ -21,6 +21,9 @@ class ServiceApi {
   // check.
   virtual void reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
                            Callback<CheckStatus> done) = 0;
+  // Acts as reportCheck() for a check of another node, which must have feature level 4. Fails with Unknown if
+  // that node does not respond within a few seconds.
+  virtual void forwardReport(NodeId node, SetCheckStatuses::Change report, Callback<CheckStatus> done) = 0;
   // Returns the last report for a check, or nullopt if there was none. It may be newer than the replicated
   // state, which changes only with the status.
   virtual std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const = 0;

@@ -68,7 +68,9 @@ std::vector<std::string> everyNewPeerMessage() {
           full(LogSnapshotRequest{2, 311}),
           full(LogSnapshotPiece{2, 311, LogIndex(70006), 312, 313, 314, "config", text}),
           full(TransportOffer{"tls", {MemberId(315), 316, "host:1", text, true}, 317, true}),
-          full(TransportPeers{"tls", 317, {{MemberId(315), 316, "host:1", text, true}}})};
+          full(TransportPeers{"tls", 317, {{MemberId(315), 316, "host:1", text, true}}}),
+          full(ForwardedReport{1700000000007, 318, "service:a", 2, text}),
+          full(ForwardedReportAnswer{1700000000007, 318, 3, text})};
 }
 
 std::vector<std::string> everyDuty() {

@@ -16,6 +16,7 @@ class LaterCommands : public CommandScript {
     splitAndReportInBatches();
     changePlugins();
     followAnApplication();
+    moveAClusterWideInstance();
   }
 
  private:
@@ -167,6 +168,13 @@ class LaterCommands : public CommandScript {
     runThrice(AnnounceStop{spec.member, spec.boot});
     ++spec.boot;
     run(RejoinNode{spec, now_ - 1s});
+  }
+
+  void moveAClusterWideInstance() {
+    const auto nodes = state().nodes;
+    for (const auto& entry : nodes)
+      runThrice(RegisterService{
+          {.node = entry.key, .spec = {"pods", "pod-1", "pod", 80, {}, {}}, .clusterWide = true}});
   }
 
   void splitAndReportInBatches() {

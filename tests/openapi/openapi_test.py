@@ -7,6 +7,8 @@ import sys
 import unittest
 import uuid
 
+import yaml
+
 from client import ask, filled
 from description import NAME, Description
 from nodes import eventually
@@ -35,6 +37,11 @@ def expect_same(what, described, existing):
 
 
 class DescribedApi(unittest.TestCase):
+    def test_has_no_more_aliases_than_snakeyaml_accepts_by_default(self):
+        with open(NAME, encoding="utf-8") as file:
+            aliases = sum(isinstance(event, yaml.AliasEvent) for event in yaml.parse(file))
+        self.assertLessEqual(aliases, 50, "use $ref instead")
+
     def test_has_the_routes_of_the_product(self):
         existing = {route.replace("...}", "}") for route in product("route")}
         expect_same("the route", set(DESCRIPTION.operations), existing)
@@ -167,7 +174,8 @@ class RealNodes(unittest.TestCase):
         self.ask("GET /v1/lookup", query={"key": "k", "consistency": "linearizable"})
         for name in ("warn", "fail", "pass"):
             self.ask("POST /v1/services/{name}/{id}/" + name, query={"check": "mine", "note": name})
-        self.ask("PUT /v1/services/{name}/{id}", path={"id": "short-lived"})
+        self.ask("PUT /v1/services/{name}/{id}", path={"id": "short-lived"},
+                 body={"address": "pod", "cluster_wide": True})
         self.ask("PUT /v1/services/{name}/{id}", 409, path={"id": "other"}, body={"checks": checks[1:]})
         self.ask("DELETE /v1/services/{name}/{id}", path={"id": "short-lived"})
 

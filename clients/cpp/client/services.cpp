@@ -46,7 +46,7 @@ void write(JsonText& json, const NewCheck& check) {
   json.field("deregister_after", text(check.deregisterAfter)).endObject();
 }
 
-std::string bodyOf(const NewService& service) {
+std::string bodyOf(const NewService& service, bool clusterWide = false) {
   JsonText json;
   json.beginObject().field("address", service.address).field("port", service.port).key("tags").beginArray();
   for (const std::string& tag : service.tags) json.string(tag);
@@ -54,8 +54,9 @@ std::string bodyOf(const NewService& service) {
   for (const auto& [name, value] : service.meta) json.field(name, value);
   json.endObject().key("checks").beginArray();
   for (const NewCheck& check : service.checks) write(json, check);
-  json.endArray().endObject();
-  return json.take();
+  json.endArray();
+  if (clusterWide) json.flag("cluster_wide", true);
+  return json.endObject().take();
 }
 
 ServiceStatus parseStatus(const std::string& word) {
@@ -114,6 +115,12 @@ Services::~Services() = default;
 void Services::add(const NewService& service) {
   parts_->change(
       {.method = http::Method::put, .target = targetOf(service.name, service.id), .body = bodyOf(service)});
+}
+
+void Services::addClusterWide(const NewService& service) {
+  parts_->change({.method = http::Method::put,
+                  .target = targetOf(service.name, service.id),
+                  .body = bodyOf(service, true)});
 }
 
 bool Services::remove(const std::string& name, const std::string& id) {

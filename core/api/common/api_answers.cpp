@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/sha256.hpp"
 #include "base/text.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "http/common/query.hpp"
@@ -84,6 +85,15 @@ WriteOptions writeOptions(const Call& call) {
       throw RequestError(ErrorCode::invalid, std::string(kIndexHeader) + " must be a number", Applied::no);
     options.idempotency->knownIndex = LogIndex(*index);
   }
+  return options;
+}
+
+WriteOptions writeOptionsByRequest(const Call& call, const ClusterState& state) {
+  WriteOptions options = writeOptions(call);
+  const Request& request = call.request;
+  if (options.idempotency && state.level >= 4)
+    options.idempotency->request = sha256(std::string(nameOf(request.method)) + ' ' + request.path + '?' +
+                                          request.query + ' ' + request.body);
   return options;
 }
 

@@ -73,6 +73,9 @@ Callback<Outcome> answerLargeWrite(Responder& responder, std::function<Response(
 // From the headers Idempotency-Key (1 to 255 bytes) and X-ClusterKit-Index (the index the client had seen
 // when it first sent the request). Throws RequestError.
 WriteOptions writeOptions(const Call& call);
+// Acts as writeOptions() for a command that depends on the state or on the receiving node. From feature level
+// 4 on, a retry is recognized by its request, even if that results in another command.
+WriteOptions writeOptionsByRequest(const Call& call, const ClusterState& state);
 // For what can be repeated without harm, and takes no key.
 inline WriteOptions withoutKey(const Call& call) { return {clusterDeadline(), {}, std::string(call.by)}; }
 
@@ -81,8 +84,8 @@ Response madeElsewhere(const Outcome& outcome);
 
 // Proposes a command for a request and answers with what `respond` makes of the outcome. A `large` response is written on the render thread, and any other on the node loop.
 template <class Respond>
-void proposeFor(const Cluster& api, Call& call, CommandBody command, Respond respond, bool large = false) {
-  WriteOptions options = writeOptions(call);  // may throw, so before the responder is given away
+void proposeWith(const Cluster& api, Call& call, WriteOptions options, CommandBody command, Respond respond,
+                 bool large = false) {
   const auto answer = [&api, respond = std::move(respond)](const Outcome& outcome) {
     try {
       return respond(outcome);
@@ -94,6 +97,12 @@ void proposeFor(const Cluster& api, Call& call, CommandBody command, Respond res
   api.proposer.propose(
       std::move(command), std::move(options),
       large ? answerLargeWrite(call.responder, answer) : answerWrite(call.responder, answer));
+}
+
+// Acts as proposeWith(), with the request's writeOptions().
+template <class Respond>
+void proposeFor(const Cluster& api, Call& call, CommandBody command, Respond respond, bool large = false) {
+  proposeWith(api, call, writeOptions(call), std::move(command), std::move(respond), large);
 }
 
 // Throws RequestError 503 when this node is not yet part of a cluster.

@@ -1,7 +1,13 @@
 #include "api/common/service_edit.hpp"
+#include "cluster/codec/upgrade.hpp"
 #include "cluster/model/services.hpp"
 
 namespace clusterkit::http {
+
+void requireServices(const ClusterState& state) {
+  requireCluster(state);
+  if (const auto refusal = notYet(state, RegisterService{})) throw RequestError(errorOf(*refusal));
+}
 
 const ServiceRecord& requireInstance(const ClusterState& state, const NodeId& node, const std::string& name,
                                      const std::string& id) {
@@ -11,8 +17,8 @@ const ServiceRecord& requireInstance(const ClusterState& state, const NodeId& no
   for (const ServiceView& other : findInstances(state, {name}))
     if (other.service->spec.id == id) {
       const NodeRecord* where = state.findNode(other.service->node);
-      message +=
-          ", node " + other.service->node + " has one: ask " + (where ? where->spec.httpAddress : "there");
+      message += ", node " + other.service->node + " has one: ask " +
+                 (where ? where->spec.httpAddress : "there") + ", or name the node";
       break;
     }
   throw RequestError(ErrorCode::notFound, message, Applied::no);

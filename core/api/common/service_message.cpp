@@ -172,7 +172,8 @@ std::string problemOf(const ClusterState& state, const ServiceRecord& service) {
 
 ServiceRecord parseService(const JsonBody& body, const NodeId& node, const std::string& name,
                            const std::string& id) {
-  body.allowOnly({"address", "port", "tags", "meta", "weights", "enable_tag_override", "checks"});
+  body.allowOnly(
+      {"address", "port", "tags", "meta", "weights", "enable_tag_override", "cluster_wide", "checks"});
   ServiceRecord service;
   service.node = node;
   service.spec.service = name;
@@ -187,6 +188,9 @@ ServiceRecord parseService(const JsonBody& body, const NodeId& node, const std::
     service.warningWeight = small(*weights, "warning", 1);
   }
   service.enableTagOverride = body.flag("enable_tag_override").value_or(false);
+  service.clusterWide = body.flag("cluster_wide").value_or(false);
+  if (service.clusterWide && service.spec.address.empty())
+    refuseRequest("a cluster-wide instance needs its own address, because it can move to another node");
   const std::vector<JsonBody> checks = body.objects("checks");
   for (std::size_t i = 0; i < checks.size(); ++i)
     service.checks.push_back(parseCheck(checks[i], defaultCheckId(id, i, checks.size())));
@@ -213,6 +217,7 @@ void writeService(JsonText& json, const ClusterState& state, const ServiceView& 
   json.endObject().key("weights").beginObject().field("passing", service.passingWeight);
   json.field("warning", service.warningWeight).endObject();
   json.flag("enable_tag_override", service.enableTagOverride).flag("configured", service.fixed);
+  if (service.clusterWide) json.flag("cluster_wide", true);
   json.key("checks").beginArray();
   for (const ServiceCheck& check : service.checks) writeCheck(json, check);
   json.endArray().field("created_at", service.createdAt.value).field("changed_at", service.changedAt.value);

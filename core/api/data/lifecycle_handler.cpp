@@ -1,6 +1,7 @@
 // What a deploy tells the cluster about a service: PUT and DELETE /v1/services/{name}/{id}/maintenance, and
 // POST /v1/services/{name}/{id}/starting.
 #include "api/common/service_edit.hpp"
+#include "api/data/instance_node.hpp"
 #include "api/data/routes.hpp"
 #include "http/common/query.hpp"
 
@@ -31,7 +32,8 @@ std::function<Response(const Outcome&)> respondAbout(const Cluster& api, const N
 }
 
 void changeMaintenance(const Cluster& api, Call& call, const Query& query, bool enable) {
-  const NamedInstance instance = namedInstance(api, call, query);
+  NamedInstance instance = namedInstance(api, call, query);
+  instance.node = nodeOfInstance(api, call, query);
   const auto change = [instance, enable,
                        reason = query.text("reason").value_or("")](const ClusterState& state) {
     ServiceRecord service = requireInstance(state, instance.node, instance.service, instance.id);

@@ -12,6 +12,7 @@ void addEventsRoutes(Router& router, const Backends& backends);
 void addLifecycleRoutes(Router& router, const Backends& backends);
 void addLookupRoutes(Router& router, const Backends& backends, TopologyCache& topology);
 void addPartitionsRoutes(Router& router, const Backends& backends);
+void addInstancesRoutes(Router& router, const Backends& backends);
 void addServicesRoutes(Router& router, const Backends& backends);
 void addSessionsRoutes(Router& router, const Backends& backends);
 

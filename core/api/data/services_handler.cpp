@@ -1,55 +1,27 @@
-// Service discovery: GET /v1/services and /v1/services/{name}; PUT and DELETE /v1/services/{name}/{id}; POST
-// …/{id}/pass, warn and fail; GET /v1/prometheus-targets.
+// Finds services: GET /v1/services, /v1/services/{name} and /v1/prometheus-targets.
 #include <algorithm>
 #include <functional>
 
 #include "api/common/api_answers.hpp"
 #include "api/common/list_size.hpp"
+#include "api/common/map_cursor.hpp"
+#include "api/common/request_fields.hpp"
 #include "api/common/service_edit.hpp"
 #include "api/common/service_message.hpp"
 #include "api/common/shared_answers.hpp"
+#include "api/common/stalled_node.hpp"
 #include "api/common/state_reads.hpp"
+#include "api/common/stream_authorization.hpp"
 #include "api/data/prometheus_targets.hpp"
 #include "api/data/routes.hpp"
-#include "cluster/codec/upgrade.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
 namespace {
 
-// Below the feature level of services there are none, and nobody can register one.
-void requireServices(const ClusterState& state) {
-  requireCluster(state);
-  if (const auto refusal = notYet(state, RegisterService{})) throw RequestError(errorOf(*refusal));
-}
-
 ServiceQuery queryOf(const Query& query) {
   const auto want = query.flag("passing") ? ServiceQuery::Want::PassingOnly : ServiceQuery::Want::All;
   return {{}, query.all("tag"), {}, want};
-}
-
-std::string instanceJson(const ClusterState& state, const NodeId& node, const std::string& id) {
-  const ServicePointer* service = state.services.find(keyOnNode(node, id));
-  if (service == nullptr)  // another request has removed it already
-    throw RequestError(ErrorCode::notFound, "service " + id + " was removed at once from node " + node);
-  const CheckStatus status = worst(conditionOf(state, node), checkedStatus(**service));
-  JsonText json;
-  writeService(json, state, {*service, status});
-  return json.take();
-}
-
-// Returns the check to which a report without a check's id applies.
-std::string onlyTtlOf(const ServiceRecord& service) {
-  std::string found;
-  for (const ServiceCheck& check : service.checks) {
-    if (check.spec.kind != CheckKind::Ttl || isMaintenance(check.spec.id)) continue;
-    if (!found.empty())
-      refuseRequest("service " + service.spec.id +
-                    " has several checks with a time to live: name one with ?check=");
-    found = check.spec.id;
-  }
-  if (found.empty()) refuseRequest("service " + service.spec.id + " has no check with a time to live");
-  return found;
 }
 
 void writeServiceSummary(JsonText& json, const ServiceSummary& service) {
@@ -81,66 +53,96 @@ std::string servicesOfNodeJson(const ClusterState& state, const NodeId& node) {
   return json.endArray().endObject().take();
 }
 
+// Clients that wait with different cursors and timeouts share one body.
+std::string cacheKey(const Request& request) {
+  std::string key = request.path + "?";
+  for (const auto& [name, value] : parametersIn(request.query))
+    if (name != "since" && name != "wait") key += name + "=" + percentEncode(value) + "&";
+  return key;
+}
+
+// Waits until a service has changed since the client's cursor. A large list is written on the render thread.
+class ServicePoll final : public LongPoll {
+ public:
+  using Respond = std::function<Response(const ClusterState&)>;
+  ServicePoll(const Cluster& api, const Call& call, MapCursor since, bool waits, Respond respond)
+      : api_(api),
+        service_(call.path[0]),
+        since_(since),
+        waits_(waits),
+        permit_(call, *api.reader.state()),
+        respond_(std::move(respond)) {}
+
+  std::optional<Response> look() override {
+    const auto state = api_.reader.state();
+    permit_.require(*state);
+    changed_ = since_.cluster != state->facts->id || changedAt(*state, service_) > since_.index;
+    if (!changed_ && waits_) requireNotStalled(api_);
+    return changed_ && !isLargeService(*state, service_) ? std::optional(respond_(*state)) : std::nullopt;
+  }
+  Response giveUp() override { return current(); }
+  Continuation offloaded(bool last) override {
+    if (!changed_ && !(last && isLargeService(*api_.reader.state(), service_))) return {};
+    return [poll = *this](Responder& to) { to.respond(poll.current()); };
+  }
+
+ private:
+  Response current() const {
+    const auto state = api_.reader.state();
+    permit_.require(*state);
+    if (since_.isAheadOf(*state))
+      throw RequestError(ErrorCode::notReady, "this node has not reached the cursor yet; try another node");
+    return respond_(*state);
+  }
+
+  const Cluster& api_;
+  const std::string service_;
+  const MapCursor since_;
+  const bool waits_;
+  const StreamAuthorization permit_;
+  const Respond respond_;
+  bool changed_ = false;
+};
+
 class ServicesHandler {
  public:
-  ServicesHandler(const Cluster& cluster, ServiceApi& services) : cluster_(cluster), services_(services) {}
+  explicit ServicesHandler(const Cluster& cluster) : cluster_(cluster) {}
   void addTo(Router& router);
 
  private:
   void list(Call& call) const;
   void show(Call& call) const;
-  void put(Call& call) const;
-  void remove(Call& call) const;
-  void report(Call& call, CheckStatus status) const;
   void prometheusTargets(Call& call) const;
-  NodeId nodeIn(const std::optional<std::string>& asked) const;
   // Uses the cache, because clients that watch the events all send this request at once after a change.
   // `service` is the one that the list shows, or empty for all. `write` may run later, on the render thread.
-  void answerShared(Call& call, const std::string& service,
+  void answerShared(Responder& to, std::string key, const std::string& service,
                     std::function<std::string(const ClusterState&)> write) const;
 
   const Cluster& cluster_;
-  ServiceApi& services_;
   mutable SharedAnswers answers_;
 };
 
 void ServicesHandler::addTo(Router& router) {
-  const std::string instance = "/v1/services/{name}/{id}";
-  const RequiredAccess read = RequiredAccess::read(AccessArea::Services),
-                       write = RequiredAccess::write(AccessArea::Services);
+  const RequiredAccess read = RequiredAccess::read(AccessArea::Services);
   router.add({Method::get, "/v1/services", read, 0, [this](Call& call) { list(call); }});
   router.add({Method::get, "/v1/services/{name}", read, 0, [this](Call& call) { show(call); }});
-  router.add({Method::put, instance, write, kMaxServiceBytes, [this](Call& call) { put(call); }});
-  router.add({Method::del, instance, write, 0, [this](Call& call) { remove(call); }});
-  const auto reports = [this](CheckStatus status) {
-    return [this, status](Call& call) { report(call, status); };
-  };
-  router.addUrgent({Method::post, instance + "/pass", write, 0, reports(CheckStatus::Passing)});
-  router.addUrgent({Method::post, instance + "/warn", write, 0, reports(CheckStatus::Warning)});
-  router.addUrgent({Method::post, instance + "/fail", write, 0, reports(CheckStatus::Critical)});
   router.add(
       {Method::get, "/v1/prometheus-targets", read, 0, [this](Call& call) { prometheusTargets(call); }});
 }
 
-// Returns the node that the request names, and by default this node.
-NodeId ServicesHandler::nodeIn(const std::optional<std::string>& asked) const {
-  return asked ? *asked : cluster_.local.node().id;
-}
-
-void ServicesHandler::answerShared(Call& call, const std::string& service,
+void ServicesHandler::answerShared(Responder& to, std::string key, const std::string& service,
                                    std::function<std::string(const ClusterState&)> write) const {
   const auto versionOf = [](const ClusterState& state, const std::string& name) {
     return name.empty() ? state.serviceIndex.checkedAt : changedAt(state, name);
   };
-  std::string key = call.request.path + "?" + call.request.query;
   const auto state = cluster_.reader.state();
   if (std::optional<Response> known = answers_.find(*state, {key, versionOf(*state, service)})) {
     known->position = positionOf(*state);
-    return call.responder.respond(*std::move(known));
+    return to.respond(*std::move(known));
   }
   const bool large = service.empty() ? isLargeCatalog(*state) : isLargeService(*state, service);
   respondWithList(
-      cluster_, call.responder, large,
+      cluster_, to, large,
       [this, versionOf, service, key = std::move(key), write = std::move(write)](const ClusterState& newest) {
         Response response =
             answers_.respond(newest, {key, versionOf(newest, service)}, [&] { return write(newest); });
@@ -154,7 +156,7 @@ void ServicesHandler::list(Call& call) const {
   const auto node = query.text("node");
   if (node && node->empty()) refuseRequest("query parameter 'node' must not be empty");
   requireServices(*cluster_.reader.state());
-  answerShared(call, {}, [node](const ClusterState& state) {
+  answerShared(call.responder, cacheKey(call.request), {}, [node](const ClusterState& state) {
     if (node) return servicesOfNodeJson(state, *node);
     JsonText json;
     json.beginObject().key("services").beginArray();
@@ -164,98 +166,53 @@ void ServicesHandler::list(Call& call) const {
 }
 
 void ServicesHandler::show(Call& call) const {
-  const Query query(call.request.query, {"passing", "node"}, {"tag"});
+  const Query query(call.request.query, {"passing", "node", "since", "wait"}, {"tag"});
   requireServices(*cluster_.reader.state());
   const std::string& name = call.path[0];
-  answerShared(
-      call, name,
-      [name, node = query.text("node").value_or(""), wanted = queryOf(query)](const ClusterState& state) {
-        JsonText json;
-        json.beginObject().field("service", name).field("changed_at", changedAt(state, name).value);
-        json.key("instances").beginArray();
-        for (const ServiceView& instance : findInstances(state, {name, wanted.tags, node, wanted.want}))
-          writeService(json, state, instance);
-        return json.endArray().endObject().take();
-      });
-}
-
-void ServicesHandler::put(Call& call) const {
-  const Query query(call.request.query, {"node"});
-  const std::string &name = call.path[0], &id = call.path[1];
-  const NodeId node = nodeIn(query.text("node"));
-  ServiceRecord service = parseService(JsonBody(jsonIn(call.request)), node, name, id);
-  if (std::string fault = checkService(service); !fault.empty()) refuseRequest(std::move(fault));
-  checkRegistration(service.spec);
-  const auto state = cluster_.reader.state();
-  const ServiceRecord* present = findService(*state, node, id);
-  if (present != nullptr && present->spec.service != name)
-    throw RequestError(ErrorCode::conflict,
-                       "id " + id + " on node " + node + " is taken by service " + present->spec.service,
-                       Applied::no);
-  if (std::string refusal = services_.refusalOf(service); !refusal.empty())
-    refuseRequest("service " + id + ": " + refusal);
-  proposeFor(cluster_, call, RegisterService{std::move(service)}, [this, node, id](const Outcome&) {
-    return jsonResponse(instanceJson(*cluster_.reader.state(), node, id));
-  });
-}
-
-void ServicesHandler::remove(Call& call) const {
-  const Query query(call.request.query, {"node"});
-  const std::string &name = call.path[0], &id = call.path[1];
-  const NodeId node = nodeIn(query.text("node"));
-  const auto state = cluster_.reader.state();
-  // With an Idempotency-Key, an earlier attempt of this request may have removed the service.
-  if (call.request.headers.find("Idempotency-Key") == nullptr || findService(*state, node, id) != nullptr) {
-    requireServices(*state);
-    requireInstance(*state, node, name, id);
-  }
-  proposeFor(cluster_, call, DeregisterService{node, id}, [node, name, id](const Outcome& outcome) {
+  const auto write = [name, node = query.text("node").value_or(""),
+                      wanted = queryOf(query)](const ClusterState& state) {
     JsonText json;
-    json.beginObject().field("service", name).field("id", id).field("node", node);
-    json.field("index", outcome.index.value).endObject();
-    return jsonResponse(json.take());
-  });
-}
-
-void ServicesHandler::report(Call& call, CheckStatus status) const {
-  const Query query(call.request.query, {"check", "note"});
-  const std::string &name = call.path[0], &id = call.path[1];
-  const auto state = cluster_.reader.state();
-  requireServices(*state);
-  const NodeId self = cluster_.local.node().id;
-  const ServiceRecord& service = requireInstance(*state, self, name, id);
-  const auto asked = query.text("check");
-  if (asked && !hasCheck(service, *asked))
-    throw RequestError(ErrorCode::notFound, "service " + id + " has no check " + *asked, Applied::no);
-  const std::string check = asked ? *asked : onlyTtlOf(service);
-  services_.reportCheck({check, status, query.text("note").value_or("")}, clusterDeadline(),
-                        answerTo<CheckStatus>(call.responder, [check](CheckStatus now) {
-                          JsonText json;
-                          json.beginObject().field("check", check).field("status", toString(now)).endObject();
-                          return jsonResponse(json.take());
-                        }));
+    json.beginObject().field("service", name).field("changed_at", changedAt(state, name).value);
+    json.key("instances").beginArray();
+    for (const ServiceView& instance : findInstances(state, {name, wanted.tags, node, wanted.want}))
+      writeService(json, state, instance);
+    json.endArray().field("cursor", MapCursor{state.facts->id, changedAt(state, name)}.text());
+    return json.endObject().take();
+  };
+  const Duration wait = waitIn(query, Duration{});
+  const std::optional<MapCursor> since = parseMapCursor(query);
+  if (!since) return answerShared(call.responder, cacheKey(call.request), name, write);
+  const auto respond = [this, name, write, key = cacheKey(call.request)](const ClusterState& state) {
+    Response response = answers_.respond(state, {key, changedAt(state, name)}, [&] { return write(state); });
+    response.position = positionOf(state);
+    return response;
+  };
+  call.responder.poll(std::chrono::steady_clock::now() + wait,
+                      std::make_unique<ServicePoll>(cluster_, call, *since, wait > Duration{}, respond));
 }
 
 void ServicesHandler::prometheusTargets(Call& call) const {
   const Query query(call.request.query, {"passing"}, {"service", "tag"});
   requireServices(*cluster_.reader.state());
-  answerShared(call, {}, [named = query.all("service"), wanted = queryOf(query)](const ClusterState& state) {
-    std::vector<std::string> services = named;
-    if (services.empty())
-      for (const ServiceSummary& service : listServices(state)) services.push_back(service.service);
-    JsonText json;
-    json.beginArray();
-    for (const std::string& service : services)
-      for (const ServiceView& instance : findInstances(state, {service, wanted.tags, {}, wanted.want}))
-        writePrometheusTarget(json, state, instance);
-    return json.endArray().take();
-  });
+  answerShared(
+      call.responder, cacheKey(call.request), {},
+      [named = query.all("service"), wanted = queryOf(query)](const ClusterState& state) {
+        std::vector<std::string> services = named;
+        if (services.empty())
+          for (const ServiceSummary& service : listServices(state)) services.push_back(service.service);
+        JsonText json;
+        json.beginArray();
+        for (const std::string& service : services)
+          for (const ServiceView& instance : findInstances(state, {service, wanted.tags, {}, wanted.want}))
+            writePrometheusTarget(json, state, instance);
+        return json.endArray().take();
+      });
 }
 
 }  // namespace
 
 void addServicesRoutes(Router& router, const Backends& backends) {
-  router.mount<ServicesHandler>(backends.cluster, backends.services);
+  router.mount<ServicesHandler>(backends.cluster);
 }
 
 }  // namespace clusterkit::http

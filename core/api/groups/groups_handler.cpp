@@ -12,6 +12,7 @@
 #include "api/common/topology_view.hpp"
 #include "api/groups/group_json.hpp"
 #include "api/groups/routes.hpp"
+#include "cluster/apply/groups/group_split.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -43,19 +44,19 @@ SetGroup parseGroupSettings(const JsonBody& body, const std::string& group) {
   return command;
 }
 
-// Below kSplitLevel, apply changes the count without a split, and does not know `force`.
-void limitToLevel(const ClusterState& state, SetGroup& command) {
-  if (state.level >= kSplitLevel || std::exchange(command.force, false)) return;
+// Returns a warning if the count changes under running workers without a split, or an empty string.
+std::string overlapWarning(const ClusterState& state, const SetGroup& command) {
   const Group* group = state.groups.find(command.group);
-  if (group == nullptr || group->kind != GroupKind::Numbered ||
-      command.partitions.value_or(group->partitions) == group->partitions ||
-      state.runningWorkers(group->name) == 0)
-    return;
-  throw RequestError(errorOf(Outcome{OutcomeCode::GroupInUse,
-                                     {},
-                                     0,
-                                     "changing partitions while workers run needs feature level 3: finish "
-                                     "the upgrade, stop the workers, or force the change"}));
+  if (group == nullptr || group->kind != GroupKind::Numbered) return {};
+  const std::uint32_t count = command.partitions.value_or(group->partitions);
+  if (count == group->partitions || state.runningWorkers(group->name) == 0 ||
+      startsSplit(state, *group, command))
+    return {};
+  std::string reason = "removed partitions are still being released";
+  if (state.level < kSplitLevel) reason = "the cluster is below feature level 3";
+  if (count % group->partitions != 0)
+    reason = std::to_string(count) + " is not a multiple of " + std::to_string(group->partitions);
+  return "keys can overlap between workers until all of them use the new count, because " + reason;
 }
 
 Response groupsPage(const ClusterState& state, const std::string& prefix, const std::string& after,
@@ -245,16 +246,22 @@ void GroupsHandler::set(Call& call) const {
   const Query query(call.request.query, {"force"});
   const std::string& name = call.path[0];
   SetGroup command = parseGroupSettings(JsonBody(jsonIn(call.request)), name);
-  command.force = query.flag("force");
-  if (command.partitions && api_.reader.state()->level < kSplitLevel) requireCurrentState(call);
-  limitToLevel(*api_.reader.state(), command);
-  proposeFor(api_, call, std::move(command), [this, name](const Outcome& outcome) {
-    const auto state = api_.reader.state();
-    JsonText json;
-    beginGroup(json, requireGroup(*state, name));
-    json.flag("created", outcome.version == outcome.index.value).field("index", outcome.index.value);
-    return jsonResponse(json.endObject().take());
-  });
+  const bool force = query.flag("force");
+  if (command.partitions) requireCurrentState(call);
+  const auto before = api_.reader.state();
+  const std::string warning = overlapWarning(*before, command);
+  // Below kSplitLevel, apply accepts any count, and does not know `force`.
+  command.force = before->level >= kSplitLevel && (force || !warning.empty());
+  proposeWith(
+      api_, call, writeOptionsByRequest(call, *before), std::move(command),
+      [this, name, warning](const Outcome& outcome) {
+        const auto state = api_.reader.state();
+        JsonText json;
+        beginGroup(json, requireGroup(*state, name));
+        json.flag("created", outcome.version == outcome.index.value).field("index", outcome.index.value);
+        if (!warning.empty()) json.key("warnings").beginArray().string(warning).endArray();
+        return jsonResponse(json.endObject().take());
+      });
 }
 
 void GroupsHandler::remove(Call& call) const {

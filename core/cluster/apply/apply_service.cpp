@@ -102,8 +102,26 @@ void keepStatuses(ServiceRecord& service, const ServiceRecord& before) {
       if (old.spec == check.spec) check = old;
 }
 
+// Returns the instances on other nodes that a registration of `service` removes.
+std::vector<ServicePointer> displacedBy(const ClusterState& state, const ServiceRecord& service) {
+  if (!service.clusterWide) return {};
+  return instancesElsewhere(state, service.node, service.spec.service, service.spec.id);
+}
+
+// Returns the record that a registration of `service` replaces, or null.
+const ServiceRecord* replacedBy(const ClusterState& state, const ServiceRecord& service) {
+  if (const ServiceRecord* present = findService(state, service.node, service.spec.id)) return present;
+  const std::vector<ServicePointer> others = displacedBy(state, service);
+  return others.empty() ? nullptr : others.front().get();
+}
+
+Outcome isConfigured(const ServiceRecord& service) {
+  return refused(OutcomeCode::NameTaken, "service " + service.spec.id + " is in the configuration of node " +
+                                             service.node + ": change it there");
+}
+
 ServiceRecord withAttachedChecks(const ClusterState& state, ServiceRecord service) {
-  if (const ServiceRecord* present = findService(state, service.node, service.spec.id))
+  if (const ServiceRecord* present = replacedBy(state, service))
     for (const ServiceCheck& check : present->checks)
       if (check.spec.attached && !hasCheck(service, check.spec.id)) attachCheck(service, check);
   return service;
@@ -119,10 +137,9 @@ std::optional<Outcome> conflict(const ClusterState& state, const ServiceRecord& 
   const bool hasNode = externalNode != nullptr && externalNode->node == service.node;
   if (service.external && !service.ofNode() && !hasNode && findService(state, service.node, "") == nullptr)
     return refused(OutcomeCode::NotFound, "there is no node " + service.node);
-  if (present != nullptr && present->fixed && !service.fixed)
-    return refused(OutcomeCode::NameTaken, "service " + service.spec.id +
-                                               " is in the configuration of node " + service.node +
-                                               ": change it there");
+  if (present != nullptr && present->fixed && !service.fixed) return isConfigured(*present);
+  for (const ServicePointer& other : displacedBy(state, service))
+    if (other->fixed) return isConfigured(*other);
   for (const ServiceCheck& check : service.checks) {
     const bool ofEveryNode =
         !service.external && (check.spec.id == kNodeCheck || check.spec.id == "serfHealth");
@@ -260,6 +277,7 @@ void storeServicesOfNodes(ApplyStep& step) {
 }
 
 void returnService(ApplyStep& step, ServiceRecord parked) {
+  if (!displacedBy(step.state, parked).empty()) return;  // It has registered at another node since.
   ServiceRecord service = withAttachedChecks(step.state, std::move(parked));
   if (!whyNotStore(step.state, service, nullptr)) take(step, std::move(service));
 }
@@ -273,12 +291,17 @@ Outcome applyBody(ApplyStep& step, const RegisterService& command) {
   if (node != nullptr)
     if (auto refusal = whyNotStore(step.state, *node, nullptr)) return *std::move(refusal);
   if (auto refusal = whyNotStore(step.state, service, node)) return *std::move(refusal);
-  const ServiceRecord* present = findService(step.state, service.node, service.spec.id);
+  const ServiceRecord* present = replacedBy(step.state, service);
   const std::uint64_t version = present ? present->changedAt.value : 0;
   if (command.expected.value_or(version) != version)
     return refused(OutcomeCode::VersionConflict, "service " + service.spec.id + " has changed meanwhile",
                    version);
-  if (auto refusal = beyondServiceQuota(step.state, service, node)) return *std::move(refusal);
+  const bool onlyMoves =
+      present != nullptr && present->node != service.node && sameDefinition(*present, service);
+  if (auto refusal = onlyMoves ? std::nullopt : beyondServiceQuota(step.state, service, node))
+    return *std::move(refusal);
+  if (service.clusterWide) step.spend(step.state.nodes.size());
+  for (const ServicePointer& other : displacedBy(step.state, service)) removeService(step, other);
   if (node != nullptr) take(step, *node);
   return appliedAt(take(step, service));
 }

@@ -58,6 +58,8 @@ struct ServiceRecord {
   // These two fields exist from feature level 2 on, for Consul's clients.
   std::vector<TaggedAddress> taggedAddresses = {};  // They are sorted by tag.
   std::string nodeUuid = {};                        // Only an external node has one.
+  // The name and id identify the instance in the whole cluster, so a registration at another node moves it.
+  bool clusterWide = false;
 
   // Returns whether this is the record of a node itself, and not of a service.
   bool ofNode() const { return spec.service.empty(); }
@@ -77,7 +79,8 @@ void dropCheck(ServiceRecord& service, std::string_view id);
 void attachCheck(ServiceRecord& service, ServiceCheck check);
 
 // RegisterService creates or replaces a service. Checks whose definition is unchanged keep their status.
-// Attached checks are kept, unless `expected` is set, which shows that the sender has seen them.
+// Attached checks are kept, unless `expected` is set, which shows that the sender has seen them. A
+// cluster-wide service also replaces the instances with its name and id on all other nodes.
 struct RegisterService {
   static constexpr std::string_view name = "register_service";
   static constexpr std::uint32_t since = 1;
@@ -178,7 +181,7 @@ auto tableOf(Type<ServiceRecord>)
              Message<7, &ServiceRecord::checks>, Varint<8, &ServiceRecord::createdAt>,
              Varint<9, &ServiceRecord::changedAt>, Varint<10, &ServiceRecord::external>,
              Since<2, Message<11, &ServiceRecord::taggedAddresses>>,
-             Since<2, Data<12, &ServiceRecord::nodeUuid>>>;
+             Since<2, Data<12, &ServiceRecord::nodeUuid>>, Since<4, Varint<13, &ServiceRecord::clusterWide>>>;
 auto tableOf(Type<ParkedService>) -> Table<Message<1, &ParkedService::service>>;
 auto tableOf(Type<RegisterService>)
     -> Table<Message<1, &RegisterService::service>, OptionalVarint<2, &RegisterService::expected>,

@@ -109,6 +109,17 @@ const ServiceCheck* findCheck(const ClusterState& state, std::string_view node, 
                         [check](const ServiceCheck& one) { return one.spec.id == check; });
 }
 
+std::vector<ServicePointer> instancesElsewhere(const ClusterState& state, std::string_view node,
+                                               std::string_view name, std::string_view id) {
+  std::vector<ServicePointer> found;
+  for (const auto& other : state.nodes) {
+    const ServicePointer* service =
+        other.key != node ? state.services.find(keyOnNode(other.key, id)) : nullptr;
+    if (service != nullptr && (*service)->spec.service == name) found.push_back(*service);
+  }
+  return found;
+}
+
 bool looksOther(const ServiceRecord& a, const ServiceRecord& b) {
   return a.spec != b.spec || a.passingWeight != b.passingWeight || a.warningWeight != b.warningWeight ||
          a.taggedAddresses != b.taggedAddresses || a.nodeUuid != b.nodeUuid;
@@ -117,7 +128,7 @@ bool looksOther(const ServiceRecord& a, const ServiceRecord& b) {
 bool sameDefinition(const ServiceRecord& a, const ServiceRecord& b) {
   const auto sameCheck = [](const ServiceCheck& x, const ServiceCheck& y) { return x.spec == y.spec; };
   return !looksOther(a, b) && a.fixed == b.fixed && a.enableTagOverride == b.enableTagOverride &&
-         a.external == b.external &&
+         a.external == b.external && a.clusterWide == b.clusterWide &&
          std::equal(a.checks.begin(), a.checks.end(), b.checks.begin(), b.checks.end(), sameCheck);
 }
 

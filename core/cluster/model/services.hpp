@@ -27,6 +27,9 @@ CheckStatus conditionOf(const ClusterState& state, std::string_view node);
 // Null when there is none.
 const ServiceRecord* findService(const ClusterState& state, std::string_view node, std::string_view id);
 const ServiceCheck* findCheck(const ClusterState& state, std::string_view node, std::string_view check);
+// Returns the instances with this name and id on all members except `node`, sorted by node.
+std::vector<ServicePointer> instancesElsewhere(const ClusterState& state, std::string_view node,
+                                               std::string_view name, std::string_view id);
 
 // Whether registering one where the other is changes nothing.
 bool sameDefinition(const ServiceRecord& a, const ServiceRecord& b);

@@ -109,11 +109,27 @@ struct LeadershipOffer {
   Term term;
 };
 
+// ForwardedReport carries a service's report to the node that runs its TTL check
+// (services/agent/report_relay.hpp).
+struct ForwardedReport {
+  std::uint64_t boot = 0;    // This is the sender's boot.
+  std::uint64_t number = 0;  // It counts the reports within the boot.
+  std::string check;
+  std::uint32_t status = 0;  // This is a CheckStatus.
+  std::string output;
+};
+struct ForwardedReportAnswer {
+  std::uint64_t boot = 0, number = 0;  // Both are copied from the report.
+  std::uint32_t status = 0;            // This is a ck_status.
+  std::string text;
+};
+
 // New kinds go at the end. Older versions drop them.
-using PeerMessage = std::variant<ForwardCommand, CommandRefused, LeaderRequest, LeaderAnswer, Probe,
-                                 ProbeAnswer, IndirectProbe, IndirectAnswer, OutcomeQuestion, OutcomeAnswer,
-                                 LinkCheckRequest, LinkEcho, LeadershipOffer, LogStatus, LogSnapshotRequest,
-                                 LogSnapshotPiece, TransportOffer, TransportPeers>;
+using PeerMessage =
+    std::variant<ForwardCommand, CommandRefused, LeaderRequest, LeaderAnswer, Probe, ProbeAnswer,
+                 IndirectProbe, IndirectAnswer, OutcomeQuestion, OutcomeAnswer, LinkCheckRequest, LinkEcho,
+                 LeadershipOffer, LogStatus, LogSnapshotRequest, LogSnapshotPiece, TransportOffer,
+                 TransportPeers, ForwardedReport, ForwardedReportAnswer>;
 struct PeerHead {
   ClusterId cluster;  // Messages from another cluster are dropped.
 };
@@ -173,6 +189,13 @@ auto tableOf(Type<LinkCheckRequest>)
 auto tableOf(Type<LinkEcho>)
     -> Table<Varint<1, &LinkEcho::round>, Varint<2, &LinkEcho::isReply>, Data<3, &LinkEcho::padding>>;
 auto tableOf(Type<LeadershipOffer>) -> Table<Varint<1, &LeadershipOffer::term>>;
+auto tableOf(Type<ForwardedReport>)
+    -> Table<Varint<1, &ForwardedReport::boot>, Varint<2, &ForwardedReport::number>,
+             Data<3, &ForwardedReport::check>, Varint<4, &ForwardedReport::status>,
+             Data<5, &ForwardedReport::output>>;
+auto tableOf(Type<ForwardedReportAnswer>)
+    -> Table<Varint<1, &ForwardedReportAnswer::boot>, Varint<2, &ForwardedReportAnswer::number>,
+             Varint<3, &ForwardedReportAnswer::status>, Data<4, &ForwardedReportAnswer::text>>;
 auto tableOf(Type<PeerHead>) -> Table<Fixed64<1, &PeerHead::cluster>>;
 
 }  // namespace fields

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <limits>
 
+#include "base/units.hpp"
 #include "base/utf8.hpp"
 #include "http/common/errors.hpp"
 
@@ -117,15 +118,20 @@ Query::Query(std::string_view encoded, std::initializer_list<std::string_view> k
   while (!encoded.empty()) {
     auto [name, value] = takeParameter(encoded);
     if (!in(known, name) && !in(repeatable, name)) refuseUnknown(name, known, repeatable);
-    if (!in(repeatable, name) && has(name))
+    if (!in(repeatable, name) && (lacksValue(name) || has(name)))
       refuseRequest("query parameter " + quotedName(name) + " is given twice");
-    if (!value) refuseRequest("query parameter " + quotedName(name) + " has no value");
-    std::string decoded = decodedValue(*value, name);
+    if (!value) withoutValue_.push_back(name);
+    std::string decoded = decodedValue(value.value_or(""), name);
     parameters_.emplace_back(std::move(name), std::move(decoded));
   }
 }
 
+bool Query::lacksValue(std::string_view name) const {
+  return std::find(withoutValue_.begin(), withoutValue_.end(), name) != withoutValue_.end();
+}
+
 const std::string* Query::find(std::string_view name) const {
+  if (lacksValue(name)) refuseRequest("query parameter " + quotedName(name) + " has no value");
   for (const auto& [key, value] : parameters_) {
     if (key == name) return &value;
   }
@@ -138,6 +144,7 @@ std::optional<std::string> Query::text(std::string_view name) const {
 }
 
 std::vector<std::string> Query::all(std::string_view name) const {
+  if (!has(name)) return {};
   std::vector<std::string> values;
   for (const auto& [key, value] : parameters_) {
     if (key == name) values.push_back(value);
@@ -162,7 +169,12 @@ std::optional<std::uint64_t> Query::number(std::string_view name) const {
   return number(name, 0, 0, std::numeric_limits<std::uint64_t>::max());
 }
 
-bool Query::flag(std::string_view name) const { return choice(name, {"false", "true"}) == 1; }
+bool Query::flag(std::string_view name) const {
+  if (lacksValue(name)) return true;
+  const auto value = parseBoolean(text(name).value_or("false"));
+  if (!value) refuseRequest("query parameter " + quotedName(name) + " must be one of: false, true");
+  return *value;
+}
 
 std::size_t Query::choice(std::string_view name, std::initializer_list<std::string_view> allowed) const {
   const std::string* value = find(name);

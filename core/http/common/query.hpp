@@ -36,13 +36,17 @@ class Query {
   std::uint64_t number(std::string_view name, std::uint64_t fallback, std::uint64_t least,
                        std::uint64_t most) const;
   std::optional<std::uint64_t> number(std::string_view name) const;
-  bool flag(std::string_view name) const;  // "true" or "false"; absent: false
+  // Accepts what parseBoolean() does. An absent flag is false, and one without "=" is true. The other
+  // functions refuse a parameter without "=".
+  bool flag(std::string_view name) const;
   // Index of the value in `allowed`; the first one when absent.
   std::size_t choice(std::string_view name, std::initializer_list<std::string_view> allowed) const;
 
  private:
+  bool lacksValue(std::string_view name) const;
   const std::string* find(std::string_view name) const;
   std::vector<std::pair<std::string, std::string>> parameters_;
+  std::vector<std::string> withoutValue_;
 };
 
 // Decimal digits only; nothing for anything else or out of range.

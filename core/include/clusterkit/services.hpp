@@ -69,6 +69,9 @@ class Services {
 
   // Registers the service, or replaces the one with the same id.
   void add(const NewService& service);
+  // Acts as add(), but the id is unique in the cluster, so the first address may be a load balancer. The
+  // service needs an address, and the cluster feature level 4.
+  void addClusterWide(const NewService& service);
   // Deregisters the service. Returns false if it was not registered.
   bool remove(const std::string& name, const std::string& id = "");
   // Reports the status of the service's TTL check. The service must have exactly one such check.

@@ -24,7 +24,8 @@ ServiceAgent::ServiceAgent(EventLoop& loop, Coordinator& coordinator, const faca
       api_(api),
       log_(log),
       self_(std::move(self)),
-      configured_(std::make_unique<const ConfiguredServices>(std::move(configured))) {
+      configured_(std::make_unique<const ConfiguredServices>(std::move(configured))),
+      relay_(loop, coordinator, api, *this, self_.node, self_.boot) {
   coordinator_.addObserver(*this);
 }
 
@@ -76,6 +77,14 @@ void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime de
       if (checks_) checks_->report(report, deadline, done);
     });
   }));
+}
+
+void ServiceAgent::forwardReport(NodeId node, SetCheckStatuses::Change report,
+                                 facade::Callback<CheckStatus> done) {
+  loop_.post(lifetime_.guard(
+      [this, node = std::move(node), report = std::move(report), done = std::move(done)]() mutable {
+        relay_.forward(node, std::move(report), std::move(done));
+      }));
 }
 
 void ServiceAgent::keepReport(const SetCheckStatuses::Change& report) {

@@ -10,6 +10,7 @@
 
 #include "runtime/thread_loop.hpp"
 #include "services/agent/check_reporter.hpp"
+#include "services/agent/report_relay.hpp"
 
 namespace clusterkit {
 
@@ -35,6 +36,8 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   std::string refusalOf(const ServiceRecord& service) const override;
   void reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
                    facade::Callback<CheckStatus> done) override;
+  void forwardReport(NodeId node, SetCheckStatuses::Change report,
+                     facade::Callback<CheckStatus> done) override;
   std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const override;
 
   void onState(const ClusterState& state, Events events) override;
@@ -66,6 +69,7 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   std::optional<LogIndex> beganAt_;  // The cluster learned of this run of the node at this index.
   std::unique_ptr<RunningLoop> thread_;
   std::unique_ptr<CheckReporter> checks_;  // Only thread_ uses it.
+  ReportRelay relay_;
   Lifetime lifetime_;
 };
 

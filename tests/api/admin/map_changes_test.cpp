@@ -63,7 +63,6 @@ TEST_F(MapChanges, AGroupPollReturnsChangedAndRemovedEntries) {
   EXPECT_THAT(body, AllOf(HasSubstr(R"("partition-7","state":"held")"), HasSubstr(R"("grants":1)")));
   EXPECT_LT(body.size(), 1000U);
   const std::string target = sinceNow(kGroupMap);
-  expectError(put("/v1/groups/mail", R"({"partitions":299})"), 409, "group_in_use", "not_applied");
   EXPECT_EQ(put("/v1/groups/mail?force=true", R"({"partitions":299})").status, 200);
   cluster_.apply(EndWorker{"mail", "ann", "1"});
   EXPECT_THAT(get(target).body, AllOf(HasSubstr(R"("removed_workers":["ann"])"),

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "api/support/api_fixture.hpp"
+#include "base/json_body.hpp"
 
 namespace clusterkit::http::test {
 namespace {
@@ -80,15 +81,12 @@ TEST_F(ServicesOverHttp, SayWhyTheyAreNotPassing) {
 TEST_F(ServicesOverHttp, AnyNodeRegistersThemForAnother) {
   EXPECT_THAT(put("/v1/services/web/a%2Fb?node=node-2", R"({"port":80})").body,
               HasSubstr(R"("id":"a/b","node":"node-2","address":"127.0.0.1","port":80,"status":"passing")"));
-  const RawResponse elsewhere = post("/v1/services/web/a%2Fb/pass");
-  expectError(elsewhere, 404, "not_found", "not_applied");
-  EXPECT_THAT(elsewhere.body, HasSubstr("node node-2 has one: ask 127.0.0.1:8002"));
   expectError(put("/v1/services/web/a?node=node-9", "{}"), 404, "not_found", "not_applied");
   EXPECT_EQ(request("DELETE", "/v1/services/web/a%2Fb?node=node-2").status, 200);
 }
 
 TEST_F(ServicesOverHttp, WhatIsWrongIsNamed) {
-  refuses(R"({"prot":80})", "field prot is not known here");
+  refuses(R"({"prot":80})", "field prot is not known here; allowed: address, port,");
   refuses(R"({"port":65536})", "port 65536 is above 65535");
   refuses(R"({"checks":[{"interval":"5s"}]})",
           "a check has ttl, http, tcp, grpc or script; this one has interval");
@@ -155,6 +153,55 @@ TEST_F(ServicesOverHttp, ListOnlyTheInstancesOfOneNodeOnRequest) {
   EXPECT_THAT(body, HasSubstr(R"("instances":[{"service":"web","id":"web-2",)"));
   EXPECT_THAT(body, testing::Not(testing::AnyOf(HasSubstr("web-1"), HasSubstr("mail"))));
   EXPECT_EQ(get("/v1/services?node=").status, 400);
+}
+
+TEST_F(ServicesOverHttp, ForwardsToTheOnlyInstanceWithAnId) {
+  put("/v1/services/web/a?node=node-2", R"({"checks":[{"ttl":"1m30s"}]})");
+  for (const std::string flag : {"passing", "passing=1", "passing=True"})
+    EXPECT_THAT(get("/v1/services/web?" + flag).body, HasSubstr(R"("instances":[])")) << flag;
+  for (const std::string bad : {"passing=", "tag", "node", "since=7", "wait=1h"})
+    EXPECT_EQ(get("/v1/services/web?" + bad).status, 400) << bad;
+  EXPECT_EQ(post("/v1/services/web/a/pass").status, 200);
+  EXPECT_THAT(get("/v1/services/web?passing").body, HasSubstr("node-2"));
+  EXPECT_THAT(put("/v1/services/web/a/maintenance", "").body, HasSubstr("node-2"));
+  for (int attempt = 0; attempt < 2; ++attempt)
+    EXPECT_EQ(request("DELETE", "/v1/services/web/a", "", "Idempotency-Key: k\r\n").status, 200);
+  EXPECT_EQ(get("/v1/services").body, R"({"services":[]})");
+}
+
+TEST_F(ServicesOverHttp, LeavesOtherNodesInstancesAloneWhenTheIdIsShared) {
+  for (const std::string target : {"a?node=node-2", "a?node=node-3", "web?node=node-2"})
+    put("/v1/services/web/" + target, R"({"checks":[{"ttl":"30s"}]})");
+  for (const std::string target : {"/v1/services/web/a", "/v1/services/web/web"}) {
+    expectError(request("DELETE", target), 404, "not_found", "not_applied");
+    EXPECT_THAT(post(target + "/pass").body, HasSubstr("node node-2 has one: ask 127.0.0.1:8002"));
+    EXPECT_EQ(post(target + "/pass?node=node-2").status, 200);
+  }
+}
+
+TEST_F(ServicesOverHttp, KeepsOneInstanceOfAClusterWideId) {
+  const std::string target = "/v1/services/web/web", body = R"({"address":"pod","cluster_wide":true})";
+  refuses(R"({"cluster_wide":true})", "needs its own address");
+  for (const std::string node : {"node-1", "node-2", "node-3"}) put(target + "?node=" + node, "{}");
+  EXPECT_THAT(put(target, body).body, HasSubstr(R"("node":"node-2")"));
+  expectError(put(target, "{}"), 409, "conflict", "not_applied");
+  put(target + "/maintenance", "");
+  EXPECT_THAT(put(target + "?node=node-3", body).body, HasSubstr(R"("problem":"maintenance")"));
+  EXPECT_THAT(request("DELETE", target).body, HasSubstr("node-3"));
+  EXPECT_EQ(get("/v1/services").body, R"({"services":[]})");
+}
+
+TEST_F(ServicesOverHttp, WaitsUntilTheNamedServiceChanges) {
+  const std::string before = get("/v1/services/web").body;
+  const std::string target = "/v1/services/web?since=" + JsonBody(before).requiredText("cursor");
+  RawClient client(server_.port());
+  client.send("GET " + target + "&wait=1m0s HTTP/1.1\r\nHost: test\r\n\r\n");
+  put("/v1/services/db/b", "{}");
+  EXPECT_EQ(get(target + "&wait=10ms").body, before);
+  put("/v1/services/web/a", "{}");
+  EXPECT_THAT(client.receive().value_or(RawResponse()).body, HasSubstr(R"("id":"a")"));
+  const std::string ofAnotherCluster = "00000000000000ff-999999-0000000000000000";
+  EXPECT_EQ(get("/v1/services/web?wait=5m&since=" + ofAnotherCluster).status, 200);
 }
 
 }  // namespace

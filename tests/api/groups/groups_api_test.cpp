@@ -188,5 +188,16 @@ TEST_F(OldClusterApi, TellsAWorkerOfTheUpgradeThatGroupsNeed) {
               "not_applied");
 }
 
+TEST_F(GroupsApi, AcceptsAnyCountWhileWorkersRunAndWarnsUnlessItIsAMultiple) {
+  EXPECT_THAT(put("/v1/groups/mail", R"({"partitions":6})").body,
+              testing::AllOf(HasSubstr(R"("partition_count":6)"), testing::Not(HasSubstr("warnings"))));
+  const auto raise = [this] {
+    return put("/v1/groups/mail", R"({"partitions":10})", "Idempotency-Key: k\r\n");
+  };
+  EXPECT_THAT(raise().body, HasSubstr("because 10 is not a multiple of 6"));
+  EXPECT_THAT(raise().body, HasSubstr(R"("partition_count":10)"));
+  EXPECT_THAT(put("/v1/groups/mail", R"({"partitions":5})").body, HasSubstr("keys can overlap"));
+}
+
 }  // namespace
 }  // namespace clusterkit::http::test

@@ -18,6 +18,10 @@ class FakeServices : public ServiceApi {
     reports_[report.check] = report;
     done(report.status);
   }
+  void forwardReport(NodeId node, SetCheckStatuses::Change report, Callback<CheckStatus> done) override {
+    cluster_.apply(SetCheckStatuses{node, {report}});
+    done(report.status);
+  }
   std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const override {
     const auto found = reports_.find(check);
     return found == reports_.end() ? std::nullopt : std::optional(found->second);

@@ -99,5 +99,25 @@ TEST_F(Services, GoWithTheirNodeAndComeBackWithIt) {
   ASSERT_TRUE(finds(second, "web", {"c", "a", "b"}));
 }
 
+TEST_F(Services, ServesAClusterWideInstanceAtAnyNodeAndAfterItsNodeDies) {
+  startThreeHooked();
+  const auto report = [this](std::size_t node, const std::string& verb) {
+    return cluster_.node(node).send({"POST", "/v1/services/web/a/" + verb}).status;
+  };
+  for (const std::size_t node : {3U, 2U, 1U}) {
+    add(cluster_.node(node), "web/a", R"({"address":"pod","cluster_wide":true,"checks":[{"ttl":"1h"}]})");
+    EXPECT_EQ(report(node, "fail"), 200);
+    EXPECT_THAT(found(cluster_.node(node), "web"), testing::IsEmpty());
+    EXPECT_EQ(report(node, "pass"), 200);
+    EXPECT_THAT(found(cluster_.node(node), "web"), testing::ElementsAre("a"));
+  }
+  cluster_.node(3).kill9();
+  ASSERT_TRUE(finds(cluster_.node(1), "web", {}));
+  EXPECT_EQ(report(1, "pass"), 200);
+  EXPECT_THAT(found(cluster_.node(1), "web"), testing::ElementsAre("a"));
+  EXPECT_EQ(cluster_.node(2).send({"DELETE", "/v1/services/web/a"}).status, 200);
+  EXPECT_THAT(found(cluster_.node(2), "web", false), testing::IsEmpty());
+}
+
 }  // namespace
 }  // namespace clusterkit::test

@@ -38,7 +38,9 @@ std::vector<PeerMessage> everyPeerMessage() {
           LogSnapshotRequest{1, 1},
           LogSnapshotPiece{1, 1, LogIndex(1), 1, 2, 1, "c", "b"},
           TransportOffer{"tls", {MemberId(2), 1, "host:1", "key"}, 1, true},
-          TransportPeers{"tls", 1, {{MemberId(2), 1, "host:1", "key"}}}};
+          TransportPeers{"tls", 1, {{MemberId(2), 1, "host:1", "key"}}},
+          ForwardedReport{1, 1, "service:a", 1, "fine"},
+          ForwardedReportAnswer{1, 1, 0, {}}};
 }
 
 }  // namespace

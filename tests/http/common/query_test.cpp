@@ -25,7 +25,7 @@ TEST(Query, ReadsTextNumbersFlagsAndLists) {
 
 TEST(Query, RefusesWhatItDoesNotKnow) {
   for (const char* text :
-       {"other=1", "a=1&a=2", "a", "a=1&&b=2", "=1", "a=%", "a=%4", "a=%gg", "a=%ff", "%ff=1"}) {
+       {"other=1", "a=1&a=2", "a&a", "a=1&&b=2", "=1", "a=%", "a=%4", "a=%gg", "a=%ff", "%ff=1"}) {
     EXPECT_THROW(Query(text, {"a", "b"}), RequestError) << text;
   }
 }
@@ -51,7 +51,7 @@ TEST(Query, RefusesNumbersThatAreNoneOrOutOfRange) {
     const Query query(text, {"n"});
     EXPECT_THROW(query.number("n", 1, 1, 1000), RequestError) << text;
   }
-  const Query flag("f=yes", {"f"});
+  const Query flag("f=maybe", {"f"});
   EXPECT_THROW(flag.flag("f"), RequestError);
 }
 
@@ -118,6 +118,14 @@ TEST(OriginCheck, ATargetInAbsoluteFormOpensNothing) {
   EXPECT_FALSE(checkOrigin(absolute(Method::put, "a:1", "a:1", "http://a:1"), {}));
   EXPECT_TRUE(checkOrigin(absolute(Method::put, "evil.org", "a:1", "http://evil.org"), {}));
   EXPECT_TRUE(checkOrigin(absolute(Method::put, "a:1", "evil.org", "http://evil.org"), {}));
+}
+
+TEST(Query, AcceptsAParameterWithoutAValueOnlyAsAFlag) {
+  const Query query("a", {"a"});
+  EXPECT_TRUE(query.flag("a"));
+  EXPECT_THROW(query.text("a"), RequestError);
+  EXPECT_THROW(query.all("a"), RequestError);
+  EXPECT_THROW(query.number("a"), RequestError);
 }
 
 }  // namespace

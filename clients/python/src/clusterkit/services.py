@@ -47,6 +47,7 @@ class ServicePlans:
         tags: str | Sequence[str],
         meta: Mapping[str, str] | None,
         checks: Checks,
+        cluster_wide: bool = False,
     ) -> Plan[object]:
         body = {
             "address": address,
@@ -55,6 +56,8 @@ class ServicePlans:
             "meta": dict(meta or {}),
             "checks": [dict(check) for check in ([checks] if isinstance(checks, Mapping) else checks)],
         }
+        if cluster_wide:  # Older nodes refuse the field.
+            body["cluster_wide"] = True
         return self._home.change("PUT", _target(name, id), json.dumps(body).encode())
 
     def remove(self, name: str, id: str | None) -> Plan[bool]:
@@ -92,14 +95,18 @@ class Services(WithOptions):
         tags: str | Sequence[str] = (),
         meta: Mapping[str, str] | None = None,
         checks: Checks = (),
+        cluster_wide: bool = False,
     ) -> None:
         """Registers a service, or replaces the one with this id, which is the name if not given.
 
         `checks` are those of the HTTP API: `{"http": "http://127.0.0.1:9000/health", "interval": "5s"}`,
         `{"tcp": "127.0.0.1:9000"}`, `{"grpc": "127.0.0.1:9000/orders", "failures_before_critical": 3}`, or
         `{"ttl": "30s"}` for a service that calls `report` at least so often.
+
+        With `cluster_wide`, the id is unique in the cluster, so the first of `addresses` may be a load
+        balancer. The service then needs an `address`.
         """
-        self._calls.run(self._plans.add(name, id, address, port, tags, meta, checks))
+        self._calls.run(self._plans.add(name, id, address, port, tags, meta, checks, cluster_wide))
 
     def remove(self, name: str, *, id: str | None = None) -> bool:
         """False: it was not there."""

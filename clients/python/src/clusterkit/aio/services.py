@@ -26,8 +26,9 @@ class Services(WithOptions):
         tags: str | Sequence[str] = (),
         meta: Mapping[str, str] | None = None,
         checks: Checks = (),
+        cluster_wide: bool = False,
     ) -> None:
-        await self._calls.run(self._plans.add(name, id, address, port, tags, meta, checks))
+        await self._calls.run(self._plans.add(name, id, address, port, tags, meta, checks, cluster_wide))
 
     async def remove(self, name: str, *, id: str | None = None) -> bool:
         return await self._calls.run(self._plans.remove(name, id))

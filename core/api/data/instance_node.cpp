@@ -1,0 +1,49 @@
+#include "api/data/instance_node.hpp"
+
+#include "api/common/endpoint_call.hpp"
+#include "cluster/model/services.hpp"
+#include "http/common/errors.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+// Programs that run next to each node share the default id, which is the service's name. If one of them
+// deregisters twice, it must not remove the last instance of the others.
+bool hasDistinctId(const ServiceRecord& service) {
+  return service.clusterWide || (!service.fixed && service.spec.id != service.spec.service);
+}
+
+}  // namespace
+
+NodeId nodeOfInstance(const Cluster& api, const Call& call, const Query& query) {
+  if (auto named = query.text("node")) return *std::move(named);
+  const std::string &name = call.path[0], &id = call.path[1];
+  const auto state = api.reader.state();
+  NodeId self = api.local.node().id;
+  const ServiceRecord* own = findService(*state, self, id);
+  if (own != nullptr && own->spec.service == name) return self;
+  requireCurrentState(call);
+  const std::vector<ServicePointer> others = instancesElsewhere(*state, self, name, id);
+  return others.size() == 1 && hasDistinctId(*others.front()) ? others.front()->node : self;
+}
+
+NodeId nodeForRegistration(const ClusterState& state, const Call& call, const ServiceRecord& service) {
+  if (service.clusterWide) requireCurrentState(call);
+  for (const ServicePointer& other :
+       instancesElsewhere(state, service.node, service.spec.service, service.spec.id)) {
+    if (other->clusterWide && !service.clusterWide)
+      throw RequestError(ErrorCode::conflict,
+                         "id " + service.spec.id + " belongs to a cluster-wide instance on node " +
+                             other->node + ": register with cluster_wide, or deregister it first",
+                         Applied::no);
+    if (service.clusterWide && runsChecks(state, other->node)) return other->node;
+  }
+  return service.node;
+}
+
+bool runsChecks(const ClusterState& state, const NodeId& node) {
+  const NodeRecord* member = state.findNode(node);
+  return member != nullptr && isLive(member->status);
+}
+
+}  // namespace clusterkit::http

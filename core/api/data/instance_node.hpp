@@ -1,0 +1,26 @@
+// Decides which node's instance a request to /v1/services/{name}/{id} means. Behind a load balancer, that is
+// often not the node that receives the request.
+//
+// Call these functions from an endpoint, before it has any effect: they may require a current state
+// (endpoint_call.hpp).
+#pragma once
+
+#include "api/common/backends.hpp"
+#include "api/common/router.hpp"
+#include "http/common/query.hpp"
+
+namespace clusterkit::http {
+
+// Returns the parameter `node` if there is one. Otherwise returns this node, unless it lacks the instance and
+// another node's instance is unambiguous. The caller checks that the instance exists.
+NodeId nodeOfInstance(const Cluster& api, const Call& call, const Query& query);
+
+// Returns the node for a registration that names none. `service.node` is this node. A cluster-wide instance
+// stays where it is while that node is up, so its checks keep running. Throws RequestError (409) if `service`
+// is not cluster-wide, but another node has a cluster-wide instance with its id.
+NodeId nodeForRegistration(const ClusterState& state, const Call& call, const ServiceRecord& service);
+
+// Returns whether `node` is a member that runs its checks.
+bool runsChecks(const ClusterState& state, const NodeId& node);
+
+}  // namespace clusterkit::http

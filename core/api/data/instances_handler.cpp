@@ -1,0 +1,166 @@
+// Changes service instances: PUT and DELETE /v1/services/{name}/{id}, and POST …/{id}/pass, warn and fail.
+#include "api/common/service_edit.hpp"
+#include "api/common/service_message.hpp"
+#include "api/data/instance_node.hpp"
+#include "api/data/routes.hpp"
+#include "base/utf8.hpp"
+#include "services/spec/no_result.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr FeatureLevel kForwardedReportsLevel = 4;
+
+// The instance is on another node if that node served an earlier attempt, or if it has moved already.
+std::string instanceJson(const ClusterState& state, const NodeId& node, const std::string& name,
+                         const std::string& id) {
+  const ServicePointer* here = state.services.find(keyOnNode(node, id));
+  const auto found = here != nullptr ? std::vector{*here} : instancesElsewhere(state, node, name, id);
+  if (found.size() != 1)
+    throw RequestError(ErrorCode::notFound, "service " + id + " was removed at once from node " + node);
+  const ServicePointer& service = found.front();
+  JsonText json;
+  writeService(json, state, {service, worst(conditionOf(state, service->node), checkedStatus(*service))});
+  return json.take();
+}
+
+// Returns the check to which a report without a check's id applies.
+std::string onlyTtlOf(const ServiceRecord& service) {
+  std::string found;
+  for (const ServiceCheck& check : service.checks) {
+    if (check.spec.kind != CheckKind::Ttl || isMaintenance(check.spec.id)) continue;
+    if (!found.empty())
+      refuseRequest("service " + service.spec.id +
+                    " has several checks with a time to live: name one with ?check=");
+    found = check.spec.id;
+  }
+  if (found.empty()) refuseRequest("service " + service.spec.id + " has no check with a time to live");
+  return found;
+}
+
+void requireRegistrable(const ClusterState& state, const ServiceApi& services, const ServiceRecord& service) {
+  const std::string& id = service.spec.id;
+  const ServiceRecord* present = findService(state, service.node, id);
+  if (present != nullptr && present->spec.service != service.spec.service)
+    throw RequestError(
+        ErrorCode::conflict,
+        "id " + id + " on node " + service.node + " is taken by service " + present->spec.service,
+        Applied::no);
+  if (const std::string refusal = services.refusalOf(service); !refusal.empty())
+    refuseRequest("service " + id + ": " + refusal);
+}
+
+void registerInstance(const Cluster& api, const ServiceApi& services, Call& call) {
+  const Query query(call.request.query, {"node"});
+  const std::string &name = call.path[0], &id = call.path[1];
+  ServiceRecord service = parseService(JsonBody(jsonIn(call.request)),
+                                       query.text("node").value_or(api.local.node().id), name, id);
+  if (std::string fault = checkService(service); !fault.empty()) refuseRequest(std::move(fault));
+  checkRegistration(service.spec);
+  const auto state = api.reader.state();
+  if (!query.has("node")) service.node = nodeForRegistration(*state, call, service);
+  requireRegistrable(*state, services, service);
+  const auto respond = [&api, node = service.node, name, id](const Outcome&) {
+    return jsonResponse(instanceJson(*api.reader.state(), node, name, id));
+  };
+  proposeWith(api, call, writeOptionsByRequest(call, *state), RegisterService{std::move(service)}, respond);
+}
+
+void deregisterInstance(const Cluster& api, Call& call) {
+  const std::string &name = call.path[0], &id = call.path[1];
+  const NodeId node = nodeOfInstance(api, call, Query(call.request.query, {"node"}));
+  const auto state = api.reader.state();
+  // With an Idempotency-Key, an earlier attempt of this request may have removed the service.
+  const std::string* key = call.request.headers.find("Idempotency-Key");
+  if (key == nullptr || findService(*state, node, id) != nullptr) {
+    requireServices(*state);
+    requireInstance(*state, node, name, id);
+  }
+  const auto respond = [node, name, id](const Outcome& outcome) {
+    JsonText json;
+    json.beginObject().field("service", name).field("id", id).field("node", node);
+    json.field("index", outcome.index.value).endObject();
+    return jsonResponse(json.take());
+  };
+  proposeWith(api, call, writeOptionsByRequest(call, *state), DeregisterService{node, id}, respond);
+}
+
+Response reportResponse(const std::string& check, CheckStatus status) {
+  JsonText json;
+  json.beginObject().field("check", check).field("status", toString(status)).endObject();
+  return jsonResponse(json.take());
+}
+
+// Moves a cluster-wide instance from a node that is down to this one. Only the reported check has a result.
+void takeOverInstance(const Cluster& api, const ServiceApi& services, Call& call, ServiceRecord service,
+                      const SetCheckStatuses::Change& report) {
+  service.node = api.local.node().id;
+  for (ServiceCheck& check : service.checks) {
+    const bool reported = check.spec.id == report.check;
+    if (reported && (check.spec.kind != CheckKind::Ttl || isMaintenance(check.spec.id)))
+      throw RequestError(ErrorCode::notFound, "check " + report.check + " has no time to live", Applied::no);
+    if (isMaintenance(check.spec.id)) continue;
+    check.status = reported ? report.status : CheckStatus::Critical;
+    check.output = reported ? cutUtf8(report.output, kMaxCheckOutput) : std::string(kNoResultYet);
+  }
+  requireRegistrable(*api.reader.state(), services, service);
+  const std::uint64_t expected = service.changedAt.value;
+  const auto respond = [report](const Outcome& outcome) {
+    if (outcome.code == OutcomeCode::VersionConflict)
+      throw RequestError(ErrorCode::unavailable, outcome.message + "; try again", Applied::no);
+    if (!outcome.applied()) throw RequestError(errorOf(outcome));
+    return reportResponse(report.check, report.status);
+  };
+  api.proposer.propose(RegisterService{std::move(service), expected}, withoutKey(call),
+                       answerTo<Outcome>(call.responder, respond));
+}
+
+void reportToCheck(const Cluster& api, ServiceApi& services, Call& call, CheckStatus status) {
+  const Query query(call.request.query, {"check", "note", "node"});
+  const std::string &name = call.path[0], &id = call.path[1];
+  const auto state = api.reader.state();
+  requireServices(*state);
+  const NodeId self = api.local.node().id;
+  const bool forwards = state->level >= kForwardedReportsLevel;
+  const NodeId node = forwards ? nodeOfInstance(api, call, query) : query.text("node").value_or(self);
+  if (node != self && !forwards)
+    throw RequestError(errorOf(
+        Outcome{OutcomeCode::UpgradeNeeded, {}, 0, "a report for another node needs feature level 4"}));
+  const ServiceRecord& service = requireInstance(*state, node, name, id);
+  const auto asked = query.text("check");
+  if (asked && !hasCheck(service, *asked))
+    throw RequestError(ErrorCode::notFound, "service " + id + " has no check " + *asked, Applied::no);
+  SetCheckStatuses::Change report{asked ? *asked : onlyTtlOf(service), status,
+                                  query.text("note").value_or("")};
+  if (node != self && !runsChecks(*state, node)) {
+    if (service.clusterWide) return takeOverInstance(api, services, call, service, report);
+    throw RequestError(ErrorCode::unavailable,
+                       "service " + id + " belongs to node " + node +
+                           ", which is not up; only a cluster-wide instance moves to another node",
+                       Applied::no);
+  }
+  auto done = answerTo<CheckStatus>(
+      call.responder, [check = report.check](CheckStatus now) { return reportResponse(check, now); });
+  if (node != self) return services.forwardReport(node, std::move(report), std::move(done));
+  services.reportCheck(std::move(report), clusterDeadline(), std::move(done));
+}
+
+}  // namespace
+
+void addInstancesRoutes(Router& router, const Backends& backends) {
+  const Cluster& api = backends.cluster;
+  ServiceApi& services = backends.services;
+  const std::string instance = "/v1/services/{name}/{id}";
+  const RequiredAccess write = RequiredAccess::write(AccessArea::Services);
+  router.add({Method::put, instance, write, kMaxServiceBytes,
+              [&api, &services](Call& call) { registerInstance(api, services, call); }});
+  router.add({Method::del, instance, write, 0, [&api](Call& call) { deregisterInstance(api, call); }});
+  const auto reports = [&api, &services](CheckStatus status) {
+    return [&api, &services, status](Call& call) { reportToCheck(api, services, call, status); };
+  };
+  router.addUrgent({Method::post, instance + "/pass", write, 0, reports(CheckStatus::Passing)});
+  router.addUrgent({Method::post, instance + "/warn", write, 0, reports(CheckStatus::Warning)});
+  router.addUrgent({Method::post, instance + "/fail", write, 0, reports(CheckStatus::Critical)});
+}
+
+}  // namespace clusterkit::http
