@@ -727,7 +727,7 @@ paths:
       summary: Tells whether the cluster can spare the node now
       description: >-
         The other voters must be a quorum that can write, and every partition must keep a live, in-sync owner. The verdict reserves nothing.
-        Without a leader it is a refusal, which takes up to 10 s. A leader of version 0.4.0 or earlier causes a 501.
+        Without a leader it is a refusal, which may take 10 s. A leader of version 0.4.0 or earlier causes a 501.
       parameters:
         - {name: wait, in: query, description: 'How long to wait until the node can stop, up to 5m', schema: {$ref: '#/components/schemas/Duration'}}
       responses:

@@ -30,6 +30,7 @@ struct Expansion {
   const Environment& environment;
   std::string where;  // Errors start with this text.
   bool withPoco = true;
+  bool requiresPoco = false;  // An unset variable in Poco's form is an error too.
 
   // An unset variable is an error only in the form ${env:NAME} and outside a comment. Otherwise it stays.
   std::string of(std::string_view text, bool isComment) const {
@@ -40,7 +41,8 @@ struct Expansion {
       text.remove_prefix(start);
       const bool own = text.starts_with(kOwnVariable),
                  known = own || (withPoco && text.starts_with(kPocoVariable));
-      const std::string* value = known && !escaped ? lookUp(text, own && !isComment) : nullptr;
+      const std::string* value =
+          known && !escaped ? lookUp(text, (own || requiresPoco) && !isComment) : nullptr;
       if (known && escaped) out.pop_back();
       out += value != nullptr ? *value : "${";
       text.remove_prefix(value != nullptr ? text.find('}') + 1 : 2);
@@ -61,7 +63,8 @@ struct Expansion {
   }
 };
 
-void expandVariables(ConfigValue& value, Expansion expansion) {
+void expandVariables(std::string_view key, ConfigValue& value, Expansion expansion) {
+  expansion.requiresPoco = key == "data_dir";  // The node would start empty in a directory of that name.
   const std::string bare = value.text.substr(0, value.text.size() - value.comment.size());
   // Versions up to 0.4 took Poco's form literally, so a data directory may exist under that name.
   if (bare.find(kPocoVariable) != std::string::npos) {
@@ -93,7 +96,7 @@ std::vector<ConfigSection> parseConfigFile(const fs::path& path, const std::stri
   for (auto& section : sections) {
     for (auto& [key, value] : section.values) {
       value.directory = directory;
-      expandVariables(value, {environment, value.origin + ": " + sectionTitle(section) + " " + key});
+      expandVariables(key, value, {environment, value.origin + ": " + sectionTitle(section) + " " + key});
     }
   }
   return sections;
@@ -142,7 +145,8 @@ std::vector<ConfigSection> readConfigFiles(const std::vector<fs::path>& paths,
     for (const fs::path& file : configFilesAt(path)) {
       if (paths.size() == 1 && file == path) return readConfigFile(file, environment);
       const std::string bytes = readConfigBytes(file, oneLine(file.string()));
-      if (hasOnlyComments(bytes)) continue;
+      // A file that is named must have content, because it may hold the settings for security.
+      if (file != path && hasOnlyComments(bytes)) continue;
       for (const ConfigSection& section : parseConfigFile(file, bytes, environment))
         mergeSection(sections, section);
     }

@@ -27,7 +27,7 @@ bool mayBeSecret(const ConfigSection& section, const ck_option& row, SectionOwne
 std::string withoutCredentials(std::string_view key, const std::string& text) {
   std::string shown = withCredentialsHidden(text);
   std::size_t end = std::string::npos;
-  if (key == "check_command") end = shown.find_first_of(" \t");
+  if (key == "check_command" || key == "command") end = shown.find_first_of(" \t");
   if (key == "check") end = shown.find('?');
   return end == std::string::npos ? shown : shown.substr(0, end + 1) + kHidden;
 }
@@ -52,6 +52,10 @@ std::string doubtAboutKey(const std::string& name, const ck_option& row, const C
       name == "http.allowed_hosts" || name == "plugins.allow" || name == "checks.targets";
   if (isAllowList && !value.overrides.empty() && isEmptyValue(row, value))
     return "this empty list lifts the restriction from " + value.overrides + "; omit the key to keep it";
+  if ((name == "cluster.seeds" || name == "cluster.rejoin") && !value.overrides.empty() &&
+      isEmptyValue(row, value))
+    return "this empty list replaces the one from " + value.overrides +
+           ", so a node without data bootstraps a new cluster";
   return value.origin.starts_with("default from ") ? "" : doubtAbout(row, value);
 }
 

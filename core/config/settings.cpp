@@ -46,9 +46,15 @@ std::vector<ConfigSection> withoutEmptyKeys(std::vector<ConfigSection> sections)
       const auto given = section.values.find(row.name);
       const bool emptyIsValue =
           row.type == CK_TYPE_LIST || (row.fallback != nullptr && *row.fallback == '\0');
-      if (given != section.values.end() && !emptyIsValue && isEmptyValue(row, given->second) &&
-          mayBeEmpty(section, row))
-        section.values.erase(given);
+      if (given == section.values.end() || emptyIsValue || !isEmptyValue(row, given->second) ||
+          !mayBeEmpty(section, row))
+        continue;
+      // It could mean the default or the earlier value, and the default may lift a limit.
+      if (row.type != CK_TYPE_STRING && !given->second.overrides.empty())
+        throw configFault(
+            section, row.name, given->second,
+            "is empty, but " + given->second.overrides + " sets it; allowed: a value, or omitting the key");
+      section.values.erase(given);
     }
   }
   return sections;

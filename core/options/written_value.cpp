@@ -144,7 +144,8 @@ bool mayBeEmpty(const ConfigSection& section, const ck_option& row) {
   if (row.type == CK_TYPE_INT || row.type == CK_TYPE_DURATION || row.type == CK_TYPE_SIZE) return true;
   const std::string_view name = row.name;
   const bool locatesData = row.type == CK_TYPE_PATH && (section.kind == "node" || section.kind == "store");
-  return !locatesData && !concernsSecurity(name) && (section.kind != "plugins" || name != "transport");
+  return !locatesData && !concernsSecurity(name) &&
+         (section.kind != "plugins" || (name != "transport" && name != "consensus" && name != "store"));
 }
 
 std::string syntaxHint(std::string_view text) {

@@ -67,11 +67,12 @@ TEST_F(TemplatedConfig, TakesAnEmptyValueForTheDefaultUnlessTheKeyProtectsAccess
       }
     }
   }
-  EXPECT_THAT(refused,
-              ElementsAre("node.id", "node.data_dir", "http.listen", "http.tls_certificate", "http.tls_key",
-                          "http.tls_authorities", "http.tls_clients", "cluster.secret_file",
-                          "plugins.transport", "sink.plugin", "sink.isolation", "service.address",
-                          "service.tls", "service.any_certificate", "checks.authorities", "consul.tls"));
+  EXPECT_THAT(
+      refused,
+      ElementsAre("node.id", "node.data_dir", "http.listen", "http.tls_certificate", "http.tls_key",
+                  "http.tls_authorities", "http.tls_clients", "cluster.secret_file", "plugins.consensus",
+                  "plugins.transport", "plugins.store", "sink.plugin", "sink.isolation", "service.address",
+                  "service.tls", "service.any_certificate", "checks.authorities", "consul.tls"));
   EXPECT_TRUE(load("[cluster]\npartition_count = \"\" ; unset\n").given.empty());
   EXPECT_THAT(refusal("[http]\nallowed_hosts = ,\n"), HasSubstr("empty list item"));
 }
@@ -105,11 +106,15 @@ TEST_F(TemplatedConfig, WarnsWhenAnEmptyVariableLiftsARestriction) {
   environment_["CLUSTERKIT_CHECKS_TARGETS"] = "";
   EXPECT_EQ(warnings(""), "");
   EXPECT_THAT(warnings("[checks]\ntargets = db"), HasSubstr("lifts the restriction"));
+  environment_["CLUSTERKIT_HTTP_MAX_WRITES_PER_SECOND"] = "";
+  EXPECT_EQ(refusal(""), "");
+  EXPECT_THAT(refusal("[http]\nmax_writes_per_second = 5"), HasSubstr("50.ini:2 sets it"));
 }
 
 TEST_F(TemplatedConfig, ExpandsPocosVariablesUnlessDataHasTheLiteralName) {
-  environment_["DATA"] = "/data";
   const std::string text = "[node]\ndata_dir = ${system.env.DATA}/ck";
+  EXPECT_THAT(refusal(text), HasSubstr("'DATA' is not set"));
+  environment_["DATA"] = "/data";
   EXPECT_EQ(load(text).node.dataDir, "/data/ck");
   write("conf.d/${system.env.DATA}/ck/log", "");
   EXPECT_EQ(load(text).node.dataDir, at("conf.d/${system.env.DATA}/ck"));

@@ -18,7 +18,7 @@ const ServiceRecord& requireInstance(const ClusterState& state, const NodeId& no
     if (other.service->spec.id == id) {
       const NodeRecord* where = state.findNode(other.service->node);
       message += ", node " + other.service->node + " has one: ask " +
-                 (where ? where->spec.httpAddress : "there") + ", or name the node";
+                 (where ? where->spec.httpAddress : "there") + ", or add ?node=";
       break;
     }
   throw RequestError(ErrorCode::notFound, message, Applied::no);

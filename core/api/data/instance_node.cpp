@@ -7,10 +7,15 @@
 namespace clusterkit::http {
 namespace {
 
-// Programs that run next to each node share the default id, which is the service's name. If one of them
-// deregisters twice, it must not remove the last instance of the others.
-bool hasDistinctId(const ServiceRecord& service) {
-  return service.clusterWide || (!service.fixed && service.spec.id != service.spec.service);
+// Programs that run next to each node may share an id. If one of them deregisters twice, it must not remove
+// the last instance of the others. So an instance with the default id, or on its node's host, is never meant.
+bool isRemoteInstance(const ClusterState& state, const ServiceRecord& service) {
+  if (service.clusterWide) return true;
+  const NodeRecord* node = state.findNode(service.node);
+  if (node == nullptr || service.fixed || service.spec.id == service.spec.service) return false;
+  const std::string &host = service.spec.address, &nodeAddress = node->spec.httpAddress;
+  return !host.empty() && host != "localhost" && host != "127.0.0.1" && host != "::1" &&
+         !nodeAddress.starts_with(host + ":") && !nodeAddress.starts_with("[" + host + "]:");
 }
 
 }  // namespace
@@ -21,10 +26,10 @@ NodeId nodeOfInstance(const Cluster& api, const Call& call, const Query& query) 
   const auto state = api.reader.state();
   NodeId self = api.local.node().id;
   const ServiceRecord* own = findService(*state, self, id);
-  if (own != nullptr && own->spec.service == name) return self;
+  if ((own != nullptr && own->spec.service == name) || state->level < 4) return self;
   requireCurrentState(call);
   const std::vector<ServicePointer> others = instancesElsewhere(*state, self, name, id);
-  return others.size() == 1 && hasDistinctId(*others.front()) ? others.front()->node : self;
+  return others.size() == 1 && isRemoteInstance(*state, *others.front()) ? others.front()->node : self;
 }
 
 NodeId nodeForRegistration(const ClusterState& state, const Call& call, const ServiceRecord& service) {

@@ -17,7 +17,7 @@ std::string instanceJson(const ClusterState& state, const NodeId& node, const st
   const ServicePointer* here = state.services.find(keyOnNode(node, id));
   const auto found = here != nullptr ? std::vector{*here} : instancesElsewhere(state, node, name, id);
   if (found.size() != 1)
-    throw RequestError(ErrorCode::notFound, "service " + id + " was removed at once from node " + node);
+    throw RequestError(ErrorCode::notFound, "service " + id + " was removed concurrently from node " + node);
   const ServicePointer& service = found.front();
   JsonText json;
   writeService(json, state, {service, worst(conditionOf(state, service->node), checkedStatus(*service))});

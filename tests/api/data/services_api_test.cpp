@@ -156,7 +156,7 @@ TEST_F(ServicesOverHttp, ListOnlyTheInstancesOfOneNodeOnRequest) {
 }
 
 TEST_F(ServicesOverHttp, ForwardsToTheOnlyInstanceWithAnId) {
-  put("/v1/services/web/a?node=node-2", R"({"checks":[{"ttl":"1m30s"}]})");
+  put("/v1/services/web/a?node=node-2", R"({"address":"pod","checks":[{"ttl":"1m30s"}]})");
   for (const std::string flag : {"passing", "passing=1", "passing=True"})
     EXPECT_THAT(get("/v1/services/web?" + flag).body, HasSubstr(R"("instances":[])")) << flag;
   for (const std::string bad : {"passing=", "tag", "node", "since=7", "wait=1h"})
@@ -171,8 +171,10 @@ TEST_F(ServicesOverHttp, ForwardsToTheOnlyInstanceWithAnId) {
 
 TEST_F(ServicesOverHttp, LeavesOtherNodesInstancesAloneWhenTheIdIsShared) {
   for (const std::string target : {"a?node=node-2", "a?node=node-3", "web?node=node-2"})
-    put("/v1/services/web/" + target, R"({"checks":[{"ttl":"30s"}]})");
-  for (const std::string target : {"/v1/services/web/a", "/v1/services/web/web"}) {
+    put("/v1/services/web/" + target, R"({"address":"pod","checks":[{"ttl":"30s"}]})");
+  put("/v1/services/web/sidecar?node=node-2", R"({"checks":[{"ttl":"30s"}]})");
+  for (const std::string target :
+       {"/v1/services/web/a", "/v1/services/web/web", "/v1/services/web/sidecar"}) {
     expectError(request("DELETE", target), 404, "not_found", "not_applied");
     EXPECT_THAT(post(target + "/pass").body, HasSubstr("node node-2 has one: ask 127.0.0.1:8002"));
     EXPECT_EQ(post(target + "/pass?node=node-2").status, 200);
