@@ -1,4 +1,4 @@
-# For clients: http://clusterkit:8080 is any node that is ready.
+# For clients: http://clusterkit.NAMESPACE.svc:8080 is any node that is ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -7,6 +7,8 @@ import subprocess
 
 import yaml
 
+NAMESPACE = "team"
+
 
 def load(name):
     with open(name, encoding="utf-8") as file:
@@ -41,17 +43,18 @@ def fill_secret_volumes(directory: pathlib.Path) -> dict[str, pathlib.Path]:
 
 
 def apply_patch(document, patch):
-    """A JSON patch (RFC 6902) that only adds."""
+    """A JSON patch (RFC 6902) that only adds, tests and replaces."""
     for step in patch:
-        assert step["op"] == "add"
         *way, last = step["path"].split("/")[1:]
         place = document
         for key in way:
             place = place[int(key) if isinstance(place, list) else key]
-        if last == "-":
+        if step["op"] == "test":
+            assert place[last] == step["value"]
+        elif last == "-":
             place.append(step["value"])
         else:
-            assert last not in place
+            assert step["op"] == ("replace" if last in place else "add")
             place[last] = step["value"]
 
 
@@ -65,6 +68,7 @@ class PodTemplate:
         [self.set] = self.kinds["StatefulSet"]
         if secured:
             apply_patch(self.set, load("packaging/kubernetes/tls/patch.yaml"))
+            apply_patch(self.set, load("packaging/kubernetes/tls/qualified-names.yaml"))
         self.pod = self.set["spec"]["template"]["spec"]
         [self.container] = self.pod["containers"]
         self.group = self.pod["securityContext"]["fsGroup"]
@@ -73,11 +77,11 @@ class PodTemplate:
         return [f"{self.set['metadata']['name']}-{number}" for number in range(self.set["spec"]["replicas"])]
 
     def host(self, name):
-        """The name that the headless service gives the pod, for others in its namespace."""
+        """The name that the headless service gives the pod, for clients in any namespace."""
         service = self.set["spec"]["serviceName"]
         headless = [one for one in self.kinds["Service"] if one["spec"].get("clusterIP") == "None"]
         assert [one["metadata"]["name"] for one in headless] == [service]
-        return f"{name}.{service}"
+        return f"{name}.{service}.{NAMESPACE}.svc"
 
     def environment(self, name):
         values = {}
@@ -85,7 +89,8 @@ class PodTemplate:
             if "value" in entry:
                 value = re.sub(r"\$\((\w+)\)", lambda found: values[found[1]], entry["value"])
             else:
-                value = {"metadata.name": name}[entry["valueFrom"]["fieldRef"]["fieldPath"]]
+                fields = {"metadata.name": name, "metadata.namespace": NAMESPACE}
+                value = fields[entry["valueFrom"]["fieldRef"]["fieldPath"]]
             values[entry["name"]] = value
         return values
 
@@ -101,6 +106,11 @@ class PodTemplate:
         options += ["--read-only", "--read-only-tmpfs=false"] if container["readOnlyRootFilesystem"] else []
         options += [] if container["allowPrivilegeEscalation"] else ["--security-opt=no-new-privileges"]
         return options
+
+    def pre_stop(self, data: pathlib.Path) -> list[str]:
+        """Returns the hook's command for a node whose volume is at `data`."""
+        command = self.container["lifecycle"]["preStop"]["exec"]["command"]
+        return [word.replace("/data/", f"{data}/") for word in command]
 
     def probe(self, kind):
         """Port and path that the orchestrator asks."""

@@ -20,3 +20,10 @@
 - op: add
   path: /spec/template/spec/volumes
   value: [{name: secrets, secret: {secretName: clusterkit, defaultMode: 288}}]  # 0440
+# Existing certificates may lack the namespace, so the nodes advertise it only with qualified-names.yaml.
+- op: test
+  path: /spec/template/spec/containers/0/env/2/name
+  value: NODE_DOMAIN
+- op: replace
+  path: /spec/template/spec/containers/0/env/2/value
+  value: clusterkit-nodes
