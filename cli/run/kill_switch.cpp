@@ -11,9 +11,10 @@ KillSwitch::KillSwitch(pid_t target) {
   if (::pipe2(ends, O_CLOEXEC) != 0) return;
   read_ = OwnedDescriptor(ends[0]);
   write_ = OwnedDescriptor(ends[1]);
+  // gVisor signals as soon as O_ASYNC is set on a writable pipe, so the target is named last.
+  for (const int end : ends) ::fcntl(end, F_SETFL, O_ASYNC);
   for (const int end : ends)
-    if (::fcntl(end, F_SETOWN, target) == 0 && ::fcntl(end, F_SETSIG, SIGKILL) == 0)
-      ::fcntl(end, F_SETFL, O_ASYNC);
+    if (::fcntl(end, F_SETSIG, SIGKILL) == 0) ::fcntl(end, F_SETOWN, target);
 }
 
 KillSwitch::~KillSwitch() {

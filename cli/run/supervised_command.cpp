@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
+#include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -121,9 +122,14 @@ SupervisedCommand::SupervisedCommand(const CommandParent& parent, std::vector<st
   if (supervisor_ == 0) {
     ::signal(SIGPIPE, SIG_IGN);
     Sweeper::signOn(parent.sweeper().pipe());
+    // Under gVisor, an inherited signalfd reads the signals of the process that created it.
+    ::close(parent.signals());
+    const sigset_t held = CommandParent::heldBack();
+    const int signals = ::signalfd(-1, &held, SFD_CLOEXEC | SFD_NONBLOCK);
+    if (signals < 0) reportErrno(report.get());
     const pid_t started =
         start(arguments.data(), environment.data(), report.get(), supervision.apart, parent.sweeper());
-    SupervisorChannels channels{parent.signals(), theirOrders.get(), parent.sweeper().pipe()};
+    SupervisorChannels channels{signals, theirOrders.get(), parent.sweeper().pipe()};
     keepOnly(channels);
     supervise(started, channels, killAt, supervision, title);
   }
