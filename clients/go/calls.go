@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"os"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -179,6 +180,7 @@ func (c *calls) ask(ctx context.Context, place int, r request, limit time.Durati
 	}
 	r.header = c.headersOf(r)
 	in, reached, err := c.connections.exchange(ctx, base, r)
+	c.endpoints.SetRefuses(place, err != nil && ctx.Err() == nil && !os.IsTimeout(err))
 	if err != nil {
 		if ctx.Err() != nil {
 			err = errNoResponse // errors.Is must not take this limit for the end of the caller's context

@@ -20,13 +20,27 @@ using Clock = std::chrono::steady_clock;
 // A node closes a connection after a minute without a request. A change that is sent at that moment has an
 // unknown outcome, so connections are dropped earlier.
 constexpr auto kIdle = 30s;
-constexpr auto kConnect = 1000ms;
+constexpr auto kMinConnect = 250ms, kConnect = 1000ms;
 
 http::ClientTimeouts timeoutsOf(const NodeRequest& request, Duration limit) {
   const auto whole = std::max(1ms, std::chrono::ceil<std::chrono::milliseconds>(limit));
-  return {.connect = kConnect,
-          .answer = std::chrono::ceil<std::chrono::milliseconds>(request.silence),
-          .whole = whole};
+  const auto answer = std::chrono::ceil<std::chrono::milliseconds>(request.silence);
+  // A short lease must not be spent on one address whose packets are dropped.
+  return {.connect = std::clamp(answer, kMinConnect, kConnect), .answer = answer, .whole = whole};
+}
+
+bool hasTimedOut(const http::ClientError& error, const http::ClientTimeouts& timeouts, Duration took) {
+  const bool sent = error.reached() == http::ClientError::Reached::Possibly;
+  return took >= std::min(sent ? timeouts.answer : timeouts.connect, timeouts.whole) * 9 / 10;
+}
+
+bool isAddressOf(const std::string& address, const std::string& member) {
+  return address == member || address.ends_with("//" + member);
+}
+
+bool isGateway(const std::string& address, const std::vector<std::string>& members) {
+  return !members.empty() &&
+         std::ranges::none_of(members, [&](const std::string& one) { return isAddressOf(address, one); });
 }
 
 http::ClientAnswer sendBy(http::HttpClient& client, const NodeRequest& request) {
@@ -84,9 +98,7 @@ void Connections::addMembers(Pool& pool) const {
     return std::ranges::find(members, one.address) == members.end();
   };
   for (const std::string& member : members) {
-    const auto isSame = [&](const Target& one) {
-      return one.address == member || one.address.ends_with("//" + member);
-    };
+    const auto isSame = [&](const Target& one) { return isAddressOf(one.address, member); };
     if (std::ranges::any_of(pool.targets, isSame)) continue;
     const auto former =
         std::find_if(pool.targets.begin() + std::ssize(addresses_), pool.targets.end(), isFormer);
@@ -133,21 +145,29 @@ http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limi
     client = take(pool, node);
   }
   const std::string address = client->address();
-  client->setTimeouts(timeoutsOf(request, limit));
+  const http::ClientTimeouts timeouts = timeoutsOf(request, limit);
+  client->setTimeouts(timeouts);
+  const MonotonicTime begun = Clock::now();
   try {
     http::ClientAnswer answer = sendBy(*client, request);
     const std::lock_guard lock(pool.mutex);
-    if (!isFinal(answer)) pool.rotation.moveOn(node);
+    if (isFinal(answer))
+      pool.rotation.responded(node, node < addresses_.size() && isGateway(address, memory().members()));
+    else
+      pool.rotation.moveOn(node);
     Target& target = pool.targets[node];
     target.reportsStalls = answer.headers.find(http::kClusterHeader) != nullptr;
     if (target.address == address) target.idle.push_back({std::move(client), Clock::now()});
     return answer;
-  } catch (const http::ClientError&) {
+  } catch (const http::ClientError& error) {
     if (aborted()) throw;
     memory().recordSilence(address);
     const std::lock_guard lock(pool.mutex);
     pool.targets[node].silentAt = memory().silentAt(address);
-    pool.rotation.silent(node, Clock::now());
+    if (hasTimedOut(error, timeouts, Clock::now() - begun))
+      pool.rotation.silent(node, Clock::now());
+    else
+      pool.rotation.refused(node, Clock::now());
     throw;
   }
 }

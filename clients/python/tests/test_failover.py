@@ -92,6 +92,18 @@ class FailoverTest(Story):
         endpoints.learn("c:1,d:1,http://e:1,nonsense")
         self.assertEqual([str(one.address) for one in endpoints.all], [f"https://{n}:1" for n in "adc"])
 
+    def test_retries_only_a_gateway_between_failed_nodes(self) -> None:
+        cases = ("g", True, "gagbgcg"), ("g", False, "gabgcdg"), ("a", True, "abcdeab")
+        for given, refuses, expected in cases:
+            endpoints, place, attempts = Endpoints([checked_address(f"{given}:1")]), 0, ""
+            endpoints.learn("a:1,b:1,c:1,d:1,e:1")
+            endpoints.all[0].refuses = refuses
+            for now in range(7):
+                attempts += str(endpoints.all[place].address).removesuffix(":1")[-1]
+                endpoints.all[place].failed_at = now
+                place = endpoints.choose(place + 1)
+            self.assertEqual(attempts, expected)
+
     def test_a_task_knows_itself_from_its_first_step(self) -> None:
         calls = Calls(Access())
 

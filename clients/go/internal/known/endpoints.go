@@ -12,6 +12,7 @@ type endpoint struct {
 	base          string
 	failedAt      time.Time // A later response resets it.
 	reportsStalls bool      // The node ends its long polls when it is cut off from the cluster.
+	refuses       bool      // The last connection was refused or reset before its timeout.
 }
 
 // Endpoints are the addresses of a client. A place is an index into them. It stays valid, because the list never
@@ -19,8 +20,10 @@ type endpoint struct {
 type Endpoints struct {
 	given int // These come first, and are never replaced.
 
-	mutex sync.Mutex
-	all   []endpoint
+	mutex    sync.Mutex
+	all      []endpoint
+	last     int // This place has responded last.
+	isMember map[string]bool
 }
 
 // NewEndpoints takes at least one base URL.
@@ -51,6 +54,14 @@ func (e *Endpoints) Responded(place int, reportsStalls bool) {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	e.all[place].failedAt, e.all[place].reportsStalls = time.Time{}, reportsStalls
+	e.last = place
+}
+
+// SetRefuses records whether a request has ended with a connection that was refused or reset.
+func (e *Endpoints) SetRefuses(place int, refuses bool) {
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	e.all[place].refuses = refuses
 }
 
 // Failed records that a node was of no use, and returns the place to try next.
@@ -62,13 +73,33 @@ func (e *Endpoints) Failed(place int, now time.Time) int {
 }
 
 // Choose returns the first node from place on that has not failed, or else the one that failed first.
+// A gateway that is due takes precedence.
 func (e *Endpoints) Choose(place int) int {
 	e.mutex.Lock()
 	defer e.mutex.Unlock()
 	return e.choose(place)
 }
 
+// A gateway is an address that no member advertises, such as that of a load balancer. A firewall may drop the
+// packets to all others. So if a gateway responded last, it gets another attempt after each failed node. If
+// it may hang itself, it gets one after every two, which leaves time to reach a healthy node.
+func (e *Endpoints) isGatewayDue() bool {
+	gateway, failedSince := e.all[e.last], 0
+	if e.last >= e.given || len(e.isMember) == 0 || e.isMember[gateway.base] {
+		return false
+	}
+	for _, one := range e.all {
+		if one.failedAt.After(gateway.failedAt) {
+			failedSince++
+		}
+	}
+	return failedSince >= 2 || failedSince == 1 && (gateway.refuses || gateway.failedAt.IsZero())
+}
+
 func (e *Endpoints) choose(place int) int {
+	if e.isGatewayDue() {
+		return e.last
+	}
 	best := place % len(e.all)
 	for i := range e.all {
 		if other := (place + i) % len(e.all); e.all[other].failedAt.Before(e.all[best].failedAt) {
@@ -102,6 +133,7 @@ func (e *Endpoints) Learn(members []string) {
 	for _, one := range e.all {
 		isListed[one.base] = true
 	}
+	e.isMember = isMember
 	place := e.given
 	for _, member := range members {
 		if isListed[member] {

@@ -45,3 +45,19 @@ func TestReplacesFormerMembersButNoGivenAddress(t *testing.T) {
 	e.Learn([]string{"c", "d", "e"})
 	expect.Equal(t, e.all, []endpoint{{base: "a"}, {base: "d"}, {base: "c"}, {base: "e"}})
 }
+
+func TestRetriesOnlyAGatewayBetweenFailedNodes(t *testing.T) {
+	attempts := func(given string, refuses bool) (bases string) {
+		e, now := NewEndpoints([]string{given}), time.Now()
+		e.Learn([]string{"a", "b", "c", "d", "e"})
+		e.SetRefuses(0, refuses)
+		for place := 0; len(bases) < 7; now = now.Add(time.Second) {
+			bases += e.Base(place)
+			place = e.Failed(place, now)
+		}
+		return bases
+	}
+	expect.Equal(t, attempts("G", true), "GaGbGcG")
+	expect.Equal(t, attempts("G", false), "GabGcdG")
+	expect.Equal(t, attempts("a", true), "abcdeab")
+}

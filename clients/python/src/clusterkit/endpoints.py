@@ -20,6 +20,8 @@ class Endpoint:
     address: Address
     failed_at: float = -math.inf  # A later response resets it.
     reports_stalls: bool = False  # The node ends its long polls when it is cut off from the cluster.
+    refuses: bool = False  # The last connection was refused or reset before its timeout.
+    is_gateway: bool = False  # The address was given and no member advertises it, as with a load balancer.
 
 
 class Endpoints:
@@ -28,14 +30,26 @@ class Endpoints:
     def __init__(self, addresses: Sequence[Address]) -> None:
         self.all = [Endpoint(address) for address in addresses]
         self.given = len(addresses)  # These come first, and are never replaced.
+        self.last = 0  # This place has responded last.
         self._scheme = "https" if any(address.scheme == "https" for address in addresses) else ""
         self._members = ""
         self._mutex = PerProcess(threading.RLock)
 
     def choose(self, place: int) -> int:
         """Returns the first node from `place` on that has not failed, or else the one that failed first."""
+        if self._is_gateway_due(last := self.last):
+            return last
         count = len(self.all)
         return min(((place + i) % count for i in range(count)), key=lambda one: self.all[one].failed_at)
+
+    def _is_gateway_due(self, place: int) -> bool:
+        """A firewall may drop the packets to all nodes, so a gateway gets an attempt after each failed one.
+
+        If it may hang itself, it gets one after every two, which leaves time to reach a healthy node.
+        """
+        gateway = self.all[place]
+        needed = 1 if gateway.refuses or gateway.failed_at == -math.inf else 2
+        return gateway.is_gateway and sum(one.failed_at > gateway.failed_at for one in self.all) >= needed
 
     def after_quiet_poll(self, place: int, now: float) -> int:
         """Moves on only from an older node, whose silence may mean that it is cut off."""
@@ -54,6 +68,8 @@ class Endpoints:
             if listed == self._members:
                 return
             self._members, members = listed, self._parse(listed)
+            for given in self.all[:self.given]:
+                given.is_gateway = all(given.address.server != member.server for member in members)
             for member in members:
                 if any(one.address.server == member.server for one in self.all):
                     continue

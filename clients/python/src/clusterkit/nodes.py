@@ -13,6 +13,7 @@ from dataclasses import replace
 from urllib.parse import unquote
 
 from clusterkit.addresses import Address
+from clusterkit.connections import CONNECT_TIMEOUT
 from clusterkit.endpoints import Endpoint, Endpoints
 from clusterkit.errors import Closed, ClusterKitError, Outcome
 from clusterkit.identity import ANY, Identity
@@ -26,6 +27,13 @@ _MAX_INDEX_AGE = 5.0  # Seconds. With an older index, a busy cluster would refus
 def _leaves_prefix(target: str) -> bool:
     """A proxy normalizes a path before it chooses the backend, which would then get the token."""
     return posixpath.normpath("." + unquote(target.partition("?")[0])).partition("/")[0] == ".."
+
+
+def _was_refused(failure: Exception, took: float, timeout: float) -> bool:
+    """Returns whether a connection was refused or reset before its timeout."""
+    if not isinstance(failure, NoAnswer):
+        return False
+    return took < 0.9 * (timeout if failure.reached else min(timeout, CONNECT_TIMEOUT))
 
 
 class Nodes:
@@ -100,6 +108,7 @@ class Nodes:
         if endpoint.address.path and _leaves_prefix(request.target):
             message = "a name has too many .. segments; a proxy would send it elsewhere"
             raise Refused(400, ClusterKitError("invalid", message, Failures(request.changes).outcome()))
+        began = time.monotonic()
         try:
             answer: Answer = yield Ask(endpoint.address, request, timeout)
             self._learn(endpoint, answer)
@@ -112,7 +121,9 @@ class Nodes:
         except (NoAnswer, Refused) as failure:
             if isinstance(failure, NoAnswer) or failure.passing:
                 endpoint.failed_at = time.monotonic()
+                endpoint.refuses = _was_refused(failure, endpoint.failed_at - began, timeout)
             raise
+        self.endpoints.last = place
         return answer
 
     def _headers_of(self, request: Request) -> dict[str, str]:

@@ -39,5 +39,33 @@ TEST(Rotation, SeveralFailuresAtOneNodeMoveOnOnce) {
   EXPECT_EQ(rotation.choose(kNow), 1u);
 }
 
+// Returns the next seven choices after node 0 has responded last, while no node responds.
+std::string attemptsAfterResponse(bool isGateway, bool refuses) {
+  Rotation rotation(7);
+  rotation.responded(0, isGateway);
+  std::string attempts;
+  for (MonotonicTime now = kNow; attempts.size() < 7; now += 3s) {
+    const std::size_t node = rotation.choose(now);
+    attempts += std::to_string(node);
+    node == 0 && refuses ? rotation.refused(node, now) : rotation.silent(node, now);
+  }
+  return attempts;
+}
+
+TEST(Rotation, RetriesOnlyAGatewayBetweenSilentNodes) {
+  EXPECT_EQ(attemptsAfterResponse(true, true), "0102030");
+  EXPECT_EQ(attemptsAfterResponse(true, false), "0120340");
+  EXPECT_EQ(attemptsAfterResponse(false, true), "0123456");
+}
+
+TEST(Rotation, StaysWithAGatewayWhenItRespondsAgain) {
+  Rotation rotation(5);
+  rotation.responded(0, true);
+  rotation.refused(0, kNow);
+  rotation.silent(1, kNow);
+  rotation.responded(rotation.choose(kNow), true);
+  EXPECT_EQ(rotation.choose(kNow), 0u);
+}
+
 }  // namespace
 }  // namespace clusterkit
