@@ -4,7 +4,6 @@
 #include <signal.h>
 #include <sys/wait.h>
 
-#include <atomic>
 #include <cerrno>
 #include <filesystem>
 #include <system_error>
@@ -17,15 +16,6 @@ namespace {
 bool isTransient(int error) {
   return error == EAGAIN || error == ENOMEM || error == EMFILE || error == ENFILE || error == ETXTBSY ||
          error == ESRCH;
-}
-
-// Another part of this process has waited for a child of ours, and will do so again.
-std::atomic<bool> childrenAreTaken{false};
-
-bool canWaitForChildren() {
-  struct sigaction now {};
-  ::sigaction(SIGCHLD, nullptr, &now);
-  return !childrenAreTaken && now.sa_handler != SIG_IGN && (now.sa_flags & SA_NOCLDWAIT) == 0;
 }
 
 std::string reason(const Launch& launch, int error) {
@@ -67,7 +57,7 @@ void Child::start(const Launch& launch, const Pipe& in, const Pipe& out, const P
   if (ack.write.open()) descriptors.push_back(ack.write.get());
   const SpawnPlan plan({launch.program, launch.arguments, launch.environment, descriptors, launch.directory});
   const auto spawn = [&plan](pid_t& pid) { return plan.spawn(pid); };
-  if (canWaitForChildren())
+  if (!needsSupervisor())
     startAsChild(launch, spawn);
   else
     startSupervised(launch, spawn);
@@ -84,7 +74,7 @@ void Child::startAsChild(const Launch& launch, const Supervisor::Spawn& spawn) {
   pidfd_ = openPidfd(pid_);
   if (pidfd_.open()) return;
   const int why = errno;
-  if (why == ESRCH) childrenAreTaken = true;
+  if (why == ESRCH) noteLostChild();
   signalGroup(pid_, SIGKILL);
   ::waitpid(pid_, nullptr, 0);
   throw LaunchFailure(launch, why);
@@ -104,7 +94,8 @@ std::optional<ExitStatus> Child::reap() {
   const auto byPidfd = static_cast<idtype_t>(3);  // glibc declares P_PIDFD only from 2.36.
   const int rc = ::waitid(byPidfd, static_cast<id_t>(pidfd_.get()), &info, WEXITED | WNOHANG);
   if (rc != 0 && errno == ECHILD) {
-    reaped_ = childrenAreTaken = true;
+    noteLostChild();
+    reaped_ = true;
     return ExitStatus{};
   }
   if (rc != 0 || info.si_pid == 0) return std::nullopt;

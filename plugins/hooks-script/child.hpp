@@ -13,7 +13,7 @@
 #include "os/exit_status.hpp"
 #include "os/pipe.hpp"
 #include "os/process_session.hpp"
-#include "supervisor.hpp"
+#include "os/supervisor.hpp"
 
 namespace clusterkit::script {
 

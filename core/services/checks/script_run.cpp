@@ -63,31 +63,57 @@ void ScriptRun::execute(const CheckSpec& check, Task hasResult) {
   killAll(!found);
 }
 
-// Returns nothing if the run was cancelled. The program is left as a zombie, so that its session id is not
-// reused.
+void ScriptRun::start(const Supervisor::Spawn& spawn) {
+  if (needsSupervisor()) supervisor_ = std::make_unique<Supervisor>(spawn);
+  pid_t process = supervisor_ ? supervisor_->program() : 0;
+  require(supervisor_ ? supervisor_->error() : spawn(process), "cannot run it");
+  process_ = process;
+  session_ = ProcessSession(process);
+}
+
+// Returns nothing if the run was cancelled.
 std::optional<CheckResult> ScriptRun::runToItsEnd(const CheckSpec& check) {
   Pipe output = makePipe();
   setNonBlocking(output.read);
   const std::vector<int> streams = {SpawnPlan::kNoInput, output.write.get(), output.write.get()};
-  pid_t process = 0;
-  require(SpawnPlan({check.target, check.arguments, environmentOf(check), streams}).spawn(process),
-          "cannot run it");
-  process_ = process;
-  session_ = ProcessSession(process);
+  const SpawnPlan plan({check.target, check.arguments, environmentOf(check), streams});
+  start([&plan](pid_t& process) { return plan.spawn(process); });
   output.write.close();
-  const OwnedDescriptor ended = openPidfd(process);
-  if (!ended.open()) require(errno, "pidfd_open");
+  const OwnedDescriptor pidfd = supervisor_ ? OwnedDescriptor() : openPidfd(process_);
+  const int ended = supervisor_ ? supervisor_->descriptor() : pidfd.get();
+  if (ended < 0 && errno == ESRCH) return resultAfterExit();
+  if (ended < 0) require(errno, "pidfd_open");
   for (bool runs = true; runs;) {
     pollfd ready[] = {
-        {cancelled_.descriptor(), POLLIN, 0}, {ended.get(), POLLIN, 0}, {output.read.get(), POLLIN, 0}};
+        {cancelled_.descriptor(), POLLIN, 0}, {ended, POLLIN, 0}, {output.read.get(), POLLIN, 0}};
     if (::poll(ready, std::size(ready), -1) < 0 && errno != EINTR) require(errno, "poll");
     if (ready[0].revents != 0) return std::nullopt;
     runs = ready[1].revents == 0;
     read(output.read);
   }
+  return resultAfterExit();
+}
+
+// A child of this process is left as a zombie, so that its session id is not reused.
+CheckResult ScriptRun::resultAfterExit() {
   siginfo_t info{};
-  const bool known = ::waitid(P_PID, static_cast<id_t>(process), &info, WEXITED | WNOWAIT) == 0;
-  return resultOfExit(known ? statusOf(info) : ExitStatus{}, said());
+  if (!supervisor_ && ::waitid(P_PID, static_cast<id_t>(process_), &info, WEXITED | WNOWAIT) == 0)
+    return resultOfExit(statusOf(info), said());
+  reaped_ = true;
+  if (supervisor_) return resultOfExit(supervisor_->status().value_or(ExitStatus{}), said());
+  noteLostChild();
+  return missedRun("another part of this process has taken the script's exit status");
+}
+
+void ScriptRun::reap() {
+  if (process_ == 0 || reaped_) return;
+  if (supervisor_) {
+    pollfd ended{supervisor_->descriptor(), POLLIN, 0};
+    while (!supervisor_->status()) ::poll(&ended, 1, -1);
+    return;
+  }
+  while (::waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {
+  }
 }
 
 // Output beyond what a result can hold is read and dropped, so that the program does not block.
@@ -112,8 +138,7 @@ void ScriptRun::killAll(bool outwait) {
     pause = doubledPause(pause, kFirstKillPause, kTimeToDie);
     left = session_.signal(SIGKILL);
   }
-  while (process_ != 0 && ::waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {
-  }
+  reap();
 }
 
 void ScriptRun::awaitKill(MonotonicTime until) const {

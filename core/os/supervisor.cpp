@@ -1,15 +1,18 @@
-#include "supervisor.hpp"
+#include "os/supervisor.hpp"
 
 #include <pthread.h>
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <cerrno>
 #include <system_error>
 
-namespace clusterkit::script {
+namespace clusterkit {
 namespace {
+
+std::atomic<bool> hasLostChild{false};
 
 // Reads the whole message or nothing: a pipe never splits a small write.
 template <class Message>
@@ -21,6 +24,14 @@ ssize_t receive(const OwnedDescriptor& from, Message& message) {
 }
 
 }  // namespace
+
+bool needsSupervisor() {
+  struct sigaction now {};
+  ::sigaction(SIGCHLD, nullptr, &now);
+  return hasLostChild || now.sa_handler == SIG_IGN || (now.sa_flags & SA_NOCLDWAIT) != 0;
+}
+
+void noteLostChild() { hasLostChild = true; }
 
 Supervisor::Supervisor(const Spawn& spawn) {
   Pipe reports = makePipe();
@@ -73,4 +84,4 @@ std::optional<ExitStatus> Supervisor::status() {
   return count == sizeof status ? status : ExitStatus{};
 }
 
-}  // namespace clusterkit::script
+}  // namespace clusterkit

@@ -1,5 +1,5 @@
 // Starts a program from an intermediate process, which waits for it and reports its exit status. This is
-// needed when the application ignores SIGCHLD, or when another part of it reaps all children. The plugin does
+// needed when the application ignores SIGCHLD, or when another part of it reaps all children. A node does
 // not change how the application handles its children.
 #pragma once
 
@@ -11,7 +11,13 @@
 #include "os/exit_status.hpp"
 #include "os/pipe.hpp"
 
-namespace clusterkit::script {
+namespace clusterkit {
+
+// Returns true if this process would lose the exit status of a child, and so needs a Supervisor. [any]
+bool needsSupervisor();
+// Records that another part of this process has reaped a child. It will do so again, so needsSupervisor()
+// returns true from now on. [any]
+void noteLostChild();
 
 // For one thread at a time.
 class Supervisor {
@@ -47,4 +53,4 @@ class Supervisor {
   OwnedDescriptor reports_;
 };
 
-}  // namespace clusterkit::script
+}  // namespace clusterkit
