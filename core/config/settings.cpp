@@ -72,7 +72,6 @@ class SettingsReader {
     settings_.node = readNode(options("node"), folders_);
     settings_.http = readHttp(options("http"));
     settings_.cluster = readCluster(options("cluster"));
-    checkReachable();
     settings_.plugins = plugins();
     settings_.health = readHealth(options("health"));
     settings_.rebalance = readRebalance(section("rebalance"), options("rebalance"));
@@ -108,13 +107,6 @@ class SettingsReader {
     return readPlugins(options("plugins"), folders);
   }
 
-  // A node that joins tells the others where to ask it; one that is alone may take any port.
-  void checkReachable() {
-    const HttpSettings& http = settings_.http;
-    if (!settings_.cluster.seeds.empty() && !http.advertise && http.listen.port == 0)
-      throw options("http").fault(
-          "listen", "is any free port, so with cluster.seeds 'advertise' must say where others connect to");
-  }
   void checkSections() const {
     std::set<std::pair<std::string, std::string>> seen;
     for (const auto& section : sections_) {

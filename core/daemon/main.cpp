@@ -24,6 +24,7 @@
 #include "host/loader/plugin_help.hpp"
 #include "host/loader/plugin_list.hpp"
 #include "host/loader/plugin_refused.hpp"
+#include "node/frontends/port_reservation.hpp"
 #include "node/launch.hpp"
 #include "node/settings_view.hpp"
 #include "os/open_files.hpp"
@@ -141,17 +142,22 @@ std::chrono::milliseconds leaveTime(const NodeSettings& node) {
 
 // Plugins are searched anew each time: their files may have been replaced, or come since.
 ConfigurationSource sourceFor(const CommandLine& line, PluginLibraries& libraries, LineLog& log,
-                              Signals& signals) {
+                              Signals& signals, std::uint16_t reservedPort) {
   ConfigurationSource source;
-  source.read = [&] {
+  const auto load = [&line, reservedPort] {
     Settings fresh = loadSettings(sourcesOf(line)).settings;
+    fresh.http.reservedPort = reservedPort;
+    return fresh;
+  };
+  source.read = [&, load] {
+    Settings fresh = load();
     const PluginCatalog catalog = findPlugins(line.pluginPath, fresh.plugins);
     ChosenPlugins plugins = choosePlugins(fresh, catalog, libraries, DataFolder::LeaveAlone);
     logDoubts(fresh, plugins, log);
     return Configuration{std::move(fresh), std::move(plugins)};
   };
-  source.readSink = [&](const std::string& name) {
-    const Settings fresh = loadSettings(sourcesOf(line)).settings;
+  source.readSink = [&, load](const std::string& name) {
+    const Settings fresh = load();
     return chooseSink(fresh, name, findPlugins(line.pluginPath, fresh.plugins), libraries);
   };
   source.prepareProcess = [&](const Settings& next) -> Task {
@@ -183,17 +189,18 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
   std::atomic<int> exitCode{0};
   SystemdNotifier manager(log);
   ReloadSocket reloads;
+  const PortReservation port(settings.http);
   ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::Prepare,
                                         {&log, [&signals] { return signals.endIsWanted(); }});
   logDoubts(settings, plugins, log);
   startReturningFreeMemory();
-  RunningNode node(
-      settings, std::move(plugins), log,
-      [&](int code, const std::string&) {
-        exitCode = code;
-        signals.fail();
-      },
-      {.source = sourceFor(line, libraries, log, signals), .droppedLogLines = [&log] { return log.lost(); }});
+  RunningNode node(settings, std::move(plugins), log,
+                   [&](int code, const std::string&) {
+                     exitCode = code;
+                     signals.fail();
+                   },
+                   {.source = sourceFor(line, libraries, log, signals, settings.http.reservedPort),
+                    .droppedLogLines = [&log] { return log.lost(); }});
   node.start();
   signals.started(leaveTime(settings.node));
   manager.ready();

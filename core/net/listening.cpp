@@ -28,7 +28,7 @@ Socket listenAt(const SocketAddress& address, int backlog) {
   set(socket, SOL_SOCKET, SO_REUSEADDR, 1);
   if (address.family() == AF_INET6) set(socket, IPPROTO_IPV6, IPV6_V6ONLY, address.host() == "::" ? 0 : 1);
   check(::bind(socket.descriptor(), address.data(), address.size()));
-  check(::listen(socket.descriptor(), backlog));
+  if (backlog != kOnlyBind) check(::listen(socket.descriptor(), backlog));
   return socket;
 }
 

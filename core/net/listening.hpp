@@ -15,6 +15,9 @@ struct Listening {
   std::uint16_t port = 0;       // All sockets have this port.
 };
 
+// With this backlog, listenOn() binds the sockets but does not listen.
+inline constexpr int kOnlyBind = -1;
+
 // Listens on each address of the host. Port 0 picks a free port. "::" also accepts IPv4 clients. An address
 // that this machine lacks is skipped if another one works: "localhost" often includes ::1 on machines without
 // IPv6. Blocks while a name is resolved. Throws LookupError, or std::system_error with an errno.

@@ -41,6 +41,7 @@ Reload::Prepared RunningNode::prepareReload() {
   Reload::Prepared out;
   out.view = changedKeys(settings_, plugins_, fresh);
   out.settings = settingsAfterReload(settings_, fresh.settings);
+  out.settings.http.reservedPort = settings_.http.reservedPort;
   sinks_.prepare(out, fresh.plugins.sinks);
   out.tls = serverTls(out.settings, base_.log);
   prepareConsensusReload(plugins_, fresh.settings, out);

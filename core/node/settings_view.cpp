@@ -3,7 +3,7 @@
 namespace clusterkit {
 
 std::string advertisedHttp(const HttpSettings& settings) {
-  return toString(settings.advertise.value_or(settings.listen));
+  return toString(settings.advertise.value_or(settings.boundAddress()));
 }
 
 http::ClientAccess clientAccessOf(const HttpSettings& settings) {

@@ -248,10 +248,10 @@ TEST(Settings, OptionsOfACheckTakeEffectOrAreRefused) {
               HasSubstr("counts no results"));
 }
 
-TEST(Settings, WhoJoinsOthersMustSayWhereTheyFindIt) {
+TEST(Settings, AcceptsPortZeroWhenTheNodeHasSeeds) {
   const std::string anyPort = "[node]\nid = n\n[http]\nlisten = 127.0.0.1:0\n";
   EXPECT_NO_THROW(settingsOf(anyPort));
-  EXPECT_THAT(errorOf(anyPort + "[cluster]\nseeds = a:1\n"), HasSubstr("'advertise' must say where"));
+  EXPECT_NO_THROW(settingsOf(anyPort + "[cluster]\nseeds = a:1\n"));
   EXPECT_NO_THROW(settingsOf(anyPort + "advertise = 127.0.0.1:80\n[cluster]\nseeds = a:1\n"));
 }
 

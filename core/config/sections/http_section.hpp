@@ -30,6 +30,10 @@ struct HttpSettings {
   // The limit applies to each client address. 0 means no limit.
   std::uint64_t maxWritesPerSecond = 0;
   Duration requestTimeout{}, answerTimeout{}, writeTimeout{}, idleTimeout{};
+  // The node sets this at its start if `listen` has port 0. No key configures it.
+  std::uint16_t reservedPort = 0;
+
+  Address boundAddress() const { return {listen.host, listen.port != 0 ? listen.port : reservedPort}; }
 };
 
 SectionSchema httpSection();

@@ -24,7 +24,7 @@ dns::ServerOptions dnsServerOptions(const Settings& settings, Log& log) {
 
 http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<tls::ServerContext> tls) {
   http::ServerOptions out;
-  out.listen = toString(settings.listen);
+  out.listen = toString(settings.boundAddress());
   out.tls = std::move(tls);
   out.alsoPlain = settings.alsoPlain;
   // The probes of an orchestrator have no client certificate.
