@@ -11,6 +11,7 @@ using namespace std::chrono_literals;
 
 // Together, with a second each for the announcement and for the HTTP loop's readers, below the 5 s that a stop
 // may take beside node.leave_timeout.
+constexpr Duration kPromotions = 800ms;
 constexpr Duration kHandOver = 300ms;
 constexpr Duration kSinkStop = 700ms;
 constexpr Duration kStackStop = 1s;
@@ -26,7 +27,7 @@ void RunningNode::stop() {
     std::unique_ptr<Joiner> joiner;  // made on the loop, so taken from there
     base_.loop.post([this, &stopped, &joiner] {
       if (entry_) joiner = entry_->stop();
-      stopOnLoop(stopped);
+      stopAfterPromotions(base_.loop.now() + kPromotions, stopped);
     });
     stopped.get_future().wait();
     joiner.reset();
@@ -42,6 +43,26 @@ void RunningNode::stop() {
   lock.lock();
   stopEnded_ = true;
   stopChanged_.notify_all();
+}
+
+bool RunningNode::awaitsVoters() const {
+  const auto state = base_.coordinator.state();
+  const auto membership = base_.coordinator.membership();
+  if (!state->exists() || !membership->leader || membership->quorumOutside) return false;
+  std::size_t candidates = 0;
+  for (const auto& entry : state->nodes) {
+    const NodeRecord& node = *entry.value;
+    const bool isUp = node.status == NodeStatus::Joining || node.status == NodeStatus::Active;
+    if (isUp && !node.drainRequested && !node.stopping) ++candidates;
+  }
+  return membership->all(MemberKind::Voter).size() < votersAmong(candidates, state->facts->maxVoters);
+}
+
+// A node is ready a moment before it votes. If the only voter stopped in that moment, nobody could lead.
+void RunningNode::stopAfterPromotions(MonotonicTime deadline, std::promise<void>& stopped) {
+  if (!member_ || base_.hasFailed() || base_.loop.now() >= deadline || !awaitsVoters())
+    return stopOnLoop(stopped);
+  base_.loop.timerAfter(10ms, [this, deadline, &stopped] { stopAfterPromotions(deadline, stopped); });
 }
 
 void RunningNode::stopOnLoop(std::promise<void>& stopped) {
