@@ -46,6 +46,9 @@ LogOutput::LogOutput(LogFormat format, std::string file)
       descriptor_(openLog(file_)),
       toJournal_(file_.empty() && leadsToJournal(descriptor_)) {}
 
+LogOutput::LogOutput(LogFormat format, Receiver receiver)
+    : format_(format), descriptor_(kClosed), toJournal_(false), receiver_(std::move(receiver)) {}
+
 LogOutput::~LogOutput() {
   if (descriptor_ != STDERR_FILENO && descriptor_ != kClosed) ::close(descriptor_);
 }
@@ -54,17 +57,20 @@ LogOutput::LogOutput(LogOutput&& other) noexcept
     : format_(other.format_),
       file_(std::move(other.file_)),
       descriptor_(std::exchange(other.descriptor_, kClosed)),
-      toJournal_(other.toJournal_) {}
+      toJournal_(other.toJournal_),
+      receiver_(std::move(other.receiver_)) {}
 
 LogOutput& LogOutput::operator=(LogOutput&& other) noexcept {
   std::swap(format_, other.format_);
   std::swap(file_, other.file_);
   std::swap(descriptor_, other.descriptor_);
   std::swap(toJournal_, other.toJournal_);
+  std::swap(receiver_, other.receiver_);
   return *this;
 }
 
 bool LogOutput::write(LogLevel level, std::string_view line) const {
+  if (receiver_) return receiver_(level, line);
   std::string bytes(toJournal_ ? journalPriority(level) : std::string_view());
   bytes.reserve(bytes.size() + line.size() + 1);
   bytes += line;

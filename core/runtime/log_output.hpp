@@ -1,6 +1,7 @@
 // The destination of log lines.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -10,11 +11,15 @@ namespace clusterkit {
 
 enum class LogFormat { Text, Json };
 
-// LogOutput is an open log file or standard error, with its format. Only one thread may use it at a time.
+// LogOutput is an open log file, standard error or a function, with its format. Only one thread may use it at
+// a time.
 class LogOutput {
  public:
   // Opens `file` for appending; an empty name means standard error. Throws std::system_error.
   LogOutput(LogFormat format, std::string file);
+  // A Receiver gets each line without a newline, and returns false if the line is lost. It must not throw.
+  using Receiver = std::function<bool(LogLevel, std::string_view line)>;
+  LogOutput(LogFormat format, Receiver receiver);
   ~LogOutput();
   LogOutput(LogOutput&& other) noexcept;
   LogOutput& operator=(LogOutput&& other) noexcept;
@@ -30,6 +35,7 @@ class LogOutput {
   std::string file_;
   int descriptor_;
   bool toJournal_;
+  Receiver receiver_;
 };
 
 // Works like the constructor, but throws std::system_error after 2 s if the file system hangs or a FIFO has

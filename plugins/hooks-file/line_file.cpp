@@ -133,7 +133,9 @@ void LineFile::open() {
 }
 
 void LineFile::close() noexcept {
-  if (fd_ >= 0) ::close(fd_);
+  if (fd_ < 0) return;
+  ::flock(fd_, LOCK_UN);  // A forked child of the program would keep the lock.
+  ::close(fd_);
   fd_ = -1;
 }
 

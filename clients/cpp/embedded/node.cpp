@@ -1,46 +1,19 @@
-// The library's Node: the daemon's parts behind the public header.
+// The lookups and the status of the public Node.
 #include <clusterkit/node.hpp>
 
 #include <algorithm>
-#include <condition_variable>
-#include <mutex>
 #include <utility>
 
-#include "base/exit_code.hpp"
 #include "base/text.hpp"
 #include "clients/cpp/embedded/answered.hpp"
 #include "clients/cpp/embedded/node_parts.hpp"
 #include "clients/cpp/embedded/public_view.hpp"
-#include "config/load_settings.hpp"
 #include "facade/cluster_health.hpp"
 #include "facade/leader_calls.hpp"
-#include "host/loader/plugin_refused.hpp"
-#include "os/alarm.hpp"
+#include "node/settings_view.hpp"
 
 namespace clusterkit {
 namespace {
-
-using namespace std::chrono_literals;
-
-Settings settingsOf(const NodeOptions& options) {
-  ConfigSources sources;
-  sources.workingFolder = std::filesystem::current_path();
-  sources.assignments = {"node.id=" + options.nodeId, "http.listen=" + options.httpListen};
-  for (const auto& [key, value] : options.settings) sources.assignments.push_back(key + "=" + value);
-  return loadSettings(sources).settings;
-}
-
-std::vector<std::filesystem::path> absolute(const std::vector<std::string>& paths) {
-  std::vector<std::filesystem::path> out;
-  for (const std::string& path : paths) out.push_back(std::filesystem::absolute(path));
-  return out;
-}
-
-Duration checkedMaxAge(const NodeOptions& options) {
-  const std::string problem = maxAgeProblem(options.maxAge, options.onStale != nullptr);
-  if (!problem.empty()) throw NodeError(problem, kExitConfiguration);
-  return options.maxAge;
-}
 
 bool hasPrimary(const Partition& partition, const std::string& nodeId) { return partition.primary == nodeId; }
 
@@ -48,48 +21,10 @@ bool hasReplica(const Partition& partition, const std::string& nodeId) {
   return std::ranges::find(partition.replicas, nodeId) != partition.replicas.end();
 }
 
-// What the plugins and the configuration throw, as the library's one error.
-template <class F>
-auto translated(F&& call) {
-  try {
-    return call();
-  } catch (const NodeFailure& error) {
-    throw NodeError(error.what(), error.exitCode);
-  } catch (const ConfigError& error) {
-    throw NodeError(error.what(), kExitConfiguration);
-  } catch (const PluginRefused& error) {
-    throw NodeError(error.what(), kExitPlugin);
-  } catch (const PluginError& error) {
-    throw NodeError(error.what(), kExitPlugin);
-  }
-}
-
 }  // namespace
 
-Node::Parts::Parts(const NodeOptions& options)
-    : maxAge(checkedMaxAge(options)),
-      settings(settingsOf(options)),
-      log({settings.log.format,
-           settings.log.level,
-           settings.log.file ? settings.log.file->string() : "",
-           {}}),
-      catalog(findPlugins(absolute(options.pluginPath), settings.plugins)),
-      libraries(settings.node.dataDir / "plugins", PluginTrust::ofThisProcess(settings.plugins.allow)),
-      node(settings, choosePlugins(settings, catalog, libraries, DataFolder::Prepare, {&log}), log,
-           [this](int exitCode, const std::string& reason) {
-             const std::lock_guard lock(mutex);
-             failure = reason;
-             failureExit = exitCode;
-           },
-           {.hooks = options.hooks,
-            .dataHooks = {},
-            .source = {},
-            .droppedLogLines = [this] { return log.lost(); }}),
-      notifier([this] { return timeUntilStale().value_or(startedAt + maxAge - bootNow()); },
-               changesOnly(options.onStale)) {}
-
 std::optional<Duration> Node::Parts::timeUntilStale() {
-  const auto age = started ? node.cluster().local.stateAge(std::nullopt) : std::nullopt;
+  const auto age = started && process.isThis() ? node.cluster().local.stateAge(std::nullopt) : std::nullopt;
   return age ? std::optional(maxAge - *age) : std::nullopt;
 }
 
@@ -102,85 +37,19 @@ bool Node::Parts::mayAct(const Partition& partition, bool (*hasRole)(const Parti
          hasRole(publicPartition(*state, PartitionId(partition.number)), settings.node.id);
 }
 
-std::string Node::Parts::whyNotRunning() {
-  const std::lock_guard lock(mutex);
-  if (!failure.empty()) return "the node has failed: " + failure;
-  switch (phase) {
-    case Phase::Created: return "the node is not started";
-    case Phase::Stopped: return "the node is stopped";
-    case Phase::Running: break;
-  }
-  return {};
-}
-
-void Node::Parts::requireRunning() {
-  const std::string why = whyNotRunning();
-  const std::lock_guard lock(mutex);
-  if (!why.empty()) throw NodeError(why, failure.empty() ? kExitConfiguration : failureExit);
-}
-
 RunningNode& Node::running() const {
   const auto entered = enterNode(this);
   return parts_->node;
 }
 
-Node::Node(const NodeOptions& options)
-    : parts_(translated([&] { return std::make_unique<Parts>(options); })) {}
-
-Node::~Node() {
-  stop();
-  parts_->node.awaitHooks(this);
-}
-
-void Node::onDataChange(DataHook hook) {
-  const auto entered = enterNode(this);
-  if (!hook) throw NodeError("the hook for changes of data is empty; give a function", kExitConfiguration);
-  const std::lock_guard lock(parts_->mutex);
-  if (parts_->phase != Parts::Phase::Created)
-    throw NodeError("a hook is given before the node is started", kExitConfiguration);
-  parts_->node.addDataHook(std::move(hook));
-}
-
-void Node::start() {
-  const auto entered = enterNode(this);
-  {
-    const std::lock_guard lock(parts_->mutex);
-    if (parts_->phase != Parts::Phase::Created)
-      throw NodeError("a node is started once; make another one to start again", kExitConfiguration);
-    parts_->phase = Parts::Phase::Stopped;  // until it runs
-  }
-  translated([&] { parts_->node.start(); });
-  parts_->startedAt = bootNow();
-  parts_->started = true;
-  parts_->enter(Parts::Phase::Running);
-  if (parts_->maxAge > Duration()) parts_->notifier.start();
-}
-
-void Node::stop() {
-  const auto entered = CallbackSink::enterNode(this);
-  if (!entered) return;
-  parts_->notifier.stop();
-  parts_->enter(Parts::Phase::Stopped);
-  parts_->node.stop();
-}
-
-bool Node::waitReady(Duration limit) {
-  const auto entered = enterNode(this);
-  parts_->requireRunning();
-  const MonotonicTime until = parts_->node.loop().now() + limit;
-  std::mutex mutex;
-  std::condition_variable never;
-  std::unique_lock lock(mutex);
-  while (!health().ready || isStale()) {
-    if (parts_->node.loop().now() >= until) return false;
-    never.wait_for(lock, 5ms);
-  }
-  return true;
-}
-
 std::string Node::myNodeId() const {
   const auto entered = enterNode(this);
   return parts_->settings.node.id;
+}
+
+std::string Node::httpAddress() const {
+  const auto entered = enterNode(this);
+  return advertisedHttp(parts_->settings.http);
 }
 
 Partition Node::getPartition(std::string_view key) const {

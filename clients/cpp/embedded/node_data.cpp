@@ -27,6 +27,13 @@ Outcome Node::Parts::propose(CommandBody change) {
   return answered.wait();
 }
 
+void Node::Parts::catchUp() {
+  requireRunning();
+  Answered<LogIndex> answered;
+  node.cluster().proposer.readBarrier(deadline(), answered.callback());
+  answered.wait();
+}
+
 std::uint64_t Node::setData(const std::string& key, const std::string& bytes) {
   const auto entered = enterNode(this);
   const Outcome outcome = parts_->propose(SetValue{key, bytes, std::nullopt});
@@ -41,10 +48,7 @@ DataChange Node::setDataIf(const std::string& key, const std::string& bytes, std
 
 std::optional<DataValue> Node::getData(const std::string& key) const {
   const auto entered = enterNode(this);
-  parts_->requireRunning();
-  Answered<LogIndex> answered;
-  parts_->node.cluster().proposer.readBarrier(parts_->deadline(), answered.callback());
-  answered.wait();
+  parts_->catchUp();
   return valueIn(*parts_->node.coordinator().state(), key);
 }
 
@@ -67,6 +71,12 @@ DataChange Node::deleteDataIf(const std::string& key, std::uint64_t expectedVers
 }
 
 std::vector<DataEntry> Node::listData(const std::string& prefix) const {
+  const auto entered = enterNode(this);
+  if (!parts_->isAtRest()) parts_->catchUp();
+  return listLocalData(prefix);
+}
+
+std::vector<DataEntry> Node::listLocalData(const std::string& prefix) const {
   const auto entered = enterNode(this);
   const auto state = parts_->node.coordinator().state();
   std::vector<DataEntry> out;

@@ -3,13 +3,18 @@
 
 #include <atomic>
 #include <clusterkit/node.hpp>
+#include <condition_variable>
 #include <mutex>
 #include <string>
+#include <thread>
 
 #include "clients/cpp/client/stale_notifier.hpp"
+#include "clients/cpp/embedded/close_on_fork.hpp"
+#include "clients/cpp/embedded/program_log.hpp"
 #include "events/callback_sink.hpp"
+#include "node/frontends/port_reservation.hpp"
 #include "node/launch.hpp"
-#include "runtime/line_log.hpp"
+#include "os/fork.hpp"
 
 namespace clusterkit {
 
@@ -37,6 +42,19 @@ struct Node::Parts {
   // Proposes a command and waits for its outcome. Throws NodeError if there is none, or if the node is not
   // running.
   Outcome propose(CommandBody change);
+  // Waits until the state has every acknowledged write. Throws NodeError without a quorum, or if the node is
+  // not running.
+  void catchUp();
+  // Returns true before the start and after the stop, unless the node has failed.
+  bool isAtRest();
+  // Throws NodeError in the child of a fork, where the mutex may be locked for ever.
+  void requireOwnProcess() const;
+  // Records that the node cannot continue. The node loop calls it.
+  void fail(int exitCode, const std::string& reason);
+  // Runs on `failureThread` until the node stops or fails. After a failure, it stops the node and calls
+  // `onFailure`.
+  void handleFailure();
+  void stopNode();
   // Returns the time until the map exceeds maxAge, or nullopt before its first confirmation.
   std::optional<Duration> timeUntilStale();
   // Returns whether maxAge lets the node act on `partition`: the map is not stale, and `hasRole` holds in it.
@@ -44,25 +62,33 @@ struct Node::Parts {
   void enter(Phase next) {
     const std::lock_guard lock(mutex);
     phase = next;
+    changed.notify_all();
   }
 
   const Duration maxAge;
+  const OwningProcess process;
+  std::function<void(const NodeError&)> onFailure;
   Settings settings;
-  LineLog log;
+  const PortReservation port{settings.http};
+  ProgramLog programLog;
+  LineLog& log = programLog.lines();
   PluginCatalog catalog;
   PluginLibraries libraries;
-  // The mutex guards the next three members.
+  std::condition_variable changed;
+  // The mutex guards the next four members.
   std::mutex mutex;
   // This is empty unless the node has failed.
   std::string failure;
   int failureExit = 0;
   Phase phase = Phase::Created;
+  std::optional<CloseOnFork> closeOnFork;
   RunningNode node;
   // `startedAt` is on CLOCK_BOOTTIME, and is written once, before `started` is set.
   MonotonicTime startedAt;
   std::atomic<bool> started = false;
   // It also runs without a callback, because its requests for the age keep the age low.
   StaleNotifier notifier;
+  std::thread failureThread;
 };
 
 }  // namespace clusterkit

@@ -11,6 +11,7 @@
 //
 // Before start() and after stop(), health() says "not ready" with the reason; lookups answer from the last
 // state known (before start(): an empty one, so getPartition throws); everything else throws NodeError.
+// The same holds after a failure, and in the child of a fork, where stop() and the destructor do nothing.
 #pragma once
 
 #include <clusterkit/answers.hpp>
@@ -23,17 +24,19 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace clusterkit {
 
+class NodeError;
 class RunningNode;
 
 // Only the first two are required. Everything else of the configuration file is reachable through `settings`,
 // under the names of config/clusterkit.ini: {{"cluster.seeds", "10.0.0.1:8080"}, {"health.interval", "1s"}}.
 struct NodeOptions {
   std::string nodeId;
-  std::string httpListen;  // "127.0.0.1:8080"; ":8080" means loopback
+  std::string httpListen;  // "127.0.0.1:8080"; ":8080" means loopback; port 0 picks a free port
   std::map<std::string, std::string> settings{};
   // Searched before ../lib/clusterkit/plugins beside the program. Whoever links ClusterKit::node of an installed
   // package gives {CLUSTERKIT_PLUGINS}, the folder of that package.
@@ -46,6 +49,14 @@ struct NodeOptions {
   // Is called with true when the map exceeds maxAge, and with false when it is current again. It runs on a
   // thread of its own, for which stop() waits. It must not throw or destroy the Node.
   std::function<void(bool stale)> onStale{};
+  // Is called once if a started node cannot continue, where the daemon would exit. The node stops itself
+  // first, so /livez fails. The exit code is 0 after a removal from the cluster. The function runs on a
+  // thread of its own, for which the destructor waits. It may end the process, and must not throw.
+  std::function<void(const NodeError& error)> onFailure{};
+  // Receives the log in place of standard error; log.level and log.format apply. `level` is "debug", "info",
+  // "warn" or "error", and `line` has no newline. The function runs on a thread of its own, for which the
+  // destructor waits, and must not use the Node. If it throws or falls 4 MiB behind, lines are dropped.
+  std::function<void(std::string_view level, std::string_view line)> log{};
 };
 
 class NodeError : public std::runtime_error {
@@ -103,10 +114,21 @@ class Node {
   void start();
   // Stops within 5 s and joins every thread. Harmless when repeated.
   void stop();
-  // True as soon as health().ready and not isStale(), false after `limit`.
+  // Returns true once health().ready and not isStale(). It then waits up to 5 s, within `limit`, until the
+  // nodes that have joined have their votes. Returns false after `limit`, or when the node stops or fails.
   bool waitReady(Duration limit);
+  // Accepts any duration, including those that overflow a Duration, such as std::chrono::hours::max().
+  template <class Rep, class Period>
+  bool waitReady(std::chrono::duration<Rep, Period> limit) {
+    const std::chrono::duration<double> seconds = limit;
+    if (seconds > Duration::max() / 2) return waitReady(Duration::max());
+    return waitReady(seconds.count() > 0 ? std::chrono::ceil<Duration>(seconds) : Duration());
+  }
 
   std::string myNodeId() const;
+  // Returns the "host:port" that the node advertises, for clients and for cluster.seeds. With port 0, it has
+  // the port that the constructor has picked.
+  std::string httpAddress() const;
   Partition getPartition(std::string_view key) const;
   std::optional<ClusterNode> getPrimary(const Partition& partition) const;
   std::vector<ClusterNode> getReplicas(const Partition& partition) const;
@@ -126,8 +148,8 @@ class Node {
   // there is nothing to move, or one is under way.
   std::uint32_t rebalance();
 
-  // Replicated values. set and remove return once the change is durable on a majority and applied; get is
-  // linearizable.
+  // Replicated values. set and remove return once the change is durable on a majority and applied; get and
+  // list are linearizable. Before start() and after stop(), listData works like listLocalData.
   std::uint64_t setData(const std::string& key, const std::string& bytes);
   std::optional<DataValue> getData(const std::string& key) const;
   bool deleteData(const std::string& key);  // false: it was not there
@@ -141,6 +163,7 @@ class Node {
   // From this node's own state, as lookups: no network. It may lag behind getData, but never behind a change
   // that a hook was told of, or that this node's own call has made.
   std::optional<DataValue> getLocalData(const std::string& key) const;
+  std::vector<DataEntry> listLocalData(const std::string& prefix) const;
 
  private:
   friend class ShardedStore;

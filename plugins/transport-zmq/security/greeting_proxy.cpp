@@ -36,7 +36,10 @@ GreetingProxy::GreetingProxy(std::vector<net::Socket> listening, const ProxiedCo
   listen(true);
 }
 
-GreetingProxy::~GreetingProxy() { ::close(epoll_); }
+GreetingProxy::~GreetingProxy() {
+  connections_.clear();
+  ::close(epoll_);
+}
 
 void GreetingProxy::listen(bool on) {
   for (const net::Socket& socket : listening_) {

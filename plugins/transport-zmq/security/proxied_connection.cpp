@@ -19,6 +19,15 @@ bool isOnlyLater(int error) { return error == EAGAIN || error == EINTR; }
 ProxiedConnection::ProxiedConnection(net::Socket client, int epoll, std::uint64_t id)
     : epoll_(epoll), id_(id), client_{std::move(client), End::client} {}
 
+// A forked child of the program may have copies of the sockets. Closing would then neither end the ROUTER's
+// connection nor remove them from epoll.
+ProxiedConnection::~ProxiedConnection() {
+  ::epoll_ctl(epoll_, EPOLL_CTL_DEL, client_.socket.descriptor(), nullptr);
+  if (!router_) return;
+  ::epoll_ctl(epoll_, EPOLL_CTL_DEL, router_->socket.descriptor(), nullptr);
+  ::shutdown(router_->socket.descriptor(), SHUT_RDWR);
+}
+
 bool ProxiedConnection::begin() {
   return send(client_, greetingStart) && client_.unsent.empty() && watch(client_, nullptr);
 }

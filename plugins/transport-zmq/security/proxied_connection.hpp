@@ -25,6 +25,9 @@ class ProxiedConnection {
   // The sockets are registered with `epoll`, which must outlive this object. Their event data is id * 2 +
   // End.
   ProxiedConnection(net::Socket client, int epoll, std::uint64_t id);
+  ~ProxiedConnection();
+  ProxiedConnection(const ProxiedConnection&) = delete;
+  ProxiedConnection& operator=(const ProxiedConnection&) = delete;
 
   // Sends the first bytes of the greeting, as a ROUTER would.
   bool begin();

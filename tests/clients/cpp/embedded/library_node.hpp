@@ -5,10 +5,24 @@
 #include <gtest/gtest.h>
 #include <clusterkit/node.hpp>
 
+#include "support/http.hpp"
 #include "support/process.hpp"
 #include "support/temp_dir.hpp"
 
 namespace clusterkit::test {
+
+// Returns a field of /v1/status, or 0 if it is missing.
+inline std::uint64_t statusNumber(std::uint16_t httpPort, std::string name) {
+  const std::string body = httpGet(httpPort, "/v1/status").body;
+  name = '"' + name + "\":";
+  const std::size_t at = body.find(name);
+  return at == std::string::npos ? 0 : std::stoull(body.substr(at + name.size()));
+}
+
+inline std::uint16_t httpPortOf(const Node& node) {
+  const std::string address = node.httpAddress();
+  return static_cast<std::uint16_t>(std::stoi(address.substr(address.rfind(':') + 1)));
+}
 
 class LibraryNode : public testing::Test {
  protected:
@@ -31,6 +45,20 @@ class LibraryNode : public testing::Test {
                     {"cluster.replication_factor", "2"},
                     {"transport.listen", "127.0.0.1:" + std::to_string(freePort())}};
     return out;
+  }
+  // Both ports of this node are picked by the kernel.
+  NodeOptions joining(const std::string& id, const Node& seed) const {
+    NodeOptions out = real(id, 0);
+    out.settings.erase("transport.listen");
+    out.settings["cluster.seeds"] = seed.httpAddress();
+    return out;
+  }
+  static bool startAll(std::initializer_list<Node*> nodes) {
+    for (Node* node : nodes) {
+      node->start();
+      if (!node->waitReady(std::chrono::minutes(1))) return false;
+    }
+    return true;
   }
   template <class Call>
   static std::string errorOf(Call&& call) {

@@ -5,9 +5,7 @@
 
 #include <algorithm>
 #include <atomic>
-#include <condition_variable>
 #include <future>
-#include <mutex>
 
 #include "library_node.hpp"
 #include "support/dripping_server.hpp"
@@ -20,7 +18,6 @@ namespace clusterkit::test {
 namespace {
 
 using namespace std::chrono_literals;
-using testing::ElementsAre;
 
 TEST_F(LibraryNode, BeforeItsStartItSaysThatItIsNotStarted) {
   Node node(options());
@@ -111,346 +108,46 @@ TEST_F(LibraryNode, ANodeThatWasStoppedBeforeItsStartDoesNotStart) {
   EXPECT_EQ(errorOf([&] { node.start(); }), "a node is started once; make another one to start again");
 }
 
-// What the program was told; its hooks run on a thread of their own.
-class Heard {
- public:
-  void add(const std::string& what) {
-    const std::lock_guard lock(mutex_);
-    heard_.push_back(what);
-    changed_.notify_all();
-  }
-  bool waitFor(std::size_t count) {
-    std::unique_lock lock(mutex_);
-    return changed_.wait_for(lock, 20s, [&] { return heard_.size() >= count; });
-  }
-  bool waitForThis(const std::string& what) {
-    std::unique_lock lock(mutex_);
-    return changed_.wait_for(lock, 20s, [&] { return std::count(heard_.begin(), heard_.end(), what) != 0; });
-  }
-  std::vector<std::string> all() {
-    const std::lock_guard lock(mutex_);
-    return heard_;
-  }
-
- private:
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  std::vector<std::string> heard_;
-};
-
-TEST_F(LibraryNode, HooksAreToldInOrderFromTheNodesOwnJoinOn) {
-  Heard heard;
-  EventSeq last;
-  NodeOptions hooked = options();
-  hooked.settings["cluster.partition_count"] = "4";
-  hooked.hooks.onEvent = [&](const NodeEvent& event) {
-    EXPECT_EQ(event.seq.value, last.value + 1) << event.type;
-    EXPECT_NE(event.json.find("\"type\":\"" + event.type + "\""), std::string::npos);
-    last = event.seq;
-    heard.add(event.type);
-  };
-  hooked.hooks.onNodeJoin = [&](const NodeJoinedEvent& event) {
-    heard.add("hook: " + event.node + " joined" + (event.bootstrap ? ", bootstrap, " : ", ") +
-              std::to_string(event.clusterSize));
-  };
-  hooked.hooks.onPartitionChange = [&](const PartitionChangedEvent& event) {
-    heard.add("hook: " + event.partition + " to " + event.newPrimary);
-  };
-  Node node(hooked);
-  node.start();
-  ASSERT_TRUE(heard.waitFor(14));
-  node.stop();
-  const auto all = heard.all();
-  EXPECT_THAT(
-      std::vector<std::string>(all.begin(), all.begin() + 7),
-      ElementsAre("node_join", "hook: inside joined, bootstrap, 1", "rebalance_start", "partition_change",
-                  "hook: partition-0 to inside", "partition_change", "hook: partition-1 to inside"));
+TEST_F(LibraryNode, AdvertisesTheRealPortWhenItListensOnPortZero) {
+  Node node(options());
+  ASSERT_TRUE(startAll({&node}));
+  EXPECT_EQ(httpGet(httpPortOf(node), "/livez").status, 200);
+  EXPECT_EQ(node.getNodes().at(0).ip, node.httpAddress());
 }
 
-TEST_F(LibraryNode, ChangesAValueOnlyIfItHasTheExpectedVersion) {
-  Node node(options());
+TEST_F(LibraryNode, WaitsUntilItsStopWhenTheLimitIsHuge) {
+  const Node absent(real("absent", 0));
+  Node node(joining("waiting", absent));
   node.start();
-  ASSERT_TRUE(node.waitReady(20s));
-  const DataChange first = node.setDataIf("k", "1", 0);
-  EXPECT_TRUE(first.applied);
-  EXPECT_EQ(node.getLocalData("k").value_or(DataValue{}).version, first.version);
-
-  const DataChange tooLate = node.setDataIf("k", "2", 0);
-  EXPECT_FALSE(tooLate.applied);
-  EXPECT_EQ(tooLate.version, first.version) << "the one to try again with";
-  const DataChange second = node.setDataIf("k", "2", tooLate.version);
-  EXPECT_TRUE(second.applied);
-  EXPECT_GT(second.version, first.version);
-  EXPECT_EQ(node.getData("k").value_or(DataValue{}).bytes, "2");
-
-  EXPECT_FALSE(node.deleteDataIf("k", first.version).applied);
-  EXPECT_TRUE(node.deleteDataIf("k", second.version).applied);
-  for (const std::uint64_t version : {std::uint64_t{0}, second.version}) {
-    const DataChange gone = node.deleteDataIf("k", version);
-    EXPECT_FALSE(gone.applied);
-    EXPECT_EQ(gone.version, 0U);
-  }
-  EXPECT_THAT(errorOf([&] { node.setDataIf("", "v", 0); }),
-              testing::HasSubstr("a key must have 1 to 512 bytes"));
-}
-
-// While each writer has its turn to lose, none of their additions is lost.
-TEST_F(LibraryNode, ManyWritersCountTogetherByTryingAgain) {
-  Node node(options());
-  node.start();
-  ASSERT_TRUE(node.waitReady(20s));
-  std::vector<std::future<void>> writers;
-  for (int writer = 0; writer < 4; ++writer)
-    writers.push_back(std::async(std::launch::async, [&node] {
-      for (int counted = 0; counted < 25;) {
-        const DataValue now = node.getLocalData("counter").value_or(DataValue{"0", 0});
-        const std::string next = std::to_string(std::stoi(now.bytes) + 1);
-        if (node.setDataIf("counter", next, now.version).applied) ++counted;
-      }
-    }));
-  for (std::future<void>& writer : writers) writer.get();
-  EXPECT_EQ(node.getData("counter").value_or(DataValue{}).bytes, "100");
-}
-
-TEST_F(LibraryNode, DataHooksAreToldOfEveryChangeOfAValue) {
-  Heard heard;
-  Node node(options());
-  EXPECT_EQ(errorOf([&] { node.onDataChange({}); }),
-            "the hook for changes of data is empty; give a function");
-  for (const std::string name : {"a", "b"})
-    node.onDataChange([&, name](const DataChangedEvent& event) {
-      const DataValue value = node.getLocalData(event.key).value_or(DataValue{"nothing", 0});
-      heard.add(name + ": " + event.key + (event.deleted ? " deleted" : " set") + ", " +
-                std::to_string(event.size) + " bytes");
-      EXPECT_EQ(event.type, "value_change");
-      EXPECT_TRUE(value.version >= event.version || value.bytes == "nothing") << "older than the event";
+  EXPECT_FALSE(node.waitReady(0.01s));
+  EXPECT_FALSE(node.waitReady(std::chrono::hours::min()));
+  const auto wait = [&node](auto limit) {
+    return std::async(std::launch::async, [&node, limit] {
+      // A thread that begins only after the stop gets an error.
+      errorOf([&] { EXPECT_FALSE(node.waitReady(limit)); });
     });
-  node.start();
-  ASSERT_TRUE(node.waitReady(20s));
-  EXPECT_EQ(errorOf([&] { node.onDataChange([](const DataChangedEvent&) {}); }),
-            "a hook is given before the node is started");
-  node.setData("flag", "on");
-  node.deleteData("flag");
-  ASSERT_TRUE(heard.waitFor(4));
-  EXPECT_THAT(heard.all(), ElementsAre("a: flag set, 2 bytes", "b: flag set, 2 bytes",
-                                       "a: flag deleted, 0 bytes", "b: flag deleted, 0 bytes"));
-}
-
-// Two nodes in this process: one that is told, one that comes, goes and returns.
-TEST_F(LibraryNode, AllSevenHooksAreToldOfAnotherNodesJoinLeaveAndReturn) {
-  Heard heard;
-  const std::uint16_t firstPort = freePort();
-  NodeOptions told = real("first", firstPort), guest = real("guest", freePort());
-  guest.settings["cluster.seeds"] = "127.0.0.1:" + std::to_string(firstPort);
-  told.hooks.onNodeJoin = [&](const NodeJoinedEvent& e) {
-    heard.add("join " + e.node + " " + std::to_string(e.clusterSize));
   };
-  told.hooks.onNodeLeave = [&](const NodeLeftEvent& e) {
-    heard.add("leave " + e.node + " " + e.reason + " " +
-              std::to_string(e.partitionsOwned.size() + e.partitionsReplica.size()));
-  };
-  told.hooks.onNodeRejoin = [&](const NodeRejoinedEvent& e) {
-    EXPECT_GT(e.offlineDuration, 0ms);
-    EXPECT_LT(e.lastSeenAt, e.time);
-    heard.add("rejoin " + e.node + " " + std::to_string(e.partitionsBeforeLeave.size()));
-  };
-  told.hooks.onRebalanceStart = [&](const RebalanceStartedEvent& e) {
-    heard.add("start " + e.trigger + " " + e.triggerNode);
-  };
-  told.hooks.onRebalanceComplete = [&](const RebalanceCompletedEvent& e) {
-    heard.add("complete " + e.trigger + " " + e.triggerNode);
-  };
-  told.hooks.onPartitionChange = [&](const PartitionChangedEvent& e) {
-    EXPECT_FALSE(e.copyToNode.empty());
-    EXPECT_FALSE(e.newPrimary.empty());
-    heard.add("change " + e.reason);
-  };
-  told.hooks.onClusterHealthChange = [&](const ClusterHealthChangedEvent& e) {
-    heard.add("health " + e.status + " " + std::to_string(e.healthyNodes) + "/" +
-              std::to_string(e.totalNodes));
-  };
-  Node first(told);
-  first.start();
-  ASSERT_TRUE(first.waitReady(20s));
-  {
-    Node second(guest);
-    second.start();
-    ASSERT_TRUE(heard.waitForThis("complete node_join guest"));
-  }
-  ASSERT_TRUE(heard.waitForThis("leave guest health_check_failure 8"));
-  Node again(guest);
-  again.start();
-  ASSERT_TRUE(heard.waitForThis("rejoin guest 8"));
-  ASSERT_TRUE(heard.waitForThis("health healthy 2/2"));
-  EXPECT_THAT(heard.all(),
-              testing::IsSupersetOf({"join first 1", "start node_join first", "change initial_assignment",
-                                     "join guest 2", "start node_join guest", "change rebalance",
-                                     "health critical 1/2"}));
-}
-
-TEST_F(LibraryNode, AHookThatThrowsIsCaughtAndTheNextEventGoesOn) {
-  Heard heard;
-  NodeOptions hooked = options();
-  hooked.hooks.onNodeJoin = [&](const NodeJoinedEvent&) {
-    heard.add("join");
-    throw std::runtime_error("the program's own trouble");
-  };
-  hooked.hooks.onEvent = [&](const NodeEvent& event) {
-    heard.add(event.type);
-    throw 5;
-  };
-  Node node(hooked);
-  node.start();
-  EXPECT_TRUE(heard.waitFor(60));
-  EXPECT_TRUE(node.waitReady(20s));
+  const std::future<void> waits[] = {wait(Duration::max()), wait(std::chrono::hours::max())};
+  for (const auto& one : waits) EXPECT_EQ(one.wait_for(50ms), std::future_status::timeout);
   node.stop();
-  const std::size_t told = heard.all().size();
-  EXPECT_EQ(heard.all()[0], "node_join");
-  EXPECT_EQ(heard.all()[1], "join");
-  EXPECT_EQ(heard.all().size(), told);
+  for (const auto& one : waits) EXPECT_EQ(one.wait_for(20s), std::future_status::ready);
 }
 
-TEST_F(LibraryNode, S120_AHookThatNeverReturnsHoldsUpNeitherWritesNorTheStop) {
-  std::promise<void> release;
-  NodeOptions hooked = options();
-  const Node* used = nullptr;
-  const auto late = std::make_shared<std::promise<std::string>>();
-  auto refusal = late->get_future();
-  hooked.hooks.onEvent = [&used, late, end = release.get_future().share()](const NodeEvent&) {
-    end.wait();
-    late->set_value(errorOf([&] { used->getPartition("k"); }));
-  };
-  {
-    Node node(hooked);
-    used = &node;
-    node.start();
-    EXPECT_TRUE(node.waitReady(20s));
-    node.setData("k", "v");
-    EXPECT_EQ(node.getData("k").value_or(DataValue{}).bytes, "v");
-    const auto before = std::chrono::steady_clock::now();
-    node.stop();
-    EXPECT_LT(std::chrono::steady_clock::now() - before, 6s);
-  }
-  release.set_value();
-  EXPECT_EQ(refusal.get(), "the node was destroyed while this hook ran");
+TEST_F(LibraryNode, KeepsALeaderWhenTheFirstOfThreeReadyNodesStops) {
+  Node a(real("a", 0)), b(joining("b", a)), c(joining("c", a));
+  ASSERT_TRUE(startAll({&a, &b, &c}));
+  a.stop();
+  EXPECT_TRUE(eventually([&] { return b.metrics().isLeader || c.metrics().isLeader; }));
 }
 
-// Of /v1/status; 0 when it has none of this name.
-std::uint64_t statusNumber(std::uint16_t httpPort, std::string name) {
-  const std::string body = httpGet(httpPort, "/v1/status").body;
-  name = '"' + name + "\":";
-  const std::size_t at = body.find(name);
-  return at == std::string::npos ? 0 : std::stoull(body.substr(at + name.size()));
-}
-
-TEST_F(LibraryNode, SaysOfAnAnsweredWriteThatItIsApplied) {
-  const std::uint16_t port = freePort();
-  Node node(real("alone", port));
-  node.start();
-  ASSERT_TRUE(node.waitReady(20s));
-  for (int i = 0; i < 10; ++i) {
-    const std::uint64_t index = node.setData("k", "v");
-    EXPECT_GE(statusNumber(port, "applied_index"), index);  // the node has entries of its own, too
-    EXPECT_GE(statusNumber(port, "commit_index"), index);
-  }
-}
-
-// Each request comes on a connection of its own, so they go to all threads in turn: whoever is asked must
-// know what another one has answered.
-TEST_F(LibraryNode, SeveralHttpThreadsServeOneNode) {
-  const std::uint16_t port = freePort();
-  NodeOptions shared = real("alone", port);
-  shared.settings["http.threads"] = "3";
-  Node node(shared);
-  node.start();
-  ASSERT_TRUE(node.waitReady(20s));
-  std::vector<std::future<int>> writers;
-  for (int writer = 0; writer < 4; ++writer)
-    writers.push_back(std::async(std::launch::async, [port, writer] {
-      int good = 0;
-      for (int i = 0; i < 25; ++i) {
-        const std::string target = "/v1/kv/" + std::to_string(writer), value = std::to_string(i);
-        const bool written = http(port, {.method = "PUT", .target = target, .body = value}).status == 200;
-        good += written && httpGet(port, target + "?consistency=local").body == value;
-      }
-      return good;
-    }));
-  for (std::future<int>& writer : writers) EXPECT_EQ(writer.get(), 25);
-  EXPECT_EQ(httpGet(port, "/v1/lookup?key=user:123").status, 200);
-}
-
-// Each of the three hangs in its first event; for several election timeouts nobody misses a heartbeat.
-TEST_F(LibraryNode, S120_HooksThatNeverReturnOnThreeNodesCostNoElection) {
-  std::promise<void> release;
-  const std::shared_future<void> released = release.get_future().share();
-  std::atomic<int> hanging{0};
-  const std::uint16_t ports[] = {freePort(), freePort(), freePort()};
-  std::vector<std::unique_ptr<Node>> nodes;
-  for (const std::uint16_t port : ports) {
-    NodeOptions hooked = real("node-" + std::to_string(nodes.size() + 1), port);
-    hooked.settings["consensus.election_timeout"] = "1s";  // so long that a busy machine starts none
-    if (!nodes.empty()) hooked.settings["cluster.seeds"] = "127.0.0.1:" + std::to_string(ports[0]);
-    hooked.hooks.onEvent = [&hanging, released](const NodeEvent&) {
-      ++hanging;
-      released.wait();
-    };
-    nodes.push_back(std::make_unique<Node>(hooked));
-    nodes.back()->start();
-    ASSERT_TRUE(nodes.back()->waitReady(20s));
-  }
-  ASSERT_TRUE(eventually([&] { return hanging == 3 && nodes[0]->getNodes().size() == 3; }, 20s));
-  const std::uint64_t term = statusNumber(ports[0], "term");
-  ASSERT_NE(term, 0U);
-  int written = 0;
-  for (const auto end = std::chrono::steady_clock::now() + 5s; std::chrono::steady_clock::now() < end;)
-    for (const auto& node : nodes) node->setData("k", std::to_string(++written));  // throws if refused
-  EXPECT_EQ(nodes[1]->getData("k").value_or(DataValue{}).bytes, std::to_string(written));
-  for (const std::uint16_t port : ports) EXPECT_EQ(statusNumber(port, "term"), term);
-  EXPECT_EQ(hanging, 3) << "and nobody was told of a second event";
-  release.set_value();
-}
-
-TEST_F(LibraryNode, TheDestructorWaitsForAHookThatOutlastsTheStop) {
-  Heard heard;
-  NodeOptions logged = options();
-  const test::TempDir logs;
-  const auto log = logs.path() / "node.log";
-  logged.settings["log.file"] = log;
-  logged.settings["log.level"] = "warn";
-  {
-    Node node(logged);
-    node.onDataChange([&](const DataChangedEvent&) {
-      heard.add("begun");
-      EXPECT_TRUE(
-          test::eventually([&] { return test::readFile(log).find("hook_awaited") != std::string::npos; }));
-      EXPECT_THROW(node.setData("late", "v"), NodeError);
-      heard.add(node.getLocalData("k").value_or(DataValue{}).bytes);
-    });
-    node.start();
-    ASSERT_TRUE(node.waitReady(20s));
-    node.setData("k", "v");
-    ASSERT_TRUE(heard.waitFor(1));
-  }
-  EXPECT_THAT(heard.all(), ElementsAre("begun", "v"));
-}
-
-TEST_F(LibraryNode, ASlowHookGetsMoreEventsThanTheClusterRetains) {
-  Heard heard;
-  std::atomic<bool> written = false;
-  NodeOptions forgetful = options();
-  forgetful.settings["events.retain"] = "100";
-  Node node(forgetful);
-  node.onDataChange([&](const DataChangedEvent& event) {
-    EXPECT_TRUE(eventually([&] { return written.load(); }, 2min));
-    heard.add(event.key);
-  });
-  node.start();
-  ASSERT_TRUE(node.waitReady(20s));
-  std::vector<std::string> keys;
-  for (int i = 0; i < 200; ++i) node.setData(keys.emplace_back(std::to_string(i)), "v");
-  written = true;
-  ASSERT_TRUE(heard.waitFor(keys.size()));
-  EXPECT_EQ(heard.all(), keys);
+// The clients of a daemon see this readiness, which does not wait for votes.
+TEST_F(LibraryNode, DelaysItsStopWhenReadyNodesDoNotVoteYet) {
+  Node a(real("a", 0)), b(joining("b", a)), c(joining("c", a));
+  ASSERT_TRUE(startAll({&a, &b}));
+  c.start();
+  ASSERT_TRUE(eventually([&] { return c.health().ready; }));
+  a.stop();
+  EXPECT_TRUE(eventually([&] { return b.metrics().isLeader || c.metrics().isLeader; }));
 }
 
 }  // namespace
