@@ -63,6 +63,24 @@ class Orchestrator(NodeTest):
                 eventually(lambda: node.passes(pod.probe(kind)[1]), what=f"the {kind} passes")
         self.assertEqual(ask("/ready").status, 503)
 
+    def test_holds_back_a_pod_when_another_one_is_down(self):
+        pod = PodTemplate(secured=True)
+        nodes = self.start_all({name: pod.environment(name) for name in pod.names()},
+                               lambda _, path: f"{self.folder}{path}")
+        self.close_access(nodes[0])
+        hook = pod.pre_stop(nodes[0].data)
+        self.expect_success(nodes[0], *hook)
+        nodes[2].kill()
+        eventually(lambda: run(*hook[:-1], "1s", environment=nodes[0].variables).returncode == 1,
+                   what="the hook refuses")
+        nodes[2].spawn("entrypoint")
+        self.expect_success(nodes[0], *hook)
+
+    def test_lets_a_pod_stop_at_once_when_it_is_the_only_one(self):
+        node = self.start(http_advertise=self.node().address)
+        done = run(*PodTemplate().pre_stop(node.data), environment=node.variables)
+        self.assertEqual(done.returncode, 1, done.stdout + done.stderr)
+
     def test_finds_the_nodes_of_compose_healthy_with_tls_and_closed_access(self):
         services = compose_services(secured=True)
 
