@@ -2,6 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include "clients/cpp/client/connections.hpp"
+#include "support/answering_server.hpp"
+#include "support/full_listener.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -65,6 +69,26 @@ TEST(Rotation, StaysWithAGatewayWhenItRespondsAgain) {
   rotation.silent(1, kNow);
   rotation.responded(rotation.choose(kNow), true);
   EXPECT_EQ(rotation.choose(kNow), 0u);
+}
+
+TEST(Rotation, ReturnsToARestartedBalancerWhenPacketsToTheMembersAreDropped) {
+  const test::FullListener members[5];
+  std::string list;
+  for (const auto& member : members) list += "127.0.0.1:" + std::to_string(member.port()) + ",";
+  test::AnsweringServer balancer([&list](const std::string&) {
+    return "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\nX-ClusterKit-Index: 1\r\n"
+           "X-ClusterKit-Members: " +
+           list + "\r\n\r\n";
+  });
+  const std::vector addresses{balancer.address()};
+  Connections connections(addresses, accessOf({.followMembers = true}, addresses));
+  const NodeRequest request{.target = "/"};
+  connections.askOne(request, 20s);
+  balancer.stop();
+  EXPECT_THROW(connections.askOne(request, 20s), http::ClientError);
+  balancer.start();
+  EXPECT_THROW(connections.askOne(request, 20ms), http::ClientError);
+  for (int i = 0; i < 2; ++i) EXPECT_EQ(connections.askOne(request, 20s).status, 200);
 }
 
 }  // namespace
