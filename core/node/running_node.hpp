@@ -65,9 +65,9 @@ class RunningNode {
   // Takes the configuration as it is now, and tells the log. `done` runs on the loop, also when it was refused. [any]
   void reload(facade::Callback<facade::ReloadView> done) { reload_->reload({}, std::move(done)); }
 
-  // Returns true while the leader has yet to give votes to nodes that have joined. Until then, the cluster
-  // may not survive the stop of one node. [any]
-  bool awaitsVoters() const;
+  // Returns true while the leader is about to give votes or missing replicas to nodes that have joined. Until
+  // then, the cluster may not survive the stop of one node. [any]
+  bool isAbsorbingJoins() const;
 
   EventLoop& loop() { return base_.loop; }
   Log& log() { return base_.log; }
@@ -85,7 +85,7 @@ class RunningNode {
   Reload::Prepared prepareReload();
   void takeReload(Reload::Prepared& prepared, facade::Callback<facade::ReloadView> done);
   void takeSettings(Reload::Prepared& prepared, facade::Callback<facade::ReloadView> done);
-  void stopAfterPromotions(MonotonicTime deadline, std::promise<void>& stopped);
+  void stopAfterJoins(MonotonicTime deadline, std::promise<void>& stopped);
   void stopOnLoop(std::promise<void>& stopped);
   void handOver(std::promise<void>& stopped);
   void stopSinks(std::promise<void>& stopped);

@@ -1,5 +1,6 @@
 // How a running node ends: out of the cluster if so configured, leadership handed over, sinks, then the
 // plugins in reverse order.
+#include <algorithm>
 #include <utility>
 
 #include "node/running_node.hpp"
@@ -11,10 +12,22 @@ using namespace std::chrono_literals;
 
 // Together, with a second each for the announcement and for the HTTP loop's readers, below the 5 s that a stop
 // may take beside node.leave_timeout.
-constexpr Duration kPromotions = 800ms;
+constexpr Duration kJoins = 800ms;
 constexpr Duration kHandOver = 300ms;
 constexpr Duration kSinkStop = 700ms;
 constexpr Duration kStackStop = 1s;
+
+// Moves that wait for the application, for a node that is down or for a long delay do not count.
+bool getsReplicasSoon(const ClusterState& state, std::size_t nodes) {
+  const auto& policy = state.rebalancePolicy;
+  if (!policy || policy->handoff != HandoffMode::Immediate || !policy->follow.empty() || policy->delay > 1s)
+    return false;
+  if (state.health.partitionsUnderReplicated == 0 || !state.health.unhealthyNodeIds.empty()) return false;
+  const std::size_t wanted = std::min<std::size_t>(nodes, state.facts->replicationFactor);
+  for (std::uint32_t i = 0; i < state.partitions->partitionCount(); ++i)
+    if (state.partitions->ownersOf(PartitionId(i)).size() < wanted) return true;
+  return false;
+}
 
 }  // namespace
 
@@ -27,7 +40,7 @@ void RunningNode::stop() {
     std::unique_ptr<Joiner> joiner;  // made on the loop, so taken from there
     base_.loop.post([this, &stopped, &joiner] {
       if (entry_) joiner = entry_->stop();
-      stopAfterPromotions(base_.loop.now() + kPromotions, stopped);
+      stopAfterJoins(base_.loop.now() + kJoins, stopped);
     });
     stopped.get_future().wait();
     joiner.reset();
@@ -45,24 +58,26 @@ void RunningNode::stop() {
   stopChanged_.notify_all();
 }
 
-bool RunningNode::awaitsVoters() const {
+bool RunningNode::isAbsorbingJoins() const {
   const auto state = base_.coordinator.state();
   const auto membership = base_.coordinator.membership();
-  if (!state->exists() || !membership->leader || membership->quorumOutside) return false;
+  if (!state->exists() || !membership->leader) return false;
   std::size_t candidates = 0;
   for (const auto& entry : state->nodes) {
     const NodeRecord& node = *entry.value;
     const bool isUp = node.status == NodeStatus::Joining || node.status == NodeStatus::Active;
     if (isUp && !node.drainRequested && !node.stopping) ++candidates;
   }
-  return membership->all(MemberKind::Voter).size() < votersAmong(candidates, state->facts->maxVoters);
+  const std::size_t voters = membership->all(MemberKind::Voter).size();
+  if (!membership->quorumOutside && voters < votersAmong(candidates, state->facts->maxVoters)) return true;
+  return getsReplicasSoon(*state, candidates);
 }
 
 // A node is ready a moment before it votes. If the only voter stopped in that moment, nobody could lead.
-void RunningNode::stopAfterPromotions(MonotonicTime deadline, std::promise<void>& stopped) {
-  if (!member_ || base_.hasFailed() || base_.loop.now() >= deadline || !awaitsVoters())
+void RunningNode::stopAfterJoins(MonotonicTime deadline, std::promise<void>& stopped) {
+  if (!member_ || base_.hasFailed() || base_.loop.now() >= deadline || !isAbsorbingJoins())
     return stopOnLoop(stopped);
-  base_.loop.timerAfter(10ms, [this, deadline, &stopped] { stopAfterPromotions(deadline, stopped); });
+  base_.loop.timerAfter(10ms, [this, deadline, &stopped] { stopAfterJoins(deadline, stopped); });
 }
 
 void RunningNode::stopOnLoop(std::promise<void>& stopped) {

@@ -17,7 +17,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kFailureStopTimeout = 5s;
-constexpr Duration kVotersTimeout = 5s;
+constexpr Duration kJoinsTimeout = 5s;
 constexpr const char* kForked = "this Node belongs to the parent of this process";
 
 Settings settingsOf(const NodeOptions& options) {
@@ -225,7 +225,7 @@ bool Node::waitReady(Duration limit) {
     const MonotonicTime now = std::chrono::steady_clock::now();
     if (!ready) unreadyAt = now;
     // Another node that never catches up must not keep this one from being ready.
-    if (ready && (!parts_->node.awaitsVoters() || now - unreadyAt >= kVotersTimeout)) return true;
+    if (ready && (!parts_->node.isAbsorbingJoins() || now - unreadyAt >= kJoinsTimeout)) return true;
     if (now - begun >= limit) return ready;
     std::unique_lock lock(parts_->mutex);
     if (parts_->changed.wait_for(lock, 5ms, [this] { return parts_->phase != Parts::Phase::Running; }))

@@ -115,7 +115,8 @@ class Node {
   // Stops within 5 s and joins every thread. Harmless when repeated.
   void stop();
   // Returns true once health().ready and not isStale(). It then waits up to 5 s, within `limit`, until the
-  // nodes that have joined have their votes. Returns false after `limit`, or when the node stops or fails.
+  // nodes that have joined have their votes and replicas. Returns false after `limit`, or when the node stops
+  // or fails.
   bool waitReady(Duration limit);
   // Accepts any duration, including those that overflow a Duration, such as std::chrono::hours::max().
   template <class Rep, class Period>

@@ -133,9 +133,10 @@ TEST_F(LibraryNode, WaitsUntilItsStopWhenTheLimitIsHuge) {
   for (const auto& one : waits) EXPECT_EQ(one.wait_for(20s), std::future_status::ready);
 }
 
-TEST_F(LibraryNode, KeepsALeaderWhenTheFirstOfThreeReadyNodesStops) {
+TEST_F(LibraryNode, KeepsALeaderAndOwnersWhenTheFirstOfThreeReadyNodesStops) {
   Node a(real("a", 0)), b(joining("b", a)), c(joining("c", a));
   ASSERT_TRUE(startAll({&a, &b, &c}));
+  for (const Partition& partition : c.cluster().partitions) EXPECT_FALSE(partition.replicas.empty());
   a.stop();
   EXPECT_TRUE(eventually([&] { return b.metrics().isLeader || c.metrics().isLeader; }));
 }
