@@ -12,12 +12,12 @@ using namespace std::chrono_literals;
 
 // Together, with a second each for the announcement and for the HTTP loop's readers, below the 5 s that a stop
 // may take beside node.leave_timeout.
-constexpr Duration kJoins = 800ms;
+constexpr Duration kPromotionTimeout = 800ms;
 constexpr Duration kHandOver = 300ms;
 constexpr Duration kSinkStop = 700ms;
 constexpr Duration kStackStop = 1s;
 
-// Moves that wait for the application, for a node that is down or for a long delay do not count.
+// Moves that wait for the application, for a node that is down or for a long delay are ignored.
 bool getsReplicasSoon(const ClusterState& state, std::size_t nodes) {
   const auto& policy = state.rebalancePolicy;
   if (!policy || policy->handoff != HandoffMode::Immediate || !policy->follow.empty() || policy->delay > 1s)
@@ -40,7 +40,7 @@ void RunningNode::stop() {
     std::unique_ptr<Joiner> joiner;  // made on the loop, so taken from there
     base_.loop.post([this, &stopped, &joiner] {
       if (entry_) joiner = entry_->stop();
-      stopAfterJoins(base_.loop.now() + kJoins, stopped);
+      stopAfterJoins(base_.loop.now() + kPromotionTimeout, stopped);
     });
     stopped.get_future().wait();
     joiner.reset();

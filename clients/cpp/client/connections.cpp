@@ -119,6 +119,7 @@ std::size_t Connections::choose(Pool& pool) const {
     const std::size_t node = pool.rotation.choose(now);
     const auto silentAt = memory().silentAt(pool.targets[node].address);
     if (std::exchange(pool.targets[node].silentAt, silentAt) == silentAt || !silentAt) return node;
+    if (pool.rotation.isGateway(node)) return node;  // It may be the only way in, and may be back already.
     pool.rotation.silent(node, now);
   }
   return pool.rotation.choose(now);

@@ -34,6 +34,7 @@ class Rotation {
   void refused(std::size_t node, MonotonicTime now);
   // Moves on if `node` is the current one, but does not skip it in the next round.
   void moveOn(std::size_t node);
+  bool isGateway(std::size_t node) const { return gateway_ == node; }
 
  private:
   bool isGatewayDue() const { return silentSinceGateway_.size() >= (gatewayRefuses_ ? 1U : 2U); }

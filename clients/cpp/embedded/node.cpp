@@ -30,6 +30,7 @@ std::optional<Duration> Node::Parts::timeUntilStale() {
 
 // The age says nothing about `partition`, which the caller may have read while the map was stale.
 bool Node::Parts::mayAct(const Partition& partition, bool (*hasRole)(const Partition&, const std::string&)) {
+  if (hasFailed) return false;  // The cluster gives its partitions to other nodes.
   if (maxAge == Duration()) return true;
   if (timeUntilStale().value_or(Duration()) <= Duration()) return false;
   const auto state = node.coordinator().state();

@@ -137,6 +137,7 @@ void Node::Parts::fail(int exitCode, const std::string& reason) {
   if (exitCode == 0)
     log.error("node_failed", {{"reason", reason}, {"then", "the node is stopping"}, {"exit_code", exitCode}});
   const std::lock_guard lock(mutex);
+  hasFailed = true;
   failure = reason;
   failureExit = exitCode;
   changed.notify_all();
@@ -149,8 +150,8 @@ void Node::Parts::handleFailure() {
   const NodeError error(failure, failureExit);
   lock.unlock();
   // A hanging disk can block the stop, and the program must learn of the failure anyway.
-  auto stopped = std::async([this] { stopNode(); });
-  if (stopped.wait_for(kFailureStopTimeout) != std::future_status::timeout) stopped.wait();
+  failureStop = std::async(std::launch::async, [this] { stopNode(); });
+  failureStop.wait_for(kFailureStopTimeout);
   log.flush();
   // The function may destroy this object.
   if (const auto tell = std::move(onFailure)) tell(error);
@@ -175,6 +176,7 @@ Node::~Node() {
   std::thread& thread = parts_->failureThread;
   if (thread.get_id() == std::this_thread::get_id()) thread.detach();
   if (thread.joinable()) thread.join();
+  if (parts_->failureStop.valid()) parts_->failureStop.wait();
   parts_->node.awaitHooks(this);
 }
 

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <clusterkit/node.hpp>
 #include <condition_variable>
+#include <future>
 #include <mutex>
 #include <string>
 #include <thread>
@@ -74,6 +75,8 @@ struct Node::Parts {
   LineLog& log = programLog.lines();
   PluginCatalog catalog;
   PluginLibraries libraries;
+  std::atomic<bool> hasFailed = false;
+  std::future<void> failureStop;  // `failureThread` sets it, and the destructor waits for it.
   std::condition_variable changed;
   // The mutex guards the next four members.
   std::mutex mutex;

@@ -51,7 +51,7 @@ struct NodeOptions {
   std::function<void(bool stale)> onStale{};
   // Is called once if a started node cannot continue, where the daemon would exit. The node stops itself
   // first, so /livez fails. The exit code is 0 after a removal from the cluster. The function runs on a
-  // thread of its own, for which the destructor waits. It may end the process, and must not throw.
+  // thread of its own, for which the destructor waits. It may call std::_Exit(), and must not throw.
   std::function<void(const NodeError& error)> onFailure{};
   // Receives the log in place of standard error; log.level and log.format apply. `level` is "debug", "info",
   // "warn" or "error", and `line` has no newline. The function runs on a thread of its own, for which the

@@ -36,7 +36,7 @@ TEST_F(LibraryNode, StopsAndTellsItsProgramWhenItIsRemoved) {
     return failure.wait_for(100ms) == std::future_status::ready;
   }));
   EXPECT_STREQ(failure.get().what(), "removed from the cluster");
-  EXPECT_TRUE(logged);
+  EXPECT_TRUE(eventually([&] { return logged.load(); }));
   EXPECT_NE(httpGet(httpPortOf(b), "/livez").status, 200);
   EXPECT_EQ(errorOf([&] { b.listData(""); }), "the node has failed: removed from the cluster");
 }
