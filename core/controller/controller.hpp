@@ -24,11 +24,11 @@
 #include "cluster/replication/cluster_clock.hpp"
 #include "cluster/replication/node_conditions.hpp"
 #include "clusterkit/types.hpp"
-#include "controller/dead_nodes.hpp"
 #include "controller/level_rise.hpp"
 #include "controller/liveness/failure_detector.hpp"
 #include "controller/liveness/flap_damping.hpp"
-#include "controller/operator_guards.hpp"
+#include "controller/members/dead_nodes.hpp"
+#include "controller/members/operator_guards.hpp"
 #include "controller/rebalancer.hpp"
 
 namespace clusterkit {

@@ -10,11 +10,11 @@
 #include "controller/admission.hpp"
 #include "controller/controller.hpp"
 #include "controller/leader_gate.hpp"
+#include "controller/members/roll_call.hpp"
 #include "controller/planning/background_planner.hpp"
 #include "controller/planning/failover_planner.hpp"
 #include "controller/probes/probe_responder.hpp"
 #include "controller/probes/sink_watch.hpp"
-#include "controller/roll_call.hpp"
 #include "controller/term_leases.hpp"
 #include "runtime/timer.hpp"
 

@@ -11,7 +11,7 @@
 #include "cluster/fields/one_of.hpp"
 #include "cluster/model/command.hpp"
 #include "cluster/replication/join_claims.hpp"
-#include "controller/operator_guards.hpp"
+#include "controller/members/operator_guards.hpp"
 #include "placement/plan_rebalance.hpp"
 
 namespace clusterkit {

@@ -6,7 +6,7 @@
 #include <functional>
 #include <string>
 
-#include "controller/voter_balance.hpp"
+#include "controller/members/voter_balance.hpp"
 
 namespace clusterkit {
 

@@ -1,4 +1,4 @@
-#include "controller/operator_guards.hpp"
+#include "controller/members/operator_guards.hpp"
 
 #include <algorithm>
 #include <optional>

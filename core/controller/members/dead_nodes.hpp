@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "cluster/replication/cluster_clock.hpp"
-#include "controller/voter_balance.hpp"
+#include "controller/members/voter_balance.hpp"
 
 namespace clusterkit {
 

@@ -1,4 +1,4 @@
-#include "controller/roll_call.hpp"
+#include "controller/members/roll_call.hpp"
 
 #include <algorithm>
 #include <utility>

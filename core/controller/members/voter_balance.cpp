@@ -1,4 +1,4 @@
-#include "controller/voter_balance.hpp"
+#include "controller/members/voter_balance.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-#include "controller/dead_nodes.hpp"
+#include "controller/members/dead_nodes.hpp"
 
 #include <algorithm>
 #include <utility>
