@@ -18,7 +18,7 @@ std::vector<std::string> downNodeFindings(const ClusterAnswer& cluster) {
     else if (mayHaveLastCopy)
       findings.push_back(
           node.id +
-          " is down: restart it, and keep its data, which may be the last copy (docs/operate/recovery.md)");
+          " is down: restart it, and keep its data, which may be the last copy");
     else if (needed.contains(node.id))
       findings.push_back(node.id +
                          " is down: read its log and restart it, or move its data directory aside and "

@@ -92,7 +92,8 @@ TEST_F(Brake, EndsWhenNewNodesReplaceTheFailedOnes) {
 
 TEST(MassFailure, IsNoneWhenTheReplacementsHaveJoinedShortlyBefore) {
   for (const Duration age : {1min, 60min}) {
-    test::ClusterSim sim({.maxVoters = 1, .rebalance = {.massFailureGrace = 1h}, .level = 3}, 4);
+    test::ClusterSim sim({.maxVoters = 1, .rebalance = {}, .level = 3}, 4);
+    ASSERT_TRUE(sim.apply(SetRebalancePolicy{{.massFailureGrace = 1h}, {kMassFailureGraceOption}}).applied());
     sim.now += age;
     for (const std::uint64_t n : {5U, 6U}) sim.join(n);
     sim.run(5s);

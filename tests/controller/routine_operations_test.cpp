@@ -136,7 +136,8 @@ TEST(ReplacedNodes, MakeHealthCriticalOnlyBelowLevelFour) {
 }
 
 TEST(ReplacedNodes, AreRemovedOnceTheyHaveNeitherCopiesNorAVote) {
-  ClusterSim sim({.rebalance = {.removeAfter = 1s}, .level = 4}, 4);
+  ClusterSim sim({.rebalance = {}, .level = 4}, 4);
+  ASSERT_TRUE(sim.apply(SetRebalancePolicy{{.removeAfter = 1s}, {kRemoveAfterOption}}).applied());
   sim.kill(2);
   sim.run(8s);
   EXPECT_EQ(sim.state().nodes.size(), 4U) << "it keeps its copies for the grace time";
@@ -151,7 +152,8 @@ TEST(ReplacedNodes, AreRemovedOnceTheyHaveNeitherCopiesNorAVote) {
 }
 
 TEST(ReplacedNodes, AreRemovedByANewLeaderAfterAnHourUnlessAPartitionWaits) {
-  ClusterSim sim({.rebalance = {.removeAfter = 72h}, .level = 4}, 4);
+  ClusterSim sim({.rebalance = {}, .level = 4}, 4);
+  ASSERT_TRUE(sim.apply(SetRebalancePolicy{{.removeAfter = 72h}, {kRemoveAfterOption}}).applied());
   sim.kill(4);
   sim.run(15s);
   ClusterState state = sim.state();

@@ -91,7 +91,7 @@ TEST_F(RebalancePolicyStory, ValuesOutOfRangeAreRefusedByName) {
   EXPECT_THAT(refusal({.handoffTimeout = 0s}), HasSubstr("handoff_timeout is out of range"));
   EXPECT_FALSE(state().rebalancePolicy);
   run(SetRebalancePolicy{});
-  for (const std::uint32_t field : {0u, 11u})
+  for (const std::uint32_t field : {0u, 12u})
     EXPECT_EQ(run(only(field, {})).code, OutcomeCode::InvalidArgument) << field;
 }
 
