@@ -58,8 +58,9 @@ function(clusterkit_library name)
   endif()
 endfunction()
 
-# clusterkit_optimize_for_size(NAME...): for the libraries clusterkit_NAME that serve no frequent request. Their code is then a third
-# smaller, and takes a quarter less time to compile.
+# clusterkit_optimize_for_size(NAME...): for the libraries clusterkit_NAME of the CLI. Their code is then a third smaller, and takes a
+# quarter less time to compile. A node must link no such library: the linker keeps one copy of each template, and may give their slow
+# std::string to the whole process.
 function(clusterkit_optimize_for_size)
   if(CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
     foreach(name ${ARGN})

@@ -107,8 +107,6 @@ clusterkit_folder(node/swap IN node USES swap isolation join config)
 clusterkit_folder(node USES application isolation services/agent node/reload node/frontends node/swap)
 clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp plugin_ends.cpp process_id.cpp)
 
-clusterkit_optimize_for_size(options services_checks swap isolation diagnosis explain services_agent join datadir config node daemon)
-
 # Only their headers: these three libraries are loaded at run time.
 target_include_directories(clusterkit_services_checks SYSTEM PRIVATE ${NGHTTP2_INCLUDE_DIR})
 target_include_directories(clusterkit_tls SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})

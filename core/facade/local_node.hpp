@@ -154,6 +154,8 @@ class LocalNode {
   virtual NodeView node() const = 0;
   // Returns node().isStalled(), but is cheap enough to call for every watcher at every change.
   virtual bool isStalled() const { return node().isStalled(); }
+  // Returns node().age(), but is cheap enough to call for every request.
+  virtual std::optional<std::chrono::milliseconds> contactAge() const { return node().age(); }
   // Returns how far the state may lag behind the cluster, or nullopt if that is unknown; see StateAge::age().
   // This is cheap enough to call for every request, and makes the node confirm its state more often.
   virtual std::optional<Duration> stateAge(std::optional<Epoch> /*shown*/) const { return node().age(); }

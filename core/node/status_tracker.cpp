@@ -175,6 +175,13 @@ facade::NodeView StatusTracker::node() const {
   return view;
 }
 
+std::optional<std::chrono::milliseconds> StatusTracker::contactAge() const {
+  const std::optional<MonotonicTime> contactAt = status_.read()->contactAt;
+  if (!contactAt) return node().age();
+  return std::chrono::duration_cast<std::chrono::milliseconds>(
+      std::max(Duration(), loop_.now() - *contactAt));
+}
+
 std::optional<facade::DiskRoom> StatusTracker::disk() const {
   const auto space = sources_.diskSpace ? sources_.diskSpace() : std::nullopt;
   if (!space) return std::nullopt;

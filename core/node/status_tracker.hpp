@@ -81,6 +81,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   facade::LoopPulse pulse() const override { return sources_.pulse ? sources_.pulse() : facade::LoopPulse{}; }
   bool isStalled() const override { return coordinator_.serving().isStalled(); }
   std::optional<Duration> stateAge(std::optional<Epoch> shown) const override { return age_.age(shown); }
+  std::optional<std::chrono::milliseconds> contactAge() const override;
   // See facade::NodeView::caughtUp.
   bool caughtUp() const { return coordinator_.serving().status().caughtUp; }
   facade::Lineage lineage() const override { return {secondCluster_, ended_, oldCopy_}; }

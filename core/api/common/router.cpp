@@ -92,7 +92,7 @@ Router::Match Router::match(Method method, std::string_view path) const {
 std::vector<std::string> Router::parameters(const Route& route, std::string_view path) {
   std::vector<std::string> decoded;
   std::vector<std::string_view> parts;
-  if (!matches(route.pattern, path, &parts)) return decoded;
+  if (route.pattern.find('{') == std::string::npos || !matches(route.pattern, path, &parts)) return decoded;
   for (const std::string_view part : parts)
     decoded.push_back(percentDecode(part, PlusSign::Literal, "the path"));
   return decoded;

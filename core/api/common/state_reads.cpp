@@ -6,8 +6,8 @@
 namespace clusterkit::http {
 namespace {
 
-std::string ageMillis(const NodeView& node) {
-  const auto age = node.age();
+std::string ageMillis(const Cluster& api) {
+  const auto age = api.local.contactAge();
   return age ? std::to_string(age->count()) : "unknown";
 }
 
@@ -24,7 +24,7 @@ void answerFromState(const Cluster& api, Call& call, const Query& query,
   const auto state = api.reader.state();
   requireCluster(*state);
   Response response = answer(*state);
-  response.with(kAgeHeader, ageMillis(api.local.node()));
+  response.with(kAgeHeader, ageMillis(api));
   call.responder.respond(std::move(response));
 }
 
@@ -37,7 +37,7 @@ void listFromState(const Cluster& api, Call& call, const Query& query,
     return respondWithList(api, call.responder, isLarge(*state),
                            [&api, answer = std::move(answer)](const ClusterState& newest) {
                              Response response = answer(newest);
-                             response.with(kAgeHeader, ageMillis(api.local.node()));
+                             response.with(kAgeHeader, ageMillis(api));
                              return response;
                            });
   }

@@ -63,6 +63,7 @@ Response LookupHandler::respond(const Query& query, const std::vector<std::strin
   }
   const bool withOwners = query.text("consistency").has_value();
   std::string text = "{\"keys\":[";
+  text.reserve(1024);  // This holds one key with three owners.
   for (const std::string& key : keys) {
     if (text.back() == '}') text += ',';
     JsonText one;

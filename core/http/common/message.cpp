@@ -51,6 +51,7 @@ Response& Response::with(std::string_view name, std::string value) {
   if (std::any_of(value.begin(), value.end(), isControl)) {
     throw std::invalid_argument("a control character in response header " + std::string(name));
   }
+  headers.reserve(4);  // Most responses get two to four.
   headers.push_back({std::string(name), std::move(value)});
   return *this;
 }
@@ -89,6 +90,8 @@ Error toldTo(Method method, Error error) {
 
 // Each line brings the end of the one before.
 void appendHead(std::string& out, const Response& response, const HeadOptions& options) {
+  constexpr std::size_t kUsualHead = 384, kSmallBody = 4096;  // Such a body follows in the same buffer.
+  out.reserve(out.size() + kUsualHead + std::min(response.body.view().size(), kSmallBody));
   appendNumber(out, "HTTP/1.1 ", response.status);
   out += ' ';
   out += reasonPhrase(response.status);

@@ -18,6 +18,11 @@ int hexDigit(char c) {
   return -1;
 }
 
+// Nearly all names and values are plain ASCII, which needs neither decoding nor a text for errors.
+bool needsDecoding(std::string_view text) {
+  return std::ranges::any_of(text, [](unsigned char c) { return c == '%' || c == '+' || c >= 0x80; });
+}
+
 std::string quotedName(std::string_view name) { return "'" + std::string(name) + "'"; }
 
 using Names = std::initializer_list<std::string_view>;
@@ -42,12 +47,14 @@ std::pair<std::string, std::optional<std::string_view>> takeParameter(std::strin
 }
 
 std::string decodedValue(std::string_view value, std::string_view name) {
+  if (!needsDecoding(value)) return std::string(value);
   return percentDecode(value, PlusSign::Space, "query parameter " + quotedName(name));
 }
 
 }  // namespace
 
 std::string percentDecode(std::string_view text, PlusSign plus, std::string_view what) {
+  if (!needsDecoding(text)) return std::string(text);
   std::string out;
   out.reserve(text.size());
   for (std::size_t i = 0; i < text.size(); ++i) {
