@@ -53,7 +53,7 @@ stories('Live', {
     await nodes.kill(3);
     await nodes.noticeDeaths();
     await sees(page, /needs? your attention/);
-    await sees(page.locator('.findings'), 'node-3 is down: restart it');
+    await sees(page.locator('.findings'), 'node-3 is down: read its log');
   },
 
   async PlotsWhatHappenedBeforeItWasOpened({ cluster, window }) {

@@ -152,7 +152,7 @@ TEST_F(ReceiverOutage, AnEditedLuaFileIsReloadedAndGetsAFirstRun) {
 
 TEST_F(ReceiverOutage, AnErrorInTheHeadersDoesNotShowThem) {
   const Finished checked =
-      cluster_.add(webhookSink() + Settings{{"sink.x.headers", "Authorization: s3cr3t,"}}).checkConfig();
+      cluster_.add(webhookSink() + Settings{{"sink.x.headers", "Authorization: s3cr3t,,A: b"}}).checkConfig();
   EXPECT_THAT(checked.output,
               testing::AllOf(HasSubstr("headers: has an empty"), testing::Not(HasSubstr("s3cr3t"))));
 }

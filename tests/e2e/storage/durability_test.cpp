@@ -337,7 +337,7 @@ class RottenByte : public testing::Test {
     ASSERT_TRUE(eventually([&] { return victim->ready() || !victim->running(); }));
     if (victim->running()) return;
     EXPECT_EQ(victim->process().waitExit(1s), 4);
-    EXPECT_THAT(victim->log(), HasSubstr("emove it and join as a new member"));
+    EXPECT_THAT(victim->log(), HasSubstr("ove it aside and join as a new member"));
     fs::remove_all(store());
     fs::rename(cluster.folder() / "kept", store());
     victim->start();

@@ -49,7 +49,7 @@ class HardState : public testing::Test {
   void expectRefusedTwice() {
     const auto saysWhatToDo =
         AllOf(HasSubstr(store().string()), HasSubstr("term and vote cannot be read"),
-              HasSubstr("could vote twice in one term"), HasSubstr("emove it and join as a new member"),
+              HasSubstr("could vote twice in one term"), HasSubstr("ove it aside and join as a new member"),
               HasSubstr("join as a new member"));
     victim_->start();
     EXPECT_EQ(victim_->process().waitExit(10s), 4) << "the exit code of a failed store";

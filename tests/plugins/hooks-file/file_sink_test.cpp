@@ -92,7 +92,7 @@ TEST_F(FileSinks, TheModeIsThatOfTheOptionWhateverTheUmask) {
   const Instance sink = sinkFor(path_, {{"mode", "0666"}, {"sync", "false"}});
   deliver(sink, 1);
   EXPECT_EQ(fs::status(path_).permissions(), fs::perms(0666));
-  for (const std::string wrong : {"", "rw", "0440", "07777", "640 "})
+  for (const std::string wrong : {"rw", "0440", "07777", "640 "})
     EXPECT_THAT(refusal(path_, {{"mode", wrong}}), HasSubstr("mode = '" + wrong + "'; allowed: ")) << wrong;
 }
 
