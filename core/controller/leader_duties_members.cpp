@@ -139,16 +139,22 @@ void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer answer) {
 void LeaderDuties::changeAfterRollCall(const VoterChange& wanted) {
   if (wanted.kind == VoterChange::Kind::AddLearner || parts_.consensus.quorumOutside()) return change(wanted);
   std::vector<MemberId> needed = parts_.coordinator.membership()->all(MemberKind::Voter);
-  std::erase(needed, wanted.member);
+  const bool affectsVoter = std::erase(needed, wanted.member) > 0;
   if (wanted.kind == VoterChange::Kind::Promote || wanted.kind == VoterChange::Kind::TransferLeadership)
     needed.push_back(wanted.member);
-  rollCall_.afterLastWrite(std::move(needed), [this, wanted](bool completed) {
-    if (!completed) return;
+  auto decide = [this, wanted](bool completed) {
+    if (!controller_.leads()) return;
     const VoterChange present = controller_.wantedVoterChange();
-    if (present.kind == wanted.kind && present.member == wanted.member) return change(present);
-    controller_.onVoterChangeDone(ProposalResult::Applied, now());
+    if (completed && present.kind == wanted.kind && present.member == wanted.member) return change(present);
+    controller_.onVoterChangeDone(completed ? ProposalResult::Applied : ProposalResult::Refused, now());
     wake();
-  });
+  };
+  // Fewer voters, or another leader, depend more on each link. Only the test write shows that large entries
+  // pass.
+  if (affectsVoter)
+    rollCall_.afterTestWrite(std::move(needed), std::move(decide));
+  else
+    rollCall_.afterLastWrite(std::move(needed), std::move(decide));
 }
 
 void LeaderDuties::change(const VoterChange& change) {

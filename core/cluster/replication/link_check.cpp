@@ -102,10 +102,13 @@ void LinkCheck::transferTo(MemberId successor) {
 
 void LinkCheck::compare() {
   wantedUntil_ = loop_.now() + kComparisonLifetime;
-  if (comparison_ || loop_.now() < nextComparison_) return;
+  if (loop_.now() < nextComparison_) return;
+  // A witness that has gone down since the comparison began could keep the others from a majority.
   const std::vector<MemberId> chosen = witnesses();
+  if (comparison_ && chosen == compared_) return;
   if (std::ranges::count(chosen, coordinator_.self()) == 0) return;
   nextComparison_ = loop_.now() + kLinkCheckInterval / 2;
+  compared_ = chosen;
   comparison_.emplace(coordinator_.self(), chosen.front(), chosen);
   nextRound();
 }

@@ -43,6 +43,7 @@ class LinkCheck {
   Coordinator& coordinator_;
   const TransportPort& transport_;
   std::optional<LinkComparison> comparison_;  // It is set while the timer is pending.
+  std::vector<MemberId> compared_;            // These are the witnesses of `comparison_`.
   std::uint64_t lastRound_ = 0;
   MonotonicTime nextRequest_{}, nextComparison_{};
   MonotonicTime wantedUntil_{};    // The comparison ends then, unless it is requested again.

@@ -59,11 +59,26 @@ StopVerdict notEver(std::string reason) { return {false, true, std::move(reason)
 // `others` are the other nodes that are up and can write.
 using OtherNodes = std::unordered_set<MemberId>;
 
+// With an engine, any lease holder may become the leader. It takes a majority of them to replace a bad one.
+std::optional<StopVerdict> leadershipObjection(MemberId stops, const OtherNodes& others,
+                                               const ConsensusView& consensus, const ClusterState& state) {
+  if (others.empty()) return notNow("no other node could lead");
+  std::vector<std::string> unfit;
+  for (const MemberId holder : consensus.leaseHolders.value_or(std::vector<MemberId>())) {
+    const NodeRecord* node = state.findNode(holder);
+    const ConsensusMember* member = consensus.find(holder);
+    if (holder != stops && !others.contains(holder) && member != nullptr && node != nullptr &&
+        node->status != NodeStatus::Left)
+      unfit.push_back(describeUnfit(state, *member));
+  }
+  if (unfit.size() < others.size()) return std::nullopt;
+  return notNow("a node that cannot serve could become the leader: " + joined(unfit));
+}
+
 std::optional<StopVerdict> quorumObjection(const NodeRecord& node, const OtherNodes& others,
                                            const ConsensusView& consensus, const ClusterState& state) {
   const MemberId member = node.spec.member;
-  if (consensus.quorumOutside)
-    return others.empty() ? std::optional(notNow("no other node could lead")) : std::nullopt;
+  if (consensus.quorumOutside) return leadershipObjection(member, others, consensus, state);
   std::size_t voters = 0, remaining = 0;
   std::vector<std::string> unfit;
   for (const ConsensusMember& m : consensus.members) {

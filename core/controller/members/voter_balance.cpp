@@ -188,8 +188,9 @@ std::string describeMember(const ClusterState& state, MemberId member) {
   return id.empty() ? "member " + hex64(member.value) : "node " + std::string(id);
 }
 
-// With everybody back who stays: nodes that are down count, so a failure alone never shrinks the cluster. Until then a live voter too many, also one that is drained, keeps its vote:
-// fewer would bear fewer losses, and of a single voter's disk hangs all that was acknowledged.
+// With everybody back who stays: nodes that are down count, so a failure alone never shrinks the cluster.
+// Until then a live voter too many, also one that is drained, keeps its vote: fewer would bear fewer losses,
+// and of a single voter's disk hangs all that was acknowledged.
 std::size_t votersAtRest(const ClusterState& state, std::uint32_t maxVoters) {
   std::size_t staying = 0;
   for (const auto& entry : state.nodes) staying += staysInCluster(*entry.value) ? 1 : 0;

@@ -10,7 +10,8 @@
 // there are as many voters without it as the nodes that stay could be: while one of those is down, the vote
 // of the live one is worth more than an end of the drain.
 //
-// Where an engine has the quorum, nobody votes: members are only added and removed, and a leader that leaves hands over.
+// Where an engine has the quorum, nobody votes: members are only added and removed, and a leader that leaves
+// hands over.
 #pragma once
 
 #include <cstdint>

@@ -146,7 +146,21 @@ class OperatorRun {
            !nemesis_.isHealthy(leader->member());
   }
 
+  // On etcd no entry passes between the nodes, so no roll call shows a bad link. If an action leaves only
+  // half of the nodes with good links, nobody can tell which half that is.
+  bool isSplitEvenlyOnEtcd() {
+    const bool hitsLinks =
+        plan_.fault == GrayFault::LargeMessageLoss || plan_.fault == GrayFault::OneWayLinks;
+    const auto victims = std::ranges::count_if(
+        cluster_.running(), [this](const SimNode* node) { return !nemesis_.isHealthy(node->member()); });
+    // A node that joined later has good links to both sides, and is no witness.
+    const auto witnesses = std::ranges::count_if(
+        healthyNodes(), [this](MemberId member) { return member.value <= plan_.cluster.nodes; });
+    return plan_.cluster.engine && hitsLinks && witnesses <= victims;
+  }
+
   void expectService() {
+    if (isSplitEvenlyOnEtcd()) return;
     for (const MemberId member : healthyNodes()) {
       const MonotonicTime end = cluster_.scheduler().now() + 2 * kOperatorTimeout;
       const SetValue large{"probe", std::string(GrayLinks::kPacketBytes + 1, 'x'), {}};

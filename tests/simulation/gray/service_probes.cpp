@@ -44,7 +44,7 @@ void ServiceProbes::attempt(Probe& probe) {
 
 // One unlucky request does not show that a node is stalled. So while it waits, more patient clients try too.
 void ServiceProbes::sendAlongside(Probe& probe, MonotonicTime waitsSince) {
-  cluster_.scheduler().after(kMaxProbePause, [this, &probe, waitsSince] {
+  cluster_.scheduler().after(probe.writes ? kMaxProbePause : Duration(100ms), [this, &probe, waitsSince] {
     if (stopped_ || probe.waitsSince != waitsSince) return;
     send(probe, kServerTimeout, [](bool) {});
     sendAlongside(probe, waitsSince);
