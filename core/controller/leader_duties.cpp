@@ -91,6 +91,7 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
       rollCall_(parts.loop, parts.coordinator, writeWatch_, [this] { lookAtConsensus(); }) {
   parts_.coordinator.addObserver(*this);
   parts_.coordinator.peers().on<IndirectAnswer>([this](MemberId from, const IndirectAnswer& answer) {
+    linkSurvey_.onAnswer(from, answer);
     if (!controller_.leads()) return;
     controller_.onIndirectAnswer(answer.target, from, answer.sequence,
                                  answer.reachable ? Reachability::Reachable : Reachability::Unreachable,

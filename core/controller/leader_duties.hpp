@@ -13,6 +13,7 @@
 #include "controller/members/roll_call.hpp"
 #include "controller/planning/background_planner.hpp"
 #include "controller/planning/failover_planner.hpp"
+#include "controller/probes/link_survey.hpp"
 #include "controller/probes/probe_responder.hpp"
 #include "controller/probes/sink_watch.hpp"
 #include "controller/term_leases.hpp"
@@ -90,6 +91,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void change(const VoterChange& change);
   void removeAfterRollCall(const RemoveDuty& duty, MonotonicTime deadline, DutyAnswer answer);
   void transferAfterRollCall(const TransferDuty& duty, DutyAnswer answer);
+  void confirmOwnStop(DutyResult permission, DutyAnswer answer);
   void checkStop(const StopCheckDuty& duty, DutyAnswer answer);
   void logVoterReason(bool changes);
   void addDecisions(NodeConditions& news);
@@ -131,6 +133,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   LoopTimer nextTick_;
   WriteWatch writeWatch_;
   RollCall rollCall_;
+  LinkSurvey linkSurvey_{parts_.loop, parts_.coordinator.peers()};
   std::string lastVoterReason_;
   std::optional<LogIndex> earlierCommit_, sampledCommit_;  // at least kMoment ago, and since
   MonotonicTime nextSample_{};

@@ -29,6 +29,10 @@ std::string whyNoVoterChange(const CallOutcome& outcome) {
   }
 }
 
+bool permitsStop(const Result<DutyResult>& result) {
+  return result && result.value().stop.value_or(StopVerdict()).canStop;
+}
+
 std::vector<MemberId> membersOtherThan(const std::vector<Member>& members, MemberId excluded) {
   std::vector<MemberId> others;
   for (const Member& member : members)
@@ -129,10 +133,32 @@ void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer answer) {
     return result;
   };
   Result<DutyResult> first = judge(true);
-  if (!first || !first.value().stop.value_or(StopVerdict()).canStop) return answer(std::move(first));
-  rollCall_.afterTestWrite(
-      membersOtherThan(members_, parts_.coordinator.current().findNode(duty.node)->spec.member),
-      [judge, a = std::move(answer)](bool completed) mutable { a(judge(completed)); });
+  if (!permitsStop(first)) return answer(std::move(first));
+  const MemberId member = parts_.coordinator.current().findNode(duty.node)->spec.member;
+  rollCall_.afterTestWrite(membersOtherThan(members_, member), [this, judge, member, a = std::move(answer)](
+                                                                   bool completed) mutable {
+    Result<DutyResult> second = judge(completed);
+    if (permitsStop(second) && member == parts_.coordinator.self() && !parts_.consensus.quorumOutside())
+      confirmOwnStop(std::move(second.value()), std::move(a));
+    else
+      a(std::move(second));
+  });
+}
+
+// The other voters must elect a leader over links that carry nothing now.
+void LeaderDuties::confirmOwnStop(DutyResult permission, DutyAnswer answer) {
+  std::vector<MemberId> voters = parts_.coordinator.membership()->all(MemberKind::Voter);
+  const std::size_t others = voters.size() / 2;
+  std::erase_if(voters, [this](MemberId voter) {
+    return voter == parts_.coordinator.self() || writeWatch_.fails(voter);
+  });
+  linkSurvey_.run(voters, others, std::min(2 * probeTimeout_, kProposalLimit / 2),
+                  [result = std::move(permission), a = std::move(answer)](bool connected) mutable {
+                    if (!connected)
+                      result.stop = StopVerdict{
+                          false, false, "the other voters do not reach each other; check the network"};
+                    a(std::move(result));
+                  });
 }
 
 // If the roll call leads to another decision, the controller makes that one in its next tick.

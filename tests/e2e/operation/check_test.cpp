@@ -34,7 +34,8 @@ TEST(Check, SaysWhatIsWrongAndWhatHelps) {
   Finished ill{};
   EXPECT_TRUE(eventually([&] {
     ill = command(leader.address(), {"check"});
-    return ill.output.find("      " + dead.id() + " is down: read its log and restart it") != std::string::npos;
+    return ill.output.find("      " + dead.id() + " is down: read its log and restart it") !=
+           std::string::npos;
   })) << ill.output;
   EXPECT_EQ(ill.exitCode, 1);
   EXPECT_EQ(command(dead.address(), {"check"}).exitCode, 2);

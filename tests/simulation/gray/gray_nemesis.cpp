@@ -74,6 +74,14 @@ void GrayNemesis::harm(MemberId victim) {
   }
 }
 
+void GrayNemesis::include(MemberId added) {
+  if (victims_.empty()) harmEverybody();
+  const bool hitsLinks = plan_.fault == GrayFault::SlowLinks || plan_.fault == GrayFault::LargeMessageLoss ||
+                         (plan_.fault == GrayFault::OneWayLinks && !plan_.onlyLeaderLink);
+  for (const MemberId victim : victims_)
+    if (hitsLinks) harmLink(victim, added);
+}
+
 void GrayNemesis::harmLink(MemberId victim, MemberId peer) {
   if (plan_.fault != GrayFault::OneWayLinks) {
     links_.faults(victim, peer) =

@@ -16,6 +16,8 @@ class GrayNemesis {
   void inject();
   // Kills the node that leads now, and leaves it down. The cluster must have a leader.
   void crashLeader();
+  // Gives a member that was added after inject() the same bad links as the others.
+  void include(MemberId added);
   void heal();
 
   // Returns whether the node is neither a victim nor killed. A fault that hits all nodes alike has no

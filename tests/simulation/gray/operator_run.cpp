@@ -124,6 +124,7 @@ class OperatorRun {
   void replace(MemberId target) {
     if (!stop(target)) return;
     const MemberId added = cluster_.add();
+    nemesis_.include(added);
     watchOnceRunning(added);
     const auto hasJoined = [&] { return stateSeen().findNode(added) != nullptr; };
     for (int attempt = 0; attempt < 5 && !hasJoined(); ++attempt) {
@@ -153,10 +154,7 @@ class OperatorRun {
         plan_.fault == GrayFault::LargeMessageLoss || plan_.fault == GrayFault::OneWayLinks;
     const auto victims = std::ranges::count_if(
         cluster_.running(), [this](const SimNode* node) { return !nemesis_.isHealthy(node->member()); });
-    // A node that joined later has good links to both sides, and is no witness.
-    const auto witnesses = std::ranges::count_if(
-        healthyNodes(), [this](MemberId member) { return member.value <= plan_.cluster.nodes; });
-    return plan_.cluster.engine && hitsLinks && witnesses <= victims;
+    return plan_.cluster.engine && hitsLinks && std::ssize(healthyNodes()) <= victims;
   }
 
   void expectService() {

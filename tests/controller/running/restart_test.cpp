@@ -1,4 +1,4 @@
-// Tests that a node which applies a long log lets its loop turn in between.
+// Tests the stop and the restart of a node in a simulated cluster.
 #include <gtest/gtest.h>
 
 #include "simulation/cluster.hpp"
@@ -37,6 +37,30 @@ TEST(LongLog, IsAppliedInSeveralTurnsAfterARestart) {
   std::size_t before = 0;
   for (const auto& [time, values] : valuesAt) EXPECT_LE(values - std::exchange(before, values), kValues / 2);
   EXPECT_EQ(before, kValues);
+}
+
+TEST(StopOfTheLeader, IsRefusedWhileTheOtherVotersDoNotReachEachOther) {
+  Plan plan = GrayPlan(kGraySeedInterval, Backend::Raft).cluster;
+  plan.nodes = plan.facts.replicationFactor = 3;
+  Cluster cluster(plan, Trace::Echo::Silent);
+  cluster.found();
+  cluster.runFor(2s);
+  SimNode& leader = *cluster.leader();
+  const auto canStop = [&](MemberId member) {
+    const auto permitted = std::make_shared<bool>();
+    leader.gate().ask(StopCheckDuty{nodeSpecOf(member, 0).id}, cluster.scheduler().now() + 2s,
+                      [permitted](const Result<DutyResult>& result) {
+                        *permitted = result && result.value().stop.value().canStop;
+                      });
+    cluster.runFor(2s);
+    return *permitted;
+  };
+  EXPECT_TRUE(canStop(leader.member()));
+  std::vector<MemberId> followers = cluster.members();
+  std::erase(followers, leader.member());
+  cluster.network().cut(followers[0], followers[1]);
+  EXPECT_FALSE(canStop(leader.member()));
+  EXPECT_TRUE(canStop(followers[0]));
 }
 
 }  // namespace
