@@ -47,7 +47,7 @@ std::string seedWarning(const ClusterAnswer& cluster) {
     if (node.staleSeeds) nodes.push_back(node.id);
   if (nodes.empty()) return {};
   return "; warning: no seed of " + firstOf(nodes) +
-         " is a live member, so a node with these seeds cannot join; update cluster.seeds";
+         " is another live member, so a replacement with these seeds could not join; update cluster.seeds";
 }
 
 // A cluster in one zone is not meant to survive the loss of that zone.

@@ -39,7 +39,7 @@ std::vector<std::string> stallFindings(const ClusterAnswer& cluster) {
 std::vector<std::string> slowDiskFindings(const ClusterAnswer& cluster) {
   std::vector<std::string> findings;
   for (const NodeAnswer& node : cluster.nodes)
-    if (const auto delay = node.serving.diskDelay.count(); delay > 0)
+    if (const auto delay = node.serving.diskDelay.count(); delay > 0 && !(node.disk && node.disk->full))
       findings.push_back(
           "the disk of " + node.id + " is slow or hangs: a write has taken " + std::to_string(delay) +
           " ms; check the device of node.data_dir, or replace the node after clusterkit drain " + node.id +

@@ -1,6 +1,7 @@
 #include "options/options.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstring>
 #include <map>
 #include <optional>
@@ -107,7 +108,9 @@ void CheckedOptions::Values::checkNames(const ConfigSection& from, const OptionR
                              (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") +
                              "; allowed: " + joined(allowed);
     // Behind a mistyped name may stand a secret.
-    if (hasSecrets()) throw ConfigError(faultText(section, value.origin, oneLine(key) + ": " + what));
+    const auto isInKey = [&name = key](const char* word) { return name.find(word) != std::string::npos; };
+    if (hasSecrets() || std::ranges::any_of(std::array{"secret", "token", "password"}, isInKey))
+      throw ConfigError(faultText(section, value.origin, oneLine(key) + ": " + what));
     throw configFault(section, key, value, what);
   }
 }

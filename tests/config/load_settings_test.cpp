@@ -172,6 +172,7 @@ TEST_F(LoadSettings, WrongOverridesNameTheirSource) {
   EXPECT_THAT(errorOf({"node.=n1"}), HasSubstr("--set 'node.': allowed"));
   EXPECT_THAT(errorOf({"node.id=a", "node.id=b"}), HasSubstr("--set 'node.id': this key is given twice"));
   EXPECT_THAT(errorOf({"node.ID=a"}), HasSubstr("--set: [node] ID = 'a': unknown key"));
+  EXPECT_THAT(errorOf({"cluster.secret=hush"}), HasSubstr("--set: [cluster] secret: unknown key"));
 }
 
 TEST_F(LoadSettings, VariablesOfOthersAreIgnoredAndNamed) {

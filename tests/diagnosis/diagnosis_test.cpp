@@ -181,6 +181,12 @@ TEST_F(Diagnosis, NamesASlowDiskAlthoughItsNodeServes) {
   EXPECT_THAT(of("nodes").findings, IsEmpty());
 }
 
+TEST_F(Diagnosis, DoesNotCallAFullDiskSlow) {
+  node(2).serving.diskDelay = 1500ms;
+  node(2).disk = DiskAnswer{.free = 0, .size = 1000, .full = true};
+  EXPECT_THAT(of("disks").findings, ElementsAre(HasSubstr("is full")));
+}
+
 TEST_F(Diagnosis, AClockThatIsWrongIsNamedAndASlowAnswerIsNone) {
   node(2).clock = 5000ms;
   EXPECT_THAT(of("clocks").findings,
