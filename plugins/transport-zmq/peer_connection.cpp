@@ -74,6 +74,8 @@ void PeerConnection::unreachable(ck_status status, const std::string& why) {
 
 bool PeerConnection::enqueue(Outgoing::Ptr message, std::uint64_t now) {
   const std::uint32_t lane = message->lane();
+  // Otherwise the heartbeats for a dead peer would pile up until its lane is full.
+  if (state_ != State::up && lane == CK_LANE_CONTROL) lanes_[lane].dropExpired(now);
   const bool first = lanes_[lane].empty();
   lanes_[lane].push(std::move(message));
   usedAt_ = now;

@@ -188,6 +188,20 @@ TEST_P(TransportContract, StatsCountBothWays) {
   EXPECT_EQ(a.table().stats(a.self(), 77, &none), CK_NOT_FOUND);
 }
 
+class NetworkTransport : public TransportContract {};
+
+TEST_P(NetworkTransport, ExpiredHeartbeatsForADeadPeerDoNotPileUp) {
+  Node& a = net.start(1);
+  a.setPeers({absentPeer(2)});
+  const std::uint64_t soon = a.now() + 50'000'000;
+  ASSERT_EQ(a.send(2, "heartbeat", CK_LANE_CONTROL, soon), CK_OK);
+  ASSERT_TRUE(net.until([&] { return a.now() > soon; }));
+  ASSERT_EQ(a.send(2, "next heartbeat", CK_LANE_CONTROL), CK_OK);
+  EXPECT_TRUE(net.until([&] { return a.stats(2).dropped == 1; }));
+}
+
+INSTANTIATE_TEST_SUITE_P(Transports, NetworkTransport, testing::Values("tls", "zmq"),
+                         [](const auto& test) { return std::string(test.param); });
 INSTANTIATE_TEST_SUITE_P(Transports, TransportContract, testing::Values("inproc", "tls", "zmq"),
                          [](const auto& test) { return std::string(test.param); });
 
