@@ -26,6 +26,32 @@ TEST(SnapshotTransfer, S059_KeyThatTheSnapshotDoesNotHaveIsGoneAfterTheInstall) 
   EXPECT_EQ(cluster.node(behind).values(), (std::map<std::string, std::string>{{"y", "2"}}));
 }
 
+TEST(SnapshotTransfer, ASilentMemberIsSentOnlyMessagesThatExpire) {
+  for (const bool needsSnapshotFirst : {true, false}) {
+    SimCluster cluster(60, {A, B, C}, smallSnapshots());
+    ASSERT_TRUE(commitMore(cluster));
+    const MemberId silent = needsSnapshotFirst ? leaveBehind(cluster) : cluster.followers().front();
+    cluster.heal();
+    int lasting = 0;
+    bool responds = needsSnapshotFirst;
+    cluster.network().filter = [&](const Message& m) {
+      if (m.to != silent) return true;
+      lasting += laneOf(m) == Lane::Control ? 0 : 1;
+      responds = responds && laneOf(m) != Lane::Bulk;
+      return responds;
+    };
+    cluster.runFor(20 * timeout);
+    for (int i = 0; i < 100; ++i) ASSERT_TRUE(cluster.commitSomething());
+    cluster.runFor(timeout);
+    lasting = 0;
+    cluster.runFor(70 * timeout);
+    EXPECT_EQ(lasting, 0);
+    cluster.network().filter = {};
+    cluster.expectConverged();
+    EXPECT_GE(cluster.node(silent).restores(), 1);
+  }
+}
+
 bool isOfTransfer(const Message& m) {
   return std::holds_alternative<SnapshotChunk>(m.body) || std::holds_alternative<SnapshotReply>(m.body);
 }

@@ -164,6 +164,7 @@ class Raft {
   void replicateTo(MemberId member, Progress& progress, Hint hint);
   bool sendAppend(MemberId member, Progress& progress, Hint hint);
   bool isWindowFull(MemberId member, const Progress& p) const;
+  bool isAbsent(const Progress& p) const;
   bool keepsDenying(Progress& progress, const AppendRejected& reply);
   bool rewinds(Progress& progress);
   void tickCommitNews();

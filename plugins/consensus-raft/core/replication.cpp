@@ -8,6 +8,7 @@ namespace clusterkit::raft {
 namespace {
 
 constexpr int denialsBelieved = 3;
+constexpr int absentAfterTimeouts = 10;
 
 }  // namespace
 
@@ -27,7 +28,7 @@ bool Raft::sendAppend(MemberId member, Progress& p, Hint hint) {
   const LogIndex prev = previous(p.nextIndex);
   const auto prevTerm = log_.termAt(prev);
   if (!prevTerm) {
-    beginSnapshot(member, p);
+    if (!isAbsent(p)) beginSnapshot(member, p);
     return false;
   }
   AppendRequest request{prev, *prevTerm, {}, commit_, Answer::Wanted};
@@ -65,6 +66,12 @@ bool Raft::isWindowFull(MemberId member, const Progress& p) const {
   return p.inflight.isFull(options_, configuration().isVoter(member) ? 1 : leading()->learners);
 }
 
+// Probes and snapshot chunks do not expire, so they would fill the transport's queues for a dead member. They
+// resume when it responds to a heartbeat.
+bool Raft::isAbsent(const Progress& p) const {
+  return now_ - p.lastContact >= absentAfterTimeouts * options_.electionTimeout;
+}
+
 void Raft::tickCommitNews() {
   LeaderState* leader = leading();
   if (leader == nullptr || !leader->news.due() || now_ < *leader->news.due()) return;
@@ -94,7 +101,7 @@ void Raft::tickHeartbeat() {
   }
   sendHeartbeats();
   for (auto& [member, progress] : leader->progress) {
-    if (progress.state != ProgressState::Probe) continue;
+    if (progress.state != ProgressState::Probe || isAbsent(progress)) continue;
     progress.probeSent = false;
     replicateTo(member, progress, Hint::Always);
   }

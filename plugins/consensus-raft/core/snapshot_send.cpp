@@ -165,7 +165,8 @@ void Raft::tickSnapshots() {
   for (auto& [member, progress] : leader->progress) {
     if (!progress.snapshot || progress.snapshot->wait == OutgoingSnapshot::Wait::Read) continue;
     OutgoingSnapshot& outgoing = *progress.snapshot;
-    if (now_ - outgoing.since < options_.electionTimeout * (1 << outgoing.repeats)) continue;
+    if (now_ - outgoing.since < options_.electionTimeout * (1 << outgoing.repeats) || isAbsent(progress))
+      continue;
     if (outgoing.wait == OutgoingSnapshot::Wait::Reply)
       outgoing.repeats = std::min(outgoing.repeats + 1, mostDoublings);
     if (outgoing.wait == OutgoingSnapshot::Wait::Retry && outgoing.meta.index < snapshot_.index) {
