@@ -27,20 +27,34 @@ def measure(node: Node) -> dict[str, int]:
             "KiB": int(re.findall(r"RssAnon:\s+(\d+)", (process / "status").read_text())[0])}
 
 
+def replace(cluster: OperatedCluster, count: int) -> None:
+    cluster.run("rebalance", "settings", "remove_after=72h")
+    for _ in range(count):
+        cluster.lose(cluster.nodes[1])
+        cluster.grow(1)
+
+
+def remove_dead_nodes(cluster: OperatedCluster) -> None:
+    cluster.run("rebalance", "settings", "remove_after=1s")
+    eventually(lambda: len(cluster.status(cluster.nodes[0])["learners"]) == 1, what="the dead nodes are removed")
+
+
 def main(count: int) -> None:
     # The event history and the log have limits of their own, which are reached early here.
     cluster = OperatedCluster({"rebalance.grace": "100ms", "cluster.max_voters": "3", "events.retain": "100",
                                "consensus.snapshot_entries": "50", "consensus.trailing_entries": "10"})
     with cluster:
         first = cluster.grow(4)[0]
+        # The first snapshots and rebalances add about 4 MiB, mostly in the allocator. Later ones do not.
+        replace(cluster, 20)
+        remove_dead_nodes(cluster)
         start = measure(first)
         print("at the start", start, flush=True)
-        for _ in range(count):
-            cluster.lose(cluster.nodes[1])
-            cluster.grow(1)
-        print("with the dead nodes listed", measure(first), flush=True)
-        cluster.run("rebalance", "settings", "remove_after=1s")
-        eventually(lambda: len(cluster.status(first)["learners"]) == 1, what="the dead nodes are removed")
+        replace(cluster, count)
+        listed = measure(first)
+        print("with the dead nodes listed", listed, flush=True)
+        assert listed["KiB"] <= start["KiB"] + 4096 + 256 * count
+        remove_dead_nodes(cluster)
         end = measure(first)
         print("after their removal", end)
         assert end["descriptors"] <= start["descriptors"] + 8  # A link opens two of its lanes only on demand.
