@@ -13,7 +13,7 @@ namespace clusterkit {
 
 struct ConfigSources {
   std::vector<std::filesystem::path> files;  // These are the files and directories of --config.
-  std::vector<std::string> assignments;      // of --set, "section.key=value"
+  std::vector<std::string> assignments;      // These come from --set, as "section.key=value".
   Environment environment;
   std::filesystem::path workingFolder;  // absolute
 };

@@ -143,7 +143,7 @@ TEST(LuaLimits, LibraryFunctionsThatWouldNeverEndAreRefused) {
   expectRefusal("table.move({}, math.mininteger, -2, 2)", "too many elements to move");
   expectRefusal("table.remove(setmetatable({}, { __len = function() return 1 << 60 end }), 1)",
                 "without a metatable");
-  // Of a table with holes # may be any border, here one at 1 << 62. Lua 5.5 finds a harmless one.
+  // For a table with holes, # may return any border: here 1 << 62, or a harmless one in Lua 5.5.
   if (LUA_VERSION_NUM != 504) return;
   expectRefusal(
       "local t = {} for i = 1, 260 do t['room' .. i] = i end for i = 0, 62 do t[1 << i] = 1 end "
