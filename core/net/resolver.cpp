@@ -19,6 +19,7 @@ struct Resolver::Question {
     std::vector<SocketAddress> found;
     std::string failure = address.host + " has no IP address";
     try {
+      const SlowForkGuard libcHasLocks;
       found = lookup(address);
     } catch (const std::exception& error) {
       failure = error.what();

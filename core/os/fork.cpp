@@ -2,6 +2,9 @@
 
 #include <pthread.h>
 
+#include <chrono>
+#include <thread>
+
 namespace clusterkit {
 namespace {
 
@@ -11,10 +14,15 @@ constexpr pthread_rwlock_t kOpenForkGate = PTHREAD_RWLOCK_WRITER_NONRECURSIVE_IN
 pthread_rwlock_t forkGate = kOpenForkGate;
 thread_local unsigned forkGuardsOfThread = 0;
 std::atomic<std::uint64_t> forksAbove = 0;  // The number of forks from the first process to this one.
+std::atomic<int> slowForkGuards = 0;
+std::atomic<std::chrono::steady_clock::time_point> slowForkGuardsExpire;
 
 // A signal handler may fork on a thread that has a guard.
 void beforeFork() {
-  if (forkGuardsOfThread == 0) ::pthread_rwlock_wrlock(&forkGate);
+  if (forkGuardsOfThread != 0) return;
+  ::pthread_rwlock_wrlock(&forkGate);
+  while (slowForkGuards > 0 && std::chrono::steady_clock::now() < slowForkGuardsExpire.load())
+    std::this_thread::sleep_for(std::chrono::microseconds(100));
 }
 
 void afterForkInParent() {
@@ -24,6 +32,7 @@ void afterForkInParent() {
 // The lock records its holder's thread ID, which is different in the child. So the child resets the lock.
 void afterForkInChild() {
   ++forksAbove;
+  slowForkGuards = 0;
   forkGate = kOpenForkGate;
   if (forkGuardsOfThread != 0) ::pthread_rwlock_rdlock(&forkGate);
 }
@@ -48,5 +57,13 @@ ForkGuard::ForkGuard() {
 ForkGuard::~ForkGuard() {
   if (--forkGuardsOfThread == 0) ::pthread_rwlock_unlock(&forkGate);
 }
+
+SlowForkGuard::SlowForkGuard() {
+  const ForkGuard noForkIsWaiting;
+  slowForkGuardsExpire = std::chrono::steady_clock::now() + std::chrono::seconds(1);
+  ++slowForkGuards;
+}
+
+SlowForkGuard::~SlowForkGuard() { --slowForkGuards; }
 
 }  // namespace clusterkit

@@ -32,6 +32,17 @@ class ForkGuard {
   ForkGuard& operator=(const ForkGuard&) = delete;
 };
 
+// SlowForkGuard is for a call that locks process-wide mutexes but may also block, such as getaddrinfo.
+// fork() waits only during the guard's first second. A call that takes longer is waiting for the network,
+// and holds no such mutex meanwhile.
+class SlowForkGuard {
+ public:
+  SlowForkGuard();
+  ~SlowForkGuard();
+  SlowForkGuard(const SlowForkGuard&) = delete;
+  SlowForkGuard& operator=(const SlowForkGuard&) = delete;
+};
+
 // PerProcess holds one T for each process. A child creates its own at the first use, and never destroys the
 // copy of its parent's. [any]
 template <class T>

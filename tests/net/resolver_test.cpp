@@ -4,9 +4,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <pthread.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include <atomic>
 #include <future>
+#include <thread>
 
 #include "cancellation.hpp"
 #include "support/eventually.hpp"
@@ -54,6 +57,36 @@ TEST_F(SlowNames, AreAskedOnceForAllWhoWaitAndAnewForThoseAfterwards) {
   EXPECT_EQ(*lookups_, 1);
   EXPECT_EQ(toString(resolver_.resolve({"slow.example", 443}, kPatient).front()), "192.0.2.1:443");
   EXPECT_EQ(*lookups_, 2);
+}
+
+bool holdsInAForkedChild(const std::function<bool()>& condition) {
+  const pid_t child = ::fork();
+  if (child == 0) ::_exit(condition() ? 0 : 1);
+  int status = -1;
+  return ::waitpid(child, &status, 0) == child && status == 0;
+}
+
+TEST_F(SlowNames, DoNotBlockAForkForever) {
+  EXPECT_THROW(resolver_.resolve({"slow.example", 80}, kNone), GivenUp);
+  ASSERT_TRUE(test::eventually([&] { return *lookups_ == 1; }));
+  EXPECT_TRUE(holdsInAForkedChild([] { return true; }));
+}
+
+TEST(Names, AreNotBeingLookedUpAtTheMomentOfAFork) {
+  std::atomic<bool> holdsLibcLock = false;
+  Resolver resolver([&](const Address&) {
+    holdsLibcLock = true;
+    std::this_thread::sleep_for(2ms);  // This stands for the work of getaddrinfo.
+    holdsLibcLock = false;
+    return lookUp({"192.0.2.1", 0});
+  });
+  const std::jthread busy([&](const std::stop_token& stop) {
+    while (!stop.stop_requested()) resolver.resolve({"node.example", 80}, kPatient);
+  });
+  for (int round = 0; round < 10; ++round) {
+    ASSERT_TRUE(test::eventually([&] { return holdsLibcLock.load(); }));
+    EXPECT_TRUE(holdsInAForkedChild([&] { return !holdsLibcLock; }));
+  }
 }
 
 TEST(Names, AreNotLookedUpWhenTheSystemHasNoThreadLeft) {
