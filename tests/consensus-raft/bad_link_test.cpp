@@ -119,25 +119,6 @@ TEST(BadLink, LeaderWhoseOwnLinksBecomeSlowIsNotElectedAgain) {
   }
 }
 
-TEST(BadLink, LeaderWhoseEntriesAreLostHandsOver) {
-  SimCluster cluster(2, {A, B, C});
-  const MemberId leader = convergedLeader(cluster, 2);
-  cluster.network().filter = [&](const Message& m) { return m.from != leader || !carriesEntries(m); };
-  EXPECT_TRUE(cluster.commitSomething(5s));
-  EXPECT_EQ(cluster.node(leader).alarms(), std::vector{Alarm::AppendsLost});
-}
-
-TEST(BadLink, SuccessorWhoseEntriesAreLostLaterHandsOverToo) {
-  SimCluster cluster(2, {A, B, C});
-  convergedLeader(cluster, 2);
-  for (int fault = 0; fault < 2; ++fault) {
-    const MemberId leader = cluster.leader();
-    cluster.network().filter = [leader](const Message& m) { return m.from != leader || !carriesEntries(m); };
-    EXPECT_TRUE(cluster.commitSomething(5s)) << fault;
-    cluster.runFor(5s);
-  }
-}
-
 TEST(BadLink, TransferDoesNotWaitForEntriesThatAreLost) {
   SimCluster cluster(2, {A, B, C});
   const MemberId leader = convergedLeader(cluster, 2), target = leader == C ? B : C;
@@ -145,16 +126,21 @@ TEST(BadLink, TransferDoesNotWaitForEntriesThatAreLost) {
   EXPECT_FALSE(cluster.commitSomething(1s));
   EXPECT_EQ(cluster.await(cluster.transfer(leader, target)), OutcomeCode::Ok);
   EXPECT_EQ(cluster.leader(), target);
+  EXPECT_EQ(cluster.node(leader).alarms(), std::vector{Alarm::AppendsLost});
 }
 
-TEST(BadLink, LeadershipDoesNotRotateQuicklyWhenEntriesAreLostEverywhere) {
-  SimCluster cluster(3, {A, B, C});
-  convergedLeader(cluster, 3);
-  const Term before = cluster.highestTerm();
-  cluster.network().filter = [](const Message& m) { return !carriesEntries(m); };
-  EXPECT_FALSE(cluster.commitSomething(25s));
-  EXPECT_EQ(cluster.highestTerm(), next(before));
-  EXPECT_EQ(cluster.await(cluster.barrier(cluster.leader())), OutcomeCode::Ok);
+TEST(BadLink, ReadThatWaitsBehindAnotherSucceedsWhenOneRoundTripFitsTheTimeout) {
+  SoloNode node(stateOf(A, configurationOf({A, B, C}), {}, HardState{term(5), {}, {}}));
+  node.receive(B, term(5), Heartbeat{});
+  for (const std::uint64_t read : {1, 2}) node.step(Barrier{Handle{read}});
+  for (const std::uint64_t read : {1, 2}) {
+    for (Duration waited{}; waited < testOptions().readTimeout * 9 / 10; waited += 50ms) {
+      node.wait(50ms);
+      node.receive(B, term(5), Heartbeat{});
+    }
+    node.receive(B, term(5), ReadIndexReply{node.newest<ReadIndexRequest>(B)->id, true, {}});
+    EXPECT_EQ(node.outcome(Handle{read}), OutcomeCode::Ok) << read;
+  }
 }
 
 TEST(AdaptiveTimeout, IgnoresNormalGapsAndOutages) {

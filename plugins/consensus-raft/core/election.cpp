@@ -10,8 +10,6 @@
 namespace clusterkit::raft {
 namespace {
 
-// When entries do not arrive from the next leader either, the fault is not in one node's links.
-constexpr int kKeepLeadTimeouts = 100;
 // A disk that takes longer for a vote has hung, which says nothing about the disks of the other voters.
 constexpr int kSlowVoteTimeouts = 4;
 
@@ -208,10 +206,8 @@ void Raft::becomeLeader() {
   electedAt_ = now_;
   // The first answers to its heartbeats may take as long as the votes have.
   timeout_.noteGap(now_, now_ - running()->askedAt);
-  const bool wasHandedOver = running()->reason == VoteReason::Transfer;
   roleState_ = LeaderState{};
   LeaderState& leader = *leading();
-  if (wasHandedOver) leader.keepsLeadUntil = now_ + kKeepLeadTimeouts * options_.electionTimeout;
   leader.nextHeartbeat = now_ + options_.heartbeatInterval;
   leader.firstIndexOfTerm = next(log_.lastIndex());
   configurationChanged();

@@ -265,7 +265,6 @@ class Raft {
   void endTransfer(std::optional<Transfer>& transfer, OutcomeCode code);
   void tellTransferTarget();
   void tickTransfer();
-  bool appendsAreLost() const;
   std::optional<Alarm> whyUnfit() const;
   void tickDiskPace();
   void tickFitness();

@@ -168,6 +168,8 @@ void Raft::on(MemberId from, const ReadIndexRequest& request, const Message&) {
 void Raft::on(MemberId, const ReadIndexReply& reply, const Message&) {
   if (reply.id != forwarded_.lastId || forwarded_.asked.empty() || !reply.confirmed) return;
   for (const auto& reader : std::exchange(forwarded_.asked, {})) readConfirmed(reader, reply.index);
+  // These reads have waited for the previous request, not for a quorum. On a slow link, most would expire.
+  for (auto& reader : forwarded_.waiting) reader.deadline = now_ + options_.readTimeout;
   forwardReads();
 }
 

@@ -65,7 +65,6 @@ struct Transfer {
 struct Unfit {
   Alarm why;
   MonotonicTime since;
-  LogIndex commit;  // then: a link that delivers entries is only slow
 };
 
 struct LeaderState {
@@ -85,8 +84,7 @@ struct LeaderState {
   std::optional<Unfit> unfit;
   MonotonicTime nextFitnessCheck;
   DiskPace disk;
-  MonotonicTime keepsLeadUntil;  // before this, entries that do not arrive are no reason to hand over
-  bool sendsSnapshots = false;   // to some member, since the last look at all of them
+  bool sendsSnapshots = false;  // to some member, since the last look at all of them
   GroupCommit group;
   CommitNews news;
   LearnerBudget learnerBudget;

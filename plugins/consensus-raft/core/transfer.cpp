@@ -59,12 +59,7 @@ void Raft::tellTransferTarget() {
   LeaderState* leader = leading();
   if (leader == nullptr || !leader->transfer || leader->transfer->told) return;
   const Progress* progress = progressOf(leader->transfer->to);
-  if (progress == nullptr) return;
-  // A target cannot catch up while entries are lost. A majority lacks them too, and can elect it.
-  const std::optional<Unfit>& unfit = leader->unfit;
-  const bool entriesAreLost =
-      unfit && unfit->why == Alarm::AppendsLost && now_ - unfit->since >= options_.electionTimeout;
-  if (progress->matchIndex < (entriesAreLost ? commit_ : log_.lastIndex())) return;
+  if (progress == nullptr || progress->matchIndex < log_.lastIndex()) return;
   leader->transfer->told = true;
   send(leader->transfer->to, TimeoutNow{});
 }
@@ -136,24 +131,11 @@ void Raft::resign(Alarm why) {
   abstainsUntil_ = electionDeadline_;
 }
 
-// A majority of the others answers heartbeats, has nothing left to write, and still lacks the first entry that is
-// not committed. Links that lose large packets do that.
-bool Raft::appendsAreLost() const {
-  if (commit_ >= log_.lastIndex()) return false;
-  return hasQuorum(configuration(), [this](MemberId id) {
-    const Progress* p = progressOf(id);
-    return p != nullptr && p->heardInTerm && now_ - p->lastContact < options_.electionTimeout &&
-           p->state != ProgressState::Snapshot && p->matchIndex <= commit_ &&
-           p->receivedIndex <= p->matchIndex;
-  });
-}
-
 // While others may serve: the disk is full, or so many snapshots have failed that the log in memory has reached
-// its limit, or entries do not reach the others.
+// its limit.
 std::optional<Alarm> Raft::whyUnfit() const {
   if (storeFull_) return Alarm::StoreFull;
   if (log_.bytes() >= options_.maxLogBytes) return Alarm::LogFull;
-  if (appendsAreLost()) return Alarm::AppendsLost;
   return std::nullopt;
 }
 
@@ -162,20 +144,14 @@ void Raft::tickFitness() {
   if (log_.bytes() < options_.maxLogBytes) gaveWayFull_ = false;
   if (leader == nullptr || now_ < leader->nextFitnessCheck) return;
   leader->nextFitnessCheck = now_ + options_.heartbeatInterval / 2;
-  // Its entries have arrived for a while, so a later loss is a new fault and not that of its predecessor.
-  if (now_ < leader->keepsLeadUntil && now_ - electedAt_ >= 10 * options_.electionTimeout &&
-      !appendsAreLost())
-    leader->keepsLeadUntil = {};
   const std::optional<Alarm> why = whyUnfit();
-  const bool asBefore = why && leader->unfit && leader->unfit->why == *why &&
-                        (*why != Alarm::AppendsLost || leader->unfit->commit == commit_);
+  const bool asBefore = why && leader->unfit && leader->unfit->why == *why;
   if (!asBefore) {
-    leader->unfit = why ? std::optional(Unfit{*why, now_, commit_}) : std::nullopt;
+    leader->unfit = why ? std::optional(Unfit{*why, now_}) : std::nullopt;
     return;
   }
-  if (*why == Alarm::AppendsLost && now_ < leader->keepsLeadUntil) return;
-  // A full disk stays full. A link may recover, and so may snapshots.
-  const int patience = *why == Alarm::StoreFull ? 1 : *why == Alarm::AppendsLost ? 10 : 30;
+  // A full disk stays full. Snapshots may recover.
+  const int patience = *why == Alarm::StoreFull ? 1 : 30;
   if (!bestVoter() || now_ - leader->unfit->since < patience * options_.electionTimeout) return;
   // Nobody can be elected unless a majority can write without this disk: then it has committed what we could not
   // store. And when snapshots fail everywhere, leadership need not go round for ever.
