@@ -13,7 +13,8 @@ RUN scripts/install-deps --build \
 COPY . .
 RUN cmake --preset release -D CLUSTERKIT_TESTS=OFF \
  && cmake --build --preset release --target clusterkitd clusterkit_cli plugins ${WITH_ETCD:+consensus-etcd} \
- && strip build/release/bin/* build/release/lib/clusterkit/clusterkit-sink build/release/lib/clusterkit/plugins/*
+ && strip build/release/bin/* build/release/lib/clusterkit/clusterkit-sink build/release/lib/clusterkit/plugins/* \
+ && packaging/install-docs build/doc >/dev/null
 
 FROM $DEBIAN
 ARG WITH_ETCD
@@ -26,7 +27,7 @@ RUN apt-get update \
 COPY --from=build /src/clusterkit/build/release/bin /usr/local/bin
 COPY --from=build /src/clusterkit/build/release/lib/clusterkit /usr/local/lib/clusterkit
 COPY config/clusterkit.ini /etc/clusterkit/
-COPY docs /usr/local/share/doc/clusterkit/docs
+COPY --from=build /src/clusterkit/build/doc /usr/local/share/doc/clusterkit
 COPY packaging/image/entrypoint packaging/image/clusterkit-probe /usr/local/bin/
 USER 10001:10001
 WORKDIR /data

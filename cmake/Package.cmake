@@ -27,7 +27,7 @@ endif()
 
 include(CMakePackageConfigHelpers)
 set(package_dir lib/cmake/ClusterKit)
-foreach(set Targets Daemon)
+foreach(set Headers Targets Daemon)
   install(EXPORT ClusterKit${set} NAMESPACE ClusterKit:: DESTINATION ${package_dir} COMPONENT development)
 endforeach()
 configure_package_config_file(cmake/ClusterKitConfig.cmake.in

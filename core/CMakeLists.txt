@@ -4,7 +4,7 @@ add_library(ClusterKit::headers ALIAS clusterkit_headers)
 target_include_directories(clusterkit_headers INTERFACE
   $<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}/include> $<INSTALL_INTERFACE:include>)
 set_target_properties(clusterkit_headers PROPERTIES EXPORT_NAME headers)
-install(TARGETS clusterkit_headers EXPORT ClusterKitTargets)
+install(TARGETS clusterkit_headers EXPORT ClusterKitHeaders)
 install(DIRECTORY include/clusterkit DESTINATION include COMPONENT development FILES_MATCHING PATTERN "*.h" PATTERN "*.hpp")
 
 find_package(Boost 1.74 CONFIG REQUIRED)
