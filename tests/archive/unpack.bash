@@ -18,6 +18,7 @@ eventually() { # COMMAND...
 }
 
 start_nodes() { # CONFIGURATION
+  NODE=1 clusterkitd --config "$1" --set node.id=node-1 --set http.listen=127.0.0.1:8081 --check-config
   for node in 1 2 3; do
     NODE=$node clusterkitd --config "$1" --set node.id=node-$node --set http.listen=127.0.0.1:808$node \
       --set cluster.seeds=127.0.0.1:8081,127.0.0.1:8082,127.0.0.1:8083 2>node-$node.log &
