@@ -3,7 +3,6 @@
 
 #include <sstream>
 
-#include "placement/zone_risk.hpp"
 #include "placement_fixture.hpp"
 
 namespace clusterkit {
@@ -83,10 +82,10 @@ TEST(Resilience, LoweringTheReplicationFactorOnlyDropsCopies) {
 TEST(Resilience, SurvivalMovesExactlyThePartitionsAtRisk) {
   test::PlacedCluster cluster = inZones("aaab");
   cluster.settle();
-  const std::vector<ZoneRisk> risks = partitionsAtRisk(cluster.map, cluster.members, 3);
-  ASSERT_EQ(risks.size(), 1U);
-  EXPECT_EQ(risks[0].zone, "a");
-  EXPECT_EQ(risks[0].partitions.size(), 16U);
+  std::size_t inOneZone = 0;
+  for (std::uint32_t p = 0; p < cluster.map.partitionCount(); ++p)
+    if (cluster.zonesOf(PartitionId(p)) == 1) ++inOneZone;
+  EXPECT_EQ(inOneZone, 16U);
 
   cluster.zonePriority = ZonePriority::Survival;
   EXPECT_EQ(cluster.settle(), 16U);

@@ -32,6 +32,4 @@ std::vector<std::string> knownKinds() {
   return out;
 }
 
-std::vector<std::string> knownRoles() { return {"consensus", "transport", "store", "sink"}; }
-
 }  // namespace clusterkit

@@ -14,7 +14,4 @@ std::string_view roleOf(std::string_view kind);
 // All kinds this host knows, as text for a refusal.
 std::vector<std::string> knownKinds();
 
-// consensus, transport, store, sink.
-std::vector<std::string> knownRoles();
-
 }  // namespace clusterkit
