@@ -64,7 +64,7 @@ target_link_libraries(throughput
 target_compile_definitions(throughput PRIVATE
   CLUSTERKIT_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}" CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}"
   CLUSTERKIT_BUILD_DIR="${CMAKE_BINARY_DIR}")
-# gRPC brings the shared OpenSSL, which must not use the functions of the static one.
+# The shared OpenSSL, which TLS loads, must not use the functions of the static one.
 target_link_options(throughput PRIVATE -Wl,--exclude-libs,libcrypto.a)
 add_dependencies(throughput clusterkitd plugins)
 
@@ -75,31 +75,7 @@ target_link_libraries(least_node PRIVATE clusterkit_warnings)
 target_compile_definitions(throughput PRIVATE CLUSTERKIT_LEAST_NODE="$<TARGET_FILE:least_node>")
 add_dependencies(throughput least_node)
 
-# Its second client of etcd, when gRPC's library is installed. Generated for the full runtime of protobuf, which gRPC
-# links: none of this may be in one program with our own messages, which are of the lite runtime.
-include(Grpc)
-find_program(GRPC_CPP_PLUGIN grpc_cpp_plugin)
-if(TARGET Grpc::Grpc AND GRPC_CPP_PLUGIN)
-  set(out ${CMAKE_CURRENT_BINARY_DIR}/etcd)
-  set(etcd_kv ${CMAKE_CURRENT_SOURCE_DIR}/load/etcd_kv.proto)
-  find_package(Protobuf REQUIRED)
-  set(generated ${out}/etcd_kv.pb.cc ${out}/etcd_kv.grpc.pb.cc)
-  file(MAKE_DIRECTORY ${out})
-  add_custom_command(
-    OUTPUT ${generated} ${out}/etcd_kv.pb.h ${out}/etcd_kv.grpc.pb.h
-    COMMAND protobuf::protoc --plugin=protoc-gen-grpc=${GRPC_CPP_PLUGIN} --cpp_out=${out} --grpc_out=${out}
-            -I${CMAKE_CURRENT_SOURCE_DIR}/load ${etcd_kv}
-    DEPENDS ${etcd_kv})
-  add_library(etcd_kv STATIC ${generated})
-  target_include_directories(etcd_kv SYSTEM PUBLIC ${out})
-  target_link_libraries(etcd_kv PUBLIC Grpc::Grpc protobuf::libprotobuf)
-  target_sources(throughput PRIVATE load/grpc_library.cpp)
-  target_link_libraries(throughput PRIVATE etcd_kv)
-else()
-  target_sources(throughput PRIVATE load/grpc_library_missing.cpp)
-endif()
-
-# Its third client of etcd, where Go and etcd's own library are installed. Debian keeps Go's sources in one tree.
+# Its second client of etcd, where Go and etcd's own library are installed. Debian keeps Go's sources in one tree.
 set(clientv3 ${CMAKE_CURRENT_BINARY_DIR}/clientv3)
 target_compile_definitions(throughput PRIVATE CLUSTERKIT_CLIENTV3="${clientv3}")
 find_program(GO go)

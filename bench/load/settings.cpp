@@ -37,10 +37,8 @@ std::set<Work> works(std::string_view text) {
 
 EtcdClient etcdClient(std::string_view text) {
   if (text == "nghttp2") return EtcdClient::nghttp2;
-  if (text == "grpc++") return EtcdClient::grpcLibrary;
   if (text == "clientv3") return EtcdClient::clientv3;
-  throw std::invalid_argument("--etcd-client: '" + std::string(text) +
-                              "': allowed are nghttp2, grpc++ and clientv3");
+  throw std::invalid_argument("--etcd-client: '" + std::string(text) + "': allowed are nghttp2 and clientv3");
 }
 
 bool isEtcd(std::string_view consensus) {
@@ -91,7 +89,7 @@ ThroughputSettings parseSettings(const std::vector<std::string>& arguments) {
           "'" + option + "': allowed are --clients 1,16,64,256, --rounds N, --ms N, " +
           "--only put|linearizable|local|list|watchers, --set SECTION.KEY=VALUE, --to-all, " +
           "--consensus raft|etcd, " +
-          "--etcd-client nghttp2|grpc++|clientv3, --without-etcd, --without-consul, --least and --tls");
+          "--etcd-client nghttp2|clientv3, --without-etcd, --without-consul, --least and --tls");
   }
   if (out.onEtcd && !out.withEtcd)
     throw std::invalid_argument("--consensus etcd: not allowed with --without-etcd");

@@ -11,7 +11,7 @@
 
 namespace clusterkit::bench {
 
-enum class EtcdClient { nghttp2, grpcLibrary, clientv3 };
+enum class EtcdClient { nghttp2, clientv3 };
 
 struct ThroughputSettings {
   std::vector<std::size_t> clients{1, 16, 64, 256};

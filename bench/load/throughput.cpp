@@ -12,7 +12,6 @@
 #include "load/consul_servers.hpp"
 #include "load/discovery.hpp"
 #include "load/figures.hpp"
-#include "load/grpc_library.hpp"
 #include "load/least_cluster.hpp"
 #include "load/machine.hpp"
 #include "load/settings.hpp"
@@ -47,7 +46,6 @@ Measured driveConsul(const std::vector<std::uint16_t>& ports, const Load& load) 
 }
 
 Driver etcdDriver(EtcdClient client) {
-  if (client == EtcdClient::grpcLibrary) return grpcLibrary();
   if (client == EtcdClient::clientv3) return clientv3();
   return {
       "nghttp2, messages by hand, a connection for each client",
