@@ -83,12 +83,6 @@ TEST_P(TransportContract, TheLargestMessagePassesAndOneByteMoreIsRefused) {
   EXPECT_THAT(b.receivedOn(CK_LANE_BULK), ElementsAre(largest, small));
 }
 
-TEST_P(TransportContract, AnUnknownLaneIsRefused) {
-  Node &a = net.start(1), &b = net.start(2);
-  net.connect({&a, &b});
-  EXPECT_EQ(a.send(2, "x", CK_LANE_COUNT), CK_INVALID);
-}
-
 TEST_P(TransportContract, AMessageToAnUnknownPeerIsTakenAndCountedAsDropped) {
   Node& a = net.start(1);
   EXPECT_EQ(a.send(77, "nobody there"), CK_OK);

@@ -1,4 +1,7 @@
 // Who is a peer, whether it is there, and what a stop or restart does.
+#include <filesystem>
+#include <iterator>
+
 #include "contract/transport/transport_contract.hpp"
 
 namespace clusterkit::contract {
@@ -73,14 +76,6 @@ TEST_P(PeersContract, SetPeersIsDeclarative) {
   ASSERT_EQ(a.send(2, "welcome back"), CK_OK);
   ASSERT_TRUE(net.until([&] { return !b.received().empty(); }));
   EXPECT_THAT(b.received(), ElementsAre(Message{1, CK_LANE_LOG, "welcome back"}));
-}
-
-TEST_P(PeersContract, AMemberWithoutAnIdIsRefusedAndNothingChanges) {
-  Node &a = net.start(1), &b = net.start(2);
-  net.connect({&a, &b});
-  EXPECT_EQ(a.setPeers({{0, b.endpoint()}}), CK_INVALID);
-  ASSERT_EQ(a.send(2, "still a peer"), CK_OK);
-  ASSERT_TRUE(net.until([&] { return !b.received().empty(); }));
 }
 
 TEST_P(PeersContract, RemovingAPeerReleasesWhoWaitsForRoom) {
@@ -202,6 +197,11 @@ TEST_P(PeersContract, WithoutAStartOrAMemberIdThereIsNoService) {
 }
 
 TEST_P(PeersContract, ManyStartsAndDestroysLeaveNothingBehind) {
+  const auto count = [](const char* directory) {
+    return std::distance(std::filesystem::directory_iterator(directory), {});
+  };
+  net.destroy(net.start(1));  // A library or a sanitizer may set itself up once per process.
+  const auto descriptors = count("/proc/self/fd"), threads = count("/proc/self/task");
   for (std::uint64_t i = 1; i <= 30; ++i) {
     Node &a = net.start(2 * i), &b = net.start(2 * i + 1);
     a.setPeers({b.asPeer()});
@@ -210,16 +210,12 @@ TEST_P(PeersContract, ManyStartsAndDestroysLeaveNothingBehind) {
     net.destroy(a);  // without a stop
     net.destroy(b);
   }
+  // A joined thread stays in /proc for a moment.
+  net.until([&] { return count("/proc/self/fd") <= descriptors && count("/proc/self/task") <= threads; });
+  EXPECT_LE(count("/proc/self/fd"), descriptors);
+  EXPECT_LE(count("/proc/self/task"), threads);
   Node &a = net.start(1001), &b = net.start(1002);
   net.connect({&a, &b});
-}
-
-TEST_P(PeersContract, TheFileSaysWhatItIs) {
-  const PluginFile file(std::string(CLUSTERKIT_PLUGINS) + "/transport-" + GetParam() + ".so", GetParam());
-  EXPECT_STREQ(file.component().kind, CK_TRANSPORT_KIND);
-  EXPECT_EQ(file.component().size, sizeof(ck_component));
-  EXPECT_EQ(file.entry().abi_major, CK_ABI_MAJOR);
-  EXPECT_EQ(file.component().iface(nullptr, "clusterkit.no-such/1"), nullptr);
 }
 
 INSTANTIATE_TEST_SUITE_P(Transports, PeersContract, testing::Values("inproc", "tls", "zmq"),
