@@ -43,6 +43,17 @@ TEST(VoterBalance, TheNumberOfVotersIsOddAndLimited) {
   EXPECT_EQ(AtRest(3, 1).sim.voters(), 1u);
 }
 
+TEST(VoterBalance, AddsANodeThatIsDownOnlyAfterAChangeOfConsensus) {
+  AtRest cluster(2);
+  const MemberId absent = ClusterSim::member(2);
+  ASSERT_TRUE(cluster.sim.apply(SetNodeStatus{absent, 0, NodeStatus::Down, {}, {}, {}}).applied());
+  std::erase_if(cluster.sim.consensus.members, [&](const ConsensusMember& m) { return m.member == absent; });
+  EXPECT_EQ(cluster.next().kind, Kind::None);
+  cluster.sim.consensus.addsAbsentNodes = true;
+  EXPECT_EQ(cluster.next().kind, Kind::AddLearner);
+  EXPECT_EQ(cluster.next().member, absent);
+}
+
 TEST(VoterBalance, ALearnerThatIsBehindIsNotPromoted) {
   AtRest cluster(3);
   for (ConsensusMember& m : cluster.sim.consensus.members) {

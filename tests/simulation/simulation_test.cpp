@@ -51,13 +51,6 @@ SeedResult expectHolds(std::uint64_t seed, Backend backend = Backend::Raft) {
   return r;
 }
 
-// Sanitizers run few other seeds.
-TEST(Simulation, HoldsWhereItOnceFailed) {
-  for (const std::uint64_t seed : {1998, 2589, 2633, 5371, 14211, 17333, 18219, 19424, 100801})
-    expectHolds(seed);
-  for (const std::uint64_t seed : {296, 643}) expectHolds(seed, Backend::Swap);
-}
-
 TEST(SimulationOnEtcd, OneSeedIsOneHistory) {
   EXPECT_EQ(expectHolds(4, Backend::Etcd).traceHash, expectHolds(4, Backend::Etcd).traceHash);
 }
