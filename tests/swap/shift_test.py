@@ -3,7 +3,6 @@
 Both directories of plugins have an etcd plugin. The one in VOTING_PLUGINS claims that the nodes form its quorum.
 """
 
-import itertools
 import os
 import shutil
 import sys
@@ -12,13 +11,13 @@ from pathlib import Path
 
 from swap_cluster import (ETCD, Node, SwapCluster, add_etcd_users, await_text, etcdctl, eventually, faulty_disk,
                           free_port)
+from swap_kills import change_to_etcd_with_kills
 from swap_load import Writers
 from swap_torture import SINK, run_tour
 
 BUILD, PLUGINS, VOTING_PLUGINS = (Path(sys.argv.pop(1)).resolve() for _ in range(3))
 PLAINER, VOTING = {"plugins.path": str(PLUGINS)}, {"plugins.path": str(VOTING_PLUGINS)}
 TO_ETCD = {"plugins.consensus": "etcd"}
-KILL_STRIDE = int(os.environ.get("CLUSTERKIT_SWAP_KILL_STRIDE", 13))
 needs_preload = unittest.skipIf("CLUSTERKIT_SANITIZED" in os.environ, "nothing can be preloaded beside a sanitizer")
 
 
@@ -190,29 +189,11 @@ class Shift(unittest.TestCase):
             self.assertIn("seal_missed", leader.log.read_text())
 
     @needs_preload
-    def test_finishes_the_change_after_a_kill_at_any_write(self) -> None:
+    def test_finishes_the_change_after_a_kill_at_every_nth_write(self) -> None:
         with SwapCluster(BUILD, PLAINER | {"consensus.etcd.lease": "2s"}) as cluster:
             cluster.start_etcd()
             cluster.start(1)
-            node, orders, original = cluster.nodes[0], cluster.folder / "orders", cluster.folder / "original"
-            self.put(cluster, "kept")
-            node.stop()
-            node.data.rename(original)
-            for call in itertools.count(KILL_STRIDE, KILL_STRIDE):
-                shutil.copytree(original, node.data)
-                orders.write_text(f"kill {call}")
-                node.options["env"] = faulty_disk(BUILD, node.data, orders)
-                node.settings |= {"plugins.consensus": "etcd", "consensus.etcd.prefix": f"/{call}"}
-                node.start()
-                eventually(lambda: node.process.poll() is not None or cluster.runs(node, "consensus", "etcd"))
-                survived = node.process.poll() is None
-                node.options["env"] = None
-                cluster.change("consensus", "etcd")
-                self.expect_key(cluster, node, "kept")
-                node.kill()
-                shutil.rmtree(node.data)
-                if survived:
-                    break
+            change_to_etcd_with_kills(cluster, stride=13, read_timeout=60)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,5 @@
 """Changes of plugins on real nodes: swap_test.py BUILD [TEST...]"""
 
-import itertools
 import json
 import os
 import shutil
@@ -12,11 +11,11 @@ from pathlib import Path
 
 from port_forward import forward_to
 from swap_cluster import ETCD, Node, SwapCluster, eventually, faulty_disk, free_port
+from swap_kills import change_to_etcd_with_kills
 from swap_load import Operation, check_linearizable
 from swap_torture import SINK, TOUR, owners, run_tour
 
 BUILD = Path(sys.argv.pop(1)).resolve()
-KILL_STRIDE = int(os.environ.get("CLUSTERKIT_SWAP_KILL_STRIDE", 17))
 needs_preload = unittest.skipIf("CLUSTERKIT_SANITIZED" in os.environ, "nothing can be preloaded beside a sanitizer")
 
 
@@ -258,29 +257,11 @@ class Swap(unittest.TestCase):
             cluster.await_plugin("transport", "zmq")
 
     @needs_preload
-    def test_finishes_the_change_of_consensus_after_a_kill_at_any_write(self) -> None:
+    def test_finishes_the_change_of_consensus_after_a_kill_at_every_nth_write(self) -> None:
         store = os.environ.get("CLUSTERKIT_SWAP_STORE", "sqlite")
         with SwapCluster(BUILD, {"plugins.store": store}) as cluster:
             self.start(cluster, "consensus-etcd", size=1)
-            node, orders, original = cluster.nodes[0], cluster.folder / "orders", cluster.folder / "original"
-            self.assertEqual(cluster.ask(node, "PUT", "/v1/kv/kept", b"yes")[0], 200)
-            node.stop()
-            node.data.rename(original)
-            for call in itertools.count(KILL_STRIDE, KILL_STRIDE):
-                shutil.copytree(original, node.data)
-                orders.write_text(f"kill {call}")
-                node.options["env"] = faulty_disk(BUILD, node.data, orders)
-                node.settings |= {"plugins.consensus": "etcd", "consensus.etcd.prefix": f"/{call}"}
-                node.start()
-                eventually(lambda: node.process.poll() is not None or cluster.runs(node, "consensus", "etcd"))
-                survived = node.process.poll() is None
-                node.options["env"] = None
-                cluster.change("consensus", "etcd")
-                self.assertEqual(cluster.ask(node, "GET", "/v1/kv/kept")[1], b"yes")
-                node.kill()
-                shutil.rmtree(node.data)
-                if survived:
-                    break
+            change_to_etcd_with_kills(cluster, stride=17)
 
     @needs_preload
     def test_keeps_the_partitions_of_a_node_whose_copy_outlasts_the_grace(self) -> None:

@@ -1,21 +1,19 @@
 """Changes to a consensus that has an engine but no probe: trial_test.py BUILD ETCD_PLUGIN [TEST...]"""
 
-import itertools
 import os
-import shutil
 import sys
 import unittest
 from pathlib import Path
 
 from swap_cluster import (ETCD, Node, SwapCluster, add_etcd_users, await_text, etcdctl, eventually, faulty_disk,
                           free_port)
+from swap_kills import change_to_etcd_with_kills
 from swap_load import Writers
 from swap_torture import SINK, run_tour
 
 BUILD, PLUGIN = Path(sys.argv.pop(1)).resolve(), Path(sys.argv.pop(1)).resolve()
 OLDER = {"plugins.path": str(PLUGIN.parent)}
 TO_ETCD = {"plugins.consensus": "etcd"}
-KILL_STRIDE = int(os.environ.get("CLUSTERKIT_SWAP_KILL_STRIDE", 7))
 needs_preload = unittest.skipIf("CLUSTERKIT_SANITIZED" in os.environ, "nothing can be preloaded beside a sanitizer")
 
 
@@ -137,29 +135,11 @@ class Trial(unittest.TestCase):
                 self.assertNotIn("problem=superseded", node.log.read_text())
 
     @needs_preload
-    def test_finishes_the_change_after_a_kill_at_any_write(self) -> None:
+    def test_finishes_the_change_after_a_kill_at_every_nth_write(self) -> None:
         with SwapCluster(BUILD, OLDER | {"consensus.etcd.lease": "2s"}) as cluster:
             cluster.start_etcd()
             cluster.start(1)
-            node, orders, original = cluster.nodes[0], cluster.folder / "orders", cluster.folder / "original"
-            self.assertEqual(cluster.ask(node, "PUT", "/v1/kv/kept", b"yes")[0], 200)
-            node.stop()
-            node.data.rename(original)
-            for call in itertools.count(KILL_STRIDE, KILL_STRIDE):
-                shutil.copytree(original, node.data)
-                orders.write_text(f"kill {call}")
-                node.options["env"] = faulty_disk(BUILD, node.data, orders)
-                node.settings |= TO_ETCD | {"consensus.etcd.prefix": f"/{call}"}
-                node.start()
-                eventually(lambda: node.process.poll() is not None or cluster.runs(node, "consensus", "etcd"))
-                survived = node.process.poll() is None
-                node.options["env"] = None
-                cluster.change("consensus", "etcd")
-                self.assertEqual(cluster.ask(node, "GET", "/v1/kv/kept")[1], b"yes")
-                node.kill()
-                shutil.rmtree(node.data)
-                if survived:
-                    break
+            change_to_etcd_with_kills(cluster, stride=7)
 
 
 if __name__ == "__main__":
