@@ -89,7 +89,7 @@ TEST_F(ConsulLists, NamesAndTagsMatchInAnyCase) {
   EXPECT_EQ(bodyOf("catalog/node-services/none"), R"({"Node":null,"Services":null})");
 }
 
-TEST_F(ConsulLists, ASpellingThatComesOrGoesWakesTheWatchersOfAll) {
+TEST_F(ConsulLists, WakesWatchersWhenAServiceChangesWhoseNameDiffersOnlyInCase) {
   add(R"("Name":"web","ID":"id-a")");
   const LogIndex ofOurOwnApi = changedAt(*cluster_.state(), "web");
   const auto idsAfter = [this](const std::function<void()>& change) {
@@ -108,7 +108,7 @@ TEST_F(ConsulLists, ASpellingThatComesOrGoesWakesTheWatchersOfAll) {
   EXPECT_TRUE(cluster_.state()->serviceIndex.changedAt.empty());
 }
 
-TEST_F(ConsulLists, AWatcherSleepsWhileAnotherServiceGoes) {
+TEST_F(ConsulLists, KeepsTheIndexWhenAnotherServiceIsDeregistered) {
   add(R"("Name":"web")");
   add(R"("Name":"db")");
   const std::uint64_t before = indexOf(get("health/service/web"));
@@ -129,7 +129,7 @@ TEST_F(ConsulLists, WatchersOfOneChangeEachGetWhatTheyAskedFor) {
   for (auto& [watcher, ids] : watchers) EXPECT_EQ(parseIds(watcher.receive().value().body), ids);
 }
 
-TEST_F(ConsulLists, AKeptListIsNeverOlderThanTheState) {
+TEST_F(ConsulLists, NeverServesAStaleListFromTheCache) {
   const auto down = [this] {
     EXPECT_TRUE(cluster_.apply(SetNodeStatus{MemberId(1), 0, NodeStatus::Down, {}, {}, Epoch()}).applied());
   };
@@ -152,7 +152,7 @@ TEST_F(ConsulLists, AKeptListIsNeverOlderThanTheState) {
   }
 }
 
-TEST_F(ConsulLists, AKeptListIsNotGivenToAClientWithoutAccess) {
+TEST_F(ConsulLists, RefusesACachedListToAnUnauthenticatedClient) {
   add(R"("Name":"web")");
   EXPECT_EQ(get("health/service/web").status, 200);
   cluster_.apply(

@@ -21,7 +21,7 @@ class HostNames : public ZoneTest {
   std::vector<std::string> asked_;
 };
 
-TEST_F(HostNames, InTheZoneAreFollowedToTheirAddresses) {
+TEST_F(HostNames, FollowsAnAliasInTheZoneToItsAddresses) {
   addAt("alias", "node-2.node.consul.");
   addAt("chain", "alias.service.dc1.consul");
   EXPECT_THAT(
@@ -36,7 +36,7 @@ TEST_F(HostNames, InTheZoneAreFollowedToTheirAddresses) {
               ElementsAre(std::string{10, 0, 0, 2}));
 }
 
-TEST_F(HostNames, ThatLeadNowhereGiveTheCodeOfTheLastName) {
+TEST_F(HostNames, ReturnsTheCodeOfTheLastNameWhenAnAliasDangles) {
   addAt("dangling", "gone.service.consul");
   addAt("apex", "consul");
   EXPECT_EQ(ask("dangling.service.consul").code, Code::NoSuchName);
@@ -44,7 +44,7 @@ TEST_F(HostNames, ThatLeadNowhereGiveTheCodeOfTheLastName) {
   EXPECT_EQ(ask("apex.service.consul").code, Code::Fine);
 }
 
-TEST_F(HostNames, ThatLeadBackStandForTheNode) {
+TEST_F(HostNames, ReturnsTheNodesAddressWhenAliasesFormALoop) {
   addAt("self", "SELF.service.consul");
   EXPECT_THAT(answers("self.service.consul"), ElementsAre("self.service.consul A 10.0.0.1"));
   EXPECT_THAT(answers("self.service.consul", Type::Srv),
@@ -54,13 +54,13 @@ TEST_F(HostNames, ThatLeadBackStandForTheNode) {
   EXPECT_EQ(answers("ping.service.consul").back(), "pong.service.consul A 10.0.0.1");
 }
 
-TEST_F(HostNames, AreFollowedForEightNamesAtMost) {
+TEST_F(HostNames, FollowsAtMostEightAliases) {
   for (int i = 0; i < 20; ++i)
     addAt("s" + std::to_string(i), "s" + std::to_string(i + 1) + ".service.consul");
   EXPECT_EQ(answers("s0.service.consul").size(), 8U);
 }
 
-TEST_F(HostNames, OutsideTheZoneGetTheAddressesThatARecursorKnows) {
+TEST_F(HostNames, ResolvesAHostOutsideTheZoneThroughARecursor) {
   useRecursors();
   addAt("db", "A.example");
   EXPECT_THAT(answers("db.service.consul"),
@@ -73,7 +73,7 @@ TEST_F(HostNames, OutsideTheZoneGetTheAddressesThatARecursorKnows) {
   EXPECT_EQ(kept.answers.at(1).ttl, 7U);
 }
 
-TEST_F(HostNames, ThatNobodyHasRegisteredAreNotLookedUp) {
+TEST_F(HostNames, DoesNotLookUpAnUnregisteredHost) {
   useRecursors();
   addAt("local", "localhost");
   EXPECT_EQ(ask("a.example").code, Code::Refused);
@@ -81,7 +81,7 @@ TEST_F(HostNames, ThatNobodyHasRegisteredAreNotLookedUp) {
   EXPECT_THAT(asked_, IsEmpty());
 }
 
-TEST_F(HostNames, OfSeveralInstancesAreAlternativesOrGiveAllAddresses) {
+TEST_F(HostNames, ReturnsAliasesOrAllAddressesForSeveralInstances) {
   addAt("db-1", "a.example");
   addAt("db-2", "b.example");
   EXPECT_THAT(answers("db.service.consul"),
@@ -97,7 +97,7 @@ TEST_F(HostNames, OfSeveralInstancesAreAlternativesOrGiveAllAddresses) {
       << "a.example is one instance";
 }
 
-TEST_F(HostNames, AreReadOutOfUrlsAndAddressesWithPorts) {
+TEST_F(HostNames, ExtractsTheHostFromAUrlOrAnAddressWithAPort) {
   addAt("web-1", "http://ann:secret@10.0.0.5:81/path?a=b@c");
   addAt("web-2", "https://api.example/");
   addAt("web-3", "[fd00::6]:443");
@@ -109,7 +109,7 @@ TEST_F(HostNames, AreReadOutOfUrlsAndAddressesWithPorts) {
                           "web.service.consul SRV 1 1 82 0a000006.addr.dc1.consul"));
 }
 
-TEST_F(HostNames, ThatAreNoneGiveNoRecords) {
+TEST_F(HostNames, ReturnsNoRecordsWhenTheAddressIsNotAValidHost) {
   int number = 0;
   for (const std::string& text : std::vector<std::string>{"unix:///run/a.sock", ":80", "two words", "1.2.3",
                                                           "[", ".", std::string(70, 'a')})
@@ -118,7 +118,7 @@ TEST_F(HostNames, ThatAreNoneGiveNoRecords) {
     EXPECT_THAT(answers("odd.service.consul", type), IsEmpty());
 }
 
-TEST_F(HostNames, GiveWayToTheTaggedAddressesOfTheLan) {
+TEST_F(HostNames, PrefersTaggedLanAddressesToTheHostName) {
   ServiceRecord tagged;
   tagged.taggedAddresses = {{"lan_ipv4", "10.0.0.66"}, {"lan_ipv6", "fd00::6"}, {"wan_ipv4", "9.9.9.9"}};
   add("node-1", {"dual", "dual", "a.example", 80, {}, {}}, CheckStatus::Passing, tagged);
@@ -134,7 +134,7 @@ TEST_F(HostNames, GiveWayToTheTaggedAddressesOfTheLan) {
 
 using Standings = ZoneTest;
 
-TEST_F(Standings, PutTheHeaviestFirstAndAddUpForOneAddress) {
+TEST_F(Standings, OrdersRecordsByWeightAndSumsTheWeightsOfOneAddress) {
   addAt("web-1", "10.0.0.5", 0);
   addAt("web-2", "10.0.0.6", 1);
   addAt("web-3", "10.0.0.6", 1);
@@ -146,7 +146,7 @@ TEST_F(Standings, PutTheHeaviestFirstAndAddUpForOneAddress) {
   EXPECT_EQ(records[2].standing.weight, 0U);
 }
 
-TEST_F(Standings, FollowTheWarningWeightAndKeepThePrimaryFirst) {
+TEST_F(Standings, UsesTheWarningWeightAndKeepsThePrimaryFirst) {
   ServiceRecord weighted;
   weighted.passingWeight = 9;
   weighted.warningWeight = 0;

@@ -6,7 +6,7 @@ namespace {
 
 using EtcdKeys = OnEtcd;
 
-TEST_F(EtcdKeys, ThatAreDeletedStopTheNodeUntilItIsRecovered) {
+TEST_F(EtcdKeys, StopsTheNodeUntilARecoveryWhenItsKeysAreDeleted) {
   TestNode& only = startOne();
   etcd_.control({"del", "--prefix", "/clusterkit/"});
   expectStoppedBy(only, "deleted", "recover");
@@ -23,7 +23,7 @@ TEST_F(EtcdKeys, ThatAreDeletedStopTheNodeUntilItIsRecovered) {
   EXPECT_EQ(only.value("key"), "first");
 }
 
-TEST_F(EtcdKeys, FromABackupStopANodeThatKnowsMore) {
+TEST_F(EtcdKeys, StopsTheNodeWhenEtcdIsRestoredFromAnOlderBackup) {
   TestNode& only = startOne();
   etcd_.saveBackup();
   ASSERT_TRUE(writes(only, "key", "after the backup"));
@@ -38,7 +38,7 @@ TEST_F(EtcdKeys, FromABackupStopANodeThatKnowsMore) {
   EXPECT_TRUE(eventually([&] { return only.value("key") == "after the backup"; }));
 }
 
-TEST_F(EtcdKeys, OfARecoveredClusterRefuseAnOldNode) {
+TEST_F(EtcdKeys, RefusesAnOldNodeAfterARecovery) {
   TestNode& survivor = startOne();
   TestNode& old = cluster_.addStarted();
   ASSERT_TRUE(eventually([&] { return old.ready() && cluster_.allActive(2); }));
@@ -53,7 +53,7 @@ TEST_F(EtcdKeys, OfARecoveredClusterRefuseAnOldNode) {
   expectStoppedBy(old, "superseded", "data directory");
 }
 
-TEST_F(EtcdKeys, OfAnotherClusterAreLeftAlone) {
+TEST_F(EtcdKeys, LeavesTheKeysOfAnotherClusterUnchanged) {
   TestNode& owner = startOne();
   TestCluster others(etcd_.nodeSettings());
   TestNode& second = others.addStarted();

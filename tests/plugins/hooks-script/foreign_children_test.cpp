@@ -26,7 +26,7 @@ class ForeignChildren : public testing::Test {
   struct sigaction before_ {};
 };
 
-TEST_F(ForeignChildren, ThatNobodyWaitsForStillSayWhatBecameOfTheEvent) {
+TEST_F(ForeignChildren, ReportsTheExitStatusWhenSigchldIsIgnored) {
   handle(SIG_IGN);
   const Holdings before = Holdings::now();
   const Options given = {{"on_failure", "dead_letter"}};
@@ -46,7 +46,7 @@ TEST_F(ForeignChildren, ThatNobodyWaitsForStillSayWhatBecameOfTheEvent) {
   EXPECT_EQ(::signal(SIGCHLD, SIG_IGN), SIG_IGN) << "it is the application's";
 }
 
-TEST_F(ForeignChildren, OfAStreamAnswerAsWell) {
+TEST_F(ForeignChildren, DeliversToAStreamWhenSigchldIsIgnored) {
   handle(SIG_IGN);
   const auto sink =
       ScriptUnderTest::shell("while read -r event; do echo 7 >&3; done\n", {{"mode", "stream"}});
@@ -54,7 +54,7 @@ TEST_F(ForeignChildren, OfAStreamAnswerAsWell) {
 }
 
 // From then on this process has its scripts supervised.
-TEST_F(ForeignChildren, ThatSomebodyElseWaitsForRunOnceMoreAtTheMost) {
+TEST_F(ForeignChildren, LosesAtMostOneExitStatusWhenTheApplicationReapsChildren) {
   handle([](int) {
     const int error = errno;
     while (::waitpid(-1, nullptr, WNOHANG) > 0) {

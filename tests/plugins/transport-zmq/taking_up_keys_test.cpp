@@ -89,7 +89,7 @@ class TakingUpKeys : public ZmqNetwork {
   std::vector<PeerOf> records;
 };
 
-TEST_F(TakingUpKeys, OneByOneWhileMessagesFlow) {
+TEST_F(TakingUpKeys, DeliversMessagesWhileNodesGetKeysOneByOne) {
   ASSERT_TRUE(allHearEachOther());
   for (const std::uint64_t member : members) {
     restartWithKey(member);
@@ -101,7 +101,7 @@ TEST_F(TakingUpKeys, OneByOneWhileMessagesFlow) {
   EXPECT_TRUE(allTakeOnlyKeys());
 }
 
-TEST_F(TakingUpKeys, WhoWasAwayComesBackWithoutOne) {
+TEST_F(TakingUpKeys, AcceptsANodeThatReturnsWithoutAKey) {
   stop(3);
   restartWithKey(1);
   restartWithKey(2);
@@ -114,7 +114,7 @@ TEST_F(TakingUpKeys, WhoWasAwayComesBackWithoutOne) {
   EXPECT_TRUE(allTakeOnlyKeys());
 }
 
-TEST_F(TakingUpKeys, WhoWasAwayComesBackWithOne) {
+TEST_F(TakingUpKeys, AcceptsANodeThatReturnsWithAKey) {
   stop(3);
   restartWithKey(1);
   restartWithKey(2);
@@ -126,7 +126,7 @@ TEST_F(TakingUpKeys, WhoWasAwayComesBackWithOne) {
   EXPECT_TRUE(allTakeOnlyKeys());
 }
 
-TEST_F(TakingUpKeys, AfterwardsNobodyHearsAStranger) {
+TEST_F(TakingUpKeys, RefusesUnauthenticatedClientsOnceAllNodesHaveKeys) {
   takeUpKeys();
   ASSERT_TRUE(allHearEachOther());
   Node& closed = *nodes[2];
@@ -142,7 +142,7 @@ TEST_F(TakingUpKeys, AfterwardsNobodyHearsAStranger) {
   EXPECT_TRUE(allHearEachOther());
 }
 
-TEST_F(TakingUpKeys, AStrangersConnectionEndsWithTheChange) {
+TEST_F(TakingUpKeys, ClosesUnauthenticatedConnectionsOnceAllNodesHaveKeys) {
   Node& node = restartWithKey(1);
   Stranger stranger(node.endpoint());
   ASSERT_TRUE(sends(stranger, {frameBytes(3, 0, 2, 1, 9, 1, "anybody could say this")}));
@@ -174,7 +174,7 @@ TEST_F(TakingUpKeys, HalfAGreetingIsCutAfterTwoSecondsAndAForeignOneAtOnce) {
   EXPECT_GT(std::chrono::steady_clock::now() - begun, 1500ms);
 }
 
-TEST_F(TakingUpKeys, LargeMessagesArriveMeanwhile) {
+TEST_F(TakingUpKeys, DeliversLargeMessagesWhileOnlySomeNodesHaveKeys) {
   Node &keyed = restartWithKey(1), &alsoKeyed = restartWithKey(2), &plain = *nodes[3];
   tellAll();
   const std::string large(8 << 20, 'z');
@@ -217,7 +217,7 @@ TEST_F(TakingUpKeys, ANewNodeIsReachedByALeaderThatItDoesNotKnowYet) {
   EXPECT_FALSE(sends(liar, hello, 300ms)) << "a member does not even answer";
 }
 
-TEST_F(TakingUpKeys, WhoHasNoneAfterwardsIsToldWhatToSet) {
+TEST_F(TakingUpKeys, NamesTheMissingSettingWhenANodeRestartsWithoutItsKey) {
   takeUpKeys();
   stop(3);
   Node& node = start(3, {});
