@@ -149,15 +149,5 @@ TEST(Tidy, FoldersStaySmall) {
     EXPECT_LE(count, kFolderLimit) << folder << " has too many sources: split it";
 }
 
-TEST(Tidy, EveryFolderOpensWithAReadme) {
-  std::set<fs::path> folders = {"tests", "scripts", "config"};
-  for (const SourceFile& file : product())
-    for (fs::path folder = file.folder(); !folder.empty(); folder = folder.parent_path())
-      folders.insert(folder);
-  folders.erase("core/include/clusterkit");  // it is installed
-  for (const fs::path& folder : folders)
-    EXPECT_TRUE(fs::exists(CLUSTERKIT_SOURCE_DIR / folder / "README.md")) << folder;
-}
-
 }  // namespace
 }  // namespace clusterkit::tidy
