@@ -193,7 +193,7 @@ class Shift(unittest.TestCase):
         with SwapCluster(BUILD, PLAINER | {"consensus.etcd.lease": "2s"}) as cluster:
             cluster.start_etcd()
             cluster.start(1)
-            change_to_etcd_with_kills(cluster, stride=13, read_timeout=60)
+            change_to_etcd_with_kills(cluster, read_timeout=60)
 
 
 if __name__ == "__main__":

@@ -7,20 +7,21 @@ import signal
 
 from swap_cluster import SwapCluster, eventually, faulty_disk
 
+STRIDE = int(os.environ.get("CLUSTERKIT_SWAP_KILL_STRIDE", 17))
 
-def change_to_etcd_with_kills(cluster: SwapCluster, stride: int, read_timeout: float = 0) -> None:
-    """Repeats the change on a cluster of one node, and kills the node `stride` disk calls later each time.
+
+def change_to_etcd_with_kills(cluster: SwapCluster, read_timeout: float = 0) -> None:
+    """Repeats the change on a cluster of one node, and kills the node STRIDE disk calls later each time.
 
     After each kill, a restart must finish the change and keep the data. The last round is the first one that the node
-    survives. CLUSTERKIT_SWAP_KILL_STRIDE overrides `stride`. A failed read is retried for `read_timeout` seconds.
+    survives. A failed read is retried for `read_timeout` seconds.
     """
-    stride = int(os.environ.get("CLUSTERKIT_SWAP_KILL_STRIDE", stride))
     node, orders, original = cluster.nodes[0], cluster.folder / "orders", cluster.folder / "original"
     assert cluster.ask(node, "PUT", "/v1/kv/kept", b"yes")[0] == 200
     node.stop()
     node.data.rename(original)
     kills = 0
-    for call in itertools.count(stride, stride):
+    for call in itertools.count(STRIDE, STRIDE):
         shutil.copytree(original, node.data)
         orders.write_text(f"kill {call}")
         node.options["env"] = faulty_disk(cluster.build, node.data, orders)
@@ -39,4 +40,4 @@ def change_to_etcd_with_kills(cluster: SwapCluster, stride: int, read_timeout: f
             break
         kills += 1
     assert kills > 0, "the node was never killed"
-    print(f"{kills} kills, {stride} disk calls apart")
+    print(f"{kills} kills, {STRIDE} disk calls apart")

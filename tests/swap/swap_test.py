@@ -261,7 +261,7 @@ class Swap(unittest.TestCase):
         store = os.environ.get("CLUSTERKIT_SWAP_STORE", "sqlite")
         with SwapCluster(BUILD, {"plugins.store": store}) as cluster:
             self.start(cluster, "consensus-etcd", size=1)
-            change_to_etcd_with_kills(cluster, stride=17)
+            change_to_etcd_with_kills(cluster)
 
     @needs_preload
     def test_keeps_the_partitions_of_a_node_whose_copy_outlasts_the_grace(self) -> None:

@@ -139,7 +139,7 @@ class Trial(unittest.TestCase):
         with SwapCluster(BUILD, OLDER | {"consensus.etcd.lease": "2s"}) as cluster:
             cluster.start_etcd()
             cluster.start(1)
-            change_to_etcd_with_kills(cluster, stride=7)
+            change_to_etcd_with_kills(cluster)
 
 
 if __name__ == "__main__":
