@@ -129,6 +129,20 @@ TEST(BadLink, TransferDoesNotWaitForEntriesThatAreLost) {
   EXPECT_EQ(cluster.node(leader).alarms(), std::vector{Alarm::AppendsLost});
 }
 
+TEST(BadLink, TransferDoesNotBlameTheNetworkWhenAllNodesStop) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    SimCluster cluster(seed, {A, B, C});
+    const MemberId leader = convergedLeader(cluster, seed);
+    cluster.network().filter = [](const Message& m) { return !carriesEntries(m); };
+    cluster.propose(leader, "stopping");
+    cluster.transfer(leader, MemberId{});
+    cluster.runFor(100ms);
+    for (const MemberId follower : cluster.followers()) cluster.crash(follower);
+    cluster.runFor(2s);
+    EXPECT_TRUE(cluster.node(leader).alarms().empty()) << seed;
+  }
+}
+
 TEST(BadLink, ReadThatWaitsBehindAnotherSucceedsWhenOneRoundTripFitsTheTimeout) {
   SoloNode node(stateOf(A, configurationOf({A, B, C}), {}, HardState{term(5), {}, {}}));
   node.receive(B, term(5), Heartbeat{});

@@ -271,7 +271,7 @@ class Raft {
   void handOver();
   void campaignSoon();
   bool othersCouldElect() const;
-  void resign(Alarm why);
+  void resign(std::optional<Alarm> why);
   bool transferIsStuck() const;
   void settleTransfer();
 

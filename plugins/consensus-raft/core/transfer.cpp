@@ -98,7 +98,11 @@ void Raft::tickTransfer() {
     if (!gone && transferIsStuck()) {
       send(leader->transfer->to, TimeoutNow{});
       leader->transfer->deadline = now_ + 3 * timeout_.at(now_);  // The caller learns who wins.
-      return resign(Alarm::AppendsLost);
+      // Voters that have fallen silent, as when all nodes stop, say nothing about this node's network.
+      const bool othersRespond = hasQuorum(configuration(), [this](MemberId id) {
+        return id == self_ || now_ - progressOf(id)->lastContact < options_.electionTimeout / 2;
+      });
+      return resign(othersRespond ? std::optional(Alarm::AppendsLost) : std::nullopt);
     }
     if (!gone && now_ < leader->transfer->deadline) return;
     endTransfer(leader->transfer, OutcomeCode::Timeout);
@@ -122,9 +126,9 @@ void Raft::handOver() {
 }
 
 // This node has the longest log and would win the next election, so it lets the others campaign first.
-void Raft::resign(Alarm why) {
+void Raft::resign(std::optional<Alarm> why) {
   const bool abstains = othersCouldElect();
-  ready_.alarms.push_back(why);
+  if (why) ready_.alarms.push_back(*why);
   becomeFollower(term_, MemberId{});
   if (!abstains) return;
   electionDeadline_ += 2 * timeout_.at(now_);
@@ -158,7 +162,7 @@ void Raft::tickFitness() {
   if (*why == Alarm::StoreFull && commit_ < log_.lastIndex()) return;
   if (*why == Alarm::LogFull && std::exchange(gaveWayFull_, true)) return;
   handOver();
-  resign(*why);
+  resign(why);
 }
 
 // This leader still commits and applies, so it hands over in an orderly way: the target first gets the whole log.
