@@ -60,7 +60,7 @@ interface Subject { subject: string; well: boolean; summary: string; findings: s
 interface CheckedSink { name: string; state: string; lag: number; last_error: string }
 interface CheckedNode {
   id: string; answers: boolean; silence: string; problem: string; warnings: string[]; lag: number; sinks: CheckedSink[]; sinks_known: boolean;
-  stall?: string; disk_delay_ms?: number;
+  status: string; stall?: string; disk_delay_ms?: number;
 }
 interface Check { well: boolean; subjects: Subject[]; nodes: CheckedNode[]; age_ms: number }
 interface Calls { count: number; time_us: number }

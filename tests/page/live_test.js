@@ -45,15 +45,19 @@ stories('Live', {
   },
 
   async SaysWhatToDoAsTheCommandDoes({ cluster, window }) {
-    const nodes = await cluster().start(3);
+    const nodes = await cluster({ rebalance: { grace: '1h' } }).start(3);
     const page = await (await window()).open(nodes.url());
     await sees(page, '3 of 3 answer');
     const healthy = page.getByRole('heading', { name: 'The cluster is healthy' });
     await eventually('the verdict is that of the node', async () => (await nodes.get('/v1/check')).well === (await healthy.isVisible()));
     await nodes.kill(3);
     await nodes.noticeDeaths();
-    await sees(page, /needs? your attention/);
     await sees(page.locator('.findings'), 'node-3 is down: read its log');
+    await sees(page, '1 problem needs your attention');
+    await sees(page.locator('.list'), 'node-3 is down');
+    assert.equal(await page.getByText('The cluster is degraded: 2 of 3').count(), 1);
+    await visit(page, '#/partitions');
+    await sees(page.getByRole('table').locator('s'), 'node-3');
   },
 
   async PlotsWhatHappenedBeforeItWasOpened({ cluster, window }) {
@@ -99,6 +103,7 @@ stories('Live', {
     await sees(page.locator('.findings'), 'no lease is renewed');
     await sees(page.locator('.findings'), 'node-2');
     await sees(page.locator('.findings'), 'mail');
+    await sees(row(page, 'node-2'), 'no response');
     const views = {
       nodes: 'node-3', partitions: 'partition-1', values: 'color', 'values/color': '3 bytes', 'groups/mail': 'partition-1', services: 'web', locks: 'backup', events: 'color',
     };

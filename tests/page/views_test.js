@@ -48,6 +48,7 @@ stories('Views', {
       await sees(page, text);
       found.push(...(await violations(page)));
     }
+    assert.equal(await link(page, 'Open sink billing').first().getAttribute('href'), '#/sinks/billing');
     nodes.signal(1, 'SIGSTOP');
     await sees(page, 'node-1 does not respond.');
     found.push(...(await violations(page)));

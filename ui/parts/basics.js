@@ -13,7 +13,7 @@ const TONES = [
   ['info', ['joining', 'moving', 'starting', 'releasing']],
   ['warn', ['suspect', 'draining', 'drained', 'warning', 'under_replicated', 'paused', 'waiting', 'reserved', 'leaving',
     'absent', 'restarting', 'retrying', 'deleting', 'removed']],
-  ['bad', ['down', 'critical', 'offline', 'unassigned', 'failed', 'stuck', 'free', 'evicted']],
+  ['bad', ['down', 'critical', 'offline', 'unassigned', 'failed', 'stuck', 'free', 'evicted', 'stalled', 'no_response']],
 ];
 
 /** @param {string} state @returns {Tone} */

@@ -40,9 +40,16 @@ export function eventSentence(event) {
   return h('span.event', { class: tone }, text, event.by && faint(` by ${event.by}`));
 }
 
+/** A node that fails changes the health twice, as suspect and as down, and both events read the same. @param {ClusterEvent[]} events */
+function withoutRepeatedHealth(events) {
+  const health = events.filter((event) => event.type === 'cluster_health_change');
+  const repeated = health.filter((event, i) => i > 0 && ['status', 'healthy_nodes', 'total_nodes'].every((field) => event[field] === health[i - 1][field]));
+  return events.filter((event) => !repeated.includes(event));
+}
+
 /** @param {string} title @param {import('../lib/event_log.js').Filter} filter */
 export function recentEvents(title, filter) {
   return may('events') && card(title, shown(eventTail(filter), ({ events }) => (events.length
-    ? h('ol.list', {}, events.map((event) => h('li', { key: event.seq }, eventSentence(event), faint(ago(event.timestamp)))))
+    ? h('ol.list', {}, withoutRepeatedHealth(events).map((event) => h('li', { key: event.seq }, eventSentence(event), faint(ago(event.timestamp)))))
     : empty('No matching events are retained'))), link(['events'], 'All events', { type: filter.types, q: filter.text }));
 }

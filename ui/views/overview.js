@@ -1,8 +1,9 @@
 // The health of the cluster, with advice on each problem.
 import { may } from '../lib/access.js';
-import { check, outage, rebalance, serviceList } from '../lib/cluster.js';
+import { check, members, outage, pageAt, rebalance, serviceList, status } from '../lib/cluster.js';
 import { h } from '../lib/dom.js';
 import { MAP_EVENTS, NODE_EVENTS, REBALANCE_EVENTS } from '../lib/event_log.js';
+import { href } from '../lib/route.js';
 import { count, span } from '../lib/words.js';
 import { card, link, shown } from '../parts/basics.js';
 import { recentEvents } from '../parts/event_list.js';
@@ -14,6 +15,7 @@ import { rebalanceCard } from '../parts/rebalance.js';
 
 const FINDINGS_SHOWN = 5; // of one subject, before the rest is folded
 const OLD_MS = 6000;
+const CONSEQUENCE = / may fail until | too few live copies: start the nodes that are down|^the primaries are uneven /;
 
 /** @param {string} subject */
 const viewOf = (subject) => (['partitions', 'groups', 'sinks', 'services', 'values'].includes(subject) ? subject : 'nodes');
@@ -21,9 +23,27 @@ const viewOf = (subject) => (['partitions', 'groups', 'sinks', 'services', 'valu
 /** @param {Subject} one */
 const isAboutQuorum = ({ subject }) => ['leader', 'voters', 'engine'].includes(subject);
 
+/** A sink's controls and dead letters are in the web UI of its own node. @param {string} finding */
+function sinkLink(finding) {
+  const [, name, id] = /^sink (\S+) of (\S+) /.exec(finding) ?? [];
+  const node = members().data?.nodes.find((one) => one.id === id);
+  if (!node) return null;
+  const place = href(['sinks', name]);
+  return [' ', h('a', { href: id === status().data?.node.id ? place : pageAt(node, place) }, `Open sink ${name}`)];
+}
+
+/**
+ * Drops the findings that only follow from nodes that are down. The summaries of their subjects still show the effect.
+ * @param {Subject[]} troubled @param {CheckedNode[]} nodes @returns {Subject[]}
+ */
+function causesOnly(troubled, nodes) {
+  if (!nodes.some((node) => node.status === 'down') || !troubled.some(({ subject }) => subject === 'nodes')) return troubled;
+  return troubled.map((one) => ({ ...one, findings: one.findings.filter((finding) => !CONSEQUENCE.test(finding)) })).filter((one) => one.findings.length);
+}
+
 /** @param {Subject} subject */
 function findingsOf({ subject, findings }) {
-  const lines = findings.map((finding) => h('p', {}, advice(finding)));
+  const lines = findings.map((finding) => h('p', {}, advice(finding), sinkLink(finding)));
   return h('li', { key: subject }, link([viewOf(subject)], subject), h('div', {}, lines.slice(0, FINDINGS_SHOWN),
     lines.length > FINDINGS_SHOWN && h('details', {}, h('summary', {}, `${lines.length - FINDINGS_SHOWN} more`), lines.slice(FINDINGS_SHOWN))));
 }
@@ -48,7 +68,8 @@ function verdict(result) {
   const alarm = outage();
   const subjects = alarm ? duringOutage(result.subjects) : result.subjects;
   const troubled = subjects.filter((subject) => !subject.well);
-  const findings = troubled.flatMap((subject) => subject.findings).length;
+  const causes = causesOnly(troubled, result.nodes);
+  const findings = causes.flatMap((subject) => subject.findings).length;
   const tone = alarm ? 'bad' : result.well ? 'good' : 'warn';
   const toneOf = (/** @type {Subject} */ one) => (one.well ? 'good' : alarm && isAboutQuorum(one) ? 'bad' : 'warn');
   return [
@@ -57,7 +78,7 @@ function verdict(result) {
         h('h2', { 'aria-live': 'polite' }, alarm || (result.well ? 'The cluster is healthy' : `${count(findings, 'problem needs', 'problems need')} your attention`)),
         h('p.faint', {}, `${subjects.length - troubled.length} of ${subjects.length} cluster checks `,
           checked > OLD_MS ? `passed ${span(checked)} ago.` : 'pass.', failingServices()))),
-    troubled.length > 0 && h('ul.findings', { class: tone }, troubled.map(findingsOf)),
+    troubled.length > 0 && h('ul.findings', { class: tone }, causes.map(findingsOf)),
     h('ul.subjects', {}, subjects.map((one) =>
       h('li', { key: one.subject, class: toneOf(one) }, icon(one.well ? 'good' : 'warn'),
         h('div', {}, link([viewOf(one.subject)], one.subject), h('span.unseen', {}, one.well ? ' is healthy: ' : ' needs attention: '), h('p.faint', {}, one.summary))))),

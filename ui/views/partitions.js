@@ -7,7 +7,7 @@ import { numberOf, partitions as partitionMap } from '../lib/maps.js';
 import { amend, param, queryOf } from '../lib/route.js';
 import { read } from '../lib/store.js';
 import { count, number, spoken } from '../lib/words.js';
-import { ago, badge, card, empty, facts, faint, heading, link, nodeLink, nodeLinks, padded, shown, toneOf, urgency } from '../parts/basics.js';
+import { ago, badge, card, empty, facts, faint, heading, joined, link, nodeLink, nodeLinks, padded, shown, toneOf, urgency } from '../parts/basics.js';
 import { recentEvents } from '../parts/event_list.js';
 import { explanation } from '../parts/explain.js';
 import { lanes } from '../parts/lanes.js';
@@ -22,6 +22,14 @@ function states(all) {
   return [...counts].sort(([a], [b]) => urgency(b) - urgency(a)).map(([state, n]) => badge(`${number(n)} ${state}`, toneOf(state)));
 }
 
+/** @param {string} id */
+const ownerLink = (id) => (members().data?.nodes.some((node) => node.id === id && node.status === 'down')
+  ? h('s', { title: 'This node is down' }, nodeLink(id), h('span.unseen', {}, ' (down)'))
+  : nodeLink(id));
+
+/** @param {string[]} ids */
+const ownerLinks = (ids) => (ids.length ? joined(ids.map(ownerLink)) : faint('none'));
+
 /** @param {Partition[]} rows */
 const partitionTable = (rows) => table({
   label: 'Partitions', rows, key: numberOf, order: 'State', size: 16,
@@ -29,8 +37,8 @@ const partitionTable = (rows) => table({
   columns: [
     { title: 'Partition', cell: (row) => link(['partitions', row.id]), sort: numberOf },
     { title: 'State', cell: (row) => badge(row.state), sort: (row) => urgency(row.state) },
-    { title: 'Primary', cell: (row) => [nodeLink(row.primary_node), row.pinned_to && faint(` pinned to ${row.pinned_to}`)], sort: (row) => row.primary_node },
-    { title: 'Replicas', cell: (row) => nodeLinks(row.replica_nodes), style: 'grow wide' },
+    { title: 'Primary', cell: (row) => [ownerLink(row.primary_node), row.pinned_to && faint(` pinned to ${row.pinned_to}`)], sort: (row) => row.primary_node },
+    { title: 'Replicas', cell: (row) => ownerLinks(row.replica_nodes), style: 'grow wide' },
     { title: 'Epoch', cell: (row) => row.epoch, sort: (row) => row.epoch, style: 'number wide' },
   ],
 });
@@ -57,7 +65,7 @@ function list() {
     heading('Partitions', { beside: map.data && states(map.data.partitions), below }, rebalanceButton(moves)),
     card('Copies on each node', shown(map, ({ partitions }) => shown(nodes, (all) => lanes(all.nodes, partitions, moves?.rebalance?.handoffs, '')))),
     moves && rebalanceCard(moves, true),
-    h('div.halves', {},
+    h('div.mainly', {},
       card('Owners', shown(map, ({ partitions }) => partitionTable(partitions)), filter('Filter partitions')),
       h('div.stack', {}, lookup(), recentEvents('Latest moves', { types: ['partition_change'], count: 12 }))),
   ];
@@ -92,8 +100,8 @@ function one(id) {
     heading(id, { above: [link(['partitions'], 'Partitions')], beside: found.data && badge(found.data.state) }),
     shown(found, (partition) => [
       h('div.card', {}, padded(facts({
-        Primary: nodeLink(partition.primary_node),
-        Replicas: nodeLinks(partition.replica_nodes),
+        Primary: ownerLink(partition.primary_node),
+        Replicas: ownerLinks(partition.replica_nodes),
         Epoch: partition.epoch,
         'Pinned to': partition.pinned_to && nodeLink(partition.pinned_to),
         'Moves to': some(partition.handoff?.target ?? partition.planned),
