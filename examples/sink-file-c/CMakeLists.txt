@@ -2,7 +2,7 @@ cmake_minimum_required(VERSION 3.25)
 project(sink-file-c LANGUAGES C)
 find_package(ClusterKit REQUIRED)
 
-# CHECK: ctest runs `clusterkit check-plugin` on it.
+# CHECK: ctest runs `clusterkit check-plugin` on it with these options. Change them when the plugin's options change.
 clusterkit_add_plugin(sink-file-c KIND sink SOURCES sink-file-c.c CHECK --set path={file})
 
 # The daemon finds the plugin and takes the sample section. Nothing is started, and no event is delivered.
@@ -10,6 +10,6 @@ enable_testing()
 set(daemon $<TARGET_FILE:ClusterKit::clusterkitd> --plugin-path ${CMAKE_BINARY_DIR})
 add_test(NAME listed COMMAND ${daemon} --list-plugins)
 set_tests_properties(listed PROPERTIES PASS_REGULAR_EXPRESSION "sink\\.sink-file-c ")
-# The check creates the sink, and this one opens its file then.
-add_test(NAME configured COMMAND ${daemon} --check-config --config ${CMAKE_SOURCE_DIR}/sink-file-c.ini
-  --set sink.sink-file-c.path=${CMAKE_BINARY_DIR}/events.jsonl)
+# The check creates the sink. It reads a copy of the file, so that relative paths lead into the build directory.
+configure_file(sink-file-c.ini sample.ini COPYONLY)
+add_test(NAME configured COMMAND ${daemon} --check-config --config ${CMAKE_CURRENT_BINARY_DIR}/sample.ini)
