@@ -10,6 +10,7 @@
 #include "cli/common/command_line.hpp"
 #include "cli/invocation.hpp"
 #include "cli/table/aliases.hpp"
+#include "cli/table/overview.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -23,17 +24,16 @@ std::string padded(std::string text, std::size_t columns) {
 }
 
 // Prints `head`, and then the items in as many lines as they need, each indented by `indent` columns.
-void printWrapped(Printer& out, Span head, std::size_t indent, const std::vector<std::string>& items,
-                  std::string_view gap = " ") {
+void printWrapped(Printer& out, Span head, std::size_t indent, const std::vector<std::string>& items) {
   if (head.text.size() > indent) {
     out.line({std::string(head.text, 0, head.text.find_last_not_of(' ') + 1), head.tone});
     head = std::string(indent, ' ');
   }
   std::string line;
   for (const std::string& item : items) {
-    if (!line.empty() && indent + line.size() + gap.size() + item.size() > kHelpColumns)
+    if (!line.empty() && indent + line.size() + 1 + item.size() > kHelpColumns)
       out.spans({std::exchange(head, std::string(indent, ' ')), std::exchange(line, {})});
-    line.append(line.empty() ? "" : gap).append(item);
+    line.append(line.empty() ? "" : " ").append(item);
   }
   out.spans({head, line});
 }
@@ -42,32 +42,20 @@ void printParagraph(Printer& out, const std::string& text) {
   printWrapped(out, {}, 0, splitTrimmed(text, ' '));
 }
 
-// Returns names such as "kv get|put|delete", or "rebalance [plan|show]" if the first word is a command too.
-std::vector<std::string> shortNamesIn(const CommandGroup& group) {
-  std::vector<std::string> names;
-  std::string first;
-  for (const Command& command : group.commands) {
-    const std::vector<std::string> words = splitTrimmed(command.name, ' ');
-    if (std::exchange(first, words[0]) != words[0] || words.size() == 1)
-      names.emplace_back(command.name);
-    else if (names.back() == first)
-      names.back() += " [" + words[1] + "]";
-    else if (names.back().ends_with(']'))
-      names.back().insert(names.back().size() - 1, "|" + words[1]);
-    else if (kTitleColumns + names.back().size() + 1 + words[1].size() > kHelpColumns)
-      names.emplace_back(command.name);
-    else
-      names.back() += "|" + words[1];
+void printGroup(Printer& out, const CommandGroup& group) {
+  std::string title = group.title;
+  for (const OverviewRow& row : overviewOf(group)) {
+    const std::string head = padded(std::exchange(title, {}), kTitleColumns) + row.word;
+    const std::string text =
+        row.summary + (row.subcommands.empty() ? "" : " (" + joined(row.subcommands) + ")");
+    printWrapped(out, {padded(head, kFlagColumns), Tone::Strong}, kFlagColumns, splitTrimmed(text, ' '));
   }
-  return names;
 }
 
 void printOverview(Printer& out) {
   out.line(kFirstLine);
   out.line();
-  for (const CommandGroup& group : commandGroups())
-    printWrapped(out, {padded(group.title, kTitleColumns), Tone::Strong}, kTitleColumns, shortNamesIn(group),
-                 "  ");
+  for (const CommandGroup& group : commandGroups()) printGroup(out, group);
   out.line();
   out.spans({{padded("Options", kTitleColumns), Tone::Strong},
              "--address HOST:PORT,...  --json  --token-file FILE  --version"});

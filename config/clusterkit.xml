@@ -134,7 +134,7 @@
     <!-- <events></events> -->
     <!-- Which nodes deliver: every node, or only the leader (every, leader). -->
     <!-- <scope>every</scope> -->
-    <!-- Where a sink without a cursor starts: at this node's own start, or at the oldest retained event (new, oldest). Can be reloaded. -->
+    <!-- Where a sink starts unless its name has a cursor: with new events, or at the oldest retained one (new, oldest). Can be reloaded. -->
     <!-- <start>new</start> -->
     <!-- Concurrent deliveries; above 1, events are ordered per partition only (1 to 50). Can be reloaded. -->
     <!-- <concurrency>1</concurrency> -->

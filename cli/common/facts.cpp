@@ -17,6 +17,8 @@ void Facts::print(const Session& session) const {
     std::string words = fact.name;
     std::replace(words.begin(), words.end(), '_', ' ');
     if (words.ends_with("bytes")) words.replace(words.rfind("bytes"), std::string::npos, "size");
+    if (words == "folder") words = "directory";
+    if (words == "values") words = "keys";
     table.add({{fact.name, Tone::Strong, words}, fact.value.text.empty() ? Span("-") : fact.value});
     json.key(fact.name).raw(fact.json);
   }

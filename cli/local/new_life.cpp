@@ -29,9 +29,10 @@ std::string ofTokens(const ClusterState& copy) {
 }
 
 std::string ofLocks(const ClusterState& copy, const ClusterState& restored) {
-  const std::size_t kept = restored.locks.size();
-  const std::string held = "; of " + std::to_string(copy.locks.size()) + " held locks " +
-                           std::to_string(copy.locks.size() - kept) + " are released";
+  const std::size_t released = copy.locks.size() - restored.locks.size();
+  const std::string held = released == 0 ? ""
+                                         : "; of " + counted(copy.locks.size(), "held lock") + " " +
+                                               counted(released, "is", "are") + " released";
   if (restored.lockWait == Duration{})
     return "locks are granted immediately, although an earlier holder may still run" + held;
   const std::string wait = formatDuration(restored.lockWait);
@@ -43,6 +44,7 @@ std::string ofServices(const ClusterState& copy, const ClusterState& restored) {
   const std::string since = "services registered since " + rfc3339Seconds(copy.lastStamp) + " are unknown";
   if (restored.nodes.size() > 1) return since;
   if (restored.level < 2) return since + "; those of the other nodes are dropped";
+  if (restored.parkedServices.empty()) return since;
   return since + "; " + std::to_string(restored.parkedServices.size()) +
          " services of the other nodes come back when these join, and are critical until their checks pass";
 }
@@ -82,8 +84,9 @@ std::string ofPartitions(const ClusterState& copy, const ClusterState& restored)
            "clusterkit promote --all --lose-writes" + ofOldStores(copy);
   if (restored.nodes.size() > 1)
     return "keep their owners; a node that has not joined within rebalance.grace loses its partitions";
-  return std::to_string(restored.health.partitionsOffline) +
-         " had no copy on this node, and begin empty; the other nodes copy from this one" +
+  const auto empty = restored.health.partitionsOffline;
+  return (empty == 0 ? "" : std::to_string(empty) + " had no copy on this node, and begin empty; ") +
+         "the other nodes copy from this one" +
          (isSafe(restored) ? ", and their stores drop what they have" : "");
 }
 
@@ -127,7 +130,9 @@ void announce(const Session& session, const std::vector<Difference>& differences
   }
   Printer error = standardError();
   error.line("What will be different afterwards:");
-  for (const auto& [subject, text] : differences) error.spans({"  ", {subject, Tone::Strong}, ": " + text});
+  for (const auto& [subject, text] : differences)
+    error.spans(
+        {"  ", {subject, Tone::Strong, std::string_view(subject) == "values" ? "keys" : ""}, ": " + text});
 }
 
 }  // namespace clusterkit::cli

@@ -1,16 +1,28 @@
 // `clusterkit reload`: makes the node reload its configuration.
 
+#include <algorithm>
+
 #include "cli/common/answers.hpp"
 
 namespace clusterkit::cli {
 namespace {
 
-Table changesTable(const JsonBody& answer) {
-  Table table({"KEY", "BEFORE", "AFTER", "COUNTS"});
+// Returns whether `key` belongs to a sink that does not exist on this `side`, "before" or "after".
+bool isOfAbsentSink(const std::vector<JsonBody>& changes, const std::string& key, const char* side) {
+  const std::string plugin = key.substr(0, key.rfind('.')) + ".plugin";
+  return std::ranges::any_of(changes, [&](const JsonBody& change) {
+    return change.text("key") == plugin && cell(change, side) == "-";
+  });
+}
+
+Table changesTable(const JsonBody& answer, bool forPeople) {
+  Table table({"KEY", "BEFORE", "AFTER", forPeople ? "APPLIES" : "COUNTS"});
+  const std::vector<JsonBody> taken = listIn(answer, "taken");
   const auto add = [&](const char* list, const char* before, const char* after, const std::string& counts) {
     for (const JsonBody& key : listIn(answer, list)) {
       const auto value = [&](const char* name) {
-        return key.flag("secret") == true ? "(secret)" : cell(key, name);
+        if (key.flag("secret") != true) return Span(cell(key, name));
+        return Span("(secret)", Tone::Plain, isOfAbsentSink(taken, cell(key, "key"), name) ? "-" : "");
       };
       table.add({cell(key, "key"),
                  value(before),
@@ -33,8 +45,11 @@ void reload(const Session& session, const Arguments&) {
     throw RequestRefused("this node runs a version that cannot do this: send it SIGHUP, or upgrade it");
   const JsonBody changes = answerIn(checked(answer));
   if (shown(session, answer.body)) {
-    const Table table = changesTable(changes);
+    const Table table = changesTable(changes, session.forPeople());
     table.empty() ? session.out.line("the configuration has not changed") : session.out.table(table);
+    if (table.empty() && session.forPeople())
+      session.out.line(
+          {"to load a replaced Lua script or sink plugin, run clusterkit sink reload NAME", Tone::Faint});
   }
   session.out.flush();
   if (const auto problems = changes.texts("problems"); !problems.empty())

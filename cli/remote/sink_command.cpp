@@ -1,6 +1,7 @@
 // `clusterkit sink`: shows and controls the hook sinks of one node.
 #include <optional>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "base/json_text.hpp"
@@ -28,25 +29,48 @@ Span troubleCount(const JsonBody& sink, const char* field, Tone tone) {
   return {cell(sink, field), sink.number(field) > 0U ? tone : Tone::Plain};
 }
 
-Table factsOfSink(const JsonBody& sink) {
+// The API reports "running" also while deliveries fail. A success clears the last error.
+Span stateOf(const JsonBody& sink) {
+  const std::string state = cell(sink, "state");
+  const bool retries =
+      state == "running" && sink.number("attempts") > 0U && !sink.text("last_error").value_or("").empty();
+  return retries ? Span(state, Tone::Warning, "retrying") : stateSpan(state);
+}
+
+// A sink in standby has nothing to deliver, however old its cursor is.
+Span lagOf(const JsonBody& sink) {
+  if (sink.text("state") == "standby") return {cell(sink, "lag"), Tone::Plain, "-"};
+  return troubleCount(sink, "lag", Tone::Warning);
+}
+
+// A library's error may have several lines. A terminal gets them as one.
+Span errorSpan(const std::string& error, Tone tone = Tone::Plain) {
+  std::istringstream words(error);
+  std::string folded;
+  for (std::string word; words >> word;) folded.append(folded.empty() ? "" : " ").append(word);
+  return {error, tone, folded};
+}
+
+Table factsOfSink(const JsonBody& sink, bool forPeople) {
   Table table;
   const auto add = [&table](const char* name, Span value) {
     table.add({{name, Tone::Strong}, std::move(value)});
   };
   add("sink",
       cell(sink, "name") + ", plugin " + cell(sink, "plugin", "-") + ", scope " + cell(sink, "scope"));
-  add("state", stateSpan(cell(sink, "state")));
+  add("state", stateOf(sink));
   if (sink.flag("copies") == true)
     add("due", counted(sink.requiredNumber("lag"), "call"));
-  else
-    add("place", "event " + cell(sink, "delivered") + " of " + cell(sink, "newest") + ", " +
-                     cell(sink, "lag") + " behind");
-  add("so far", cell(sink, "delivered_total") + " delivered, " + cell(sink, "retries_total") + " repeated, " +
-                    cell(sink, "dead_letters_total") + " given up");
+  else if (!forPeople || sink.text("state") != "standby")
+    add(forPeople ? "cursor" : "place", "event " + cell(sink, "delivered") + " of " + cell(sink, "newest") +
+                                            ", " + cell(sink, "lag") + " behind");
+  add("so far", cell(sink, "delivered_total") + " delivered, " + cell(sink, "retries_total") +
+                    (forPeople ? " retried, " : " repeated, ") + cell(sink, "dead_letters_total") +
+                    (forPeople ? " dead-lettered" : " given up"));
   if (sink.number("attempts") > 0U)
     add("attempts", {cell(sink, "attempts") + " at the next event", Tone::Warning});
   if (const std::string error = cell(sink, "last_error"); !error.empty())
-    add("last error", {error, Tone::Bad});
+    add("last error", errorSpan(error, Tone::Bad));
   if (sink.has("backlog_bytes")) add("backlog", cell(sink, "backlog_bytes") + " bytes on disk");
   if (const auto error = sink.text("backlog_error")) add("backlog error", {*error, Tone::Bad});
   if (const auto gaps = sink.number("gaps_total")) add("lost", {counted(*gaps, "gap"), Tone::Bad});
@@ -81,11 +105,11 @@ std::optional<Letters> lettersOf(const Session& session, const std::string& sink
 
 void printLetters(Printer& out, const Letters& letters) {
   if (letters.total == 0) return out.line("no dead letters");
-  Table table({"DEAD LETTER", "TYPE", "GIVEN UP", "ATTEMPTS", "REASON"});
+  Table table({"DEAD LETTER", "TYPE", out.terminal().present ? "WHEN" : "GIVEN UP", "ATTEMPTS", "REASON"});
   for (const JsonBody& letter : letters.newest) {
     const JsonBody event = letter.object("event").value_or(JsonBody("{}"));
     table.add({cell(event, "seq"), cell(event, "type"), timeSpan(cell(letter, "given_up_at")),
-               cell(letter, "attempts"), cell(letter, "reason")});
+               cell(letter, "attempts"), errorSpan(cell(letter, "reason"))});
   }
   out.table(table);
   if (letters.total > letters.newest.size())
@@ -133,11 +157,12 @@ void sendAllLetters(const Session& session, const std::string& sink) {
 void listSinks(const Session& session, const Arguments&) {
   const auto answer = shown(session, checked(session.client.get("/v1/sinks")));
   if (!answer) return;
-  Table table({"SINK", "PLUGIN", "STATE", "LAG", "DELIVERED", "GIVEN UP", "LAST ERROR"});
+  Table table({"SINK", "PLUGIN", "STATE", "LAG", "DELIVERED",
+               session.forPeople() ? "DEAD-LETTERED" : "GIVEN UP", "LAST ERROR"});
   for (const JsonBody& sink : listIn(*answer, "sinks"))
-    table.add({cell(sink, "name"), cell(sink, "plugin", "-"), stateSpan(cell(sink, "state")),
-               troubleCount(sink, "lag", Tone::Warning), cell(sink, "delivered_total"),
-               troubleCount(sink, "dead_letters_total", Tone::Bad), cell(sink, "last_error", "-")});
+    table.add({cell(sink, "name"), cell(sink, "plugin", "-"), stateOf(sink), lagOf(sink),
+               cell(sink, "delivered_total"), troubleCount(sink, "dead_letters_total", Tone::Bad),
+               errorSpan(cell(sink, "last_error", "-"))});
   session.out.table(table, "this node has no sinks");
 }
 
@@ -146,7 +171,7 @@ void showSink(const Session& session, const Arguments& arguments) {
   const JsonBody sink = answerIn(body);
   const auto letters = lettersOf(session, target, arguments.has("--all"));
   if (session.output == Output::Table) {
-    session.out.table(factsOfSink(sink));
+    session.out.table(factsOfSink(sink, session.forPeople()));
     session.out.line();
     return letters ? printLetters(session.out, *letters)
                    : session.out.line("this node's version cannot list dead letters");

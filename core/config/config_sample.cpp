@@ -85,7 +85,8 @@ std::string referencePage() {
       "* `restart`: when the node restarts.\n"
       "* `cluster`: only in a new cluster. A running cluster keeps\n"
       "  [its own settings](../operate/manage.md#cluster-settings).\n";
-  for (const auto& schema : settingsSchema()) out += "\n" + markdownTable(sampleOf(schema, helpInIni));
+  for (const auto& schema : settingsSchema())
+    if (!schema.rows.empty()) out += "\n" + markdownTable(sampleOf(schema, helpInIni));
   return out;
 }
 

@@ -186,10 +186,13 @@ void LeaderDuties::changeAfterRollCall(const VoterChange& wanted) {
 void LeaderDuties::change(const VoterChange& change) {
   const ClusterState& state = parts_.coordinator.current();
   const bool votes = !parts_.consensus.quorumOutside();
+  std::string_view id = state.nodeIdOf(change.member);
+  for (const auto& removed : state.departed)
+    if (removed.value.member == change.member) id = removed.value.id;
   if (votes)
-    parts_.log.info("voter_change", {{"node", state.nodeIdOf(change.member)}, {"why", change.reason}});
+    parts_.log.info("voter_change", {{"node", id}, {"why", change.reason}});
   else
-    parts_.log.info("member_change", {{"node", state.nodeIdOf(change.member)}, {"why", change.reason}});
+    parts_.log.info("member_change", {{"node", id}, {"why", change.reason}});
   auto done = lifetime_.guard([this, term = term_, votes](const CallOutcome& outcome) {
     if (term_ != term) return;
     if (!outcome.ok() && !votes)

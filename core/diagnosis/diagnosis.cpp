@@ -133,7 +133,8 @@ Subject votersOf(const ClusterAnswer& cluster) {
   else
     subject.findings.push_back(who +
                                (spare == 0 ? "no other voter" : "only " + std::to_string(spare) + " more") +
-                               " may fail until they are back or replaced (docs/operate/manage.md)");
+                               " may fail until " + (silent.size() == 1 ? "it is" : "they are") +
+                               " back or replaced (docs/operate/manage.md)");
   return subject;
 }
 
@@ -278,6 +279,7 @@ Subject partitionsOf(const ClusterAnswer& cluster) {
   if (!cluster.awaitedSink.empty()) subject.summary += " and " + cluster.awaitedSink;
   if (const std::string warning = partitionCountWarning(cluster); !warning.empty())
     subject.summary += "; " + warning;
+  if (const std::string note = noteOn(cluster.evenness); !note.empty()) subject.summary += "; " + note;
   subject.findings = cluster.storeProblems;
   if (!cluster.massFailure.empty()) subject.findings.push_back(cluster.massFailure);
   if (!cluster.awaited.empty())

@@ -15,20 +15,20 @@ std::string amount(std::size_t number, const std::string& what) {
 
 // This and the next two functions return the rest of a sentence that begins with the sink's name, or nothing.
 std::string deliveryProblemOf(const SinkAnswer& sink) {
-  const std::string control = "/v1/sinks/" + sink.name + "/";
+  const auto run = [&sink](const std::string& verb) {
+    return "run clusterkit sink " + verb + " " + sink.name + " on that node";
+  };
   const std::string error = sink.lastError.empty() ? "" : " (" + sink.lastError + ")";
   if (sink.crashedAt != 0)
-    return " is failed" + error + ": POST " + control +
-           "skip skips the event; or set isolation = process or fix the plugin, and POST " + control +
-           "reload (docs/develop/hooks.md)";
+    return " is failed" + error + ": to skip the event, " + run("skip") +
+           "; or set isolation = process or fix the plugin, and reload the sink";
   if (sink.state == "restarting")
     return " is restarting, " + amount(sink.restarts, "time") + " so far" + error +
            ": see the node's log and docs/develop/hooks.md";
   if (sink.cannotStart) return " cannot start" + error + ": repair the receiver; the node keeps trying";
-  if (sink.state == "paused") return " is paused: POST " + control + "resume resumes it";
+  if (sink.state == "paused") return " is paused: " + run("resume");
   if (sink.state == "failed" || sink.state == "stuck")
-    return " is " + sink.state + error + ": see docs/develop/hooks.md, and POST " + control +
-           "reload after fixing its settings";
+    return " is " + sink.state + error + ": fix its settings, and " + run("reload");
   if (sink.attempts >= kManyAttempts && sink.state == "running")
     return " is at attempt " + std::to_string(sink.attempts) + " of event " +
            std::to_string(sink.delivered + 1) + error + ", and is " + amount(sink.lag, "event") +
@@ -38,10 +38,10 @@ std::string deliveryProblemOf(const SinkAnswer& sink) {
            (sink.recentGaps == 0 && sink.backlogError.empty() ? ", before it misses events" : "");
   if (sink.recentRestarts >= kManyRestarts)
     return " keeps crashing, " + amount(sink.recentRestarts, "time") +
-           " recently: see the node's log, and POST " + control + "reload after fixing it";
+           " recently: see the node's log, fix the cause, and " + run("reload");
   if (sink.recentDeadLetters > 0)
-    return " has had " + amount(sink.recentDeadLetters, "new dead letter") + ": GET " + control +
-           "dead-letters lists those that are left (docs/develop/hooks.md)";
+    return " has had " + amount(sink.recentDeadLetters, "new dead letter") +
+           ": to list those that are left, " + run("show");
   return {};
 }
 

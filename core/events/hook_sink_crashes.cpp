@@ -30,8 +30,8 @@ void HookSink::judge() {
   if (!verdict || (skipped_ && skipped_->seq == verdict->seq)) return;
   guilt_ = verdict;
   if (before) return;
-  tellGuilt(*verdict, "POST /v1/sinks/" + rules_.name +
-                          "/skip skips the event, and resume retries it; or set isolation = process or fix "
+  tellGuilt(*verdict, "clusterkit sink skip " + rules_.name +
+                          " skips the event, and resume retries it; or set isolation = process or fix "
                           "the plugin, then reload the sink");
 }
 

@@ -134,7 +134,7 @@ bool Joiner::trySeed(const std::string& seed) {
 
 void Joiner::report(const std::string& seed, const std::string& reason) {
   if (std::exchange(reported_[seed], reason) == reason) return;
-  log_.warn("join_failed", {{"seed", seed}, {"reason", reason}, {"then", "trying on"}});
+  log_.warn("join_failed", {{"seed", seed}, {"reason", reason}, {"then", "retrying"}});
 }
 
 }  // namespace clusterkit

@@ -1,8 +1,18 @@
 #include "node/membership_log.hpp"
 
+#include <algorithm>
 #include <utility>
+#include <vector>
 
 namespace clusterkit {
+namespace {
+
+bool isBootstrap(const std::shared_ptr<const ClusterEvent>& event) {
+  const auto* join = std::get_if<NodeJoin>(&event->body);
+  return join != nullptr && join->kind == NodeJoin::Kind::Bootstrap;
+}
+
+}  // namespace
 
 MembershipLog::MembershipLog(Coordinator& coordinator, const StatusTracker& status, Log& log)
     : status_(status), log_(log) {
@@ -26,11 +36,13 @@ void MembershipLog::onState(const ClusterState& state, Events events) {
   const PersistentMap<StoreRecord> storesBefore = std::exchange(stores_, state.stores);
   if (!present_) return;
   if (storesBefore.hash() != state.stores.hash()) tellOfStores(storesBefore, state);
-  if (rises)
+  if (rises && std::ranges::none_of(events, isBootstrap))
     log_.info("feature_level", {{"feature_level", state.level}, {"effect", "older versions are refused"}});
   for (const auto& event : events) {
     if (const auto* join = std::get_if<NodeJoin>(&event->body)) {
-      log_.info("node_joined", {{"node", join->node->spec.id}, {"nodes", join->clusterSize}});
+      log_.info(
+          "node_joined",
+          {{"node", join->node->spec.id}, {"nodes", join->clusterSize}, {"member", join->node->spec.member}});
     } else if (const auto* back = std::get_if<NodeRejoin>(&event->body)) {
       log_.info("node_is_back", {{"node", back->node->spec.id}, {"after_ms", back->offlineDuration.count()}});
     } else if (const auto* leave = std::get_if<NodeLeave>(&event->body)) {
@@ -53,6 +65,17 @@ void MembershipLog::onState(const ClusterState& state, Events events) {
                                    {"nodes", health->totalNodes}});
     }
   }
+}
+
+void PeerNamingLog::write(LogLevel level, std::string_view event, Fields fields) {
+  const bool isAboutPeer = event.starts_with("peer_") && !fields.empty() && fields.front().key == "member";
+  const auto* member = isAboutPeer ? std::get_if<LogField::Id>(&fields.front().value) : nullptr;
+  if (member == nullptr) return log_.write(level, event, fields);
+  const auto state = coordinator_.state();
+  std::vector<LogField> named(fields.begin(), fields.end());
+  if (const NodeRecord* node = state->findNode(MemberId(member->value)))
+    named.emplace_back("node", node->spec.id);
+  log_.write(level, event, named);
 }
 
 }  // namespace clusterkit

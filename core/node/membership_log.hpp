@@ -25,4 +25,19 @@ class MembershipLog final : public ClusterObserver {
   PersistentMap<StoreRecord> stores_;
 };
 
+// A transport knows only member IDs. PeerNamingLog passes every line on, and appends the field `node` to
+// peer_up, peer_down and peer_unreachable if the published state has the member. It is thread-safe, and both
+// arguments must outlive it.
+class PeerNamingLog final : public Log {
+ public:
+  PeerNamingLog(Log& log, const Coordinator& coordinator) : log_(log), coordinator_(coordinator) {}
+
+  bool enabled(LogLevel level) const override { return log_.enabled(level); }
+  void write(LogLevel level, std::string_view event, Fields fields) override;
+
+ private:
+  Log& log_;
+  const Coordinator& coordinator_;
+};
+
 }  // namespace clusterkit

@@ -1,16 +1,23 @@
 #include "node/running_node.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/exit_code.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
 #include "datadir/disk_space.hpp"
+#include "facade/cluster_health.hpp"
 #include "node/frontends/loop_pulse.hpp"
 #include "node/machine_metrics.hpp"
 #include "node/settings_view.hpp"
 
 namespace clusterkit {
+namespace {
+
+constexpr Duration kMinReadyPause = std::chrono::milliseconds(10), kMaxReadyPause = std::chrono::seconds(1);
+
+}  // namespace
 
 RunningNode::RunningNode(Settings settings, ChosenPlugins plugins, Log& log, Ended ended, NodeExtras extras)
     : settings_(std::move(settings)),
@@ -93,9 +100,11 @@ void RunningNode::announceStart(const char* manner) {
   const auto named = [](const ChosenPlugin& p) { return std::string(p.component.id) + " " + p.version; };
   base_.log.info("clusterkit",
                  {{"version", kVersion}, {"node", self.id}, {"member", self.member}, {"start", manner}});
-  if (!kIsOptimized) base_.log.info("unoptimized_build", {{"advice", kUnoptimizedAdvice}});
   base_.log.info("cluster", {{"name", settings_.cluster.name},
                              {"id", cluster ? hex64(cluster.value) : "not known yet"}});
+  // A node that set out to join, and then bootstraps the cluster, has logged the rest already.
+  if (std::exchange(announced_, true)) return;
+  if (!kIsOptimized) base_.log.info("unoptimized_build", {{"advice", kUnoptimizedAdvice}});
   base_.log.info("addresses", {{"http", self.httpAddress}, {"transport", self.transportAddress}});
   std::string sinks;
   for (std::size_t i = 0; i < plugins_.sinks.size(); ++i)
@@ -105,7 +114,22 @@ void RunningNode::announceStart(const char* manner) {
                              {"store", named(plugins_.store)},
                              {"sinks", sinks}});
   base_.log.info("data", {{"folder", settings_.node.dataDir.string()},
-                          {"started_ms", Duration(base_.loop.now() - createdAt_)}});
+                          {"started_ms", (base_.loop.now() - createdAt_) / std::chrono::milliseconds(1)}});
+  announceWhenReady(kMinReadyPause);
+}
+
+// Readiness has many inputs and no notification, so it is polled until it is first reached.
+void RunningNode::announceWhenReady(Duration pause) {
+  base_.loop.timerAfter(pause, [this, pause] {
+    if (base_.isEnding()) return;
+    const ClusterState& state = base_.coordinator.current();
+    if (facade::whyNotReady(state, facade::livePrimariesOf(state), *base_.coordinator.membership(),
+                            member_->status().node()))
+      return announceWhenReady(std::min(pause + pause / 4, kMaxReadyPause));
+    const NodeSpec& self = member_->self();
+    const std::string scheme = settings_.http.tls.certificate.empty() ? "http://" : "https://";
+    base_.log.info("ready", {{"node", self.id}, {"web_ui", scheme + self.httpAddress + "/ui/"}});
+  });
 }
 
 }  // namespace clusterkit

@@ -82,6 +82,7 @@ class RunningNode {
   void open(std::function<void()> then);
   void assemble();
   void announceStart(const char* manner);
+  void announceWhenReady(Duration pause);
   Reload::Prepared prepareReload();
   void takeReload(Reload::Prepared& prepared, facade::Callback<facade::ReloadView> done);
   void takeSettings(Reload::Prepared& prepared, facade::Callback<facade::ReloadView> done);
@@ -100,6 +101,7 @@ class RunningNode {
   ReloadTurns reloadTurns_;
   Sinks sinks_;
   const MonotonicTime createdAt_;
+  bool announced_ = false;
   // Made on the loop, once the node knows who it is:
   std::unique_ptr<LocalMember> member_;
   std::unique_ptr<Reload> reload_;

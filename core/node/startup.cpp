@@ -110,7 +110,7 @@ PluginStack Startup::makeStack(const ChosenPlugins& plugins) try {
   return PluginStack({{plugins.store.component, storeConfig_},
                       {plugins.transport.component, transportConfig_},
                       {plugins.consensus.component, consensusConfig_}},
-                     {base_.loop, base_.workers, base_.log, base_.metrics}, base_.coordinator,
+                     {base_.loop, base_.workers, stackLog_, base_.metrics}, base_.coordinator,
                      [this](const std::string& reason, PluginExit exit) { pluginFailed(reason, exit); });
 } catch (const PluginError& error) {
   const ConfigSection& section = error.kind() == "store"       ? settings_.store

@@ -9,6 +9,7 @@
 #include "datadir/identity.hpp"
 #include "host/ports/plugin_stack.hpp"
 #include "node/folder_keeper.hpp"
+#include "node/membership_log.hpp"
 #include "node/node_base.hpp"
 #include "swap/log_record.hpp"
 
@@ -83,6 +84,7 @@ class Startup {
   const ck_config storeConfig_, transportConfig_, consensusConfig_;
   RunningPlugins plugins_;
   FolderKeeper folder_;
+  PeerNamingLog stackLog_{base_.log, base_.coordinator};
   PluginStack stack_;
   StoreImage image_;
   std::function<void()> opened_;

@@ -115,6 +115,9 @@ std::string formatLogLine(LogFormat format, WallTime at, LogLevel level, std::st
     out += ' ';
     appendKey(out, event);
     for (const LogField& field : fields) {
+      // Text is for people. In JSON an event always has the same fields.
+      if (const auto* text = std::get_if<std::string_view>(&field.value); text != nullptr && text->empty())
+        continue;
       out += ' ';
       appendField(out, field.key);
       out += '=';

@@ -25,7 +25,7 @@ void Refusals::note(Refusal refusal, std::uint64_t claimedMember, const std::str
   const std::uint64_t times = ++counts_[static_cast<std::size_t>(refusal)];
   if (!std::has_single_bit(times)) return;
   const bool expected = refusal == Refusal::Early;
-  host_.log(expected ? CK_LOG_INFO : CK_LOG_WARN, expected ? "transport_early" : "transport_refused",
+  host_.log(expected ? CK_LOG_DEBUG : CK_LOG_WARN, expected ? "transport_early" : "transport_refused",
             {{"why", why}, {"claimed_member", hex64(claimedMember)}, {"times", times}});
 }
 

@@ -34,7 +34,7 @@ void Refusals::note(Refusal reason, std::uint64_t claimedMember) {
   const std::uint64_t n = ++count_[static_cast<std::size_t>(reason)];
   if (!std::has_single_bit(n)) return;
   const bool expected = reason == Refusal::early;
-  host_.log(expected ? CK_LOG_INFO : CK_LOG_WARN, expected ? "transport_early" : "transport_refused",
+  host_.log(expected ? CK_LOG_DEBUG : CK_LOG_WARN, expected ? "transport_early" : "transport_refused",
             {{"why", text.text}, {"claimed_member", hex64(claimedMember)}, {"times", n}});
 }
 

@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "cli/common/command_line.hpp"
 #include "cli/invocation.hpp"
+#include "cli/table/overview.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -21,14 +22,15 @@ std::string helpFor(const std::string& line, const Terminal& terminal = {}) {
   return printHelpFor(splitTrimmed(line, ' '), out, out) ? text.str() : "";
 }
 
-TEST(Help, FitsOneScreenAndNamesEveryCommand) {
+TEST(Help, NamesEveryCommandWithAFewWords) {
   const std::string screen = helpFor("help");
-  const std::vector<std::string> lines = splitTrimmed(screen, '\n');
-  EXPECT_LE(lines.size(), 24U);
+  for (const CommandGroup& group : commandGroups())
+    for (const OverviewRow& row : overviewOf(group))
+      EXPECT_THAT(screen, testing::ContainsRegex(" " + row.word + "  +" + row.summary)) << "on one line";
   for (std::size_t begin = 0, end = 0; (end = screen.find('\n', begin)) != std::string::npos; begin = end + 1)
     EXPECT_LE(end - begin, 80U) << screen.substr(begin, end - begin);
   for (const Command& command : commands())
-    EXPECT_THAT(screen, testing::ContainsRegex("[ |[]" + splitTrimmed(command.name, ' ').back() + "[] |\n]"));
+    EXPECT_THAT(screen, testing::ContainsRegex("[ (]" + splitTrimmed(command.name, ' ').back() + "[ ,)]"));
   EXPECT_EQ(helpFor("-h"), screen);
 }
 

@@ -45,7 +45,7 @@ class EveryCommand(Story):
         yield Step("stores", "no application store has registered")
         yield Step("settings", r"value_quota +64MiB")
         yield Step("upgrade", "feature level of the cluster")
-        yield Step("reload", "the configuration has not changed")
+        yield Step("reload", "the configuration has not changed\n.*sink reload NAME")
 
     def value_steps(self) -> Iterator[Step]:
         key = shlex.quote("app/" + POISON)
@@ -98,7 +98,7 @@ class EveryCommand(Story):
 
     def sink_steps(self) -> Iterator[Step]:
         eventually(lambda: self.nodes[0].json("/v1/sinks/picky")["dead_letters_total"] == 2)
-        yield Step("sink list", r"picky +script +running")
+        yield Step("sink list", r"DEAD-LETTERED.*\npicky +script +running")
         yield Step("sink show picky", r"DEAD LETTER.*\n\d+ +node_join +(just now|.* ago) +1")
         (self.folder / "picky").write_text("#!/bin/sh\n")
         yield Step("sink send picky 1", "has received event 1 again")
@@ -146,7 +146,9 @@ class EveryCommand(Story):
         odd = shlex.quote(POISON)
         yield Step(f"snapshot save {odd}.snap", r"size +[\d.]+ (B|KiB)\n(.*\n)*written +(just now|.* ago)")
         yield Step(f"snapshot inspect {odd}.snap", r"nodes +n1")
-        yield Step(f"snapshot restore {odd}.snap {odd} n1 --force", r"has read(.*\n)*.*has written(.*\n)*folder ")
+        yield Step(f"snapshot restore {odd}.snap {odd} n1 --force", r"has read(.*\n)*.*has written(.*\n)*directory ")
+        yield Step(f"snapshot restore {odd}.snap drill n1 --drill --dry-run",
+                   r"  keys: .*\n(  (?!.* 0 ).*\n){4}file(.*\n)*keys +\d")
         yield Step(f"store inspect {odd}", r"snapshot size +[\d.]+ (B|KiB)")
         yield Step(f"store verify {odd}", r"verdict +whole")
         yield Step(f"store dump {odd}", "the log is empty")
@@ -221,6 +223,21 @@ class EveryCommand(Story):
                 words = step.line.split()
                 untried -= {" ".join(words[:2]), words[0]}
         self.assertEqual(untried, set(), "these commands need a step")
+
+
+class SinkTables(Story):
+    def test_a_terminal_gets_the_words_of_the_web_ui_and_a_pipe_the_released_ones(self) -> None:
+        sink = {"plugin": "p", "lag": 9, "delivered_total": 0, "dead_letters_total": 0}
+        body = {"sinks": [{**sink, "name": "a", "state": "standby"},
+                          {**sink, "name": "b", "state": "running", "attempts": 2, "last_error": "no\n\tserver"}],
+                "taken": [{"key": "sink.a.plugin", "before": None, "after": "p"},
+                          {"key": "sink.a.url", "secret": True}, {"key": "sink.b.url", "secret": True}],
+                "restart": [], "cluster": []}
+        self.variables["CLUSTERKIT_ADDRESS"] = self.stand_in(lambda *_: (200, json.dumps(body).encode()))
+        self.assertRegex(self.at_terminal("sink list").text, r"standby +- .*\nb +p +retrying +9 .* no server")
+        self.assertRegex(self.done("sink list"), r"GIVEN UP.*\n.*standby +9 .*\nb +p +running")
+        self.assertRegex(self.at_terminal("reload").text, r"APPLIES\n.*\nsink.a.url +- +\(secret.*\nsink.b.url +\(")
+        self.assertRegex(self.done("reload"), r"COUNTS\n.*\nsink.a.url +\(secret")
 
 
 if __name__ == "__main__":

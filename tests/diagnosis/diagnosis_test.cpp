@@ -201,7 +201,7 @@ TEST_F(Diagnosis, SinksThatDoNotGetOnAreNamedWithTheirError) {
   EXPECT_EQ(of("sinks").summary, "1 of 4 healthy");
   EXPECT_THAT(of("sinks").findings,
               ElementsAre(HasSubstr("sink mail of n1 is stuck (status 500)"),
-                          HasSubstr("sink audit of n2 is paused: POST /v1/sinks/audit/resume"),
+                          HasSubstr("sink audit of n2 is paused: run clusterkit sink resume audit"),
                           HasSubstr("sink mail of n2 is 4000 events behind")));
 }
 

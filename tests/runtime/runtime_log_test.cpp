@@ -36,8 +36,10 @@ TEST(LogLine, TextIsKeyValueWithQuotesOnlyWhereNeeded) {
   EXPECT_EQ(
       text({{"member", MemberId(7)}, {"why", "no contact"}, {"id", "node-1"}, {"none", ""}, {"ok", true}}),
       "2026-01-01T00:00:00.001234Z info thing_done member=0000000000000007 why=\"no contact\" id=node-1 "
-      "none=\"\" ok=true");
+      "ok=true");
 }
+
+TEST(LogLine, KeepsEmptyFieldsInJson) { EXPECT_TRUE(json({{"none", ""}}).ends_with(R"("none":""})")); }
 
 TEST(LogLine, JsonKeepsNumbersAndFlagsAsSuch) {
   EXPECT_EQ(json({{"n", -3}, {"big", ~std::uint64_t{0}}, {"ratio", 0.5}, {"ok", false}, {"text", "a\"b\\c"}}),

@@ -36,6 +36,11 @@ std::size_t optionNamed(const SettingsGroup& group, const Membership& membership
     refuseRequest(given + " has no effect: the consensus has its quorum outside of the nodes" + allowed);
   if (std::find(group.fixed.begin(), group.fixed.end(), name) != group.fixed.end())
     refuseRequest(given + " cannot be set: it was fixed when the cluster was created" + allowed);
+  const bool isCluster = &group == &clusterSettings();
+  const SettingsGroup& other = isCluster ? rebalanceSettings() : clusterSettings();
+  if (std::ranges::any_of(other.options, [&](const ck_option& option) { return name == option.name; }))
+    refuseRequest(given + " is not a setting here: use clusterkit " + (isCluster ? "rebalance " : "") +
+                  "settings, or PATCH " + other.target);
   const std::string nearest = nearestName(name, names);
   refuseRequest(given + " is not a setting" +
                 (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") + allowed);

@@ -18,7 +18,7 @@ constexpr SectionKey<SinkSettings> kSinkKeys[] = {
     choiceOption("scope", "every|leader", "every", "Which nodes deliver: every node, or only the leader"),
     reloadable(choiceOption(
         "start", "new|oldest", "new",
-        "Where a sink without a cursor starts: at this node's own start, or at the oldest retained event")),
+        "Where a sink starts unless its name has a cursor: with new events, or at the oldest retained one")),
     into<&SinkSettings::rules, &SinkRules::delivery, &DeliveryRules::concurrency>(
         reloadable(option("concurrency", CK_TYPE_INT, "1",
                           "Concurrent deliveries; above 1, events are ordered per partition only", 1, 50))),

@@ -73,11 +73,17 @@ void PluginStack::poison(Part part) {
 void PluginStack::failed(Part part, const Failure& why, PluginExit exit) {
   const std::string reason = "plugin " + instance(part).name().text() + " failed: " + why.text + " (" +
                              std::string(name(why.status)) + ")";
-  services_.log.error("plugin_failed", {{"plugin", instance(part).name().text()},
-                                        {"status", name(why.status)},
-                                        {"why", why.text},
-                                        {"exit_code", static_cast<int>(exit)}});
-  poison(part);
+  // A store that is stopped on a full disk gives up writes that were never acknowledged. It is not broken,
+  // and still completes its stop.
+  if (stopping_ && part == Part::Store && why.status == Status::NoSpace) {
+    services_.log.warn("store_stopped_full", {{"plugin", instance(part).name().text()}});
+  } else {
+    services_.log.error("plugin_failed", {{"plugin", instance(part).name().text()},
+                                          {"status", name(why.status)},
+                                          {"why", why.text},
+                                          {"exit_code", static_cast<int>(exit)}});
+    poison(part);
+  }
   if (std::exchange(dead_, true)) return;
   // Not here: a plugin may be on the stack, and who hears of this will want to stop and destroy it.
   services_.loop.post(lifetime_.guard([this, reason, exit] {

@@ -143,8 +143,12 @@ facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plu
     for (const std::string& name : names) {
       const std::string title = schema.kind + (name.empty() ? "" : "." + name);
       const auto before = optionsOf(running, schema, name), after = optionsOf(fresh.settings, schema, name);
+      // A section that is added or removed takes effect as a whole.
+      const auto takenBy = [&](const ck_option& row) {
+        return before && after ? schema.takenBy(row) : TakenBy::Reload;
+      };
       comparison.compare(title, schema.rows, before ? &*before : nullptr, after ? &*after : nullptr,
-                         SectionOwner::Core, [&](const ck_option& row) { return schema.takenBy(row); });
+                         SectionOwner::Core, takenBy);
       const ChosenPlugin* old = pluginOf(running, plugins, schema.kind, name);
       const ChosenPlugin* now = pluginOf(fresh.settings, fresh.plugins, schema.kind, name);
       const ChosenPlugin* known = now != nullptr ? now : old;

@@ -61,5 +61,11 @@ TEST_F(SettingsCommand, SaysWhatIsWrong) {
   EXPECT_EQ(refusalOf<UsageError>({"grace=1s", "grace=2s"}), "'grace' is given twice");
 }
 
+TEST_F(SettingsCommand, NamesTheOtherCommandWhenTheSettingBelongsThere) {
+  EXPECT_THAT(CommandTest::refusalOf<RequestRefused>("settings", {"remove_after=1h"}),
+              HasSubstr("use clusterkit rebalance settings"));
+  EXPECT_THAT(refusalOf<RequestRefused>({"max_voters=3"}), HasSubstr("use clusterkit settings"));
+}
+
 }  // namespace
 }  // namespace clusterkit::cli

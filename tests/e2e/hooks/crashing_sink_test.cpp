@@ -69,7 +69,8 @@ TEST_F(CrashingSink, IsNamedWithItsEventAndGoesOnWhenThatIsSkipped) {
   TestNode& node = failedAt("segv");
   const std::string seq = field(node, "crashed_at");
   ASSERT_EQ(node.put("next", "1").status, 200);
-  EXPECT_THAT(node.log(), ContainsRegex("sink_failed sink=x [^\n]*seq=" + seq + " [^\n]*/v1/sinks/x/skip"));
+  EXPECT_THAT(node.log(),
+              ContainsRegex("sink_failed sink=x [^\n]*seq=" + seq + " [^\n]*clusterkit sink skip x"));
   const Finished check = command(node, "check");
   EXPECT_EQ(check.exitCode, 1);
   EXPECT_THAT(check.output, ContainsRegex("sink x of node-1 is failed .*event " + seq +

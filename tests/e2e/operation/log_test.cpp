@@ -119,6 +119,23 @@ TEST(Log, OfARealRunIsAsThePageSays) {
   }
 }
 
+TEST(Log, NamesTheWebUiWhenReadyAndPeersByTheirNodeId) {
+  TestCluster cluster;
+  cluster.startThree();
+  TestNode& node = cluster.node(1);
+  const auto logs = [&](const std::string& pattern) {
+    return eventually(
+        [&] { return testing::Value(node.log() + cluster.node(2).log(), testing::ContainsRegex(pattern)); });
+  };
+  EXPECT_TRUE(logs(" ready node=node-1 web_ui=http://" + node.address() + "/ui/\n")) << node.log();
+  ASSERT_TRUE(eventually(
+      [&] { return node.send({.method = "DELETE", .target = "/v1/nodes/node-3"}).status / 100 == 2; }));
+  EXPECT_TRUE(logs("_change node=node-3 [^\n]*was removed")) << node.log();
+  cluster.node(2).kill9();
+  EXPECT_TRUE(logs("peer_down [^\n]* node=node-2\n")) << node.log();
+  EXPECT_THAT(node.log(), Not(testing::ContainsRegex("=\"\"|feature_level| ready node=.* ready node=")));
+}
+
 // systemd names the stream of a service by device and inode.
 std::string journalAt(const std::filesystem::path& file) {
   struct stat there {};

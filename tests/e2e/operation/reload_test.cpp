@@ -105,6 +105,15 @@ TEST_F(Reload, SinksComeGoAndAreMadeAnew) {
   EXPECT_EQ(node.get("/v1/sinks/audit").status, 200);
 }
 
+TEST_F(Reload, NeedsNoRestartForANewLeaderScopedSink) {
+  TestNode& node = oneNode();
+  const Hook late(cluster_.folder(), "late");
+  for (const auto& [key, value] : late.settings("late")) node.set(key, value);
+  node.set("sink.late.scope", "leader");
+  EXPECT_THAT(reload(node).body, AllOf(HasSubstr("sink.late.scope"), HasSubstr(R"("restart":[])")));
+  EXPECT_EQ(text(node.json("/v1/sinks/late"), "scope"), "leader");
+}
+
 TEST_F(Reload, WhatIsWrongAnywhereChangesNothing) {
   TestNode& node = oneNode();
   const std::map<std::string, std::pair<std::string, std::string>> mistakes = {
@@ -185,7 +194,7 @@ TEST_F(Reload, SighupOpensTheLogAnewAlsoWhenTheConfigurationIsRefused) {
   };
   node.set("node.zone", "a");
   hangUp("reloaded");
-  EXPECT_THAT(readFile(log), HasSubstr("setting_changed key=node.zone before=\"\" after=a"));
+  EXPECT_THAT(readFile(log), HasSubstr("setting_changed key=node.zone after=a"));
   node.set("node.weight", "heavy");
   hangUp("reload_refused");
   EXPECT_THAT(readFile(log), AllOf(HasSubstr("[node] weight = 'heavy'"), HasSubstr("nothing was changed")));

@@ -386,5 +386,27 @@ TEST_F(RottenByte, S067_AFlippedBitInAnyFileIsNeverServedAndIsHealedFromThePeers
   }
 }
 
+TEST(FullDisk, BlamesNoPluginWhenTheNodeIsRemoved) {
+  TestCluster cluster;
+  TestNode& leader = cluster.addStarted();
+  cluster.addStarted();
+  TestNode& full = cluster.add();
+  if (!mountSmallDisk(full.dataDir() / "store")) GTEST_SKIP() << "mounting a tmpfs is not allowed here";
+  full.start();
+  ASSERT_TRUE(eventually([&] { return cluster.allActive(3); }));
+  std::ofstream(full.dataDir() / "store/ballast") << std::string(24 << 20, 'b');
+  ASSERT_TRUE(eventually([&] {
+    return leader.put("large", std::string(500'000, 'v')).status == 200 &&
+           full.log().find("store_disk_full") != std::string::npos;
+  }));
+  ASSERT_TRUE(eventually([&] {
+    return leader.send({.method = "DELETE", .target = "/v1/nodes/" + full.id()}).status / 100 == 2;
+  }));
+  EXPECT_EQ(full.process().waitExit(30s), 0);
+  EXPECT_THAT(full.log(), HasSubstr("store_stopped_full"));
+  EXPECT_THAT(full.log(), testing::Not(testing::ContainsRegex(" plugin_|exit_code")));
+  ::umount2((full.dataDir() / "store").c_str(), MNT_DETACH);
+}
+
 }  // namespace
 }  // namespace clusterkit::test
