@@ -64,9 +64,10 @@ Table factsOfSink(const JsonBody& sink, bool forPeople) {
   else if (!forPeople || sink.text("state") != "standby")
     add(forPeople ? "cursor" : "place", "event " + cell(sink, "delivered") + " of " + cell(sink, "newest") +
                                             ", " + cell(sink, "lag") + " behind");
-  add("so far", cell(sink, "delivered_total") + " delivered, " + cell(sink, "retries_total") +
-                    (forPeople ? " retried, " : " repeated, ") + cell(sink, "dead_letters_total") +
-                    (forPeople ? " dead-lettered" : " given up"));
+  add(forPeople ? "total" : "so far",
+      cell(sink, "delivered_total") + " delivered, " + cell(sink, "retries_total") +
+          (forPeople ? " retried, " : " repeated, ") + cell(sink, "dead_letters_total") +
+          (forPeople ? " dead-lettered" : " given up"));
   if (sink.number("attempts") > 0U)
     add("attempts", {cell(sink, "attempts") + " at the next event", Tone::Warning});
   if (const std::string error = cell(sink, "last_error"); !error.empty())

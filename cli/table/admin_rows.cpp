@@ -77,7 +77,7 @@ std::vector<Command> accessRows() {
       {"token revoke", "NAME", "revokes a token immediately", "deploy", revokeToken},
       {"new certificates",
        "DIR [NAME[=HOST,...]]... [--client NAME]...",
-       "generates a CA and certificates for a test cluster; works offline",
+       "generates test certificates, and a CA unless DIR has one; works offline",
        "certs node-1=10.0.0.1 --client ann",
        newCertificates,
        {{"--client", "also generates a client certificate with this name"}},

@@ -235,6 +235,13 @@ bool hasFailedService(const ClusterAnswer& cluster) {
   });
 }
 
+std::string helpForAwaited(const ClusterAnswer& cluster) {
+  const bool isAnyAway = std::ranges::any_of(cluster.nodes, [&](const NodeAnswer& node) {
+    return isAway(node) && cluster.awaited.contains(node.id);
+  });
+  return isAnyAway || !hasFailedService(cluster) ? "start it again" : "start its service " + cluster.followed;
+}
+
 std::string helpForCopies(const ClusterAnswer& cluster) {
   const std::size_t nodes = cluster.nodes.size() - withStatus(cluster, "left");
   if (cluster.replicationFactor > nodes)
@@ -279,13 +286,12 @@ Subject partitionsOf(const ClusterAnswer& cluster) {
   if (!cluster.awaitedSink.empty()) subject.summary += " and " + cluster.awaitedSink;
   if (const std::string warning = partitionCountWarning(cluster); !warning.empty())
     subject.summary += "; " + warning;
-  if (const std::string note = noteOn(cluster.evenness); !note.empty()) subject.summary += "; " + note;
   subject.findings = cluster.storeProblems;
   if (!cluster.massFailure.empty()) subject.findings.push_back(cluster.massFailure);
   if (!cluster.awaited.empty())
     subject.findings.push_back("some partitions wait for " + allOf(cluster.awaited) +
-                               ", which alone has all their writes: start it again, or see clusterkit "
-                               "promote in docs/concepts/replication.md");
+                               ", which alone has all their writes: " + helpForAwaited(cluster) +
+                               ", or see clusterkit promote in docs/concepts/replication.md");
   else if (cluster.offline > cluster.withoutWhole)
     subject.findings.push_back(
         count(cluster.offline - cluster.withoutWhole, "partition") + " without a live owner: " +

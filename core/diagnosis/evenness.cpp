@@ -93,7 +93,7 @@ std::vector<std::string> findingsOn(const EvennessAnswer& map) {
   std::vector<std::string> findings;
   if (const std::string copies = differencesIn(map.copies); !copies.empty())
     findings.push_back("the copies are uneven (" + copies + "): clusterkit rebalance spreads them");
-  if (const std::string primaries = differencesIn(map.primaries); !primaries.empty() && noteOn(map).empty())
+  if (const std::string primaries = differencesIn(map.primaries); !primaries.empty())
     findings.push_back("the primaries are uneven (" + primaries + "): " + helpForPrimaries(map));
   std::vector<std::string> pins;
   pins.reserve(map.missedPins.size());
@@ -104,12 +104,6 @@ std::vector<std::string> findingsOn(const EvennessAnswer& map) {
         "pinned primaries are elsewhere (" + firstOf(pins) +
         "): they go back when their node is active and in sync; clusterkit unpin removes a pin");
   return findings;
-}
-
-std::string noteOn(const EvennessAnswer& map) {
-  const bool isAutomatic = !map.evenAfter.empty() && !map.cancelled && differencesIn(map.copies).empty();
-  if (!isAutomatic || differencesIn(map.primaries).empty()) return {};
-  return "uneven primaries move back once all nodes have been in sync for " + map.evenAfter;
 }
 
 }  // namespace clusterkit::diagnosis

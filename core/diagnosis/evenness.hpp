@@ -36,8 +36,4 @@ std::string firstOf(const std::vector<std::string>& parts);
 // Returns one sentence for each finding: what is uneven, and what helps. The function is pure.
 std::vector<std::string> findingsOn(const EvennessAnswer& map);
 
-// Uneven primaries are no finding if the cluster will spread them by itself, as after a rolling restart.
-// Returns a remark for the summary in that case, and otherwise an empty string. The function is pure.
-std::string noteOn(const EvennessAnswer& map);
-
 }  // namespace clusterkit::diagnosis

@@ -114,6 +114,16 @@ TEST_F(Diagnosis, NoNodeIsLeftForTheCopiesOfOneWhoseFollowedServiceFails) {
       ElementsAre(HasSubstr("too few live copies: make service kv healthy again"), HasSubstr("fails at n1")));
 }
 
+TEST_F(Diagnosis, NamesTheServiceWhenPartitionsWaitForANodeThatIsUp) {
+  cluster_.followed = "kv";
+  cluster_.nodes[0].application = "failing";
+  cluster_.awaited = {cluster_.nodes[0].id};
+  EXPECT_THAT(of("partitions").findings, testing::Contains(HasSubstr("writes: start its service kv")));
+  stop(2);
+  cluster_.awaited = {cluster_.nodes[2].id};
+  EXPECT_THAT(of("partitions").findings, testing::Contains(HasSubstr("writes: start it again")));
+}
+
 TEST_F(Diagnosis, ADeadNodeIsToBeStartedOrReplaced) {
   stop(2);
   cluster_.withFewCopies = 40;

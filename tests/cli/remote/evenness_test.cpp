@@ -60,12 +60,7 @@ TEST(EvennessFindings, NameTheNodesTheNumbersAndTheRemedy) {
       testing::ElementsAre(uneven + "clusterkit rebalance spreads them now, and with clusterkit rebalance "
                                     "settings even_after=1m the cluster does it automatically"));
   map.evenAfter = "30s";
-  EXPECT_THAT(findingsOn(map), testing::IsEmpty()) << "the cluster spreads them by itself";
-  EXPECT_THAT(noteOn(map), testing::HasSubstr("in sync for 30s"));
-  map.copies = {{"n1", {0, 48}}};
-  EXPECT_THAT(findingsOn(map),
-              testing::ElementsAre(testing::_, testing::HasSubstr("up and in sync for 30s")));
-  map.copies.clear();
+  EXPECT_THAT(findingsOn(map), testing::ElementsAre(testing::HasSubstr("up and in sync for 30s")));
   map.cancelled = true;
   EXPECT_THAT(findingsOn(map), testing::ElementsAre(testing::HasSubstr("was cancelled")));
   for (const char* node : {"n5", "n6", "n7", "n8"}) map.primaries[node] = {1, 2};
