@@ -2,6 +2,7 @@
 import os
 import signal
 import sys
+import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -86,6 +87,9 @@ class RoutineOperations(unittest.TestCase):
             seed = cluster.grow(6)[0]
             cluster.write(seed)
             for _ in range(3):
+                # The time of a failure is known only within 5 s. A younger node may count as a replacement.
+                grown_at = time.monotonic()
+                eventually(lambda: time.monotonic() - grown_at > 5)
                 cluster.lose(*cluster.nodes[:2])
                 eventually(lambda: "mass_failure" in cluster.get(cluster.nodes[0], "/v1/rebalance"))
                 self.assertEqual(health()["partitions_offline"], 0)
