@@ -116,11 +116,11 @@ TEST_F(Diagnosis, NoNodeIsLeftForTheCopiesOfOneWhoseFollowedServiceFails) {
 
 TEST_F(Diagnosis, NamesTheServiceWhenPartitionsWaitForANodeThatIsUp) {
   cluster_.followed = "kv";
-  cluster_.nodes[0].application = "failing";
-  cluster_.awaited = {cluster_.nodes[0].id};
+  node(1).application = "failing";
+  cluster_.awaited = {node(1).id};
   EXPECT_THAT(of("partitions").findings, testing::Contains(HasSubstr("writes: start its service kv")));
   stop(2);
-  cluster_.awaited = {cluster_.nodes[2].id};
+  cluster_.awaited = {node(2).id};
   EXPECT_THAT(of("partitions").findings, testing::Contains(HasSubstr("writes: start it again")));
 }
 
