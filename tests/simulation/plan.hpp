@@ -83,6 +83,9 @@ struct Plan {
   bool readsMessages = false;  // what Raft sends is decoded and compared with the disks
   bool mixesVersions = false;  // each start of a member may be an upgrade, or the way back
   std::size_t snapshotPiece = std::size_t{1} << 20;  // what a store reads at once, and a message carries
+  // A batch without CK_BATCH_SYNC waits this long for a later one. Without a limit, crashes lose more such
+  // batches, but a node that watches its idle disk finds it hanging.
+  std::optional<Duration> lazySyncDelay;
   bool changesMembers = false, transfersLeadership = false, changesOwners = false;
   // The leader has its real duties: it probes, and decides who is down, who votes and what moves. Without
   // them the operator does what they could decide, and what they never would.

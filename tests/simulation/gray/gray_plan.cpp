@@ -42,6 +42,7 @@ void GrayPlan::drawCluster(Dice& dice) {
     cluster.raft.trailingEntries = 50;
   }
   cluster.snapshotPiece = std::size_t{1} << 20;
+  cluster.lazySyncDelay = 20ms;  // The real storage plugins wait this long.
   cluster.facts.maxVoters = 5;
   cluster.facts.idempotencyRetain = 1000;
   cluster.duties.emplace().rebalance.delay = 100ms;

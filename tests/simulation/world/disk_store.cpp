@@ -10,7 +10,8 @@ DiskStore::DiskStore(const Setup& setup)
       upcalls_(host_.iface<ck_store_host_1>(CK_STORE_HOST)),
       shape_(parts_.disk.submitted),
       syncTimer_(host_, [this] { endSync(); }),
-      hangTimer_(host_, [this] { resume(); }) {
+      hangTimer_(host_, [this] { resume(); }),
+      lazyTimer_(host_, [this] { startSync(); }) {
   Disk& disk = parts_.disk;
   disk.verify();
   disk.submitted = disk.durable.shape;
@@ -73,6 +74,8 @@ ck_status DiskStore::submit(const ck_store_batch& batch, std::uint64_t seq) {
   parts_.witness.written(parts_.member, std::get<DiskBatch>(write));
   const bool waits = (batch.flags & CK_BATCH_SYNC) == 0 && batch.meta_count == 0;
   if (!waits && syncing_ == 0) startSync();
+  if (syncing_ == 0 && disk.unsynced.size() == 1 && parts_.lazySyncDelay)
+    lazyTimer_.startAt(host_.now() + static_cast<std::uint64_t>(parts_.lazySyncDelay->count()));
   return CK_OK;
 }
 
@@ -89,6 +92,7 @@ void DiskStore::resume() {
 
 // One sync at a time; what comes meanwhile shares the next one.
 void DiskStore::startSync() {
+  lazyTimer_.cancel();
   syncing_ = parts_.disk.unsynced.size();
   const DiskFaults& faults = parts_.disk.faults;
   syncTimer_.startAt(host_.now() +
@@ -174,6 +178,7 @@ void DiskStore::metaGet(const char* name, ck_token token) {
 void DiskStore::stop(ck_token token) {
   syncTimer_.cancel();
   hangTimer_.cancel();
+  lazyTimer_.cancel();
   host_.complete(token, CK_OK);
 }
 

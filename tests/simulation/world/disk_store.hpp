@@ -22,8 +22,9 @@ struct DiskStoreParts {
   Dice& dice;
   Trace& trace;
   Witness& witness;
-  std::size_t snapshotPiece;     // what is read of a snapshot at once
-  std::size_t queueLimit = 256;  // unsynced writes before more are refused for now
+  std::size_t snapshotPiece;                // what is read of a snapshot at once
+  std::optional<Duration> lazySyncDelay{};  // See Plan.
+  std::size_t queueLimit = 256;             // unsynced writes before more are refused for now
 };
 
 class DiskStore final : public Store {
@@ -74,7 +75,7 @@ class DiskStore final : public Store {
   std::uint64_t lastHandle_ = 0;
   Timer syncTimer_;
   std::deque<Task> stalled_;  // Calls that wait for the end of a hang, in their order.
-  Timer hangTimer_;
+  Timer hangTimer_, lazyTimer_;
 };
 
 const ck_component& diskStoreComponent();
