@@ -28,7 +28,7 @@ StallVerdict StallDetector::observe(const RequestSample& sample) {
 // A read that shows up after a pause may have completed before it, so it proves nothing about the present.
 // The others may be far ahead by now, even if this node never noticed that it lost its leader.
 void StallDetector::trackReads(const RequestSample& sample, bool paused) {
-  if (sample.readsCompleted != previous_.readsCompleted) {
+  if (sample.readsCompleted != previous_.readsCompleted && confirmRead(sample.now)) {
     lastRead_ = paused ? previous_.now : sample.now;
     caughtUp_ = true;
     wasPaused_ = false;
@@ -36,6 +36,15 @@ void StallDetector::trackReads(const RequestSample& sample, bool paused) {
   if (paused) wasPaused_ = true;
   if (paused || !sample.hasLeader) caughtUp_ = false;
   if (!sample.isMember) lastRead_ = sample.now;
+}
+
+// Where reads take about as long as their timeout, one of many succeeds. That must not end a stall, so a
+// second read is tried at once.
+bool StallDetector::confirmRead(MonotonicTime now) {
+  if (previous_.now - lastRead_ < kStallAfter || now < secondReadDue_) return true;
+  secondReadDue_ = now + kStallAfter;
+  nextReadProbe_ = now;
+  return false;
 }
 
 // Only a completed write stops the clock. A probe never starts it, or a slow cluster would probe for ever.

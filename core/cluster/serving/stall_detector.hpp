@@ -3,7 +3,8 @@
 // probes.
 //
 // With a sample at least every 300 ms, a stall is found within 5 s of the last completed read, and within 5 s
-// of the first write after which none completed. It ends with the first sample that shows a completion.
+// of the first write after which none completed. A stall of writes ends with the first sample that shows a
+// completion, and a stall of reads with the second.
 #pragma once
 
 #include <cstdint>
@@ -49,6 +50,7 @@ class StallDetector {
 
  private:
   void trackReads(const RequestSample& sample, bool paused);
+  bool confirmRead(MonotonicTime now);
   void trackWrites(const RequestSample& sample);
   void planProbes(const RequestSample& sample, StallVerdict& verdict);
 
@@ -57,6 +59,7 @@ class StallDetector {
   MonotonicTime lastRead_, commitsWaitSince_;
   std::optional<MonotonicTime> writesWaitSince_;
   MonotonicTime nextReadProbe_, nextWriteProbe_;
+  MonotonicTime secondReadDue_{};  // A read that completes before this time ends a stall.
 };
 
 }  // namespace clusterkit

@@ -98,6 +98,17 @@ TEST_F(StallDetection, FindsStalledReadsWithinFiveSecondsWhenIdle) {
   }
 }
 
+TEST_F(StallDetection, StaysStalledWhenOnlyAnOccasionalReadCompletes) {
+  readTime_ = kNever;
+  for (int lucky = 0; lucky < 3; ++lucky) {
+    run(5s);
+    ++sample_.readsCompleted;
+    step(kStep);
+    EXPECT_TRUE(verdict_.readsStalled);
+    EXPECT_TRUE(verdict_.sendReadProbe);
+  }
+}
+
 TEST_F(StallDetection, StaysStalledAfterTheClientGaveUpUntilAWriteCompletes) {
   writeTime_ = kNever;
   write(200ms);
