@@ -39,9 +39,9 @@ void StallDetector::trackReads(const RequestSample& sample, bool paused) {
 }
 
 // Where reads take about as long as their timeout, one of many succeeds. That must not end a stall, so a
-// second read is tried at once.
+// second read is tried at once. A pause of the process explains a stall without that.
 bool StallDetector::confirmRead(MonotonicTime now) {
-  if (previous_.now - lastRead_ < kStallAfter || now < secondReadDue_) return true;
+  if (wasPaused_ || previous_.now - lastRead_ < kStallAfter || now < secondReadDue_) return true;
   secondReadDue_ = now + kStallAfter;
   nextReadProbe_ = now;
   return false;
