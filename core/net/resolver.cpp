@@ -1,5 +1,7 @@
 #include "net/resolver.hpp"
 
+#include <resolv.h>
+
 #include <condition_variable>
 #include <system_error>
 #include <thread>
@@ -7,6 +9,17 @@
 #include "os/fork.hpp"
 
 namespace clusterkit::net {
+namespace {
+
+// Otherwise glibc does this when the thread exits, and locks a process-wide mutex without a fork guard.
+void releaseResolverOfThread() {
+  if (_res.nscount == 0) return;
+  ::res_nclose(&_res);
+  _res.nscount = 0;
+  _res.options = 0;
+}
+
+}  // namespace
 
 struct Resolver::Question {
   std::mutex mutex;
@@ -18,12 +31,13 @@ struct Resolver::Question {
   void answer(const Address& address, const Lookup& lookup) noexcept {
     std::vector<SocketAddress> found;
     std::string failure = address.host + " has no IP address";
+    const SlowForkGuard libcHasLocks;
     try {
-      const SlowForkGuard libcHasLocks;
       found = lookup(address);
     } catch (const std::exception& error) {
       failure = error.what();
     }
+    releaseResolverOfThread();
     const std::lock_guard lock(mutex);
     answered = true;
     addresses = std::move(found);

@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <pthread.h>
+#include <resolv.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -87,6 +88,22 @@ TEST(Names, AreNotBeingLookedUpAtTheMomentOfAFork) {
     ASSERT_TRUE(test::eventually([&] { return holdsLibcLock.load(); }));
     EXPECT_TRUE(holdsInAForkedChild([&] { return !holdsLibcLock; }));
   }
+}
+
+TEST(Names, LeaveLibcNothingToLockWhenTheirThreadExits) {
+  struct AtThreadExit {
+    std::promise<int> nameServers;
+    ~AtThreadExit() { nameServers.set_value(_res.nscount); }
+  };
+  std::future<int> atExit;
+  Resolver resolver([&](const Address&) {
+    thread_local AtThreadExit observer;
+    atExit = observer.nameServers.get_future();
+    EXPECT_EQ(::res_init(), 0);
+    return lookUp({"192.0.2.1", 0});
+  });
+  resolver.resolve({"node.example", 80}, kPatient);
+  EXPECT_EQ(atExit.get(), 0);
 }
 
 TEST(Names, AreNotLookedUpWhenTheSystemHasNoThreadLeft) {
