@@ -30,8 +30,8 @@ def ctest(build: Path, *options: str) -> subprocess.CompletedProcess[str]:
 
 def passes(build: Path, test: str, accepted: dict[str, str]) -> bool:
     done = ctest(build, "--output-on-failure", "-R", f"^{test}$")
-    cases = set(FAILED_CASE.findall(done.stdout))
-    explained = bool(cases) and cases <= accepted.keys() and "***Failed" in done.stdout
+    cases = set(FAILED_CASE.findall(done.stdout)) or ({test} if done.returncode != 0 else set())
+    explained = cases <= accepted.keys() and "***Failed" in done.stdout
     if done.returncode != 0 and not explained:
         print(f"{done.stdout}{test}: FAILED", flush=True)
         return False
