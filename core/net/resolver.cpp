@@ -11,7 +11,8 @@
 namespace clusterkit::net {
 namespace {
 
-// Otherwise glibc does this when the thread exits, and locks a process-wide mutex without a fork guard.
+// Frees the thread's resolver state. glibc would free it at the thread's exit, under a process-wide mutex
+// that no fork guard covers.
 void releaseResolverOfThread() {
   if (_res.nscount == 0) return;
   ::res_nclose(&_res);

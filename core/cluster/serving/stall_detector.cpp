@@ -39,7 +39,7 @@ void StallDetector::trackReads(const RequestSample& sample, bool paused) {
 }
 
 // Where reads take about as long as their timeout, one of many succeeds. That must not end a stall, so a
-// second read is tried at once. A pause of the process explains a stall without that.
+// second read is tried at once. After a pause of the process, one read is enough.
 bool StallDetector::confirmRead(MonotonicTime now) {
   if (wasPaused_ || previous_.now - lastRead_ < kStallAfter || now < secondReadDue_) return true;
   secondReadDue_ = now + kStallAfter;
