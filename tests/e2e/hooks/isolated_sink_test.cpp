@@ -16,8 +16,11 @@ using testing::Not;
 
 const Settings kIsolated{{"sink.x.isolation", "process"}};
 
-std::string ofProcess(const std::string& pid, const std::string& file) {
+// The result is empty if the process has ended, even between the open and the read.
+std::string ofProcess(const std::string& pid, const std::string& file) try {
   return readFile("/proc/" + pid + "/" + file);
+} catch (const std::ios_base::failure&) {
+  return {};
 }
 
 // A zombie that init has yet to wait for runs no more.

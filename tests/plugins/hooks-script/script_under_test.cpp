@@ -28,7 +28,8 @@ struct Stat {
   int parent = 0;
 };
 Stat statOf(const fs::path& folder) {
-  const std::string text = test::readFile(folder / "stat");
+  std::string text;  // It stays empty if the process ends between the open and the read.
+  std::getline(std::ifstream(folder / "stat"), text, '\0');
   const auto end = text.rfind(')');
   Stat stat;
   if (end == std::string::npos) return stat;
