@@ -142,7 +142,8 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   }
 
   void start(StoreClaim claim, Duration limit) {
-    auto promise = std::make_shared<std::optional<std::promise<void>>>(std::in_place);
+    using Failure = std::optional<std::string>;
+    auto promise = std::make_shared<std::optional<std::promise<Failure>>>(std::in_place);
     auto end = (*promise)->get_future();
     // After a refusal, this callback runs again once the cluster has adopted the data.
     const auto started = [this, promise](const std::optional<std::string>& refusal) {
@@ -150,14 +151,17 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
       try {
         if (refusal) throw StoreError(*refusal, 0);
         if (!options.historyFile.empty()) HistoryFile(options.historyFile).create();
-        if (waiting) waiting->set_value();
+        if (waiting) waiting->set_value(std::nullopt);
       } catch (const StoreError& error) {
-        if (waiting) waiting->set_exception(std::current_exception());
+        if (waiting) waiting->set_value(error.what());
         if (!refusal) log().error("store_history_not_written", {{"error", error.what()}});
       }
     };
     loop.loop().post([this, claim, started] { rules.start(claim, started); });
-    if (end.wait_for(limit) == std::future_status::ready) return waitFor(end);
+    if (end.wait_for(limit) == std::future_status::ready) {
+      if (const Failure failure = waitFor(end)) throw StoreError(*failure, 0);
+      return;
+    }
     std::string reason;
     loop.call([&] { reason = lastRefusal; });
     throw StoreError("the cluster has not accepted the store's start" + (reason.empty() ? "" : ": " + reason),
