@@ -142,8 +142,8 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   }
 
   void start(StoreClaim claim, Duration limit) {
-    using Failure = std::optional<std::string>;
-    auto promise = std::make_shared<std::optional<std::promise<Failure>>>(std::in_place);
+    using ErrorText = std::optional<std::string>;
+    auto promise = std::make_shared<std::optional<std::promise<ErrorText>>>(std::in_place);
     auto end = (*promise)->get_future();
     // After a refusal, this callback runs again once the cluster has adopted the data.
     const auto started = [this, promise](const std::optional<std::string>& refusal) {
@@ -159,7 +159,7 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
     };
     loop.loop().post([this, claim, started] { rules.start(claim, started); });
     if (end.wait_for(limit) == std::future_status::ready) {
-      if (const Failure failure = waitFor(end)) throw StoreError(*failure, 0);
+      if (const ErrorText failure = waitFor(end)) throw StoreError(*failure, 0);
       return;
     }
     std::string reason;
