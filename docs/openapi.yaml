@@ -4281,6 +4281,7 @@ components:
         recent_dead_letters: {type: integer, description: Absent after ten minutes without a dead letter}
         gaps_total: {type: integer, description: Absent if 0}
         recent_gaps: {type: integer, description: Absent after ten minutes without a gap}
+        recent_gap_events: {type: integer, description: "The events in those gaps, including those that the sink's filter would have skipped"}
         backlog_bytes: {type: integer, format: int64, description: Absent if 0}
         backlog_error: {type: string, description: Why the backlog drops or cannot save events}
         cannot_start: {type: boolean, description: The plugin's start is being retried}

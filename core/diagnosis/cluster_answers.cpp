@@ -100,8 +100,9 @@ void askNode(NodeAnswer& node, const Connect& connect) {
                             sink.number("crashed_at").value_or(0), sink.number("delivered").value_or(0),
                             sink.number("attempts").value_or(0), sink.number("recent_restarts").value_or(0),
                             sink.number("recent_dead_letters").value_or(0),
-                            sink.number("recent_gaps").value_or(0), sink.text("backlog_error").value_or(""),
-                            sink.flag("cannot_start") == true});
+                            sink.number("recent_gaps").value_or(0),
+                            sink.number("recent_gap_events").value_or(0),
+                            sink.text("backlog_error").value_or(""), sink.flag("cannot_start") == true});
       if (sink.flag("copies") != true) continue;
       node.copyHook = node.sinks.back();
       node.sinks.pop_back();

@@ -25,7 +25,7 @@ struct SinkAnswer {
   std::uint64_t delivered = 0;  // all events up to this one are finished
   std::uint64_t attempts = 0;   // attempts to deliver the next event
   std::uint64_t recentRestarts = 0, recentDeadLetters = 0;
-  std::uint64_t recentGaps = 0;
+  std::uint64_t recentGaps = 0, recentGapEvents = 0;
   std::string backlogError = {};
   bool cannotStart = false;
 };

@@ -47,8 +47,10 @@ std::string deliveryProblemOf(const SinkAnswer& sink) {
 
 std::string lossOf(const SinkAnswer& sink) {
   const std::string cause = sink.backlogError.empty() ? "" : " (" + sink.backlogError + ")";
+  // A gap also counts the events that the sink's filter would have skipped.
   if (sink.recentGaps != 0)
-    return " has lost events in " + amount(sink.recentGaps, "gap") + cause +
+    return " has lost up to " + amount(sink.recentGapEvents, "event") + " in " +
+           amount(sink.recentGaps, "gap") + cause +
            ": sink_gap in the node's log has the ranges; let the receiver read the current state";
   if (cause.empty()) return {};
   return " cannot keep its backlog" + cause + ": repair the receiver or the disk, or raise node.sink_backlog";

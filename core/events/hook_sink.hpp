@@ -211,7 +211,7 @@ class HookSink final : public RunningSink {
   LoopTimer quorumTimer_{parts_.loop, [this] { loseQuorum(); }};
   LoopTimer leaderTimer_{parts_.loop, [this] { watchLeader(); }};
   std::uint64_t delivered_ = 0, retries_ = 0, given_ = 0, gaps_ = 0;
-  RecentFailures recentLetters_, recentGaps_;
+  RecentFailures recentLetters_, recentGaps_, recentGapEvents_;
   std::weak_ptr<const ClusterEvent> reportedGap_;
   std::string lastError_;
   Lifetime lifetime_;

@@ -165,6 +165,7 @@ SinkStatus HookSink::status() const {
   out.attempts = std::max(schedule_.headAttempts(), notices_.empty() ? 0 : notices_.front().failures);
   out.gapsTotal = gaps_;
   out.recentGaps = recentGaps_.count(parts_.loop.now());
+  out.recentGapEvents = recentGapEvents_.count(parts_.loop.now());
   if (parts_.backlog) {
     out.backlogBytes = parts_.backlog->bytes();
     out.backlogError = parts_.backlog->problem();

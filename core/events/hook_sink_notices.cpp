@@ -149,6 +149,7 @@ void HookSink::reportIfGap(const Delivery& delivery) {
   reportedGap_ = delivery.event;
   ++gaps_;
   recentGaps_.add(parts_.loop.now());
+  recentGapEvents_.add(parts_.loop.now(), gap->to.value - gap->from.value + 1);
   meters_.gaps.add(1);
   parts_.log.error("sink_gap", {{"sink", rules_.name}, {"from_seq", gap->from}, {"to_seq", gap->to}});
 }

@@ -10,8 +10,8 @@ namespace clusterkit {
 
 class RecentFailures {
  public:
-  void add(MonotonicTime now) {
-    count_ = count(now) + 1;
+  void add(MonotonicTime now, std::uint64_t failures = 1) {
+    count_ = count(now) + failures;
     last_ = now;
   }
   std::uint64_t count(MonotonicTime now) const { return now - last_ < std::chrono::minutes(10) ? count_ : 0; }

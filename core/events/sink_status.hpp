@@ -31,7 +31,7 @@ struct SinkStatus {
   std::optional<SinkProcessStatus> process;  // with isolation = process
   std::uint64_t recentDeadLetters = 0;
   bool copies = false;  // It has the copy hook. `delivered` and `newest` then count calls.
-  std::uint64_t gapsTotal = 0, recentGaps = 0;
+  std::uint64_t gapsTotal = 0, recentGaps = 0, recentGapEvents = 0;
   std::uint64_t backlogBytes = 0;
   std::string backlogError;  // see SinkBacklog::problem()
   bool cannotStart = false;

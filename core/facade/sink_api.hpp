@@ -30,7 +30,7 @@ struct SinkView {
   // Both counts return to 0 after ten minutes without an increase.
   std::uint64_t recentRestarts = 0, recentDeadLetters = 0;
   bool copies = false;  // It has the copy hook. `delivered` and `newest` then count calls.
-  std::uint64_t gapsTotal = 0, recentGaps = 0, backlogBytes = 0;
+  std::uint64_t gapsTotal = 0, recentGaps = 0, recentGapEvents = 0, backlogBytes = 0;
   std::string backlogError = {};  // It says why the backlog has dropped events recently, or cannot be saved.
   bool cannotStart = false;       // The plugin has failed to start, and is being retried.
 };

@@ -219,11 +219,12 @@ TEST_F(Diagnosis, NamesSinksThatHaveLostEventsOrThatNobodyRuns) {
   cluster_.leader = "n1";
   node(1).sinks = {{"audit", "paused", ""}, {"mail", "running", ""}};
   node(1).sinks[0].recentGaps = 2;
+  node(1).sinks[0].recentGapEvents = 70;
   node(1).sinks[1].backlogError = "No space";
   node(2).sinks = {{"audit", "standby", ""}, {"pager", "standby", ""}};
   EXPECT_EQ(of("sinks").summary, "1 of 4 healthy");
   EXPECT_THAT(of("sinks").findings,
-              ElementsAre(HasSubstr("is paused"), HasSubstr("audit of n1 has lost events in 2 gaps"),
+              ElementsAre(HasSubstr("is paused"), HasSubstr("audit of n1 has lost up to 70 events in 2 gaps"),
                           HasSubstr("cannot keep its backlog (No space)"),
                           HasSubstr("add [sink.pager] to the leader n1")));
 }

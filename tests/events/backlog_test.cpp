@@ -92,6 +92,7 @@ class Backlog : public HookSinkTest, public Workers {
     EXPECT_EQ(port_->gaps.size(), 1U);
     EXPECT_EQ(sink_->status().recentGaps, 1U);
     const Gap gap = port_->gaps.at(0);
+    EXPECT_EQ(sink_->status().recentGapEvents, range(gap.from.value, gap.to.value).size());
     auto expected = range(1, history_.state.nextEvent.value - 1);
     std::erase_if(expected, [&](std::uint64_t seq) { return seq >= gap.from.value && seq < gap.to.value; });
     EXPECT_EQ(port_->seen, expected);

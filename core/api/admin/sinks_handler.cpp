@@ -24,6 +24,7 @@ void writeSink(JsonText& json, const SinkView& sink) {
   if (sink.copies) json.flag("copies", true);
   if (sink.gapsTotal != 0) json.field("gaps_total", sink.gapsTotal);
   if (sink.recentGaps != 0) json.field("recent_gaps", sink.recentGaps);
+  if (sink.recentGapEvents != 0) json.field("recent_gap_events", sink.recentGapEvents);
   if (sink.backlogBytes != 0) json.field("backlog_bytes", sink.backlogBytes);
   if (!sink.backlogError.empty()) json.field("backlog_error", sink.backlogError);
   if (sink.cannotStart) json.flag("cannot_start", true);

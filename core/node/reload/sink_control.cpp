@@ -34,6 +34,7 @@ facade::SinkView viewOf(const SinkStatus& status) {
           status.copies,
           status.gapsTotal,
           status.recentGaps,
+          status.recentGapEvents,
           status.backlogBytes,
           status.backlogError,
           status.cannotStart};

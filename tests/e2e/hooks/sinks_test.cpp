@@ -233,8 +233,9 @@ TEST_F(HookedCluster, ASinkThatWasAwayLongerThanTheHistoryIsToldOfTheGap) {
   EXPECT_EQ(told.back().seq, stopped + 150);
   EXPECT_THAT(node.log(), testing::HasSubstr("sink_gap"));
   EXPECT_THAT(node.get("/metrics").body, testing::HasSubstr("clusterkit_sink_gaps_total{sink=\"audit\"} 1"));
+  const std::uint64_t lost = gaps[0].json->getValue<std::uint64_t>("to_seq") - stopped;
   EXPECT_THAT(runToEnd({cliPath(), "--address", node.address(), "check"}).output,
-              testing::HasSubstr("has lost events in 1 gap"));
+              testing::HasSubstr("has lost up to " + std::to_string(lost) + " events in 1 gap"));
 }
 
 }  // namespace
