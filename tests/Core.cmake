@@ -76,6 +76,6 @@ foreach(suite http_server_test api_test values_test)
   set_tests_properties(${suite}_threads PROPERTIES LABELS unit TIMEOUT 480 ENVIRONMENT CLUSTERKIT_TEST_HTTP_THREADS=3)
 endforeach()
 # Once more by TLS. Left out: clients that nobody accepts cannot shake hands, and hundreds of handshakes take long.
-add_test(NAME http_server_test_tls COMMAND http_server_test --gtest_filter=-HttpDescriptor*:ManyWatchers.*)
+add_test(NAME http_server_test_tls COMMAND http_server_test --gtest_filter=-HttpDescriptor*:HttpBurst.*:ManyWatchers.*)
 add_test(NAME api_test_tls COMMAND api_test --gtest_filter=BeatingEvents.*:CappedEvents.*:EventPolls.*:EventStreams.*:LonelyEvents.*:NarrowEvents.*)
 set_tests_properties(http_server_test_tls api_test_tls PROPERTIES LABELS unit TIMEOUT 480 ENVIRONMENT CLUSTERKIT_TEST_HTTP_TLS=1)

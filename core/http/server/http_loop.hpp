@@ -65,7 +65,7 @@ class HttpLoop {
   void admitReserved(int fd, MonotonicTime now);
   bool makeRoomFor(const std::string& source, ServerLoad::Connections there, MonotonicTime now);
   Connection* slowest(const std::string* source, MonotonicTime now) const;
-  Connection* oldest(const std::string* source, bool (Connection::*eligible)() const);
+  Connection* oldestIdle(const std::string* source) const;
   bool makeDescriptor(int listener, MonotonicTime now);
   void deliver(std::vector<Delivery> deliveries, MonotonicTime now);
   void deliverOne(Delivery delivery, MonotonicTime now);

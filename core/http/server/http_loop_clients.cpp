@@ -27,6 +27,13 @@ constexpr seconds kPatience{1};
 constexpr milliseconds kHandshakesPerTurn{2};
 // Connections beyond the cap that are told so; more are closed without a word.
 constexpr std::size_t kRefusalsAtOnce = 64;
+// Examining a connection costs a system call. If this many of the oldest have input, none counts as idle.
+constexpr std::ptrdiff_t kIdleCandidates = 16;
+
+bool hasUnreadInput(const Connection* connection) {
+  char byte = 0;
+  return ::recv(connection->descriptor(), &byte, 1, MSG_PEEK | MSG_DONTWAIT) > 0;
+}
 
 }  // namespace
 
@@ -74,7 +81,7 @@ bool HttpLoop::isReserved(int fd) const {
 
 // The new client takes over the descriptor of the oldest idle one. If none is idle, it may send one request.
 void HttpLoop::admitReserved(int fd, MonotonicTime now) {
-  if (Connection* victim = oldest(nullptr, &Connection::idle)) {
+  if (Connection* victim = oldestIdle(nullptr)) {
     environment_.stats.refused.fetch_add(1, std::memory_order_relaxed);
     closeConnection(*victim);
     fd = moveToLowestDescriptor(fd);
@@ -177,7 +184,7 @@ bool HttpLoop::makeRoomFor(const std::string& source, ServerLoad::Connections th
   const bool sourceFull = there.ofSource > options_.maxConnectionsPerSource;
   if (!sourceFull && there.all <= options_.maxConnections) return true;
   const std::string* from = sourceFull ? &source : nullptr;
-  Connection* victim = oldest(from, &Connection::idle);
+  Connection* victim = oldestIdle(from);
   if (victim == nullptr) victim = slowest(from, now);
   if (victim == nullptr) return false;
   environment_.stats.refused.fetch_add(1, std::memory_order_relaxed);
@@ -185,14 +192,18 @@ bool HttpLoop::makeRoomFor(const std::string& source, ServerLoad::Connections th
   return true;
 }
 
-Connection* HttpLoop::oldest(const std::string* source, bool (Connection::*eligible)() const) {
-  Connection* found = nullptr;
-  for (const auto& [id, connection] : connections_) {
-    if (source != nullptr && connection->source() != *source) continue;
-    if (!((*connection).*eligible)()) continue;
-    if (found == nullptr || connection->activeSince() < found->activeSince()) found = connection.get();
-  }
-  return found;
+// A connection whose request has arrived is not idle, even if this loop has yet to read it.
+Connection* HttpLoop::oldestIdle(const std::string* source) const {
+  std::vector<Connection*> idle;
+  for (const auto& [id, connection] : connections_)
+    if (connection->idle() && (source == nullptr || connection->source() == *source))
+      idle.push_back(connection.get());
+  const auto end = idle.begin() + std::min(std::ssize(idle), kIdleCandidates);
+  std::partial_sort(idle.begin(), end, idle.end(), [](const Connection* a, const Connection* b) {
+    return std::pair(a->activeSince(), a->id()) < std::pair(b->activeSince(), b->id());
+  });
+  const auto found = std::find_if_not(idle.begin(), end, hasUnreadInput);
+  return found == end ? nullptr : *found;
 }
 
 // The half-sent request of the client with the most connections that has half-sent ones; of several the
@@ -217,7 +228,7 @@ Connection* HttpLoop::slowest(const std::string* source, MonotonicTime now) cons
 bool HttpLoop::makeDescriptor(int listener, MonotonicTime now) {
   pollfd waiting{listener, POLLIN, 0};  // Poco's own poll takes a descriptor too
   if (::poll(&waiting, 1, 0) <= 0) return false;
-  if (Connection* victim = oldest(nullptr, &Connection::idle)) {
+  if (Connection* victim = oldestIdle(nullptr)) {
     closeConnection(*victim);
     return true;
   }

@@ -175,5 +175,47 @@ TEST_F(HttpDescriptorReserve, IdleClientsAreReplacedWithoutUsingIt) {
   EXPECT_LE(server_.server().stats().open, allowed_);
 }
 
+// All clients connect before the server starts, so it accepts them before it reads from any of them.
+class HttpBurst : public testing::Test {
+ protected:
+  void arrive(const std::vector<std::string>& requests) {
+    for (const std::string& request : requests) clients_.emplace_back(server_.port()).send(request);
+    server_.start();
+  }
+  void allowConnections(std::size_t count) {
+    ServerOptions options;
+    options.maxConnections = count;
+    server_.limit(options);
+  }
+  int statusOf(std::size_t client) { return clients_[client].receive().value_or(RawResponse{}).status; }
+
+  TestHandler handler_;
+  HttpServer server_{onFreePort(), std::vector<RequestHandler*>{&handler_}};
+  std::deque<RawClient> clients_;
+};
+
+TEST_F(HttpBurst, AnUnreadRequestKeepsItsConnectionAtTheLimit) {
+  allowConnections(1);
+  arrive({get("/hello"), get("/hello")});
+  EXPECT_EQ(statusOf(0), 200);
+  EXPECT_EQ(statusOf(1), 503);
+}
+
+TEST_F(HttpBurst, ASilentClientIsClosedInsteadOfAnUnreadRequest) {
+  allowConnections(2);
+  arrive({get("/hello"), "", get("/hello")});
+  EXPECT_EQ(statusOf(0), 200);
+  EXPECT_TRUE(clients_[1].endsWithin(5s));
+  EXPECT_EQ(statusOf(2), 200);
+}
+
+TEST_F(HttpBurst, AnUnreadRequestKeepsTheLastDescriptor) {
+  SKIP_WHERE_CHECKS_NEED_DESCRIPTORS;
+  const DescriptorLimit limit(lowestFree() + 3);  // The clients take two of them.
+  arrive({get("/hello"), get("/hello")});
+  EXPECT_EQ(statusOf(0), 200);
+  EXPECT_TRUE(clients_[1].endsWithin(5s));
+}
+
 }  // namespace
 }  // namespace clusterkit::http::test
