@@ -180,7 +180,6 @@ class HttpBurst : public testing::Test {
  protected:
   void arrive(const std::vector<std::string>& requests) {
     for (const std::string& request : requests) clients_.emplace_back(server_.port()).send(request);
-    server_.start();
   }
   void allowConnections(std::size_t count) {
     ServerOptions options;
@@ -197,6 +196,7 @@ class HttpBurst : public testing::Test {
 TEST_F(HttpBurst, AnUnreadRequestKeepsItsConnectionAtTheLimit) {
   allowConnections(1);
   arrive({get("/hello"), get("/hello")});
+  server_.start();
   EXPECT_EQ(statusOf(0), 200);
   EXPECT_EQ(statusOf(1), 503);
 }
@@ -204,6 +204,7 @@ TEST_F(HttpBurst, AnUnreadRequestKeepsItsConnectionAtTheLimit) {
 TEST_F(HttpBurst, ASilentClientIsClosedInsteadOfAnUnreadRequest) {
   allowConnections(2);
   arrive({get("/hello"), "", get("/hello")});
+  server_.start();
   EXPECT_EQ(statusOf(0), 200);
   EXPECT_TRUE(clients_[1].endsWithin(5s));
   EXPECT_EQ(statusOf(2), 200);
@@ -211,8 +212,9 @@ TEST_F(HttpBurst, ASilentClientIsClosedInsteadOfAnUnreadRequest) {
 
 TEST_F(HttpBurst, AnUnreadRequestKeepsTheLastDescriptor) {
   SKIP_WHERE_CHECKS_NEED_DESCRIPTORS;
-  const DescriptorLimit limit(lowestFree() + 3);  // The clients take two of them.
   arrive({get("/hello"), get("/hello")});
+  const DescriptorLimit limit(lowestFree() + 1);
+  server_.start();
   EXPECT_EQ(statusOf(0), 200);
   EXPECT_TRUE(clients_[1].endsWithin(5s));
 }
