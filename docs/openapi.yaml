@@ -3136,6 +3136,7 @@ components:
         incarnation: {type: integer, format: int64, description: Rises with every life of the node}
         last_seen_at: {$ref: '#/components/schemas/Time', description: 'Of a live node, its last change of status'}
         application: {enum: [passing, maintenance, failed], description: 'The followed service, if the node has ever had it'}
+        unknown_data: {type: boolean, description: The followed service may have data from before the node joined}
         announced_service: {type: string, description: The service that announces its starts on this node}
         no_partitions:
           type: object
@@ -4281,6 +4282,7 @@ components:
         recent_dead_letters: {type: integer, description: Absent after ten minutes without a dead letter}
         gaps_total: {type: integer, description: Absent if 0}
         recent_gaps: {type: integer, description: Absent after ten minutes without a gap}
+        kept: {type: integer, description: "The released partitions that the server keeps, because nobody has copied them from it"}
         recent_gap_events: {type: integer, description: "The events in those gaps, including those that the sink's filter would have skipped"}
         backlog_bytes: {type: integer, format: int64, description: Absent if 0}
         backlog_error: {type: string, description: Why the backlog drops or cannot save events}

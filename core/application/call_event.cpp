@@ -10,29 +10,34 @@ FlatEvent callEvent(const ClusterState& state, MemberId self, const HookCall& ca
                     WallTime now) {
   const std::uint64_t parties =
       mixBits(mixBits(mixBits(self.value) ^ call.source.value) ^ call.partition.value);
-  const EventId id = eventId(ClusterId(parties), EventSeq(call.order.value));
+  const bool opens = call.action == CallAction::Open;
+  const EventId id =
+      eventId(ClusterId(opens ? ~parties : parties), EventSeq(opens ? call.epoch.value : call.order.value));
   FlatEvent event;
   event.seq = seq;
-  event.index = call.order.value;
+  event.index = opens ? state.appliedIndex.value : call.order.value;
   event.epoch = state.mapEpoch().value;
   event.id.assign(id.begin(), id.end());
-  event.type = call.action == CallAction::Copy ? kCopyCall : kDropCall;
+  event.type = eventTypeOf(call.action);
   event.subject = toString(call.partition);
   event.wallNs = now.time_since_epoch().count();
   JsonText json;
   json.beginObject().field("seq", seq).field("type", event.type).field("id", eventIdText(id));
   json.field("index", event.index).field("epoch", event.epoch).field("timestamp", rfc3339(now));
   json.field("partition_id", event.subject).field("partition_count", state.partitions->partitionCount());
+  json.field("cluster_id", hex64(state.facts->id.value));
   json.field("target_node", state.nodeIdOf(self)).field("target", applicationAddress(state, self));
   if (call.source)
     json.field("source_node", state.nodeIdOf(call.source))
-        .field("source", applicationAddress(state, call.source));
+        .field("source", applicationAddress(state, call.source))
+        .field("reason", call.isRecovery ? "recovery" : "move");
   event.json = json.endObject().take();
   return event;
 }
 
 std::string describeCall(const ClusterState& state, const HookCall& call) {
   if (call.action == CallAction::Drop) return "drop of " + toString(call.partition);
+  if (call.action == CallAction::Open) return "open of " + toString(call.partition);
   return "copy of " + toString(call.partition) + " from " + std::string(state.nodeIdOf(call.source));
 }
 

@@ -1,4 +1,4 @@
-// Writes a call of the copy or drop hook as the event that a sink receives. The functions are pure.
+// Writes a call of the copy, open or drop hook as the event that a sink receives. The functions are pure.
 #pragma once
 
 #include <string>

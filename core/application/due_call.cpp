@@ -5,13 +5,15 @@
 namespace clusterkit {
 namespace {
 
-std::optional<DueCall> dueCopy(const ClusterState& state, MemberId self, PartitionId partition) {
+std::optional<DueCall> dueAtOwner(const ClusterState& state, MemberId self, PartitionId partition) {
   const PartitionCopies copies = state.copiesOf(partition);
+  if (copies.owners().size() == 1 && state.holdsLiveCopy(self, partition))
+    return DueCall{CallAction::Open, {}, {}, false, state.partitions->epochOf(partition)};
   const auto own = std::ranges::find(copies.filling(), self, &FillingOwner::member);
   if (own == copies.filling().end()) return std::nullopt;
-  Owners sources = copies.source() ? Owners{copies.source()} : mergeSources(state, partition);
+  Owners sources = hookSources(state, partition, copies);
   std::erase(sources, self);
-  return DueCall{CallAction::Copy, own->order, std::move(sources)};
+  return DueCall{CallAction::Copy, own->order, std::move(sources), !copies.source()};
 }
 
 // Returns 0 if the partition's history does not show the node as an owner.
@@ -42,7 +44,8 @@ std::string whyNoCalls(const ClusterState& state, const NodeRecord& self) {
 
 std::optional<DueCall> dueCall(const ClusterState& state, const NodeRecord& self, PartitionId partition,
                                LogIndex droppedUpTo) {
-  if (state.partitions->owns(self.spec.member, partition)) return dueCopy(state, self.spec.member, partition);
+  if (state.partitions->owns(self.spec.member, partition))
+    return dueAtOwner(state, self.spec.member, partition);
   const LogIndex released = lastRelease(state, self.spec.id, partition);
   if (released <= std::max(droppedUpTo, self.storeStart)) return std::nullopt;  // rule DropOnlyWhatWasKnown
   return DueCall{CallAction::Drop, released};

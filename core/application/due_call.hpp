@@ -1,4 +1,4 @@
-// Derives from the replicated state what the followed service on one node has to copy or drop. The functions
+// Derives from the replicated state what the followed service on one node has to copy, open or drop. The functions
 // are pure, and any thread may call them.
 #pragma once
 
@@ -10,14 +10,15 @@
 
 namespace clusterkit {
 
-enum class CallAction : std::uint8_t { Copy, Drop };
+enum class CallAction : std::uint8_t { Copy, Drop, Open };
 
 // DueCall is the work that one partition needs on this node.
 struct DueCall {
   CallAction action = CallAction::Copy;
-  LogIndex order;  // This entry ordered the copy, or released the partition.
-  // A copy has one source. Only the merge for a partition without an in-sync owner has several.
-  Owners sources = {};
+  LogIndex order;           // This entry ordered the copy, or released the partition. It is 0 for an open.
+  Owners sources = {};      // A copy reads each of these in a call of its own.
+  bool isRecovery = false;  // The copy is a merge for a partition without an in-sync owner.
+  Epoch epoch = {};         // An open is due once in each epoch of the partition. It is 0 for other calls.
 
   friend bool operator==(const DueCall&, const DueCall&) = default;
 };

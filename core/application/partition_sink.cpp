@@ -1,6 +1,5 @@
 #include "application/partition_sink.hpp"
 
-#include <bit>
 #include <utility>
 
 #include "application/call_event.hpp"
@@ -14,8 +13,16 @@ constexpr Duration kReportTimeout = 5s, kReportRetry = 200ms;
 constexpr Duration kYield = 1ms;
 // A copy whose source has failed should end by itself within this time.
 constexpr Duration kDeadSourceTimeout = 30s;
+constexpr Duration kLogInterval = 10s;
 
 }  // namespace
+
+std::uint64_t PartitionSink::LogDamper::add(MonotonicTime now) {
+  ++unreported;
+  if (now < quietUntil) return 0;
+  quietUntil = now + kLogInterval;
+  return std::exchange(unreported, 0);
+}
 
 std::unique_ptr<RunningSink> PartitionSink::make(const EventJournal::Parts& parts,
                                                  EventJournal::NewSink& sink) {
@@ -63,7 +70,11 @@ const NodeRecord* PartitionSink::self() const {
 void PartitionSink::pump() {
   const NodeRecord* node = self();
   if (!cursor_ || stopping_ || !failure_.empty() || node == nullptr) return;
-  const bool isAllowed = whyNoCalls(state(), *node).empty();
+  const std::string before = std::exchange(blocked_, schedule_.whyBlocked(state()));
+  const bool isAllowed = blocked_.empty();
+  // Missing settings are normal while a node starts, so only a shared server is logged.
+  if (!isAllowed && blocked_ != before && whyNoCalls(state(), *node).empty())
+    parts_.log.warn("hook_blocked", {{"sink", rules_.name}, {"reason", blocked_}});
   const StoreRecord* store = state().stores.find(node->spec.id);
   const LogIndex start = isAllowed && store != nullptr && store->byHooks ? node->storeStart : LogIndex();
   if (std::exchange(storeStart_, start) != start) schedule_.reset(schedule_.droppedUpTo());
@@ -90,14 +101,26 @@ void PartitionSink::work(const NodeRecord& node) {
     cursor_->delivered = dropped;
     save(*cursor_, {}, [](const CallOutcome&) {});
   }
-  if (cursor_->paused || isOutOfService(node.application) || !port_->ready()) return;
+  const CallSchedule::Failing restarts = schedule_.restarts(now);
+  if (restarts.attempts > std::max(std::exchange(restartsLogged_, restarts.attempts), 1U))
+    parts_.log.warn("copies_restarted",
+                    {{"sink", rules_.name}, {"times", restarts.attempts}, {"reason", restarts.error}});
+  if (cursor_->paused || !port_->ready()) return;
   while (const auto call = schedule_.next(state(), now)) deliver(*call);
-  if (schedule_.nextWake() > now) wake_.startNoLaterThan(schedule_.nextWake());
+  wake_.startNoLaterThan(schedule_.nextWake(now));
 }
 
 void PartitionSink::deliver(const HookCall& call) {
   const std::uint64_t seq = ++begun_;
   running_.emplace(seq, Running{call, parts_.loop.now()});
+  if (const std::uint64_t calls = call.isRecovery && call.attempt == 1 ? mergeLog_.add(parts_.loop.now()) : 0)
+    parts_.log.warn(
+        "partition_merging",
+        {{"sink", rules_.name},
+         {"partition", toString(call.partition)},
+         {"calls", calls},
+         {"reason",
+          "no server is known to have every write, so the partition is offline until their data is merged"}});
   OutgoingEvent event;
   event.attempt = call.attempt;
   event.deadline = parts_.loop.now() + rules_.timeout;
@@ -120,9 +143,10 @@ void PartitionSink::answered(std::uint64_t seq, const SinkAnswer& answer) {
             (answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text);
     ++failed_;
     meters_.retries.add(1);
-    if (std::has_single_bit(was.call.attempt))
-      parts_.log.warn("hook_failed",
-                      {{"sink", rules_.name}, {"attempt", was.call.attempt}, {"reason", error}});
+    if (const std::uint64_t calls = failureLog_.add(parts_.loop.now()))
+      parts_.log.warn(
+          "hook_failed",
+          {{"sink", rules_.name}, {"attempt", was.call.attempt}, {"calls", calls}, {"reason", error}});
   }
   schedule_.finish(was.call, error, answer.retryAfter, parts_.loop.now());
   pump();
@@ -188,7 +212,9 @@ SinkStatus PartitionSink::status() const {
   out.underWay = running_.size();
   out.deliveredTotal = succeeded_;
   out.retriesTotal = failed_;
-  const CallSchedule::Failing worst = schedule_.worst();
+  out.kept = schedule_.kept();
+  const CallSchedule::Failing worst = std::ranges::max(
+      schedule_.worst(), schedule_.restarts(parts_.loop.now()), {}, &CallSchedule::Failing::attempts);
   out.attempts = worst.attempts;
   if (port_) out.process = port_->process();
   const auto with = [&out](const char* condition, const std::string& error) {
@@ -204,7 +230,7 @@ SinkStatus PartitionSink::status() const {
   out.cannotStart = !port_->startError().empty();
   if (out.cannotStart) return with("starting", port_->startError());
   if (!cursor_ || node == nullptr || !port_->ready()) return with("starting", {});
-  if (const std::string why = whyNoCalls(state(), *node); !why.empty()) return with("standby", why);
+  if (!blocked_.empty()) return with("standby", blocked_);
   if (const std::string stuck = whatIsStuck(); !stuck.empty()) return with("stuck", stuck);
   return with(cursor_->paused ? "paused" : "running", worst.error);
 }

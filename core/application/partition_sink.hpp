@@ -1,4 +1,4 @@
-// The sink with the copy and drop hooks, through which a node speaks the store protocol for the followed
+// The sink with the copy, open and drop hooks, through which a node speaks the store protocol for the followed
 // service.
 #pragma once
 
@@ -40,6 +40,14 @@ class PartitionSink final : public RunningSink {
     HookCall call;
     MonotonicTime since;
   };
+  // LogDamper lets one line stand for the calls of all partitions.
+  struct LogDamper {
+    // Returns how many occurrences a line should report now, or 0 if it is too early for another line.
+    std::uint64_t add(MonotonicTime now);
+
+    MonotonicTime quietUntil{};
+    std::uint64_t unreported = 0;
+  };
 
   const ClusterState& state() const { return parts_.coordinator.current(); }
   // Returns null until the cluster knows this run. Before that, the node may be replaying old entries.
@@ -66,6 +74,9 @@ class PartitionSink final : public RunningSink {
   std::map<std::uint64_t, Running> running_;
   std::uint64_t begun_ = 0, succeeded_ = 0, failed_ = 0;
   std::string failure_;  // The sink has failed for good if this is not empty.
+  std::string blocked_;  // This is the last result of CallSchedule::whyBlocked().
+  LogDamper failureLog_, mergeLog_;
+  std::uint32_t restartsLogged_ = 0;
   bool stopping_ = false, proposing_ = false, saving_ = false;
   LoopTimer wake_, retry_;
   Lifetime lifetime_;

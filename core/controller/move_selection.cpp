@@ -75,6 +75,40 @@ std::vector<MemberId> participantsOf(const ClusterState& state, PartitionId part
   return participants;
 }
 
+// With copy hooks, returns the owners of `target` that are copying, and their source.
+std::vector<MemberId> runningCopies(const ClusterState& state, PartitionId partition, const Owners& target) {
+  const PartitionCopies copies = state.copiesOf(partition);
+  Owners busy = target;
+  std::erase_if(busy, [&](MemberId member) { return copies.isWhole(member) || !copies.takesWrites(member); });
+  if (!busy.empty()) busy.push_back(copies.source());
+  return busy;
+}
+
+// With copy hooks, returns the owners that a move would order to copy, and their source.
+std::vector<MemberId> newCopies(const ClusterState& state, PartitionId partition, const Owners& target) {
+  const PartitionCopies copies = state.copiesOf(partition);
+  Owners busy = target;
+  std::erase_if(busy,
+                [&](MemberId member) { return copies.takesWrites(member) || !storeWorks(state, member); });
+  // The replacement of a failed owner does not wait for its source, which a broken hook may occupy indefinitely.
+  const bool isRepair =
+      !std::ranges::all_of(copies.owners(), [&](MemberId owner) { return state.canServe(owner); });
+  if (!busy.empty() && !isRepair && copies.source()) busy.push_back(copies.sourceForMove(target));
+  return busy;
+}
+
+// Counts the copies of handoffs, and those that an earlier plan has left to a pending move.
+void addRunningHooks(const ClusterState& state, Business& business) {
+  for (const auto& entry : state.handoffs)
+    business.add(runningCopies(state, entry.value.partition, entry.value.target));
+  auto at = state.copies.begin();
+  for (std::size_t i = 0; at && i < kMaxMovesExamined; ++i, ++at) {
+    const OwnerChange* move = state.pendingMoves.find(at->key);
+    if (move != nullptr && newCopies(state, move->partition, move->owners).empty())
+      business.add(runningCopies(state, move->partition, move->owners));
+  }
+}
+
 // With handoff = immediate a move ends in the entry that begins it, so the limit only sets the size of the
 // entries. Each entry costs every node a sync, so a large map gets larger ones.
 std::uint32_t movesPerNode(const ClusterState& state, std::uint32_t maxMoves) {
@@ -94,6 +128,10 @@ std::size_t bytesOfChange(const Owners& owners) {
 }
 
 }  // namespace
+
+bool waitsForOwners(const ClusterState& state) {
+  return usesHooks(state) && state.rebalancePolicy->noWholeOwner != NoWholeOwner::Promote;
+}
 
 std::vector<OwnerChange> EntryLimit::take(std::span<const Move> moves) const {
   std::vector<OwnerChange> changes;
@@ -123,9 +161,13 @@ MoveSelection::Choice MoveSelection::next(const ClusterState& state, std::uint32
   const auto& pending = state.pendingMoves;
   if (unseen_ == 0 || limit == 0) return {};
   Business business(movesPerNode(state, maxMoves));
-  for (const auto& entry : state.handoffs)
-    business.add(isSafe(state) ? entry.value.waiting
-                               : participantsOf(state, entry.value.partition, entry.value.target));
+  const bool hooks = usesHooks(state), waits = waitsForOwners(state);
+  if (hooks)
+    addRunningHooks(state, business);
+  else
+    for (const auto& entry : state.handoffs)
+      business.add(isSafe(state) ? entry.value.waiting
+                                 : participantsOf(state, entry.value.partition, entry.value.target));
   const std::size_t examined = std::min(pending.size(), kMaxMovesExamined);
   auto at = examined == pending.size() ? pending.begin() : pending.from(BigEndianKey(from_));
   const std::size_t wanted = std::min(limit, movesPerEntry(state));
@@ -136,7 +178,9 @@ MoveSelection::Choice MoveSelection::next(const ClusterState& state, std::uint32
     const Readiness readiness = readinessOf(state, partition, owners);
     if (readiness == Readiness::Never) return {{}, true};
     if (readiness == Readiness::Wait || choice.moves.size() >= wanted) continue;
-    const auto participants = participantsOf(state, partition, owners);
+    if (waits && conditionOf(state, partition) == PartitionCondition::Offline) continue;
+    const auto participants =
+        hooks ? newCopies(state, partition, owners) : participantsOf(state, partition, owners);
     if (!business.allows(participants)) continue;
     business.add(participants);
     choice.moves.push_back(partition);

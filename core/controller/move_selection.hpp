@@ -15,6 +15,10 @@ namespace clusterkit {
 // One log entry begins, or times out, at most this many moves.
 inline constexpr std::size_t kMaxMovesPerEntry = 256;
 
+// Returns whether an offline partition stays with its owners until one returns. This is so with copy hooks, unless
+// a new owner may take over without the data.
+bool waitsForOwners(const ClusterState& state);
+
 // EntryLimit bounds the owner changes in one log entry. A consensus plugin need not publish its `max_entry`,
 // so the limit begins at what a loop can handle in one turn, and shrinks when an entry is refused.
 class EntryLimit {

@@ -86,6 +86,11 @@ class NothingToCopy {
   explicit NothingToCopy(const ClusterState& state) : waits_(state.partitions->partitionCount()) {
     if (!tracksStores(state) || state.health.partitionsOffline == 0) return;
     for (const auto& entry : state.copies) waits_[entry.value.partition.value] = entry.value.whole.empty();
+    if (!waitsForOwners(state)) return;
+    for (const auto& entry : state.nodes)
+      if (const MemberId member = entry.value->spec.member; !state.canServe(member))
+        for (const PartitionId partition : state.partitions->ownedBy(member))
+          if (conditionOf(state, partition) == PartitionCondition::Offline) waits_[partition.value] = true;
   }
 
   bool operator()(const Move& move) const { return !move.from.empty() && waits_[move.partition.value]; }
@@ -107,6 +112,14 @@ RebalancePlan withoutOwnedOnlyBy(const std::set<MemberId>& nodes, RebalancePlan 
 RebalancePlan withoutWaiting(const ClusterState& state, const RebalancePlan& plan) {
   RebalancePlan rest;
   std::ranges::remove_copy_if(plan.moves, std::back_inserter(rest.moves), NothingToCopy(state));
+  if (!usesHooks(state)) return rest;
+  // An old owner in the target would complete the handoff before anything was copied.
+  for (Move& move : rest.moves)
+    if (move.to.size() > state.facts->replicationFactor &&
+        std::ranges::count(move.copyFrom, move.to.back()) > 0 &&
+        std::all_of(move.to.begin(), move.to.end() - 1,
+                    [&state](MemberId owner) { return storeWorks(state, owner); }))
+      move.to.pop_back();
   return rest;
 }
 
@@ -159,6 +172,7 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
     if (doneAtEpoch_ || cancelledPlan_ || !basis_) firstChangeAt_ = now;
     if (basis_) cancelledPlan_.reset();
     lastChangeAt_ = now;
+    outdatedAt_ = outdatedAt_.value_or(now);
     doneAtEpoch_.reset();
     promotedAtEpoch_.reset();
     basis_ = std::move(basis);
@@ -266,22 +280,32 @@ std::optional<CommandBody> Rebalancer::promote(const ClusterState& state, Monoto
   return command;
 }
 
+// A hook's copy has no time limit. It only must not hold up the plan that a change of the nodes has made necessary.
+bool Rebalancer::isHeldUpByHooks(MonotonicTime now) const {
+  const auto isOverdue = [&](MonotonicTime since) { return now - since >= policy_.handoffTimeout; };
+  return outdatedAt_ &&
+         (handoffs_.empty() ? isOverdue(*outdatedAt_) : std::ranges::any_of(handoffs_, [&](const auto& item) {
+           return isOverdue(item.second);
+         }));
+}
+
 std::optional<CommandBody> Rebalancer::advance(const ClusterState& state, MonotonicTime now) {
   manualRequested_ = false;
   const Rebalance& running = *state.rebalance;
+  const bool hooks = usesHooks(state);
   std::vector<PartitionId> overdue;
   for (const auto& [partition, since] : handoffs_) {
     // With handoff = safe the next plan would wait for the same copy, unless something else is to be done meanwhile.
     const bool inTheWay = !isSafe(state) || !state.pendingMoves.empty() || lastChangeAt_ > since;
-    if (inTheWay && now - since >= policy_.handoffTimeout) overdue.push_back(partition);
+    if (!hooks && inTheWay && now - since >= policy_.handoffTimeout) overdue.push_back(partition);
     if (overdue.size() == kMaxMovesPerEntry) break;
   }
   if (!overdue.empty()) return FinishHandoffs{running.plan, std::move(overdue)};
   if (running.phase == RebalancePhase::Paused) return std::nullopt;
   MoveSelection::Choice choice = selection_.next(state, policy_.maxMoves, pace_.maxMoves);
-  if (choice.obsolete) {
+  if (choice.obsolete || (hooks && choice.moves.empty() && isHeldUpByHooks(now))) {
     abandonedPlan_ = running.plan;
-    return ControlRebalance{running.plan, ControlRebalance::Action::Cancel};
+    return ControlRebalance{running.plan, ControlRebalance::Action::Cancel, hooks};
   }
   if (!choice.moves.empty()) return BeginMoves{running.plan, std::move(choice.moves)};
   if (pace_.maxMoves > 0 && selection_.hasUnseen()) selectAt_ = now + kSelectionPause;
@@ -304,7 +328,8 @@ std::optional<StartRebalance> Rebalancer::start(const ClusterState& state, Monot
   manualRequested_ = false;
   cancelledPlan_.reset();
   doneAtEpoch_ = state.mapEpoch();
-  if (std::ranges::any_of(computed->moves, NothingToCopy(state)))
+  outdatedAt_.reset();
+  if (usesHooks(state) || std::ranges::any_of(computed->moves, NothingToCopy(state)))
     computed = std::make_shared<const RebalancePlan>(withoutWaiting(state, *computed));
   if (brakedOnlyOffline_)
     computed = std::make_shared<const RebalancePlan>(withoutOwnedOnlyBy(brake_.held(), *computed));
@@ -347,6 +372,7 @@ MonotonicTime Rebalancer::nextWake(const FlapDamping& damping, MonotonicTime now
     if (at > now) wake = std::min(wake, at);
   };
   later(notBefore_);
+  if (outdatedAt_) later(*outdatedAt_ + policy_.handoffTimeout);
   later(selectAt_);
   later(staleAt_);
   later(brake_.until());

@@ -30,6 +30,7 @@ namespace clusterkit {
 inline constexpr Duration kRetryDelay = std::chrono::milliseconds(250);
 
 // Removes the moves of partitions without an in-sync owner. They have nothing to copy, and would block all later plans.
+// With copy hooks, it also makes each move release its last old owner, which the handoff keeps long enough.
 RebalancePlan withoutWaiting(const ClusterState& state, const RebalancePlan& plan);
 // Returns false if withoutWaiting() would leave no move.
 bool canMoveAny(const ClusterState& state, const RebalancePlan& plan);
@@ -85,6 +86,7 @@ class Rebalancer {
   void noteCancellation(const ClusterState& state);
   std::optional<CommandBody> promote(const ClusterState& state, MonotonicTime now);
   std::optional<CommandBody> advance(const ClusterState& state, MonotonicTime now);
+  bool isHeldUpByHooks(MonotonicTime now) const;
   std::optional<StartRebalance> start(const ClusterState& state, MonotonicTime now);
   bool settled(const ClusterState& state, MonotonicTime now) const;
 
@@ -114,7 +116,8 @@ class Rebalancer {
   MonotonicTime selectAt_{};
   SinkPace pace_;
   EntryLimit entryLimit_;
-  bool continues_ = false;  // The last rebalance has left moves to the next one.
+  bool continues_ = false;                   // The last rebalance has left moves to the next one.
+  std::optional<MonotonicTime> outdatedAt_;  // The basis first changed after the last plan at this time.
   bool manualRequested_ = false;
   MonotonicTime notBefore_{};
 };

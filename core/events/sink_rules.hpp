@@ -10,7 +10,8 @@
 namespace clusterkit {
 
 // A sink that names these types gets the calls of core/application instead of the cluster's events.
-inline constexpr std::string_view kCopyCall = "partition_copy", kDropCall = "partition_drop";
+inline constexpr std::string_view kCopyCall = "partition_copy", kDropCall = "partition_drop",
+                                  kOpenCall = "partition_open";
 // Notices are about the sink's own node. They are not in the log, and only a sink that names them gets them.
 inline constexpr const char *kSinkStart = "sink_start", *kQuorumLost = "quorum_lost",
                             *kQuorumRegained = "quorum_regained";

@@ -35,6 +35,7 @@ struct SinkStatus {
   std::uint64_t backlogBytes = 0;
   std::string backlogError;  // see SinkBacklog::problem()
   bool cannotStart = false;
+  std::uint64_t kept = 0;  // The drop hook is not called for this many released partitions.
 };
 
 }  // namespace clusterkit

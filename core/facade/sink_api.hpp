@@ -33,6 +33,7 @@ struct SinkView {
   std::uint64_t gapsTotal = 0, recentGaps = 0, recentGapEvents = 0, backlogBytes = 0;
   std::string backlogError = {};  // It says why the backlog has dropped events recently, or cannot be saved.
   bool cannotStart = false;       // The plugin has failed to start, and is being retried.
+  std::uint64_t kept = 0;         // The drop hook is not called for this many released partitions.
 };
 
 struct PauseSink {};

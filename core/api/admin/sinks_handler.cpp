@@ -22,6 +22,7 @@ void writeSink(JsonText& json, const SinkView& sink) {
   if (sink.recentRestarts != 0) json.field("recent_restarts", sink.recentRestarts);
   if (sink.recentDeadLetters != 0) json.field("recent_dead_letters", sink.recentDeadLetters);
   if (sink.copies) json.flag("copies", true);
+  if (sink.kept != 0) json.field("kept", sink.kept);
   if (sink.gapsTotal != 0) json.field("gaps_total", sink.gapsTotal);
   if (sink.recentGaps != 0) json.field("recent_gaps", sink.recentGaps);
   if (sink.recentGapEvents != 0) json.field("recent_gap_events", sink.recentGapEvents);

@@ -85,8 +85,12 @@ void setApplication(ApplyStep& step, const NodeRecord& old, ApplicationStatus st
 void forgetData(ApplyStep& step, MemberId member) {
   CopyChanges changes(step, ChangeReason::StoreStart);
   for (const PartitionId partition : ownedBy(step.state, member).all()) {
-    changes.of(partition).returned(member, StoredData::Incomplete, step.index);  // rule AnnouncedStartIsEmpty
+    PartitionCopies& copies = changes.of(partition);
+    copies.returned(member, StoredData::Incomplete, step.index);  // rule AnnouncedStartIsEmpty
     changes.gatheringOf(partition).started(member, StoredData::Incomplete, nullptr);
+    // An outdated owner would take over, although this server may still have the newer writes.
+    if (changes.byHooks() && copies.mayHaveLostWrites())
+      changes.gatheringOf(partition).mergeOwners(member);  // rule MergeBeforeTakeover
   }
   changes.commit();
 }
@@ -128,8 +132,14 @@ void followAnotherService(ApplyStep& step) {
   if (step.state.level < kApplicationLevel) return;
   const auto nodes = step.state.nodes;
   step.spend(nodes.size());
-  for (const auto& entry : nodes)
-    setApplication(step, *entry.value, statusOfInstances(step.state, entry.key));
+  const bool needsServers = usesHooks(step.state) && !followed(step.state).empty();
+  for (const auto& entry : nodes) {
+    const ApplicationStatus status = statusOfInstances(step.state, entry.key);
+    const StoreRecord* store = step.state.stores.find(entry.key);
+    const bool isGone =
+        status == ApplicationStatus::None && needsServers && store != nullptr && store->byHooks;
+    setApplication(step, *entry.value, isGone ? ApplicationStatus::Failed : status);
+  }
 }
 
 void applicationCatchesUp(ApplyStep& step, MemberId member) {
@@ -160,6 +170,12 @@ Outcome applyBody(ApplyStep& step, const AnnounceStart& command) {
   node->announcedService = command.service;
   const MemberId member = node->spec.member;
   putNode(step, node);
+  if (node->serverData == ServerData::Unset && !node->storeStart) {
+    const bool isRestored = state.restoredAt != WallTime() && state.findStore(member) != nullptr;
+    const bool isEmpty = command.data == StoredData::Incomplete && !isRestored;
+    if (isEmpty || isSafe(state))
+      setServerData(step, member, isEmpty ? ServerData::Known : ServerData::Unknown);
+  }
   followApplications(step);
   const StoreRecord* store = state.findStore(member);
   if (reportsForItself(store) || (followed(state).empty() && store == nullptr)) return {};

@@ -9,11 +9,12 @@
 
 namespace clusterkit {
 
-CopyChanges::Change::Change(const ApplyStep& step, PartitionId partition)
+CopyChanges::Change::Change(const ApplyStep& step, PartitionId partition, bool hooks)
     : copies(step.state.copiesOf(partition)),
-      gathering(step.state, partition, copies, step.index),
+      gathering(step.state, partition, copies, step.index, hooks),
       oldPrimary(step.state.partitions->primaryOf(partition)),
-      oldSource(copies.source()) {
+      oldSource(copies.source()),
+      oldSources(hooks ? hookSources(step.state, partition, copies) : Owners()) {
   step.spend(3);
 }
 
@@ -59,13 +60,22 @@ bool CopyChanges::givesUpByItself(const Change& change) const {
 
 void CopyChanges::settle(PartitionId partition, Change& change) {
   const ClusterState& state = step_.state;
+  if (change.ready) change.gathering.copiedFrom(change.oldSources);
   if (tracksStores(state)) change.gathering.settle();
   if (givesUpByItself(change) && giveUp(change) && tracksStores(state)) change.gathering.settle();
-  change.released = change.gathering.dismissed();
+  const Owners& dismissed = change.gathering.dismissed();
+  change.released.insert(change.released.end(), dismissed.begin(), dismissed.end());
+  if (byHooks() && change.copies.mayHaveLostWrites()) change.gathering.keepAtFormerOwners();
   change.copies.settle([this](MemberId member) { return isUp(member); }, change.preferred);
   endHandoff(partition, change);
+  if (byHooks()) {
+    releaseSurplus(partition, change);
+    orderNeededCopies(partition, change.copies);
+  }
   withdrawOrdersOfHeldNodes(change.copies);
-  if (change.copies.source() != change.oldSource) renewOrdersOfHooks(change.copies);
+  const bool hasNewSource =
+      byHooks() && !difference(hookSources(state, partition, change.copies), change.oldSources).empty();
+  if (hasNewSource || change.copies.source() != change.oldSource) renewOrdersOfHooks(change.copies);
   const auto hasStarted = [&state](MemberId member) { return storeAnswers(state, member); };
   if (std::ranges::any_of(change.copies.whole(), hasStarted)) change.copies.setUnwritten(false);
   save(partition, change);
@@ -121,12 +131,17 @@ void CopyChanges::endHandoff(PartitionId partition, Change& change) {
   const std::size_t ready = handoff.target.size() - handoff.waiting.size();
   const std::size_t wanted = std::min<std::size_t>(state.facts->replicationFactor, handoff.target.size());
   if (ready < wanted) return putHandoff(step_, handoff);  // rule ReleaseAfterEnoughCopies
-  const Owners released = difference(change.copies.owners(), handoff.target);
-  change.released.insert(change.released.end(), released.begin(), released.end());
-  change.copies.remove(released, step_.index);
-  change.copies.settle([this](MemberId member) { return isUp(member); }, handoff.target.front());
+  change.preferred = handoff.target.front();
+  release(change, difference(change.copies.owners(), handoff.target));
   state.handoffs.erase(BigEndianKey(partition));
   ++state.rebalance->partitionsMoved;
+}
+
+void CopyChanges::release(Change& change, const Owners& members) {
+  change.released.insert(change.released.end(), members.begin(), members.end());
+  for (const MemberId member : members) change.gathering.released(member);
+  change.copies.remove(members, step_.index);
+  change.copies.settle([this](MemberId member) { return isUp(member); }, change.preferred);
 }
 
 // Emits at least one partition_change for each partition, so that consumers always know its owners and its
@@ -180,7 +195,10 @@ void nodeIsGone(ApplyStep& step, MemberId member, const NodeId& id) {
     const bool wasAwaited = copies.whole() == Owners{member} || copies.awaitedHeir() == member;
     copies.remove({member}, step.index);
     // The operator has given up the partition's last copy.
-    if (wasAwaited && copies.whole().empty() && !copies.awaitedHeir()) changes.giveUp(partition);
+    if (wasAwaited && copies.whole().empty() && !copies.awaitedHeir())
+      changes.giveUp(partition);
+    else if (wasAwaited && changes.byHooks())
+      changes.gatheringOf(partition).mergeOwners();
   }
   changes.commit();
 }
@@ -200,6 +218,7 @@ void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves) {
   CopyChanges changes(step, ChangeReason::Rebalance);
   for (const OwnerChange& move : moves) {
     step.state.pendingMoves.erase(BigEndianKey(move.partition));
+    if (changes.byHooks()) changes.prepareHookMove(move.partition, move.owners);
     changes.of(move.partition).add(move.owners, step.index);
     putHandoff(step, {move.partition, step.index, move.owners, move.owners, step.now});
   }
@@ -224,38 +243,6 @@ void changeHandoffMode(ApplyStep& step, HandoffMode after) {
   }
   changes.commit();
   if (tracksStores(state)) beginToTrackStores(step);
-}
-
-void promoteWhatWaits(ApplyStep& step) {
-  step.spend(step.state.copies.size() / 4);
-  CopyChanges changes(step, ChangeReason::Failover);
-  for (const auto& entry : step.state.copies) {
-    const Owners& whole = entry.value.whole;
-    const bool waits =
-        std::none_of(whole.begin(), whole.end(), [&](MemberId m) { return step.state.isLiveMember(m); });
-    if (waits) changes.of(entry.value.partition);  // commit() does the rest.
-  }
-  changes.commit();
-}
-
-Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command) {
-  const ClusterState& state = step.state;
-  if (!state.partitions->contains(command.partition))
-    return refused(OutcomeCode::NotFound, toString(command.partition) + " does not exist");
-  std::vector<PartitionId> waiting;
-  const std::uint32_t end = command.all ? state.partitions->partitionCount() : command.partition.value + 1;
-  for (std::uint32_t p = command.all ? 0 : command.partition.value; isSafe(state) && p < end; ++p) {
-    const PartitionId partition(p);
-    if (CopyChanges(step, ChangeReason::Failover).giveUp(partition)) waiting.push_back(partition);
-  }
-  if (waiting.empty()) {
-    return refused(OutcomeCode::NotWaiting, (command.all ? "each partition" : toString(command.partition)) +
-                                                " has a primary, or no live owner that could become it");
-  }
-  CopyChanges changes(step, ChangeReason::Failover);
-  for (const PartitionId partition : waiting) changes.giveUp(partition);
-  changes.commit();
-  return {};
 }
 
 Outcome reportCopy(ApplyStep& step, const ReportPartitionReady& report) {

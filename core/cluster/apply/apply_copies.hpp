@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 
 #include "cluster/apply/apply_gathering.hpp"
 #include "cluster/apply/apply_step.hpp"
@@ -31,9 +32,18 @@ class CopyChanges {
   // Writes all changes to the state, and emits their events. Without this call nothing changes.
   void commit();
 
+  // --- Copy hooks (hooks/hook_moves.cpp) ---
+
+  // Returns usesHooks(), which is evaluated at the first use.
+  bool byHooks();
+  // Chooses the source of a move that is about to begin, and withdraws the orders of the owners that it releases.
+  void prepareHookMove(PartitionId partition, const Owners& target);
+  // Releases the targets of an abandoned handoff while the partition has more owners than it needs.
+  void undoMove(const Handoff& handoff);
+
  private:
   struct Change {
-    Change(const ApplyStep& step, PartitionId partition);
+    Change(const ApplyStep& step, PartitionId partition, bool hooks);
     Change(const Change&) = delete;
     Change& operator=(const Change&) = delete;
 
@@ -41,13 +51,14 @@ class CopyChanges {
     Gathering gathering;  // It refers to `copies`.
     MemberId oldPrimary;
     MemberId oldSource;  // Copy hooks read from this owner before the command.
+    Owners oldSources;   // These were the hookSources().
     MemberId preferred = {};
     MemberId ready = {};  // This member has reported that its copy is complete.
     Owners released = {};
   };
 
   Change& changeOf(PartitionId partition) {
-    return changes_.try_emplace(partition, step_, partition).first->second;
+    return changes_.try_emplace(partition, step_, partition, byHooks()).first->second;
   }
   bool isUp(MemberId member) const { return storeWorks(step_.state, member); }
   bool giveUp(Change& change);
@@ -56,6 +67,9 @@ class CopyChanges {
   void withdrawOrdersOfHeldNodes(PartitionCopies& copies) const;
   void renewOrdersOfHooks(PartitionCopies& copies) const;
   void endHandoff(PartitionId partition, Change& change);
+  void release(Change& change, const Owners& members);
+  void releaseSurplus(PartitionId partition, Change& change);
+  void orderNeededCopies(PartitionId partition, PartitionCopies& copies) const;
   void save(PartitionId partition, const Change& change);
   void tell(PartitionId partition, const Change& change);
   NodeId idOf(MemberId member) const;
@@ -64,6 +78,7 @@ class CopyChanges {
   ChangeReason reason_;
   std::map<PartitionId, Change> changes_;
   std::pair<MemberId, NodeId> gone_;
+  std::optional<bool> byHooks_;
 };
 
 // --- Changes of a node's status ---
@@ -88,6 +103,23 @@ std::size_t reportCopies(ApplyStep& step, const ReportPartitionsReady& report);
 
 // Starts a handoff for each move, in which the new owners copy the partition.
 void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves);
+
+// Ends the moves of handoffs that abandon() has dropped, if copy hooks make them. Running copies continue,
+// unless `undoes` is true. It completes a rebalance of which nothing is left.
+void abandonHookMoves(ApplyStep& step, const std::vector<Handoff>& handoffs, bool undoes);
+
+// --- Servers with copy hooks (hooks/hook_servers.cpp) ---
+
+// Returns the members whose servers a copy hook can read now.
+Owners readableServers(const ClusterState& state);
+// Does nothing below kHookRulesLevel. Pointers to the node's record become invalid.
+void setServerData(ApplyStep& step, MemberId member, ServerData data);
+// Returns a refusal unless every server can be read.
+std::optional<Outcome> whyNotAdoptServers(const ClusterState& state);
+// Makes every readable server an owner of every partition, and merges them.
+void mergeServers(ApplyStep& step, CopyChanges& changes);
+// Handles a change of the followed service.
+void mergeFollowedServers(ApplyStep& step);
 
 // --- Stores (apply_stores.cpp). These functions require tracksStores(). ---
 

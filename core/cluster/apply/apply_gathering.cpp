@@ -15,14 +15,21 @@ bool canMerge(const ClusterState& state, MemberId member) {
 }  // namespace
 
 Gathering::Gathering(const ClusterState& state, PartitionId partition, PartitionCopies& copies,
-                     LogIndex order)
-    : state_(state), copies_(copies), order_(order), record_{{partition, {}, {}}} {
+                     LogIndex order, bool hooks)
+    : state_(state), copies_(copies), order_(order), hooks_(hooks), record_{{partition, {}, {}}} {
   if (const GatheringRecord* known = state.gatherings.find(BigEndianKey(partition))) record_ = *known;
+  deferred_ = record_.deferred;
+  kept_ = record_.kept;
 }
 
 std::optional<GatheringRecord> Gathering::record() const {
   const bool isBlank = record_.phase == Phase::Settled && record_.offers.empty() && !record_.newest.cluster;
-  return isBlank ? std::nullopt : std::optional(record_);
+  GatheringRecord all = record_;
+  all.deferred = deferred_;
+  all.kept = kept_;
+  std::erase_if(all.deferred, [this](MemberId member) { return !copies_.owns(member); });
+  std::erase_if(all.kept, [this](MemberId member) { return state_.findNode(member) == nullptr; });
+  return isBlank && all.deferred.empty() && all.kept.empty() ? std::nullopt : std::optional(std::move(all));
 }
 
 bool Gathering::isWitness(std::string_view node) const {
@@ -111,6 +118,7 @@ void Gathering::offerUnmarked(MemberId member) {
 
 void Gathering::replace(MemberId old, MemberId member) {
   if (Offer* offer = find(old)) offer->member = member;
+  for (Owners* some : {&deferred_, &kept_}) std::ranges::replace(*some, old, member);
 }
 
 // --- Judging the offers ---
@@ -178,12 +186,14 @@ void Gathering::merge() {
 
 void Gathering::finish(const Owners& whole) {
   copies_.trustOnly(whole, order_);
+  if (hooks_) copies_.orderMerge({}, order_);  // CopyChanges orders only the copies that are needed.
   if (record_.givenUp) copies_.admitLoss();
   record_ = {record_.newest};
 }
 
 void Gathering::settle() {
   std::erase_if(record_.offers, [this](const Offer& offer) { return !copies_.owns(offer.member); });
+  admitDeferred();
   if (!copies_.whole().empty()) {
     const auto isSpareAndWhole = [this](const Offer& o) {
       return o.worth == Worth::Spare && copies_.isWhole(o.member);
@@ -226,10 +236,16 @@ bool Gathering::giveUp() {
   std::erase_if(sources, [this](MemberId owner) { return !storeAnswers(state_, owner); });
   const auto offered = [this](MemberId owner) { return find(owner) != nullptr; };
   const auto merges = [this](MemberId owner) { return canMerge(state_, owner); };
-  const bool isScattered = std::ranges::any_of(sources, offered) ||
+  const bool isScattered = hooks_ || std::ranges::any_of(sources, offered) ||
                            !copies_.bestHeir([this](MemberId owner) { return storeWorks(state_, owner); });
   const bool isMerged = isScattered && sources.size() > 1 && std::ranges::any_of(sources, merges);
   if (!isMerged && !best) return false;
+  if (hooks_) {
+    Owners former = sources;
+    std::erase_if(former, [this](MemberId owner) { return !wasWhole(owner); });
+    copies_.listFirst(former);
+    deferAllBut(isMerged ? sources : Owners{best});
+  }
   record_ = {{record_.newest.partition, {}, {}}};
   if (!isMerged) {
     copies_.promote(best, order_);

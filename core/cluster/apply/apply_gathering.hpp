@@ -18,8 +18,9 @@ namespace clusterkit {
 class Gathering {
  public:
   // `copies` belongs to `partition`, and is changed by this object. It and `state` must outlive this object.
-  // New orders to copy get the index `order`.
-  Gathering(const ClusterState& state, PartitionId partition, PartitionCopies& copies, LogIndex order);
+  // New orders to copy get the index `order`. `hooks` is the result of usesHooks().
+  Gathering(const ClusterState& state, PartitionId partition, PartitionCopies& copies, LogIndex order,
+            bool hooks = false);
 
   bool isOpen() const { return record_.phase == Phase::Open; }
   // Returns whether the newest mark names `node` as an owner.
@@ -53,6 +54,21 @@ class Gathering {
   // Lets the partition continue with the data of the owners that are up. Returns false if there are none.
   bool giveUp();
 
+  // --- Copy hooks (hooks/hook_merges.cpp) ---
+
+  bool isMerging() const { return record_.phase == Phase::Merging; }
+  bool isDeferred(MemberId member) const;
+  // Takes the partition offline until one owner has merged the data of the others. The merge waits for the
+  // in-sync owners and for `awaited`, and defers other owners that do not respond. If no owner is in sync, a
+  // running merge starts again, and otherwise the partition keeps waiting.
+  void mergeOwners(MemberId awaited = {});
+  // Records that an in-sync owner has copied all that these servers have.
+  void copiedFrom(const Owners& sources);
+  // Records that an owner is released. It keeps data that only it may have.
+  void released(MemberId member);
+  // Stops the drops that are still due, because the owners may have lost the data.
+  void keepAtFormerOwners();
+
   // Advances the gathering as far as the offers allow. Call it before PartitionCopies::settle().
   void settle();
 
@@ -70,12 +86,16 @@ class Gathering {
   MemberId merger() const;
   MemberId heir() const;
   void finish(const Owners& whole);
+  void deferAllBut(const Owners& merged);
+  void admitDeferred();
 
   const ClusterState& state_;
   PartitionCopies& copies_;
   const LogIndex order_;
+  const bool hooks_;
   GatheringRecord record_;
-  Owners dismissed_;
+  Owners deferred_, kept_;  // These outlive a merge, which resets `record_`.
+  Owners dismissed_, copied_;
 };
 
 }  // namespace clusterkit

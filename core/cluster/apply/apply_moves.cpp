@@ -251,6 +251,7 @@ void dropMovesTo(ApplyStep& step, MemberId member) {
   for (const PartitionId partition : pending) state.pendingMoves.erase(BigEndianKey(partition));
   for (const Handoff& handoff : running) abandon(step, handoff);
   state.rebalance->partitionsDropped += static_cast<std::uint32_t>(pending.size() + running.size());
+  abandonHookMoves(step, running, false);
 }
 
 void completeIfDone(ApplyStep& step) {

@@ -1,7 +1,7 @@
 // Changes the rebalance policy of the cluster.
 #include <algorithm>
 
-#include "cluster/apply/apply_step.hpp"
+#include "cluster/apply/apply_copies.hpp"
 #include "cluster/model/services.hpp"
 #include "cluster/settings/policy_options.hpp"
 
@@ -30,7 +30,10 @@ void setPolicy(ApplyStep& step, RebalancePolicy policy) {
   const bool followsAnother = followed(step.state) != policy.follow;
   step.state.rebalancePolicy = policy;
   if (policy.handoff != before) changeHandoffMode(step, policy.handoff);
-  if (followsAnother) followAnotherService(step);
+  if (followsAnother) {
+    followAnotherService(step);
+    mergeFollowedServers(step);
+  }
   if (isSafe(step.state) && policy.noWholeOwner == NoWholeOwner::Promote) promoteWhatWaits(step);
 }
 

@@ -213,10 +213,13 @@ Outcome applyBody(ApplyStep& step, const ControlRebalance& command) {
   }
   const auto left = static_cast<std::uint32_t>(state.pendingMoves.size() + state.handoffs.size());
   step.spend(left);
-  while (const auto* entry = state.handoffs.first()) abandon(step, entry->value);
+  std::vector<Handoff> handoffs;
+  for (const auto& entry : state.handoffs) handoffs.push_back(entry.value);
+  for (const Handoff& handoff : handoffs) abandon(step, handoff);
   while (const auto* entry = state.pendingMoves.first()) state.pendingMoves.erase(std::string(entry->key));
   state.rebalance->partitionsDropped += left;
   finishRebalance(step, RebalanceOutcome::Cancelled);
+  abandonHookMoves(step, handoffs, !command.replans);
   return {};
 }
 

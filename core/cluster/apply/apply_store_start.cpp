@@ -142,6 +142,8 @@ class StoreStart {
       step_.state.partitions =
           std::make_shared<const PartitionMap>(state_.partitions->withEpochsRaised(ahead));
     noteStart(step_, start_.member);
+    if (start_.byHooks && state_.findNode(start_.member)->serverData == ServerData::Unset)
+      setServerData(step_, start_.member, ServerData::Unknown);
     changes_.commit();
   }
 
@@ -233,7 +235,16 @@ Outcome applyBody(ApplyStep& step, const AdoptStores& command) {
       facts.adopted.push_back(store.foreign.cluster);
   }
   const bool hasForeign = facts.adopted.size() > state.facts->adopted.size();
-  if (!hasForeign && !command.above)
+  const auto isUnknown = [&state](MemberId server) { return hasUnknownData(state, server); };
+  const bool hasServers = !hasForeign && usesHooks(state) &&
+                          (!command.above || std::ranges::any_of(readableServers(state), isUnknown));
+  if (hasServers) {
+    if (auto refusal = whyNotAdoptServers(state)) return *std::move(refusal);
+    // Nobody knows the epochs in the servers' data. The time is above them, also after an earlier adoption.
+    const auto time = std::chrono::duration_cast<std::chrono::milliseconds>(step.now.time_since_epoch());
+    highest = std::max(highest, Epoch(static_cast<std::uint64_t>(std::max<std::int64_t>(time.count(), 0))));
+  }
+  if (!hasForeign && !hasServers && !command.above)
     return refused(OutcomeCode::NotWaiting,
                    "no store has reported the data of another cluster: start the stores first");
   if (facts.adopted.size() > kMaxAdoptedClusters || highest.value > kMaxStoredEpoch)
@@ -243,9 +254,11 @@ Outcome applyBody(ApplyStep& step, const AdoptStores& command) {
   if (hasForeign) awaitAdoptedStores(step);
   Epoch lowest = highest;
   CopyChanges changes(step, ChangeReason::Gathering);
+  if (hasServers) mergeServers(step, changes);
   for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
     Gathering& gathering = changes.gatheringOf(PartitionId(p));
     if (hasForeign) gathering.awaitAdopted();
+    if (hasServers && !gathering.isMerging()) changes.giveUp(PartitionId(p));
     lowest = std::min(lowest, state.partitions->epochOf(PartitionId(p)));
   }
   state.partitions = std::make_shared<const PartitionMap>(

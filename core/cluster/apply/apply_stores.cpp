@@ -1,4 +1,4 @@
-// Handles application stores that fail or fall behind, and the replacement and removal of their nodes.
+// Handles application stores that fail, fall behind or are given up, and the replacement and removal of their nodes.
 #include <algorithm>
 
 #include "cluster/apply/apply_copies.hpp"
@@ -74,6 +74,7 @@ void doubtAllStores(ApplyStep& step, ClusterId before, MemberId survivor) {
     if (survivor && entry.value->spec.member != survivor) continue;
     NodeRecord node = *entry.value;
     node.storeStart = {};
+    node.serverData = ServerData::Unset;
     putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
   }
   CopyChanges changes(step, ChangeReason::Gathering);
@@ -103,6 +104,55 @@ void storeWentAway(ApplyStep& step, MemberId member) {
   CopyChanges changes(step, ChangeReason::StoreFailure);
   for (const PartitionId partition : ownedBy(step.state, member).all()) changes.of(partition).away(member);
   changes.commit();
+}
+
+void promoteWhatWaits(ApplyStep& step) {
+  step.spend(step.state.copies.size() / 4);
+  CopyChanges changes(step, ChangeReason::Failover);
+  for (const auto& entry : step.state.copies) {
+    const Owners& whole = entry.value.whole;
+    const bool waits =
+        std::none_of(whole.begin(), whole.end(), [&](MemberId m) { return step.state.isLiveMember(m); });
+    if (waits) changes.of(entry.value.partition);  // commit() does the rest.
+  }
+  changes.commit();
+}
+
+Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command) {
+  const ClusterState& state = step.state;
+  if (!state.partitions->contains(command.partition))
+    return refused(OutcomeCode::NotFound, toString(command.partition) + " does not exist");
+  // With copy hooks, no plan gives an offline partition a further owner that could take over.
+  Owners servers = usesHooks(state) ? readableServers(state) : Owners();
+  std::erase_if(servers, [&state](MemberId server) {
+    const NodeRecord& node = *state.findNode(server);
+    return !storeWorks(state, server) || node.drainRequested || node.spec.weight == 0;
+  });
+  const auto giveUp = [&](CopyChanges& changes, PartitionId partition) {
+    if (changes.giveUp(partition)) return true;
+    if (servers.empty() || changes.gatheringOf(partition).isServed()) return false;
+    changes.of(partition).add({servers[partition.value % servers.size()]}, step.index);
+    return changes.giveUp(partition);
+  };
+  std::vector<PartitionId> waiting;
+  const std::uint32_t end = command.all ? state.partitions->partitionCount() : command.partition.value + 1;
+  for (std::uint32_t p = command.all ? 0 : command.partition.value; isSafe(state) && p < end; ++p) {
+    const PartitionId partition(p);
+    if (CopyChanges trial(step, ChangeReason::Failover); giveUp(trial, partition))
+      waiting.push_back(partition);
+  }
+  if (waiting.empty()) {
+    return refused(OutcomeCode::NotWaiting, (command.all ? "each partition" : toString(command.partition)) +
+                                                " has a primary, or no live owner that could become it");
+  }
+  CopyChanges changes(step, ChangeReason::Failover);
+  for (const PartitionId partition : waiting) giveUp(changes, partition);
+  for (const MemberId server : readableServers(state))
+    if (waiting.size() == state.partitions->partitionCount() &&
+        state.partitions->countOwnedBy(server) == waiting.size())
+      setServerData(step, server, ServerData::Known);  // All of its data is being merged.
+  changes.commit();
+  return {};
 }
 
 Outcome applyBody(ApplyStep& step, const ReportStoreFailure& command) {

@@ -69,7 +69,8 @@ auto tableOf(Type<ReadyCopy>) -> Table<Varint<1, &ReadyCopy::partition>, Varint<
 auto tableOf(Type<ReportPartitionsReady>)
     -> Table<Fixed64<1, &ReportPartitionsReady::member>, Message<2, &ReportPartitionsReady::copies>>;
 auto tableOf(Type<ControlRebalance>)
-    -> Table<Varint<1, &ControlRebalance::plan>, Word<2, &ControlRebalance::action>>;
+    -> Table<Varint<1, &ControlRebalance::plan>, Word<2, &ControlRebalance::action>,
+             Since<5, Varint<3, &ControlRebalance::replans>>>;
 auto tableOf(Type<PromoteReplicas>)
     -> Table<Varint<1, &PromoteReplicas::mapEpoch>, Message<2, &PromoteReplicas::changes>>;
 auto tableOf(Type<SetValue>)

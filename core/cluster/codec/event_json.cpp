@@ -190,6 +190,7 @@ void writeNode(JsonText& out, const NodeRecord& node, std::string_view role) {
   out.field("incarnation", node.incarnation).field("last_seen_at", rfc3339(node.lastSeenAt));
   if (node.application != ApplicationStatus::None) out.field("application", toString(node.application));
   if (!node.announcedService.empty()) out.field("announced_service", node.announcedService);
+  if (node.serverData == ServerData::Unknown) out.flag("unknown_data", true);
   out.endObject();
 }
 

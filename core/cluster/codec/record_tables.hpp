@@ -33,15 +33,14 @@ auto tableOf(Type<ClusterFacts>)
 auto tableOf(Type<OwnerChange>)
     -> Table<Varint<1, &OwnerChange::partition>, Fixed64s<2, &OwnerChange::owners>>;
 
-auto tableOf(Type<NodeRecord>)
-    -> Table<Message<1, &NodeRecord::spec>, Word<2, &NodeRecord::status>,
-             Varint<3, &NodeRecord::drainRequested>, Varint<4, &NodeRecord::incarnation>,
-             Varint<5, &NodeRecord::joinedAt>, Varint<6, &NodeRecord::lastSeenAt>,
-             Varint<7, &NodeRecord::absentSince>, Varints<8, &NodeRecord::partitionsBeforeLeave>,
-             Varint<9, &NodeRecord::leaving>, Since<1, Varint<10, &NodeRecord::storeStart>>,
-             Since<1, Varints<11, &NodeRecord::primariesBeforeDrain>>,
-             Since<3, Varint<12, &NodeRecord::heldBack>>, Since<4, Word<13, &NodeRecord::application>>,
-             Since<4, Data<14, &NodeRecord::announcedService>>, Since<4, Varint<15, &NodeRecord::stopping>>>;
+auto tableOf(Type<NodeRecord>) -> Table<
+    Message<1, &NodeRecord::spec>, Word<2, &NodeRecord::status>, Varint<3, &NodeRecord::drainRequested>,
+    Varint<4, &NodeRecord::incarnation>, Varint<5, &NodeRecord::joinedAt>, Varint<6, &NodeRecord::lastSeenAt>,
+    Varint<7, &NodeRecord::absentSince>, Varints<8, &NodeRecord::partitionsBeforeLeave>,
+    Varint<9, &NodeRecord::leaving>, Since<1, Varint<10, &NodeRecord::storeStart>>,
+    Since<1, Varints<11, &NodeRecord::primariesBeforeDrain>>, Since<3, Varint<12, &NodeRecord::heldBack>>,
+    Since<4, Word<13, &NodeRecord::application>>, Since<4, Data<14, &NodeRecord::announcedService>>,
+    Since<4, Varint<15, &NodeRecord::stopping>>, Since<5, Word<16, &NodeRecord::serverData>>>;
 
 auto tableOf(Type<DepartedNode>)
     -> Table<Data<1, &DepartedNode::id>, Fixed64<2, &DepartedNode::member>,

@@ -216,6 +216,7 @@ struct ControlRebalance {
   enum class Action : std::uint8_t { Pause = 1, Resume = 2, Cancel = 3 };
   LogIndex plan;  // guard; 0: whichever runs
   Action action = Action::Pause;
+  bool replans = false;  // The leader cancels in order to plan again, so running copy hooks continue.
 };
 
 std::string_view toString(ControlRebalance::Action action);

@@ -55,6 +55,23 @@ Owners mergeSources(const ClusterState& state, PartitionId partition) {
   return gathering != nullptr ? mergeSources(*gathering) : Owners();
 }
 
+Owners hookSources(const ClusterState& state, PartitionId partition, const PartitionCopies& copies) {
+  if (!copies.source()) return mergeSources(state, partition);
+  const Handoff* handoff = state.findHandoff(partition);
+  Owners sources = copies.whole();
+  std::erase_if(sources, [&](MemberId owner) {
+    const bool departs = handoff != nullptr && std::ranges::count(handoff->target, owner) == 0;
+    return owner != copies.source() &&
+           !(departs && hasUnknownData(state, owner) && storeAnswers(state, owner));
+  });
+  return sources;
+}
+
+bool keepsData(const ClusterState& state, MemberId member, PartitionId partition) {
+  const GatheringRecord* gathering = state.gatherings.find(BigEndianKey(partition));
+  return gathering != nullptr && std::ranges::count(gathering->kept, member) > 0;
+}
+
 std::vector<NodeId> waitsFor(const ClusterState& state, PartitionId partition) {
   const PartitionCopies copies = state.copiesOf(partition);
   if (!copies.whole().empty()) return idsOf(state, copies.whole());

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "cluster/fields/big_endian_key.hpp"
+#include "cluster/model/partition_copies.hpp"
 #include "cluster/model/stores.hpp"
 #include "placement/partition_map.hpp"
 
@@ -45,6 +46,9 @@ struct GatheringRecord {
   Phase phase = Phase::Settled;
   std::vector<Offer> offers = {};
   bool givenUp = false;  // The operator gave up waiting, so the merge may lack writes.
+  // With copy hooks, the servers in these lists may have data that the in-sync owners lack. A `deferred` owner
+  // has missed a merge, which is repeated when it responds. A `kept` server must not drop the partition.
+  Owners deferred = {}, kept = {};
 
   friend bool operator==(const GatheringRecord&, const GatheringRecord&) = default;
 };
@@ -58,6 +62,11 @@ inline std::string keyOf(const GatheringRecord& gathering) {
 // the phase is Merging.
 Owners mergeSources(const GatheringRecord& gathering);
 Owners mergeSources(const ClusterState& state, PartitionId partition);
+// Returns the servers that a copy hook must read, given the partition's `copies`. These are the source and the
+// in-sync owners with unknown data that a handoff will release or, without an in-sync owner, those of the merge.
+Owners hookSources(const ClusterState& state, PartitionId partition, const PartitionCopies& copies);
+// Returns whether the member must not drop the partition, although it may have been released.
+bool keepsData(const ClusterState& state, MemberId member, PartitionId partition);
 
 // Returns the nodes that a partition without a primary waits for. The list is empty if it waits for the
 // operator, or for a running merge.
@@ -75,7 +84,9 @@ auto tableOf(Type<Offer>)
              Varint<4, &Offer::epoch>, Varint<5, &Offer::complete>>;
 auto tableOf(Type<GatheringRecord>)
     -> Table<Message<1, &GatheringRecord::newest>, Word<2, &GatheringRecord::phase>,
-             Message<3, &GatheringRecord::offers>, Varint<4, &GatheringRecord::givenUp>>;
+             Message<3, &GatheringRecord::offers>, Varint<4, &GatheringRecord::givenUp>,
+             Since<5, Fixed64s<5, &GatheringRecord::deferred>>,
+             Since<5, Fixed64s<6, &GatheringRecord::kept>>>;
 
 }  // namespace fields
 }  // namespace clusterkit

@@ -83,6 +83,15 @@ constexpr bool isOutOfService(ApplicationStatus s) {
   return s == ApplicationStatus::Maintenance || s == ApplicationStatus::Failed;
 }
 
+// ServerData says whether the followed service on a node may have data that no copy hook or client of this
+// cluster has put there.
+enum class ServerData : std::uint8_t {
+  Unset = 0,    // The server has not started yet, or did so below feature level 5.
+  Known = 1,    // Its first start was announced as empty, or all of its data has been merged.
+  Unknown = 2,  // It drops only the partitions that were copied from it.
+};
+std::string_view toString(ServerData data);
+
 // Not called Node: clusterkit::Node is the library's public class (include/clusterkit/node.hpp).
 struct NodeRecord {
   NodeSpec spec;
@@ -98,10 +107,12 @@ struct NodeRecord {
   std::vector<PartitionId> primariesBeforeDrain;  // of these, while it is drained or stops
   LogIndex storeStart;    // of the last StartStore; 0: its application has never started a store
   bool heldBack = false;  // since level 3; it came back while flapping, and has not been told to copy yet
-  // The remaining fields exist from feature level 4 on.
+  // The next three fields exist from feature level 4 on.
   ApplicationStatus application = ApplicationStatus::None;
   std::string announcedService = {};  // This service announces its starts on the node.
   bool stopping = false;              // This run has announced a clean stop.
+  // This field exists from feature level 5 on.
+  ServerData serverData = ServerData::Unset;
 
   friend bool operator==(const NodeRecord&, const NodeRecord&) = default;
 };

@@ -31,6 +31,23 @@ bool PartitionCopies::takesWrites(MemberId member) const {
   return isWhole(member) || std::ranges::count(filling_, member, &FillingOwner::member) > 0;
 }
 
+MemberId PartitionCopies::sourceForMove(const Owners& target) const {
+  const auto stays = [&target](MemberId member) { return has(target, member); };
+  const auto departing = std::ranges::find_if_not(whole_, stays);
+  if (departing == whole_.end() || std::ranges::any_of(filling_, stays, &FillingOwner::member))
+    return source();
+  return *departing;
+}
+
+void PartitionCopies::listFirst(const Owners& members) {
+  std::stable_partition(owners_.begin(), owners_.end(), [&](MemberId owner) { return has(members, owner); });
+}
+
+void PartitionCopies::setSource(MemberId member) {
+  if (const auto at = std::ranges::find(whole_, member); at != whole_.end())
+    std::rotate(whole_.begin(), at, at + 1);
+}
+
 MemberId PartitionCopies::awaitedHeir() const {
   return whole_.empty() && !earlier_.empty() ? earlier_.back() : MemberId();
 }

@@ -68,6 +68,9 @@ class PartitionCopies {
   // Returns the in-sync owner that copy hooks read from, or 0. While an owner is catching up, the source
   // changes only by leaving the in-sync owners.
   MemberId source() const { return whole_.empty() ? MemberId() : whole_.front(); }
+  // Returns the source for a move to `target`. Unless an owner of `target` is copying already, that is an owner
+  // which the move releases, so that no server drops what nobody has read.
+  MemberId sourceForMove(const Owners& target) const;
   bool owns(MemberId member) const;
   bool isWhole(MemberId member) const;
   // Returns whether the member is in sync or catching up.
@@ -105,6 +108,9 @@ class PartitionCopies {
   bool report(MemberId member, LogIndex order);
   // Removes owners, which may then drop their data.
   void remove(const Owners& members, LogIndex order);
+  // Moves `members` to the front of the owners, or an in-sync owner to the front of the in-sync owners.
+  void listFirst(const Owners& members);
+  void setSource(MemberId member);
   void setUnwritten(bool unwritten) { unwritten_ = unwritten; }
 
   // --- Choosing the in-sync owners ---

@@ -40,6 +40,15 @@ std::string_view toString(Holding holding) {
   return {};
 }
 
+std::string_view toString(ServerData data) {
+  switch (data) {
+    case ServerData::Known: return "known";
+    case ServerData::Unknown: return "unknown";
+    case ServerData::Unset: break;
+  }
+  return {};
+}
+
 std::string_view toString(StoreState state) {
   switch (state) {
     case StoreState::Running: return "running";
@@ -79,6 +88,18 @@ PartitionMark MarkList::markOf(const Entry& entry) const {
 }
 
 bool tracksStores(const ClusterState& state) { return state.level >= kStoreLevel && isSafe(state); }
+
+bool usesHooks(const ClusterState& state) {
+  if (state.level < kHookRulesLevel) return false;
+  for (const auto& entry : state.stores)
+    if (entry.value.byHooks) return true;
+  return false;
+}
+
+bool hasUnknownData(const ClusterState& state, MemberId member) {
+  const NodeRecord* node = state.findNode(member);
+  return node != nullptr && node->serverData == ServerData::Unknown;
+}
 
 bool reportsForItself(const StoreRecord* store) {
   return store != nullptr && !store->byHooks && store->state != StoreState::Awaited &&

@@ -22,6 +22,8 @@ struct Outcome;
 inline constexpr FeatureLevel kStoreLevel = 2;
 // From this level on, the state tracks the followed service of each node.
 inline constexpr FeatureLevel kApplicationLevel = 4;
+// From this level on, the rules of cluster/apply/hooks apply.
+inline constexpr FeatureLevel kHookRulesLevel = 5;
 // A store sends a heartbeat every tick. It is considered failed after kStoreTimeoutTicks ticks without one.
 inline constexpr Duration kStoreTick = std::chrono::milliseconds(500);
 inline constexpr int kStoreTimeoutTicks = 6;
@@ -138,7 +140,7 @@ struct ReportOwnerSync {
 };
 
 // AdoptStores makes the data of all Foreign stores this cluster's own. Epochs rise above those of the stores,
-// and above `above`.
+// and above `above`. With copy hooks, it merges the data of all servers.
 struct AdoptStores {
   static constexpr std::string_view name = "adopt_stores";
   static constexpr std::uint32_t since = 2;
@@ -153,6 +155,9 @@ Outcome applyBody(ApplyStep& step, const AdoptStores& command);
 
 // Returns whether the cluster has `handoff = safe` and at least kStoreLevel.
 bool tracksStores(const ClusterState& state);
+// Returns whether any store uses copy hooks, and the cluster has at least kHookRulesLevel. It looks at all stores.
+bool usesHooks(const ClusterState& state);
+bool hasUnknownData(const ClusterState& state, MemberId member);
 // Returns whether a store has started and reports its own state, which then counts instead of the followed
 // service. `store` may be null.
 bool reportsForItself(const StoreRecord* store);

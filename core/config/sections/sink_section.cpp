@@ -52,7 +52,7 @@ constexpr SectionKey<SinkSettings> kSinkKeys[] = {
 
 std::set<std::string, std::less<>> readEventTypes(const CheckedOptions& options) {
   std::vector<std::string_view> known(eventTypes().begin(), eventTypes().end());
-  known.insert(known.end(), {kCopyCall, kDropCall, kSinkStart, kQuorumLost, kQuorumRegained});
+  known.insert(known.end(), {kCopyCall, kDropCall, kOpenCall, kSinkStart, kQuorumLost, kQuorumRegained});
   std::set<std::string, std::less<>> types;
   for (const std::string& type : options.list("events")) {
     if (std::find(known.begin(), known.end(), type) == known.end()) {
@@ -65,11 +65,17 @@ std::set<std::string, std::less<>> readEventTypes(const CheckedOptions& options)
   return types;
 }
 
+std::size_t countCalls(const SinkRules& rules) {
+  const auto& types = rules.delivery.types;
+  return types.count(kCopyCall) + types.count(kDropCall) + types.count(kOpenCall);
+}
+
 void readCopyHook(const CheckedOptions& options, SinkSettings& sink) {
   SinkRules& rules = sink.rules;
-  if (!rules.copies() || rules.delivery.types.size() > 1 + rules.delivery.types.count(kDropCall))
+  if (!rules.copies() || rules.delivery.types.size() > countCalls(rules))
     throw options.fault("events",
-                        "is not possible in one sink; allowed: partition_copy, alone or with partition_drop");
+                        "is not possible in one sink; allowed: partition_copy, alone or with partition_drop "
+                        "and partition_open");
   const std::pair<const char*, bool> unsupported[] = {{"scope", rules.scope != SinkScope::Every},
                                                       {"start", rules.start != SinkStart::New},
                                                       {"max_attempts", rules.delivery.maxAttempts != 0}};
@@ -102,7 +108,7 @@ SinkSettings readSink(const CheckedOptions& options, const ConfigSection& sectio
   rules.start = options.text("start") == "oldest" ? SinkStart::Oldest : SinkStart::New;
   sink.isolation = options.text("isolation") == "process" ? SinkIsolation::Process : SinkIsolation::Inline;
   sink.section = section;
-  if (rules.copies() || rules.delivery.types.contains(kDropCall)) readCopyHook(options, sink);
+  if (countCalls(rules) > 0) readCopyHook(options, sink);
   return sink;
 }
 

@@ -37,7 +37,8 @@ facade::SinkView viewOf(const SinkStatus& status) {
           status.recentGapEvents,
           status.backlogBytes,
           status.backlogError,
-          status.cannotStart};
+          status.cannotStart,
+          status.kept};
 }
 
 facade::Failure failureOf(const Failure& failure) {
