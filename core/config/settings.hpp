@@ -41,6 +41,8 @@ struct Settings {
   ConsulSettings consul;
   DnsSettings dns;
   std::set<std::string> given;  // keys of the core that the configuration names: "cluster.name"
+  // These are the files of the configuration's directories that have sections, and those that are blank.
+  std::set<std::string> filesWithSections, emptyFiles;
 };
 
 // Throws ConfigError for the first thing that is wrong.

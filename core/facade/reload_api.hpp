@@ -28,6 +28,8 @@ struct ReloadView {
   std::vector<ClusterKey> cluster;
   // `problems` describes the sinks whose plugin did not start. All other changes have taken effect.
   std::vector<std::string> problems;
+  // `notes` has what the operator should know about a reload that has succeeded, one sentence each.
+  std::vector<std::string> notes = {};
 };
 
 // ReloadApi is called on the threads of the HTTP server. It calls each callback exactly once, on any thread.

@@ -27,6 +27,9 @@ class ServiceApi {
   // Returns the last report for a check, or nullopt if there was none. It may be newer than the replicated
   // state, which changes only with the status.
   virtual std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const = 0;
+  // Returns whether a request that names no node may change `instance`, which belongs to another node and is
+  // not cluster-wide. It may not if this node has held that name and ID itself. Otherwise a warning is logged.
+  virtual bool allowForwarding(const ServiceRecord& instance) = 0;
 };
 
 }  // namespace clusterkit::facade

@@ -55,6 +55,7 @@ using SinkControl = std::variant<PauseSink, ResumeSink, ReplaySink, ReloadSink, 
 struct DeadLetterPage {
   std::uint64_t total = 0;
   std::vector<std::string> letters;  // Each is a JSON object. The newest comes first.
+  std::uint64_t overwritten = 0;     // The size limit has removed this many since the node started.
 };
 
 // SinkApi is called on the threads of the HTTP server. It calls each callback exactly once, on any thread.

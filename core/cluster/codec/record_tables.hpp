@@ -46,7 +46,7 @@ auto tableOf(Type<DepartedNode>)
     -> Table<Data<1, &DepartedNode::id>, Fixed64<2, &DepartedNode::member>,
              Varint<3, &DepartedNode::incarnation>, Varint<4, &DepartedNode::joinedAt>,
              Varint<5, &DepartedNode::lastSeenAt>, Varints<6, &DepartedNode::partitionsBeforeLeave>,
-             Varint<7, &DepartedNode::removedAt>>;
+             Varint<7, &DepartedNode::removedAt>, Since<5, Varint<8, &DepartedNode::automatic>>>;
 
 auto tableOf(Type<Rebalance>)
     -> Table<Varint<1, &Rebalance::plan>, Word<2, &Rebalance::trigger>, Data<3, &Rebalance::triggerNode>,

@@ -126,6 +126,8 @@ struct DepartedNode {
   WallTime lastSeenAt{};
   std::vector<PartitionId> partitionsBeforeLeave;
   LogIndex removedAt;
+  // The leader removed the node after `rebalance.remove_after`. This is recorded from feature level 5 on.
+  bool automatic = false;
 
   friend bool operator==(const DepartedNode&, const DepartedNode&) = default;
 };

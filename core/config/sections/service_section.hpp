@@ -17,6 +17,7 @@ struct ServiceSettings {
   Address address;
   std::vector<std::string> tags;
   std::optional<CheckSpec> check;
+  bool onNodeHost = false;  // The configuration gives only a port.
 };
 
 SectionSchema serviceSection();

@@ -88,8 +88,9 @@ typedef struct ck_sink_batch_1 {
   uint32_t size, flags;
   uint32_t (*max_events)(void* self) CK_NOEXCEPT; /* [ctl] once, after create; below 2 = no batches */
   /* [pool] Takes one or more events in their order, with one deadline. OK = all are done. Otherwise the first
-   * *done_out are done, which is 0 at the call, and the next one comes again alone. Only the failure of a batch of
-   * one event counts as an attempt or makes a dead letter. */
+   * *done_out are done, which is 0 at the call, and the others come again. After a first "again later" they come
+   * together; after a further one, a timeout or a rejection, the next event comes alone. AGAIN with *done_out above 0
+   * is progress, and no failure. Only the failure of a batch of one event counts as an attempt or makes a dead letter. */
   ck_status (*deliver)(void* self, const ck_event* const* events_in, uint64_t count, uint64_t* done_out,
                        ck_error* error) CK_NOEXCEPT;
 } ck_sink_batch_1;

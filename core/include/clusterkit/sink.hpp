@@ -66,7 +66,7 @@ struct SinkBatch {
 // A sink that takes the waiting events together; see CK_SINK_BATCH. Register it with CK_SINK.
 class BatchingSink : public Sink {
  public:
-  // ack() acknowledges all events. After any other verdict, the first event that is not done comes alone.
+  // ack() acknowledges all events. After any other verdict, the events that are not done come again.
   virtual Verdict deliverBatch(SinkBatch& batch) = 0;
   virtual std::uint32_t maxBatch() const noexcept { return CK_SINK_MAX_BATCH; }
   Verdict deliver(const Event& event) override {

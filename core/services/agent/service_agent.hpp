@@ -39,6 +39,7 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   void forwardReport(NodeId node, SetCheckStatuses::Change report,
                      facade::Callback<CheckStatus> done) override;
   std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const override;
+  bool allowForwarding(const ServiceRecord&) override { return true; }
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role, Term, MemberId) override {}

@@ -14,6 +14,9 @@ struct CheckRules {
   std::vector<std::string> targets = {};  // Checks may connect to these (see TargetRules).
   // This PEM file has the CAs for servers with TLS. Empty means the system's CAs.
   std::string authorities = {};
+  // These are the IDs of the configured checks that connect to this node's advertised host, because the
+  // address of their service is only a port.
+  std::vector<std::string> ownHostChecks = {};
 };
 
 // Returns why the check cannot run on this node (its target is malformed, or its kind is not allowed), or an

@@ -10,7 +10,8 @@ class FakeServices : public ServiceApi {
  public:
   explicit FakeServices(FakeCluster& cluster) : cluster_(cluster) {}
 
-  std::string refusal;  // refusalOf() returns this for every service.
+  std::string refusal;   // refusalOf() returns this for every service.
+  bool forwards = true;  // allowForwarding() returns this.
 
   std::string refusalOf(const ServiceRecord&) const override { return refusal; }
   void reportCheck(SetCheckStatuses::Change report, MonotonicTime, Callback<CheckStatus> done) override {
@@ -26,6 +27,7 @@ class FakeServices : public ServiceApi {
     const auto found = reports_.find(check);
     return found == reports_.end() ? std::nullopt : std::optional(found->second);
   }
+  bool allowForwarding(const ServiceRecord&) override { return forwards; }
 
  private:
   FakeCluster& cluster_;
