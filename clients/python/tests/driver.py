@@ -118,6 +118,10 @@ class Driver:
         self.session = None
         return {"ok": True}
 
+    def lookup(self, asked: Words) -> Words:
+        found = self.client.lookup(asked["key"])
+        return {**vars(found), "owners": [vars(owner) for owner in found.owners]}
+
     def owners(self, asked: Words) -> Words:
         owners = self.client.owners(asked["key"])
         return {

@@ -10,6 +10,7 @@ from clusterkit.groups.group import Group
 from clusterkit.groups.group_map import Holder, Owner
 from clusterkit.groups.worker import Worker
 from clusterkit.lock import Lock
+from clusterkit.lookup import KeyOwner, KeyOwners
 from clusterkit.services import Service, Services
 from clusterkit.transaction import Committed, Result, Transaction
 from clusterkit.values import Value
@@ -29,6 +30,8 @@ __all__ = [
     "Grant",
     "Group",
     "Holder",
+    "KeyOwner",
+    "KeyOwners",
     "Lock",
     "Node",
     "Outcome",

@@ -21,6 +21,7 @@ from clusterkit.groups.group import Group
 from clusterkit.groups.requests import Run, new_id
 from clusterkit.groups.worker import RenewalThreads, Worker
 from clusterkit.lock import Lock
+from clusterkit.lookup import KeyOwners, look_up
 from clusterkit.transaction import Committed, Fence, Transaction
 from clusterkit.values import Pages, Value, item_in
 from clusterkit.watch import Watch, WatchFeed
@@ -88,6 +89,10 @@ class Client(ClientBase[Worker]):
         """Without a request, but for the first time: from then on a thread follows the map."""
         self._calls.follow(self._map)
         return self._map.get().owners(key)
+
+    def lookup(self, key: str) -> KeyOwners:
+        """Returns the current owners. It is linearizable, so each call sends a request and needs a quorum."""
+        return self._calls.run(look_up(self._nodes, key))
 
     def nodes(self) -> list[Node]:
         return self._calls.run(nodes_of(self._nodes))

@@ -18,6 +18,7 @@ from clusterkit.events import EventFeed
 from clusterkit.followed_map import nodes_of
 from clusterkit.groups.callbacks import ErrorCallback, UserFunctions
 from clusterkit.groups.requests import Run, new_id
+from clusterkit.lookup import KeyOwners, look_up
 from clusterkit.transaction import Committed, Fence, Transaction
 from clusterkit.values import Pages, Value, item_in
 from clusterkit.watch import WatchFeed
@@ -78,6 +79,9 @@ class Client(ClientBase[Worker]):
     async def owners(self, key: str) -> Owners:
         await self._calls.follow(self._map)
         return self._map.get().owners(key)
+
+    async def lookup(self, key: str) -> KeyOwners:
+        return await self._calls.run(look_up(self._nodes, key))
 
     async def nodes(self) -> list[Node]:
         return await self._calls.run(nodes_of(self._nodes))
