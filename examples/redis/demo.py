@@ -1,7 +1,7 @@
 """demo.py BUILD: grows, kills and restarts a sharded Redis, and exits with 1 if a key is wrong afterward."""
 import sys
 
-from machines import Cluster, kill
+from machines import Cluster
 
 with Cluster(sys.argv[1]) as cluster:
     client = cluster.client()
@@ -22,7 +22,7 @@ with Cluster(sys.argv[1]) as cluster:
 
     print("3. Kill node-2 and its Redis, write 100 more keys, and start both again.")
     victim = cluster.machines[1]
-    kill(victim.node, victim.server)
+    victim.kill()
     write(100)
     victim.start_node()
     victim.start_server()
@@ -31,7 +31,7 @@ with Cluster(sys.argv[1]) as cluster:
     print("4. Restart each Redis in turn. It comes back empty, and 100 more keys are written meanwhile.")
     for machine in cluster.machines:
         machine.cli("service", "maintenance", "kv", "--wait")
-        kill(machine.server)
+        machine.kill_server()
         write(100)
         machine.start_server()
         machine.cli("service", "resume", "kv", "--wait")

@@ -1,20 +1,133 @@
 #!/bin/bash
-# Copies and drops partitions of Redis. A partition is one hash, and each value starts with its version.
+# Copies, drops and opens partitions of Redis. README.md describes the keys on a server.
+#
+# A call can be repeated, and can run long after its node has given up on it. Each step is therefore one Lua script,
+# which compares the call's epoch with the server's and changes the data atomically.
 set -euo pipefail
-at() { timeout 20 redis-cli -e -u "redis://$1" "${@:2}"; }
-merge="
-  if ARGV[1] == '' then return end
-  redis.call('RESTORE', KEYS[2], 0, ARGV[1], 'REPLACE')
-  local t = redis.call('HGETALL', KEYS[2])
-  for i = 1, #t, 2 do
-    if (redis.call('HGET', KEYS[1], t[i]) or '') < t[i + 1] then redis.call('HSET', KEYS[1], t[i], t[i + 1]) end
+
+# Every step begins with these definitions.
+common='
+  local partition, epoch, cluster, partition_count = KEYS[1], ARGV[1], ARGV[2], ARGV[3]
+
+  local function refuse(reason) error(reason, 0) end
+  local function is_later(key) return tonumber(redis.call("HGET", key, partition) or 0) > tonumber(epoch) end
+  local function process_id() return string.match(redis.call("INFO", "server"), "run_id:(%x+)") end
+
+  -- From now on, the server refuses clients with an older map, and older drops.
+  local function raise_fence()
+    if not is_later("fence") then redis.call("HSET", "fence", partition, epoch) end
   end
-  redis.call('DEL', KEYS[2])"
+
+  local function refuse_if_later(key)
+    if is_later(key) then refuse("the server has seen a later epoch; if this persists, run clusterkit adopt") end
+  end
+
+  -- Only "clusterkit adopt" raises epochs to the Unix time in milliseconds.
+  local function was_adopted()
+    for _, fence in ipairs(redis.call("HVALS", "fence")) do
+      if tonumber(fence) >= tonumber(epoch) then return false end
+    end
+    return tonumber(epoch) >= 1e12
+  end
+
+  -- A new cluster does not know where the keys are, and its epochs cannot be compared with those of the old one.
+  local function check_cluster(may_adopt)
+    local owner, count = unpack(redis.call("HMGET", "cluster", "id", "partition_count"))
+    if not owner or owner == cluster or cluster == "" then return end
+    if count and count ~= partition_count then
+      refuse("the server was written under another cluster, with " .. count .. " partitions; " ..
+             "bootstrap with that cluster.partition_count, and run clusterkit adopt")
+    end
+    if not (may_adopt and was_adopted()) then
+      refuse("the server was written under another cluster; run clusterkit adopt")
+    end
+    redis.call("HSET", "cluster", "id", cluster)
+  end
+
+  local function enter(may_adopt)
+    check_cluster(may_adopt)
+    refuse_if_later("dropped")
+    raise_fence()
+    redis.call("HSET", "cluster", "partition_count", partition_count)
+  end'
+
+# A move must not adopt its target: only a recovery also merges the other partitions that the target has.
+fence_target='enter(ARGV[4] ~= "move")'
+
+# The fence comes before the scan, so each write is either in the scan, or comes from a client that knows the target.
+# A batch is small, because Redis serves nobody else meanwhile. Unlike DUMP, MessagePack suits every Redis version.
+read_batch='
+  enter(true)
+  local cursor, process = ARGV[4], process_id()
+  if cursor ~= "0" and ARGV[5] ~= process then refuse("the server has restarted during the copy") end
+  local fields, bytes = {}, 0
+  repeat
+    local page = redis.call("HSCAN", partition, cursor, "COUNT", 10)
+    cursor = page[1]
+    for _, text in ipairs(page[2]) do
+      fields[#fields + 1] = text
+      bytes = bytes + #text
+    end
+  until cursor == "0" or #fields >= 4000 or bytes >= 1e6
+  return cmsgpack.pack(cursor, process, redis.call("HGET", "cluster", "id"), fields)'
+
+# Clients write to the target during the copy, so the higher version of each key stays.
+merge_batch='
+  local reply = string.sub(ARGV[4], 1, -2)  -- redis-cli has appended a newline.
+  if string.sub(reply, 1, 3) ~= "OK " then refuse("reading the source failed: " .. reply) end
+  local cursor, source_process, source_cluster, fields = cmsgpack.unpack(string.sub(reply, 4))
+  if source_process == process_id() then refuse("the source and the target are the same server") end
+  enter(false)
+  if source_cluster then redis.call("HSETNX", "cluster", "id", source_cluster) end
+  for i = 1, #fields, 2 do
+    local stored = redis.call("HGET", partition, fields[i]) or ""
+    if string.sub(stored, 1, 40) < string.sub(fields[i + 1], 1, 40) then
+      redis.call("HSET", partition, fields[i], fields[i + 1])
+    end
+  end
+  return cursor .. " " .. source_process'
+
+# A later fence means that the partition may have returned. If it has not, the node retries with a new epoch.
+drop='
+  check_cluster(false)
+  refuse_if_later("fence")
+  redis.call("UNLINK", partition)
+  raise_fence()
+  redis.call("HSET", "dropped", partition, epoch)'
+
+# run [-x] ADDRESS STEP [ARGUMENT...] prints "OK " and the step's result, or else an error.
+# With -x, standard input is the last argument.
+run() {
+  local options=(--raw) cluster=${CLUSTERKIT_CLUSTER_ID:-}
+  if [ "$1" = -x ]; then options+=(-x) && shift; fi
+  local script="$common
+    local succeeded, result = pcall(function() $2 end)
+    return succeeded and 'OK ' .. (result or '') or result"
+  # A restore keeps the first eight digits of the cluster's ID.
+  timeout --verbose 20 redis-cli "${options[@]}" -u "redis://$1" EVAL "$script" 1 "$CLUSTERKIT_PARTITION" \
+    "$CLUSTERKIT_EVENT_EPOCH" "${cluster:0:8}" "${CLUSTERKIT_PARTITION_COUNT:-}" "${@:3}" 2>&1
+}
+
+# redis-cli exits with 0 after an error reply, so the reply decides.
+require_ok() {
+  [[ $1 == "OK "* ]] || { echo "$1" >&2; exit 1; }
+}
+
+copy() {
+  local cursor=0 process='' reply
+  require_ok "$(run "$CLUSTERKIT_TARGET" "$fence_target" "${CLUSTERKIT_REASON:-move}")"
+  while true; do
+    reply=$(run "$CLUSTERKIT_SOURCE" "$read_batch" "$cursor" "$process" | run -x "$CLUSTERKIT_TARGET" "$merge_batch") ||
+      reply="the transfer failed: $reply"
+    require_ok "$reply"
+    read -r _ cursor process <<<"$reply"
+    [ "$cursor" != 0 ] || break
+  done
+}
 
 case $CLUSTERKIT_EVENT_TYPE in
-  partition_copy)
-    at "$CLUSTERKIT_SOURCE" DUMP "$CLUSTERKIT_PARTITION" | head -c -1 |
-      at "$CLUSTERKIT_TARGET" -x EVAL "$merge" 2 "$CLUSTERKIT_PARTITION" incoming ;;
-  partition_drop)
-    at "$CLUSTERKIT_TARGET" UNLINK "$CLUSTERKIT_PARTITION" ;;
-esac >/dev/null
+  partition_copy) copy ;;
+  partition_drop) require_ok "$(run "$CLUSTERKIT_TARGET" "$drop")" ;;
+  # A single server gets no copy, so this call adopts it.
+  partition_open) require_ok "$(run "$CLUSTERKIT_TARGET" "$fence_target" open)" ;;
+esac

@@ -1,13 +1,46 @@
 #!/bin/sh
-# Copies and drops partitions of the rsync module `files`, whose path is ./files. A partition is one directory. Files never change,
-# so merging needs no versions. The lock also keeps out a hook that has outlived a killed node.
+# Copies and drops partitions of the rsync module `files`, whose path is ./files. A partition is one directory.
+# Files never change, so merging needs no versions.
 set -eu
-exec 9>"$CLUSTERKIT_PARTITION.lock"
-flock 9
+partition=$CLUSTERKIT_PARTITION epoch=${CLUSTERKIT_EVENT_EPOCH:-0}
+
+# A call can run long after its node has given up on it. The lock keeps two calls apart, and the epoch stops a drop
+# whose partition has returned in the meantime.
+refuse_if_late() {
+  exec 9>"$partition.lock"
+  flock 9
+  if [ -e "$partition.epoch" ] && [ "$(cat "$partition.epoch")" -gt "$epoch" ]; then
+    echo "the server has seen a later epoch; if this persists, run clusterkit adopt" >&2
+    exit 1
+  fi
+  echo "$epoch" >"$partition.epoch.new"
+  sync "$partition.epoch.new"
+  mv "$partition.epoch.new" "$partition.epoch"
+  sync .
+}
+
+# An upload without --temp-dir has a name like .photo.Ab12Cd until it is finished. Its client also sends it here.
+only_uploads_vanished() {
+  ! printf '%s\n' "$1" | grep 'file has vanished' | grep -qv '/\.[^/]*\.[[:alnum:]]\{6\}"'
+}
+
+copy() {
+  # A power failure can leave a torn file. The source of a move is in sync, so its content wins.
+  # In a recovery, either side may be torn, so the longer file wins.
+  if [ "${CLUSTERKIT_REASON:-move}" = move ]; then repair=--checksum; else repair=--append-verify; fi
+  # Unfinished files stay outside the partition. The filter also works if the source has no such directory.
+  mkdir -p files/incoming "files/$partition"
+  status=0
+  output=$(rsync --recursive --links "$repair" --fsync --temp-dir=incoming --contimeout=5 --timeout=600 \
+    --include="/$partition/***" --exclude='*' "rsync://$CLUSTERKIT_SOURCE/files/" files/ 2>&1) || status=$?
+  if [ $status = 24 ] && only_uploads_vanished "$output"; then status=0; fi
+  [ $status = 0 ] || { printf '%s\n' "$output" >&2; exit 1; }
+  # The source may be dropped next, and --fsync does not cover the files' names.
+  find "files/$partition" -type d -exec sync files {} +
+}
+
+refuse_if_late
 case $CLUSTERKIT_EVENT_TYPE in
-  partition_copy)
-    rsync --recursive --ignore-existing --fsync --contimeout=5 --timeout=20 --exclude='.*' \
-      --include="/$CLUSTERKIT_PARTITION/***" --exclude='*' "rsync://$CLUSTERKIT_SOURCE/files/" files/ ;;
-  partition_drop)
-    rm -rf "files/$CLUSTERKIT_PARTITION" ;;
+  partition_copy) copy ;;
+  partition_drop) rm -rf "files/${partition:?}" ;;
 esac

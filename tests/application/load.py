@@ -8,16 +8,26 @@ import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from functools import cache
 from pathlib import Path
 
 import redis
 
+import released_client
+
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples"
-sys.path.insert(0, str(EXAMPLES / "redis"))
-from client import DIRECT, server, value_of  # noqa: E402
-from machines import Cluster, kill, wait_for  # noqa: E402, F401
+sys.path[:0] = [str(EXAMPLES / name) for name in ("common", "redis", "rsync")]
+from client import value_of  # noqa: E402
+from file_servers import FileServers  # noqa: E402, F401
+from local_cluster import DIRECT, kill, wait_for  # noqa: E402
+from machines import Cluster  # noqa: E402, F401
 
 MAX_SECONDS = 3600
+
+
+@cache
+def server(address):
+    return redis.from_url(f"redis://{address}", socket_timeout=30)
 
 
 class Load:
@@ -29,7 +39,7 @@ class Load:
     def __enter__(self):
         def repeat(step):
             deadline = time.monotonic() + MAX_SECONDS
-            while not self.done.wait(0.01) and time.monotonic() < deadline:
+            while not self.done.wait(0.02) and time.monotonic() < deadline:
                 self.requests += 1
                 try:
                     step()
@@ -48,34 +58,44 @@ class Load:
 
 class Writers(Load):
     """Each writer creates, overwrites, deletes and reads keys of its own. With a `timeout` of 0, a request is repeated
-    only at a new epoch."""
+    only at a new epoch.
+
+    A writer reads through other clients than it writes, so that reads use outdated maps. The third writer writes with
+    the released client, which raises no fences."""
 
     def __init__(self, cluster, count, timeout):
-        super().__init__([self.writer(number, cluster.client(timeout)) for number in range(count)])
-        self.cluster, self.acknowledged, self.wrong = cluster, 0, set()
+        self.cluster, self.acknowledged, self.reads, self.lost, self.stale = cluster, 0, 0, set(), set()
         self.allowed = {}  # For each key, this has the last acknowledged value and the later attempts.
         self.partitions = {}
+        # A client has separate routes for each thread.
+        fenced, *self.readers = (cluster.client(timeout) for _ in range(3))
+        clients = [fenced, fenced, released_client.Client(cluster.seeds, timeout)]
+        super().__init__([self.writer(number, clients[number % 3]) for number in range(count)])
+
+    def read(self, reader, key):
+        if reader.get(key) not in self.allowed[key]:
+            self.stale.add(key)
+        self.reads += 1
 
     def writer(self, number, client):
         choices, keys = random.Random(number), []
-        client.nodes = client.nodes[number % 3:] + client.nodes[:number % 3]
 
         def step():
             if len(keys) < 10 or choices.random() < 0.2:
                 keys.append(f"{number}-{len(keys)}")
             key = choices.choice(keys)
             allowed = self.allowed.setdefault(key, [None])
-            if client.get(key) not in allowed:
-                self.wrong.add(key)
+            self.read(self.readers[0], key)
             allowed.append(None if choices.random() < 0.2 else choices.randbytes(20))
             client.set(key, allowed[-1])
             del allowed[:-1]
             self.acknowledged += 1
+            self.read(self.readers[1], key)
         return step
 
     def wrong_keys(self):
         """Compares every key at all its in-sync owners. The writers must not be running."""
-        client, by_partition = self.cluster.client(), {}
+        client, by_partition = released_client.Client(self.cluster.seeds), {}
         for key in self.allowed:
             if key not in self.partitions:
                 self.partitions[key] = client.lookup(key, "local")["partition"]
@@ -85,8 +105,8 @@ class Writers(Load):
                 owners = client.lookup(keys[0], "linearizable")["owners"]
                 return [server(owner["address"]).hgetall(partition) for owner in owners if owner["in_sync"]]
             for copy in client.confirmed(keys[0], read):
-                self.wrong |= {key for key in keys if value_of(copy.get(key.encode())) not in self.allowed[key]}
-        return self.wrong
+                self.lost |= {key for key in keys if value_of(copy.get(key.encode())) not in self.allowed[key]}
+        return self.lost | self.stale
 
 
 class ThroughHaproxy(Load):
@@ -96,7 +116,7 @@ class ThroughHaproxy(Load):
 
     def __init__(self, cluster):
         client, proxy = cluster.client(), cluster.machines[0]
-        partitions = {f"page-{n}": client.lookup(f"page-{n}", "local")["partition"] for n in range(100)}
+        partitions = {f"page-{n}": client.cluster.owners(f"page-{n}").partition for n in range(100)}
         for key in partitions:
             client.set(key, b"text")
 

@@ -4,13 +4,19 @@ import shutil
 import subprocess
 import sys
 import unittest
+from contextlib import closing
+from unittest import mock
 
-from load import (EXAMPLES, Cluster, ThroughHaproxy, Writers, changes_by_restarting_daemons, grow_drain_and_deploy,
+import faults
+import released_client
+from load import (Cluster, FileServers, ThroughHaproxy, Writers, changes_by_restarting_daemons, grow_drain_and_deploy,
                   kill, server, wait_for)
+from client import Client, NotAdopted
+from file_client import FileClient
 
 BUILD = sys.argv.pop(1)
 # A busy test machine is no failure.
-SETTINGS = ["cluster.partition_count=12", "service.kv.timeout=10s", "health.timeout=3s", "rebalance.even_after=0s"]
+SETTINGS = ["cluster.partition_count=12", "health.timeout=3s", "rebalance.even_after=0s"]
 
 
 def owned_by(machine):
@@ -21,9 +27,14 @@ def held_by(machine):
     return {key.decode() for key in server(f"{machine.host}:6379").keys("partition-*")}
 
 
-class ShardedRedis(unittest.TestCase):
-    def start(self, *settings):
-        self.cluster = self.enterContext(Cluster(BUILD, *SETTINGS, *settings))
+class PersistentCluster(Cluster):
+    def server_command(self, machine):
+        return ["redis-server", "--bind", machine.host, "--save", "3600 1"]  # It saves when it is terminated.
+
+
+class RedisTest(unittest.TestCase):
+    def start(self, *settings, kind=Cluster):
+        self.cluster = self.enterContext(kind(BUILD, *SETTINGS, "service.kv.timeout=10s", *settings))
         self.cluster.add(3)
         self.client, self.first = self.cluster.client(), self.cluster.machines[0]
         self.write(b"old")
@@ -38,10 +49,12 @@ class ShardedRedis(unittest.TestCase):
     def await_finding(self, text):
         wait_for(f"check says: {text}", lambda: text in self.first.cli("check", check=False))
 
+
+class ShardedRedis(RedisTest):
     def test_fails_no_request_during_planned_changes(self):
         self.start(ThroughHaproxy.SETTING)
         self.assertEqual(changes_by_restarting_daemons(self.cluster), [])
-        with Writers(self.cluster, 2, timeout=0) as writers, ThroughHaproxy(self.cluster) as readers:
+        with Writers(self.cluster, 3, timeout=0) as writers, ThroughHaproxy(self.cluster) as readers:
             grow_drain_and_deploy(self.cluster)
         self.assertEqual((writers.failures, readers.failures, writers.wrong_keys()), ([], [], set()))
         self.assertGreater(min(writers.acknowledged, readers.requests), 10)
@@ -67,7 +80,7 @@ class ShardedRedis(unittest.TestCase):
         self.await_finding("fails at node-1, node-2, node-3")
         wait_for("all is offline", lambda: self.first.get("/health/detailed")["cluster"]["partitions_offline"] == 12)
         self.assertTrue(self.first.get("/readyz")["ready"])
-        self.assertEqual(self.client.lookup("key-1", "linearizable")["owners"], [])
+        self.assertEqual(self.client.cluster.lookup("key-1").owners, ())
         # With several addresses, the start would be announced for whichever node responds.
         cli = [self.cluster.programs / "clusterkit", "--address", ",".join(self.cluster.seeds)]
         self.assertEqual(subprocess.run([*cli, "service", "starting", "kv"]).returncode, 2)
@@ -86,58 +99,138 @@ class ShardedRedis(unittest.TestCase):
         wait_for("the drops are done", lambda: all(held_by(machine) == owned_by(machine) for machine in machines))
         self.write(b"new")
 
-        kill(*(machine.node for machine in machines))
-        for machine in machines:
-            shutil.rmtree(machine.directory / "data")
-        self.first.cli("snapshot", "restore", backup, "--set", f"node.data_dir={self.first.directory}/data",
-                       "--set", "node.id=node-1", "--set", f"http.listen={self.first.address}")
-        for machine in machines:
-            machine.start_node()
-        wait_for("all stores run", lambda: self.first.cli("stores", check=False).count(" running\n") == 4)
+        faults.restore(self.cluster, backup)
         self.await_finding("promote --all")
         self.first.cli("promote", "--all", "--lose-writes")
         self.cluster.settle()
         self.expect(b"new")
 
+    def test_shares_keys_with_the_released_client_and_needs_no_node_for_a_request(self):
+        self.start()
+        released = released_client.Client(self.cluster.seeds)
+        self.assertEqual(released.get("key-1"), b"old")
+        released.set("key-1", b"released")
+        self.assertEqual(self.client.get("key-1"), b"released")
+        kill(*(machine.node for machine in self.cluster.machines))
+        self.write(b"new")
+        self.expect(b"new")
 
-class FileServers(Cluster):
-    hook = EXAMPLES / "rsync/hook.sh"
+    def test_works_with_tls_and_a_token(self):
+        tls = "certificate=certs/node-1.pem", "key=certs/node-1.key", "authorities=certs/authority.pem"
+        cluster = self.enterContext(Cluster(BUILD, *SETTINGS, *(f"http.tls_{setting}" for setting in tls)))
+        machine, cluster.seeds = cluster.new_machine(1), cluster.seeds[:1]
+        machine.spawn(cluster.programs / "clusterkit", "new", "certificates", "certs", f"node-1={machine.host}").wait()
+        authorities, machine.address = str(machine.directory / "certs/authority.pem"), f"https://{machine.address}"
+        machine.start_node()
+        with mock.patch.dict(os.environ, CLUSTERKIT_AUTHORITIES=authorities):
+            machine.start_server()
+            token = machine.cli("token", "new", "shop", "nodes=read")
+            os.environ["CLUSTERKIT_TOKEN"] = machine.cli("token", "new", "root", "admin=write").strip()
+            machine.cli("access", "close")
+        with closing(Client(cluster.seeds, token=token, authorities=authorities)) as client:
+            client.set("key", b"value")
+            self.assertEqual(client.get("key"), b"value")
+        with closing(Client(cluster.seeds, authorities=authorities)) as client:
+            self.assertRaisesRegex(Exception, "token", client.get, "key")
 
-    def server_command(self, machine):
-        files = machine.directory / "files"
-        shutil.rmtree(files, ignore_errors=True)
-        files.mkdir()
-        user = "uid = 0\ngid = 0\n" if os.getuid() == 0 else ""
-        (machine.directory / "rsyncd.conf").write_text(
-            f"{user}use chroot = no\nreverse lookup = no\n[files]\npath = {files}\nread only = no\n")
-        return ["rsync", "--daemon", "--no-detach", "--config=rsyncd.conf", f"--address={machine.host}", "--port=6379"]
+
+class Mistakes(RedisTest):
+    def expect_refusals_until_adopt(self):
+        self.client = self.cluster.client()
+        for key in "absent", *(f"key-{number}" for number in range(20)):
+            self.assertRaisesRegex(NotAdopted, "run clusterkit adopt", self.client.get, key)
+            self.assertRaises(NotAdopted, self.client.set, key, b"refused")
+        self.first.cli("adopt")
+        self.expect(b"old")
+        self.write(b"new")
+        self.expect(b"new")
+
+    def test_new_cluster_refuses_full_servers_until_adopt(self):
+        self.start("cluster.replication_factor=2")
+        faults.lose_all_nodes(self.cluster)
+        faults.start_all_nodes(self.cluster)
+        self.expect_refusals_until_adopt()
+        self.cluster.settle()
+
+    def test_new_cluster_refuses_keys_that_an_unused_server_lacks(self):
+        self.start("cluster.replication_factor=1")
+        faults.lose_all_nodes(self.cluster)
+        unused = self.cluster.new_machine(4)
+        self.cluster.seeds = [unused.address]
+        unused.start_node()
+        unused.start_server()
+        wait_for("the unused server owns all", lambda: len(owned_by(unused)) == 12)
+        for machine in self.cluster.machines:
+            machine.start_node()
+        wait_for("all hooks run", lambda: unused.cli("stores", check=False).count(" running\n") == 4)
+        self.expect_refusals_until_adopt()
+
+    def test_new_cluster_adopts_a_single_server(self):
+        self.cluster = self.enterContext(Cluster(BUILD, *SETTINGS, "cluster.replication_factor=1"))
+        del self.cluster.seeds[1:]
+        self.cluster.add()
+        self.client, self.first = self.cluster.client(), self.cluster.machines[0]
+        self.write(b"old")
+        faults.lose_all_nodes(self.cluster)
+        faults.start_all_nodes(self.cluster)
+        self.expect_refusals_until_adopt()
+
+    def test_keeps_every_key_when_two_nodes_name_one_server(self):
+        self.start("cluster.replication_factor=1")
+        twin = self.cluster.new_machine(4)
+        configuration = twin.directory / "node.ini"
+        correct = configuration.read_text()
+        configuration.write_text(correct.replace("${env:HOST}:6379", f"{self.first.host}:6379"))
+        twin.start_node()
+        twin.start_server()
+        wait_for("the sink names node-1", lambda: "node-1" in (twin.get("/v1/sinks/shards")["last_error"] or ""))
+        self.assertEqual(twin.get("/v1/sinks/shards")["state"], "standby")
+        self.expect(b"old")
+        kill(twin.node)
+        configuration.write_text(correct)
+        twin.start_node()
+        self.cluster.machines.append(twin)
+        self.cluster.settle()
+        self.expect(b"old")
+
+    def test_keeps_the_writes_of_the_last_in_sync_server_when_it_restarts(self):
+        self.start(kind=PersistentCluster)
+        outdated = [server(f"{machine.host}:6379") for machine in self.cluster.machines[1:]]
+        for one in outdated:
+            one.config_set("maxmemory", 1)  # Its check fails, but it keeps its data.
+        self.write(b"new")
+        self.first.server.terminate()
+        self.first.server.wait()
+        self.first.start_server()
+        for one in outdated:
+            one.config_set("maxmemory", 0)
+        self.cluster.settle()
+        self.expect(b"new")
+        for one in outdated:
+            self.assertEqual({value[41:] for name in one.keys("partition-*") for value in one.hvals(name)}, {b"new"})
 
 
 class ShardedFiles(unittest.TestCase):
     def test_keeps_every_file_while_machines_are_added_and_wiped(self):
-        check = "service.kv.check_command=/usr/bin/rsync rsync://{host}:6379"
-        cluster = self.enterContext(FileServers(BUILD, *SETTINGS, check, "sink.shards.directory=."))
+        cluster = self.enterContext(FileServers(BUILD, *SETTINGS))
         cluster.add(3)
-        client, stored = cluster.client(), set()
+        client, stored = self.enterContext(closing(FileClient(cluster.seeds))), set()
 
         def upload(count):
             for name in [f"file-{len(stored) + number}" for number in range(count)]:
-                def write(partition, _, owners):
-                    for owner in owners:
-                        target = f"rsync://{owner}/files/{partition}/{name}"
-                        if subprocess.run(["rsync", "--mkpath", __file__, target]).returncode:
-                            raise ConnectionError(target)
-                    return partition, name
-                stored.add(client.confirmed(name, write))
+                (cluster.directory / name).write_text(name)
+                client.upload(cluster.directory / name)
+                stored.add((client.cluster.lookup(name).partition, name))
 
         def has_its_share(machine):
-            files, owned = machine.directory.glob("files/*/*"), owned_by(machine)
+            files, owned = machine.directory.glob("files/partition-*/*"), owned_by(machine)
             return {file.parts[-2:] for file in files} == {file for file in stored if file[0] in owned}
 
         upload(12)
         cluster.add()
         for machine in cluster.machines:
             kill(machine.server)
+            shutil.move(machine.directory / "files", machine.directory / "old-disk")
             machine.start_server()
             upload(2)
             cluster.settle()

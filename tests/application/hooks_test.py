@@ -1,0 +1,154 @@
+"""Calls the hooks, the check and the scripts of the Redis and rsync examples on real servers, without nodes."""
+import os
+import socket
+import subprocess
+import unittest
+
+from load import EXAMPLES, Cluster, FileServers, server, wait_for
+from servers import READ, WRITE, Connection, Stale, exchange, script_call
+
+OLD, RESTORED, NEW = "aaaaaaaa00000001", "aaaaaaaa00010002", "bbbbbbbb00000001"
+ADOPTED = 1_800_000_000_000
+PARTITION = "partition-1"
+
+
+def record(counter, value=b"", epoch=1):
+    return b"%020d%020d%b" % (epoch, counter, value)
+
+
+class TwoServers(unittest.TestCase):
+    def start(self, kind, port):
+        cluster = self.enterContext(kind("."))
+        self.machines = [cluster.new_machine(number) for number in (1, 2)]
+        self.addresses = [f"{machine.host}:{port}" for machine in self.machines]
+        for machine in self.machines:
+            machine.server = machine.spawn(*cluster.server_command(machine))
+            wait_for("the server listens", lambda: socket.create_connection((machine.host, port)).close() is None)
+
+    def call(self, event, epoch, **fields):
+        """Runs the hook of the second machine, and returns its error or None."""
+        fields = {"event_type": f"partition_{event}", "event_epoch": epoch, "partition": PARTITION, "reason": "move",
+                  "partition_count": 12, "cluster_id": OLD, "source": self.addresses[0], "target": self.addresses[1],
+                  **fields}
+        variables = {f"CLUSTERKIT_{name.upper()}": str(value) for name, value in fields.items()}
+        done = subprocess.run("./hook.sh", cwd=self.machines[1].directory, env={**os.environ, **variables},
+                              stderr=subprocess.PIPE, text=True)
+        return done.stderr if done.returncode else None
+
+
+class RedisHook(TwoServers):
+    def setUp(self):
+        self.start(Cluster, 6379)
+        self.source, self.target = map(server, self.addresses)
+        self.source.hset("cluster", "id", OLD[:8])
+        self.source.hset(PARTITION, "key", record(5, b"=value"))
+
+    def connect(self, address, former=None):
+        connection = Connection(address, former)
+        self.addCleanup(connection.close)
+        return connection
+
+    def request(self, address, script, epoch):
+        call = script_call(script, PARTITION.encode(), b"%d" % epoch, b"%020d" % epoch, b"key", b"=new")
+        return exchange([self.connect(address)], [call])
+
+    def test_merges_binary_records_in_several_steps(self):
+        self.source.hset(PARTITION, mapping={b"%d" % n: record(5, bytes(range(256)) + b"\n") for n in range(5000)})
+        self.target.hset(PARTITION, mapping={"1": record(6), "2": record(4, b"=older")})
+        self.assertIsNone(self.call("copy", 7))
+        self.assertTrue(self.target.hgetall(PARTITION) == {**self.source.hgetall(PARTITION), b"1": record(6)})
+        self.assertGreater(self.source.info("commandstats")["cmdstat_eval"]["calls"], 2)
+
+    def test_refuses_older_maps_at_both_ends_of_a_copy(self):
+        self.assertIsNone(self.call("copy", 7))
+        for address in self.addresses:
+            self.assertRaises(Stale, self.request, address, READ, 6)
+            self.assertRaises(Stale, self.request, address, WRITE, 6)
+            self.assertEqual(self.request(address, READ, 7), [record(5, b"=value")])
+
+    def test_refuses_a_request_for_a_version_from_a_later_epoch(self):
+        self.source.hset(PARTITION, "key", record(1, epoch=9))
+        for script in READ, WRITE:
+            self.assertRaises(Stale, self.request, self.addresses[0], script, 8)
+
+    def test_accepts_no_late_write_after_its_client_has_reconnected(self):
+        former = self.connect(self.addresses[0])
+        self.connect(self.addresses[0], former)
+        for _ in range(2):
+            self.assertRaises(ConnectionError, former.call, "SET", "late", 1)
+
+    def test_refuses_late_calls(self):
+        self.assertIsNone(self.call("copy", 7))
+        self.assertIn("later epoch", self.call("drop", 6))
+        self.assertTrue(self.target.exists(PARTITION))
+        self.assertIsNone(self.call("drop", 8))
+        self.assertIn("later epoch", self.call("copy", 7))
+        self.assertFalse(self.target.exists(PARTITION))
+        self.assertRaises(Stale, self.request, self.addresses[1], READ, 7)
+
+    def test_fails_when_the_source_is_dead_or_is_the_target(self):
+        self.assertIn("same server", self.call("copy", 7, source=self.addresses[1]))
+        self.machines[0].kill_server()
+        self.assertIn("Connection refused", self.call("copy", 7))
+
+    def test_refuses_another_cluster_until_it_adopts(self):
+        self.assertIsNone(self.call("copy", 7))
+        self.assertIsNone(self.call("copy", 8, cluster_id=RESTORED))
+        new = {"cluster_id": NEW, "reason": "recovery"}
+        for event in "copy", "drop", "open":
+            self.assertIn("clusterkit adopt", self.call(event, 1000, **new))
+        self.assertIn("clusterkit adopt", self.call("copy", ADOPTED, cluster_id=NEW))
+        self.assertIn("with 12 partitions", self.call("copy", ADOPTED, partition_count=64, **new))
+        self.assertIsNone(self.call("copy", ADOPTED, **new))
+        self.assertIn("another cluster", self.call("drop", 9))
+        self.assertTrue(self.target.exists(PARTITION))
+
+    def test_check_and_copy_fail_when_the_server_is_full(self):
+        def check():
+            return subprocess.run(["sh", EXAMPLES / "redis/check.sh", self.machines[1].host], capture_output=True)
+        self.assertEqual(check().returncode, 0)
+        self.target.config_set("maxmemory", 1)
+        self.assertEqual(check().returncode, 2)
+        self.assertIn("OOM", self.call("copy", 7))
+
+
+class RsyncHook(TwoServers):
+    def setUp(self):
+        self.start(FileServers, 8730)
+        self.source, self.target = (machine.directory / "files" / PARTITION for machine in self.machines)
+
+    def fill(self, directory, files):
+        directory.mkdir()
+        for name, text in files.items():
+            (directory / name).write_text(text)
+
+    def copied(self):
+        return {file.name: file.read_text() for file in self.target.iterdir()}
+
+    def test_copies_dot_files_and_links_and_repairs_torn_files(self):
+        files = dict.fromkeys([".profile", ".notes.backup", "short", "zeroed"], "text")
+        self.fill(self.source, files)
+        (self.source / "link").symlink_to("short")
+        self.fill(self.target, {"short": "", "zeroed": "\0" * 4})
+        self.assertIsNone(self.call("copy", 7))
+        self.assertEqual(self.copied(), {**files, "link": "text"})
+        self.assertTrue((self.target / "link").is_symlink())
+
+    def test_keeps_the_longer_file_in_a_recovery(self):
+        self.fill(self.source, {"a": "te", "b": "text", "c": "text", "empty": ""})
+        self.fill(self.target, {"a": "text", "b": "\0"})
+        self.assertIsNone(self.call("copy", 7, reason="recovery"))
+        self.assertEqual(self.copied(), {"a": "text", "b": "text", "c": "text", "empty": ""})
+
+    def test_refuses_late_calls(self):
+        self.fill(self.source, {"a": "text"})
+        self.assertIsNone(self.call("copy", 7))
+        self.assertIn("later epoch", self.call("drop", 6))
+        self.assertEqual(self.copied(), {"a": "text"})
+        self.assertIsNone(self.call("drop", 8))
+        self.assertIn("later epoch", self.call("copy", 7))
+        self.assertFalse(self.target.exists())
+
+
+if __name__ == "__main__":
+    unittest.main()
