@@ -133,6 +133,24 @@ bool waitsForOwners(const ClusterState& state) {
   return usesHooks(state) && state.rebalancePolicy->noWholeOwner != NoWholeOwner::Promote;
 }
 
+void adaptToHooks(const ClusterState& state, Move& move) {
+  const std::size_t wanted = state.facts->replicationFactor;
+  const auto mayOwn = [&state](MemberId member) {
+    const NodeRecord* node = state.findNode(member);
+    return storeWorks(state, member) && !node->drainRequested && node->spec.weight > 0;
+  };
+  // An old owner in the target would complete the handoff before anything was copied.
+  if (move.to.size() > wanted && std::ranges::count(move.copyFrom, move.to.back()) > 0 &&
+      std::all_of(move.to.begin(), move.to.end() - 1, mayOwn))
+    move.to.pop_back();
+  if (move.from.size() != wanted + 1) return;
+  const PartitionCopies copies = state.copiesOf(move.partition);
+  if (copies.filling().size() != 1) return;
+  Owners begun = move.from;
+  if (std::erase(begun, copies.source()) > 0 && std::ranges::all_of(begun, mayOwn))
+    move.to = std::move(begun);
+}
+
 std::vector<OwnerChange> EntryLimit::take(std::span<const Move> moves) const {
   std::vector<OwnerChange> changes;
   std::size_t bytes = 0;

@@ -19,6 +19,10 @@ inline constexpr std::size_t kMaxMovesPerEntry = 256;
 // a new owner may take over without the data.
 bool waitsForOwners(const ClusterState& state);
 
+// Changes a planned move for copy hooks. It releases its last old owner, which the handoff keeps long enough,
+// and it completes a copy that an earlier plan has begun instead of discarding it.
+void adaptToHooks(const ClusterState& state, Move& move);
+
 // EntryLimit bounds the owner changes in one log entry. A consensus plugin need not publish its `max_entry`,
 // so the limit begins at what a loop can handle in one turn, and shrinks when an entry is refused.
 class EntryLimit {

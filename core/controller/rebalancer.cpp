@@ -112,14 +112,8 @@ RebalancePlan withoutOwnedOnlyBy(const std::set<MemberId>& nodes, RebalancePlan 
 RebalancePlan withoutWaiting(const ClusterState& state, const RebalancePlan& plan) {
   RebalancePlan rest;
   std::ranges::remove_copy_if(plan.moves, std::back_inserter(rest.moves), NothingToCopy(state));
-  if (!usesHooks(state)) return rest;
-  // An old owner in the target would complete the handoff before anything was copied.
-  for (Move& move : rest.moves)
-    if (move.to.size() > state.facts->replicationFactor &&
-        std::ranges::count(move.copyFrom, move.to.back()) > 0 &&
-        std::all_of(move.to.begin(), move.to.end() - 1,
-                    [&state](MemberId owner) { return storeWorks(state, owner); }))
-      move.to.pop_back();
+  if (usesHooks(state))
+    for (Move& move : rest.moves) adaptToHooks(state, move);
   return rest;
 }
 

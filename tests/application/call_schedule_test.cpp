@@ -3,80 +3,10 @@
 
 #include <random>
 
-#include "application/followed_cluster.hpp"
-#include "base/cluster_generation.hpp"
-#include "cluster/apply/restored_state.hpp"
+#include "application/hooked_servers.hpp"
 
 namespace clusterkit::test {
 namespace {
-
-// Each node has a schedule, and a server whose data is a set of numbers for each partition.
-class HookedServers : public FollowedCluster {
- public:
-  explicit HookedServers(std::uint32_t copies = 3) : FollowedCluster(HandoffMode::Safe, copies) { work(1s); }
-
-  CallSchedule& scheduleOf(std::uint64_t n) {
-    DeliveryRules rules;
-    rules.concurrency = kPartitions + 1;
-    rules.types = {std::string(kCopyCall), std::string(kDropCall)};
-    CallSchedule& schedule = schedules.try_emplace(n, member(n), rules).first->second;
-    schedule.update(state(), nowPair().steady);
-    return schedule;
-  }
-  std::vector<HookCall> begin(std::uint64_t n) {
-    std::vector<HookCall> calls;
-    while (const auto call = scheduleOf(n).next(state(), nowPair().steady)) calls.push_back(*call);
-    return calls;
-  }
-  void finish(std::uint64_t n, const HookCall& call) {
-    std::set<int>& own = data[n][call.partition];
-    if (call.action == CallAction::Copy) own.merge(std::set(data[call.source.value][call.partition]));
-    if (call.action == CallAction::Drop) own.clear(), ++drops;
-    scheduleOf(n).finish(call, {}, {}, nowPair().steady);
-    apply(ReportPartitionsReady{member(n), scheduleOf(n).finishedCopies()});
-  }
-  // Runs the cluster with hooks that succeed at once.
-  void work(Duration time) {
-    for (const Duration end = now + time; now < end; run(250ms)) {
-      const auto nodes = state().nodes;
-      for (const auto& entry : nodes) {
-        const std::uint64_t n = entry.value->spec.member.value;
-        if (!isLive(node(n).status) || node(n).application != ApplicationStatus::Passing) continue;
-        if (!node(n).storeStart)
-          must(StartStore{.member = member(n), .data = StoredData::Complete, .byHooks = true});
-        for (const HookCall& call : begin(n)) finish(n, call);
-      }
-    }
-  }
-  void add(std::uint64_t n) {
-    join(n);
-    offer(n);
-    pass(n);
-  }
-  void write(int number) {
-    for (std::uint32_t p = 0; p < kPartitions; ++p)
-      for (const MemberId owner : writeOrder(state(), PartitionId(p)))
-        data[owner.value][PartitionId(p)].insert(number);
-  }
-  void restoreFrom(const ClusterState& backup, bool keepsNodes) {
-    const ClusterId next = nextGeneration(state().facts->id, 1).value();
-    restore(restoredState(backup, {next,
-                                   member(1),
-                                   state().appliedIndex,
-                                   state().appliedTerm,
-                                   nowPair().wall,
-                                   {.keepsNodes = keepsNodes}}));
-    schedules.clear();
-    drops = 0;
-  }
-  bool isInSync(std::uint64_t n, PartitionId partition) const {
-    return state().copiesOf(partition).isWhole(member(n));
-  }
-
-  std::map<std::uint64_t, CallSchedule> schedules;
-  std::map<std::uint64_t, std::map<PartitionId, std::set<int>>> data;
-  std::size_t drops = 0;
-};
 
 TEST(CopyHooks, CountACopyOnlyIfItsSourceStayedInSync) {
   HookedServers cluster;

@@ -17,6 +17,7 @@ class LaterCommands : public CommandScript {
     changePlugins();
     followAnApplication();
     moveAClusterWideInstance();
+    keepTheDataOfServers();
   }
 
  private:
@@ -175,6 +176,20 @@ class LaterCommands : public CommandScript {
     for (const auto& entry : nodes)
       runThrice(RegisterService{
           {.node = entry.key, .spec = {"pods", "pod-1", "pod", 80, {}, {}}, .clusterWide = true}});
+  }
+
+  void keepTheDataOfServers() {
+    const auto nodes = state().nodes;
+    for (const auto& entry : nodes) {
+      NodeSpec spec = entry.value->spec;
+      spec.version = "0.6.0+level.5";
+      run(UpdateNode{spec});
+    }
+    run(RaiseLevel{5});
+    for (const auto& entry : nodes)
+      run(StartStore{.member = entry.value->spec.member, .data = StoredData::Complete, .byHooks = true});
+    runThrice(ControlRebalance{{}, ControlRebalance::Action::Cancel, true});
+    run(SetRebalancePolicy{{.handoff = HandoffMode::Safe, .follow = "pods"}});
   }
 
   void splitAndReportInBatches() {

@@ -1,6 +1,7 @@
 #include "simulation/applications/application_run.hpp"
 
-#include "simulation/applications/servers.hpp"
+#include "base/cluster_generation.hpp"
+#include "simulation/applications/application_clients.hpp"
 #include "simulation/invariants/convergence.hpp"
 #include "simulation/workloads/requests.hpp"
 
@@ -13,7 +14,7 @@ Plan planWithApplications(std::uint64_t seed, Backend backend) {
   Plan plan(seed, backend == Backend::Etcd ? backend : Backend::Raft);
   Dice dice(seed ^ 0x61707073u);
   plan.nodes = dice.between(3, 5);
-  plan.facts.replicationFactor = static_cast<std::uint32_t>(dice.between(2, 3));
+  plan.facts.replicationFactor = static_cast<std::uint32_t>(dice.between(1, 3));
   plan.facts.idempotencyRetain = 1000;
   plan.stores = true;  // The operator then gives up no last copy, and reports none.
   plan.safety += 10s;
@@ -35,13 +36,14 @@ Plan planWithApplications(std::uint64_t seed, Backend backend) {
 
 class ApplicationRun {
  public:
-  ApplicationRun(const Plan& plan, Trace::Echo echo) : cluster_(plan, echo), dice_(plan.seed ^ 0x77726974u) {}
+  ApplicationRun(const Plan& plan, Trace::Echo echo) : cluster_(plan, echo), dice_(plan.seed ^ 0x6f706572u) {}
 
   SeedResult run(std::ostream& out) {
     cluster_.found();
     requests_.begin();
     nemesis_.begin();
-    write();
+    clients_.begin();
+    operate();
     strike(dice_.between(Duration(300ms), Duration(4s)));
     cluster_.runFor(cluster_.plan().safety);
     recover();
@@ -50,26 +52,20 @@ class ApplicationRun {
     result.violation = cluster_.verdict().violation();
     result.traceHash = cluster_.trace().hash();
     result.events = cluster_.scheduler().eventsRun();
-    result.answered = acknowledged_;
+    result.answered = clients_.acknowledged();
     result.deliveries = servers_.calls();
     if (result.violation) cluster_.trace().printLast(out);
     return result;
   }
 
  private:
-  struct Write {
-    PartitionId partition;
-    Epoch epoch;
-    Owners owners;  // These have yet to get it.
-    std::uint64_t key = 0;
-  };
-
   void later(Duration most, Task task) {
     cluster_.scheduler().after(dice_.between(Duration(), most), std::move(task));
   }
-  SimNode* anyNode() {
-    const std::vector<SimNode*> nodes = cluster_.running();
-    return nodes.empty() ? nullptr : dice_.pick(nodes);
+  void propose(CommandBody command) {
+    if (SimNode* const leader = cluster_.leader())
+      leader->coordinator().propose(std::move(command), {}, cluster_.scheduler().now() + 1s,
+                                    [](const WriteResult&) {});
   }
 
   void strike(Duration pause) {
@@ -78,56 +74,52 @@ class ApplicationRun {
     later(pause, [this, pause] { strike(pause); });
   }
 
-  void write() {
-    later(healed_ ? 1s : 100ms, [this] { write(); });
-    SimNode* const node = anyNode();
-    if (node == nullptr || !node->coordinator().current().exists()) return;
-    const ClusterState& state = node->coordinator().current();
-    const PartitionId partition(static_cast<std::uint32_t>(dice_.below(state.facts->partitionCount)));
-    if (Owners owners = writeOrder(state, partition); !owners.empty())
-      proceed({partition, state.partitions->epochOf(partition), std::move(owners), ++keys_});
+  // Requests has the operator's joins, drains, pauses, cancels and changes of the replication factor.
+  void operate() {
+    later(2s, [this] { operate(); });
+    const ClusterState state = servers_.newest();
+    if (!state.rebalancePolicy || cluster_.leader() == nullptr) return;
+    RebalancePolicy policy = *state.rebalancePolicy;
+    policy.follow = kServiceName;
+    if (followed(state).empty()) return propose(SetRebalancePolicy{policy});
+    if (servers_.allPass()) promote(state);
+    if (healed_ || !meddles_) return;
+    switch (dice_.below(16)) {
+      case 0:
+        return propose(RecoverCluster{state.facts->id,
+                                      nextGeneration(state.facts->id, 1).value(),
+                                      cluster_.leader()->member(),
+                                      1000,
+                                      {},
+                                      true});
+      case 1: policy.follow.clear(); return propose(SetRebalancePolicy{policy});
+      case 2:
+      case 3: return propose(AdoptStores{});
+      case 4: return promote(state);  // The operator does not wait for all servers.
+      case 5:
+      case 6:
+        policy.maxMoves = static_cast<std::uint32_t>(dice_.between(1, 4));
+        return propose(SetRebalancePolicy{policy});
+      case 7:
+      case 8: return propose(ControlRebalance{{}, ControlRebalance::Action::Cancel});
+      default: return;
+    }
   }
 
-  // A client can stall before any step.
-  void proceed(Write begun) {
-    later(dice_.oneIn(10) ? 2s : 2ms, [this, one = std::move(begun)]() mutable {
-      if (one.owners.empty()) return confirm(one);
-      Server& server = servers_.at(one.owners.front());
-      if (!server.responds()) return;
-      server.data[one.partition].insert(one.key);
-      one.owners.erase(one.owners.begin());
-      proceed(std::move(one));
-    });
-  }
-
-  void confirm(const Write& one) {
-    SimNode* const node = anyNode();
-    if (node == nullptr) return;
-    const std::uint64_t losses = servers_.losses(one.partition);
-    node->coordinator().readBarrier(
-        cluster_.scheduler().now() + 1s, [this, node, one, losses](const Result<LogIndex>& index) {
-          if (!index || node->coordinator().current().partitions->epochOf(one.partition) != one.epoch) return;
-          ++acknowledged_;
-          if (servers_.losses(one.partition) == losses) servers_.acknowledge(one.partition, one.key);
-        });
-  }
-
-  // The operator promotes an owner only for partitions whose in-sync owners have all lost their data.
-  void promote() {
-    later(2s, [this] { promote(); });
-    SimNode* const leader = cluster_.leader();
-    if (leader == nullptr || !servers_.allPass()) return;
-    for (const auto& entry : servers_.newest().copies)
-      if (entry.value.whole.empty() && entry.value.filling.empty() &&
-          servers_.losses(entry.value.partition) > 0)
-        leader->coordinator().propose(GiveUpWaiting{entry.value.partition}, {},
-                                      cluster_.scheduler().now() + 1s, [](const WriteResult&) {});
+  void promote(const ClusterState& state) {
+    std::vector<PartitionId> waiting;
+    for (const auto& entry : state.copies)
+      if (entry.value.whole.empty() && mergeSources(state, entry.value.partition).empty())
+        waiting.push_back(entry.value.partition);
+    if (waiting.size() == state.facts->partitionCount) return propose(GiveUpWaiting{PartitionId(0), true});
+    for (const PartitionId partition : waiting) propose(GiveUpWaiting{partition});
   }
 
   std::string whatIsLeft() {
     if (!servers_.allPass()) return "a server does not pass";
-    const std::string missing = whatIsMissing(cluster_);
-    return missing.empty() ? whatIsUntold(cluster_) : missing;
+    if (std::string missing = whatIsMissing(cluster_); !missing.empty()) return missing;
+    const std::string closed = servers_.whatIsClosed();
+    return closed.empty() ? whatIsUntold(cluster_) : closed;
   }
 
   void recover() {
@@ -135,13 +127,15 @@ class ApplicationRun {
     requests_.stop();
     nemesis_.heal();
     servers_.calm();
-    promote();
-    const std::size_t before = acknowledged_;
-    for (int seconds = 0; cluster_.verdict().holds() && (acknowledged_ == before || !whatIsLeft().empty());
+    clients_.slowDown();
+    const std::size_t before = clients_.acknowledged();
+    for (int seconds = 0;
+         cluster_.verdict().holds() && (clients_.acknowledged() == before || !whatIsLeft().empty());
          ++seconds) {
       if (seconds == 60) cluster_.verdict().broken("Converges", "not within a minute: " + whatIsLeft());
       cluster_.runFor(1s);
     }
+    servers_.invariants().checkAgreement();
   }
 
   Cluster cluster_;
@@ -149,8 +143,8 @@ class ApplicationRun {
   Servers servers_{cluster_};
   Requests requests_{cluster_};
   Nemesis nemesis_{cluster_};
-  std::uint64_t keys_ = 0;
-  std::size_t acknowledged_ = 0;
+  ApplicationClients clients_{cluster_, servers_};
+  const bool meddles_ = !dice_.oneIn(3);
   bool healed_ = false;
 };
 

@@ -48,35 +48,32 @@ class Servers::Hooks final : public SinkPort {
     if (!own_.calls.insert(partition).second)
       servers_.cluster_.verdict().broken("CallsDoNotOverlap", event.local->json);
     ++servers_.calls_;
-    work(partition, source, 0, std::move(answered));
+    const ClusterState& state = node_.coordinator().current();
+    const Call call{node_.member(),
+                    source,
+                    partition,
+                    event.local->type == kOpenCall,
+                    Epoch(event.local->epoch),
+                    state.partitions->epochOf(partition),
+                    state.appliedIndex};
+    if (servers_.fenced_ && !source && !call.opens &&
+        !servers_.calm_)  // A receiver runs the drop again, much later.
+      servers_.after(10s, [&servers = servers_, call] { servers.runStep(call); });
+    work(call, std::move(answered));
   }
   void stop(MonotonicTime, Task done) override { done(); }
 
  private:
-  void work(PartitionId partition, MemberId source, std::uint64_t half, Answered answered) {
-    const Duration time =
-        servers_.dice_.between(Duration(1ms), servers_.calm_ ? Duration(20ms) : servers_.maxCopyTime_);
-    node_.loop().timerAfter(time, [this, partition, source, half, done = std::move(answered)]() mutable {
+  void work(Call call, Answered answered) {
+    const Duration time = servers_.dice_.between(
+        Duration(1ms), servers_.calm_ || call.opens ? Duration(20ms) : servers_.maxCopyTime_);
+    node_.loop().timerAfter(time, [this, call, done = std::move(answered)]() mutable {
       if (!node_.isRunning()) return;
-      const bool worked = step(partition, source, half);
-      servers_.judge();
-      if (worked && half == 0) return work(partition, source, 1, std::move(done));
-      own_.calls.erase(partition);
+      const bool worked = servers_.runStep(call);
+      if (worked && ++call.half == 1) return work(call, std::move(done));
+      own_.calls.erase(call.partition);
       done({worked ? Status::Ok : Status::Invalid, {}, {}});
     });
-  }
-
-  bool step(PartitionId partition, MemberId source, std::uint64_t half) {
-    if (!own_.responds() || (!servers_.calm_ && servers_.dice_.oneIn(20))) return false;
-    if (!source) {
-      own_.data.erase(partition);
-      return true;
-    }
-    Server& from = servers_.at(source);
-    if (!from.responds() || servers_.cluster_.network().isCut(source, node_.member())) return false;
-    for (const std::uint64_t key : from.data[partition])
-      if (key % 2 == half) own_.data[partition].insert(key);
-    return true;
   }
 
   Servers& servers_;
@@ -88,7 +85,9 @@ Servers::Servers(Cluster& cluster)
     : cluster_(cluster),
       dice_(cluster.plan().seed ^ 0x73727673u),
       checkInterval_(dice_.between(Duration(50ms), Duration(600ms))),
-      maxCopyTime_(dice_.oneIn(2) ? 50ms : 1500ms) {
+      maxCopyTime_(dice_.oneIn(2) ? 50ms : 1500ms),
+      fenced_(dice_.oneIn(2)),
+      startWithData_(dice_.oneIn(3)) {
   look();
 }
 
@@ -96,15 +95,49 @@ void Servers::after(Duration most, Task task) {
   cluster_.scheduler().after(dice_.between(Duration(1ms), most), std::move(task));
 }
 
-void Servers::look() {
-  for (const MemberId member : cluster_.members()) {
-    if (!servers_.try_emplace(member).second) continue;
-    start(member, 0);
-    check(member);
+bool Servers::runStep(const Call& call) {
+  Server& own = at(call.target);
+  if (!own.responds() || (!calm_ && dice_.oneIn(20))) return false;
+  const bool isLate = !own.fence(call.partition, call.mapEpoch);
+  if (call.opens) {
+    own.openedAt[call.partition] = call.partitionEpoch;
+    return true;
   }
+  if (!call.source) {
+    if (fenced_ && isLate) return false;
+    invariants_.checkDrop(call.target, call.partition, call.known);
+    own.data.erase(call.partition);
+    invariants_.check();
+    return true;
+  }
+  Server& from = at(call.source);
+  if (!from.responds() || cluster_.network().isCut(call.source, call.target)) return false;
+  from.fence(call.partition, call.mapEpoch);
+  for (const std::uint64_t key : from.data[call.partition])
+    if (key % 2 == call.half && own.data[call.partition].insert(key).second) invariants_.copied(key);
+  return true;
+}
+
+// A server with data is either running already, or announces a complete start.
+void Servers::create(MemberId member) {
+  Server& server = at(member);
+  if (startWithData_ && !dice_.oneIn(3)) {
+    for (std::uint32_t p = 0; p < cluster_.plan().facts.partitionCount; ++p)
+      server.prior[PartitionId(p)] = {++priorKeys_};
+    server.data = server.prior;
+    server.announces = StoredData::Complete;
+    server.runs = dice_.oneIn(2);
+  }
+  if (!server.runs) start(member, 0);
+  check(member);
+}
+
+void Servers::look() {
+  for (const MemberId member : cluster_.members())
+    if (created_.insert(member).second) create(member);
   for (SimNode* node : cluster_.running()) {
     if (std::exchange(at(node->member()).boot, node->boot()) != node->boot()) addSink(*node);
-    if (node->coordinator().current().appliedIndex > newest_.appliedIndex) judge();
+    if (node->coordinator().current().appliedIndex > newest().appliedIndex) invariants_.check();
   }
   cluster_.scheduler().after(5ms, [this] { look(); });
 }
@@ -116,7 +149,7 @@ void Servers::addSink(SimNode& node) {
   sink.rules.delivery.concurrency = static_cast<std::uint32_t>(dice_.between(1, 4));
   sink.rules.delivery.backoff = 20ms;
   sink.rules.delivery.maxBackoff = 1s;
-  sink.rules.delivery.types = {std::string(kCopyCall), std::string(kDropCall)};
+  sink.rules.delivery.types = {std::string(kCopyCall), std::string(kDropCall), std::string(kOpenCall)};
   sink.port = std::make_unique<Hooks>(*this, node);
   sink.cursors = std::make_unique<KeptCursor>(at(node.member()).cursor);
   sink.make = PartitionSink::make;
@@ -149,16 +182,16 @@ void Servers::start(MemberId member, std::uint64_t number) {
   if (node == nullptr || !node->isRunning() || node->coordinator().current().findNode(member) == nullptr)
     return;
   const NodeId id = nodeSpecOf(member, 0).id;
-  const StoredData data = at(member).wiped ? StoredData::Incomplete : StoredData::Complete;
   const auto announced = [this, member, number](const WriteResult& result) {
     if (result.fate != WriteResult::Fate::Applied || !result.outcome.applied() || at(member).starts != number)
       return;
-    judge();
-    if (newest_.appliedIndex < result.outcome.index) return;
+    invariants_.check();
+    if (newest().appliedIndex < result.outcome.index) return;
     ++at(member).starts;
+    if (at(member).wiped) at(member).wipeAnnouncedAt = result.outcome.index;
     after(50ms, [&server = at(member)] { server.runs = true, server.wiped = false; });
   };
-  node->coordinator().propose(AnnounceStart{id, kServiceName, kServiceName, data},
+  node->coordinator().propose(AnnounceStart{id, kServiceName, kServiceName, at(member).announces},
                               {Idempotency{id + "/" + text(number), {}}}, cluster_.scheduler().now() + 1s,
                               announced);
 }
@@ -175,48 +208,35 @@ void Servers::strike() {
     return after(lasts, [&condition] { condition = false; });
   }
   server.runs = false;
-  server.wiped = !dice_.oneIn(4);
-  if (server.wiped) server.data.clear();
-  judge();
+  server.wiped = dice_.oneIn(2);
+  // A first start without --complete says that the server is empty.
+  const NodeRecord* node = newest().findNode(member);
+  const bool isFirst = node == nullptr || node->serverData == ServerData::Unset;
+  server.announces =
+      !server.wiped && (isFirst || dice_.oneIn(2)) ? StoredData::Complete : StoredData::Incomplete;
+  if (server.wiped) server.data.clear(), server.prior.clear(), server.fences.clear();
+  invariants_.check();
   after(lasts, [this, member] { start(member, at(member).starts); });
 }
 
 bool Servers::allPass() const {
   return std::ranges::all_of(servers_, [this](const auto& item) {
-    const NodeRecord* node = newest_.findNode(item.first);
+    const NodeRecord* node = newest().findNode(item.first);
     return node == nullptr ||
            (item.second.responds() && !item.second.inMaintenance && node->status != NodeStatus::Down &&
             node->application == ApplicationStatus::Passing);
   });
 }
 
-void Servers::acknowledge(PartitionId partition, std::uint64_t key) {
-  acknowledged_[partition].insert(key);
-  judge();
-}
-
-void Servers::judge() {
-  for (const MemberId member : cluster_.members())
-    if (SimNode* node = cluster_.node(member);
-        node && node->coordinator().current().appliedIndex > newest_.appliedIndex)
-      newest_ = node->coordinator().current();
-  const auto isWiped = [this](MemberId member) { return at(member).wiped; };
-  for (std::uint32_t p = 0; p < newest_.partitions->partitionCount(); ++p) {
+std::string Servers::whatIsClosed() {
+  const PartitionMap& map = *newest().partitions;
+  for (std::uint32_t p = 0; p < map.partitionCount(); ++p) {
     const PartitionId partition(p);
-    WrittenKeys& keys = acknowledged_[partition];
-    const PartitionCopies copies = newest_.copiesOf(partition);
-    // The guarantee ends for the writes so far when no in-sync owner has survived.
-    if (std::ranges::all_of(copies.whole(), isWiped) && std::ranges::any_of(copies.owners(), isWiped) &&
-        !copies.isUnwritten()) {
-      keys.clear();
-      ++losses_[partition];
-    }
-    for (const MemberId owner : copies.whole())
-      if (!isWiped(owner) && !std::ranges::includes(at(owner).data[partition], keys))
-        cluster_.verdict().broken("InSyncOwnersHaveAllWrites",
-                                  "member " + text(owner.value) + " lacks a write of " + toString(partition) +
-                                      " at index " + text(newest_.appliedIndex.value));
+    if (map.ownersOf(partition).size() == 1 &&
+        at(map.primaryOf(partition)).openedAt[partition] != map.epochOf(partition))
+      return toString(partition) + " is not opened";
   }
+  return {};
 }
 
 }  // namespace clusterkit::sim

@@ -2,67 +2,58 @@
 // PartitionSink calls the hooks. A server dies, freezes and restarts independently of its node.
 #pragma once
 
-#include <map>
-#include <set>
-
-#include "simulation/cluster.hpp"
+#include "simulation/applications/data_invariants.hpp"
 
 namespace clusterkit::sim {
 
-inline constexpr const char* kServiceName = "kv";
-
-// Each write has a key of its own, so merging is the union of two sets.
-using WrittenKeys = std::set<std::uint64_t>;
-
-struct Server {
-  bool responds() const { return runs && !frozen; }
-
-  std::map<PartitionId, WrittenKeys> data;
-  bool runs = false, frozen = false;
-  bool wiped = true;  // It has lost its data, and has not started again.
-  bool inMaintenance = false;
-  std::uint64_t starts = 0;
-  std::uint64_t boot = 0;  // This run of its node has the sink.
-  SinkCursor cursor;
-  std::set<PartitionId> calls;  // A hook is running for these.
-};
-
-// Servers also checks the invariant InSyncOwnersHaveAllWrites. The cluster must outlive it.
+// The cluster must outlive Servers.
 class Servers {
  public:
   explicit Servers(Cluster& cluster);
 
   Server& at(MemberId member) { return servers_[member]; }
+  // Returns whether the servers fence clients and hooks by epochs, as in examples/redis. Hooks may then outlive
+  // their node.
+  bool areFenced() const { return fenced_; }
   // Injects one fault, which ends by itself.
   void strike();
   // Hooks no longer fail without a reason.
   void calm() { calm_ = true; }
   bool allPass() const;
+  // Names a partition that has a single owner and has not been opened in its present epoch, if there is one.
+  std::string whatIsClosed();
 
-  void acknowledge(PartitionId partition, std::uint64_t key);
-  // This rises while all in-sync owners of the partition are without their data.
-  std::uint64_t losses(PartitionId partition) { return losses_[partition]; }
-  // Checks the invariant against the newest state that any node has.
-  void judge();
-  const ClusterState& newest() const { return newest_; }
+  DataInvariants& invariants() { return invariants_; }
+  const ClusterState& newest() const { return invariants_.newest(); }
   std::size_t calls() const { return calls_; }
 
  private:
   class Hooks;
+  struct Call {
+    MemberId target, source;
+    PartitionId partition;
+    bool opens = false;
+    Epoch mapEpoch, partitionEpoch;
+    LogIndex known;
+    std::uint64_t half = 0;
+  };
 
   void look();
+  void create(MemberId member);
   void addSink(SimNode& node);
   void check(MemberId member);
   void start(MemberId member, std::uint64_t number);
+  bool runStep(const Call& call);
   void after(Duration most, Task task);
 
   Cluster& cluster_;
   Dice dice_;
   const Duration checkInterval_, maxCopyTime_;
-  std::map<MemberId, Server> servers_;
-  std::map<PartitionId, WrittenKeys> acknowledged_;
-  std::map<PartitionId, std::uint64_t> losses_;
-  ClusterState newest_;
+  const bool fenced_, startWithData_;
+  ServerMap servers_;
+  DataInvariants invariants_{cluster_, servers_};
+  std::set<MemberId> created_;
+  std::uint64_t priorKeys_ = std::uint64_t{1} << 32;
   std::size_t calls_ = 0;
   bool calm_ = false;
 };
