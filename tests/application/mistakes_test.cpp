@@ -96,6 +96,15 @@ TEST_P(Mistakes, MergeAllServersAfterAChangeOfFollow) {
   cluster.expectEverywhere({2});
 }
 
+TEST(Undrain, KeepsTheNodeActiveWhenItOvertakesTheEndOfTheDrain) {
+  HookedServers cluster;
+  cluster.must(DrainNode{cluster.member(3)});
+  cluster.must(UndrainNode{cluster.member(3)});
+  cluster.apply(
+      SetNodeStatus{cluster.member(3), cluster.node(3).incarnation, NodeStatus::Left, {}, {}, Epoch()});
+  EXPECT_EQ(cluster.node(3).status, NodeStatus::Active);
+}
+
 TEST(OutdatedOwners, MergeWithTheLastInSyncServerWhenItRestartsWithoutComplete) {
   HookedServers cluster;
   cluster.write(1);

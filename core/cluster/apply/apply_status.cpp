@@ -119,6 +119,9 @@ std::optional<Outcome> checkStatusChange(const ClusterState& state, const NodeRe
   if (node.status == command.status) return Outcome{};  // decided twice, say by two leaders
   if (!mayBecome(node.status, command.status)) return illegal(node, command.status);
   if (command.status == NodeStatus::Left) {
+    // An undrain has overtaken the leader's decision.
+    if (state.level >= 5 && command.incarnation != 0 && !node.drainRequested)
+      return illegal(node, command.status);
     const auto last = lastCopiesAt(state, node.spec.member);
     if (!last.empty()) return lastCopy(node, last);
   }
