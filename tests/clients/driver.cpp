@@ -106,6 +106,7 @@ class Driver {
                                                     {"delete", &Driver::remove},
                                                     {"list", &Driver::list},
                                                     {"owners", &Driver::owners},
+                                                    {"lookup", &Driver::lookup},
                                                     {"stale", &Driver::stale},
                                                     {"nodes", &Driver::nodes},
                                                     {"follow", &Driver::follow},
@@ -266,6 +267,20 @@ class Driver {
     answer.set("primary", partition.primary);
     answer.set("primary_address", primary ? primary->ip : "");
     answer.set("replicas", listOf(partition.replicas, [](const std::string& id) { return id; }));
+    return answer;
+  }
+  Object lookup(const Object& request) {
+    const clusterkit::KeyOwners found = client_->lookup(request.getValue<std::string>("key"));
+    Object answer = with("partition", found.partition);
+    answer.set("epoch", found.epoch.value);
+    answer.set("map_epoch", found.mapEpoch.value);
+    answer.set("cluster_id", found.clusterId);
+    answer.set("owners", listOf(found.owners, [](const clusterkit::KeyOwner& owner) {
+                 Object one = with("node", owner.node);
+                 one.set("address", owner.address);
+                 one.set("in_sync", owner.inSync);
+                 return one;
+               }));
     return answer;
   }
   Object stale(const Object&) {

@@ -129,6 +129,25 @@ TEST_P(Clients, KnowsTheOwnersOfAKeyWithoutARequest) {
   for (TestNode* node : cluster().running()) node->process().signal(SIGCONT);
 }
 
+TEST_P(Clients, LooksUpTheCurrentOwnersOfAKey) {
+  const auto client = clientOfAll();
+  const TestNode& node = cluster().node(2);
+  std::string found, expected;
+  const auto agree = [&] {  // The map may change between the two lookups.
+    const Object::Ptr body = node.json("/v1/lookup?consistency=linearizable&key=a%20%26%2B%C3%BC");
+    Object::Ptr owners = new Object;
+    for (const char* name : {"partition", "epoch", "owners"})
+      owners->set(name, body->getArray("keys")->getObject(0)->get(name));
+    owners->set("map_epoch", body->get("map_epoch"));
+    owners->set("cluster_id", node.json("/cluster")->getObject("cluster")->get("id"));
+    expected = text(owners);
+    found = text(client->ask(R"({"do":"lookup","key":"a &+ü"})"));
+    return found == expected;
+  };
+  EXPECT_TRUE(eventually(agree)) << found << " differs from " << expected;
+  EXPECT_THAT(found, HasSubstr(R"("in_sync":true)"));
+}
+
 int putDocument(const TestNode& node, const std::string& target, const std::string& json) {
   return node.send({"PUT", target, json, {{"Content-Type", "application/json"}}}).status;
 }

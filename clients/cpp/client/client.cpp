@@ -9,6 +9,7 @@
 #include "clients/cpp/client/requests.hpp"
 #include "clients/cpp/client/value_json.hpp"
 #include "http/client/error_response.hpp"
+#include "http/common/client_headers.hpp"
 #include "http/common/query.hpp"
 #include "os/fork.hpp"
 #include "os/random.hpp"
@@ -52,6 +53,22 @@ TransactionResult parseResult(const JsonBody& body) {
     result.results.push_back(
         {one.number("version").value_or(0), one.number("deleted").value_or(0), parseValueBytes(one)});
   return result;
+}
+
+KeyOwners parseKeyOwners(const http::ClientAnswer& answer) {
+  const JsonBody body(answer.body);
+  const std::vector<JsonBody> keys = body.objects("keys");
+  if (keys.size() != 1) throw JsonError("the lookup does not have exactly one key");
+  const std::string* cluster = answer.headers.find(http::kClusterHeader);
+  KeyOwners found{.partition = keys.front().requiredText("partition"),
+                  .epoch = Epoch(keys.front().requiredNumber("epoch")),
+                  .mapEpoch = Epoch(body.requiredNumber("map_epoch")),
+                  .clusterId = cluster != nullptr ? *cluster : "",
+                  .owners = {}};
+  for (const JsonBody& one : keys.front().objects("owners"))
+    found.owners.push_back(
+        {one.requiredText("node"), one.text("address").value_or(""), one.flag("in_sync").value_or(false)});
+  return found;
 }
 
 std::optional<ClusterNode> findNode(const Topology& map, const std::string& id) {
@@ -156,6 +173,12 @@ std::optional<Partition> Client::waitForOwners(const Partition& known, Duration 
   };
   const auto map = parts_->follower->mapThat(changed, wait);
   return map ? std::optional(map->partitions[known.number]) : std::nullopt;
+}
+
+KeyOwners Client::lookup(std::string_view key) const {
+  const http::ClientAnswer answer =
+      parts_->get("/v1/lookup?consistency=linearizable&key=" + http::percentEncode(key));
+  return read([&answer] { return parseKeyOwners(answer); });
 }
 
 std::uint64_t Client::setData(const std::string& key, const std::string& bytes) {

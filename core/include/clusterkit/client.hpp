@@ -92,6 +92,21 @@ struct NamedValue {
   std::uint64_t version = 0;
 };
 
+struct KeyOwner {
+  std::string node;
+  std::string address;  // This is the followed service's "host:port", or empty if the node has none.
+  bool inSync = false;
+};
+
+// A write must reach all `owners`. The first is the primary, and an offline partition has none.
+struct KeyOwners {
+  std::string partition;
+  Epoch epoch;     // This rises with each change of the partition.
+  Epoch mapEpoch;  // This rises with each change of any partition. Hook calls carry it too.
+  std::string clusterId;
+  std::vector<KeyOwner> owners;
+};
+
 class Client {
  public:
   // Takes the HTTP addresses of one or more nodes, as "host:port" or "http(s)://host[:port][/path]". Sends no
@@ -115,6 +130,9 @@ class Client {
   std::vector<ClusterNode> getNodes(const Partition& partition) const;  // its owners, the primary first
   // Waits until the partition's owners differ from those in `known`. Returns nullopt if `wait` elapses first.
   std::optional<Partition> waitForOwners(const Partition& known, Duration wait) const;
+
+  // Returns the current owners of a key. It is linearizable, so each call sends a request and needs a quorum.
+  KeyOwners lookup(std::string_view key) const;
 
   // These functions use the key-value store. A write returns once it is durable on a majority and applied. If
   // its response is lost, the write is retried, and is still applied only once. getData and listData are

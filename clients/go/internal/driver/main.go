@@ -70,7 +70,7 @@ var (
 func main() {
 	var d driver
 	actions := map[string]func(request) (words, error){
-		"connect": d.connect, "quit": d.quit, "owners": d.owners, "nodes": d.nodes,
+		"connect": d.connect, "quit": d.quit, "owners": d.owners, "lookup": d.lookup, "nodes": d.nodes,
 		"set": d.set, "get": d.get, "delete": d.delete, "list": d.list, "values": d.values,
 		"delete_prefix": d.deletePrefix, "transact": d.transact, "watch": d.watch, "change": d.change,
 		"follow": d.follow, "next": d.next, "lock": d.lock, "release": d.release,
@@ -173,6 +173,12 @@ func (d *driver) route(r request) (words, error) {
 		return words{"owner": ""}, err
 	}
 	return words{"owner": owner.Partition + " " + owner.Worker.ID}, nil
+}
+
+func (d *driver) lookup(r request) (words, error) {
+	found, err := d.client.Lookup(ctx, r.Key)
+	return words{"partition": found.Partition, "epoch": found.Epoch, "map_epoch": found.MapEpoch,
+		"cluster_id": found.ClusterID, "owners": found.Owners}, err
 }
 
 func (d *driver) owners(r request) (words, error) {
