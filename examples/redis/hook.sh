@@ -68,7 +68,7 @@ read_batch='
       fields[#fields + 1] = text
       bytes = bytes + #text
     end
-  until cursor == "0" or #fields >= 4000 or bytes >= 1e6
+  until cursor == "0" or #fields >= 16000 or bytes >= 1e6
   return cmsgpack.pack(cursor, process, redis.call("HGET", "cluster", "id"), fields)'
 
 # Clients write to the target during the copy, so the higher version of each key stays.

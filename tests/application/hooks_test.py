@@ -53,7 +53,7 @@ class RedisHook(TwoServers):
         return exchange([self.connect(address)], [call])
 
     def test_merges_binary_records_in_several_steps(self):
-        self.source.hset(PARTITION, mapping={b"%d" % n: record(5, bytes(range(256)) + b"\n") for n in range(5000)})
+        self.source.hset(PARTITION, mapping={b"%d" % n: record(5, bytes(range(256)) + b"\n") for n in range(8000)})
         self.target.hset(PARTITION, mapping={"1": record(6), "2": record(4, b"=older")})
         self.assertIsNone(self.call("copy", 7))
         self.assertTrue(self.target.hgetall(PARTITION) == {**self.source.hgetall(PARTITION), b"1": record(6)})

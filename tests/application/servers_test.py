@@ -138,7 +138,7 @@ class Mistakes(RedisTest):
     def expect_refusals_until_adopt(self):
         self.client = self.cluster.client()
         for key in "absent", *(f"key-{number}" for number in range(20)):
-            self.assertRaisesRegex(NotAdopted, "run clusterkit adopt", self.client.get, key)
+            self.assertRaisesRegex(NotAdopted, "another cluster; run clusterkit adopt", self.client.get, key)
             self.assertRaises(NotAdopted, self.client.set, key, b"refused")
         self.first.cli("adopt")
         self.expect(b"old")

@@ -16,6 +16,13 @@ RECORDING_HOOK = '#!/bin/sh\necho $(env | grep ^CLUSTERKIT_) >>../calls\nexec ..
 
 
 class TorturedCluster(Networked, Cluster):
+    def __exit__(self, failure, *rest):
+        try:
+            for command in ["check", "nodes", "rebalance show"] if failure and self.machines else []:
+                print(self.machines[0].cli(*command.split(), check=False))
+        finally:
+            super().__exit__(failure, *rest)
+
     def new_machine(self, number):
         machine = super().new_machine(number)
         hook = machine.directory / "hook.sh"
