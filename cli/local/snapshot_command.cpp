@@ -52,6 +52,14 @@ struct Copy {
   std::uintmax_t bytes;
 };
 
+SnapshotSummary summaryOf(const ClusterState& state) {
+  SnapshotSummary summary{state.level, state.facts->id, state.appliedIndex, state.lastStamp,
+                          stateHash(state)};
+  for (const auto& entry : state.nodes) summary.nodes.push_back(entry.key);
+  summary.values = state.values.size();
+  return summary;
+}
+
 // Reads a snapshot piece by piece; `from` is what errors name.
 class CopyReader {
  public:
@@ -65,15 +73,26 @@ class CopyReader {
         verb_ + " " + sizeInWords(bytes_) + (expected_ == 0 ? "" : " of " + sizeInWords(expected_)), bytes_,
         expected_);
   }
-  Copy finish(const fs::path& from) {
+  Copy finish(const fs::path& from) { return {stateIn(reader_.finish(), from), bytes_}; }
+  // Works like finish(), but also accepts a complete snapshot of a newer feature level.
+  SnapshotSummary summarize(const fs::path& from) {
     auto read = reader_.finish();
+    const auto* error = std::get_if<SnapshotError>(&read);
+    if (error == nullptr || !error->newer) return summaryOf(stateIn(std::move(read), from));
     progress_.clear();
-    if (const auto* error = std::get_if<SnapshotError>(&read))
-      throw FileError(from, "is not a complete snapshot: " + error->message);
-    return {std::get<ClusterState>(std::move(read)), bytes_};
+    return *error->newer;
   }
+  std::uintmax_t bytes() const { return bytes_; }
 
  private:
+  ClusterState stateIn(std::variant<ClusterState, SnapshotError> read, const fs::path& from) {
+    progress_.clear();
+    if (const auto* error = std::get_if<SnapshotError>(&read))
+      throw FileError(from,
+                      (error->newer ? "cannot be read: " : "is not a complete snapshot: ") + error->message);
+    return std::get<ClusterState>(std::move(read));
+  }
+
   const std::string verb_;
   const std::uintmax_t expected_;  // 0: not known
   Progress progress_;
@@ -94,12 +113,6 @@ Copy load(const Session& session, const fs::path& path) {
     reader.feed({piece.data(), static_cast<std::size_t>(in.gcount())});
   if (in.bad()) refuse(path);
   return reader.finish(path);
-}
-
-std::string nodesOf(const ClusterState& state) {
-  std::string all;
-  for (const auto& entry : state.nodes) all += (all.empty() ? "" : ", ") + entry.value->spec.id;
-  return all;
 }
 
 constexpr http::ClientTimeouts kGlance{std::chrono::milliseconds(500), std::chrono::seconds(1),
@@ -166,24 +179,27 @@ void refuseRunningCluster(const Session& session, const StoppedNode& stopped, co
 const NodeSpec& nodeIn(const Copy& copy, const fs::path& file, const std::string& id) {
   const NodeRecord* node = copy.state.findNode(id);
   if (node == nullptr)
-    throw FileError(file,
-                    "there is no node " + inQuotes(id) + " in it; its nodes are " + nodesOf(copy.state));
+    throw FileError(file, "there is no node " + inQuotes(id) + " in it; its nodes are " +
+                              joined(summaryOf(copy.state).nodes));
   return node->spec;
 }
 
-Facts factsOf(const Copy& copy, const fs::path& file) {
-  const ClusterState& state = copy.state;
+Facts factsOf(const SnapshotSummary& summary, std::uintmax_t bytes, const fs::path& file) {
   Facts facts;
   facts.set("file", file.string());
-  facts.setSize("bytes", copy.bytes);
-  facts.set("cluster", hex64(state.facts->id.value));
-  facts.set("generation", generationOf(state.facts->id));
-  facts.set("index", state.appliedIndex.value);
-  facts.set("written", timeSpan(rfc3339(state.lastStamp)));
-  facts.set("hash", hex64(stateHash(state)));
-  facts.set("nodes", nodesOf(state));
-  facts.set("values", state.values.size());
+  facts.setSize("bytes", bytes);
+  facts.set("cluster", hex64(summary.cluster.value));
+  facts.set("generation", generationOf(summary.cluster));
+  facts.set("index", summary.index.value);
+  facts.set("written", timeSpan(rfc3339(summary.written)));
+  facts.set("hash", hex64(summary.hash));
+  facts.set("nodes", joined(summary.nodes));
+  facts.set("values", summary.values);
   return facts;
+}
+
+Facts factsOf(const Copy& copy, const fs::path& file) {
+  return factsOf(summaryOf(copy.state), copy.bytes, file);
 }
 
 }  // namespace
@@ -200,11 +216,14 @@ void snapshotSave(const Session& session, const Arguments& arguments) {
                                     reader.feed(piece);
                                     target->write(piece);
                                   }));
-  const Copy copy = reader.finish(session.client.address());
+  const SnapshotSummary summary = reader.summarize(session.client.address());
   target->finish();
+  if (summary.level > kNewestLevel)
+    say("warning: the backup is complete, but has feature level " + std::to_string(summary.level) +
+        ", so only a newer CLI can verify its contents and restore it");
   // What is said must not get between the bytes.
   Printer out = isStandardOutput(file) ? standardError() : session.out;
-  factsOf(copy, file).print({session.client, session.output, session.in, out});
+  factsOf(summary, reader.bytes(), file).print({session.client, session.output, session.in, out});
 }
 
 void snapshotInspect(const Session& session, const Arguments& arguments) {

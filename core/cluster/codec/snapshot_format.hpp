@@ -20,10 +20,12 @@ struct SnapshotHeader : StateHeader {
   std::uint32_t format = 1;
   std::optional<ClusterFacts> founded;  // the facts, once there is a cluster
   Epoch mapEpoch;
+  FeatureLevel furtherLevels = 0;  // In a backup, this is added to `level` (backup_hash.hpp).
 };
 struct SnapshotTrailer {
   std::uint64_t records = 0;  // before this one
   std::uint64_t stateHash = 0;
+  std::uint64_t furtherHash = 0;  // In a backup, this is added to `stateHash`.
 };
 struct PartitionRecord {
   PartitionId partition;
@@ -43,9 +45,10 @@ auto tableOf(Type<SnapshotHeader>)
              Varint<13, &StateHeader::nextEvent>, Varint<14, &StateHeader::level>,
              Message<15, &StateHeader::rebalancePolicy>, Varint<16, &StateHeader::accessClosed>,
              Varint<17, &StateHeader::longestLease>, Varint<18, &StateHeader::lockWait>,
-             Varint<19, &StateHeader::restoredAt>>;
+             Varint<19, &StateHeader::restoredAt>, Varint<20, &SnapshotHeader::furtherLevels>>;
 auto tableOf(Type<SnapshotTrailer>)
-    -> Table<Varint<1, &SnapshotTrailer::records>, Fixed64<2, &SnapshotTrailer::stateHash>>;
+    -> Table<Varint<1, &SnapshotTrailer::records>, Fixed64<2, &SnapshotTrailer::stateHash>,
+             Fixed64<3, &SnapshotTrailer::furtherHash>>;
 auto tableOf(Type<PartitionRecord>)
     -> Table<Varint<1, &PartitionRecord::partition>, Fixed64s<2, &PartitionRecord::owners>,
              Varint<3, &PartitionRecord::epoch>>;

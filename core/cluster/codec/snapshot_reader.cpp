@@ -27,7 +27,8 @@ class SnapshotReader::Parser {
 
   std::variant<ClusterState, SnapshotError> finish() {
     if (fault_.empty()) fault_ = buffer_.empty() ? complete() : "the snapshot ends inside a record";
-    if (!fault_.empty()) return SnapshotError{fault_};
+    if (newer_ && fault_.empty()) return SnapshotError{tooNew(newer_->level), newer_};
+    if (!fault_.empty()) return SnapshotError{newer_ ? fault_ + "; " + tooNew(newer_->level) : fault_};
     return std::move(state_);
   }
 
@@ -71,10 +72,11 @@ class SnapshotReader::Parser {
       return false;
     lastPlace_ = place;
     if (field == kHeaderField) return takeHeader(record);
-    if (field == kTrailerField) return fields::decode(record, trailer_) && trailer_.records == records_;
-    bool taken = false;
+    if (field == kTrailerField) return takeTrailer(record);
+    bool taken = newer_.has_value();  // A newer level may have further collections.
     Collections::forEach([&]<class Each>() {
-      if (Each::field == field) taken = takeInto(state_.*Each::member, record);
+      if (Each::field == field)
+        taken = newer_ ? summarize(state_.*Each::member, record) : takeInto(state_.*Each::member, record);
     });
     return taken;
   }
@@ -82,13 +84,38 @@ class SnapshotReader::Parser {
   bool takeHeader(std::string_view record) {
     SnapshotHeader header;
     const bool known = fields::decode(record, header) && header.format == 1;
-    if (header.level > kNewestLevel) return fail(tooNew(header.level));
+    header.level += header.furtherLevels;
+    if (header.level > kNewestLevel) {
+      newer_ = {header.level, header.founded ? header.founded->id : ClusterId(), header.appliedIndex,
+                header.lastStamp};
+      return true;
+    }
     if (!known || (header.founded && !checkFacts(*header.founded).empty())) return false;
     header.facts = state_.facts;
     if (header.founded) header.facts = std::make_shared<const ClusterFacts>(*std::move(header.founded));
     mapEpoch_ = header.mapEpoch;
     static_cast<StateHeader&>(state_) = header;
     state_.seedMaps(state_.facts->seed);
+    return true;
+  }
+
+  bool takeTrailer(std::string_view record) {
+    if (!fields::decode(record, trailer_)) return false;
+    trailer_.stateHash += trailer_.furtherHash;
+    if (newer_) newer_->hash = trailer_.stateHash;
+    return trailer_.records == records_;
+  }
+
+  // These take the records of a newer level, which cannot be validated.
+  bool summarize(const auto&, std::string_view) { return true; }
+  bool summarize(const PersistentMap<StoredValue>&, std::string_view) {
+    ++newer_->values;
+    return true;
+  }
+  bool summarize(const PersistentMap<std::shared_ptr<const NodeRecord>>&, std::string_view record) {
+    NodeRecord node;
+    if (!fields::tableFor(node).read(record, node)) return false;
+    newer_->nodes.push_back(node.spec.id);
     return true;
   }
 
@@ -217,6 +244,7 @@ class SnapshotReader::Parser {
   // Empty when the state is whole and has the hash that the trailer names.
   std::string complete() {
     if (lastPlace_ != kEnd) return "the snapshot ends before its trailer";
+    if (newer_) return {};
     if (partitions_.size() != (state_.exists() ? state_.facts->partitionCount : 0))
       return "the snapshot does not have all partitions";
     try {
@@ -251,6 +279,7 @@ class SnapshotReader::Parser {
   std::vector<PartitionMap::Entry> partitions_;
   Epoch mapEpoch_;
   SnapshotTrailer trailer_;
+  std::optional<SnapshotSummary> newer_;
   std::uint64_t records_ = 0;
   int lastPlace_ = 0;
   bool begun_ = false;

@@ -1,3 +1,4 @@
+#include "cluster/codec/backup_hash.hpp"
 #include "cluster/codec/snapshot.hpp"
 #include "cluster/codec/snapshot_format.hpp"
 
@@ -15,54 +16,64 @@ void append(std::string& out, int field, const auto& record) {
 }
 
 // Each gives a function that appends the next record, and is false when there is none left.
-template <class V>
-auto recordsOf(int field, const PersistentMap<V>& map) {
-  return [field, cursor = map.begin()](std::string& out) mutable {
+template <class Each, class V>
+auto recordsOf(const PersistentMap<V>& map, BackupHash* backup) {
+  return [backup, cursor = map.begin()](std::string& out) mutable {
     if (!cursor) return false;
-    append(out, field, recordOf(*cursor));
+    append(out, Each::field, recordOf(*cursor));
+    if (backup != nullptr) backup->noteEntry(Each::member, *cursor);
     ++cursor;
     return true;
   };
 }
-auto recordsOf(int field, const std::shared_ptr<const PartitionMap>& map) {
-  return [field, &map = *map, next = std::uint32_t{0}](std::string& out) mutable {
+template <class Each>
+auto recordsOf(const std::shared_ptr<const PartitionMap>& map, BackupHash*) {
+  return [&map = *map, next = std::uint32_t{0}](std::string& out) mutable {
     if (next == map.partitionCount()) return false;
     const PartitionId partition(next++);
     const auto owners = map.ownersOf(partition);
-    append(out, field, PartitionRecord{partition, {owners.begin(), owners.end()}, map.epochOf(partition)});
+    append(out, Each::field,
+           PartitionRecord{partition, {owners.begin(), owners.end()}, map.epochOf(partition)});
     return true;
   };
 }
-auto recordsOf(int field, const EventWindow& events) {
-  return [field, &events, next = events.oldest()](std::string& out) mutable {
+template <class Each>
+auto recordsOf(const EventWindow& events, BackupHash* backup) {
+  return [backup, &events, next = events.oldest()](std::string& out) mutable {
     if (!events.contains(next)) return false;
-    append(out, field, events.recordOf(next));
+    append(out, Each::field, events.recordOf(next));
+    if (backup != nullptr) backup->noteEvent(next);
     next = EventSeq(next.value + 1);
     return true;
   };
 }
 
-SnapshotHeader headerOf(const ClusterState& state) {
+SnapshotHeader headerOf(const ClusterState& state, FeatureLevel statedLevel) {
   SnapshotHeader header;
   static_cast<StateHeader&>(header) = state;
   if (state.exists()) header.founded = *state.facts;
   header.mapEpoch = state.mapEpoch();
+  header.level = statedLevel;
+  header.furtherLevels = state.level - statedLevel;
   return header;
 }
 
 }  // namespace
 
-SnapshotWriter::SnapshotWriter(ClusterState state)
+SnapshotWriter::SnapshotWriter(ClusterState state, SnapshotUse use)
     : state_(std::make_shared<const ClusterState>(std::move(state))) {
-  Collections::forEach(
-      [this]<class Each>() { sections_.emplace_back(recordsOf(Each::field, *state_.*Each::member)); });
+  if (use == SnapshotUse::Backup && state_->level > kBackupLevel)
+    backupHash_ = std::make_shared<BackupHash>(*state_);
+  Collections::forEach([this]<class Each>() {
+    sections_.emplace_back(recordsOf<Each>(*state_.*Each::member, backupHash_.get()));
+  });
 }
 
 std::string SnapshotWriter::next(std::size_t targetBytes) {
   std::string out;
   if (records_ == 0) {
     out = kSnapshotMagic;
-    append(out, kHeaderField, headerOf(*state_));
+    append(out, kHeaderField, headerOf(*state_, backupHash_ ? kBackupLevel : state_->level));
     ++records_;
   }
   while (section_ < sections_.size() && (out.empty() || out.size() < targetBytes)) {
@@ -72,7 +83,8 @@ std::string SnapshotWriter::next(std::size_t targetBytes) {
       ++section_;
   }
   if (section_ == sections_.size()) {  // once: then it goes beyond them
-    append(out, kTrailerField, SnapshotTrailer{records_, stateHash(*state_)});
+    const std::uint64_t hash = stateHash(*state_), stated = backupHash_ ? backupHash_->value() : hash;
+    append(out, kTrailerField, SnapshotTrailer{records_, stated, hash - stated});
     ++section_;
   }
   return out;

@@ -1,0 +1,37 @@
+#include "cluster/codec/backup_hash.hpp"
+
+#include <type_traits>
+
+#include "cluster/codec/event_codec.hpp"
+
+namespace clusterkit {
+
+// The hash of a window is the sum of the hashes of its events.
+void BackupHash::noteEvent(EventSeq seq) {
+  const std::size_t type = older_.events.typeOf(seq);
+  if (!eventTypes()[type].starts_with("node_")) return;
+  ClusterEvent event = decodeEvent(older_.events.recordOf(seq));
+  const auto hashOfEvent = [&] {
+    EventWindow window(older_.facts->seed);
+    window.append(seq, type, encodeEvent(event));
+    return window.hash();
+  };
+  eventsHash_ -= hashOfEvent();
+  if (auto* join = std::get_if<NodeJoin>(&event.body)) join->node = withoutNewerFields(join->node);
+  if (auto* rejoin = std::get_if<NodeRejoin>(&event.body)) rejoin->node = withoutNewerFields(rejoin->node);
+  if (auto* leave = std::get_if<NodeLeave>(&event.body)) leave->node = withoutNewerFields(leave->node);
+  eventsHash_ += hashOfEvent();
+}
+
+std::uint64_t BackupHash::value() const {
+  StateHashInput input = hashInputOf(older_);
+  std::size_t next = 0;
+  Collections::forEach([&]<class Each>() {
+    if (std::is_same_v<std::decay_t<decltype(Each::member)>, EventWindow ClusterState::*>)
+      input.collections[next] = eventsHash_;
+    ++next;
+  });
+  return stateHash(input);
+}
+
+}  // namespace clusterkit
