@@ -111,7 +111,7 @@ FolderRecord traced(const fs::path& dataDir, const WantedPlugins& wanted, bool i
 
 bool isOfTheHost(const std::string& name) {
   return name == "plugins" || name == "dead-letters" || name == "sink-backlog" || name == "lost+found" ||
-         name.starts_with("check-");
+         name == "service-ids" || name.starts_with("check-");
 }
 
 KnownFolder recognize(const fs::path& dataDir, const WantedPlugins& wanted) try {

@@ -10,7 +10,6 @@ namespace {
 // Programs that run next to each node may share an id. If one of them deregisters twice, it must not remove
 // the last instance of the others. So an instance with the default id, or on its node's host, is never meant.
 bool isRemoteInstance(const ClusterState& state, const ServiceRecord& service) {
-  if (service.clusterWide) return true;
   const NodeRecord* node = state.findNode(service.node);
   if (node == nullptr || service.fixed || service.spec.id == service.spec.service) return false;
   const std::string &host = service.spec.address, &nodeAddress = node->spec.httpAddress;
@@ -20,7 +19,7 @@ bool isRemoteInstance(const ClusterState& state, const ServiceRecord& service) {
 
 }  // namespace
 
-NodeId nodeOfInstance(const Cluster& api, const Call& call, const Query& query) {
+NodeId nodeOfInstance(const Cluster& api, ServiceApi& services, const Call& call, const Query& query) {
   if (auto named = query.text("node")) return *std::move(named);
   const std::string &name = call.path[0], &id = call.path[1];
   const auto state = api.reader.state();
@@ -29,7 +28,11 @@ NodeId nodeOfInstance(const Cluster& api, const Call& call, const Query& query) 
   if ((own != nullptr && own->spec.service == name) || state->level < 4) return self;
   requireCurrentState(call);
   const std::vector<ServicePointer> others = instancesElsewhere(*state, self, name, id);
-  return others.size() == 1 && isRemoteInstance(*state, *others.front()) ? others.front()->node : self;
+  if (others.size() != 1) return self;
+  const ServiceRecord& other = *others.front();
+  const bool isMeant =
+      other.clusterWide || (isRemoteInstance(*state, other) && services.allowForwarding(other));
+  return isMeant ? other.node : self;
 }
 
 NodeId nodeForRegistration(const ClusterState& state, const Call& call, const ServiceRecord& service) {

@@ -12,8 +12,9 @@
 namespace clusterkit::http {
 
 // Returns the parameter `node` if there is one. Otherwise returns this node, unless it lacks the instance and
-// another node's instance is unambiguous. The caller checks that the instance exists.
-NodeId nodeOfInstance(const Cluster& api, const Call& call, const Query& query);
+// another node's instance is cluster-wide, or is unambiguous and has an ID that this node has never held. The
+// caller checks that the instance exists.
+NodeId nodeOfInstance(const Cluster& api, ServiceApi& services, const Call& call, const Query& query);
 
 // Returns the node for a registration that names none. `service.node` is this node. A cluster-wide instance
 // stays where it is while that node is up, so its checks keep running. Throws RequestError (409) if `service`

@@ -66,9 +66,9 @@ void registerInstance(const Cluster& api, const ServiceApi& services, Call& call
   proposeWith(api, call, writeOptionsByRequest(call, *state), RegisterService{std::move(service)}, respond);
 }
 
-void deregisterInstance(const Cluster& api, Call& call) {
+void deregisterInstance(const Cluster& api, ServiceApi& services, Call& call) {
   const std::string &name = call.path[0], &id = call.path[1];
-  const NodeId node = nodeOfInstance(api, call, Query(call.request.query, {"node"}));
+  const NodeId node = nodeOfInstance(api, services, call, Query(call.request.query, {"node"}));
   const auto state = api.reader.state();
   // With an Idempotency-Key, an earlier attempt of this request may have removed the service.
   const std::string* key = call.request.headers.find("Idempotency-Key");
@@ -122,7 +122,8 @@ void reportToCheck(const Cluster& api, ServiceApi& services, Call& call, CheckSt
   requireServices(*state);
   const NodeId self = api.local.node().id;
   const bool forwards = state->level >= kForwardedReportsLevel;
-  const NodeId node = forwards ? nodeOfInstance(api, call, query) : query.text("node").value_or(self);
+  const NodeId node =
+      forwards ? nodeOfInstance(api, services, call, query) : query.text("node").value_or(self);
   if (node != self && !forwards)
     throw RequestError(errorOf(
         Outcome{OutcomeCode::UpgradeNeeded, {}, 0, "a report for another node needs feature level 4"}));
@@ -154,7 +155,8 @@ void addInstancesRoutes(Router& router, const Backends& backends) {
   const RequiredAccess write = RequiredAccess::write(AccessArea::Services);
   router.add({Method::put, instance, write, kMaxServiceBytes,
               [&api, &services](Call& call) { registerInstance(api, services, call); }});
-  router.add({Method::del, instance, write, 0, [&api](Call& call) { deregisterInstance(api, call); }});
+  router.add({Method::del, instance, write, 0,
+              [&api, &services](Call& call) { deregisterInstance(api, services, call); }});
   const auto reports = [&api, &services](CheckStatus status) {
     return [&api, &services, status](Call& call) { reportToCheck(api, services, call, status); };
   };

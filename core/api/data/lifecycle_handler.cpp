@@ -31,9 +31,10 @@ std::function<Response(const Outcome&)> respondAbout(const Cluster& api, const N
   };
 }
 
-void changeMaintenance(const Cluster& api, Call& call, const Query& query, bool enable) {
+void changeMaintenance(const Cluster& api, ServiceApi& services, Call& call, const Query& query,
+                       bool enable) {
   NamedInstance instance = namedInstance(api, call, query);
-  instance.node = nodeOfInstance(api, call, query);
+  instance.node = nodeOfInstance(api, services, call, query);
   const auto change = [instance, enable,
                        reason = query.text("reason").value_or("")](const ClusterState& state) {
     ServiceRecord service = requireInstance(state, instance.node, instance.service, instance.id);
@@ -55,13 +56,14 @@ void announceStart(const Cluster& api, Call& call) {
 
 void addLifecycleRoutes(Router& router, const Backends& backends) {
   const Cluster& api = backends.cluster;
+  ServiceApi& services = backends.services;
   const std::string instance = "/v1/services/{name}/{id}";
   const RequiredAccess write = RequiredAccess::write(AccessArea::Services);
-  router.add({Method::put, instance + "/maintenance", write, 0, [&api](Call& call) {
-                changeMaintenance(api, call, Query(call.request.query, {"node", "reason"}), true);
+  router.add({Method::put, instance + "/maintenance", write, 0, [&api, &services](Call& call) {
+                changeMaintenance(api, services, call, Query(call.request.query, {"node", "reason"}), true);
               }});
-  router.add({Method::del, instance + "/maintenance", write, 0, [&api](Call& call) {
-                changeMaintenance(api, call, Query(call.request.query, {"node"}), false);
+  router.add({Method::del, instance + "/maintenance", write, 0, [&api, &services](Call& call) {
+                changeMaintenance(api, services, call, Query(call.request.query, {"node"}), false);
               }});
   router.add(
       {Method::post, instance + "/starting", write, 0, [&api](Call& call) { announceStart(api, call); }});

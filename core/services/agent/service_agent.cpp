@@ -17,21 +17,23 @@ std::size_t reportWeight(const SetCheckStatuses::Change& report) {
 
 }  // namespace
 
-ServiceAgent::ServiceAgent(EventLoop& loop, Coordinator& coordinator, const facade::Cluster& api, Log& log,
-                           Self self, ConfiguredServices configured)
+ServiceAgent::ServiceAgent(EventLoop& loop, Workers& disk, Coordinator& coordinator,
+                           const facade::Cluster& api, Log& log, Self self, ConfiguredServices configured)
     : loop_(loop),
       coordinator_(coordinator),
       api_(api),
       log_(log),
       self_(std::move(self)),
       configured_(std::make_unique<const ConfiguredServices>(std::move(configured))),
-      relay_(loop, coordinator, api, *this, self_.node, self_.boot) {
+      relay_(loop, coordinator, api, *this, self_.node, self_.boot),
+      held_(loop, disk, log, self_.dataFolder / "service-ids") {
   coordinator_.addObserver(*this);
 }
 
 ServiceAgent::~ServiceAgent() { stop(); }
 
 void ServiceAgent::stop() {
+  held_.save();
   if (!thread_) return;
   thread_->call([this] { checks_.reset(); });
   thread_.reset();
@@ -87,6 +89,19 @@ void ServiceAgent::forwardReport(NodeId node, SetCheckStatuses::Change report,
       }));
 }
 
+bool ServiceAgent::allowForwarding(const ServiceRecord& instance) {
+  if (held_.contains(instance.spec)) return false;
+  const MonotonicTime now = std::chrono::steady_clock::now();
+  if (now < nextForwardingWarning_.load()) return true;
+  nextForwardingWarning_ = now + std::chrono::minutes(1);
+  log_.warn("service_node_guessed",
+            {{"service", instance.spec.service},
+             {"id", instance.spec.id},
+             {"node", instance.node},
+             {"advice", "this is deprecated: register with cluster_wide, or add ?node="}});
+  return true;
+}
+
 void ServiceAgent::keepReport(const SetCheckStatuses::Change& report) {
   forgetReport(report.check);
   if (reportBytes_ + reportWeight(report) > kMaxReportBytes) return;
@@ -118,6 +133,9 @@ void ServiceAgent::follow(const ClusterState& state) {
   bool hasChecks = false;
   for (const auto& [before, after] : serviceChanges(services_, state.services, self_.node)) {
     hasChecks = hasChecks || (after && !after->checks.empty());
+    // Requests for an instance with the default ID are never forwarded.
+    for (const ServicePointer& held : {before, after})
+      if (held && !held->clusterWide && held->spec.id != held->spec.service) held_.add(held->spec);
     if (!before) continue;
     const std::lock_guard guard(reportsMutex_);
     for (const ServiceCheck& check : before->checks)

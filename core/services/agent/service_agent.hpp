@@ -1,6 +1,7 @@
 // The node loop's and the API's side of this node's services.
 #pragma once
 
+#include <atomic>
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -10,6 +11,7 @@
 
 #include "runtime/thread_loop.hpp"
 #include "services/agent/check_reporter.hpp"
+#include "services/agent/held_ids.hpp"
 #include "services/agent/report_relay.hpp"
 
 namespace clusterkit {
@@ -26,8 +28,8 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
     std::filesystem::path dataFolder;
   };
   // Registers the agent as an observer of the coordinator. All references must outlive the agent.
-  ServiceAgent(EventLoop& loop, Coordinator& coordinator, const facade::Cluster& api, Log& log, Self self,
-               ConfiguredServices configured);
+  ServiceAgent(EventLoop& loop, Workers& disk, Coordinator& coordinator, const facade::Cluster& api, Log& log,
+               Self self, ConfiguredServices configured);
   ~ServiceAgent() override;
 
   void configure(ConfiguredServices configured);  // Applies a reloaded configuration.
@@ -39,7 +41,7 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   void forwardReport(NodeId node, SetCheckStatuses::Change report,
                      facade::Callback<CheckStatus> done) override;
   std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const override;
-  bool allowForwarding(const ServiceRecord&) override { return true; }
+  bool allowForwarding(const ServiceRecord& instance) override;
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role, Term, MemberId) override {}
@@ -71,6 +73,8 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   std::unique_ptr<RunningLoop> thread_;
   std::unique_ptr<CheckReporter> checks_;  // Only thread_ uses it.
   ReportRelay relay_;
+  HeldIds held_;
+  std::atomic<MonotonicTime> nextForwardingWarning_{};
   Lifetime lifetime_;
 };
 

@@ -10,8 +10,7 @@ class FakeServices : public ServiceApi {
  public:
   explicit FakeServices(FakeCluster& cluster) : cluster_(cluster) {}
 
-  std::string refusal;   // refusalOf() returns this for every service.
-  bool forwards = true;  // allowForwarding() returns this.
+  std::string refusal;  // refusalOf() returns this for every service.
 
   std::string refusalOf(const ServiceRecord&) const override { return refusal; }
   void reportCheck(SetCheckStatuses::Change report, MonotonicTime, Callback<CheckStatus> done) override {
@@ -27,7 +26,7 @@ class FakeServices : public ServiceApi {
     const auto found = reports_.find(check);
     return found == reports_.end() ? std::nullopt : std::optional(found->second);
   }
-  bool allowForwarding(const ServiceRecord&) override { return forwards; }
+  bool allowForwarding(const ServiceRecord&) override { return true; }
 
  private:
   FakeCluster& cluster_;
