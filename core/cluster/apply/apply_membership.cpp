@@ -79,6 +79,7 @@ void replaceMember(ApplyStep& step, const NodeRecord& old, const AddNode& comman
   for (const ServiceSpec& offered : command.node.services)
     if (const ServiceRecord* service = findService(step.state, old.spec.id, idOnNode(offered)))
       parkConfiguredChecks(step, *service);
+  moveClusterWideServices(step, old, NodeStatus::Left);
   dropNode(step, old);
   putNode(step, node);
   if (tracksStores(step.state))

@@ -97,6 +97,7 @@ void goAbsent(ApplyStep& step, const NodeRecord& old, const SetNodeStatus& comma
   const auto record = std::make_shared<const NodeRecord>(std::move(node));
   emitLeave(step, record, down ? LeaveReason::HealthCheckFailure : LeaveReason::GracefulShutdown,
             std::move(owned));
+  moveClusterWideServices(step, old, command.status);
   putNode(step, record);
   const std::vector<OwnerChange> promotions = promotionsOf(step.state, command);
   if (isSafe(step.state))
@@ -252,6 +253,7 @@ Outcome applyBody(ApplyStep& step, const RemoveNode& command) {
   const auto last = lastCopiesAt(state, command.member);
   if (!last.empty() && command.consent == RemoveNode::Consent::KeepLastCopies) return lastCopy(*record, last);
   if (tracksStores(state)) storeIsRemoved(step, *record);
+  moveClusterWideServices(step, *record, NodeStatus::Left);
   takeOut(step, record, command.reason);
   return {};
 }

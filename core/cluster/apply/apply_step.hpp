@@ -109,6 +109,9 @@ void storeServicesOfNodes(ApplyStep& step);
 void parkServices(ApplyStep& step, const NodeId& node);
 void unparkServices(ApplyStep& step, const NodeId& node);
 std::vector<ServicePointer> takeParkedServices(ClusterState& state, const NodeId& node);
+// From feature level 5 on, gives the cluster-wide instances of a node to other nodes. Call it before the node
+// is removed or gets the status `next`.
+void moveClusterWideServices(ApplyStep& step, const NodeRecord& node, NodeStatus next);
 
 // --- The followed service (apply_application.cpp) ---
 
