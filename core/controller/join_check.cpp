@@ -5,6 +5,7 @@
 #include "base/cluster_generation.hpp"
 #include "base/text.hpp"
 #include "cluster/codec/upgrade.hpp"
+#include "controller/members/automatic_removal.hpp"
 #include "net/named_key.hpp"
 
 namespace clusterkit {
@@ -93,9 +94,11 @@ std::optional<Failure> joinRefusal(const ClusterState& state, const NodeSpec& no
                                    const JoinClaims& claims) {
   if (auto reason = claimRefusal(*state.facts, claims)) return Failure{Status::Conflict, *reason};
   if (state.tombstones.find(BigEndianKey(node.member)) != nullptr)
-    return Failure{Status::Stale,
-                   "member " + hex64(node.member.value) +
-                       " was removed from the cluster: it comes back with an empty data directory only"};
+    return Failure{
+        Status::Stale,
+        "member " + hex64(node.member.value) + " was removed from the cluster" +
+            (wasRemovedAutomatically(state, node.member) ? " " + std::string(kRemovedAutomatically) : "") +
+            ": it comes back with an empty data directory only"};
   if (auto reason = nodeRefusal(state, node, claims)) return Failure{Status::Conflict, *reason};
   return std::nullopt;
 }

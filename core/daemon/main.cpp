@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <iostream>
 #include <memory>
+#include <optional>
 
 #include "base/exit_code.hpp"
 #include "base/text.hpp"
@@ -20,6 +21,7 @@
 #include "daemon/start_check.hpp"
 #include "daemon/systemd_notify.hpp"
 #include "daemon/systemd_status.hpp"
+#include "datadir/rejoin_mark.hpp"
 #include "host/instance/current_plugin.hpp"
 #include "host/loader/plugin_help.hpp"
 #include "host/loader/plugin_list.hpp"
@@ -181,14 +183,15 @@ void reopen(LineLog& log) {
   }
 }
 
-int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& signals) {
+// Returns the exit code, or nothing if the node has to start again as a new member.
+std::optional<int> runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& signals,
+                           SystemdNotifier& manager, ReloadSocket& reloads) {
   allowFilesFor(settings.http, log);
   const PluginCatalog catalog = findPlugins(line.pluginPath, settings.plugins);
   PluginLibraries libraries(settings.node.dataDir / "plugins",
                             PluginTrust::ofThisProcess(settings.plugins.allow));
   std::atomic<int> exitCode{0};
-  SystemdNotifier manager(log);
-  ReloadSocket reloads;
+  std::atomic<bool> rejoins{false};
   const PortReservation port(settings.http);
   ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::Prepare,
                                         {&log, [&signals] { return signals.endIsWanted(); }});
@@ -197,7 +200,8 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
   RunningNode node(settings, std::move(plugins), log,
                    [&](int code, const std::string&) {
                      exitCode = code;
-                     signals.fail();
+                     rejoins = code == 0 && isMarkedRemoved(settings.node.dataDir);
+                     rejoins ? signals.wake() : signals.fail();
                    },
                    {.source = sourceFor(line, libraries, log, signals, settings.http.reservedPort),
                     .droppedLogLines = [&log] { return log.lost(); }});
@@ -209,6 +213,7 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
                 [&node](facade::Callback<facade::ReloadView> done) { node.reload(std::move(done)); });
   for (int number = SIGHUP; !Signals::isEnd(number);) {
     number = signals.next();
+    if (rejoins && !Signals::isEnd(number)) return std::nullopt;
     if (number == SIGHUP) {
       manager.reloading();
       reopen(log);
@@ -221,7 +226,7 @@ int runNode(const CommandLine& line, Settings& settings, LineLog& log, Signals& 
   }
   manager.stopping(signals.patience());
   node.stop();
-  return exitCode;
+  return exitCode.load();
 }
 
 int run(const CommandLine& line) {
@@ -234,7 +239,11 @@ int run(const CommandLine& line) {
   for (const std::string& variable : loaded.ignoredVariables)
     log.warn("environment_ignored", {{"variable", variable}, {"reason", kNamesNoSection}});
   try {
-    return runNode(line, loaded.settings, log, signals);
+    SystemdNotifier manager(log);
+    ReloadSocket reloads;
+    for (;; loaded = loadSettings(sourcesOf(line)))
+      if (const auto exitCode = runNode(line, loaded.settings, log, signals, manager, reloads))
+        return *exitCode;
   } catch (const std::exception& error) {
     // stderr gets it from main(), and is not where everybody looks.
     if (loaded.settings.log.file) log.error("failed", {{"reason", error.what()}});

@@ -46,6 +46,8 @@ bool Signals::endIsWanted() {
 
 void Signals::fail() { kill(getpid(), kFailed); }
 
+void Signals::wake() { kill(getpid(), SIGUSR1); }
+
 void Signals::started(std::chrono::milliseconds more) {
   const std::lock_guard lock(mutex_);
   more_ = more;

@@ -30,6 +30,7 @@ class Signals {
   int next();
   bool endIsWanted();  // next() would tell so; for a long step of the start [any]
   void fail();         // [any]
+  void wake();         // makes next() return SIGUSR1 [any]
   // The node runs; it may take so much longer to end. Again when that has changed. [any]
   void started(std::chrono::milliseconds more = {});
   std::chrono::milliseconds patience();

@@ -100,6 +100,23 @@ bool moveUp(const fs::path& draft, const std::string& store) {
   return true;
 }
 
+void moveContents(const fs::path& place, const fs::path& target) {
+  fs::create_directory(target);
+  for (const fs::path& entry : dataIn(place)) {
+    if (place.filename() == "store" && !isMadeByDefaultStore(entry.filename())) continue;
+    std::error_code error;
+    fs::rename(entry, target / entry.filename(), error);
+    if (!error) continue;
+    if (error != std::errc::cross_device_link) throw fs::filesystem_error("cannot move", entry, error);
+    fs::copy(entry, target / entry.filename(),
+             fs::copy_options::recursive | fs::copy_options::overwrite_existing);
+    syncAll(target.parent_path());
+    fs::remove_all(entry);
+  }
+  sync(target);
+  sync(place);
+}
+
 bool isBarred(const fs::path& folder) { return fs::is_directory(folder / "lock"); }
 
 void bar(const fs::path& folder) {

@@ -36,6 +36,9 @@ std::optional<std::string> soleEntryOf(const std::filesystem::path& folder);
 // Moves the usual directory of a new store from `draft` up into the data directory. Returns false if the
 // store has to stay in `draft`: it has other files, or the target is occupied or a mount point.
 bool moveUp(const std::filesystem::path& draft, const std::string& store);
+// Moves the data in the directory `place` into `target`, which it creates. `place` itself stays, because it
+// may be a link or a mount point. A call that was interrupted can be repeated.
+void moveContents(const std::filesystem::path& place, const std::filesystem::path& target);
 
 // These set, remove and test the bar in a directory named `store`.
 void bar(const std::filesystem::path& folder);

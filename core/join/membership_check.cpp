@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "controller/members/automatic_removal.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -25,8 +27,7 @@ bool knows(const Membership& membership, const Peer& peer) {
 
 MembershipCheck::MembershipCheck(EventLoop& loop, Workers& workers, Coordinator& coordinator,
                                  TransportPort& transport, const PeerClient& questions, Log& log,
-                                 std::string question, std::vector<std::string> seeds,
-                                 std::function<void()> removed)
+                                 std::string question, std::vector<std::string> seeds, Removed removed)
     : loop_(loop),
       workers_(workers),
       coordinator_(coordinator),
@@ -61,7 +62,11 @@ void MembershipCheck::onRole(Role role, Term, MemberId) {
   forgetTheTold();
   if (role == Role::Removed) {
     log_.warn("removed_from_cluster", {{"told_by", "consensus"}});
-    removed_();
+    isRemoved_ = true;
+    // The consensus does not know why, and this node's state may end before the removal.
+    const ClusterState& state = coordinator_.current();
+    if (state.tombstones.find(BigEndianKey(coordinator_.self())) == nullptr) return ask();
+    end(wasRemovedAutomatically(state, coordinator_.self()));
   } else {
     askLater();  // also of one that is heard and does not hear this node
   }
@@ -76,7 +81,12 @@ void MembershipCheck::askLater() {
   if (!asking_.pending() && !stopped_) asking_.startAfter(kSilence);
 }
 
-void MembershipCheck::ask() {
+void MembershipCheck::end(bool automatic) {
+  stop();
+  removed_(automatic ? knownAddresses() : std::vector<std::string>());
+}
+
+std::vector<std::string> MembershipCheck::knownAddresses() const {
   std::vector<std::string> addresses = seeds_;
   for (const auto& entry : coordinator_.current().nodes) {
     const std::string& address = entry.value->spec.httpAddress;
@@ -87,6 +97,11 @@ void MembershipCheck::ask() {
       addresses.push_back(address);
     }
   }
+  return addresses;
+}
+
+void MembershipCheck::ask() {
+  const std::vector<std::string> addresses = knownAddresses();
   auto report = lifetime_.guard([this](const std::string& reason, std::vector<Peer> members) {
     if (!stopped_) answered(reason, std::move(members));
   });
@@ -107,17 +122,18 @@ void MembershipCheck::ask() {
       done(reason, std::move(members));
     });
   });
-  if (!taken) askLater();
+  if (!taken) isRemoved_ ? end(false) : askLater();
 }
 
 void MembershipCheck::answered(const std::string& removedBecause, std::vector<Peer> members) {
   if (removedBecause.empty()) {
+    if (isRemoved_) return end(wasRemovedAutomatically(coordinator_.current(), coordinator_.self()));
     if (reachesLeader()) return;
     listenTo(std::move(members));
     return askLater();
   }
   log_.warn("removed_from_cluster", {{"told_by", "the leader"}, {"reason", removedBecause}});
-  removed_();
+  end(removedBecause.find(kRemovedAutomatically) != std::string::npos);
 }
 
 void MembershipCheck::listenTo(std::vector<Peer> members) {

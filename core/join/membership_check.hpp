@@ -23,11 +23,14 @@ namespace clusterkit {
 
 class MembershipCheck final : public ClusterObserver {
  public:
+  // After an automatic removal, `peers` has the addresses at which the node can join again. Otherwise it is empty.
+  using Removed = std::function<void(const std::vector<std::string>& peers)>;
+
   // `question` is the body of POST /join; `seeds` are asked beside the nodes that are known, which may all have
   // moved. Registers itself with the coordinator; all outlive it, and `questions` the work of `workers`.
   MembershipCheck(EventLoop& loop, Workers& workers, Coordinator& coordinator, TransportPort& transport,
                   const PeerClient& questions, Log& log, std::string question, std::vector<std::string> seeds,
-                  std::function<void()> removed);
+                  Removed removed);
   ~MembershipCheck() override;
   MembershipCheck(const MembershipCheck&) = delete;
   MembershipCheck& operator=(const MembershipCheck&) = delete;
@@ -42,7 +45,9 @@ class MembershipCheck final : public ClusterObserver {
  private:
   bool reachesLeader() const;
   void askLater();
+  std::vector<std::string> knownAddresses() const;
   void ask();
+  void end(bool automatic);
   void answered(const std::string& removedBecause, std::vector<Peer> members);
   void listenTo(std::vector<Peer> members);
   void forgetTheTold();
@@ -55,10 +60,11 @@ class MembershipCheck final : public ClusterObserver {
   Log& log_;
   std::string question_;
   std::vector<std::string> seeds_;
-  std::function<void()> removed_;
+  Removed removed_;
   std::vector<MemberId> told_;  // whom it listens to because others named them
   LoopTimer asking_;
   bool stopped_ = false;
+  bool isRemoved_ = false;  // The consensus has said so.
   const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
   Lifetime lifetime_;
 };

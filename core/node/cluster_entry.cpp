@@ -1,9 +1,12 @@
 #include "node/cluster_entry.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/cluster_generation.hpp"
+#include "base/exit_code.hpp"
 #include "controller/join_check.hpp"
+#include "datadir/rejoin_mark.hpp"
 #include "host/ports/consensus_plugin.hpp"
 #include "join/formation.hpp"
 #include "join/join_message.hpp"
@@ -44,7 +47,8 @@ ClusterEntry::ClusterEntry(NodeBase& base, Startup& startup, LocalMember& member
       peers_(peers),
       settings_(settings),
       announce_(std::move(announce)),
-      seeds_(seedsOf(settings)) {}
+      seeds_(seedsOf(settings)),
+      formerPeers_(pendingRejoin(settings.node.dataDir).value_or(RejoinMark()).peers) {}
 
 void ClusterEntry::enter() {
   if (base_.isEnding()) return;
@@ -54,10 +58,10 @@ void ClusterEntry::enter() {
   } else if (startup_.restarted()) {
     announce_("restart");
     startConsensus(BootKind::Restart);
-  } else if (settings_.cluster.seeds.empty() && settings_.cluster.rejoin.empty()) {
+  } else if (settings_.cluster.seeds.empty() && settings_.cluster.rejoin.empty() && formerPeers_.empty()) {
     foundCluster();
   } else {
-    if (!seeds_.empty()) announce_("join");
+    if (!seeds_.empty() || !formerPeers_.empty()) announce_("join");
     joinCluster();
   }
 }
@@ -78,15 +82,17 @@ void ClusterEntry::joinCluster() {
       if (!base_.isEnding()) then();
     });
   };
-  const bool rejoins = seeds_.empty();
-  Joiner::Request request{seeds_, joinQuestion(), asker(), !startup_.lostItsLog() && !rejoins};
+  const bool rejoins = seeds_.empty() && formerPeers_.empty();
+  const bool wasMember = startup_.lostItsLog() || !formerPeers_.empty();
+  Joiner::Request request{seeds_, joinQuestion(), asker(), !wasMember && !rejoins};
+  for (const std::string& peer : formerPeers_)
+    if (std::ranges::count(seeds_, peer) == 0) request.seeds.push_back(peer);
   if (rejoins) {
     request.formerId = settings_.node.id;
     for (const Address& peer : settings_.cluster.rejoin) request.seeds.push_back(toString(peer));
   }
-  const std::string founder = rejoins ? request.self.address : founderAmong(seeds_);
-  if (!startup_.lostItsLog())
-    status_.notice([&founder](StatusTracker::Notices& notices) { notices.founder = founder; });
+  const std::string founder = rejoins ? request.self.address : founderAmong(request.seeds);
+  if (!wasMember) status_.notice([&founder](StatusTracker::Notices& notices) { notices.founder = founder; });
   joiner_ = std::make_unique<Joiner>(
       std::move(request), peers_, base_.log,
       Joiner::Answers{
@@ -144,13 +150,34 @@ void ClusterEntry::startConsensus(BootKind kind) {
   status_.watchConsensus();
   checkMembership();
   lookOut();
+  if (!formerPeers_.empty()) forgetFormerPeers();
 }
 
 void ClusterEntry::checkMembership() {
   if (membershipCheck_) return;
   membershipCheck_ = std::make_unique<MembershipCheck>(
       base_.loop, base_.workers, base_.coordinator, startup_.stack().transport(), peers_, base_.log,
-      joinQuestion(), otherSeeds(), [this] { base_.end("removed from the cluster"); });
+      joinQuestion(), otherSeeds(), [this](const std::vector<std::string>& peers) { endAsRemoved(peers); });
+}
+
+// The node serves nobody any more, so the loop may wait for the disk.
+void ClusterEntry::endAsRemoved(const std::vector<std::string>& peers) try {
+  if (peers.empty()) return base_.end("removed from the cluster");
+  markRemoved(settings_.node.dataDir, {identity_.member, peers});
+  base_.end("removed from the cluster after a long absence; the next start joins as a new member");
+} catch (const std::system_error& error) {
+  base_.fail(kExitStore, error.what());
+}
+
+// If the worker's queue is full, the next start deletes the mark.
+void ClusterEntry::forgetFormerPeers() {
+  (void)base_.diskWorker.tryRun([&log = base_.log, dataDir = settings_.node.dataDir] {
+    try {
+      finishRejoin(dataDir);
+    } catch (const std::system_error& error) {
+      log.warn("folder_record_not_written", {{"reason", error.what()}});
+    }
+  });
 }
 
 void ClusterEntry::prepareSwaps() {

@@ -43,6 +43,8 @@ class ClusterEntry {
   void fetchSnapshot(std::vector<MemberId> sources);
   void startConsensus(BootKind kind);
   void checkMembership();
+  void endAsRemoved(const std::vector<std::string>& peers);
+  void forgetFormerPeers();
   void prepareSwaps();
   void prepareTransportSwap(const SwapParts& parts);
   std::string whyNoNewLog() const;
@@ -67,6 +69,8 @@ class ClusterEntry {
   const Settings& settings_;
   const std::function<void(const char*)> announce_;
   std::vector<std::string> seeds_;
+  // After an automatic removal, the node joins through these too (datadir/rejoin_mark.hpp).
+  const std::vector<std::string> formerPeers_;
   std::unique_ptr<Joiner> joiner_;
   std::unique_ptr<MembershipCheck> membershipCheck_;
   std::unique_ptr<PeerScanner> scanner_;

@@ -9,6 +9,7 @@
 #include "base/node_failure.hpp"
 #include "base/text.hpp"
 #include "datadir/folder_lock.hpp"
+#include "datadir/rejoin_mark.hpp"
 #include "host/loader/plugin_kinds.hpp"
 #include "node/settings_view.hpp"
 #include "node/sink_assembly.hpp"
@@ -79,6 +80,10 @@ ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, Pl
   const PluginSettings& wanted = settings.plugins;
   auto prepared =
       folder == DataFolder::Prepare ? std::make_unique<PreparedFolder>(settings.node.dataDir) : nullptr;
+  if (prepared && !watch.trialStart)
+    if (const auto aside = moveRemovedMemberAside(settings.node.dataDir); aside && watch.log != nullptr)
+      watch.log->warn("data_moved_aside",
+                      {{"to", aside->string()}, {"then", "the node joins as a new member"}});
   const FolderRecord record = prepared ? recordOfStart(settings, catalog) : FolderRecord();
   addTransportDefaults(settings, libraries.component(catalog, "transport", wanted.transport));
   ChosenPlugins chosen{choosePlugin(settings, settings.store, catalog, libraries, wanted.store),

@@ -7,6 +7,7 @@
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
 #include "datadir/diverged_mark.hpp"
+#include "datadir/rejoin_mark.hpp"
 #include "datadir/store_faults.hpp"
 #include "host/ports/restore_mark.hpp"
 #include "net/listening.hpp"
@@ -217,6 +218,11 @@ bool Startup::refusesStore(const std::optional<Identity>& found) {
             " holds data of store sqlite: start once with plugins.store = sqlite, then change the store");
   else if (found && isMarkedDiverged(settings_.node.dataDir, found->cluster))
     base_.fail(kExitInvariant, divergenceAdvice(settings_.node.dataDir));
+  else if (const auto mark = pendingRejoin(settings_.node.dataDir);
+           mark && found && mark->member == found->member)
+    base_.fail(kExitStore, "this node was removed from the cluster, and cannot find the files of store " +
+                               settings_.plugins.store +
+                               ": move them aside, so that it joins as a new member");
   else if (found && found->nodeId != settings_.node.id)
     base_.fail(kExitConfiguration, belongsToAnother(settings_.node.dataDir, *found, settings_.node.id));
   else if (!image_.empty() && !record.consensus.empty() && record.consensus != consensus)
@@ -341,6 +347,7 @@ void Startup::saveWithLog(std::uint64_t number, std::function<void()> then) {
 // Keeps a single node that has lost its log from silently bootstrapping a new, empty cluster.
 bool Startup::refusesToFound() {
   if (!lostItsLog_ || identity_.supersededBy || !settings_.cluster.seeds.empty()) return false;
+  if (pendingRejoin(settings_.node.dataDir)) return false;
   const std::string lost = image_.repairing() ? " has lost its whole log"
                                               : " has been a member of a cluster, but its store " +
                                                     settings_.plugins.store + " is empty or gone";

@@ -107,10 +107,12 @@ Outcome addUnknownMember(ApplyStep& step, const AddNode& command) {
                              departed->partitionsBeforeLeave};
     const auto node = newLife(step, spec, NodeStatus::Joining, before);
     emitRejoin(step, node, before);
+    // A node is removed automatically only after others have taken over all its copies.
+    const bool isOutdated = departed->automatic;
     state.departed.erase(spec.id);
     putNode(step, node);
     unparkServices(step, spec.id);
-    if (tracksStores(state)) storeMayReturn(step, spec, before.partitions);
+    if (tracksStores(state) && !isOutdated) storeMayReturn(step, spec, before.partitions);
     return {};
   }
   if (state.nodes.size() >= kMaxNodes) {

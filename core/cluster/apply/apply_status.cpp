@@ -255,6 +255,11 @@ Outcome applyBody(ApplyStep& step, const RemoveNode& command) {
   if (tracksStores(state)) storeIsRemoved(step, *record);
   moveClusterWideServices(step, *record, NodeStatus::Left);
   takeOut(step, record, command.reason);
+  if (command.ifAbsentIn != 0 && state.level >= 5) {
+    DepartedNode departed = *state.departed.find(record->spec.id);
+    departed.automatic = true;
+    putDeparted(step, departed);
+  }
   return {};
 }
 
