@@ -59,6 +59,27 @@ std::string doubtAboutKey(const std::string& name, const ck_option& row, const C
   return value.origin.starts_with("default from ") ? "" : doubtAbout(row, value);
 }
 
+bool hasTransportAddress(const Settings& settings, const ServiceSettings& service) {
+  const auto given = settings.transport.values.find("listen");
+  const auto listen =
+      given != settings.transport.values.end() ? parseAddress(given->second.text) : std::nullopt;
+  const Address& address = service.address;
+  if (!listen || listen->port != address.port) return false;
+  return address.host == listen->host ||
+         address.host == settings.http.advertise.value_or(settings.http.listen).host ||
+         (address.isLoopback() && listen->isWildcard()) ||
+         (address.host == "localhost" && listen->isLoopback());
+}
+
+void noteTransportPort(const Settings& settings, std::vector<EffectiveKey>& keys) {
+  for (const ServiceSettings& service : settings.services) {
+    if (!hasTransportAddress(settings, service)) continue;
+    std::ranges::find(keys, "service." + service.name + ".address", &EffectiveKey::name)->doubt =
+        "the node's transport has this port, so the service cannot listen there; set transport.listen to "
+        "another port";
+  }
+}
+
 class KeyCollector {
  public:
   explicit KeyCollector(const Settings& settings) : derived_(derivedValues(settings)) {}
@@ -115,7 +136,13 @@ std::vector<EffectiveKey> effectiveConfig(const Settings& settings, const Chosen
     all.add(settings.transport, plugins->transport.options, SectionOwner::Plugin);
     all.add(settings.store, plugins->store.options, SectionOwner::Plugin);
   }
+  noteTransportPort(settings, all.keys);
   return std::move(all.keys);
+}
+
+void logDoubts(const Settings& settings, const ChosenPlugins* plugins, Log& log) {
+  for (const EffectiveKey& key : effectiveConfig(settings, plugins))
+    if (!key.doubt.empty()) log.warn("taken_as_written", {{"value", key.quoted}, {"reason", key.doubt}});
 }
 
 std::string effectiveConfigText(const std::vector<EffectiveKey>& keys) {

@@ -7,6 +7,7 @@
 
 #include "config/chosen_plugins.hpp"
 #include "config/settings.hpp"
+#include "runtime/log.hpp"
 
 namespace clusterkit {
 
@@ -21,6 +22,8 @@ struct EffectiveKey {
 // Returns all keys that have a value, in the order of the sample. `plugins` must have been chosen for
 // `settings`. If it is null, the plugins' options are left out.
 std::vector<EffectiveKey> effectiveConfig(const Settings& settings, const ChosenPlugins* plugins);
+// Logs a warning for everything in the configuration that may be a mistake.
+void logDoubts(const Settings& settings, const ChosenPlugins* plugins, Log& log);
 
 // Both return the output of --print-config.
 std::string effectiveConfigText(const std::vector<EffectiveKey>& keys);

@@ -52,11 +52,6 @@ void printWarnings(const LoadedSettings& loaded, const std::vector<EffectiveKey>
     if (!key.doubt.empty()) std::cerr << "clusterkitd: " << key.quoted << ": " << key.doubt << "\n";
 }
 
-void logDoubts(const Settings& settings, const ChosenPlugins& plugins, Log& log) {
-  for (const EffectiveKey& key : effectiveConfig(settings, &plugins))
-    if (!key.doubt.empty()) log.warn("taken_as_written", {{"value", key.quoted}, {"reason", key.doubt}});
-}
-
 std::vector<EffectiveKey> allKeysOf(Settings settings, const PluginCatalog& catalog,
                                     PluginLibraries& libraries) {
   const ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::LeaveAlone);
@@ -155,7 +150,7 @@ ConfigurationSource sourceFor(const CommandLine& line, PluginLibraries& librarie
     Settings fresh = load();
     const PluginCatalog catalog = findPlugins(line.pluginPath, fresh.plugins);
     ChosenPlugins plugins = choosePlugins(fresh, catalog, libraries, DataFolder::LeaveAlone);
-    logDoubts(fresh, plugins, log);
+    logDoubts(fresh, &plugins, log);
     return Configuration{std::move(fresh), std::move(plugins)};
   };
   source.readSink = [&, load](const std::string& name) {
@@ -195,7 +190,7 @@ std::optional<int> runNode(const CommandLine& line, Settings& settings, LineLog&
   const PortReservation port(settings.http);
   ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::Prepare,
                                         {&log, [&signals] { return signals.endIsWanted(); }});
-  logDoubts(settings, plugins, log);
+  logDoubts(settings, &plugins, log);
   startReturningFreeMemory();
   RunningNode node(settings, std::move(plugins), log,
                    [&](int code, const std::string&) {

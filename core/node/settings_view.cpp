@@ -52,6 +52,8 @@ ConfiguredServices configuredServices(const Settings& settings) {
   for (const ServiceSettings& one : settings.services) {
     ServiceRecord service = fixedService(settings.node.id, serviceSpec(one));
     if (one.check) service.checks.push_back({*one.check});
+    if (one.check && one.onNodeHost && one.check->kind != CheckKind::Http)
+      configured.rules.ownHostChecks.push_back(one.check->id);
     configured.services.push_back(std::move(service));
   }
   return configured;

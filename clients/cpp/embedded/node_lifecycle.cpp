@@ -6,6 +6,7 @@
 #include "base/exit_code.hpp"
 #include "clients/cpp/client/thread_without_signals.hpp"
 #include "clients/cpp/embedded/node_parts.hpp"
+#include "config/effective_config.hpp"
 #include "config/load_settings.hpp"
 #include "host/loader/plugin_refused.hpp"
 #include "net/lookup.hpp"
@@ -101,7 +102,9 @@ Node::Parts::Parts(const NodeOptions& options)
             .source = {},
             .droppedLogLines = [this] { return log.lost(); }}),
       notifier([this] { return timeUntilStale().value_or(startedAt + maxAge - bootNow()); },
-               changesOnly(options.onStale)) {}
+               changesOnly(options.onStale)) {
+  logDoubts(settings, nullptr, log);
+}
 
 std::string Node::Parts::whyNotRunning() {
   if (!process.isThis()) return kForked;

@@ -151,9 +151,9 @@ ServiceSettings readService(const CheckedOptions& options, const ConfigSection& 
       !std::all_of(service.tags.begin(), service.tags.end(), isServiceText))
     throw options.fault("tags",
                         "is too much; allowed: 64 tags of 1024 bytes each, without control characters");
+  service.onNodeHost = options.text("address").starts_with(':');
+  if (service.onNodeHost) service.address.host = nodeHost;
   service.check = readCheck(options, service, rules);
-  // The check stays on loopback, which may be all that checks.targets allows.
-  if (options.text("address").starts_with(':')) service.address.host = nodeHost;
   return service;
 }
 

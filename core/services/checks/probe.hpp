@@ -33,6 +33,7 @@ struct ProbeTools {
   std::string authorities;  // This PEM file has the CAs for servers with TLS. Empty means the system's CAs.
   CheckPace pace;           // This is the pace of the check that is run.
   bool keepsToServer;       // If this is true, a redirect to another server is refused.
+  bool isOwnHost = false;   // See CheckRules::ownHostChecks.
 };
 
 // Starts a run of a check of the kind Tcp, Http or Grpc.

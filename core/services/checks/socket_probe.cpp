@@ -1,5 +1,6 @@
 // Checks that connect to a service. A TCP check passes once it is connected; HTTP and gRPC checks then run a
 // CheckDialog. Nothing here blocks.
+#include <netinet/in.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -26,6 +27,13 @@ constexpr Duration kWaitForOutput = std::chrono::milliseconds(500);
 constexpr Duration kStoodStill = std::chrono::milliseconds(50);
 
 std::string textOf(int error) { return std::generic_category().message(error); }
+
+net::SocketAddress loopbackAt(std::uint16_t port) {
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  return net::SocketAddress(reinterpret_cast<const sockaddr*>(&address), sizeof address).withPort(port);
+}
 
 // Returns null for a TCP check. Throws std::runtime_error if the dialog cannot be created.
 std::unique_ptr<CheckDialog> dialogOf(const CheckSpec& check, bool keepsToServer) {
@@ -92,6 +100,10 @@ class SocketProbe final : public CheckProbe {
       if (host.shortage) return end(missedRun(host.problem));
       const auto turns = net::byTurns(host.addresses);
       addresses_.assign(turns.begin(), turns.end());
+      const net::SocketAddress loopback = loopbackAt(peer_.server.port);
+      triesLoopback_ = tools_.isOwnHost && tools_.targets->allow(loopback.host(), loopback) &&
+                       std::ranges::count(addresses_, loopback) == 0;
+      if (triesLoopback_) addresses_.push_back(loopback);
       connectNext(host.problem);
     };
     tools_.names.find({peer_.server, tools_.pace, lifetime_.watch(), found});
@@ -100,11 +112,12 @@ class SocketProbe final : public CheckProbe {
   // Tries the next address. If none is left, the check fails with `problem`.
   void connectNext(const std::string& problem) {
     close();
-    if (addresses_.empty()) return fail(problem);
+    if (addresses_.empty()) return fail(triesLoopback_ ? earlierProblem_ : problem);
+    earlierProblem_ = problem;
     const net::SocketAddress to = addresses_.front();
     addresses_.pop_front();
     where_ = "connect to " + toString(to) + ": ";
-    if (!tools_.targets->allow(peer_.server.host, to))
+    if (!triesLoopback_ && !tools_.targets->allow(peer_.server.host, to))
       return connectNext(where_ + "the node's configuration does not allow it ([checks] targets)");
     try {
       socket_ = std::make_unique<net::Socket>(to.family());
@@ -128,6 +141,10 @@ class SocketProbe final : public CheckProbe {
     socklen_t size = sizeof refusal;
     if (::getsockopt(socket_->descriptor(), SOL_SOCKET, SO_ERROR, &refusal, &size) != 0) refusal = errno;
     if (refusal != 0) return notConnected(refusal);
+    if (triesLoopback_ && addresses_.empty())
+      return fail(earlierProblem_ + "; only loopback responds: let the service listen on " +
+                  toString(peer_.server) + ", or write address = " + toString(loopbackAt(peer_.server.port)) +
+                  " if all its clients are on this machine");
     try {
       if (peer_.tls) beginTls();
     } catch (const std::runtime_error& error) {  // a file that cannot be used, or no OpenSSL
@@ -246,6 +263,10 @@ class SocketProbe final : public CheckProbe {
   std::unique_ptr<CheckDialog> dialog_;
   CheckPeer peer_;
   bool looksUp_ = false;
+  // The target is the node's own host, which is allowed wherever loopback is. Loopback is then the last
+  // address, and is tried only to explain a failure.
+  bool triesLoopback_ = false;
+  std::string earlierProblem_;                // The previous address has failed for this reason.
   std::deque<net::SocketAddress> addresses_;  // still to be tried
   std::string where_;                         // the beginning of a message about the present address
   std::unique_ptr<net::Socket> socket_;
