@@ -138,20 +138,21 @@ std::vector<ConfigSection> readConfigFile(const fs::path& path, const Environmen
   return parseConfigFile(path, readConfigBytes(path, oneLine(path.string())), environment);
 }
 
-std::vector<ConfigSection> readConfigFiles(const std::vector<fs::path>& paths,
-                                           const Environment& environment) {
-  std::vector<ConfigSection> sections;
+ConfigFiles readConfigFiles(const std::vector<fs::path>& paths, const Environment& environment) {
+  ConfigFiles files;
   for (const fs::path& path : paths) {
     for (const fs::path& file : configFilesAt(path)) {
-      if (paths.size() == 1 && file == path) return readConfigFile(file, environment);
+      if (paths.size() == 1 && file == path) return {readConfigFile(file, environment)};
       const std::string bytes = readConfigBytes(file, oneLine(file.string()));
+      if (bytes.find_first_not_of(" \t\r\n") == std::string::npos) files.empty.insert(file.string());
       // A file that is named must have content, because it may hold the settings for security.
       if (file != path && hasOnlyComments(bytes)) continue;
       for (const ConfigSection& section : parseConfigFile(file, bytes, environment))
-        mergeSection(sections, section);
+        mergeSection(files.sections, section);
+      files.withSections.insert(file.string());
     }
   }
-  return sections;
+  return files;
 }
 
 }  // namespace clusterkit

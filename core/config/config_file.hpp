@@ -15,6 +15,7 @@
 
 #include <filesystem>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,10 +35,14 @@ std::vector<ConfigSection> readConfigFile(const std::filesystem::path& path, con
 std::vector<ConfigSection> parseIni(std::string_view text, const std::string& file);
 std::vector<ConfigSection> parseXml(std::string_view text, const std::string& file);
 
+struct ConfigFiles {
+  std::vector<ConfigSection> sections;
+  std::set<std::string> withSections = {}, empty = {};  // See Settings::filesWithSections.
+};
+
 // Reads files and directories in order. A later file adds to the sections of earlier ones, and overrides
 // their keys. A directory stands for its *.ini, *.xml and *.conf files, sorted by name, except hidden ones.
 // Only a single named file must not be empty. Throws ConfigError.
-std::vector<ConfigSection> readConfigFiles(const std::vector<std::filesystem::path>& paths,
-                                           const Environment& environment);
+ConfigFiles readConfigFiles(const std::vector<std::filesystem::path>& paths, const Environment& environment);
 
 }  // namespace clusterkit

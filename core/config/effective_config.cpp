@@ -141,6 +141,7 @@ std::vector<EffectiveKey> effectiveConfig(const Settings& settings, const Chosen
 }
 
 void logDoubts(const Settings& settings, const ChosenPlugins* plugins, Log& log) {
+  for (const std::string& file : settings.emptyFiles) log.warn("config_file_empty", {{"file", file}});
   for (const EffectiveKey& key : effectiveConfig(settings, plugins))
     if (!key.doubt.empty()) log.warn("taken_as_written", {{"value", key.quoted}, {"reason", key.doubt}});
 }

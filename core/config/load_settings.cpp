@@ -7,8 +7,7 @@ namespace clusterkit {
 
 namespace {
 
-struct Gathered {
-  std::vector<ConfigSection> sections;
+struct Gathered : ConfigFiles {
   SettingsFolders folders;
   std::vector<std::string> ignoredVariables;
 };
@@ -16,7 +15,7 @@ struct Gathered {
 Gathered gather(const ConfigSources& sources) {
   Gathered out{{}, {sources.workingFolder, sources.workingFolder, "no configuration file"}, {}};
   if (!sources.files.empty()) {
-    out.sections = readConfigFiles(sources.files, sources.environment);
+    static_cast<ConfigFiles&>(out) = readConfigFiles(sources.files, sources.environment);
     const std::filesystem::path first = (sources.workingFolder / sources.files.front()).lexically_normal();
     out.folders.base = std::filesystem::is_directory(first) ? first : first.parent_path();
     out.folders.origin = oneLine(sources.files.front().string());
@@ -40,6 +39,8 @@ LoadedSettings loadSettings(const ConfigSources& sources) {
         "no configuration: use --config FILE, --set node.id=NAME, or environment variables such as "
         "CLUSTERKIT_NODE_ID; see --help");
   Settings settings = readSettings(given.sections, given.folders);
+  settings.filesWithSections = std::move(given.withSections);
+  settings.emptyFiles = std::move(given.empty);
   return {std::move(settings), std::move(given.ignoredVariables)};
 }
 

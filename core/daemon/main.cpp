@@ -42,12 +42,26 @@ ConfigSources sourcesOf(const CommandLine& line) {
   return {line.config, line.assignments, processEnvironment(), std::filesystem::current_path()};
 }
 
+// Reads the configuration again for a node that has run with `running`. A template that fails leaves an empty
+// file, and the settings that it had may be those for security.
+Settings reloadSettings(const CommandLine& line, const Settings& running) {
+  Settings fresh = loadSettings(sourcesOf(line)).settings;
+  for (const std::string& file : fresh.emptyFiles)
+    if (running.filesWithSections.contains(file))
+      throw ConfigError(oneLine(file) +
+                        ": has become empty; to drop its settings, delete it or leave a comment in it");
+  return fresh;
+}
+
 constexpr const char* kNamesNoSection = "names no section of the configuration";
 
 void printWarnings(const LoadedSettings& loaded, const std::vector<EffectiveKey>& keys) {
   for (const std::string& variable : loaded.ignoredVariables)
     std::cerr << "clusterkitd: environment " << oneLine(variable) << ": is ignored, because it "
               << kNamesNoSection << "\n";
+  for (const std::string& file : loaded.settings.emptyFiles)
+    std::cerr << "clusterkitd: " << oneLine(file)
+              << ": is empty; if that is intended, delete it or put a comment in it\n";
   for (const EffectiveKey& key : keys)
     if (!key.doubt.empty()) std::cerr << "clusterkitd: " << key.quoted << ": " << key.doubt << "\n";
 }
@@ -139,11 +153,11 @@ std::chrono::milliseconds leaveTime(const NodeSettings& node) {
 
 // Plugins are searched anew each time: their files may have been replaced, or come since.
 ConfigurationSource sourceFor(const CommandLine& line, PluginLibraries& libraries, LineLog& log,
-                              Signals& signals, std::uint16_t reservedPort) {
+                              Signals& signals, Settings& running) {
   ConfigurationSource source;
-  const auto load = [&line, reservedPort] {
-    Settings fresh = loadSettings(sourcesOf(line)).settings;
-    fresh.http.reservedPort = reservedPort;
+  const auto load = [&line, &running] {
+    Settings fresh = reloadSettings(line, running);
+    fresh.http.reservedPort = running.http.reservedPort;
     return fresh;
   };
   source.read = [&, load] {
@@ -159,7 +173,8 @@ ConfigurationSource sourceFor(const CommandLine& line, PluginLibraries& librarie
   };
   source.prepareProcess = [&](const Settings& next) -> Task {
     return [&, level = next.log.level, output = outputOf(next.log, true), http = next.http,
-            more = leaveTime(next.node)]() mutable {
+            more = leaveTime(next.node), files = next.filesWithSections]() mutable {
+      running.filesWithSections = std::move(files);
       log.change(level, std::move(output));
       allowFilesFor(http, log);
       signals.started(more);
@@ -198,7 +213,7 @@ std::optional<int> runNode(const CommandLine& line, Settings& settings, LineLog&
                      rejoins = code == 0 && isMarkedRemoved(settings.node.dataDir);
                      rejoins ? signals.wake() : signals.fail();
                    },
-                   {.source = sourceFor(line, libraries, log, signals, settings.http.reservedPort),
+                   {.source = sourceFor(line, libraries, log, signals, settings),
                     .droppedLogLines = [&log] { return log.lost(); }});
   node.start();
   signals.started(leaveTime(settings.node));
@@ -236,7 +251,7 @@ int run(const CommandLine& line) {
   try {
     SystemdNotifier manager(log);
     ReloadSocket reloads;
-    for (;; loaded = loadSettings(sourcesOf(line)))
+    for (;; loaded.settings = reloadSettings(line, loaded.settings))
       if (const auto exitCode = runNode(line, loaded.settings, log, signals, manager, reloads))
         return *exitCode;
   } catch (const std::exception& error) {

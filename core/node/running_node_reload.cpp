@@ -33,6 +33,14 @@ std::vector<facade::ReloadView::ClusterKey> notUsed(const Settings& wanted, cons
   return out;
 }
 
+void warnOfWeakerTls(const HttpSettings& before, const HttpSettings& after, Log& log) {
+  constexpr auto kRequired = tls::ClientCertificates::Required;
+  if (!before.tls.certificate.empty() && after.tls.certificate.empty())
+    log.warn("tls_turned_off", {{"effect", "the HTTP port accepts unencrypted requests"}});
+  else if (before.tlsClients == kRequired && after.tlsClients != kRequired)
+    log.warn("tls_turned_off", {{"effect", "the HTTP port accepts clients without a certificate"}});
+}
+
 }  // namespace
 
 // Runs on a worker thread. The settings cannot change meanwhile, because this reload holds the turn.
@@ -42,6 +50,7 @@ Reload::Prepared RunningNode::prepareReload() {
   out.view = changedKeys(settings_, plugins_, fresh);
   out.settings = settingsAfterReload(settings_, fresh.settings);
   out.settings.http.reservedPort = settings_.http.reservedPort;
+  out.settings.filesWithSections = fresh.settings.filesWithSections;
   sinks_.prepare(out, fresh.plugins.sinks);
   out.tls = serverTls(out.settings, base_.log);
   prepareConsensusReload(plugins_, fresh.settings, out);
@@ -83,6 +92,7 @@ void RunningNode::takeReload(Reload::Prepared& prepared, facade::Callback<facade
 // restart.
 void RunningNode::takeSettings(Reload::Prepared& prepared, facade::Callback<facade::ReloadView> done) {
   sinks_.exchange(prepared, [this, &prepared, done = std::move(done)](std::vector<std::string> problems) {
+    warnOfWeakerTls(settings_.http, prepared.settings.http, base_.log);
     settings_ = std::move(prepared.settings);
     plugins_.sinks = std::move(prepared.plugins);
     prepared.process();
