@@ -6,31 +6,12 @@
 #include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
-#include "base/url_credentials.hpp"
 #include "config/settings_schema.hpp"
+#include "options/secrecy.hpp"
 #include "options/written_value.hpp"
 
 namespace clusterkit {
 namespace {
-
-constexpr const char* kHidden = "(hidden)";
-
-// A plugin's free text may be a credential, such as a header of a webhook or an argument of a script.
-bool mayBeSecret(const ConfigSection& section, const ck_option& row, SectionOwner owner) {
-  if (row.type == CK_TYPE_SECRET) return true;
-  if (owner == SectionOwner::Core || (row.type != CK_TYPE_STRING && row.type != CK_TYPE_LIST)) return false;
-  const std::string_view name = row.name;
-  return section.kind != "transport" || (name != "listen" && name != "advertise");
-}
-
-// The arguments of a check's script, and the query of its URL, may hold a token.
-std::string withoutCredentials(std::string_view key, const std::string& text) {
-  std::string shown = withCredentialsHidden(text);
-  std::size_t end = std::string::npos;
-  if (key == "check_command" || key == "command") end = shown.find_first_of(" \t");
-  if (key == "check") end = shown.find('?');
-  return end == std::string::npos ? shown : shown.substr(0, end + 1) + kHidden;
-}
 
 // Returns the values that the readers of the sections derive from other keys.
 std::map<std::string, std::string> derivedValues(const Settings& settings) {
@@ -84,7 +65,7 @@ class KeyCollector {
  public:
   explicit KeyCollector(const Settings& settings) : derived_(derivedValues(settings)) {}
 
-  void add(const ConfigSection& section, const CheckedOptions& options, SectionOwner owner) {
+  void add(const ConfigSection& section, const CheckedOptions& options) {
     const std::string prefix = section.kind + "." + (section.instance.empty() ? "" : section.instance + ".");
     for (const ck_option& row : options.rows()) {
       const std::string name = prefix + row.name;
@@ -94,11 +75,11 @@ class KeyCollector {
       const auto given = section.values.find(row.name);
       const bool written = given != section.values.end();
       const bool isSet = written || section.values.contains(std::string(row.name) + "_file");
-      const bool hidden =
-          mayBeSecret(section, row, owner) && !text.empty() && (written || row.type == CK_TYPE_SECRET);
+      const auto visible = visibleValue(section.kind, row, text);
+      const bool hidden = !visible;
       EffectiveKey& key = keys.emplace_back();
       key.name = name;
-      key.value = hidden ? kHidden : withoutCredentials(row.name, text);
+      key.value = visible.value_or(kHiddenValue);
       key.origin = isSet && hidden ? options.origin(row.name) : written ? given->second.origin : "default";
       key.quoted = key.origin + ": " + sectionTitle(section) + " " + row.name +
                    (hidden ? "" : " = " + inQuotes(key.value));
@@ -127,14 +108,14 @@ std::vector<EffectiveKey> effectiveConfig(const Settings& settings, const Chosen
   std::size_t nextSink = 0;
   for (const SectionSchema& schema : settingsSchema()) {
     for (const ConfigSection& section : sectionsOfKind(settings, schema)) {
-      all.add(section, coreOptions(settings, section), SectionOwner::Core);
+      all.add(section, coreOptions(settings, section));
       if (plugins != nullptr && schema.kind == "sink")
-        all.add(section, plugins->sinks.at(nextSink++).options, SectionOwner::Plugin);
+        all.add(section, plugins->sinks.at(nextSink++).options);
     }
     if (plugins == nullptr || schema.kind != "plugins") continue;
-    all.add(settings.consensus, plugins->consensus.options, SectionOwner::Plugin);
-    all.add(settings.transport, plugins->transport.options, SectionOwner::Plugin);
-    all.add(settings.store, plugins->store.options, SectionOwner::Plugin);
+    all.add(settings.consensus, plugins->consensus.options);
+    all.add(settings.transport, plugins->transport.options);
+    all.add(settings.store, plugins->store.options);
   }
   noteTransportPort(settings, all.keys);
   return std::move(all.keys);

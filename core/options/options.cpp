@@ -1,7 +1,6 @@
 #include "options/options.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstring>
 #include <map>
 #include <optional>
@@ -9,8 +8,8 @@
 #include <stdexcept>
 
 #include "base/text.hpp"
-#include "base/url_credentials.hpp"
 #include "options/option_value.hpp"
+#include "options/secrecy.hpp"
 #include "options/secret_file.hpp"
 #include "options/written_value.hpp"
 
@@ -53,6 +52,12 @@ std::string faultText(const ConfigSection& section, const std::string& origin, c
 std::string withSyntaxHint(const std::string& what, std::string_view text) {
   const std::string hint = syntaxHint(text);
   return hint.empty() ? what : what + "; " + hint;
+}
+
+// Returns what follows the key in an error.
+std::string citedValue(const ConfigSection& section, const ck_option& row, const std::string& text) {
+  if (const auto visible = visibleValue(section.kind, row, text)) return " = " + inQuotes(*visible);
+  return row.type == CK_TYPE_SECRET ? " (secret)" : "";
 }
 
 }  // namespace
@@ -107,11 +112,15 @@ void CheckedOptions::Values::checkNames(const ConfigSection& from, const OptionR
     const std::string what = "unknown key" +
                              (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") +
                              "; allowed: " + joined(allowed);
-    // Behind a mistyped name may stand a secret.
-    const auto isInKey = [&name = key](const char* word) { return name.find(word) != std::string::npos; };
-    if (hasSecrets() || std::ranges::any_of(std::array{"secret", "token", "password"}, isInKey))
-      throw ConfigError(faultText(section, value.origin, oneLine(key) + ": " + what));
-    throw configFault(section, key, value, what);
+    // A mistyped key is treated like the nearest one, or else like a command, unless it may be a secret's.
+    ck_option meant{};
+    meant.name = "command";
+    meant.type = CK_TYPE_STRING;
+    if (const ck_option* similar = row(nearest)) meant = *similar;
+    const std::string cited =
+        hasSecrets() || concernsSecurity(key) ? "" : citedValue(section, meant, value.text);
+    throw ConfigError(
+        faultText(section, value.origin, oneLine(key) + cited + ": " + withSyntaxHint(what, value.text)));
   }
 }
 
@@ -149,13 +158,10 @@ std::optional<CheckedOptions::Values::Entry> CheckedOptions::Values::given(const
     const std::string text = meantText(row, at->second, rules.baseFolder);
     return Entry{parseOption(row, text, rules.baseFolder), at->second.origin};
   } catch (const std::invalid_argument& e) {
-    if (row.type == CK_TYPE_SECRET)
-      throw ConfigError(
-          faultText(section, at->second.origin, std::string(row.name) + " (secret): " + e.what()));
-    // A sink's list may hold credentials, such as the headers of a webhook or the environment of a script.
-    if (row.type == CK_TYPE_LIST && section.kind == "sink" && (row.flags & kOptionWithoutBlanks) == 0)
-      throw ConfigError(faultText(section, at->second.origin, std::string(row.name) + ": " + e.what()));
-    throw configFault(section, row.name, at->second, e.what());
+    const ConfigValue& value = at->second;
+    throw ConfigError(faultText(
+        section, value.origin,
+        row.name + citedValue(section, row, value.text) + ": " + withSyntaxHint(e.what(), value.text)));
   }
 }
 
@@ -203,7 +209,7 @@ std::string sectionTitle(const ConfigSection& section) {
 ConfigError configFault(const ConfigSection& section, const std::string& key, const ConfigValue& value,
                         const std::string& what) {
   return ConfigError(faultText(section, value.origin,
-                               oneLine(key) + " = " + inQuotes(withCredentialsHidden(value.text)) + ": " +
+                               oneLine(key) + " = " + inQuotes(withoutCredentials(key, value.text)) + ": " +
                                    withSyntaxHint(what, value.text)));
 }
 
@@ -294,10 +300,8 @@ const std::string& CheckedOptions::origin(std::string_view name) const {
 }
 
 ConfigError CheckedOptions::fault(std::string_view name, const std::string& what) const {
-  const std::string value = !has(name) ? " (not set)"
-                            : values_->row(name)->type == CK_TYPE_SECRET
-                                ? " (secret)"
-                                : " = " + inQuotes(withCredentialsHidden(text(name)));
+  const std::string value =
+      has(name) ? citedValue(values_->section, *values_->row(name), text(name)) : " (not set)";
   return ConfigError(faultText(values_->section, origin(name),
                                std::string(name) + value + ": " + withSyntaxHint(what, text(name))));
 }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "options/secrecy.hpp"
 
 namespace clusterkit {
 namespace {
@@ -67,15 +68,6 @@ bool isQuotedUrl(const ck_option& row, const ConfigValue& value) {
   const std::string_view bare = withoutComment(value), url = unquoted(bare);
   return std::string_view(row.name) == "url" && url != bare &&
          (url.starts_with("http://") || url.starts_with("https://"));
-}
-
-// A plugin does not declare which of its options protect something, so their names have to tell.
-bool concernsSecurity(std::string_view name) {
-  constexpr std::string_view kStems[] = {"tls",    "ssl",   "cert",     "key",      "auth",
-                                         "secret", "secur", "password", "token",    "credential",
-                                         "verify", "crypt", "headers",  "isolation"};
-  return ("_" + std::string(name) + "_").find("_ca_") != std::string::npos ||
-         std::ranges::any_of(kStems, [name](std::string_view stem) { return name.find(stem) != name.npos; });
 }
 
 bool hasBetween(std::string_view text, std::string_view open, std::string_view close) {

@@ -341,8 +341,7 @@ TEST(Settings, ASinksOwnOptionsAreCheckedBesideThoseOfTheHost) {
     pluginOptions(s, s.sinks[0].section, component);
     FAIL();
   } catch (const ConfigError& e) {
-    EXPECT_THAT(e.what(),
-                HasSubstr("c.ini:7: [sink.a] comand = '/bin/x': unknown key, did you mean 'command'?"));
+    EXPECT_THAT(e.what(), HasSubstr("c.ini:7: [sink.a] comand: unknown key, did you mean 'command'?"));
   }
 }
 

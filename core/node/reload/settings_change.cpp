@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/url_credentials.hpp"
 #include "config/settings_schema.hpp"
 #include "options/option_value.hpp"
+#include "options/secrecy.hpp"
 
 namespace clusterkit {
 namespace {
@@ -60,35 +60,27 @@ std::optional<OptionValue> optionIn(const CheckedOptions* options, const ck_opti
   return known && options->has(row.name) ? std::optional(options->value(row.name)) : std::nullopt;
 }
 
-std::optional<std::string> shown(const CheckedOptions* options, const std::optional<OptionValue>& value) {
-  return options != nullptr && value ? std::optional(withCredentialsHidden(value->text)) : std::nullopt;
-}
-
-// Returns true if the value may be shown. A plugin's free text may be a credential, such as a header of a
-// webhook or an argument of a script.
-bool maySay(const ck_option& row, SectionOwner owner) {
-  if (row.type == CK_TYPE_SECRET) return false;
-  return owner == SectionOwner::Core || (row.type != CK_TYPE_STRING && row.type != CK_TYPE_LIST);
-}
-
 class Comparison {
  public:
   facade::ReloadView changed;
 
-  // `before` or `after` is null if the section is absent there. `owner` says who has declared the rows.
+  // `before` or `after` is null if the section is absent there.
   template <class Way>
   void compare(const std::string& section, const OptionRows& rows, const CheckedOptions* before,
-               const CheckedOptions* after, SectionOwner owner, const Way& takenBy) {
+               const CheckedOptions* after, const Way& takenBy) {
     for (const ck_option& row : rows) {
       const auto old = optionIn(before, row), now = optionIn(after, row);
       const TakenBy way = takenBy(row);
       if (way == TakenBy::Cluster || sameMeaning(row, old, now)) continue;
       auto& key = (way == TakenBy::Reload ? changed.taken : changed.restart).emplace_back();
       key.key = section + "." + row.name;
-      key.secret = !maySay(row, owner);
+      const std::string kind = section.substr(0, section.find('.'));
+      const auto oldText = visibleValue(kind, row, old ? old->text : ""),
+                 newText = visibleValue(kind, row, now ? now->text : "");
+      key.secret = !oldText || !newText;
       if (key.secret) continue;
-      key.before = shown(before, old);
-      key.after = shown(after, now);
+      if (before != nullptr && old) key.before = oldText;
+      if (after != nullptr && now) key.after = newText;
     }
   }
 
@@ -147,8 +139,7 @@ facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plu
       const auto takenBy = [&](const ck_option& row) {
         return before && after ? schema.takenBy(row) : TakenBy::Reload;
       };
-      comparison.compare(title, schema.rows, before ? &*before : nullptr, after ? &*after : nullptr,
-                         SectionOwner::Core, takenBy);
+      comparison.compare(title, schema.rows, before ? &*before : nullptr, after ? &*after : nullptr, takenBy);
       const ChosenPlugin* old = pluginOf(running, plugins, schema.kind, name);
       const ChosenPlugin* now = pluginOf(fresh.settings, fresh.plugins, schema.kind, name);
       const ChosenPlugin* known = now != nullptr ? now : old;
@@ -158,8 +149,7 @@ facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plu
       // A reload creates a sink again with all its options. See also consensus_reload.hpp.
       const TakenBy way = schema.kind == "sink" ? TakenBy::Reload : TakenBy::Restart;
       comparison.compare(title, known->options.rows(), configuredOptionsOf(old, plugins),
-                         configuredOptionsOf(now, fresh.plugins), SectionOwner::Plugin,
-                         [way](const ck_option&) { return way; });
+                         configuredOptionsOf(now, fresh.plugins), [way](const ck_option&) { return way; });
     }
   }
   comparison.noteSecrets(running, fresh.settings);
@@ -169,7 +159,7 @@ facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plu
 std::vector<facade::ReloadView::Key> changedOptions(const std::string& section, const CheckedOptions& running,
                                                     const CheckedOptions& fresh) {
   Comparison comparison;
-  comparison.compare(section, running.rows(), &running, &fresh, SectionOwner::Plugin,
+  comparison.compare(section, running.rows(), &running, &fresh,
                      [](const ck_option&) { return TakenBy::Reload; });
   return std::move(comparison.changed.taken);
 }
