@@ -221,7 +221,7 @@ void Node::stop() {
   parts_->stopNode();
 }
 
-bool Node::waitReady(Duration limit) {
+bool Node::waitReady(WaitLimit limit) {
   const auto entered = enterNode(this);
   parts_->requireRunning();
   const MonotonicTime begun = std::chrono::steady_clock::now();
@@ -231,7 +231,7 @@ bool Node::waitReady(Duration limit) {
     if (!ready) unreadyAt = now;
     // Another node that never catches up must not keep this one from being ready.
     if (ready && (!parts_->node.isAbsorbingJoins() || now - unreadyAt >= kJoinsTimeout)) return true;
-    if (now - begun >= limit) return ready;
+    if (now - begun >= limit.value) return ready;
     std::unique_lock lock(parts_->mutex);
     if (parts_->changed.wait_for(lock, 5ms, [this] { return parts_->phase != Parts::Phase::Running; }))
       return false;

@@ -25,6 +25,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 namespace clusterkit {
@@ -97,6 +98,24 @@ struct NodeHealth {
 
 class Node {
  public:
+  // WaitLimit converts from any duration, including those that overflow a Duration, such as
+  // std::chrono::hours::max(). Overloads instead would make &Node::waitReady ambiguous.
+  struct WaitLimit {
+    template <class Rep, class Period>
+    WaitLimit(std::chrono::duration<Rep, Period> limit) {
+      const std::chrono::duration<double> seconds = limit;
+      if (seconds > Duration::max() / 2)
+        value = Duration::max();
+      else if (seconds.count() > 0)
+        value = std::chrono::ceil<Duration>(seconds);
+    }
+    template <class T, class = std::enable_if_t<std::is_convertible_v<T, Duration>>>
+    WaitLimit(const T& limit) : value(limit) {}
+    WaitLimit() = default;
+
+    Duration value{};
+  };
+
   // Checks the options and finds the plugins; starts nothing. Throws NodeError (exit codes 2 and 3).
   explicit Node(const NodeOptions& options);
   // Stops, and waits up to 5 s more for a hook that still runs. After that, the hook's calls of this node throw
@@ -117,14 +136,7 @@ class Node {
   // Returns true once health().ready and not isStale(). It then waits up to 5 s, within `limit`, until the
   // nodes that have joined have their votes and replicas. Returns false after `limit`, or when the node stops
   // or fails.
-  bool waitReady(Duration limit);
-  // Accepts any duration, including those that overflow a Duration, such as std::chrono::hours::max().
-  template <class Rep, class Period>
-  bool waitReady(std::chrono::duration<Rep, Period> limit) {
-    const std::chrono::duration<double> seconds = limit;
-    if (seconds > Duration::max() / 2) return waitReady(Duration::max());
-    return waitReady(seconds.count() > 0 ? std::chrono::ceil<Duration>(seconds) : Duration());
-  }
+  bool waitReady(WaitLimit limit);
 
   std::string myNodeId() const;
   // Returns the "host:port" that the node advertises, for clients and for cluster.seeds. With port 0, it has

@@ -120,6 +120,7 @@ TEST_F(LibraryNode, WaitsUntilItsStopWhenTheLimitIsHuge) {
   Node node(joining("waiting", absent));
   node.start();
   EXPECT_FALSE(node.waitReady(0.01s));
+  EXPECT_FALSE(std::async(&Node::waitReady, &node, 1ms).get());
   EXPECT_FALSE(node.waitReady(std::chrono::hours::min()));
   const auto wait = [&node](auto limit) {
     return std::async(std::launch::async, [&node, limit] {
