@@ -18,3 +18,6 @@ set_tests_properties(clients_stories_asyncio PROPERTIES LABELS e2e TIMEOUT 480 E
 clusterkit_test(clients_forks LABEL e2e SOURCES forks_test.cpp LINK clusterkit_e2e_support ClusterKit::client ClusterKit::node)
 target_link_options(clients_forks PRIVATE LINKER:--wrap=clock_gettime)
 add_dependencies(clients_forks clusterkitd clusterkit_cli plugins)
+
+add_test(NAME released_tests_runner COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/released_tests_test.py)
+set_tests_properties(released_tests_runner PROPERTIES LABELS unit)
