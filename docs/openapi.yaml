@@ -1818,7 +1818,7 @@ paths:
       tags: [services]
       operationId: passCheck
       summary: The service reports that it is healthy
-      description: For a check with a `ttl`. From feature level 4, any node forwards it to an unambiguous instance.
+      description: For a check with a `ttl`. From feature level 4, any node forwards it to a cluster-wide instance.
       parameters: &report
         - *serviceNode
         - {name: check, in: query, description: The id of the check; needed if several have a `ttl`, schema: {type: string}}

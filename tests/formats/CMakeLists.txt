@@ -2,7 +2,7 @@ add_library(clusterkit_formats STATIC every_command.cpp every_event.cpp every_me
 target_include_directories(clusterkit_formats PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(clusterkit_formats PUBLIC clusterkit_controller PRIVATE clusterkit_warnings)
 
-clusterkit_test(formats_test LABEL unit SOURCES formats_test.cpp messages_test.cpp LINK clusterkit_formats)
+clusterkit_test(formats_test LABEL unit SOURCES backup_test.cpp formats_test.cpp messages_test.cpp LINK clusterkit_formats)
 target_compile_definitions(formats_test PRIVATE CLUSTERKIT_FORMATS_DIR="${CMAKE_CURRENT_SOURCE_DIR}")
 
 # Writes these files for the present version; the README says when.

@@ -1,15 +1,18 @@
 """Restarts, drains and replaces real nodes while something else is wrong."""
 import os
+import re
 import signal
+import subprocess
 import sys
 import time
 import unittest
+from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from operated_cluster import BUILD, OperatedCluster, name
 from nodes import eventually, free_port
-from swap_cluster import ETCD, faulty_disk
+from swap_cluster import ETCD, SOURCE, faulty_disk
 
 
 class ClusterWithFaultyDisks(OperatedCluster):
@@ -52,6 +55,69 @@ class RoutineOperations(unittest.TestCase):
             third.process.send_signal(signal.SIGCONT)
             self.assertTrue(waiting.result()["can_stop"])
             self.restart_all(cluster)
+
+    def test_the_manuals_restart_takes_turns_and_ends_with_even_primaries(self):
+        page = (SOURCE / "docs/operate/manage.md").read_text()
+        recipe = re.search(r"## Restart nodes.*?```bash\n(.*?)```", page, re.DOTALL)[1]
+        with OperatedCluster() as cluster, ThreadPoolExecutor() as pool:
+            nodes, restarting = cluster.grow(3), []
+            variables = os.environ | {"PATH": f"{BUILD}/bin:{os.environ['PATH']}",
+                                      "CLUSTERKIT_TOKEN_FILE": str(cluster.folder / "token"),
+                                      "CLUSTERKIT_ADDRESS": ",".join(node.address for node in nodes)}
+
+            def follow_recipe(node):
+                order = node.data.with_suffix(".restart")
+                script = recipe.replace("127.0.0.1:8080", node.address).replace(
+                    "systemctl restart clusterkit", f'touch "{order}"; while [ -e "{order}" ]; do sleep 0.1; done')
+                shell = subprocess.Popen(["bash", "-c", script], env=variables | {"NODE": name(node)})
+                self.addCleanup(shell.kill)
+                eventually(order.exists, timeout=180)
+                restarting.append(node)
+                node.stop()
+                node.start()
+                self.assertEqual(restarting, [node])
+                restarting.clear()
+                order.unlink()
+                return shell.wait(180)
+
+            self.assertEqual(list(pool.map(follow_recipe, nodes)), [0, 0, 0])
+            partitions = cluster.get(cluster.leader(), "/partitions")["partitions"]
+            self.assertEqual(sorted(Counter(each["primary_node"] for each in partitions).values()), [21, 21, 22])
+
+    def return_after_removal(self, cluster):
+        first, second, third = cluster.grow(3)  # The first node has no seeds.
+        cluster.write(first)
+        member = cluster.status(first)["node"]["member"]
+        (first.data / "notes").write_text("of the operator")
+        cluster.run("drain", "n1", "--wait", "1m")
+        cluster.lose(first)
+        cluster.run("rebalance", "settings", "remove_after=1s")
+        eventually(lambda: cluster.ask(second, "GET", "/v1/nodes/n1")[0] == 404)
+        cluster.run("rebalance", "settings", "remove_after=72h")
+        first.start()
+        cluster.nodes.append(first)
+        cluster.grow(0)
+        cluster.expect_all_writes()
+        self.assertNotEqual(cluster.status(first)["node"]["member"], member)
+        self.assertTrue((first.data / "notes").exists())
+        cluster.run("store", "verify", str(first.data / f"removed-{member}"))
+
+        cluster.run("drain", "n3", "--wait", "1m")
+        cluster.lose(third)
+        cluster.run("remove", "n3")
+        third.start()
+        self.assertEqual(third.process.wait(60), 0)
+        self.assertEqual(list(third.data.glob("removed*")), [])
+
+    def test_a_node_joins_again_unless_an_operator_has_removed_it(self):
+        with OperatedCluster({"cluster.replication_factor": "2"}) as cluster:
+            self.return_after_removal(cluster)
+
+    @unittest.skipUnless(ETCD and (BUILD / "lib/clusterkit/plugins/consensus-etcd.so").exists(), "needs etcd")
+    def test_a_node_on_etcd_joins_again_unless_an_operator_has_removed_it(self):
+        with OperatedCluster({"cluster.replication_factor": "2", "plugins.consensus": "etcd"}) as cluster:
+            cluster.start_etcd()
+            self.return_after_removal(cluster)
 
     @unittest.skipUnless(ETCD and (BUILD / "lib/clusterkit/plugins/consensus-etcd.so").exists(), "needs etcd")
     def test_two_nodes_on_etcd_can_restart_in_turn(self):

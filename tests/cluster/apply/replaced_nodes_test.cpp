@@ -1,0 +1,94 @@
+// What outlives a node that is drained, fails or is removed.
+#include "cluster/apply/store_fixture.hpp"
+#include "cluster/model/services.hpp"
+
+namespace clusterkit {
+namespace {
+
+class ReplacedNodes : public StoreFixture {
+ protected:
+  // Registers a passing, cluster-wide instance at node 2.
+  void add(const std::string& name, CheckKind kind, const std::string& target = "") {
+    CheckSpec check;
+    check.id = name;
+    check.kind = kind;
+    check.target = target;
+    check.interval = 10s;
+    if (kind != CheckKind::Ttl) check.timeout = 1s;
+    must(RegisterService{{.node = "node-2",
+                          .spec = {name, name, "pod", 80, {}, {}},
+                          .checks = {{check, CheckStatus::Passing}},
+                          .clusterWide = true}});
+  }
+  std::string where(const std::string& name) const {
+    std::string all;
+    for (const ServiceView& one : findInstances(state(), {name}))
+      all += one.service->node + " " + std::string(toString(one.status));
+    return all;
+  }
+  void removeAutomatically(int number) {
+    must(RemoveNode{.member = member(number), .ifAbsentIn = state().findNode(idOf(number))->incarnation});
+  }
+};
+
+TEST_F(ReplacedNodes, MovesInstancesWithinTheZoneWhenTheirNodeFails) {
+  found(1);
+  add("tcp", CheckKind::Tcp, "pod:80");
+  add("ttl", CheckKind::Ttl);
+  setStatus(2, NodeStatus::Down);
+  EXPECT_EQ(where("tcp"), "node-4 passing");
+  EXPECT_EQ(where("ttl"), "node-4 critical");
+}
+
+TEST_F(ReplacedNodes, AvoidsNodesThatDrainOrHaveTheId) {
+  found(1);
+  add("ttl", CheckKind::Ttl);
+  must(DrainNode{member(4)});
+  must(RegisterService{{.node = "node-1", .spec = {"other", "ttl", "", 80, {}, {}}}});
+  must(RemoveNode{member(2)});
+  EXPECT_EQ(where("ttl"), "node-3 passing");
+}
+
+TEST_F(ReplacedNodes, LeavesInstancesThatBelongToTheirMachine) {
+  found(1);
+  must(SetRebalancePolicy{{.handoff = HandoffMode::Safe, .follow = "followed"}});
+  add("followed", CheckKind::Tcp, "pod:80");
+  add("script", CheckKind::Script, "/bin/true");
+  add("loopback", CheckKind::Http, "http://localhost/up");
+  setStatus(2, NodeStatus::Down);
+  for (const char* name : {"followed", "script", "loopback"})
+    EXPECT_EQ(where(name), "node-2 critical") << name;
+}
+
+TEST_F(ReplacedNodes, BehavesAsReleasedBelowLevel5) {
+  found(1, 4);
+  add("tcp", CheckKind::Tcp, "pod:80");
+  for (const int number : {2, 3}) setStatus(number, NodeStatus::Down);
+  EXPECT_EQ(where("tcp"), "node-2 critical");
+  removeAutomatically(3);
+  EXPECT_FALSE(state().departed.find("node-3")->automatic);
+  must(RaiseLevel{5});
+  removeAutomatically(2);
+  EXPECT_EQ(where("tcp"), "node-4 critical");
+  EXPECT_TRUE(state().departed.find("node-2")->automatic);
+}
+
+TEST_F(ReplacedNodes, DoesNotTrustTheStoreOfANodeThatReturnsAfterItsRemoval) {
+  found(1);
+  for (const int number : {1, 2, 3, 4}) start(number);
+  move(1, 2);
+  write();
+  setStatus(2, NodeStatus::Down);
+  move(1, 3);
+  write();
+  removeAutomatically(2);
+  for (const int number : {1, 3}) setStatus(number, NodeStatus::Down);
+  join(2);
+  start(2);
+  EXPECT_TRUE(isOffline());
+  EXPECT_FALSE(copies().isWhole(member(2)));
+  EXPECT_THAT(mergeSources(state(), kPartition), testing::IsEmpty());
+}
+
+}  // namespace
+}  // namespace clusterkit
