@@ -4,6 +4,7 @@
 #include <fstream>
 #include <map>
 
+#include "cluster/apply/random_commands.hpp"
 #include "cluster/codec/backup_hash.hpp"
 #include "cluster/codec/command_codec.hpp"
 #include "cluster/codec/event_codec.hpp"
@@ -94,6 +95,20 @@ TEST_F(Backups, AreReadableAtLevel4AfterEveryCommand) {
     builder.apply(entry.index, entry.term, std::get<Command>(decodeCommand(entry.command)));
     if (builder.state().level >= kBackupLevel) expectReadableAtBothLevels(builder.state());
   }
+}
+
+TEST_F(Backups, AreReadableAtLevel4AfterRandomCommands) {
+  int newer = 0;
+  for (unsigned seed = 1; seed <= 20; ++seed) {
+    SCOPED_TRACE(seed);
+    RandomCommands commands(seed);
+    History random;
+    while (random.entries().size() < 600) random.add(commands.next(random.state()));
+    if (random.state().level <= kBackupLevel) continue;
+    ++newer;
+    expectReadableAtBothLevels(random.state());
+  }
+  EXPECT_GT(newer, 0);
 }
 
 TEST_F(Backups, AreReadableAtLevel4WithNewerFieldsInRecordsAndEvents) {
