@@ -28,7 +28,7 @@ class ServiceApi {
   // state, which changes only with the status.
   virtual std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const = 0;
   // Returns whether a request that names no node may change `instance`, which belongs to another node and is
-  // not cluster-wide. It may not if this node has held that name and ID itself. Otherwise a warning is logged.
+  // not cluster-wide. It may not if this node has held that name and ID itself. Otherwise it logs a warning.
   virtual bool allowForwarding(const ServiceRecord& instance) = 0;
 };
 

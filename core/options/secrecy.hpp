@@ -1,9 +1,9 @@
 // The one rule for what errors, the log, a reload and --print-config show of a configured value:
 //
 // * A value of the type `secret` is never shown.
-// * Neither is a plugin's free text, which may be a webhook's URL or a script's arguments. Its default and the
-//   transport's addresses are exceptions.
-// * Any other value is shown without the user, password and query of a URL, and without a command's arguments.
+// * Neither is a plugin's free text, which may be a webhook's URL or a script's arguments. Its default and
+//   the transport's addresses are exceptions.
+// * Any other value is shown without the user, password and query of a URL, or a command's arguments.
 //
 // The functions are pure.
 #pragma once
