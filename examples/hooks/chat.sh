@@ -5,4 +5,5 @@ set -eu
 message=$(jq -cs '{text: map("\(.type): \(.node.id? // .node_id // .status // .key // .seq)") | join("\n")}')
 url=$(cat "$1")
 # The URL is a secret, so it is not an argument, which `ps` would show.
-printf 'url = "%s"\n' "$url" | curl --silent --show-error --fail-with-body --config - --json "$message"
+printf 'url = "%s"\n' "$url" |
+  curl --silent --show-error --fail-with-body --config - --header 'Content-Type: application/json' --data "$message"

@@ -25,8 +25,17 @@ for _ in 1 2 3 4 5 6 7 8 9 10; do
   wanted=$(render)
   [ "$wanted" != "$before" ] || break
 done
+
+# nginx could not start with a file that it refuses. Without a former file, an upstream without servers is restored.
+if [ -e "$file" ]; then former=$(cat "$file"); else former="upstream $service { server 127.0.0.1:1 down; }"; fi
+write() {
+  printf '%s\n' "$1" >"$file.new"
+  mv "$file.new" "$file"
+}
+trap 'write "$former"' EXIT
+trap 'exit 1' TERM
 rm -f "$file.loaded"
-printf '%s\n' "$wanted" >"$file.new"
-mv "$file.new" "$file"
+write "$wanted"
 "$@"
+trap - EXIT
 cp "$file" "$file.loaded"

@@ -75,6 +75,8 @@ class HookReceivers(unittest.TestCase):
 
         cluster.kill(3)
         eventually(lambda: alerts() == [{"alertname": "ClusterKitNodeFailed", "node": "node-3"}], what="the alert")
+        [alert] = ask(f"http://{address}/api/v2/alerts")
+        self.assertLessEqual(alert["startsAt"], alert["updatedAt"])
         cluster.start(3)
         eventually(lambda: alerts() == [], what="the end of the alert")
 
@@ -113,6 +115,11 @@ class HookReceivers(unittest.TestCase):
         eventually(lambda: ask(f"http://127.0.0.1:{self.port}/v1/status"), what="a response through nginx")
         eventually(lambda: self.ask("sinks/nginx")["lag"] == 0, what="all events are handled")
         self.assertEqual((upstream.read_text().count("server"), reloads()), (20, 2))
+
+        accepted = upstream.read_text()
+        command = [EXAMPLES / "hooks/nginx-upstream.sh", "other", upstream, "false"]
+        refused = subprocess.run(command, env={**os.environ, "CLUSTERKIT_ADDRESS": f"127.0.0.1:{cluster.http[1]}"})
+        self.assertEqual((refused.returncode, upstream.read_text()), (1, accepted))
 
     def test_a_recipe_is_accepted_from_a_read_only_config_map(self):
         volume = self.folder / "hooks"
