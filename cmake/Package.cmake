@@ -27,15 +27,29 @@ endif()
 
 include(CMakePackageConfigHelpers)
 set(package_dir lib/cmake/ClusterKit)
+set(built_package ${PROJECT_BINARY_DIR}/${package_dir})
 foreach(set Headers Targets Daemon)
   install(EXPORT ClusterKit${set} NAMESPACE ClusterKit:: DESTINATION ${package_dir} COMPONENT development)
 endforeach()
 configure_package_config_file(cmake/ClusterKitConfig.cmake.in
-  ${PROJECT_BINARY_DIR}/ClusterKitConfig.cmake INSTALL_DESTINATION ${package_dir})
+  ${built_package}/ClusterKitConfig.cmake INSTALL_DESTINATION ${package_dir})
 # A program that was written against an earlier release builds with this one.
-write_basic_package_version_file(${PROJECT_BINARY_DIR}/ClusterKitConfigVersion.cmake COMPATIBILITY SameMajorVersion)
-install(FILES ${PROJECT_BINARY_DIR}/ClusterKitConfig.cmake ${PROJECT_BINARY_DIR}/ClusterKitConfigVersion.cmake
+write_basic_package_version_file(${built_package}/ClusterKitConfigVersion.cmake COMPATIBILITY SameMajorVersion)
+install(FILES ${built_package}/ClusterKitConfig.cmake ${built_package}/ClusterKitConfigVersion.cmake
   cmake/ClusterKitPlugin.cmake cmake/plugin.map DESTINATION ${package_dir} COMPONENT development)
+
+# The build directory serves as CMAKE_PREFIX_PATH too.
+if(PROJECT_IS_TOP_LEVEL)
+  foreach(set Headers Targets Daemon)
+    export(EXPORT ClusterKit${set} NAMESPACE ClusterKit:: FILE ${built_package}/ClusterKit${set}.cmake)
+  endforeach()
+  export(TARGETS clusterkit_warnings NAMESPACE ClusterKit:: FILE ${built_package}/ClusterKitBuildOnly.cmake)
+  foreach(file ClusterKitPlugin.cmake plugin.map)
+    configure_file(cmake/${file} ${built_package}/${file} COPYONLY)
+  endforeach()
+  # find_package would prefer these files, which a build of version 0.5.0 leaves.
+  file(REMOVE ${PROJECT_BINARY_DIR}/ClusterKitConfig.cmake ${PROJECT_BINARY_DIR}/ClusterKitConfigVersion.cmake)
+endif()
 
 # The same for builds without CMake.
 include(PkgConfig)

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <fstream>
 #include <stdexcept>
 
 #include "cli/common/commands.hpp"
+#include "host/loader/plugin_catalog.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -41,6 +43,42 @@ void writeProjectHere(const Session& session, std::string_view example, const st
     session.out.line(name + "/" + file);
 }
 
+std::string pathForShell(const fs::path& path) {
+  const auto isPlain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '/' || c == '.' || c == '-' || c == '_';
+  };
+  if (std::ranges::all_of(path.native(), isPlain)) return path;
+  return "'" + renamed(path.native(), "'", R"('\'')") + "'";
+}
+
+enum class BuildTool : std::uint8_t { CMake, Cargo };
+
+// A build directory has the same layout as an installation.
+void printSinkSteps(Printer out, const std::string& name, BuildTool tool) {
+  const fs::path prefix = builtinPluginFolder().parent_path().parent_path().parent_path();
+  const bool cargo = tool == BuildTool::Cargo;
+  out.line();
+  if (!cargo && !fs::exists(prefix / "lib/cmake/ClusterKit"))
+    out.line(
+        {"This installation lacks the plugin SDK: install libclusterkit-dev, or the component development.",
+         Tone::Warning});
+  out.line("To build and test the sink, and run a node that delivers to " + name + "/events.jsonl:");
+  out.line("  cd " + name);
+  if (cargo) {
+    out.line("  cargo build --release");
+    out.line("  " + pathForShell(prefix / "bin/clusterkit") +
+             " check-plugin target/release/lib*.so --set 'path={file}'");
+  } else {
+    // The scripts install Ninja, and not make.
+    const std::string generator = fs::exists(prefix / "build.ninja") ? " -G Ninja" : "";
+    out.line("  cmake -B build" + generator + " -DCMAKE_PREFIX_PATH=" + pathForShell(prefix));
+    out.line("  cmake --build build");
+    out.line("  ctest --test-dir build --output-on-failure");
+  }
+  out.line("  " + pathForShell(prefix / "bin/clusterkitd") + " --config " + name + ".ini --plugin-path " +
+           (cargo ? "target/release" : "build"));
+}
+
 }  // namespace
 
 std::vector<std::string> writePluginProject(const PluginTemplate& project, const std::string& name,
@@ -67,6 +105,10 @@ void newSink(const Session& session, const Arguments& arguments) {
   const bool inC = arguments.value("--c").has_value(), inRust = arguments.value("--rust").has_value();
   if (inC && inRust) throw UsageError("new sink: expected one of --c and --rust");
   writeProjectHere(session, inC ? "sink-file-c" : inRust ? "sink-file-rust" : "sink-file", arguments.word(0));
+  // Scripts read the list of files from standard output.
+  session.out.flush();
+  printSinkSteps(session.forPeople() ? session.out : standardError(), arguments.word(0),
+                 inRust ? BuildTool::Cargo : BuildTool::CMake);
 }
 
 void newStore(const Session& session, const Arguments& arguments) {

@@ -5,7 +5,12 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 each=${1:-200}
 [[ $each =~ ^[1-9][0-9]{0,4}$ ]] || { echo "run.sh: count '$each': expected a whole number, 1 to 99999" >&2; exit 2; }
-[ $# -ge 2 ] || scripts/build release custom-data
+if [ $# -lt 2 ]; then
+  scripts/build release
+  cmake -G Ninja -S examples/custom-data -B build/example-custom-data -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$PWD/build/release" \
+    -DCMAKE_RUNTIME_OUTPUT_DIRECTORY="$PWD/build/release/examples"
+  cmake --build build/example-custom-data
+fi
 build=$(realpath "${2:-build/release}")
 program=$build/examples/custom-data
 [ -x "$program" ] || { echo "run.sh: there is no $program: build the target custom-data first" >&2; exit 2; }

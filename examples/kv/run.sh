@@ -10,7 +10,12 @@ refuse() { echo "run.sh: $*" >&2; exit 2; }
 [[ $mode =~ ^(server|sync|async)$ ]] || refuse "'$mode': expected server, sync and async"
 [[ $count =~ ^[1-9][0-9]?$ && $count -ge 3 && $count -le 20 ]] || refuse "nodes '$count': expected 3 to 20"
 [[ $keys =~ ^[1-9][0-9]{1,4}$ ]] || refuse "keys '$keys': expected 10 to 99999"
-[ $# -ge 4 ] || scripts/build release kv kv-load clusterkitd
+if [ $# -lt 4 ]; then
+  scripts/build release
+  cmake -G Ninja -S examples/kv -B build/example-kv -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$PWD/build/release" \
+    -DCMAKE_RUNTIME_OUTPUT_DIRECTORY="$PWD/build/release/examples"
+  cmake --build build/example-kv
+fi
 build=$(realpath "${4:-build/release}")
 for program in examples/kv examples/kv-load bin/clusterkitd; do
   [ -x "$build/$program" ] || refuse "there is no $build/$program: build the target ${program#*/} first"

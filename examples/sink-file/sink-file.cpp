@@ -7,19 +7,19 @@ class FileSink : public clusterkit::Sink {
   static constexpr ck_option options[] = {
       clusterkit::requiredOption("path", CK_TYPE_PATH, "File to append events to"), clusterkit::endOfOptions};
 
-  explicit FileSink(const clusterkit::Setup& setup) : out_(setup.config.str("path"), std::ios::app) {
-    if (!out_) throw clusterkit::Error(CK_INVALID, "path: cannot be opened for writing");
-  }
+  // Only check options here: throwing Error(CK_INVALID, "path: why") stops the node's start.
+  explicit FileSink(const clusterkit::Setup& setup) : path_(setup.config.str("path")) {}
 
+  // Reach the target here, and return retry() while it is unavailable. reject() makes the event a dead
+  // letter, and so does a status such as CK_IO.
   clusterkit::Verdict deliver(const clusterkit::Event& event) override {
-    out_ << event.json() << '\n' << std::flush;
-    if (out_) return clusterkit::ack();
-    out_.clear();  // the next attempt writes again
-    return clusterkit::retry("path: cannot be written to");
+    std::ofstream out(path_, std::ios::app);
+    out << event.json() << std::endl;
+    return out ? clusterkit::ack() : clusterkit::retry("cannot write to " + path_);
   }
 
  private:
-  std::ofstream out_;
+  std::string path_;
 };
 
 CK_SINK(FileSink, "sink-file", "1.0", "Appends each event to a file");

@@ -45,20 +45,20 @@ TEST_P(SinkFile, AppendsOneLinePerEventAlsoAfterARestart) {
             "{\"seq\":1,\"run\":1}\n{\"seq\":2,\"run\":1}\n{\"seq\":1,\"run\":2}\n{\"seq\":2,\"run\":2}\n");
 }
 
-TEST_P(SinkFile, RefusesAFileThatCannotBeOpened) {
-  try {
-    openAt("/no/such/folder/events.jsonl");
-    FAIL() << "not refused";
-  } catch (const std::runtime_error& error) {
-    EXPECT_THAT(error.what(), HasSubstr("path: cannot be opened"));
-  }
+TEST_P(SinkFile, StartsWithoutItsTargetAndDeliversOnceItIsThere) {
+  const auto path = folder_.path() / "later" / "events.jsonl";
+  const auto sink = openAt(path);
+  EXPECT_EQ(deliver(*sink, "{}", error_), CK_RETRY);
+  std::filesystem::create_directory(path.parent_path());
+  EXPECT_EQ(deliver(*sink, "{}", error_), CK_OK);
+  EXPECT_EQ(test::readFile(path), "{}\n");
 }
 
 TEST_P(SinkFile, WantsAnEventAgainWhenTheDiskIsFull) {
   const auto sink = openAt("/dev/full");
   for (int attempt = 1; attempt <= 3; ++attempt) {
     EXPECT_EQ(deliver(*sink, "{}", error_), CK_RETRY);
-    EXPECT_THAT(error_.msg, HasSubstr("path: cannot be written to"));
+    EXPECT_THAT(error_.msg, HasSubstr("cannot write to /dev/full"));
   }
 }
 

@@ -3,26 +3,27 @@
 mod clusterkit;
 
 use clusterkit::{Config, Event, Host, Sink, Verdict};
-use std::fs::{File, OpenOptions};
+use std::fs::OpenOptions;
 use std::io::Write;
+use std::path::PathBuf;
 
 struct FileSink {
-    out: File,
+    path: PathBuf,
 }
 
 impl Sink for FileSink {
+    // Only check options here: an error stops the node's start.
     fn create(_host: Host, config: &Config) -> Result<Self, String> {
         let path = config.path("path").ok_or("path: is missing")?;
-        match OpenOptions::new().append(true).create(true).open(path) {
-            Ok(out) => Ok(FileSink { out }),
-            Err(error) => Err(format!("path: cannot be opened for writing: {error}")),
-        }
+        Ok(FileSink { path })
     }
 
+    // Reach the target here, and return Retry while it is unavailable. Reject makes the event a dead letter.
     fn deliver(&mut self, event: &Event) -> Verdict {
-        match self.out.write_all(&[event.json(), b"\n"].concat()) {
+        let file = OpenOptions::new().append(true).create(true).open(&self.path);
+        match file.and_then(|mut out| out.write_all(&[event.json(), b"\n"].concat())) {
             Ok(()) => Verdict::Ack,
-            Err(error) => Verdict::Retry(format!("path: cannot be written to: {error}")),
+            Err(error) => Verdict::Retry(format!("cannot write to {}: {error}", self.path.display())),
         }
     }
 }
