@@ -8,6 +8,7 @@
 #include "connection_pool.hpp"
 #include "dialer.hpp"
 #include "http/client/client_connection.hpp"
+#include "refusal_streak.hpp"
 #include "settings.hpp"
 
 namespace clusterkit::webhook {
@@ -41,6 +42,7 @@ class WebhookSink : public BatchingSink {
   const Dialer dialer_;
   ConnectionPool pool_;
   Conflicts conflicts_;
+  RefusalStreak refusals_;
   std::atomic<bool> settled_ = false;  // an event is done with since the start
 };
 
