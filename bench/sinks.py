@@ -88,15 +88,19 @@ def send(connection: http.client.HTTPConnection, request: Request) -> None:
 
 class Receiver(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
-    down = False
+    status = 200
+    interval = free_at = 0.0  # It accepts one request per interval, and responds to the others with 429.
+    accepted = 0
     seqs: list[int] = []
 
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["Content-Length"]))
-        down = self.down
-        if not down:
+        status = 429 if time.monotonic() < self.free_at else self.status
+        if status == 200:
+            Receiver.free_at = time.monotonic() + self.interval
+            Receiver.accepted += 1
             self.seqs.extend(map(int, re.findall(rb'"seq":(\d+),"type":"value_change"', body)))
-        self.wfile.write(b"HTTP/1.1 %d X\r\nContent-Length: 0\r\n\r\n" % (503 if down else 200))
+        self.wfile.write(b"HTTP/1.1 %d X\r\nContent-Length: 0\r\n\r\n" % status)
 
     def handle(self) -> None:
         with contextlib.suppress(ConnectionError):  # nodes are killed
@@ -144,7 +148,7 @@ def delivery_rate(build: str, sink: dict[str, str], events: int) -> float:
 
 def measure_outage(build: str, webhook: dict[str, str], events: int) -> None:
     """Node 3 has the sink, and is killed while the writes continue. Node 2 is a follower without a sink."""
-    Receiver.down = True
+    Receiver.status = 503
     Receiver.seqs.clear()
     with running(build, {**webhook, "batch": "1000", "max_backoff": "1s"}, range(2, 3)) as cluster:
         idle = cluster.memory(2) - cluster.memory(1)
@@ -160,12 +164,45 @@ def measure_outage(build: str, webhook: dict[str, str], events: int) -> None:
         size = cluster.sink(2).get("backlog_bytes", 0) / 2**20
         for node in 1, 2:  # applying the log after a restart has its own peak, with or without a sink
             Path(f"/proc/{cluster.processes[node].pid}/clear_refs").write_text("5")
-        Receiver.down = False
+        Receiver.status = 200
         until("the sink catches up", lambda: cluster.sink(2).get("lag") == 0)
         growth = max(growth, cluster.memory(2) - cluster.memory(1)) - idle
     order = "in order" if Receiver.seqs == sorted(set(Receiver.seqs)) else "OUT OF ORDER OR REPEATED"
     print(f"outage of {events} events with a restart: {events - len(set(Receiver.seqs))} missing, {order}, "
           f"{size:.0f} MiB on disk, peak memory grew {growth:.1f} MiB more than on a follower without the sink")
+
+
+def measure_rate_limit(build: str, webhook: dict[str, str]) -> None:
+    Receiver.interval, Receiver.accepted = 1, 0
+    Receiver.seqs.clear()
+    with running(build, {**webhook, "batch": "1000"}, range(1)) as cluster:
+        cluster.cause_events(10_000)
+        until("the sink catches up", lambda: len(Receiver.seqs) >= 10_000)
+    Receiver.interval = Receiver.free_at = 0
+    print(f"{len(set(Receiver.seqs))} events at one request per second: {Receiver.accepted} accepted requests")
+
+
+def resend_cost(build: str, webhook: dict[str, str], letters: int) -> tuple[float, int]:
+    """Returns the seconds that `sink send --all` takes, and the bytes that the node writes meanwhile."""
+    Receiver.status = 400
+    with running(build, webhook, range(1)) as cluster:
+        def written() -> int:
+            return int(Path(f"/proc/{cluster.processes[0].pid}/io").read_text().split("wchar:")[1].split()[0])
+
+        for count in range(TRANSACTION, letters + 1, TRANSACTION):
+            cluster.cause_events(TRANSACTION)
+            until("the letters", lambda: query(cluster.ports[0], "/v1/sinks/s/dead-letters").get("total") == count)
+        Receiver.status = 200
+        start, before = time.monotonic(), written()
+        subprocess.run([f"{build}/bin/clusterkit", "--address", f"127.0.0.1:{cluster.ports[0]}",
+                        "sink", "send", "s", "--all"], check=True, stdout=subprocess.DEVNULL)
+        return time.monotonic() - start, written() - before
+
+
+def measure_letters(build: str, webhook: dict[str, str]) -> None:
+    few, many = (resend_cost(build, webhook, letters) for letters in (1000, 10_000))
+    print(f"send --all of 1000 and 10000 letters: {few[0]:.2f} and {many[0]:.2f} s, ratio {many[0] / few[0]:.1f}; "
+          f"{few[1] / 1e6:.1f} and {many[1] / 1e6:.1f} MB written, ratio {many[1] / few[1]:.1f}")
 
 
 def latency(system: System, output: int) -> str:
@@ -206,11 +243,11 @@ def measure_latency(build: str, folder: Path, stream: dict[str, str]) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", default="build/release")
-    parser.add_argument("--only", choices=["file", "batches", "outage", "latency"])
+    parser.add_argument("--only", choices=["file", "batches", "outage", "limit", "letters", "latency"])
     parser.add_argument("--seconds", type=int, default=30, help="duration of each round of 64 writers")
     parser.add_argument("--events", type=int, default=1_000_000, help="events during the outage")
     options = parser.parse_args()
-    if not shutil.which("wrk"):
+    if options.only in (None, "file") and not shutil.which("wrk"):
         raise SystemExit("wrk is missing: run scripts/install-deps --bench")
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Receiver)
     threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -229,6 +266,10 @@ def main() -> None:
             print(f"{sink['plugin']}: {single:.0f} events/s, {batched:.0f} with batches, ratio {batched / single:.1f}")
         if options.only in (None, "outage"):
             measure_outage(options.build, webhook, options.events // TRANSACTION * TRANSACTION)
+        if options.only in (None, "limit"):
+            measure_rate_limit(options.build, webhook)
+        if options.only in (None, "letters"):
+            measure_letters(options.build, webhook)
         if options.only in (None, "latency"):
             measure_latency(options.build, Path(name), stream)
 

@@ -73,7 +73,9 @@ clusterkit_folder(controller USES controller/members controller/probes controlle
 clusterkit_folder(swap USES controller)
 clusterkit_folder(events/backlog IN events USES runtime cluster/codec)
 clusterkit_folder(events/crashes IN events USES host/instance cluster/model)
-clusterkit_folder(events USES cluster/replication events/backlog events/crashes)
+clusterkit_folder(events/letters IN events USES os)
+clusterkit_folder(events USES cluster/replication events/backlog events/crashes events/letters)
+clusterkit_folder(events/cursors IN events USES events)
 clusterkit_folder(application USES events)
 clusterkit_folder(isolation USES host/loader events)
 clusterkit_folder(isolation/program IN isolation USES isolation EXCEPT main.cpp)
@@ -105,7 +107,7 @@ clusterkit_folder(config USES host/loader datadir config/sections LINK Poco::XML
 clusterkit_folder(node/reload IN node USES facade config)
 clusterkit_folder(node/frontends IN node USES dns api consul config)
 clusterkit_folder(node/swap IN node USES swap isolation join config)
-clusterkit_folder(node USES application isolation services/agent node/reload node/frontends node/swap)
+clusterkit_folder(node USES events/cursors application isolation services/agent node/reload node/frontends node/swap)
 clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp plugin_ends.cpp process_id.cpp)
 
 # Only their headers: these three libraries are loaded at run time.

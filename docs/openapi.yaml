@@ -1657,6 +1657,7 @@ paths:
                 required: [total, letters]
                 properties:
                   total: {type: integer}
+                  overwritten: {type: integer, description: Letters that the size limit has removed since the node started. Absent if 0.}
                   letters:
                     type: array
                     items:
@@ -4233,6 +4234,10 @@ components:
               reason: {type: string, description: 'Names the command that changes it, if there is one'}
         problems:
           description: Hook sinks whose plugin did not start. All else was taken.
+          type: array
+          items: {type: string}
+        notes:
+          description: Replaced plugin files that are not loaded, and removed sinks with waiting events. Absent if empty.
           type: array
           items: {type: string}
     ChangedKey:

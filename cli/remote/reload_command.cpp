@@ -47,7 +47,9 @@ void reload(const Session& session, const Arguments&) {
   if (shown(session, answer.body)) {
     const Table table = changesTable(changes, session.forPeople());
     table.empty() ? session.out.line("the configuration has not changed") : session.out.table(table);
-    if (table.empty() && session.forPeople())
+    const std::vector<std::string> notes = changes.texts("notes");
+    for (const std::string& note : notes) session.out.line({note, Tone::Warning});
+    if (table.empty() && notes.empty() && session.forPeople())
       session.out.line(
           {"to load a replaced Lua script or sink plugin, run clusterkit sink reload NAME", Tone::Faint});
   }

@@ -84,7 +84,7 @@ Table factsOfSink(const JsonBody& sink, bool forPeople) {
 }
 
 struct Letters {
-  std::uint64_t total = 0;
+  std::uint64_t total = 0, overwritten = 0;
   std::vector<JsonBody> newest;
 };
 
@@ -99,12 +99,17 @@ std::optional<Letters> lettersOf(const Session& session, const std::string& sink
     const JsonBody page = answerIn(checked(response));
     const std::vector<JsonBody> some = listIn(page, "letters");
     if (letters.newest.empty()) letters.total = page.requiredNumber("total");
+    letters.overwritten = page.number("overwritten").value_or(0);
     letters.newest.insert(letters.newest.end(), some.begin(), some.end());
     if (!all || some.empty() || letters.newest.size() >= letters.total) return letters;
   }
 }
 
 void printLetters(Printer& out, const Letters& letters) {
+  if (letters.overwritten != 0)
+    out.line({"the size limit has overwritten " + counted(letters.overwritten, "dead letter") +
+                  " since the node started",
+              Tone::Bad});
   if (letters.total == 0) return out.line("no dead letters");
   Table table({"DEAD LETTER", "TYPE", out.terminal().present ? "WHEN" : "GIVEN UP", "ATTEMPTS", "REASON"});
   for (const JsonBody& letter : letters.newest) {
@@ -179,7 +184,9 @@ void showSink(const Session& session, const Arguments& arguments) {
   }
   if (!letters) return session.out.json(body);
   JsonText json;
-  json.beginObject().field("total", letters->total).key("letters").beginArray();
+  json.beginObject().field("total", letters->total);
+  if (letters->overwritten != 0) json.field("overwritten", letters->overwritten);
+  json.key("letters").beginArray();
   for (const JsonBody& letter : letters->newest) letter.write(json);
   session.out.json(body.substr(0, body.rfind('}')) +
                    ",\"dead_letters\":" + json.endArray().endObject().text() + "}");

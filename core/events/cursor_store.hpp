@@ -21,6 +21,8 @@ class CursorStore {
                     CallHandler done) = 0;
   // What somebody else has set since this generation: another node, for a cursor that is replicated.
   virtual std::optional<SinkCursor> setByOthers(std::uint64_t /*generation*/) const { return std::nullopt; }
+  // Returns the cursor that the sink had with its other scope, if any. It applies while load() finds none.
+  virtual std::optional<SinkCursor> inherited() const { return std::nullopt; }
 };
 
 }  // namespace clusterkit

@@ -18,7 +18,8 @@ std::shared_ptr<const ClusterEvent> gapEvent(const ClusterState& state, EventSeq
   event->index = state.appliedIndex;
   event->epoch = state.mapEpoch();
   event->stamp = state.lastStamp;
-  event->id = eventId(state.facts->idAt(to), to);
+  // No real event has a number with the highest bit.
+  event->id = eventId(state.facts->idAt(to), EventSeq(to.value | std::uint64_t{1} << 63));
   event->body = Gap{from, to};
   return event;
 }

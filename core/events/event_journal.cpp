@@ -59,6 +59,8 @@ void EventJournal::feedBacklogs(const ClusterState& state, Events events) {
     if (entry.scope == SinkScope::Leader) {
       if (const SinkCursor* cursor = state.sinkCursors.find(found->first))
         backlog.setCursor(cursor->delivered);
+      else if (const auto inherited = entry.sink->ofEvents()->inheritedCursor())
+        backlog.setCursor(inherited->delivered);
       else if (!inOffice())
         backlog.setCursor(std::nullopt);
     }

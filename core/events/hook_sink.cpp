@@ -42,7 +42,10 @@ HookSink::HookSink(SinkRules rules, Parts parts, std::unique_ptr<SinkPort> port,
   port_->onChange(lifetime_.guard([this] { pump(); }));
   port_->start();
   if (parts_.backlog) parts_.backlog->attach(rules_.delivery.types, lifetime_.guard([this] { pump(); }));
-  if (rules_.scope == SinkScope::Leader) watchLeader();
+  if (rules_.scope != SinkScope::Leader) return;
+  watchLeader();
+  // In standby, the backlog follows the inherited cursor. A failure is reported when this node leads.
+  cursors_->load([](const Result<std::optional<SinkCursor>>&) {});
 }
 
 void HookSink::onState(const ClusterState& state) {
@@ -116,9 +119,11 @@ void HookSink::adopt(const SinkCursor& cursor) {
 
 void HookSink::awaitStart() {
   if (state_ == nullptr || !state_->exists()) return;
+  const auto inherited = inheritedCursor();
+  if (inherited && parts_.backlog) parts_.backlog->setCursor(inherited->delivered);
   const auto start = ownStart();
   if (!start) return;
-  begin({EventSeq(start->value - 1), {}, false, 0});
+  begin(inherited.value_or(SinkCursor{EventSeq(start->value - 1), {}, false, 0}));
   // Without a cursor the next run would begin later, so nothing is delivered until this one is safe.
   if (rules_.start != SinkStart::Oldest) unsaved_ = rules_.delivery.concurrency;
   save();

@@ -15,6 +15,7 @@
 
 #include "base/lifetime.hpp"
 #include "cluster/quota/event_retention.hpp"
+#include "events/batch_size.hpp"
 #include "events/crashes/crash_record.hpp"
 #include "events/crashes/suspects.hpp"
 #include "events/cursor_store.hpp"
@@ -80,6 +81,8 @@ class HookSink final : public RunningSink {
   // Returns nothing if a rebalance need not wait for this sink: it takes no partition events, is paused, has
   // failed, or is served by another node.
   std::optional<SinkProgress> progress() const;
+  // Returns the cursor with which the sink will begin if it has none of its own.
+  std::optional<SinkCursor> inheritedCursor() const { return cursors_->inherited(); }
   // Answers with the status once the cursor is known.
   void whenLoaded(Answered answered) override;
 
@@ -111,7 +114,7 @@ class HookSink final : public RunningSink {
   std::shared_ptr<const std::string> jsonOf(const ClusterEvent& event) const;
   bool takesBatchFrom(const ClusterEvent& first) const;
   void deliverBatch(Delivery first, MonotonicTime deadline);
-  void batchAnswered(const std::vector<DeliveryId>& ids, SinkAnswer answer);
+  void batchAnswered(const std::vector<DeliveryId>& ids, SinkAnswer answer, Duration took);
   void watchQuorum();
   void loseQuorum();
   void announceStart();
@@ -184,8 +187,8 @@ class HookSink final : public RunningSink {
   };
   std::deque<Notice> notices_;  // While the first is under way, its id in underWay_ is 0.
   bool startAnnounced_ = false, quorumLost_ = false;
-  std::size_t batchLimit_ = CK_SINK_MAX_BATCH;  // It is 1 after a failure, and doubles with each success.
-  EventSeq replayEnd_;                          // The sink had come this far when an operator moved it back.
+  BatchSize batchSize_{rules_.timeout};
+  EventSeq replayEnd_;                      // The sink had come this far when an operator moved it back.
   EventSeq abandoned_;                      // An operator has skipped this event while it was being retried.
   std::optional<EventSeq> leaderBehindAt_;  // In standby: the leader's cursor, while events wait behind it.
   bool leaderReported_ = false;

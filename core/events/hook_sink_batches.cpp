@@ -15,7 +15,7 @@ bool HookSink::takesBatchFrom(const ClusterEvent& first) const {
 
 void HookSink::deliverBatch(Delivery first, MonotonicTime deadline) {
   const MonotonicTime now = parts_.loop.now();
-  const std::size_t limit = suspects_.any() ? 1 : std::min(batchLimit_, port_->maxBatch());
+  const std::size_t limit = suspects_.any() ? 1 : std::min(batchSize_.get(), port_->maxBatch());
   std::vector<DeliveryId> ids;
   std::vector<OutgoingEvent> events;
   std::size_t bytes = 0;
@@ -37,24 +37,27 @@ void HookSink::deliverBatch(Delivery first, MonotonicTime deadline) {
       std::move(events), lifetime_.guard([this, ids = std::move(ids), last, now](SinkAnswer answer) {
         meters_.seconds.observe(std::chrono::duration<double>(parts_.loop.now() - now).count());
         if (parts_.crashes && ids.size() > 1) parts_.crashes->ended(last);
-        batchAnswered(ids, std::move(answer));
+        batchAnswered(ids, std::move(answer), parts_.loop.now() - now);
       }));
 }
 
 // Any event of a batch may have caused its failure, so only an event that fails alone is blamed.
-void HookSink::batchAnswered(const std::vector<DeliveryId>& ids, SinkAnswer answer) {
+void HookSink::batchAnswered(const std::vector<DeliveryId>& ids, SinkAnswer answer, Duration took) {
   const bool ok = answer.status == Status::Ok;
-  batchLimit_ = ok ? std::min<std::size_t>(2 * batchLimit_, CK_SINK_MAX_BATCH) : 1;
+  const bool failed = !ok && !isProgress(answer);
+  const bool backsOff = batchSize_.learn(ids.size(), answer, took) == BatchSize::Next::AfterBackoff;
   if (ids.size() == 1) return answered(ids.front(), std::move(answer));
   const EventSeq first = underWay_.extract(ids.front()).mapped().event->seq;
   if (parts_.crashes) parts_.crashes->ended(first);
   const std::size_t taken = ok ? ids.size() : std::min<std::size_t>(answer.done, ids.size() - 1);
   std::size_t finished = 0;
   for (std::size_t i = 0; i < taken; ++i) finished += schedule_.finish(ids[i]) ? 1 : 0;
+  const Duration pause =
+      backsOff ? std::min(rules_.delivery.backoff, rules_.delivery.maxBackoff) : answer.retryAfter;
   for (std::size_t i = taken; i < ids.size(); ++i)
-    schedule_.putBack(ids[i], parts_.loop.now(), i == taken ? answer.retryAfter : Duration());
-  if (ok && notices_.empty()) lastError_.clear();
-  if (!ok && phase_ == Phase::Running) {
+    schedule_.putBack(ids[i], parts_.loop.now(), i == taken ? pause : Duration());
+  if (!failed && notices_.empty()) lastError_.clear();
+  if (failed && phase_ == Phase::Running) {
     lastError_ = answer.text;
     meters_.retries.add(1);
     if (std::has_single_bit(++retries_))

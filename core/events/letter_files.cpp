@@ -71,38 +71,55 @@ int append(int fd, const std::string& line, off_t size) {
 
 }  // namespace
 
-LetterFiles::LetterFiles(EventLoop& loop, Workers& workers, fs::path folder)
-    : loop_(loop), workers_(workers), place_(std::make_shared<Place>()) {
+LetterFiles::LetterFiles(EventLoop& loop, Workers& workers, Log& log, fs::path folder)
+    : loop_(loop), workers_(workers), log_(log), place_(std::make_shared<Place>()) {
   place_->folder = std::move(folder);
 }
 
 void LetterFiles::keep(Letter letter, Kept kept) {
   auto answer = std::make_shared<Kept>(std::move(kept));
-  const bool taken = workers_.tryRun([&loop = loop_, place = place_, letter = std::move(letter), answer]() {
-    SinkAnswer result = write(*place, letter);
-    loop.post([answer, result = std::move(result)]() mutable { (*answer)(std::move(result)); });
-  });
+  const bool taken =
+      workers_.tryRun([&loop = loop_, &log = log_, place = place_, letter = std::move(letter), answer]() {
+        SinkAnswer result = write(*place, log, letter);
+        loop.post([answer, result = std::move(result)]() mutable { (*answer)(std::move(result)); });
+      });
   if (!taken) loop_.post([answer] { (*answer)({Status::Again, "the workers are busy", {}}); });
 }
 
-SinkAnswer LetterFiles::write(Place& place, const Letter& letter) {
+LetterFiles::Files& LetterFiles::Place::filesOf(const std::string& sink) {
+  Files fresh{LetterIndex(folder / (sink + ".1.jsonl")), LetterIndex(folder / (sink + ".jsonl"))};
+  return files.try_emplace(sink, std::move(fresh)).first->second;
+}
+
+void LetterFiles::rotateIfFull(Files& files, Log& log, const std::string& sink) {
+  const fs::path& path = files.newer.file();
+  const auto isFull = [&path] { return fs::is_regular_file(path) && fs::file_size(path) >= maxBytes; };
+  if (isFull()) files.newer.compact();
+  if (!isFull()) return;
+  const std::uint64_t lost = files.older.count();
+  fs::rename(path, files.older.file());
+  files.overwritten += lost;
+  if (lost != 0) log.error("dead_letters_overwritten", {{"sink", sink}, {"letters", lost}});
+}
+
+SinkAnswer LetterFiles::write(Place& place, Log& log, const Letter& letter) try {
   const std::lock_guard lock(place.mutex);
   std::error_code error;
   fs::create_directories(place.folder, error);
   if (error) return failedAt(place.folder, error.value());
-  const fs::path path = place.folder / (letter.sink + ".jsonl");
-  struct stat before {};
-  const bool exists = ::stat(path.c_str(), &before) == 0;
-  const bool full = exists && static_cast<std::uintmax_t>(before.st_size) >= maxBytes;
-  if (full || !exists) place.synced.erase(letter.sink);
-  if (full) fs::rename(path, place.folder / (letter.sink + ".1.jsonl"), error);
-  if (error) return failedAt(path, error.value());
+  Files& files = place.filesOf(letter.sink);
+  const fs::path& path = files.newer.file();
+  rotateIfFull(files, log, letter.sink);
+  if (!fs::exists(path)) place.synced.erase(letter.sink);
+  const bool indexed = files.newer.isCurrent();
+  const std::string line = lineOf(letter);
   const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   if (fd < 0) return failedAt(path, errno);
   struct stat now {};
   int failed = ::fstat(fd, &now) != 0 ? errno : cutTornLine(fd, now.st_size);
-  if (failed == 0) failed = append(fd, lineOf(letter), now.st_size);
+  if (failed == 0) failed = append(fd, line, now.st_size);
   ::close(fd);
+  if (failed == 0 && indexed) files.newer.appended(line);
   // A file that is there already may be that of a run which ended before this.
   const bool synced = place.synced.contains(letter.sink);
   // A new or renamed file is there after a power loss only once its folder says so, and a new folder once the
@@ -111,6 +128,8 @@ SinkAnswer LetterFiles::write(Place& place, const Letter& letter) {
   if (failed == 0 && !synced) failed = trySync(place.folder.parent_path());
   if (failed == 0) place.synced.insert(letter.sink);
   return failed == 0 ? SinkAnswer{} : failedAt(path, failed);
+} catch (const std::system_error& error) {
+  return {Status::Io, error.what(), {}};
 }
 
 }  // namespace clusterkit

@@ -5,13 +5,16 @@
 #pragma once
 
 #include <filesystem>
+#include <map>
 #include <mutex>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "events/dead_letters.hpp"
+#include "events/letters/letter_index.hpp"
 #include "runtime/event_loop.hpp"
+#include "runtime/log.hpp"
 
 namespace clusterkit {
 
@@ -19,8 +22,8 @@ class LetterFiles final : public DeadLetters {
  public:
   static constexpr std::uintmax_t maxBytes = 16 * 1024 * 1024;
 
-  // The folder is made with the first letter.
-  LetterFiles(EventLoop& loop, Workers& workers, std::filesystem::path folder);
+  // The folder is made with the first letter. `log` must outlive the workers' tasks.
+  LetterFiles(EventLoop& loop, Workers& workers, Log& log, std::filesystem::path folder);
 
   // [loop], answers there.
   void keep(Letter letter, Kept kept) override;
@@ -28,6 +31,7 @@ class LetterFiles final : public DeadLetters {
   struct Page {
     std::uint64_t total = 0;
     std::vector<std::string> letters;  // JSON objects, the newest first
+    std::uint64_t overwritten = 0;     // since the start
   };
   struct Stored {
     std::shared_ptr<const ClusterEvent> event;  // null: a gap, or a letter of an older version
@@ -41,17 +45,26 @@ class LetterFiles final : public DeadLetters {
   void erase(std::string sink, EventSeq seq, UniqueFunction<void(Result<Done>)> done);
 
  private:
+  struct Files {
+    LetterIndex older, newer;
+    std::uint64_t overwritten = 0;
+  };
   struct Place {
     std::mutex mutex;  // one letter at a time
     std::filesystem::path folder;
     std::set<std::string> synced;  // sinks whose file's name this run has made durable
+    std::map<std::string, Files> files;
+
+    Files& filesOf(const std::string& sink);
   };
-  static SinkAnswer write(Place& place, const Letter& letter);
+  static SinkAnswer write(Place& place, Log& log, const Letter& letter);
+  static void rotateIfFull(Files& files, Log& log, const std::string& sink);
   template <class T, class Work>
   void onWorker(Work work, UniqueFunction<void(Result<T>)> done);
 
   EventLoop& loop_;
   Workers& workers_;
+  Log& log_;
   const std::shared_ptr<Place> place_;  // a worker may still be at it when the node's parts go
 };
 

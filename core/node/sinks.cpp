@@ -6,7 +6,6 @@
 #include "application/partition_sink.hpp"
 #include "events/callback_sink.hpp"
 #include "events/local_cursor.hpp"
-#include "events/replicated_cursor.hpp"
 #include "isolation/isolated_plugin.hpp"
 
 namespace clusterkit {
@@ -22,6 +21,12 @@ bool touches(const facade::ReloadView& view, const std::string& section) {
 bool hasSink(const Settings& settings, const std::string& name) {
   return std::any_of(settings.sinks.begin(), settings.sinks.end(),
                      [&](const SinkSettings& sink) { return sink.rules.name == name; });
+}
+
+std::vector<SinkRules> rulesOfSinks(const Settings& settings) {
+  std::vector<SinkRules> rules;
+  for (const SinkSettings& sink : settings.sinks) rules.push_back(sink.rules);
+  return rules;
 }
 
 bool sameValues(const ConfigSection& a, const ConfigSection& b) {
@@ -62,7 +67,7 @@ Sinks::Sinks(NodeBase& base, PluginStack& stack, Settings& settings, std::vector
       stack_(stack),
       settings_(settings),
       plugins_(plugins),
-      deadLetters_(base.loop, base.diskWorker, settings.node.dataDir / "dead-letters") {
+      deadLetters_(base.loop, base.diskWorker, base.log, settings.node.dataDir / "dead-letters") {
   for (std::size_t i = 0; i < plugins_.size(); ++i) {
     if (use == SinkUse::Run && recallCrashes(settings_.sinks[i], plugins_[i]))
       ports_.push_back(std::make_unique<AbsentSink>(base_.loop));
@@ -101,11 +106,11 @@ std::unique_ptr<SinkPort> Sinks::makeSink(const SinkSettings& sink, const Chosen
 EventJournal::NewSink Sinks::placed(const SinkSettings& sink, const ChosenPlugin& plugin,
                                     std::unique_ptr<SinkPort> port, std::shared_ptr<CrashRecord> crashes) {
   std::unique_ptr<CursorStore> cursors;
-  if (sink.rules.scope == SinkScope::Leader)
-    cursors = std::make_unique<ReplicatedCursor>(base_.loop, base_.coordinator, sink.rules.name);
+  if (sink.rules.copies())
+    cursors = std::make_unique<LocalCursor>(stack_.store(), sink.rules.name + ".drops");
   else
-    cursors = std::make_unique<LocalCursor>(stack_.store(),
-                                            sink.rules.name + (sink.rules.copies() ? ".drops" : ""));
+    cursors =
+        std::make_unique<ScopedCursor>(base_.loop, base_.coordinator, stack_.store(), sink.rules, nodeStart_);
   return {sink.rules,
           {sink.plugin, plugin.version, plugin.file},
           std::move(port),
@@ -122,8 +127,11 @@ EventJournal::NewSink Sinks::probedSink(const SinkSettings& sink, const ChosenPl
   return placed(sink, plugin, std::move(port), crashRecordOf(sink, plugin));
 }
 
-void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
+void Sinks::start(NodeRun run, NodeStart nodeStart, ReloadTurns& turns, SinkSource source, Hooks hooks,
                   std::vector<DataHook> dataHooks) {
+  nodeStart_ = nodeStart;
+  roster_ = std::make_unique<SinkRoster>(stack_.store(), base_.coordinator, base_.log, run,
+                                         rulesOfSinks(settings_));
   removeUnusedBacklogs();
   EventJournal::Parts parts{base_.loop,        base_.workers,    base_.log,    base_.metrics,
                             base_.coordinator, base_.eventLines, deadLetters_, run};
@@ -153,6 +161,11 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
                                              base_.metrics);
   callbacks_ = port.get();
   journal_->add({std::move(rules), {}, std::move(port), std::make_unique<ForgottenCursor>()});
+}
+
+void Sinks::reconfigure() {
+  listLocalSinks();
+  roster_->update(rulesOfSinks(settings_));
 }
 
 void Sinks::awaitHooks(const void* node) {
@@ -220,11 +233,24 @@ void Sinks::noteChangedFiles(const std::string& sink, const ChosenPlugin& plugin
   }
 }
 
-void Sinks::prepare(Reload::Prepared& prepared, const std::vector<ChosenPlugin>& plugins) {
+void Sinks::noteReplacedPlugin(const std::string& sink, ChosenPlugin& plugin,
+                               facade::ReloadView& view) const {
+  for (std::size_t i = 0; i < settings_.sinks.size(); ++i) {
+    if (settings_.sinks[i].rules.name != sink || plugins_[i].sha256 == plugin.sha256) continue;
+    plugin.sha256 = plugins_[i].sha256;
+    view.notes.push_back(plugin.file + " was replaced; to load it, run clusterkit sink reload " + sink);
+    base_.log.warn("sink_plugin_replaced", {{"sink", sink}, {"remedy", view.notes.back()}});
+  }
+}
+
+void Sinks::prepare(Reload::Prepared& prepared, std::vector<ChosenPlugin>& plugins) {
   for (std::size_t i = 0; i < prepared.settings.sinks.size(); ++i) {
     SinkSettings sink = prepared.settings.sinks[i];
     noteChangedFiles(sink.rules.name, plugins[i], prepared.view);
-    if (!touches(prepared.view, "sink." + sink.rules.name) && !needsNewInstance(sink, plugins[i])) continue;
+    if (!touches(prepared.view, "sink." + sink.rules.name) && !needsNewInstance(sink, plugins[i])) {
+      noteReplacedPlugin(sink.rules.name, plugins[i], prepared.view);
+      continue;
+    }
     const bool isNew = !hasSink(settings_, sink.rules.name);
     if (isNew && sink.rules.start == SinkStart::New) sink.rules.start = SinkStart::Next;
     prepared.sinks.push_back(probedSink(sink, plugins[i]));
@@ -238,7 +264,14 @@ void Sinks::exchange(Reload::Prepared& prepared, std::function<void(std::vector<
   for (const SinkSettings& sink : settings_.sinks) {
     if (hasSink(prepared.settings, sink.rules.name)) continue;
     ++exchange->open;
-    journal_->remove(sink.rules.name, deadline, [exchange] { exchange->end(); });
+    journal_->remove(sink.rules.name, deadline, [this, exchange, &prepared, rules = sink.rules] {
+      roster_->reportRemoved(rules, [exchange, &prepared, name = rules.name](std::uint64_t events) {
+        if (events != 0)
+          prepared.view.notes.push_back("sink " + name + " was removed with up to " + std::to_string(events) +
+                                        (events == 1 ? " event" : " events") + " that it had not delivered");
+        exchange->end();
+      });
+    });
   }
   for (EventJournal::NewSink& sink : std::exchange(prepared.sinks, {})) {
     sink.by = prepared.by;
@@ -271,6 +304,7 @@ void Sinks::sinkTaken(ChosenSink sink) {
     if (section.kind == "sink" && section.instance == name) section = sink.settings.section;
   for (SinkSettings& present : settings_.sinks)
     if (present.rules.name == name) present = std::move(sink.settings);
+  roster_->update(rulesOfSinks(settings_));
 }
 
 void Sinks::stop(MonotonicTime deadline, Task done) {

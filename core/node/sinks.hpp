@@ -7,6 +7,8 @@
 #include <vector>
 
 #include "clusterkit/hooks.hpp"
+#include "events/cursors/scoped_cursor.hpp"
+#include "events/cursors/sink_roster.hpp"
 #include "events/event_journal.hpp"
 #include "events/letter_files.hpp"
 #include "node/reload/reload.hpp"
@@ -29,7 +31,7 @@ class Sinks {
         SinkUse use);
 
   // Starts delivery to all sinks. Throws PluginError if a sink cannot start.
-  void start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
+  void start(NodeRun run, NodeStart nodeStart, ReloadTurns& turns, SinkSource source, Hooks hooks,
              std::vector<DataHook> dataHooks);
   // Returns the API for sinks, which any thread may use. Call it after start().
   facade::SinkApi& api() { return *control_; }
@@ -37,13 +39,14 @@ class Sinks {
   std::vector<SinkProgress> progress() const { return journal_->progress(); }
 
   // Creates and probes the sinks that a reload adds or changes, and appends them to `prepared.sinks`. Call it
-  // on a worker thread while holding the reload turn. Throws ConfigError or PluginError.
-  void prepare(Reload::Prepared& prepared, const std::vector<ChosenPlugin>& plugins);
+  // on a worker thread while holding the reload turn. Throws ConfigError or PluginError. An entry of
+  // `plugins` whose sink keeps running gets the hash of the file that is loaded.
+  void prepare(Reload::Prepared& prepared, std::vector<ChosenPlugin>& plugins);
   // Removes, adds and replaces sinks as `prepared` says. `done` gets one message for each sink that failed to
   // start.
   void exchange(Reload::Prepared& prepared, std::function<void(std::vector<std::string>)> done);
   // Applies the current settings after a reload.
-  void reconfigure() { listLocalSinks(); }
+  void reconfigure();
   // Stops all sinks, waiting for them until `deadline` at most, and then calls `done`.
   void stop(MonotonicTime deadline, Task done);
   // See CallbackSink::awaitHooks(). Call it after the loop has ended.
@@ -61,6 +64,7 @@ class Sinks {
   void listLocalSinks();
   void removeUnusedBacklogs();
   void noteChangedFiles(const std::string& sink, const ChosenPlugin& plugin, facade::ReloadView& view) const;
+  void noteReplacedPlugin(const std::string& sink, ChosenPlugin& plugin, facade::ReloadView& view) const;
 
   NodeBase& base_;
   PluginStack& stack_;
@@ -72,6 +76,8 @@ class Sinks {
   std::vector<std::unique_ptr<SinkPort>> ports_;
   // These are the crash records that the node found at its start, by sink name.
   std::map<std::string, std::shared_ptr<CrashRecord>> crashes_;
+  NodeStart nodeStart_ = NodeStart::First;
+  std::unique_ptr<SinkRoster> roster_;
   std::unique_ptr<EventJournal> journal_;
   CallbackSink* callbacks_ = nullptr;  // The journal owns it.
   std::unique_ptr<SinkReload> reload_;

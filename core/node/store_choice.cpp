@@ -10,6 +10,7 @@
 #include "datadir/recorded_options.hpp"
 #include "datadir/store_change.hpp"
 #include "datadir/store_places.hpp"
+#include "events/cursors/sink_roster.hpp"
 #include "host/ports/restore_mark.hpp"
 #include "node/access_memory.hpp"
 #include "node/settings_view.hpp"
@@ -29,8 +30,9 @@ CheckedOptions storeOptionsIn(const std::filesystem::path& home, Settings settin
 
 // Lists the named values that the host may have stored. Raft stores none of its own.
 std::vector<std::string> namesOfTheCore(BlockingStore& store, const Settings& settings) {
-  std::set<std::string> names{std::string(kIdentityName), std::string(kLocalSinks), kAccessName,
-                              kRestoreMarkName,           kOldCopyMarkName,         kLogRecordName};
+  std::set<std::string> names{
+      std::string(kIdentityName), std::string(kLocalSinks), kAccessName,    kRestoreMarkName,
+      kOldCopyMarkName,           kLogRecordName,           kSinkRosterName};
   std::istringstream listed(store.value(std::string(kLocalSinks)).value_or(""));
   for (std::string sink; std::getline(listed, sink);) names.insert(nameOfLocalCursor(sink));
   for (const SinkSettings& sink : settings.sinks) names.insert(nameOfLocalCursor(sink.rules.name));

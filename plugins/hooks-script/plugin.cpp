@@ -18,19 +18,27 @@ std::unique_ptr<BatchingSink> makeRunner(Host host, Settings settings) {
   return std::make_unique<PerEventRunner>(host, std::move(settings));
 }
 
+// For want of descriptors, processes or memory nothing can be said about the event.
+template <class Deliver>
+Verdict retryOnShortage(const Deliver& deliver) try {
+  return deliver();
+} catch (const std::system_error& e) {
+  return retry(e.what());
+} catch (const std::bad_alloc&) {
+  return retry("out of memory");
+}
+
 class ScriptSink final : public BatchingSink {
  public:
   static constexpr const ck_option* options = kOptions;
 
   explicit ScriptSink(const Setup& setup) : runner_(makeRunner(setup.host, readSettings(setup.config))) {}
   std::uint32_t maxBatch() const noexcept override { return runner_->maxBatch(); }
-  // For want of descriptors, processes or memory nothing can be said about the event.
-  Verdict deliverBatch(SinkBatch& batch) override try {
-    return runner_->deliverBatch(batch);
-  } catch (const std::system_error& e) {
-    return retry(e.what());
-  } catch (const std::bad_alloc&) {
-    return retry("out of memory");
+  Verdict deliver(const Event& event) override {
+    return retryOnShortage([&] { return runner_->deliver(event); });
+  }
+  Verdict deliverBatch(SinkBatch& batch) override {
+    return retryOnShortage([&] { return runner_->deliverBatch(batch); });
   }
   void cancel() override { runner_->cancel(); }
 

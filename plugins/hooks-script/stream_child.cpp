@@ -21,11 +21,12 @@ Launch launchOf(const Settings& settings) {
 
 }  // namespace
 
-StreamChild::StreamChild(Host host, const Settings& settings)
+StreamChild::StreamChild(Host host, const Settings& settings, StreamLedger ledger)
     : host_(host),
       settings_(settings),
       output_(host, settings.name, settings.maxOutput),
-      process_(host, launchOf(settings), output_) {
+      process_(host, launchOf(settings), output_),
+      ledger_(std::move(ledger)) {
   // A new thread takes over this one's mask; signals of the process are none of its business.
   sigset_t all, before;
   sigfillset(&all);
@@ -59,30 +60,34 @@ void StreamChild::waitEnd() {
   if (thread_.joinable()) thread_.join();
 }
 
-Verdict StreamChild::deliver(SinkBatch& batch) {
-  std::size_t open = batch.events.size();
-  std::vector<Waiter> waiters(open, Waiter{batch.events.front().deadline(), std::nullopt, open});
-  std::map<std::uint64_t, Waiter*> added;
-  std::string lines;
+StreamLedger StreamChild::verdicts() const {
+  const std::lock_guard lock(mutex_);
+  StreamLedger kept = ledger_;
+  kept.forgetWaiting();
+  return kept;
+}
+
+Verdict StreamChild::deliver(SinkBatch& batch, Kind kind) {
+  Waiter waiter{batch.events.front().seq(), batch.events.front().deadline(), {}};
   std::unique_lock lock(mutex_);
   if (!refusal_.empty()) return retry(refusal_);
-  for (const Event& event : batch.events) {
-    if (waiting_.contains(event.seq()) || !added.emplace(event.seq(), &waiters[added.size()]).second)
-      return retry("the script has this event already");
-    lines.append(event.json()).append("\n");
-  }
-  outbox_ += lines;
-  waiting_.merge(added);
+  if (std::ranges::count(waiters_, waiter.seq, &Waiter::seq) != 0)
+    return retry("the script has this event already");
+  if (waiters_.empty() && kind == Kind::Single) ledger_.forgetVerdicts(waiter.seq, waiter.seq);
+  if (waiters_.empty() && kind == Kind::Batch) ledger_.forgetVerdicts(0, waiter.seq - 1);
+  const StreamLedger::Positions positions = ledger_.open(batch.events, outbox_);
+  for (const std::uint64_t position : positions)
+    if (ledger_.waiting(position)) waiter.open.insert(position);
+  waiter.released = waiter.open.empty();
+  waiters_.push_back(&waiter);
   newest_ = batch.events.back().seq();
   lock.unlock();
   wake_.raise();
   lock.lock();
-  answered_.wait(lock, [&] { return open == 0 || !refusal_.empty(); });
-  for (const Waiter& waiter : waiters) {
-    if (waiter.verdict->status != CK_OK) return *waiter.verdict;
-    ++batch.done;
-  }
-  return ack();
+  answered_.wait(lock, [&] { return waiter.released; });
+  std::erase(waiters_, &waiter);
+  if (auto verdict = ledger_.close(positions, batch.done)) return *std::move(verdict);
+  return refusal_.empty() ? Verdict{CK_AGAIN, "the script is still working"} : retry(refusal_);
 }
 
 void StreamChild::serve() noexcept {
@@ -103,7 +108,7 @@ void StreamChild::run() {
     readAcks();
     if (stop_) {
       end(kStopGrace, "the sink is stopping");
-    } else if (const auto seq = overdue()) {
+    } else if (const auto seq = checkDeadlines()) {
       host_.log(CK_LOG_WARN, "script_hangs", {{"script", settings_.name}, {"seq", *seq}});
       end(settings_.killAfter,
           "deadline of event " + std::to_string(*seq) + " exceeded, the script is restarted");
@@ -127,16 +132,21 @@ void StreamChild::readAcks() {
 void StreamChild::onAckLine(const LineSplitter::Piece& piece) {
   const auto answer = piece.whole ? parseAckLine(piece.text) : std::nullopt;
   std::unique_lock lock(mutex_);
-  const auto found = answer ? waiting_.find(answer->seq) : waiting_.end();
-  if (found == waiting_.end()) {
+  const auto position =
+      answer && refusal_.empty() ? ledger_.respond(answer->seq, answer->verdict) : std::nullopt;
+  if (!position) {
     const bool late = !refusal_.empty();
     lock.unlock();
     if (!late) ignoreLine(piece.text);
     return;
   }
-  found->second->verdict = answer->verdict;
-  if (--found->second->open == 0) answered_.notify_all();
-  waiting_.erase(found);
+  for (Waiter* waiter : waiters_) {
+    if (waiter->released || *position > *waiter->open.rbegin()) continue;
+    waiter->progress = true;
+    waiter->open.erase(*position);
+    waiter->released = waiter->open.empty();
+    if (waiter->released) answered_.notify_all();
+  }
   useful_ = true;
   badInARow_ = 0;
 }
@@ -155,16 +165,21 @@ void StreamChild::ignoreLine(std::string_view line) {
 std::uint64_t StreamChild::nextDeadline() const {
   const std::lock_guard lock(mutex_);
   std::uint64_t next = 0;
-  for (const auto& [seq, waiter] : waiting_)
-    if (waiter->deadline != 0 && (next == 0 || waiter->deadline < next)) next = waiter->deadline;
+  for (const Waiter* waiter : waiters_)
+    if (!waiter->released && waiter->deadline != 0 && (next == 0 || waiter->deadline < next))
+      next = waiter->deadline;
   return next;
 }
 
-std::optional<std::uint64_t> StreamChild::overdue() const {
+std::optional<std::uint64_t> StreamChild::checkDeadlines() {
   const std::lock_guard lock(mutex_);
   const std::uint64_t now = host_.now();
-  for (const auto& [seq, waiter] : waiting_)
-    if (waiter->deadline != 0 && waiter->deadline <= now) return seq;
+  for (Waiter* waiter : waiters_) {
+    if (waiter->released || waiter->deadline == 0 || waiter->deadline > now) continue;
+    if (!waiter->progress) return ledger_.waiting(*waiter->open.begin());
+    waiter->released = true;
+    answered_.notify_all();
+  }
   return std::nullopt;
 }
 
@@ -176,8 +191,7 @@ void StreamChild::end(std::chrono::nanoseconds grace, const std::string& why) {
 void StreamChild::refuseAll(const std::string& why) {
   const std::lock_guard lock(mutex_);
   if (refusal_.empty()) refusal_ = why;
-  for (const auto& [seq, waiter] : waiting_) waiter->verdict = retry(why);
-  waiting_.clear();
+  for (Waiter* waiter : waiters_) waiter->released = true;
   outbox_.clear();
   answered_.notify_all();
 }

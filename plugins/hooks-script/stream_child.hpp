@@ -6,17 +6,19 @@
 #include <clusterkit/sink.hpp>
 #include <condition_variable>
 #include <cstdint>
-#include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "line_splitter.hpp"
 #include "os/pipe.hpp"
 #include "output_log.hpp"
 #include "script_process.hpp"
 #include "settings.hpp"
+#include "stream_ledger.hpp"
 
 namespace clusterkit::script {
 
@@ -25,11 +27,14 @@ class StreamChild {
   static constexpr std::uint64_t kMostBadLines = 100;  // in a row; then the script is restarted
 
   // Starts the script. Throws what Child throws. `settings` must outlive this.
-  StreamChild(Host host, const Settings& settings);
+  StreamChild(Host host, const Settings& settings, StreamLedger ledger);
   ~StreamChild();  // stops the script and waits for its end
 
   // Returns when the script has answered all events, the deadline has passed or the script has ended. [pool]
-  Verdict deliver(SinkBatch& batch);
+  // A script that is making progress at the deadline keeps its events, and the result is CK_AGAIN. A single event
+  // may be one that an operator wants again, so a verdict from an earlier batch does not apply to it.
+  enum class Kind : std::uint8_t { Batch, Single };
+  Verdict deliver(SinkBatch& batch, Kind kind);
 
   // Answers all deliveries with retry and ends the script. [any]
   void stop();
@@ -41,12 +46,15 @@ class StreamChild {
   // After waitEnd: why it ended, and whether it had answered any event.
   const std::string& reason() const { return reason_; }
   bool wasUseful() const { return useful_; }
+  // After waitEnd: the verdicts that the host has not heard yet, for the next life.
+  StreamLedger verdicts() const;
 
  private:
   struct Waiter {
-    std::uint64_t deadline;
-    std::optional<Verdict> verdict;
-    std::size_t& open;  // This many events of its batch have no verdict yet.
+    std::uint64_t seq, deadline;   // The number is that of its first event.
+    std::set<std::uint64_t> open;  // The events at these positions have no verdict yet.
+    bool progress = false;         // The script has responded to one of them, or to an event ahead of them.
+    bool released = false;
   };
 
   void serve() noexcept;
@@ -56,7 +64,7 @@ class StreamChild {
   void onAckLine(const LineSplitter::Piece& piece);
   void ignoreLine(std::string_view line);
   std::uint64_t nextDeadline() const;
-  std::optional<std::uint64_t> overdue() const;  // an event that waits past its deadline
+  std::optional<std::uint64_t> checkDeadlines();  // returns an event at which the script hangs
   void end(std::chrono::nanoseconds grace, const std::string& why);
   void refuseAll(const std::string& why);
 
@@ -73,10 +81,11 @@ class StreamChild {
   WakeFlag wake_;
   mutable std::mutex mutex_;
   std::condition_variable answered_;
-  std::map<std::uint64_t, Waiter*> waiting_;  // by seq
-  std::string outbox_;                        // at most one line for each of waiting_
-  std::uint64_t newest_ = 0;                  // the last event in outbox_
-  std::string refusal_;                       // why nothing is accepted any more; empty while it is
+  StreamLedger ledger_;
+  std::vector<Waiter*> waiters_;
+  std::string outbox_;        // at most one line for each event of ledger_
+  std::uint64_t newest_ = 0;  // the last event in outbox_
+  std::string refusal_;       // why nothing is accepted any more; empty while it is
   std::thread thread_;
 };
 

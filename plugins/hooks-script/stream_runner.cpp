@@ -23,7 +23,14 @@ void StreamRunner::replaceCurrent(std::shared_ptr<StreamChild> child) {
   child_.swap(child);
 }
 
-Verdict StreamRunner::deliverBatch(SinkBatch& batch) try {
+Verdict StreamRunner::deliver(const Event& event) {
+  SinkBatch one{{event}};
+  return send(one, StreamChild::Kind::Single);
+}
+
+Verdict StreamRunner::deliverBatch(SinkBatch& batch) { return send(batch, StreamChild::Kind::Batch); }
+
+Verdict StreamRunner::send(SinkBatch& batch, StreamChild::Kind kind) try {
   std::shared_ptr<StreamChild> child;
   {
     const std::lock_guard lock(starting_);
@@ -38,7 +45,7 @@ Verdict StreamRunner::deliverBatch(SinkBatch& batch) try {
     child = current();
     if (cancelled_) child->stop();  // cancel may have come before it could see this child
   }
-  return child->deliver(batch);
+  return child->deliver(batch, kind);
 } catch (const LaunchFailure& failure) {
   host_.log(CK_LOG_ERROR, "script_not_run",
             {{"seq", batch.events.front().seq()}, {"reason", failure.what()}});
@@ -47,7 +54,7 @@ Verdict StreamRunner::deliverBatch(SinkBatch& batch) try {
 
 void StreamRunner::start() {
   try {
-    replaceCurrent(std::make_shared<StreamChild>(host_, settings_));
+    replaceCurrent(std::make_shared<StreamChild>(host_, settings_, verdicts_));
   } catch (const std::exception& e) {
     pause(e.what());
     throw;
@@ -59,6 +66,7 @@ void StreamRunner::buryEnded() {
   const auto child = current();
   if (!child || child->accepting()) return;
   child->waitEnd();
+  verdicts_ = child->verdicts();
   replaceCurrent(nullptr);
   if (child->wasUseful()) lives_ = 0;
   pause(child->reason());

@@ -19,10 +19,12 @@ class StreamRunner final : public BatchingSink {
 
   StreamRunner(Host host, Settings settings);
   std::uint32_t maxBatch() const noexcept override { return settings_.batch; }
+  Verdict deliver(const Event& event) override;     // [pool], several at once
   Verdict deliverBatch(SinkBatch& batch) override;  // [pool], several at once
   void cancel() override;                           // [any]
 
  private:
+  Verdict send(SinkBatch& batch, StreamChild::Kind kind);
   std::shared_ptr<StreamChild> current();
   void replaceCurrent(std::shared_ptr<StreamChild> child);
   void start();
@@ -37,6 +39,7 @@ class StreamRunner final : public BatchingSink {
   std::uint64_t nextStart_ = 0;
   unsigned lives_ = 0;  // that ended, since one has answered an event
   std::string lastEnd_;
+  StreamLedger verdicts_;  // that the last life has left
 
   std::mutex mutex_;  // held shortly; changes of child_ need both
   std::shared_ptr<StreamChild> child_;

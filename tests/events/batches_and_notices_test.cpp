@@ -42,14 +42,14 @@ TEST_F(SinkBatches, AreLimitedInBytes) {
   EXPECT_THAT(port_->batches, ElementsAre(2, 1));
 }
 
-TEST_F(SinkBatches, ContinueAfterTheEventsThatAreDoneAndGrowAgain) {
+TEST_F(SinkBatches, ContinueAfterTheEventsThatAreDone) {
   startWith(10);
   port_->answer({Status::Retry, "busy", 5s, {}, 3});
   EXPECT_EQ(sink_->status().delivered, EventSeq(3));
   EXPECT_THAT(port_->open, testing::IsEmpty());
   scheduler_.runFor(5s);
   answerAll();
-  EXPECT_THAT(port_->batches, ElementsAre(8, 1, 2, 4));
+  EXPECT_THAT(port_->batches, ElementsAre(8, 7));
 }
 
 TEST_F(SinkBatches, GiveUpOnlyTheEventThatTheReceiverRejects) {

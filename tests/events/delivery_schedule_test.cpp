@@ -285,5 +285,15 @@ TEST(SinkCursor, IsReadableTextAndNothingElseIsTakenForOne) {
     EXPECT_FALSE(decodeCursor(bad)) << bad;
 }
 
+TEST(GapEvent, HasAStableIdThatNoRealEventHas) {
+  test::History history(2);
+  for (int i = 0; i < 5; ++i) history.value("k");
+  const auto gap = [&] { return DeliverySchedule(DeliveryRules()).next(history.state, {}, 1).at(0).event; };
+  ASSERT_TRUE(std::holds_alternative<Gap>(gap()->body));
+  EXPECT_EQ(gap()->id, gap()->id);
+  for (std::uint64_t seq = 1; seq <= 5; ++seq)
+    EXPECT_NE(gap()->id, eventId(history.state.facts->id, EventSeq(seq)));
+}
+
 }  // namespace
 }  // namespace clusterkit

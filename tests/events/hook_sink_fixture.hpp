@@ -114,7 +114,7 @@ class HookSinkTest : public ::testing::Test {
   HookSinkTest() {
     char name[] = "/tmp/clusterkit-letters-XXXXXX";
     folder_ = ::mkdtemp(name);
-    letters_ = std::make_unique<LetterFiles>(loop_, workers_, folder_);
+    letters_ = std::make_unique<LetterFiles>(loop_, workers_, log_, folder_);
     rules_.name = "audit";
   }
   ~HookSinkTest() override {

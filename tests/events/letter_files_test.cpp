@@ -7,7 +7,9 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <random>
 
+#include "runtime/line_log.hpp"
 #include "runtime/workers.hpp"
 #include "support/simulated_loop.hpp"
 #include "support/temp_dir.hpp"
@@ -48,10 +50,11 @@ class LetterFilesTest : public ::testing::Test {
   Scheduler scheduler_{1};
   SimulatedLoop loop_{scheduler_};
   LoopWorkers workers_{loop_};
+  LineLog log_{{LogFormat::Text, LogLevel::Error, "/dev/null", {}}};
 };
 
 TEST_F(LetterFilesTest, TheFirstLetterMakesTheNamesOfFileAndFolderDurable) {
-  LetterFiles files(loop_, workers_, letters_);
+  LetterFiles files(loop_, workers_, log_, letters_);
   EXPECT_EQ(keep(files), Status::Ok);
   EXPECT_THAT(synced(), UnorderedElementsAre(letters_, folder_.path()));
   EXPECT_EQ(keep(files), Status::Ok);
@@ -62,14 +65,14 @@ TEST_F(LetterFilesTest, TheFirstLetterMakesTheNamesOfFileAndFolderDurable) {
 TEST_F(LetterFilesTest, AFileThatAKilledRunHasBegunIsMadeDurableByTheNext) {
   std::filesystem::create_directories(letters_);
   std::ofstream(letters_ / "audit.jsonl") << "{}\n";
-  LetterFiles files(loop_, workers_, letters_);
+  LetterFiles files(loop_, workers_, log_, letters_);
   EXPECT_EQ(keep(files), Status::Ok);
   EXPECT_THAT(synced(), UnorderedElementsAre(letters_, folder_.path()));
 }
 
 TEST_F(LetterFilesTest, ALetterThatACrashHasTornIsCutOffHoweverMuchItLooksLikeOthers) {
   const std::filesystem::path file = letters_ / "audit.jsonl";
-  LetterFiles files(loop_, workers_, letters_);
+  LetterFiles files(loop_, workers_, log_, letters_);
   ASSERT_EQ(keep(files), Status::Ok);
   const std::string plain = test::readFile(file);
   ASSERT_EQ(keep(files, "\"}\n" + plain + std::string(9000, 'x') + "\n" + plain), Status::Ok);
@@ -79,6 +82,44 @@ TEST_F(LetterFilesTest, ALetterThatACrashHasTornIsCutOffHoweverMuchItLooksLikeOt
     std::ofstream(file) << both.substr(0, size);
     ASSERT_EQ(keep(files), Status::Ok);
     EXPECT_EQ(test::readFile(file), size < plain.size() ? plain : plain + plain) << size;
+  }
+}
+
+TEST_F(LetterFilesTest, CountsTheLettersThatTheSizeLimitOverwrites) {
+  LetterFiles files(loop_, workers_, log_, letters_);
+  std::filesystem::create_directories(letters_);
+  std::ofstream(letters_ / "audit.1.jsonl") << "{}\n{}\n{}\n";
+  std::ofstream(letters_ / "audit.jsonl") << std::string(LetterFiles::maxBytes, 'x') << "\n{}\n";
+  ASSERT_EQ(keep(files), Status::Ok);
+  LetterFiles::Page page;
+  files.list("audit", 1, 1, [&](Result<LetterFiles::Page> listed) { page = listed.value(); });
+  scheduler_.runFor(std::chrono::seconds(0));
+  EXPECT_EQ(page.overwritten, 3U);
+  EXPECT_EQ(page.total, 3U);
+  EXPECT_THAT(page.letters, testing::ElementsAre(testing::HasSubstr("cannot be read")));
+}
+
+TEST_F(LetterFilesTest, KeepsOneLinePerRemainingLetterWhenLettersComeAndGo) {
+  const std::filesystem::path file = folder_.path() / "letters";
+  LetterIndex index(file);
+  std::mt19937 random(7);
+  std::vector<std::string> wanted;
+  for (int step = 0; step < 400; ++step) {
+    const EventSeq seq(random() % 60 + 1);
+    const std::string end = R"(","event":{"seq":)" + std::to_string(seq.value) + "}}";
+    if (step < 100 || random() % 3 == 0) {
+      wanted.insert(wanted.begin(), R"({"reason":")" + std::string(random() % 600, 'x') + end);
+      std::ofstream(file, std::ios::app) << wanted.front() << '\n';
+      if (step % 2 == 1) index.appended(wanted.front() + '\n');
+      ASSERT_EQ(index.find(seq), wanted.front());
+    } else {
+      index.erase(seq);
+      std::erase_if(wanted, [&](const std::string& line) { return line.ends_with(end); });
+      ASSERT_EQ(index.find(seq), "");
+    }
+    ASSERT_EQ(index.newest(0, 1000), wanted);
+    ASSERT_EQ(LetterIndex(file).newest(0, 1000), wanted);
+    ASSERT_EQ(std::ranges::count(test::readFile(file), '\n'), std::ssize(wanted));
   }
 }
 

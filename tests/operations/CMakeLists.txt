@@ -1,4 +1,4 @@
-foreach(name routine remedies services)
+foreach(name routine remedies services sinks)
   add_test(NAME operations_${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${CMAKE_BINARY_DIR})
   set_tests_properties(operations_${name} PROPERTIES LABELS e2e TIMEOUT 900 COST 100)
   if(CLUSTERKIT_SANITIZE)

@@ -12,12 +12,28 @@ namespace {
 
 constexpr Duration kStopCheckInterval = std::chrono::milliseconds(250);
 
+// Events that the state has dropped are only in the backlogs of the nodes that have applied them.
+std::string riskOfSinks(const ClusterState& state, const std::vector<SinkView>& sinks) {
+  std::string text;
+  for (const SinkView& sink : sinks) {
+    const SinkCursor* cursor = sink.scope == "leader" ? state.sinkCursors.find(sink.name) : nullptr;
+    if (cursor == nullptr || cursor->delivered.value + 1 >= state.oldestEvent().value) continue;
+    text += "; sink " + sink.name + " has scope = leader and is " +
+            std::to_string(state.nextEvent.value - 1 - cursor->delivered.value) +
+            " events behind: let it catch up first, because a node that was stopped meanwhile may lose them "
+            "when it becomes the leader";
+  }
+  return text;
+}
+
 struct StopCheck {
   const Cluster& api;
+  SinkApi& sinks;
   NodeId node;
   MonotonicTime waitsUntil;
 
   void operator()(Responder& responder) const;
+  void finish(Responder& responder, const StopVerdict& verdict) const;
   Response responseOf(const StopVerdict& verdict) const {
     JsonText json;
     json.beginObject()
@@ -46,11 +62,21 @@ class NextStopCheck final : public LongPoll {
   const MonotonicTime due_;
 };
 
+// The cursors of removed sinks stay in the state, so only the sinks of this node count.
+void StopCheck::finish(Responder& responder, const StopVerdict& verdict) const {
+  if (api.reader.state()->sinkCursors.size() == 0) return responder.respond(responseOf(verdict));
+  sinks.listSinks(answerTo<std::vector<SinkView>>(
+      responder, [check = *this, verdict](const std::vector<SinkView>& views) {
+        StopVerdict full = verdict;
+        full.reason += riskOfSinks(*check.api.reader.state(), views);
+        return check.responseOf(full);
+      }));
+}
+
 void StopCheck::operator()(Responder& responder) const {
   auto done = withAnswer<StopVerdict>(responder, [check = *this](Responder& to, StopVerdict verdict) {
     const MonotonicTime now = std::chrono::steady_clock::now();
-    if (verdict.canStop || verdict.permanent || now >= check.waitsUntil)
-      return to.respond(check.responseOf(verdict));
+    if (verdict.canStop || verdict.permanent || now >= check.waitsUntil) return check.finish(to, verdict);
     const MonotonicTime due = std::min(now + kStopCheckInterval, check.waitsUntil);
     to.poll(due, std::make_unique<NextStopCheck>(check, std::move(verdict), due));
   });
@@ -61,9 +87,9 @@ void StopCheck::operator()(Responder& responder) const {
 
 void addCanStopRoute(Router& router, const Backends& backends) {
   router.add({Method::get, "/v1/nodes/{id}/can-stop", RequiredAccess::read(AccessArea::Nodes), 0,
-              [&api = backends.cluster](Call& call) {
+              [&api = backends.cluster, &sinks = backends.sinks](Call& call) {
                 const Duration wait = waitIn(Query(call.request.query, {"wait"}), Duration());
-                StopCheck{api, call.path[0], std::chrono::steady_clock::now() + wait}(call.responder);
+                StopCheck{api, sinks, call.path[0], std::chrono::steady_clock::now() + wait}(call.responder);
               }});
 }
 

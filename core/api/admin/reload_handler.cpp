@@ -38,6 +38,8 @@ Response reloadResponse(const ReloadView& view) {
         .endObject();
   json.endArray().key("problems").beginArray();
   for (const std::string& problem : view.problems) json.string(problem);
+  if (!view.notes.empty()) json.endArray().key("notes").beginArray();
+  for (const std::string& note : view.notes) json.string(note);
   json.endArray().endObject();
   return jsonResponse(json.take());
 }

@@ -51,7 +51,9 @@ Response sinksResponse(const std::vector<SinkView>& sinks) {
 
 Response deadLettersResponse(const DeadLetterPage& page) {
   JsonText json;
-  json.beginObject().field("total", page.total).key("letters").beginArray();
+  json.beginObject().field("total", page.total);
+  if (page.overwritten != 0) json.field("overwritten", page.overwritten);
+  json.key("letters").beginArray();
   for (const std::string& letter : page.letters) json.raw(letter);
   return jsonResponse(json.endArray().endObject().take());
 }

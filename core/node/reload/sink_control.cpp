@@ -96,7 +96,8 @@ void JournalControl::listDeadLetters(std::string name, std::uint64_t offset, std
     if (!journal_.has(name)) return done(failureOf(noSuchSink(name)));
     letters_.list(name, offset, limit, [done](Result<LetterFiles::Page> page) {
       if (!page) return done(failureOf(page.failure()));
-      done(facade::DeadLetterPage{page.value().total, std::move(page.value().letters)});
+      done(facade::DeadLetterPage{page.value().total, std::move(page.value().letters),
+                                  page.value().overwritten});
     });
   }));
 }

@@ -1,0 +1,134 @@
+#include "events/cursors/sink_roster.hpp"
+
+#include <algorithm>
+#include <sstream>
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+constexpr std::uint64_t kMaxInspectedEvents = 20'000;  // This bounds one turn of the loop.
+
+std::string rosterText(const std::vector<SinkRules>& sinks) {
+  std::string text;
+  for (const SinkRules& sink : sinks) {
+    text.append(sink.name).append(" ").append(toString(sink.scope));
+    for (const std::string& type : sink.delivery.types) text.append(" ").append(type);
+    text += '\n';
+  }
+  return text;
+}
+
+std::vector<SinkRules> parseRoster(const std::string& text) {
+  std::vector<SinkRules> sinks;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    SinkRules& sink = sinks.emplace_back();
+    std::istringstream words(line);
+    std::string word;
+    if (words >> sink.name >> word && word == toString(SinkScope::Leader)) sink.scope = SinkScope::Leader;
+    while (words >> word) sink.delivery.types.insert(word);
+  }
+  return sinks;
+}
+
+// Counts the sink's events in (after, upTo]. An event whose type is not known any more counts too.
+std::uint64_t countWaiting(const ClusterState& state, const SinkRules& sink, EventSeq after, EventSeq upTo) {
+  if (upTo <= after) return 0;
+  std::uint64_t count = upTo.value - after.value;
+  const auto& types = sink.delivery.types;
+  if (types.empty()) return count;
+  for (EventSeq seq(upTo.value - std::min(count, kMaxInspectedEvents) + 1); seq <= upTo; ++seq.value)
+    if (state.events.contains(seq) && !types.contains(eventTypes()[state.events.typeOf(seq)])) --count;
+  return count;
+}
+
+}  // namespace
+
+SinkRoster::SinkRoster(StorePort& store, Coordinator& coordinator, Log& log, NodeRun self,
+                       std::vector<SinkRules> sinks)
+    : store_(store), coordinator_(coordinator), log_(log), self_(self), sinks_(std::move(sinks)) {
+  coordinator_.addObserver(*this);
+  read(kLocalSinks, [this](const std::optional<std::string>& local) {
+    read(kSinkRosterName, [this, local](const std::optional<std::string>& roster) {
+      stored_ = roster.value_or(local.value_or(""));
+      former_ = parseRoster(stored_);
+      compare();
+    });
+  });
+}
+
+void SinkRoster::read(std::string_view name, std::function<void(std::optional<std::string>)> use) {
+  store_.getMeta(std::string(name),
+                 lifetime_.guard([this, use = std::move(use)](Result<std::optional<std::string>> value) {
+                   if (!value) log_.warn("sinks_not_listed", {{"reason", value.failure().text}});
+                   use(value ? value.value() : std::nullopt);
+                 }));
+}
+
+void SinkRoster::update(std::vector<SinkRules> sinks) {
+  sinks_ = std::move(sinks);
+  if (compared_) store();
+}
+
+void SinkRoster::store() {
+  const std::string text = rosterText(sinks_);
+  if (std::exchange(stored_, text) == text) return;
+  store_.putMeta(kSinkRosterName, text, [&log = log_](const CallOutcome& outcome) {
+    if (!outcome.ok()) log.warn("sinks_not_listed", {{"reason", outcome.text}});
+  });
+}
+
+void SinkRoster::onState(const ClusterState& state, Events) {
+  if (compared_ && former_ && former_->empty()) return;
+  for (const SinkRules& sink : sinks_)
+    if (const SinkCursor* cursor = state.sinkCursors.find(sink.name))
+      leaderStarts_.emplace(sink.name, cursor->delivered);
+  compare();
+}
+
+void SinkRoster::compare() {
+  const NodeRecord* node = coordinator_.current().findNode(self_.member);
+  if (!former_ || node == nullptr || !self_.of(node->spec)) return;
+  std::erase_if(*former_, [this](const SinkRules& former) {
+    const auto now = std::ranges::find(sinks_, former.name, &SinkRules::name);
+    if (now == sinks_.end()) {
+      reportRemoved(former, [](std::uint64_t) {});
+    } else if (former.scope == SinkScope::Every && now->scope == SinkScope::Leader) {
+      const auto start = leaderStarts_.find(former.name);
+      if (start == leaderStarts_.end()) return false;
+      report(former, start->second,
+             "the sink now has scope = leader, and the leader's cursor is beyond these events; they have "
+             "arrived only if another node has delivered them",
+             [](std::uint64_t) {});
+    }
+    return true;
+  });
+  if (!std::exchange(compared_, true)) store();
+}
+
+void SinkRoster::reportRemoved(const SinkRules& sink, const std::function<void(std::uint64_t)>& done) {
+  if (sink.copies()) return done(0);
+  report(sink, EventSeq(coordinator_.current().nextEvent.value - 1), "the sink was removed or renamed", done);
+}
+
+void SinkRoster::report(const SinkRules& sink, EventSeq upTo, const char* reason,
+                        const std::function<void(std::uint64_t)>& done) {
+  const auto reportFrom = [this, sink, upTo, reason, done](EventSeq after) {
+    const std::uint64_t count = countWaiting(coordinator_.current(), sink, after, upTo);
+    if (count != 0)
+      log_.warn("sink_events_abandoned",
+                {{"sink", sink.name}, {"events", count}, {"after", after}, {"reason", reason}});
+    done(count);
+  };
+  if (sink.scope == SinkScope::Leader) {
+    const SinkCursor* cursor = coordinator_.current().sinkCursors.find(sink.name);
+    return reportFrom(cursor != nullptr ? cursor->delivered : upTo);
+  }
+  read(nameOfLocalCursor(sink.name), [reportFrom, upTo](const std::optional<std::string>& text) {
+    const auto cursor = decodeCursor(text.value_or(""));
+    reportFrom(cursor ? cursor->delivered : upTo);
+  });
+}
+
+}  // namespace clusterkit

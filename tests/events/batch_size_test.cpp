@@ -1,0 +1,78 @@
+// Batches settle on a size that suits the receiver.
+#include "hook_sink_fixture.hpp"
+
+namespace clusterkit::test {
+namespace {
+
+class BatchSizes : public HookSinkTest {
+ protected:
+  // `receiver` gets the size of each batch, until the sink has passed all events.
+  void deliverAll(std::uint64_t events, const std::function<SinkAnswer(std::size_t)>& receiver) {
+    initial_ = SinkCursor{EventSeq(history_.state.nextEvent.value - 1), {}};
+    batch_ = 100;
+    accepted_ = refused_ = 0;
+    EventSeq last;
+    for (std::uint64_t i = 0; i < events; ++i) last = history_.value("k");
+    start();
+    for (int step = 0; step < 20'000 && sink_->status().delivered < last; ++step, scheduler_.runFor(50ms)) {
+      if (port_->open.empty()) continue;
+      const SinkAnswer answer = receiver(port_->batches.back());
+      ++(answer.status == Status::Ok ? accepted_ : refused_);
+      port_->answer(answer);
+    }
+    EXPECT_EQ(sink_->status().delivered, last);
+  }
+
+  int accepted_ = 0, refused_ = 0;
+};
+
+TEST_F(BatchSizes, StayFullUnderARateLimit) {
+  for (const auto& limit : {std::pair(1s, 1s), std::pair(1s, 0s), std::pair(10s, 0s)}) {
+    MonotonicTime free{};
+    deliverAll(500, [&](std::size_t) -> SinkAnswer {
+      if (loop_.now() < free) return {Status::Retry, "busy", limit.second};
+      free = loop_.now() + limit.first;
+      return {};
+    });
+    EXPECT_EQ(accepted_, 5) << limit.first.count() << " " << limit.second.count();
+  }
+}
+
+TEST_F(BatchSizes, TimeOutOnlyOnceAtASlowReceiver) {
+  deliverAll(600, [&](std::size_t size) -> SinkAnswer {
+    const Duration needed = 2s * static_cast<int>(size);
+    scheduler_.runFor(std::min(needed, rules_.timeout));
+    return {needed < rules_.timeout ? Status::Ok : Status::Retry, {}, {}};
+  });
+  EXPECT_EQ(refused_, 1);
+  EXPECT_LE(accepted_, 60);
+}
+
+TEST_F(BatchSizes, StayBelowASizeThatHasFailed) {
+  for (const Status failure : {Status::Timeout, Status::Invalid}) {
+    deliverAll(600, [&](std::size_t size) { return SinkAnswer{size > 20 ? failure : Status::Ok, {}, {}}; });
+    EXPECT_EQ(refused_, 2);
+  }
+}
+
+TEST_F(BatchSizes, RecoverFromATimeoutThatHadAnotherCause) {
+  BatchSize size(30s);
+  size.learn(2, {Status::Timeout, {}, {}}, 30s);
+  for (std::size_t i = 0; i < BatchSize::kSuccessesPerLimit + 10; ++i) size.learn(size.get(), {}, 1ms);
+  EXPECT_EQ(size.get(), CK_SINK_MAX_BATCH);
+}
+
+TEST_F(BatchSizes, GiveUpOnlyTheEventThatIsAlwaysRetried) {
+  rules_.delivery.maxAttempts = 3;
+  for (const Duration pause : {0s, 1s}) {
+    const std::uint64_t bad = history_.state.nextEvent.value + 40;
+    deliverAll(150, [&](std::size_t) {
+      const bool hasIt = port_->open.front().seq <= bad && port_->seen.back() >= bad;
+      return hasIt ? SinkAnswer{Status::Retry, "no", pause} : SinkAnswer{};
+    });
+    EXPECT_EQ(sink_->status().deliveredTotal, 149U);
+  }
+}
+
+}  // namespace
+}  // namespace clusterkit::test
