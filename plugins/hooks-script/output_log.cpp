@@ -4,8 +4,8 @@
 
 namespace clusterkit::script {
 
-OutputLog::OutputLog(Host host, std::string script, std::uint64_t limit)
-    : host_(host), script_(std::move(script)), limit_(limit) {}
+OutputLog::OutputLog(Host host, std::string script, std::uint64_t limit, LogDamper* damper)
+    : host_(host), script_(std::move(script)), limit_(limit), damper_(damper) {}
 
 void OutputLog::begin(std::uint64_t seq) {
   reportDropped();
@@ -32,14 +32,15 @@ void OutputLog::write(Stream stream, std::string_view line) {
   }
   bytes_ += line.size() + 1;
   ++lines_;
+  if (!admits(line)) return;
   const auto level = stream == Stream::output ? CK_LOG_INFO : CK_LOG_WARN;
   host_.log(level, "script_output", {{"script", script_}, {"seq", seq_}, {"line", line}});
 }
 
 void OutputLog::reportDropped() {
-  if (dropped_ == 0) return;
-  host_.log(CK_LOG_WARN, "script_output_dropped",
-            {{"script", script_}, {"seq", seq_}, {"bytes", std::exchange(dropped_, 0)}});
+  const std::uint64_t bytes = std::exchange(dropped_, 0);
+  if (bytes == 0 || !admits("script_output_dropped")) return;
+  host_.log(CK_LOG_WARN, "script_output_dropped", {{"script", script_}, {"seq", seq_}, {"bytes", bytes}});
 }
 
 }  // namespace clusterkit::script

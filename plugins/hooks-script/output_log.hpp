@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "line_splitter.hpp"
+#include "log_damper.hpp"
 
 namespace clusterkit::script {
 
@@ -20,7 +21,8 @@ class OutputLog {
   static constexpr std::uint64_t kMostLines = 1000;
 
   // `script` names it in the log. At most `limit` bytes and kMostLines lines are written per event.
-  OutputLog(Host host, std::string script, std::uint64_t limit);
+  // `damper` may be null, and must outlive the object.
+  OutputLog(Host host, std::string script, std::uint64_t limit, LogDamper* damper = nullptr);
 
   void begin(std::uint64_t seq);  // the event that output belongs to from now on
   void add(Stream stream, std::string_view bytes);
@@ -31,11 +33,13 @@ class OutputLog {
  private:
   void write(Stream stream, std::string_view line);
   void reportDropped();
+  bool admits(std::string_view line) { return damper_ == nullptr || damper_->admits(line, host_.now()); }
 
   Host host_;
   std::string script_;
   std::string lastOutput_, lastError_;
   std::uint64_t limit_;
+  LogDamper* damper_;
   std::uint64_t seq_ = 0;
   std::uint64_t bytes_ = 0, lines_ = 0, dropped_ = 0;
   LineSplitter output_{kLongestLine}, errors_{kLongestLine};

@@ -23,7 +23,7 @@ void PerEventRunner::cancel() {
 Verdict PerEventRunner::deliverBatch(SinkBatch& batch) try {
   const Event& event = batch.events.front();
   if (cancelled_) return retry("the sink is stopping");
-  OutputLog output(host_, settings_.name, settings_.maxOutput);
+  OutputLog output(host_, settings_.name, settings_.maxOutput, settings_.damper.get());
   output.begin(event.seq());
   const Launch launch{settings_.file, settings_.arguments, environmentOf(settings_, &event),
                       settings_.directory};
@@ -41,8 +41,9 @@ Verdict PerEventRunner::deliverBatch(SinkBatch& batch) try {
   if (ended == Ended::byDeadline) return retry("deadline exceeded, " + reason);
   return verdictOf(*process.exit(), reason);
 } catch (const LaunchFailure& failure) {
-  host_.log(CK_LOG_ERROR, "script_not_run",
-            {{"seq", batch.events.front().seq()}, {"reason", failure.what()}});
+  if (settings_.damper->admits(failure.what(), host_.now()))
+    host_.log(CK_LOG_ERROR, "script_not_run",
+              {{"seq", batch.events.front().seq()}, {"reason", failure.what()}});
   return failure.transient() ? retry(failure.what()) : settings_.failed(failure.what());
 }
 

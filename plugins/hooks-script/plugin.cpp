@@ -2,6 +2,7 @@
 #include <memory>
 
 #include "lua/lua_runner.hpp"
+#include "partition_call.hpp"
 #include "per_event_runner.hpp"
 #include "settings.hpp"
 #include "stream_runner.hpp"
@@ -32,17 +33,27 @@ class ScriptSink final : public BatchingSink {
  public:
   static constexpr const ck_option* options = kOptions;
 
-  explicit ScriptSink(const Setup& setup) : runner_(makeRunner(setup.host, readSettings(setup.config))) {}
+  explicit ScriptSink(const Setup& setup)
+      : host_(setup.host), settings_(readSettings(setup.config)), runner_(makeRunner(host_, settings_)) {}
   std::uint32_t maxBatch() const noexcept override { return runner_->maxBatch(); }
   Verdict deliver(const Event& event) override {
-    return retryOnShortage([&] { return runner_->deliver(event); });
+    return dampAfterFailure(event, retryOnShortage([&] { return runner_->deliver(event); }));
   }
   Verdict deliverBatch(SinkBatch& batch) override {
-    return retryOnShortage([&] { return runner_->deliverBatch(batch); });
+    return dampAfterFailure(batch.events.front(),
+                            retryOnShortage([&] { return runner_->deliverBatch(batch); }));
   }
   void cancel() override { runner_->cancel(); }
 
  private:
+  Verdict dampAfterFailure(const Event& event, Verdict verdict) {
+    if (verdict.status != CK_OK && isPartitionCall(event) && settings_.damper->noteFailure(host_.now()))
+      host_.log(CK_LOG_INFO, "script_output_damped", {{"script", settings_.name}});
+    return verdict;
+  }
+
+  Host host_;
+  const Settings settings_;
   std::unique_ptr<BatchingSink> runner_;
 };
 

@@ -5,8 +5,11 @@
 #include <clusterkit/sink.hpp>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
+
+#include "log_damper.hpp"
 
 namespace clusterkit::script {
 
@@ -21,6 +24,7 @@ struct Settings {
   ck_status onFailure = CK_RETRY;
   std::uint64_t maxOutput = 0;
   std::uint32_t batch = 1;
+  std::shared_ptr<LogDamper> damper = std::make_shared<LogDamper>();  // All parts of the sink share it.
 
   // per-event and stream
   std::vector<std::string> arguments;

@@ -24,7 +24,7 @@ Launch launchOf(const Settings& settings) {
 StreamChild::StreamChild(Host host, const Settings& settings, StreamLedger ledger)
     : host_(host),
       settings_(settings),
-      output_(host, settings.name, settings.maxOutput),
+      output_(host, settings.name, settings.maxOutput, settings.damper.get()),
       process_(host, launchOf(settings), output_),
       ledger_(std::move(ledger)) {
   // A new thread takes over this one's mask; signals of the process are none of its business.

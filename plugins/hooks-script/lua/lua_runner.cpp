@@ -15,8 +15,9 @@ Verdict LuaRunner::deliver(const Event& event) try {
   Verdict verdict = script_->onEvent(event);
   if (script_->spoiled()) {
     script_.reset();
-    host_.log(CK_LOG_WARN, "script_reset",
-              {{"script", settings_.name}, {"seq", event.seq()}, {"reason", verdict.text}});
+    if (settings_.damper->admits(verdict.text, host_.now()))
+      host_.log(CK_LOG_WARN, "script_reset",
+                {{"script", settings_.name}, {"seq", event.seq()}, {"reason", verdict.text}});
   }
   return verdict;
 } catch (const Error& e) {

@@ -79,7 +79,7 @@ lua_State* newState(LuaBudget& budget) {
 LuaScript::LuaScript(Host host, const Settings& settings, const std::atomic<bool>& cancelled)
     : settings_(settings),
       budget_(host, settings.maxMemory, settings.maxInstructions, cancelled),
-      output_(host, settings.name, settings.maxOutput),
+      output_(host, settings.name, settings.maxOutput, settings.damper.get()),
       lua_(newState(budget_)) {
   if (!lua_) throw Error(CK_INVALID, "max_memory is too small for Lua itself");
   setContext(lua_.get(), &context_);

@@ -53,6 +53,33 @@ TEST(Output, ManyShortLinesAreLimitedToo) {
   EXPECT_EQ(droppedBytes(*sink), 4000u);
 }
 
+TEST(Output, IsDampedOnlyWhenPartitionCallsFail) {
+  const auto linesOfTenCalls = [](const std::unique_ptr<ScriptUnderTest>& sink, const char* type) {
+    TestEvent event;
+    event.type = type;
+    for (event.seq = 1; event.seq <= 10; ++event.seq) sink->deliver(event);
+    return sink->lines().size();
+  };
+  const std::string print = "echo \"process $$ cannot copy\" >&2\n";
+  EXPECT_EQ(linesOfTenCalls(ScriptUnderTest::shell(print + "exit 1\n"), "partition_copy"), 2u);
+  EXPECT_EQ(linesOfTenCalls(ScriptUnderTest::shell(print + "exit 1\n"), "node_join"), 10u);
+  EXPECT_EQ(linesOfTenCalls(ScriptUnderTest::shell(print), "partition_copy"), 10u);
+  const auto lua = ScriptUnderTest::lua("function on_event() print('no') error('no') end");
+  EXPECT_EQ(linesOfTenCalls(lua, "partition_drop"), 2u);
+}
+
+TEST(LogDamper, AdmitsNewLinesUpToItsLimitAndAllLinesAfterThePeriod) {
+  LogDamper damper;
+  EXPECT_TRUE(damper.noteFailure(0));
+  EXPECT_FALSE(damper.noteFailure(1));
+  for (std::size_t i = 0; i < LogDamper::kMaxLines; ++i) EXPECT_TRUE(damper.admits(std::string(i, 'x'), 1));
+  EXPECT_FALSE(damper.admits("another", 1));
+  EXPECT_TRUE(damper.admits("x", LogDamper::kPeriod));
+  EXPECT_TRUE(damper.noteFailure(LogDamper::kPeriod));
+  EXPECT_TRUE(damper.admits("x", LogDamper::kPeriod));
+  EXPECT_FALSE(damper.admits("x7", LogDamper::kPeriod));
+}
+
 TEST(Output, ALongLineBecomesSeveral) {
   const auto sink = ScriptUnderTest::shell("head -c 5000 /dev/zero | tr '\\0' x; echo; echo next\n");
   EXPECT_EQ(sink->deliver().status, CK_OK);
