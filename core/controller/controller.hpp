@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -86,6 +87,8 @@ class Controller {
   void onVoterChangeDone(ProposalResult result, Now now);
   // Tells how far the hook sinks let a rebalance go. Without a call in this term there is no limit.
   void onSinkPace(const SinkPace& pace) { rebalancer_.setPace(pace); }
+  // Names the stopping nodes whose followed service has stopped too. Their restart is not awaited.
+  void onServersStopped(const std::set<MemberId>& nodes) { stoppedServers_ = nodes; }
   Actions onTick(Now now);
 
   // For the API of the leader. Pause, resume, cancel, drain and remove are commands that anybody may propose.
@@ -157,6 +160,7 @@ class Controller {
   ConsensusView consensus_;
   FailureDetector detector_;
   std::map<MemberId, Run> runs_;
+  std::set<MemberId> stoppedServers_;
   std::optional<MonotonicTime> heardAt_;
   MonotonicTime ledSince_{};
   std::map<MemberId, std::uint64_t> liveThen_;  // in which of their lives

@@ -55,10 +55,12 @@ void Controller::declareDowns(Now now, Actions& actions) {
   }
 }
 
-// The application keeps serving while its daemon restarts. Nobody checks it meanwhile, so the wait is short.
+// The application keeps serving while its daemon restarts. Only its port is checked meanwhile, so the wait is
+// short.
 bool Controller::awaitsRestart(const NodeRecord& node, Now now) const {
   constexpr Duration kRestartTimeout = std::chrono::seconds(5);
   return node.stopping && node.application == ApplicationStatus::Passing && announcesStarts(state_, node) &&
+         !stoppedServers_.contains(node.spec.member) &&
          now.steady - detector_.lastSeen(node.spec.member).value_or(ledSince_) < kRestartTimeout;
 }
 
@@ -169,7 +171,10 @@ Verdict Controller::seen(const NodeRecord& node) const {
   if (healthChecks_ == HealthChecks::Disabled) {
     return node.status == NodeStatus::Down ? Verdict::Unknown : Verdict::Alive;
   }
-  return detector_.verdictOf(node.spec.member);
+  const Verdict verdict = detector_.verdictOf(node.spec.member);
+  // The silence of a machine that is known to shut down needs no further confirmation.
+  const bool isShutDown = node.stopping && stoppedServers_.contains(node.spec.member);
+  return verdict == Verdict::Suspect && isShutDown ? Verdict::Down : verdict;
 }
 
 // Only the run that the state knows is considered. A new run responds to probes before it is announced, which

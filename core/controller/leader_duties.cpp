@@ -109,6 +109,11 @@ void LeaderDuties::configure(const ControllerOptions& options) {
   wake();
 }
 
+void LeaderDuties::onServersStopped(const std::set<MemberId>& nodes) {
+  controller_.onServersStopped(nodes);
+  wake();
+}
+
 void LeaderDuties::onRole(Role role, Term term, MemberId) {
   if (role != Role::Leader)
     if (const Result<ConsensusStatus> status = parts_.consensus.status()) heardAt_ = status.value().contactAt;

@@ -28,6 +28,8 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
       membershipLog_(base.coordinator, status_, base.log),
       services_(base.loop, base.diskWorker, base.coordinator, cluster_, base.log,
                 {self_.id, self_.member, self_.boot, settings.node.dataDir}, configuredServices(settings)),
+      serverWatch_(base.loop, base.coordinator, base.log, configuredServices(settings).rules,
+                   [this](const std::set<MemberId>& nodes) { duties_.onServersStopped(nodes); }),
       settingsCheck_(base.loop, base.coordinator, base.log,
                      {clusterFacts(settings), settings.given, settings.rebalance, exposure()}),
       accessMemory_(base.coordinator, startup.stack().store(), base.log) {
@@ -107,6 +109,7 @@ void LocalMember::described(const NodeSpec& self) {
 void LocalMember::reconfigure() {
   duties_.configure(controllerOptions(settings_));
   services_.configure(configuredServices(settings_));
+  serverWatch_.configure(configuredServices(settings_).rules);
   status_.expose(exposure());
 }
 
@@ -116,6 +119,7 @@ void LocalMember::endConsensus(const std::string& problem) {
 }
 
 void LocalMember::stop() {
+  serverWatch_.stop();
   status_.stop();
   api_.answerWaiting();
 }

@@ -10,6 +10,7 @@
 #include "node/settings_check.hpp"
 #include "node/startup.hpp"
 #include "node/status_tracker.hpp"
+#include "services/agent/server_watch.hpp"
 #include "services/agent/service_agent.hpp"
 
 namespace clusterkit {
@@ -67,6 +68,7 @@ class LocalMember {
   Announcer announcer_;
   MembershipLog membershipLog_;
   ServiceAgent services_;
+  ServerWatch serverWatch_;
   SettingsCheck settingsCheck_;
   AccessMemory accessMemory_;
 };
