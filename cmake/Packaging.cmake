@@ -3,6 +3,7 @@ foreach(program clusterkit clusterkitd)
   install(FILES packaging/completion/clusterkit DESTINATION share/bash-completion/completions RENAME ${program} COMPONENT node)
 endforeach()
 install(FILES packaging/completion/_clusterkit DESTINATION share/zsh/vendor-completions COMPONENT node)
+install(FILES packaging/debian/sharded-server.conf DESTINATION share/clusterkit COMPONENT node)
 
 # Messages and alerts name pages of the manual as docs/..., which is relative to this directory.
 install(CODE "set(install_docs \"${PROJECT_SOURCE_DIR}/packaging/install-docs\")" COMPONENT node)

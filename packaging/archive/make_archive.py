@@ -29,8 +29,9 @@ def install(build: Path, root: Path) -> None:
     shutil.rmtree(root / "lib/pkgconfig")
     # The manual's commands name the samples as config/....
     shutil.copytree(SOURCE / "config", root / "config", ignore=shutil.ignore_patterns("*.md"))
-    unit = (SOURCE / "packaging/debian/clusterkit.service").read_text()
-    (root / "share/clusterkit/clusterkit.service").write_text(unit.replace("/usr/bin/", "/opt/clusterkit/bin/"))
+    for name in ("clusterkit.service", "sharded-server.conf"):
+        unit = (SOURCE / "packaging/debian" / name).read_text()
+        (root / "share/clusterkit" / name).write_text(unit.replace("/usr/bin/", "/opt/clusterkit/bin/"))
 
 
 def add_licenses(files: list[Path], directory: Path) -> None:

@@ -17,8 +17,8 @@ debian_root() { # SUITE PACKAGE...
 }
 
 # Prints the path of a Debian 12 with the libraries that the Dockerfile names, because a machine cannot download them.
-runtime_root() {
+runtime_root() { # [PACKAGE...]
   local libraries
   mapfile -t libraries < <(sed -n '/^FROM $DEBIAN$/,/rm -rf/p' Dockerfile | grep -oP '[ +]\Klib[\w.+-]+')
-  debian_root bookworm adduser ca-certificates logrotate tini "${libraries[@]}"
+  debian_root bookworm adduser ca-certificates logrotate tini "${libraries[@]}" "$@"
 }
