@@ -2937,7 +2937,12 @@ components:
           items:
             type: object
             required: [subject, well, summary, findings]
-            properties: {subject: {type: string}, well: {type: boolean}, summary: {type: string}, findings: {$ref: '#/components/schemas/Sentences'}}
+            properties:
+              subject: {type: string}
+              well: {type: boolean}
+              summary: {type: string}
+              findings: {$ref: '#/components/schemas/Sentences'}
+              warnings: {$ref: '#/components/schemas/Sentences', description: 'Standing risks, which do not affect `well`. The summary repeats them.'}
         age_ms: {type: integer, description: Time since the nodes were queried}
         nodes:
           type: array
@@ -2963,6 +2968,7 @@ components:
                   type: object
                   required: [name, state, lag, last_error]
                   properties:
+                    kept: {type: integer, description: Partitions that a copy hook's server keeps because nobody has copied them}
                     name: {type: string}
                     state: {type: string}
                     lag: {type: integer}
@@ -3435,6 +3441,7 @@ components:
               - foreign  # its data is of another cluster
               - removed  # its node was removed with last copies
           start: {$ref: '#/components/schemas/LogIndex', description: 'Of its last start; 0: none'}
+          hooks: {type: boolean, description: Present if the store is a server with copy hooks}
           run: {$ref: '#/components/schemas/Hex64'}
           problem: {type: string}
     StoreRun: {type: string, pattern: '^[0-9a-fA-F]{1,16}$', description: A random number for each process of a store; not 0}

@@ -50,14 +50,14 @@ interface Status {
 }
 interface Member {
   id: string; ip: string; name: string; status: string; zone: string; weight: number; role?: string; last_seen_at: string;
-  no_partitions?: { reason: string };
+  application?: string; no_partitions?: { reason: string };
 }
 interface MemberDetail extends Member { version: string; joined_at: string; drain_requested: boolean; transport_address: string }
 interface Shares { total_partitions: number; partitions_per_node: Record<string, number>; replicas_per_node: Record<string, number> }
 interface DrainCost { partitions_to_move: number; live_nodes: number; copies: number; nodes_that_may_fail: number }
 
-interface Subject { subject: string; well: boolean; summary: string; findings: string[] }
-interface CheckedSink { name: string; state: string; lag: number; last_error: string }
+interface Subject { subject: string; well: boolean; summary: string; findings: string[]; warnings: string[] }
+interface CheckedSink { name: string; state: string; lag: number; last_error: string; kept?: number }
 interface CheckedNode {
   id: string; answers: boolean; silence: string; problem: string; warnings: string[]; lag: number; sinks: CheckedSink[]; sinks_known: boolean;
   status: string; stall?: string; disk_delay_ms?: number;
@@ -70,6 +70,7 @@ interface Partition {
   id: string; primary_node: string; replica_nodes: string[]; epoch: number; state: string; pinned_to?: string;
   filling?: { node: string }[]; out_of_sync?: string[]; waits_for?: string[];
 }
+interface KeyOwner { node: string; address: string; in_sync: boolean }
 interface Handoff { partition: string; target: string[]; waiting: string[] }
 interface PartitionDetail extends Partition { handoff: { started_at: string; target: string[] } | null; planned?: string[] }
 interface Plan { plan: number; trigger: string; trigger_node_id: string; started_at: string; partitions_to_move: number; partitions_moved: number }
@@ -105,6 +106,7 @@ interface HeldLock { key: string; space: string; session: string; name: string; 
 interface Sink {
   name: string; plugin: string; scope: string; state: string; delivered: number; lag: number; attempts: number; isolation: string;
   delivered_total: number; retries_total: number; dead_letters_total: number; last_error: string; crashed_at?: number; last_exit?: string;
+  copies?: boolean; kept?: number;
 }
 interface LoadedPlugin { kind: string; id: string; instance: string; version: string; file: string; state: string }
 interface Letter { given_up_at?: string; attempts?: number; reason: string; event?: ClusterEvent }

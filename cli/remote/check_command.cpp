@@ -37,15 +37,23 @@ std::string jsonOf(const std::vector<Subject>& subjects) {
   return json.endObject().take();
 }
 
+Span markOf(const Subject& subject) {
+  if (!subject.findings.empty()) return {"!!", Tone::Bad};
+  return subject.warnings.empty() ? Span("ok", Tone::Good) : Span("warn", Tone::Warning);
+}
+
 void printSubjects(Printer& out, const std::vector<Subject>& subjects) {
   std::size_t width = 0;
   for (const Subject& subject : subjects) width = std::max(width, subject.name.size());
   for (const Subject& subject : subjects) {
-    out.spans({subject.findings.empty() ? Span("ok", Tone::Good) : Span("!!", Tone::Bad),
-               "  ",
+    // Scripts match "ok  NAME", so the longer mark takes its space from the gap after the name.
+    const bool warns = subject.findings.empty() && !subject.warnings.empty();
+    out.spans({markOf(subject),
+               warns ? " " : "  ",
                {subject.name, Tone::Strong},
-               std::string(width + 2 - subject.name.size(), ' ') + subject.summary});
+               std::string(width + (warns ? 1 : 2) - subject.name.size(), ' ') + subject.summary});
     for (const std::string& finding : subject.findings) out.line({"      " + finding, Tone::Warning});
+    for (const std::string& warning : subject.warnings) out.line("      warning: " + warning);
   }
 }
 

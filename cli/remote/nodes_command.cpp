@@ -6,6 +6,7 @@
 #include "cli/common/answers.hpp"
 #include "cli/common/waiting.hpp"
 #include "cli/output/words.hpp"
+#include "cli/remote/drop_wait.hpp"
 #include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 
@@ -76,8 +77,14 @@ void awaitDrain(const Session& session, const Arguments& arguments, const http::
                         (left == 0 ? "; its vote or the hooks of the moves are pending" : ""),
                     most - left, most};
   };
-  printDone(session, awaitChange(session, begun, nodeTarget(arguments), longest, "the drain", judge).body,
-            id + " has left and owns nothing: you can stop it");
+  const auto began = std::chrono::steady_clock::now();
+  const http::ClientAnswer drained =
+      awaitChange(session, begun, nodeTarget(arguments), longest, "the drain", judge);
+  const std::string leftover =
+      awaitDrops(session, drained, longest - (std::chrono::steady_clock::now() - began));
+  if (!leftover.empty()) say(leftover + "; see clusterkit check");
+  printDone(session, drained.body,
+            id + " has left and owns nothing" + (leftover.empty() ? ": you can stop it" : ""));
 }
 
 // This checks the versions itself, because a leader of 0.2.0 would raise the level above its own, and all

@@ -25,10 +25,39 @@ std::string pinResponse(const http::ClientAnswer& response, const std::string& g
   }
 }
 
-Table ownersOfKey(const JsonBody& key) {
-  Table table({"ROLE", "NODE", "ADDRESS", "STATUS"});
-  const auto add = [&table](const char* role, const JsonBody& node) {
-    table.add({role, cell(node, "id"), cell(node, "ip"), stateSpan(cell(node, "status"))});
+struct OwnerCopy {
+  std::string server;
+  Span state;
+};
+
+// A lookup's `owners` has only the nodes that take writes.
+OwnerCopy copyAt(const JsonBody& key, const JsonBody& node, const std::string& followed) {
+  for (const JsonBody& owner : key.objects("owners"))
+    if (owner.text("node") == node.text("id"))
+      return {cell(owner, "address", "-"), owner.flag("in_sync") == true
+                                               ? Span("in sync", Tone::Good)
+                                               : Span("catching up", Tone::Warning)};
+  const auto services = node.object("services");
+  return {services ? services->text(followed).value_or("-") : "-", stateSpan("offline")};
+}
+
+// Returns the followed service, which may be "" with handoff = safe. Returns nothing if the cluster knows no
+// more about a copy than the status of its node.
+std::optional<std::string> serviceWithCopies(const Session& session) {
+  const http::ClientAnswer response = session.client.get("/v1/rebalance/settings");
+  const JsonBody settings = answerIn(response.status == 200 ? response.body : "{}");
+  const std::string followed = settings.text("follow").value_or("");
+  return followed.empty() && settings.text("handoff") != "safe" ? std::nullopt : std::optional(followed);
+}
+
+Table ownersOfKey(const JsonBody& key, const std::optional<std::string>& followed) {
+  Table table = followed ? Table({"ROLE", "NODE", "ADDRESS", "STATUS", "SERVICE", "COPY"})
+                         : Table({"ROLE", "NODE", "ADDRESS", "STATUS"});
+  const auto add = [&](const char* role, const JsonBody& node) {
+    Spans row{role, cell(node, "id"), cell(node, "ip"), stateSpan(cell(node, "status"))};
+    const OwnerCopy copy = copyAt(key, node, followed.value_or(""));
+    if (followed) row.insert(row.end(), {copy.server, copy.state});
+    table.add(row);
   };
   if (const auto primary = key.object("primary"))
     add("primary", *primary);
@@ -89,14 +118,20 @@ void lookup(const Session& session, const Arguments& arguments) {
   std::string target = "/v1/lookup?key=" + http::percentEncode(arguments.word(0));
   const auto group = arguments.value("--group");
   if (group) target += "&group=" + http::percentEncode(*group);
-  const auto answer = shownUnlessForPeople(session, checked(session.client.get(target)));
+  auto followed = !group && session.forPeople() ? serviceWithCopies(session) : std::nullopt;
+  http::ClientAnswer response = session.client.get(target + (followed ? "&consistency=local" : ""));
+  if (followed && response.status == 400) {  // Nodes before 0.5.0 refuse the parameter.
+    followed.reset();
+    response = session.client.get(target);
+  }
+  const auto answer = shownUnlessForPeople(session, checked(response));
   if (!answer) return;
   for (const JsonBody& key : listIn(*answer, "keys")) {
     session.out.spans({"'" + cell(key, "key") + "' is in ",
                        {cell(key, "partition"), Tone::Strong},
                        group ? " of group " + *group : "",
                        key.number("epoch") > 0U ? ", epoch " + cell(key, "epoch") : ""});
-    group ? session.out.spans(workerOfKey(key)) : session.out.table(ownersOfKey(key));
+    group ? session.out.spans(workerOfKey(key)) : session.out.table(ownersOfKey(key, followed));
   }
 }
 

@@ -1,10 +1,14 @@
 // Commands about the applications' stores: `stores`, `adopt`, `promote`.
 
+#include <algorithm>
+
 #include "cli/common/answers.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
 namespace {
+
+constexpr const char* kFollowMerge = "to follow it: clusterkit check --watch";
 
 void printStores(const Session& session, const http::ClientAnswer& answer) {
   const auto stores = shown(session, checked(answer));
@@ -26,7 +30,14 @@ void listStores(const Session& session, const Arguments&) {
 void adopt(const Session& session, const Arguments& arguments) {
   const auto above = arguments.value("--above");
   const std::string query = above ? "?above=" + http::percentEncode(*above) : "";
-  printStores(session, session.client.post("/v1/stores/adopt" + query, ""));
+  const http::ClientAnswer answer = session.client.post("/v1/stores/adopt" + query, "");
+  printStores(session, answer);
+  const auto hasHooks = [](const JsonBody& store) { return store.flag("hooks") == true; };
+  if (session.forPeople() && std::ranges::any_of(answerIn(answer.body).objects("stores"), hasHooks))
+    session.out.line(
+        "the copy hooks merge the data of all servers, and each partition is offline until its merge is "
+        "done; " +
+        std::string(kFollowMerge));
 }
 
 void promote(const Session& session, const Arguments& arguments) {
@@ -35,10 +46,17 @@ void promote(const Session& session, const Arguments& arguments) {
   const auto promoted = shownUnlessForPeople(
       session, checked(session.client.post("/v1/partitions" + partition + "/promote?lose_writes=true", "")));
   if (!promoted) return;
-  session.out.line(partition.empty()
-                       ? "the partitions continue without the application stores that they were waiting for"
-                       : cell(*promoted, "id") + " continues with the primary " +
-                             cell(*promoted, "primary_node"));
+  if (partition.empty())
+    session.out.line(
+        "the partitions continue with the data of the running servers or stores, once that is merged; " +
+        std::string(kFollowMerge));
+  else if (promoted->text("state") == "offline")
+    session.out.line(cell(*promoted, "id") +
+                     " is offline until the data of the running servers or stores is merged; " +
+                     kFollowMerge);
+  else
+    session.out.line(cell(*promoted, "id") + " continues with the primary " +
+                     cell(*promoted, "primary_node"));
 }
 
 }  // namespace clusterkit::cli

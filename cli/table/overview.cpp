@@ -36,7 +36,7 @@ constexpr Summary kSummaries[] = {
     {"unpin", "remove such a pin"},
     {"stores", "list your application's data stores"},
     {"promote", "serve a partition that has no in-sync owner"},
-    {"adopt", "accept application data from an earlier cluster"},
+    {"adopt", "take over data that is older than the cluster"},
     {"kv get", "read and write keys"},
     {"txn", "run an atomic transaction"},
     {"service list", "register services, and report their health"},

@@ -1,4 +1,5 @@
-// The part of `clusterkit check` about the user's application: the followed service, and its copy hooks.
+// The part of `clusterkit check` about the user's application: the followed service, and its copy hooks. The
+// functions are pure.
 #pragma once
 
 #include <optional>
@@ -7,8 +8,12 @@
 
 namespace clusterkit::diagnosis {
 
-// Returns nothing if no service is followed and there is no reason to suggest one. What is only a risk is in
-// the summary, so that it does not fail the check. The function is pure.
+// Returns the subject "service", or nothing if the cluster has no application to report on.
 std::optional<Subject> applicationOf(const ClusterAnswer& cluster);
+
+// Returns true if that subject has a finding on a missing or failing hook of a node that may own partitions.
+bool hooksBlockCopies(const ClusterAnswer& cluster);
+// Returns false if that subject has a finding or a warning on the calls of this node's hook.
+bool copyHookWorks(const NodeAnswer& node);
 
 }  // namespace clusterkit::diagnosis

@@ -104,6 +104,7 @@ void askNode(NodeAnswer& node, const Connect& connect) {
                             sink.number("recent_gap_events").value_or(0),
                             sink.text("backlog_error").value_or(""), sink.flag("cannot_start") == true});
       if (sink.flag("copies") != true) continue;
+      node.sinks.back().kept = sink.number("kept").value_or(0);
       node.copyHook = node.sinks.back();
       node.sinks.pop_back();
     }
@@ -171,12 +172,23 @@ void readPartitions(Source& client, ClusterAnswer& cluster) {
     noteZoneRisk(cluster, zones, textIn(partition, "id"), owners);
     cluster.hasPins = cluster.hasPins || partition.has("pinned_to");
     cluster.owners.insert(std::move(owners));
-    if (partition.has("whole") && partition.texts("whole").empty())
+    const std::vector<std::string> inSync = partition.texts("whole");
+    cluster.safe = partition.has("whole");
+    if (cluster.safe) cluster.inSync.emplace(inSync.begin(), inSync.end());
+    for (const JsonBody& owner : partition.objects("filling"))
+      cluster.catchingUp.insert(textIn(owner, "node"));
+    if (cluster.safe && inSync.empty())
       ++cluster.withoutWhole;
     else
       for (std::string& id : partition.texts("waits_for")) cluster.awaited.insert(std::move(id));
   }
-  cluster.storeProblems = askIfThere(client, "/v1/stores").texts("problems");
+  const JsonBody stores = askIfThere(client, "/v1/stores");
+  cluster.storeProblems = stores.texts("problems");
+  for (const JsonBody& store : stores.objects("stores")) {
+    cluster.hasStores = cluster.safe;
+    if (store.text("state") == "awaited" || store.text("state") == "removed") continue;
+    (store.flag("hooks") == true ? cluster.hasHookStores : cluster.hasOwnStores) = cluster.safe;
+  }
   cluster.replicationFactor =
       askIfThere(client, "/v1/cluster/settings").number("replication_factor").value_or(0);
   const JsonBody rebalance = askIfThere(client, "/v1/rebalance");
@@ -268,6 +280,7 @@ ClusterAnswer askCluster(Source& client, const Connect& connect, Topology topolo
     listed.weight = node.number("weight").value_or(1);
     listed.application = textIn(node, "application");
     listed.announcedService = textIn(node, "announced_service");
+    listed.unknownData = node.flag("unknown_data") == true;
   }
   if (cluster.nodes.empty()) {
     NodeAnswer& alone = cluster.nodes.emplace_back();

@@ -5,11 +5,11 @@
 #include <map>
 #include <utility>
 
-#include "base/text.hpp"
 #include "diagnosis/application_check.hpp"
+#include "diagnosis/cluster_queries.hpp"
 #include "diagnosis/expiry.hpp"
 #include "diagnosis/membership_check.hpp"
-#include "diagnosis/placement_check.hpp"
+#include "diagnosis/partition_check.hpp"
 #include "diagnosis/plugin_check.hpp"
 #include "diagnosis/sink_check.hpp"
 #include "diagnosis/stalls.hpp"
@@ -24,35 +24,12 @@ constexpr std::uint64_t kLittleRoom = std::uint64_t{1} << 30;
 constexpr std::uint64_t kAlmostUsedPercent = 80;  // the alerts use the same share of a quota
 constexpr milliseconds kClockDrift{1000};
 
-std::string count(std::size_t number, const std::string& what) {
-  return std::to_string(number) + " " + what + (number == 1 ? "" : "s");
-}
-
 // Formats a size such as "41 GiB", rounded down.
 std::string roundSize(std::uint64_t bytes) {
   constexpr std::array kUnits = {"bytes", "KiB", "MiB", "GiB", "TiB"};
   std::size_t unit = 0;
   for (; bytes >= 1024 && unit + 1 < kUnits.size(); ++unit) bytes /= 1024;
   return std::to_string(bytes) + " " + kUnits[unit];
-}
-
-std::string allOf(const std::set<std::string>& names) {
-  return clusterkit::joined(std::vector<std::string>(names.begin(), names.end()));
-}
-
-bool isAway(const NodeAnswer& node) { return node.status == "down" || node.status == "left"; }
-bool answers(const NodeAnswer& node) { return node.silence.empty(); }
-
-const NodeAnswer* findNode(const ClusterAnswer& cluster, const std::string& id) {
-  const auto found = std::find_if(cluster.nodes.begin(), cluster.nodes.end(),
-                                  [&id](const NodeAnswer& node) { return node.id == id; });
-  return found == cluster.nodes.end() ? nullptr : &*found;
-}
-
-std::size_t withStatus(const ClusterAnswer& cluster, const std::string& status) {
-  return static_cast<std::size_t>(
-      std::count_if(cluster.nodes.begin(), cluster.nodes.end(),
-                    [&status](const NodeAnswer& node) { return node.status == status; }));
 }
 
 // Nodes of one cluster have the same state at the same index. This reports the first index at which they do
@@ -92,7 +69,7 @@ Subject nodesOf(const ClusterAnswer& cluster) {
   subject.summary = std::to_string(answering) + " of " + std::to_string(cluster.nodes.size()) + " answer";
   if (const std::size_t left = withStatus(cluster, "left"); left > 0)
     subject.summary += ", " + std::to_string(left) + " left the cluster";
-  subject.summary += seedWarning(cluster);
+  subject.addWarning(seedWarning(cluster));
   return subject;
 }
 
@@ -123,7 +100,7 @@ Subject votersOf(const ClusterAnswer& cluster) {
   const std::size_t spare = live > majority ? live - majority : 0;
   Subject subject{"voters", std::to_string(live) + " of " + std::to_string(all) + " answer, ", {}};
   subject.summary += spare == 0 ? "none may fail" : std::to_string(spare) + " may fail";
-  subject.summary += voterZoneWarning(cluster);
+  subject.addWarning(voterZoneWarning(cluster));
   if (silent.empty()) return subject;
   const std::string who = allOf(silent) + (silent.size() == 1 ? " does not respond: " : " do not respond: ");
   if (live < majority)
@@ -229,90 +206,6 @@ Subject clocksOf(const ClusterAnswer& cluster) {
   return subject;
 }
 
-bool hasFailedService(const ClusterAnswer& cluster) {
-  return std::ranges::any_of(cluster.nodes, [](const NodeAnswer& node) {
-    return !isAway(node) && !node.application.empty() && node.application != "passing";
-  });
-}
-
-std::string helpForAwaited(const ClusterAnswer& cluster) {
-  const bool isAnyAway = std::ranges::any_of(cluster.nodes, [&](const NodeAnswer& node) {
-    return isAway(node) && cluster.awaited.contains(node.id);
-  });
-  return isAnyAway || !hasFailedService(cluster) ? "start it again" : "start its service " + cluster.followed;
-}
-
-std::string helpForCopies(const ClusterAnswer& cluster) {
-  const std::size_t nodes = cluster.nodes.size() - withStatus(cluster, "left");
-  if (cluster.replicationFactor > nodes)
-    return "add nodes (docs/operate/manage.md), or lower the replication factor: clusterkit settings "
-           "replication_factor=" +
-           std::to_string(nodes);
-  if (withStatus(cluster, "down") > 0)
-    return cluster.leader.empty() || cluster.offline > 0
-               ? "start the nodes that are down"
-               : "start the nodes that are down, or replace them (docs/operate/manage.md)";
-  if (!cluster.storeProblems.empty()) return "repair the application stores, see clusterkit stores";
-  if (cluster.replicationFactor + cluster.failingAt.size() > nodes || hasFailedService(cluster))
-    return "make service " + cluster.followed + " healthy again, or add nodes (docs/operate/manage.md)";
-  if (cluster.rebalance == "paused") return "the rebalance is paused: clusterkit rebalance resume";
-  return "the cluster creates them automatically, see clusterkit rebalance show";
-}
-
-// Counts the copies on nodes that are up, which may be fewer than the replication factor.
-std::string copiesSummaryOf(const ClusterAnswer& cluster) {
-  const std::uint64_t wanted = cluster.replicationFactor;
-  if (wanted == 0) return {};
-  const auto isUp = [&cluster](const std::string& id) {
-    const NodeAnswer* node = findNode(cluster, id);
-    // Without a leader nobody marks a dead node as down.
-    return node != nullptr && !isAway(*node) && (answers(*node) || !cluster.leader.empty());
-  };
-  std::uint64_t fewest = wanted, most = 0;
-  for (const std::set<std::string>& owners : cluster.owners) {
-    const auto copies = std::min(wanted, static_cast<std::uint64_t>(std::ranges::count_if(owners, isUp)));
-    fewest = std::min(fewest, copies);
-    most = std::max(most, copies);
-  }
-  const std::string each = std::to_string(wanted) + (wanted == 1 ? " copy each" : " copies each");
-  if (fewest == wanted) return " with " + each;
-  return "; " + std::to_string(fewest) + (most > fewest ? " to " + std::to_string(most) : "") + " of " + each;
-}
-
-Subject partitionsOf(const ClusterAnswer& cluster) {
-  Subject subject{"partitions", std::to_string(cluster.partitions) + copiesSummaryOf(cluster), {}};
-  if (cluster.rebalance != "idle" && !cluster.rebalance.empty())
-    subject.summary += ", a rebalance is " + cluster.rebalance;
-  if (!cluster.awaitedSink.empty()) subject.summary += " and " + cluster.awaitedSink;
-  if (const std::string warning = partitionCountWarning(cluster); !warning.empty())
-    subject.summary += "; " + warning;
-  subject.findings = cluster.storeProblems;
-  if (!cluster.massFailure.empty()) subject.findings.push_back(cluster.massFailure);
-  if (!cluster.awaited.empty())
-    subject.findings.push_back("some partitions wait for " + allOf(cluster.awaited) +
-                               ", which alone has all their writes: " + helpForAwaited(cluster) +
-                               ", or see clusterkit promote in docs/concepts/replication.md");
-  else if (cluster.offline > cluster.withoutWhole)
-    subject.findings.push_back(
-        count(cluster.offline - cluster.withoutWhole, "partition") + " without a live owner: " +
-        (hasFailedService(cluster) ? "make service " + cluster.followed + " healthy again"
-                                   : "start the nodes that are down"));
-  if (cluster.withFewCopies > 0)
-    subject.findings.push_back(count(cluster.withFewCopies, "partition") +
-                               " with too few live copies: " + helpForCopies(cluster));
-  else if (cluster.rebalance == "paused")
-    subject.findings.push_back("a rebalance is paused: run clusterkit rebalance resume");
-  std::set<std::string> failing;
-  for (const NodeAnswer& node : cluster.nodes)
-    if (!isAway(node) && cluster.failingAt.contains(node.id)) failing.insert(node.id);
-  if (!failing.empty())
-    subject.findings.push_back("service " + cluster.followed + ", which partitions follow, fails at " +
-                               allOf(failing) + ": see clusterkit service list " + cluster.followed);
-  for (std::string& finding : zoneFindings(cluster)) subject.findings.push_back(std::move(finding));
-  for (std::string& finding : findingsOn(cluster.evenness)) subject.findings.push_back(std::move(finding));
-  return subject;
-}
-
 Subject versionsOf(const ClusterAnswer& cluster) {
   Subject subject{"versions", "feature level " + std::to_string(cluster.level), {}};
   if (cluster.newestLevel <= cluster.level) return subject;
@@ -343,9 +236,11 @@ std::vector<Subject> diagnose(const ClusterAnswer& cluster) {
   std::vector<Subject> all{nodesOf(cluster), leaderOf(cluster)};
   if (!cluster.engine || !cluster.engine->quorumOutside) all.push_back(votersOf(cluster));
   if (cluster.engine) all.push_back(engineOf(cluster, *cluster.engine));
-  all.insert(all.end(), {lagOf(cluster), disksOf(cluster), clocksOf(cluster), sinksOf(cluster),
-                         partitionsOf(cluster), versionsOf(cluster)});
-  if (auto application = applicationOf(cluster)) all.push_back(*std::move(application));
+  all.insert(all.end(), {lagOf(cluster), disksOf(cluster), clocksOf(cluster)});
+  const std::optional<Subject> application = applicationOf(cluster);
+  if (application && !application->findings.empty()) all.push_back(*application);
+  all.insert(all.end(), {sinksOf(cluster), partitionsOf(cluster), versionsOf(cluster)});
+  if (application && application->findings.empty()) all.push_back(*application);
   if (auto plugins = pluginsOf(cluster)) all.push_back(*std::move(plugins));
   if (Subject quotas = quotasOf(cluster); !quotas.findings.empty()) all.push_back(std::move(quotas));
   if (auto expiry = expiryOf(cluster)) all.push_back(*std::move(expiry));

@@ -28,6 +28,7 @@ struct SinkAnswer {
   std::uint64_t recentGaps = 0, recentGapEvents = 0;
   std::string backlogError = {};
   bool cannotStart = false;
+  std::uint64_t kept = 0;  // partitions that a copy hook does not drop, because nobody has copied them
 };
 
 struct ExpiryAnswer {
@@ -83,6 +84,7 @@ struct NodeAnswer {
   std::string application = {}, announcedService = {};
   std::optional<SinkAnswer> copyHook = {};  // It is not among `sinks`.
   bool staleSeeds = false;                  // None of its seeds leads to a live member.
+  bool unknownData = false;                 // Its server may have had data before it joined.
 };
 
 struct QuotaAnswer {
@@ -117,6 +119,12 @@ struct ClusterAnswer {
   std::set<std::string> warningAt, primaries;
   // Without a followed service, this maps a few services to the nodes on which they are critical.
   std::map<std::string, std::set<std::string>> criticalAt;
+  // The next fields are set only with handoff = safe.
+  bool safe = false;
+  std::set<std::set<std::string>> inSync;  // each distinct set of in-sync owners
+  std::set<std::string> catchingUp;
+  // The cluster knows some application stores. Some have started through copy hooks, or by themselves.
+  bool hasStores = false, hasHookStores = false, hasOwnStores = false;
   std::uint64_t level = 0, newestLevel = 0;
   std::vector<std::string> notUpgraded;  // nodes that do not know the newest level
   std::vector<QuotaAnswer> quotas;
@@ -127,10 +135,18 @@ struct Subject {
   std::string name, summary;
   // Each finding is one sentence: what is wrong, and which command or page helps.
   std::vector<std::string> findings;
+  // These are standing risks. They do not fail the check.
+  std::vector<std::string> warnings = {};
+
+  // Adds a warning, unless it is empty.
+  void addWarning(const std::string& warning) {
+    if (!warning.empty()) warnings.push_back(warning);
+  }
 };
 
 // Returns the subjects in a fixed order. "engine" appears only if the consensus has one, "voters" if nodes
-// vote, "quotas" while a quota is almost used up, and "expiry" if something expires.
+// vote, "quotas" while a quota is almost used up, and "expiry" if something expires. A
+// "service" with findings moves ahead of "sinks" and "partitions", which show its consequences.
 std::vector<Subject> diagnose(const ClusterAnswer& cluster);
 
 }  // namespace clusterkit::diagnosis

@@ -46,7 +46,7 @@ std::string seedWarning(const ClusterAnswer& cluster) {
   for (const NodeAnswer& node : cluster.nodes)
     if (node.staleSeeds) nodes.push_back(node.id);
   if (nodes.empty()) return {};
-  return "; warning: no seed of " + firstOf(nodes) +
+  return "no seed of " + firstOf(nodes) +
          " is another live member, so a replacement with these seeds could not join; update cluster.seeds";
 }
 
@@ -60,7 +60,7 @@ std::string voterZoneWarning(const ClusterAnswer& cluster) {
   if (votersByZone.size() < 2) return {};
   for (const auto& [zone, voters] : votersByZone)
     if (!zone.empty() && voters > cluster.voters.size() / 2)
-      return "; warning: zone " + zone + " has " + std::to_string(voters) + " of " +
+      return "zone " + zone + " has " + std::to_string(voters) + " of " +
              std::to_string(cluster.voters.size()) +
              " voters, so its loss stops writes; spread the nodes evenly over three zones";
   return {};

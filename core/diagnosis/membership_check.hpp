@@ -13,7 +13,7 @@ namespace clusterkit::diagnosis {
 // cluster has a leader and all its partitions without it.
 std::vector<std::string> downNodeFindings(const ClusterAnswer& cluster);
 
-// These two return an addition to a subject's summary, or an empty string. A warning does not fail the check.
+// These two return a warning, or an empty string. A warning does not fail the check.
 std::string seedWarning(const ClusterAnswer& cluster);
 std::string voterZoneWarning(const ClusterAnswer& cluster);
 

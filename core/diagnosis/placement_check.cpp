@@ -64,7 +64,7 @@ std::string partitionCountWarning(const ClusterAnswer& cluster) {
   const auto nodes = static_cast<std::size_t>(std::ranges::count_if(cluster.nodes, takesCopies));
   const std::size_t enough = nodes > kSmallClusterNodes ? nodes * kPartitionsPerNode : nodes;
   if (cluster.partitions == 0 || cluster.partitions >= enough) return {};
-  return "warning: too few partitions to load " + std::to_string(nodes) +
+  return "too few partitions to load " + std::to_string(nodes) +
          " nodes evenly; a new cluster of this size should have cluster.partition_count = " +
          std::to_string(std::bit_ceil(nodes * kPartitionsPerNode)) + " or more";
 }

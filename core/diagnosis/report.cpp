@@ -12,8 +12,13 @@ void writeSubjects(JsonText& json, const std::vector<Subject>& subjects) {
   json.flag("well", isWell(subjects)).key("subjects").beginArray();
   for (const Subject& subject : subjects) {
     json.beginObject().field("subject", subject.name).flag("well", subject.findings.empty());
-    json.field("summary", subject.summary).key("findings").beginArray();
+    // Monitors that predate `warnings` look for them in the summary.
+    std::string summary = subject.summary;
+    for (const std::string& warning : subject.warnings) summary += "; warning: " + warning;
+    json.field("summary", summary).key("findings").beginArray();
     for (const std::string& finding : subject.findings) json.string(finding);
+    json.endArray().key("warnings").beginArray();
+    for (const std::string& warning : subject.warnings) json.string(warning);
     json.endArray().endObject();
   }
   json.endArray();
@@ -33,8 +38,11 @@ void writeNodeAnswers(JsonText& json, const ClusterAnswer& cluster) {
     json.endArray().field("applied_index", node.appliedIndex);
     json.field("lag", answers ? cluster.commitIndex - std::min(cluster.commitIndex, node.appliedIndex) : 0);
     json.flag("sinks_known", answers && node.sinksKnown).key("sinks").beginArray();
-    for (const SinkAnswer& sink : node.sinks) {
+    std::vector<SinkAnswer> sinks = node.sinks;
+    if (node.copyHook) sinks.push_back(*node.copyHook);
+    for (const SinkAnswer& sink : sinks) {
       json.beginObject().field("name", sink.name).field("state", sink.state).field("lag", sink.lag);
+      if (sink.kept > 0) json.field("kept", sink.kept);
       json.field("last_error", sink.lastError).endObject();
     }
     json.endArray().endObject();

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "diagnosis/application_check.hpp"
+
 namespace clusterkit::diagnosis {
 namespace {
 
@@ -71,11 +73,13 @@ std::string absenceOf(const SinkAnswer& sink, const ClusterAnswer& cluster) {
 Subject sinksOf(const ClusterAnswer& cluster) {
   Subject subject{"sinks", "", {}};
   std::size_t sinks = 0, healthy = 0, restarts = 0, unknown = 0;
+  std::vector<std::string> brokenHooks;
   for (const NodeAnswer& node : cluster.nodes) {
     unknown += node.sinksKnown ? 0 : 1;
     const std::size_t copyHooks = node.copyHook ? 1 : 0;  // The subject "service" has its findings.
     sinks += node.sinks.size() + copyHooks;
-    healthy += node.copyHook && node.copyHook->state == "running" && node.copyHook->attempts == 0 ? 1 : 0;
+    healthy += node.copyHook && copyHookWorks(node) ? 1 : 0;
+    if (!copyHookWorks(node)) brokenHooks.push_back(node.id);
     for (const SinkAnswer& sink : node.sinks) {
       restarts += sink.restarts;
       const std::size_t before = subject.findings.size();
@@ -86,6 +90,7 @@ Subject sinksOf(const ClusterAnswer& cluster) {
   }
   subject.summary =
       sinks == 0 ? "none" : std::to_string(healthy) + " of " + std::to_string(sinks) + " healthy";
+  if (!brokenHooks.empty()) subject.addWarning("the copy hook is not working on " + firstOf(brokenHooks));
   if (restarts != 0) subject.summary += ", " + amount(restarts, "restart");
   if (unknown != 0) subject.summary += ", not known at " + amount(unknown, "node");
   return subject;

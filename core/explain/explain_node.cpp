@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "cluster/model/command.hpp"
+#include "explain/copy_hooks.hpp"
 #include "explain/explanation.hpp"
 #include "explain/forecast.hpp"
 #include "explain/past.hpp"
@@ -53,6 +54,7 @@ class NodeExplainer {
     if (std::ranges::count(situation_.news.fullDisks, member_) > 0)
       out_.waiting.push_back({"The disk of " + id_ + " is full, and it accepts no new log entries.",
                               std::nullopt, "Free up space on the file system of node.data_dir."});
+    addServerData();
     addCopying();
     addMoves();
     if (node_.drainRequested && isLive(node_.status)) addDrain();
@@ -133,6 +135,19 @@ class NodeExplainer {
                              " to it; pins are part of its share.");
   }
 
+  void addServerData() {
+    std::vector<PartitionId> kept;
+    for (const auto& entry : state_.gatherings)
+      if (const PartitionId partition = entry.value.newest.partition;
+          !state_.partitions->owns(member_, partition) && keepsData(state_, member_, partition))
+        kept.push_back(partition);
+    if (!kept.empty())
+      out_.reasons.push_back(describeKeptData(id_, listOf(kept)));
+    else if (hasUnknownData(state_, member_) && !announcesStarts(state_, node_))
+      out_.reasons.push_back("If the server of " + id_ +
+                             " had data before its node joined, clusterkit adopt merges it.");
+  }
+
   void addCopying() {
     std::vector<PartitionId> awaited, only;
     std::optional<WallTime> since;
@@ -155,9 +170,14 @@ class NodeExplainer {
       out_.reasons.push_back("Only " + id_ + " has all writes of " + listOf(only) +
                              ": offline until it is back.");
     if (awaited.empty()) return;
-    out_.waiting.push_back({id_ + " has not reported a complete copy of " + listOf(awaited) + " yet.",
-                            oldest ? timeOfEntry(state_, *oldest) : since,
-                            "If it takes too long, check the application on " + id_ + "."});
+    if (oldest) since = timeOfEntry(state_, *oldest);
+    if (usesCopyHooks(state_))
+      return out_.waiting.push_back(waitForHook(state_, member_, "copy " + listOf(awaited), since));
+    const auto missingHook = waitForFirstHook(state_);
+    if (missingHook) out_.waiting.push_back(*missingHook);
+    out_.waiting.push_back(
+        {id_ + " has not reported a complete copy of " + listOf(awaited) + " yet.", since,
+         missingHook ? "" : "If it takes too long, check the application on " + id_ + "."});
   }
 
   void addMoves() {

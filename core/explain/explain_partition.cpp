@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <set>
 
+#include "explain/copy_hooks.hpp"
 #include "explain/explanation.hpp"
 #include "explain/forecast.hpp"
 #include "explain/past.hpp"
@@ -37,6 +38,8 @@ class PartitionExplainer {
     addHistory();
     addPlacement();
     if (auto leader = waitForLeader(situation_)) out_.waiting.push_back(*std::move(leader));
+    if (auto hook = waitForFirstHook(state_); hook && state_.copies.find(BigEndianKey(partition_)) != nullptr)
+      out_.waiting.push_back(*std::move(hook));
     addOwners();
     if (isSafe(state_)) addCopies();
     addHandoff();
@@ -155,13 +158,27 @@ class PartitionExplainer {
     if (!served && !owners_.empty()) addLackOfWholeOwner(copies);
     for (const FillingOwner& copier : copies.filling()) {
       const NodeId id(state_.nodeIdOf(copier.member));
+      if (usesCopyHooks(state_)) {
+        out_.waiting.push_back(waitForHook(
+            state_, copier.member,
+            copies.whole().empty() ? "merge the data of the other servers"
+                                   : "copy the data from " + NodeId(state_.nodeIdOf(copies.source())),
+            timeOfEntry(state_, copier.order)));
+        continue;
+      }
       out_.waiting.push_back(
           {id +
                (copies.whole().empty() ? " merges the data of the application stores."
                                        : " copies the data.") +
                " With handoff = safe it takes over only when its application store reports a complete copy.",
-           timeOfEntry(state_, copier.order), reportRemedy(id)});
+           timeOfEntry(state_, copier.order), waitForFirstHook(state_) ? "" : reportRemedy(id)});
     }
+    std::vector<NodeId> keepers;
+    for (const auto& entry : state_.nodes)
+      if (const MemberId node = entry.value->spec.member;
+          !state_.partitions->owns(node, partition_) && keepsData(state_, node, partition_))
+        keepers.push_back(entry.key);
+    if (!keepers.empty()) out_.reasons.push_back(describeKeptData(listOf(keepers), name_));
     for (const MemberId owner : outOfSync(state_, partition_))
       out_.waiting.push_back({"The application store of " + NodeId(state_.nodeIdOf(owner)) +
                                   " does not accept the primary's writes.",
@@ -170,18 +187,17 @@ class PartitionExplainer {
 
   void addLackOfWholeOwner(const PartitionCopies& copies) {
     const std::string promote = "clusterkit promote " + name_ + " --lose-writes";
+    const std::string store = usesCopyHooks(state_) ? "server" : "application store";
     if (const std::vector<NodeId> awaited = waitsFor(state_, partition_); !awaited.empty())
       out_.waiting.push_back(
-          {"With handoff = safe only an owner with all writes may serve, so it waits for the application "
-           "store of " +
-               listOf(awaited) + ".",
+          {"With handoff = safe only an owner with all writes may serve, so it waits for the " + store +
+               " of " + listOf(awaited) + ".",
            std::nullopt,
-           "Start that application store and its node; or continue without its writes with " + promote +
-               "."});
+           "Start that " + store + " and its node; or continue without its writes with " + promote + "."});
     else if (copies.filling().empty())
       out_.waiting.push_back(
-          {"No application store is known to have all its writes, so it waits for an operator.", std::nullopt,
-           promote + " continues with the data of the running application stores."});
+          {"No " + store + " is known to have all its writes, so it waits for an operator.", std::nullopt,
+           promote + " continues with the data of the running " + store + "s."});
   }
 
   std::string reportRemedy(const std::string& nodes) const {
@@ -193,7 +209,7 @@ class PartitionExplainer {
     if (const OwnerChange* unproven = state_.unproven.find(BigEndianKey(partition_)))
       out_.reasons.push_back("The data of " + listOf(state_, unproven->owners) +
                              (isSafe(state_)
-                                  ? " may lack writes: the partition continued without an in-sync owner."
+                                  ? " may lack writes: no in-sync owner was left."
                                   : " may be incomplete: a handoff timed out before the copy was reported."));
     const Handoff* handoff = state_.findHandoff(partition_);
     if (handoff == nullptr) return;

@@ -119,6 +119,29 @@ TEST(PlannedStop, KeepsANodeDrainingWhileAWorkingHookIsBehind) {
   EXPECT_EQ(cluster.node(3).status, NodeStatus::Left);
 }
 
+TEST(PlannedStop, AwaitsARestartOnlyWhileTheServerRuns) {
+  const auto timeUntilDown = [](bool isClean, bool stopsServer) {
+    FollowedCluster cluster(HandoffMode::Immediate);
+    cluster.starting(2);
+    cluster.pass(2);
+    if (!isClean) cluster.run(100ms);  // Both processes then end at the same time between two probes.
+    isClean ? cluster.stopCleanly(2) : cluster.kill(2);
+    if (stopsServer) cluster.controller.onServersStopped({cluster.member(2)});
+    auto time = isClean ? 100ms : 0ms;
+    for (; time < 10s && cluster.node(2).status != NodeStatus::Down; time += 50ms) cluster.run(50ms);
+    return time.count();
+  };
+  EXPECT_LT(timeUntilDown(true, true), timeUntilDown(false, true));
+  EXPECT_GT(timeUntilDown(true, false), 4000);
+}
+
+TEST(SafeHandoff, IsExplainedByTheMissingHookFirst) {
+  const FollowedCluster cluster(HandoffMode::Safe);
+  const auto waiting = explainPartition(situationIn(cluster), PartitionId(0)).waiting;
+  EXPECT_THAT(waiting.at(0).what, testing::HasSubstr("no copy hook"));
+  EXPECT_EQ(waiting.at(1).remedy, "");
+}
+
 TEST(PlannedStop, HandsThePrimariesOverAndIsToldFromACrash) {
   FollowedCluster cluster(HandoffMode::Immediate);
   cluster.must(SetRebalancePolicy{});

@@ -90,7 +90,7 @@ TEST_F(Diagnosis, WarnsOfTooFewPartitionsWithoutFailing) {
   cluster_.nodes.resize(6, another);
   EXPECT_EQ(of("partitions").summary, "64 with 3 copies each");
   cluster_.nodes.push_back(another);
-  EXPECT_THAT(of("partitions").summary, HasSubstr("partition_count = 128"));
+  EXPECT_THAT(of("partitions").warnings, ElementsAre(HasSubstr("partition_count = 128")));
   EXPECT_THAT(of("partitions").findings, IsEmpty());
 }
 
@@ -109,16 +109,16 @@ TEST_F(Diagnosis, NoNodeIsLeftForTheCopiesOfOneWhoseFollowedServiceFails) {
   cluster_.followed = "kv";
   cluster_.failingAt = {"n1"};
   cluster_.withFewCopies = 64;
-  EXPECT_THAT(
-      of("partitions").findings,
-      ElementsAre(HasSubstr("too few live copies: make service kv healthy again"), HasSubstr("fails at n1")));
+  EXPECT_THAT(of("partitions").findings,
+              ElementsAre(HasSubstr("too few live copies, because service kv is not passing")));
+  EXPECT_THAT(of("service").findings, ElementsAre(HasSubstr("fails at n1")));
 }
 
 TEST_F(Diagnosis, NamesTheServiceWhenPartitionsWaitForANodeThatIsUp) {
   cluster_.followed = "kv";
   node(1).application = "failing";
   cluster_.awaited = {node(1).id};
-  EXPECT_THAT(of("partitions").findings, testing::Contains(HasSubstr("writes: start its service kv")));
+  EXPECT_THAT(of("partitions").findings, testing::Contains(HasSubstr("writes, because service kv")));
   stop(2);
   cluster_.awaited = {node(2).id};
   EXPECT_THAT(of("partitions").findings, testing::Contains(HasSubstr("writes: start it again")));

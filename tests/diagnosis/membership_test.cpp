@@ -53,8 +53,11 @@ TEST(StandingRisks, DoNotFailTheCheck) {
   ClusterAnswer cluster = clusterInZones("aba");
   cluster.nodes[1].staleSeeds = true;
   const std::vector<Subject> subjects = diagnose(cluster);
-  EXPECT_THAT(subjects.at(0).summary, HasSubstr("warning: no seed of n2"));
-  EXPECT_THAT(subjects.at(2).summary, HasSubstr("warning: zone a"));
+  EXPECT_THAT(subjects.at(0).warnings, testing::ElementsAre(HasSubstr("no seed of n2")));
+  EXPECT_THAT(subjects.at(2).warnings, testing::ElementsAre(HasSubstr("zone a")));
+  JsonText json;
+  writeSubjects(json.beginObject(), subjects);
+  EXPECT_THAT(json.endObject().take(), HasSubstr("answer; warning: no seed of n2"));
   EXPECT_TRUE(isWell(subjects));
 }
 

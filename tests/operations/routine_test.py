@@ -165,7 +165,8 @@ class RoutineOperations(unittest.TestCase):
             cluster.run("remove", "n1")
             cluster.run("rebalance", "settings", "remove_after=1s")
             eventually(lambda: health()["status"] == "healthy")
-            cluster.await_advice("ok  nodes", "warning: no seed of n7")
+            cluster.await_advice("warning: no seed of n7")
+            cluster.await_advice("warn nodes")
             cluster.expect_all_writes()
 
     def test_a_clean_stop_of_a_distant_leader_makes_no_other_node_a_suspect(self):

@@ -9,10 +9,10 @@ const OLD_MS = 5000;
 
 /** @type {[Tone, string[]][]} */
 const TONES = [
-  ['good', ['active', 'passing', 'running', 'held', 'added']],
+  ['good', ['active', 'passing', 'running', 'held', 'added', 'in_sync']],
   ['info', ['joining', 'moving', 'starting', 'releasing']],
   ['warn', ['suspect', 'draining', 'drained', 'warning', 'under_replicated', 'paused', 'waiting', 'reserved', 'leaving',
-    'absent', 'restarting', 'retrying', 'deleting', 'removed']],
+    'absent', 'restarting', 'retrying', 'deleting', 'removed', 'catching_up']],
   ['bad', ['down', 'critical', 'offline', 'unassigned', 'failed', 'stuck', 'free', 'evicted', 'stalled', 'no_response']],
 ];
 

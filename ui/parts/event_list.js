@@ -5,6 +5,14 @@ import { eventTail } from '../lib/event_log.js';
 import { count, size, spoken } from '../lib/words.js';
 import { ago, card, empty, faint, link, nodeLink, shown } from './basics.js';
 
+/** Partitions are named only if no node explains the status. @param {ClusterEvent} e */
+function healthInWords(e) {
+  const cause = e.status === 'healthy' || e.healthy_nodes < e.total_nodes ? `${e.healthy_nodes} of ${e.total_nodes} nodes are healthy`
+    : e.partitions_offline ? `${count(e.partitions_offline, 'partition is', 'partitions are')} offline`
+      : e.partitions_under_replicated && `${count(e.partitions_under_replicated, 'partition has', 'partitions have')} too few copies`;
+  return `The cluster is ${e.status}${cause ? `: ${cause}` : ''}`;
+}
+
 /** @param {ClusterEvent} event */
 const partitionOf = (event) => link(['partitions', event.partition_id]);
 
@@ -16,7 +24,7 @@ const SENTENCES = {
     ? ['bad', nodeLink(e.node.id), ' is down']
     : ['warn', nodeLink(e.node.id), e.reason === 'removed_by_admin' ? ' was removed' : ' has left']),
   leader_change: (e) => ['info', nodeLink(e.leader_id), ` became the leader in term ${e.term}`],
-  cluster_health_change: (e) => [e.status === 'healthy' ? 'good' : 'warn', `The cluster is ${e.status}: ${e.healthy_nodes} of ${e.total_nodes} nodes are healthy`],
+  cluster_health_change: (e) => [e.status === 'healthy' ? 'good' : 'warn', healthInWords(e)],
   rebalance_start: (e) => ['info', `A rebalance of ${count(e.partitions_to_move, 'partition')} began `, faint(`(${spoken(e.trigger)})`)],
   rebalance_complete: (e) => [e.outcome === 'completed' ? 'good' : 'warn', `The rebalance of ${count(e.partitions_to_move, 'partition')} was ${e.outcome}`],
   partition_change: (e) => [e.change_reason === 'failover' ? 'warn' : 'info', partitionOf(e),
@@ -43,7 +51,7 @@ export function eventSentence(event) {
 /** A node that fails changes the health twice, as suspect and as down, and both events read the same. @param {ClusterEvent[]} events */
 function withoutRepeatedHealth(events) {
   const health = events.filter((event) => event.type === 'cluster_health_change');
-  const repeated = health.filter((event, i) => i > 0 && ['status', 'healthy_nodes', 'total_nodes'].every((field) => event[field] === health[i - 1][field]));
+  const repeated = health.filter((event, i) => i > 0 && healthInWords(event) === healthInWords(health[i - 1]));
   return events.filter((event) => !repeated.includes(event));
 }
 

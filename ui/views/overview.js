@@ -16,9 +16,10 @@ import { rebalanceCard } from '../parts/rebalance.js';
 const FINDINGS_SHOWN = 5; // of one subject, before the rest is folded
 const OLD_MS = 6000;
 const CONSEQUENCE = / may fail until | too few live copies: start the nodes that are down|^the primaries are uneven /;
+const CAUSED_BY_SERVICE = /, because (a copy hook|service \S+) is |^the copy hook is not working /;
 
 /** @param {string} subject */
-const viewOf = (subject) => (['partitions', 'groups', 'sinks', 'services', 'values'].includes(subject) ? subject : 'nodes');
+const viewOf = (subject) => (subject === 'service' ? 'services' : ['partitions', 'groups', 'sinks', 'values'].includes(subject) ? subject : 'nodes');
 
 /** @param {Subject} one */
 const isAboutQuorum = ({ subject }) => ['leader', 'voters', 'engine'].includes(subject);
@@ -48,6 +49,12 @@ function findingsOf({ subject, findings }) {
     lines.length > FINDINGS_SHOWN && h('details', {}, h('summary', {}, `${lines.length - FINDINGS_SHOWN} more`), lines.slice(FINDINGS_SHOWN))));
 }
 
+/** @param {Subject} one */
+const isClear = (one) => one.well && !one.warnings.length;
+
+/** Returns the subject with its warnings in place of its findings. @param {Subject} one @returns {Subject} */
+const risksOf = (one) => ({ ...one, findings: one.warnings.filter((warning) => !CAUSED_BY_SERVICE.test(warning)).map((warning) => `Warning: ${warning}`) });
+
 /** The checks are about the cluster, and not about what runs beside it. */
 function failingServices() {
   const failing = may('services') ? (serviceList().data?.services ?? []).filter((service) => service.critical).length : 0;
@@ -69,19 +76,24 @@ function verdict(result) {
   const subjects = alarm ? duringOutage(result.subjects) : result.subjects;
   const troubled = subjects.filter((subject) => !subject.well);
   const causes = causesOnly(troubled, result.nodes);
-  const findings = causes.flatMap((subject) => subject.findings).length;
+  const findings = causes.flatMap((subject) => subject.findings).filter((finding) => !CAUSED_BY_SERVICE.test(finding)).length || 1;
+  const risks = subjects.map(risksOf).filter((one) => one.findings.length);
+  const warnings = risks.flatMap((one) => one.findings).length;
+  const healthy = `The cluster is healthy${warnings ? `, with ${count(warnings, 'warning')}` : ''}`;
   const tone = alarm ? 'bad' : result.well ? 'good' : 'warn';
-  const toneOf = (/** @type {Subject} */ one) => (one.well ? 'good' : alarm && isAboutQuorum(one) ? 'bad' : 'warn');
+  const toneOf = (/** @type {Subject} */ one) => (isClear(one) ? 'good' : alarm && isAboutQuorum(one) ? 'bad' : 'warn');
   return [
     h('div.verdict', { class: tone }, icon(tone === 'good' ? 'good' : 'warn'),
       h('div', {},
-        h('h2', { 'aria-live': 'polite' }, alarm || (result.well ? 'The cluster is healthy' : `${count(findings, 'problem needs', 'problems need')} your attention`)),
+        h('h2', { 'aria-live': 'polite' }, alarm || (result.well ? healthy : `${count(findings, 'problem needs', 'problems need')} your attention`)),
         h('p.faint', {}, `${subjects.length - troubled.length} of ${subjects.length} cluster checks `,
           checked > OLD_MS ? `passed ${span(checked)} ago.` : 'pass.', failingServices()))),
     troubled.length > 0 && h('ul.findings', { class: tone }, causes.map(findingsOf)),
+    risks.length > 0 && h('ul.findings.risks', { 'aria-label': 'Warnings' }, risks.map(findingsOf)),
     h('ul.subjects', {}, subjects.map((one) =>
-      h('li', { key: one.subject, class: toneOf(one) }, icon(one.well ? 'good' : 'warn'),
-        h('div', {}, link([viewOf(one.subject)], one.subject), h('span.unseen', {}, one.well ? ' is healthy: ' : ' needs attention: '), h('p.faint', {}, one.summary))))),
+      h('li', { key: one.subject, class: toneOf(one) }, icon(isClear(one) ? 'good' : 'warn'),
+        h('div', {}, link([viewOf(one.subject)], one.subject), h('span.unseen', {}, isClear(one) ? ' is healthy: ' : one.well ? ' has a warning: ' : ' needs attention: '),
+          h('p.faint', {}, one.summary.split('; warning: ')[0]))))),
   ];
 }
 

@@ -43,15 +43,22 @@ const partitionTable = (rows) => table({
   ],
 });
 
+/** `writable` has only the owners that take writes. @param {Member} node @param {KeyOwner[]} writable */
+function keyOwner(node, writable) {
+  const copy = writable.find((owner) => owner.node === node.id);
+  const state = !copy ? 'offline' : copy.in_sync ? 'in_sync' : 'catching_up';
+  return h('div', {}, nodeLink(node.id), copy?.address && faint(' ', copy.address), (node.application || state !== 'in_sync') && [' ', badge(state)]);
+}
+
 function lookup() {
   const key = param('key');
   return card('Find the owners of a key', padded(
     h('form.row', { onsubmit: submitted((field) => amend({ key: field('key') })) },
       h('input.grow', { name: 'key', 'aria-label': 'Key', placeholder: 'user:123', value: key }), h('button', {}, 'Look up')),
-    h('div', { role: 'status' }, key && shown(read(`v1/lookup${queryOf({ key })}`), ({ keys: [found] }) => facts({
+    h('div', { role: 'status' }, key && shown(read(`v1/lookup${queryOf({ key, consistency: 'local' })}`), ({ keys: [found] }) => facts({
       Partition: link(['partitions', found.partition]),
-      Primary: nodeLink(found.primary?.id),
-      Replicas: nodeLinks(found.replicas.map((/** @type {Member} */ node) => node.id)),
+      Primary: found.primary ? keyOwner(found.primary, found.owners) : faint('none'),
+      Replicas: found.replicas.length ? found.replicas.map((/** @type {Member} */ node) => keyOwner(node, found.owners)) : faint('none'),
     })))));
 }
 

@@ -44,13 +44,17 @@ function controls({ name, state, scope, crashed_at: crashed }, style) {
 const stateOf = ({ state, last_error: error, attempts, lag }) => (state === 'running' && error && (attempts ?? lag) > 0 ? 'retrying' : state);
 
 /** @param {CheckedSink} sink */
-const stateCell = (sink) => [badge(stateOf(sink)), sink.last_error && h('p.trouble', {}, sink.last_error)];
+const keptNote = ({ kept }) => (kept ? h('p', {}, `Its server keeps ${count(kept, 'partition')} that nobody has copied from it.`) : null);
+
+/** @param {CheckedSink} sink */
+const stateCell = (sink) => [badge(stateOf(sink)), sink.last_error && h('p.trouble', {}, sink.last_error), keptNote(sink)];
 
 /** @param {{ state: string, lag: number }} sink */
 const lagCell = (sink) => (sink.state === 'standby' ? faint('–') : number(sink.lag));
 
 /** What is stored: dead_letters_total begins anew with each start. @param {Sink} sink */
-function lettersCell({ name }) {
+function lettersCell({ name, copies }) {
+  if (copies) return faint('–'); // A copy hook gives no call up.
   /** @type {number | undefined} */
   const total = may('events') ? read(path`v1/sinks/${name}/dead-letters?limit=1`, { every: 10000 }).data?.total : undefined;
   return total === 0 ? 0 : link(['sinks', name], total ? count(total, 'dead letter') : 'dead letters');
@@ -106,7 +110,8 @@ const pluginTable = ({ plugins: rows }) => table({
 
 const list = () => [
   heading('Sinks and plugins', {
-    below: 'A sink delivers events to a script, a file or a webhook. Lag counts all events after its cursor, including those that its filter will skip.',
+    below: 'A sink delivers events to a script, a file or a webhook. Lag counts all events after its cursor, including those that its filter will skip.'
+      + ' For a copy hook, it counts the pending calls.',
   }),
   card(`Sinks of ${here()}`, shown(read('v1/sinks'), ownSinks)),
   may('nodes') && card('Sinks of other nodes', shown(check(), otherSinks)),
@@ -160,8 +165,9 @@ function one(name) {
       h('div.card', {}, padded(facts({
         Plugin: sink.plugin, Runs: sink.scope === 'leader' ? 'on the leader' : `on ${here()}`, Isolation: sink.isolation, Lag: lagCell(sink),
         Delivered: number(sink.delivered_total), Retries: number(sink.retries_total), 'Dead-lettered': number(sink.dead_letters_total), 'Last exit': sink.last_exit,
+        'Kept partitions': sink.kept ? number(sink.kept) : null,
       }))),
-      card('Dead letters', deadLetters(sink)),
+      !sink.copies && card('Dead letters', deadLetters(sink)),
     ]),
   ];
 }

@@ -36,6 +36,7 @@ void writeStores(JsonText& json, const ClusterState& state) {
     const NodeRecord* node = state.findNode(store.node);
     json.beginObject().field("node", store.node).field("state", toString(store.state));
     json.field("start", node != nullptr ? node->storeStart.value : 0);
+    if (store.byHooks) json.flag("hooks", true);
     if (store.run != 0) json.field("run", hex64(store.run));
     if (const std::string problem = problemOf(state, store); !problem.empty()) json.field("problem", problem);
     json.endObject();

@@ -17,8 +17,10 @@ struct CheckRights {
 Response checkResponse(const CheckRound& round, CheckRights rights) {
   diagnosis::ClusterAnswer cluster = round.cluster;
   if (!rights.sinkErrors)
-    for (diagnosis::NodeAnswer& node : cluster.nodes)
+    for (diagnosis::NodeAnswer& node : cluster.nodes) {
       for (diagnosis::SinkAnswer& sink : node.sinks) sink.lastError.clear();
+      if (node.copyHook) node.copyHook->lastError.clear();
+    }
   std::vector<diagnosis::Subject> subjects = diagnosis::diagnose(cluster);
   if (round.groups) {
     subjects.push_back({"groups", round.groups->summary, round.groups->findings});

@@ -1,0 +1,16 @@
+// The last step of `clusterkit drain --wait`: the drained node's hook drops the partitions that have moved.
+#pragma once
+
+#include <string>
+
+#include "cli/common/waiting.hpp"
+
+namespace clusterkit::cli {
+
+// Blocks for at most `longest`, while the node has drops to do and its hook works. `left` is the response to
+// GET /v1/nodes/{id} that shows the node as drained. Returns a sentence that says why the node's server may
+// still have data, or "" if the drops are done or the node has no hooks. The drain has succeeded either way,
+// so a failed request is returned as such a sentence too.
+std::string awaitDrops(const Session& session, const http::ClientAnswer& left, Duration longest);
+
+}  // namespace clusterkit::cli

@@ -1,0 +1,36 @@
+// Small queries and formatters that the subjects of `clusterkit check` share. They are pure.
+#pragma once
+
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "diagnosis/diagnosis.hpp"
+
+namespace clusterkit::diagnosis {
+
+inline std::string count(std::size_t number, const std::string& what) {
+  return std::to_string(number) + " " + what + (number == 1 ? "" : "s");
+}
+
+inline std::string allOf(const std::set<std::string>& names) {
+  return clusterkit::joined(std::vector<std::string>(names.begin(), names.end()));
+}
+
+inline bool isAway(const NodeAnswer& node) { return node.status == "down" || node.status == "left"; }
+inline bool answers(const NodeAnswer& node) { return node.silence.empty(); }
+
+inline const NodeAnswer* findNode(const ClusterAnswer& cluster, const std::string& id) {
+  const auto found = std::find_if(cluster.nodes.begin(), cluster.nodes.end(),
+                                  [&id](const NodeAnswer& node) { return node.id == id; });
+  return found == cluster.nodes.end() ? nullptr : &*found;
+}
+
+inline std::size_t withStatus(const ClusterAnswer& cluster, const std::string& status) {
+  return static_cast<std::size_t>(
+      std::count_if(cluster.nodes.begin(), cluster.nodes.end(),
+                    [&status](const NodeAnswer& node) { return node.status == status; }));
+}
+
+inline bool lacksCopies(const ClusterAnswer& cluster) { return cluster.withFewCopies + cluster.offline > 0; }
+
+}  // namespace clusterkit::diagnosis
