@@ -41,7 +41,7 @@ include(ManualPage)
 
 find_package(Threads REQUIRED)
 find_package(OpenSSL REQUIRED)
-find_package(Poco REQUIRED COMPONENTS Foundation Util XML JSON Net)
+find_package(Poco REQUIRED COMPONENTS Foundation Util XML JSON Net Crypto)
 # Poco 1.11 calls format() in a way that is ambiguous once std::format is declared, and <chrono> declares it from GCC 13 on.
 include(CheckIncludeFileCXX)
 check_include_file_cxx(format CLUSTERKIT_HAS_STD_FORMAT)

@@ -8,8 +8,7 @@ function(clusterkit_bench name)
   target_link_libraries(${name} PRIVATE ClusterKit::headers clusterkit_warnings ${ARG_LINK} benchmark::benchmark)
 endfunction()
 
-find_package(OpenSSL REQUIRED)
-clusterkit_bench(lookup_bench SOURCES lookup_bench.cpp LINK clusterkit_placement OpenSSL::Crypto)
+clusterkit_bench(lookup_bench SOURCES lookup_bench.cpp LINK clusterkit_placement Poco::Foundation)
 clusterkit_bench(plan_bench SOURCES plan_bench.cpp LINK clusterkit_placement)
 clusterkit_bench(apply_bench SOURCES apply_bench.cpp LINK clusterkit_state)
 
@@ -64,8 +63,6 @@ target_link_libraries(throughput
 target_compile_definitions(throughput PRIVATE
   CLUSTERKIT_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}" CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}"
   CLUSTERKIT_BUILD_DIR="${CMAKE_BINARY_DIR}")
-# The shared OpenSSL, which TLS loads, must not use the functions of the static one.
-target_link_options(throughput PRIVATE -Wl,--exclude-libs,libcrypto.a)
 add_dependencies(throughput clusterkitd plugins)
 
 # The least that a replicated put can cost, as a cluster of its own.

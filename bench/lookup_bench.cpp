@@ -1,9 +1,8 @@
 // What a lookup costs: key -> partition -> owners, beside the MD5 that the published hash rule makes it pay,
 // and what it costs to plan. Run: build/<folder>/bin/lookup_bench
+#include <Poco/MD5Engine.h>
 #include <benchmark/benchmark.h>
-#include <openssl/md5.h>
 
-#include <array>
 #include <atomic>
 #include <memory>
 #include <string>
@@ -38,23 +37,16 @@ std::vector<std::string> keys(std::size_t length) {
   return all;
 }
 
-// The floor: the digest alone, by the cheapest call that OpenSSL has.
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+// The floor: the digest alone, with a reused engine.
 void plainMd5(benchmark::State& state) {
   const auto all = keys(static_cast<std::size_t>(state.range(0)));
   std::size_t i = 0;
-  std::array<unsigned char, MD5_DIGEST_LENGTH> digest;
+  Poco::MD5Engine md5;
   for (auto _ : state) {
-    const std::string& key = all[i++ % all.size()];
-    MD5_CTX md5;
-    MD5_Init(&md5);
-    MD5_Update(&md5, key.data(), key.size());
-    MD5_Final(digest.data(), &md5);
-    benchmark::DoNotOptimize(digest);
+    md5.update(all[i++ % all.size()]);
+    benchmark::DoNotOptimize(md5.digest().data());
   }
 }
-#pragma GCC diagnostic pop
 BENCHMARK(plainMd5)->Arg(16)->Arg(64);
 
 void keyToPartition(benchmark::State& state) {

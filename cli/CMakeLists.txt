@@ -7,7 +7,7 @@ clusterkit_folder(cli/groups IN cli_parts USES cluster/groups cli/common)
 clusterkit_folder(cli/remote IN cli_parts USES diagnosis clients/cpp/client cluster/settings cli/groups)
 clusterkit_folder(cli/run IN cli_parts USES clients/cpp/client/groups cli/common)
 clusterkit_folder(cli/values IN cli_parts USES cluster/model cli/run)
-clusterkit_folder(cli/local IN cli_parts USES config swap cli/common)
+clusterkit_folder(cli/local IN cli_parts USES config swap cli/common LINK Poco::Crypto OpenSSL::Crypto)
 clusterkit_folder(cli IN cli_parts USES cli/table cli/values cli/remote cli/local EXCEPT main.cpp)
 
 # The conformance kit for plugin authors
@@ -38,16 +38,9 @@ endforeach()
 configure_file(local/plugin_template.cpp.in ${CMAKE_CURRENT_BINARY_DIR}/plugin_template.cpp @ONLY)
 target_sources(clusterkit_cli_parts PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/plugin_template.cpp)
 
-# Keys are made by the shared OpenSSL, which gets the system's updates. The linker must meet it before the static one that the
-# digests bring (cmake/Surroundings.cmake), and then takes nothing from that.
-cmake_path(GET OPENSSL_CRYPTO_LIBRARY PARENT_PATH crypto_folder)
-find_library(CLUSTERKIT_SHARED_CRYPTO libcrypto.so HINTS ${crypto_folder} REQUIRED)
-target_include_directories(clusterkit_cli_parts SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
-target_link_libraries(clusterkit_cli_parts PUBLIC ${CLUSTERKIT_SHARED_CRYPTO})
-
 add_executable(clusterkit_cli main.cpp)
 set_target_properties(clusterkit_cli PROPERTIES OUTPUT_NAME clusterkit)
-target_link_libraries(clusterkit_cli PRIVATE clusterkit_cli_parts ${CLUSTERKIT_SHARED_CRYPTO} clusterkit_warnings)
+target_link_libraries(clusterkit_cli PRIVATE clusterkit_cli_parts clusterkit_warnings)
 install(TARGETS clusterkit_cli RUNTIME DESTINATION bin)
 clusterkit_manual_page(clusterkit_cli "asks and changes a ClusterKit cluster")
 

@@ -42,9 +42,7 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_NAME clusterkit)
 set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_SHLIBDEPS ON)
-# The daemon loads OpenSSL, ldns and nghttp2 at run time. SHLIBDEPS does not see that; it sees only
-# the libcrypto that the command links.
-set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_DEPENDS "adduser, libldns3, libnghttp2-14, libssl3")
+set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_DEPENDS adduser)
 set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_SUGGESTS logrotate)
 set(CPACK_DEBIAN_CLUSTERKIT_PACKAGE_CONTROL_EXTRA
   packaging/debian/conffiles packaging/debian/postinst packaging/debian/prerm packaging/debian/postrm)
@@ -52,7 +50,7 @@ list(TRANSFORM CPACK_DEBIAN_CLUSTERKIT_PACKAGE_CONTROL_EXTRA PREPEND ${PROJECT_S
 
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libclusterkit-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
-set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libboost-dev, libpoco-dev, libre2-dev, libssl-dev, prometheus-cpp-dev")
+set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS "libboost-dev, libldns-dev, libnghttp2-dev, libpoco-dev, libre2-dev, libssl-dev, prometheus-cpp-dev")
 # The plugins, for programs with a node inside, and the daemon, for tests of plugins.
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_RECOMMENDS "clusterkit (= ${PROJECT_VERSION})")
 

@@ -13,16 +13,6 @@ if(PROJECT_IS_TOP_LEVEL)
     # In depend mode, a cache miss does not run the preprocessor twice.
     set(CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_DEPEND=1 CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
   endif()
-  # The daemon links only two digests: linked in, they are 40 KB; the shared library is 3 MB of every idle node. TLS loads the shared
-  # library when it is used (core/tls), and the command clusterkit links it (cli).
-  if(NOT DEFINED OPENSSL_USE_STATIC_LIBS)
-    # Only an archive beside the shared library matches its headers. Several distributions have none.
-    find_library(shared_crypto crypto HINTS ${OPENSSL_ROOT_DIR} ENV OPENSSL_ROOT_DIR PATH_SUFFIXES lib lib64 NO_CACHE)
-    cmake_path(REPLACE_FILENAME shared_crypto libcrypto.a OUTPUT_VARIABLE static_crypto)
-    if(shared_crypto AND EXISTS ${static_crypto})
-      set(OPENSSL_USE_STATIC_LIBS TRUE)
-    endif()
-  endif()
 else()
   set(CLUSTERKIT_TESTS OFF)
   set(CLUSTERKIT_BENCH OFF)

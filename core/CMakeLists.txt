@@ -9,22 +9,19 @@ install(DIRECTORY include/clusterkit DESTINATION include COMPONENT development F
 
 find_package(Boost 1.74 CONFIG REQUIRED)
 find_package(prometheus-cpp REQUIRED)
-find_path(LDNS_INCLUDE_DIR ldns/ldns.h REQUIRED)
-find_path(NGHTTP2_INCLUDE_DIR nghttp2/nghttp2.h REQUIRED)
 find_package(PkgConfig REQUIRED)
-pkg_check_modules(RE2 REQUIRED re2)
 include(Embed)
 include(Folders)
 
 # Foundations
-clusterkit_folder(base LINK OpenSSL::Crypto Poco::JSON Poco::Foundation)
+clusterkit_folder(base LINK Poco::Crypto OpenSSL::Crypto Poco::JSON Poco::Foundation)
 clusterkit_folder(os)
-clusterkit_folder(net USES os EXPOSES Threads::Threads)
-clusterkit_folder(tls USES os EXPOSES Threads::Threads LINK ${CMAKE_DL_LIBS})
-clusterkit_folder(placement PURE USES base LINK OpenSSL::Crypto)
+clusterkit_folder(net USES os EXPOSES Threads::Threads LINK Poco::Net Poco::Foundation)
+clusterkit_folder(tls USES os EXPOSES Threads::Threads OpenSSL::SSL OpenSSL::Crypto)
+clusterkit_folder(placement PURE USES base LINK Poco::Foundation)
 clusterkit_folder(runtime USES base os EXPOSES Threads::Threads)
 clusterkit_folder(options USES base)
-clusterkit_folder(pattern PURE USES base LINK ${RE2_LIBRARIES})  # names, not paths: they are installed
+clusterkit_folder(pattern PURE USES base)
 
 # The plugin host
 clusterkit_folder(host/loader IN host USES os options LINK Boost::headers Poco::Foundation ${CMAKE_DL_LIBS})
@@ -39,7 +36,7 @@ clusterkit_folder(http/parser IN http_server USES tls http/common LINK Boost::he
 clusterkit_folder(http/server USES net tls runtime http/common http/admission http/parser EXPOSES Poco::Net Poco::Foundation)
 
 clusterkit_folder(services/spec PURE USES base net)
-clusterkit_folder(services/checks USES tls runtime http/common services/spec LINK ${CMAKE_DL_LIBS})
+clusterkit_folder(services/checks USES tls runtime http/common services/spec)
 
 # The replicated state. One library: the model declares functions that codec and apply define.
 clusterkit_folder(cluster/fields PURE IN state USES placement)
@@ -80,7 +77,7 @@ clusterkit_folder(application USES events)
 clusterkit_folder(isolation USES host/loader events)
 clusterkit_folder(isolation/program IN isolation USES isolation EXCEPT main.cpp)
 clusterkit_folder(discovery PURE USES pattern cluster/model)
-clusterkit_folder(dns USES runtime discovery LINK ${CMAKE_DL_LIBS})
+clusterkit_folder(dns USES runtime discovery)
 clusterkit_folder(diagnosis USES http/client LINK Poco::Foundation)
 
 # Front ends
@@ -110,18 +107,24 @@ clusterkit_folder(node/swap IN node USES swap isolation join config)
 clusterkit_folder(node USES events/cursors application isolation services/agent node/reload node/frontends node/swap)
 clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp plugin_ends.cpp process_id.cpp)
 
-# Only their headers: these three libraries are loaded at run time.
-target_include_directories(clusterkit_services_checks SYSTEM PRIVATE ${NGHTTP2_INCLUDE_DIR})
-target_include_directories(clusterkit_tls SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
 # glibc has iconv, but the header of an installed GNU libiconv redirects the calls to that library.
 find_library(ICONV_LIBRARY iconv)
 if(ICONV_LIBRARY)
   target_link_libraries(clusterkit_base PRIVATE ${ICONV_LIBRARY})
 endif()
-target_include_directories(clusterkit_dns SYSTEM PRIVATE ${LDNS_INCLUDE_DIR})
 
-target_include_directories(clusterkit_pattern SYSTEM PRIVATE ${RE2_INCLUDE_DIRS})
-target_link_directories(clusterkit_pattern INTERFACE "$<BUILD_INTERFACE:${RE2_LIBRARY_DIRS}>")
+# clusterkit_link_module(LIBRARY MODULE): links a library that has no CMake package. It is linked by name and not by path, because the
+# targets are installed.
+function(clusterkit_link_module library module)
+  pkg_check_modules(CLUSTERKIT_${module} REQUIRED ${module})
+  target_link_libraries(${library} PRIVATE ${CLUSTERKIT_${module}_LIBRARIES})
+  target_include_directories(${library} SYSTEM PUBLIC "$<BUILD_INTERFACE:${CLUSTERKIT_${module}_INCLUDE_DIRS}>")
+  target_link_directories(${library} INTERFACE "$<BUILD_INTERFACE:${CLUSTERKIT_${module}_LIBRARY_DIRS}>")
+endfunction()
+clusterkit_link_module(clusterkit_pattern re2)
+clusterkit_link_module(clusterkit_dns ldns)
+clusterkit_link_module(clusterkit_services_checks libnghttp2)
+
 target_compile_definitions(clusterkit_base PUBLIC $<BUILD_INTERFACE:CLUSTERKIT_VERSION="${PROJECT_VERSION}">)
 # An object file of its own: a plugin that links base and reads no JSON does not load Poco's JSON library.
 set_source_files_properties(base/json_body.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

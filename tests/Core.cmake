@@ -6,9 +6,8 @@ clusterkit_test_library(clusterkit_http_test_support FOLDERS http/support api/su
 
 clusterkit_test(base_test LABEL unit FOLDERS base os options runtime
   LINK scripted_cluster clusterkit_test_support Poco::Foundation Poco::JSON)
-clusterkit_test(net_test LABEL unit FOLDERS net LINK clusterkit_net name_service)
+clusterkit_test(net_test LABEL unit FOLDERS net LINK clusterkit_net name_service Poco::Net)
 clusterkit_test(tls_test LABEL unit FOLDERS tls LINK clusterkit_tls test_authority)
-target_include_directories(tls_test SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
 clusterkit_test(placement_test LABEL unit FOLDERS placement LINK clusterkit_placement)
 
 set_source_files_properties(host/instance/runtime_tokens_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # its "self" is another's, too
@@ -36,7 +35,6 @@ clusterkit_test(duties_test LABEL unit FOLDERS controller/running LINK clusterki
 set_target_properties(duties_test PROPERTIES UNITY_BUILD OFF)  # each has an "Answer" of its own
 clusterkit_test(events_test LABEL unit FOLDERS events isolation LINK clusterkit_isolation simulated_loop)
 clusterkit_test(dns_test LABEL unit FOLDERS discovery dns LINK clusterkit_dns)
-target_include_directories(dns_test SYSTEM PRIVATE ${LDNS_INCLUDE_DIR})
 clusterkit_test(client_test LABEL unit FOLDERS clients/cpp/client clients/cpp/client/groups
   LINK clusterkit_client clusterkit_http_test_support clusterkit_test_support)
 
@@ -62,9 +60,6 @@ add_dependencies(node_test clusterkit_sink_program hooks-file consensus-raft sto
 clusterkit_test(cli_test LABEL unit FOLDERS diagnosis cli/arguments cli/output cli/common cli/groups cli/remote cli/values cli/local
   SOURCES cli/usage_test.cpp cli/help_test.cpp
   LINK clusterkit_cli_parts clusterkit_node clusterkit_http_test_support clusterkit_test_support)
-target_include_directories(cli_test SYSTEM PRIVATE ${OPENSSL_INCLUDE_DIR})
-add_test(NAME cli_shared_openssl COMMAND ${CMAKE_NM} --dynamic --undefined-only $<TARGET_FILE:clusterkit_cli>)
-set_tests_properties(cli_shared_openssl PROPERTIES LABELS unit PASS_REGULAR_EXPRESSION "X509_sign")
 foreach(name terminal stories)
   add_test(NAME cli_${name} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_LIST_DIR}/cli/${name}_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   set_tests_properties(cli_${name} PROPERTIES LABELS e2e TIMEOUT 480)

@@ -1,18 +1,20 @@
 #include "cli/local/certificates.hpp"
 
+#include <Poco/Crypto/EVPPKey.h>
+#include <Poco/Crypto/X509Certificate.h>
 #include <openssl/err.h>
-#include <openssl/evp.h>
-#include <openssl/pem.h>
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
 
 #include <array>
 #include <memory>
+#include <sstream>
 #include <stdexcept>
 
 namespace clusterkit::cli {
 namespace {
 
+constexpr const char* kCurve = "prime256v1";
 constexpr long kHour = 3600, kDay = 24 * kHour;
 constexpr long kClockError = kHour;  // Another machine's clock may be this far behind ours.
 
@@ -20,29 +22,15 @@ template <auto free>
 struct Freed {
   void operator()(auto* object) const { free(object); }
 };
-using Key = std::unique_ptr<EVP_PKEY, Freed<EVP_PKEY_free>>;
+using Key = Poco::Crypto::EVPPKey;
+// Poco reads and writes certificates, but cannot build or sign one.
 using Certificate = std::unique_ptr<X509, Freed<X509_free>>;
-using Bytes = std::unique_ptr<BIO, Freed<BIO_free_all>>;
 
 void must(bool done) {
   if (done) return;
   std::array<char, 256> reason{};
   ERR_error_string_n(ERR_get_error(), reason.data(), reason.size());
   throw std::runtime_error(std::string("OpenSSL cannot make the certificate: ") + reason.data());
-}
-
-std::string pemOf(auto write, auto... object) {
-  const Bytes out(BIO_new(BIO_s_mem()));
-  must(out && write(out.get(), object...) == 1);
-  char* text = nullptr;
-  const long size = BIO_get_mem_data(out.get(), &text);
-  return {text, static_cast<std::size_t>(size)};
-}
-
-auto readPem(auto read, const std::string& pem) {
-  const Bytes in(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
-  must(in != nullptr);
-  return read(in.get(), nullptr, nullptr, nullptr);
 }
 
 void setSerial(X509* certificate) {
@@ -75,7 +63,7 @@ void addHosts(X509* certificate, const std::vector<std::string>& hosts) {
 
 Certificate begin(const std::string& name, EVP_PKEY* key, long days) {
   Certificate certificate(X509_new());
-  must(key != nullptr && certificate && X509_set_version(certificate.get(), X509_VERSION_3) == 1);
+  must(certificate && X509_set_version(certificate.get(), X509_VERSION_3) == 1);
   setSerial(certificate.get());
   X509_gmtime_adj(X509_getm_notBefore(certificate.get()), -kClockError);
   // The validity includes both its first and its last second.
@@ -87,34 +75,41 @@ Certificate begin(const std::string& name, EVP_PKEY* key, long days) {
   return certificate;
 }
 
-CertifiedKey signedBy(EVP_PKEY* issuer, X509* certificate, EVP_PKEY* key) {
+CertifiedKey signedBy(EVP_PKEY* issuer, X509* certificate, const Key& key) {
   must(X509_sign(certificate, issuer, EVP_sha256()) > 0);
-  return {pemOf(PEM_write_bio_X509, certificate),
-          pemOf(PEM_write_bio_PrivateKey, key, nullptr, nullptr, 0, nullptr, nullptr)};
+  std::ostringstream certificateText, keyText;
+  Poco::Crypto::X509Certificate(certificate, /*shared=*/true).save(certificateText);
+  key.save(nullptr, &keyText);
+  return {certificateText.str(), keyText.str()};
 }
 
 }  // namespace
 
-CertifiedKey newAuthority() {
-  const Key key(EVP_EC_gen("P-256"));
-  const Certificate certificate = begin("ClusterKit authority", key.get(), 3650);
+CertifiedKey newAuthority() try {
+  Poco::Crypto::initializeCrypto();  // Otherwise Poco unloads openssl.cnf with its last object.
+  Key key(kCurve);
+  const Certificate certificate = begin("ClusterKit authority", key, 3650);
   X509* self = certificate.get();
   must(X509_set_issuer_name(self, X509_get_subject_name(self)) == 1);
   extend(self, self, NID_authority_key_identifier, "keyid:always");
   extend(self, self, NID_basic_constraints, "critical,CA:TRUE,pathlen:0");
   extend(self, self, NID_key_usage, "critical,keyCertSign,cRLSign");
-  return signedBy(key.get(), self, key.get());
+  return signedBy(key, self, key);
+} catch (const Poco::Exception& error) {
+  throw std::runtime_error("cannot create the CA: " + error.message());
 }
 
-CertifiedKey newCertificate(const CertifiedKey& authority, const Holder& holder) {
-  const Certificate issuer(readPem(PEM_read_bio_X509, authority.certificate));
-  const Key issuerKey(readPem(PEM_read_bio_PrivateKey, authority.key));
-  if (!issuer || !issuerKey || X509_check_private_key(issuer.get(), issuerKey.get()) != 1)
+CertifiedKey newCertificate(const CertifiedKey& authority, const Holder& holder) try {
+  Poco::Crypto::initializeCrypto();
+  std::istringstream certificateText(authority.certificate), keyText(authority.key);
+  const Poco::Crypto::X509Certificate ca(certificateText);
+  const Certificate issuer(ca.dup());
+  Key issuerKey(nullptr, &keyText);
+  if (X509_check_private_key(issuer.get(), issuerKey) != 1)
     throw std::runtime_error("the CA's certificate and key do not match");
-  if (X509_cmp_current_time(X509_get0_notAfter(issuer.get())) <= 0)
-    throw std::runtime_error("the CA certificate has expired");
-  const Key key(EVP_EC_gen("P-256"));
-  const Certificate certificate = begin(holder.name, key.get(), 825);
+  if (ca.expiresOn() <= Poco::DateTime()) throw std::runtime_error("the CA certificate has expired");
+  Key key(kCurve);
+  const Certificate certificate = begin(holder.name, key, 825);
   must(X509_set_issuer_name(certificate.get(), X509_get_subject_name(issuer.get())) == 1);
   extend(certificate.get(), issuer.get(), NID_authority_key_identifier, "keyid:always");
   extend(certificate.get(), issuer.get(), NID_basic_constraints, "critical,CA:FALSE");
@@ -122,7 +117,10 @@ CertifiedKey newCertificate(const CertifiedKey& authority, const Holder& holder)
   extend(certificate.get(), issuer.get(), NID_ext_key_usage,
          holder.hosts.empty() ? "clientAuth" : "serverAuth,clientAuth");
   if (!holder.hosts.empty()) addHosts(certificate.get(), holder.hosts);
-  return signedBy(issuerKey.get(), certificate.get(), key.get());
+  return signedBy(issuerKey, certificate.get(), key);
+} catch (const Poco::Exception& error) {
+  throw std::runtime_error("cannot use the CA's certificate and key, which must be PEM files: " +
+                           error.message());
 }
 
 }  // namespace clusterkit::cli

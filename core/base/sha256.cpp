@@ -1,31 +1,61 @@
 #include "base/sha256.hpp"
 
-#include <openssl/sha.h>
+#include <Poco/Crypto/DigestEngine.h>
+#include <Poco/Exception.h>
+#include <Poco/HMACEngine.h>
+#include <Poco/SHA2Engine.h>
+#include <openssl/err.h>
 
 namespace clusterkit {
+namespace {
 
-// A node hashes every plugin file at its start. Poco::SHA2Engine is ten times slower than OpenSSL, which uses
-// the CPU's SHA instructions. OpenSSL 3 prefers EVP, but its providers would cost every node 2 MB of memory.
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
-std::string sha256(std::string_view bytes) {
-  std::string digest(SHA256_DIGEST_LENGTH, '\0');
-  SHA256_CTX sha;
-  SHA256_Init(&sha);
-  SHA256_Update(&sha, bytes.data(), bytes.size());
-  SHA256_Final(reinterpret_cast<unsigned char*>(digest.data()), &sha);
-  return digest;
+// Poco::Crypto hashes several times as fast as Foundation's portable engine, but takes locks and microseconds
+// to set up. That would slow down every request with a token.
+constexpr std::size_t kMinBytesForCrypto = 512;
+
+// HMACEngine needs a default constructor and these two constants.
+struct Sha256Sizes {
+  static constexpr int BLOCK_SIZE = 64, DIGEST_SIZE = 32;
+};
+struct PortableSha256 : Poco::SHA2Engine, Sha256Sizes {};
+struct CryptoSha256 : Poco::Crypto::DigestEngine, Sha256Sizes {
+  CryptoSha256() : Poco::Crypto::DigestEngine("SHA256") {}
+};
+
+// Poco::Crypto ignores OpenSSL's errors, so it must not be used if openssl.cnf leaves no provider of SHA-256.
+bool startCrypto() try {
+  // This is never undone. Otherwise the last engine would unload the TLS policy of openssl.cnf.
+  Poco::Crypto::initializeCrypto();
+  EVP_MD* const algorithm = EVP_MD_fetch(nullptr, "SHA256", nullptr);
+  const bool available = algorithm != nullptr;
+  EVP_MD_free(algorithm);
+  ERR_clear_error();
+  return available;
+} catch (const Poco::Exception&) {
+  return false;  // Some versions of Poco insist on OpenSSL's legacy provider.
 }
-#pragma GCC diagnostic pop
+
+bool usesCrypto(std::string_view bytes) {
+  if (bytes.size() < kMinBytesForCrypto) return false;
+  static const bool available = startCrypto();
+  return available;
+}
+
+std::string digestWith(Poco::DigestEngine&& engine, std::string_view bytes) {
+  engine.update(bytes.data(), bytes.size());
+  const Poco::DigestEngine::Digest& digest = engine.digest();
+  return {digest.begin(), digest.end()};
+}
+
+}  // namespace
+
+std::string sha256(std::string_view bytes) {
+  return usesCrypto(bytes) ? digestWith(CryptoSha256(), bytes) : digestWith(PortableSha256(), bytes);
+}
 
 std::string hmac(std::string key, std::string_view text) {
-  constexpr std::size_t block = 64;
-  if (key.size() > block) key = sha256(key);
-  key.resize(block, '\0');
-  std::string inner = key, outer = key;
-  for (char& c : inner) c = static_cast<char>(c ^ 0x36);
-  for (char& c : outer) c = static_cast<char>(c ^ 0x5c);
-  return sha256(outer + sha256(inner.append(text)));
+  return usesCrypto(text) ? digestWith(Poco::HMACEngine<CryptoSha256>(key), text)
+                          : digestWith(Poco::HMACEngine<PortableSha256>(key), text);
 }
 
 }  // namespace clusterkit

@@ -9,8 +9,6 @@ if(JEMALLOC_FOUND)
   target_sources(clusterkitd PRIVATE allocator.cpp)
   target_link_libraries(clusterkitd PRIVATE PkgConfig::JEMALLOC)
 endif()
-# What is linked in of OpenSSL must not answer for the shared one that a plugin may bring.
-target_link_options(clusterkitd PRIVATE -Wl,--exclude-libs,libcrypto.a)
 # In the package too, so that a plugin's tests can call it.
 install(TARGETS clusterkitd EXPORT ClusterKitDaemon RUNTIME DESTINATION bin)
 clusterkit_manual_page(clusterkitd "runs a node of a ClusterKit cluster")

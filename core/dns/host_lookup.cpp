@@ -11,22 +11,20 @@ namespace clusterkit::dns {
 namespace {
 
 bool respondsTo(const ldns_pkt* packet, std::uint16_t id, const Name& host, Type type) {
-  const Ldns& l = ldns();
-  const ldns_rr* question = l.ldns_rr_list_rr(l.ldns_pkt_question(packet), 0);
-  return l.ldns_pkt_qr(packet) && l.ldns_pkt_id(packet) == id && question != nullptr &&
-         static_cast<Type>(l.ldns_rr_get_type(question)) == type &&
-         equalsIgnoreCase(bytesOfField(l.ldns_rr_owner(question)), wireName(host));
+  const ldns_rr* question = ldns_rr_list_rr(ldns_pkt_question(packet), 0);
+  return ldns_pkt_qr(packet) && ldns_pkt_id(packet) == id && question != nullptr &&
+         static_cast<Type>(ldns_rr_get_type(question)) == type &&
+         equalsIgnoreCase(bytesOfField(ldns_rr_owner(question)), wireName(host));
 }
 
 // The recursor has followed the host's aliases, whose TTLs also limit the result's TTL.
 std::size_t addAddresses(const ldns_pkt* packet, Type type, HostAddresses& found) {
-  const Ldns& l = ldns();
   const std::size_t bytes = type == Type::A ? kIpv4Bytes : kIpv6Bytes;
   std::vector<std::string> addresses;
-  for (std::size_t i = 0; const ldns_rr* record = l.ldns_rr_list_rr(l.ldns_pkt_answer(packet), i); ++i) {
-    found.ttl = std::min(found.ttl, l.ldns_rr_ttl(record));
-    std::string data = bytesOfField(l.ldns_rr_rdf(record, 0));
-    if (static_cast<Type>(l.ldns_rr_get_type(record)) == type && data.size() == bytes)
+  for (std::size_t i = 0; const ldns_rr* record = ldns_rr_list_rr(ldns_pkt_answer(packet), i); ++i) {
+    found.ttl = std::min(found.ttl, ldns_rr_ttl(record));
+    std::string data = bytesOfField(ldns_rr_rdf(record, 0));
+    if (static_cast<Type>(ldns_rr_get_type(record)) == type && data.size() == bytes)
       addresses.push_back(std::move(data));
   }
   std::sort(addresses.begin(), addresses.end());
@@ -54,10 +52,10 @@ void HostLookup::take(std::string_view bytes) {
   for (Part& part : parts_) {
     if (part.ended || !respondsTo(packet.get(), part.id, host_, part.type)) continue;
     part.ended = true;
-    const ldns_pkt_rcode code = ldns().ldns_pkt_get_rcode(packet.get());
+    const ldns_pkt_rcode code = ldns_pkt_get_rcode(packet.get());
     if (code != LDNS_RCODE_NOERROR && code != LDNS_RCODE_NXDOMAIN)
       part.problem = "response code " + std::to_string(static_cast<int>(code));
-    else if (addAddresses(packet.get(), part.type, found_) == 0 && ldns().ldns_pkt_tc(packet.get()))
+    else if (addAddresses(packet.get(), part.type, found_) == 0 && ldns_pkt_tc(packet.get()))
       part.problem = "the response does not fit into a UDP packet";
     else
       part.problem.clear();

@@ -13,12 +13,11 @@ constexpr std::size_t kBytesWithoutEdns = 512, kMaxUdpBytes = 65'507, kMaxTcpByt
 
 // Returns false unless the packet has exactly one question.
 bool readQuestion(const ldns_pkt* packet, Asked& asked) {
-  const Ldns& l = ldns();
-  if (l.ldns_pkt_qdcount(packet) != 1) return false;
-  const ldns_rr* question = l.ldns_rr_list_rr(l.ldns_pkt_question(packet), 0);
-  asked.owner = bytesOfField(l.ldns_rr_owner(question));
-  asked.type = static_cast<std::uint16_t>(l.ldns_rr_get_type(question));
-  asked.recordClass = static_cast<std::uint16_t>(l.ldns_rr_get_class(question));
+  if (ldns_pkt_qdcount(packet) != 1) return false;
+  const ldns_rr* question = ldns_rr_list_rr(ldns_pkt_question(packet), 0);
+  asked.owner = bytesOfField(ldns_rr_owner(question));
+  asked.type = static_cast<std::uint16_t>(ldns_rr_get_type(question));
+  asked.recordClass = static_cast<std::uint16_t>(ldns_rr_get_class(question));
   return true;
 }
 
@@ -35,13 +34,12 @@ std::optional<Reply> answerPacket(std::string_view bytes, bool udp,
   const bool isQuery = (asked.flags & kNoQuery) == 0;
   const Owned<ldns_pkt> packet = parsePacket(bytes);
   if (!packet) return writeReply(asked, {isQuery ? Code::Malformed : Code::Unsupported});
-  const Ldns& l = ldns();
-  asked.edns = l.ldns_pkt_edns(packet.get());
-  asked.wantsDnssec = l.ldns_pkt_edns_do(packet.get());
-  const std::size_t offered = l.ldns_pkt_edns_udp_size(packet.get());
+  asked.edns = ldns_pkt_edns(packet.get());
+  asked.wantsDnssec = ldns_pkt_edns_do(packet.get());
+  const std::size_t offered = ldns_pkt_edns_udp_size(packet.get());
   asked.most = udp ? std::clamp(offered, kBytesWithoutEdns, kMaxUdpBytes) : kMaxTcpBytes;
   const bool hasQuestion = readQuestion(packet.get(), asked);
-  if (l.ldns_pkt_edns_version(packet.get()) != 0) return writeReply(asked, {Code::BadVersion});
+  if (ldns_pkt_edns_version(packet.get()) != 0) return writeReply(asked, {Code::BadVersion});
   if (!isQuery) return writeReply(asked, {Code::Unsupported});
   if (!hasQuestion) return writeReply(asked, {Code::Malformed});
   auto name = readWireName(asked.owner);

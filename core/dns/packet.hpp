@@ -1,4 +1,4 @@
-// Parses a query packet and builds its reply. It does no I/O, but needs ldns.
+// Parses a query packet and builds its reply. It does no I/O.
 #pragma once
 
 #include <functional>

@@ -7,7 +7,6 @@
 #include <system_error>
 
 #include "dns/answers.hpp"
-#include "dns/ldns.hpp"
 #include "dns/tcp_clients.hpp"
 
 namespace clusterkit::dns {
@@ -68,7 +67,7 @@ Server::Server(ServerOptions options, Ask ask, ChangedAt changedAt)
     : options_(std::move(options)),
       ask_(std::move(ask)),
       changedAt_(std::move(changedAt)),
-      tcp_((ldns(), net::listenOn(options_.listen, kBacklog))),
+      tcp_(net::listenOn(options_.listen, kBacklog)),
       buffer_(kMaxDatagramBytes, '\0') {
   for (const net::Socket& socket : tcp_.sockets) udp_.push_back(udpBeside(socket));
 }

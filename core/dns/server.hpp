@@ -34,8 +34,8 @@ class Server {
   using Ask = std::function<Answer(Zone&, const Question&)>;
   using ChangedAt = std::function<LogIndex()>;  // Returns Zone::changedAt() of the current state.
 
-  // Binds the sockets; queries are served from start() on. Throws std::runtime_error if ldns is missing or
-  // the host cannot be resolved, and std::system_error if the address cannot be bound.
+  // Binds the sockets; queries are served from start() on. Throws std::runtime_error if the host cannot
+  // be resolved, and std::system_error if the address cannot be bound.
   Server(ServerOptions options, Ask ask, ChangedAt changedAt);
   ~Server();  // Stops and joins the thread.
   Server(const Server&) = delete;

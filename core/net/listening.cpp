@@ -1,12 +1,15 @@
 #include "net/listening.hpp"
 
-#include <netinet/in.h>
+#include <Poco/Exception.h>
+#include <Poco/Net/ServerSocketImpl.h>
+#include <Poco/Net/StreamSocketImpl.h>
 
 #include <cerrno>
 #include <optional>
 #include <system_error>
 
 #include "net/lookup.hpp"
+#include "net/server_sockets.hpp"
 
 namespace clusterkit::net {
 namespace {
@@ -14,51 +17,52 @@ namespace {
 // A port that is free at one address may be taken at the next one.
 constexpr int kPortsTried = 16;
 
-void check(int result) {
-  if (result != 0) throw std::system_error(errno, std::generic_category());
-}
+// Poco calls socket() and accept() without these flags.
+constexpr int kSocketFlags = SOCK_NONBLOCK | SOCK_CLOEXEC;
 
-void set(const Socket& socket, int level, int option, int value) {
-  check(::setsockopt(socket.descriptor(), level, option, &value, sizeof value));
-}
+struct ListenerImpl : Poco::Net::ServerSocketImpl {
+  void init(int family) override { initSocket(family, SOCK_STREAM | kSocketFlags); }
+  SocketImpl* acceptConnection(Poco::Net::SocketAddress&) override {
+    return new Poco::Net::StreamSocketImpl(::accept4(sockfd(), nullptr, nullptr, kSocketFlags));
+  }
+  Socket release() {
+    Socket released = Socket::owning(sockfd());
+    reset();
+    return released;
+  }
+};
 
-Socket listenAt(const SocketAddress& address, int backlog) {
-  Socket socket(address.family());
-  // This allows reuse after a restart. Without SO_REUSEPORT, a running process cannot share the port.
-  set(socket, SOL_SOCKET, SO_REUSEADDR, 1);
-  if (address.family() == AF_INET6) set(socket, IPPROTO_IPV6, IPV6_V6ONLY, address.host() == "::" ? 0 : 1);
-  check(::bind(socket.descriptor(), address.data(), address.size()));
-  if (backlog != kOnlyBind) check(::listen(socket.descriptor(), backlog));
-  return socket;
-}
+struct Listener : Poco::Net::ServerSocket {
+  Listener(const SocketAddress& at, int backlog) : ServerSocket(new ListenerImpl, true) {
+    const Poco::Net::SocketAddress local(at.data(), at.size());
+    // The address can be reused after a restart, but a running process cannot share the port.
+    if (at.family() == AF_INET6)
+      bind6(local, /*reuseAddress=*/true, /*reusePort=*/false, /*ipV6Only=*/!local.host().isWildcard());
+    else
+      bind(local, /*reuseAddress=*/true, /*reusePort=*/false);
+    if (backlog != kOnlyBind) listen(backlog);
+  }
+};
 
-std::uint16_t portOf(const Socket& socket) {
-  sockaddr_storage bound{};
-  socklen_t size = sizeof bound;
-  check(::getsockname(socket.descriptor(), reinterpret_cast<sockaddr*>(&bound), &size));
-  return SocketAddress(reinterpret_cast<const sockaddr*>(&bound), size).port();
-}
-
-Listening listenAtAll(const std::vector<SocketAddress>& addresses, int backlog) {
-  Listening all;
-  std::optional<std::system_error> missing;
+std::vector<Poco::Net::ServerSocket> listenAtAll(const std::vector<SocketAddress>& addresses, int backlog) {
+  std::vector<Poco::Net::ServerSocket> all;
+  int reason = 0;
   for (const SocketAddress& address : addresses) {
     try {
-      all.sockets.push_back(listenAt(all.sockets.empty() ? address : address.withPort(all.port), backlog));
-      all.port = portOf(all.sockets.back());
-    } catch (const std::system_error& error) {
-      const int reason = error.code().value();
-      if (reason != EADDRNOTAVAIL && reason != EAFNOSUPPORT) throw;
-      missing = error;
+      all.push_back(Listener(all.empty() ? address : address.withPort(all[0].address().port()), backlog));
+    } catch (const Poco::Exception& error) {
+      reason = error.code();
+      if (reason != EADDRNOTAVAIL && reason != EAFNOSUPPORT)
+        throw std::system_error(reason, std::generic_category());
     }
   }
-  if (all.sockets.empty()) throw std::system_error(missing->code());
+  if (all.empty()) throw std::system_error(reason, std::generic_category());
   return all;
 }
 
 }  // namespace
 
-Listening listenOn(const Address& address, int backlog) {
+std::vector<Poco::Net::ServerSocket> serverSockets(const Address& address, int backlog) {
   const std::vector<SocketAddress> addresses = lookUp(address);
   for (int tried = 1;; ++tried) {
     try {
@@ -70,8 +74,17 @@ Listening listenOn(const Address& address, int backlog) {
   }
 }
 
+Listening listenOn(const Address& address, int backlog) {
+  Listening all;
+  for (const Poco::Net::ServerSocket& socket : serverSockets(address, backlog)) {
+    all.port = socket.address().port();
+    all.sockets.push_back(static_cast<ListenerImpl*>(socket.impl())->release());
+  }
+  return all;
+}
+
 std::optional<Socket> acceptFrom(const Socket& listening) {
-  const int client = ::accept4(listening.descriptor(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
+  const int client = ::accept4(listening.descriptor(), nullptr, nullptr, kSocketFlags);
   if (client < 0) return std::nullopt;
   return Socket::owning(client);
 }

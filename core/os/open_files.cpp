@@ -1,6 +1,5 @@
 #include "os/open_files.hpp"
 
-#include <fcntl.h>
 #include <sys/eventfd.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -39,13 +38,6 @@ bool mayOpenDescriptor(DescriptorUse use) {
   if (next < 0) return false;
   ::close(next);
   return mayKeepDescriptor(next, use);
-}
-
-int moveToLowestDescriptor(int descriptor) {
-  const int copy = ::fcntl(descriptor, F_DUPFD_CLOEXEC, 0);
-  if (copy < 0) return descriptor;
-  ::close(std::max(copy, descriptor));
-  return std::min(copy, descriptor);
 }
 
 }  // namespace clusterkit

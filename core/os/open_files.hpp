@@ -29,7 +29,5 @@ std::uint64_t descriptorCeiling(std::uint64_t limit, DescriptorUse use);
 bool mayKeepDescriptor(int descriptor, DescriptorUse use);
 // Whether the descriptor that is opened next may be kept.
 bool mayOpenDescriptor(DescriptorUse use);
-// Returns the new number of the descriptor, which is close-on-exec, or the old one if no lower number is free.
-int moveToLowestDescriptor(int descriptor);
 
 }  // namespace clusterkit

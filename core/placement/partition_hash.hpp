@@ -10,7 +10,7 @@
 
 namespace clusterkit {
 
-// About 110 ns for short keys, without allocation. Any thread.
+// Any thread may call this.
 std::uint32_t partitionHash(std::string_view bytes) noexcept;
 
 // Precondition: partitionCount > 0.

@@ -1,5 +1,5 @@
 // Which members own which partition, and since which epoch. Immutable: a change makes a new map, so readers
-// on any thread share one without a lock. A lookup costs one MD5 and three array reads, and allocates nothing.
+// on any thread share one without a lock. A lookup costs one MD5 and three array reads.
 // The partitions are stored in blocks, and a new map shares all blocks in which nothing has changed.
 #pragma once
 

@@ -25,66 +25,61 @@ const unsigned char* bytes(std::string_view text) {
 template <const std::string_view& protocol>
 int chooseProtocol(SSL*, const unsigned char** chosen, unsigned char* chosenSize,
                    const unsigned char* offered, unsigned offeredSize, void*) {
-  const int found = openssl().SSL_select_next_proto(const_cast<unsigned char**>(chosen), chosenSize,
-                                                    bytes(protocol), protocol.size(), offered, offeredSize);
+  const int found = SSL_select_next_proto(const_cast<unsigned char**>(chosen), chosenSize, bytes(protocol),
+                                          protocol.size(), offered, offeredSize);
   return found == OPENSSL_NPN_NEGOTIATED ? SSL_TLSEXT_ERR_OK : SSL_TLSEXT_ERR_ALERT_FATAL;
 }
 
 // Returns a warning if the certificate itself has expired or is not valid yet.
 std::string warningAbout(const std::string& file, const X509* certificate) {
-  const OpenSsl& ssl = openssl();
-  const ASN1_TIME* end = ssl.X509_get0_notAfter(certificate);
-  const ASN1_TIME* begin = ssl.X509_get0_notBefore(certificate);
-  if (ssl.X509_cmp_current_time(end) < 0) return file + ": the certificate has expired on " + toText(end);
-  if (ssl.X509_cmp_current_time(begin) > 0)
+  const ASN1_TIME* end = X509_get0_notAfter(certificate);
+  const ASN1_TIME* begin = X509_get0_notBefore(certificate);
+  if (X509_cmp_current_time(end) < 0) return file + ": the certificate has expired on " + toText(end);
+  if (X509_cmp_current_time(begin) > 0)
     return file + ": the certificate is not valid before " + toText(begin);
   return {};
 }
 
 bool isRenewed(const X509* authority, const std::vector<Owned<X509>>& all) {
-  const OpenSsl& ssl = openssl();
   return std::any_of(all.begin(), all.end(), [&](const Owned<X509>& other) {
-    return ssl.X509_NAME_cmp(ssl.X509_get_subject_name(other.get()), ssl.X509_get_subject_name(authority)) ==
-               0 &&
+    return X509_NAME_cmp(X509_get_subject_name(other.get()), X509_get_subject_name(authority)) == 0 &&
            periodOf(other.get()).ends > periodOf(authority).ends;
   });
 }
 
 bool signsChainOf(SSL_CTX* context, const X509* authority) {
-  const OpenSsl& ssl = openssl();
   const auto signs = [&](const void* certificate) {
     return certificate != nullptr &&
-           ssl.X509_NAME_cmp(ssl.X509_get_issuer_name(static_cast<const X509*>(certificate)),
-                             ssl.X509_get_subject_name(authority)) == 0;
+           X509_NAME_cmp(X509_get_issuer_name(static_cast<const X509*>(certificate)),
+                         X509_get_subject_name(authority)) == 0;
   };
-  const X509* own = ssl.SSL_CTX_get0_certificate(context);
+  const X509* own = SSL_CTX_get0_certificate(context);
   OPENSSL_STACK* between = nullptr;
-  if (own != nullptr) ssl.SSL_CTX_ctrl(context, SSL_CTRL_GET_CHAIN_CERTS, 0, static_cast<void*>(&between));
-  for (int i = 0; i < ssl.OPENSSL_sk_num(between); ++i)
-    if (signs(ssl.OPENSSL_sk_value(between, i))) return true;
+  if (own != nullptr) SSL_CTX_ctrl(context, SSL_CTRL_GET_CHAIN_CERTS, 0, static_cast<void*>(&between));
+  for (int i = 0; i < OPENSSL_sk_num(between); ++i)
+    if (signs(OPENSSL_sk_value(between, i))) return true;
   return signs(own);
 }
 
 }  // namespace
 
 Context::Context(const Files& files, Side side)
-    : raw_(openssl().SSL_CTX_new(side == Side::Server   ? openssl().TLS_server_method()
-                                 : side == Side::Client ? openssl().TLS_client_method()
-                                                        : openssl().TLS_method()),
+    : raw_(SSL_CTX_new(side == Side::Server   ? TLS_server_method()
+                       : side == Side::Client ? TLS_client_method()
+                                              : TLS_method()),
            Release()),
       side_(side),
       authorities_(files.authorities) {
-  const OpenSsl& ssl = openssl();
   if (!raw_) throw std::bad_alloc();
   // The machine's openssl.cnf may already require a higher version.
-  if (ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_GET_MIN_PROTO_VERSION, 0, nullptr) < TLS1_2_VERSION)
-    ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_SET_MIN_PROTO_VERSION, TLS1_2_VERSION, nullptr);
-  ssl.SSL_CTX_set_options(raw(), SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
+  if (SSL_CTX_get_min_proto_version(raw()) < TLS1_2_VERSION)
+    SSL_CTX_set_min_proto_version(raw(), TLS1_2_VERSION);
+  SSL_CTX_set_options(raw(), SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
   // An idle connection needs no buffers.
-  ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_MODE, SSL_MODE_RELEASE_BUFFERS, nullptr);
+  SSL_CTX_set_mode(raw(), SSL_MODE_RELEASE_BUFFERS);
   // A session is stored in the client's ticket, and not on the server.
-  ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_SET_SESS_CACHE_MODE, SSL_SESS_CACHE_OFF, nullptr);
-  ssl.X509_STORE_set_flags(ssl.SSL_CTX_get_cert_store(raw()), X509_V_FLAG_PARTIAL_CHAIN);
+  SSL_CTX_set_session_cache_mode(raw(), SSL_SESS_CACHE_OFF);
+  X509_STORE_set_flags(SSL_CTX_get_cert_store(raw()), X509_V_FLAG_PARTIAL_CHAIN);
   using Of = FileError::Of;
   if (files.certificate.empty() && files.key.empty()) return;
   if (files.key.empty()) throw FileError(Of::Key, files.certificate, "comes without its key");
@@ -93,93 +88,87 @@ Context::Context(const Files& files, Side side)
 }
 
 std::shared_ptr<const Context> Context::forServer(const Files& files, ClientCertificates clients) {
-  const OpenSsl& ssl = openssl();
   const std::shared_ptr<Context> out(new Context(files, Side::Server));
-  ssl.SSL_CTX_set_alpn_select_cb(out->raw(), chooseProtocol<kHttp11>, nullptr);
+  SSL_CTX_set_alpn_select_cb(out->raw(), chooseProtocol<kHttp11>, nullptr);
   constexpr std::string_view kSessions = "clusterkit";
-  ssl.SSL_CTX_set_session_id_context(out->raw(), bytes(kSessions), kSessions.size());
+  SSL_CTX_set_session_id_context(out->raw(), bytes(kSessions), kSessions.size());
   if (clients == ClientCertificates::None) {
     // The node's HTTP client also uses these CAs, and reports what is wrong with the file.
     try {
       if (!files.authorities.empty()) out->trust(files.authorities, false);
     } catch (const FileError&) {
-      ssl.ERR_clear_error();
+      ERR_clear_error();
     }
     return out;
   }
   out->trust(files.authorities, true);
   limitTicketsByCertificate(out->raw());
   const int must = clients == ClientCertificates::Required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
-  ssl.SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER | must, judgeClient);
+  SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER | must, judgeClient);
   return out;
 }
 
 std::shared_ptr<const Context> Context::forClient(const Files& files) {
-  const OpenSsl& ssl = openssl();
   const std::shared_ptr<Context> out(new Context(files, Side::Client));
-  ssl.SSL_CTX_set_alpn_protos(out->raw(), bytes(kHttp11), kHttp11.size());
-  if (files.lenient) ssl.SSL_CTX_clear_options(out->raw(), SSL_OP_NO_RENEGOTIATION);
+  SSL_CTX_set_alpn_protos(out->raw(), bytes(kHttp11), kHttp11.size());
+  if (files.lenient) SSL_CTX_clear_options(out->raw(), SSL_OP_NO_RENEGOTIATION);
   if (files.anyServer) return out;
   std::error_code unreadable;  // trust() reports an unreadable path.
   if (files.authorities.empty())
-    ssl.SSL_CTX_set_default_verify_paths(out->raw());
+    SSL_CTX_set_default_verify_paths(out->raw());
   else if (files.lenient && std::filesystem::is_directory(files.authorities, unreadable))
-    ssl.SSL_CTX_load_verify_dir(out->raw(), files.authorities.c_str());
+    SSL_CTX_load_verify_dir(out->raw(), files.authorities.c_str());
   else
     out->trust(files.authorities, false);
-  ssl.SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER, files.lenient ? judgeServerLeniently : judgeServer);
+  SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER, files.lenient ? judgeServerLeniently : judgeServer);
   return out;
 }
 
 std::shared_ptr<const Context> Context::forPeers(const Files& files) {
-  const OpenSsl& ssl = openssl();
   const std::shared_ptr<Context> out(new Context(files, Side::Both));
-  ssl.SSL_CTX_set_alpn_protos(out->raw(), bytes(kBetweenNodes), kBetweenNodes.size());
-  ssl.SSL_CTX_set_alpn_select_cb(out->raw(), chooseProtocol<kBetweenNodes>, nullptr);
+  SSL_CTX_set_alpn_protos(out->raw(), bytes(kBetweenNodes), kBetweenNodes.size());
+  SSL_CTX_set_alpn_select_cb(out->raw(), chooseProtocol<kBetweenNodes>, nullptr);
   // No session is resumed: each connection shows its certificate.
-  ssl.SSL_CTX_set_options(out->raw(), SSL_OP_NO_TICKET);
-  ssl.SSL_CTX_set_num_tickets(out->raw(), 0);
+  SSL_CTX_set_options(out->raw(), SSL_OP_NO_TICKET);
+  SSL_CTX_set_num_tickets(out->raw(), 0);
   // Otherwise OpenSSL verifies the own certificate in each handshake, in order to send its CA along.
-  ssl.SSL_CTX_ctrl(out->raw(), SSL_CTRL_MODE, SSL_MODE_NO_AUTO_CHAIN, nullptr);
+  SSL_CTX_set_mode(out->raw(), SSL_MODE_NO_AUTO_CHAIN);
   out->trust(files.authorities, false);
-  ssl.SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, judgePeer);
+  SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, judgePeer);
   return out;
 }
 
 void Context::useIdentity(const Files& files) {
   using Of = FileError::Of;
-  const OpenSsl& ssl = openssl();
   std::vector<Owned<X509>> chain = readCertificates(Of::Certificate, files.certificate);
   const Owned<EVP_PKEY> key = readKey(files.key);
   X509* own = chain.front().get();
-  const bool fits = ssl.X509_check_private_key(own, key.get()) == 1;
-  ssl.ERR_clear_error();
+  const bool fits = X509_check_private_key(own, key.get()) == 1;
+  ERR_clear_error();
   if (!fits)
     throw FileError(Of::Key, files.key, "does not belong to the certificate in " + files.certificate);
   // OpenSSL refuses what is too weak for its security level.
   const bool taken =
-      ssl.SSL_CTX_use_certificate(raw(), own) == 1 && ssl.SSL_CTX_use_PrivateKey(raw(), key.get()) == 1;
+      SSL_CTX_use_certificate(raw(), own) == 1 && SSL_CTX_use_PrivateKey(raw(), key.get()) == 1;
   if (!taken) {
-    const char* reason = ssl.ERR_reason_error_string(ssl.ERR_peek_last_error());
+    const char* reason = ERR_reason_error_string(ERR_peek_last_error());
     const std::string text = reason != nullptr ? reason : "unknown reason";
-    ssl.ERR_clear_error();
+    ERR_clear_error();
     throw FileError(Of::Certificate, files.certificate, "OpenSSL refuses the certificate: " + text);
   }
   own_ = periodOf(own);
   for (std::size_t i = 1; i < chain.size(); ++i) known_.push_back({periodOf(chain[i].get()), true});
   for (std::size_t i = 1; i < chain.size(); ++i)
-    if (ssl.SSL_CTX_ctrl(raw(), SSL_CTRL_CHAIN_CERT, 0, chain[i].get()) == 1) (void)chain[i].release();
+    if (SSL_CTX_ctrl(raw(), SSL_CTRL_CHAIN_CERT, 0, chain[i].get()) == 1) (void)chain[i].release();
   warning_ = warningAbout(files.certificate, own);
 }
 
 void Context::trust(const std::string& file, bool tellClients) {
-  const OpenSsl& ssl = openssl();
   const std::vector<Owned<X509>> all = readCertificates(FileError::Of::Authorities, file);
   for (const Owned<X509>& authority : all) {
     // A server that asks for no certificate verifies none, and only watches when the CAs expire.
-    if (tellClients || !ofServer())
-      ssl.X509_STORE_add_cert(ssl.SSL_CTX_get_cert_store(raw()), authority.get());
-    if (tellClients) ssl.SSL_CTX_add_client_CA(raw(), authority.get());
+    if (tellClients || !ofServer()) X509_STORE_add_cert(SSL_CTX_get_cert_store(raw()), authority.get());
+    if (tellClients) SSL_CTX_add_client_CA(raw(), authority.get());
     if (side_ != Side::Client && !isRenewed(authority.get(), all))
       known_.push_back({periodOf(authority.get()), signsChainOf(raw(), authority.get())});
   }

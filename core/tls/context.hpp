@@ -20,12 +20,6 @@ class SetupError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// LoadError means that OpenSSL cannot be loaded.
-class LoadError : public SetupError {
- public:
-  using SetupError::SetupError;
-};
-
 // Files holds the paths of PEM files, and a client's options for verification.
 struct Files {
   // Set both or neither. The certificate file has the own certificate first, then the intermediate CAs.

@@ -31,11 +31,10 @@ std::string refusalIn(int reason) {
 }  // namespace
 
 Failure failureOf(const std::string& objection) {
-  const OpenSsl& ssl = openssl();
-  const unsigned long error = ssl.ERR_peek_error();  // the first is the cause
-  const char* words = ssl.ERR_reason_error_string(error);
+  const unsigned long error = ERR_peek_error();  // the first is the cause
+  const char* words = ERR_reason_error_string(error);
   const std::string refusal = refusalIn(ERR_GET_REASON(error));
-  ssl.ERR_clear_error();
+  ERR_clear_error();
   if (!refusal.empty()) return {What::Refused, refusal};
   if (!objection.empty()) return {What::Other, objection};
   return {What::Other, words != nullptr ? words : "the connection broke"};

@@ -17,19 +17,18 @@ struct Verified {
 };
 
 Verified verify(const Context& context, X509* certificate, Certificates* between, unsigned long flags) {
-  const OpenSsl& ssl = openssl();
-  const Owned<X509_STORE_CTX> chain(ssl.X509_STORE_CTX_new());
-  X509_STORE* authorities = ssl.SSL_CTX_get_cert_store(context.raw());
-  if (!chain || ssl.X509_STORE_CTX_init(chain.get(), authorities, certificate, between) != 1)
+  const Owned<X509_STORE_CTX> chain(X509_STORE_CTX_new());
+  X509_STORE* authorities = SSL_CTX_get_cert_store(context.raw());
+  if (!chain || X509_STORE_CTX_init(chain.get(), authorities, certificate, between) != 1)
     throw std::bad_alloc();
-  ssl.X509_STORE_CTX_set_flags(chain.get(), flags);
+  X509_STORE_CTX_set_flags(chain.get(), flags);
   Verified verified;
-  if (ssl.X509_verify_cert(chain.get()) == 1)
-    verified = {{periodOf(ssl.X509_STORE_CTX_get0_chain(chain.get())), aliasesOf(certificate)},
+  if (X509_verify_cert(chain.get()) == 1)
+    verified = {{periodOf(X509_STORE_CTX_get0_chain(chain.get())), aliasesOf(certificate)},
                 whyOfNoNode(certificate)};
   else
     verified.objection = objectionTo(chain.get(), context.authorities(), "");
-  ssl.ERR_clear_error();
+  ERR_clear_error();
   return verified;
 }
 
@@ -46,10 +45,9 @@ std::string whyNotOf(const std::string& name, const OwnIdentity& own, const File
 }
 
 OwnIdentity ownIdentity(const Context& context, const Files& files) {
-  const OpenSsl& ssl = openssl();
-  X509* own = ssl.SSL_CTX_get0_certificate(context.raw());
+  X509* own = SSL_CTX_get0_certificate(context.raw());
   Certificates* between = nullptr;
-  ssl.SSL_CTX_ctrl(context.raw(), SSL_CTRL_GET_CHAIN_CERTS, 0, static_cast<void*>(&between));
+  SSL_CTX_ctrl(context.raw(), SSL_CTRL_GET_CHAIN_CERTS, 0, static_cast<void*>(&between));
   const Verified now = verify(context, own, between, 0);
   if (now.objection.empty()) return {now.identity, {}};
   const Verified ever = verify(context, own, between, X509_V_FLAG_NO_CHECK_TIME);
@@ -58,16 +56,14 @@ OwnIdentity ownIdentity(const Context& context, const Files& files) {
 }
 
 Identity peerIdentity(const Stream& stream) {
-  const OpenSsl& ssl = openssl();
-  Identity identity{periodOf(ssl.SSL_get0_verified_chain(stream.raw()))};
-  if (!identity.name.empty()) identity.aliases = aliasesOf(ssl.SSL_get0_peer_certificate(stream.raw()));
+  Identity identity{periodOf(SSL_get0_verified_chain(stream.raw()))};
+  if (!identity.name.empty()) identity.aliases = aliasesOf(SSL_get0_peer_certificate(stream.raw()));
   return identity;
 }
 
 std::string distrustOf(const Stream& stream, const Context& context) {
-  const OpenSsl& ssl = openssl();
-  X509* shown = ssl.SSL_get0_peer_certificate(stream.raw());
-  return verify(context, shown, ssl.SSL_get_peer_cert_chain(stream.raw()), 0).objection;
+  X509* shown = SSL_get0_peer_certificate(stream.raw());
+  return verify(context, shown, SSL_get_peer_cert_chain(stream.raw()), 0).objection;
 }
 
 }  // namespace clusterkit::tls

@@ -37,20 +37,19 @@ std::string readWhole(FileError::Of of, const std::string& file) {
 }
 
 Owned<BIO> reading(const std::string& text) {
-  return Owned<BIO>(openssl().BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
+  return Owned<BIO>(BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
 }
 
 }  // namespace
 
 std::vector<Owned<X509>> readCertificates(FileError::Of of, const std::string& file) {
-  const OpenSsl& ssl = openssl();
   const std::string text = readWhole(of, file);
   const Owned<BIO> in = reading(text);
   std::vector<Owned<X509>> all;
-  while (X509* next = ssl.PEM_read_bio_X509_AUX(in.get(), nullptr, nullptr, nullptr)) all.emplace_back(next);
+  while (X509* next = PEM_read_bio_X509_AUX(in.get(), nullptr, nullptr, nullptr)) all.emplace_back(next);
   // The last attempt found either the end of the file or a damaged certificate.
-  const bool atEnd = ERR_GET_REASON(ssl.ERR_peek_last_error()) == PEM_R_NO_START_LINE;
-  ssl.ERR_clear_error();
+  const bool atEnd = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
+  ERR_clear_error();
   if (!atEnd)
     throw FileError(of, file, "certificate " + std::to_string(all.size() + 1) + " in it is damaged");
   if (all.empty())
@@ -59,12 +58,11 @@ std::vector<Owned<X509>> readCertificates(FileError::Of of, const std::string& f
 }
 
 Owned<EVP_PKEY> readKey(const std::string& file) {
-  const OpenSsl& ssl = openssl();
   const std::string text = readWhole(FileError::Of::Key, file);
   const Owned<BIO> in = reading(text);
   bool asked = false;
-  Owned<EVP_PKEY> key(ssl.PEM_read_bio_PrivateKey(in.get(), nullptr, noPassphrase, &asked));
-  ssl.ERR_clear_error();
+  Owned<EVP_PKEY> key(PEM_read_bio_PrivateKey(in.get(), nullptr, noPassphrase, &asked));
+  ERR_clear_error();
   if (key) return key;
   throw FileError(
       FileError::Of::Key, file,

@@ -21,14 +21,13 @@ constexpr std::size_t kMaxUnsent = 16 * kRecord;
 // Together with a partial earlier record, this stays below kRoom.
 constexpr std::size_t kReceive = 32 * 1024;
 
-Stream& streamOf(BIO* bio) { return *static_cast<Stream*>(openssl().BIO_get_data(bio)); }
+Stream& streamOf(BIO* bio) { return *static_cast<Stream*>(BIO_get_data(bio)); }
 
 int onRead(BIO* bio, char* into, int size) {
-  const OpenSsl& ssl = openssl();
-  ssl.BIO_clear_flags(bio, BIO_FLAGS_RWS | BIO_FLAGS_SHOULD_RETRY);
+  BIO_clear_flags(bio, BIO_FLAGS_RWS | BIO_FLAGS_SHOULD_RETRY);
   const std::size_t taken = streamOf(bio).take(into, static_cast<std::size_t>(size));
   if (taken > 0) return static_cast<int>(taken);
-  ssl.BIO_set_flags(bio, BIO_FLAGS_READ | BIO_FLAGS_SHOULD_RETRY);
+  BIO_set_flags(bio, BIO_FLAGS_READ | BIO_FLAGS_SHOULD_RETRY);
   return -1;
 }
 
@@ -41,11 +40,10 @@ long onControl(BIO*, int command, long, void*) { return command == BIO_CTRL_FLUS
 
 BIO_METHOD* method() {
   static BIO_METHOD* const made = [] {
-    const OpenSsl& ssl = openssl();
-    BIO_METHOD* fresh = ssl.BIO_meth_new(ssl.BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "clusterkit");
-    ssl.BIO_meth_set_read(fresh, onRead);
-    ssl.BIO_meth_set_write(fresh, onWrite);
-    ssl.BIO_meth_set_ctrl(fresh, onControl);
+    BIO_METHOD* fresh = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "clusterkit");
+    BIO_meth_set_read(fresh, onRead);
+    BIO_meth_set_write(fresh, onWrite);
+    BIO_meth_set_ctrl(fresh, onControl);
     return fresh;
   }();
   return made;
@@ -53,10 +51,8 @@ BIO_METHOD* method() {
 
 // SSL_get_error() attributes any error in the thread's queue to the last call, and an embedding program may
 // have left some there. Checking the queue is cheaper than clearing it.
-const OpenSsl& withoutErrors() {
-  const OpenSsl& ssl = openssl();
-  if (ssl.ERR_peek_error() != 0) ssl.ERR_clear_error();
-  return ssl;
+void clearForeignErrors() {
+  if (ERR_peek_error() != 0) ERR_clear_error();
 }
 
 // The buffers belong to the thread, so idle connections need none.
@@ -86,46 +82,44 @@ std::string_view gathered(std::span<const iovec> pieces) {
 
 Stream::Stream(std::shared_ptr<const Context> context, Host host, int descriptor)
     : context_(std::move(context)), descriptor_(descriptor), host_(std::move(host)) {
-  const OpenSsl& ssl = openssl();
-  ssl_ = ssl.SSL_new(context_->raw());
-  BIO* bio = ssl_ != nullptr ? ssl.BIO_new(method()) : nullptr;
+  ssl_ = SSL_new(context_->raw());
+  BIO* bio = ssl_ != nullptr ? BIO_new(method()) : nullptr;
   if (bio == nullptr) {
-    ssl.SSL_free(ssl_);
+    SSL_free(ssl_);
     throw std::bad_alloc();
   }
-  ssl.BIO_set_data(bio, this);
-  ssl.BIO_set_init(bio, 1);
-  ssl.SSL_set_bio(ssl_, bio, bio);
-  ssl.SSL_set_ex_data(ssl_, 0, this);
+  BIO_set_data(bio, this);
+  BIO_set_init(bio, 1);
+  SSL_set_bio(ssl_, bio, bio);
+  SSL_set_ex_data(ssl_, 0, this);
 }
 
 Stream::Stream(std::shared_ptr<const Context> context, int descriptor, std::string_view received)
     : Stream(std::move(context), Host{}, descriptor) {
   kept_ = received;
-  openssl().SSL_set_accept_state(ssl_);
+  SSL_set_accept_state(ssl_);
 }
 
 Stream::Stream(std::shared_ptr<const Context> context, int descriptor, Host host)
     : Stream(std::move(context), std::move(host), descriptor) {
-  const OpenSsl& ssl = openssl();
   const std::string& name = host_.name;
-  ssl.SSL_set_connect_state(ssl_);
+  SSL_set_connect_state(ssl_);
   if (name.empty() && context_->ofPeers()) return;
-  X509_VERIFY_PARAM* wanted = ssl.SSL_get0_param(ssl_);
-  if (ssl.X509_VERIFY_PARAM_set1_ip_asc(wanted, name.c_str()) == 1) return;
-  ssl.ERR_clear_error();
-  ssl.X509_VERIFY_PARAM_set1_host(wanted, name.data(), name.size());
+  X509_VERIFY_PARAM* wanted = SSL_get0_param(ssl_);
+  if (X509_VERIFY_PARAM_set1_ip_asc(wanted, name.c_str()) == 1) return;
+  ERR_clear_error();
+  X509_VERIFY_PARAM_set1_host(wanted, name.data(), name.size());
   // An IP address is not sent as a server name (RFC 6066, section 3).
-  ssl.SSL_ctrl(ssl_, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name,
-               const_cast<char*>(name.c_str()));
+  SSL_ctrl(ssl_, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, const_cast<char*>(name.c_str()));
 }
 
-Stream::~Stream() { openssl().SSL_free(ssl_); }
+Stream::~Stream() { SSL_free(ssl_); }
 
 Stream::State Stream::shakeHands() {
   mayReceive_ = true;
   input_ = kept_;
-  const int result = withoutErrors().SSL_do_handshake(ssl_);
+  clearForeignErrors();
+  const int result = SSL_do_handshake(ssl_);
   const State state = result == 1 ? State::Ready : stateAfter(result);
   established_ = state == State::Ready;
   keepRest();
@@ -134,21 +128,21 @@ Stream::State Stream::shakeHands() {
 }
 
 Stream::Moved Stream::read(char* into, std::size_t size) {
-  const OpenSsl& ssl = withoutErrors();
+  clearForeignErrors();
   mayReceive_ = true;
   input_ = kept_;
   Moved moved{State::Blocked};
   while (moved.bytes < size) {
-    const int result = ssl.SSL_read(ssl_, into + moved.bytes, static_cast<int>(size - moved.bytes));
+    const int result = SSL_read(ssl_, into + moved.bytes, static_cast<int>(size - moved.bytes));
     if (result <= 0) {
       moved.state = stateAfter(result);
       break;
     }
     moved.bytes += static_cast<std::size_t>(result);
-    if (input_.empty() && ssl.SSL_pending(ssl_) == 0) break;
+    if (input_.empty() && SSL_pending(ssl_) == 0) break;
   }
   keepRest();
-  if (!established_) established_ = ssl.SSL_is_init_finished(ssl_) == 1;
+  if (!established_) established_ = SSL_is_init_finished(ssl_) == 1;
   if (moved.bytes > 0) moved.state = State::Ready;  // an end or a failure shows again at the next call
   // A peer that keeps provoking alerts without reading them is disconnected.
   if (!flush() && pending_.size() > kMaxUnsent) return {State::Failed};
@@ -158,7 +152,8 @@ Stream::Moved Stream::read(char* into, std::size_t size) {
 Stream::Moved Stream::write(std::span<const iovec> pieces) {
   if (promised_ == 0 && flush()) {
     const std::string_view plain = gathered(pieces);
-    const int result = withoutErrors().SSL_write(ssl_, plain.data(), static_cast<int>(plain.size()));
+    clearForeignErrors();
+    const int result = SSL_write(ssl_, plain.data(), static_cast<int>(plain.size()));
     if (result <= 0) {
       const bool blocked = stateAfter(result) == State::Blocked;
       (void)flush();  // an alert must not stay in the buffer that this thread's connections share
@@ -205,19 +200,19 @@ Failure Stream::failure() const {
 
 void Stream::end() {
   if (!established_ || failed() || broken_ != 0) return;
-  if (openssl().SSL_shutdown(ssl_) < 0) openssl().ERR_clear_error();
+  if (SSL_shutdown(ssl_) < 0) ERR_clear_error();
   (void)flush();
 }
 
 ClientIdentity Stream::client() const {
-  const X509* shown = openssl().SSL_get0_peer_certificate(ssl_);
+  const X509* shown = SSL_get0_peer_certificate(ssl_);
   if (shown == nullptr) return {};
   return {holderOf(shown).value_or(""), whyAmbiguous(shown), endOfClient(ssl_)};
 }
 
 Stream::State Stream::stateAfter(int result) {
   if (failed()) return State::Failed;
-  const int error = openssl().SSL_get_error(ssl_, result);
+  const int error = SSL_get_error(ssl_, result);
   if (error == SSL_ERROR_ZERO_RETURN) {
     ended_ = goodbye_ = true;
     return State::Ended;

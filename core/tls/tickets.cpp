@@ -13,15 +13,14 @@ sys_seconds endInTicket(SSL_SESSION* session) {
   void* data = nullptr;
   std::size_t size = 0;
   sys_seconds::rep end = sys_seconds::max().time_since_epoch().count();
-  if (session != nullptr) openssl().SSL_SESSION_get0_ticket_appdata(session, &data, &size);
+  if (session != nullptr) SSL_SESSION_get0_ticket_appdata(session, &data, &size);
   if (size == sizeof end) std::memcpy(&end, data, size);
   return sys_seconds(std::chrono::seconds(end));
 }
 
 int writeTicket(SSL* connection, void*) {
-  const OpenSsl& ssl = openssl();
   const sys_seconds::rep end = endOfClient(connection).time_since_epoch().count();
-  return ssl.SSL_SESSION_set1_ticket_appdata(ssl.SSL_get_session(connection), &end, sizeof end);
+  return SSL_SESSION_set1_ticket_appdata(SSL_get_session(connection), &end, sizeof end);
 }
 
 SSL_TICKET_RETURN judgeTicket(SSL*, SSL_SESSION* session, const unsigned char*, std::size_t,
@@ -37,14 +36,13 @@ SSL_TICKET_RETURN judgeTicket(SSL*, SSL_SESSION* session, const unsigned char*, 
 }  // namespace
 
 void limitTicketsByCertificate(SSL_CTX* server) {
-  openssl().SSL_CTX_set_session_ticket_cb(server, writeTicket, judgeTicket, nullptr);
+  SSL_CTX_set_session_ticket_cb(server, writeTicket, judgeTicket, nullptr);
 }
 
 // A resumed session has no verified chain.
 sys_seconds endOfClient(const SSL* connection) {
-  const OpenSsl& ssl = openssl();
-  const STACK_OF(X509)* verified = ssl.SSL_get0_verified_chain(connection);
-  return verified != nullptr ? periodOf(verified).ends : endInTicket(ssl.SSL_get_session(connection));
+  const STACK_OF(X509)* verified = SSL_get0_verified_chain(connection);
+  return verified != nullptr ? periodOf(verified).ends : endInTicket(SSL_get_session(connection));
 }
 
 }  // namespace clusterkit::tls

@@ -10,8 +10,6 @@ import subprocess
 from pathlib import Path
 
 GLIBC = re.compile(r"ld-linux|lib(c|m|dl|pthread|resolv|rt)\.so")
-# The daemon opens these only when it needs them, so ldd does not list them.
-OPENED_LATER = ("libssl.so.3", "libldns.so.3", "libnghttp2.so.14")
 # The system's own copies of these take precedence. They get security updates, and a user's plugin may need a
 # newer version of them than the archive has.
 FALLBACK = re.compile(
@@ -75,8 +73,8 @@ def newest_version(files: list[Path], prefix: str) -> str:
 def bundle(programs: list[Path], plugins: list[Path], private: Path) -> list[Path]:
     """Copies the libraries to `bundled` and `fallback` below `private`, and returns the original files."""
     system = dependencies_of(programs[0])["libc.so.6"].parent
-    libraries = {name: system / name for name in OPENED_LATER}
-    for file in [*programs, *plugins, *libraries.values()]:
+    libraries: dict[str, Path] = {}
+    for file in [*programs, *plugins]:
         libraries.update({name: path for name, path in dependencies_of(file).items() if not GLIBC.match(name)})
     for name, path in libraries.items():
         directory = private / ("fallback" if FALLBACK.match(name) else "bundled")

@@ -38,7 +38,7 @@ inline std::vector<ReadRecord> parseRecords(const std::string& bytes,
   const Owned<ldns_pkt> packet = parsePacket(bytes);
   EXPECT_NE(packet, nullptr);
   if (!packet) return records;
-  for (std::size_t i = 0; const ldns_rr* record = ldns().ldns_rr_list_rr(packet.get()->*section, i); ++i)
+  for (std::size_t i = 0; const ldns_rr* record = ldns_rr_list_rr(packet.get()->*section, i); ++i)
     records.push_back({readWireName(bytesOfField(record->_owner)).value_or(Name()),
                        bytesOfField(record->_rdata_fields[record->_rd_count - 1])});
   return records;

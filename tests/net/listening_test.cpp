@@ -1,6 +1,7 @@
 // Servers at names, at both families, and at addresses that are not there.
 #include "net/listening.hpp"
 
+#include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -8,6 +9,7 @@
 
 #include "net/connecting.hpp"
 #include "net/lookup.hpp"
+#include "net/server_sockets.hpp"
 #include "support/name_service.hpp"
 
 namespace clusterkit::net {
@@ -40,6 +42,21 @@ TEST(Listening, TakesClientsAtAllAddressesOfANameAtOnePort) {
   EXPECT_TRUE(takes("127.0.0.2", two.port));
   EXPECT_TRUE(takes("127.0.0.3", two.port));
   EXPECT_FALSE(takes("127.0.0.1", two.port));
+}
+
+TEST(Listening, KeepsPocosSocketsNonBlockingAndFromChildProcesses) {
+  Poco::Net::ServerSocket listener = serverSockets({"127.0.0.1", 0}, 8).front();
+  const bool accepted = listener.acceptConnection().impl()->initialized();
+  EXPECT_EQ(errno, EAGAIN);
+  EXPECT_FALSE(accepted);
+
+  const Poco::Net::StreamSocket client(listener.address());
+  ASSERT_TRUE(listener.poll(Poco::Timespan(60, 0), Poco::Net::Socket::SELECT_READ));
+  const Poco::Net::StreamSocket served = listener.acceptConnection();
+  for (const int descriptor : {listener.impl()->sockfd(), served.impl()->sockfd()}) {
+    EXPECT_EQ(::fcntl(descriptor, F_GETFD), FD_CLOEXEC);
+    EXPECT_NE(::fcntl(descriptor, F_GETFL) & O_NONBLOCK, 0);
+  }
 }
 
 TEST(Listening, TakesIpv4ClientsAtTheIpv6Wildcard) {

@@ -7,7 +7,7 @@ add_library(name_service STATIC name_service.cpp)
 target_include_directories(name_service PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(name_service PRIVATE clusterkit_warnings ${CMAKE_DL_LIBS})
 
-# Makes certificates. With the static libcrypto, as the product has it.
+# Makes certificates.
 add_library(test_authority STATIC test_authority.cpp)
 target_include_directories(test_authority PUBLIC ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(test_authority PRIVATE clusterkit_warnings OpenSSL::Crypto)

@@ -7,9 +7,9 @@ namespace clusterkit::tls::test {
 namespace {
 
 void leaveAnErrorInOpenSsl() {
-  const Owned<BIO> nothing(openssl().BIO_new_mem_buf("", 0));
-  ASSERT_EQ(openssl().PEM_read_bio_X509_AUX(nothing.get(), nullptr, nullptr, nullptr), nullptr);
-  ASSERT_NE(openssl().ERR_peek_error(), 0U);
+  const Owned<BIO> nothing(BIO_new_mem_buf("", 0));
+  ASSERT_EQ(PEM_read_bio_X509_AUX(nothing.get(), nullptr, nullptr, nullptr), nullptr);
+  ASSERT_NE(ERR_peek_error(), 0U);
 }
 
 TEST(TlsBesideAProgram, GoesOnWhenTheProgramHasLeftAnErrorInOpenSsl) {

@@ -25,16 +25,11 @@ constexpr int kLooksBeforeSleep = 8;  // each a system call
 
 MonotonicTime clockNow() { return std::chrono::steady_clock::now(); }
 
-// For PollSet, which knows Poco's sockets only.
-Poco::Net::StreamSocket pollable(int descriptor) {
-  return Poco::Net::StreamSocket(new Poco::Net::StreamSocketImpl(descriptor));
-}
-
 // PollSet has no call that wakes it from another thread, so an eventfd takes part as if it were a socket.
 Poco::Net::StreamSocket makeWaker() {
   const int fd = ::eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
   if (fd < 0) throw std::system_error(errno, std::generic_category(), "eventfd");
-  return pollable(fd);
+  return Poco::Net::StreamSocket(new Poco::Net::StreamSocketImpl(fd));
 }
 
 }  // namespace
@@ -48,8 +43,8 @@ HttpLoop::HttpLoop(const ServerOptions& options, RequestHandler& handler, HttpSt
   polled_.add(waker_, Poco::Net::PollSet::POLL_READ);
 }
 
-void HttpLoop::listen(std::vector<net::Socket> listeners, std::vector<HttpLoop*> sharers) {
-  for (net::Socket& listener : listeners) listeners_.push_back(pollable(listener.release()));
+void HttpLoop::listen(std::vector<Poco::Net::ServerSocket> listeners, std::vector<HttpLoop*> sharers) {
+  listeners_ = std::move(listeners);
   sharers_ = std::move(sharers);
   beginAccepting();
 }

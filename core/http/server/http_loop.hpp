@@ -3,6 +3,7 @@
 #pragma once
 
 #include <Poco/Net/PollSet.h>
+#include <Poco/Net/ServerSocket.h>
 #include <Poco/Net/StreamSocket.h>
 
 #include <atomic>
@@ -16,7 +17,6 @@
 
 #include "http/server/connection.hpp"
 #include "http/server/spare_descriptor.hpp"
-#include "net/socket.hpp"
 
 namespace clusterkit::http {
 
@@ -29,7 +29,7 @@ class HttpLoop {
 
   // Before run(): accepts the clients of `listeners`, which listen, and gives each to the one of `sharers`
   // that has the fewest; this one is among them, and all outlive its run().
-  void listen(std::vector<net::Socket> listeners, std::vector<HttpLoop*> sharers);
+  void listen(std::vector<Poco::Net::ServerSocket> listeners, std::vector<HttpLoop*> sharers);
 
   void run();   // until stop() and the answers under way are out, or a second has passed
   void stop();  // [any]
@@ -53,20 +53,21 @@ class HttpLoop {
   void shakeHands(MonotonicTime now);
   void beginAccepting();
   void endAccepting();
-  void acceptAll(int listener, MonotonicTime now);
-  bool acceptOne(int listener, MonotonicTime now);
+  void acceptAll(Poco::Net::ServerSocket& listener, MonotonicTime now);
+  bool acceptOne(Poco::Net::ServerSocket& listener, MonotonicTime now);
   HttpLoop& nextSharer();
-  void take(int fd);  // [any] a client that another one has accepted; closed when this one is stopping
+  // [any] Takes over a client that another loop has accepted, unless this loop is stopping.
+  void take(Poco::Net::StreamSocket& socket);
   void admitNewcomers(MonotonicTime now);
   void takeLimits();
   void endNewcomers();
-  void admit(int fd, MonotonicTime now, bool overLimit = false);
+  void admit(Poco::Net::StreamSocket& socket, MonotonicTime now, bool overLimit = false);
   bool isReserved(int fd) const;
-  void admitReserved(int fd, MonotonicTime now);
+  void admitReserved(Poco::Net::StreamSocket& socket, MonotonicTime now);
   bool makeRoomFor(const std::string& source, ServerLoad::Connections there, MonotonicTime now);
   Connection* slowest(const std::string* source, MonotonicTime now) const;
   Connection* oldestIdle(const std::string* source) const;
-  bool makeDescriptor(int listener, MonotonicTime now);
+  bool makeDescriptor(Poco::Net::ServerSocket& listener, MonotonicTime now);
   void deliver(std::vector<Delivery> deliveries, MonotonicTime now);
   void deliverOne(Delivery delivery, MonotonicTime now);
   void deliverPostponed(MonotonicTime now);
@@ -79,7 +80,7 @@ class HttpLoop {
   void beginStopping();
 
   ServerOptions options_;
-  std::vector<Poco::Net::StreamSocket> listeners_;  // polled while accepting_
+  std::vector<Poco::Net::ServerSocket> listeners_;  // polled while accepting_
   Poco::Net::PollSet polled_;
   Poco::Net::StreamSocket waker_;  // an eventfd, polled like a socket
   SharedPages pages_;
@@ -93,8 +94,8 @@ class HttpLoop {
   ServerOptions newLimits_;  // guarded by limitsMutex_
   std::atomic<bool> limitsChanged_{false};
   std::mutex newcomersMutex_;
-  std::vector<int> newcomers_;   // guarded by newcomersMutex_
-  bool newcomersEnded_ = false;  // guarded by newcomersMutex_
+  std::vector<Poco::Net::StreamSocket> newcomers_;  // guarded by newcomersMutex_
+  bool newcomersEnded_ = false;                     // guarded by newcomersMutex_
   Waiters<Connection, &Connection::waiterSlot> waiters_;
   std::size_t counted_ = 0;  // of them, as the mailbox and the counters were told
   Deadlines deadlines_;

@@ -2,9 +2,9 @@
 // out.
 #include <Poco/Exception.h>
 #include <Poco/Net/StreamSocketImpl.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <sys/socket.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -47,30 +47,30 @@ void HttpLoop::endAccepting() {
   for (const auto& listener : listeners_) polled_.remove(listener);
 }
 
-void HttpLoop::acceptAll(int listener, MonotonicTime now) {
+void HttpLoop::acceptAll(Poco::Net::ServerSocket& listener, MonotonicTime now) {
   for (int i = 0; i < kAcceptsPerTurn && accepting_; ++i) {
     if (!acceptOne(listener, now)) return;
   }
 }
 
-bool HttpLoop::acceptOne(int listener, MonotonicTime now) {
-  // Not Poco's acceptConnection: scripts that sinks start must never inherit a client, not even for a moment.
-  const int fd = ::accept4(listener, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
+bool HttpLoop::acceptOne(Poco::Net::ServerSocket& listener, MonotonicTime now) {
+  Poco::Net::StreamSocket socket = listener.acceptConnection();
+  const int fd = socket.impl()->sockfd();
   if (fd < 0) {
     // Without a free descriptor the listener stays readable: somebody has to go, or it would spin.
     const bool exhausted = errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM;
     return exhausted ? makeDescriptor(listener, now) : errno == EINTR || errno == ECONNABORTED;
   }
   if (isReserved(fd)) {
-    admitReserved(fd, now);
+    admitReserved(socket, now);
     return true;
   }
   HttpLoop& next = nextSharer();
   next.clients_.fetch_add(1, std::memory_order_relaxed);
   if (&next == this)
-    admit(fd, now);
+    admit(socket, now);
   else
-    next.take(fd);
+    next.take(socket);
   return true;
 }
 
@@ -80,20 +80,22 @@ bool HttpLoop::isReserved(int fd) const {
 }
 
 // The new client takes over the descriptor of the oldest idle one. If none is idle, it may send one request.
-void HttpLoop::admitReserved(int fd, MonotonicTime now) {
+void HttpLoop::admitReserved(Poco::Net::StreamSocket& socket, MonotonicTime now) {
   if (Connection* victim = oldestIdle(nullptr)) {
     environment_.stats.refused.fetch_add(1, std::memory_order_relaxed);
     closeConnection(*victim);
-    fd = moveToLowestDescriptor(fd);
+    const int copy = ::fcntl(socket.impl()->sockfd(), F_DUPFD_CLOEXEC, 0);
+    const Poco::Net::StreamSocket lowest(new Poco::Net::StreamSocketImpl(copy));
+    if (copy >= 0 && copy < socket.impl()->sockfd()) socket = lowest;
   }
+  const int fd = socket.impl()->sockfd();
   const bool overLimit = isReserved(fd);
   if (overLimit && !mayKeepDescriptor(fd, DescriptorUse::Refusal)) {
     environment_.stats.refused.fetch_add(1, std::memory_order_relaxed);
-    ::close(fd);
     return;
   }
   clients_.fetch_add(1, std::memory_order_relaxed);
-  admit(fd, now, overLimit);
+  admit(socket, now, overLimit);
 }
 
 // The one with the fewest clients. Where all places are taken each has its turn: only it can close one of its own.
@@ -105,35 +107,31 @@ HttpLoop& HttpLoop::nextSharer() {
   });
 }
 
-void HttpLoop::take(int fd) {
+void HttpLoop::take(Poco::Net::StreamSocket& socket) {
   {
     const std::lock_guard lock(newcomersMutex_);
-    if (newcomersEnded_) {
-      ::close(fd);
-      return;
-    }
-    newcomers_.push_back(fd);
+    // The socket closes with its last reference, so the accepting thread must not keep one.
+    if (!newcomersEnded_) newcomers_.push_back(std::exchange(socket, Poco::Net::StreamSocket()));
   }
   environment_.mailbox->wake();
 }
 
 void HttpLoop::admitNewcomers(MonotonicTime now) {
-  std::vector<int> newcomers;
+  std::vector<Poco::Net::StreamSocket> newcomers;
   {
     const std::lock_guard lock(newcomersMutex_);
     newcomers.swap(newcomers_);
   }
-  for (const int fd : newcomers) admit(fd, now);
+  for (Poco::Net::StreamSocket& socket : newcomers) admit(socket, now);
 }
 
 void HttpLoop::endNewcomers() {
   const std::lock_guard lock(newcomersMutex_);
   newcomersEnded_ = true;
-  for (const int fd : std::exchange(newcomers_, {})) ::close(fd);
+  newcomers_.clear();
 }
 
-void HttpLoop::admit(int fd, MonotonicTime now, bool overLimit) {
-  Poco::Net::StreamSocket socket(new Poco::Net::StreamSocketImpl(fd));
+void HttpLoop::admit(Poco::Net::StreamSocket& socket, MonotonicTime now, bool overLimit) {
   std::unique_ptr<Connection> owned;
   try {
     socket.setBlocking(false);
@@ -225,8 +223,8 @@ Connection* HttpLoop::slowest(const std::string* source, MonotonicTime now) cons
 
 // True when the next client may be looked at: the oldest idle one has made room, or this one is turned away.
 // Linux takes a descriptor before it looks whether there is a client at all.
-bool HttpLoop::makeDescriptor(int listener, MonotonicTime now) {
-  pollfd waiting{listener, POLLIN, 0};  // Poco's own poll takes a descriptor too
+bool HttpLoop::makeDescriptor(Poco::Net::ServerSocket& listener, MonotonicTime now) {
+  pollfd waiting{listener.impl()->sockfd(), POLLIN, 0};  // Poco's own poll takes a descriptor too
   if (::poll(&waiting, 1, 0) <= 0) return false;
   if (Connection* victim = oldestIdle(nullptr)) {
     closeConnection(*victim);

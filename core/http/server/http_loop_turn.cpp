@@ -67,8 +67,9 @@ void HttpLoop::serveOwn(const Poco::Net::Socket& socket, MonotonicTime now) {
     }
     deliver(environment_.mailbox->takeRemote(), now);
     admitNewcomers(now);
-  } else if (std::find(listeners_.begin(), listeners_.end(), socket) != listeners_.end()) {
-    acceptAll(fd, now);
+  } else if (const auto listener = std::find(listeners_.begin(), listeners_.end(), socket);
+             listener != listeners_.end()) {
+    acceptAll(*listener, now);
   }
 }
 

@@ -9,8 +9,8 @@
 #include <system_error>
 
 #include "http/server/http_loop.hpp"
-#include "net/listening.hpp"
 #include "net/lookup.hpp"
+#include "net/server_sockets.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -25,7 +25,7 @@ std::string reasonOf(const Poco::Exception& failure) {
   return numbered ? std::generic_category().message(error) : failure.displayText();
 }
 
-net::Listening listenOn(const std::string& listen) {
+std::vector<Poco::Net::ServerSocket> listenOn(const std::string& listen) {
   using Reason = ListenError::Reason;
   const std::string what = "cannot listen on " + listen + ": ";
   const std::optional<Address> address = parseAddress(listen);
@@ -33,7 +33,7 @@ net::Listening listenOn(const std::string& listen) {
     throw ListenError(Reason::BadAddress,
                       what + "it is not an address; allowed: host:port, [IPv6]:port or :port");
   try {
-    return net::listenOn(*address, kBacklog);
+    return net::serverSockets(*address, kBacklog);
   } catch (const net::LookupError& failure) {
     throw ListenError(Reason::NotThere, what + failure.what());
   } catch (const std::system_error& failure) {
@@ -46,7 +46,8 @@ net::Listening listenOn(const std::string& listen) {
 
 std::vector<std::unique_ptr<HttpLoop>> loopsOf(const ServerOptions& options,
                                                const std::vector<RequestHandler*>& handlers, HttpStats& stats,
-                                               ServerLoad& load, net::Listening listening) {
+                                               ServerLoad& load,
+                                               std::vector<Poco::Net::ServerSocket> listening) {
   const std::string what = "cannot wait for clients of " + options.listen + ": ";
   try {
     std::vector<std::unique_ptr<HttpLoop>> loops;
@@ -55,7 +56,7 @@ std::vector<std::unique_ptr<HttpLoop>> loopsOf(const ServerOptions& options,
       loops.push_back(std::make_unique<HttpLoop>(options, *handler, stats, load));
       all.push_back(loops.back().get());
     }
-    loops.at(0)->listen(std::move(listening.sockets), all);
+    loops.at(0)->listen(std::move(listening), all);
     return loops;
   } catch (const Poco::Exception& failure) {
     throw ListenError(ListenError::Reason::Other, what + reasonOf(failure));
@@ -67,8 +68,8 @@ std::vector<std::unique_ptr<HttpLoop>> loopsOf(const ServerOptions& options,
 }  // namespace
 
 HttpServer::HttpServer(ServerOptions options, const std::vector<RequestHandler*>& handlers) {
-  net::Listening listening = listenOn(options.listen);
-  port_ = listening.port;
+  std::vector<Poco::Net::ServerSocket> listening = listenOn(options.listen);
+  port_ = listening.front().address().port();
   loops_ = loopsOf(options, handlers, stats_, load_, std::move(listening));
 }
 

@@ -1,7 +1,6 @@
 #include "http/server/spare_descriptor.hpp"
 
 #include <fcntl.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
 #include <utility>
@@ -18,14 +17,13 @@ void SpareDescriptor::release() {
   if (fd_ >= 0) ::close(std::exchange(fd_, -1));
 }
 
-bool SpareDescriptor::turnAway(int listener) {
+bool SpareDescriptor::turnAway(Poco::Net::ServerSocket& listener) {
   take();
   if (fd_ < 0) return false;
   release();
-  const int client = ::accept4(listener, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
-  if (client >= 0) ::close(client);
+  const bool accepted = listener.acceptConnection().impl()->initialized();
   take();
-  return client >= 0;
+  return accepted;
 }
 
 }  // namespace clusterkit::http

@@ -2,6 +2,8 @@
 // an answer that cannot come. With it, it is let in and put out again.
 #pragma once
 
+#include <Poco/Net/ServerSocket.h>
+
 namespace clusterkit::http {
 
 class SpareDescriptor {
@@ -13,7 +15,7 @@ class SpareDescriptor {
 
   // Accepts one client of this listener and closes its connection. False when there was none, or the spare
   // descriptor is gone: another thread may have been quicker to take it.
-  bool turnAway(int listener);
+  bool turnAway(Poco::Net::ServerSocket& listener);
 
  private:
   void take();

@@ -3,7 +3,5 @@ add_executable(clusterkit_sink_program main.cpp)
 set_target_properties(clusterkit_sink_program PROPERTIES
   OUTPUT_NAME clusterkit-sink RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib/clusterkit)
 target_link_libraries(clusterkit_sink_program PRIVATE clusterkit_isolation clusterkit_warnings)
-# What is linked in of OpenSSL must not answer for the shared one that a plugin may bring.
-target_link_options(clusterkit_sink_program PRIVATE -Wl,--exclude-libs,libcrypto.a)
 install(TARGETS clusterkit_sink_program RUNTIME DESTINATION lib/clusterkit)
 add_dependencies(clusterkitd clusterkit_sink_program)

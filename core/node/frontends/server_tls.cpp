@@ -49,8 +49,6 @@ std::shared_ptr<ServerContext> serverTls(const Settings& settings, Log& log) {
       if (section.kind == "http")
         throw coreOptions(settings, section).fault(keyOf(error.of()), error.reason());
     throw;
-  } catch (const tls::LoadError& error) {
-    throw ConfigError(std::string("[http] tls_certificate: ") + error.what());
   }
 }
 

@@ -1,5 +1,7 @@
 #include "services/checks/grpc_dialog.hpp"
 
+#include <nghttp2/nghttp2.h>
+
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -8,7 +10,6 @@
 #include <utility>
 
 #include "services/checks/grpc_health.hpp"
-#include "services/checks/nghttp2.hpp"
 
 namespace clusterkit {
 namespace {
@@ -51,9 +52,8 @@ class GrpcDialog final : public CheckDialog {
                                   headerField("user-agent", "ClusterKit-Check")};
     const nghttp2_settings_entry noPush{NGHTTP2_SETTINGS_ENABLE_PUSH, 0};
     const nghttp2_data_provider body{{}, onBodyWanted};
-    succeeded(library_.nghttp2_submit_settings(session_.get(), NGHTTP2_FLAG_NONE, &noPush, 1));
-    succeeded(library_.nghttp2_submit_request(session_.get(), nullptr, headers, std::size(headers), &body,
-                                              nullptr));
+    succeeded(nghttp2_submit_settings(session_.get(), NGHTTP2_FLAG_NONE, &noPush, 1));
+    succeeded(nghttp2_submit_request(session_.get(), nullptr, headers, std::size(headers), &body, nullptr));
     gatherFrames();
   }
 
@@ -61,13 +61,13 @@ class GrpcDialog final : public CheckDialog {
   std::string takeBytesToSend() override { return std::exchange(frames_, {}); }
 
   Step take(std::string_view bytes, bool last) override {
-    const auto used = library_.nghttp2_session_mem_recv(
+    const auto used = nghttp2_session_mem_recv(
         session_.get(), reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
     if (closedWith_ && !response_.status.empty()) return judgeHealth(response_);
     if (closedWith_ && *closedWith_ != NGHTTP2_NO_ERROR && response_.httpStatus.empty())
-      return failedRun(std::string("HTTP/2: ") + library_.nghttp2_http2_strerror(*closedWith_));
+      return failedRun(std::string("HTTP/2: ") + nghttp2_http2_strerror(*closedWith_));
     if (closedWith_ || response_.body.size() > kMaxHealthResponse) return judgeHealth(response_);
-    if (used < 0 || !gatherFrames() || library_.nghttp2_session_want_read(session_.get()) == 0)
+    if (used < 0 || !gatherFrames() || nghttp2_session_want_read(session_.get()) == 0)
       return failedRun("the service responded with something that is not HTTP/2");
     if (!last) return GoOn{};
     return failedRun(peer_.tls
@@ -77,18 +77,18 @@ class GrpcDialog final : public CheckDialog {
 
  private:
   void succeeded(int code) const {
-    if (code < 0) throw std::runtime_error(std::string("nghttp2: ") + library_.nghttp2_strerror(code));
+    if (code < 0) throw std::runtime_error(std::string("nghttp2: ") + nghttp2_strerror(code));
   }
 
   void open() {
     nghttp2_session_callbacks* callbacks = nullptr;
-    succeeded(library_.nghttp2_session_callbacks_new(&callbacks));
-    library_.nghttp2_session_callbacks_set_on_header_callback(callbacks, onHeader);
-    library_.nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, onData);
-    library_.nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, onClose);
+    succeeded(nghttp2_session_callbacks_new(&callbacks));
+    nghttp2_session_callbacks_set_on_header_callback(callbacks, onHeader);
+    nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, onData);
+    nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, onClose);
     nghttp2_session* session = nullptr;
-    const int code = library_.nghttp2_session_client_new(&session, callbacks, this);
-    library_.nghttp2_session_callbacks_del(callbacks);
+    const int code = nghttp2_session_client_new(&session, callbacks, this);
+    nghttp2_session_callbacks_del(callbacks);
     succeeded(code);
     session_.reset(session);
   }
@@ -96,7 +96,7 @@ class GrpcDialog final : public CheckDialog {
   // Returns false if the session is broken.
   bool gatherFrames() {
     for (const std::uint8_t* bytes = nullptr;;) {
-      const auto size = library_.nghttp2_session_mem_send(session_.get(), &bytes);
+      const auto size = nghttp2_session_mem_send(session_.get(), &bytes);
       if (size <= 0) return size == 0;
       frames_ += viewOfOctets(bytes, static_cast<std::size_t>(size));
     }
@@ -133,14 +133,12 @@ class GrpcDialog final : public CheckDialog {
     return 0;
   }
 
-  const Nghttp2& library_ = nghttp2();
   const CheckPeer peer_;
   std::string request_;  // what nghttp2 has not taken yet
   std::string frames_;
   GrpcResponse response_;
   std::optional<std::uint32_t> closedWith_;  // HTTP/2's error code, once the call has ended
-  std::unique_ptr<nghttp2_session, void (*)(nghttp2_session*)> session_{nullptr,
-                                                                        library_.nghttp2_session_del};
+  std::unique_ptr<nghttp2_session, void (*)(nghttp2_session*)> session_{nullptr, nghttp2_session_del};
 };
 
 }  // namespace

@@ -8,7 +8,7 @@
 
 namespace clusterkit {
 
-// Creates the dialog. Throws std::runtime_error if nghttp2 cannot be loaded or refuses the request.
+// Creates the dialog. Throws std::runtime_error if nghttp2 refuses the request.
 std::unique_ptr<CheckDialog> grpcDialog(const CheckSpec& check, const GrpcTarget& target);
 
 }  // namespace clusterkit

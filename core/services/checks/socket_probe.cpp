@@ -147,7 +147,7 @@ class SocketProbe final : public CheckProbe {
                   " if all its clients are on this machine");
     try {
       if (peer_.tls) beginTls();
-    } catch (const std::runtime_error& error) {  // a file that cannot be used, or no OpenSSL
+    } catch (const std::runtime_error& error) {  // a file that cannot be used
       return cannotSetUp(error);
     }
     exchange();

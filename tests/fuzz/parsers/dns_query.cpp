@@ -64,11 +64,11 @@ void checkQuery(std::string_view query, bool udp) {
   if (!reply) return;
   const std::string bytes = drawPacket(*reply, query, query.size());
   const auto response = parsePacket(bytes), request = parsePacket(query);
-  require(response && ldns().ldns_pkt_qr(response.get()), "the response is well-formed");
+  require(response && ldns_pkt_qr(response.get()), "the response is well-formed");
   require(bytes.starts_with(query.substr(0, kIdBytes)) && bytes.substr(kHeader).starts_with(name),
           "the response repeats the id and the name");
-  const std::size_t offered = request ? ldns().ldns_pkt_edns_udp_size(request.get()) : 0U;
-  require(udp ? bytes.size() <= std::max(offered, kMinUdpBytes) : !ldns().ldns_pkt_tc(response.get()),
+  const std::size_t offered = request ? ldns_pkt_edns_udp_size(request.get()) : 0U;
+  require(udp ? bytes.size() <= std::max(offered, kMinUdpBytes) : !ldns_pkt_tc(response.get()),
           "a UDP response fits the client's buffer, and a TCP response is complete");
 }
 

@@ -1,11 +1,7 @@
-# The shared OpenSSL, which the plugin loads too. It is linked first, before core's libraries bring the static one.
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(OPENSSL_SHARED REQUIRED IMPORTED_TARGET GLOBAL openssl)
-
 # A receiver of webhooks that can misbehave; the end-to-end stories use it too.
 add_library(webhook_receiver STATIC credentials.cpp receiver.cpp)
 target_include_directories(webhook_receiver PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-target_link_libraries(webhook_receiver PUBLIC PkgConfig::OPENSSL_SHARED hooks_webhook_parts PRIVATE clusterkit_warnings)
+target_link_libraries(webhook_receiver PUBLIC OpenSSL::SSL hooks_webhook_parts PRIVATE clusterkit_warnings)
 
 clusterkit_test(hooks_webhook_test LABEL unit
   SOURCES answers_test.cpp cancel_test.cpp conflicts_test.cpp connections_test.cpp hostile_test.cpp names_test.cpp options_test.cpp
