@@ -33,6 +33,21 @@ void groupCommit(benchmark::State& state) {
   store.stop();
 }
 
+// Saves a snapshot of 64 MiB, which includes syncing it and reading it back.
+void saveSnapshot(benchmark::State& state, const char* kind) {
+  const TempFolder folder;
+  StoreUnderTest store(kind, folder.path());
+  if (store.open().status != CK_OK) return state.SkipWithError("cannot open the store");
+  const std::string chunk(1 << 20, 'x');
+  std::uint64_t index = 0;
+  for (auto step : state) {
+    const std::uint64_t handle = store.snapCreate(++index, 1).value;
+    for (std::uint64_t i = 0; i < 64; ++i) store.snapWrite(handle, i * chunk.size(), chunk);
+    if (store.snapCommit(handle) != CK_OK) return state.SkipWithError("cannot save the snapshot");
+  }
+  store.stop();
+}
+
 enum class Place { end, again };
 
 void bareSync(benchmark::State& state, Place place) {
@@ -62,5 +77,7 @@ void bareAppend(benchmark::State& state) { bareSync(state, Place::end); }
 BENCHMARK(groupCommit)->Arg(1)->Arg(8)->Arg(64)->Arg(256)->UseRealTime()->Unit(benchmark::kMicrosecond);
 BENCHMARK(bareOverwrite)->Arg(1)->Arg(8)->Arg(64)->Arg(256)->UseRealTime()->Unit(benchmark::kMicrosecond);
 BENCHMARK(bareAppend)->Arg(1)->Arg(8)->Arg(64)->Arg(256)->UseRealTime()->Unit(benchmark::kMicrosecond);
+BENCHMARK_CAPTURE(saveSnapshot, bare, "sqlite_files")->UseRealTime()->Unit(benchmark::kMillisecond);
+BENCHMARK_CAPTURE(saveSnapshot, database, "sqlite_databases")->UseRealTime()->Unit(benchmark::kMillisecond);
 
 BENCHMARK_MAIN();

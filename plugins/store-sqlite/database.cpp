@@ -61,11 +61,19 @@ std::string reasonOf(sqlite3* db, int code, int systemError) {
   return systemError != 0 ? systemReason(systemError) + " (" + own + ")" : own;
 }
 
+std::string immutableUri(const std::filesystem::path& path) {
+  std::string uri = "file://";
+  for (const char c : std::filesystem::absolute(path).string())
+    uri += c == '%' ? "%25" : c == '?' ? "%3f" : c == '#' ? "%23" : std::string(1, c);
+  return uri + "?immutable=1";
+}
+
 }  // namespace
 
-Database::Database(const std::filesystem::path& path) : path_(path) {
-  const int result =
-      sqlite3_open_v2(path.c_str(), &db_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, nullptr);
+Database::Database(const std::filesystem::path& path, Mode mode) : path_(path) {
+  const std::string name = mode == Mode::immutable ? immutableUri(path) : path.string();
+  const int access = mode == Mode::immutable ? SQLITE_OPEN_READONLY | SQLITE_OPEN_URI : SQLITE_OPEN_READWRITE;
+  const int result = sqlite3_open_v2(name.c_str(), &db_, access | SQLITE_OPEN_NOMUTEX, nullptr);
   if (result != SQLITE_OK) {
     const int error = db_ != nullptr ? systemErrorOf(db_, result) : ENOMEM;
     const std::string reason = db_ != nullptr ? reasonOf(db_, result, error) : systemReason(error);
@@ -93,6 +101,12 @@ void Database::fail(const std::string& what, int systemError) const {
               what + " " + path_.string() + ": " + reasonOf(db_, code, systemError), systemError);
 }
 
+int Database::lastSystemError() const {
+  int error = 0;
+  sqlite3_file_control(db_, "main", SQLITE_FCNTL_LAST_ERRNO, &error);
+  return error;
+}
+
 int Database::execute(Prepared& prepared) {
   if (prepared.statement == nullptr) {
     const int result =
@@ -107,13 +121,15 @@ void Database::begin() {
   if (execute(begin_) != SQLITE_OK) fail("cannot run BEGIN on");
 }
 
-// It writes to the WAL and to nothing else, so the WAL knows why it failed.
+// It writes only to the WAL, or without one to the database file, so that file knows why it failed.
 void Database::commit() {
   growWalAhead();
   if (execute(commit_) == SQLITE_OK) return;
   const int code = sqlite3_extended_errcode(db_);
   const bool io = (code & 0xff) == SQLITE_IOERR;
-  fail("cannot run COMMIT on", io ? lastErrnoOf(walOf(db_)) : systemErrorOf(db_, code));
+  if (!io) fail("cannot run COMMIT on");
+  const int walError = lastErrnoOf(walOf(db_));
+  fail("cannot run COMMIT on", walError != 0 ? walError : lastSystemError());
 }
 
 void Database::run(const std::string& sql) {

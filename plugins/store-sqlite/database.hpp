@@ -15,9 +15,11 @@ namespace clusterkit::sqlite {
 
 class Database {
  public:
+  enum class Mode { readWrite, immutable };  // An immutable file is read without locks.
+
   Database() = default;
   // The file must exist: whoever creates it chooses its mode, and the WAL inherits that.
-  explicit Database(const std::filesystem::path& path);
+  explicit Database(const std::filesystem::path& path, Mode mode = Mode::readWrite);
   Database(const Database&) = delete;
   Database& operator=(const Database&) = delete;
   ~Database() { close(); }
@@ -39,6 +41,9 @@ class Database {
   void close() noexcept;
   void abandon() noexcept;  // closes without the checkpoint that a close does
 
+  // Returns the errno of the last call on the database file that failed, or 0.
+  int lastSystemError() const;
+  const std::filesystem::path& path() const { return path_; }
   sqlite3* handle() const { return db_; }
   [[noreturn]] void fail(const std::string& what) const;
 

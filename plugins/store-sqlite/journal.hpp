@@ -28,6 +28,8 @@ class Journal {
  public:
   // Where the log is: in the database, in files, in files with salts. Each is that of a release.
   static constexpr int formatWithRows = 3, formatWithFiles = 4, formatWithSalts = 5;
+  // The log is as in format 5, and new snapshots are databases.
+  static constexpr int formatWithSnapshotDatabases = 6;
 
   explicit Journal(JournalOptions options);
   ~Journal();
@@ -104,7 +106,7 @@ class Journal {
   void writeControl();
   void releaseWaste();
   void moveLogToFiles(int format);
-  void saltLog();
+  void upgradeInPlace(int format);
   void commitFormat(int format);
   std::filesystem::path databasePath() const { return options_.folder / "store.db"; }
   std::filesystem::path markPath() const { return options_.folder / "high-water"; }

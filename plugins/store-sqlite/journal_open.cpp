@@ -163,11 +163,11 @@ int Journal::checkedFormat() {
   if (id != applicationId) refuse("store.db is not a ClusterKit store");
   const std::int64_t found = db_->number("PRAGMA user_version");
   if (found < 1) refuse("the format of the data is not readable");
-  if (found >= formatWithRows && found <= formatWithSalts) return static_cast<int>(found);
+  if (found >= formatWithRows && found <= formatWithSnapshotDatabases) return static_cast<int>(found);
   const std::string which = options_.folder.string() + " has format " + std::to_string(found) +
                             "; this version reads format " + std::to_string(formatWithRows) + " to " +
-                            std::to_string(formatWithSalts);
-  throw Error(CK_INVALID, found > formatWithSalts
+                            std::to_string(formatWithSnapshotDatabases);
+  throw Error(CK_INVALID, found > formatWithSnapshotDatabases
                               ? which + ". Use the newer version that wrote it"
                               : which +
                                     ", the first released. Use the build that wrote it, "

@@ -36,7 +36,7 @@ bool Journal::upgradeIsDue(int format) const {
 
 void Journal::upgrade(int format) {
   if (format <= format_) return;
-  log_->isInDatabase() ? moveLogToFiles(format) : saltLog();
+  log_->isInDatabase() ? moveLogToFiles(format) : upgradeInPlace(format);
   checkpoint();  // After this, damage to the WAL cannot undo the change.
 }
 
@@ -62,20 +62,21 @@ void Journal::moveLogToFiles(int format) {
 }
 
 // Nothing is copied. Each header says whether its segment has a salt, and compactions remove the unsalted
-// ones.
-void Journal::saltLog() {
+// ones. Each snapshot's name says which form it has.
+void Journal::upgradeInPlace(int format) {
   auto& files = static_cast<LogFiles&>(*log_);
+  const bool unsalted = format_ < formatWithSalts;
   // Without a reserved file, a full disk would stop the next write, although the current segment has space
   // for it.
-  files.reserveSegment();
+  if (unsalted) files.reserveSegment();
   begin();
   try {
-    commitFormat(formatWithSalts);
+    commitFormat(format);
   } catch (...) {
     rollback();
     throw;
   }
-  files.startSalting();
+  if (unsalted) files.startSalting();
 }
 
 void Journal::commitFormat(int format) {

@@ -19,22 +19,38 @@ std::uint64_t checksumWith(std::uint64_t before, std::string_view bytes) {
   return lzma_crc64(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size(), before);
 }
 
-std::uint64_t checksumOf(const File& file) {
-  std::uint64_t checksum = 0;
-  for (std::uint64_t offset = 0;;) {
-    const std::string part = file.read(offset, readSize);
-    if (part.empty()) return checksum;
-    checksum = checksumWith(checksum, part);
-    offset += part.size();
-  }
+bool isSnapshot(const std::filesystem::path& path) {
+  return path.extension() == ".snap" || path.extension() == ".db";
 }
 
 }  // namespace
 
-std::filesystem::path SnapshotFolder::fileOf(const SnapshotRow& row) const {
+SnapshotReader::SnapshotReader(const std::filesystem::path& path, SnapshotForm form, const SnapshotRow& row) {
+  if (form == SnapshotForm::database)
+    database_ = std::make_unique<SnapshotDatabaseReader>(path);
+  else
+    bare_ = File(path, File::Mode::readOnly);
+  std::uint64_t size = 0, checksum = 0;
+  for (std::string part; !(part = read(size, readSize)).empty(); size += part.size())
+    checksum = checksumWith(checksum, part);
+  if (size != row.size || checksum != row.checksum || (database_ && !database_->describes(row)))
+    throw Error(CK_CORRUPT, "snapshot " + path.string() + " is damaged: its size or checksum differs");
+}
+
+std::string SnapshotReader::read(std::uint64_t offset, std::uint64_t max) {
+  return database_ ? database_->read(offset, max) : bare_.read(offset, max);
+}
+
+// If both exist, the bare file is from an earlier attempt that failed.
+SnapshotForm SnapshotFolder::formOf(const SnapshotRow& row) const {
+  const bool isDatabase = std::filesystem::exists(fileOf(row, SnapshotForm::database));
+  return isDatabase ? SnapshotForm::database : SnapshotForm::bare;
+}
+
+std::filesystem::path SnapshotFolder::fileOf(const SnapshotRow& row, SnapshotForm form) const {
   std::array<char, 48> name{};
-  std::snprintf(name.data(), name.size(), "%016llx-%016llx.snap", static_cast<unsigned long long>(row.index),
-                static_cast<unsigned long long>(row.term));
+  std::snprintf(name.data(), name.size(), "%016llx-%016llx.%s", static_cast<unsigned long long>(row.index),
+                static_cast<unsigned long long>(row.term), form == SnapshotForm::database ? "db" : "snap");
   return path_ / name.data();
 }
 
@@ -42,13 +58,10 @@ std::filesystem::path SnapshotFolder::incomingFile(std::uint64_t handle) const {
   return path_ / ("incoming-" + std::to_string(handle) + ".tmp");
 }
 
-File SnapshotFolder::openVerified(const SnapshotRow& row) const {
+SnapshotReader SnapshotFolder::openVerified(const SnapshotRow& row) const {
   const auto path = fileOf(row);
   if (!std::filesystem::exists(path)) throw Error(CK_CORRUPT, "snapshot " + path.string() + " is missing");
-  File file(path, File::Mode::readOnly);
-  if (file.size() != row.size || checksumOf(file) != row.checksum)
-    throw Error(CK_CORRUPT, "snapshot " + path.string() + " is damaged: its size or checksum differs");
-  return file;
+  return {path, formOf(row), row};
 }
 
 void SnapshotFolder::setAside(const SnapshotRow& row) const {
@@ -60,8 +73,7 @@ void SnapshotFolder::setAside(const SnapshotRow& row) const {
 
 bool SnapshotFolder::isEmpty() const {
   const std::filesystem::directory_iterator files(path_);
-  return std::none_of(begin(files), end(files),
-                      [](const auto& file) { return file.path().extension() == ".snap"; });
+  return std::none_of(begin(files), end(files), [](const auto& file) { return isSnapshot(file.path()); });
 }
 
 void SnapshotFolder::keepOnly(const std::vector<SnapshotRow>& rows) const {
@@ -70,7 +82,7 @@ void SnapshotFolder::keepOnly(const std::vector<SnapshotRow>& rows) const {
     const auto extension = file.path().extension();
     const bool known =
         std::any_of(rows.begin(), rows.end(), [&](const SnapshotRow& r) { return fileOf(r) == file.path(); });
-    if (known || (extension != ".snap" && extension != ".tmp")) continue;
+    if (known || (!isSnapshot(file.path()) && extension != ".tmp")) continue;
     removeFile(file.path());
     removed = true;
   }
@@ -78,9 +90,10 @@ void SnapshotFolder::keepOnly(const std::vector<SnapshotRow>& rows) const {
 }
 
 IncomingSnapshot::IncomingSnapshot(const SnapshotFolder& folder, std::uint64_t handle,
-                                   const ck_snap_meta& announced)
+                                   const ck_snap_meta& announced, SnapshotForm form)
     : folder_(folder),
       path_(folder.incomingFile(handle)),
+      form_(form),
       row_{announced.index, announced.term, 0, 0, std::string(view(announced.config))},
       announcedSize_(announced.total_size),
       announcedChecksum_(announced.checksum) {}
@@ -89,6 +102,7 @@ IncomingSnapshot::~IncomingSnapshot() { discard(); }
 
 void IncomingSnapshot::discard() noexcept {
   if (!file_.isOpen()) return;
+  database_.reset();
   file_.close();
   std::remove(path_.c_str());  // what stays in spite of that is removed at the next open
 }
@@ -106,13 +120,22 @@ void IncomingSnapshot::guarded(F&& work) {
 }
 
 void IncomingSnapshot::openFile() {
-  if (!file_.isOpen()) file_ = File(path_, File::Mode::createOrTruncate);
+  if (file_.isOpen()) return;
+  file_ = File(path_, File::Mode::createOrTruncate);
+  if (form_ == SnapshotForm::database) database_.emplace(path_);
+}
+
+void IncomingSnapshot::verify() const try {
+  const SnapshotReader verified(path_, form_, row_);
+} catch (const Error& e) {
+  if (e.status() != CK_CORRUPT) throw;
+  throw Error(CK_IO, "the disk does not give back what was written to " + path_.string());
 }
 
 void IncomingSnapshot::write(std::string_view chunk) {
   guarded([&] {
     openFile();
-    file_.write(row_.size, chunk);
+    database_ ? database_->write(row_.size, chunk) : file_.write(row_.size, chunk);
     row_.checksum = checksumWith(row_.checksum, chunk);
     row_.size += chunk.size();
     unsynced_ += chunk.size();
@@ -131,11 +154,12 @@ const SnapshotRow& IncomingSnapshot::finish() {
                                   std::to_string(announcedSize_));
     if (announcedChecksum_ != 0 && announcedChecksum_ != row_.checksum)
       throw Error(CK_CORRUPT, "the snapshot's checksum is not the announced one");
+    if (database_) database_->finish(row_);
+    database_.reset();
     file_.sync();
     file_.dropCached();
-    if (file_.size() != row_.size || checksumOf(file_) != row_.checksum)
-      throw Error(CK_IO, "the disk does not give back what was written to " + path_.string());
-    renameFile(path_, folder_.fileOf(row_));
+    verify();
+    renameFile(path_, folder_.fileOf(row_, form_));
     file_.close();
     syncFolder(folder_.path());
   });

@@ -166,10 +166,13 @@ void SqliteStore::listNames(ck_token token) {
   if (!refusedAsClosed(token)) writer_->push(ReadMeta{std::nullopt, token});
 }
 
-// Versions of level 0 read only a log in the database, and those of level 1 no salts.
+// Versions of level 0 read only a log in the database, those of level 1 no salts, and those below level 5
+// only bare snapshots.
 void SqliteStore::levelReached(std::uint64_t level) {
   if (state_ != State::open || level == 0) return;
-  writer_->allowFormat(level == 1 ? Journal::formatWithFiles : Journal::formatWithSalts);
+  writer_->allowFormat(level == 1  ? Journal::formatWithFiles
+                       : level < 5 ? Journal::formatWithSalts
+                                   : Journal::formatWithSnapshotDatabases);
 }
 
 const void* SqliteStore::extension(const char* wanted) {

@@ -52,7 +52,7 @@ class SqliteStore : public Store {
   };
   struct Readable {  // filled and used on the worker
     SnapshotRow row;
-    File file;
+    std::optional<SnapshotReader> file;
   };
 
   Writer::Upcalls writerUpcalls();

@@ -15,7 +15,9 @@ ck_status SqliteStore::snapCreate(const ck_snap_meta& meta, std::uint64_t& handl
   if (meta.index == 0 || (meta.config.size != 0 && meta.config.data == nullptr)) return CK_INVALID;
   drop(std::exchange(incoming_, {}));
   handle = ++lastHandle_;
-  incoming_ = {handle, 0, std::make_shared<IncomingSnapshot>(folder_, handle, meta)};
+  const bool asDatabase = writer_->format() >= Journal::formatWithSnapshotDatabases;
+  const SnapshotForm form = asDatabase ? SnapshotForm::database : SnapshotForm::bare;
+  incoming_ = {handle, 0, std::make_shared<IncomingSnapshot>(folder_, handle, meta, form)};
   return CK_OK;
 }
 
@@ -70,9 +72,10 @@ void SqliteStore::onInstalled(const InstallSnapshot& install) {
   shape_.install({install.row.index, install.row.term}, install.log);
   snapshots_.insert(snapshots_.begin(), install.row);
   if (snapshots_.size() > 2) {
-    worker_->push([host = host_, file = folder_.fileOf(snapshots_.back())] {
+    worker_->push([host = host_, folder = folder_, row = snapshots_.back()] {
       try {
-        removeFile(file);
+        for (const auto form : {SnapshotForm::bare, SnapshotForm::database})
+          removeFile(folder.fileOf(row, form));
       } catch (const Error& e) {
         host.log(CK_LOG_WARN, "store_old_snapshot_stays", {{"reason", e.what()}});
       }
@@ -129,7 +132,8 @@ void SqliteStore::snapRead(std::uint64_t handle, std::uint64_t offset, std::uint
     try {
       const std::uint64_t size = readable->row.size;
       const std::uint64_t wanted = offset < size ? std::min(max, size - offset) : 0;
-      std::string bytes = readable->file.read(offset, wanted);
+      if (!readable->file) throw Error(CK_STALE, "this snapshot is not open");
+      std::string bytes = readable->file->read(offset, wanted);
       if (bytes.size() != wanted) throw Error(CK_CORRUPT, "the snapshot has become shorter");
       host.complete(token, CK_OK, wanted, 0, Buffer::of(std::move(bytes)));
     } catch (...) {
@@ -141,7 +145,7 @@ void SqliteStore::snapRead(std::uint64_t handle, std::uint64_t offset, std::uint
 // The worker closes the file: closing a snapshot that was removed meanwhile frees its blocks, and waits for the disk.
 void SqliteStore::snapClose(std::uint64_t handle) {
   if (auto open = readable_.extract(handle))
-    worker_->push([readable = std::move(open.mapped())] { readable->file.close(); });
+    worker_->push([readable = std::move(open.mapped())] { readable->file.reset(); });
 }
 
 }  // namespace clusterkit::sqlite

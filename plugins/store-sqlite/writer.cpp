@@ -90,7 +90,9 @@ void Writer::run() {
 
 bool Writer::openJournal() {
   try {
-    upcalls_.opened(journal_.open());
+    Journal::Opened opened = journal_.open();
+    format_ = journal_.format();
+    upcalls_.opened(std::move(opened));
     return true;
   } catch (...) {
     const ck_error why = currentError();
@@ -262,9 +264,12 @@ void Writer::maintain() {
 void Writer::upgrade(int format) {
   try {
     journal_.upgrade(format);
+    format_ = journal_.format();
   } catch (const Error& e) {
     if (e.status() != CK_NO_SPACE && e.status() != CK_AGAIN) throw;
     upgradeAt_ = Clock::now() + upgradeRetry;
+    if (journal_.format() == Journal::formatWithSalts)
+      return host_.log(CK_LOG_WARN, "store_snapshots_stay_bare", {{"reason", e.what()}});
     const bool inDatabase = journal_.format() == Journal::formatWithRows;
     host_.log(CK_LOG_WARN, inDatabase ? "store_log_stays_in_database" : "store_log_stays_unsalted",
               {{"reason", e.what()}});

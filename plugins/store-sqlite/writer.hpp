@@ -5,6 +5,7 @@
 // writer is stopped; meanwhile new batches are refused. Any other failure to write or sync is final.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <deque>
 #include <functional>
@@ -58,6 +59,8 @@ class Writer {
   void push(Step step);  // [any]
   // The folder may take this format. Done once that is due and nothing else waits for room or memory. [any]
   void allowFormat(int format);
+  // Returns the format that is on the disk, once the journal is open. [any]
+  int format() const { return format_; }
   // Writes what is queued, closes the journal, then calls `stopped` on its own thread. [any]
   void stop(std::function<void()> stopped);
   void join();
@@ -89,6 +92,7 @@ class Writer {
   std::uint64_t lastDurable_ = 0;  // seq
   Clock::time_point retryAt_{}, markDue_{}, upgradeAt_{};
 
+  std::atomic<int> format_{Journal::formatWithRows};
   std::mutex mutex_;
   std::condition_variable wake_;
   Group queue_;

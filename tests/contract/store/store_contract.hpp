@@ -42,7 +42,8 @@ class StoreContract : public testing::TestWithParam<std::string> {
 };
 
 inline std::vector<std::string> everyStore() {
-  return withOptionalStores({"sqlite", "sqlite_unsalted", "sqlite_files", "memory"}, {"rocksdb", "lmdb"});
+  return withOptionalStores({"sqlite", "sqlite_unsalted", "sqlite_files", "sqlite_databases", "memory"},
+                            {"rocksdb", "lmdb"});
 }
 inline std::string nameOfStore(const testing::TestParamInfo<std::string>& info) { return info.param; }
 

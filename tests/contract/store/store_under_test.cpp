@@ -114,7 +114,7 @@ StoreUnderTest::StoreUnderTest(const PluginFile& file, const std::filesystem::pa
 StoreUnderTest::StoreUnderTest(const std::string& name, const std::filesystem::path& dataDir, Options options)
     : StoreUnderTest(fileOfStore(name.substr(0, name.find('_'))), dataDir, std::move(options)) {
   if (name.find('_') != std::string::npos) upgrade_ = instance_->iface<ck_store_upgrade_1>(CK_STORE_UPGRADE);
-  level_ = name.ends_with("_unsalted") ? 1 : 2;
+  level_ = name.ends_with("_unsalted") ? 1 : name.ends_with("_databases") ? 5 : 2;
 }
 
 StoreUnderTest::Opened StoreUnderTest::open() {

@@ -68,7 +68,7 @@ class StoreUnderTest {
  public:
   using Options = std::map<std::string, std::string>;
   // "sqlite_files" is "sqlite" at feature level 2, with its log in files; "sqlite_unsalted" at level 1.
-  // "lmdb" is examples/store-lmdb.
+  // "sqlite_databases" is at level 5, where snapshots are databases. "lmdb" is examples/store-lmdb.
   StoreUnderTest(const std::string& id, const std::filesystem::path& dataDir, Options options = {});
   StoreUnderTest(const PluginFile& file, const std::filesystem::path& dataDir, Options options = {});
 

@@ -292,7 +292,10 @@ TEST(FullDisk, OfAMajorityIsSeenInTheHealthOfTheLeader) {
 void flipByte(const fs::path& file, std::mt19937& random) {
   std::fstream io(file, std::ios::in | std::ios::out | std::ios::binary);
   const std::string all{std::istreambuf_iterator<char>(io), {}};
-  const std::size_t at = random() % (all.find_last_not_of('\0') + 1);
+  const std::size_t used = all.find_last_not_of('\0') + 1;
+  // A snapshot's database has unused space, and ends with the bytes of a chunk.
+  const bool isDatabase = file.parent_path().filename() == "snapshots" && file.extension() == ".db";
+  const std::size_t at = isDatabase ? used - 1 - random() % 100 : random() % used;
   io.clear();
   char byte = 0;
   io.seekg(static_cast<std::streamoff>(at)).get(byte);
@@ -302,7 +305,8 @@ void flipByte(const fs::path& file, std::mt19937& random) {
 fs::path newestSnapshot(const TestNode& node) {
   fs::path newest;
   for (const auto& file : fs::directory_iterator(node.dataDir() / "store" / "snapshots"))
-    if (file.path().extension() == ".snap" && file.path() > newest) newest = file.path();
+    if ((file.path().extension() == ".snap" || file.path().extension() == ".db") && file.path() > newest)
+      newest = file.path();
   return newest;
 }
 
@@ -362,7 +366,7 @@ class RottenByte : public testing::Test {
 };
 
 // A bit in each file of a stopped follower in turn, and three times each. One in a file's unused room changes
-// nothing; a snapshot has none.
+// nothing; one in a snapshot's bytes must be noticed.
 TEST_F(RottenByte, S067_AFlippedBitInAnyFileIsNeverServedAndIsHealedFromThePeers) {
   std::mt19937 random(7);
   for (int round = 0; round < 3; ++round) {

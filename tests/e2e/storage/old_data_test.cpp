@@ -179,7 +179,7 @@ TEST_P(OldData, KeepsItsFormatUntilTheUpgradeIsFinishedAndThenTakesTheNewest) {
     ASSERT_EQ(removed.status, 200) << removed.body;
   }
   ASSERT_NO_FATAL_FAILURE(finishUpgrade(node()));
-  EXPECT_EQ(formatOf(node()), "5");
+  EXPECT_EQ(formatOf(node()), "6");
   start();
   expectEveryValue();
 }
@@ -248,14 +248,14 @@ TEST(OldLookAlikes, HideNoWriteBeforeOrAfterTheUpgradeIsFinished) {
   TestCluster cluster;
   TestNode& node = cluster.add();
   ASSERT_NO_FATAL_FAILURE(unpack(kReleased / "cc25dd8" / "look-alike-folder.tar.gz", node));
-  for (const std::string format : {"4", "5", "5"}) {
+  for (const std::string format : {"4", "6", "6"}) {
     const Finished verified = runToEnd({cliPath(), "store", "verify", node.dataDir().string()});
     ASSERT_EQ(verified.exitCode, 0) << verified.output;
     node.start();
     ASSERT_TRUE(eventually([&] { return node.ready(); })) << node.log();
     EXPECT_EQ(node.value("last"), "1");
     EXPECT_TRUE(node.value("filler") == std::string(450'000, '\0'));
-    if (format == "5") finishUpgrade(node);
+    if (format == "6") finishUpgrade(node);
     EXPECT_EQ(formatOf(node), format);
   }
 }

@@ -127,7 +127,7 @@ TEST_F(StoreTools, VerifyFindsAChangedByteOfASnapshot) {
   stop();
   for (const auto& file : fs::directory_iterator(storeFolder() / "snapshots")) {
     std::fstream bytes(file.path(), std::ios::in | std::ios::out | std::ios::binary);
-    bytes.seekp(200);
+    bytes.seekp(static_cast<std::streamoff>(readFile(file.path()).find("k/1")));
     bytes.put('\x7f');
   }
   const Finished found = store("verify");

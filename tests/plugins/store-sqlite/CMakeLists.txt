@@ -1,6 +1,6 @@
 clusterkit_test(store_sqlite_test LABEL unit TIMEOUT 300
   SOURCES altered_folder_test.cpp crash_test.cpp damage_test.cpp disk_full_test.cpp fault_vfs.cpp high_water_test.cpp log_files_test.cpp log_rows_test.cpp
-          log_shape_test.cpp recovery_test.cpp reopen_test.cpp space_test.cpp store_model.cpp
+          log_shape_test.cpp recovery_test.cpp reopen_test.cpp snapshot_database_test.cpp space_test.cpp store_model.cpp
   LINK store_under_test store_sqlite_parts)
 add_dependencies(store_sqlite_test store-sqlite)
 

@@ -61,7 +61,8 @@ std::uint64_t lastTold(int pipe, std::uint64_t before) {
 class Crash : public testing::TestWithParam<std::string> {};
 INSTANTIATE_TEST_SUITE_P(, Crash,
                          testing::ValuesIn(contract::withOptionalStores(
-                             {"sqlite", "sqlite_files", "sqlite_files_alone"}, {"rocksdb", "lmdb"})),
+                             {"sqlite", "sqlite_files", "sqlite_files_alone", "sqlite_databases"},
+                             {"rocksdb", "lmdb"})),
                          [](const auto& p) { return p.param; });
 
 TEST_P(Crash, S049_KilledAtRandomMomentsItHoldsAPrefixWithAllThatWasDurable) {

@@ -85,16 +85,19 @@ class FormatUpgrade : public testing::TestWithParam<Rise> {
 INSTANTIATE_TEST_SUITE_P(, FormatUpgrade,
                          testing::Values(Rise{"sqlite", "sqlite_unsalted", 3, 4},
                                          Rise{"sqlite", "sqlite_files", 3, 5},
-                                         Rise{"sqlite_unsalted", "sqlite_files", 4, 5}),
+                                         Rise{"sqlite_unsalted", "sqlite_files", 4, 5},
+                                         Rise{"sqlite", "sqlite_databases", 3, 6},
+                                         Rise{"sqlite_unsalted", "sqlite_databases", 4, 6},
+                                         Rise{"sqlite_files", "sqlite_databases", 5, 6}),
                          testing::PrintToStringParamName());
 
 TEST_P(FormatUpgrade, AFolderKeepsItsFormatUntilTheLevelHasRisen) {
   expectWhole(GetParam().from, freshCopy(), last);
   EXPECT_EQ(formatOf(data), GetParam().oldFormat);
-  EXPECT_FALSE(fs::exists(data / "store" / "log") && hasSalts(data));
+  EXPECT_EQ(fs::exists(data / "store" / "log") && hasSalts(data), GetParam().oldFormat >= 5);
   expectWhole(GetParam().to, data, last + 1);
   EXPECT_EQ(formatOf(data), GetParam().newFormat);
-  EXPECT_EQ(hasSalts(data), GetParam().newFormat == 5);
+  EXPECT_EQ(hasSalts(data), GetParam().newFormat >= 5);
   expectWhole(GetParam().from, data, last + 2);  // a start that replays its log passes the lower level again
   EXPECT_EQ(formatOf(data), GetParam().newFormat);
 }
@@ -148,6 +151,7 @@ TEST_P(FormatUpgrade, AnyOneChangeFails) {
 
 // The log stays as it was, and serves so.
 TEST_P(FormatUpgrade, ADiskWithoutRoomForTheFilesHarmsNothing) {
+  if (GetParam().oldFormat == 5) return;  // This upgrade creates no file.
   const auto needsRoom = [](VolatileDisk::Change kind, const std::string& path) {
     return kind == VolatileDisk::Change::write && path.find("/log/") != std::string::npos &&
            (GetParam().oldFormat == 3 || !path.ends_with("segment-1"));

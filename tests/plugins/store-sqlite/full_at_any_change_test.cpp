@@ -53,7 +53,7 @@ Attempt snapshotAtTwenty(StoreUnderTest& store) {
   return attempt;
 }
 
-class FullAtAnyChange : public testing::TestWithParam<bool> {
+class FullAtAnyChange : public testing::TestWithParam<std::tuple<bool, std::string>> {
  protected:
   // The disk is full from this change on while the snapshot of 20 is written, and free afterwards; then it
   // may be tried again. Gives the newest snapshot of the store that is left.
@@ -61,7 +61,9 @@ class FullAtAnyChange : public testing::TestWithParam<bool> {
   void expectServesTen(StoreUnderTest& store);
   void expectWhole(const fs::path& data, std::uint64_t newest);
 
-  bool tryAgain() const { return GetParam(); }
+  bool tryAgain() const { return std::get<bool>(GetParam()); }
+  std::string kind() const { return std::get<std::string>(GetParam()); }
+  bool bare() const { return kind() == "sqlite"; }
   bool reached = false;
   std::uint64_t refused = 0, waited = 0;
 };
@@ -74,7 +76,7 @@ void FullAtAnyChange::expectServesTen(StoreUnderTest& store) {
 
 std::uint64_t FullAtAnyChange::live(const fs::path& data, std::uint64_t change) {
   VolatileDisk disk(data);
-  StoreUnderTest store("sqlite", data, quick);
+  StoreUnderTest store(kind(), data, quick);
   EXPECT_EQ(store.open().status, CK_OK);
   BatchOf entries;
   for (std::uint64_t i = 1; i <= 30; ++i) entries.entry(i, 1, "entry");
@@ -119,12 +121,14 @@ void FullAtAnyChange::expectWhole(const fs::path& data, std::uint64_t newest) {
   EXPECT_EQ(opened.image.snapshot.index, newest);
   EXPECT_EQ(store.snapshotBytes(), newest == 20 ? twenty : ten);
   EXPECT_EQ(store.read(11, 31).entries.size(), 20u);
-  const std::string first = "000000000000000a-0000000000000001.snap",
-                    second = "0000000000000014-0000000000000001.snap";
+  const std::string extension = bare() ? ".snap" : ".db";
+  const std::string first = "000000000000000a-0000000000000001" + extension,
+                    second = "0000000000000014-0000000000000001" + extension;
   EXPECT_EQ(names(data / "store" / "snapshots"),
             newest == 20 ? std::set({first, second}) : std::set({first}));
-  EXPECT_THAT(names(data / "store"),
-              testing::UnorderedElementsAre("high-water", "lock", "snapshots", "store.db", "store.db-wal"));
+  std::set<std::string> expected{"high-water", "lock", "snapshots", "store.db", "store.db-wal"};
+  if (!bare()) expected.insert("log");
+  EXPECT_EQ(names(data / "store"), expected);
   EXPECT_EQ(store.stop(), CK_OK);
 }
 
@@ -140,11 +144,16 @@ TEST_P(FullAtAnyChange, S061_TheSnapshotBeforeAndTheLogAreKeptAndNothingElse) {
     if (HasFailure()) return;
     fs::remove_all(data);
   }
-  EXPECT_EQ(refused, 8u) << "a file is made, written four times, synced, renamed, and its folder synced";
+  EXPECT_EQ(refused, bare() ? 8u : 7u)
+      << "a file is made, gets four pieces or three pages, is synced, renamed, and its folder synced";
   EXPECT_GE(waited, 2u) << "the database's commit";
 }
-INSTANTIATE_TEST_SUITE_P(, FullAtAnyChange, testing::Bool(),
-                         [](const auto& p) { return p.param ? "AndTriedAgain" : "AndGivenUp"; });
+INSTANTIATE_TEST_SUITE_P(, FullAtAnyChange,
+                         testing::Combine(testing::Bool(), testing::Values("sqlite", "sqlite_databases")),
+                         [](const auto& p) {
+                           return std::get<1>(p.param) +
+                                  (std::get<0>(p.param) ? "_AndTriedAgain" : "_AndGivenUp");
+                         });
 
 // What is there is written over; only a new file of the log needs room.
 TEST(FullDisk, S117_ALogThatFindsNoRoomForAnotherFileWaitsForSome) {

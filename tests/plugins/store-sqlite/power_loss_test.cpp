@@ -72,9 +72,10 @@ class PowerLoss : public testing::TestWithParam<std::string> {
                           std::uint64_t snapshotTold);
 };
 INSTANTIATE_TEST_SUITE_P(, PowerLoss,
-                         testing::ValuesIn(contract::withOptionalStores(
-                             {"sqlite", "sqlite_unsalted", "sqlite_files", "sqlite_files_alone"},
-                             {"rocksdb"})),
+                         testing::ValuesIn(contract::withOptionalStores({"sqlite", "sqlite_unsalted",
+                                                                         "sqlite_files", "sqlite_files_alone",
+                                                                         "sqlite_databases"},
+                                                                        {"rocksdb"})),
                          [](const auto& p) { return p.param; });
 
 void PowerLoss::expectWhole(const fs::path& folder, Model& model, std::uint64_t told,

@@ -201,7 +201,7 @@ TEST_F(Reopen, NewerFormatIsRefusedWithBothVersions) {
   const auto opened = start();
   EXPECT_EQ(opened.status, CK_INVALID);
   EXPECT_THAT(opened.error, HasSubstr("42"));
-  EXPECT_THAT(opened.error, HasSubstr("reads format 3 to 5"));
+  EXPECT_THAT(opened.error, HasSubstr("reads format 3 to 6"));
 }
 
 TEST_F(Reopen, AFormatThatWasNeverReleasedIsRefusedAndSaysWhatToDo) {

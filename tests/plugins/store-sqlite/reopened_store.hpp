@@ -54,7 +54,7 @@ class Reopen : public testing::Test {
   std::map<std::uint64_t, std::filesystem::path> snapshots() const {
     std::map<std::uint64_t, std::filesystem::path> files;
     for (const auto& f : std::filesystem::directory_iterator(storeFolder() / "snapshots"))
-      if (f.path().extension() == ".snap")
+      if (f.path().extension() == ".snap" || f.path().extension() == ".db")
         files.emplace(std::stoull(f.path().filename().string(), nullptr, 16), f.path());
     return files;
   }

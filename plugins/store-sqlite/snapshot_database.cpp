@@ -1,0 +1,82 @@
+#include "snapshot_database.hpp"
+
+#include "file.hpp"
+
+namespace clusterkit::sqlite {
+
+namespace {
+
+constexpr std::size_t kMaxChunkBytes = 256 << 10;
+constexpr int kSnapshotApplicationId = 0x436B536E;  // "CkSn"
+// Most pages are used only once.
+constexpr const char* kSmallCache = "PRAGMA cache_size=-512";
+
+}  // namespace
+
+SnapshotDatabaseWriter::SnapshotDatabaseWriter(const std::filesystem::path& path) : db_(path) {
+  db_.setPragma("page_size", "32768", "32768");  // Each page costs a system call.
+  db_.setPragma("journal_mode", "OFF", "off");
+  db_.setPragma("synchronous", "OFF", "0");
+  db_.run(kSmallCache);
+  db_.begin();
+  db_.run("PRAGMA application_id=" + std::to_string(kSnapshotApplicationId));
+  db_.run(
+      "CREATE TABLE snapshot(last_index INTEGER NOT NULL, term INTEGER NOT NULL, members BLOB NOT NULL,"
+      " size INTEGER NOT NULL, checksum INTEGER NOT NULL);"
+      "CREATE TABLE chunk(start INTEGER PRIMARY KEY, bytes BLOB NOT NULL)");
+}
+
+void SnapshotDatabaseWriter::write(std::uint64_t offset, std::string_view bytes) {
+  Statement insert(db_, "INSERT INTO chunk VALUES(?,?)");
+  for (std::size_t at = 0; at < bytes.size(); at += kMaxChunkBytes)
+    insert.bind(offset + at, bytes.substr(at, kMaxChunkBytes)).run();
+}
+
+void SnapshotDatabaseWriter::finish(const SnapshotRow& row) {
+  Statement insert(db_, "INSERT INTO snapshot VALUES(?,?,?,?,?)");
+  insert.bind(row.index, row.term, std::string_view(row.config), row.size, row.checksum).run();
+  db_.commit();
+}
+
+SnapshotDatabaseReader::SnapshotDatabaseReader(const std::filesystem::path& path)
+    : db_(path, Database::Mode::immutable) {
+  try {
+    db_.run("PRAGMA cell_size_check=ON; PRAGMA trusted_schema=OFF");
+    db_.run(kSmallCache);
+  } catch (const Error& error) {
+    fail(error);
+  }
+}
+
+bool SnapshotDatabaseReader::describes(const SnapshotRow& row) try {
+  Statement select(db_, "SELECT 1 FROM snapshot WHERE (last_index,term,members,size,checksum)=(?,?,?,?,?)");
+  return select.bind(row.index, row.term, std::string_view(row.config), row.size, row.checksum).step();
+} catch (const Error& error) {
+  fail(error);
+}
+
+std::string SnapshotDatabaseReader::read(std::uint64_t offset, std::uint64_t max) try {
+  Statement select(db_, "SELECT start,bytes FROM chunk WHERE start<=? ORDER BY start DESC LIMIT 1");
+  std::string bytes;
+  bytes.reserve(max);
+  while (bytes.size() < max && select.bind(offset + bytes.size()).step()) {
+    const std::uint64_t skipped = offset + bytes.size() - select.number(0);
+    const std::string_view chunk = select.blob(1);
+    if (skipped >= chunk.size()) break;
+    bytes += chunk.substr(skipped, max - bytes.size());
+  }
+  return bytes;
+} catch (const Error& error) {
+  fail(error);
+}
+
+void SnapshotDatabaseReader::fail(const Error& error) const {
+  // SQLite reports EIO as corruption, but the file may be intact, and must not be set aside.
+  if (const int reason = db_.lastSystemError(); reason != 0)
+    throw Error(CK_IO, "cannot read " + db_.path().string() + ": " + systemReason(reason), reason);
+  // With a damaged schema, SQLite refuses the statements.
+  if (error.status() == CK_INTERNAL) throw Error(CK_CORRUPT, error.what());
+  throw error;
+}
+
+}  // namespace clusterkit::sqlite
