@@ -9,6 +9,7 @@ function(clusterkit_bench name)
 endfunction()
 
 clusterkit_bench(lookup_bench SOURCES lookup_bench.cpp LINK clusterkit_placement Poco::Foundation)
+clusterkit_bench(hashing_bench SOURCES hashing_bench.cpp LINK clusterkit_placement)
 clusterkit_bench(plan_bench SOURCES plan_bench.cpp LINK clusterkit_placement)
 clusterkit_bench(apply_bench SOURCES apply_bench.cpp LINK clusterkit_state)
 
