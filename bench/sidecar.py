@@ -23,7 +23,7 @@ from data_size import VALUE_BYTES, add_node, row, write_values
 LOOKUP, KEY = "/v1/lookup?key=user:123", "/v1/kv/key"
 # Each case has a path, a method, and a number of clients.
 REQUESTS = {"read": (f"{KEY}?consistency=local", "GET", 64), "lookup": (LOOKUP, "GET", 64),
-            "puts": (KEY, "PUT", 64), "put": (KEY, "PUT", 1)}
+            "puts": (KEY, "PUT", 64), "put": (KEY, "PUT", 1), "token": (f"{KEY}?consistency=local", "GET", 64)}
 VALUES = 50_000_000 // VALUE_BYTES
 
 
@@ -77,11 +77,14 @@ def nginx(nodes: Nodes) -> Iterator[int]:
             server.kill()
 
 
-def requests_per_second(port: int, case: str, folder: str) -> float:
+def requests_per_second(port: int, case: str, nodes: Nodes) -> float:
     path, method, clients = REQUESTS[case]
-    script = Path(folder, "request.lua")
+    script = Path(nodes.folder, "request.lua")
     script.write_text('wrk.method = "PUT"; wrk.body = ("x"):rep(256)' if method == "PUT" else "", encoding="utf-8")
     command = ["wrk", "-t1", f"-c{clients}", "-d1s", "-s", str(script), f"http://127.0.0.1:{port}{path}"]
+    if case == "token":
+        token = Path(nodes.folder, f"node-{nodes.http.index(port) + 1}", "operator.token").read_text(encoding="utf-8")
+        command += ["-H", f"Authorization: Bearer {token.strip()}"]
     report = subprocess.run(command, capture_output=True, text=True, check=True).stdout
     if "Non-2xx" in report or "Socket errors" in report:
         raise SystemExit(f"requests have failed:\n{report}")
@@ -101,7 +104,7 @@ def compare_requests(builds: dict[str, str], cases: list[str], rounds: int) -> N
             rates: dict[str, list[float]] = {name: [] for name in ports}
             for number in range(rounds):
                 for name in sorted(ports, reverse=number % 2 == 1):
-                    rates[name].append(requests_per_second(ports[name], case, ours.folder))
+                    rates[name].append(requests_per_second(ports[name], case, clusters.get(name, ours)))
             for name, theirs in rates.items():
                 ratios = [a / b for a, b in zip(rates["this build"], theirs)]
                 ratio = f"{statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})"
