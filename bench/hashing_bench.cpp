@@ -1,6 +1,6 @@
 // Compares the consistent hashing of both strategies with a hash ring that has virtual nodes: how even the
-// nodes' shares of the keys are, and which share moves when a node joins. Nothing is timed or random, so every
-// run prints the same table.
+// nodes' shares of the keys are, and which share moves when a node joins. Nothing is timed or random, so
+// every run prints the same table.
 #include <algorithm>
 #include <cstdio>
 #include <map>

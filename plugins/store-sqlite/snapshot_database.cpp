@@ -1,5 +1,8 @@
 #include "snapshot_database.hpp"
 
+#include <algorithm>
+#include <memory>
+
 #include "file.hpp"
 
 namespace clusterkit::sqlite {
@@ -11,10 +14,28 @@ constexpr int kSnapshotApplicationId = 0x436B536E;  // "CkSn"
 // Most pages are used only once.
 constexpr const char* kSmallCache = "PRAGMA cache_size=-512";
 
+// Appends up to `max` bytes of a chunk, and returns their number. Selecting the column would copy the whole
+// chunk once more.
+std::size_t appendChunk(std::string& bytes, Database& db, std::uint64_t start, std::uint64_t skipped,
+                        std::uint64_t max) {
+  sqlite3_blob* blob = nullptr;
+  const auto key = static_cast<sqlite3_int64>(start);
+  if (sqlite3_blob_open(db.handle(), "main", "chunk", "bytes", key, 0, &blob) != SQLITE_OK)
+    db.fail("cannot read");
+  const std::unique_ptr<sqlite3_blob, int (*)(sqlite3_blob*)> owned(blob, sqlite3_blob_close);
+  const auto size = static_cast<std::uint64_t>(sqlite3_blob_bytes(blob));
+  if (skipped >= size) return 0;
+  const std::size_t count = std::min(max, size - skipped), end = bytes.size();
+  bytes.resize(end + count);
+  if (sqlite3_blob_read(blob, &bytes[end], static_cast<int>(count), static_cast<int>(skipped)) != SQLITE_OK)
+    db.fail("cannot read");
+  return count;
+}
+
 }  // namespace
 
 SnapshotDatabaseWriter::SnapshotDatabaseWriter(const std::filesystem::path& path) : db_(path) {
-  db_.setPragma("page_size", "32768", "32768");  // Each page costs a system call.
+  db_.setPragma("page_size", "65536", "65536");  // Each page costs a system call.
   db_.setPragma("journal_mode", "OFF", "off");
   db_.setPragma("synchronous", "OFF", "0");
   db_.run(kSmallCache);
@@ -56,14 +77,12 @@ bool SnapshotDatabaseReader::describes(const SnapshotRow& row) try {
 }
 
 std::string SnapshotDatabaseReader::read(std::uint64_t offset, std::uint64_t max) try {
-  Statement select(db_, "SELECT start,bytes FROM chunk WHERE start<=? ORDER BY start DESC LIMIT 1");
+  Statement select(db_, "SELECT start FROM chunk WHERE start<=? ORDER BY start DESC LIMIT 1");
   std::string bytes;
   bytes.reserve(max);
   while (bytes.size() < max && select.bind(offset + bytes.size()).step()) {
-    const std::uint64_t skipped = offset + bytes.size() - select.number(0);
-    const std::string_view chunk = select.blob(1);
-    if (skipped >= chunk.size()) break;
-    bytes += chunk.substr(skipped, max - bytes.size());
+    const std::uint64_t start = select.number(0);
+    if (appendChunk(bytes, db_, start, offset + bytes.size() - start, max - bytes.size()) == 0) break;
   }
   return bytes;
 } catch (const Error& error) {

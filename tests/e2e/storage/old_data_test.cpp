@@ -171,7 +171,7 @@ TEST_P(OldData, HasEveryValueWithItsVersion) {
 TEST_P(OldData, KeepsItsFormatUntilTheUpgradeIsFinishedAndThenTakesTheNewest) {
   start();
   const std::map<std::string, std::string> formats{
-      {"902bc94", "3"}, {"cc25dd8", "4"}, {"84f50ccd", "5"}, {"85181fd2", "5"}};
+      {"902bc94", "3"}, {"cc25dd8", "4"}, {"84f50ccd", "5"}, {"85181fd2", "5"}, {"466b99d2", "5"}};
   EXPECT_EQ(formatOf(node()), formats.at(GetParam()));
   start();
   for (const std::string old : {"node-2", "node-3"}) {

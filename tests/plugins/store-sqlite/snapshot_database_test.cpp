@@ -123,7 +123,7 @@ TEST_F(SnapshotDatabases, AreCorruptOrUnchangedAfterAnyFlippedBitOrTruncation) {
   std::size_t refused = 0;
   for (std::size_t at = 0; at < intact.size() && !HasFailure(); ++at) {
     // The structure is at both ends of a page.
-    if ((at + 300) % 32768 > 420 && at % 251 != 0) continue;
+    if ((at + 300) % 65536 > 420 && at % 251 != 0) continue;
     SCOPED_TRACE(at);
     file.write(at, std::string(1, static_cast<char>(intact[at] ^ (1 << at % 8))));
     if (isRefused()) ++refused;
@@ -131,7 +131,7 @@ TEST_F(SnapshotDatabases, AreCorruptOrUnchangedAfterAnyFlippedBitOrTruncation) {
   }
   EXPECT_GT(refused, bytes.size() / 251);
   EXPECT_FALSE(isRefused());
-  for (const std::size_t size : {140'000u, 65'536u, 50u, 0u}) {
+  for (const std::size_t size : {200'000u, 65'536u, 50u, 0u}) {
     std::filesystem::resize_file(file.path(), size);
     EXPECT_TRUE(isRefused()) << size;
   }
