@@ -153,6 +153,7 @@ TEST(DropHooks, AreWithheldAfterTheNewOwnerHasLostItsData) {
   cluster.must(GiveUpWaiting{PartitionId(0), true});
   cluster.work(10s);
   EXPECT_EQ(cluster.drops, 0u);
+  EXPECT_TRUE(cluster.state().unproven.empty());
   cluster.must(AdoptStores{});
   cluster.work(2s);
   cluster.expectEverywhere({1});

@@ -113,9 +113,11 @@ void CopyChanges::save(PartitionId partition, const Change& change) {
   countHealth(state, partition);
   keep(state.gatherings, change.gathering.record());
   const Owners& lacking = change.copies.whole().empty() ? change.copies.owners() : change.copies.whole();
-  if (change.copies.mayHaveLostWrites() && !lacking.empty())
+  // With hooks and one copy, no later report would clear the mark.
+  const bool isSettled = state.copies.find(BigEndianKey(partition)) == nullptr;
+  if (change.copies.mayHaveLostWrites() && !lacking.empty() && !(isSettled && byHooks()))
     put(state.unproven, step_.seed(), {partition, lacking});
-  else if (state.copies.find(BigEndianKey(partition)) == nullptr)
+  else if (isSettled)
     state.unproven.erase(BigEndianKey(partition));
 }
 

@@ -158,11 +158,19 @@ void Gathering::judge() {
 
 // --- Merging ---
 
-// Returns the owner that has the least to copy, among those that can merge.
+// Returns the owner that has the least to copy, among those that can merge. Hooks prefer the target of a planned
+// move, because the first node of a new cluster would otherwise need space for all data.
 MemberId Gathering::merger() const {
-  const auto rank = [this](const Offer& offer) {
-    return std::tuple(offer.worth != Worth::Spare && canMerge(state_, offer.member),
-                      offer.worth == Worth::Base, offer.epoch);
+  const Handoff* handoff = state_.findHandoff(record_.newest.partition);
+  const OwnerChange* move = state_.pendingMoves.find(BigEndianKey(record_.newest.partition));
+  const MemberId planned = handoff != nullptr ? handoff->target.front()
+                           : move != nullptr  ? move->owners.front()
+                                              : MemberId();
+  const auto rank = [&](const Offer& offer) {
+    const bool isSteady =
+        hooks_ && canMerge(state_, offer.member) && !state_.findNode(offer.member)->heldBack;
+    return std::tuple(offer.worth != Worth::Spare && canMerge(state_, offer.member), isSteady,
+                      isSteady && offer.member == planned, offer.worth == Worth::Base, offer.epoch);
   };
   const auto best = std::ranges::max_element(record_.offers, {}, rank);
   return best != record_.offers.end() && std::get<0>(rank(*best)) ? best->member : MemberId();

@@ -41,8 +41,10 @@ void ApplicationClients::lookUp(SimNode& node, std::uint64_t client, PartitionId
 }
 
 void ApplicationClients::sendFenced(Request request) {
+  // Adopted keys are left out, because they appear only when the merge has fenced the former owners.
+  const WrittenKeys& written = servers_.invariants().guaranteed(request.partition);
   if (dice_.oneIn(3))
-    request.unread = servers_.invariants().guaranteed(request.partition);
+    request.unread = {written.begin(), written.lower_bound(kPriorKeys)};
   else
     request.key = ++keys_;
   if (dice_.oneIn(2)) std::reverse(request.owners.begin() + 1, request.owners.end());

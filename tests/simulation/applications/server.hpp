@@ -12,6 +12,8 @@ inline constexpr const char* kServiceName = "kv";
 
 // Each write has a key of its own, so merging is the union of two sets.
 using WrittenKeys = std::set<std::uint64_t>;
+// The keys that servers start with are above this one, and those of clients below it.
+inline constexpr std::uint64_t kPriorKeys = std::uint64_t{1} << 32;
 
 struct Server {
   bool responds() const { return runs && !frozen; }

@@ -183,8 +183,9 @@ void Servers::start(MemberId member, std::uint64_t number) {
     return;
   const NodeId id = nodeSpecOf(member, 0).id;
   const auto announced = [this, member, number](const WriteResult& result) {
-    if (result.fate != WriteResult::Fate::Applied || !result.outcome.applied() || at(member).starts != number)
-      return;
+    if (result.fate != WriteResult::Fate::Applied || at(member).starts != number) return;
+    if (!result.outcome.applied())  // The unit fails, and is started again.
+      return after(400ms, [this, member, next = ++at(member).starts] { start(member, next); });
     invariants_.check();
     if (newest().appliedIndex < result.outcome.index) return;
     ++at(member).starts;

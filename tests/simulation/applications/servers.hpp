@@ -53,7 +53,7 @@ class Servers {
   ServerMap servers_;
   DataInvariants invariants_{cluster_, servers_};
   std::set<MemberId> created_;
-  std::uint64_t priorKeys_ = std::uint64_t{1} << 32;
+  std::uint64_t priorKeys_ = kPriorKeys;
   std::size_t calls_ = 0;
   bool calm_ = false;
 };
