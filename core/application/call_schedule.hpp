@@ -39,7 +39,8 @@ struct HookCall {
 //
 // A call begins only if the newest state still asks for it. Calls for one partition never overlap. A call
 // that fails is repeated with a backoff for as long as it is due, and other partitions go first meanwhile.
-// Clients wait for an open, so it goes before other calls, which leave one of the concurrent slots free for it.
+// Clients wait for an open, so it goes before other calls, which leave one of the concurrent slots free for
+// it.
 class CallSchedule {
  public:
   CallSchedule(MemberId self, DeliveryRules rules) : self_(self), rules_(std::move(rules)) {}

@@ -1,5 +1,5 @@
-// Derives from the replicated state what the followed service on one node has to copy, open or drop. The functions
-// are pure, and any thread may call them.
+// Derives from the replicated state what the followed service on one node has to copy, open or drop. The
+// functions are pure, and any thread may call them.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// The sink with the copy, open and drop hooks, through which a node speaks the store protocol for the followed
-// service.
+// The sink with the copy, open and drop hooks, through which a node speaks the store protocol for the
+// followed service.
 #pragma once
 
 #include <map>

@@ -1,5 +1,5 @@
-// Finds nodes whose followed service may be the server of another node, as after a copied configuration file. A
-// copy between them would transfer nothing, and the drop after it would delete the only data.
+// Finds nodes whose followed service may be the server of another node, as after a copied configuration file.
+// A copy between them would transfer nothing, and the drop after it would delete the only data.
 #pragma once
 
 #include <array>
@@ -11,9 +11,9 @@
 
 namespace clusterkit {
 
-// SharedServers compares addresses as text, and resolves no names. A node is suspected only of sharing the server
-// of a node whose hooks have started, so a newcomer's mistake does not stop the node that it has copied. The class
-// is pure, and not thread-safe.
+// SharedServers compares addresses as text, and resolves no names. A node is suspected only of sharing the
+// server of a node whose hooks have started, so a newcomer's mistake does not stop the node that it has
+// copied. The class is pure, and not thread-safe.
 class SharedServers {
  public:
   // Returns whether the result has changed. It is cheap unless nodes, services or stores have changed.

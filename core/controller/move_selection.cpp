@@ -90,7 +90,8 @@ std::vector<MemberId> newCopies(const ClusterState& state, PartitionId partition
   Owners busy = target;
   std::erase_if(busy,
                 [&](MemberId member) { return copies.takesWrites(member) || !storeWorks(state, member); });
-  // The replacement of a failed owner does not wait for its source, which a broken hook may occupy indefinitely.
+  // The replacement of a failed owner does not wait for its source, which a broken hook may occupy
+  // indefinitely.
   const bool isRepair =
       !std::ranges::all_of(copies.owners(), [&](MemberId owner) { return state.canServe(owner); });
   if (!busy.empty() && !isRepair && copies.source()) busy.push_back(copies.sourceForMove(target));

@@ -15,8 +15,8 @@ namespace clusterkit {
 // One log entry begins, or times out, at most this many moves.
 inline constexpr std::size_t kMaxMovesPerEntry = 256;
 
-// Returns whether an offline partition stays with its owners until one returns. This is so with copy hooks, unless
-// a new owner may take over without the data.
+// Returns whether an offline partition stays with its owners until one returns. This is so with copy hooks,
+// unless a new owner may take over without the data.
 bool waitsForOwners(const ClusterState& state);
 
 // Changes a planned move for copy hooks. It releases its last old owner, which the handoff keeps long enough,

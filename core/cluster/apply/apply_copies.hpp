@@ -36,7 +36,8 @@ class CopyChanges {
 
   // Returns usesHooks(), which is evaluated at the first use.
   bool byHooks();
-  // Chooses the source of a move that is about to begin, and withdraws the orders of the owners that it releases.
+  // Chooses the source of a move that is about to begin, and withdraws the orders of the owners that it
+  // releases.
   void prepareHookMove(PartitionId partition, const Owners& target);
   // Releases the targets of an abandoned handoff while the partition has more owners than it needs.
   void undoMove(const Handoff& handoff);

@@ -158,8 +158,8 @@ void Gathering::judge() {
 
 // --- Merging ---
 
-// Returns the owner that has the least to copy, among those that can merge. Hooks prefer the target of a planned
-// move, because the first node of a new cluster would otherwise need space for all data.
+// Returns the owner that has the least to copy, among those that can merge. Hooks prefer the target of a
+// planned move, because the first node of a new cluster would otherwise need space for all data.
 MemberId Gathering::merger() const {
   const Handoff* handoff = state_.findHandoff(record_.newest.partition);
   const OwnerChange* move = state_.pendingMoves.find(BigEndianKey(record_.newest.partition));

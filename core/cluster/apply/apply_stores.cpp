@@ -1,4 +1,5 @@
-// Handles application stores that fail, fall behind or are given up, and the replacement and removal of their nodes.
+// Handles application stores that fail, fall behind or are given up, and the replacement and removal of their
+// nodes.
 #include <algorithm>
 
 #include "cluster/apply/apply_copies.hpp"

@@ -46,8 +46,9 @@ struct GatheringRecord {
   Phase phase = Phase::Settled;
   std::vector<Offer> offers = {};
   bool givenUp = false;  // The operator gave up waiting, so the merge may lack writes.
-  // With copy hooks, the servers in these lists may have data that the in-sync owners lack. A `deferred` owner
-  // has missed a merge, which is repeated when it responds. A `kept` server must not drop the partition.
+  // With copy hooks, the servers in these lists may have data that the in-sync owners lack. A `deferred`
+  // owner has missed a merge, which is repeated when it responds. A `kept` server must not drop the
+  // partition.
   Owners deferred = {}, kept = {};
 
   friend bool operator==(const GatheringRecord&, const GatheringRecord&) = default;
@@ -62,8 +63,9 @@ inline std::string keyOf(const GatheringRecord& gathering) {
 // the phase is Merging.
 Owners mergeSources(const GatheringRecord& gathering);
 Owners mergeSources(const ClusterState& state, PartitionId partition);
-// Returns the servers that a copy hook must read, given the partition's `copies`. These are the source and the
-// in-sync owners with unknown data that a handoff will release or, without an in-sync owner, those of the merge.
+// Returns the servers that a copy hook must read, given the partition's `copies`. These are the source and
+// the in-sync owners with unknown data that a handoff will release or, without an in-sync owner, those of the
+// merge.
 Owners hookSources(const ClusterState& state, PartitionId partition, const PartitionCopies& copies);
 // Returns whether the member must not drop the partition, although it may have been released.
 bool keepsData(const ClusterState& state, MemberId member, PartitionId partition);

@@ -68,8 +68,8 @@ class PartitionCopies {
   // Returns the in-sync owner that copy hooks read from, or 0. While an owner is catching up, the source
   // changes only by leaving the in-sync owners.
   MemberId source() const { return whole_.empty() ? MemberId() : whole_.front(); }
-  // Returns the source for a move to `target`. Unless an owner of `target` is copying already, that is an owner
-  // which the move releases, so that no server drops what nobody has read.
+  // Returns the source for a move to `target`. Unless an owner of `target` is copying already, that is an
+  // owner which the move releases, so that no server drops what nobody has read.
   MemberId sourceForMove(const Owners& target) const;
   bool owns(MemberId member) const;
   bool isWhole(MemberId member) const;

@@ -155,7 +155,8 @@ Outcome applyBody(ApplyStep& step, const AdoptStores& command);
 
 // Returns whether the cluster has `handoff = safe` and at least kStoreLevel.
 bool tracksStores(const ClusterState& state);
-// Returns whether any store uses copy hooks, and the cluster has at least kHookRulesLevel. It looks at all stores.
+// Returns whether any store uses copy hooks, and the cluster has at least kHookRulesLevel. It looks at all
+// stores.
 bool usesHooks(const ClusterState& state);
 bool hasUnknownData(const ClusterState& state, MemberId member);
 // Returns whether a store has started and reports its own state, which then counts instead of the followed

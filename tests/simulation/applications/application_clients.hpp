@@ -6,7 +6,8 @@
 
 namespace clusterkit::sim {
 
-// ApplicationClients also checks the invariant FencedReadsAreCurrent. The cluster and the servers must outlive it.
+// ApplicationClients also checks the invariant FencedReadsAreCurrent. The cluster and the servers must
+// outlive it.
 class ApplicationClients {
  public:
   ApplicationClients(Cluster& cluster, Servers& servers)

@@ -19,7 +19,8 @@ class DataInvariants {
 
   // Checks InSyncOwnersHaveAllWrites against the newest state that any node has.
   void check();
-  // Checks NoDropOfTheLastCopy and DropsOnlyWhatWasCopied. The node had applied `known` when it made the call.
+  // Checks NoDropOfTheLastCopy and DropsOnlyWhatWasCopied. The node had applied `known` when it made the
+  // call.
   void checkDrop(MemberId member, PartitionId partition, LogIndex known);
   // Checks InSyncOwnersAgree. Call it when the cluster has settled.
   void checkAgreement();

@@ -12,8 +12,8 @@ class Servers {
   explicit Servers(Cluster& cluster);
 
   Server& at(MemberId member) { return servers_[member]; }
-  // Returns whether the servers fence clients and hooks by epochs, as in examples/redis. Hooks may then outlive
-  // their node.
+  // Returns whether the servers fence clients and hooks by epochs, as in examples/redis. Hooks may then
+  // outlive their node.
   bool areFenced() const { return fenced_; }
   // Injects one fault, which ends by itself.
   void strike();

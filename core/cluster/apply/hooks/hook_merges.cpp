@@ -1,5 +1,5 @@
-// Decides which servers a merge by copy hooks reads, and which must keep their data. Such servers have no marks,
-// so any of them may have writes that the others lack.
+// Decides which servers a merge by copy hooks reads, and which must keep their data. Such servers have no
+// marks, so any of them may have writes that the others lack.
 #include <algorithm>
 
 #include "cluster/apply/apply_gathering.hpp"
