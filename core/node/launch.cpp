@@ -83,7 +83,8 @@ ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, Pl
   if (prepared && !watch.trialStart)
     if (const auto aside = moveRemovedMemberAside(settings.node.dataDir); aside && watch.log != nullptr)
       watch.log->warn("data_moved_aside",
-                      {{"to", aside->string()}, {"then", "the node joins as a new member"}});
+                      {{"to", aside->string()},
+                       {"then", "the node joins as a new member, and its sinks get no earlier events"}});
   const FolderRecord record = prepared ? recordOfStart(settings, catalog) : FolderRecord();
   addTransportDefaults(settings, libraries.component(catalog, "transport", wanted.transport));
   ChosenPlugins chosen{choosePlugin(settings, settings.store, catalog, libraries, wanted.store),

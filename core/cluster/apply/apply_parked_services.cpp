@@ -18,22 +18,24 @@ bool isWorthKeeping(const ServiceRecord& service) { return !service.fixed || !se
 
 constexpr FeatureLevel kServiceMovesLevel = 5;
 
-// Returns whether another node would check something else.
-bool needsItsNode(const ServiceRecord& service, const CheckSpec& check) {
+// Returns whether another node would check something else. Nodes with loopback addresses share one machine.
+bool needsItsNode(const NodeRecord& node, const ServiceRecord& service, const CheckSpec& check) {
   std::optional<Address> server;
   if (const auto http = parseHttpTarget(check.target))
     server = http->url.server;
   else if (const auto other = parseGrpcTarget(check.target))
     server = other->server;
+  const bool isOneMachine = parseAddress(node.spec.httpAddress).value_or(Address()).isLoopback();
   return check.kind == CheckKind::Script ||
-         (server && server->isLoopback() && server->host != service.spec.address);
+         (server && server->isLoopback() && (!isOneMachine || server->host != service.spec.address));
 }
 
 // An instance of the followed service has the data of its node's partitions.
-bool isMovable(const ClusterState& state, const ServiceRecord& service) {
+bool isMovable(const ClusterState& state, const NodeRecord& node, const ServiceRecord& service) {
   return service.clusterWide && service.spec.service != followed(state) &&
-         std::ranges::none_of(service.checks,
-                              [&](const ServiceCheck& check) { return needsItsNode(service, check.spec); });
+         std::ranges::none_of(service.checks, [&](const ServiceCheck& check) {
+           return needsItsNode(node, service, check.spec);
+         });
 }
 
 // Prefers healthy nodes that stay, and then the same zone. A hash spreads the instances among those nodes.
@@ -70,7 +72,7 @@ void moveClusterWideServices(ApplyStep& step, const NodeRecord& node, NodeStatus
   const std::string prefix = keyOnNode(node.spec.id, "");
   for (auto at = services.from(prefix); at && at->key.starts_with(prefix); ++at) {
     step.spend();
-    if (!isMovable(step.state, *at->value)) continue;
+    if (!isMovable(step.state, node, *at->value)) continue;
     const NodeRecord* target = nextNodeFor(step, *at->value, node.spec.zone);
     if (target == nullptr) continue;
     ServiceRecord service = *at->value;

@@ -29,7 +29,13 @@ bool hasTimeToLive(const ServiceCheck& check) {
 CheckSchedule::Known knownOf(const ClusterState& state, const ServicePointer& service,
                              const ServiceCheck& check) {
   const bool explained = !check.output.empty() && (state.level < 2 || check.output != kNoResultYet);
-  return {service->spec.id, {service, &check.spec}, check.status, service->configures(check), explained};
+  return {service->spec.id,
+          {service, &check.spec},
+          check.status,
+          service->configures(check),
+          explained,
+          {},
+          service->clusterWide && check.output == kNoResultYet};
 }
 
 // A service that announces its start makes the earlier results void.

@@ -70,7 +70,7 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
 void CheckSchedule::startTtl(const std::string& name, Check& check, MonotonicTime now) {
   const std::optional<TtlReport>& resumed = check.known.resumed;
   // A service that has just registered itself is running. A configured or resumed one may still be starting.
-  check.hadItsChance = !check.known.configured && !resumed;
+  check.hadItsChance = !check.known.configured && !resumed && !check.known.awaitsReport;
   if (check.known.spec->interval == Duration{}) return;
   const MonotonicTime whole = now + check.known.spec->interval;
   if (!resumed) return setTime(ttls_, name, check.nextAt, whole);

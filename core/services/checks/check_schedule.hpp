@@ -42,6 +42,7 @@ class CheckSchedule {
     bool explained = true;    // The replicated state has an output of the check.
     // This report is from an earlier run of the node. It applies unless a newer one has arrived.
     std::optional<TtlReport> resumed = {};
+    bool awaitsReport = false;  // The check is critical only because its last report was lost with a node.
   };
   // Adds or updates a check. Returns true if the check is new or its definition has changed; its schedule
   // then starts again.

@@ -60,6 +60,19 @@ TEST_F(ReplacedNodes, LeavesInstancesThatBelongToTheirMachine) {
     EXPECT_EQ(where(name), "node-2 critical") << name;
 }
 
+TEST_F(ReplacedNodes, LeavesAnInstanceAtALoopbackAddressOnItsMachine) {
+  found(1);
+  NodeSpec remote = state().findNode("node-2")->spec;
+  remote.httpAddress = "192.0.2.2:8080";
+  must(UpdateNode{remote});
+  add("local", CheckKind::Tcp, "127.0.0.1:80");
+  ServiceRecord local = *findService(state(), "node-2", "local");
+  local.spec.address = "127.0.0.1";
+  must(RegisterService{local});
+  setStatus(2, NodeStatus::Down);
+  EXPECT_EQ(where("local"), "node-2 critical");
+}
+
 TEST_F(ReplacedNodes, BehavesAsReleasedBelowLevel5) {
   found(1, 4);
   add("tcp", CheckKind::Tcp, "pod:80");

@@ -17,7 +17,8 @@ class Schedule : public testing::Test {
     CheckSpec definition = {};
 
     CheckSchedule::Known shared() const {
-      return {service, std::make_shared<CheckSpec>(definition), status, configured, explained, resumed};
+      return {service,     std::make_shared<CheckSpec>(definition), status, configured, explained, resumed,
+              awaitsReport};
     }
   };
   static Known http(std::string id, CheckStatus status = CheckStatus::Passing) {
@@ -225,6 +226,16 @@ TEST_F(Schedule, AServiceIsNotRemovedBeforeItsCheckHasRun) {
   EXPECT_THAT(schedule_.expired(now_), IsEmpty());
   finish(run, CheckStatus::Critical);
   EXPECT_THAT(schedule_.expired(now_ + 1s), ElementsAre("web"));
+}
+
+TEST_F(Schedule, GivesAMovedInstanceItsTtlBeforeItCountsAsCritical) {
+  Known check = ttl("a", 600s, CheckStatus::Critical);
+  check.definition.deregisterAfter = 60s;
+  check.awaitsReport = true;
+  put(check);
+  EXPECT_THAT(schedule_.expired(now_ + 599s), IsEmpty());
+  next();
+  EXPECT_THAT(schedule_.expired(now_ + 60s), ElementsAre("web"));
 }
 
 TEST_F(Schedule, AServiceThatFallsSilentIsCritical) {
