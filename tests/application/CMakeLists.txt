@@ -1,4 +1,5 @@
 clusterkit_test(application_test LABEL unit FOLDERS . LINK clusterkit_application clusterkit_explain)
+add_subdirectory(postgres)
 
 find_program(REDIS_SERVER redis-server)
 find_program(HAPROXY haproxy)

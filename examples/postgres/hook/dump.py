@@ -1,0 +1,71 @@
+"""Copies a database with pg_dump, and copies the properties that pg_dump can restore only under the same name."""
+import subprocess
+import tempfile
+
+from server import Server
+from session import Failure
+
+# The values of these settings are lists of names. A quoted value would become a single name.
+LIST_SETTINGS = "search_path", "temp_tablespaces", "local_preload_libraries", "session_preload_libraries"
+
+
+def create_like(source: Server, original: str, target: Server) -> str:
+    """Creates an empty database with the original's owner, encoding, locale and tablespace, and returns its name."""
+    row, owner, encoding, tablespace = source.control.run("""
+        SELECT to_json(d), pg_get_userbyid(datdba), pg_encoding_to_char(encoding), spcname
+        FROM pg_database d JOIN pg_tablespace t ON t.oid = dattablespace WHERE datname = %s""", original)[0]
+    provider = {"c": "libc", "i": "icu", "b": "builtin"}[row["datlocprovider"]]
+    options = {"OWNER": owner, "ENCODING": encoding, "TABLESPACE": tablespace, "LC_COLLATE": row["datcollate"],
+               "LC_CTYPE": row["datctype"], "LOCALE_PROVIDER": provider, "ICU_RULES": row.get("daticurules"),
+               f"{provider}_LOCALE": row.get("daticulocale") or row.get("datlocale")}
+    options = {option: value for option, value in options.items() if value}
+    target.clean_up()  # An earlier attempt's database may take the space that this one needs.
+    name, clauses = target.scratch_name(), " ".join(f"{option} %s" for option in options)
+    target.control.run(f'CREATE DATABASE "{name}" TEMPLATE template0 {clauses}', *options.values())
+    return name
+
+
+def dump_and_restore(source: Server, original: str, target: Server, incoming: str, *options: str) -> None:
+    dump_command = ["pg_dump", "--format=custom", "--compress=0", *options, source.connection_string(original)]
+    restore_command = ["pg_restore", "--exit-on-error", "--dbname", target.connection_string(incoming)]
+    with tempfile.TemporaryFile("w+", errors="replace") as messages:
+        with subprocess.Popen(dump_command, stdout=subprocess.PIPE, stderr=messages) as dump:
+            restore = subprocess.run(restore_command, stdin=dump.stdout, stderr=messages)
+            if restore.returncode:
+                dump.kill()
+        if dump.returncode or restore.returncode:
+            messages.seek(0)
+            raise Failure(messages.read() or "pg_dump or pg_restore was killed")
+    with target.connect(incoming) as session:
+        # A dump has no statistics, without which the first queries get bad plans.
+        if tables := session.column("""
+                SELECT oid::regclass FROM pg_class WHERE relkind IN ('r', 'm', 'p')
+                AND relnamespace NOT IN ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)"""):
+            session.run(f"ANALYZE {', '.join(tables)}")
+
+
+def copy_properties(source: Server, original: str, target: Server, incoming: str) -> None:
+    """Copies the connection limit, the comment, the privileges and the settings of the database itself."""
+    database = f'DATABASE "{incoming}"'
+    oid, owner, limit, comment = source.control.run("""
+        SELECT oid, datdba::regrole, datconnlimit, shobj_description(oid, 'pg_database')
+        FROM pg_database WHERE datname = %s""", original)[0]
+    target.control.run(f"ALTER {database} CONNECTION LIMIT %s; COMMENT ON {database} IS %s", limit, comment)
+
+    if grants := source.control.run("""
+            SELECT privilege_type, nullif(grantee, 0)::regrole, is_grantable
+            FROM pg_database, aclexplode(datacl) WHERE oid = %s""", oid):
+        target.control.run(f"REVOKE ALL ON {database} FROM PUBLIC, {owner}")
+    for privilege, role, is_grantable in grants:
+        option = "WITH GRANT OPTION" if is_grantable else ""
+        target.control.run(f"GRANT {privilege} ON {database} TO {role or 'PUBLIC'} {option}")
+
+    for role, setting in source.control.run("""
+            SELECT nullif(setrole, 0)::regrole, unnest(setconfig)
+            FROM pg_db_role_setting WHERE setdatabase = %s""", oid):
+        name, _, value = setting.partition("=")
+        alter = f'ALTER ROLE {role or "ALL"} IN {database} SET "{name}"'.replace("%", "%%")
+        if name in LIST_SETTINGS:
+            target.control.run(f"SELECT set_config(%s, %s, true); {alter} FROM CURRENT", name, value)
+        else:
+            target.control.run(f"{alter} TO %s", value)

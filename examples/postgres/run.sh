@@ -1,0 +1,9 @@
+#!/usr/bin/env bash
+# run.sh [BUILD]: shards an unmodified PostgreSQL over three machines on loopback. Without BUILD, it installs and builds what it needs.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+if [ $# -eq 0 ]; then
+  scripts/install-deps --postgres
+  scripts/build dev clusterkitd clusterkit_cli consensus-raft transport-zmq store-sqlite hooks-script
+fi
+exec /usr/bin/python3 -B -u examples/postgres/postgres_demo.py "${1:-build/dev}"

@@ -1,0 +1,10 @@
+execute_process(COMMAND /usr/bin/python3 -B -c "import postgres_cluster"
+  WORKING_DIRECTORY ${CMAKE_SOURCE_DIR}/examples/postgres RESULT_VARIABLE lacks_postgres ERROR_QUIET)
+if(lacks_postgres)
+  clusterkit_leave_out("the tests of examples/postgres" "PostgreSQL and psycopg2")
+  return()
+endif()
+add_test(NAME postgres_hook COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/hook_test.py)
+add_test(NAME postgres_torture COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/torture.py ${CMAKE_BINARY_DIR} 4 1)
+add_test(NAME examples_postgres COMMAND ${CMAKE_SOURCE_DIR}/examples/postgres/run.sh ${CMAKE_BINARY_DIR})
+set_tests_properties(postgres_hook postgres_torture examples_postgres PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77)
