@@ -930,7 +930,7 @@ paths:
       tags: [nodes]
       operationId: adoptStores
       summary: Adopts the data that application stores hold from another cluster
-      description: With copy hooks, it merges the data of all servers, which must be running, and partitions are offline meanwhile. With `above`, it merges only if a node has `unknown_data`.
+      description: With copy hooks, it merges the data of all servers, which must be running, and partitions are offline meanwhile. With `above`, it only raises the epochs.
       parameters:
         - name: above
           in: query

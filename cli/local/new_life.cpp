@@ -68,7 +68,8 @@ std::string ofOldStores(const ClusterState& copy) {
   std::vector<std::string> nodes;
   for (const auto& node : copy.nodes) {
     const StoreRecord* store = copy.stores.find(node.key);
-    if (node.value->storeStart && (store == nullptr || store->run == 0)) nodes.push_back(node.key);
+    if (node.value->storeStart && (store == nullptr || (store->run == 0 && !store->byHooks)))
+      nodes.push_back(node.key);
   }
   if (nodes.empty()) return {};
   return ". Application stores of version 0.2.0 would drop data, and those of " + someOf(nodes) +

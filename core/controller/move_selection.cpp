@@ -80,7 +80,9 @@ std::vector<MemberId> runningCopies(const ClusterState& state, PartitionId parti
   const PartitionCopies copies = state.copiesOf(partition);
   Owners busy = target;
   std::erase_if(busy, [&](MemberId member) { return copies.isWhole(member) || !copies.takesWrites(member); });
-  if (!busy.empty()) busy.push_back(copies.source());
+  // A node whose hooks have not started reads nothing, and must not hold up the moves to other nodes.
+  if (std::ranges::any_of(busy, [&state](MemberId member) { return storeAnswers(state, member); }))
+    busy.push_back(copies.source());
   return busy;
 }
 

@@ -149,6 +149,11 @@ void addServiceRisks(const ClusterAnswer& cluster, Subject& subject) {
          isUnannounced, ": announce every start (docs/develop/shard.md)");
   warnOf("the cluster does not know whether the server started empty on ", mayHaveData,
          ": if it had data before its node joined, run clusterkit adopt (partitions are offline meanwhile)");
+  // Empty servers also start with --complete, so this alone is no warning.
+  const std::string complete =
+      ownersWhere(cluster, [&](const NodeAnswer& node) { return node.unknownData && !isUnannounced(node); });
+  if (!complete.empty())
+    subject.summary += "; data from before the join of " + complete + " needs clusterkit adopt";
 }
 
 }  // namespace

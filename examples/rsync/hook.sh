@@ -24,17 +24,36 @@ only_uploads_vanished() {
   ! printf '%s\n' "$1" | grep 'file has vanished' | grep -qv '/\.[^/]*\.[[:alnum:]]\{6\}"'
 }
 
+# The filter also works if the source has no such directory.
+fetch() {
+  rsync --recursive --links --contimeout=5 --timeout=600 "$@" \
+    --include="/$partition/***" --exclude='*' "rsync://$CLUSTERKIT_SOURCE/files/" files/
+}
+
+# A torn file can also have its full length. A recovery cannot tell which side is intact, and the moves after it
+# would overwrite all other copies with this one.
+refuse_if_contents_differ() {
+  differing=$(fetch --dry-run --checksum --8-bit-output --out-format='%l %n')
+  printf '%s\n' "$differing" | while IFS= read -r line; do
+    file=files/${line#* }
+    if [ -f "$file" ] && [ "$(stat -c %s "$file")" = "${line%% *}" ]; then
+      echo "$file differs from its copy at $CLUSTERKIT_SOURCE; delete the damaged one" >&2
+      exit 1
+    fi
+  done
+}
+
 copy() {
   # A power failure can leave a torn file. The source of a move is in sync, so its content wins.
   # In a recovery, either side may be torn, so the longer file wins.
   if [ "${CLUSTERKIT_REASON:-move}" = move ]; then repair=--checksum; else repair=--append-verify; fi
-  # Unfinished files stay outside the partition. The filter also works if the source has no such directory.
+  # Unfinished files stay outside the partition.
   mkdir -p files/incoming "files/$partition"
   status=0
-  output=$(rsync --recursive --links "$repair" --fsync --temp-dir=incoming --contimeout=5 --timeout=600 \
-    --include="/$partition/***" --exclude='*' "rsync://$CLUSTERKIT_SOURCE/files/" files/ 2>&1) || status=$?
+  output=$(fetch "$repair" --fsync --temp-dir=incoming 2>&1) || status=$?
   if [ $status = 24 ] && only_uploads_vanished "$output"; then status=0; fi
   [ $status = 0 ] || { printf '%s\n' "$output" >&2; exit 1; }
+  [ $repair = --checksum ] || refuse_if_contents_differ
   # The source may be dropped next, and --fsync does not cover the files' names.
   find "files/$partition" -type d -exec sync files {} +
 }

@@ -88,6 +88,15 @@ TEST(SingleCopies, CanBeGivenUpWhileTheirMachineIsDown) {
   cluster.expectEverywhere({1});
 }
 
+TEST(SingleCopies, WaitForTheirMachineWhenOtherPartitionsArePromoted) {
+  HookedServers cluster(1);
+  cluster.fail(2);
+  cluster.starting(3);
+  cluster.pass(3);
+  cluster.must(GiveUpWaiting{PartitionId(0), true});
+  EXPECT_EQ(cluster.state().health.partitionsOffline, 4u);
+}
+
 class OpenHooks : public testing::Test {
  protected:
   OpenHooks() {

@@ -134,6 +134,14 @@ class RsyncHook(TwoServers):
         self.assertEqual(self.copied(), {**files, "link": "text"})
         self.assertTrue((self.target / "link").is_symlink())
 
+    def test_stops_a_recovery_at_files_that_differ_only_in_content(self):
+        self.fill(self.source, {"a b": "text" * 1000})
+        self.fill(self.target, {"a b": "\0" * 4000})
+        self.assertIn("a b differs", self.call("copy", 7, reason="recovery"))
+        (self.target / "a b").unlink()
+        self.assertIsNone(self.call("copy", 7, reason="recovery"))
+        self.assertEqual(self.copied(), {"a b": "text" * 1000})
+
     def test_keeps_the_longer_file_in_a_recovery(self):
         self.fill(self.source, {"a": "te", "b": "text", "c": "text", "empty": ""})
         self.fill(self.target, {"a": "text", "b": "\0"})

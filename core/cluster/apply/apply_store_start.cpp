@@ -235,9 +235,7 @@ Outcome applyBody(ApplyStep& step, const AdoptStores& command) {
       facts.adopted.push_back(store.foreign.cluster);
   }
   const bool hasForeign = facts.adopted.size() > state.facts->adopted.size();
-  const auto isUnknown = [&state](MemberId server) { return hasUnknownData(state, server); };
-  const bool hasServers = !hasForeign && usesHooks(state) &&
-                          (!command.above || std::ranges::any_of(readableServers(state), isUnknown));
+  const bool hasServers = !hasForeign && usesHooks(state) && !command.above;
   if (hasServers) {
     if (auto refusal = whyNotAdoptServers(state)) return *std::move(refusal);
     // Nobody knows the epochs in the servers' data. The time is above them, also after an earlier adoption.

@@ -123,7 +123,9 @@ Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command) {
   const ClusterState& state = step.state;
   if (!state.partitions->contains(command.partition))
     return refused(OutcomeCode::NotFound, toString(command.partition) + " does not exist");
-  // With copy hooks, no plan gives an offline partition a further owner that could take over.
+  // With copy hooks, no plan gives an offline partition a further owner that could take over. An empty server
+  // does, but only if no other partition can be meant, because the missing owner may just be rebooting.
+  bool needsNewOwners = false;
   Owners servers = usesHooks(state) ? readableServers(state) : Owners();
   std::erase_if(servers, [&state](MemberId server) {
     const NodeRecord& node = *state.findNode(server);
@@ -131,17 +133,22 @@ Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command) {
   });
   const auto giveUp = [&](CopyChanges& changes, PartitionId partition) {
     if (changes.giveUp(partition)) return true;
-    if (servers.empty() || changes.gatheringOf(partition).isServed()) return false;
+    if (!needsNewOwners || servers.empty() || changes.gatheringOf(partition).isServed()) return false;
     changes.of(partition).add({servers[partition.value % servers.size()]}, step.index);
     return changes.giveUp(partition);
   };
   std::vector<PartitionId> waiting;
   const std::uint32_t end = command.all ? state.partitions->partitionCount() : command.partition.value + 1;
-  for (std::uint32_t p = command.all ? 0 : command.partition.value; isSafe(state) && p < end; ++p) {
-    const PartitionId partition(p);
-    if (CopyChanges trial(step, ChangeReason::Failover); giveUp(trial, partition))
-      waiting.push_back(partition);
-  }
+  const auto findWaiting = [&] {
+    for (std::uint32_t p = command.all ? 0 : command.partition.value; isSafe(state) && p < end; ++p) {
+      const PartitionId partition(p);
+      if (CopyChanges trial(step, ChangeReason::Failover); giveUp(trial, partition))
+        waiting.push_back(partition);
+    }
+  };
+  findWaiting();
+  needsNewOwners = waiting.empty() && !servers.empty();
+  if (needsNewOwners) findWaiting();
   if (waiting.empty()) {
     return refused(OutcomeCode::NotWaiting, (command.all ? "each partition" : toString(command.partition)) +
                                                 " has a primary, or no live owner that could become it");
