@@ -15,6 +15,7 @@ namespace clusterkit {
 //   search begins: the next event goes alone, and the size doubles with each success. Any pause ends the
 //   search, so a receiver with a rate limit gets a full batch when it is ready again.
 // * After a timeout, a rejection or a crash, the size restarts at 1, and grows to half of the failed size.
+//   That limit ends if a single event times out twice in a row, because the receiver is then down.
 // * The size grows only as far as the duration of the last batch fits into the timeout.
 class BatchSize {
  public:
@@ -40,6 +41,7 @@ class BatchSize {
   std::size_t search_ = 0;                  // This is the size during a search, and otherwise 0.
   std::size_t limit_ = 0, limitLasts_ = 0;  // The limit applies for this many further successes.
   bool retried_ = false;                    // The last result was "retry later".
+  bool timedOutAlone_ = false;              // A single event has timed out since the last success.
 };
 
 // Returns true if a sink has ended a batch early only to report how far it has come.
@@ -49,7 +51,7 @@ inline bool isProgress(const SinkAnswer& answer) {
 
 inline BatchSize::Next BatchSize::learn(std::size_t events, const SinkAnswer& answer, Duration took) {
   const bool ok = answer.status == Status::Ok;
-  if (ok || answer.done != 0) retried_ = false;
+  if (ok || answer.done != 0) retried_ = timedOutAlone_ = false;
   if (ok) grow(events, took);
   if (ok || isProgress(answer)) return Next::AtOnce;
   // Most plugins report a missed deadline as an ordinary retry.
@@ -62,8 +64,8 @@ inline BatchSize::Next BatchSize::learn(std::size_t events, const SinkAnswer& an
   if (events > 1) {
     limit_ = events / 2;
     limitLasts_ = kSuccessesPerLimit;
-  } else if (!timedOut) {
-    limitLasts_ = 0;  // The cause was this event, and not the size.
+  } else if (!timedOut || std::exchange(timedOutAlone_, true)) {
+    limitLasts_ = 0;  // The cause was this event or an outage, and not the size.
   }
   return Next::AtOnce;
 }

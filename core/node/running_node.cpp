@@ -85,9 +85,8 @@ void RunningNode::assemble() {
              }};
   reload_ = std::make_unique<Reload>(base_.loop, base_.workers, base_.log, reloadTurns_, std::move(steps));
   try {
-    sinks_.start({identity.member, identity.boot},
-                 startup_.isFirstStart() ? NodeStart::First : NodeStart::Later, reloadTurns_,
-                 extras_.source.readSink, std::move(extras_.hooks), std::move(extras_.dataHooks));
+    sinks_.start({identity.member, identity.boot}, reloadTurns_, extras_.source.readSink,
+                 std::move(extras_.hooks), std::move(extras_.dataHooks));
   } catch (const PluginError& error) {
     return base_.fail(kExitPlugin, error.what());
   }

@@ -5,6 +5,7 @@
 
 #include "application/partition_sink.hpp"
 #include "events/callback_sink.hpp"
+#include "events/cursors/scoped_cursor.hpp"
 #include "events/local_cursor.hpp"
 #include "isolation/isolated_plugin.hpp"
 
@@ -109,8 +110,7 @@ EventJournal::NewSink Sinks::placed(const SinkSettings& sink, const ChosenPlugin
   if (sink.rules.copies())
     cursors = std::make_unique<LocalCursor>(stack_.store(), sink.rules.name + ".drops");
   else
-    cursors =
-        std::make_unique<ScopedCursor>(base_.loop, base_.coordinator, stack_.store(), sink.rules, nodeStart_);
+    cursors = std::make_unique<ScopedCursor>(base_.loop, base_.coordinator, stack_.store(), sink.rules);
   return {sink.rules,
           {sink.plugin, plugin.version, plugin.file},
           std::move(port),
@@ -127,9 +127,8 @@ EventJournal::NewSink Sinks::probedSink(const SinkSettings& sink, const ChosenPl
   return placed(sink, plugin, std::move(port), crashRecordOf(sink, plugin));
 }
 
-void Sinks::start(NodeRun run, NodeStart nodeStart, ReloadTurns& turns, SinkSource source, Hooks hooks,
+void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
                   std::vector<DataHook> dataHooks) {
-  nodeStart_ = nodeStart;
   roster_ = std::make_unique<SinkRoster>(stack_.store(), base_.coordinator, base_.log, run,
                                          rulesOfSinks(settings_));
   removeUnusedBacklogs();

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "clusterkit/hooks.hpp"
-#include "events/cursors/scoped_cursor.hpp"
 #include "events/cursors/sink_roster.hpp"
 #include "events/event_journal.hpp"
 #include "events/letter_files.hpp"
@@ -31,7 +30,7 @@ class Sinks {
         SinkUse use);
 
   // Starts delivery to all sinks. Throws PluginError if a sink cannot start.
-  void start(NodeRun run, NodeStart nodeStart, ReloadTurns& turns, SinkSource source, Hooks hooks,
+  void start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
              std::vector<DataHook> dataHooks);
   // Returns the API for sinks, which any thread may use. Call it after start().
   facade::SinkApi& api() { return *control_; }
@@ -76,7 +75,6 @@ class Sinks {
   std::vector<std::unique_ptr<SinkPort>> ports_;
   // These are the crash records that the node found at its start, by sink name.
   std::map<std::string, std::shared_ptr<CrashRecord>> crashes_;
-  NodeStart nodeStart_ = NodeStart::First;
   std::unique_ptr<SinkRoster> roster_;
   std::unique_ptr<EventJournal> journal_;
   CallbackSink* callbacks_ = nullptr;  // The journal owns it.

@@ -51,7 +51,6 @@ class Startup {
   PluginStack& stack() { return stack_; }
   // This and the following accessors are valid once open() has called `then`.
   Identity& identity() { return identity_; }
-  bool isFirstStart() const { return previousBoot_ == 0; }
   const TransportAddress& transport() const { return transport_; }
   const TransportAddress& nextTransport() const { return nextTransport_; }
   const RunningPlugins& plugins() const { return plugins_; }

@@ -69,7 +69,10 @@ Verdict WebhookSink::deliverBatch(SinkBatch& batch) {
     answer.body = excerptOf(std::move(answer.body), secrets);
     const Conflict conflict = conflicts_.meaningOf(answer, event.seq(), known || repeated, host_.now());
     Verdict verdict = verdictOf(answer, who, wallSeconds(), conflict);
-    if (refusals_.shouldRetry(answer.status, batch.events.size(), host_.now()))
+    std::vector<std::string> types;
+    types.reserve(batch.events.size());
+    for (const Event& sent : batch.events) types.emplace_back(sent.type());
+    if (refusals_.shouldRetry(answer.status, types, host_.now()))
       verdict = retry(verdict.text + "; it has refused several events in a row");
     if (verdict.status != CK_RETRY) settled_ = true;
     return verdict;

@@ -62,6 +62,17 @@ TEST_F(BatchSizes, RecoverFromATimeoutThatHadAnotherCause) {
   EXPECT_EQ(size.get(), CK_SINK_MAX_BATCH);
 }
 
+TEST(BatchSize, DropsItsLimitOnlyWhenASingleEventTimesOutRepeatedly) {
+  BatchSize size(30s);
+  const auto sizeAfter = [&size](std::initializer_list<std::size_t> timedOut) {
+    for (const std::size_t events : timedOut) size.learn(events, {Status::Timeout, {}, {}}, 30s);
+    for (int i = 0; i < 6; ++i) size.learn(size.get(), {}, 1ms);
+    return size.get();
+  };
+  EXPECT_EQ(sizeAfter({3, 1, 1}), 64U);
+  EXPECT_EQ(sizeAfter({20, 1}), 10U);
+}
+
 TEST_F(BatchSizes, GiveUpOnlyTheEventThatIsAlwaysRetried) {
   rules_.delivery.maxAttempts = 3;
   for (const Duration pause : {0s, 1s}) {

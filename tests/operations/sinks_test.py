@@ -114,14 +114,41 @@ class LaggingSinks(unittest.TestCase):
 
     def test_a_new_node_does_not_inherit_the_cursor_of_the_leader(self):
         follower = self.start(section(), seed=self.lagging("scope = leader"))
-        eventually(lambda: (sink := follower.sink())["state"] == "running" and sink["lag"] == 0)
+        self.expect_fresh_sink(follower)
+
+    def expect_fresh_sink(self, node):
+        eventually(lambda: (sink := node.sink())["state"] == "running" and sink["lag"] == 0)
         self.assertFalse((self.folder / "seen").exists())
+
+    def test_a_new_sink_does_not_inherit_from_a_removed_sink_of_the_leader(self):
+        node = self.lagging("scope = leader")
+        node.reload("")
+        node.restart(section())
+        self.expect_fresh_sink(node)
+
+    def test_a_new_sink_of_the_leader_does_not_inherit_from_a_removed_sink(self):
+        node = self.lagging()
+        node.restart("")
+        node.reload(section("scope = leader"))
+        self.expect_fresh_sink(node)
+
+    def test_a_start_without_a_roster_does_not_report_a_sink_that_was_removed_earlier(self):
+        node = self.lagging()
+        node.reload("")
+        node.stop()
+        # Like version 0.5.0, a recovery leaves the outdated list of local sinks, and no roster.
+        recover = [BUILD / "bin/clusterkit", "recover", "--config", node.file, "--as-sole-voter", "--old-copy"]
+        subprocess.run(recover, cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
+        node.restart("")
+        node.stop()
+        self.assertEqual(len(node.abandoned()), 1)
 
     def test_a_follower_reports_its_events_when_the_leader_begins_beyond_them(self):
         leader = self.start("")
         follower = self.start(section(), seed=leader)
         follower.fall_behind()
-        follower.restart(section("scope = leader"))
+        for _ in range(2):
+            follower.restart(section("scope = leader"))
         leader.reload(section("scope = leader"))
         self.expect_report(follower)
 

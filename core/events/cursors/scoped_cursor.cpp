@@ -2,20 +2,34 @@
 
 #include <utility>
 
+#include "events/cursors/sink_roster.hpp"
+
 namespace clusterkit {
 
 ScopedCursor::ScopedCursor(EventLoop& loop, Coordinator& coordinator, StorePort& store,
-                           const SinkRules& rules, NodeStart start)
+                           const SinkRules& rules)
     : coordinator_(coordinator),
+      store_(store),
       sink_(rules.name),
       ofLeader_(rules.scope == SinkScope::Leader),
-      newNode_(start == NodeStart::First && rules.start != SinkStart::Next),
       local_(store, rules.name),
       shared_(loop, coordinator, rules.name) {}
 
 void ScopedCursor::load(Loaded loaded) {
+  if (ofLeader_ && replicated() != nullptr) return shared_.load(std::move(loaded));
+  store_.getMeta(kSinkRosterName, [this, alive = lifetime_.watch(), loaded = std::move(loaded)](
+                                      Result<std::optional<std::string>> roster) mutable {
+    if (alive.expired()) return loaded(Failure{Status::Unavailable, "the sink has stopped"});
+    if (!roster) return loaded(roster.failure());
+    scopeChanged_ =
+        rosterLists(roster.value().value_or(""), sink_, ofLeader_ ? SinkScope::Every : SinkScope::Leader);
+    loadCursors(std::move(loaded));
+  });
+}
+
+void ScopedCursor::loadCursors(Loaded loaded) {
   if (!ofLeader_) return local_.load(std::move(loaded));
-  if (replicated() != nullptr) return shared_.load(std::move(loaded));
+  if (!scopeChanged_) return shared_.load(std::move(loaded));
   local_.load([this, alive = lifetime_.watch(),
                loaded = std::move(loaded)](Result<std::optional<SinkCursor>> former) mutable {
     if (alive.expired()) return loaded(Failure{Status::Unavailable, "the sink has stopped"});
@@ -36,7 +50,8 @@ std::optional<SinkCursor> ScopedCursor::setByOthers(std::uint64_t generation) co
 }
 
 std::optional<SinkCursor> ScopedCursor::inherited() const {
-  if (!ofLeader_) return replicated() != nullptr && !newNode_ ? std::optional(*replicated()) : std::nullopt;
+  if (!scopeChanged_) return std::nullopt;
+  if (!ofLeader_) return replicated() != nullptr ? std::optional(*replicated()) : std::nullopt;
   // The cluster refuses a cursor beyond its newest event, which a recovery can leave behind.
   return formerLocal_ && formerLocal_->delivered < coordinator_.current().nextEvent ? formerLocal_
                                                                                     : std::nullopt;

@@ -45,16 +45,20 @@ std::uint64_t countWaiting(const ClusterState& state, const SinkRules& sink, Eve
 
 }  // namespace
 
+bool rosterLists(const std::string& roster, const std::string& sink, SinkScope scope) {
+  return std::ranges::any_of(parseRoster(roster), [&](const SinkRules& listed) {
+    return listed.name == sink && listed.scope == scope;
+  });
+}
+
 SinkRoster::SinkRoster(StorePort& store, Coordinator& coordinator, Log& log, NodeRun self,
                        std::vector<SinkRules> sinks)
     : store_(store), coordinator_(coordinator), log_(log), self_(self), sinks_(std::move(sinks)) {
   coordinator_.addObserver(*this);
-  read(kLocalSinks, [this](const std::optional<std::string>& local) {
-    read(kSinkRosterName, [this, local](const std::optional<std::string>& roster) {
-      stored_ = roster.value_or(local.value_or(""));
-      former_ = parseRoster(stored_);
-      compare();
-    });
+  read(kSinkRosterName, [this](const std::optional<std::string>& roster) {
+    stored_ = roster.value_or("");
+    former_ = parseRoster(stored_);
+    compare();
   });
 }
 
@@ -68,11 +72,17 @@ void SinkRoster::read(std::string_view name, std::function<void(std::optional<st
 
 void SinkRoster::update(std::vector<SinkRules> sinks) {
   sinks_ = std::move(sinks);
-  if (compared_) store();
+  if (compared_) compare();
 }
 
 void SinkRoster::store() {
-  const std::string text = rosterText(sinks_);
+  if (!former_) return;
+  std::vector<SinkRules> listed = sinks_;
+  for (SinkRules& sink : listed)
+    if (const auto pending = std::ranges::find(*former_, sink.name, &SinkRules::name);
+        pending != former_->end())
+      sink = *pending;
+  const std::string text = rosterText(listed);
   if (std::exchange(stored_, text) == text) return;
   store_.putMeta(kSinkRosterName, text, [&log = log_](const CallOutcome& outcome) {
     if (!outcome.ok()) log.warn("sinks_not_listed", {{"reason", outcome.text}});
@@ -89,7 +99,8 @@ void SinkRoster::onState(const ClusterState& state, Events) {
 
 void SinkRoster::compare() {
   const NodeRecord* node = coordinator_.current().findNode(self_.member);
-  if (!former_ || node == nullptr || !self_.of(node->spec)) return;
+  const bool started = compared_ || (node != nullptr && self_.of(node->spec));
+  if (!former_ || !started) return;
   std::erase_if(*former_, [this](const SinkRules& former) {
     const auto now = std::ranges::find(sinks_, former.name, &SinkRules::name);
     if (now == sinks_.end()) {
@@ -104,7 +115,8 @@ void SinkRoster::compare() {
     }
     return true;
   });
-  if (!std::exchange(compared_, true)) store();
+  compared_ = true;
+  store();
 }
 
 void SinkRoster::reportRemoved(const SinkRules& sink, const std::function<void(std::uint64_t)>& done) {

@@ -14,7 +14,11 @@
 namespace clusterkit {
 
 // This value of the node's store has one line per sink: its name, its scope, and the types that it takes.
+// A sink that has got scope = leader keeps its former line until the leader has a cursor for it.
 inline constexpr const char* kSinkRosterName = "core.sink-roster";
+
+// Returns true if `roster`, which is that value, has this sink with this scope.
+bool rosterLists(const std::string& roster, const std::string& sink, SinkScope scope);
 
 // SinkRoster remembers the node's sinks across restarts. It logs `sink_events_abandoned` for a sink that is
 // gone, and for one that has got scope = leader if another node has begun beyond its cursor. Use it on the
@@ -22,8 +26,8 @@ inline constexpr const char* kSinkRosterName = "core.sink-roster";
 // Failures of the store are logged.
 class SinkRoster final : public ClusterObserver {
  public:
-  // Compares `sinks` with those of the last run, once the node has applied its own start. Create it before
-  // kLocalSinks is written, which is the only list that version 0.5.0 leaves.
+  // Compares `sinks` with those of the last run, once the node has applied its own start. Without a stored
+  // roster it reports nothing: kLocalSinks is no substitute, because it may name sinks that are long gone.
   SinkRoster(StorePort& store, Coordinator& coordinator, Log& log, NodeRun self,
              std::vector<SinkRules> sinks);
 
