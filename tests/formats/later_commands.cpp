@@ -186,9 +186,9 @@ class LaterCommands : public CommandScript {
       run(UpdateNode{spec});
     }
     run(RaiseLevel{5});
-    for (const auto& entry : nodes)
-      run(StartStore{.member = entry.value->spec.member, .data = StoredData::Complete, .byHooks = true});
-    runThrice(ControlRebalance{{}, ControlRebalance::Action::Cancel, true});
+    const MemberId server = nodes.first()->value->spec.member;
+    run(StartStore{.member = server, .data = StoredData::Complete, .byHooks = true});
+    history_.add(commandOf(ControlRebalance{{}, ControlRebalance::Action::Cancel, true}, "replan"));
     run(SetRebalancePolicy{{.handoff = HandoffMode::Safe, .follow = "pods"}});
   }
 

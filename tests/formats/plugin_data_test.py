@@ -34,6 +34,7 @@ class ReleasedData(unittest.TestCase):
     def check_archive(self, directory: pathlib.Path) -> None:
         responses = json.loads((directory / "responses.json").read_text())
         del responses["/v1/services/search"]["changed_at"]  # the index for watches, which rises when the node restarts
+        responses["/v1/services/search"].pop("cursor", None)  # It contains that index.
         node = Node(BUILD, VARIANT, directory / "data")
         with node.started():
             self.expect_responses(node, responses)
