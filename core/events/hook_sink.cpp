@@ -185,7 +185,10 @@ void HookSink::deliverDue() {
   // What is due already waits for an answer or a cursor, not for a time.
   if (const MonotonicTime next = schedule_.nextWake(); next > parts_.loop.now())
     waking_.startNoLaterThan(next);
-  if (schedule_.delivered().value >= savedUpTo_.value + kSkippedPerSave) save();
+  // A backlog that ends with filtered events is freed only when the saved cursor has passed them.
+  const bool freesBacklog = parts_.backlog && parts_.backlog->bytes() != 0 &&
+                            schedule_.delivered().value + 1 == state_->nextEvent.value;
+  if (schedule_.delivered().value >= savedUpTo_.value + (freesBacklog ? 1 : kSkippedPerSave)) save();
 }
 
 void HookSink::deliver(Delivery delivery) {

@@ -138,6 +138,16 @@ TEST_F(Backlog, TakesNoSpaceForEventsThatTheFilterExcludes) {
   EXPECT_THAT(port_->seen, testing::ElementsAre(1, 201, 401));
 }
 
+TEST_F(Backlog, FreesTheDiskWhenItEndsWithFilteredEvents) {
+  rules_.delivery.types = {"leader_change"};
+  boot();
+  for (int i = 0; i < 3; ++i) history_.leader();
+  write(10);
+  ASSERT_FALSE(disk_.files.empty());
+  drain();
+  EXPECT_TRUE(disk_.files.empty());
+}
+
 TEST_F(Backlog, KeepsTheEventsOfACommandThatExceedsTheRetention) {
   boot();
   write(3);
