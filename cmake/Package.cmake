@@ -56,4 +56,4 @@ include(PkgConfig)
 clusterkit_pkg_config(clusterkit clusterkit_embedded "A cluster node inside a C++20 program")
 clusterkit_pkg_config(clusterkit-client clusterkit_client "Asks the nodes of a ClusterKit cluster, from a C++20 program")
 
-install(FILES config/clusterkit.ini config/clusterkit.xml DESTINATION share/clusterkit/config)
+install(FILES config/clusterkit.ini config/clusterkit.xml config/starter.ini DESTINATION share/clusterkit/config)
