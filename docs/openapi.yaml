@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: ClusterKit
-  version: 0.5.0
+  version: 0.6.0
   summary: Who owns which key, who is alive, and what the cluster agreed on.
   license: {name: MIT, identifier: MIT}
   description: |
@@ -3159,7 +3159,7 @@ components:
           properties:
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             transport_address: {type: string}
-            version: {type: string, description: 'Version and feature level: `0.5.0+level.4`'}
+            version: {type: string, description: 'Version and feature level: `0.6.0+level.5`'}
             joined_at: {$ref: '#/components/schemas/Time'}
             drain_requested: {type: boolean}
             partitions_not_in_sync: {$ref: '#/components/schemas/Count', description: Only with `handoff = safe`}
@@ -3209,7 +3209,7 @@ components:
             name: {type: string, description: Default is `id`}
             zone: {type: string}
             weight: {type: integer, minimum: 0, maximum: 4294967295, default: 1}
-            version: {type: string, description: 'Version and feature level: `0.5.0+level.4`. A level below that of the cluster is refused.'}
+            version: {type: string, description: 'Version and feature level: `0.6.0+level.5`. A level below that of the cluster is refused.'}
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             boot: {$ref: '#/components/schemas/Hex64', description: The start of the node. Required of a member that is there.}
             services:
