@@ -27,7 +27,7 @@ Table changesTable(const JsonBody& answer, bool forPeople) {
       table.add({cell(key, "key"),
                  value(before),
                  value(after),
-                 {counts.empty() ? "never: " + cell(key, "reason") : counts,
+                 {counts.empty() ? (forPeople ? "not applied: " : "never: ") + cell(key, "reason") : counts,
                   counts == "now" ? Tone::Good : Tone::Warning}});
     }
   };

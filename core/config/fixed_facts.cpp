@@ -9,8 +9,12 @@ namespace clusterkit {
 namespace {
 
 void compare(std::vector<FixedFact>& out, std::string key, std::string ours, std::string theirs,
-             const char* reason) {
+             const std::string& reason) {
   if (ours != theirs) out.push_back({std::move(key), std::move(ours), std::move(theirs), reason});
+}
+
+std::string remedyFor(const std::string& command, const std::string& name, const std::string& value) {
+  return "it is a cluster setting; run clusterkit " + command + " " + name + "=" + value;
 }
 
 }  // namespace
@@ -26,7 +30,7 @@ std::vector<FixedFact> differingFacts(const ClusterFacts& configured, const Clus
     const std::string name = clusterOptions()[i].name;
     const bool hasSection = name.find('.') != std::string::npos;  // "events.retain"
     compare(out, hasSection ? name : "cluster." + name, clusterOptionText(configured, i),
-            clusterOptionText(cluster, i), "it belongs to the cluster: 'clusterkit settings'");
+            clusterOptionText(cluster, i), remedyFor("settings", name, clusterOptionText(configured, i)));
   }
   return out;
 }
@@ -37,7 +41,8 @@ std::vector<FixedFact> differingSettings(const RebalanceSettings& configured,
   for (std::size_t i = 0; i < kPolicyOptions; ++i)
     if (configured.given[i])
       compare(out, std::string("rebalance.") + policyOptions()[i].name, policyText(configured.policy, i),
-              policyText(cluster, i), "it belongs to the cluster: 'clusterkit rebalance settings'");
+              policyText(cluster, i),
+              remedyFor("rebalance settings", policyOptions()[i].name, policyText(configured.policy, i)));
   return out;
 }
 

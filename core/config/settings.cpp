@@ -88,7 +88,9 @@ class SettingsReader {
     const std::string host = settings_.http.advertise.value_or(settings_.http.listen).host;
     for (const auto& s : sections_) {
       if (s.kind == "sink") settings_.sinks.push_back(readSink(check(s), s));
-      if (s.kind == "service") settings_.services.push_back(readService(check(s), s, settings_.checks, host));
+      if (s.kind == "service")
+        settings_.services.push_back(
+            readService(check(s), s, settings_.checks, host, settings_.folders.base));
     }
     checkCopyHooks(settings_.sinks);
     return std::move(settings_);

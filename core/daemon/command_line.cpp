@@ -102,6 +102,16 @@ std::string usage() {
   std::string out =
       "clusterkitd --config FILE [options]\n"
       "\n"
+      "Runs one node of a ClusterKit cluster, which assigns partitions, tracks services and calls your "
+      "hooks.\n"
+      "The clusterkit command inspects and operates the cluster.\n"
+      "\n"
+      "Start a cluster:\n"
+      "$ clusterkitd --set node.id=node-1 --set http.listen=127.0.0.1:8080\n"
+      "Join it with a second node:\n"
+      "$ clusterkitd --set node.id=node-2 --set http.listen=127.0.0.1:8081 --set "
+      "cluster.seeds=127.0.0.1:8080\n"
+      "\n"
       "Each key can also be set by an environment variable: CLUSTERKIT_NODE_ID for node.id. Then no file is "
       "needed.\n"
       "\n";

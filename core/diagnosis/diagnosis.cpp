@@ -99,7 +99,7 @@ Subject votersOf(const ClusterAnswer& cluster) {
   const std::size_t live = all - silent.size();
   const std::size_t spare = live > majority ? live - majority : 0;
   Subject subject{"voters", std::to_string(live) + " of " + std::to_string(all) + " answer, ", {}};
-  subject.summary += spare == 0 ? "none may fail" : std::to_string(spare) + " may fail";
+  subject.summary += spare == 0 ? "tolerates no failure" : std::to_string(spare) + " may fail";
   subject.addWarning(voterZoneWarning(cluster));
   if (silent.empty()) return subject;
   const std::string who = allOf(silent) + (silent.size() == 1 ? " does not respond: " : " do not respond: ");

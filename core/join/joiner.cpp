@@ -84,16 +84,18 @@ void Joiner::waitFor(const std::string& why) {
 }
 
 bool Joiner::tryAll() {
-  std::vector<SeedAnswer> answers;
+  std::vector<SeedResponse> answers;
   std::optional<std::string> misfit;
+  refusal_.reset();
   for (const std::string& seed : seeds()) {
     if (seed == request_.self.address) {
       answers.push_back({seed, std::nullopt});
       continue;
     }
-    auto look = questions_.lookAt(seed, request_.self, abort_);
+    auto look = questions_.fetchStatus(seed, request_.self, abort_);
     if (abort_->aborted()) return true;
-    if (const auto* nobody = std::get_if<NobodyThere>(&look)) report(seed, nobody->reason);
+    if (const auto* nobody = std::get_if<PeerStatusFailure>(&look))
+      report(seed, nobody->reason + (nobody->mayBeOtherPort ? "; a seed is the HTTP address of a node" : ""));
     const auto* seen = std::get_if<ScannedPeer>(&look);
     answers.push_back({seed, seen != nullptr ? std::optional(*seen) : std::nullopt});
     if (seen == nullptr || seen->founder) continue;
@@ -106,7 +108,7 @@ bool Joiner::tryAll() {
     }
   }
   if (abort_->aborted()) return true;
-  auto why = request_.mayFound ? whyNotFound(answers, request_.self)
+  auto why = request_.mayFound ? whyNotBootstrap(answers, request_.self)
                                : std::optional<std::string>(
                                      "this node was a member, so it does not bootstrap a cluster: it waits "
                                      "for a seed that is part of one");
@@ -114,6 +116,7 @@ bool Joiner::tryAll() {
     answers_.founds();
     return true;
   }
+  if (refusal_) why = refusal_;
   if (misfit) why = misfit;
   waitFor(*why);
   return false;
@@ -123,6 +126,12 @@ bool Joiner::trySeed(const std::string& seed) {
   auto answer = questions_.askToJoin(seed, request_.body, abort_);
   if (abort_->aborted()) return false;
   if (const auto* refusal = std::get_if<JoinRefusal>(&answer)) {
+    // A seed that is still starting speaks of itself as "this node", and is no reason for a warning.
+    if (refusal->reason.starts_with("this node is not yet part of a cluster")) {
+      refusal_ = refusal_.value_or("the seed " + seed + " is not yet part of a cluster");
+      return false;
+    }
+    refusal_ = "the join through " + seed + " failed: " + refusal->reason;
     report(seed, refusal->reason);
     return false;
   }

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -63,6 +64,7 @@ class Joiner {
   Answers answers_;
   std::map<std::string, std::string> reported_;  // by seed: the same reason is not logged again and again
   std::string waitsFor_;
+  std::optional<std::string> refusal_;  // This says why a seed did not admit this node in the current round.
   std::atomic<bool> seeksFormerCluster_{!request_.formerId.empty()};
   std::mutex mutex_;
   std::condition_variable wake_;

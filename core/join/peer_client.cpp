@@ -30,20 +30,20 @@ std::string parseRefusalReason(const http::ClientAnswer& answer) {
   return "status " + std::to_string(answer.status) + ": " + answer.body.substr(0, 200);
 }
 
-struct OtherProgram : Stranger {
-  using Stranger::Stranger;
+struct OtherProgram : UntrustedPeer {
+  using UntrustedPeer::UntrustedPeer;
 };
 
-struct Question {
+struct PeerHttpRequest {
   http::Method method = http::Method::get;
   std::string target = {}, asker = {}, body = {};
 };
 
-http::ClientAnswer send(http::HttpClient& client, const Question& question,
+http::ClientAnswer send(http::HttpClient& client, const PeerHttpRequest& request,
                         std::vector<http::Header> headers = {}) {
-  if (!question.asker.empty()) headers.push_back({http::kAskerHeader, question.asker});
-  return question.method == http::Method::post ? client.post(question.target, question.body, headers)
-                                               : client.get(question.target, headers);
+  if (!request.asker.empty()) headers.push_back({http::kAskerHeader, request.asker});
+  return request.method == http::Method::post ? client.post(request.target, request.body, headers)
+                                              : client.get(request.target, headers);
 }
 
 // The request is anonymous, so that a node without a secret does not record a peer that will distrust it.
@@ -52,38 +52,38 @@ std::string challengeOf(http::HttpClient& client, const std::string& nonce) {
       send(client, {.target = kStatus, .asker = kUnnamed}, {{http::kNonceHeader, nonce}});
   if (const std::string* challenge = answer.headers.find(http::kChallengeHeader)) return *challenge;
   if (answer.status == 200 && parsePeerStatus(client.address(), answer.body))
-    throw Stranger("it does not know the secret of this node: set cluster.secret_file there");
-  if (const auto refusal = http::parseErrorResponse(answer)) throw Stranger(refusal->message);
+    throw UntrustedPeer("it does not know the secret of this node: set cluster.secret_file there");
+  if (const auto refusal = http::parseErrorResponse(answer)) throw UntrustedPeer(refusal->message);
   throw OtherProgram(answer.status == 200 ? "another program responds there" : parseRefusalReason(answer));
 }
 
-// Throws Stranger if the response has no valid proof. `challenge` may come from an earlier request; if it is
+// Throws UntrustedPeer if the response has no valid proof. `challenge` may come from an earlier request; if it is
 // empty, a new one is fetched.
 http::ClientAnswer ask(http::HttpClient& client, const http::ClusterSecrets& secrets,
-                       const Question& question, std::string& challenge) {
-  if (secrets.empty()) return send(client, question);
+                       const PeerHttpRequest& request, std::string& challenge) {
+  if (secrets.empty()) return send(client, request);
   const std::string nonce = hexOfBytes(randomBytes(kNonceBytes));
   if (challenge.empty()) challenge = challengeOf(client, nonce);
-  const std::string proofs = http::proofsOf(secrets, {.method = question.method,
-                                                      .target = question.target,
-                                                      .asker = question.asker,
-                                                      .body = question.body,
+  const std::string proofs = http::proofsOf(secrets, {.method = request.method,
+                                                      .target = request.target,
+                                                      .asker = request.asker,
+                                                      .body = request.body,
                                                       .nonce = nonce,
                                                       .challenge = challenge});
   http::ClientAnswer answer =
-      send(client, question,
+      send(client, request,
            {{http::kNonceHeader, nonce}, {http::kChallengeHeader, challenge}, {http::kProofHeader, proofs}});
   const std::string* proof = answer.headers.find(http::kProofHeader);
   if (proof != nullptr &&
-      http::isProved(secrets, *proof, http::MemberAnswer{proofs, answer.status, answer.body}))
+      http::isProved(secrets, *proof, http::SignedResponse{proofs, answer.status, answer.body}))
     return answer;
-  throw Stranger("it has another secret: compare the files in cluster.secret_file of both nodes");
+  throw UntrustedPeer("it has another secret: compare the files in cluster.secret_file of both nodes");
 }
 
 http::ClientAnswer ask(http::HttpClient& client, const http::ClusterSecrets& secrets,
-                       const Question& question) {
+                       const PeerHttpRequest& request) {
   std::string challenge;
-  return ask(client, secrets, question, challenge);
+  return ask(client, secrets, request, challenge);
 }
 
 }  // namespace
@@ -95,24 +95,24 @@ http::ClientAnswer PeerReader::get(const std::string& target, const http::Client
 
 PeerReader PeerClient::readerOf(const std::string& address,
                                 std::shared_ptr<const http::AbortSwitch> abort) const {
-  Means means = this->means();
-  return {std::make_unique<http::HttpClient>(address, kLookTimeouts, std::move(abort), means.access),
-          std::move(means.secrets)};
+  Credentials credentials = this->credentials();
+  return {std::make_unique<http::HttpClient>(address, kLookTimeouts, std::move(abort), credentials.access),
+          std::move(credentials.secrets)};
 }
 
 PeerClient::PeerClient(http::ClientAccess access, http::ClusterSecrets secrets)
-    : means_(meansOf(std::move(access), std::move(secrets))) {}
+    : credentials_(credentialsOf(std::move(access), std::move(secrets))) {}
 
 void PeerClient::change(http::ClientAccess access, http::ClusterSecrets secrets) {
-  means_.publish(meansOf(std::move(access), std::move(secrets)));
+  credentials_.publish(credentialsOf(std::move(access), std::move(secrets)));
 }
 
-std::unique_ptr<const PeerClient::Means> PeerClient::meansOf(http::ClientAccess access,
-                                                             http::ClusterSecrets secrets) {
+std::unique_ptr<const PeerClient::Credentials> PeerClient::credentialsOf(http::ClientAccess access,
+                                                                           http::ClusterSecrets secrets) {
   // The memory keeps a peer that has enabled TLS from being reached without it, until the next reload.
   if (access.scheme == http::Scheme::TlsOrPlain) access.memory = std::make_shared<http::ClusterMemory>("any");
-  return std::make_unique<const Means>(
-      Means{std::make_shared<const http::ClientAccess>(std::move(access)), std::move(secrets)});
+  return std::make_unique<const Credentials>(
+      Credentials{std::make_shared<const http::ClientAccess>(std::move(access)), std::move(secrets)});
 }
 
 std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
@@ -120,10 +120,10 @@ std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
     std::shared_ptr<const http::AbortSwitch> abort) const {
   using Kind = JoinRefusal::Kind;
   try {
-    const Means means = this->means();
-    http::HttpClient client(address, kJoinTimeouts, std::move(abort), means.access);
+    const Credentials credentials = this->credentials();
+    http::HttpClient client(address, kJoinTimeouts, std::move(abort), credentials.access);
     const http::ClientAnswer answer =
-        ask(client, means.secrets, {.method = http::Method::post, .target = "/join", .body = body});
+        ask(client, credentials.secrets, {.method = http::Method::post, .target = "/join", .body = body});
     if (answer.status == 410) return JoinRefusal{Kind::Removed, parseRefusalReason(answer)};
     if (answer.status != 200) return JoinRefusal{Kind::Refused, parseRefusalReason(answer)};
     const http::JoinReply reply = http::parseJoinReply(answer.body);
@@ -134,7 +134,7 @@ std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
     return accepted;
   } catch (const http::ClientError& error) {
     return JoinRefusal{Kind::NoAnswer, error.what()};
-  } catch (const Stranger& error) {
+  } catch (const UntrustedPeer& error) {
     return JoinRefusal{Kind::NoAnswer, error.what()};
   } catch (const std::invalid_argument& error) {  // An advertised address or a seed is malformed.
     return JoinRefusal{Kind::NoAnswer, error.what()};
@@ -145,36 +145,39 @@ std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
   }
 }
 
-std::variant<ScannedPeer, NobodyThere> PeerClient::lookAt(
+std::variant<ScannedPeer, PeerStatusFailure> PeerClient::fetchStatus(
     const std::string& address, const Asker& asker, std::shared_ptr<const http::AbortSwitch> abort) const {
   try {
-    const Means means = this->means();
-    http::HttpClient client(address, kLookTimeouts, std::move(abort), means.access);
-    const http::ClientAnswer answer = ask(client, means.secrets, {.target = kStatus, .asker = toText(asker)});
+    const Credentials credentials = this->credentials();
+    http::HttpClient client(address, kLookTimeouts, std::move(abort), credentials.access);
+    const http::ClientAnswer answer =
+        ask(client, credentials.secrets, {.target = kStatus, .asker = toText(asker)});
     if (answer.status != 200)
-      return NobodyThere{parseRefusalReason(answer), answer.status == 401,
-                         http::parseErrorResponse(answer).has_value()};
+      return PeerStatusFailure{parseRefusalReason(answer), answer.status == 401,
+                               http::parseErrorResponse(answer).has_value()};
     if (auto seen = parsePeerStatus(address, answer.body)) return *std::move(seen);
-    return NobodyThere{"another program responds there"};
+    return PeerStatusFailure{"another program responds there"};
   } catch (const http::ClientError& error) {
-    return NobodyThere{error.what()};
+    return PeerStatusFailure{.reason = error.what(),
+                             .mayBeOtherPort = error.reached() == http::ClientError::Reached::Possibly};
   } catch (const OtherProgram& error) {
-    return NobodyThere{error.what(), true};
-  } catch (const Stranger& error) {
-    return NobodyThere{error.what(), true, true};
+    return PeerStatusFailure{error.what(), true};
+  } catch (const UntrustedPeer& error) {
+    return PeerStatusFailure{error.what(), true, true};
   } catch (const std::invalid_argument& error) {  // An advertised address is malformed.
-    return NobodyThere{error.what()};
+    return PeerStatusFailure{error.what()};
   }
 }
 
 std::optional<std::string> PeerClient::extendGrace(const std::string& address, const NodeId& node,
                                                    std::shared_ptr<const http::AbortSwitch> abort) const try {
-  const Means means = this->means();
-  http::HttpClient client(address, kLookTimeouts, std::move(abort), means.access);
+  const Credentials credentials = this->credentials();
+  http::HttpClient client(address, kLookTimeouts, std::move(abort), credentials.access);
   JsonText body;
   body.beginObject().field("node", node).endObject();
-  const http::ClientAnswer answer = ask(
-      client, means.secrets, {.method = http::Method::post, .target = "/join/grace", .body = body.take()});
+  const http::ClientAnswer answer =
+      ask(client, credentials.secrets,
+          {.method = http::Method::post, .target = "/join/grace", .body = body.take()});
   return answer.status == 200 ? std::nullopt : std::optional(parseRefusalReason(answer));
 } catch (const std::exception& error) {
   return error.what();

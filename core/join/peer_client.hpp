@@ -29,16 +29,17 @@ struct JoinRefusal {
   std::string reason;
 };
 
-// Stranger is thrown if the other side responds, but does not prove that it knows this node's secret.
-struct Stranger : std::runtime_error {
+// UntrustedPeer is thrown if the other side responds, but does not prove that it knows this node's secret.
+struct UntrustedPeer : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// NobodyThere says why an address gave no trustworthy status.
-struct NobodyThere {
+// PeerStatusFailure says why an address gave no trustworthy status.
+struct PeerStatusFailure {
   std::string reason;
-  bool isStranger = false;  // Something responded, but the two sides do not share a secret.
-  bool isNode = false;      // A ClusterKit node responded, but is overloaded or does not trust this one.
+  bool isUntrusted = false;     // Something responded, but the two sides do not share a secret.
+  bool isNode = false;          // A ClusterKit node responded, but is overloaded or does not trust this one.
+  bool mayBeOtherPort = false;  // The connection was accepted, but no HTTP response came.
 };
 
 // PeerReader sends GET requests to one node over one connection. It reuses its first challenge, so it is
@@ -48,7 +49,7 @@ class PeerReader {
   PeerReader(std::unique_ptr<http::HttpClient> client, http::ClusterSecrets secrets)
       : client_(std::move(client)), secrets_(std::move(secrets)) {}
 
-  // Blocks until the response arrives. Throws ClientError if the request fails, and Stranger if the response
+  // Blocks until the response arrives. Throws ClientError if the request fails, and UntrustedPeer if the response
   // does not prove the secret.
   http::ClientAnswer get(const std::string& target, const http::ClientTimeouts& timeouts);
 
@@ -74,20 +75,21 @@ class PeerClient {
   std::optional<std::string> extendGrace(const std::string& address, const NodeId& node,
                                          std::shared_ptr<const http::AbortSwitch> abort) const;
   // Requests the status of the node at `address`, and identifies this node to it as `asker`.
-  std::variant<ScannedPeer, NobodyThere> lookAt(const std::string& address, const Asker& asker,
-                                                std::shared_ptr<const http::AbortSwitch> abort) const;
+  std::variant<ScannedPeer, PeerStatusFailure> fetchStatus(
+      const std::string& address, const Asker& asker, std::shared_ptr<const http::AbortSwitch> abort) const;
   // Creates a reader without connecting. Throws std::invalid_argument if `address` is malformed.
   PeerReader readerOf(const std::string& address, std::shared_ptr<const http::AbortSwitch> abort) const;
 
  private:
-  struct Means {
+  struct Credentials {
     std::shared_ptr<const http::ClientAccess> access;
     http::ClusterSecrets secrets;
   };
-  static std::unique_ptr<const Means> meansOf(http::ClientAccess access, http::ClusterSecrets secrets);
-  Means means() const { return *means_.read(); }
+  static std::unique_ptr<const Credentials> credentialsOf(http::ClientAccess access,
+                                                            http::ClusterSecrets secrets);
+  Credentials credentials() const { return *credentials_.read(); }
 
-  Published<Means> means_;
+  Published<Credentials> credentials_;
 };
 
 }  // namespace clusterkit

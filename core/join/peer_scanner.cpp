@@ -11,12 +11,17 @@ namespace {
 
 using namespace std::chrono_literals;
 using Target = PeerScanRound::Target;
-using Whom = PeerScanRound::Whom;
+using ScanScope = PeerScanRound::ScanScope;
 
 constexpr Duration kFirstScanPause = 200ms, kPause = 3s, kPauseSlack = 500ms;
 constexpr Duration kRemembered = 90s;  // A caller that does not call again is forgotten after this.
 constexpr std::size_t kMaxCallers = 8;
 constexpr unsigned kRoundsBetweenSeeds = 20, kEagerRounds = 5;
+constexpr const char* kSeparateClusters =
+    ": these nodes started separate clusters, which cannot be merged. To form one, stop the node whose data "
+    "you "
+    "do not need, move its data directory aside, and start it with the other node as a seed. To keep both, "
+    "correct cluster.seeds";
 
 std::string clusterOf(const ScannedPeer& seen) {
   return "'" + seen.clusterName + "' (" + hex64(seen.cluster.value) + ")";
@@ -25,13 +30,13 @@ std::string clusterOf(const ScannedPeer& seen) {
 }  // namespace
 
 PeerScanner::PeerScanner(EventLoop& loop, Workers& workers, Coordinator& coordinator,
-                         TransportPort& transport, const PeerClient& questions, Log& log, Asker self,
+                         TransportPort& transport, const PeerClient& client, Log& log, Asker self,
                          std::vector<std::string> seeds, Findings findings)
     : loop_(loop),
       workers_(workers),
       coordinator_(coordinator),
       transport_(transport),
-      questions_(questions),
+      client_(client),
       log_(log),
       self_(std::move(self)),
       round_(self_.member, self_.address, std::move(seeds)),
@@ -39,7 +44,7 @@ PeerScanner::PeerScanner(EventLoop& loop, Workers& workers, Coordinator& coordin
       later_(loop, [this] { runRound(); }),
       pause_(kFirstScanPause) {
   coordinator_.addObserver(*this);
-  lookLater();
+  scheduleRound();
 }
 
 PeerScanner::~PeerScanner() { stop(); }
@@ -54,7 +59,7 @@ void PeerScanner::stop() {
 void PeerScanner::setSeeds(std::vector<std::string> seeds) {
   round_.setSeeds(std::move(seeds));
   strangers_.clear();
-  misfits_.clear();
+  mismatched_.clear();
 }
 
 // With another transport, the node may need the new keys of the others to find a leader.
@@ -64,20 +69,20 @@ void PeerScanner::setPlugins(PluginNames plugins) {
   if (sameTransport || stopped_) return;
   eagerRounds_ = kEagerRounds;
   pause_ = kFirstScanPause;
-  lookLater();
+  scheduleRound();
 }
 
 // The first scan starts as soon as the other nodes are known, before nodes that a recovery has left behind
 // can finish an election.
 void PeerScanner::onState(const ClusterState& state, Events) {
-  if (state.exists() && !lookedAround_) lookedAround_ = look(round_.next(state, Whom::Everybody));
+  if (state.exists() && !hasScanned_) hasScanned_ = startScan(round_.next(state, ScanScope::All));
   if (hasLed_ || stopped_ || !coordinator_.leading()) return;
   // The first scan may have ended before this node could judge it as a leader.
   hasLed_ = true;
   if (coordinator_.membership()->all(MemberKind::Voter).size() != 1) return;
   eagerRounds_ = kEagerRounds;
   pause_ = kFirstScanPause;
-  lookLater();
+  scheduleRound();
 }
 
 bool PeerScanner::leadsAlone() const {
@@ -99,20 +104,20 @@ bool PeerScanner::reachesLeader() const {
   return leader && (leader == self_.member || transport_.isUp(leader));
 }
 
-void PeerScanner::lookLater() { later_.startAfter(pause_, std::min(pause_, kPauseSlack)); }
+void PeerScanner::scheduleRound() { later_.startAfter(pause_, std::min(pause_, kPauseSlack)); }
 
 void PeerScanner::runRound() {
   const bool eager = eagerRounds_ > 0 || !reachesLeader();
   if (eagerRounds_ > 0) --eagerRounds_;
   const bool everybody = eager || leadsAlone() || ++rounds_ % kRoundsBetweenSeeds == 0;
   std::vector<Target> targets =
-      round_.next(coordinator_.current(), everybody ? Whom::Everybody : Whom::TheSilent);
+      round_.next(coordinator_.current(), everybody ? ScanScope::All : ScanScope::DownOrSuspect);
   addCallers(targets);
-  addMisfits(targets);
-  look(std::move(targets));
-  tellMet();
+  addMismatched(targets);
+  startScan(std::move(targets));
+  reportFindings();
   pause_ = eager ? std::min(pause_ * 3 / 2, kPause) : kPause;
-  lookLater();
+  scheduleRound();
 }
 
 void PeerScanner::addCallers(std::vector<Target>& targets) {
@@ -127,9 +132,9 @@ void PeerScanner::addCallers(std::vector<Target>& targets) {
   }
 }
 
-void PeerScanner::addMisfits(std::vector<Target>& targets) const {
-  for (const auto& [address, expected] : misfits_) {
-    if (targets.size() >= PeerScanRound::kMaxAsked) return;
+void PeerScanner::addMismatched(std::vector<Target>& targets) const {
+  for (const auto& [address, expected] : mismatched_) {
+    if (targets.size() >= PeerScanRound::kMaxTargets) return;
     const auto isThere = [&wanted = address](const Target& target) { return target.address == wanted; };
     if (std::none_of(targets.begin(), targets.end(), isThere)) targets.push_back({address, expected});
   }
@@ -145,35 +150,35 @@ void PeerScanner::seenBy(const Asker& asker) {
   callers_[asker.address] = {asker.expected, loop_.now() + kRemembered};
   if (pause_ == kFirstScanPause) return;
   pause_ = kFirstScanPause;
-  lookLater();
+  scheduleRound();
 }
 
 // Returns false if no scan starts: there is no target, a scan is running or was stopped, or no worker is
 // free.
-bool PeerScanner::look(std::vector<Target> targets) {
-  if (looking_ || stopped_ || targets.empty()) return false;
+bool PeerScanner::startScan(std::vector<Target> targets) {
+  if (scanning_ || stopped_ || targets.empty()) return false;
   auto report = lifetime_.guard([this](const std::vector<Target>& asked, const Seen& seen) {
-    looking_ = false;
-    if (!stopped_) judge(asked, seen);
+    scanning_ = false;
+    if (!stopped_) checkResponses(asked, seen);
   });
-  looking_ = workers_.tryRun([report, &loop = loop_, &questions = questions_, abort = abort_,
-                              targets = std::move(targets), self = self_]() mutable {
+  scanning_ = workers_.tryRun([report, &loop = loop_, &client = client_, abort = abort_,
+                               targets = std::move(targets), self = self_]() mutable {
     Seen seen;
     for (const Target& target : targets) {
       if (abort->aborted()) return;
       self.expected = target.expected;
-      auto answer = questions.lookAt(target.address, self, abort);
+      auto answer = client.fetchStatus(target.address, self, abort);
       if (auto* peer = std::get_if<ScannedPeer>(&answer)) seen.nodes.push_back(std::move(*peer));
-      const auto* nobody = std::get_if<NobodyThere>(&answer);
-      if (nobody != nullptr && nobody->isStranger) seen.unproved[target.address] = nobody->reason;
+      const auto* failure = std::get_if<PeerStatusFailure>(&answer);
+      if (failure != nullptr && failure->isUntrusted) seen.unproved[target.address] = failure->reason;
     }
     loop.post(
         [report, targets = std::move(targets), seen = std::move(seen)]() mutable { report(targets, seen); });
   });
-  return looking_;
+  return scanning_;
 }
 
-void PeerScanner::judge(const std::vector<Target>& targets, const Seen& seen) {
+void PeerScanner::checkResponses(const std::vector<Target>& targets, const Seen& seen) {
   if (const ClusterId later = successorOf(self_.cluster, seen.nodes)) {
     stop();
     return findings_.superseded(later);
@@ -182,116 +187,124 @@ void PeerScanner::judge(const std::vector<Target>& targets, const Seen& seen) {
     const auto found = std::find_if(seen.nodes.begin(), seen.nodes.end(),
                                     [&](const ScannedPeer& each) { return each.address == target.address; });
     const auto unproved = seen.unproved.find(target.address);
-    misfits_.erase(target.address);
-    round_.noteSeed(target.address, found != seen.nodes.end() && found->cluster == self_.cluster);
+    mismatched_.erase(target.address);
+    // A seed in another cluster has its own warning, and may well be the right seed.
+    const ClusterId cluster = found != seen.nodes.end() ? found->cluster : ClusterId();
+    round_.noteSeed(target.address,
+                    cluster && (cluster == self_.cluster || !sameCluster(cluster, self_.cluster)));
     if (found != seen.nodes.end())
-      judgeOne(target, *found);
+      checkPeer(target, *found);
     else if (unproved != seen.unproved.end())
-      judgeUnproved(target, unproved->second);
+      recordUntrusted(target, unproved->second);
     else
       forget(target.address);
     if (stopped_) return;
   }
-  tellMet();
+  reportFindings();
 }
 
-void PeerScanner::judgeOne(const Target& target, const ScannedPeer& seen) {
-  if (seen.peer.member == self_.member) return judgeTwin(target, seen);
-  if (!seen.cluster || sameCluster(seen.cluster, self_.cluster)) return judgeMember(target, seen);
+void PeerScanner::checkPeer(const Target& target, const ScannedPeer& seen) {
+  if (seen.peer.member == self_.member) return checkDuplicate(target, seen);
+  if (!seen.cluster || sameCluster(seen.cluster, self_.cluster)) return checkMember(target, seen);
   const std::string other = "another cluster, " + clusterOf(seen);
   const auto caller = callers_.find(target.address);
   if (!target.expected.empty())
-    meet(target.address, target.address + ", the address of " + target.expected + ", belongs to " + other +
-                             ": remove " + target.expected + " here, or let it join again there");
+    recordFinding(target.address, target.address + ", the address of " + target.expected + ", belongs to " +
+                                      other + ": remove " + target.expected +
+                                      " here, or let it join again there");
   else if (caller == callers_.end())
-    meet(target.address, "the seed " + target.address + " belongs to " + other);
+    recordFinding(target.address, "the seed " + target.address + " belongs to " + other + kSeparateClusters);
   else
-    judgeCaller(caller->second.expected, seen);
+    checkCaller(caller->second.expected, seen);
 }
 
-void PeerScanner::judgeMember(const Target& target, const ScannedPeer& seen) {
+void PeerScanner::checkMember(const Target& target, const ScannedPeer& seen) {
   if (isOutdatedBy(seen))
-    return meet(target.address,
-                "this node runs on an old copy of its data directory, because " + seen.node + " at " +
-                    target.address +
-                    " has a later state of the cluster: stop this node, move its data directory aside, and "
-                    "let it join again (cluster.seeds). "
-                    "If the other nodes then have no leader, run clusterkit recover on " +
-                    seen.node + " (docs/operate/recovery.md)",
-                true);
+    return recordFinding(
+        target.address,
+        "this node runs on an old copy of its data directory, because " + seen.node + " at " +
+            target.address +
+            " has a later state of the cluster: stop this node, move its data directory aside, and "
+            "let it join again (cluster.seeds). "
+            "If the other nodes then have no leader, run clusterkit recover on " +
+            seen.node + " (docs/operate/recovery.md)",
+        true);
   // After a hand-over, the next round ends this warning.
   if (seen.leadsAlone && seen.cluster == self_.cluster && leadsAlone())
-    return meet(target.address,
-                seen.node + " at " + target.address +
-                    " also leads this cluster, so one of the two runs on an old copy of its data directory: "
-                    "stop the node that was rolled back, and move its data directory aside");
+    return recordFinding(
+        target.address,
+        seen.node + " at " + target.address +
+            " also leads this cluster, so one of the two runs on an old copy of its data directory: "
+            "stop the node that was rolled back, and move its data directory aside");
   if (runsFromOlderCopy(seen))
-    return meet(target.address, "the data directory of " + seen.node + " at " + target.address +
-                                    " is an older copy: it has run elsewhere since; move it aside");
+    return recordFinding(target.address, "the data directory of " + seen.node + " at " + target.address +
+                                             " is an older copy: it has run elsewhere since; move it aside");
   const auto membership = coordinator_.membership();
   PluginNames theirs = seen.plugins;
   const PluginNames& own = self_.plugins;
   if (!own.nextTransport.empty() && theirs.transport == own.nextTransport && theirs.nextTransport.empty() &&
-      seen.takesPart && coordinator_.current().findNode(seen.peer.member) != nullptr)
+      seen.runsConsensus && coordinator_.current().findNode(seen.peer.member) != nullptr)
     findings_.hasSwitched(seen.peer);
-  if (!own.nextTransport.empty() && theirs.nextTransport == own.nextTransport && seen.takesPart)
+  if (!own.nextTransport.empty() && theirs.nextTransport == own.nextTransport && seen.runsConsensus)
     findings_.isPreparing(seen.peer.member);
   // The node that has missed a change of the consensus catches up over the transport.
   if (theirs.consensus == own.nextConsensus || theirs.nextConsensus == own.consensus)
     theirs.consensus.clear();
-  auto misfit = pluginMismatch(seen.node, theirs, "this node", own);
-  if (!misfit) misfit = certificateRefusal(membership->members, seen.peer);
-  if (!misfit) follow(seen);
+  auto mismatch = pluginMismatch(seen.node, theirs, "this node", own);
+  if (!mismatch) mismatch = certificateRefusal(membership->members, seen.peer);
+  if (!mismatch) follow(seen);
   // A node without a cluster learns of the mismatch when it asks to join.
-  if (!misfit || !seen.cluster) return forget(target.address);
-  misfits_[target.address] = target.expected;
-  meet(target.address, seen.node + " at " + target.address + " cannot talk with this node: " + *misfit);
+  if (!mismatch || !seen.cluster) return forget(target.address);
+  mismatched_[target.address] = target.expected;
+  recordFinding(target.address,
+                seen.node + " at " + target.address + " cannot talk with this node: " + *mismatch);
 }
 
 // The node may lack the secret or have another one. It is scanned until its configuration is changed too.
-void PeerScanner::judgeUnproved(const Target& target, const std::string& reason) {
-  misfits_[target.address] = target.expected;
+void PeerScanner::recordUntrusted(const Target& target, const std::string& reason) {
+  mismatched_[target.address] = target.expected;
   const std::string who = target.expected.empty() ? "the node" : target.expected;
-  meet(target.address, who + " at " + target.address + " is not trusted: " + reason);
+  recordFinding(target.address, who + " at " + target.address + " is not trusted: " + reason);
 }
 
 // Handles a node that runs from the same data directory as this one, or from a copy of it.
-void PeerScanner::judgeTwin(const Target& target, const ScannedPeer& seen) {
+void PeerScanner::checkDuplicate(const Target& target, const ScannedPeer& seen) {
   if (seen.boot == self_.boot) return;  // It is this node, at another address.
   if (target.expected != coordinator_.current().nodeIdOf(self_.member)) {
     const auto caller = callers_.find(target.address);
     // The copy called once, and will not call again.
     if (caller != callers_.end()) caller->second.until = MonotonicTime::max();
-    return meet(target.address,
-                "a copy of this node's data directory runs at " + target.address + ": stop it");
+    return recordFinding(target.address,
+                         "a copy of this node's data directory runs at " + target.address + ": stop it");
   }
-  if (!seen.takesPart) return;  // The other process is ending, and this one takes over.
+  if (!seen.runsConsensus) return;  // The other process is ending, and this one takes over.
   stop();
   findings_.isCopyOf(target.address);
 }
 
 // A node of another cluster expects one of its own nodes, or a seed, at this address.
-void PeerScanner::judgeCaller(const NodeId& expected, const ScannedPeer& caller) {
+void PeerScanner::checkCaller(const NodeId& expected, const ScannedPeer& caller) {
   const ClusterState& state = coordinator_.current();
   const std::string there = clusterOf(caller) + " at " + caller.address;
   if (expected != state.nodeIdOf(self_.member))
-    return meet(caller.address, "a node of another cluster, " + there + ", looks for members here");
+    return recordFinding(caller.address, "a node of another cluster, " + there + ", looks for members here" +
+                                             (expected.empty() ? kSeparateClusters : ""));
   if (state.nodes.size() > 1 || !caller.hasLeader)
-    return meet(caller.address, "another cluster, " + there + ", has a node " + expected +
-                                    " at this address: remove it there");
+    return recordFinding(caller.address, "another cluster, " + there + ", has a node " + expected +
+                                             " at this address: remove it there");
   // This node lost its data, had no seeds in its configuration, and bootstrapped a cluster of its own.
-  meet(caller.address,
-       "this node bootstrapped a cluster of its own, while the one that has it as " + expected + ", " +
-           there +
-           ", is still running: stop it, name that address in cluster.seeds, move the data directory aside "
-           "and "
-           "start it again",
-       true);
+  recordFinding(
+      caller.address,
+      "this node bootstrapped a cluster of its own, while the one that has it as " + expected + ", " + there +
+          ", is still running: stop it, name that address in cluster.seeds, move the data directory aside "
+          "and "
+          "start it again",
+      true);
 }
 
 bool PeerScanner::runsFromOlderCopy(const ScannedPeer& seen) const {
   const NodeRecord* record = coordinator_.current().findNode(seen.peer.member);
-  if (record == nullptr || seen.peer.endpoint.empty() || !seen.takesPart) return false;
+  if (record == nullptr || seen.peer.endpoint.empty() || !seen.runsConsensus) return false;
   // The scan may be older than the record. A copy of a connected member detects the original by itself.
   if (transport_.isUp(seen.peer.member)) return false;
   NodeSpec spec;
@@ -305,7 +318,7 @@ bool PeerScanner::runsFromOlderCopy(const ScannedPeer& seen) const {
 // transport is told the address directly.
 void PeerScanner::follow(const ScannedPeer& moved) {
   const MemberId member = moved.peer.member;
-  if (moved.peer.endpoint.empty() || !moved.takesPart || transport_.isUp(member)) return;
+  if (moved.peer.endpoint.empty() || !moved.runsConsensus || transport_.isUp(member)) return;
   const auto membership = coordinator_.membership();
   const auto known = std::find_if(membership->members.begin(), membership->members.end(),
                                   [member](const Member& each) { return each.peer.member == member; });
@@ -329,7 +342,7 @@ void PeerScanner::follow(const ScannedPeer& moved) {
     transport_.addCandidate(moved.peer);
 }
 
-void PeerScanner::meet(const std::string& address, std::string text, bool isProblem) {
+void PeerScanner::recordFinding(const std::string& address, std::string text, bool isProblem) {
   Stranger& stranger = strangers_[address];
   stranger.isProblem = isProblem;
   if (stranger.text == text) return;
@@ -343,9 +356,9 @@ void PeerScanner::forget(const std::string& address) {
   callers_.erase(address);
 }
 
-void PeerScanner::tellMet() {
+void PeerScanner::reportFindings() {
   const bool stale = round_.seedsAreStale(coordinator_.current());
-  if (std::exchange(toldStaleSeeds_, stale) != stale && findings_.seedsAreStale)
+  if (std::exchange(reportedStaleSeeds_, stale) != stale && findings_.seedsAreStale)
     findings_.seedsAreStale(stale);
   std::string problem;
   std::vector<std::string> warnings;
@@ -355,9 +368,9 @@ void PeerScanner::tellMet() {
     else
       warnings.push_back(stranger.text);
   }
-  if (problem == toldProblem_ && warnings == toldWarnings_) return;
-  toldProblem_ = problem;
-  toldWarnings_ = warnings;
+  if (problem == reportedProblem_ && warnings == reportedWarnings_) return;
+  reportedProblem_ = problem;
+  reportedWarnings_ = warnings;
   findings_.met(std::move(problem), std::move(warnings));
 }
 

@@ -67,7 +67,12 @@ Address parse(std::string_view text, std::string_view defaultHost, std::optional
 [[noreturn]] void throwListenError(const Address& wanted, const std::system_error& error) {
   const std::string address = toString(wanted);
   switch (const int reason = error.code().value()) {
-    case EADDRINUSE: throw Error(CK_CONFLICT, address + " is in use by another process", EADDRINUSE);
+    case EADDRINUSE:
+      throw Error(
+          CK_CONFLICT,
+          address +
+              " is in use by another process; set transport.listen, whose default is the HTTP port plus 1000",
+          EADDRINUSE);
     case EACCES: throw Error(CK_DENIED, "no permission to listen on " + address, EACCES);
     case EADDRNOTAVAIL: throw Error(CK_INVALID, address + " is not an address of this machine", reason);
     default: throw Error(CK_IO, "cannot listen on " + address + ": " + error.code().message(), reason);

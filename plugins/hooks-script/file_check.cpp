@@ -15,6 +15,8 @@ namespace {
 using Stat = struct stat;  // the function of the same name hides it
 
 constexpr const char* kAllowed = "; expected a regular file that only its owner and group can write";
+constexpr const char* kNeedsPath =
+    "; expected a path, absolute or relative to the configuration file (PATH is not searched)";
 
 [[noreturn]] void refuseFile(const std::string& option, const std::string& path, const std::string& what) {
   throw Error(CK_INVALID, option + " = '" + path + "': " + what);
@@ -28,8 +30,11 @@ bool isOnReadOnlyMount(const std::string& path) {
 
 void check(const std::string& option, const std::string& path, int access, const char* lacks) {
   Stat file, folder;
-  if (::stat(path.c_str(), &file) != 0)
-    refuseFile(option, path, std::generic_category().message(errno) + kAllowed);
+  if (::stat(path.c_str(), &file) != 0) {
+    const int error = errno;
+    refuseFile(option, path,
+               std::generic_category().message(error) + (error == ENOENT ? kNeedsPath : kAllowed));
+  }
   if (!S_ISREG(file.st_mode)) refuseFile(option, path, std::string("is not a regular file") + kAllowed);
   if ((file.st_mode & S_IWOTH) != 0 && !isOnReadOnlyMount(path))
     refuseFile(option, path, std::string("everybody can write to it") + kAllowed);

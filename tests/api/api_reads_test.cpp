@@ -199,6 +199,13 @@ TEST_F(ApiTest, DetailedHealthGivesReasons) {
       R"("reasons":["4 partitions have fewer live owners than the replication factor"]}})");
 }
 
+TEST_F(ApiTest, NamesTheRightRouteOnlyForPathsOfOtherApis) {
+  EXPECT_THAT(get("/v1/catalog/services").body, HasSubstr("services are at /v1/services"));
+  EXPECT_THAT(get("/v1/health/service/web").body, HasSubstr("[consul] listen"));
+  EXPECT_THAT(get("/v1/cluster").body, HasSubstr("the cluster map is at /cluster"));
+  EXPECT_THAT(get("/v1/cluster/future").body, HasSubstr(R"("message":"there is no such path")"));
+}
+
 TEST_F(ApiTest, MetricsAreJsonForThoseWhoAskForIt) {
   get("/nowhere");
   EXPECT_EQ(get("/metrics", "Accept: application/json\r\n").body,

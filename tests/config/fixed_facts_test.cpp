@@ -25,11 +25,11 @@ TEST(FixedFacts, EveryChangedKeyIsNamedWithBothValuesAndWhyItDoesNotCount) {
   cluster.valueQuotaBytes = 3 << 20;
   cluster.eventsRetain = 400;
   const std::string fixed = "it was fixed when the cluster was created";
-  const std::string changeable = "it belongs to the cluster: 'clusterkit settings'";
+  const std::string changeable = "it is a cluster setting; run clusterkit settings ";
   EXPECT_THAT(differingFacts(configured, cluster),
               ElementsAre(FixedFact{"cluster.name", "blue", "green", fixed},
-                          FixedFact{"cluster.value_quota", "1MiB", "3MiB", changeable},
-                          FixedFact{"events.retain", "200", "400", changeable}));
+                          FixedFact{"cluster.value_quota", "1MiB", "3MiB", changeable + "value_quota=1MiB"},
+                          FixedFact{"events.retain", "200", "400", changeable + "events.retain=200"}));
 }
 
 }  // namespace

@@ -54,6 +54,17 @@ class LoadSettings : public testing::Test {
   fs::path file_ = folder_.path() / "c.ini";
 };
 
+TEST_F(LoadSettings, FindsARelativeCheckCommandBesideItsFileAndNotInPath) {
+  std::ofstream(folder_.path() / "up.sh") << "#!/bin/sh\n";
+  const Settings settings =
+      load({"checks.scripts=true"}, {},
+           kIni + "[service.a]\naddress = :1\ncheck = script\ncheck_command = ./up.sh -q\n");
+  EXPECT_EQ(settings.services.at(0).check.value().target, folder_.path() / "up.sh");
+  EXPECT_THAT(errorOf({"checks.scripts=true", "service.a.address=:1", "service.a.check=script",
+                       "service.a.check_command=true"}),
+              HasSubstr("PATH is not searched"));
+}
+
 TEST_F(LoadSettings, CommandLineBeatsEnvironmentBeatsFileBeatsDefault) {
   const Environment environment{{"CLUSTERKIT_NODE_ID", "env"}, {"CLUSTERKIT_HEALTH_INTERVAL", "2s"}};
   const Settings s = load({"node.id=command"}, environment);

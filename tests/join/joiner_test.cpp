@@ -63,6 +63,12 @@ TEST(Joiner, DoesNotAskASeedOfAnEarlierReleaseThatHasOtherPlugins) {
   EXPECT_FALSE(asked);
 }
 
+TEST(Joiner, SuspectsTheWrongPortWhenASeedDoesNotSpeakHttp) {
+  const AnsweringServer seed([](const std::string&) { return std::string("\xff\x01\x7f\r\n\r\n"); });
+  const auto result = PeerClient({}, {}).lookAt(seed.address(), {}, std::make_shared<http::AbortSwitch>());
+  EXPECT_TRUE(std::get<1>(result).mayBeOtherPort);
+}
+
 TEST(Joiner, ARequestThatIsGivenUpEndsWithAReason) {
   DrippingServer seed;
   const auto abort = std::make_shared<http::AbortSwitch>();

@@ -18,10 +18,10 @@ RebalanceSettings configured(const RebalancePolicy& policy) { return {"", policy
 TEST(DifferingSettings, AreNamedWithBothValues) {
   EXPECT_THAT(differingSettings(configured({}), {.version = 7}), IsEmpty());
   EXPECT_THAT(differingSettings({}, {.grace = 90s}), IsEmpty()) << "a default is nobody's wish";
-  const std::string reason = "it belongs to the cluster: 'clusterkit rebalance settings'";
+  const std::string reason = "it is a cluster setting; run clusterkit rebalance settings ";
   EXPECT_THAT(differingSettings(configured({.grace = 90s}), {.handoff = HandoffMode::Safe}),
-              ElementsAre(FixedFact{"rebalance.grace", "90s", "10s", reason},
-                          FixedFact{"rebalance.handoff", "immediate", "safe", reason}));
+              ElementsAre(FixedFact{"rebalance.grace", "90s", "10s", reason + "grace=90s"},
+                          FixedFact{"rebalance.handoff", "immediate", "safe", reason + "handoff=immediate"}));
 }
 
 class SettingsCheckStory : public testing::Test {

@@ -36,6 +36,15 @@ bool matches(std::string_view pattern, std::string_view path, std::vector<std::s
   return path.empty();
 }
 
+// Released CLIs compare the whole message to detect a node that lacks a route, so no path of theirs gets a hint.
+std::string unknownPathHint(std::string_view path) {
+  if (path == "/") return "; the web UI is at /ui/, and /openapi.yaml describes the API";
+  if (path == "/v1/cluster") return "; the cluster map is at /cluster";
+  if (path.starts_with("/v1/catalog/") || path.starts_with("/v1/health/") || path.starts_with("/v1/agent/"))
+    return "; services are at /v1/services, and Consul's API has its own port, which [consul] listen sets";
+  return {};
+}
+
 }  // namespace
 
 void Router::add(Route route) {
@@ -107,9 +116,7 @@ std::variant<const Route*, Response> Router::resolve(const Request& head) const 
     return errorResponse(toldTo(head.method, {ErrorCode::methodNotAllowed, message, Applied::no}))
         .with("Allow", other->allow);
   }
-  // Released CLIs compare this text to detect a node that lacks a route.
-  std::string message = "there is no such path";
-  if (head.path == "/") message += "; the web UI is at /ui/, and /openapi.yaml describes the API";
+  const std::string message = "there is no such path" + unknownPathHint(head.path);
   return errorResponse(toldTo(head.method, {ErrorCode::notFound, message, Applied::no}));
 }
 

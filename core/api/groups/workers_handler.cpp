@@ -139,6 +139,15 @@ Response workerResponse(const std::string& id, std::string_view status, const Ou
   return jsonResponse(json.endObject().take());
 }
 
+// The text of an outcome is replicated state, and must be the same in every version. So it is reworded here.
+Outcome withCreationHint(Outcome refusal) {
+  constexpr std::string_view kReplicated = "a worker that names partitions makes it";
+  if (refusal.message.ends_with(kReplicated))
+    refusal.message.replace(refusal.message.size() - kReplicated.size(), kReplicated.size(),
+                            "to create it, set the number of partitions (in the CLI: --partitions N)");
+  return refusal;
+}
+
 class WorkersHandler {
  public:
   explicit WorkersHandler(const Cluster& api) : api_(api) {}
@@ -181,7 +190,7 @@ void WorkersHandler::renew(Call& call) const {
                   version = LogIndex(body.number("version").value_or(0)),
                   permit = StreamAuthorization(call, *api_.reader.state())](Responder& to,
                                                                             const Outcome& outcome) {
-    if (!outcome.applied()) throw RequestError(errorOf(outcome));
+    if (!outcome.applied()) throw RequestError(errorOf(withCreationHint(outcome)));
     const auto state = api_.reader.state();
     // An older state may have grants that have been revoked.
     requireRenewalApplied(*state, outcome.index);

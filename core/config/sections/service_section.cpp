@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "base/text.hpp"
 #include "config/sections/keys.hpp"
 #include "services/spec/check_target.hpp"
 #include "services/spec/target_rules.hpp"
@@ -112,8 +113,22 @@ const char* readCheckOptions(CheckSpec& check, const CheckedOptions& options) {
   return check.serverName.empty() ? changed : "server_name";
 }
 
+// A relative path must exist, because the user may have meant a program in PATH.
+std::string resolveProgram(const std::string& program, const CheckedOptions& options,
+                           const std::filesystem::path& directory) {
+  if (program.empty() || program.starts_with('/')) return program;
+  const std::filesystem::path path = (directory / program).lexically_normal();
+  std::error_code error;
+  if (!std::filesystem::is_regular_file(path, error))
+    throw options.fault(
+        "check_command",
+        "names no file in " + oneLine(directory.string()) +
+            ", and PATH is not searched; allowed: a path, absolute or relative to that directory");
+  return path.string();
+}
+
 std::optional<CheckSpec> readCheck(const CheckedOptions& options, const ServiceSettings& service,
-                                   const CheckRules& rules) {
+                                   const CheckRules& rules, const std::filesystem::path& directory) {
   const std::string& text = options.text("check");
   if (text != "script" && !options.text("check_command").empty())
     throw options.fault("check_command", "needs 'check = script'");
@@ -128,6 +143,7 @@ std::optional<CheckSpec> readCheck(const CheckedOptions& options, const ServiceS
     check.timeout = options.duration("timeout");
     readCheckTarget(check, options, service.address);
   }
+  if (text == "script") check.target = resolveProgram(check.target, options, directory);
   if (const std::string refusal = refusalOf(check, true, rules); !refusal.empty())
     throw options.fault(text == "script" ? "check_command" : "check", "cannot run: " + refusal);
   if (const std::string fault = checkCheckSpec(check); !fault.empty())
@@ -143,7 +159,8 @@ SectionSchema serviceSection() {
 }
 
 ServiceSettings readService(const CheckedOptions& options, const ConfigSection& section,
-                            const CheckRules& rules, const std::string& nodeHost) {
+                            const CheckRules& rules, const std::string& nodeHost,
+                            const std::filesystem::path& base) {
   auto service = readKeys(kServiceKeys, options);
   service.name = section.instance;
   service.address = readReachable(options, "address");
@@ -153,7 +170,9 @@ ServiceSettings readService(const CheckedOptions& options, const ConfigSection& 
                         "is too much; allowed: 64 tags of 1024 bytes each, without control characters");
   service.onNodeHost = options.text("address").starts_with(':');
   if (service.onNodeHost) service.address.host = nodeHost;
-  service.check = readCheck(options, service, rules);
+  const auto command = section.values.find("check_command");
+  service.check = readCheck(options, service, rules,
+                            command != section.values.end() ? base / command->second.directory : base);
   return service;
 }
 

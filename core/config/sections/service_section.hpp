@@ -1,6 +1,7 @@
 // The sections [service.NAME], and [checks], which limits what the checks of services may do.
 #pragma once
 
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,9 +22,11 @@ struct ServiceSettings {
 };
 
 SectionSchema serviceSection();
-// An address without a host gets `nodeHost`, at which others reach this node.
+// An address without a host gets `nodeHost`, at which others reach this node. A relative `check_command`
+// starts in the directory of its file, or in `base` if no file sets it.
 ServiceSettings readService(const CheckedOptions& options, const ConfigSection& section,
-                            const CheckRules& rules, const std::string& nodeHost);
+                            const CheckRules& rules, const std::string& nodeHost,
+                            const std::filesystem::path& base);
 SectionSchema checksSection();
 CheckRules readChecks(const CheckedOptions& options);
 

@@ -47,7 +47,10 @@ bool givesWay(const PluginFile& file) {
 // Of the plugins that are not in the main package.
 std::string packageHint(std::string_view role, std::string_view id) {
   const bool optional = (role == "store" && id == "rocksdb") || (role == "consensus" && id == "etcd");
-  return optional ? ": install the package clusterkit-" + std::string(role) + "-" + std::string(id) : "";
+  if (!optional) return "";
+  const std::string target = std::string(role) + "-" + std::string(id);
+  return ": install the package clusterkit-" + target + ", or in a source tree run scripts/build dev " +
+         target + " (or release in place of dev)";
 }
 
 // Among files with the same role and id, the lowest rank wins.
@@ -192,6 +195,11 @@ ResolvedPlugin PluginCatalog::resolve(std::string_view role, std::string_view id
 }
 
 void PluginCatalog::refuseUnknown(std::string_view role, std::string_view id) const {
+  // A file that was refused before it was read can only be recognized by its name.
+  for (const PluginFile& file : files_)
+    if (!file.notes && ("-" + file.path.stem().string()).ends_with("-" + std::string(id)))
+      throw PluginRefused(std::string(role) + " plugin " + inQuotes(id) + " was refused: " + name(file.path) +
+                          " " + file.refusal);
   const auto known = ids(role);
   const std::string package = packageHint(role, id);
   const std::string nearest = package.empty() ? nearestName(id, known) : "";

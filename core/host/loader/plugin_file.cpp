@@ -1,5 +1,6 @@
 #include "host/loader/plugin_file.hpp"
 
+#include <Poco/String.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -40,11 +41,6 @@ bool othersCanWrite(const struct stat& st, const PluginTrust& trust) {
          ((st.st_mode & S_IWGRP) != 0 && !isPrivateGroup(st.st_gid, trust.user));
 }
 
-[[noreturn]] void refuseMode(const struct stat& st, const std::string& what) {
-  refuse(what + "can be written by group or others: its mode is " + modeText(st.st_mode) +
-         ", expected a mode without 0022");
-}
-
 bool isWithin(const std::filesystem::path& path, const std::filesystem::path& directory) {
   return std::mismatch(directory.begin(), directory.end(), path.begin(), path.end()).first == directory.end();
 }
@@ -67,11 +63,36 @@ bool isAsSafeAsTheProgram(const std::filesystem::path& path, const struct stat& 
   return owner && group && (st.st_mode & S_IWOTH) == 0;
 }
 
+std::string shellWord(const std::filesystem::path& path) {
+  return "'" + Poco::replace(oneLine(path.string()), "'", R"('\'')") + "'";
+}
+
+// The command includes the directories above `path` that would be refused next.
+std::string chmodCommand(const std::filesystem::path& path, const PluginTrust& trust) {
+  std::string command = "chmod go-w " + shellWord(path);
+  for (auto at = path.parent_path(); at.has_relative_path() && !isWithin(trust.program, at);
+       at = at.parent_path()) {
+    struct stat st {};
+    if (::lstat(at.c_str(), &st) == 0 && (st.st_mode & S_ISVTX) == 0 && othersCanWrite(st, trust) &&
+        !isAsSafeAsTheProgram(at, st, trust))
+      command += " " + shellWord(at);
+  }
+  return command;
+}
+
+// A sticky directory, such as /tmp, has to stay writable for other users.
+[[noreturn]] void refuseMode(const std::filesystem::path& path, const struct stat& st,
+                             const std::string& what, const PluginTrust& trust) {
+  refuse(what + "can be written by group or others: its mode is " + modeText(st.st_mode) +
+         ((st.st_mode & S_ISVTX) != 0 ? "; move the plugin to a directory of its own"
+                                      : "; run " + chmodCommand(path, trust)));
+}
+
 void checkFile(const std::filesystem::path& file, const struct stat& st, const PluginTrust& trust) {
   if (!S_ISREG(st.st_mode)) refuse("is not a regular file");
   if (isAsSafeAsTheProgram(file, st, trust)) return;
   checkOwner(st, "", trust);
-  if (othersCanWrite(st, trust)) refuseMode(st, "");
+  if (othersCanWrite(st, trust)) refuseMode(file, st, "", trust);
 }
 
 std::vector<std::uint8_t> readAll(int fd, std::size_t size) {
@@ -105,7 +126,7 @@ void checkFolderTrust(const std::filesystem::path& folder, const PluginTrust& tr
     if (!isAsSafeAsTheProgram(at, st, trust)) {
       checkOwner(st, what, trust);
       const bool sticky = (st.st_mode & S_ISVTX) != 0;
-      if (!(sticky && above) && othersCanWrite(st, trust)) refuseMode(st, what);
+      if (!(sticky && above) && othersCanWrite(st, trust)) refuseMode(at, st, what, trust);
     }
     if (at == at.parent_path()) return;
     at = at.parent_path();

@@ -26,7 +26,7 @@ std::string faultOfTarget(const CheckSpec& check) {
   if (check.kind == CheckKind::Tcp && (!server || server->port == 0 || server->isWildcard()))
     return target + " is no address; allowed is host:port";
   if (check.kind == CheckKind::Script && !check.target.starts_with('/'))
-    return target + " is no program; allowed is an absolute path";
+    return target + " is not an absolute path, and PATH is not searched";
   return {};
 }
 

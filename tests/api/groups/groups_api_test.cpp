@@ -46,6 +46,11 @@ class GroupsApi : public ApiTest {
   std::string version_;
 };
 
+TEST_F(GroupsApi, TellsAWorkerHowToCreateAMissingGroup) {
+  EXPECT_THAT(post("/v1/groups/new/workers/ann", R"({"run":"1"})").body,
+              HasSubstr("there is no group 'new'; to create it, set the number of partitions"));
+}
+
 TEST_F(GroupsApi, AWorkerWaitsForItsGrants) {
   RawClient ann = waitingWorker();
   const std::string epoch = give("partition-1");

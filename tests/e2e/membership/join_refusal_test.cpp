@@ -71,6 +71,8 @@ TEST(JoinRefusal, S052_ANodeIdThatIsInUse) {
   twin.start();
   EXPECT_TRUE(eventually([&] { return twin.log().find("node id 'node-2' is in use") != std::string::npos; }));
   EXPECT_EQ(twin.get("/ready").status, 503);
+  EXPECT_TRUE(eventually([&] { return twin.get("/ready").body.find("is in use") != std::string::npos; }));
+  EXPECT_EQ(twin.log().find("no seed is part of a cluster"), std::string::npos);
   EXPECT_EQ(cluster.node(1).status("node-2"), "active");
   EXPECT_EQ(cluster.node(2).put("quorum", "kept").status, 200);
 }

@@ -158,6 +158,9 @@ TEST(Strangers, SeedsOfAnotherClusterAreTold) {
   EXPECT_TRUE(eventually(
       [&] { return seed.get("/ready").body.find("another cluster, 'mine'") != std::string::npos; }));
   EXPECT_TRUE(eventually([&] { return node.ready() && seed.ready(); })) << "each serves its own";
+  for (TestNode* each : {&node, &seed})
+    EXPECT_NE(each->get("/ready").body.find("these nodes started separate clusters"), std::string::npos);
+  EXPECT_EQ(node.get("/v1/check").body.find("no seed of"), std::string::npos);
 }
 
 // As after DHCP, or in new containers.

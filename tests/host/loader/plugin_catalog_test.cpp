@@ -76,8 +76,9 @@ TEST_F(Catalog, AnUnknownIdSaysWhatThereIsAndWhereItLooked) {
 
 TEST_F(Catalog, AnOptionalPluginThatIsMissingNamesItsPackage) {
   EXPECT_THAT(resolveRefusal("consensus", "etcd"),
-              HasSubstr("'etcd' was found: install the package clusterkit-consensus-etcd;"));
-  EXPECT_THAT(resolveRefusal("store", "rocksdb"), HasSubstr("install the package clusterkit-store-rocksdb;"));
+              HasSubstr("'etcd' was found: install the package clusterkit-consensus-etcd,"));
+  EXPECT_THAT(resolveRefusal("store", "rocksdb"),
+              HasSubstr("clusterkit-store-rocksdb, or in a source tree run scripts/build dev store-rocksdb"));
   EXPECT_THAT(resolveRefusal("store", "etcd"), ::testing::Not(HasSubstr("install")));
 }
 
@@ -192,6 +193,22 @@ bool giveToSharedGroup(const fs::path& path) {
   constexpr gid_t unknown = 4711;
   return ::chown(path.c_str(), static_cast<uid_t>(-1), unknown) == 0 ||
          !isPrivateGroup(::getegid(), ::geteuid());
+}
+
+TEST_F(Catalog, NamesAllWritablePathsOfARefusedPluginInOneCommand) {
+  const fs::path path = fs::canonical(put("counter"));
+  ASSERT_EQ(::chmod(path.c_str(), 0666), 0);
+  ASSERT_EQ(::chmod(path.parent_path().c_str(), 0777), 0);
+  const std::string refusal = resolveRefusal("sink", "counter");
+  EXPECT_THAT(refusal, HasSubstr("sink plugin 'counter' was refused: "));
+  EXPECT_THAT(refusal, testing::EndsWith("run chmod go-w '" + path.string() + "' '" +
+                                         path.parent_path().string() + "'"));
+}
+
+TEST_F(Catalog, DoesNotAdviseChmodForADirectoryLikeTmp) {
+  ASSERT_EQ(::chmod(put("counter").parent_path().c_str(), 01777), 0);
+  EXPECT_THAT(resolveRefusal("sink", "counter"),
+              testing::EndsWith("; move the plugin to a directory of its own"));
 }
 
 TEST_F(Catalog, AFileThatOthersCanWriteIsRefused) {

@@ -27,7 +27,8 @@ class Refused : public testing::Test {
 TEST_F(Refused, ACommandThatIsNotThere) {
   EXPECT_EQ(refusal(sink_, {}), "command is missing; mode = per-event needs it");
   EXPECT_THAT(refusal(sink_, {{"command", "/no/such"}}),
-              AllOf(HasSubstr("command = '/no/such': No such file"), HasSubstr("expected")));
+              AllOf(HasSubstr("command = '/no/such': No such file"), HasSubstr("expected a path"),
+                    HasSubstr("PATH is not searched")));
 }
 
 TEST_F(Refused, ACommandThatIsNoFileOrNotExecutable) {
