@@ -98,7 +98,8 @@ Waited waitUntil(Duration longest, const std::function<std::optional<Standing>()
 
 http::ClientAnswer awaitChange(
     const Session& session, const http::ClientAnswer& change, const std::string& target, Duration longest,
-    const std::string& what, const std::function<std::optional<Standing>(const http::ClientAnswer&)>& judge) {
+    const std::string& what,
+    const std::function<std::optional<Standing>(const http::ClientAnswer&)>& progressOf) {
   Reader reader(session);
   http::ClientAnswer answer;
   const Waited waited = waitUntil(longest, [&]() -> std::optional<Standing> {
@@ -110,7 +111,7 @@ http::ClientAnswer awaitChange(
     if (const std::string outage = describeOutage(answer); !outage.empty()) return Standing{outage};
     if (answer.number(kAppliedIndex) < change.number(kAppliedIndex))
       return Standing{reader.client().address() + " is behind"};
-    return judge(answer);
+    return progressOf(answer);
   });
   if (waited.done) return answer;
   throw RequestRefused(what + " is still in progress after " + formatDuration(longest) + ": " + waited.last);

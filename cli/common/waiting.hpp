@@ -58,11 +58,12 @@ struct Waited {
 // Calls `look` until it returns nothing or `longest` has passed, and shows each Standing as progress.
 Waited waitUntil(Duration longest, const std::function<std::optional<Standing>()>& look);
 
-// Reads `target` until `judge` returns nothing for a response, and returns that response. It waits through
-// outages, and skips responses of a node that has not applied `change` yet. After `longest`, throws
+// Reads `target` until `progressOf` returns nothing for a response, and returns that response. It waits
+// through outages, and skips responses of a node that has not applied `change` yet. After `longest`, throws
 // RequestRefused with `what` in its message.
 http::ClientAnswer awaitChange(
     const Session& session, const http::ClientAnswer& change, const std::string& target, Duration longest,
-    const std::string& what, const std::function<std::optional<Standing>(const http::ClientAnswer&)>& judge);
+    const std::string& what,
+    const std::function<std::optional<Standing>(const http::ClientAnswer&)>& progressOf);
 
 }  // namespace clusterkit::cli

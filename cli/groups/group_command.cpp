@@ -14,12 +14,13 @@ namespace clusterkit::cli {
 namespace {
 
 // With --json, prints the response. Otherwise prints the line that `forPeople` makes of it.
-void tell(const Session& session, const http::ClientAnswer& response, const auto& forPeople) {
+void printGroupResponse(const Session& session, const http::ClientAnswer& response, const auto& forPeople) {
   if (const auto answer = shown(session, groupResponse(response))) session.out.line(forPeople(*answer));
 }
 
-void tellDone(const Session& session, const http::ClientAnswer& response, const std::string& sentence) {
-  tell(session, response, [&sentence](const JsonBody&) { return sentence; });
+void printGroupConfirmation(const Session& session, const http::ClientAnswer& response,
+                            const std::string& sentence) {
+  printGroupResponse(session, response, [&sentence](const JsonBody&) { return sentence; });
 }
 
 http::ClientAnswer putJson(const Session& session, const std::string& target, JsonText& open) {
@@ -79,7 +80,7 @@ void changeTasks(const Session& session, const std::string& group, const char* f
                  const TaskNames& tasks) {
   JsonText json;
   writeTasks(json.beginObject(), field, tasks);
-  tell(session, putJson(session, groupTarget(group), json), [&group](const JsonBody& changed) {
+  printGroupResponse(session, putJson(session, groupTarget(group), json), [&group](const JsonBody& changed) {
     const std::uint64_t count = changed.requiredNumber("partition_count");
     return (changed.flag("created") == true ? "the new group " : "group ") + group + " has " +
            std::to_string(count) + (count == 1 ? " task" : " tasks");
@@ -101,14 +102,14 @@ void controlWorker(const Session& session, const Arguments& arguments, const cha
                    const char* result) {
   const std::string target =
       groupTarget(arguments.word(0)) + "/workers/" + http::percentEncode(arguments.word(1));
-  tellDone(session, session.client.post(target + "/" + action, ""),
-           "worker " + arguments.word(1) + " " + result);
+  printGroupConfirmation(session, session.client.post(target + "/" + action, ""),
+                         "worker " + arguments.word(1) + " " + result);
 }
 
 void setPaused(const Session& session, const std::string& group, bool paused) {
   JsonText json;
   json.beginObject().flag("paused", paused);
-  tell(session, putJson(session, groupTarget(group), json), [&](const JsonBody& changed) {
+  printGroupResponse(session, putJson(session, groupTarget(group), json), [&](const JsonBody& changed) {
     if (paused) return "group " + group + " is paused: its workers release all partitions";
     return "group " + group +
            (changed.text("state") == "waiting" ? " is no longer paused, but still waits after a restore"
@@ -205,7 +206,7 @@ void deleteGroup(const Session& session, const Arguments& arguments) {
   const std::string& group = withNames(arguments).word(0);
   const auto response =
       session.client.del(groupTarget(group) + (arguments.has("--force") ? "?force=true" : ""));
-  tell(session, response, [&group](const JsonBody& deleted) {
+  printGroupResponse(session, response, [&group](const JsonBody& deleted) {
     const bool gone = deleted.text("state") == "deleted";
     return "group " + group +
            (gone ? " is deleted" : " will be deleted when the leases of its workers expire");
@@ -230,14 +231,14 @@ void pinToWorker(const Session& session, const Arguments& arguments) {
   const std::string partition = parsePartition(session, withNames(arguments));
   JsonText json;
   json.beginObject().field("worker", arguments.word(2));
-  tellDone(session, putJson(session, pinTarget(arguments.word(0), partition), json),
-           partition + " is pinned to " + arguments.word(2));
+  printGroupConfirmation(session, putJson(session, pinTarget(arguments.word(0), partition), json),
+                         partition + " is pinned to " + arguments.word(2));
 }
 
 void unpinFromWorker(const Session& session, const Arguments& arguments) {
   const std::string partition = parsePartition(session, withNames(arguments));
-  tellDone(session, session.client.del(pinTarget(arguments.word(0), partition)),
-           partition + " is not pinned");
+  printGroupConfirmation(session, session.client.del(pinTarget(arguments.word(0), partition)),
+                         partition + " is not pinned");
 }
 
 void pauseGroup(const Session& session, const Arguments& arguments) {
@@ -248,8 +249,8 @@ void pauseGroup(const Session& session, const Arguments& arguments) {
 void resumeGroup(const Session& session, const Arguments& arguments) {
   const std::string& group = withNames(arguments).word(0);
   if (mapOf(session, group).text("state") == "paused") return setPaused(session, group, false);
-  tellDone(session, session.client.post(groupTarget(group) + "/resume", ""),
-           "group " + group + " grants its partitions");
+  printGroupConfirmation(session, session.client.post(groupTarget(group) + "/resume", ""),
+                         "group " + group + " grants its partitions");
 }
 
 }  // namespace clusterkit::cli

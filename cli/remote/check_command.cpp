@@ -69,7 +69,7 @@ void check(const Session& session, const Arguments&) {
     throw CommandFailed(kNotAsked, error.what());
   }
   session.output == Output::Json ? session.out.json(jsonOf(subjects)) : printSubjects(session.out, subjects);
-  if (!diagnosis::isWell(subjects)) throw CommandFailed(kSomethingToDo, "");
+  if (!diagnosis::isHealthy(subjects)) throw CommandFailed(kSomethingToDo, "");
 }
 
 }  // namespace clusterkit::cli

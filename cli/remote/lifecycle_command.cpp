@@ -22,7 +22,7 @@ std::string targetOnOneNode(const Session& session, const Arguments& arguments, 
   return serviceTarget(arguments, action);
 }
 
-using NodeJudge = std::optional<Standing> (*)(const JsonBody& node);
+using NodeProgressOf = std::optional<Standing> (*)(const JsonBody& node);
 
 std::optional<Standing> whilePrimary(const JsonBody& node) {
   const std::size_t left = node.requiredObject("partitions").texts("primary").size();
@@ -41,12 +41,12 @@ std::optional<Standing> whileCatchingUp(const JsonBody& node) {
 
 // Partitions do not depend on a service that is not followed, so there is nothing to wait for then.
 void finishChange(const Session& session, const http::ClientAnswer& change, std::optional<Duration> wait,
-                  NodeJudge judge, const std::string& result) {
+                  NodeProgressOf progressOf, const std::string& result) {
   const JsonBody instance = answerIn(checked(change));
   if (wait && instance.flag("followed") == true)
     awaitChange(session, change, "/v1/nodes/" + http::percentEncode(cell(instance, "node")), *wait,
                 "the handoff",
-                [judge](const http::ClientAnswer& node) { return judge(answerIn(checked(node))); });
+                [progressOf](const http::ClientAnswer& node) { return progressOf(answerIn(checked(node))); });
   printDone(session, change.body, instanceOf(instance) + result);
 }
 

@@ -64,7 +64,7 @@ void awaitDrain(const Session& session, const Arguments& arguments, const http::
   // The node may have left through an earlier drain.
   const bool mayHaveLeft = refusal && refusal->code == "illegal_transition";
   std::uint64_t most = mayHaveLeft ? 0 : copiesOf(answerIn(checked(begun)));
-  const auto judge = [&](const http::ClientAnswer& response) -> std::optional<Standing> {
+  const auto progressOf = [&](const http::ClientAnswer& response) -> std::optional<Standing> {
     const JsonBody node = answerIn(checked(response));
     const std::uint64_t left = copiesOf(node);
     const bool hasLeft = node.text("status") == "left";  // Leaving clears the drain request.
@@ -79,7 +79,7 @@ void awaitDrain(const Session& session, const Arguments& arguments, const http::
   };
   const auto began = std::chrono::steady_clock::now();
   const http::ClientAnswer drained =
-      awaitChange(session, begun, nodeTarget(arguments), longest, "the drain", judge);
+      awaitChange(session, begun, nodeTarget(arguments), longest, "the drain", progressOf);
   const std::string leftover =
       awaitDrops(session, drained, longest - (std::chrono::steady_clock::now() - began));
   if (!leftover.empty()) say(leftover + "; see clusterkit check");

@@ -145,7 +145,7 @@ void ExternalNodes::add(http::Call& call) const {
     http::requireCurrentState(call);  // even a 400 may depend on what is registered
     throw;
   }
-  log_.tell("node " + inQuotes(command.service.node), ignored);
+  log_.logOnce("node " + inQuotes(command.service.node), ignored);
   propose(api_, call, std::move(command), [](const Outcome& outcome) {
     requireApplied(outcome);
     return sayTrue();

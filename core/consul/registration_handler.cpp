@@ -96,7 +96,7 @@ void RegistrationHandler::registerService(http::Call& call) const {
   const ServiceRecord service =
       parseAgentService(RequestFields(call.request.body), api_.local.node().id, ignored);
   requireRunnable(service);
-  log_.tell("service " + inQuotes(service.spec.id), ignored);
+  log_.logOnce("service " + inQuotes(service.spec.id), ignored);
   if (Parameters(call.request.query).flag("replace-existing-checks") &&
       findService(*api_.reader.state(), service.node, service.spec.id) != nullptr)
     return edit(call.responder, optionsFor(call), service.spec.id,
@@ -125,7 +125,7 @@ void RegistrationHandler::registerCheck(http::Call& call) const {
   const std::string service = fields.text("ServiceID");
   if (!service.empty() && findService(*api_.reader.state(), api_.local.node().id, service) == nullptr)
     fail("ServiceID \"" + service + "\" does not exist");
-  log_.tell("check " + inQuotes(check.spec.id), ignored);
+  log_.logOnce("check " + inQuotes(check.spec.id), ignored);
   edit(call.responder, optionsFor(call), service, [this, check](ServiceRecord& record) {
     requireChangeable(record, check.spec.id);
     attachCheck(record, check);

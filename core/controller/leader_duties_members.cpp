@@ -123,7 +123,7 @@ void LeaderDuties::transferAfterRollCall(const TransferDuty& duty, DutyAnswer an
 
 // Only a permission needs a roll call. So a caller that waits for one causes no writes meanwhile.
 void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer answer) {
-  const auto judge = [this, id = duty.node](bool writesComplete) -> Result<DutyResult> {
+  const auto evaluate = [this, id = duty.node](bool writesComplete) -> Result<DutyResult> {
     if (!controller_.leads() || !lookAtConsensus()) return Failure{Status::NotLeader, "leadership changed"};
     const NodeRecord* node = parts_.coordinator.current().findNode(id);
     if (node == nullptr) return Failure{Status::NotFound, "no node '" + id + "'"};
@@ -132,17 +132,18 @@ void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer answer) {
                                  : StopVerdict{false, false, "the cluster does not complete writes"};
     return result;
   };
-  Result<DutyResult> first = judge(true);
+  Result<DutyResult> first = evaluate(true);
   if (!permitsStop(first)) return answer(std::move(first));
   const MemberId member = parts_.coordinator.current().findNode(duty.node)->spec.member;
-  rollCall_.afterTestWrite(membersOtherThan(members_, member), [this, judge, member, a = std::move(answer)](
-                                                                   bool completed) mutable {
-    Result<DutyResult> second = judge(completed);
-    if (permitsStop(second) && member == parts_.coordinator.self() && !parts_.consensus.quorumOutside())
-      confirmOwnStop(std::move(second.value()), std::move(a));
-    else
-      a(std::move(second));
-  });
+  rollCall_.afterTestWrite(
+      membersOtherThan(members_, member),
+      [this, evaluate, member, a = std::move(answer)](bool completed) mutable {
+        Result<DutyResult> second = evaluate(completed);
+        if (permitsStop(second) && member == parts_.coordinator.self() && !parts_.consensus.quorumOutside())
+          confirmOwnStop(std::move(second.value()), std::move(a));
+        else
+          a(std::move(second));
+      });
 }
 
 // The other voters must elect a leader over links that carry nothing now.

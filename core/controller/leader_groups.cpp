@@ -174,7 +174,7 @@ void LeaderGroups::propose(GroupPlanner::Decision decision) {
                                                      std::optional<MonotonicTime>) {
     const bool applied = result.fate == WriteResult::Fate::Applied && result.outcome.applied();
     if (applied)
-      tell(decision);
+      logDecision(decision);
     else if (const std::string reason = result.text + result.outcome.message;
              std::exchange(lastRefusal_, reason) != reason)
       log_.info("duty_refused", {{"command", commandName(decision.command)}, {"reason", reason}});
@@ -183,7 +183,7 @@ void LeaderGroups::propose(GroupPlanner::Decision decision) {
   proposer_.proposeOther(std::move(command), lifetime_.guard(std::move(done)));
 }
 
-void LeaderGroups::tell(const GroupPlanner::Decision& decision) {
+void LeaderGroups::logDecision(const GroupPlanner::Decision& decision) {
   const std::string& group = decision.group;
   lastRefusal_.clear();
   if (const auto* eviction = std::get_if<ControlWorker>(&decision.command)) {

@@ -41,7 +41,7 @@ class LeaderGroups final : private ExpirySource {
   void proposeDue(std::size_t maxEnds) override;
   void end(const EndWorker& command);
   void propose(GroupPlanner::Decision decision);
-  void tell(const GroupPlanner::Decision& decision);
+  void logDecision(const GroupPlanner::Decision& decision);
 
   EventLoop& loop_;
   Log& log_;

@@ -24,7 +24,7 @@ namespace {
 
 }  // namespace
 
-void stepAsideIfFirstProcess() {
+void forkIfPid1() {
   if (::getpid() != 1) return;
   sigset_t signals, before;
   sigemptyset(&signals);

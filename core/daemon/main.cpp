@@ -240,7 +240,7 @@ std::optional<int> runNode(const CommandLine& line, Settings& settings, LineLog&
 }
 
 int run(const CommandLine& line) {
-  stepAsideIfFirstProcess();
+  forkIfPid1();
   returnLargeBuffers();
   installCrashHandler();
   Signals signals;

@@ -19,7 +19,7 @@ class SystemdStatus {
       : loop_(loop), manager_(manager), status_(std::move(status)) {}
 
   // An unchanged status is repeated four times per watchdog interval.
-  void tell() {
+  void notifyIfDue() {
     std::string status = status_();
     const MonotonicTime now = loop_.now();
     const auto watchdog = manager_.watchdog();
@@ -30,7 +30,7 @@ class SystemdStatus {
   }
 
   static void goOn(std::unique_ptr<SystemdStatus> report) {
-    report->tell();
+    report->notifyIfDue();
     EventLoop& loop = report->loop_;
     const Duration pause = std::min(kLook, report->manager_.watchdog().value_or(kLook * 8) / 8);
     loop.patientTimerAt(loop.now() + pause, pause / 4,

@@ -17,7 +17,7 @@ constexpr std::chrono::seconds kCallTimeout{600}, kStopTimeout{30};
 }  // namespace
 
 template <class F>
-void BlockingStore::tell(F change) {
+void BlockingStore::updateAndNotify(F change) {
   const std::lock_guard lock(mutex_);
   change();
   changed_.notify_all();
@@ -27,8 +27,9 @@ void BlockingStore::tell(F change) {
 template <class T, class Call>
 T BlockingStore::await(Wait wait, Call call) {
   const auto answer = std::make_shared<std::vector<T>>();
-  host_.onLoop(
-      [&] { call([this, answer](T value) { tell([&] { answer->push_back(std::move(value)); }); }); });
+  host_.onLoop([&] {
+    call([this, answer](T value) { updateAndNotify([&] { answer->push_back(std::move(value)); }); });
+  });
   waitUntil([&] { return !answer->empty(); }, wait);
   return std::move(answer->front());
 }
@@ -81,17 +82,17 @@ void BlockingStore::refuse(Status status, const std::string& text) const {
 }
 
 void BlockingStore::noteFailure(const Failure& why) {
-  tell([&] {
+  updateAndNotify([&] {
     if (!failure_) failure_ = why;
   });
 }
 
 void BlockingStore::durable(std::uint64_t upto, const ck_error*) {
-  tell([&] { durable_ = upto; });  // The port reports an error separately.
+  updateAndNotify([&] { durable_ = upto; });  // The port reports an error separately.
 }
 
 void BlockingStore::writable() {
-  tell([&] { ++timesWritable_; });
+  updateAndNotify([&] { ++timesWritable_; });
 }
 
 // A store silently waits for disk space for a batch that it has accepted, and reports a full disk only for
@@ -209,7 +210,7 @@ void BlockingStore::write(ck_store_batch batch) {
   batch.flags = CK_BATCH_SYNC;
   for (const auto end = std::chrono::steady_clock::now() + kCallTimeout;;) {
     std::uint64_t before = 0;
-    tell([&] { before = timesWritable_; });
+    updateAndNotify([&] { before = timesWritable_; });
     if (submit(batch)) break;
     if (std::chrono::steady_clock::now() >= end) refuse(Status::Timeout, "it stays too busy for a write");
     waitUntil([&] { return timesWritable_ != before; }, Wait::Writing);

@@ -83,7 +83,7 @@ class BlockingStore final : private StoreClient {
   void closeQuietly() noexcept;
   void noteFailure(const Failure& why);
   template <class F>
-  void tell(F change);
+  void updateAndNotify(F change);
   void waitUntil(const std::function<bool()>& done, Wait wait);
   template <class T, class Call>
   T await(Wait wait, Call call);

@@ -4,12 +4,12 @@
 
 namespace clusterkit::diagnosis {
 
-bool isWell(const std::vector<Subject>& subjects) {
+bool isHealthy(const std::vector<Subject>& subjects) {
   return std::all_of(subjects.begin(), subjects.end(), [](const Subject& s) { return s.findings.empty(); });
 }
 
 void writeSubjects(JsonText& json, const std::vector<Subject>& subjects) {
-  json.flag("well", isWell(subjects)).key("subjects").beginArray();
+  json.flag("well", isHealthy(subjects)).key("subjects").beginArray();
   for (const Subject& subject : subjects) {
     json.beginObject().field("subject", subject.name).flag("well", subject.findings.empty());
     // Monitors that predate `warnings` look for them in the summary.

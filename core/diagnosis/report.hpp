@@ -8,7 +8,7 @@
 
 namespace clusterkit::diagnosis {
 
-bool isWell(const std::vector<Subject>& subjects);
+bool isHealthy(const std::vector<Subject>& subjects);
 // Writes the fields `well` and `subjects` into an open object.
 void writeSubjects(JsonText& json, const std::vector<Subject>& subjects);
 // Writes the field `nodes` into an open object.

@@ -133,7 +133,7 @@ Answer EndpointRecords::servers(Found found, const Name& suffix) {
     record.standing = one.standing;
     records.push_back(std::move(record));
   }
-  return {Code::Fine, withTtl(std::move(records), ttl)};
+  return {Code::NoError, withTtl(std::move(records), ttl)};
 }
 
 Found EndpointRecords::enter(const Name& name) {

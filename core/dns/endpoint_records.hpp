@@ -16,7 +16,7 @@ namespace clusterkit::dns {
 struct Found {
   Endpoints endpoints;
   std::uint32_t ttl = 0;
-  Code code = Code::Fine;
+  Code code = Code::NoError;
 };
 
 // EndpointRecords follows the host names of endpoints, to other names of the zone and to the addresses that

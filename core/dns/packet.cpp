@@ -33,15 +33,15 @@ std::optional<Reply> answerPacket(std::string_view bytes, bool udp,
   if ((asked.flags & kIsAnswer) != 0) return std::nullopt;
   const bool isQuery = (asked.flags & kNoQuery) == 0;
   const Owned<ldns_pkt> packet = parsePacket(bytes);
-  if (!packet) return writeReply(asked, {isQuery ? Code::Malformed : Code::Unsupported});
+  if (!packet) return writeReply(asked, {isQuery ? Code::FormErr : Code::NotImp});
   asked.edns = ldns_pkt_edns(packet.get());
   asked.wantsDnssec = ldns_pkt_edns_do(packet.get());
   const std::size_t offered = ldns_pkt_edns_udp_size(packet.get());
   asked.most = udp ? std::clamp(offered, kBytesWithoutEdns, kMaxUdpBytes) : kMaxTcpBytes;
   const bool hasQuestion = readQuestion(packet.get(), asked);
   if (ldns_pkt_edns_version(packet.get()) != 0) return writeReply(asked, {Code::BadVersion});
-  if (!isQuery) return writeReply(asked, {Code::Unsupported});
-  if (!hasQuestion) return writeReply(asked, {Code::Malformed});
+  if (!isQuery) return writeReply(asked, {Code::NotImp});
+  if (!hasQuestion) return writeReply(asked, {Code::FormErr});
   auto name = readWireName(asked.owner);
   if (!name || asked.recordClass != kClassInternet) return writeReply(asked, {Code::Refused});
   return writeReply(asked, ask({*std::move(name), Type{asked.type}, asked.most / kMinRecord + 1}));

@@ -45,7 +45,7 @@ class Writer {
   Writer(const Asked& asked, Code code) : most_(asked.most), hasQuestion_(!asked.owner.empty()) {
     const auto number = static_cast<unsigned>(code);
     flags_ = kIsResponse | (asked.flags & (kOpcode | kRecursionDesired | kCheckingDisabled)) | (number & 15);
-    if (code == Code::Fine || code == Code::NoSuchName) flags_ |= kAuthoritative;
+    if (code == Code::NoError || code == Code::NxDomain) flags_ |= kAuthoritative;
     if (asked.edns)
       edns_ = ednsBytes(kOwnUdpBytes, (number >> 4 << 24) | (asked.wantsDnssec ? kDnssecOk : 0));
     if (!hasQuestion_) return;

@@ -24,11 +24,11 @@ enum class Type : std::uint16_t {
 };
 
 enum class Code : std::uint8_t {
-  Fine = 0,
-  Malformed = 1,
-  Broken = 2,
-  NoSuchName = 3,
-  Unsupported = 4,
+  NoError = 0,
+  FormErr = 1,
+  ServFail = 2,
+  NxDomain = 3,
+  NotImp = 4,
   Refused = 5,
   BadVersion = 16  // The EDNS version is not supported.
 };
@@ -72,7 +72,7 @@ struct Record {
 // is valid input for discovery::drawOrder(). Several aliases of one name are alternatives: each packet
 // contains one of them.
 struct Answer {
-  Code code = Code::Fine;
+  Code code = Code::NoError;
   std::vector<Record> answers = {}, authority = {};
 };
 

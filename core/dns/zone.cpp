@@ -92,7 +92,7 @@ std::vector<std::string> textsOfNode(const ClusterState& state, std::string_view
 Answer Zone::answer(const ClusterState& state, const Question& question) {
   const Name& name = question.name;
   if (!endsWith(name, options_.domain)) return pointer(state, question);
-  if (!state.exists()) return {Code::Broken};
+  if (!state.exists()) return {Code::ServFail};
   if (name.size() == options_.domain.size()) return apex(state, question);
   const Place place = placeOf(name);
   const Name domain(place.suffix.begin() + 1, place.suffix.end());
@@ -142,9 +142,9 @@ Zone::Place Zone::placeOf(const Name& name) const {
 Found Zone::find(const ClusterState& state, const Name& path, Type type) {
   const bool isQuery = path.size() > 1 && equalsIgnoreCase(path.back(), "query");
   Found found = isQuery ? resolveQuery(state, path) : Found{resolve(state, path, type), options_.ttl};
-  if (found.code == Code::Fine && found.endpoints.empty() &&
+  if (found.code == Code::NoError && found.endpoints.empty() &&
       !isEmptyNonTerminal(state, path, options_.datacenter))
-    found.code = Code::NoSuchName;
+    found.code = Code::NxDomain;
   return found;
 }
 
@@ -186,7 +186,7 @@ Found Zone::resolveQuery(const ClusterState& state, const Name& path) const {
     query = discovery::findQuery(state,
                                  lowered(byRfc2782 ? path[0].substr(1) : joined(path, 0, path.size() - 1)));
   } catch (const std::invalid_argument&) {  // A node with another version of RE2 accepted the template.
-    return {.endpoints = {}, .code = Code::Broken};
+    return {.endpoints = {}, .code = Code::ServFail};
   }
   if (!query) return {};
   Found found{endpointsOfQuery(state, *query, options_.self), options_.ttl};
@@ -214,7 +214,7 @@ Answer Zone::apex(const ClusterState& state, const Question& question) const {
 Answer Zone::pointer(const ClusterState& state, const Question& question) {
   const std::string address = reversedAddress(question.name);
   if (address.empty()) return {Code::Refused};
-  if (!state.exists()) return {Code::Broken};
+  if (!state.exists()) return {Code::ServFail};
   const std::vector<std::string>& nodes = names_.nodesAt(state, address);
   if (nodes.empty()) return {Code::Refused};
   Answer answer;

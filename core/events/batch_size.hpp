@@ -38,10 +38,10 @@ class BatchSize {
 
   const Duration timeout_;
   std::size_t size_ = CK_SINK_MAX_BATCH;
-  std::size_t search_ = 0;                  // This is the size during a search, and otherwise 0.
-  std::size_t limit_ = 0, limitLasts_ = 0;  // The limit applies for this many further successes.
-  bool retried_ = false;                    // The last result was "retry later".
-  bool timedOutAlone_ = false;              // A single event has timed out since the last success.
+  std::size_t search_ = 0;                          // This is the size during a search, and otherwise 0.
+  std::size_t limit_ = 0, limitSuccessesLeft_ = 0;  // The limit applies for this many further successes.
+  bool retried_ = false;                            // The last result was "retry later".
+  bool timedOutAlone_ = false;                      // A single event has timed out since the last success.
 };
 
 // Returns true if a sink has ended a batch early only to report how far it has come.
@@ -63,9 +63,9 @@ inline BatchSize::Next BatchSize::learn(std::size_t events, const SinkAnswer& an
   retried_ = false;
   if (events > 1) {
     limit_ = events / 2;
-    limitLasts_ = kSuccessesPerLimit;
+    limitSuccessesLeft_ = kSuccessesPerLimit;
   } else if (!timedOut || std::exchange(timedOutAlone_, true)) {
-    limitLasts_ = 0;  // The cause was this event or an outage, and not the size.
+    limitSuccessesLeft_ = 0;  // The cause was this event or an outage, and not the size.
   }
   return Next::AtOnce;
 }
@@ -74,8 +74,8 @@ inline void BatchSize::grow(std::size_t events, Duration took) {
   const Duration perEvent = std::max(Duration(1), took / static_cast<Duration::rep>(events));
   const auto fitting = static_cast<std::size_t>((timeout_ - timeout_ / 5) / perEvent);
   std::size_t wanted = std::min(2 * events, fitting);
-  if (limitLasts_ != 0) {
-    --limitLasts_;
+  if (limitSuccessesLeft_ != 0) {
+    --limitSuccessesLeft_;
     wanted = std::min(wanted, limit_);
   } else {
     wanted = std::max(wanted, events + 1);  // A slow receiver may need the same time for any size.

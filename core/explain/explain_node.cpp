@@ -223,16 +223,16 @@ class NodeExplainer {
                                     : "clusterkit check shows what the cluster lacks."});
     }
     if (copies_ > 0 || !votes(member_)) return;
-    std::vector<NodeId> heirs;
+    std::vector<NodeId> successors;
     for (const auto& entry : state_.nodes)
       if (stays(*entry.value) && !votes(entry.value->spec.member) && !isPlaceable(entry.value->status))
-        heirs.push_back(entry.key);
-    if (heirs.empty())
+        successors.push_back(entry.key);
+    if (successors.empty())
       out_.waiting.push_back({id_ + " is empty. It leaves when the other voters have a majority without it.",
                               out_.since, "clusterkit check shows the voters."});
     else
       out_.waiting.push_back({id_ + " is empty, and keeps its vote until another node can take it.",
-                              out_.since, "Start or remove " + listOf(heirs) + "."});
+                              out_.since, "Start or remove " + listOf(successors) + "."});
   }
 
   const Situation& situation_;

@@ -194,7 +194,7 @@ Wait Forecast::waitForPlan(const Move& move, const std::string& what) const {
 
 // This mirrors PrimaryReturn::dueAt().
 Wait Forecast::waitForPrimary(const Move& move, const std::string& what) const {
-  const NodeRecord& heir = *state_.findNode(move.to.front());
+  const NodeRecord& successor = *state_.findNode(move.to.front());
   const std::string now = "clusterkit rebalance does it now.";
   const auto isWhole = [&](MemberId owner) { return state_.holdsLiveCopy(owner, move.partition); };
   if (!move.changesPrimary()) return {what + " Only the order of the replicas changes.", std::nullopt, now};
@@ -202,7 +202,7 @@ Wait Forecast::waitForPrimary(const Move& move, const std::string& what) const {
     return {what + " With handoff = safe a primary moves back only while all owners are in sync."};
   if (isForNewPin(state_, move)) return {what + " The rebalance for the new pin begins in a moment."};
   const PrimaryPin* pin = state_.findPin(move.partition);
-  const bool pinned = pin != nullptr && pin->node == heir.spec.id;
+  const bool pinned = pin != nullptr && pin->node == successor.spec.id;
   for (const PlacementNode& node : nodes_)
     if (!pinned && !state_.isLiveMember(node.member))
       return {what + " But primaries are not evened out while " + node.id +
@@ -212,8 +212,8 @@ Wait Forecast::waitForPrimary(const Move& move, const std::string& what) const {
   if (wait == Duration{})
     return {what + " But primaries do not move back automatically: even_after is off.", std::nullopt,
             "clusterkit rebalance does it now; clusterkit rebalance settings even_after=1m enables it."};
-  const WallTime since = countedFrom(state_, heir.lastSeenAt);
-  return {what + " That happens when " + heir.spec.id + " has been up and in sync for " +
+  const WallTime since = countedFrom(state_, successor.lastSeenAt);
+  return {what + " That happens when " + successor.spec.id + " has been up and in sync for " +
               formatDuration(wait) + " (even_after), at the earliest " +
               whenFrom(situation_.now, since + wait) + ".",
           since, now};

@@ -118,13 +118,13 @@ void ProcessSink::answer(Answered answered, SinkAnswer result) {
 
 // A timer keeps the deadline, because the thread may need longer to kill a process that does not stop.
 void ProcessSink::stop(MonotonicTime deadline, Task done) {
-  const auto tell = [once = std::make_shared<Task>(std::move(done))] {
+  const auto finishOnce = [once = std::make_shared<Task>(std::move(done))] {
     if (Task task = std::exchange(*once, nullptr)) task();
   };
-  loop_.timerAt(deadline, tell);
+  loop_.timerAt(deadline, finishOnce);
   change([&] {
     stopAt_ = deadline;
-    stopped_ = tell;
+    stopped_ = finishOnce;
   });
 }
 

@@ -5,24 +5,24 @@
 namespace clusterkit {
 namespace {
 
-bool isSelf(const SeedAnswer& answer, const Asker& self) {
+bool isSelf(const SeedResponse& answer, const Asker& self) {
   return answer.seed == self.address ||
          (answer.seen && answer.seen->peer.member == self.member && answer.seen->boot == self.boot);
 }
 
 }  // namespace
 
-std::string founderAmong(const std::vector<std::string>& seeds) {
+std::string bootstrapSeedAmong(const std::vector<std::string>& seeds) {
   const auto first = std::min_element(seeds.begin(), seeds.end());
   return first != seeds.end() ? *first : std::string();
 }
 
-std::optional<std::string> whyNotFound(std::span<const SeedAnswer> answers, const Asker& self) {
+std::optional<std::string> whyNotBootstrap(std::span<const SeedResponse> answers, const Asker& self) {
   std::vector<std::string> seeds;
-  for (const SeedAnswer& answer : answers) seeds.push_back(answer.seed);
-  const std::string founder = founderAmong(seeds);
+  for (const SeedResponse& answer : answers) seeds.push_back(answer.seed);
+  const std::string founder = bootstrapSeedAmong(seeds);
   const auto own = std::find_if(answers.begin(), answers.end(),
-                                [&](const SeedAnswer& each) { return isSelf(each, self); });
+                                [&](const SeedResponse& each) { return isSelf(each, self); });
   if (own == answers.end())
     return "no seed is part of a cluster yet, and this node does not bootstrap one: it is not among its "
            "seeds";
@@ -30,10 +30,10 @@ std::optional<std::string> whyNotFound(std::span<const SeedAnswer> answers, cons
   if (answers.size() == 1 && own->seed != self.address)
     return own->seed + " is this node itself; name the other nodes, too, or none to bootstrap a cluster";
   const auto first = std::find_if(answers.begin(), answers.end(),
-                                  [&](const SeedAnswer& each) { return each.seed == founder; });
+                                  [&](const SeedResponse& each) { return each.seed == founder; });
   if (!isSelf(*first, self)) return founder + ", the first of the seeds, has to bootstrap the cluster";
   std::size_t present = 0;
-  for (const SeedAnswer& answer : answers) {
+  for (const SeedResponse& answer : answers) {
     if (isSelf(answer, self)) {
       ++present;
       continue;

@@ -16,15 +16,15 @@
 namespace clusterkit {
 
 // Returns the seed that bootstraps the cluster, or an empty string if there are no seeds.
-std::string founderAmong(const std::vector<std::string>& seeds);
+std::string bootstrapSeedAmong(const std::vector<std::string>& seeds);
 
-struct SeedAnswer {
+struct SeedResponse {
   std::string seed;
   std::optional<ScannedPeer> seen;  // This is unset if no node responded there.
 };
 
 // Returns, in one line, why this node without data must not bootstrap a cluster yet. Returns nothing if it
 // must bootstrap now. `answers` has one entry for each seed.
-std::optional<std::string> whyNotFound(std::span<const SeedAnswer> answers, const Asker& self);
+std::optional<std::string> whyNotBootstrap(std::span<const SeedResponse> answers, const Asker& self);
 
 }  // namespace clusterkit

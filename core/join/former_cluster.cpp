@@ -12,7 +12,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr http::ClientTimeouts kMemberTimeouts{.connect = 500ms, .answer = 1s, .whole = 2s};
-constexpr auto kMinTimeout = 400ms;  // This is below every timeout of PeerClient::lookAt().
+constexpr auto kMinTimeout = 400ms;  // This is below every timeout of PeerClient::fetchStatus().
 
 FormerCluster askForMember(PeerReader peer, const NodeId& id, const std::string& address) try {
   const http::ClientAnswer response = peer.get("/v1/nodes/" + http::percentEncode(id), kMemberTimeouts);
@@ -20,7 +20,7 @@ FormerCluster askForMember(PeerReader peer, const NodeId& id, const std::string&
   if (response.status == 401 || response.status == 403) return FormerCluster::Found;
   if (response.status != 200) return FormerCluster::Unknown;
   return JsonBody(response.body).text("ip") == address ? FormerCluster::Found : FormerCluster::None;
-} catch (const Stranger&) {
+} catch (const UntrustedPeer&) {
   return FormerCluster::Found;  // The status has proved the shared secret, but this route gives no proof.
 } catch (const http::ClientError&) {
   return FormerCluster::Unknown;
@@ -37,11 +37,11 @@ FormerCluster findFormerCluster(const PeerClient& peers, const std::vector<std::
   for (const std::string& address : addresses) {
     if (address == self.address) continue;
     const auto start = std::chrono::steady_clock::now();
-    const auto look = peers.lookAt(address, self, abort);
+    const auto look = peers.fetchStatus(address, self, abort);
     const auto* seen = std::get_if<ScannedPeer>(&look);
     // A closed port and another program fail at once. A timeout may be a frozen or busy member.
     if (seen == nullptr &&
-        (std::get<NobodyThere>(look).isNode || std::chrono::steady_clock::now() - start >= kMinTimeout))
+        (std::get<PeerStatusFailure>(look).isNode || std::chrono::steady_clock::now() - start >= kMinTimeout))
       result = FormerCluster::Unknown;
     if (seen == nullptr || seen->founder) continue;
     const FormerCluster one = seen->cluster ? askForMember(peers.readerOf(address, abort), id, self.address)

@@ -20,13 +20,13 @@ std::string joinedParts(std::initializer_list<std::string_view> parts) {
 }
 
 // HTTP does not keep the blanks around a header's value.
-std::string textOf(const MemberQuestion& question) {
-  return joinedParts({nameOf(question.method), question.target, trimmed(question.asker), question.nonce,
-                      question.challenge, sha256(question.body)});
+std::string textOf(const SignedRequest& request) {
+  return joinedParts({nameOf(request.method), request.target, trimmed(request.asker), request.nonce,
+                      request.challenge, sha256(request.body)});
 }
 
-std::string textOf(const MemberAnswer& answer) {
-  return joinedParts({answer.to, std::to_string(answer.status), sha256(answer.body)});
+std::string textOf(const SignedResponse& response) {
+  return joinedParts({response.to, std::to_string(response.status), sha256(response.body)});
 }
 
 std::string proofOf(const std::string& secret, std::string_view purpose, const std::string& text) {
@@ -61,20 +61,20 @@ bool isProved(const ClusterSecrets& secrets, std::string_view proofs, std::strin
 
 }  // namespace
 
-std::string proofsOf(const ClusterSecrets& secrets, const MemberQuestion& question) {
-  return proofsOf(secrets, kQuestion, textOf(question));
+std::string proofsOf(const ClusterSecrets& secrets, const SignedRequest& request) {
+  return proofsOf(secrets, kQuestion, textOf(request));
 }
 
-std::string proofsOf(const ClusterSecrets& secrets, const MemberAnswer& answer) {
-  return proofsOf(secrets, kAnswer, textOf(answer));
+std::string proofsOf(const ClusterSecrets& secrets, const SignedResponse& response) {
+  return proofsOf(secrets, kAnswer, textOf(response));
 }
 
-bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const MemberQuestion& question) {
-  return isProved(secrets, proofs, kQuestion, textOf(question));
+bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const SignedRequest& request) {
+  return isProved(secrets, proofs, kQuestion, textOf(request));
 }
 
-bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const MemberAnswer& answer) {
-  return isProved(secrets, proofs, kAnswer, textOf(answer));
+bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const SignedResponse& response) {
+  return isProved(secrets, proofs, kAnswer, textOf(response));
 }
 
 // A challenge looks like "0000000000012ab4.…": its time in milliseconds, and an HMAC of that time.
@@ -84,12 +84,12 @@ std::string Challenges::at(MonotonicTime now) const {
   return time + "." + hexOfBytes(hmac(key_, time));
 }
 
-bool Challenges::isGood(std::string_view challenge, MonotonicTime now) const {
+bool Challenges::isValid(std::string_view challenge, MonotonicTime now) const {
   const std::string_view time = challenge.substr(0, challenge.find('.'));
   const auto made = parseHex64(time);
   if (!made || !isSame(challenge, std::string(time) + "." + hexOfBytes(hmac(key_, time)))) return false;
   const auto age = now.time_since_epoch() - std::chrono::milliseconds(static_cast<std::int64_t>(*made));
-  return age <= kGoodFor;
+  return age <= kValidFor;
 }
 
 }  // namespace clusterkit::http

@@ -28,41 +28,41 @@ inline constexpr const char* kProofHeader = "X-ClusterKit-Proof";
 // authenticate.
 using ClusterSecrets = std::vector<std::string>;
 
-// MemberQuestion holds the parts of a request that a proof covers.
-struct MemberQuestion {
+// SignedRequest holds the parts of a request that a proof covers.
+struct SignedRequest {
   Method method = Method::get;
   std::string_view target = {};  // The target includes the query string.
   std::string_view asker = {};   // This is the value of kAskerHeader.
   std::string_view body = {};
   std::string_view nonce = {}, challenge = {};
 };
-// MemberAnswer holds the parts of a response that a proof covers.
-struct MemberAnswer {
+// SignedResponse holds the parts of a response that a proof covers.
+struct SignedResponse {
   std::string_view to;  // These are the request's proofs, which tie the response to that one request.
   int status = 0;
   std::string_view body;
 };
 
 // These return the value for kProofHeader.
-std::string proofsOf(const ClusterSecrets& secrets, const MemberQuestion& question);
-std::string proofsOf(const ClusterSecrets& secrets, const MemberAnswer& answer);
+std::string proofsOf(const ClusterSecrets& secrets, const SignedRequest& request);
+std::string proofsOf(const ClusterSecrets& secrets, const SignedResponse& response);
 
 // These return true if one of the proofs was made for this message with one of the secrets.
-bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const MemberQuestion& question);
-bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const MemberAnswer& answer);
+bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const SignedRequest& request);
+bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const SignedResponse& response);
 
 // Challenges makes a proof expire soon after it was sent. A challenge contains its own signed time, so the
 // server need not store it. The class is immutable and thread-safe.
 class Challenges {
  public:
-  static constexpr std::chrono::seconds kGoodFor{10};
+  static constexpr std::chrono::seconds kValidFor{10};
 
   // `key` must be random, and known only to this process.
   explicit Challenges(std::string key) : key_(std::move(key)) {}
   // Issues a challenge.
   std::string at(MonotonicTime now) const;
-  // Returns true if the challenge was issued with this key, at most kGoodFor ago.
-  bool isGood(std::string_view challenge, MonotonicTime now) const;
+  // Returns true if the challenge was issued with this key, at most kValidFor ago.
+  bool isValid(std::string_view challenge, MonotonicTime now) const;
 
  private:
   const std::string key_;

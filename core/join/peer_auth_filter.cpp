@@ -24,28 +24,28 @@ bool PeerAuthFilter::admits(const Request& request, Responder& responder) const 
   const auto secrets = secrets_.read();
   if (secrets->empty()) return true;
   const std::string target = targetOf(request), proofs(valueOf(request, kProofHeader));
-  const MemberQuestion question{.method = request.method,
-                                .target = target,
-                                .asker = valueOf(request, kAskerHeader),
-                                .body = request.body,
-                                .nonce = valueOf(request, kNonceHeader),
-                                .challenge = valueOf(request, kChallengeHeader)};
-  if (question.nonce.empty()) {
+  const SignedRequest signedRequest{.method = request.method,
+                                    .target = target,
+                                    .asker = valueOf(request, kAskerHeader),
+                                    .body = request.body,
+                                    .nonce = valueOf(request, kNonceHeader),
+                                    .challenge = valueOf(request, kChallengeHeader)};
+  if (signedRequest.nonce.empty()) {
     refused_(request, "it has no cluster.secret_file");
     responder.respond(challenge("this cluster has a secret: set cluster.secret_file"));
     return false;
   }
-  if (proofs.empty() || !challenges_.isGood(question.challenge, std::chrono::steady_clock::now())) {
+  if (proofs.empty() || !challenges_.isValid(signedRequest.challenge, std::chrono::steady_clock::now())) {
     responder.respond(challenge("prove that you know the secret of this cluster"));
     return false;
   }
-  if (!isProved(*secrets, proofs, question)) {
+  if (!isProved(*secrets, proofs, signedRequest)) {
     refused_(request, "it has another secret in cluster.secret_file");
     responder.respond(challenge("this cluster has another secret in cluster.secret_file"));
     return false;
   }
   responder.beforeAnswer([own = *secrets, proofs](Response& response) {
-    response.with(kProofHeader, proofsOf(own, MemberAnswer{proofs, response.status, response.body.view()}));
+    response.with(kProofHeader, proofsOf(own, SignedResponse{proofs, response.status, response.body.view()}));
   });
   return true;
 }

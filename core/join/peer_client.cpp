@@ -57,8 +57,8 @@ std::string challengeOf(http::HttpClient& client, const std::string& nonce) {
   throw OtherProgram(answer.status == 200 ? "another program responds there" : parseRefusalReason(answer));
 }
 
-// Throws UntrustedPeer if the response has no valid proof. `challenge` may come from an earlier request; if it is
-// empty, a new one is fetched.
+// Throws UntrustedPeer if the response has no valid proof. `challenge` may come from an earlier request; if
+// it is empty, a new one is fetched.
 http::ClientAnswer ask(http::HttpClient& client, const http::ClusterSecrets& secrets,
                        const PeerHttpRequest& request, std::string& challenge) {
   if (secrets.empty()) return send(client, request);
@@ -108,7 +108,7 @@ void PeerClient::change(http::ClientAccess access, http::ClusterSecrets secrets)
 }
 
 std::unique_ptr<const PeerClient::Credentials> PeerClient::credentialsOf(http::ClientAccess access,
-                                                                           http::ClusterSecrets secrets) {
+                                                                         http::ClusterSecrets secrets) {
   // The memory keeps a peer that has enabled TLS from being reached without it, until the next reload.
   if (access.scheme == http::Scheme::TlsOrPlain) access.memory = std::make_shared<http::ClusterMemory>("any");
   return std::make_unique<const Credentials>(

@@ -49,8 +49,8 @@ class PeerReader {
   PeerReader(std::unique_ptr<http::HttpClient> client, http::ClusterSecrets secrets)
       : client_(std::move(client)), secrets_(std::move(secrets)) {}
 
-  // Blocks until the response arrives. Throws ClientError if the request fails, and UntrustedPeer if the response
-  // does not prove the secret.
+  // Blocks until the response arrives. Throws ClientError if the request fails, and UntrustedPeer if the
+  // response does not prove the secret.
   http::ClientAnswer get(const std::string& target, const http::ClientTimeouts& timeouts);
 
  private:
@@ -86,7 +86,7 @@ class PeerClient {
     http::ClusterSecrets secrets;
   };
   static std::unique_ptr<const Credentials> credentialsOf(http::ClientAccess access,
-                                                            http::ClusterSecrets secrets);
+                                                          http::ClusterSecrets secrets);
   Credentials credentials() const { return *credentials_.read(); }
 
   Published<Credentials> credentials_;

@@ -15,7 +15,7 @@ class PeerScanRound {
  public:
   // A round has at most this many targets, so that many dead addresses do not occupy a worker for long.
   static constexpr std::size_t kMaxTargets = 8;
-  enum class ScanScope { All, DownOrSuspect };  // DownOrSuspect selects the nodes that are down or suspect.
+  enum class ScanScope { All, DownOrSuspect };
 
   struct Target {
     std::string address;
@@ -30,11 +30,11 @@ class PeerScanRound {
 
   // Returns at most kMaxTargets targets. If there are more, each call continues where the previous one ended,
   // so that all get their turn. Seeds that are not the address of a node are included only with
-  // Whom::All.
+  // ScanScope::All.
   std::vector<Target> next(const ClusterState& state, ScanScope scope);
   void setSeeds(std::vector<std::string> seeds) { seeds_ = std::move(seeds); }
 
-  // Records whether a member of a cluster has responded at an address. Other addresses than seeds are ignored.
+  // Records whether a member of any cluster has responded at a seed. Other addresses are ignored.
   void noteSeed(const std::string& address, bool isMember);
   // Returns true if this node has other seeds than itself, and none leads to a live member. A seed may be a
   // DNS name or a load balancer, so one that is not the address of a node is judged by its last scan.

@@ -47,9 +47,9 @@ class PeerScanner final : public ClusterObserver {
   };
 
   // Registers the scanner as an observer of the coordinator. `self.expected` is ignored. All references must
-  // outlive the scanner. `loop` and `questions` must also outlive the tasks that it gives to `workers`.
+  // outlive the scanner. `loop` and `client` must also outlive the tasks that it gives to `workers`.
   PeerScanner(EventLoop& loop, Workers& workers, Coordinator& coordinator, TransportPort& transport,
-              const PeerClient& questions, Log& log, Asker self, std::vector<std::string> seeds,
+              const PeerClient& client, Log& log, Asker self, std::vector<std::string> seeds,
               Findings findings);
   ~PeerScanner() override;
   PeerScanner(const PeerScanner&) = delete;
@@ -84,28 +84,28 @@ class PeerScanner final : public ClusterObserver {
   bool reachesLeader() const;
   bool leadsAlone() const;
   bool isOutdatedBy(const ScannedPeer& seen) const;
-  void lookLater();
+  void scheduleRound();
   void runRound();
   void addCallers(std::vector<PeerScanRound::Target>& targets);
-  void addMisfits(std::vector<PeerScanRound::Target>& targets) const;
-  bool look(std::vector<PeerScanRound::Target> targets);
-  void judge(const std::vector<PeerScanRound::Target>& targets, const Seen& seen);
-  void judgeUnproved(const PeerScanRound::Target& target, const std::string& reason);
-  void judgeOne(const PeerScanRound::Target& target, const ScannedPeer& seen);
-  void judgeTwin(const PeerScanRound::Target& target, const ScannedPeer& seen);
-  void judgeCaller(const NodeId& expected, const ScannedPeer& caller);
-  void judgeMember(const PeerScanRound::Target& target, const ScannedPeer& seen);
+  void addMismatched(std::vector<PeerScanRound::Target>& targets) const;
+  bool startScan(std::vector<PeerScanRound::Target> targets);
+  void checkResponses(const std::vector<PeerScanRound::Target>& targets, const Seen& seen);
+  void recordUntrusted(const PeerScanRound::Target& target, const std::string& reason);
+  void checkPeer(const PeerScanRound::Target& target, const ScannedPeer& seen);
+  void checkDuplicate(const PeerScanRound::Target& target, const ScannedPeer& seen);
+  void checkCaller(const NodeId& expected, const ScannedPeer& caller);
+  void checkMember(const PeerScanRound::Target& target, const ScannedPeer& seen);
   bool runsFromOlderCopy(const ScannedPeer& seen) const;
   void follow(const ScannedPeer& moved);
-  void meet(const std::string& address, std::string text, bool isProblem = false);
+  void recordFinding(const std::string& address, std::string text, bool isProblem = false);
   void forget(const std::string& address);
-  void tellMet();
+  void reportFindings();
 
   EventLoop& loop_;
   Workers& workers_;
   Coordinator& coordinator_;
   TransportPort& transport_;
-  const PeerClient& questions_;
+  const PeerClient& client_;
   Log& log_;
   Asker self_;
   PeerScanRound round_;
@@ -113,16 +113,16 @@ class PeerScanner final : public ClusterObserver {
   std::map<std::string, Stranger> strangers_;  // by address
   std::map<std::string, Caller> callers_;      // by address
   // These addresses are scanned again until the configuration there matches.
-  std::map<std::string, NodeId> misfits_;
+  std::map<std::string, NodeId> mismatched_;
   std::map<MemberId, Peer> followed_;  // These moves have been logged.
-  std::string toldProblem_;
-  std::vector<std::string> toldWarnings_;
+  std::string reportedProblem_;
+  std::vector<std::string> reportedWarnings_;
   LoopTimer later_;
   Duration pause_;
   unsigned rounds_ = 0;
   unsigned eagerRounds_ = 0;  // This many rounds run as if there were no leader.
-  bool toldStaleSeeds_ = false, hasLed_ = false;
-  bool looking_ = false, lookedAround_ = false, stopped_ = false;
+  bool reportedStaleSeeds_ = false, hasLed_ = false;
+  bool scanning_ = false, hasScanned_ = false, stopped_ = false;
   const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
   Lifetime lifetime_;
 };

@@ -30,7 +30,7 @@ std::optional<ScannedPeer> parsePeerStatus(const std::string& address, std::stri
     seen.cluster = ClusterId(parseHex(*cluster, "id"));
     seen.clusterName = cluster->text("name").value_or("");
     const std::string role = body.text("role").value_or("");
-    seen.takesPart = role != "not_started" && role != "removed";
+    seen.runsConsensus = role != "not_started" && role != "removed";
     seen.hasLeader = body.isObject("leader");
     seen.commitIndex = LogIndex(body.number("commit_index").value_or(0));
     seen.leadsAlone = role == "leader" && body.texts("voters").size() == 1;

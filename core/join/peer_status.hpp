@@ -20,7 +20,7 @@ struct ScannedPeer {
   std::uint64_t boot = 0, previousBoot = 0;
   ClusterId cluster;  // This is 0 if the node knows of no cluster.
   std::string clusterName;
-  bool takesPart = false;  // The node's consensus is running.
+  bool runsConsensus = false;  // The node's consensus is running.
   bool hasLeader = false;
   // This is set only for a node without a cluster and without data. It is the seed that must bootstrap.
   std::optional<std::string> founder;

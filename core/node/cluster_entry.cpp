@@ -91,7 +91,7 @@ void ClusterEntry::joinCluster() {
     request.formerId = settings_.node.id;
     for (const Address& peer : settings_.cluster.rejoin) request.seeds.push_back(toString(peer));
   }
-  const std::string founder = rejoins ? request.self.address : founderAmong(request.seeds);
+  const std::string founder = rejoins ? request.self.address : bootstrapSeedAmong(request.seeds);
   if (!wasMember) status_.notice([&founder](StatusTracker::Notices& notices) { notices.founder = founder; });
   joiner_ = std::make_unique<Joiner>(
       std::move(request), peers_, base_.log,

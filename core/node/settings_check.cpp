@@ -33,7 +33,8 @@ void SettingsCheck::onState(const ClusterState& state, Events) {
 void SettingsCheck::compare(const ClusterState& state) {
   if (state.exists() && !std::exchange(factsCompared_, true)) {
     for (const FixedFact& fact : differingFacts(configured_.facts, *state.facts))
-      if (configured_.given.contains(fact.key) && hasEffect(fact.key, coordinator_)) tell(fact);
+      if (configured_.given.contains(fact.key) && hasEffect(fact.key, coordinator_))
+        warnOfUnusedSetting(fact);
     if (!hasEffect(kMaxVotersKey, coordinator_) && configured_.given.contains(kMaxVotersKey))
       log_.warn("setting_has_no_effect", {{"key", kMaxVotersKey}, {"reason", kWhyNoEffect}});
     warnOfStrangers(state);
@@ -41,10 +42,10 @@ void SettingsCheck::compare(const ClusterState& state) {
   }
   if (state.rebalancePolicy && !std::exchange(policyCompared_, true))
     for (const FixedFact& setting : differingSettings(configured_.rebalance, *state.rebalancePolicy))
-      tell(setting);
+      warnOfUnusedSetting(setting);
 }
 
-void SettingsCheck::tell(const FixedFact& fact) {
+void SettingsCheck::warnOfUnusedSetting(const FixedFact& fact) {
   log_.warn("setting_not_used", {{"key", fact.key},
                                  {"configured", fact.configured},
                                  {"cluster", fact.cluster},

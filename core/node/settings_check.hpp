@@ -40,7 +40,7 @@ class SettingsCheck final : public ClusterObserver {
 
  private:
   void compare(const ClusterState& state);
-  void tell(const FixedFact& fact);
+  void warnOfUnusedSetting(const FixedFact& fact);
   void warnOfQuota(const ClusterState& state);
   void warnOfStrangers(const ClusterState& state);
 

@@ -65,12 +65,12 @@ class FailoverRelief {
                                                           : 0);
     for (std::size_t failed = 0; failed < weights.size(); ++failed) {
       const std::int64_t rest = std::max<std::int64_t>(total - weights[failed], 1);
-      for (std::size_t heir = 0; heir < weights.size(); ++heir) {
-        const std::int64_t share = weights[heir] * owners_.size();
+      for (std::size_t successor = 0; successor < weights.size(); ++successor) {
+        const std::int64_t share = weights[successor] * owners_.size();
         const std::int64_t limit =
             std::max((share + rest - 1) / rest, share * kToleratedPercent / 100 / rest);
-        excess_[failed * weights.size() + heir] -=
-            weights[heir] == 0 ? owners_.size() : limit - primaries[heir];
+        excess_[failed * weights.size() + successor] -=
+            weights[successor] == 0 ? owners_.size() : limit - primaries[successor];
       }
     }
   }

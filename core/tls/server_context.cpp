@@ -10,10 +10,10 @@ constexpr std::chrono::seconds kBetweenLooks{1};
 }  // namespace
 
 // The stamps are taken first, so that the next check finds a change made while the files were being read.
-ServerContext::ServerContext(Files files, ClientCertificates clients, Tell tell)
+ServerContext::ServerContext(Files files, ClientCertificates clients, OnReload onReload)
     : files_(std::move(files)),
       clients_(clients),
-      tell_(std::move(tell)),
+      onReload_(std::move(onReload)),
       stamps_(files_),
       present_(Context::forServer(files_, clients_)) {}
 
@@ -27,10 +27,10 @@ std::shared_ptr<const Context> ServerContext::at(Time now) {
   try {
     present_ = Context::forServer(files_, clients_);
     refusesFiles_ = false;
-    tell_({News::What::Taken, present_->warning()});
+    onReload_({News::What::Taken, present_->warning()});
   } catch (const FileError& error) {
     refusesFiles_ = true;
-    tell_({News::What::Refused, error.what()});
+    onReload_({News::What::Refused, error.what()});
   }
   return present_;
 }

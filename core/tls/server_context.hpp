@@ -21,12 +21,12 @@ class ServerContext {
     What what;
     std::string text;  // This is the reason for Refused. For Taken, it is a warning or empty.
   };
-  using Tell = std::function<void(const News&)>;
+  using OnReload = std::function<void(const News&)>;
   using Time = std::chrono::steady_clock::time_point;
 
-  // Throws SetupError if the files cannot be used. `tell` is called only for later changes, inside at() and
-  // with the lock held.
-  ServerContext(Files files, ClientCertificates clients, Tell tell);
+  // Throws SetupError if the files cannot be used. `onReload` is called only for later changes, inside at()
+  // and with the lock held.
+  ServerContext(Files files, ClientCertificates clients, OnReload onReload);
 
   // Returns the current context. Checks the files first, at most once per second.
   std::shared_ptr<const Context> at(Time now);
@@ -36,7 +36,7 @@ class ServerContext {
  private:
   const Files files_;
   const ClientCertificates clients_;
-  const Tell tell_;
+  const OnReload onReload_;
   std::atomic<bool> refusesFiles_{false};
   std::mutex mutex_;  // This guards the members below.
   FileStamps stamps_;

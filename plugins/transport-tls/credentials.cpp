@@ -102,14 +102,15 @@ void CredentialWatch::tellValidity() {
   const system_clock::time_point now = system_clock::now();
   const seconds left = own.ends - floor<seconds>(now);
   host_.gauge("certificate_seconds_left", static_cast<double>(left.count()));
-  const auto tell = [this](const char* begin, const char* end, const std::optional<tls::Period>& period) {
+  const auto setGauges = [this](const char* begin, const char* end,
+                                const std::optional<tls::Period>& period) {
     if (!period) return;
     host_.gauge(begin, static_cast<double>(period->begins.time_since_epoch().count()));
     host_.gauge(end, static_cast<double>(period->ends.time_since_epoch().count()));
   };
-  tell("certificate_begin_seconds", "certificate_end_seconds", present_.context->own());
-  tell("authority_begin_seconds", "authority_end_seconds",
-       present_.context->nextAuthority(floor<seconds>(now)));
+  setGauges("certificate_begin_seconds", "certificate_end_seconds", present_.context->own());
+  setGauges("authority_begin_seconds", "authority_end_seconds",
+            present_.context->nextAuthority(floor<seconds>(now)));
   const Validity validity = validityOf(own, now);
   if (std::exchange(told_, validity) == validity && host_.now() < tellAgainAt_) return;
   tellAgainAt_ = host_.now() + kRemindAfter;

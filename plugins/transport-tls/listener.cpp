@@ -38,13 +38,13 @@ Listener::Listener(Wiring& wiring, Accepted accepted)
     watches_.emplace_back(wiring.poller, socket.descriptor(), [this, &socket] { accept(socket); });
 }
 
-void Listener::charge(std::uint64_t time) { owe(time * kTimePerHandshakeTime); }
+void Listener::charge(std::uint64_t time) { addToBucket(time * kTimePerHandshakeTime); }
 
 void Listener::refund(std::uint64_t time) {
   paidUntil_ -= std::min(paidUntil_, time * kTimePerHandshakeTime);
 }
 
-void Listener::owe(std::uint64_t time) {
+void Listener::addToBucket(std::uint64_t time) {
   const std::uint64_t now = host_.now();
   paidUntil_ = std::min(std::max(paidUntil_, now) + time, now + kMaxDebt);
 }
@@ -58,7 +58,7 @@ void Listener::accept(const net::Socket& listening) {
       if (noRoom) pauseUntil(host_.now() + kPauseWithoutDescriptors);
       return;
     }
-    owe(kTimePerAccept);
+    addToBucket(kTimePerAccept);
     std::string source = sourceOf(*socket);
     accepted_(std::move(*socket), std::move(source));
   }

@@ -28,7 +28,7 @@ class Listener {
   void refund(std::uint64_t time);
 
  private:
-  void owe(std::uint64_t time);
+  void addToBucket(std::uint64_t time);
   void accept(const net::Socket& listening);
   void pauseUntil(std::uint64_t when);
   void want(std::uint32_t events);

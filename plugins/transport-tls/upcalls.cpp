@@ -19,22 +19,22 @@ void Upcalls::add(Upcall upcall) {
 void Upcalls::deliver() {
   soon_.cancel();
   waiting_.swap(delivered_);
-  for (Upcall& upcall : delivered_) std::visit([this](auto& what) { tell(what); }, upcall);
+  for (Upcall& upcall : delivered_) std::visit([this](auto& what) { callHost(what); }, upcall);
   delivered_.clear();
 }
 
-void Upcalls::tell(Received& received) const {
+void Upcalls::callHost(Received& received) const {
   ck_buf message = received.message.release();
   table_->recv(host_.raw()->cx, received.from, received.lane, &message);
 }
 
-void Upcalls::tell(const PeerChanged& change) const {
+void Upcalls::callHost(const PeerChanged& change) const {
   if (!change.why) return table_->peer(host_.raw()->cx, change.member, change.up ? 1 : 0, nullptr);
   const ck_error why = makeError(change.why->status(), change.why->what(), change.why->osErrno());
   table_->peer(host_.raw()->cx, change.member, 0, &why);
 }
 
-void Upcalls::tell(const Writable& writable) const {
+void Upcalls::callHost(const Writable& writable) const {
   table_->writable(host_.raw()->cx, writable.member, writable.lane);
 }
 

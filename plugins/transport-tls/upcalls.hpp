@@ -38,9 +38,9 @@ class Upcalls {
   void deliver();
 
  private:
-  void tell(Received& received) const;
-  void tell(const PeerChanged& change) const;
-  void tell(const Writable& writable) const;
+  void callHost(Received& received) const;
+  void callHost(const PeerChanged& change) const;
+  void callHost(const Writable& writable) const;
 
   const Host host_;
   const ck_transport_host_1* const table_;

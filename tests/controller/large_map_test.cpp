@@ -54,12 +54,12 @@ TEST(LargeMap, OwnershipFindsAPartitionToPromoteBeyondItsFirstBatch) {
   std::vector<PartitionMap::Entry> entries(Ownership::kBatchSize, {{MemberId(1)}, Epoch(1)});
   entries.push_back({{MemberId(2), MemberId(1)}, Epoch(1)});
   state.partitions = std::make_shared<const PartitionMap>(entries, Epoch(1));
-  const std::vector<PlacementNode> heirs{{MemberId(1), "node-1", ""}};
+  const std::vector<PlacementNode> candidates{{MemberId(1), "node-1", ""}};
   Ownership ownership;
   ownership.count(state);
-  ownership.examine(state, heirs);
+  ownership.examine(state, candidates);
   EXPECT_FALSE(ownership.isCurrent());
-  ownership.examine(state, heirs);
+  ownership.examine(state, candidates);
   EXPECT_TRUE(ownership.isCurrent());
   EXPECT_TRUE(ownership.needsPromotion());
 }

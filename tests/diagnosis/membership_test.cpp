@@ -58,7 +58,7 @@ TEST(StandingRisks, DoNotFailTheCheck) {
   JsonText json;
   writeSubjects(json.beginObject(), subjects);
   EXPECT_THAT(json.endObject().take(), HasSubstr("answer; warning: no seed of n2"));
-  EXPECT_TRUE(isWell(subjects));
+  EXPECT_TRUE(isHealthy(subjects));
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ class GroupNames : public ZoneTest {
 };
 
 TEST_F(GroupNames, LeadToTheHolderOfAPartitionOrAKey) {
-  EXPECT_EQ(ask("p3.partition.mail.group.consul").code, Code::NoSuchName);
+  EXPECT_EQ(ask("p3.partition.mail.group.consul").code, Code::NxDomain);
   const LogIndex before = Zone::changedAt(state());
   run(AssignPartitions{"mail", {{"partition-3", "ann"}}});
   EXPECT_GT(Zone::changedAt(state()), before);
@@ -36,8 +36,8 @@ TEST_F(GroupNames, LeadToTheHolderOfATaskInAnyCase) {
 
 TEST_F(GroupNames, AboveThoseOfWorkersAreNoWrongNames) {
   for (const char* name : {"group.consul", "key.mail.group.consul", "org.task.jobs.group.consul"})
-    EXPECT_EQ(ask(name).code, Code::Fine) << name;
-  EXPECT_EQ(ask("post.group.consul").code, Code::NoSuchName);
+    EXPECT_EQ(ask(name).code, Code::NoError) << name;
+  EXPECT_EQ(ask("post.group.consul").code, Code::NxDomain);
 }
 
 }  // namespace

@@ -39,9 +39,9 @@ TEST_F(HostNames, FollowsAnAliasInTheZoneToItsAddresses) {
 TEST_F(HostNames, ReturnsTheCodeOfTheLastNameWhenAnAliasDangles) {
   addAt("dangling", "gone.service.consul");
   addAt("apex", "consul");
-  EXPECT_EQ(ask("dangling.service.consul").code, Code::NoSuchName);
+  EXPECT_EQ(ask("dangling.service.consul").code, Code::NxDomain);
   EXPECT_EQ(answers("dangling.service.consul").size(), 1U);
-  EXPECT_EQ(ask("apex.service.consul").code, Code::Fine);
+  EXPECT_EQ(ask("apex.service.consul").code, Code::NoError);
 }
 
 TEST_F(HostNames, ReturnsTheNodesAddressWhenAliasesFormALoop) {

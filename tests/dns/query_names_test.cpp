@@ -34,8 +34,8 @@ TEST_F(QueryNames, LeadToTheInstancesWithTheTtlOfTheQuery) {
   EXPECT_EQ(hostsOf("shop.EU"), "78");
   EXPECT_EQ(ask("1.query.dc1.consul").answers.at(0).ttl, 60U);
   EXPECT_EQ(ask("_1._tcp.query.consul", Type::Srv).answers.at(1).ttl, 60U);
-  EXPECT_EQ(ask("shop.query.consul").code, Code::NoSuchName);
-  for (const char* above : {"query.consul", "_tcp.query.consul"}) EXPECT_EQ(ask(above).code, Code::Fine);
+  EXPECT_EQ(ask("shop.query.consul").code, Code::NxDomain);
+  for (const char* above : {"query.consul", "_tcp.query.consul"}) EXPECT_EQ(ask(above).code, Code::NoError);
 }
 
 TEST_F(QueryNames, SelectByTagsMetaAndChecks) {
@@ -64,12 +64,12 @@ TEST_F(QueryNames, TakeTheExactNameThenTheLongestTemplate) {
   EXPECT_EQ(hostsOf("WEB"), "78");
   EXPECT_EQ(hostsOf("web-us"), "8");
   EXPECT_EQ(hostsOf("web-u"), "7");
-  EXPECT_EQ(ask("2.query.consul").code, Code::NoSuchName) << "a template has no response for its id";
+  EXPECT_EQ(ask("2.query.consul").code, Code::NxDomain) << "a template has no response for its id";
 }
 
 TEST_F(QueryNames, FailForATemplateThatThisNodeCannotRead) {
   set({.id = "1", .isTemplate = true, .regexp = "(", .service = "web"});
-  EXPECT_EQ(ask("web.query.consul").code, Code::Broken);
+  EXPECT_EQ(ask("web.query.consul").code, Code::ServFail);
 }
 
 }  // namespace

@@ -80,7 +80,7 @@ class DnsRecursors : public testing::Test {
   static std::string responseTo(const std::string& packet, Code code, char host, std::uint32_t ttl) {
     const auto reply = answerPacket(packet, true, [&](const Question& asked) {
       Answer answer{code};
-      if (code == Code::Fine && asked.type == Type::A)
+      if (code == Code::NoError && asked.type == Type::A)
         answer.answers.push_back({.name = asked.name, .address = {9, 0, 0, host}, .ttl = ttl});
       return answer;
     });
@@ -111,9 +111,9 @@ class DnsRecursors : public testing::Test {
 };
 
 TEST_F(DnsRecursors, AreAskedOnceAndTheNextOneWhenOneFails) {
-  EXPECT_EQ(lookUp("db", Code::Broken, Code::Fine, 7), 7);
-  EXPECT_EQ(lookUp("db.other", Code::Fine, Code::Fine, 8), 7) << "the address is kept";
-  EXPECT_EQ(lookUp("gone", Code::NoSuchName, Code::NoSuchName, 0), 0);
+  EXPECT_EQ(lookUp("db", Code::ServFail, Code::NoError, 7), 7);
+  EXPECT_EQ(lookUp("db.other", Code::NoError, Code::NoError, 8), 7) << "the address is kept";
+  EXPECT_EQ(lookUp("gone", Code::NxDomain, Code::NxDomain, 0), 0);
   EXPECT_EQ(failures_, 0);
 }
 
@@ -129,7 +129,7 @@ TEST_F(DnsRecursors, HoldUpNoOtherQuestionAndKeptAnswersChangeTheirOrder) {
     firsts.insert(parseRecords(client_.receive()).at(0).data.at(3));
   }
   EXPECT_THAT(firsts, testing::ElementsAre(1, 2));
-  EXPECT_EQ(serve(waiting, Code::Fine, Code::Fine, 7), 7);
+  EXPECT_EQ(serve(waiting, Code::NoError, Code::NoError, 7), 7);
 }
 
 TEST_F(DnsRecursors, AreNotBelievedWithAnotherIdOrName) {
@@ -138,16 +138,17 @@ TEST_F(DnsRecursors, AreNotBelievedWithAnotherIdOrName) {
   std::string otherId = asked, otherName = asked;
   otherId[0] = static_cast<char>(~asked[0]);
   otherName[13] = 'x';
-  for (const std::string& other : {otherId, otherName}) first_.send(responseTo(other, Code::Fine, 66, 300));
+  for (const std::string& other : {otherId, otherName})
+    first_.send(responseTo(other, Code::NoError, 66, 300));
   first_.send("garbage");
-  EXPECT_EQ(serve(client_, Code::Fine, Code::Fine, 7), 7);
+  EXPECT_EQ(serve(client_, Code::NoError, Code::NoError, 7), 7);
 }
 
 TEST_F(DnsRecursors, AreAskedAgainAfterTheTtlAndTheirLastWordOutlivesAnOutage) {
-  EXPECT_EQ(lookUp("db", Code::Fine, Code::Fine, 7, 0), 7);
-  EXPECT_TRUE(test::eventually([&] { return lookUp("db", Code::Fine, Code::Fine, 8, 0) == 8; }));
+  EXPECT_EQ(lookUp("db", Code::NoError, Code::NoError, 7, 0), 7);
+  EXPECT_TRUE(test::eventually([&] { return lookUp("db", Code::NoError, Code::NoError, 8, 0) == 8; }));
   EXPECT_TRUE(test::eventually([&] {
-    EXPECT_EQ(lookUp("db", Code::Broken, Code::Refused, 0), 8);
+    EXPECT_EQ(lookUp("db", Code::ServFail, Code::Refused, 0), 8);
     return failures_ == 1;
   }));
 }

@@ -19,7 +19,7 @@ class DnsServer : public testing::Test {
   DnsServer() { server_.start(); }
 
   static Answer one(Zone&, const Question& asked) {
-    return {Code::Fine, {{asked.name, Type::A, std::string{10, 0, 0, 7}}}};
+    return {Code::NoError, {{asked.name, Type::A, std::string{10, 0, 0, 7}}}};
   }
   net::Socket connect(int type) const {
     net::Socket socket = net::Socket::owning(::socket(AF_INET, type | SOCK_CLOEXEC, 0));

@@ -35,25 +35,25 @@ TEST_F(ZoneTest, TagsChooseInstances) {
   EXPECT_EQ(answers("_web._tcp.service.consul", Type::Srv).size(), 2U);
   EXPECT_EQ(answers("_web._tcp.consul", Type::Srv).size(), 2U);
   EXPECT_EQ(answers("_web._eu.service.consul", Type::Srv).size(), 1U);
-  EXPECT_EQ(ask("us.web.service.consul").code, Code::NoSuchName);
+  EXPECT_EQ(ask("us.web.service.consul").code, Code::NxDomain);
 }
 
 TEST_F(ZoneTest, WhoeverIsCriticalIsLeftOutAndAWarningLowersTheWeight) {
   add("node-1", {"web", "a", "10.0.0.7", 80, {}, {}}, CheckStatus::Critical);
-  EXPECT_EQ(ask("web.service.consul").code, Code::NoSuchName);
+  EXPECT_EQ(ask("web.service.consul").code, Code::NxDomain);
   add("node-2", {"web", "b", "10.0.0.8", 80, {}, {}}, CheckStatus::Warning);
   EXPECT_EQ(answers("web.service.consul").size(), 1U);
   run(status(2, NodeStatus::Down));
-  EXPECT_EQ(ask("web.service.consul").code, Code::NoSuchName) << "its node is down";
+  EXPECT_EQ(ask("web.service.consul").code, Code::NxDomain) << "its node is down";
 }
 
 TEST_F(ZoneTest, ANameWithoutThisTypeIsNoWrongName) {
   add("node-1", {"web", "a", "10.0.0.7", 80, {}, {}});
   const Answer answer = ask("web.service.consul", Type::Aaaa);
-  EXPECT_EQ(answer.code, Code::Fine);
+  EXPECT_EQ(answer.code, Code::NoError);
   EXPECT_THAT(answer.answers, IsEmpty());
   EXPECT_EQ(answer.authority.at(0).type, Type::Soa);
-  EXPECT_EQ(ask("web.service.consul", Type::Txt).code, Code::Fine);
+  EXPECT_EQ(ask("web.service.consul", Type::Txt).code, Code::NoError);
 }
 
 TEST_F(ZoneTest, AServiceMayHaveAHostName) {
@@ -70,14 +70,14 @@ TEST_F(ZoneTest, NodesHaveNamesAddressesAndTheirZone) {
   EXPECT_THAT(answers("2.0.0.10.in-addr.arpa", Type::Ptr),
               ElementsAre("2.0.0.10.in-addr.arpa PTR node-2.node.dc1.consul"));
   EXPECT_THAT(answers("0a000007.addr.dc1.consul"), ElementsAre("0a000007.addr.dc1.consul A 10.0.0.7"));
-  EXPECT_EQ(ask("0a00007.addr.consul").code, Code::NoSuchName);
+  EXPECT_EQ(ask("0a00007.addr.consul").code, Code::NxDomain);
 }
 
 TEST_F(ZoneTest, OwnsNoReverseNamesButThoseOfItsNodes) {
   for (const char* name : {"9.0.0.10.in-addr.arpa", "0.0.10.in-addr.arpa", "ip6.arpa"})
     EXPECT_EQ(ask(name, Type::Ptr).code, Code::Refused) << name;
   const Answer other = ask("2.0.0.10.in-addr.arpa", Type::Txt);
-  EXPECT_EQ(other.code, Code::Fine);
+  EXPECT_EQ(other.code, Code::NoError);
   EXPECT_EQ(textOf(other.authority.at(0)), "2.0.0.10.in-addr.arpa SOA");
 }
 
@@ -95,8 +95,8 @@ TEST_F(ZoneTest, OwnersOfAPartitionAndOfAKeyHaveNames) {
   // 0000000b is 11, and 11 % 4 is 3.
   EXPECT_THAT(answers("kv.primary.0000000B.key.consul"),
               ElementsAre("kv.primary.0000000B.key.consul A 10.0.0.2"));
-  EXPECT_EQ(ask("kv.primary.p4.partition.consul").code, Code::NoSuchName);
-  EXPECT_EQ(ask("x.kv.primary.p3.partition.consul").code, Code::NoSuchName);
+  EXPECT_EQ(ask("kv.primary.p4.partition.consul").code, Code::NxDomain);
+  EXPECT_EQ(ask("x.kv.primary.p3.partition.consul").code, Code::NxDomain);
 }
 
 TEST_F(ZoneTest, AServiceWithDotsInItsNameIsFoundAtTheOwners) {
@@ -137,12 +137,12 @@ TEST_F(ZoneTest, TheDomainItselfSaysWhoServesIt) {
   EXPECT_THAT(answers("consul", Type::Soa), ElementsAre("consul SOA"));
   EXPECT_THAT(answers("ns.consul"), ElementsAre("ns.consul A 10.0.0.1"));
   EXPECT_EQ(ask("example.com").code, Code::Refused);
-  EXPECT_EQ(ask("x.query.consul").code, Code::NoSuchName);
+  EXPECT_EQ(ask("x.query.consul").code, Code::NxDomain);
 }
 
 TEST_F(ZoneTest, AResolverThatAsksLabelByLabelIsNotTurnedAway) {
   for (const char* name : {"dc1.consul", "service.dc1.consul", "_tcp.service.consul", "partition.consul"}) {
-    EXPECT_EQ(ask(name).code, Code::Fine) << name;
+    EXPECT_EQ(ask(name).code, Code::NoError) << name;
     EXPECT_THAT(answers(name), IsEmpty());
   }
 }

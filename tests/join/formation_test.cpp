@@ -12,7 +12,7 @@ const std::vector<std::string> kSeeds = {"b:1", "a:1", "c:1"};
 
 Asker nodeAt(const std::string& address) { return {address, MemberId(address.front()), 1, {}}; }
 
-SeedAnswer emptyAt(const std::string& address, const std::string& founder = "a:1") {
+SeedResponse emptyAt(const std::string& address, const std::string& founder = "a:1") {
   ScannedPeer seen;
   seen.peer.member = nodeAt(address).member;
   seen.boot = 1;
@@ -20,19 +20,19 @@ SeedAnswer emptyAt(const std::string& address, const std::string& founder = "a:1
   return {address, seen};
 }
 
-SeedAnswer memberAt(const std::string& address) {
-  SeedAnswer answer = emptyAt(address);
+SeedResponse memberAt(const std::string& address) {
+  SeedResponse answer = emptyAt(address);
   answer.seen->founder.reset();
   return answer;
 }
 
-std::string waitsFor(const std::string& self, const std::vector<SeedAnswer>& answers) {
-  return whyNotFound(answers, nodeAt(self)).value_or("nothing");
+std::string waitsFor(const std::string& self, const std::vector<SeedResponse>& answers) {
+  return whyNotBootstrap(answers, nodeAt(self)).value_or("nothing");
 }
 
 TEST(Founding, IsTheFirstAddressesTaskOnly) {
-  EXPECT_EQ(founderAmong(kSeeds), "a:1");
-  const std::vector<SeedAnswer> all = {emptyAt("b:1"), emptyAt("a:1"), emptyAt("c:1")};
+  EXPECT_EQ(bootstrapSeedAmong(kSeeds), "a:1");
+  const std::vector<SeedResponse> all = {emptyAt("b:1"), emptyAt("a:1"), emptyAt("c:1")};
   EXPECT_EQ(waitsFor("a:1", all), "nothing");
   EXPECT_THAT(waitsFor("b:1", all), HasSubstr("a:1, the first of the seeds, has to bootstrap the cluster"));
   EXPECT_THAT(waitsFor("c:1", all), HasSubstr("a:1"));
@@ -61,13 +61,13 @@ TEST(Founding, DoesNotHappenTwiceWhenSeedsDiffer) {
 // As in a template for one node; but a name may stand for many nodes, of which it has reached itself.
 TEST(Founding, OfOneSeedIsForTheNodeThatHasThisAddress) {
   EXPECT_EQ(waitsFor("a:1", {{"a:1", {}}}), "nothing");
-  SeedAnswer name = emptyAt("a:1");
+  SeedResponse name = emptyAt("a:1");
   name.seed = "all-nodes:1";
   EXPECT_THAT(waitsFor("a:1", {name}), HasSubstr("all-nodes:1 is this node itself"));
 }
 
 TEST(Founding, KnowsTheNodeItselfByWhoAnswers) {
-  SeedAnswer self = emptyAt("a:1");
+  SeedResponse self = emptyAt("a:1");
   self.seed = "a.example:1";
   EXPECT_EQ(waitsFor("a:1", {self, emptyAt("b.example:1")}), "nothing");
 }

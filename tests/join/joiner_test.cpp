@@ -65,7 +65,8 @@ TEST(Joiner, DoesNotAskASeedOfAnEarlierReleaseThatHasOtherPlugins) {
 
 TEST(Joiner, SuspectsTheWrongPortWhenASeedDoesNotSpeakHttp) {
   const AnsweringServer seed([](const std::string&) { return std::string("\xff\x01\x7f\r\n\r\n"); });
-  const auto result = PeerClient({}, {}).lookAt(seed.address(), {}, std::make_shared<http::AbortSwitch>());
+  const auto result =
+      PeerClient({}, {}).fetchStatus(seed.address(), {}, std::make_shared<http::AbortSwitch>());
   EXPECT_TRUE(std::get<1>(result).mayBeOtherPort);
 }
 

@@ -61,8 +61,8 @@ class Asking : public testing::Test {
   // "node-1", or why nobody was seen.
   static std::string look(const http::ClusterSecrets& own, const std::string& address) {
     const auto answer =
-        PeerClient({}, own).lookAt(address, kAsker, std::make_shared<const http::AbortSwitch>());
-    const auto* nobody = std::get_if<NobodyThere>(&answer);
+        PeerClient({}, own).fetchStatus(address, kAsker, std::make_shared<const http::AbortSwitch>());
+    const auto* nobody = std::get_if<PeerStatusFailure>(&answer);
     return nobody != nullptr ? nobody->reason : std::get<ScannedPeer>(answer).node;
   }
   static std::variant<JoinAcceptance, JoinRefusal> join(const http::ClusterSecrets& own,

@@ -15,7 +15,7 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 using testing::UnorderedElementsAre;
 using Target = PeerScanRound::Target;
-using Whom = PeerScanRound::Whom;
+using ScanScope = PeerScanRound::ScanScope;
 
 std::string addressOf(int number) { return nodeSpec(number).httpAddress; }
 Target at(int number) { return {addressOf(number), nodeSpec(number).id}; }
@@ -27,24 +27,24 @@ class LookoutRoundIn : public StateFixture {
     create();
     for (int number = 2; number <= count; ++number) addActive(number);
   }
-  std::vector<Target> next(Whom whom) { return round_.next(state(), whom); }
+  std::vector<Target> next(ScanScope scope) { return round_.next(state(), scope); }
 
   PeerScanRound round_{MemberId(1), addressOf(1), {}};
 };
 
 TEST_F(LookoutRoundIn, EverybodyIsAllOthersAndNeverTheNodeItself) {
   createOf(3);
-  EXPECT_THAT(next(Whom::Everybody), UnorderedElementsAre(at(2), at(3)));
-  EXPECT_THAT(next(Whom::Everybody), UnorderedElementsAre(at(2), at(3))) << "each time";
+  EXPECT_THAT(next(ScanScope::All), UnorderedElementsAre(at(2), at(3)));
+  EXPECT_THAT(next(ScanScope::All), UnorderedElementsAre(at(2), at(3))) << "each time";
 }
 
 TEST_F(LookoutRoundIn, TheSilentAreThoseThatTheClusterDoesNotHear) {
   createOf(6);
-  EXPECT_THAT(next(Whom::TheSilent), IsEmpty());
+  EXPECT_THAT(next(ScanScope::DownOrSuspect), IsEmpty());
   ASSERT_TRUE(run(status(2, NodeStatus::Suspect)).applied());
   ASSERT_TRUE(run(status(3, NodeStatus::Suspect)).applied());
   ASSERT_TRUE(run(status(3, NodeStatus::Down)).applied());
-  EXPECT_THAT(next(Whom::TheSilent), UnorderedElementsAre(at(2), at(3)));
+  EXPECT_THAT(next(ScanScope::DownOrSuspect), UnorderedElementsAre(at(2), at(3)));
 }
 
 TEST_F(LookoutRoundIn, CallsSeedsStaleOnlyWhenNoneLeadsToALiveMember) {
@@ -80,27 +80,27 @@ TEST_F(LookoutRoundIn, BlamesALoneVoterOnlyForAnUnknownMemberOrALongerLog) {
 
 TEST_F(LookoutRoundIn, ANodeAloneHasNowhereToLook) {
   createOf(1);
-  EXPECT_THAT(next(Whom::Everybody), IsEmpty());
+  EXPECT_THAT(next(ScanScope::All), IsEmpty());
 }
 
 TEST_F(LookoutRoundIn, ANodeThatHasMovedLooksWhereTheClusterHasIt) {
   createOf(2);
   PeerScanRound moved(MemberId(1), "10.0.0.9:1", {});
-  EXPECT_THAT(moved.next(state(), Whom::TheSilent), ElementsAre(at(1)));
+  EXPECT_THAT(moved.next(state(), ScanScope::DownOrSuspect), ElementsAre(at(1)));
 }
 
 TEST_F(LookoutRoundIn, SeedsThatAreNoNodesAddressBelongToEverybody) {
   createOf(2);
   PeerScanRound round(MemberId(1), addressOf(1), {addressOf(1), addressOf(2), "10.0.0.9:1"});
-  EXPECT_THAT(round.next(state(), Whom::Everybody), UnorderedElementsAre(at(2), Target{"10.0.0.9:1"}));
-  EXPECT_THAT(round.next(state(), Whom::TheSilent), IsEmpty());
+  EXPECT_THAT(round.next(state(), ScanScope::All), UnorderedElementsAre(at(2), Target{"10.0.0.9:1"}));
+  EXPECT_THAT(round.next(state(), ScanScope::DownOrSuspect), IsEmpty());
 }
 
 TEST_F(LookoutRoundIn, InALargeClusterAFewRoundsReachEverybody) {
   createOf(31);
   std::map<std::string, int> asked;
   for (int look = 0; look < 4; ++look) {
-    const auto targets = next(Whom::Everybody);
+    const auto targets = next(ScanScope::All);
     EXPECT_EQ(targets.size(), 8u);
     for (const Target& target : targets) ++asked[target.address];
   }

@@ -39,7 +39,7 @@ Cluster::Cluster(Trial& trial, int voters, const ck_component* component, int fi
 
 // Ends the rule as unusable if the plugin's engine does not accept writes.
 void Cluster::awaitEngine(ConsensusNode& founder) {
-  std::optional<EngineSight> engine = engineOf(founder.instance());
+  std::optional<ReportedEngineStatus> engine = engineOf(founder.instance());
   if (!engine) return;
   quorumOutside_ = engine->quorumOutside();
   const auto settled = [&] {

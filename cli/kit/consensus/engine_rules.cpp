@@ -12,15 +12,15 @@
 namespace clusterkit::kit::consensus_rules {
 namespace {
 
-EngineSight sightOf(const Instance& instance) {
-  std::optional<EngineSight> sight = engineOf(instance);
-  if (!sight) skip("the consensus does not offer " CK_CONSENSUS_ENGINE);
-  return *std::move(sight);
+ReportedEngineStatus requireEngineStatus(const Instance& instance) {
+  std::optional<ReportedEngineStatus> reported = engineOf(instance);
+  if (!reported) skip("the consensus does not offer " CK_CONSENSUS_ENGINE);
+  return *std::move(reported);
 }
 
 // Skips the rule unless the quorum is external.
-EngineSight factsBeforeStart(Trial& trial) {
-  EngineSight facts = sightOf(Instance(trial, {}));
+ReportedEngineStatus factsBeforeStart(Trial& trial) {
+  ReportedEngineStatus facts = requireEngineStatus(Instance(trial, {}));
   if (!facts.quorumOutside()) skip("the nodes of the consensus vote");
   return facts;
 }
@@ -28,21 +28,22 @@ EngineSight factsBeforeStart(Trial& trial) {
 void awaitHolders(Trial& trial, Cluster& cluster, const std::string& which) {
   std::set<std::uint64_t> running;
   for (const ConsensusNode* node : cluster.running()) running.insert(node->identity().member);
-  trial.loop().expect([&] { return sightOf(cluster.awaitLeader().instance()).holders == running; },
-                      "the leader to tell that " + which + " hold a lease");
+  trial.loop().expect(
+      [&] { return requireEngineStatus(cluster.awaitLeader().instance()).holders == running; },
+      "the leader to tell that " + which + " hold a lease");
 }
 
 }  // namespace
 
 void leases(Trial& trial) {
-  const EngineSight facts = factsBeforeStart(trial);
+  const ReportedEngineStatus facts = factsBeforeStart(trial);
   const auto allowed = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; };
   if (facts.name.empty() || !std::ranges::all_of(facts.name, allowed))
     breach("the name of the engine is " + inQuotes(facts.name) + "; allowed: a-z, 0-9 and -");
   if (facts.told.failover == 0) breach("the failover time of the engine is 0");
   Cluster cluster(trial, 3);
   awaitHolders(trial, cluster, "all three members");
-  const EngineSight running = sightOf(cluster.awaitLeader().instance());
+  const ReportedEngineStatus running = requireEngineStatus(cluster.awaitLeader().instance());
   if (running.name != facts.name || !running.quorumOutside())
     breach("the name of the engine or CK_ENGINE_QUORUM_OUTSIDE has changed since the start");
   if (running.stopsWrites())

@@ -20,24 +20,24 @@ std::string endedText(const char* text, std::size_t capacity, const char* field)
 
 }  // namespace
 
-std::optional<EngineSight> engineOf(const Instance& instance) {
+std::optional<ReportedEngineStatus> engineOf(const Instance& instance) {
   if (instance.find(CK_CONSENSUS_ENGINE) == nullptr) return std::nullopt;
   const auto& table = instance.table<ck_consensus_engine_1>(CK_CONSENSUS_ENGINE);
   std::array<std::uint64_t, 2 * std::size_t{kMaxTrialNodes}> holders{};
-  EngineSight sight;
-  ck_engine_status& told = sight.told;
+  ReportedEngineStatus reported;
+  ck_engine_status& told = reported.told;
   told.size = sizeof told;
   told.holders_out = holders.data();
   told.holders_capacity = holders.size();
   const InCall call("status of the engine");
   expectStatus(table.status(instance.self(), &told), CK_OK, "status of the engine");
   told.holders_out = nullptr;
-  sight.name = endedText(told.name, sizeof told.name, "name");
-  sight.text = endedText(told.text, sizeof told.text, "text");
+  reported.name = endedText(told.name, sizeof told.name, "name");
+  reported.text = endedText(told.text, sizeof told.text, "text");
   if ((told.flags & CK_ENGINE_HOLDERS_KNOWN) != 0)
-    sight.holders.emplace(holders.data(),
-                          holders.data() + std::min<std::size_t>(told.holders_count, holders.size()));
-  return sight;
+    reported.holders.emplace(holders.data(),
+                             holders.data() + std::min<std::size_t>(told.holders_count, holders.size()));
+  return reported;
 }
 
 std::string stateBytes(std::size_t position) { return Random(position).bytes(3000); }

@@ -37,7 +37,7 @@ struct Identity {
 };
 
 // The status that a plugin reports through the table CK_CONSENSUS_ENGINE.
-struct EngineSight {
+struct ReportedEngineStatus {
   ck_engine_status told{};  // Its `holders_out` is null.
   std::string name, text;
   // The members that hold a lease; unset if the plugin does not know them.
@@ -49,7 +49,7 @@ struct EngineSight {
   }
 };
 // Asks the instance for its engine's status. Returns nothing if it does not offer the table.
-std::optional<EngineSight> engineOf(const Instance& instance);
+std::optional<ReportedEngineStatus> engineOf(const Instance& instance);
 
 // Returns the snapshot data of a state that consists of `position` commands.
 std::string stateBytes(std::size_t position);

@@ -17,8 +17,8 @@ std::string maxAgeProblem(Duration maxAge, bool hasCallback) {
 }
 
 std::function<void(bool)> changesOnly(std::function<void(bool)> onStale) {
-  return [tell = std::move(onStale), told = std::make_shared<std::atomic<bool>>(false)](bool stale) {
-    if (told->exchange(stale) != stale && tell) tell(stale);
+  return [callback = std::move(onStale), told = std::make_shared<std::atomic<bool>>(false)](bool stale) {
+    if (told->exchange(stale) != stale && callback) callback(stale);
   };
 }
 

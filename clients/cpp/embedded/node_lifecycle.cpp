@@ -157,7 +157,7 @@ void Node::Parts::handleFailure() {
   failureStop.wait_for(kFailureStopTimeout);
   log.flush();
   // The function may destroy this object.
-  if (const auto tell = std::move(onFailure)) tell(error);
+  if (const auto callback = std::move(onFailure)) callback(error);
 }
 
 void Node::Parts::stopNode() {

@@ -24,7 +24,7 @@ class Relay final : public ClusterObserver {
   }
   void onState(const ClusterState& state, Events) override {
     const std::lock_guard lock(mutex_);
-    tell(state);
+    publishMap(state);
   }
   void onRole(Role, Term, MemberId) override {}
   void onMembers(std::span<const Member>, LogIndex) override {}
@@ -34,22 +34,22 @@ class Relay final : public ClusterObserver {
   void answer(const NodeLink::Told& told, RunningNode& node, bool done, const std::string& reason) {
     const std::lock_guard lock(mutex_);
     if (!news_) return;
-    if (done) tell(*node.cluster().reader.state());
+    if (done) publishMap(*node.cluster().reader.state());
     told(done, reason);
   }
 
  private:
-  void tell(const ClusterState& state) {
-    if (state.topologyIndex <= told_ || !news_) return;
-    told_ = state.topologyIndex;
+  void publishMap(const ClusterState& state) {
+    if (state.topologyIndex <= publishedIndex_ || !news_) return;
+    publishedIndex_ = state.topologyIndex;
     map_ = ownershipOf(state, map_);
     news_(map_);
   }
 
   std::mutex mutex_;
-  NodeLink::News news_;  // guarded by mutex_
-  LogIndex told_;        // guarded by mutex_
-  OwnershipMap map_;     // guarded by mutex_
+  NodeLink::News news_;      // guarded by mutex_
+  LogIndex publishedIndex_;  // guarded by mutex_
+  OwnershipMap map_;         // guarded by mutex_
 };
 
 class LinkInside final : public NodeLink {

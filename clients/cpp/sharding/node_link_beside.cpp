@@ -76,11 +76,13 @@ class LinkBeside final : public NodeLink {
 
   void report(StoreReport report, Told told) override {
     run([this, report = std::move(report), told = std::move(told)](http::HttpClient& client) {
-      tell(told, [&] { post(client, report); });
+      runAndReport(told, [&] { post(client, report); });
     });
   }
   void refresh(Told told) override {
-    run([this, told = std::move(told)](http::HttpClient& client) { tell(told, [&] { readMap(client); }); });
+    run([this, told = std::move(told)](http::HttpClient& client) {
+      runAndReport(told, [&] { readMap(client); });
+    });
   }
 
   // Heartbeats have their own thread, because other requests may wait long. Those other requests also report
@@ -141,7 +143,7 @@ class LinkBeside final : public NodeLink {
     while (!workers_.tryRun(task)) std::this_thread::yield();  // The queue is full.
   }
 
-  static void tell(const Told& told, const std::function<void()>& work) {
+  static void runAndReport(const Told& told, const std::function<void()>& work) {
     try {
       work();
     } catch (const std::exception& error) {

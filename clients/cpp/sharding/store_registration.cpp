@@ -78,7 +78,7 @@ void StoreRegistration::tick() {
     if (backoff_.isOver(loop_.now()) && canWrite()) attempt();
     return;
   }
-  const WatchedData::Verdict verdict = data_.judge();
+  const WatchedData::Verdict verdict = data_.evaluateFaults();
   if (verdict == WatchedData::Verdict::Broken || (verdict == WatchedData::Verdict::Doubtful && !canWrite()))
     reportFailure(data_.lastProblem());
 }

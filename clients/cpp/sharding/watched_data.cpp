@@ -61,8 +61,8 @@ void WatchedData::logThrown(std::string_view function, PartitionId partition, st
                                        {"not_logged", std::exchange(said.unsaid, 0)}});
 }
 
-WatchedData::Verdict WatchedData::judge() {
-  Verdict verdict = Verdict::Well;
+WatchedData::Verdict WatchedData::evaluateFaults() {
+  Verdict verdict = Verdict::Healthy;
   for (Faults* faults : {&keeps_, &reads_}) {
     if (faults->count == 0) continue;
     faults->ticks = std::min(faults->ticks + 1, kFaultTicks + 1);

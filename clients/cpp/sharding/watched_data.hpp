@@ -13,7 +13,7 @@ namespace clusterkit {
 class WatchedData final : public StoreData {
  public:
   enum class Verdict : std::uint8_t {
-    Well,
+    Healthy,
     Doubtful,  // One call failed some ticks ago, and none has succeeded since.
     Broken,    // Several calls have failed like that.
   };
@@ -34,7 +34,7 @@ class WatchedData final : public StoreData {
   // Records a failed `keep` that was called through unwatched().
   void keepFailed(PartitionId partition, std::string_view what) { failed("keep", keeps_, partition, what); }
   // Returns the verdict. Call it once per tick. It returns Doubtful only once for a fault.
-  Verdict judge();
+  Verdict evaluateFaults();
   const std::string& lastProblem() const { return problem_; }
   // Forgets all faults.
   void forgive() { keeps_ = reads_ = {}; }

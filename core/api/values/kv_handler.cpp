@@ -144,7 +144,7 @@ Response acquired(const std::string& key, const Outcome& outcome) {
 }
 
 void authorize(const Call& call, const ClusterState& state, const ChangeValues& transaction) {
-  for (const AccessRule& rule : rulesFor(transaction)) {
+  for (const AccessRule& rule : requiredPermissions(transaction)) {
     if (StreamAuthorization(call.by, state, rule).holds(state)) continue;
     const std::string who = call.by.empty() ? "this request" : std::string(call.by);
     throw RequestError(ErrorCode::forbidden, who + " lacks the permission " + textOf(rule), Applied::no);
@@ -220,7 +220,7 @@ void KvHandler::put(Call& call) const {
     refuseRequest("cas, acquire and release are mutually exclusive");
   std::optional<Fence> fence = fenceIn(query);
   if (fence && (taker || holder)) refuseRequest("a fenced write cannot be combined with acquire or release");
-  const Duration ttl = valueTtlIn(query.text("ttl"));
+  const Duration ttl = parseValueTtl(query.text("ttl"));
   if (query.has("ttl") && (taker || holder))
     refuseRequest(
         "ttl cannot be combined with acquire or release; use a session with behavior delete to expire its "
@@ -279,7 +279,7 @@ void KvHandler::removePrefix(Call& call) const {
 void KvHandler::transact(Call& call) const {
   const Query query(call.request.query, {});
   refuseConditions(call.request);
-  ChangeValues transaction = transactionIn(JsonBody(jsonIn(call.request)));
+  ChangeValues transaction = parseValueTransaction(JsonBody(jsonIn(call.request)));
   authorize(call, *api_.reader.state(), transaction);
   WriteOptions options = writeOptions(call);
   auto done = withAnswer<Outcome>(call.responder,

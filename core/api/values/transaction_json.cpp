@@ -32,7 +32,7 @@ ValueCondition parseCondition(const JsonBody& body) {
 ValueOperation parseOperation(const JsonBody& body) {
   if (const auto key = body.text("put")) {
     body.allowOnly({"put", "value", "value_base64", "ttl"});
-    return {OperationKind::Put, *key, parseValueBytes(body), valueTtlIn(body.text("ttl"))};
+    return {OperationKind::Put, *key, parseValueBytes(body), parseValueTtl(body.text("ttl"))};
   }
   for (const OperationKind kind : {OperationKind::Delete, OperationKind::DeletePrefix, OperationKind::Get}) {
     const auto key = body.text(toString(kind));
@@ -75,7 +75,7 @@ void writeResult(JsonText& json, const ValueOperation& operation, const Operatio
 
 }  // namespace
 
-ChangeValues transactionIn(const JsonBody& body) {
+ChangeValues parseValueTransaction(const JsonBody& body) {
   body.allowOnly({"if", "then"});
   ChangeValues transaction{parseEntries(body.objects("if"), "condition", parseCondition),
                            parseEntries(body.objects("then"), "operation", parseOperation)};
@@ -83,7 +83,7 @@ ChangeValues transactionIn(const JsonBody& body) {
   return transaction;
 }
 
-std::vector<AccessRule> rulesFor(const ChangeValues& transaction) {
+std::vector<AccessRule> requiredPermissions(const ChangeValues& transaction) {
   std::vector<AccessRule> rules;
   for (const ValueCondition& condition : transaction.conditions) {
     const std::optional<Fence>& fence = condition.fence;

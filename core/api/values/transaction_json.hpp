@@ -12,9 +12,9 @@
 namespace clusterkit::http {
 
 // Parses a transaction. Throws RequestError or JsonError if it is invalid regardless of the state.
-ChangeValues transactionIn(const JsonBody& body);
+ChangeValues parseValueTransaction(const JsonBody& body);
 // Returns the required permission for each condition and operation.
-std::vector<AccessRule> rulesFor(const ChangeValues& transaction);
+std::vector<AccessRule> requiredPermissions(const ChangeValues& transaction);
 // Returns the response body. `outcome` must have a result for each operation.
 std::string resultsJson(const std::vector<ValueOperation>& operations, const Outcome& outcome);
 

@@ -37,7 +37,7 @@ const std::string& checkedKey(const std::string& key) {
   return key;
 }
 
-Duration valueTtlIn(const std::optional<std::string>& text) {
+Duration parseValueTtl(const std::optional<std::string>& text) {
   if (!text) return {};
   const std::optional<Duration> ttl = parseDuration(*text);
   if (!ttl || !isValueTtl(*ttl))

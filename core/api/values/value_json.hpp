@@ -17,6 +17,6 @@ void writeValueBytes(JsonText& json, std::string_view bytes);
 std::string parseValueBytes(const JsonBody& body);
 
 const std::string& checkedKey(const std::string& key);
-Duration valueTtlIn(const std::optional<std::string>& text);  // returns 0 if `text` is absent
+Duration parseValueTtl(const std::optional<std::string>& text);  // returns 0 if `text` is absent
 
 }  // namespace clusterkit::http

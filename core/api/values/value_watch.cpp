@@ -59,18 +59,18 @@ ValueWatch::Stop ValueWatch::advance(const ClusterState& state, std::size_t byte
                                      std::uint64_t oldCopy) {
   const ClusterId history = historyIdOf(state, oldCopy);
   Turn turn{state, take, bytes};
-  if (cursor_.cluster != history || !giveChanges(turn)) {
+  if (cursor_.cluster != history || !sendChanges(turn)) {
     cursor_ = {history, turn.newest(), false, {}};
     turn.give("reset", itemOf("reset").endObject().take());
   }
   // If the cursor is not at the newest event, this node lags behind it, or its history is about to get the
   // newest changes.
-  if (!cursor_.synced && cursor_.last == turn.newest()) givePresent(turn);
+  if (!cursor_.synced && cursor_.last == turn.newest()) sendCurrentValues(turn);
   return turn.room == 0 ? Stop::Midway : Stop::AtEnd;
 }
 
 // Returns false if a change is no longer available.
-bool ValueWatch::giveChanges(Turn& turn) {
+bool ValueWatch::sendChanges(Turn& turn) {
   if (!cursor_.synced && cursor_.given.empty()) cursor_.last = std::max(cursor_.last, turn.newest());
   while (turn.room > 0 && cursor_.last < turn.newest()) {
     ValueHistory::Reading reading = history_.read(*interest_, turn.state, cursor_.last, turn.room);
@@ -97,7 +97,7 @@ bool ValueWatch::giveChanges(Turn& turn) {
   return true;
 }
 
-void ValueWatch::givePresent(Turn& turn) {
+void ValueWatch::sendCurrentValues(Turn& turn) {
   const auto& values = turn.state.values;
   for (auto at = cursor_.given.empty() ? values.from(keys_.text) : values.after(cursor_.given);
        at && keys_.covers(at->key); ++at) {

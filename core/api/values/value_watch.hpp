@@ -46,8 +46,8 @@ class ValueWatch {
 
  private:
   struct Turn;
-  bool giveChanges(Turn& turn);
-  void givePresent(Turn& turn);
+  bool sendChanges(Turn& turn);
+  void sendCurrentValues(Turn& turn);
 
   ValueHistory& history_;
   EventLines& items_;

@@ -49,10 +49,10 @@ void promoteOtherOwners(ApplyStep& step, MemberId member) {
   std::vector<OwnerChange> changes;
   for (const PartitionId partition : ownedBy(step.state, member).asPrimary) {
     Owners owners = presentOwners(step.state, partition);
-    const auto heir =
+    const auto successor =
         std::ranges::find_if(owners, [&](MemberId owner) { return step.state.canServe(owner); });
-    if (heir == owners.end()) continue;
-    std::rotate(owners.begin(), heir, owners.end());
+    if (successor == owners.end()) continue;
+    std::rotate(owners.begin(), successor, owners.end());
     changes.push_back({partition, std::move(owners)});
   }
   promote(step, changes);

@@ -29,7 +29,7 @@ void CopyChanges::commit() {
     owners.push_back({partition, change.copies.owners()});
   }
   setOwners(step_, std::move(owners), reason_, EpochRise::Always);  // rule EveryChangeRaisesEpoch
-  for (const auto& [partition, change] : changes_) tell(partition, change);
+  for (const auto& [partition, change] : changes_) emitEvents(partition, change);
   completeIfDone(step_);
 }
 
@@ -37,9 +37,9 @@ bool CopyChanges::giveUp(Change& change) {
   const ClusterState& state = step_.state;
   if (change.gathering.isServed()) return false;
   if (tracksStores(state)) return change.gathering.giveUp();
-  const MemberId heir = change.copies.bestHeir([this](MemberId member) { return isUp(member); });
-  if (heir) change.copies.promote(heir, step_.index);
-  return static_cast<bool>(heir);
+  const MemberId successor = change.copies.bestSuccessor([this](MemberId member) { return isUp(member); });
+  if (successor) change.copies.promote(successor, step_.index);
+  return static_cast<bool>(successor);
 }
 
 // Returns whether the partition stops waiting without an operator's command. One without owners does, because
@@ -148,7 +148,7 @@ void CopyChanges::release(Change& change, const Owners& members) {
 
 // Emits at least one partition_change for each partition, so that consumers always know its owners and its
 // epoch.
-void CopyChanges::tell(PartitionId partition, const Change& change) {
+void CopyChanges::emitEvents(PartitionId partition, const Change& change) {
   const ClusterState& state = step_.state;
   const Epoch epoch = state.partitions->epochOf(partition);
   const NodeId before = idOf(change.oldPrimary), now = idOf(state.partitions->primaryOf(partition));
@@ -165,7 +165,7 @@ void CopyChanges::tell(PartitionId partition, const Change& change) {
   for (const MemberId member : change.released) step_.emit(PartitionReleased{partition, idOf(member), epoch});
 }
 
-void nodeWentAway(ApplyStep& step, MemberId member, const std::vector<OwnerChange>& promotions) {
+void nodeWentDown(ApplyStep& step, MemberId member, const std::vector<OwnerChange>& promotions) {
   CopyChanges changes(step, ChangeReason::Failover);
   for (const PartitionId partition : ownedBy(step.state, member).all()) changes.of(partition).away(member);
   for (const OwnerChange& promotion : promotions)
@@ -189,15 +189,15 @@ void nodeIsReadmitted(ApplyStep& step, MemberId member) {
   changes.commit();
 }
 
-void nodeIsGone(ApplyStep& step, MemberId member, const NodeId& id) {
+void nodeWasRemoved(ApplyStep& step, MemberId member, const NodeId& id) {
   CopyChanges changes(step, ChangeReason::NodeRemoved);
   changes.name(member, id);
   for (const PartitionId partition : ownedBy(step.state, member).all()) {
     PartitionCopies& copies = changes.of(partition);
-    const bool wasAwaited = copies.whole() == Owners{member} || copies.awaitedHeir() == member;
+    const bool wasAwaited = copies.whole() == Owners{member} || copies.awaitedSuccessor() == member;
     copies.remove({member}, step.index);
     // The operator has given up the partition's last copy.
-    if (wasAwaited && copies.whole().empty() && !copies.awaitedHeir())
+    if (wasAwaited && copies.whole().empty() && !copies.awaitedSuccessor())
       changes.giveUp(partition);
     else if (wasAwaited && changes.byHooks())
       changes.gatheringOf(partition).mergeOwners();

@@ -72,7 +72,7 @@ class CopyChanges {
   void releaseSurplus(PartitionId partition, Change& change);
   void orderNeededCopies(PartitionId partition, PartitionCopies& copies) const;
   void save(PartitionId partition, const Change& change);
-  void tell(PartitionId partition, const Change& change);
+  void emitEvents(PartitionId partition, const Change& change);
   NodeId idOf(MemberId member) const;
 
   ApplyStep& step_;
@@ -85,12 +85,12 @@ class CopyChanges {
 // --- Changes of a node's status ---
 
 // Records that a node is down. The first owner of each of `promotions` is the preferred new primary.
-void nodeWentAway(ApplyStep& step, MemberId member, const std::vector<OwnerChange>& promotions);
+void nodeWentDown(ApplyStep& step, MemberId member, const std::vector<OwnerChange>& promotions);
 void nodeCameBack(ApplyStep& step, MemberId member);
 // Orders a node that was held back to copy the partitions whose writes it does not receive.
 void nodeIsReadmitted(ApplyStep& step, MemberId member);
 // Takes a removed node out of the owners of all partitions.
-void nodeIsGone(ApplyStep& step, MemberId member, const NodeId& id);
+void nodeWasRemoved(ApplyStep& step, MemberId member, const NodeId& id);
 // Makes the first owner of each change the primary. An owner that is not in sync or not up is skipped.
 void makePrimaries(ApplyStep& step, const std::vector<OwnerChange>& changes);
 

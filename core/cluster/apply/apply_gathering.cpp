@@ -45,8 +45,8 @@ Offer* Gathering::find(MemberId member) {
   return found != record_.offers.end() ? &*found : nullptr;
 }
 
-bool Gathering::has(Worth worth) const {
-  return std::ranges::count(record_.offers, worth, &Offer::worth) > 0;
+bool Gathering::has(MergeRole role) const {
+  return std::ranges::count(record_.offers, role, &Offer::role) > 0;
 }
 
 // The store becomes an owner, so that it does not drop its data. A running merge lacks this offer, and starts
@@ -57,7 +57,7 @@ void Gathering::put(const Offer& offer) {
     *known = offer;
   else
     record_.offers.push_back(offer);
-  if (record_.phase == Phase::Merging && offer.worth != Worth::Spare) copies_.orderMerge({}, order_);
+  if (record_.phase == Phase::Merging && offer.role != MergeRole::Spare) copies_.orderMerge({}, order_);
 }
 
 void Gathering::reopen(ClusterId before, Epoch epoch) {
@@ -72,7 +72,7 @@ void Gathering::reopen(ClusterId before, Epoch epoch) {
 void Gathering::awaitAdopted() {
   const bool hasWrites = !copies_.isUnwritten();
   for (const MemberId member : copies_.trustNobody())
-    if (hasWrites) put({member, Worth::Base});
+    if (hasWrites) put({member, MergeRole::Base});
   if (!isOpen()) record_.newest = {record_.newest.partition, {}, {}};
   record_.phase = Phase::Open;
 }
@@ -92,24 +92,24 @@ bool Gathering::isServed() const {
 void Gathering::started(MemberId member, StoredData data, const PartitionMark* mark) {
   const bool hasData = mark != nullptr && mark->hasData();
   const bool complete = hasData && data == StoredData::Complete && mark->holding == Holding::Complete;
-  if (Offer* known = find(member); known != nullptr && known->worth == Worth::Base) {
+  if (Offer* known = find(member); known != nullptr && known->role == MergeRole::Base) {
     const bool isSameStore = state_.findNode(member)->storeStart || complete;
     if (data == StoredData::Complete && isSameStore) return;
-    known->worth = Worth::Extra;
+    known->role = MergeRole::Extra;
   }
   if (isOpen()) {
     std::erase_if(record_.offers, [member](const Offer& offer) { return offer.member == member; });
     if (mark != nullptr && mark->epoch > record_.newest.epoch) record_.newest = *mark;
-    if (hasData) put({member, Worth::Unjudged, mark->cluster, mark->epoch, complete});
+    if (hasData) put({member, MergeRole::Unjudged, mark->cluster, mark->epoch, complete});
   } else if (hasData && !isCovered(*mark)) {
     offerExtra(member, *mark);  // rule MergeUnknownMarks
   } else if (hasData && find(member) == nullptr && !copies_.isWhole(member) && !isServed()) {
-    put({member, Worth::Spare, mark->cluster, mark->epoch});
+    put({member, MergeRole::Spare, mark->cluster, mark->epoch});
   }
 }
 
 void Gathering::offerExtra(MemberId member, const PartitionMark& mark) {
-  put({member, Worth::Extra, mark.cluster, mark.epoch});
+  put({member, MergeRole::Extra, mark.cluster, mark.epoch});
 }
 
 void Gathering::offerUnmarked(MemberId member) {
@@ -130,7 +130,7 @@ bool Gathering::isIntact(const Offer& offer) const {
 
 // If an owner in the newest mark has lost its data, a newer mark may have been lost with it. Then every store
 // must report first.
-void Gathering::judge() {
+void Gathering::classifyOffers() {
   const std::vector<NodeId> witnesses = record_.newest.witnesses();  // rule WaitForOwnersOfNewestMark
   const auto reported = [this](const NodeId& node) { return hasReported(state_, node); };
   std::size_t intact = 0;
@@ -140,13 +140,13 @@ void Gathering::judge() {
     if (isIntact(offer) && wasWhole(offer.member)) latest = std::max(latest.value_or(Epoch()), offer.epoch);
   }
   const bool hasWhole = latest && std::ranges::all_of(witnesses, reported);
-  const bool isProven = hasWhole && intact == witnesses.size(), hasOwnWrites = has(Worth::Base);
+  const bool isProven = hasWhole && intact == witnesses.size(), hasOwnWrites = has(MergeRole::Base);
   if (!isProven && !((hasWhole || hasOwnWrites) && awaitedStores(state_).empty())) return;
   for (Offer& offer : record_.offers) {
-    if (offer.worth == Worth::Base) continue;
+    if (offer.role == MergeRole::Base) continue;
     const bool isCovered = offer.cluster ? offer.cluster == record_.newest.cluster : isProven;
     const bool isBase = isIntact(offer) && wasWhole(offer.member) && offer.epoch == latest;
-    offer.worth = hasOwnWrites || !isCovered ? Worth::Extra : isBase ? Worth::Base : Worth::Spare;
+    offer.role = hasOwnWrites || !isCovered ? MergeRole::Extra : isBase ? MergeRole::Base : MergeRole::Spare;
   }
   if (!hasWhole) record_.newest = {record_.newest.partition, {}, {}};
   record_.phase = Phase::Merging;
@@ -169,8 +169,8 @@ MemberId Gathering::merger() const {
   const auto rank = [&](const Offer& offer) {
     const bool isSteady =
         hooks_ && canMerge(state_, offer.member) && !state_.findNode(offer.member)->heldBack;
-    return std::tuple(offer.worth != Worth::Spare && canMerge(state_, offer.member), isSteady,
-                      isSteady && offer.member == planned, offer.worth == Worth::Base, offer.epoch);
+    return std::tuple(offer.role != MergeRole::Spare && canMerge(state_, offer.member), isSteady,
+                      isSteady && offer.member == planned, offer.role == MergeRole::Base, offer.epoch);
   };
   const auto best = std::ranges::max_element(record_.offers, {}, rank);
   return best != record_.offers.end() && std::get<0>(rank(*best)) ? best->member : MemberId();
@@ -178,14 +178,14 @@ MemberId Gathering::merger() const {
 
 void Gathering::merge() {
   const Owners all = sources();
-  if (all.empty() || (!record_.givenUp && !has(Worth::Base))) {
+  if (all.empty() || (!record_.givenUp && !has(MergeRole::Base))) {
     record_.phase = Phase::Settled;  // Only the operator can resolve this.
     record_.newest = {record_.newest.partition, {}, {}};
     record_.givenUp = false;
     return copies_.orderMerge({}, order_);
   }
   const auto reported = [this](MemberId member) { return hasReported(state_, state_.nodeIdOf(member)); };
-  if ((all.size() == 1 || !has(Worth::Extra)) && std::ranges::all_of(all, reported)) return finish(all);
+  if ((all.size() == 1 || !has(MergeRole::Extra)) && std::ranges::all_of(all, reported)) return finish(all);
   const auto answers = [this](MemberId member) { return storeAnswers(state_, member); };
   if (!std::ranges::all_of(all, answers)) return copies_.orderMerge({}, order_);
   if (copies_.filling().empty() || !canMerge(state_, copies_.filling().front().member))
@@ -204,48 +204,49 @@ void Gathering::settle() {
   admitDeferred();
   if (!copies_.whole().empty()) {
     const auto isSpareAndWhole = [this](const Offer& o) {
-      return o.worth == Worth::Spare && copies_.isWhole(o.member);
+      return o.role == MergeRole::Spare && copies_.isWhole(o.member);
     };
     std::erase_if(record_.offers, isSpareAndWhole);
     // The merge was reported as done.
     if (record_.phase == Phase::Merging) return finish(Owners(copies_.whole()));
-    if (!has(Worth::Extra)) {
+    if (!has(MergeRole::Extra)) {
       if (isServed()) record_.offers.clear();
       return;
     }
     const Owners whole = copies_.trustNobody();
     for (const MemberId member : whole)
-      if (find(member) == nullptr || whole.size() == 1) put({member, Worth::Base});
+      if (find(member) == nullptr || whole.size() == 1) put({member, MergeRole::Base});
     record_.phase = Phase::Merging;
   }
-  if (isOpen()) judge();
+  if (isOpen()) classifyOffers();
   if (record_.phase == Phase::Merging) merge();
 }
 
 // --- Giving up ---
 
 // Returns the owner that is known to lack the fewest writes, for the case that nobody can merge.
-MemberId Gathering::heir() const {
+MemberId Gathering::chooseSuccessor() const {
   const auto works = [this](MemberId member) { return storeWorks(state_, member); };
-  if (const MemberId best = copies_.bestHeir(works)) return best;
+  if (const MemberId best = copies_.bestSuccessor(works)) return best;
   const auto rank = [&](MemberId owner) {
     const auto offer = std::ranges::find(record_.offers, owner, &Offer::member);
     const Offer known = offer != record_.offers.end() ? *offer : Offer{};
-    return std::tuple(works(owner), storeAnswers(state_, owner), known.worth == Worth::Base, wasWhole(owner),
-                      known.epoch, known.member == owner);
+    return std::tuple(works(owner), storeAnswers(state_, owner), known.role == MergeRole::Base,
+                      wasWhole(owner), known.epoch, known.member == owner);
   };
   const auto best = std::ranges::max_element(copies_.owners(), {}, rank);
   return best != copies_.owners().end() && works(*best) ? *best : MemberId();
 }
 
 bool Gathering::giveUp() {
-  const MemberId best = heir();
+  const MemberId best = chooseSuccessor();
   Owners sources = copies_.owners();
   std::erase_if(sources, [this](MemberId owner) { return !storeAnswers(state_, owner); });
   const auto offered = [this](MemberId owner) { return find(owner) != nullptr; };
   const auto merges = [this](MemberId owner) { return canMerge(state_, owner); };
-  const bool isScattered = hooks_ || std::ranges::any_of(sources, offered) ||
-                           !copies_.bestHeir([this](MemberId owner) { return storeWorks(state_, owner); });
+  const bool isScattered =
+      hooks_ || std::ranges::any_of(sources, offered) ||
+      !copies_.bestSuccessor([this](MemberId owner) { return storeWorks(state_, owner); });
   const bool isMerged = isScattered && sources.size() > 1 && std::ranges::any_of(sources, merges);
   if (!isMerged && !best) return false;
   if (hooks_) {
@@ -261,7 +262,7 @@ bool Gathering::giveUp() {
   }
   copies_.trustNobody();
   for (const MemberId source : sources)
-    put({source, source == best ? Worth::Base : Worth::Extra});  // rule MergeBeforePromote
+    put({source, source == best ? MergeRole::Base : MergeRole::Extra});  // rule MergeBeforePromote
   record_.phase = Phase::Merging;
   record_.givenUp = true;
   return true;

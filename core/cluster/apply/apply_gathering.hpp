@@ -74,17 +74,17 @@ class Gathering {
 
  private:
   using Phase = GatheringRecord::Phase;
-  using Worth = Offer::Worth;
+  using MergeRole = Offer::MergeRole;
 
   Offer* find(MemberId member);
-  bool has(Worth worth) const;
+  bool has(MergeRole role) const;
   void put(const Offer& offer);
   bool wasWhole(MemberId member) const;  // The newest mark decides this.
   bool isIntact(const Offer& offer) const;
-  void judge();
+  void classifyOffers();
   void merge();
   MemberId merger() const;
-  MemberId heir() const;
+  MemberId chooseSuccessor() const;
   void finish(const Owners& whole);
   void deferAllBut(const Owners& merged);
   void admitDeferred();

@@ -123,7 +123,7 @@ void setOwners(ApplyStep& step, std::vector<OwnerChange> changes, ChangeReason r
 
 void stripOwner(ApplyStep& step, MemberId member, const NodeId& id) {
   ClusterState& state = step.state;
-  if (isSafe(state)) return nodeIsGone(step, member, id);
+  if (isSafe(state)) return nodeWasRemoved(step, member, id);
   step.spendOnPartitionsOf(member);
   const OwnedPartitions owned = ownedBy(state, member);
   std::vector<OwnerChange> changes;

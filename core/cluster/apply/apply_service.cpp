@@ -22,7 +22,8 @@ ServiceChange::Kind kindOf(CheckStatus status) {
   return ServiceChange::Kind::Failing;
 }
 
-void tell(ApplyStep& step, const ServiceRecord& service, ServiceChange::Kind kind, CheckStatus status) {
+void emitServiceChange(ApplyStep& step, const ServiceRecord& service, ServiceChange::Kind kind,
+                       CheckStatus status) {
   ServiceChange change;
   change.spec = service.spec;
   // Hooks know a service of the configuration by the id of its node.
@@ -81,7 +82,7 @@ void tellOfCondition(ApplyStep& step, const NodeId& node, CheckStatus before, Ch
     markChanged(step, service.spec.service);
     const CheckStatus own = checkedStatus(service);
     if (worst(own, before) != worst(own, after))
-      tell(step, service, kindOf(worst(own, after)), worst(own, after));
+      emitServiceChange(step, service, kindOf(worst(own, after)), worst(own, after));
   }
 }
 
@@ -237,11 +238,11 @@ void storeService(ApplyStep& step, ServiceRecord service) {
   if (!before || looksOther(*before, *record)) {
     if (before && before->spec.service != record->spec.service) markListed(step, before->spec.service);
     markListed(step, record->spec.service);
-    return tell(step, *record, before ? ServiceChange::Kind::Updated : ServiceChange::Kind::Registered,
-                status);
+    return emitServiceChange(step, *record,
+                             before ? ServiceChange::Kind::Updated : ServiceChange::Kind::Registered, status);
   }
   markChanged(step, record->spec.service);
-  if (status != statusBefore) tell(step, *record, kindOf(status), status);
+  if (status != statusBefore) emitServiceChange(step, *record, kindOf(status), status);
 }
 
 void removeService(ApplyStep& step, ServicePointer service) {
@@ -256,7 +257,7 @@ void removeService(ApplyStep& step, ServicePointer service) {
   if (service->external) state.serviceIndex.listedAt = step.index;
   if (service->ofNode()) return markServicesOf(step, service->node);
   markListed(step, service->spec.service);
-  tell(step, *service, ServiceChange::Kind::Deregistered, status);
+  emitServiceChange(step, *service, ServiceChange::Kind::Deregistered, status);
 }
 
 void removeServicesOf(ApplyStep& step, const NodeId& node) {

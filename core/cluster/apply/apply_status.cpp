@@ -101,7 +101,7 @@ void goAbsent(ApplyStep& step, const NodeRecord& old, const SetNodeStatus& comma
   putNode(step, record);
   const std::vector<OwnerChange> promotions = promotionsOf(step.state, command);
   if (isSafe(step.state))
-    nodeWentAway(step, member, promotions);
+    nodeWentDown(step, member, promotions);
   else
     promote(step, promotions);
   dropMovesTo(step, member);

@@ -109,10 +109,10 @@ std::optional<Outcome> whyNotServeYet(const ClusterState& state, MemberId member
   return std::nullopt;
 }
 
-// StoreStart applies one start of a store whose data belongs to this cluster.
-class StoreStart {
+// StartStoreApplier applies one start of a store whose data belongs to this cluster.
+class StartStoreApplier {
  public:
-  StoreStart(ApplyStep& step, const StartStore& start)
+  StartStoreApplier(ApplyStep& step, const StartStore& start)
       : step_(step),
         state_(step.state),
         start_(start),
@@ -137,7 +137,7 @@ class StoreStart {
       if (mayCollide) ahead = std::max(ahead, mark.epoch.value - epoch + kEpochMargin);
     }
     for (const auto& [partition, mark] : candidates(std::move(marks), ahead > 0))
-      if (ahead > 0 || concerns(partition, mark)) tell(partition, mark);
+      if (ahead > 0 || concerns(partition, mark)) applyToPartition(partition, mark);
     if (ahead > 0)  // rule EpochsRiseAboveMarks
       step_.state.partitions =
           std::make_shared<const PartitionMap>(state_.partitions->withEpochsRaised(ahead));
@@ -177,7 +177,7 @@ class StoreStart {
            !state_.holdsLiveCopy(state_.partitions->primaryOf(partition), partition);
   }
 
-  void tell(PartitionId partition, const PartitionMark* mark) {
+  void applyToPartition(PartitionId partition, const PartitionMark* mark) {
     PartitionCopies& copies = changes_.of(partition);
     Gathering& gathering = changes_.gatheringOf(partition);
     const bool hasData = mark != nullptr && mark->hasData();
@@ -214,7 +214,7 @@ Outcome applyBody(ApplyStep& step, const StartStore& command) {
   } else if (auto refusal = whyNotServeYet(step.state, command.member)) {
     return *std::move(refusal);
   } else {
-    StoreStart(step, command).carryOut();
+    StartStoreApplier(step, command).carryOut();
   }
   return {};
 }

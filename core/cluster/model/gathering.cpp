@@ -23,12 +23,12 @@ std::vector<NodeId> stillToReport(const ClusterState& state, const GatheringReco
 
 }  // namespace
 
-std::string_view toString(Offer::Worth worth) {
-  switch (worth) {
-    case Offer::Worth::Unjudged: return "unjudged";
-    case Offer::Worth::Base: return "base";
-    case Offer::Worth::Extra: return "extra";
-    case Offer::Worth::Spare: return "spare";
+std::string_view toString(Offer::MergeRole role) {
+  switch (role) {
+    case Offer::MergeRole::Unjudged: return "unjudged";
+    case Offer::MergeRole::Base: return "base";
+    case Offer::MergeRole::Extra: return "extra";
+    case Offer::MergeRole::Spare: return "spare";
   }
   return {};
 }
@@ -46,7 +46,7 @@ Owners mergeSources(const GatheringRecord& gathering) {
   Owners sources;
   if (gathering.phase != GatheringRecord::Phase::Merging) return sources;
   for (const Offer& offer : gathering.offers)
-    if (offer.worth != Offer::Worth::Spare) sources.push_back(offer.member);
+    if (offer.role != Offer::MergeRole::Spare) sources.push_back(offer.member);
   return sources;
 }
 
@@ -79,7 +79,7 @@ std::vector<NodeId> waitsFor(const ClusterState& state, PartitionId partition) {
   if (gathering != nullptr && gathering->phase == GatheringRecord::Phase::Open)
     return stillToReport(state, *gathering);
   Owners awaited = mergeSources(state, partition);
-  if (awaited.empty() && copies.awaitedHeir()) awaited = {copies.awaitedHeir()};
+  if (awaited.empty() && copies.awaitedSuccessor()) awaited = {copies.awaitedSuccessor()};
   std::erase_if(awaited, [&state](MemberId member) { return storeAnswers(state, member); });
   return idsOf(state, awaited);
 }

@@ -15,14 +15,14 @@ namespace clusterkit {
 
 // An Offer stands for an owner whose store has data of the partition.
 struct Offer {
-  enum class Worth : std::uint8_t {
+  enum class MergeRole : std::uint8_t {
     Unjudged = 1,
     Base = 2,   // The store has every write that the cluster can vouch for.
     Extra = 3,  // The store may have acknowledged writes beyond those.
     Spare = 4,  // The data is used only if the operator gives up waiting.
   };
   MemberId member;
-  Worth worth = Worth::Unjudged;
+  MergeRole role = MergeRole::Unjudged;
   // `cluster` and `epoch` come from the store's mark. If `cluster` is 0, the store keeps no marks, and may
   // have any data.
   ClusterId cluster = {};
@@ -32,7 +32,7 @@ struct Offer {
 
   friend bool operator==(const Offer&, const Offer&) = default;
 };
-std::string_view toString(Offer::Worth worth);
+std::string_view toString(Offer::MergeRole role);
 
 struct GatheringRecord {
   enum class Phase : std::uint8_t {
@@ -82,7 +82,7 @@ Owners outOfSync(const ClusterState& state, PartitionId partition);
 namespace fields {
 
 auto tableOf(Type<Offer>)
-    -> Table<Fixed64<1, &Offer::member>, Word<2, &Offer::worth>, Fixed64<3, &Offer::cluster>,
+    -> Table<Fixed64<1, &Offer::member>, Word<2, &Offer::role>, Fixed64<3, &Offer::cluster>,
              Varint<4, &Offer::epoch>, Varint<5, &Offer::complete>>;
 auto tableOf(Type<GatheringRecord>)
     -> Table<Message<1, &GatheringRecord::newest>, Word<2, &GatheringRecord::phase>,

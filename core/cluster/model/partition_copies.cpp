@@ -48,15 +48,16 @@ void PartitionCopies::setSource(MemberId member) {
     std::rotate(whole_.begin(), at, at + 1);
 }
 
-MemberId PartitionCopies::awaitedHeir() const {
+MemberId PartitionCopies::awaitedSuccessor() const {
   return whole_.empty() && !earlier_.empty() ? earlier_.back() : MemberId();
 }
 
 // The owner that was in sync most recently lacks the fewest writes. The next best is one that has begun to
 // copy.
-MemberId PartitionCopies::bestHeir(const IsUp& isUp) const {
-  if (const auto heir = std::find_if(earlier_.rbegin(), earlier_.rend(), isUp); heir != earlier_.rend())
-    return *heir;
+MemberId PartitionCopies::bestSuccessor(const IsUp& isUp) const {
+  if (const auto successor = std::find_if(earlier_.rbegin(), earlier_.rend(), isUp);
+      successor != earlier_.rend())
+    return *successor;
   const auto copier = std::ranges::find_if(filling_, isUp, &FillingOwner::member);
   return copier != filling_.end() ? copier->member : MemberId();
 }
@@ -104,7 +105,7 @@ void PartitionCopies::fallBehind(MemberId member) {
 void PartitionCopies::returned(MemberId member, StoredData data, LogIndex order) {
   if (!owns(member)) return;
   if (data == StoredData::Incomplete && !unwritten_) {  // rule IncompleteStoreIsNotWhole
-    if (whole_ == Owners{member} || member == awaitedHeir()) admitLoss();
+    if (whole_ == Owners{member} || member == awaitedSuccessor()) admitLoss();
     forget(member);
     if (std::erase(whole_, member) > 0 && whole_.empty() && succession_ == Succession::Proven)
       filling_.clear();
@@ -140,7 +141,7 @@ void PartitionCopies::replaceLastWhole(LogIndex order) {
     return fillOthers(order);
   }
   if (owners_.empty()) return;
-  const MemberId best = bestHeir([](MemberId) { return true; });
+  const MemberId best = bestSuccessor([](MemberId) { return true; });
   promote(best ? best : owners_.front(), order);
 }
 
@@ -161,7 +162,7 @@ void PartitionCopies::remove(const Owners& members, LogIndex order) {
   bool wasSource = false;
   for (const MemberId member : members) {
     wasSource = wasSource || isWhole(member) || has(earlier_, member);
-    if (succession_ == Succession::Proven && (whole_ == Owners{member} || member == awaitedHeir()))
+    if (succession_ == Succession::Proven && (whole_ == Owners{member} || member == awaitedSuccessor()))
       admitLoss();
     std::erase(owners_, member);
     std::erase(whole_, member);
@@ -195,12 +196,12 @@ void PartitionCopies::orderMerge(MemberId member, LogIndex order) {
   if (member) filling_.push_back({member, order});
 }
 
-void PartitionCopies::promote(MemberId heir, LogIndex order) {
+void PartitionCopies::promote(MemberId successor, LogIndex order) {
   const bool nobodyCopies = whole_.empty() && succession_ == Succession::Proven;
   earlier_.insert(earlier_.end(), whole_.begin(), whole_.end());
-  forget(heir);
-  away(heir);
-  whole_ = {heir};
+  forget(successor);
+  away(successor);
+  whole_ = {successor};
   if (nobodyCopies) fillOthers(order);
   admitLoss();
 }

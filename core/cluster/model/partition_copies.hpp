@@ -78,10 +78,10 @@ class PartitionCopies {
   bool isUnwritten() const { return unwritten_; }
   // If no owner is in sync, returns the owner that will be once its store confirms that it has its data.
   // Returns 0 if there is no such owner.
-  MemberId awaitedHeir() const;
+  MemberId awaitedSuccessor() const;
   // Returns the owner that is up and lacks the fewest writes, or 0 if none that is up was in sync or is
   // copying.
-  MemberId bestHeir(const IsUp& isUp) const;
+  MemberId bestSuccessor(const IsUp& isUp) const;
   // Returns whether the in-sync owners have that status only because no better owner was left.
   bool mayHaveLostWrites() const { return lost_; }
   // Returns the record to store, or nullopt if all owners are in sync and the partition has been written.
@@ -123,8 +123,8 @@ class PartitionCopies {
   // Orders `member` to merge the data of the others, while no owner is in sync. A `member` of 0 withdraws the
   // order.
   void orderMerge(MemberId member, LogIndex order);
-  // Makes `heir` the only in-sync owner, and gives up the writes that only the previous ones have.
-  void promote(MemberId heir, LogIndex order);
+  // Makes `successor` the only in-sync owner, and gives up the writes that only the previous ones have.
+  void promote(MemberId successor, LogIndex order);
   // Records that writes may be lost, unless the partition is unwritten.
   void admitLoss() { lost_ = !unwritten_; }
 

@@ -102,7 +102,7 @@ WallTime ClusterClock::time(Now now) const {
   return std::chrono::abs(ahead) > kTolerated ? now.wall - ahead : now.wall;
 }
 
-WallTime ClusterClock::tell(Now now) {
+WallTime ClusterClock::issueTimestamp(Now now) {
   if (!isKnown()) return {};
   const WallTime time = this->time(now);
   told_ = distance(time, now.steady);

@@ -51,7 +51,7 @@ class ClusterClock {
   WallTime time(Now now) const;
   // Works like time(), for a time that goes into a record or to another node, and remembers it. Until the
   // time is known, returns 0, which advances no timestamp.
-  WallTime tell(Now now);
+  WallTime issueTimestamp(Now now);
   // Returns how far this node's clock is ahead of the median. Negative means behind.
   Duration ahead(Now now) const;
   // Returns the other members whose clocks are more than kTolerated from the median, and how far ahead each

@@ -48,7 +48,7 @@ class LeaderRequestServer {
   // command is not in the log, or may not be. Success is reported only through the log.
   template <class Refused>
   void propose(Command& command, Refused refused) {
-    command.stamp = clock_.tell({loop_.now(), loop_.wall()});
+    command.stamp = clock_.issueTimestamp({loop_.now(), loop_.wall()});
     consensus_.propose(encodeCommand(command),
                        lifetime_.guard([this, since = loop_.now(),
                                         refused = std::move(refused)](CallOutcome outcome) mutable {

@@ -30,7 +30,7 @@ const std::vector<MemberId>& LinkComparison::beginRound(std::uint64_t number, Mo
   if (rounds_.size() == kKeptRounds) rounds_.pop_front();
   rounds_.push_back({number, now, {}, {}});
   // The round before the previous one is older than kQuickRoundTrip.
-  if (rounds_.size() > 2) judge(rounds_[rounds_.size() - 3]);
+  if (rounds_.size() > 2) evaluateRound(rounds_[rounds_.size() - 3]);
   return others_;
 }
 
@@ -61,7 +61,7 @@ bool LinkComparison::leaderLinksWork(std::size_t maxMissed) const {
 
 bool LinkComparison::offersToLead() const { return self_ != leader_ && leaderFails() && roundsInDoubt_ == 0; }
 
-void LinkComparison::judge(const Round& round) {
+void LinkComparison::evaluateRound(const Round& round) {
   const Duration time = round.majorityAfter.value_or(kMaxRoundTrip);
   best_ = std::min(best_, time);
   if (time > kQuickRoundTrip || time - best_ >= kRetransmissionDelay)

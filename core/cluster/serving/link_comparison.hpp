@@ -45,7 +45,7 @@ class LinkComparison {
     std::set<MemberId> inTime;  // These nodes have replied.
     std::optional<Duration> majorityAfter;
   };
-  void judge(const Round& round);
+  void evaluateRound(const Round& round);
   bool leaderLinksWork(std::size_t maxMissed) const;
   bool isMajority(const std::set<MemberId>& others) const;
 

@@ -39,7 +39,7 @@ void IgnoredFields::requireUpgrade(const std::string& what) const {
     fail(what + " needs feature level 2: upgrade all nodes, then run 'clusterkit upgrade finish'");
 }
 
-void IgnoredFieldsLog::tell(const std::string& registration, const IgnoredFields& ignored) {
+void IgnoredFieldsLog::logOnce(const std::string& registration, const IgnoredFields& ignored) {
   if (ignored.names().empty() || !write_) return;
   const std::string fields = joined(ignored.names());
   const std::lock_guard guard(mutex_);

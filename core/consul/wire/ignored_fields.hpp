@@ -50,7 +50,7 @@ class IgnoredFieldsLog {
   using Write = std::function<void(const std::string& registration, const std::string& fields)>;
   explicit IgnoredFieldsLog(Write write) : write_(std::move(write)) {}
 
-  void tell(const std::string& registration, const IgnoredFields& ignored);
+  void logOnce(const std::string& registration, const IgnoredFields& ignored);
 
  private:
   const Write write_;

@@ -140,20 +140,20 @@ std::string whyNotRemove(MemberId member, RemoveNode::Consent consent, const Con
   const ConsensusMember* inConsensus = consensus.find(member);
   if (inConsensus == nullptr || inConsensus->vote == Vote::Learner) return {};
   // A learner that has caught up takes the vote over before it is given up.
-  std::size_t voters = 0, live = 0, heirs = 0;
+  std::size_t voters = 0, live = 0, promotable = 0;
   for (const ConsensusMember& m : consensus.members) {
     if (m.member == member) continue;
     const NodeRecord* other = state.findNode(m.member);
     const bool writes = other != nullptr && canWrite(consensus, state, m);
-    if (m.vote == Vote::Learner && writes && staysInCluster(*other)) heirs = 1;
+    if (m.vote == Vote::Learner && writes && staysInCluster(*other)) promotable = 1;
     if (m.vote == Vote::Learner || other == nullptr)
       continue;  // An earlier removal is about to take that vote.
     ++voters;
     live += writes ? 1 : 0;
   }
-  if (live + heirs > (voters + heirs) / 2) return {};
-  return "without node " + node->spec.id + " only " + std::to_string(live + heirs) + " of " +
-         std::to_string(voters + heirs) + " voters would be live, and no quorum remains";
+  if (live + promotable > (voters + promotable) / 2) return {};
+  return "without node " + node->spec.id + " only " + std::to_string(live + promotable) + " of " +
+         std::to_string(voters + promotable) + " voters would be live, and no quorum remains";
 }
 
 std::string whyNotTransfer(MemberId to, const ConsensusView& consensus, const ClusterState& state) {

@@ -32,9 +32,9 @@ void Ownership::count(const ClusterState& state) {
     for (std::uint32_t p = 0; p < map.partitionCount(); ++p) enqueue(PartitionId(p));
 }
 
-void Ownership::examine(const ClusterState& state, std::span<const PlacementNode> heirs) {
+void Ownership::examine(const ClusterState& state, std::span<const PlacementNode> candidates) {
   std::unordered_set<MemberId> serving;
-  for (const PlacementNode& node : heirs)
+  for (const PlacementNode& node : candidates)
     if (node.standing != NodeStanding::Absent) serving.insert(node.member);
   for (const auto& [member, owned] : copies_)
     if (queue_.size() < isQueued_.size() && serving.contains(member) != serving_.contains(member))

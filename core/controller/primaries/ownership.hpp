@@ -27,16 +27,16 @@ class Ownership {
 
   // Updates copies(). Call it for every new state, before examine().
   void count(const ClusterState& state);
-  // Examines the next batch of changed partitions. `heirs` lists the nodes that may be primaries; those with
-  // NodeStanding::Absent are ignored.
-  void examine(const ClusterState& state, std::span<const PlacementNode> heirs);
+  // Examines the next batch of changed partitions. `candidates` lists the nodes that may be primaries; those
+  // with NodeStanding::Absent are ignored.
+  void examine(const ClusterState& state, std::span<const PlacementNode> candidates);
   // Until this returns true, lacking() and needsPromotion() partly describe earlier states.
   bool isCurrent() const { return queue_.empty(); }
 
   const CopyCounts& copies() const { return copies_; }
   // Counts the copies that are not in sync, although their partition has an in-sync copy to catch up from.
   const CopyCounts& lacking() const { return lacking_; }
-  // Returns true if the primary of some partition is not among the heirs, but an in-sync owner is.
+  // Returns true if the primary of some partition is not a candidate, but an in-sync owner is.
   bool needsPromotion() const { return !headless_.empty(); }
 
  private:

@@ -39,7 +39,7 @@ void ProbePayload::setOthers(std::vector<MemberId> others) {
 Probe ProbePayload::question(MemberId to, std::uint64_t sequence) {
   lookAround();
   coordinator_.clock().asked(to, sequence, loop_.now());
-  Probe probe{sequence, coordinator_.clock().tell(now()), {}};
+  Probe probe{sequence, coordinator_.clock().issueTimestamp(now()), {}};
   if (news_ != NodeConditions()) probe.news = news_;
   return probe;
 }

@@ -29,7 +29,7 @@ class ScopedCursor final : public CursorStore {
   Coordinator& coordinator_;
   StorePort& store_;
   const std::string sink_;
-  const bool ofLeader_;
+  const bool hasLeaderScope_;
   bool scopeChanged_ = false;
   LocalCursor local_;
   ReplicatedCursor shared_;

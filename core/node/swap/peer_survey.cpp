@@ -38,7 +38,7 @@ Sighting sightingAt(const std::string& address, const PeerClient& client, const 
   if (const int error = connectErrorOf(address); error != 0 && error != EINVAL)
     return error == ECONNREFUSED ? Sighting::NoSuchTransport : Sighting::Silence;
   // An asker without a cluster is not contacted in return.
-  const auto response = client.lookAt(address, {address, {}, 0, {}}, nullptr);
+  const auto response = client.fetchStatus(address, {address, {}, 0, {}}, nullptr);
   const auto* peer = std::get_if<ScannedPeer>(&response);
   // A node that is busy, or does not trust this one yet, must not be left without the transport.
   if (peer == nullptr) return Sighting::RecordedTransport;

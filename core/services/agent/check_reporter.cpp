@@ -61,7 +61,7 @@ CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, co
       retry_(loop,
              [this] {
                follow();
-               tell(loop_.now() + kChangeLimit);
+               proposeStatuses(loop_.now() + kChangeLimit);
              }),
       mailbox_(loop) {
   runner_.limit(configured_.rules, configured_.otherFiles);
@@ -162,24 +162,25 @@ void CheckReporter::report(const SetCheckStatuses::Change& report, MonotonicTime
   if (begun_) reports_.saveWithin(kSaveReports);
   if (!runner_.schedule().isChanged(report.check)) return done(report.status);
   waiting_.push_back({report.check, report.status, std::move(done)});
-  tell(deadline);
+  proposeStatuses(deadline);
 }
 
 void CheckReporter::act() {
   removeExpired();
-  if (!retry_.pending()) tell(loop_.now() + kChangeLimit);
+  if (!retry_.pending()) proposeStatuses(loop_.now() + kChangeLimit);
 }
 
-void CheckReporter::tell(MonotonicTime deadline) {
-  if (!telling_.empty()) return;
+void CheckReporter::proposeStatuses(MonotonicTime deadline) {
+  if (!statusesInFlight_.empty()) return;
   for (CheckSchedule::Change& change : runner_.schedule().changes(kMaxAtOnce))
-    telling_.push_back({change.check, change.result.status, std::move(change.result.output)});
-  if (telling_.empty()) return;
-  propose(SetCheckStatuses{self_.node, telling_}, deadline, [this](const auto& answer) { told(answer); });
+    statusesInFlight_.push_back({change.check, change.result.status, std::move(change.result.output)});
+  if (statusesInFlight_.empty()) return;
+  propose(SetCheckStatuses{self_.node, statusesInFlight_}, deadline,
+          [this](const auto& answer) { onStatusesProposed(answer); });
 }
 
-void CheckReporter::told(const facade::Answer<Outcome>& answer) {
-  const auto changes = std::exchange(telling_, {});
+void CheckReporter::onStatusesProposed(const facade::Answer<Outcome>& answer) {
+  const auto changes = std::exchange(statusesInFlight_, {});
   const bool known = answer && answer.value().applied();
   if (known) follow();
   for (Waiting& one : std::exchange(waiting_, {})) {
@@ -199,7 +200,7 @@ void CheckReporter::told(const facade::Answer<Outcome>& answer) {
     log_.info("check_changed", {{"check", change.check},
                                 {"status", toString(change.status)},
                                 {"output", std::string_view(change.output).substr(0, kLoggedOutput)}});
-  tell(loop_.now() + kChangeLimit);
+  proposeStatuses(loop_.now() + kChangeLimit);
 }
 
 void CheckReporter::removeExpired() {

@@ -54,8 +54,8 @@ class CheckReporter {
   void registerConfigured(const ClusterState& state);
   void registerOne(ServiceRecord service);
   void act();
-  void tell(MonotonicTime deadline);
-  void told(const facade::Answer<Outcome>& answer);
+  void proposeStatuses(MonotonicTime deadline);
+  void onStatusesProposed(const facade::Answer<Outcome>& answer);
   void removeExpired();
   void propose(CommandBody command, MonotonicTime deadline, facade::Callback<Outcome> done);
   void tryAgain();
@@ -74,7 +74,7 @@ class CheckReporter {
   // The configured services have been proposed, as far as this feature level allows. Unset means that they
   // must be proposed.
   std::optional<FeatureLevel> registeredAt_;
-  std::vector<SetCheckStatuses::Change> telling_;  // This is the one proposal in flight, or empty.
+  std::vector<SetCheckStatuses::Change> statusesInFlight_;  // This is the one proposal in flight, or empty.
   std::vector<Waiting> waiting_;
   LoopTimer retry_;
   LoopMailbox mailbox_;

@@ -50,7 +50,7 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
         known.status == CheckStatus::Critical && check.failures > 0 && check.found)
       check.found->status = CheckStatus::Critical;
     if (known.resumed && !present->second.found) startTtl(name, present->second, now);
-    judge(name, present->second, now);
+    trackChange(name, present->second, now);
     return false;
   }
   remove(name);
@@ -63,7 +63,7 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
     setTime(queueOf(check), name, check.nextAt, now + part(std::min(interval, kFirstRun), random));
     check.secondRun = part(interval, random / 1000) + 1ns;
   }
-  judge(name, check, now);
+  trackChange(name, check, now);
   return true;
 }
 
@@ -173,10 +173,10 @@ void CheckSchedule::found(const std::string& name, Check& check, CheckResult res
     result.output = cutUtf8(result.output, kept);
   check.found = std::move(result);
   check.hadItsChance = true;
-  judge(name, check, now);
+  trackChange(name, check, now);
 }
 
-void CheckSchedule::judge(const std::string& name, Check& check, MonotonicTime now) {
+void CheckSchedule::trackChange(const std::string& name, Check& check, MonotonicTime now) {
   const CheckStatus status = check.status();
   const bool explains = check.found && !check.found->output.empty() && check.found->output != kNoResultYet;
   if (status != check.known.status || (explains && !check.known.explained && status != CheckStatus::Passing))

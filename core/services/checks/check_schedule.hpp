@@ -112,7 +112,7 @@ class CheckSchedule {
   void startTtl(const std::string& name, Check& check, MonotonicTime now);
   void count(const std::string& name, Check& check, CheckResult result, MonotonicTime now);
   void found(const std::string& name, Check& check, CheckResult result, MonotonicTime now);
-  void judge(const std::string& name, Check& check, MonotonicTime now);
+  void trackChange(const std::string& name, Check& check, MonotonicTime now);
 
   std::size_t room_ = std::numeric_limits<std::size_t>::max(), used_ = 0;  // descriptors
   std::uint64_t lastRun_ = 0;

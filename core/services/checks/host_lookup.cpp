@@ -38,7 +38,8 @@ void HostLookup::find(Request request) {
   try {
     std::thread([this, server, lookup = lookup_, back = mailbox_.sender()] {
       pthread_setname_np(pthread_self(), "ck-check-name");
-      back.post([this, host = server.host, found = foundBy(lookup, server)] { tell(host, found); });
+      back.post(
+          [this, host = server.host, found = foundBy(lookup, server)] { completeRequests(host, found); });
     }).detach();
   } catch (const std::system_error& error) {
     return request.done({{}, "no thread to look up " + server.host + ": " + error.code().message(), true});
@@ -46,7 +47,7 @@ void HostLookup::find(Request request) {
   waiting_[server.host].push_back(std::move(request));
 }
 
-void HostLookup::tell(const std::string& host, const Found& found) {
+void HostLookup::completeRequests(const std::string& host, const Found& found) {
   const auto entry = waiting_.extract(host);
   for (const Request& request : entry.mapped()) {
     if (request.asker.expired()) continue;

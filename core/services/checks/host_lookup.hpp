@@ -43,7 +43,7 @@ class HostLookup {
   void find(Request request);
 
  private:
-  void tell(const std::string& host, const Found& found);
+  void completeRequests(const std::string& host, const Found& found);
 
   const Lookup lookup_;
   std::size_t room_ = 1024;

@@ -74,12 +74,12 @@ CheckDialog::Step HttpDialog::take(std::string_view bytes, bool last) {
   const bool goesOn = response_->progress() == Progress::Incomplete;
   if (!response_->hasHead()) return goesOn ? Step(GoOn{}) : failedRun("the service " + response_->problem());
   if (const std::string* location = locationToFollow()) return follow(*location);
-  return goesOn && response_->body().size() < 2 * kMaxCheckOutput ? Step(GoOn{}) : judge();
+  return goesOn && response_->body().size() < 2 * kMaxCheckOutput ? Step(GoOn{}) : resultOfResponse();
 }
 
 std::optional<CheckResult> HttpDialog::resultSoFar() const {
   if (!response_->hasHead() || locationToFollow() != nullptr) return std::nullopt;
-  return judge();
+  return resultOfResponse();
 }
 
 const std::string* HttpDialog::locationToFollow() const {
@@ -117,7 +117,7 @@ CheckDialog::Step HttpDialog::follow(const std::string& location) {
   return Reconnect{};
 }
 
-CheckResult HttpDialog::judge() const {
+CheckResult HttpDialog::resultOfResponse() const {
   const http::ResponseHead& head = response_->head();
   const CheckStatus meaning = head.status / 100 == 2            ? CheckStatus::Passing
                               : head.status == kTooManyRequests ? CheckStatus::Warning

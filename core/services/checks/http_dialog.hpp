@@ -27,7 +27,7 @@ class HttpDialog final : public CheckDialog {
   void ask();
   const std::string* locationToFollow() const;
   Step follow(const std::string& location);
-  CheckResult judge() const;
+  CheckResult resultOfResponse() const;
 
   CheckSpec check_;  // Method, headers, body and server name are those of the current request.
   Url url_;

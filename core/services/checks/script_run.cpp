@@ -177,12 +177,12 @@ std::shared_ptr<const ScriptRun> ScriptRuns::unfinished(const CheckSpec& check) 
 std::shared_ptr<ScriptRun> ScriptRuns::start(const CheckSpec& check, Task hasResult) {
   std::erase_if(runs_, [](const auto& entry) { return entry.second.expired(); });
   auto run = std::make_shared<ScriptRun>();
-  Task tell = [back = mailbox_.sender(), task = std::move(hasResult)]() mutable {
+  Task postResult = [back = mailbox_.sender(), task = std::move(hasResult)]() mutable {
     back.post(std::move(task));
   };
-  std::thread([run, check, tell = std::move(tell)]() mutable {
+  std::thread([run, check, postResult = std::move(postResult)]() mutable {
     pthread_setname_np(pthread_self(), "ck-check-run");
-    run->execute(check, std::move(tell));
+    run->execute(check, std::move(postResult));
   }).detach();
   runs_[keyOf(check)] = run;
   return run;

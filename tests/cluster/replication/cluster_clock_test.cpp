@@ -14,7 +14,7 @@ class Clocks : public testing::Test {
 
   Now now() const { return {MonotonicTime(passed_ + 5s), day_ + passed_ + ownError_}; }
   // How far a stamp of this node would be from the right time.
-  Duration errorOfStamp() { return clock_.tell(now()) - (day_ + passed_); }
+  Duration errorOfStamp() { return clock_.issueTimestamp(now()) - (day_ + passed_); }
   void answers(MemberId member, Duration error) {
     clock_.asked(member, ++question_, now().steady);
     clock_.answered(member, question_, day_ + passed_ + error, now());
@@ -60,7 +60,7 @@ TEST_F(Clocks, AnotherMemberWithAWrongClockMovesNothingAndIsNamed) {
 TEST_F(Clocks, BeforeTheOthersHaveAnsweredAStampMovesNothing) {
   others({kSecond, kThird});
   EXPECT_FALSE(clock_.isKnown());
-  EXPECT_EQ(clock_.tell(now()), WallTime());
+  EXPECT_EQ(clock_.issueTimestamp(now()), WallTime());
   answers(kSecond, 1h);
   EXPECT_FALSE(clock_.isKnown()) << "of two clocks that differ, which one is right?";
   clock_.trustOwn(now());

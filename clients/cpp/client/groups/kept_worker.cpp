@@ -21,7 +21,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kOutageWorthTelling = 2s;  // An election takes less time.
+constexpr Duration kMinReportedOutage = 2s;  // An election takes less time.
 constexpr Duration kMaxRetryAfter = 10s;
 constexpr std::size_t kMaxProblems = 16;   // At most this many problems wait for next().
 constexpr const char* kOutage = "outage";  // An outage is one cause, whatever each node says.
@@ -192,10 +192,11 @@ void KeptWorker::sayGoodbye() {
     ask(connections_, request, endOf(worthIt), {404, 409});
   } catch (const ClientError& error) {
     guard.lock();
-    tell("leave",
-         {error.code(),
-          std::string("the leave was not confirmed, so the partitions move when the lease expires: ") +
-              error.what()});
+    reportProblem(
+        "leave",
+        {error.code(),
+         std::string("the leave was not confirmed, so the partitions move when the lease expires: ") +
+             error.what()});
   }
 }
 
@@ -239,7 +240,7 @@ bool KeptWorker::accept(const WorkerState::Request& request, const WorkerState::
   requests_.groupExists();
   lastNode_ = connections_.current();
   failures_ = 0;
-  toldCause_.clear();
+  reportedCause_.clear();
   lastFailure_ = {"unreachable", kNoResponse};
   start_ = Start::Answered;
   started_.notify_all();
@@ -251,11 +252,11 @@ Duration KeptWorker::fail(Refusal refusal, const ClientError& error) {
   if (failures_++ == 0) failsSince_ = bootNow();
   lastFailure_ = error;
   if (refusal == Refusal::Outage) {
-    if (!hasLease() && bootNow() >= failsSince_ + kOutageWorthTelling) tell(kOutage, error);
+    if (!hasLease() && bootNow() >= failsSince_ + kMinReportedOutage) reportProblem(kOutage, error);
   } else {
     if (start_ == Start::Asking) start_ = refusal == Refusal::Ended ? Start::Answered : Start::Refused;
     started_.notify_all();
-    if (start_ == Start::Answered) tell(error.code(), error);
+    if (start_ == Start::Answered) reportProblem(error.code(), error);
   }
   return requests_.pauseAfter(refusal, failures_, connections_.nodes());
 }
@@ -297,13 +298,13 @@ void KeptWorker::advance() {
   if (!news_.steps.empty()) wake_->raise();
   const bool lapsed = hadLease && !hasLease();
   if (lapsed)
-    tell(kOutage,
-         {"lease_over", std::string("the lease was not renewed, so all work ends: ") + lastFailure_.what()});
+    reportProblem(kOutage, {"lease_over", std::string("the lease was not renewed, so all work ends: ") +
+                                              lastFailure_.what()});
   if (waits_ && (lapsed || isDone() || state_.hasNews())) connections_.abort();
 }
 
-void KeptWorker::tell(const std::string& cause, const ClientError& problem) {
-  if (std::exchange(toldCause_, cause) == cause || news_.problems.size() >= kMaxProblems) return;
+void KeptWorker::reportProblem(const std::string& cause, const ClientError& problem) {
+  if (std::exchange(reportedCause_, cause) == cause || news_.problems.size() >= kMaxProblems) return;
   news_.problems.push_back(problem);
   wake_->raise();
 }

@@ -85,7 +85,7 @@ class KeptWorker {
   Duration fail(Refusal refusal, const ClientError& error);
   void takeFailures();
   void advance();
-  void tell(const std::string& cause, const ClientError& problem);
+  void reportProblem(const std::string& cause, const ClientError& problem);
   bool hasLease() const { return state_.stopsAt() != MonotonicTime::max(); }
   bool isDone() const { return closing_ || start_ == Start::Refused || (leaving_ && state_.isIdle()); }
 
@@ -111,7 +111,7 @@ class KeptWorker {
   std::size_t failures_ = 0;
   MonotonicTime failsSince_{};
   ClientError lastFailure_;
-  std::string toldCause_, lastNode_;
+  std::string reportedCause_, lastNode_;
   std::thread thread_;
 };
 

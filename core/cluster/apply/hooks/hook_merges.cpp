@@ -20,7 +20,7 @@ void Gathering::admitDeferred() {
   for (const MemberId owner : Owners(deferred_)) {
     if (!copies_.owns(owner) || !storeAnswers(state_, owner)) continue;
     std::erase(deferred_, owner);
-    put({owner, Worth::Extra});  // rule MergeLateOwners
+    put({owner, MergeRole::Extra});  // rule MergeLateOwners
   }
 }
 
@@ -28,9 +28,10 @@ void Gathering::mergeOwners(MemberId awaited) {
   if (copies_.whole().empty() && !isMerging()) return;
   if (const Owners whole = copies_.trustNobody(); !whole.empty()) {
     record_ = {{record_.newest.partition, {}, {}}, Phase::Merging};
-    for (const MemberId owner : whole) put({owner, owner == whole.front() ? Worth::Base : Worth::Extra});
+    for (const MemberId owner : whole)
+      put({owner, owner == whole.front() ? MergeRole::Base : MergeRole::Extra});
   }
-  if (awaited) put({awaited, Worth::Extra});
+  if (awaited) put({awaited, MergeRole::Extra});
   deferAllBut(sources());
 }
 

@@ -19,7 +19,7 @@ void Office::advance(bool appending) {
     keep(*term_, appending);
   else
     seek();
-  tell();
+  reportRole();
   settleHandOver();
 }
 
@@ -29,14 +29,14 @@ void Office::keep(const Leader& term, bool appending) {
       presence_.lease() != term.lease)
     return leave(0);
   if (handOver_ && (!appending || context_.due(handOver_->since + context_.longPause())))
-    return leave(handOver_->heir);
+    return leave(handOver_->nextLeader);
 
   // A full engine would refuse the campaign of a successor.
   const bool mayResign = !context_.health.whyFull(context_.now());
   const std::uint64_t unheard = mayResign && std::exchange(judgedSurvey_, view.survey) != view.survey
-                                    ? heirOfTheUnheard(term.epoch)
+                                    ? successorIfUnheard(term.epoch)
                                     : 0;
-  const std::uint64_t fitter = mayResign ? heirOfABadDisk() : 0;
+  const std::uint64_t fitter = mayResign ? successorIfDiskIsBad() : 0;
   if (unheard == 0 && fitter == 0) return;
   const char* disk = replica_.storeIsFull() ? "this node's disk is full" : "this node's disk hangs";
   context_.host.log(CK_LOG_WARN, "etcd_leader_resigns",
@@ -47,23 +47,23 @@ void Office::keep(const Leader& term, bool appending) {
 
 // Followers record in the engine that their leader does not reply. So a dead follower, whose lease has not
 // expired yet, is not taken for one that cannot reach the leader.
-std::uint64_t Office::heirOfTheUnheard(std::uint64_t epoch) const {
+std::uint64_t Office::successorIfUnheard(std::uint64_t epoch) const {
   std::size_t holders = 0, unheard = 0;
-  std::uint64_t heir = 0;
+  std::uint64_t nextLeader = 0;
   for (const auto& [member, holder] : reader_.view().holders) {
     if (replica_.members().find(member) == nullptr) continue;
     ++holders;
     if (holder.misses != epoch) continue;
     ++unheard;
-    heir = member;
+    nextLeader = member;
   }
-  return 2 * unheard > holders ? heir : 0;
+  return 2 * unheard > holders ? nextLeader : 0;
 }
 
 // A leader that cannot apply renews no lease of a session or a worker. While its disk hangs its log still
 // grows, so a follower's last report may never reach the end of that log. A follower that has applied more is
 // good enough. The wait outlasts one slow sync, because equally slow disks stall at different moments.
-std::uint64_t Office::heirOfABadDisk() {
+std::uint64_t Office::successorIfDiskIsBad() {
   if (replica_.storeIsFull()) return bestFollower(replica_.end().index);
   const std::optional<MonotonicTime> since = replica_.stalledSince();
   if (!since || !context_.due(*since + 2 * context_.longPause())) return 0;
@@ -81,9 +81,9 @@ std::uint64_t Office::bestFollower(std::uint64_t leastApplied) const {
   return best;
 }
 
-void Office::leave(std::uint64_t heir) {
+void Office::leave(std::uint64_t nextLeader) {
   term_.reset();
-  heir_ = heir;
+  nextLeader_ = nextLeader;
   context_.again();
 }
 
@@ -92,9 +92,9 @@ void Office::stepDown(std::uint64_t to, ck_token token) {
     context_.host.complete(token, told_.leader != 0 ? CK_NOT_LEADER : CK_UNAVAILABLE, told_.leader);
     return;
   }
-  const std::uint64_t heir = to != 0 ? to : bestFollower(0);
-  const bool isAble = heir != context_.self.id && reader_.view().holders.contains(heir) &&
-                      replica_.members().find(heir) != nullptr;
+  const std::uint64_t nextLeader = to != 0 ? to : bestFollower(0);
+  const bool isAble = nextLeader != context_.self.id && reader_.view().holders.contains(nextLeader) &&
+                      replica_.members().find(nextLeader) != nullptr;
   if (handOver_)
     context_.host.fail(token, CK_CONFLICT, "leadership is being handed over");
   else if (const auto full = context_.health.whyFull(context_.now()))
@@ -102,7 +102,7 @@ void Office::stepDown(std::uint64_t to, ck_token token) {
   else if (!isAble)
     context_.host.fail(token, CK_CONFLICT, "no such other member holds a lease in etcd");
   else
-    handOver_ = HandOver{token, to, heir, context_.now()};
+    handOver_ = HandOver{token, to, nextLeader, context_.now()};
 }
 
 void Office::settleHandOver() {
@@ -125,7 +125,7 @@ std::uint64_t Office::knownLeader(std::uint64_t epoch) {
              : leader->member;
 }
 
-void Office::tell() {
+void Office::reportRole() {
   const std::uint64_t epoch = std::max({told_.epoch, chain_.horizon().epoch, reader_.view().head.epoch});
   const std::uint32_t role = replica_.isRemoved()  ? CK_ROLE_REMOVED
                              : term_               ? CK_ROLE_LEADER

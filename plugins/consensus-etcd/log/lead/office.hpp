@@ -57,16 +57,16 @@ class Office {
  private:
   struct HandOver {
     ck_token token;
-    std::uint64_t asked, heir;  // The requested successor (0 = any), and the chosen one.
+    std::uint64_t asked, nextLeader;  // The requested successor (0 = any), and the chosen one.
     MonotonicTime since;
   };
 
   void keep(const Leader& term, bool appending);
-  void leave(std::uint64_t heir);
+  void leave(std::uint64_t nextLeader);
   // These three return a successor, or 0 if there is none or no reason to resign.
-  std::uint64_t heirOfABadDisk();
+  std::uint64_t successorIfDiskIsBad();
   std::uint64_t bestFollower(std::uint64_t leastApplied) const;
-  std::uint64_t heirOfTheUnheard(std::uint64_t epoch) const;
+  std::uint64_t successorIfUnheard(std::uint64_t epoch) const;
 
   // These are in office_campaign.cpp.
   void seek();
@@ -78,7 +78,7 @@ class Office {
   void awaitSurvey(const Response& response);
 
   std::uint64_t knownLeader(std::uint64_t epoch);
-  void tell();
+  void reportRole();
   void settleHandOver();
 
   Context& context_;
@@ -92,7 +92,7 @@ class Office {
   std::optional<Leader> term_;
   // The last epoch that this node has led or given up. It is never claimed again.
   std::uint64_t lastLed_ = 0;
-  std::uint64_t heir_ = 0;  // The preferred successor for that epoch; 0 = none.
+  std::uint64_t nextLeader_ = 0;  // The preferred successor for that epoch; 0 = none.
   std::uint64_t judgedSurvey_ = 0;
   std::optional<HandOver> handOver_;
   bool shunned_ = false;  // This node has resigned because most members could not reach it.

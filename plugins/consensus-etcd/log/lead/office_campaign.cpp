@@ -36,7 +36,7 @@ void Office::claim(const Leader& own) {
              replica_.isAnchored()) {
     term_ = own;
     lastLed_ = own.epoch;
-    heir_ = 0;
+    nextLeader_ = 0;
     context_.again();
     if (handOver_) context_.host.complete(handOver_->token, CK_TIMEOUT);  // no other member took over
     handOver_.reset();
@@ -46,8 +46,8 @@ void Office::claim(const Leader& own) {
 void Office::release(const Leader& own) {
   Transaction transaction = context_.fenced(own);
   transaction.deletes.push_back({context_.keys.leader(), {}});
-  if (const std::uint64_t heir = std::exchange(heir_, 0); heir != 0)
-    transaction.puts.push_back({context_.keys.successor(), encode(Successor{heir, own.epoch})});
+  if (const std::uint64_t nextLeader = std::exchange(nextLeader_, 0); nextLeader != 0)
+    transaction.puts.push_back({context_.keys.successor(), encode(Successor{nextLeader, own.epoch})});
   writing_ = true;
   context_.write(std::move(transaction), [this](const Response& response) { awaitSurvey(response); });
 }

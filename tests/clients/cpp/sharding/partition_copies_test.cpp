@@ -57,7 +57,7 @@ TEST_F(PartitionStory, AnOperatorCanGoOnWithoutTheLastWholeOwner) {
   returns(copies_, A, LogIndex(7));
   goesDown(copies_, B);
   const auto isUp = [this](MemberId member) { return !down_.contains(member); };
-  copies_.promote(copies_.bestHeir(isUp), LogIndex(8));
+  copies_.promote(copies_.bestSuccessor(isUp), LogIndex(8));
   settle(copies_);
   EXPECT_EQ(copies_.owners().front(), A);
   EXPECT_TRUE(copies_.mayHaveLostWrites());
