@@ -1,8 +1,9 @@
-// As the README of the original ClusterKit has it: clear at node_rejoin, copy at partition_change.
+// Moves the data in the hooks of the Go library, by the rules in docs/develop/from-go.md.
 #include <Poco/ActiveDispatcher.h>
 #include <Poco/ActiveMethod.h>
 #include <Poco/Timestamp.h>
 
+#include <algorithm>
 #include <atomic>
 
 #include "server.hpp"
@@ -17,8 +18,7 @@ class FastStore final : public Store, public Poco::ActiveDispatcher {
   explicit FastStore(clusterkit::NodeOptions options) {
     options.maxAge = std::chrono::seconds(2);  // A node that is cut off stops acting as a primary.
     options.hooks.onNodeRejoin = [this, id = options.nodeId](const auto& event) {
-      if (event.node != id) return;
-      for (const std::string& partition : event.partitionsBeforeLeave) table.drop(partitionNumber(partition));
+      if (event.node == id) dropUnownedPartitions(id);
     };
     options.hooks.onPartitionChange = [this, id = options.nodeId](const auto& event) {
       if (event.copyToNode != id) return;
@@ -60,6 +60,15 @@ class FastStore final : public Store, public Poco::ActiveDispatcher {
     ask(unsent.first, kStorePath, unsent.second);  // a replica that does not answer copies when it is back
     --unsent_;
     unsent_.notify_one();
+  }
+
+  // An owned partition is kept, because this may be its only copy. isPrimary and isReplica cannot decide
+  // that: both are false while the map is stale.
+  void dropUnownedPartitions(const std::string& id) {
+    const clusterkit::ClusterSummary cluster = node_->cluster();
+    for (const clusterkit::Partition& partition : cluster.partitions)
+      if (partition.primary != id && std::ranges::count(partition.replicas, id) == 0)
+        table.drop(partition.number);
   }
 
   clusterkit::Partition mine(const std::string& key) const {
