@@ -1,4 +1,4 @@
-"""Checks the structure of the manual: its links, index, tables and size."""
+"""Checks the structure of the manual: its links, index, tables, routes and size."""
 import os
 import re
 import subprocess
@@ -10,7 +10,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 MANUAL = sorted((ROOT / "docs").rglob("*.md"))
 GENERATED = [ROOT / "docs/reference/configuration.md", ROOT / "docs/reference/logs.md"]
-MAX_WORDS = 40_000
+MAX_WORDS = 33_000  # The limit excludes docs/reference, which readers search rather than read.
 
 
 def markdown_files() -> list[Path]:
@@ -45,6 +45,21 @@ def is_broken(file: Path, link: str) -> bool:
     return bool(anchor) and anchor not in anchors_of(target / "README.md" if target.is_dir() else target)
 
 
+def specified_routes() -> dict[str, set[str]]:
+    """Returns the methods of each path in openapi.yaml. It goes by indentation, so it needs no YAML library."""
+    text = (ROOT / "docs/openapi.yaml").read_text(encoding="utf-8")
+    return {path: {method.upper() for method in re.findall(r"^    (get|put|post|patch|delete):", body, re.M)}
+            for path, body in re.findall(r"^  (/\S*):\n((?:    .*\n|\n)+)", text, re.M)}
+
+
+def listed_routes() -> dict[str, set[str]]:
+    """Returns the methods of each path in the tables of the HTTP reference."""
+    section = prose_of(ROOT / "docs/reference/http.md").split("\n## Routes\n")[1].split("\n## ")[0]
+    return {path.strip("`"): set(methods.split(", "))
+            for paths, methods in re.findall(r"^\| (?!Path|---)(.*?) \| (.*?) \|", section, re.M)
+            for path in paths.split(", ")}
+
+
 class Manual(unittest.TestCase):
     maxDiff = None
 
@@ -72,12 +87,18 @@ class Manual(unittest.TestCase):
             for headings in re.findall(r"^(\|.*)\n\| ---", prose_of(page), re.M):
                 self.assertNotRegex(headings, r"\|\s*\|", page)
 
+    def test_every_listed_route_has_the_methods_that_openapi_specifies(self) -> None:
+        listed, specified = listed_routes(), specified_routes()
+        self.assertIn("/v1/lookup", listed)
+        self.assertEqual(listed, {path: specified.get(path) for path in listed})
+
     def test_only_the_upgrade_page_mentions_feature_levels_and_old_versions(self) -> None:
         for page in set(MANUAL) - {*GENERATED, ROOT / "docs/operate/upgrade.md"}:
             self.assertEqual(re.findall(r"(?i)feature\s+level|\b0\.[123]\.0\b", prose_of(page)), [], page)
 
     def test_the_manual_stays_within_its_size_limit(self) -> None:
-        words = sum(len(page.read_text(encoding="utf-8").split()) for page in MANUAL if page not in GENERATED)
+        guides = [page for page in MANUAL if not page.is_relative_to(ROOT / "docs/reference")]
+        words = sum(len(page.read_text(encoding="utf-8").split()) for page in guides)
         self.assertLessEqual(words, MAX_WORDS)
 
 
