@@ -90,4 +90,5 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
+          # This suits a small state without sinks. Raise it before the first apply: docs/operate/install.md#kubernetes
           requests: {storage: 1Gi}
