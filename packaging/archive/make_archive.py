@@ -18,6 +18,14 @@ from libraries import PackagingError, bundle, newest_version, output_of
 SOURCE = Path(__file__).resolve().parents[2]
 PROGRAMS = ("bin/clusterkitd", "bin/clusterkit", "lib/clusterkit/clusterkit-sink", "lib/clusterkit/check-plugin")
 HEADER_ONLY_LIBRARIES = (Path("/usr/include/boost/dll.hpp"), Path("/usr/include/zmq.hpp"))
+SOURCES_NOTICE = """\
+The libraries are from Debian, with one modification. If a library in lib/clusterkit/bundled, such as libzmq, needs
+GLIBCXX_3.4.30 only for std::condition_variable::wait, that symbol version is changed to GLIBCXX_3.4.11, so that the
+library loads on older systems. packaging/archive/libraries.py in ClusterKit's source makes this change.
+
+These commands get the sources of the libraries:
+
+"""
 
 
 def install(build: Path, root: Path) -> None:
@@ -50,7 +58,7 @@ def add_licenses(files: list[Path], directory: Path) -> None:
                 shutil.copyfile(text, directory / text.name)
     sources = output_of("dpkg-query", "--show", "--showformat",
                         "${Package}: apt-get source ${source:Package}=${source:Version}\n", *packages)
-    (directory / "SOURCES").write_text(f"The libraries are from Debian. These commands get their sources:\n\n{sources}")
+    (directory / "SOURCES").write_text(SOURCES_NOTICE + sources)
 
 
 def pack(root: Path, archive: Path) -> None:
