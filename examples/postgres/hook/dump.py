@@ -9,6 +9,19 @@ from session import Failure
 LIST_SETTINGS = "search_path", "temp_tablespaces", "local_preload_libraries", "session_preload_libraries"
 
 
+def require_roles(source: Server, original: str, target: Server) -> None:
+    """Fails if the target lacks a role that the database, its objects or its settings refer to."""
+    needed = source.control.column("""
+        SELECT pg_get_userbyid(refobjid) FROM pg_shdepend JOIN pg_database d
+        ON dbid = d.oid OR (classid = 'pg_database'::regclass AND objid = d.oid)
+        WHERE refclassid = 'pg_authid'::regclass AND datname = %s
+        UNION
+        SELECT pg_get_userbyid(setrole) FROM pg_db_role_setting JOIN pg_database d ON setdatabase = d.oid
+        WHERE setrole <> 0 AND datname = %s""", original, original)
+    if missing := set(needed) - set(target.control.column("SELECT rolname FROM pg_roles")):
+        raise Failure(f'role "{min(missing)}" does not exist at {target.address}: create it there')
+
+
 def create_like(source: Server, original: str, target: Server) -> str:
     """Creates an empty database with the original's owner, encoding, locale and tablespace, and returns its name."""
     row, owner, encoding, tablespace = source.control.run("""
@@ -45,18 +58,19 @@ def dump_and_restore(source: Server, original: str, target: Server, incoming: st
 
 
 def copy_properties(source: Server, original: str, target: Server, incoming: str) -> None:
-    """Copies the connection limit, the comment, the privileges and the settings of the database itself."""
+    """Copies the owner, the connection limit, the comment, the privileges and the settings of the database itself."""
     database = f'DATABASE "{incoming}"'
-    oid, owner, limit, comment = source.control.run("""
-        SELECT oid, datdba::regrole, datconnlimit, shobj_description(oid, 'pg_database')
+    oid, owner, limit, comment, has_acl = source.control.run("""
+        SELECT oid, datdba::regrole, datconnlimit, shobj_description(oid, 'pg_database'), datacl IS NOT NULL
         FROM pg_database WHERE datname = %s""", original)[0]
+    target.control.run(f"ALTER {database} OWNER TO {owner}")  # The owner may have changed during the copy.
     target.control.run(f"ALTER {database} CONNECTION LIMIT %s; COMMENT ON {database} IS %s", limit, comment)
 
-    if grants := source.control.run("""
+    if has_acl:  # Otherwise the default privileges apply.
+        target.control.run(f"REVOKE ALL ON {database} FROM PUBLIC, {owner}")
+    for privilege, role, is_grantable in source.control.run("""
             SELECT privilege_type, nullif(grantee, 0)::regrole, is_grantable
             FROM pg_database, aclexplode(datacl) WHERE oid = %s""", oid):
-        target.control.run(f"REVOKE ALL ON {database} FROM PUBLIC, {owner}")
-    for privilege, role, is_grantable in grants:
         option = "WITH GRANT OPTION" if is_grantable else ""
         target.control.run(f"GRANT {privilege} ON {database} TO {role or 'PUBLIC'} {option}")
 

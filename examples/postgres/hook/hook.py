@@ -10,7 +10,7 @@ import os
 import signal
 import sys
 
-from dump import copy_properties, create_like, dump_and_restore
+from dump import copy_properties, create_like, dump_and_restore, require_roles
 from replication import CannotReplicate, replicate_and_close
 from server import Database, Server
 from session import DatabaseError, Failure
@@ -34,7 +34,10 @@ def copy_partition(source: Server, target: Server, is_recovery: bool) -> None:
         target.discard(present)
 
     source.clean_up()
-    source.require_no_replication(original)
+    # Without these checks, every attempt would disconnect the clients before it fails.
+    source.require_no_replication(original.name)
+    source.require_no_prepared_transaction(original.name)
+    require_roles(source, original.name, target)
     try:
         transfer(source, original, target)
     except BaseException:
@@ -59,6 +62,7 @@ def transfer(source: Server, original: Database, target: Server) -> None:
         incoming = create_like(source, original.name, target)
         source.close()
         dump_and_restore(source, source.closed_name, target, incoming)
+    source.require_no_replication(source.closed_name)  # A client may have created a slot during the copy.
     copy_properties(source, source.closed_name, target, incoming)
     target.finish(incoming, source.history_of(source.closed_name))
 

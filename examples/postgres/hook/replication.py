@@ -9,7 +9,7 @@ import time
 
 from dump import create_like, dump_and_restore
 from server import MOVE, Database, Server, random_id
-from session import Session
+from session import Session, errors
 
 # The clients are disconnected when the target is at most this many seconds behind.
 MAX_LAG = 0.25
@@ -51,15 +51,21 @@ def replicate_and_close(source: Server, original: Database, target: Server) -> s
             dump_and_restore(source, original.name, target, incoming, f"--snapshot={snapshot}")
 
         with target.connect(incoming) as new:
+            unpublished = unpublished_tables(old)
             require_schema(old, schema)
+            empty_tables(new, unpublished)
+            # The replication worker does not get the hook's settings, and would misread amounts of money.
+            new.run(f'ALTER ROLE CURRENT_USER IN DATABASE "{incoming}" SET lc_monetary FROM CURRENT')
             subscribe(new, source, slot)
             catch_up(old, new)
 
             source.disconnect_clients(original.name)  # The pause begins here.
+            source.require_no_prepared_transaction(original.name)  # Its locks could block the next steps forever.
             wait_for_earlier_commits(old, new)
             new.run(f"ALTER SUBSCRIPTION {MOVE} DISABLE")
+            new.run(f'ALTER ROLE CURRENT_USER IN DATABASE "{incoming}" RESET lc_monetary')
             require_schema(old, schema)
-            copy_unpublished_tables(old, new)
+            copy_tables(old, new, unpublished)
             copy_sequences(old, new)
     source.close()
     return incoming
@@ -141,20 +147,36 @@ def wait_for_earlier_commits(old: Session, new: Session) -> float:
     return time.monotonic() - start
 
 
-def copy_unpublished_tables(old: Session, new: Session) -> None:
-    """Replaces the rows of the tables that `publish` has left out. Triggers and foreign keys are off in `new`."""
-    for table, columns in old.run(f"""
-            SELECT oid::regclass, (
-                SELECT coalesce('(' || string_agg(quote_ident(attname), ', ') || ')', '') FROM pg_attribute
-                WHERE attrelid = oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '')
-            FROM {USER_RELATIONS} AND relkind = 'r' AND oid NOT IN (
-                SELECT prrelid FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid
-                WHERE pubname = '{MOVE}')"""):
-        with tempfile.TemporaryFile() as rows:
-            old.cursor.copy_expert(f"COPY {table} {columns} TO STDOUT", rows)
-            rows.seek(0)
+def unpublished_tables(old: Session) -> dict[str, str]:
+    """Returns the tables that `publish` has left out, each with its column list for COPY."""
+    return dict(old.run(f"""
+        SELECT oid::regclass, (
+            SELECT coalesce('(' || string_agg(quote_ident(attname), ', ') || ')', '') FROM pg_attribute
+            WHERE attrelid = oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '')
+        FROM {USER_RELATIONS} AND relkind = 'r' AND oid NOT IN (
+            SELECT prrelid FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid
+            WHERE pubname = '{MOVE}')"""))
+
+
+def empty_tables(new: Session, tables: dict[str, str]) -> None:
+    """Triggers and foreign keys are off in `new`, so no other table changes."""
+    for table in tables:
+        try:
             new.run(f"DELETE FROM ONLY {table}")
-            new.cursor.copy_expert(f"COPY {table} {columns} FROM STDIN", rows)
+        except errors.ObjectNotInPrerequisiteState as error:  # The table is in a publication of the user.
+            raise CannotReplicate(error.diag.message_primary) from error
+
+
+def copy_tables(old: Session, new: Session, tables: dict[str, str]) -> None:
+    encoding = old.value("SHOW server_encoding")  # The two sessions can have different client encodings.
+    for table, columns in tables.items():
+        with tempfile.TemporaryFile() as rows:
+            old.cursor.copy_expert(f"COPY {table} {columns} TO STDOUT (ENCODING '{encoding}')", rows)
+            rows.seek(0)
+            try:
+                new.cursor.copy_expert(f"COPY {table} {columns} FROM STDIN (ENCODING '{encoding}')", rows)
+            except errors.CheckViolation as error:  # A dump adds a NOT VALID constraint only after the rows.
+                raise CannotReplicate(error.diag.message_primary) from error
 
 
 def copy_sequences(old: Session, new: Session) -> None:

@@ -143,14 +143,20 @@ class Server:
             INSERT INTO clusterkit.histories SELECT oid, %s FROM pg_database WHERE datname = %s
             ON CONFLICT (database) DO UPDATE SET history = excluded.history""", history, new)
 
-    def require_no_replication(self, database: Database) -> None:
+    def require_no_replication(self, name: str) -> None:
         """Refuses a database with the user's own logical replication, whose position cannot move with it."""
-        if name := self.control.value("""
-                SELECT slot_name FROM pg_replication_slots WHERE database = %s UNION ALL
+        if found := self.control.value("""
+                SELECT slot_name FROM pg_replication_slots WHERE database = %s AND NOT starts_with(slot_name, %s)
+                UNION ALL
                 SELECT subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = %s""",
-                                      database.name, database.name):
-            raise Failure(f"a move would break the replication slot or subscription {name} at {self.address}: "
+                                       name, MOVE, name):
+            raise Failure(f"a move would break the replication slot or subscription {found} at {self.address}: "
                           "drop it, or pin the partition there")
+
+    def require_no_prepared_transaction(self, name: str) -> None:
+        if found := self.control.column("SELECT gid FROM pg_prepared_xacts WHERE database = %s", name):
+            raise Failure(f"the prepared transaction '{found[0]}' at {self.address} cannot move: "
+                          "commit it, or roll it back")
 
     def clean_up(self) -> None:
         """Removes what this call, or an interrupted one, has left behind."""

@@ -7,7 +7,7 @@ from typing import Any
 
 import psycopg2  # type: ignore
 
-DatabaseError = psycopg2.Error
+DatabaseError, errors = psycopg2.Error, psycopg2.errors
 
 # These take precedence over the settings of a server or a database, which are made for the application.
 SETTINGS = {
@@ -19,7 +19,7 @@ SETTINGS = {
     "statement_timeout": "0", "lock_timeout": "0", "idle_session_timeout": "0",
     "idle_in_transaction_session_timeout": "0", "default_transaction_read_only": "off",
     # The text of a value must mean the same to both servers.
-    "datestyle": "ISO", "intervalstyle": "postgres", "extra_float_digits": "3",
+    "datestyle": "ISO", "intervalstyle": "postgres", "extra_float_digits": "3", "lc_monetary": "C",
 }
 
 

@@ -41,7 +41,10 @@ class Hook(unittest.TestCase):
         cls.a, cls.b = cluster.add_server(), cluster.add_server()
         for machine in cluster.machines:  # No test stops a server.
             machine.sql("ALTER SYSTEM SET fsync = off")
-            machine.sql("SELECT pg_reload_conf()")
+            machine.sql("ALTER SYSTEM SET max_prepared_transactions = 1")
+            machine.shut_down()
+            machine.as_server.insert(2, f"LOCPATH={cluster.directory}")  # This follows `env -i`.
+            machine.run_server()
 
     def setUp(self):
         self.name = f"partition-{next(NUMBERS)}"
@@ -157,6 +160,13 @@ class Hook(unittest.TestCase):
             self.assertIn('role "reader" does not exist', self.refused("copy", 2, self.b, self.a).splitlines()[-1])
             self.assert_states("open", None)
 
+    def test_leaves_the_source_open_and_no_slot_when_the_restore_fails(self):
+        self.client(self.a, f"ALTER TABLE items ADD CONSTRAINT only_here CHECK (inet_server_addr() = '{self.a.host}')")
+        for way in "SELECT 'by replication'", "CREATE MATERIALIZED VIEW by_dump AS SELECT 1":
+            self.client(self.a, way)
+            self.assertIn("only_here", self.refused("copy", 2, self.b, self.a).splitlines()[-1])
+            self.assert_states("open", None)
+
     def test_leaves_no_slot_when_a_killed_move_is_abandoned(self):
         with self.held_copy(2) as copy:
             copy.kill()
@@ -224,6 +234,81 @@ class Hook(unittest.TestCase):
         self.assertIn("slot or subscription feed", self.refused("copy", 2, self.b, self.a))
         self.a.sql("SELECT pg_drop_replication_slot('feed')")
         self.assert_states("open", None)
+
+    def test_refuses_to_move_when_the_user_creates_a_slot_during_the_move(self):
+        with self.held_copy(2) as copy:
+            self.a.sql("SELECT pg_create_logical_replication_slot('feed', 'pgoutput')", self.name)
+        try:
+            self.assertIn("slot or subscription feed", self.finish(copy, 1))
+        finally:
+            self.a.sql("SELECT pg_drop_replication_slot('feed')")
+        self.assert_states("open", None)
+
+    def test_keeps_clients_connected_when_the_target_lacks_a_role(self):
+        self.client(self.a, "CREATE MATERIALIZED VIEW by_dump AS SELECT 1")
+        for use in ("GRANT SELECT ON items TO guest", f'GRANT CONNECT ON DATABASE "{self.name}" TO guest',
+                    f'ALTER ROLE guest IN DATABASE "{self.name}" SET work_mem = 1024'):
+            with self.a.connect(self.name) as client:
+                client.cursor().execute(f"CREATE ROLE guest; {use}")
+                self.assertIn('role "guest" does not exist', self.refused("copy", 2, self.b, self.a))
+                client.cursor().execute("DROP OWNED BY guest; DROP ROLE guest")
+
+    def test_leaves_the_source_open_when_a_transaction_is_prepared(self):
+        self.client(self.a, "CREATE TABLE no_key (id int)")
+        with self.held_copy(2) as copy:
+            self.client(self.a, "BEGIN; LOCK no_key; INSERT INTO items VALUES (2); PREPARE TRANSACTION 'order'")
+        self.assertIn("prepared transaction 'order'", self.finish(copy, 1))
+        self.assert_states("open", None)
+        with self.a.connect(self.name) as client:  # The next attempt must not disconnect it.
+            self.assertIn("prepared transaction 'order'", self.refused("copy", 2, self.b, self.a))
+            client.cursor().execute("COMMIT PREPARED 'order'")
+        self.assertEqual(self.client(self.a), [1, 2])
+
+    def test_keeps_text_when_the_database_sets_a_client_encoding(self):
+        self.client(self.a, f"""
+            CREATE TABLE no_key AS SELECT 'é'; ALTER DATABASE "{self.name}" SET client_encoding = UTF8""")
+        self.assertEqual(self.call("copy", 2, self.b, self.a), "")
+        self.assert_equal_copies()
+
+    def test_keeps_amounts_when_the_servers_format_money_differently(self):
+        locale = self.a.cluster.directory / "es_AR"  # It has the dollar sign of the C locale, but a decimal comma.
+        if subprocess.run(["localedef", "-i", "es_AR", "-f", "ISO-8859-1", locale], umask=0o022).returncode:
+            self.skipTest("the sources of the locales are not installed")
+        self.b.sql("ALTER ROLE postgres SET lc_monetary = 'es_AR'")
+        self.addCleanup(self.b.sql, "ALTER ROLE postgres RESET lc_monetary")
+        self.client(self.a, "ALTER TABLE items ADD price money DEFAULT 1234.56")
+        with self.held_copy(2) as copy:
+            self.client(self.a, "INSERT INTO items VALUES (2)")
+        self.assertEqual(self.finish(copy), "")
+        self.call("open", 3, self.b)
+        self.assertEqual(self.client(self.b, "SELECT price::numeric::text FROM items"), ["1234.56"] * 2)
+
+    def test_copies_the_owner_and_empty_privileges_when_they_change_during_the_move(self):
+        database = f'DATABASE "{self.name}"'
+        with self.held_copy(2) as copy:
+            self.a.sql(f"ALTER {database} OWNER TO postgres; REVOKE ALL ON {database} FROM PUBLIC, postgres")
+        self.assertEqual(self.finish(copy), "")
+        self.assert_equal_copies()
+
+    def test_empties_a_table_without_a_key_before_the_pause(self):
+        self.client(self.a, "CREATE TABLE no_key AS SELECT 1")
+        with self.held_copy(2) as copy:
+            [scratch] = [name for name in self.b.databases() if name.startswith(f"{self.name}.")]
+            self.assertEqual(self.b.sql("TABLE no_key", scratch), [])
+        self.assertEqual(self.finish(copy), "")
+        self.assert_equal_copies()
+
+    def test_dumps_when_a_table_without_a_key_violates_an_unvalidated_constraint(self):
+        self.client(self.a, "CREATE TABLE no_key AS SELECT 0 AS n; ALTER TABLE no_key ADD CHECK (n > 0) NOT VALID")
+        self.assertRegex(self.call("copy", 2, self.b, self.a), "by dump: .*no_key")
+        self.assert_equal_copies()
+
+    def test_dumps_when_the_user_publishes_a_table_without_a_key(self):
+        self.client(self.a, "CREATE TABLE no_key AS SELECT 1; CREATE PUBLICATION feed FOR TABLE no_key")
+        self.assertRegex(self.call("copy", 2, self.b, self.a), "by dump: .*no_key")
+        for machine in self.a, self.b:
+            machine.sql("DROP PUBLICATION feed", f"{self.name}.closed")
+        self.assert_equal_copies()
 
 
 if __name__ == "__main__":
