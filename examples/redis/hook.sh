@@ -100,11 +100,13 @@ drop='
 run() {
   local options=(--raw) cluster=${CLUSTERKIT_CLUSTER_ID:-}
   if [ "$1" = -x ]; then options+=(-x) && shift; fi
+  local host=${1%:*} port=${1##*:}  # The URIs of redis-cli 7.0 cannot hold an IPv6 address.
+  options+=(-h "${host//[][]/}" -p "$port")
   local script="$common
     local succeeded, result = pcall(function() $2 end)
     return succeeded and 'OK ' .. (result or '') or result"
   # A restore keeps the first eight digits of the cluster's ID.
-  timeout --verbose 20 redis-cli "${options[@]}" -u "redis://$1" EVAL "$script" 1 "$CLUSTERKIT_PARTITION" \
+  timeout --verbose 20 redis-cli "${options[@]}" EVAL "$script" 1 "$CLUSTERKIT_PARTITION" \
     "$CLUSTERKIT_EVENT_EPOCH" "${cluster:0:8}" "${CLUSTERKIT_PARTITION_COUNT:-}" "${@:3}" 2>&1
 }
 

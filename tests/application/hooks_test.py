@@ -91,6 +91,16 @@ class RedisHook(TwoServers):
         self.machines[0].kill_server()
         self.assertIn("Connection refused", self.call("copy", 7))
 
+    def test_copies_when_the_source_has_an_ipv6_address(self):
+        try:
+            with socket.create_server(("::1", 0), family=socket.AF_INET6) as unused:
+                port = unused.getsockname()[1]
+        except OSError:
+            self.skipTest("the loopback interface has no IPv6 address")
+        self.source.execute_command("CONFIG", "SET", "port", port, "bind", "::1")
+        self.assertIsNone(self.call("copy", 7, source=f"[::1]:{port}"))
+        self.assertEqual(self.target.hget(PARTITION, "key"), record(5, b"=value"))
+
     def test_refuses_another_cluster_until_it_adopts(self):
         self.assertIsNone(self.call("copy", 7))
         self.assertIsNone(self.call("copy", 8, cluster_id=RESTORED))
