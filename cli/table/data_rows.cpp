@@ -184,7 +184,7 @@ std::vector<Command> deployRows() {
        Words::Names},
       {"service starting",
        "NAME [--complete] {[--wait TIME] [--id ID] [--node NODE]}",
-       "announces that a stopped instance will start empty",
+       "announces a start; the instance is empty unless --complete",
        "kv",
        announceStart,
        {{"--complete", "it still has every write that it acknowledged"},

@@ -33,7 +33,12 @@ LogIndex lastRelease(const ClusterState& state, const NodeId& node, PartitionId 
 std::string whyNoCalls(const ClusterState& state, const NodeRecord& self) {
   if (state.level < kApplicationLevel) return "copy hooks need a finished upgrade: clusterkit upgrade finish";
   if (!isSafe(state) || followed(state).empty())
-    return "copy hooks need these settings: clusterkit rebalance settings handoff=safe follow=SERVICE";
+    return std::string("copy hooks need these settings: clusterkit rebalance settings handoff=safe") +
+           (followed(state).empty() ? " follow=SERVICE" : "") +
+           (!isSafe(state) && state.nodes.size() > 1
+                ? "; partitions have moved without their data so far, so if the servers have data, run "
+                  "clusterkit adopt afterward"
+                : "");
   if (self.application == ApplicationStatus::None)
     return "this node does not have the followed service " + std::string(followed(state));
   const StoreRecord* store = state.stores.find(self.spec.id);

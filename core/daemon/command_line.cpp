@@ -108,7 +108,7 @@ std::string usage() {
       "\n"
       "Start a cluster:\n"
       "$ clusterkitd --set node.id=node-1 --set http.listen=127.0.0.1:8080\n"
-      "Join it with a second node:\n"
+      "Join it with a second node, and likewise with a third:\n"
       "$ clusterkitd --set node.id=node-2 --set http.listen=127.0.0.1:8081 --set "
       "cluster.seeds=127.0.0.1:8080\n"
       "\n"

@@ -40,7 +40,8 @@ std::string problemOfHook(const NodeAnswer& node) {
                ? ""
                : name + " was interrupted " + count(sink.attempts, "time") + ": " + sink.lastError;
   return name + " has failed " + count(sink.attempts, "time") + error +
-         ": fix the hook, which the node keeps calling (docs/develop/shard.md)";
+         ": start the source's server if it is down, or else fix the hook, which the node keeps calling "
+         "(docs/develop/shard.md)";
 }
 
 // The first failures of a call are only a warning, unless a partition is waiting for that copy.
@@ -153,7 +154,8 @@ void addServiceRisks(const ClusterAnswer& cluster, Subject& subject) {
   const std::string complete =
       ownersWhere(cluster, [&](const NodeAnswer& node) { return node.unknownData && !isUnannounced(node); });
   if (!complete.empty())
-    subject.summary += "; data from before the join of " + complete + " needs clusterkit adopt";
+    subject.summary += "; if " + complete +
+                       " had data before joining, run clusterkit adopt (partitions are offline meanwhile)";
 }
 
 }  // namespace

@@ -82,9 +82,15 @@ Subject leaderOf(const ClusterAnswer& cluster) {
             {"no leader is known, so writes are refused: a leader needs " + cluster.engine->name +
              ", free disk space, and contact with half of the nodes that hold a lease in " +
              cluster.engine->name}};
+  // A member that has restarted without a quorum may not know its own record either.
+  const bool mayBeNew = cluster.nodes.size() == 1 && cluster.nodes.front().status.empty();
   return {"leader",
           "none",
-          {"no leader is known, so writes are refused: a majority of the voters must be up and reach each "
+          {std::string("no leader is known, so writes are refused: ") +
+           (mayBeNew ? "if this node is new, check that cluster.seeds has the HTTP addresses of running "
+                       "nodes; otherwise "
+                     : "") +
+           "a majority of the voters must be up and reach each "
            "other; if the quorum is lost permanently, see docs/operate/recovery.md"}};
 }
 

@@ -94,8 +94,12 @@ bool Joiner::tryAll() {
     }
     auto look = questions_.fetchStatus(seed, request_.self, abort_);
     if (abort_->aborted()) return true;
-    if (const auto* nobody = std::get_if<PeerStatusFailure>(&look))
-      report(seed, nobody->reason + (nobody->mayBeOtherPort ? "; a seed is the HTTP address of a node" : ""));
+    if (const auto* nobody = std::get_if<PeerStatusFailure>(&look)) {
+      const std::string reason =
+          nobody->reason + (nobody->mayBeOtherPort ? "; check that the seed is the node's HTTP address" : "");
+      report(seed, reason);
+      if (nobody->mayBeOtherPort && !refusal_) refusal_ = "the seed " + seed + " does not respond: " + reason;
+    }
     const auto* seen = std::get_if<ScannedPeer>(&look);
     answers.push_back({seed, seen != nullptr ? std::optional(*seen) : std::nullopt});
     if (seen == nullptr || seen->founder) continue;

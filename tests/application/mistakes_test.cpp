@@ -38,6 +38,13 @@ TEST_P(Mistakes, ReadNoSourceWhoseAddressIsShared) {
   for (const std::uint64_t n : {1, 2, 3, 4}) EXPECT_THAT(cluster.begin(n), IsEmpty());
 }
 
+TEST(HookAdvice, NamesAdoptIfNodesJoinedBeforeTheHandoffWasSafe) {
+  FollowedCluster cluster(HandoffMode::Immediate);
+  const std::string advice = whyNoCalls(cluster.state(), cluster.node(1));
+  EXPECT_THAT(advice, HasSubstr("handoff=safe; "));
+  EXPECT_THAT(advice, HasSubstr("run clusterkit adopt afterward"));
+}
+
 TEST(SharedServers, IncludeALoopbackAddressOnAnotherMachine) {
   HookedServers cluster;
   for (const std::uint64_t n : {1, 2, 3}) {

@@ -42,6 +42,13 @@ TEST(DownNodeAdvice, KeepsTheDataWhenItMayBeTheLastCopy) {
   }
 }
 
+TEST(LeaderAdvice, NamesTheSeedsFirstForANodeThatHasNotJoined) {
+  ClusterAnswer cluster;
+  cluster.nodes.emplace_back().id = "n1";
+  EXPECT_THAT(diagnose(cluster).at(1).findings,
+              testing::ElementsAre(HasSubstr("refused: if this node is new, check that cluster.seeds")));
+}
+
 TEST(StandingRisks, WarnWhenOneOfSeveralZonesHasMostVoters) {
   EXPECT_THAT(voterZoneWarning(clusterInZones("aba")), HasSubstr("zone a has 2 of 3 voters"));
   EXPECT_THAT(voterZoneWarning(clusterInZones("aaab")), HasSubstr("zone a has 3 of 3 voters"));

@@ -62,6 +62,11 @@ bool offers(const PluginFile& file, std::string_view role, std::string_view id) 
                      [&](const ComponentNote& c) { return c.id == id && roleOf(c.kind) == role; });
 }
 
+bool isNamedLike(const PluginFile& file, std::string_view role, std::string_view id) {
+  const std::string stem = file.path.stem(), suffix = "-" + std::string(id);
+  return stem == id || stem == std::string(role) + suffix || (role == "sink" && stem == "hooks" + suffix);
+}
+
 // Why a folder's files may not be used; empty if they may.
 std::string folderRefusal(const fs::path& folder, const PluginTrust& trust) {
   try {
@@ -197,7 +202,7 @@ ResolvedPlugin PluginCatalog::resolve(std::string_view role, std::string_view id
 void PluginCatalog::refuseUnknown(std::string_view role, std::string_view id) const {
   // A file that was refused before it was read can only be recognized by its name.
   for (const PluginFile& file : files_)
-    if (!file.notes && ("-" + file.path.stem().string()).ends_with("-" + std::string(id)))
+    if (!file.notes && isNamedLike(file, role, id))
       throw PluginRefused(std::string(role) + " plugin " + inQuotes(id) + " was refused: " + name(file.path) +
                           " " + file.refusal);
   const auto known = ids(role);
