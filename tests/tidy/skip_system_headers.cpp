@@ -26,7 +26,8 @@ class Consumer final : public clang::ASTConsumer {
 
   void HandleTranslationUnit(clang::ASTContext& context) override {
     std::vector<clang::Decl*> ours;
-    for (clang::Decl* declaration : context.getTranslationUnitDecl()->decls())
+    // Precompiled headers count as system headers, so their declarations need not be loaded.
+    for (clang::Decl* declaration : context.getTranslationUnitDecl()->noload_decls())
       if (!isInSystemHeader(*declaration)) ours.push_back(declaration);
     context.setTraversalScope(ours);
   }
