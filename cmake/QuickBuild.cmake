@@ -1,4 +1,4 @@
-# Chooses the tools of the preset `dev`. CMake includes this file before it looks for a compiler.
+# Chooses the tools of the presets `dev`, `asan` and `tsan`. CMake includes this file before it looks for a compiler.
 #
 # Without optimization, Clang compiles this tree in half the time that GCC needs. So the newest Clang that works is used, unless CXX or
 # CMAKE_CXX_COMPILER names a compiler. Without a suitable Clang, CMake takes the system's compiler.
@@ -15,7 +15,10 @@ static_assert(__clang_major__ >= 16);
 int main() { return *(std::views::iota(0, 1) | std::views::reverse).begin(); }
 ]])
 function(clusterkit_check_clang result compiler)
-  execute_process(COMMAND ${compiler} -std=c++20 ${clusterkit_probe}.cpp -o ${clusterkit_probe}
+  if(CLUSTERKIT_SANITIZE)  # Its run-time library is a separate package.
+    set(sanitize -fsanitize=${CLUSTERKIT_SANITIZE})
+  endif()
+  execute_process(COMMAND ${compiler} -std=c++20 ${sanitize} ${clusterkit_probe}.cpp -o ${clusterkit_probe}
     RESULT_VARIABLE status OUTPUT_QUIET ERROR_QUIET)
   if(NOT status EQUAL 0)
     set(${result} FALSE PARENT_SCOPE)

@@ -1,8 +1,9 @@
 # The tests of core, of the C++ libraries and of the CLI, from the bottom up. Neighbors share a program: each one more costs seconds to build.
 clusterkit_test_library(simulated_loop SOURCES support/event_order.cpp support/simulated_loop.cpp LINK clusterkit_runtime)
-clusterkit_test_library(scripted_cluster SOURCES cluster/replication/scripted_cluster.cpp host/ports/runtime_fakes.cpp
-  LINK clusterkit_replication simulated_loop GTest::gtest)
-clusterkit_test_library(clusterkit_http_test_support FOLDERS http/support api/support LINK clusterkit_api test_authority)
+clusterkit_test_library(runtime_fakes SOURCES host/ports/runtime_fakes.cpp LINK clusterkit_host simulated_loop GTest::gtest)
+clusterkit_test_library(scripted_cluster SOURCES cluster/replication/scripted_cluster.cpp LINK runtime_fakes clusterkit_replication)
+clusterkit_test_library(http_test_server FOLDERS http/support LINK clusterkit_http_server test_authority)
+clusterkit_test_library(clusterkit_http_test_support FOLDERS api/support LINK http_test_server clusterkit_api)
 
 clusterkit_test(base_test LABEL unit FOLDERS base os options runtime
   LINK scripted_cluster clusterkit_test_support Poco::Foundation Poco::JSON)
@@ -12,12 +13,14 @@ clusterkit_test(placement_test LABEL unit FOLDERS placement LINK clusterkit_plac
 
 set_source_files_properties(host/instance/runtime_tokens_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # its "self" is another's, too
 clusterkit_test(host_test LABEL unit FOLDERS host/loader host/instance host/ports
-  LINK scripted_cluster clusterkit_test_support Poco::Foundation Poco::JSON)
+  LINK runtime_fakes clusterkit_test_support Poco::Foundation Poco::JSON)
 get_property(plugins GLOBAL PROPERTY clusterkit_test_plugins)
 add_dependencies(host_test ${plugins})
 target_compile_definitions(host_test PRIVATE CLUSTERKIT_TEST_PLUGINS="${CMAKE_CURRENT_BINARY_DIR}/host/loader/bad_plugins")
 
-clusterkit_test(http_server_test LABEL unit FOLDERS http/common http/server LINK clusterkit_http_test_support clusterkit_test_support)
+# It needs only the router from the API. Without the rest, scripts/test --sanitized has far less to compile.
+clusterkit_test(http_server_test LABEL unit FOLDERS http/common http/server SOURCES ${PROJECT_SOURCE_DIR}/core/api/common/router.cpp
+  LINK http_test_server clusterkit_http_client clusterkit_test_support)
 clusterkit_test(services_test LABEL unit FOLDERS services/spec services/checks
   LINK clusterkit_services_checks simulated_loop clusterkit_test_support test_authority)
 

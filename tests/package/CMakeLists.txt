@@ -7,4 +7,4 @@ add_test(NAME package COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/outside_project ${CMAK
 add_test(NAME package_parent COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/parent_project ${CMAKE_CURRENT_BINARY_DIR})
 add_test(NAME package_checked COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/checked_project ${CMAKE_BINARY_DIR} ${CMAKE_CURRENT_BINARY_DIR})
 add_test(NAME package_build_tree COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build_tree ${CMAKE_BINARY_DIR})
-set_tests_properties(package package_build_tree package_parent package_checked PROPERTIES LABELS e2e TIMEOUT 480)
+set_tests_properties(package package_build_tree package_parent package_checked PROPERTIES LABELS e2e TIMEOUT 900)
