@@ -29,8 +29,8 @@ NAMES = {
     r"EngineSight": "ReportedEngineStatus",
     r"NobodyThere": "PeerStatusFailure",
     r"(best|awaited)Heir": "…Successor",
-    r"(token|check|change|duration|number|port|address|url|settings|\w+Cursor)In": "parse… or "
-                                                                                   "format…, whichever it does",
+    r"(token|check|change|duration|number|port|address|url|settings|\w+Cursor)In":
+        "parse… or format…, whichever it does",
 }
 LITERAL = r"""R"(?P<end>\w*)\(.*?\)(?P=end)"|"(?:\\.|[^"\\\n])*"|(?<!\w)'(?:\\.|[^'\\\n])'"""
 TOKEN = re.compile(rf"(?P<comment>//[^\n]*|/\*.*?\*/)|{LITERAL}|(?P<name>\w+)", re.S)
