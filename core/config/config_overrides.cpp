@@ -123,15 +123,16 @@ std::optional<ConfigSection> sectionMadeBy(const std::string& name, const std::s
   return std::nullopt;
 }
 
-KeyOverride parseAssignment(const std::string& text) {
+KeyOverride parseAssignment(const std::string& text, const std::string& origin) {
   const std::size_t equals = text.find('=');
   const std::string name = text.substr(0, equals);
   const std::size_t first = name.find('.');
   const std::size_t last = name.rfind('.');
-  const std::string where = "--set " + inQuotes(text.substr(0, text.find('=')));
+  const std::string where = origin + " " + inQuotes(name);
+  const std::string flag = origin.starts_with("--") ? origin + " " : "";
   if (equals == std::string::npos || first == std::string::npos || first == 0 || last + 1 == name.size())
-    throw ConfigError(where + ": allowed: --set section.key=value or --set sink.NAME.key=value");
-  KeyOverride out{name.substr(0, first), "", name.substr(last + 1), text.substr(equals + 1)};
+    throw ConfigError(where + ": allowed: " + flag + "section.key=value or " + flag + "sink.NAME.key=value");
+  KeyOverride out{name.substr(0, first), "", name.substr(last + 1), text.substr(equals + 1), origin};
   if (last > first) out.instance = name.substr(first + 1, last - first - 1);
   return out;
 }
@@ -143,26 +144,27 @@ std::string environmentName(std::string_view kind, std::string_view instance, st
          upper(key);
 }
 
-std::vector<KeyOverride> parseAssignments(std::span<const std::string> texts) {
+std::vector<KeyOverride> parseAssignments(std::span<const std::string> texts, const std::string& origin) {
   std::vector<KeyOverride> out;
   std::set<std::string> seen;
   for (const auto& text : texts) {
-    out.push_back(parseAssignment(text));
+    out.push_back(parseAssignment(text, origin));
     if (!seen.insert(text.substr(0, text.find('='))).second)
-      throw ConfigError("--set " + inQuotes(text.substr(0, text.find('='))) + ": this key is given twice");
+      throw ConfigError(origin + " " + inQuotes(text.substr(0, text.find('='))) +
+                        ": this key is given twice");
   }
   return out;
 }
 
 void declareSections(std::vector<ConfigSection>& sections, std::span<const KeyOverride> assignments) {
   for (const auto& assignment : assignments)
-    sectionOf(sections, assignment.kind, assignment.instance, "--set");
+    sectionOf(sections, assignment.kind, assignment.instance, assignment.origin);
 }
 
 void applyAssignments(std::vector<ConfigSection>& sections, std::span<const KeyOverride> assignments) {
   for (const auto& assignment : assignments) {
-    auto& section = sectionOf(sections, assignment.kind, assignment.instance, "--set");
-    section.set(assignment.key, {assignment.value, "--set"});
+    auto& section = sectionOf(sections, assignment.kind, assignment.instance, assignment.origin);
+    section.set(assignment.key, {assignment.value, assignment.origin});
   }
 }
 

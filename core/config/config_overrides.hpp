@@ -17,9 +17,10 @@ struct KeyOverride {
   std::string instance;
   std::string key;
   std::string value;
+  std::string origin;
 };
 // Throws ConfigError if the text is none, or the key is given twice.
-std::vector<KeyOverride> parseAssignments(std::span<const std::string> texts);
+std::vector<KeyOverride> parseAssignments(std::span<const std::string> texts, const std::string& origin);
 
 // Makes the sections that assignments name, so that the environment can address them.
 void declareSections(std::vector<ConfigSection>& sections, std::span<const KeyOverride> assignments);

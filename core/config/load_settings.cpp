@@ -20,7 +20,7 @@ Gathered gather(const ConfigSources& sources) {
     out.folders.base = std::filesystem::is_directory(first) ? first : first.parent_path();
     out.folders.origin = oneLine(sources.files.front().string());
   }
-  const auto assignments = parseAssignments(sources.assignments);
+  const auto assignments = parseAssignments(sources.assignments, sources.assignmentOrigin);
   declareSections(out.sections, assignments);
   out.ignoredVariables = applyEnvironment(out.sections, sources.environment);
   applyAssignments(out.sections, assignments);

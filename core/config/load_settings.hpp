@@ -15,7 +15,8 @@ struct ConfigSources {
   std::vector<std::filesystem::path> files;  // These are the files and directories of --config.
   std::vector<std::string> assignments;      // These come from --set, as "section.key=value".
   Environment environment;
-  std::filesystem::path workingFolder;  // absolute
+  std::filesystem::path workingFolder;     // absolute
+  std::string assignmentOrigin = "--set";  // Messages name this as the source of the assignments.
 };
 
 struct LoadedSettings {

@@ -24,6 +24,7 @@ constexpr const char* kForked = "this Node belongs to the parent of this process
 Settings settingsOf(const NodeOptions& options) {
   ConfigSources sources;
   sources.workingFolder = std::filesystem::current_path();
+  sources.assignmentOrigin = "NodeOptions";
   sources.assignments = {"node.id=" + options.nodeId, "http.listen=" + options.httpListen};
   for (const auto& [key, value] : options.settings) sources.assignments.push_back(key + "=" + value);
   return loadSettings(sources).settings;

@@ -64,6 +64,16 @@ TEST_F(LibraryNode, KeepsServingWhenItsLoggerBlocksOrThrows) {
   EXPECT_THAT(errorOf([&] { const Node node(chosen); }), HasSubstr("allowed: one of the two"));
 }
 
+TEST_F(LibraryNode, NamesItsOptionsAsTheSourceOfABadSetting) {
+  for (const char* key : {"log.level", "level", "node.id", "unknown.key"}) {
+    NodeOptions chosen = options();
+    chosen.settings[key] = "loud";
+    const std::string error = errorOf([&] { const Node node(chosen); });
+    EXPECT_THAT(error, HasSubstr("NodeOptions"));
+    EXPECT_THAT(error, testing::Not(HasSubstr("--set")));
+  }
+}
+
 TEST_F(LibraryNode, PassesScriptChecksWhenTheProgramIgnoresOrReapsChildren) {
   const sighandler_t reapAll = [](int) {
     const int error = errno;
