@@ -1,5 +1,6 @@
 // `clusterkit settings` and `clusterkit rebalance settings`: show and change the settings of the whole
 // cluster.
+#include <algorithm>
 #include <map>
 
 #include "base/json_text.hpp"
@@ -40,6 +41,19 @@ void settings(const Session& session, const SettingsGroup& group, const Argument
   session.out.table(table);
 }
 
+// Returns whether the command turns on safe handoff for a followed service. The cluster cannot tell whether
+// the servers had data when their partitions last moved, so only the operator can decide on an adoption.
+bool enablesCopyHooks(const Session& session, const Arguments& arguments) {
+  if (std::ranges::count(arguments.words(), "handoff=safe") == 0) return false;
+  const auto answer = session.client.get(rebalanceSettings().target);
+  if (answer.status != 200) return false;  // The change itself reports the error, or needs no such read.
+  const JsonBody before = answerIn(answer.body);
+  std::string followed = before.text("follow").value_or("");
+  for (const std::string& word : arguments.words())
+    if (word.starts_with("follow=")) followed = word.substr(word.find('=') + 1);
+  return before.text("handoff") != "safe" && !followed.empty();
+}
+
 }  // namespace
 
 void changeClusterSettings(const Session& session, const Arguments& arguments) {
@@ -47,7 +61,14 @@ void changeClusterSettings(const Session& session, const Arguments& arguments) {
 }
 
 void changeRebalanceSettings(const Session& session, const Arguments& arguments) {
+  const bool warns = session.forPeople() && enablesCopyHooks(session, arguments);
   settings(session, rebalanceSettings(), arguments);
+  if (!warns) return;
+  session.out.line();
+  session.out.line(
+      {"until now, partitions moved without their data: if the servers already have data, run "
+       "clusterkit adopt (partitions are offline meanwhile)",
+       Tone::Warning});
 }
 
 }  // namespace clusterkit::cli

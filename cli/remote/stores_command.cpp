@@ -1,8 +1,10 @@
 // Commands about the applications' stores: `stores`, `adopt`, `promote`.
 
 #include <algorithm>
+#include <set>
 
 #include "cli/common/answers.hpp"
+#include "cli/output/words.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -10,11 +12,25 @@ namespace {
 
 constexpr const char* kFollowMerge = "to follow it: clusterkit check --watch";
 
+// A store's state is what its node last reported, which says nothing while the node is down.
+Table storesTable(const Session& session, const std::vector<JsonBody>& stores) {
+  std::set<std::string> down;
+  if (session.forPeople() && !stores.empty())
+    for (const JsonBody& node : listIn(answerIn(checked(session.client.get("/nodes?limit=1000"))), "nodes"))
+      if (node.text("status") == "down") down.insert(cell(node, "id"));
+  Table table({"NODE", "STORE"});
+  for (const JsonBody& store : stores) {
+    const std::string node = cell(store, "node");
+    table.add({node, down.contains(node) ? Span{"unknown: the node is down", Tone::Warning}
+                                         : stateSpan(cell(store, "state"))});
+  }
+  return table;
+}
+
 void printStores(const Session& session, const http::ClientAnswer& answer) {
   const auto stores = shown(session, checked(answer));
   if (!stores) return;
-  session.out.table(tableOf(stores->objects("stores"), {{"NODE", "node"}, {"STORE", "state", Column::State}}),
-                    "no application store has registered");
+  session.out.table(storesTable(session, stores->objects("stores")), "no application store has registered");
   for (const std::string& problem : stores->texts("problems")) {
     session.out.line();
     session.out.line({problem, Tone::Warning});

@@ -21,7 +21,7 @@ class CommandTest : public http::test::ApiTest {
     http::HttpClient client(address_);
     std::istringstream in(input_);
     std::ostringstream out;
-    cli::Printer printer(out);
+    cli::Printer printer(out, terminal_);
     call.command.run({client, output, in, printer}, call.arguments);
     return out.str();
   }
@@ -34,6 +34,7 @@ class CommandTest : public http::test::ApiTest {
     }
   }
 
+  cli::Terminal terminal_;
   std::string input_ = "from standard input";
   const std::string address_ = "127.0.0.1:" + std::to_string(server_.port());
 };

@@ -109,6 +109,14 @@ std::optional<Outcome> whyNotServeYet(const ClusterState& state, MemberId member
   return std::nullopt;
 }
 
+// An outcome is part of the replicated state, so its text must match that of older nodes.
+Outcome refusalWithoutSafeHandoff(const ClusterState& state) {
+  std::string message = "the cluster has no handoff = safe";
+  if (state.level >= kHookRulesLevel)
+    message += ": once every node has its copy hook or store, run clusterkit rebalance settings handoff=safe";
+  return refused(OutcomeCode::IllegalTransition, std::move(message));
+}
+
 // StartStoreApplier applies one start of a store whose data belongs to this cluster.
 class StartStoreApplier {
  public:
@@ -221,8 +229,7 @@ Outcome applyBody(ApplyStep& step, const StartStore& command) {
 
 Outcome applyBody(ApplyStep& step, const AdoptStores& command) {
   ClusterState& state = step.state;
-  if (!tracksStores(state))
-    return refused(OutcomeCode::IllegalTransition, "the cluster has no handoff = safe");
+  if (!tracksStores(state)) return refusalWithoutSafeHandoff(state);
   ClusterFacts facts = *state.facts;
   Epoch highest = command.above;
   for (const auto& entry : state.stores) {

@@ -41,6 +41,15 @@ TEST_F(SettingsCommand, ShowsAndChangesThem) {
   EXPECT_THAT(run({}, Output::Json), HasSubstr(R"("grace":"30s","max_moves":2,)"));
 }
 
+TEST_F(SettingsCommand, AdvisesAnAdoptionOnlyWhenItEnablesCopyHooks) {
+  cluster_.upgrade();
+  cluster_.apply(SetRebalancePolicy{});
+  terminal_.present = true;
+  EXPECT_THAT(run({"follow=kv"}), testing::Not(HasSubstr("adopt")));
+  EXPECT_THAT(run({"handoff=safe"}), HasSubstr("clusterkit adopt"));
+  EXPECT_THAT(run({"handoff=safe"}), testing::Not(HasSubstr("adopt")));
+}
+
 TEST_F(SettingsCommand, ChangesTheQuotasOfARunningCluster) {
   cluster_.upgrade();
   EXPECT_EQ(CommandTest::run("settings", {"value_quota=1GiB", "events.retain=5000", "max_voters=3"}),
