@@ -28,7 +28,7 @@ bool isNodeReady(const std::string& address, http::HttpClient& client) try {
 
 // Version 0.4.0 and earlier ones cannot judge, but a rolling upgrade begins with them. Their rule is
 // stricter: the cluster is healthy, and all other nodes are ready.
-StopResult judgeByHealth(http::HttpClient& client, const std::string& id, const JsonBody& node) {
+StopResult canStopByHealth(http::HttpClient& client, const std::string& id, const JsonBody& node) {
   const JsonBody status = answerIn(checked(client.get("/v1/status")));
   std::size_t others = 0;
   for (const JsonBody& other : listIn(answerIn(checked(client.get("/nodes?limit=1000"))), "nodes")) {
@@ -59,7 +59,7 @@ StopResult askAboutStop(Reader& reader, const std::string& id) {
   const http::ClientAnswer response = reader.get(target + "/can-stop");
   if (response.status == 404 || response.status == 501) {
     const JsonBody node = answerIn(checked(reader.get(target)));
-    return judgeByHealth(reader.client(), id, node);
+    return canStopByHealth(reader.client(), id, node);
   }
   if (response.status == 429 || response.status > 501)
     return {false, false,

@@ -71,7 +71,7 @@ LocalRefusal LeaderDuties::dispatch(const Duty& duty, MonotonicTime deadline, Du
   else if (const auto* finish = std::get_if<FinishUpgradeDuty>(&duty))
     admission_.finishUpgrade(*finish, deadline, std::move(answer));
   else if (const auto* loads = std::get_if<GroupLoadsDuty>(&duty))
-    leases_->groups.tellLoads(*loads, std::move(answer));
+    leases_->groups.respondWithLoads(*loads, std::move(answer));
   else
     preview(std::move(answer));
   return std::nullopt;

@@ -129,7 +129,7 @@ Result<DutyResult> LeaderGroups::resultOfRenewal(const ReportWorker& run, bool r
   return resultWith({OutcomeCode::Applied, worker->version, 0, {}});
 }
 
-void LeaderGroups::tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer) {
+void LeaderGroups::respondWithLoads(const GroupLoadsDuty& duty, DutyAnswer answer) {
   const ClusterState& state = coordinator_.current();
   DutyResult result;
   result.index = state.appliedIndex;

@@ -30,7 +30,7 @@ class LeaderGroups final : private ExpirySource {
   // left.
   LocalRefusal renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
   // Responds in a later task with the known loads of the group's partitions. An unknown group has none.
-  void tellLoads(const GroupLoadsDuty& duty, DutyAnswer answer);
+  void respondWithLoads(const GroupLoadsDuty& duty, DutyAnswer answer);
 
  private:
   void report(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer);

@@ -97,7 +97,7 @@ std::function<void(double)> ProcessReports::instrumentFor(const Measure& measure
 
 void ProcessReports::renewWindow(MonotonicTime now) {
   if (now < windowEnd_) return;
-  tellDropped();
+  reportDropped();
   windowEnd_ = now + kWindow;
   lines_ = loggedBytes_ = 0;
 }
@@ -113,7 +113,7 @@ void ProcessReports::printed(std::string_view bytes, MonotonicTime now) {
 
 void ProcessReports::processEnded() {
   endLine();
-  tellDropped();
+  reportDropped();
 }
 
 void ProcessReports::endLine() {
@@ -123,7 +123,7 @@ void ProcessReports::endLine() {
   line_.clear();
 }
 
-void ProcessReports::tellDropped() {
+void ProcessReports::reportDropped() {
   if (droppedBytes_ != 0) log_.warn("sink_output_dropped", {{"sink", sink_}, {"bytes", droppedBytes_}});
   droppedBytes_ = 0;
 }

@@ -38,7 +38,7 @@ class ProcessReports {
   std::function<void(double)> instrumentFor(const Measure& measure, const MetricLabels& labels);
   void renewWindow(MonotonicTime now);
   void endLine();
-  void tellDropped();
+  void reportDropped();
 
   const std::string sink_;
   Log& log_;

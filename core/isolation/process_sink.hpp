@@ -87,7 +87,7 @@ class ProcessSink final : public SinkPort {
   void take(const isolation::Answer& told);
   void bury(const End& end, Duration pause);
   void answerOpen(const SinkAnswer& result);
-  void tellStopped();
+  void reportStopped();
   std::optional<MonotonicTime> stopTime() const;
 
   const std::shared_ptr<const IsolatedPlugin> plugin_;

@@ -59,7 +59,7 @@ void ProcessSink::run() {
     if (news_.wait_for(lock, pause, [this] { return stopAt_.has_value(); })) break;
   }
   answerOpen({Status::Cancelled, "the sink has stopped", {}});
-  tellStopped();
+  reportStopped();
 }
 
 // Runs one process, and returns why it ended. Returns nothing if the sink was stopped.
@@ -145,7 +145,7 @@ void ProcessSink::sendOrders(SinkProcess& process) {
 void ProcessSink::leave(SinkProcess& process, MonotonicTime deadline) {
   ask(process, isolation::Stop{deadline}, "stop");
   answerOpen({Status::Cancelled, "the sink has stopped", {}});
-  tellStopped();
+  reportStopped();
   for (const MonotonicTime end = steadyNow() + kTimeToDestroy; steadyNow() < end;) hear(process, end);
 }
 
@@ -219,7 +219,7 @@ void ProcessSink::answerOpen(const SinkAnswer& result) {
   for (Order& order : std::exchange(orders_, {})) answer(std::move(order.answered), {Status::Again, {}, {}});
 }
 
-void ProcessSink::tellStopped() {
+void ProcessSink::reportStopped() {
   const std::lock_guard lock(mutex_);
   status_.pid = 0;
   if (stopped_) loop_.post(std::exchange(stopped_, nullptr));

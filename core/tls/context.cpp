@@ -104,7 +104,7 @@ std::shared_ptr<const Context> Context::forServer(const Files& files, ClientCert
   out->trust(files.authorities, true);
   limitTicketsByCertificate(out->raw());
   const int must = clients == ClientCertificates::Required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0;
-  SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER | must, judgeClient);
+  SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER | must, verifyClient);
   return out;
 }
 
@@ -120,7 +120,7 @@ std::shared_ptr<const Context> Context::forClient(const Files& files) {
     SSL_CTX_load_verify_dir(out->raw(), files.authorities.c_str());
   else
     out->trust(files.authorities, false);
-  SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER, files.lenient ? judgeServerLeniently : judgeServer);
+  SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER, files.lenient ? verifyServerLeniently : verifyServer);
   return out;
 }
 
@@ -134,7 +134,7 @@ std::shared_ptr<const Context> Context::forPeers(const Files& files) {
   // Otherwise OpenSSL verifies the own certificate in each handshake, in order to send its CA along.
   SSL_CTX_set_mode(out->raw(), SSL_MODE_NO_AUTO_CHAIN);
   out->trust(files.authorities, false);
-  SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, judgePeer);
+  SSL_CTX_set_verify(out->raw(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, verifyPeer);
   return out;
 }
 

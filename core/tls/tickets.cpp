@@ -23,8 +23,8 @@ int writeTicket(SSL* connection, void*) {
   return SSL_SESSION_set1_ticket_appdata(SSL_get_session(connection), &end, sizeof end);
 }
 
-SSL_TICKET_RETURN judgeTicket(SSL*, SSL_SESSION* session, const unsigned char*, std::size_t,
-                              SSL_TICKET_STATUS status, void*) {
+SSL_TICKET_RETURN verifyTicket(SSL*, SSL_SESSION* session, const unsigned char*, std::size_t,
+                               SSL_TICKET_STATUS status, void*) {
   if (status != SSL_TICKET_SUCCESS && status != SSL_TICKET_SUCCESS_RENEW)
     return SSL_TICKET_RETURN_IGNORE_RENEW;
   // A full handshake follows, with the client's current certificate.
@@ -36,7 +36,7 @@ SSL_TICKET_RETURN judgeTicket(SSL*, SSL_SESSION* session, const unsigned char*, 
 }  // namespace
 
 void limitTicketsByCertificate(SSL_CTX* server) {
-  SSL_CTX_set_session_ticket_cb(server, writeTicket, judgeTicket, nullptr);
+  SSL_CTX_set_session_ticket_cb(server, writeTicket, verifyTicket, nullptr);
 }
 
 // A resumed session has no verified chain.

@@ -57,22 +57,22 @@ std::string whyOfNoNode(X509* certificate) {
   return {};
 }
 
-int judgeServer(int valid, X509_STORE_CTX* chain) {
+int verifyServer(int valid, X509_STORE_CTX* chain) {
   if (valid != 1) note(chain);
   return valid;
 }
 
-int judgeServerLeniently(int valid, X509_STORE_CTX* chain) {
+int verifyServerLeniently(int valid, X509_STORE_CTX* chain) {
   const std::string& host = streamOfChain(chain).host();
   const bool addressIsName =
       valid != 1 && X509_STORE_CTX_get_error(chain) == X509_V_ERR_IP_ADDRESS_MISMATCH &&
       X509_check_host(X509_STORE_CTX_get_current_cert(chain), host.data(), host.size(), 0, nullptr) == 1;
-  return addressIsName ? 1 : judgeServer(valid, chain);
+  return addressIsName ? 1 : verifyServer(valid, chain);
 }
 
 // The name in a client's certificate is its identity, so a certificate without a usable name is rejected. One
 // with several names is accepted, so that its holder can send a token or be told what is wrong.
-int judgeClient(int valid, X509_STORE_CTX* chain) {
+int verifyClient(int valid, X509_STORE_CTX* chain) {
   const X509* shown = X509_STORE_CTX_get_current_cert(chain);
   if (valid == 1 && X509_STORE_CTX_get_error_depth(chain) == 0 && !holderOf(shown) &&
       whyAmbiguous(shown).empty()) {
@@ -82,7 +82,7 @@ int judgeClient(int valid, X509_STORE_CTX* chain) {
   return valid;
 }
 
-int judgePeer(int valid, X509_STORE_CTX* chain) {
+int verifyPeer(int valid, X509_STORE_CTX* chain) {
   if (valid != 1) {
     note(chain);
     return valid;

@@ -8,10 +8,10 @@
 namespace clusterkit::tls {
 
 // These are callbacks for SSL_CTX_set_verify, each named after the side that it verifies.
-int judgeServer(int valid, X509_STORE_CTX* chain);
-int judgeServerLeniently(int valid, X509_STORE_CTX* chain);  // see Files::lenient
-int judgeClient(int valid, X509_STORE_CTX* chain);
-int judgePeer(int valid, X509_STORE_CTX* chain);  // Both ends of a connection between nodes use this.
+int verifyServer(int valid, X509_STORE_CTX* chain);
+int verifyServerLeniently(int valid, X509_STORE_CTX* chain);  // see Files::lenient
+int verifyClient(int valid, X509_STORE_CTX* chain);
+int verifyPeer(int valid, X509_STORE_CTX* chain);  // Both ends of a connection between nodes use this.
 
 // Returns why `chain` failed verification. `authorities` is the path of the CA file, and `host` is the
 // expected host.

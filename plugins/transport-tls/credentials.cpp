@@ -61,11 +61,11 @@ struct CredentialWatch::Look {
 
 CredentialWatch::CredentialWatch(Host host, tls::Files files, Credentials first)
     : host_(host), files_(std::move(files)), present_(std::move(first)), seen_(present_.stamps) {
-  tellValidity();
+  reportValidity();
 }
 
 void CredentialWatch::look() {
-  tellValidity();
+  reportValidity();
   if (looking_) return;
   auto job = std::make_unique<Look>(Look{self_, host_, files_, name(), present_.stamps, seen_});
   const auto work = [](void* arg) noexcept { static_cast<Look*>(arg)->run(); };
@@ -92,11 +92,11 @@ void CredentialWatch::looked(Look& result) {
   if (!result.fresh) return;
   present_ = std::move(*result.fresh);
   host_.log(CK_LOG_INFO, "transport_files_read", {{"certificate", files_.certificate}});
-  tellValidity();
+  reportValidity();
 }
 
 // Validity is judged by the system clock, as OpenSSL does.
-void CredentialWatch::tellValidity() {
+void CredentialWatch::reportValidity() {
   using namespace std::chrono;
   const tls::Identity& own = present_.own.identity;
   const system_clock::time_point now = system_clock::now();

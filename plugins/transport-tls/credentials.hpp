@@ -46,7 +46,7 @@ class CredentialWatch {
  private:
   struct Look;
   void looked(Look& result);
-  void tellValidity();
+  void reportValidity();
 
   const Host host_;
   const tls::Files files_;

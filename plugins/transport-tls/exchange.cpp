@@ -53,12 +53,12 @@ ck_status Exchange::setPeers(std::span<const ck_peer> peers) {
   }
   for (const auto& [member, peer] : wanted)
     links_.try_emplace(member, wiring_, member).first->second.declare(*peer);
-  if (own) tellOfChangedName(*own.mapped());
-  tellOfSharedName(peers);
+  if (own) warnOfChangedName(*own.mapped());
+  warnOfSharedName(peers);
   return CK_OK;
 }
 
-void Exchange::tellOfChangedName(const ck_peer& own) {
+void Exchange::warnOfChangedName(const ck_peer& own) {
   const std::string& name = wiring_.credentials.name();
   const std::string knownAs = net::nameInKey(view(own.public_key)).value_or(name);
   if (std::exchange(knownAs_, knownAs) != knownAs && knownAs != name)
@@ -67,7 +67,7 @@ void Exchange::tellOfChangedName(const ck_peer& own) {
 }
 
 // Two members with the same endpoint are not reported: they are one node that has lost its data directory.
-void Exchange::tellOfSharedName(std::span<const ck_peer> peers) {
+void Exchange::warnOfSharedName(std::span<const ck_peer> peers) {
   std::map<std::string, std::string_view> endpoints;  // by name
   for (const ck_peer& peer : peers) {
     const std::optional<std::string> name = net::nameInKey(view(peer.public_key));

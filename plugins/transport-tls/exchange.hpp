@@ -33,8 +33,8 @@ class Exchange {
 
  private:
   ck_status sendOne(const ck_message& message, std::uint64_t now);
-  void tellOfChangedName(const ck_peer& own);
-  void tellOfSharedName(std::span<const ck_peer> peers);
+  void warnOfChangedName(const ck_peer& own);
+  void warnOfSharedName(std::span<const ck_peer> peers);
   void flushSoon();
   void beat();
   void check();

@@ -47,15 +47,15 @@ void Link::aim(const std::string& endpoint) try {
   dialer_.emplace(
       wiring_, std::move(address), Addressee{member_, name_},
       Dialer::Outcomes{[this](std::unique_ptr<Outbound> control) { connected(std::move(control)); },
-                       [this](const Error& why) { tellRefusal(why); }});
+                       [this](const Error& why) { reportRefusal(why); }});
 } catch (const Error& why) {
-  tellRefusal(why);
+  reportRefusal(why);
 }
 
 void Link::abandon() {
   for (std::uint32_t lane = 0; lane < CK_LANE_COUNT; ++lane) {
     lanes_[lane].outbox.dropAll();
-    tellRoom(lane);
+    reportWritable(lane);
   }
 }
 
@@ -103,7 +103,7 @@ void Link::write(std::uint32_t lane) {
   Connection& connection = outbound->connection();
   if (!outbound->welcomed()) return connection.flush();
   if (connection.drained()) connection.stage(outbox.takeBatch(wiring_.host.now()));
-  tellRoom(lane);
+  reportWritable(lane);
   connection.flush(!outbox.empty());
 }
 
@@ -130,7 +130,7 @@ void Link::beat() {
   const std::uint64_t now = wiring_.host.now();
   for (std::uint32_t lane = 0; lane < CK_LANE_COUNT; ++lane) {
     lanes_[lane].outbox.dropExpired(now);
-    tellRoom(lane);
+    reportWritable(lane);
   }
   if (!isWanted(now)) {
     if (dialer_) dialer_->stop();
@@ -169,12 +169,12 @@ void Link::close(const std::optional<Error>& why) {
   wiring_.upcalls.add(Upcalls::PeerChanged{member_, false, why});
 }
 
-void Link::tellRefusal(const Error& why) {
+void Link::reportRefusal(const Error& why) {
   if (std::exchange(toldRefusal_, why.what()) != why.what())
     wiring_.upcalls.add(Upcalls::PeerChanged{member_, false, why});
 }
 
-void Link::tellRoom(std::uint32_t lane) {
+void Link::reportWritable(std::uint32_t lane) {
   if (lanes_[lane].outbox.takeRefilled()) wiring_.upcalls.add(Upcalls::Writable{member_, lane});
 }
 

@@ -60,8 +60,8 @@ class Link {
   template <class Step>
   void whileUp(Step step);
   void close(const std::optional<Error>& why);
-  void tellRefusal(const Error& why);
-  void tellRoom(std::uint32_t lane);
+  void reportRefusal(const Error& why);
+  void reportWritable(std::uint32_t lane);
 
   Wiring& wiring_;
   const std::uint64_t member_;

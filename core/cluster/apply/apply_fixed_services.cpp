@@ -18,7 +18,7 @@ std::optional<ServiceChange::Kind> difference(const ServiceInstance& before, con
 }
 
 // Below feature level 1, services are not stored, but events still report their changes.
-void tellOfChanges(ApplyStep& step, const Instances& before, const Instances& after) {
+void emitServiceChanges(ApplyStep& step, const Instances& before, const Instances& after) {
   for (const auto& [key, instance] : before)
     if (!after.contains(key)) step.emit(ServiceChange{instance, ServiceChange::Kind::Deregistered});
   for (const auto& [key, instance] : after) {
@@ -60,7 +60,7 @@ void storeFixed(ApplyStep& step, const NodeSpec& owner, const ServiceSpec& spec)
 }  // namespace
 
 void takeFixedServices(ApplyStep& step, const NodeRecord* before, const NodeRecord& node) {
-  if (step.state.level == 0) return tellOfChanges(step, instancesOf(before), instancesOf(&node));
+  if (step.state.level == 0) return emitServiceChanges(step, instancesOf(before), instancesOf(&node));
   if (before != nullptr) {
     // A service that was deregistered returns with the next run of the node.
     if (before->spec.boot == node.spec.boot && before->spec.services == node.spec.services) return;
@@ -76,7 +76,7 @@ void takeFixedServices(ApplyStep& step, const NodeRecord* before, const NodeReco
 }
 
 void dropServices(ApplyStep& step, const NodeRecord& node) {
-  if (step.state.level == 0) return tellOfChanges(step, instancesOf(&node), {});
+  if (step.state.level == 0) return emitServiceChanges(step, instancesOf(&node), {});
   removeServicesOf(step, node.spec.id);
 }
 

@@ -23,7 +23,7 @@ Outcome lockedBy(const ClusterState& state, const LockRecord& lock) {
   return refused(OutcomeCode::Locked, "the lock is held by session " + lock.session + name, lock.index.value);
 }
 
-SessionChange tellOf(const ClusterState& state, const LockRecord& lock, SessionChange::Kind kind) {
+SessionChange sessionChangeOf(const ClusterState& state, const LockRecord& lock, SessionChange::Kind kind) {
   const Session* session = state.sessions.find(lock.session);
   SessionChange change{kind, lock.session, session ? session->spec.name : std::string()};
   change.space = lock.space;
@@ -35,7 +35,7 @@ SessionChange tellOf(const ClusterState& state, const LockRecord& lock, SessionC
 // Releases a lock. Nobody can acquire it again for `delay`.
 void drop(ApplyStep& step, const LockRecord& lock, Duration delay) {
   step.spend(2);
-  SessionChange change = tellOf(step.state, lock, SessionChange::Kind::Released);
+  SessionChange change = sessionChangeOf(step.state, lock, SessionChange::Kind::Released);
   change.lockDelay = delay;
   step.emit(std::move(change));
   step.state.heldLocks.erase(heldName(lock));
@@ -80,7 +80,7 @@ LogIndex acquire(ApplyStep& step, LockSpace space, const std::string& key, const
   const LockRecord lock{space, key, session, step.index};
   put(step.state.locks, step.seed(), lock);
   step.state.heldLocks.set(heldName(lock), keyOf(lock), 0);
-  step.emit(tellOf(step.state, lock, SessionChange::Kind::Acquired));
+  step.emit(sessionChangeOf(step.state, lock, SessionChange::Kind::Acquired));
   return lock.index;
 }
 

@@ -73,7 +73,7 @@ ServicePointer putService(ApplyStep& step, const ServiceRecord* before, ServiceR
 }
 
 // Emits events for the services of a node whose own condition has changed.
-void tellOfCondition(ApplyStep& step, const NodeId& node, CheckStatus before, CheckStatus after) {
+void emitConditionChange(ApplyStep& step, const NodeId& node, CheckStatus before, CheckStatus after) {
   if (before == after) return;
   const std::string prefix = keyOnNode(node, "");
   for (auto at = step.state.services.from(prefix); at && at->key.starts_with(prefix); ++at) {
@@ -214,7 +214,7 @@ LogIndex take(ApplyStep& step, ServiceRecord service) {
 }  // namespace
 
 void nodeConditionChanged(ApplyStep& step, const NodeId& node, CheckStatus before) {
-  tellOfCondition(step, node, before, conditionOf(step.state, node));
+  emitConditionChange(step, node, before, conditionOf(step.state, node));
 }
 
 void markServicesOf(ApplyStep& step, const NodeId& node) {

@@ -63,10 +63,10 @@ class GrpcDialog final : public CheckDialog {
   Step take(std::string_view bytes, bool last) override {
     const auto used = nghttp2_session_mem_recv(
         session_.get(), reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
-    if (closedWith_ && !response_.status.empty()) return judgeHealth(response_);
+    if (closedWith_ && !response_.status.empty()) return resultOfGrpcHealth(response_);
     if (closedWith_ && *closedWith_ != NGHTTP2_NO_ERROR && response_.httpStatus.empty())
       return failedRun(std::string("HTTP/2: ") + nghttp2_http2_strerror(*closedWith_));
-    if (closedWith_ || response_.body.size() > kMaxHealthResponse) return judgeHealth(response_);
+    if (closedWith_ || response_.body.size() > kMaxHealthResponse) return resultOfGrpcHealth(response_);
     if (used < 0 || !gatherFrames() || nghttp2_session_want_read(session_.get()) == 0)
       return failedRun("the service responded with something that is not HTTP/2");
     if (!last) return GoOn{};

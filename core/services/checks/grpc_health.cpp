@@ -84,7 +84,7 @@ std::string healthRequest(std::string_view service) {
   return grpcPrefixFor(message.size()) + message;
 }
 
-CheckResult judgeHealth(const GrpcResponse& response) {
+CheckResult resultOfGrpcHealth(const GrpcResponse& response) {
   if (response.status.empty()) return failedRun("no gRPC response, but HTTP " + response.httpStatus);
   if (response.status != "0") return failedRun(grpcErrorIn(response));
   const auto status = parseServingStatus(response.body);

@@ -18,6 +18,6 @@ struct GrpcResponse {
   std::string body = {};
 };
 // Returns a passing result for SERVING, and a critical one for anything else.
-CheckResult judgeHealth(const GrpcResponse& response);
+CheckResult resultOfGrpcHealth(const GrpcResponse& response);
 
 }  // namespace clusterkit

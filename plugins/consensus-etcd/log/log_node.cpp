@@ -48,7 +48,7 @@ void LogNode::step() {
   if (context.local.rehearsal) return;
   if (!replica.isLoaded()) return replica.advance();
   chain.advance();
-  reader.judgeChain();
+  reader.verifyChain();
   founding.advance();
   presence.advance(reader.isGood() && replica.isMember(), peers.misses());
   office.advance(appender.isAppending());

@@ -48,7 +48,7 @@ bool Reader::isBehind() const {
 
 bool Reader::watchesHolders() const { return !view_.leader || view_.leader->run == context_.run; }
 
-void Reader::judgeChain() {
+void Reader::verifyChain() {
   if (isGood() && chain_.hasForked()) contradict("has other entries than this node has seen");
   if (isGood() && replica_.isDisputed() && chain_.hasGap())
     contradict("has contradicted this node's log before, and does not continue it");

@@ -52,7 +52,7 @@ class Reader {
 
   // Sets the standing Rewound if the chain has found a contradiction, and ends a dispute once the replica has
   // reached the engine's head. Call it after Chain::advance().
-  void judgeChain();
+  void verifyChain();
   // Starts the watch, and a read if one is due. `isCalm` says that the lease is held and the leader replies,
   // so surveys can be less frequent.
   void advance(bool isCalm);

@@ -19,7 +19,7 @@ ck_log_entry recordOf(const Entry& entry) {
 }  // namespace
 
 void Replica::advance() {
-  if (membersChanged_) tellMembers();
+  if (membersChanged_) reportMembers();
   if (mustRestore_) restore();
   if (restoring_) return;
   if (!isLoaded()) load();
@@ -44,7 +44,7 @@ void Replica::setMembers(Members members) {
   isRemoved_ = isRemoved_ || members_.wasRemoved(context_.self.id);
 }
 
-void Replica::tellMembers() {
+void Replica::reportMembers() {
   membersChanged_ = false;
   std::vector<ck_member> told;
   for (const Member& m : members_.all)

@@ -89,7 +89,7 @@ class Replica {
   void restore();
 
   void setMembers(Members members);
-  void tellMembers();
+  void reportMembers();
   bool store();
   void apply();
   void takeSnapshot();
