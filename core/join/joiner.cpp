@@ -95,10 +95,13 @@ bool Joiner::tryAll() {
     auto look = questions_.fetchStatus(seed, request_.self, abort_);
     if (abort_->aborted()) return true;
     if (const auto* nobody = std::get_if<PeerStatusFailure>(&look)) {
-      const std::string reason =
-          nobody->reason + (nobody->mayBeOtherPort ? "; check that the seed is the node's HTTP address" : "");
-      report(seed, reason);
-      if (nobody->mayBeOtherPort && !refusal_) refusal_ = "the seed " + seed + " does not respond: " + reason;
+      constexpr const char* hint = "; check that the seed is the node's HTTP address";
+      if (!nobody->mayBeOtherPort)
+        report(seed, nobody->reason);
+      else if (!reported_[seed].ends_with(
+                   hint))  // Another protocol fails in several ways, and one is enough.
+        report(seed, nobody->reason + hint);
+      if (nobody->mayBeOtherPort && !refusal_) refusal_ = reported_[seed];
     }
     const auto* seen = std::get_if<ScannedPeer>(&look);
     answers.push_back({seed, seen != nullptr ? std::optional(*seen) : std::nullopt});

@@ -28,6 +28,20 @@ TEST(Join, ASeedThatDripsItsAnswerDoesNotKeepANodeFromStopping) {
   EXPECT_EQ(node.stop(), 0) << "a stop takes its time and no more";
 }
 
+TEST(Join, ExplainsASeedWithTheTransportsPort) {
+  TestCluster cluster;
+  const std::string seed = "127.0.0.1:" + std::to_string(freePort());
+  cluster.addStarted({{"transport.listen", seed}});
+  TestNode& node = cluster.addStarted({{"cluster.seeds", seed}});
+  std::string body;
+  ASSERT_TRUE(eventually([&] {
+    body = node.get("/ready").body;
+    return body.find("check that the seed is the node's HTTP address") != std::string::npos;
+  })) << body;
+  EXPECT_THAT(body, HasSubstr(seed));
+  EXPECT_THAT(body, testing::Not(HasSubstr("does not respond: " + seed)));
+}
+
 TEST(JoinRefusal, AnotherPartitionCount) {
   TestCluster cluster;
   cluster.startThree();
