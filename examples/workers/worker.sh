@@ -5,7 +5,7 @@ trap 'curl -s -X DELETE "$url?run=$run" >/dev/null; exit' TERM INT          # a 
 while :; do
   request="{\"run\":\"$run\",\"partitions\":4,\"ttl\":\"10s\",\"version\":$version,\"released\":$released}"
   sent=$SECONDS
-  response=$(curl -s --fail-with-body --max-time 5 --json "$request" "$url?wait=1s") || { echo "$response" >&2; sleep 1; continue; }
+  response=$(curl -s --fail-with-body --max-time 5 -d "$request" "$url?wait=1s") || { echo "$response" >&2; sleep 1; continue; }
   version=$(jq .version <<<"$response")
   released=$(jq -c '[.grants[] | select(.release)]' <<<"$response")         # no work runs between two rounds
   [ "$released" = [] ] || continue
