@@ -38,11 +38,11 @@ void saveSnapshot(benchmark::State& state, const char* kind) {
   const TempFolder folder;
   StoreUnderTest store(kind, folder.path());
   if (store.open().status != CK_OK) return state.SkipWithError("cannot open the store");
-  const std::string chunk(1 << 20, 'x');
+  const std::string piece(33'000, 'x');  // A node writes slightly more than 32 KiB at a time.
   std::uint64_t index = 0;
   for (auto step : state) {
     const std::uint64_t handle = store.snapCreate(++index, 1).value;
-    for (std::uint64_t i = 0; i < 64; ++i) store.snapWrite(handle, i * chunk.size(), chunk);
+    for (std::uint64_t at = 0; at < 64 << 20; at += piece.size()) store.snapWrite(handle, at, piece);
     if (store.snapCommit(handle) != CK_OK) return state.SkipWithError("cannot save the snapshot");
   }
   store.stop();

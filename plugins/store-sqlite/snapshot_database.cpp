@@ -47,13 +47,24 @@ SnapshotDatabaseWriter::SnapshotDatabaseWriter(const std::filesystem::path& path
       "CREATE TABLE chunk(start INTEGER PRIMARY KEY, bytes BLOB NOT NULL)");
 }
 
-void SnapshotDatabaseWriter::write(std::uint64_t offset, std::string_view bytes) {
+void SnapshotDatabaseWriter::append(std::string_view bytes) {
+  while (!bytes.empty()) {
+    const std::string_view part = bytes.substr(0, kMaxChunkBytes - chunk_.size());
+    chunk_.append(part);
+    bytes.remove_prefix(part.size());
+    if (chunk_.size() == kMaxChunkBytes) insertChunk();
+  }
+}
+
+void SnapshotDatabaseWriter::insertChunk() {
   Statement insert(db_, "INSERT INTO chunk VALUES(?,?)");
-  for (std::size_t at = 0; at < bytes.size(); at += kMaxChunkBytes)
-    insert.bind(offset + at, bytes.substr(at, kMaxChunkBytes)).run();
+  insert.bind(chunkStart_, std::string_view(chunk_)).run();
+  chunkStart_ += chunk_.size();
+  chunk_.clear();
 }
 
 void SnapshotDatabaseWriter::finish(const SnapshotRow& row) {
+  if (!chunk_.empty()) insertChunk();
   Statement insert(db_, "INSERT INTO snapshot VALUES(?,?,?,?,?)");
   insert.bind(row.index, row.term, std::string_view(row.config), row.size, row.checksum).run();
   db_.commit();

@@ -14,12 +14,17 @@ class SnapshotDatabaseWriter {
  public:
   explicit SnapshotDatabaseWriter(const std::filesystem::path& path);
 
-  // `offset` is the number of bytes that were written before.
-  void write(std::uint64_t offset, std::string_view bytes);
+  // Collects the bytes into full chunks, because smaller rows can leave half of each page unused. A later call
+  // may therefore report the failure to write them.
+  void append(std::string_view bytes);
   void finish(const SnapshotRow& row);
 
  private:
+  void insertChunk();
+
   Database db_;
+  std::string chunk_;
+  std::uint64_t chunkStart_ = 0;
 };
 
 // This reads a finished file, also after it has been removed. It takes no locks, so it does not conflict with

@@ -135,7 +135,7 @@ void IncomingSnapshot::verify() const try {
 void IncomingSnapshot::write(std::string_view chunk) {
   guarded([&] {
     openFile();
-    database_ ? database_->write(row_.size, chunk) : file_.write(row_.size, chunk);
+    database_ ? database_->append(chunk) : file_.write(row_.size, chunk);
     row_.checksum = checksumWith(row_.checksum, chunk);
     row_.size += chunk.size();
     unsynced_ += chunk.size();

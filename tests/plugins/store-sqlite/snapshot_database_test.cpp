@@ -62,6 +62,19 @@ TEST_F(SnapshotDatabases, CanBeCheckedWithSqliteWhileTheStoreRuns) {
   EXPECT_EQ(std::filesystem::status(db.path()).permissions(), perms::owner_read | perms::owner_write);
 }
 
+TEST_F(SnapshotDatabases, AreHardlyLargerThanTheirBytesWithWritesOfAnySize) {
+  const std::string bytes = large + large + large + large;
+  std::uint64_t index = 20;
+  for (const std::size_t piece : {22'000u, 33'000u, 40'500u, 300'000u}) {
+    const auto handle = store->snapCreate(++index, 1).value;
+    for (std::size_t at = 0; at < bytes.size(); at += piece)
+      ASSERT_EQ(store->snapWrite(handle, at, bytes.substr(at, piece)), CK_OK);
+    ASSERT_EQ(store->snapCommit(handle), CK_OK);
+    EXPECT_LT(std::filesystem::file_size(snapshots().at(index)), bytes.size() * 115 / 100) << piece;
+    EXPECT_TRUE(store->snapshotBytes() == bytes) << piece;
+  }
+}
+
 TEST_F(SnapshotDatabases, ReplaceBareSnapshotsAndAreReadAtAnyOffsetAfterTheirRemoval) {
   EXPECT_EQ(store->snapshotBytes(), "bare");
   ASSERT_EQ(saveAtOnce(20, large), CK_OK);
