@@ -41,8 +41,8 @@ void settings(const Session& session, const SettingsGroup& group, const Argument
   session.out.table(table);
 }
 
-// Returns whether the command turns on safe handoff for a followed service. The cluster cannot tell whether
-// the servers had data when their partitions last moved, so only the operator can decide on an adoption.
+// Returns whether the command changes a followed service from immediate to safe handoff. Only the operator
+// knows whether the servers had data when their partitions last moved.
 bool enablesCopyHooks(const Session& session, const Arguments& arguments) {
   if (std::ranges::count(arguments.words(), "handoff=safe") == 0) return false;
   const auto answer = session.client.get(rebalanceSettings().target);
@@ -51,7 +51,7 @@ bool enablesCopyHooks(const Session& session, const Arguments& arguments) {
   std::string followed = before.text("follow").value_or("");
   for (const std::string& word : arguments.words())
     if (word.starts_with("follow=")) followed = word.substr(word.find('=') + 1);
-  return before.text("handoff") != "safe" && !followed.empty();
+  return before.text("handoff") == "immediate" && !followed.empty();
 }
 
 }  // namespace
@@ -66,8 +66,8 @@ void changeRebalanceSettings(const Session& session, const Arguments& arguments)
   if (!warns) return;
   session.out.line();
   session.out.line(
-      {"until now, partitions moved without their data: if the servers already have data, run "
-       "clusterkit adopt (partitions are offline meanwhile)",
+      {"until now, partitions moved without their data: if you use copy hooks and the servers already have "
+       "data, run clusterkit adopt (partitions are offline meanwhile)",
        Tone::Warning});
 }
 

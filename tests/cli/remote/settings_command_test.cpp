@@ -50,6 +50,14 @@ TEST_F(SettingsCommand, AdvisesAnAdoptionOnlyWhenItEnablesCopyHooks) {
   EXPECT_THAT(run({"handoff=safe"}), testing::Not(HasSubstr("adopt")));
 }
 
+TEST_F(SettingsCommand, AdvisesNoAdoptionAfterAcknowledgedHandoffs) {
+  cluster_.upgrade();
+  cluster_.apply(SetRebalancePolicy{});
+  terminal_.present = true;
+  run({"follow=kv", "handoff=acknowledged"});
+  EXPECT_THAT(run({"handoff=safe"}), testing::Not(HasSubstr("adopt")));
+}
+
 TEST_F(SettingsCommand, ChangesTheQuotasOfARunningCluster) {
   cluster_.upgrade();
   EXPECT_EQ(CommandTest::run("settings", {"value_quota=1GiB", "events.retain=5000", "max_voters=3"}),
