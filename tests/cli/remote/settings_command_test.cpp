@@ -44,6 +44,7 @@ TEST_F(SettingsCommand, ShowsAndChangesThem) {
 TEST_F(SettingsCommand, AdvisesAnAdoptionOnlyWhenItEnablesCopyHooks) {
   cluster_.upgrade();
   cluster_.apply(SetRebalancePolicy{});
+  CommandTest::run("service register", {"kv", "--port", "6379"});
   terminal_.present = true;
   EXPECT_THAT(run({"follow=kv"}), testing::Not(HasSubstr("adopt")));
   EXPECT_THAT(run({"handoff=safe"}), HasSubstr("clusterkit adopt"));
@@ -53,6 +54,7 @@ TEST_F(SettingsCommand, AdvisesAnAdoptionOnlyWhenItEnablesCopyHooks) {
 TEST_F(SettingsCommand, AdvisesNoAdoptionAfterAcknowledgedHandoffs) {
   cluster_.upgrade();
   cluster_.apply(SetRebalancePolicy{});
+  CommandTest::run("service register", {"kv", "--port", "6379"});
   terminal_.present = true;
   run({"follow=kv", "handoff=acknowledged"});
   EXPECT_THAT(run({"handoff=safe"}), testing::Not(HasSubstr("adopt")));
