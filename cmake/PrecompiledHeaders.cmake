@@ -25,8 +25,8 @@ function(clusterkit_assign_precompiled_headers)
   get_property(targets GLOBAL PROPERTY clusterkit_precompiled)
   foreach(target ${targets})
     clusterkit_linked_by(linked ${target})
-    # That library turns a check of the sanitizer off, but the inline functions of a precompiled header would keep it.
-    if(CLUSTERKIT_SANITIZE STREQUAL "address" AND hooks_script_parts IN_LIST linked)
+    # These libraries turn a check of the sanitizer off, but the inline functions of a precompiled header would keep it.
+    if(CLUSTERKIT_SANITIZE STREQUAL "address" AND (hooks_script_parts IN_LIST linked OR target STREQUAL "clusterkit_os"))
       continue()
     endif()
     set(sets "")

@@ -12,6 +12,7 @@ target_compile_options(hooks_script_parts PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-
 if(CLUSTERKIT_SANITIZE STREQUAL "address")
   # Whether an object's memory can be read is asked with a pipe, which fails in the test that uses up all descriptors.
   target_compile_options(hooks_script_parts PUBLIC -fno-sanitize=vptr)
+  target_compile_options(clusterkit_os PRIVATE -fno-sanitize=vptr)
 endif()
 
 clusterkit_add_plugin(hooks-script KIND sink SOURCES plugin.cpp LIBRARIES hooks_script_parts clusterkit_warnings)
