@@ -44,7 +44,7 @@ TEST_P(Clients, ReportsAStaleMapWhileItsNodeIsFrozenUnlessItHasAnother) {
 }
 
 TEST_P(Clients, ReportsAStaleMapWhileItsNodeHasNoQuorum) {
-  TestCluster three({{"plugins.consensus", "raft"}});
+  TestCluster three(Settings{{"plugins.consensus", "raft"}});
   three.startThree();
   ASSERT_TRUE(eventually([&] { return three.allVote(3); }));
   const TestNode& leader = three.leader();
