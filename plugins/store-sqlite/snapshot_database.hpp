@@ -14,8 +14,8 @@ class SnapshotDatabaseWriter {
  public:
   explicit SnapshotDatabaseWriter(const std::filesystem::path& path);
 
-  // Collects the bytes into full chunks, because smaller rows can leave half of each page unused. A later call
-  // may therefore report the failure to write them.
+  // Collects the bytes into full chunks, because smaller rows can leave half of each page unused. A later
+  // call may therefore report the failure to write them.
   void append(std::string_view bytes);
   void finish(const SnapshotRow& row);
 
