@@ -96,10 +96,10 @@ bool Joiner::tryAll() {
     if (abort_->aborted()) return true;
     if (const auto* nobody = std::get_if<PeerStatusFailure>(&look)) {
       constexpr const char* hint = "; check that the seed is the node's HTTP address";
+      // The error from another protocol's port varies between attempts, so only the first one is logged.
       if (!nobody->mayBeOtherPort)
         report(seed, nobody->reason);
-      else if (!reported_[seed].ends_with(
-                   hint))  // Another protocol fails in several ways, and one is enough.
+      else if (!reported_[seed].ends_with(hint))
         report(seed, nobody->reason + hint);
       if (nobody->mayBeOtherPort && !refusal_) refusal_ = reported_[seed];
     }
