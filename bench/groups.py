@@ -6,6 +6,7 @@ python3 bench/groups.py [--build build/release] [--workers 1000] [--partitions 1
 
 import argparse
 import asyncio
+import gc
 import json
 import resource
 import time
@@ -76,8 +77,8 @@ class Group:
         return self.workers[-1]
 
     def is_even(self) -> bool:
-        counts = [len(worker.grants) for worker in self.workers]
-        return len(self.holders) == self.partitions and max(counts) - min(counts) <= 1
+        share = self.partitions // len(self.workers)
+        return len(self.holders) == self.partitions and all(0 <= len(one.grants) - share <= 1 for one in self.workers)
 
     async def settle(self) -> None:
         limit = now() + 60
@@ -241,6 +242,7 @@ def main() -> None:
     parser.add_argument("--only", choices=PARTS)
     options = parser.parse_args()
     resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+    gc.set_threshold(1_000_000)  # With thousands of workers, frequent collections delay their renewals.
     print("| | |\n| --- | --- |")
     for name in [options.only] if options.only else PARTS:
         nodes = Nodes(3, options.build, False, False, options.etcd, ONE_ADDRESS)
