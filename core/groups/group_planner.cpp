@@ -198,29 +198,32 @@ std::optional<GroupPlanner::Decision> GroupPlanner::decide(const ClusterState& s
 
 std::optional<ControlWorker> GroupPlanner::overdueWorker(const ClusterState& state, const Group& group,
                                                          Memory& memory, MonotonicTime now) {
-  const std::map<std::string, Order> before = std::exchange(memory.orders, {});
+  const std::uint64_t scan = ++memory.scans;
   std::optional<ControlWorker> eviction;
-  const auto await = [&](const std::string& what, LogIndex epoch, const WorkerRecord& worker) {
-    const auto known = before.find(what);
-    const Order order =
-        known != before.end() && known->second.epoch == epoch ? known->second : Order{epoch, now};
-    memory.orders.emplace(what, order);
+  // The state is sorted like the orders, so this hint saves a search for each partition.
+  auto hint = memory.orders.begin();
+  const auto await = [&](std::string what, LogIndex epoch, const std::string& workerId) {
+    hint = memory.orders.try_emplace(hint, std::move(what), Order{epoch, now, scan});
+    Order& order = (hint++)->second;
+    order = {epoch, order.epoch == epoch ? order.since : now, scan};
     const MonotonicTime due = order.since + group.settings.releaseTimeout;
     if (now < due) return wakeBy(group.name, due);
+    const WorkerRecord& worker = *state.findWorker(group.name, workerId);
     if (worker.takesPartitions()) memory.health.expectRejoin(worker.id);
     if (worker.status != WorkerStatus::Evicted)
       eviction = ControlWorker{group.name, worker.id, ControlWorker::Action::Evict, worker.incarnation};
   };
   state.forEachPartition(group.name, [&](const GroupPartition& one) {
     if (one.state == GrantState::Releasing && !group.isChild(one.name))
-      await(partitionKey({}, one.name), one.epoch, *state.findWorker(group.name, one.worker));
+      await(partitionKey({}, one.name), one.epoch, one.worker);
   });
   state.forEachWorker(group.name, [&](const WorkerRecord& one) {
-    if (one.status == WorkerStatus::Leaving) await(one.id, one.incarnation, one);
+    if (one.status == WorkerStatus::Leaving) await(one.id, one.incarnation, one.id);
     // Nothing else ends the reservations of a worker that never names its count.
     else if (one.countUnknown)
-      state.forEachPartitionOf(one, [&](const GroupPartition&) { await(one.id, one.incarnation, one); });
+      state.forEachPartitionOf(one, [&](const GroupPartition&) { await(one.id, one.incarnation, one.id); });
   });
+  std::erase_if(memory.orders, [scan](const auto& one) { return one.second.lastScan != scan; });
   return eviction;
 }
 

@@ -63,6 +63,8 @@ class GroupPlanner {
     // This is the epoch of the grant to release, or the incarnation of the leaving worker.
     LogIndex epoch;
     MonotonicTime since;
+    // This scan of the group was the last to find the order unfinished.
+    std::uint64_t lastScan;
   };
   // What the leader keeps about one group.
   struct Memory {
@@ -74,6 +76,8 @@ class GroupPlanner {
     MonotonicTime firstJoin = {}, joinsUntil = {};
     // Releases are keyed by partitionKey(), and leaves by the worker's id.
     std::map<std::string, Order> orders;
+    // This counts the scans for overdue orders.
+    std::uint64_t scans = 0;
     // Workers have joined since the last balancing.
     bool hasNewcomers = false;
     // The next plan waits for these evicted workers to join again.

@@ -164,6 +164,29 @@ TEST_F(Planner, EvictsAWorkerThatDoesNotRelease) {
   EXPECT_THAT(shares(), ElementsAre(2));
 }
 
+TEST_F(Planner, TimesEachReleaseFromItsOwnOrder) {
+  begin(3, 3);
+  obeys_ = false;
+  const std::string first = partition("partition-2").worker, second = partition("partition-0").worker;
+  const std::string third = partition("partition-1").worker;
+  apply(ControlWorker{"mail", first});
+  pass(30s);
+  apply(ControlWorker{"mail", second});
+  pass(31s);
+  EXPECT_EQ(worker(first).status, WorkerStatus::Evicted);
+  EXPECT_NE(worker(second).status, WorkerStatus::Evicted);
+
+  // The same partition is ordered away again, with no plan in between.
+  apply(release(second, "partition-0", partition("partition-0").epoch));
+  ASSERT_EQ(partition("partition-0").worker, third);
+  apply(report("new"));
+  apply(AssignPartitions{"mail", {{"partition-0", "new"}}});
+  pass(59s);
+  EXPECT_NE(worker(third).status, WorkerStatus::Evicted);
+  pass(2s);
+  EXPECT_EQ(worker(third).status, WorkerStatus::Evicted);
+}
+
 TEST_F(Planner, SettlesAfterOneEvictionWhenNoWorkerReleasesInTime) {
   begin(8, 1);
   obeys_ = false;

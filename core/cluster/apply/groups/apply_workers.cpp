@@ -202,10 +202,12 @@ ReportWorker forTheLog(const ClusterState& state, ReportWorker report) {
   std::size_t bytes = keepNewFailures(state, report);
   if (const Group* group = state.groups.find(report.group); group != nullptr && group->splitting)
     keepReleasedParents(state, *group, report);
-  for (ReleasedGrant& one : std::exchange(report.released, {}))
-    if (grantOf(state, report, one) != nullptr &&
-        (bytes += one.partition.size() + kBytesBesideNames) <= kMaxListBytes)
-      report.released.push_back(std::move(one));
+  for (ReleasedGrant& one : std::exchange(report.released, {})) {
+    if (grantOf(state, report, one) == nullptr) continue;
+    bytes += one.partition.size() + kBytesBesideNames;
+    if (bytes > kMaxListBytes) break;
+    report.released.push_back(std::move(one));
+  }
   return report;
 }
 
