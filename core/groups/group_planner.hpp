@@ -63,7 +63,7 @@ class GroupPlanner {
     // This is the epoch of the grant to release, or the incarnation of the leaving worker.
     LogIndex epoch;
     MonotonicTime since;
-    // This scan of the group was the last to find the order unfinished.
+    // This is the number of the last scan that found the order unfinished.
     std::uint64_t lastScan;
   };
   // What the leader keeps about one group.

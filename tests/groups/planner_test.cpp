@@ -221,6 +221,35 @@ TEST_F(Planner, EvictsAWorkerThatNeverEndsItsLeave) {
   EXPECT_EQ(worker("worker-0").status, WorkerStatus::Evicted);
 }
 
+TEST_F(Planner, DoesNotCountAnEarlierWaitAgainstALeave) {
+  const auto confirm = [this](const std::string& id) {
+    ReportWorker confirmation = report(id);
+    confirmation.partitions = 4;
+    apply(confirmation);
+  };
+  begin(2, 2);
+  apply(SetGroup{.group = "mail", .grace = 1h});
+  apply(expiry("worker-0"));
+  for (std::size_t run = 0; run < kMaxExpiredRuns; ++run) {
+    must(report("loop", std::to_string(run)));
+    must(expiry("loop"));
+  }
+  apply(SetGroup{"mail", 4});
+  confirm("worker-1");
+  apply(report("worker-0"));
+  ASSERT_TRUE(worker("worker-0").countUnknown);
+  pass(30s);
+  confirm("worker-0");
+  pass(1min);
+
+  obeys_ = false;
+  ReportWorker leaving = report("worker-0");
+  leaving.leaving = true;
+  apply(leaving);
+  pass(59s);
+  EXPECT_EQ(worker("worker-0").status, WorkerStatus::Leaving);
+}
+
 TEST_F(Planner, GrantsAllOfALargeGroupInCommandsThatFitTheLog) {
   begin(5000, 3);
   EXPECT_EQ(group().withoutWorker(), 0U);
