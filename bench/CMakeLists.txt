@@ -20,6 +20,12 @@ target_include_directories(memory_store SYSTEM PRIVATE ${CMAKE_SOURCE_DIR}/examp
 target_link_libraries(memory_store PRIVATE ClusterKit::node clusterkit_warnings Poco::Net)
 add_dependencies(memory_store clusterkitd plugins)
 
+# The server for store_stop.py.
+add_executable(example_store ${CMAKE_SOURCE_DIR}/examples/sharded-store/store.cpp)
+target_link_libraries(example_store PRIVATE ClusterKit::node Poco::Net)
+target_compile_definitions(example_store PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")
+add_dependencies(example_store plugins)
+
 # Drives the plugin's file as the contract suite does.
 set(contract ${CMAKE_SOURCE_DIR}/tests/contract)
 clusterkit_bench(store_bench

@@ -43,8 +43,8 @@ def free_ports(count: int) -> list[int]:
 
 
 def ask(port: int, path: str) -> Any:
-    with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=5) as answer:
-        return json.load(answer)
+    with urllib.request.urlopen(f"http://127.0.0.1:{port}{path}", timeout=5) as response:
+        return json.load(response)
 
 
 def set_copies(port: int, copies: int) -> None:
@@ -65,16 +65,16 @@ class Etcd:
 
     COLUMNS = "etcd, of a core", "its requests a second", "its writes a second", "its memory"
 
-    def __init__(self, folder: str, port: int) -> None:
+    def __init__(self, directory: str, port: int) -> None:
         self.address = f"127.0.0.1:{port}"
         script = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../scripts/etcd")
-        with open(f"{folder}/etcd.log", "wb") as log:
-            self.process = subprocess.Popen([script, "local", f"{folder}/etcd", str(port)], stdout=log, stderr=log)
+        with open(f"{directory}/etcd.log", "wb") as log:
+            self.process = subprocess.Popen([script, "local", f"{directory}/etcd", str(port)], stdout=log, stderr=log)
 
     def counters(self) -> list[float]:
         """Processor seconds, requests, writes, and resident bytes."""
-        with urllib.request.urlopen(f"http://{self.address}/metrics", timeout=30) as answer:
-            lines = answer.read().decode().splitlines()
+        with urllib.request.urlopen(f"http://{self.address}/metrics", timeout=30) as response:
+            lines = response.read().decode().splitlines()
         names = "grpc_server_started_total", "etcd_server_proposals_committed_total", "process_resident_memory_bytes"
         sums = [sum(float(line.split()[-1]) for line in lines if line.startswith(name)) for name in names]
         return [ticks_of(self.process) / TICKS, *sums]
@@ -110,14 +110,14 @@ class Nodes:
             self.start(http, peers)
 
     def start(self, http: int, peers: int) -> None:
-        """One more node, at these ports."""
+        """Starts one more node at these ports. Its ID replaces "{node}" in the settings."""
         node = f"node-{len(self.http) + 1}"
         settings = {
             "node.id": node,
             "node.data_dir": f"{self.folder}/{node}",
             "http.listen": f"127.0.0.1:{http}",
             "transport.listen": f"127.0.0.1:{peers}",
-            **self.settings,
+            **{key: value.replace("{node}", node) for key, value in self.settings.items()},
         }
         if self.tls:
             settings["plugins.transport"] = "tls"

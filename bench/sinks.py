@@ -116,10 +116,10 @@ def puts_per_second(cluster: Cluster, seconds: int) -> float:
     return (int(re.findall(r"(\d+) requests in", output)[0]) - refused) / seconds
 
 
-def measure_file(build: str, folder: Path, seconds: int) -> None:
+def measure_file(build: str, directory: Path, seconds: int) -> None:
     with running(build, {}, range(0)) as cluster:
         without = puts_per_second(cluster, seconds)
-    with running(build, {"plugin": "file", "path": f"{folder}/audit-{{node}}"}, NODES) as cluster:
+    with running(build, {"plugin": "file", "path": f"{directory}/audit-{{node}}"}, NODES) as cluster:
         rate = puts_per_second(cluster, seconds)
         ended = time.monotonic()
         newest = max(cluster.sink(node)["newest"] for node in NODES)
@@ -127,7 +127,7 @@ def measure_file(build: str, folder: Path, seconds: int) -> None:
         took = time.monotonic() - ended
     missing = 0
     for node in NODES:
-        lines = (folder / f"audit-{node}").read_bytes()
+        lines = (directory / f"audit-{node}").read_bytes()
         seqs = set(map(int, re.findall(rb'"seq":(\d+),"type":"(?!gap)', lines)))
         missing += len(set(range(min(seqs), newest + 1)) - seqs)
     print(f"file sink on every node, 64 writers for {seconds} s: {missing} missing, caught up after {took:.2f} s")
@@ -226,9 +226,9 @@ def latency(system: System, output: int) -> str:
     return f"{request:.2f} ms after the request, {response:+.2f} ms after the response"
 
 
-def measure_latency(build: str, folder: Path, stream: dict[str, str]) -> None:
-    os.mkfifo(folder / "fifo")
-    with open(folder / "fifo", "r+b", buffering=0) as fifo:
+def measure_latency(build: str, directory: Path, stream: dict[str, str]) -> None:
+    os.mkfifo(directory / "fifo")
+    with open(directory / "fifo", "r+b", buffering=0) as fifo:
         with running(build, {**stream, "args": str(fifo.name)}, range(1)) as cluster:
             print("median to an idle stream script:", latency(cluster, fifo.fileno()))
         etcd = Etcd()

@@ -25,8 +25,7 @@ Arguments argumentsOf(const Command& command, const std::vector<std::string>& ty
             "'--tasks' is not an option of work; name the tasks first: clusterkit group set GROUP --tasks "
             "A,B");
       const std::string option = flagMeantBy(*word, options);
-      if (!option.empty() &&
-          (option == *word || std::string_view(error.what()).find("did you mean") == std::string_view::npos))
+      if (!option.empty() && (option == *word || dynamic_cast<const MisspelledFlag*>(&error) == nullptr))
         throw UsageError(option + " must come before the command: clusterkit " + option + " FILE " +
                          command.name);
     }

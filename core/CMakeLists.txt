@@ -14,7 +14,7 @@ include(Embed)
 include(Folders)
 
 # Foundations
-clusterkit_folder(base LINK Poco::Crypto OpenSSL::Crypto Poco::JSON Poco::Foundation)
+clusterkit_folder(base LINK OpenSSL::Crypto Poco::JSON Poco::Foundation)
 clusterkit_folder(os)
 clusterkit_folder(net USES os EXPOSES Threads::Threads LINK Poco::Net Poco::Foundation)
 clusterkit_folder(tls USES os EXPOSES Threads::Threads OpenSSL::SSL OpenSSL::Crypto)
@@ -51,7 +51,6 @@ clusterkit_folder(cluster/settings PURE IN state USES options cluster/codec)
 clusterkit_folder(cluster/changes PURE IN state USES cluster/model)
 clusterkit_folder(cluster/apply PURE IN state USES cluster/settings cluster/changes)
 clusterkit_folder(cluster/apply/groups PURE IN state USES cluster/apply)
-clusterkit_folder(cluster/apply/hooks PURE IN state USES cluster/apply)
 clusterkit_folder(cluster/apply/consul PURE IN state USES cluster/apply)
 clusterkit_folder(cluster/apply/values PURE IN state USES cluster/apply)
 clusterkit_folder(cluster/apply/swap PURE IN state USES cluster/apply)
@@ -70,15 +69,13 @@ clusterkit_folder(controller USES controller/members controller/probes controlle
 clusterkit_folder(swap USES controller)
 clusterkit_folder(events/backlog IN events USES runtime cluster/codec)
 clusterkit_folder(events/crashes IN events USES host/instance cluster/model)
-clusterkit_folder(events/letters IN events USES os)
-clusterkit_folder(events USES cluster/replication events/backlog events/crashes events/letters)
-clusterkit_folder(events/cursors IN events USES events)
+clusterkit_folder(events USES cluster/replication events/backlog events/crashes)
 clusterkit_folder(application USES events)
 clusterkit_folder(isolation USES host/loader events)
-clusterkit_folder(isolation/program IN isolation USES isolation EXCEPT main.cpp)
+clusterkit_folder(isolation/program IN isolation USES isolation EXCEPT main.cpp portable_sha256.cpp)
 clusterkit_folder(discovery PURE USES pattern cluster/model)
 clusterkit_folder(dns USES runtime discovery)
-clusterkit_folder(diagnosis USES http/client LINK Poco::Foundation)
+clusterkit_folder(diagnosis USES http/client cluster/model cluster/serving LINK Poco::Foundation)
 
 # Front ends
 clusterkit_folder(facade USES controller)
@@ -104,7 +101,7 @@ clusterkit_folder(config USES host/loader datadir config/sections LINK Poco::XML
 clusterkit_folder(node/reload IN node USES facade config)
 clusterkit_folder(node/frontends IN node USES dns api consul config)
 clusterkit_folder(node/swap IN node USES swap isolation join config)
-clusterkit_folder(node USES events/cursors application isolation services/agent node/reload node/frontends node/swap)
+clusterkit_folder(node USES application isolation services/agent node/reload node/frontends node/swap)
 clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp plugin_ends.cpp process_id.cpp)
 
 # glibc has iconv, but the header of an installed GNU libiconv redirects the calls to that library.
@@ -128,6 +125,8 @@ clusterkit_link_module(clusterkit_services_checks libnghttp2)
 target_compile_definitions(clusterkit_base PUBLIC $<BUILD_INTERFACE:CLUSTERKIT_VERSION="${PROJECT_VERSION}">)
 # An object file of its own: a plugin that links base and reads no JSON does not load Poco's JSON library.
 set_source_files_properties(base/json_body.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# The same for OpenSSL: clusterkit-sink and check-plugin replace this file.
+set_source_files_properties(base/sha256.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 clusterkit_embed(clusterkit_api FUNCTION openApiFiles FOLDER ${PROJECT_SOURCE_DIR}/docs FILES openapi.yaml)
 file(GLOB_RECURSE page_files CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR}/ui ../ui/*.html ../ui/*.css ../ui/*.svg ../ui/*.js)

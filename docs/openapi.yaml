@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: ClusterKit
-  version: 0.6.0
+  version: 0.7.0
   summary: Who owns which key, who is alive, and what the cluster agreed on.
   license: {name: MIT, identifier: MIT}
   description: |
@@ -121,6 +121,8 @@ paths:
       description: >-
         A node whose writes or linearizable reads have not completed for 5 s is not ready, and `message` says what they wait for. A port with TLS
         serves this without TLS, too.
+      parameters:
+        - {name: store, in: query, description: Also require that the application store of this node has started and is in sync, schema: {type: boolean, default: false}}
       responses:
         '200':
           description: This node can serve.
@@ -2670,6 +2672,13 @@ components:
             properties:
               stores: {$ref: '#/components/schemas/Stores'}
               problems: {type: array, items: {type: string}, description: 'For people: what is wrong, and what helps'}
+              rolled_back:
+                description: The partitions that continued without the data of their last in-sync owner in the last 24 hours. Absent if empty.
+                type: array
+                items:
+                  type: object
+                  required: [partition, at]
+                  properties: {partition: {type: string}, at: {type: string, format: date-time}}
     OwnedPartitions:
       description: The partitions that the node owns.
       headers:
@@ -3159,7 +3168,7 @@ components:
           properties:
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             transport_address: {type: string}
-            version: {type: string, description: 'Version and feature level: `0.6.0+level.5`'}
+            version: {type: string, description: 'Version and feature level: `0.7.0+level.6`'}
             joined_at: {$ref: '#/components/schemas/Time'}
             drain_requested: {type: boolean}
             partitions_not_in_sync: {$ref: '#/components/schemas/Count', description: Only with `handoff = safe`}
@@ -3209,7 +3218,7 @@ components:
             name: {type: string, description: Default is `id`}
             zone: {type: string}
             weight: {type: integer, minimum: 0, maximum: 4294967295, default: 1}
-            version: {type: string, description: 'Version and feature level: `0.6.0+level.5`. A level below that of the cluster is refused.'}
+            version: {type: string, description: 'Version and feature level: `0.7.0+level.6`. A level below that of the cluster is refused.'}
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             boot: {$ref: '#/components/schemas/Hex64', description: The start of the node. Required of a member that is there.}
             services:
@@ -3280,7 +3289,7 @@ components:
         status: {$ref: '#/components/schemas/CheckStatus'}
         output: {type: string, description: 'What the check said when its status changed, up to 4 KiB'}
         notes: {type: string}
-        target: {type: string, description: 'URL with `***` for user and password, host:port, host:port/service or program'}
+        target: {type: string, description: 'URL with `***` for user, password and query, host:port, host:port/service or program. A check that is registered again with this text keeps its URL.'}
         ttl: {$ref: '#/components/schemas/Duration'}
         interval: {$ref: '#/components/schemas/Duration'}
         timeout: {$ref: '#/components/schemas/Duration'}
@@ -3295,7 +3304,7 @@ components:
     NewService:
       type: object
       properties:
-        address: {type: string, description: 'A host, if not that of the node'}
+        address: {type: string, description: 'A host. If it is omitted, `0.0.0.0` or `::`, the host of the node is published.'}
         port: {type: integer, minimum: 0, maximum: 65535}
         tags: {type: array, items: {type: string}}
         meta: {type: object, additionalProperties: {type: string}}
@@ -3316,16 +3325,16 @@ components:
         name: {type: string}
         notes: {type: string}
         status: {$ref: '#/components/schemas/CheckStatus', description: 'Until the first result; `critical` if not given'}
-        interval: {$ref: '#/components/schemas/Duration', default: 10s}
-        timeout: {$ref: '#/components/schemas/Duration', default: 10s}
+        interval: {$ref: '#/components/schemas/Duration', description: 'Not for `ttl`; 10s if not given'}
+        timeout: {$ref: '#/components/schemas/Duration', description: 'Not for `ttl`; 10s if not given'}
         deregister_after: {$ref: '#/components/schemas/Duration', description: Removes a service that is critical for this long}
-        method: {type: string, default: GET}
+        method: {type: string, description: 'For `http`; GET if not given'}
         headers: {type: object, additionalProperties: {type: string}, description: Never shown}
         body: {type: string, description: Never shown}
-        any_certificate: {type: boolean, default: false, description: 'With TLS: skips certificate verification'}
+        any_certificate: {type: boolean, description: 'With TLS: skips certificate verification'}
         server_name: {type: string, description: 'With TLS: the name that the certificate must have; the host if not given'}
-        tls: {type: boolean, default: false, description: Of tcp and grpc}
-        no_redirects: {type: boolean, default: false, description: 'Of http: a redirect is critical'}
+        tls: {type: boolean, description: Of tcp and grpc}
+        no_redirects: {type: boolean, description: 'Of http: a redirect is critical'}
         successes_before_passing: {type: integer, minimum: 0, maximum: 1000000, description: 'Consecutive successes before the status improves; 0: one'}
         failures_before_warning: {type: integer, minimum: 0, maximum: 1000000, description: 'Consecutive failures before the status is warning; 0: failures cause no warning'}
         failures_before_critical: {type: integer, minimum: 0, maximum: 1000000, description: 'Consecutive failures before the status is critical; 0: one'}
@@ -3383,6 +3392,7 @@ components:
           description: 'Only while no in-sync owner serves. The partition waits for the stores of these nodes. Empty: for the operator, or a merge.'
         merge_from: &mergeFrom {$ref: '#/components/schemas/NodeIds', description: 'Only while no owner is in sync: the owner that is catching up copies from all of these.'}
         out_of_sync: &outOfSync {$ref: '#/components/schemas/NodeIds', description: Owners that live and do not take the writes of the primary}
+        left_behind: &leftBehind {$ref: '#/components/schemas/NodeIds', description: 'With copy hooks: the partition has continued without the data on these nodes, which an adoption merges.'}
     PartitionDetails:
       allOf:
         - $ref: '#/components/schemas/Partition'
@@ -3425,6 +3435,7 @@ components:
               waits_for: *waitsFor
               merge_from: *mergeFrom
               out_of_sync: *outOfSync
+              left_behind: *leftBehind
     Stores:
       type: array
       items:

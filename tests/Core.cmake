@@ -6,7 +6,7 @@ clusterkit_test_library(http_test_server FOLDERS http/support LINK clusterkit_ht
 clusterkit_test_library(clusterkit_http_test_support FOLDERS api/support LINK http_test_server clusterkit_api)
 
 clusterkit_test(base_test LABEL unit FOLDERS base os options runtime
-  LINK scripted_cluster clusterkit_test_support Poco::Foundation Poco::JSON)
+  LINK scripted_cluster clusterkit_test_support OpenSSL::Crypto Poco::Foundation Poco::JSON)
 clusterkit_test(net_test LABEL unit FOLDERS net LINK clusterkit_net name_service Poco::Net)
 clusterkit_test(tls_test LABEL unit FOLDERS tls LINK clusterkit_tls test_authority)
 clusterkit_test(placement_test LABEL unit FOLDERS placement LINK clusterkit_placement)
@@ -35,8 +35,9 @@ clusterkit_test(replication_test LABEL unit FOLDERS cluster/serving cluster/repl
 clusterkit_test(controller_test LABEL unit TIMEOUT 300 FOLDERS controller LINK clusterkit_controller)
 clusterkit_test(explain_test LABEL unit FOLDERS explain LINK clusterkit_explain)
 clusterkit_test(duties_test LABEL unit FOLDERS controller/running LINK clusterkit_controller scripted_cluster simulation_parts)
-set_target_properties(duties_test PROPERTIES UNITY_BUILD OFF)  # each has an "Answer" of its own
-clusterkit_test(events_test LABEL unit FOLDERS events isolation LINK clusterkit_isolation simulated_loop)
+set_source_files_properties(controller/running/leader_duties_test.cpp controller/running/leader_gate_test.cpp PROPERTIES
+  SKIP_UNITY_BUILD_INCLUSION ON)  # Each defines its own Answer.
+clusterkit_test(events_test LABEL unit FOLDERS events isolation LINK clusterkit_isolation hooks_webhook_parts simulated_loop)
 clusterkit_test(dns_test LABEL unit FOLDERS discovery dns LINK clusterkit_dns)
 clusterkit_test(client_test LABEL unit FOLDERS clients/cpp/client clients/cpp/client/groups
   LINK clusterkit_client clusterkit_http_test_support clusterkit_test_support)
@@ -45,7 +46,8 @@ clusterkit_test_library(simulated_stores SOURCES clients/cpp/sharding/simulated_
   LINK clusterkit_sharding linearizability simulated_loop)
 clusterkit_test(sharding_test LABEL unit FOLDERS clients/cpp/sharding
   SOURCES clients/cpp/sharding/store_faults.cpp clients/cpp/sharding/store_ledger.cpp clients/cpp/sharding/store_world.cpp
-  LINK simulated_stores)
+          clients/cpp/sharding/store_counters.cpp clients/cpp/sharding/store_counting.cpp
+  LINK simulated_stores clusterkit_facade)
 
 clusterkit_test(api_test LABEL unit FOLDERS api api/common api/groups api/data api/admin
   LINK clusterkit_http_test_support clusterkit_test_support name_service)

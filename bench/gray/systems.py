@@ -46,8 +46,8 @@ def encoded(data: bytes) -> str:
 class System(abc.ABC):
     """The constructor starts the nodes, which are numbered from 0. stop() ends every process."""
 
-    def __init__(self, folder: str, ports: list[int], peer_ports: list[int]) -> None:
-        self.folder, self.ports, self.peer_ports = folder, ports, peer_ports
+    def __init__(self, directory: str, ports: list[int], peer_ports: list[int]) -> None:
+        self.folder, self.ports, self.peer_ports = directory, ports, peer_ports
         self.processes: list[subprocess.Popen[bytes]] = []
         self.holders: list[subprocess.Popen[bytes]] = []
 

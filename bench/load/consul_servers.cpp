@@ -18,13 +18,13 @@ ConsulServers::ConsulServers(const std::string& program) {
     throw std::runtime_error("CONSUL_PROGRAM: '" + program + "' has failed: " + said.output);
   version_ = said.output.substr(0, said.output.find('\n'));
   for (std::size_t number = 0; number < ports_.size(); ++number) {
-    const std::string config = folder_.path() / (std::to_string(number) + ".hcl");
+    const std::string config = directory_.path() / (std::to_string(number) + ".hcl");
     std::ofstream(config) << configOf(number);
     processes_.emplace_back(
         test::Process::Command{{program, "agent", "-config-file", config}, config + ".log", offline});
   }
   if (test::eventually([this] { return allVote(); }, std::chrono::seconds(90))) return;
-  const std::string log = test::readFile(folder_.path() / "0.hcl.log");
+  const std::string log = test::readFile(directory_.path() / "0.hcl.log");
   throw std::runtime_error("Consul has no three voters: " +
                            log.substr(log.size() - std::min<std::size_t>(log.size(), 1500)));
 }
@@ -36,7 +36,7 @@ std::string ConsulServers::configOf(std::size_t number) const {
   config << "server = true\nbootstrap_expect = 3\nbind_addr = \"127.0.0.1\"\nclient_addr = \"127.0.0.1\"\n"
          << "disable_update_check = true\ndisable_anonymous_signature = true\ndisable_host_node_id = true\n"
          << "node_name = \"consul-" << number << "\"\n"
-         << "data_dir = " << folder_.path() / std::to_string(number) << "\n"
+         << "data_dir = " << directory_.path() / std::to_string(number) << "\n"
          << "retry_join = [\"127.0.0.1:" << ports_.front().gossip << "\"]\nretry_interval = \"1s\"\n"
          << "ports {\nhttp = " << own.http << "\nserver = " << own.server << "\nserf_lan = " << own.gossip
          << "\nserf_wan = -1\ndns = -1\ngrpc = -1\n}\n"

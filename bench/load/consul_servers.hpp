@@ -28,7 +28,7 @@ class ConsulServers {
   std::string configOf(std::size_t number) const;
   bool allVote() const;
 
-  test::TempDir folder_;
+  test::TempDir directory_;
   std::vector<Ports> ports_ = std::vector<Ports>(3);
   std::vector<test::Process> processes_;
   std::string version_;

@@ -39,11 +39,11 @@ struct Leader {
 };
 
 test::HttpAnswer send(const Leader& leader, const test::HttpRequest& request) {
-  test::HttpAnswer answer = test::http(leader.port, request, kLongestWatch);
-  if (answer.status != 200)
-    throw WireError(leader.name + " answered " + request.target + " with " + std::to_string(answer.status) +
-                    ": " + answer.body);
-  return answer;
+  test::HttpAnswer response = test::http(leader.port, request, kLongestWatch);
+  if (response.status != 200)
+    throw WireError(leader.name + " answered " + request.target + " with " + std::to_string(response.status) +
+                    ": " + response.body);
+  return response;
 }
 
 // Each instance has a check. Another `version` is a change.

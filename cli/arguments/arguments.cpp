@@ -141,7 +141,8 @@ void Arguments::readFreely(const Declared& declared, Words kind, const std::vect
     const std::string name = declared.flags.contains(doubled) ? doubled : written;
     const auto flag = declared.flags.find(name);
     if (flag == declared.flags.end()) {
-      if (const std::string problem = declared.misspelling(word); !problem.empty()) refuse(problem);
+      if (const std::string problem = declared.misspelling(word); !problem.empty())
+        throw MisspelledFlag(usage_.empty() ? problem : problem + " " + usage_);
       if (word.starts_with("--")) refuse("'" + word + "' is not an option");
       takeWord(kind, word);
     } else if (equals == std::string::npos) {

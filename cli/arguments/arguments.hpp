@@ -16,6 +16,12 @@ class UsageError : public std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+// A word resembles a flag of the command, and the message suggests that flag.
+class MisspelledFlag : public UsageError {
+ public:
+  using UsageError::UsageError;
+};
+
 // Decides which arguments are flags and which are words. A line is first read literally, as each value below
 // says. If it does not fit the syntax that way, it is read freely: flags apply anywhere, also as
 // "--flag=value" and "-flag", and everything after "--" is a word.

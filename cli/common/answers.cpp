@@ -10,17 +10,18 @@
 
 namespace clusterkit::cli {
 
-std::string checked(const http::ClientAnswer& answer) {
-  if (answer.status / 100 == 2) return answer.body;
-  const auto refusal = http::parseErrorResponse(answer);
-  if (!refusal) throw RequestRefused("status " + std::to_string(answer.status) + ": " + answer.body);
-  const char* hint = answer.status == 401 ? "; pass a token with --token-file, or run clusterkit login" : "";
+std::string checked(const http::ClientAnswer& response) {
+  if (response.status / 100 == 2) return response.body;
+  const auto refusal = http::parseErrorResponse(response);
+  if (!refusal) throw RequestRefused("status " + std::to_string(response.status) + ": " + response.body);
+  const char* hint =
+      response.status == 401 ? "; pass a token with --token-file, or run clusterkit login" : "";
   const char* outcome = refusal->outcome == "unknown" ? ", outcome unknown" : "";
   throw RequestRefused(refusal->message + " (" + refusal->code + outcome + ")" + hint);
 }
 
-std::string checked(const http::ClientAnswer& answer, const std::string& feature) {
-  if (answer.status != 404) return checked(answer);
+std::string checked(const http::ClientAnswer& response, const std::string& feature) {
+  if (response.status != 404) return checked(response);
   throw RequestRefused("this node runs a version without " + feature +
                        ": upgrade it, or connect to another node");
 }
@@ -47,9 +48,9 @@ void printDone(const Session& session, const std::string& body, const std::strin
   session.forPeople() ? session.out.line(sentence) : session.out.json(body);
 }
 
-std::vector<JsonBody> listIn(const JsonBody& answer, const char* name) {
-  if (!answer.has(name)) throw JsonError(std::string("field ") + name + " is missing");
-  return answer.objects(name);
+std::vector<JsonBody> listIn(const JsonBody& response, const char* name) {
+  if (!response.has(name)) throw JsonError(std::string("field ") + name + " is missing");
+  return response.objects(name);
 }
 
 std::string cell(const JsonBody& object, const std::string& field, const char* forEmpty) {
@@ -104,8 +105,8 @@ std::optional<std::vector<JsonBody>> shownPages(const Session& session, const st
   return std::nullopt;
 }
 
-void failAsCutOff(const Session& session, const JsonBody& answer) {
-  const auto age = answer.number("age_ms");
+void failAsCutOff(const Session& session, const JsonBody& response) {
+  const auto age = response.number("age_ms");
   const std::string old = age ? " " + std::to_string(*age / 1000) + " s ago" : "";
   throw CommandFailed(1, session.client.address() + " knows no leader: this is its last known state" + old);
 }

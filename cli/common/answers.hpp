@@ -12,9 +12,9 @@
 namespace clusterkit::cli {
 
 // Returns the body of a 2xx response. For any other status, throws RequestRefused with the API's message.
-std::string checked(const http::ClientAnswer& answer);
+std::string checked(const http::ClientAnswer& response);
 // Works like checked() above, but takes a 404 to mean that the node's version lacks `feature`.
-std::string checked(const http::ClientAnswer& answer, const std::string& feature);
+std::string checked(const http::ClientAnswer& response, const std::string& feature);
 
 // Parses a response's body as a JSON object.
 JsonBody answerIn(const std::string& body, JsonBody::Names names = JsonBody::Names::Exact);
@@ -26,7 +26,7 @@ std::optional<JsonBody> shownUnlessForPeople(const Session& session, const std::
 // Prints `sentence` at a terminal, and the body to a pipe or with --json.
 void printDone(const Session& session, const std::string& body, const std::string& sentence);
 // Returns the objects of the array `name`. Throws JsonError if the array is missing.
-std::vector<JsonBody> listIn(const JsonBody& answer, const char* name);
+std::vector<JsonBody> listIn(const JsonBody& response, const char* name);
 
 // Formats a field for a table: null as "-", an empty string as `forEmpty`, and an array of strings as "a,b".
 std::string cell(const JsonBody& object, const std::string& field, const char* forEmpty = "");
@@ -50,6 +50,6 @@ std::optional<std::vector<JsonBody>> shownPages(const Session& session, const st
 
 // Throws CommandFailed to say that the node knows no leader. Call it after printing the node's last known
 // state.
-[[noreturn]] void failAsCutOff(const Session& session, const JsonBody& answer);
+[[noreturn]] void failAsCutOff(const Session& session, const JsonBody& response);
 
 }  // namespace clusterkit::cli

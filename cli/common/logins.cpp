@@ -15,7 +15,7 @@ Logins Logins::ofUser(const Variables& variables) {
 }
 
 fs::path Logins::fileFor(const std::string& address) const {
-  if (folder_.empty()) return {};
+  if (directory_.empty()) return {};
   const fs::path file = pathOf(address);
   std::error_code ignored;  // A user who cannot look there has no token there.
   const fs::file_status status = fs::status(file, ignored);
@@ -27,21 +27,21 @@ fs::path Logins::fileFor(const std::string& address) const {
 }
 
 void Logins::keep(const std::string& address, const std::string& token) const {
-  if (folder_.empty())
+  if (directory_.empty())
     throw UsageError("login: there is no place for the token; set HOME or XDG_CONFIG_HOME");
-  fs::create_directories(folder_);
-  fs::permissions(folder_, fs::perms::owner_all);
+  fs::create_directories(directory_);
+  fs::permissions(directory_, fs::perms::owner_all);
   WholeFile file(pathOf(address));
   file.stream() << token << "\n";
   file.finish();
 }
 
 bool Logins::forget(const std::string& address) const {
-  return !folder_.empty() && fs::remove(pathOf(address));
+  return !directory_.empty() && fs::remove(pathOf(address));
 }
 
 fs::path Logins::pathOf(const std::string& address) const {
-  return folder_ / (http::percentEncode(address) + ".token");
+  return directory_ / (http::percentEncode(address) + ".token");
 }
 
 }  // namespace clusterkit::cli

@@ -10,7 +10,7 @@ namespace clusterkit::cli {
 
 class Logins {
  public:
-  explicit Logins(std::filesystem::path folder) : folder_(std::move(folder)) {}
+  explicit Logins(std::filesystem::path directory) : directory_(std::move(directory)) {}
   // Uses the directory `clusterkit` in XDG_CONFIG_HOME, or else in ~/.config. A user without either has no
   // logins.
   static Logins ofUser(const Variables& variables);
@@ -26,7 +26,7 @@ class Logins {
  private:
   std::filesystem::path pathOf(const std::string& address) const;
 
-  std::filesystem::path folder_;  // It is empty if the user has no home directory.
+  std::filesystem::path directory_;  // It is empty if the user has no home directory.
 };
 
 }  // namespace clusterkit::cli

@@ -98,11 +98,11 @@ std::unique_ptr<http::HttpClient> clientForAnyOf(const std::vector<std::string>&
   for (const std::string& node : order) {
     auto client = clientFor(node, access, {.connect = kProbeTime, .answer = kProbeTime});
     try {
-      const http::ClientAnswer answer = client->get("/ready");
+      const http::ClientAnswer response = client->get("/ready");
       client->setTimeouts({});
-      if (answer.status < 500) return client;
+      if (response.status < 500) return client;
       // A body that is not JSON comes from a proxy whose node is down.
-      if (notReady == nullptr && answer.body.starts_with('{')) notReady = &node;
+      if (notReady == nullptr && response.body.starts_with('{')) notReady = &node;
     } catch (const http::ClientError& error) {
       if (memory != nullptr) memory->recordSilence(node);
       if (slow == nullptr && error.reached() == http::ClientError::Reached::Possibly) slow = &node;

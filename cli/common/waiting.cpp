@@ -19,11 +19,11 @@ constexpr std::chrono::seconds kOutagePause{1};
 constexpr const char* kAppliedIndex = "X-ClusterKit-Index";
 
 // Returns "" for a response that is final. The statuses 502 and 504 come from a proxy.
-std::string describeOutage(const http::ClientAnswer& answer) {
-  if (answer.status == 429) return "the node limits the requests of this machine";
-  const auto refusal = answer.status == 503 ? http::parseErrorResponse(answer) : std::nullopt;
+std::string describeOutage(const http::ClientAnswer& response) {
+  if (response.status == 429) return "the node limits the requests of this machine";
+  const auto refusal = response.status == 503 ? http::parseErrorResponse(response) : std::nullopt;
   if (refusal && refusal->code == "wrong_cluster") return refusal->message;
-  return answer.status >= 502 && answer.status <= 504 ? "the node is not ready" : "";
+  return response.status >= 502 && response.status <= 504 ? "the node is not ready" : "";
 }
 
 http::ClusterMemory* memoryOf(const Session& session) {
@@ -53,9 +53,9 @@ http::ClientAnswer Reader::get(const std::string& target) {
   try {
     // The node may fail during the first long poll, before a response has listed the members.
     if (needsMembers_) needsMembers_ = !describeOutage(client().get("/v1/access/self")).empty();
-    http::ClientAnswer answer = client().get(target, headers_);
-    failed_ = !describeOutage(answer).empty();
-    return answer;
+    http::ClientAnswer response = client().get(target, headers_);
+    failed_ = !describeOutage(response).empty();
+    return response;
   } catch (const http::ClientError&) {
     if (http::ClusterMemory* memory = memoryOf(session_)) memory->recordSilence(client().address());
     throw;
@@ -65,10 +65,10 @@ http::ClientAnswer Reader::get(const std::string& target) {
 std::optional<http::ClientAnswer> Reader::follow(const std::string& target) {
   std::string outage;
   try {
-    http::ClientAnswer answer = get(target);
-    outage = describeOutage(answer);
+    http::ClientAnswer response = get(target);
+    outage = describeOutage(response);
     told_ = told_ && !outage.empty();
-    if (outage.empty()) return answer;
+    if (outage.empty()) return response;
   } catch (const http::ClientError& error) {
     outage = error.what();
   }
@@ -101,19 +101,19 @@ http::ClientAnswer awaitChange(
     const std::string& what,
     const std::function<std::optional<Standing>(const http::ClientAnswer&)>& progressOf) {
   Reader reader(session);
-  http::ClientAnswer answer;
+  http::ClientAnswer response;
   const Waited waited = waitUntil(longest, [&]() -> std::optional<Standing> {
     try {
-      answer = reader.get(target);
+      response = reader.get(target);
     } catch (const http::ClientError& error) {
       return Standing{error.what()};
     }
-    if (const std::string outage = describeOutage(answer); !outage.empty()) return Standing{outage};
-    if (answer.number(kAppliedIndex) < change.number(kAppliedIndex))
+    if (const std::string outage = describeOutage(response); !outage.empty()) return Standing{outage};
+    if (response.number(kAppliedIndex) < change.number(kAppliedIndex))
       return Standing{reader.client().address() + " is behind"};
-    return progressOf(answer);
+    return progressOf(response);
   });
-  if (waited.done) return answer;
+  if (waited.done) return response;
   throw RequestRefused(what + " is still in progress after " + formatDuration(longest) + ": " + waited.last);
 }
 

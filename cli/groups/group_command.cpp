@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <set>
 
+#include "base/api_states.hpp"
 #include "base/json_text.hpp"
+#include "base/reported_state.hpp"
 #include "base/text.hpp"
 #include "cli/groups/group_responses.hpp"
 #include "cli/groups/group_screen.hpp"
 #include "cli/groups/task_names.hpp"
+#include "cluster/groups/group.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -112,15 +115,17 @@ void setPaused(const Session& session, const std::string& group, bool paused) {
   printGroupResponse(session, putJson(session, groupTarget(group), json), [&](const JsonBody& changed) {
     if (paused) return "group " + group + " is paused: its workers release all partitions";
     return "group " + group +
-           (changed.text("state") == "waiting" ? " is no longer paused, but still waits after a restore"
-                                               : " grants its partitions");
+           (stateIn<GroupStatus>(changed, "state") == GroupStatus::Waiting
+                ? " is no longer paused, but still waits after a restore"
+                : " grants its partitions");
   });
 }
 
 // "7" means partition-7, unless the group has tasks.
 std::string parsePartition(const Session& session, const Arguments& arguments) {
   const std::string& name = arguments.word(1);
-  const bool numbered = http::parseDecimal(name) && mapOf(session, arguments.word(0)).text("kind") != "tasks";
+  const bool numbered = http::parseDecimal(name) &&
+                        stateIn<GroupKind>(mapOf(session, arguments.word(0)), "kind") != GroupKind::Tasks;
   return numbered ? "partition-" + name : name;
 }
 
@@ -207,7 +212,7 @@ void deleteGroup(const Session& session, const Arguments& arguments) {
   const auto response =
       session.client.del(groupTarget(group) + (arguments.has("--force") ? "?force=true" : ""));
   printGroupResponse(session, response, [&group](const JsonBody& deleted) {
-    const bool gone = deleted.text("state") == "deleted";
+    const bool gone = stateIn<GroupStatus>(deleted, "state") == GroupStatus::Deleted;
     return "group " + group +
            (gone ? " is deleted" : " will be deleted when the leases of its workers expire");
   });
@@ -248,7 +253,8 @@ void pauseGroup(const Session& session, const Arguments& arguments) {
 // Ending a pause must not also end the wait after a restore, which keeps two workers apart.
 void resumeGroup(const Session& session, const Arguments& arguments) {
   const std::string& group = withNames(arguments).word(0);
-  if (mapOf(session, group).text("state") == "paused") return setPaused(session, group, false);
+  if (stateIn<GroupStatus>(mapOf(session, group), "state") == GroupStatus::Paused)
+    return setPaused(session, group, false);
   printGroupConfirmation(session, session.client.post(groupTarget(group) + "/resume", ""),
                          "group " + group + " grants its partitions");
 }

@@ -9,9 +9,8 @@ namespace clusterkit::cli {
 std::string groupTarget(const std::string& group) { return "/v1/groups/" + http::percentEncode(group); }
 
 std::string groupResponse(const http::ClientAnswer& response) {
-  const auto refusal = response.status == 404 ? http::parseErrorResponse(response) : std::nullopt;
-  return refusal && refusal->message == "there is no such path" ? checked(response, "groups")
-                                                                : checked(response);
+  return http::errorKindOf(response) == http::ErrorKind::UnknownPath ? checked(response, "groups")
+                                                                     : checked(response);
 }
 
 }  // namespace clusterkit::cli

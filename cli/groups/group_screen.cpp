@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <map>
 
+#include "base/reported_state.hpp"
 #include "base/text.hpp"
 #include "cli/output/table.hpp"
+#include "cluster/groups/group.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -21,17 +23,19 @@ std::string loadCell(const LoadTexts& loads, const std::string& name) {
 }
 
 bool isUnusualWorker(const JsonBody& worker) {
-  return worker.text("status") != "active" || worker.flag("drained") == true ||
+  return stateIn<WorkerStatus>(worker, "status") != WorkerStatus::Active || worker.flag("drained") == true ||
          worker.flag("unconfirmed") == true || worker.has("held_back");
 }
 
 bool isUnusualPartition(const JsonBody& partition) {
-  return partition.text("state") != "held" || partition.has("pinned_to") || partition.has("failure");
+  return stateIn<GrantState>(partition, "state") != GrantState::Held || partition.has("pinned_to") ||
+         partition.has("failure");
 }
 
 Spans workerCells(const JsonBody& worker, const LoadTexts& loads) {
   std::string status = cell(worker, "status");
-  if (worker.flag("drained") == true) status = status == "active" ? "drained" : status + ", drained";
+  const bool active = stateIn<WorkerStatus>(worker, "status") == WorkerStatus::Active;
+  if (worker.flag("drained") == true) status = active ? "drained" : status + ", drained";
   if (worker.flag("unconfirmed") == true) status += ", unconfirmed";
   if (worker.has("held_back")) status += ", held back (" + cell(worker, "held_back") + ")";
   const std::string limit = worker.has("max_partitions") ? " of " + cell(worker, "max_partitions") : "";
@@ -42,14 +46,15 @@ Spans workerCells(const JsonBody& worker, const LoadTexts& loads) {
 }
 
 Spans partitionCells(const JsonBody& partition, const LoadTexts& loads) {
-  std::string state = cell(partition, "state");
-  if (partition.has("next_worker")) state += " to " + nameCell(partition, "next_worker");
-  if (partition.flag("removed") == true) state += ", removed";
-  if (partition.flag("failing") == true) state += ", failing";
+  std::string notes;
+  if (partition.has("next_worker")) notes += " to " + nameCell(partition, "next_worker");
+  if (partition.flag("removed") == true) notes += ", removed";
+  if (partition.flag("failing") == true) notes += ", failing";
+  const bool settled = stateIn<GrantState>(partition, "state") == GrantState::Held && notes.empty();
   return {nameCell(partition, "partition"),
           nameCell(partition, "worker"),
           partition.number("epoch") == 0U ? "-" : cell(partition, "epoch"),
-          {state, state == "held" ? Tone::Good : Tone::Warning},
+          {cell(partition, "state") + notes, settled ? Tone::Good : Tone::Warning},
           loadCell(loads, cell(partition, "partition")),
           nameCell(partition, "pinned_to")};
 }
@@ -125,11 +130,11 @@ void printGroup(Printer& out, const JsonBody& map, const JsonBody& loads, Rows r
                         {"WORKER", "STATUS", "GRANTS", "LOAD", "WEIGHT", "TTL", "ADDRESS", "ZONE"},
                         workerCells,
                         isUnusualWorker};
-  const Section partitions{
-      "partitions",
-      {map.text("kind") == "tasks" ? "TASK" : "PARTITION", "WORKER", "EPOCH", "STATE", "LOAD", "PINNED TO"},
-      partitionCells,
-      isUnusualPartition};
+  const Section partitions{"partitions",
+                           {stateIn<GroupKind>(map, "kind") == GroupKind::Tasks ? "TASK" : "PARTITION",
+                            "WORKER", "EPOCH", "STATE", "LOAD", "PINNED TO"},
+                           partitionCells,
+                           isUnusualPartition};
   printGroupHead(out, map);
   printSection(out, workers, map, loads, rows);
   printSection(out, partitions, map, loads, rows);

@@ -1,7 +1,9 @@
 # The program behind `clusterkit check-plugin`. It lies beside the folder of plugins, where the command looks for it.
-add_executable(clusterkit_kit main.cpp store/interposed.cpp)
+add_executable(clusterkit_kit main.cpp store/interposed.cpp ${PROJECT_SOURCE_DIR}/core/isolation/program/portable_sha256.cpp)
 set_target_properties(clusterkit_kit PROPERTIES OUTPUT_NAME check-plugin UNITY_BUILD OFF
   RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/lib/clusterkit)
-target_link_libraries(clusterkit_kit PRIVATE clusterkit_kit_parts clusterkit_warnings ${CMAKE_DL_LIBS})
+target_link_libraries(clusterkit_kit PRIVATE clusterkit_kit_parts Poco::Foundation clusterkit_warnings ${CMAKE_DL_LIBS})
+# The program must not load OpenSSL, so that a plugin can bring its own.
+target_link_options(clusterkit_kit PRIVATE -Wl,--as-needed)
 # Optional: a build of just what a node needs can be installed, too.
 install(TARGETS clusterkit_kit RUNTIME DESTINATION lib/clusterkit OPTIONAL)

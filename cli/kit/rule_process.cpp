@@ -51,9 +51,9 @@ void becomeRuleProcess(int output) {
 }
 
 [[noreturn]] void runRule(const Rule& rule, const Subject& subject, const Conditions& conditions,
-                          const fs::path& folder) {
+                          const fs::path& directory) {
   try {
-    Trial trial(subject, conditions, folder, rule.number);
+    Trial trial(subject, conditions, directory, rule.number);
     rule.run(trial);
     conclude(Outcome::Passed, "");
   } catch (const std::exception& error) {
@@ -119,18 +119,18 @@ RuleProcesses::RuleProcesses() {
   signals_ = OwnedDescriptor(checked(::signalfd(-1, &watched, SFD_CLOEXEC | SFD_NONBLOCK), "signalfd"));
   std::string pattern = fs::absolute(fs::temp_directory_path() / "clusterkit-check-XXXXXX");
   checked(::mkdtemp(pattern.data()) != nullptr ? 0 : -1, "cannot make the directory " + pattern);
-  folder_ = pattern;
+  directory_ = pattern;
   ::sigprocmask(SIG_BLOCK, &watched, &maskBefore_);
 }
 
 RuleProcesses::~RuleProcesses() {
   std::error_code kept;  // A leftover directory changes no result.
-  fs::remove_all(folder_, kept);
+  fs::remove_all(directory_, kept);
   ::sigprocmask(SIG_SETMASK, &maskBefore_, nullptr);
 }
 
 Result RuleProcesses::run(const Rule& rule, const Subject& subject, const Conditions& conditions) {
-  const fs::path folder = folder_ / (subject.note.id + "-" + std::to_string(rule.number));
+  const fs::path directory = directory_ / (subject.note.id + "-" + std::to_string(rule.number));
   VerdictBoard board;
   Result result{&rule, {}};
   const auto start = Clock::now();
@@ -138,7 +138,7 @@ Result RuleProcesses::run(const Rule& rule, const Subject& subject, const Condit
   bool continues = true;
   // Each child has a directory of its own, because what an earlier one has left may not be removable.
   for (int number = 1; continues && Clock::now() - start < budget; ++number) {
-    const fs::path own = folder.string() + (number == 1 ? "" : "-" + std::to_string(number));
+    const fs::path own = directory.string() + (number == 1 ? "" : "-" + std::to_string(number));
     continues = board.childEnded(runChild(rule, subject, conditions, own, board));
     result.verdict = board.verdict();
     if (result.verdict.outcome == Outcome::Failed && result.output.empty())
@@ -152,9 +152,9 @@ Result RuleProcesses::run(const Rule& rule, const Subject& subject, const Condit
 }
 
 std::string RuleProcesses::runChild(const Rule& rule, const Subject& subject, const Conditions& conditions,
-                                    const fs::path& folder, VerdictBoard& board) {
-  const fs::path printed = folder / "output";
-  fs::create_directories(folder);
+                                    const fs::path& directory, VerdictBoard& board) {
+  const fs::path printed = directory / "output";
+  fs::create_directories(directory);
   const OwnedDescriptor output(
       checked(::open(printed.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600), printed));
   const auto start = Clock::now();
@@ -163,7 +163,7 @@ std::string RuleProcesses::runChild(const Rule& rule, const Subject& subject, co
     board.adopt();
     becomeRuleProcess(output.get());
     ::sigprocmask(SIG_SETMASK, &maskBefore_, nullptr);
-    runRule(rule, subject, conditions, folder);
+    runRule(rule, subject, conditions, directory);
   }
   ::setpgid(child, child);
   const Ending ending = awaitChild(child, signals_.get(), start + conditions.timeLimit);

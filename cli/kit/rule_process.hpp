@@ -40,9 +40,9 @@ class RuleProcesses {
  private:
   // Returns how the child has ended, in words that apply if it has not concluded.
   std::string runChild(const Rule& rule, const Subject& subject, const Conditions& conditions,
-                       const std::filesystem::path& folder, VerdictBoard& board);
+                       const std::filesystem::path& directory, VerdictBoard& board);
 
-  std::filesystem::path folder_;
+  std::filesystem::path directory_;
   sigset_t maskBefore_{};
   OwnedDescriptor signals_;
 };

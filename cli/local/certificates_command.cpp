@@ -21,8 +21,8 @@ namespace {
 constexpr const char* kAuthority = "authority";
 
 struct Files {
-  Files(const fs::path& folder, const std::string& name)
-      : certificate(folder / (name + ".pem")), key(folder / (name + ".key")) {}
+  Files(const fs::path& directory, const std::string& name)
+      : certificate(directory / (name + ".pem")), key(directory / (name + ".key")) {}
   fs::path certificate, key;
 };
 
@@ -97,12 +97,12 @@ std::string contentOf(const fs::path& path) {
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
-CertifiedKey readAuthority(const fs::path& folder) {
-  const Files files(folder, kAuthority);
+CertifiedKey readAuthority(const fs::path& directory) {
+  const Files files(directory, kAuthority);
   if (fs::exists(files.certificate) || fs::exists(files.key))
     return {contentOf(files.certificate), contentOf(files.key)};
   const CertifiedKey made = newAuthority();
-  fs::create_directories(folder);
+  fs::create_directories(directory);
   write(files, made);
   return made;
 }
@@ -128,17 +128,18 @@ void print(Printer& out, const Holder& holder, const Files& files, const fs::pat
 // changes an existing file.
 void newCertificates(const Session& session, const Arguments& arguments) {
   if (arguments.inOrder().size() < 2) arguments.refuse();
-  const fs::path folder = fs::absolute(arguments.word(0)).lexically_normal();
+  const fs::path directory = fs::absolute(arguments.word(0)).lexically_normal();
   const std::vector<Holder> holders = parseHolders(arguments);
   for (const Holder& holder : holders)
-    for (const fs::path& file : {Files(folder, holder.name).certificate, Files(folder, holder.name).key})
+    for (const fs::path& file :
+         {Files(directory, holder.name).certificate, Files(directory, holder.name).key})
       if (fs::exists(fs::symlink_status(file)))
         throw UsageError("new certificates: " + file.string() + " exists already");
-  const CertifiedKey authority = readAuthority(folder);
+  const CertifiedKey authority = readAuthority(directory);
   for (const Holder& holder : holders) {
-    const Files files(folder, holder.name);
+    const Files files(directory, holder.name);
     write(files, newCertificate(authority, holder));
-    print(session.out, holder, files, Files(folder, kAuthority).certificate);
+    print(session.out, holder, files, Files(directory, kAuthority).certificate);
   }
 }
 

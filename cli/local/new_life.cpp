@@ -81,7 +81,8 @@ std::string ofPartitions(const ClusterState& copy, const ClusterState& restored)
     return "all " + std::to_string(restored.partitions->partitionCount()) +
            " wait until the application stores that have their data offer it: start the nodes and stores "
            "of " +
-           someOf(awaitedStores(restored)) + ", and of nodes that joined later. For stores that are lost: " +
+           someOf(awaitedApplications(restored)) +
+           ", and of nodes that joined later. For stores that are lost: " +
            "clusterkit promote --all --lose-writes" + ofOldStores(copy);
   if (restored.nodes.size() > 1)
     return "keep their owners; a node that has not joined within rebalance.grace loses its partitions";

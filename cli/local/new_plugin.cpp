@@ -85,14 +85,14 @@ std::vector<std::string> writePluginProject(const PluginTemplate& project, const
                                             const fs::path& parent) {
   const std::string kind(project.placeholder.substr(0, project.placeholder.find('-')));
   checkName(kind, name);
-  const fs::path folder = parent / name;
-  if (fs::exists(fs::symlink_status(folder)))
-    throw UsageError("new " + kind + " '" + name + "': " + folder.string() + " exists already");
-  fs::create_directory(folder);
+  const fs::path directory = parent / name;
+  if (fs::exists(fs::symlink_status(directory)))
+    throw UsageError("new " + kind + " '" + name + "': " + directory.string() + " exists already");
+  fs::create_directory(directory);
   std::vector<std::string> written;
   for (const TemplateFile& file : project.files) {
     written.push_back(renamed(file.name, project.placeholder, name));
-    const fs::path path = folder / written.back();
+    const fs::path path = directory / written.back();
     fs::create_directories(path.parent_path());
     std::ofstream out(path, std::ios::binary);
     out << renamed(file.text, project.placeholder, name) << std::flush;

@@ -5,31 +5,41 @@
 
 #include "config/former_section.hpp"
 #include "config/load_settings.hpp"
+#include "config/plugin_lookup.hpp"
 #include "datadir/folder_traces.hpp"
 #include "datadir/recorded_options.hpp"
 #include "datadir/store_places.hpp"
+#include "host/loader/plugin_spelling.hpp"
 
 namespace fs = std::filesystem;
 
 namespace clusterkit::cli {
 namespace {
 
+std::vector<fs::path> pluginPathOf(const Arguments& arguments) {
+  std::vector<fs::path> places;
+  for (const std::string& directory : arguments.values("--plugin-path"))
+    places.push_back(fs::absolute(directory));
+  return places;
+}
+
 std::optional<Settings> configurationOf(const Arguments& arguments) try {
   const std::vector<std::string> files = arguments.values("--config");
   if (files.empty() && !arguments.has("--set")) return std::nullopt;
-  return loadSettings({{files.begin(), files.end()},
-                       arguments.values("--set"),
-                       processEnvironment(),
-                       fs::current_path()})
-      .settings;
+  ConfigSources sources{
+      {files.begin(), files.end()}, arguments.values("--set"), processEnvironment(), fs::current_path()};
+  sources.pluginPath = pluginPathOf(arguments);
+  return loadSettings(sources).settings;
 } catch (const ConfigError& error) {
   throw UsageError(error.what());
 }
 
-PluginSettings pluginsOfEnvironment() try {
+PluginSettings pluginsOfEnvironment(const Arguments& arguments) try {
   Environment variables = processEnvironment();
   std::erase_if(variables, [](const auto& entry) { return !entry.first.starts_with("CLUSTERKIT_PLUGINS_"); });
-  return loadPluginSettings({{}, {}, variables, fs::current_path()});
+  ConfigSources sources{{}, {}, variables, fs::current_path()};
+  sources.pluginPath = pluginPathOf(arguments);
+  return loadPluginSettings(sources);
 } catch (const ConfigError& error) {
   throw UsageError(error.what());
 }
@@ -40,27 +50,17 @@ fs::path dataDirOf(const Arguments& arguments, std::size_t at, const std::option
   return settings->node.dataDir;
 }
 
-PluginCatalog catalogOf(const Arguments& arguments, const PluginSettings& plugins) {
-  PluginSearch search;
-  for (const std::string& folder : arguments.values("--plugin-path"))
-    search.places.push_back(fs::absolute(folder));
-  search.places.insert(search.places.end(), plugins.path.begin(), plugins.path.end());
-  search.builtinFolder = builtinPluginFolder();
-  search.trust = PluginTrust::ofThisProcess(plugins.allow);
-  return PluginCatalog::scan(search);
-}
-
 const std::string& typedOr(const std::string& typed, const std::string& otherwise) {
   return typed.empty() ? otherwise : typed;
 }
 
 }  // namespace
 
-StoppedNode::StoppedNode(const Arguments& arguments, std::size_t folderAt)
+StoppedNode::StoppedNode(const Arguments& arguments, std::size_t directoryAt)
     : settings_(configurationOf(arguments)),
-      plugins_(settings_ ? settings_->plugins : pluginsOfEnvironment()),
-      dataDir_(dataDirOf(arguments, folderAt, settings_)),
-      catalog_(catalogOf(arguments, plugins_)),
+      plugins_(settings_ ? settings_->plugins : pluginsOfEnvironment(arguments)),
+      dataDir_(dataDirOf(arguments, directoryAt, settings_)),
+      catalog_(findPlugins(pluginPathOf(arguments), plugins_)),
       libraries_({}, PluginTrust::ofThisProcess(plugins_.allow)) {}
 
 std::optional<std::string> StoppedNode::configuredId() const {
@@ -76,15 +76,17 @@ std::vector<std::string> StoppedNode::configuredPeers() const {
 }
 
 StoppedNode::Locks StoppedNode::lock(FolderLock::Use use) const {
-  auto folder = FolderLock::take(dataDir_, use);
+  auto directory = FolderLock::take(dataDir_, use);
   auto store = FolderLock::take(storeLockOf(dataDir_), FolderLock::Use::Read);
-  if (!folder || !store)
+  if (!directory || !store)
     throw StoreNotReadable(dataDir_.string() +
                            " is in use: stop its node first, or wait for the command that works on it");
-  return {*std::move(folder), *std::move(store)};
+  return {*std::move(directory), *std::move(store)};
 }
 
-void StoppedNode::readFolder(const std::string& store, const std::string& consensus) {
+void StoppedNode::readFolder(const std::string& storeName, const std::string& consensusName) {
+  const std::string store = pluginIdOf(catalog_, "store", storeName);
+  const std::string consensus = pluginIdOf(catalog_, "consensus", consensusName);
   if (!store.empty()) catalog_.resolve("store", store);  // This reports a misspelled plugin as such.
   const WantedPlugins wanted{typedOr(store, plugins_.store), typedOr(consensus, plugins_.consensus),
                              catalog_.ids("store")};
@@ -113,7 +115,9 @@ void StoppedNode::refuseOtherConsensus() const {
 }
 
 // A directory that has lost its store still records which plugins it had.
-void StoppedNode::planFolder(const std::string& store, const std::string& consensus) {
+void StoppedNode::planFolder(const std::string& storeName, const std::string& consensusName) {
+  const std::string store = pluginIdOf(catalog_, "store", storeName);
+  const std::string consensus = pluginIdOf(catalog_, "consensus", consensusName);
   const std::optional<FolderRecord> before = readRecord(dataDir_);
   const bool asBefore = before && !settings_ && before->store != kMemoryStore;
   record_.store = typedOr(store, asBefore ? before->store : plugins_.store);

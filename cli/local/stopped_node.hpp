@@ -30,9 +30,9 @@ class StoppedNode {
     FolderLock folder, store;
   };
 
-  // The word at index `folderAt` names the data directory; without it, the configuration does. Throws
+  // The word at index `directoryAt` names the data directory; without it, the configuration does. Throws
   // UsageError or PluginRefused.
-  StoppedNode(const Arguments& arguments, std::size_t folderAt);
+  StoppedNode(const Arguments& arguments, std::size_t directoryAt);
 
   const std::filesystem::path& dataDir() const { return dataDir_; }
   std::optional<std::string> configuredId() const;  // Returns node.id, or nothing without a configuration.
@@ -45,9 +45,9 @@ class StoppedNode {
   // user has typed, or empty. Both throw StoreNotReadable or NodeFailure.
   //
   // readFolder() finds the plugins that wrote the directory.
-  void readFolder(const std::string& store, const std::string& consensus);
+  void readFolder(const std::string& storeName, const std::string& consensusName);
   // planFolder() chooses the plugins that are to write the directory.
-  void planFolder(const std::string& store, const std::string& consensus);
+  void planFolder(const std::string& storeName, const std::string& consensusName);
 
   // Throws StoreNotReadable if the configuration names another consensus than the directory, and no rolling
   // change is pending. Call it after readFolder().

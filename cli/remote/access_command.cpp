@@ -4,6 +4,7 @@
 #include "cli/common/answers.hpp"
 #include "cli/output/words.hpp"
 #include "cluster/model/access.hpp"
+#include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -21,13 +22,13 @@ std::string rulesOf(const JsonBody& token) {
 }
 
 // A 404 may mean that the route is missing, or that the token is.
-std::string answered(const http::ClientAnswer& answer) {
-  const bool noPath = answer.body.find(R"("message":"there is no such path")") != std::string::npos;
-  return noPath ? checked(answer, "tokens") : checked(answer);
+std::string answered(const http::ClientAnswer& response) {
+  const bool noPath = http::errorKindOf(response) == http::ErrorKind::UnknownPath;
+  return noPath ? checked(response, "tokens") : checked(response);
 }
 
-void printAccess(const Session& session, const http::ClientAnswer& answer) {
-  const auto access = shown(session, answered(answer));
+void printAccess(const Session& session, const http::ClientAnswer& response) {
+  const auto access = shown(session, answered(response));
   if (!access) return;
   const char* always = session.forPeople() ? "never" : "for ever";
   Table table({"ACCESS", "TOKENS", session.forPeople() ? "ADMINISTRATION ENDS" : "ADMINISTERED UNTIL"});
@@ -72,9 +73,9 @@ void newToken(const Session& session, const Arguments& arguments) {
   const bool certificate = arguments.has("--certificate");
   const std::string name = std::string(certificate ? kCertificateToken : "") + arguments.word(0);
   const std::string target = tokenTarget(name) + (arguments.has("--replace") ? "?replace=true" : "");
-  const auto answer =
+  const auto response =
       session.client.put(target, tokenBody(arguments), {{"Content-Type", std::string(http::kJson)}});
-  const auto made = shown(session, answered(answer));
+  const auto made = shown(session, answered(response));
   if (!made) return;
   standardError().line(name + " may " + rulesOf(*made) + ", until " +
                        endOf(*made, "expires_at", "it is revoked").text);
@@ -82,10 +83,10 @@ void newToken(const Session& session, const Arguments& arguments) {
 }
 
 void listTokens(const Session& session, const Arguments&) {
-  const auto answer = shown(session, answered(session.client.get("/v1/tokens")));
-  if (!answer) return;
+  const auto response = shown(session, answered(session.client.get("/v1/tokens")));
+  if (!response) return;
   Table table({"TOKEN", "RULES", "ENDS", "MADE BY"});
-  for (const JsonBody& token : listIn(*answer, "tokens")) {
+  for (const JsonBody& token : listIn(*response, "tokens")) {
     Span end = endOf(token, "expires_at", "never");
     if (token.flag("expired") == true) end = {end.text + " (over)", Tone::Bad, end.forPeople};
     table.add({cell(token, "name"), rulesOf(token), end, cell(token, "created_by", "-")});

@@ -3,9 +3,12 @@
 #include <chrono>
 
 #include "base/json_text.hpp"
+#include "base/reported_state.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/common/node_access.hpp"
 #include "cli/common/waiting.hpp"
+#include "cluster/model/health.hpp"
+#include "cluster/model/node.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -32,7 +35,7 @@ StopResult canStopByHealth(http::HttpClient& client, const std::string& id, cons
   const JsonBody status = answerIn(checked(client.get("/v1/status")));
   std::size_t others = 0;
   for (const JsonBody& other : listIn(answerIn(checked(client.get("/nodes?limit=1000"))), "nodes")) {
-    if (cell(other, "id") == id || cell(other, "status") == "left") continue;
+    if (cell(other, "id") == id || stateIn<NodeStatus>(other, "status") == NodeStatus::Left) continue;
     if (!isNodeReady(cell(other, "ip"), client))
       return {false, false, "node " + cell(other, "id") + " is not ready"};
     ++others;
@@ -45,12 +48,14 @@ StopResult canStopByHealth(http::HttpClient& client, const std::string& id, cons
     return {false, others == 1 || settings.number("max_voters").value_or(3) < 3,
             "the other voters are no quorum"};
   // A cluster with fewer nodes than copies is never healthy.
-  const std::string health = cell(status.requiredObject("cluster"), "health");
-  if (health == "critical" ||
-      (health != "healthy" && settings.number("replication_factor").value_or(0) <= others + 1))
-    return {false, false, "the cluster is " + health + "; see clusterkit check"};
-  if (settings.number("replication_factor") == 1U && cell(node, "status") != "left")
-    return {false, cell(node, "status") != "draining", "the replication factor is 1; drain it first"};
+  const JsonBody cluster = status.requiredObject("cluster");
+  const auto health = stateIn<HealthStatus>(cluster, "health");
+  if (health == HealthStatus::Critical ||
+      (health != HealthStatus::Healthy && settings.number("replication_factor").value_or(0) <= others + 1))
+    return {false, false, "the cluster is " + cell(cluster, "health") + "; see clusterkit check"};
+  const auto nodeStatus = stateIn<NodeStatus>(node, "status");
+  if (settings.number("replication_factor") == 1U && nodeStatus != NodeStatus::Left)
+    return {false, nodeStatus != NodeStatus::Draining, "the replication factor is 1; drain it first"};
   return {true, false, "all other nodes are ready"};
 }
 

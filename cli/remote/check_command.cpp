@@ -6,7 +6,7 @@
 #include "cli/common/commands.hpp"
 #include "cli/common/node_access.hpp"
 #include "cli/remote/http_source.hpp"
-#include "diagnosis/cluster_answers.hpp"
+#include "diagnosis/cluster_responses.hpp"
 #include "diagnosis/group_check.hpp"
 #include "diagnosis/report.hpp"
 
@@ -22,7 +22,7 @@ constexpr http::ClientTimeouts kNodeTimeout{std::chrono::seconds(2), std::chrono
 std::vector<Subject> subjectsOf(http::HttpClient& client) {
   client.setTimeouts(kNodeTimeout);
   HttpSource first(client);
-  const auto connect = [access = client.access()](const diagnosis::NodeAnswer& node) {
+  const auto connect = [access = client.access()](const diagnosis::NodeResponse& node) {
     return std::make_unique<HttpSource>(clientFor(node.address, access, kNodeTimeout));
   };
   std::vector<Subject> subjects = diagnosis::diagnose(diagnosis::askCluster(first, connect));

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/api_states.hpp"
+#include "base/reported_state.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/common/node_access.hpp"
 #include "cli/output/words.hpp"
@@ -33,11 +35,12 @@ class DropWait {
   JsonBody read(const std::string& target) { return answerIn(checked(node_.get(target))); }
 
   std::optional<Standing> lookAtHook(const JsonBody& sink) {
-    const std::string name = "sink " + cell(sink, "name"), state = cell(sink, "state");
+    const std::string name = "sink " + cell(sink, "name");
+    const auto state = stateIn<SinkState>(sink, "state");
     const std::string error = cell(sink, "last_error"), cause = error.empty() ? "" : " (" + error + ")";
     const std::uint64_t pending = sink.requiredNumber("lag"), kept = sink.number("kept").value_or(0);
-    if (state == "starting") return unlessIdle({name + " is starting" + cause});
-    if (state != "running") return end(name + " is " + state + cause);
+    if (state == SinkState::Starting) return unlessIdle({name + " is starting" + cause});
+    if (state != SinkState::Running) return end(name + " is " + cell(sink, "state") + cause);
     if (pending == 0)
       return end(kept == 0 ? ""
                            : "it keeps " + counted(kept, "partition") + " that nobody has copied from it");

@@ -4,8 +4,11 @@
 #include <chrono>
 #include <set>
 
+#include "base/reported_state.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/output/words.hpp"
+#include "cluster/model/event.hpp"
+#include "cluster/model/node.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -72,8 +75,9 @@ Span sentenceOf(const JsonBody& event) {
                 durationInWords(std::chrono::milliseconds(event.number("offline_duration_ms").value_or(0))),
             Tone::Good};
   if (type == "node_leave")
-    return {nodeOfEvent(event) + " is out (" + field("reason") + ")",
-            field("reason") == "health_check_failure" ? Tone::Bad : Tone::Warning};
+    return {
+        nodeOfEvent(event) + " is out (" + field("reason") + ")",
+        stateIn<LeaveReason>(event, "reason") == LeaveReason::HealthCheckFailure ? Tone::Bad : Tone::Warning};
   if (type == "leader_change")
     return field("leader_id") + " leads in term " + field("term") +
            ifThere(event, ", after ", "previous_leader_id");
@@ -90,14 +94,18 @@ Span sentenceOf(const JsonBody& event) {
   if (type == "cluster_health_change") return healthChangeOf(event);
   if (type == "value_change")
     return field("key") + " " + change +
-           (change == "set" ? ", " + sizeInWords(event.number("size").value_or(0)) : "");
+           (stateIn<ValueChange::Kind>(event, "change") == ValueChange::Kind::Set
+                ? ", " + sizeInWords(event.number("size").value_or(0))
+                : "");
   if (type == "session_change")
     return "session " + cell(event, "name", field("session").c_str()) + " " + change +
            ifThere(event, " ", "key") + ifThere(event, ": ", "reason");
   if (type == "group_change") return field("group") + " " + change + ifThere(event, ", worker ", "worker");
   if (type == "service_change")
     return {field("service") + " (" + field("service_id") + " at " + field("node") + ") " + change,
-            change == "failing" ? Tone::Bad : stateSpan(change).tone};
+            stateIn<ServiceChange::Kind>(event, "change") == ServiceChange::Kind::Failing
+                ? Tone::Bad
+                : stateSpan(change).tone};
   return type == "admin_action" ? adminActionOf(event) : "";
 }
 

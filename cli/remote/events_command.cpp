@@ -31,7 +31,7 @@ Wish wishOf(const Arguments& arguments) {
     if (const auto number = http::parseDecimal(word))
       wish.since = number;
     else if (word.starts_with("-"))
-      throw UsageError("events '" + word + "': expected --follow, a number, and types of events");
+      throw UsageError("events '" + word + "': expected --follow, a number or types of events");
     else
       wish.types = word;
   }

@@ -18,10 +18,13 @@ namespace {
 
 constexpr std::size_t kMovesShown = 10;
 
+bool isUnknownPath(const http::ClientAnswer& response) {
+  const http::ErrorKind kind = http::errorKindOf(response);
+  return kind == http::ErrorKind::UnknownPath || kind == http::ErrorKind::MistypedPath;
+}
+
 std::string explainedBody(const http::ClientAnswer& response, const char* feature) {
-  const auto refusal = response.status == 404 ? http::parseErrorResponse(response) : std::nullopt;
-  return refusal && refusal->message.starts_with("there is no such path") ? checked(response, feature)
-                                                                          : checked(response);
+  return isUnknownPath(response) ? checked(response, feature) : checked(response);
 }
 
 // A node is tried first, because its ID may contain a slash or be a number.
@@ -37,7 +40,7 @@ http::ClientAnswer askWhy(http::HttpClient& client, const std::string& subject) 
                       "&group=" + percentEncode(subject.substr(0, slash)));
   if (http::parseDecimal(subject)) return client.get(asPartition + subject);
   const auto refusal = http::parseErrorResponse(node);
-  if (node.status == 404 && refusal && refusal->message.starts_with("there is no node"))
+  if (node.status == 404 && refusal && http::errorKindOf(node) == http::ErrorKind::UnknownNode)
     throw RequestRefused(refusal->message + " (" + refusal->code +
                          "); for a key, run clusterkit lookup KEY; for a group, clusterkit group show GROUP");
   return node;
@@ -138,18 +141,18 @@ std::string parseMoment(const Arguments& arguments, const std::string& text) {
 }  // namespace
 
 void explainSubject(const Session& session, const Arguments& arguments) {
-  const auto answer = shown(session, explainedBody(askWhy(session.client, arguments.word(0)), "explain"));
-  if (!answer) return;
+  const auto response = shown(session, explainedBody(askWhy(session.client, arguments.word(0)), "explain"));
+  if (!response) return;
   Printer& out = session.out;
-  out.line({answer->requiredText("summary"), Tone::Strong});
-  printSince(out, "  ", *answer);
-  const std::vector<std::string> reasons = answer->texts("reasons");
+  out.line({response->requiredText("summary"), Tone::Strong});
+  printSince(out, "  ", *response);
+  const std::vector<std::string> reasons = response->texts("reasons");
   if (!reasons.empty()) {
     out.line();
     out.line({"Why", Tone::Strong});
   }
   for (const std::string& reason : reasons) out.line("  * " + reason);
-  const std::vector<JsonBody> waits = listIn(*answer, "waiting");
+  const std::vector<JsonBody> waits = listIn(*response, "waiting");
   out.line();
   out.line(waits.empty() ? Span("It waits for nothing.", Tone::Good) : Span("Waiting", Tone::Strong));
   for (const JsonBody& wait : waits) {
@@ -160,30 +163,30 @@ void explainSubject(const Session& session, const Arguments& arguments) {
 }
 
 void simulateChanges(const Session& session, const Arguments& arguments) {
-  const auto answer =
+  const auto response =
       shown(session, explainedBody(session.client.post("/v1/simulate", whatIfBody(arguments)), "simulate"));
-  if (!answer) return;
+  if (!response) return;
   Printer& out = session.out;
-  out.line({answer->requiredText("summary"), Tone::Strong});
-  for (const std::string& finding : answer->texts("findings")) out.line({"  * " + finding, Tone::Warning});
+  out.line({response->requiredText("summary"), Tone::Strong});
+  for (const std::string& finding : response->texts("findings")) out.line({"  * " + finding, Tone::Warning});
   Table table({"NODE", "ZONE", "WEIGHT", "PRIMARIES", "COPIES", "CHANGE"});
-  for (const JsonBody& node : listIn(*answer, "nodes"))
+  for (const JsonBody& node : listIn(*response, "nodes"))
     table.add({cell(node, "id"), cell(node, "zone", "-"), cell(node, "weight"), shareSpan(node, "primaries"),
                shareSpan(node, "copies"), stateSpan(cell(node, "change"))});
   out.line();
   out.table(table);
-  printSimulatedMoves(out, listIn(*answer, "moves"), arguments.has("--all"));
+  printSimulatedMoves(out, listIn(*response, "moves"), arguments.has("--all"));
 }
 
 void pastOwners(const Session& session, const Arguments& arguments) {
   std::string target = "/v1/partitions/" + http::percentEncode(arguments.word(0)) + "/owners";
   if (const auto at = arguments.value("--at"))
     target += "?at=" + http::percentEncode(parseMoment(arguments, *at));
-  const auto answer = shown(session, explainedBody(session.client.get(target), "a history of owners"));
-  if (!answer) return;
+  const auto response = shown(session, explainedBody(session.client.get(target), "a history of owners"));
+  if (!response) return;
   Table table({"SINCE", "EPOCH", "PRIMARY", "REPLICAS", "WHY"});
   bool certain = true;
-  for (const JsonBody& change : listIn(*answer, "changes")) {
+  for (const JsonBody& change : listIn(*response, "changes")) {
     table.add({sinceSpan(cell(change, "at")), cell(change, "epoch"), cell(change, "primary", "-"),
                cell(change, "replicas"), cell(change, "cause")});
     certain = certain && change.flag("certain") != false;

@@ -17,9 +17,9 @@ class HttpSource final : public diagnosis::Source {
   explicit HttpSource(std::unique_ptr<http::HttpClient> client) : own_(std::move(client)), client_(*own_) {}
 
   http::ClientAnswer get(const std::string& target) override {
-    http::ClientAnswer answer = client_.get(target);
-    if (answer.status == 401) checked(answer);  // This throws, and says how to log in.
-    return answer;
+    http::ClientAnswer response = client_.get(target);
+    if (response.status == 401) checked(response);  // This throws, and says how to log in.
+    return response;
   }
   std::string address() const override { return client_.address(); }
 

@@ -1,12 +1,14 @@
 // The commands of a deploy: `clusterkit service maintenance`, `resume` and `starting`.
 #include <random>
 
+#include "base/reported_state.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/common/waiting.hpp"
 #include "cli/output/words.hpp"
 #include "cli/remote/service_instance.hpp"
+#include "cluster/model/node.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -32,7 +34,9 @@ std::optional<Standing> whilePrimary(const JsonBody& node) {
 }
 
 std::optional<Standing> whileCatchingUp(const JsonBody& node) {
-  if (node.text("application").value_or("passing") != "passing" || node.text("status") == "down")
+  if (const auto application = stateIn<ApplicationStatus>(node, "application");
+      (!application.empty() && application != ApplicationStatus::Passing) ||
+      stateIn<NodeStatus>(node, "status") == NodeStatus::Down)
     return Standing{"the service is not passing on " + cell(node, "id")};
   const std::uint64_t left = node.number("partitions_not_in_sync").value_or(0);
   if (left == 0) return std::nullopt;
@@ -71,11 +75,11 @@ void announceStart(const Session& session, const Arguments& arguments) {
   std::random_device random;
   const http::Header key{"Idempotency-Key",
                          "starting-" + hex64(std::uniform_int_distribution<std::uint64_t>()(random))};
-  http::ClientAnswer answer;
+  http::ClientAnswer response;
   const Waited waited = waitUntil(timeout, [&]() -> std::optional<Standing> {
     try {
-      answer = session.client.post(targetOnOneNode(session, arguments, "/starting"), "", {key});
-      if (answer.status == 429 || answer.status >= 502) checked(answer);
+      response = session.client.post(targetOnOneNode(session, arguments, "/starting"), "", {key});
+      if (response.status == 429 || response.status >= 502) checked(response);
       return std::nullopt;
     } catch (const http::ClientError& error) {
       return Standing{error.what()};
@@ -85,7 +89,7 @@ void announceStart(const Session& session, const Arguments& arguments) {
   });
   if (!waited.done)
     throw RequestRefused("the start is not announced after " + formatDuration(timeout) + ": " + waited.last);
-  printDone(session, answer.body, instanceOf(answerIn(checked(answer))) + " may start now");
+  printDone(session, response.body, instanceOf(answerIn(checked(response))) + " may start now");
 }
 
 }  // namespace clusterkit::cli

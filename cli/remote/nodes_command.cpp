@@ -2,11 +2,13 @@
 
 #include <algorithm>
 
+#include "base/reported_state.hpp"
 #include "base/text.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/common/waiting.hpp"
 #include "cli/output/words.hpp"
 #include "cli/remote/drop_wait.hpp"
+#include "cluster/model/node.hpp"
 #include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 
@@ -21,9 +23,9 @@ std::string noteOf(const JsonBody& node) {
   return "no further partitions" + (until.empty() ? "" : " until " + until) + ": " + cell(*none, "reason");
 }
 
-Table nodesTable(const JsonBody& answer) {
+Table nodesTable(const JsonBody& response) {
   Table table({"NODE", "STATUS", "ROLE", "ADDRESS", "ZONE", "WEIGHT"});
-  for (const JsonBody& node : listIn(answer, "nodes"))
+  for (const JsonBody& node : listIn(response, "nodes"))
     table.add({cell(node, "id"),
                stateSpan(cell(node, "status")),
                stateSpan(cell(node, "role")),
@@ -67,7 +69,8 @@ void awaitDrain(const Session& session, const Arguments& arguments, const http::
   const auto progressOf = [&](const http::ClientAnswer& response) -> std::optional<Standing> {
     const JsonBody node = answerIn(checked(response));
     const std::uint64_t left = copiesOf(node);
-    const bool hasLeft = node.text("status") == "left";  // Leaving clears the drain request.
+    // Leaving clears the drain request.
+    const bool hasLeft = stateIn<NodeStatus>(node, "status") == NodeStatus::Left;
     if (hasLeft && left == 0) return std::nullopt;
     if (!hasLeft) checked(begun);
     if (!hasLeft && node.flag("drain_requested") == false)
@@ -105,10 +108,10 @@ http::ClientAnswer finishUpgrade(const Session& session) {
 
 void nodes(const Session& session, const Arguments&) {
   const std::string body = checked(session.client.get("/nodes?limit=1000"));
-  const JsonBody answer = answerIn(body);
+  const JsonBody response = answerIn(body);
   if (shown(session, body))
-    session.out.table(nodesTable(answer), "no nodes: this node is not yet part of a cluster");
-  if (answer.flag("has_leader") == false) failAsCutOff(session, answer);
+    session.out.table(nodesTable(response), "no nodes: this node is not yet part of a cluster");
+  if (response.flag("has_leader") == false) failAsCutOff(session, response);
 }
 
 void drain(const Session& session, const Arguments& arguments) {
@@ -118,9 +121,9 @@ void drain(const Session& session, const Arguments& arguments) {
     return printCostOfDrain(session,
                             checked(session.client.post(nodeTarget(arguments) + "/drain?dry_run=true", "")));
   }
-  const http::ClientAnswer answer = session.client.post(nodeTarget(arguments) + "/drain", "");
-  if (longest) return awaitDrain(session, arguments, answer, *longest);
-  const auto node = shownUnlessForPeople(session, checked(answer));
+  const http::ClientAnswer response = session.client.post(nodeTarget(arguments) + "/drain", "");
+  if (longest) return awaitDrain(session, arguments, response, *longest);
+  const auto node = shownUnlessForPeople(session, checked(response));
   if (!node) return;
   const std::string& id = arguments.word(0);
   session.out.line(id + " gives away " + counted(copiesOf(*node), "partition") +
@@ -139,17 +142,18 @@ void removeNode(const Session& session, const Arguments& arguments) {
 
 void transfer(const Session& session, const Arguments& arguments) {
   const std::string to = arguments.words().empty() ? "" : "?to=" + http::percentEncode(arguments.word(0));
-  if (const auto answer =
+  if (const auto response =
           shownUnlessForPeople(session, checked(session.client.post("/v1/consensus/transfer" + to, ""))))
-    session.out.line(cell(*answer, "leader_id") + " leads now");
+    session.out.line(cell(*response, "leader_id") + " leads now");
 }
 
 void upgrade(const Session& session, const Arguments& arguments) {
   if (arguments.word(0, "finish") != "finish")
     throw UsageError("upgrade '" + arguments.word(0) + "': expected finish, or nothing" +
                      didYouMean(arguments.word(0), {"finish"}));
-  const auto answer = arguments.words().empty() ? session.client.get("/v1/upgrade") : finishUpgrade(session);
-  const auto levels = shown(session, checked(answer, "feature levels"));
+  const auto response =
+      arguments.words().empty() ? session.client.get("/v1/upgrade") : finishUpgrade(session);
+  const auto levels = shown(session, checked(response, "feature levels"));
   if (!levels) return;
   session.out.table(tableOf(
       listIn(*levels, "nodes"),

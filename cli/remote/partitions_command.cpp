@@ -2,8 +2,11 @@
 #include <algorithm>
 
 #include "base/json_text.hpp"
+#include "base/reported_state.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/output/words.hpp"
+#include "cluster/model/rebalance.hpp"
+#include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -19,9 +22,8 @@ std::string pinResponse(const http::ClientAnswer& response, const std::string& g
   try {
     return checked(response);
   } catch (const RequestRefused& refusal) {
-    const std::string message = refusal.what();
-    if (!message.starts_with("a partition is named like")) throw;
-    throw RequestRefused(message + "; for a group, use " + groupCommand);
+    if (http::errorKindOf(response) != http::ErrorKind::BadPartitionName) throw;
+    throw RequestRefused(std::string(refusal.what()) + "; for a group, use " + groupCommand);
   }
 }
 
@@ -47,7 +49,9 @@ std::optional<std::string> serviceWithCopies(const Session& session) {
   const http::ClientAnswer response = session.client.get("/v1/rebalance/settings");
   const JsonBody settings = answerIn(response.status == 200 ? response.body : "{}");
   const std::string followed = settings.text("follow").value_or("");
-  return followed.empty() && settings.text("handoff") != "safe" ? std::nullopt : std::optional(followed);
+  return followed.empty() && stateIn<HandoffMode>(settings, "handoff") != HandoffMode::Safe
+             ? std::nullopt
+             : std::optional(followed);
 }
 
 Table ownersOfKey(const JsonBody& key, const std::optional<std::string>& followed) {
@@ -81,9 +85,9 @@ Spans workerOfKey(const JsonBody& key) {
 }  // namespace
 
 void partitions(const Session& session, const Arguments&) {
-  const auto answer = shown(session, checked(session.client.get("/partitions")));
-  if (!answer) return;
-  const std::vector<JsonBody> rows = listIn(*answer, "partitions");
+  const auto response = shown(session, checked(session.client.get("/partitions")));
+  if (!response) return;
+  const std::vector<JsonBody> rows = listIn(*response, "partitions");
   std::vector<Column> columns{{"PARTITION", "id"},
                               {"PRIMARY", "primary_node"},
                               {"REPLICAS", "replica_nodes"},

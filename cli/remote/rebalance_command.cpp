@@ -2,9 +2,12 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/api_states.hpp"
+#include "base/reported_state.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/common/waiting.hpp"
 #include "cli/output/words.hpp"
+#include "cluster/model/rebalance.hpp"
 #include "diagnosis/placement_check.hpp"
 #include "http/client/error_response.hpp"
 
@@ -26,15 +29,15 @@ std::string causeOf(const JsonBody& rebalance) {
 }
 
 void printRebalance(const Session& session, const std::string& body) {
-  const auto answer = shownUnlessForPeople(session, body);
-  if (!answer) return;
-  if (const std::string wait = diagnosis::describeMassFailure(*answer); !wait.empty())
+  const auto response = shownUnlessForPeople(session, body);
+  if (!response) return;
+  if (const std::string wait = diagnosis::describeMassFailure(*response); !wait.empty())
     session.out.line({wait, Tone::Warning});
-  if (const auto present = answer->object("rebalance")) {
-    session.out.spans({"rebalance " + cell(*present, "plan") + " is ", stateSpan(cell(*answer, "state")),
+  if (const auto present = response->object("rebalance")) {
+    session.out.spans({"rebalance " + cell(*present, "plan") + " is ", stateSpan(cell(*response, "state")),
                        ": " + movedIn(*present) + "; it began ", timeSpan(cell(*present, "started_at")),
                        " (" + causeOf(*present) + ")"});
-    if (const std::string wait = diagnosis::describeAwaitedSink(*answer); !wait.empty())
+    if (const std::string wait = diagnosis::describeAwaitedSink(*response); !wait.empty())
       session.out.line("it " + wait);
     Table handoffs({"PARTITION", "NEW OWNERS", "WAITS FOR THE COPY OF"});
     for (const JsonBody& one : present->objects("handoffs"))
@@ -43,7 +46,7 @@ void printRebalance(const Session& session, const std::string& body) {
     return;
   }
   session.out.line("no rebalance is in progress");
-  if (const auto last = answer->object("last"))
+  if (const auto last = response->object("last"))
     session.out.spans({"the last one was ", stateSpan(cell(*last, "outcome")), " ",
                        timeSpan(cell(*last, "finished_at")),
                        ": " + movedIn(*last) + " (" + causeOf(*last) + ")"});
@@ -51,9 +54,11 @@ void printRebalance(const Session& session, const std::string& body) {
 
 // A plan that is too large for one log entry runs as several rebalances, with a moment of planning between
 // them. The dry run tells whether a change of the nodes has made the rest unnecessary.
-bool awaitsNextPart(const Session& session, const JsonBody& answer) {
-  const auto last = answer.object("last");
-  if (!last || !last->has("partitions_deferred") || last->text("outcome") != "completed") return false;
+bool awaitsNextPart(const Session& session, const JsonBody& response) {
+  const auto last = response.object("last");
+  if (!last || !last->has("partitions_deferred") ||
+      stateIn<RebalanceOutcome>(*last, "outcome") != RebalanceOutcome::Completed)
+    return false;
   try {
     const http::ClientAnswer plan = session.client.get("/v1/rebalance?dry_run=true");
     return plan.status != 200 || answerIn(plan.body).requiredNumber("partitions_to_move") > 0;
@@ -68,7 +73,7 @@ std::optional<Standing> standingOfRebalance(const Session& session, const http::
   if (!present && awaitsNextPart(session, answer)) return Standing{"the remaining moves are being planned"};
   if (!present) return std::nullopt;
   std::string text = movedIn(*present);
-  if (answer.text("state") == "paused")
+  if (stateIn<RebalanceStatus>(answer, "state") == RebalanceStatus::Paused)
     text += ", paused";
   else if (answer.has("awaited_sink"))
     text += ", " + diagnosis::describeAwaitedSink(answer);
@@ -92,14 +97,15 @@ std::string awaitRebalance(const Session& session, const http::ClientAnswer& beg
                                  })
                          .body;
   const auto last = answerIn(body).object("last");
-  if (!wasUnderWay || !last || last->text("outcome") != "cancelled") return body;
+  if (!wasUnderWay || !last || stateIn<RebalanceOutcome>(*last, "outcome") != RebalanceOutcome::Cancelled)
+    return body;
   printRebalance(session, body);
   throw CommandFailed(1, "the rebalance was cancelled");
 }
 
 // A conflict means that nothing needs to move, or that a rebalance is in progress.
-bool isConflict(const http::ClientAnswer& answer) {
-  const auto refusal = http::parseErrorResponse(answer);
+bool isConflict(const http::ClientAnswer& response) {
+  const auto refusal = http::parseErrorResponse(response);
   return refusal && refusal->code == "conflict";
 }
 
@@ -107,16 +113,16 @@ bool isConflict(const http::ClientAnswer& answer) {
 // been planned before the latest change of nodes or settings, so a second request follows it.
 void rebalanceAndWait(const Session& session, Duration longest) {
   const auto deadline = std::chrono::steady_clock::now() + longest;
-  http::ClientAnswer answer = session.client.post(kRebalance, "");
-  if (isConflict(answer)) {
-    awaitRebalance(session, answer, longest, false);
-    answer = session.client.post(kRebalance, "");
+  http::ClientAnswer response = session.client.post(kRebalance, "");
+  if (isConflict(response)) {
+    awaitRebalance(session, response, longest, false);
+    response = session.client.post(kRebalance, "");
     longest = std::max<Duration>(
         std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now()), {});
   }
-  const bool started = !isConflict(answer);
-  if (started) checked(answer);
-  printRebalance(session, awaitRebalance(session, answer, longest, started));
+  const bool started = !isConflict(response);
+  if (started) checked(response);
+  printRebalance(session, awaitRebalance(session, response, longest, started));
 }
 
 void controlRebalance(const Session& session, const std::string& action) {
@@ -162,10 +168,10 @@ void planRebalance(const Session& session, const Arguments&) {
 void showRebalance(const Session& session, const Arguments& arguments) {
   const auto longest = parseWait(arguments);
   if (longest && arguments.has("--watch")) arguments.refuse("only one of --wait and --watch is possible");
-  const http::ClientAnswer answer = session.client.get(kRebalance);
-  const std::string body = checked(answer);
-  printRebalance(session,
-                 longest ? awaitRebalance(session, answer, *longest, answerIn(body).has("rebalance")) : body);
+  const http::ClientAnswer response = session.client.get(kRebalance);
+  const std::string body = checked(response);
+  printRebalance(
+      session, longest ? awaitRebalance(session, response, *longest, answerIn(body).has("rebalance")) : body);
 }
 
 void pauseRebalance(const Session& session, const Arguments&) { controlRebalance(session, "pause"); }

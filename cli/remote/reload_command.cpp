@@ -15,11 +15,11 @@ bool isOfAbsentSink(const std::vector<JsonBody>& changes, const std::string& key
   });
 }
 
-Table changesTable(const JsonBody& answer, bool forPeople) {
+Table changesTable(const JsonBody& response, bool forPeople) {
   Table table({"KEY", "BEFORE", "AFTER", forPeople ? "APPLIES" : "COUNTS"});
-  const std::vector<JsonBody> taken = listIn(answer, "taken");
+  const std::vector<JsonBody> taken = listIn(response, "taken");
   const auto add = [&](const char* list, const char* before, const char* after, const std::string& counts) {
-    for (const JsonBody& key : listIn(answer, list)) {
+    for (const JsonBody& key : listIn(response, list)) {
       const auto value = [&](const char* name) {
         if (key.flag("secret") != true) return Span(cell(key, name));
         return Span("(secret)", Tone::Plain, isOfAbsentSink(taken, cell(key, "key"), name) ? "-" : "");
@@ -40,11 +40,11 @@ Table changesTable(const JsonBody& answer, bool forPeople) {
 }  // namespace
 
 void reload(const Session& session, const Arguments&) {
-  const auto answer = session.client.post("/v1/node/reload", "");
-  if (answer.status == 404)
+  const auto response = session.client.post("/v1/node/reload", "");
+  if (response.status == 404)
     throw RequestRefused("this node runs a version that cannot do this: send it SIGHUP, or upgrade it");
-  const JsonBody changes = answerIn(checked(answer));
-  if (shown(session, answer.body)) {
+  const JsonBody changes = answerIn(checked(response));
+  if (shown(session, response.body)) {
     const Table table = changesTable(changes, session.forPeople());
     table.empty() ? session.out.line("the configuration has not changed") : session.out.table(table);
     const std::vector<std::string> notes = changes.texts("notes");

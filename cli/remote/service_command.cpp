@@ -3,9 +3,11 @@
 #include <map>
 
 #include "base/json_text.hpp"
+#include "base/text.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/output/words.hpp"
 #include "cli/remote/service_instance.hpp"
+#include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
@@ -118,17 +120,17 @@ std::string addressOf(const JsonBody& instance) {
   return (bareIpv6 ? "[" + host + "]" : host) + ":" + port;
 }
 
-Table instancesTable(const JsonBody& answer) {
+Table instancesTable(const JsonBody& response) {
   Table table({"ID", "NODE", "ADDRESS", "STATUS", "TAGS", "PROBLEM"});
-  for (const JsonBody& one : listIn(answer, "instances"))
+  for (const JsonBody& one : listIn(response, "instances"))
     table.add({cell(one, "id"), cell(one, "node", "-"), addressOf(one), stateSpan(cell(one, "status")),
                cell(one, "tags"), cell(one, "problem", "-")});
   return table;
 }
 
-Table servicesTable(const JsonBody& answer) {
+Table servicesTable(const JsonBody& response) {
   Table table({"SERVICE", "PASSING", "WARNING", "CRITICAL", "TAGS"});
-  for (const JsonBody& one : listIn(answer, "services")) {
+  for (const JsonBody& one : listIn(response, "services")) {
     const auto count = [&one](const char* status) {
       return Span(cell(one, status), one.number(status) > 0U ? stateSpan(status).tone : Tone::Plain);
     };
@@ -156,6 +158,30 @@ std::string addressUnderDefaultId(const Session& session, const Arguments& argum
   return {};
 }
 
+// The body counts too, because a proxy may remove headers.
+bool isFromNode(const http::ClientAnswer& response) try {
+  return response.number("X-ClusterKit-Index") || http::parseErrorResponse(response) ||
+         answerIn(response.body).has("service");
+} catch (const JsonError&) {
+  return false;
+}
+
+// In a configuration file, the instance's key is "address", so users pass that address to --address.
+std::string putInstance(const Session& session, const Arguments& arguments, const std::string& body) {
+  const std::string hint =
+      arguments.has("--host") ? "" : "; --address names a node, and --host and --port name the instance";
+  try {
+    const http::ClientAnswer response = session.client.put(serviceTarget(arguments), body);
+    if (isFromNode(response)) return checked(response);
+    // The body may have a proxy's reason.
+    throw RequestRefused("the response of " + session.client.address() + " (status " +
+                         std::to_string(response.status) +
+                         ") is not from a ClusterKit node: " + inQuotes(response.body) + hint);
+  } catch (const http::ClientError& error) {
+    throw http::ClientError(error.reached(), error.what() + hint);
+  }
+}
+
 }  // namespace
 
 void passService(const Session& session, const Arguments& arguments) {
@@ -170,14 +196,14 @@ void failService(const Session& session, const Arguments& arguments) {
 
 void listServices(const Session& session, const Arguments& arguments) {
   const std::string name = arguments.words().empty() ? "" : "/" + http::percentEncode(arguments.word(0));
-  if (const auto answer = shown(session, checked(session.client.get("/v1/services" + name))))
-    session.out.table(name.empty() ? servicesTable(*answer) : instancesTable(*answer),
+  if (const auto response = shown(session, checked(session.client.get("/v1/services" + name))))
+    session.out.table(name.empty() ? servicesTable(*response) : instancesTable(*response),
                       name.empty() ? "no services" : "nobody offers " + arguments.word(0));
 }
 
 void registerService(const Session& session, const Arguments& arguments) {
   const std::string body = serviceBody(arguments), replaced = addressUnderDefaultId(session, arguments);
-  const std::string response = checked(session.client.put(serviceTarget(arguments), body));
+  const std::string response = putInstance(session, arguments, body);
   if (!replaced.empty() && replaced != addressOf(answerIn(response)))
     say("warning: this has replaced the instance at " + replaced + "; give each instance its own --id");
   const auto made = shownUnlessForPeople(session, response);

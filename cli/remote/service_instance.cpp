@@ -14,9 +14,9 @@ std::string serviceTarget(const Arguments& arguments, const std::string& action)
          http::percentEncode(arguments.value("--id").value_or(name)) + action + query;
 }
 
-std::string instanceOf(const JsonBody& answer) {
-  const std::string service = cell(answer, "service"), id = cell(answer, "id");
-  return service + (id == service ? "" : " (" + id + ")") + " at node " + cell(answer, "node");
+std::string instanceOf(const JsonBody& response) {
+  const std::string service = cell(response, "service"), id = cell(response, "id");
+  return service + (id == service ? "" : " (" + id + ")") + " at node " + cell(response, "node");
 }
 
 }  // namespace clusterkit::cli

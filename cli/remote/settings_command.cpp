@@ -4,7 +4,9 @@
 #include <map>
 
 #include "base/json_text.hpp"
+#include "base/reported_state.hpp"
 #include "cli/common/answers.hpp"
+#include "cluster/model/rebalance.hpp"
 #include "cluster/settings/settings_group.hpp"
 
 namespace clusterkit::cli {
@@ -31,9 +33,9 @@ std::string changeOf(const SettingsGroup& group, const std::vector<std::string>&
 void settings(const Session& session, const SettingsGroup& group, const Arguments& arguments) {
   const auto& changes = arguments.words();
   if (changes.size() > group.options.size()) arguments.refuse();
-  const auto answer = changes.empty() ? session.client.get(group.target)
-                                      : session.client.patch(group.target, changeOf(group, changes));
-  const auto values = shown(session, checked(answer, "these settings"));
+  const auto response = changes.empty() ? session.client.get(group.target)
+                                        : session.client.patch(group.target, changeOf(group, changes));
+  const auto values = shown(session, checked(response, "these settings"));
   if (!values) return;
   Table table({"SETTING", "VALUE"});
   for (const ck_option& option : group.options)
@@ -45,13 +47,13 @@ void settings(const Session& session, const SettingsGroup& group, const Argument
 // knows whether the servers had data when their partitions last moved.
 bool enablesCopyHooks(const Session& session, const Arguments& arguments) {
   if (std::ranges::count(arguments.words(), "handoff=safe") == 0) return false;
-  const auto answer = session.client.get(rebalanceSettings().target);
-  if (answer.status != 200) return false;  // The change itself reports the error, or needs no such read.
-  const JsonBody before = answerIn(answer.body);
+  const auto response = session.client.get(rebalanceSettings().target);
+  if (response.status != 200) return false;  // The change itself reports the error, or needs no such read.
+  const JsonBody before = answerIn(response.body);
   std::string followed = before.text("follow").value_or("");
   for (const std::string& word : arguments.words())
     if (word.starts_with("follow=")) followed = word.substr(word.find('=') + 1);
-  return before.text("handoff") == "immediate" && !followed.empty();
+  return stateIn<HandoffMode>(before, "handoff") == HandoffMode::Immediate && !followed.empty();
 }
 
 }  // namespace

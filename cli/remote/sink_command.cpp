@@ -4,7 +4,9 @@
 #include <sstream>
 #include <utility>
 
+#include "base/api_states.hpp"
 #include "base/json_text.hpp"
+#include "base/reported_state.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/output/words.hpp"
 #include "http/common/query.hpp"
@@ -32,14 +34,14 @@ Span troubleCount(const JsonBody& sink, const char* field, Tone tone) {
 // The API reports "running" also while deliveries fail. A success clears the last error.
 Span stateOf(const JsonBody& sink) {
   const std::string state = cell(sink, "state");
-  const bool retries =
-      state == "running" && sink.number("attempts") > 0U && !sink.text("last_error").value_or("").empty();
+  const bool retries = stateIn<SinkState>(sink, "state") == SinkState::Running &&
+                       sink.number("attempts") > 0U && !sink.text("last_error").value_or("").empty();
   return retries ? Span(state, Tone::Warning, "retrying") : stateSpan(state);
 }
 
 // A sink in standby has nothing to deliver, however old its cursor is.
 Span lagOf(const JsonBody& sink) {
-  if (sink.text("state") == "standby") return {cell(sink, "lag"), Tone::Plain, "-"};
+  if (stateIn<SinkState>(sink, "state") == SinkState::Standby) return {cell(sink, "lag"), Tone::Plain, "-"};
   return troubleCount(sink, "lag", Tone::Warning);
 }
 
@@ -61,7 +63,7 @@ Table factsOfSink(const JsonBody& sink, bool forPeople) {
   add("state", stateOf(sink));
   if (sink.flag("copies") == true)
     add("due", counted(sink.requiredNumber("lag"), "call"));
-  else if (!forPeople || sink.text("state") != "standby")
+  else if (!forPeople || stateIn<SinkState>(sink, "state") != SinkState::Standby)
     add(forPeople ? "cursor" : "place", "event " + cell(sink, "delivered") + " of " + cell(sink, "newest") +
                                             ", " + cell(sink, "lag") + " behind");
   add(forPeople ? "total" : "so far",
@@ -161,11 +163,11 @@ void sendAllLetters(const Session& session, const std::string& sink) {
 }  // namespace
 
 void listSinks(const Session& session, const Arguments&) {
-  const auto answer = shown(session, checked(session.client.get("/v1/sinks")));
-  if (!answer) return;
+  const auto response = shown(session, checked(session.client.get("/v1/sinks")));
+  if (!response) return;
   Table table({"SINK", "PLUGIN", "STATE", "LAG", "DELIVERED",
                session.forPeople() ? "DEAD-LETTERED" : "GIVEN UP", "LAST ERROR"});
-  for (const JsonBody& sink : listIn(*answer, "sinks"))
+  for (const JsonBody& sink : listIn(*response, "sinks"))
     table.add({cell(sink, "name"), cell(sink, "plugin", "-"), stateOf(sink), lagOf(sink),
                cell(sink, "delivered_total"), troubleCount(sink, "dead_letters_total", Tone::Bad),
                errorSpan(cell(sink, "last_error", "-"))});

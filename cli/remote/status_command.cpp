@@ -3,6 +3,8 @@
 #include <chrono>
 #include <utility>
 
+#include "base/cluster_types.hpp"
+#include "base/reported_state.hpp"
 #include "base/text.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/output/words.hpp"
@@ -27,7 +29,7 @@ Span leaderOf(const JsonBody& status) {
   const auto leader = status.object("leader");
   if (!leader) return {"none is known", Tone::Bad};
   const auto age = status.number("age_ms");
-  if (status.text("role") == "leader") return "this node, in term " + cell(status, "term");
+  if (stateIn<Role>(status, "role") == Role::Leader) return "this node, in term " + cell(status, "term");
   return cell(*leader, "id") + ", in term " + cell(status, "term") +
          (age ? ", heard " + millisInWords(*age) + " ago" : "");
 }
@@ -99,19 +101,19 @@ Table statusForPeople(const JsonBody& status, const std::string& address) {
 
 void status(const Session& session, const Arguments&) {
   const std::string body = checked(session.client.get("/v1/status"));
-  const JsonBody answer = answerIn(body);
+  const JsonBody response = answerIn(body);
   Table fields({"FIELD", "VALUE"});
-  addFields(fields, answer, "");
+  addFields(fields, response, "");
   if (shown(session, body))
-    session.out.table(session.forPeople() ? statusForPeople(answer, session.client.address()) : fields);
-  const bool member = answer.requiredObject("cluster").requiredNumber("nodes") > 0;
-  if (member && !answer.has("leader")) failAsCutOff(session, answer);
+    session.out.table(session.forPeople() ? statusForPeople(response, session.client.address()) : fields);
+  const bool member = response.requiredObject("cluster").requiredNumber("nodes") > 0;
+  if (member && !response.has("leader")) failAsCutOff(session, response);
 }
 
 void plugins(const Session& session, const Arguments&) {
-  const auto answer = shown(session, checked(session.client.get("/v1/plugins")));
-  if (!answer) return;
-  const std::vector<JsonBody> all = answer->objects("plugins");
+  const auto response = shown(session, checked(session.client.get("/v1/plugins")));
+  if (!response) return;
+  const std::vector<JsonBody> all = response->objects("plugins");
   std::vector<Column> columns{{"KIND", "kind"},
                               {"PLUGIN", "id"},
                               {"VERSION", "version"},

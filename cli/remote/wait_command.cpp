@@ -21,13 +21,13 @@ struct Readiness {
 
 Readiness ask(Reader& reader) {
   try {
-    const http::ClientAnswer answer = reader.get("/ready");
+    const http::ClientAnswer response = reader.get("/ready");
     // A node that is not ready sends a 503 with the body of a 200. A 503 with an error means that it has too
     // many clients.
-    if (const auto refusal = http::parseErrorResponse(answer); answer.status == 503 && refusal)
+    if (const auto refusal = http::parseErrorResponse(response); response.status == 503 && refusal)
       return {false, refusal->message};
-    if (answer.status != 503) return {true, checked(answer)};
-    return {false, answerIn(answer.body).text("message").value_or(answer.body)};
+    if (response.status != 503) return {true, checked(response)};
+    return {false, answerIn(response.body).text("message").value_or(response.body)};
   } catch (const http::ClientError& error) {
     return {false, error.what()};
   }

@@ -25,19 +25,19 @@ bool mayFollowMembers(const http::ClientAccess& access, const KnownNodes& nodes)
 
 KnownNodes nodesOf(const Session& session) {
   http::HttpClient& client = session.client;
-  const http::ClientAnswer answer = client.get("/nodes?limit=1000");
+  const http::ClientAnswer response = client.get("/nodes?limit=1000");
   std::vector<std::string> addresses{client.address()};
   const auto add = [&addresses](const std::string& address) {
     if (std::ranges::find(addresses, address) == addresses.end() && http::isAddress(address))
       addresses.push_back(address);
   };
   for (const std::string& node : session.nodes) add(node);
-  if (answer.status != 200 && addresses.size() > 1) return {addresses};
-  if (answer.status == 401 || answer.status == 403)
+  if (response.status != 200 && addresses.size() > 1) return {addresses};
+  if (response.status == 401 || response.status == 403)
     return {addresses, "that needs a token with the permission nodes=read"};
-  if (answer.status != 200) return {addresses, "status " + std::to_string(answer.status)};
+  if (response.status != 200) return {addresses, "status " + std::to_string(response.status)};
   const std::string scheme = http::namesTls(client.address()) ? "https://" : "";
-  for (const JsonBody& node : listIn(answerIn(answer.body), "nodes")) add(scheme + cell(node, "ip"));
+  for (const JsonBody& node : listIn(answerIn(response.body), "nodes")) add(scheme + cell(node, "ip"));
   return {addresses};
 }
 

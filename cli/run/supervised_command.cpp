@@ -91,8 +91,8 @@ void requireProgram(const std::string& name) {
   else if (path == nullptr)
     return;
   else
-    for (const std::string& folder : splitTrimmed(path, ':'))
-      files.push_back((folder.empty() ? "." : folder) + "/" + name);
+    for (const std::string& directory : splitTrimmed(path, ':'))
+      files.push_back((directory.empty() ? "." : directory) + "/" + name);
   int error = ENOENT;
   for (const std::string& file : files) {
     struct stat status {};

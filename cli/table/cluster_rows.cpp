@@ -4,7 +4,7 @@ namespace clusterkit::cli {
 
 // In cli/remote
 CommandBody adopt, cancelRebalance, changeClusterSettings, changeRebalanceSettings, check, drain, events,
-    listStores, lookup, movePrimary, nodes, partitions, pauseRebalance, planRebalance, promote, reload,
+    listApplications, lookup, movePrimary, nodes, partitions, pauseRebalance, planRebalance, promote, reload,
     removeNode, resumeRebalance, showRebalance, startRebalance, status, transfer, undrain, unpinPrimary,
     upgrade, waitUntilReady;
 CommandBody canStop, explainSubject, pastOwners, simulateChanges;
@@ -104,7 +104,7 @@ std::vector<Command> partitionRows() {
 
 std::vector<Command> applicationStoreRows() {
   return {
-      {"stores", "[--watch]", "lists the application stores and their problems", "", listStores},
+      {"stores", "[--watch]", "lists the application stores and their problems", "", listApplications},
       {"promote",
        "PARTITION|--all --lose-writes",
        "continues offline partitions with the data of the running servers or stores",

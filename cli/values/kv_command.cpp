@@ -104,7 +104,7 @@ void kvGet(const Session& session, const Arguments& arguments) {
   const std::string& key = arguments.word(0);
   const http::ClientAnswer response = session.client.get(valueTarget(arguments));
   const auto refusal = response.status == 404 ? http::parseErrorResponse(response) : std::nullopt;
-  const bool missing = refusal && refusal->message != "there is no such path";
+  const bool missing = refusal && http::errorKindOf(response) != http::ErrorKind::UnknownPath;
   const auto fallback = missing ? arguments.value("--default") : std::nullopt;
   if (missing && !fallback) {
     const bool meansSeveral = key == "-recurse" || key == "-keys" || key == "--prefix" || key.ends_with('/');

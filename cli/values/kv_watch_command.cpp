@@ -1,11 +1,14 @@
 // `clusterkit kv watch`: the present values, and then each change.
 #include <chrono>
 
+#include "base/api_states.hpp"
+#include "base/reported_state.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/common/waiting.hpp"
 #include "cli/output/printable.hpp"
 #include "cli/output/words.hpp"
 #include "cli/values/value_cells.hpp"
+#include "cluster/model/event.hpp"
 #include "http/common/client_headers.hpp"
 #include "http/common/query.hpp"
 
@@ -21,14 +24,17 @@ Spans changeForPipe(const JsonBody& item) {
 }
 
 Spans changeForPeople(const JsonBody& item, const Terminal& terminal) {
-  const std::string change = cell(item, "change"), key = cell(item, "key");
-  if (change == "reset") return {{"changes may have been missed; all keys are listed again", Tone::Warning}};
-  if (change == "synced") return {{"waiting for changes; Ctrl-C ends it", Tone::Faint}};
+  const auto marker = stateIn<WatchMarker>(item, "change");
+  if (marker == WatchMarker::Reset)
+    return {{"changes may have been missed; all keys are listed again", Tone::Warning}};
+  if (marker == WatchMarker::Synced) return {{"waiting for changes; Ctrl-C ends it", Tone::Faint}};
   const WallTime now = std::chrono::system_clock::now();
   const Span time{clockTimeOf(now, now) + "  ", Tone::Faint};
-  if (change == "deleted")
+  const std::string key = cell(item, "key");
+  const auto change = stateIn<ValueChange::Kind>(item, "change");
+  if (change == ValueChange::Kind::Deleted)
     return {time, {item.flag("expired") == true ? "expired  " : "deleted  ", Tone::Bad}, {key, Tone::Strong}};
-  const Span verb = change == "set" ? Span("set      ", Tone::Good) : Span("present  ");
+  const Span verb = change == ValueChange::Kind::Set ? Span("set      ", Tone::Good) : Span("present  ");
   const std::size_t before = columnsOf(time.text + verb.text + printable(key) + " = ");
   return {time, verb, {key, Tone::Strong}, " = ", valueSpan(item, terminal, before)};
 }
@@ -61,7 +67,8 @@ void kvWatch(const Session& session, const Arguments& arguments) {
     if (!response) continue;
     const JsonBody page = answerIn(valuesResponse(*response, "watches"), JsonBody::Names::InOrder);
     for (const JsonBody& item : listIn(page, "changes"))
-      if (!begins || from || !session.forPeople() || item.text("change") != "reset")
+      if (!begins || from || !session.forPeople() ||
+          stateIn<WatchMarker>(item, "change") != WatchMarker::Reset)
         printChange(session, item);
     session.out.flush();
     cursor = "&cursor=" + http::percentEncode(page.requiredText("cursor"));

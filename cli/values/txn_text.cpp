@@ -91,7 +91,7 @@ void addOperation(JsonText& json, std::string_view line) {
   } else if (verb == "get") {
     json.field("get", checkedKey(Arguments("txn: get", "KEY", Words::Keys, words).word(0)));
   } else {
-    throw UsageError(inQuotes(verb) + " is not an operation: expected put, del and get");
+    throw UsageError(inQuotes(verb) + " is not an operation: expected put, del or get");
   }
   json.endObject();
 }

@@ -2,6 +2,7 @@ package clusterkit
 
 import (
 	"context"
+	"sync"
 	"time"
 )
 
@@ -15,6 +16,8 @@ type hookCaller struct {
 	last    Event  // up to here the hooks have run; only Seq and Index count
 
 	partitionHooks []*partitionHook
+	health         healthCaller
+	calling        sync.Mutex // Hooks run one at a time, although health has a goroutine of its own.
 }
 
 type partitionHook struct {
@@ -105,16 +108,24 @@ func (h *hookCaller) deliver(ctx context.Context, event Event) error {
 				return err
 			})
 		}
+	case healthChange:
+		h.health.deliver(ctx, event)
 	default:
-		for _, hook := range h.hooks.of(event.Type) {
-			h.call(ctx, event.Type, func() error { return hook(event) })
-		}
+		h.callAll(ctx, event)
 	}
 	return nil
 }
 
+func (h *hookCaller) callAll(ctx context.Context, event Event) {
+	for _, hook := range h.hooks.of(event.Type) {
+		h.call(ctx, event.Type, func() error { return hook(event) })
+	}
+}
+
 // call begins no hook after Stop.
 func (h *hookCaller) call(ctx context.Context, eventType string, hook func() error) {
+	h.calling.Lock()
+	defer h.calling.Unlock()
 	if ctx.Err() != nil {
 		return
 	}

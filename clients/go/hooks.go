@@ -124,15 +124,22 @@ func (ck *ClusterKit) OnRebalanceComplete(hook func(*RebalanceEvent, time.Durati
 }
 
 // OnClusterHealthChange adds a hook for each change of the cluster's health.
+//
+// The hook also gets "critical" when the own node has known no leader for 3 seconds, and the cluster's status when
+// that is over. The numbers in such an event are the last ones that the cluster agreed on. While the own daemon is
+// down, the other addresses are asked. If no node responds, the hook is not called.
 func (ck *ClusterKit) OnClusterHealthChange(hook func(*ClusterHealthEvent)) {
-	addHook(&ck.hooks, "cluster_health_change", hook)
+	addHook(&ck.hooks, healthChange, hook)
 }
 
-const partitionChange = "partition_change"
+const (
+	partitionChange = "partition_change"
+	healthChange    = "cluster_health_change"
+)
 
 var hookTypes = []string{
 	partitionChange, "node_join", "node_rejoin", "node_leave",
-	"rebalance_start", "rebalance_complete", "cluster_health_change",
+	"rebalance_start", "rebalance_complete", healthChange,
 }
 
 // hooks are the functions of the user.

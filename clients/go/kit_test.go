@@ -6,7 +6,9 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"clusterkit/internal/expect"
 )
@@ -171,4 +173,81 @@ func TestStartFailsBesideAnotherNode(t *testing.T) {
 	ck := expect.Must(New(Options{NodeID: "b", HTTPAddr: fakeNode(t, new(fakeCluster).handle)}))
 	defer ck.Stop()
 	expectText(t, ck.Start().Error(), `Options.NodeID is "b"`, `is "a"`)
+}
+
+// A healthTest has a node at index 7 with three healthy members. With the status "critical", it knows no leader.
+type healthTest struct {
+	*testing.T
+	client *testClient
+	health *healthCaller
+	status atomic.Value
+	told   string
+}
+
+func newHealthTest(t *testing.T, firstAddresses ...string) *healthTest {
+	h := &healthTest{T: t}
+	node := fakeNode(t, func(one call) {
+		if status := h.status.Load(); one.URL.Path == "/consensus/leader" && status == "critical" {
+			one.refuse(404, ErrNotFound)
+		} else {
+			one.respond(200, fmt.Sprintf(`{"cluster":{"status":%q,"healthy_nodes":3,"total_nodes":3}}`, status))
+		}
+	})
+	h.client = newTestClient(t, time.Minute, append(firstAddresses, node)...)
+	h.health = &healthCaller{caller: &hookCaller{client: h.client.Client, hooks: new(hooks)}}
+	addHook(h.health.caller.hooks, healthChange, func(event *ClusterHealthEvent) { h.told += event.Status + " " })
+	return h
+}
+
+func (h *healthTest) pollFor(seconds int, status string) {
+	h.status.Store(status)
+	for ; seconds > 0; seconds-- {
+		expect.Eventually(h, "the node responds", func() bool { return h.health.poll(background) == nil })
+		h.client.pass(time.Second)
+	}
+}
+
+func (h *healthTest) commit(index uint64, status string) {
+	h.health.deliver(background, Event{Type: healthChange, Index: index, JSON: []byte(`{"status":"` + status + `"}`)})
+}
+
+func TestElectionsDoNotCallTheHealthHook(t *testing.T) {
+	h := newHealthTest(t)
+	for election := 0; election < 3; election++ {
+		h.pollFor(3, "critical")
+		h.pollFor(1, "healthy")
+	}
+	expect.Equal(t, h.told, "")
+}
+
+func TestALateHealthEventDoesNotTakeBackCritical(t *testing.T) {
+	h := newHealthTest(t)
+	h.pollFor(6, "critical")
+	h.commit(6, "degraded")
+	expect.Equal(t, h.told, "critical ")
+	h.pollFor(2, "healthy")
+	expect.Equal(t, h.told, "critical healthy ")
+}
+
+func TestAHealthEventThatOvertakesThePollIsNotLost(t *testing.T) {
+	h := newHealthTest(t)
+	h.pollFor(4, "critical")
+	h.commit(8, "degraded")
+	h.pollFor(1, "healthy")
+	expect.Equal(t, h.told, "critical degraded ")
+}
+
+func TestASlowDiskAfterAQuorumLossDoesNotLeaveTheHookDegraded(t *testing.T) {
+	h := newHealthTest(t)
+	h.pollFor(4, "critical")
+	h.pollFor(1, "degraded")
+	expect.Equal(t, h.told, "critical healthy ")
+}
+
+func TestOtherNodesReportTheQuorumWhileTheOwnDaemonIsDown(t *testing.T) {
+	h := newHealthTest(t, closedPort())
+	h.pollFor(5, "healthy")
+	expect.Equal(t, h.told, "")
+	h.pollFor(4, "critical")
+	expect.Equal(t, h.told, "critical ")
 }

@@ -25,12 +25,14 @@ FlatEvent callEvent(const ClusterState& state, MemberId self, const HookCall& ca
   json.beginObject().field("seq", seq).field("type", event.type).field("id", eventIdText(id));
   json.field("index", event.index).field("epoch", event.epoch).field("timestamp", rfc3339(now));
   json.field("partition_id", event.subject).field("partition_count", state.partitions->partitionCount());
+  json.field("replication_factor", state.facts->replicationFactor);
   json.field("cluster_id", hex64(state.facts->id.value));
   json.field("target_node", state.nodeIdOf(self)).field("target", applicationAddress(state, self));
   if (call.source)
     json.field("source_node", state.nodeIdOf(call.source))
         .field("source", applicationAddress(state, call.source))
-        .field("reason", call.isRecovery ? "recovery" : "move");
+        .field("reason",
+               call.isRecovery || mayHaveUnmergedData(state, self, call.partition) ? "recovery" : "move");
   event.json = json.endObject().take();
   return event;
 }

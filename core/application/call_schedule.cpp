@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/released_messages.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -82,8 +84,8 @@ void CallSchedule::countRestart(const ClusterState& state, const Work& work, Mon
       std::ranges::find_if(servers, [&state](MemberId server) { return !state.canServe(server); });
   if (!work.hasBegun || failed == servers.end() || !std::exchange(mayRestart_, false)) return;
   restarts_ = {restarts_.attempts + 1,
-               "copies start over, because service " + std::string(followed(state)) + " fails on " +
-                   std::string(state.nodeIdOf(*failed)) +
+               std::string(released_messages::kCopiesRestart) + ", because service " +
+                   std::string(followed(state)) + " fails on " + std::string(state.nodeIdOf(*failed)) +
                    " while they run; copy in smaller steps, or relax its health check"};
   restartedAt_ = now;
 }

@@ -28,6 +28,23 @@ LogIndex lastRelease(const ClusterState& state, const NodeId& node, PartitionId 
   return {};
 }
 
+// Only an adoption raises the epochs to the Unix time in milliseconds.
+bool wasAdopted(const ClusterState& state) { return state.mapEpoch().value >= 1'000'000'000'000; }
+
+// Returns whether the history proves that the node, which owns the partition, has never released it.
+bool isFirstOwnership(const ClusterState& state, std::string_view node, PartitionId partition) {
+  const OwnerHistory* history = state.ownerHistory.find(BigEndianKey(partition));
+  const std::vector<PastOwners> changes =
+      history != nullptr ? changesIn(*history) : std::vector<PastOwners>();
+  const auto owns = [node](const PastOwners& change) { return std::ranges::count(change.owners, node) > 0; };
+  const auto hasGap = [](const PastOwners& change) { return change.mark != HistoryMark::None; };
+  const auto wasPrimary = [node](const PastOwners& change) {
+    return !change.owners.empty() && change.owners.front() == node;
+  };
+  return changes.size() < kKeptOwnerChanges && std::ranges::none_of(changes, hasGap) &&
+         std::ranges::none_of(changes, wasPrimary) && std::ranges::is_partitioned(changes, owns);
+}
+
 }  // namespace
 
 std::string whyNoCalls(const ClusterState& state, const NodeRecord& self) {
@@ -41,8 +58,8 @@ std::string whyNoCalls(const ClusterState& state, const NodeRecord& self) {
                 : "");
   if (self.application == ApplicationStatus::None)
     return "this node does not have the followed service " + std::string(followed(state));
-  const StoreRecord* store = state.stores.find(self.spec.id);
-  if (store != nullptr && store->run != 0 && store->state != StoreState::Silent)
+  const StoreRecord* application = state.stores.find(self.spec.id);
+  if (application != nullptr && application->run != 0 && application->state != StoreState::Silent)
     return "an application store on this node reports for itself: stop it, or remove this sink";
   return {};
 }
@@ -56,11 +73,20 @@ std::optional<DueCall> dueCall(const ClusterState& state, const NodeRecord& self
   return DueCall{CallAction::Drop, released};
 }
 
+// Partitions move while a cluster is being set up, before its servers are adopted. Hooks for several copies
+// never replace their target, because clients write to it. An earlier copy is outdated, and must be replaced.
+bool mayHaveUnmergedData(const ClusterState& state, MemberId self, PartitionId partition) {
+  return hasLeftBehind(state, self, partition) ||
+         (state.level >= kServerGuardsLevel && state.facts->replicationFactor == 1 && !wasAdopted(state) &&
+          hasUnknownData(state, self) && isFirstOwnership(state, state.nodeIdOf(self), partition));
+}
+
 bool mayCall(const ClusterState& state, PartitionId partition, const DueCall& call) {
   if (call.action == CallAction::Drop)
     return state.holdsLiveCopy(state.partitions->primaryOf(partition),
                                partition);  // rule DropOnlyWhenOthersServe
-  return std::ranges::all_of(call.sources, [&state](MemberId source) { return storeAnswers(state, source); });
+  return std::ranges::all_of(call.sources,
+                             [&state](MemberId source) { return applicationResponds(state, source); });
 }
 
 }  // namespace clusterkit

@@ -32,6 +32,10 @@ std::string whyNoCalls(const ClusterState& state, const NodeRecord& self);
 std::optional<DueCall> dueCall(const ClusterState& state, const NodeRecord& self, PartitionId partition,
                                LogIndex droppedUpTo);
 
+// Returns whether the node's server may have data of the partition that no in-sync owner has, so that a copy
+// must not replace it.
+bool mayHaveUnmergedData(const ClusterState& state, MemberId self, PartitionId partition);
+
 // Returns whether other nodes allow the call now: the sources of a copy are readable, or a primary serves the
 // partition that is to be dropped.
 bool mayCall(const ClusterState& state, PartitionId partition, const DueCall& call);

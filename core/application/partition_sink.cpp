@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "application/call_event.hpp"
+#include "base/api_states.hpp"
 
 namespace clusterkit {
 namespace {
@@ -75,9 +76,10 @@ void PartitionSink::pump() {
   // Missing settings are normal while a node starts, so only a shared server is logged.
   if (!isAllowed && blocked_ != before && whyNoCalls(state(), *node).empty())
     parts_.log.warn("hook_blocked", {{"sink", rules_.name}, {"reason", blocked_}});
-  const StoreRecord* store = state().stores.find(node->spec.id);
-  const LogIndex start = isAllowed && store != nullptr && store->byHooks ? node->storeStart : LogIndex();
-  if (std::exchange(storeStart_, start) != start) schedule_.reset(schedule_.droppedUpTo());
+  const StoreRecord* application = state().stores.find(node->spec.id);
+  const LogIndex start =
+      isAllowed && application != nullptr && application->byHooks ? node->storeStart : LogIndex();
+  if (std::exchange(applicationStart_, start) != start) schedule_.reset(schedule_.droppedUpTo());
   if (start)
     work(*node);
   else if (isAllowed && isLive(node->status) && node->application == ApplicationStatus::Passing)
@@ -127,20 +129,20 @@ void PartitionSink::deliver(const HookCall& call) {
   event.local = std::make_shared<const FlatEvent>(
       callEvent(state(), parts_.self.member, call, seq, parts_.loop.wall()));
   port_->deliver(std::move(event),
-                 lifetime_.guard([this, seq](const SinkAnswer& answer) { answered(seq, answer); }));
+                 lifetime_.guard([this, seq](const SinkAnswer& response) { answered(seq, response); }));
 }
 
-void PartitionSink::answered(std::uint64_t seq, const SinkAnswer& answer) {
+void PartitionSink::answered(std::uint64_t seq, const SinkAnswer& response) {
   const Running was = running_.extract(seq).mapped();
   if (stopping_) return;
   meters_.seconds.observe(std::chrono::duration<double>(parts_.loop.now() - was.since).count());
   std::string error;
-  if (answer.status == Status::Ok) {
+  if (response.status == Status::Ok) {
     ++succeeded_;
     meters_.delivered.add(1);
   } else {
     error = describeCall(state(), was.call) + ": " +
-            (answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text);
+            (response.text.empty() ? std::string(clusterkit::name(response.status)) : response.text);
     ++failed_;
     meters_.retries.add(1);
     if (const std::uint64_t calls = failureLog_.add(parts_.loop.now()))
@@ -148,7 +150,7 @@ void PartitionSink::answered(std::uint64_t seq, const SinkAnswer& answer) {
           "hook_failed",
           {{"sink", rules_.name}, {"attempt", was.call.attempt}, {"calls", calls}, {"reason", error}});
   }
-  schedule_.finish(was.call, error, answer.retryAfter, parts_.loop.now());
+  schedule_.finish(was.call, error, response.retryAfter, parts_.loop.now());
   pump();
 }
 
@@ -182,12 +184,12 @@ void PartitionSink::save(const SinkCursor& cursor, const std::string& by, CallHa
   cursors_->save(cursor, CursorChange::Control, by, lifetime_.guard(std::move(saved)));
 }
 
-void PartitionSink::setPaused(bool paused, Answered answered, const std::string& by) {
+void PartitionSink::setPaused(bool paused, Answered responded, const std::string& by) {
   if (!cursor_ || stopping_ || saving_)
-    return answered(Failure{Status::Unavailable, "the sink is busy; try again"});
+    return responded(Failure{Status::Unavailable, "the sink is busy; try again"});
   SinkCursor next = *cursor_;
   next.paused = paused;
-  save(next, by, [this, then = std::move(answered)](const CallOutcome& outcome) mutable {
+  save(next, by, [this, then = std::move(responded)](const CallOutcome& outcome) mutable {
     outcome.ok() ? then(status()) : then(Failure{outcome.status, outcome.text});
   });
 }
@@ -217,22 +219,22 @@ SinkStatus PartitionSink::status() const {
       schedule_.worst(), schedule_.restarts(parts_.loop.now()), {}, &CallSchedule::Failing::attempts);
   out.attempts = worst.attempts;
   if (port_) out.process = port_->process();
-  const auto with = [&out](const char* condition, const std::string& error) {
-    out.state = condition;
+  const auto with = [&out](SinkState condition, const std::string& error) {
+    out.state = toString(condition);
     out.lastError = error;
     return out;
   };
   const NodeRecord* node = self();
-  if (!failure_.empty()) return with("failed", failure_);
-  if (stopping_) return with("stopped", {});
+  if (!failure_.empty()) return with(SinkState::Failed, failure_);
+  if (stopping_) return with(SinkState::Stopped, {});
   if (!port_->ready() && out.process && out.process->restarts > 0)
-    return with("restarting", out.process->lastEnd);
+    return with(SinkState::Restarting, out.process->lastEnd);
   out.cannotStart = !port_->startError().empty();
-  if (out.cannotStart) return with("starting", port_->startError());
-  if (!cursor_ || node == nullptr || !port_->ready()) return with("starting", {});
-  if (!blocked_.empty()) return with("standby", blocked_);
-  if (const std::string stuck = whatIsStuck(); !stuck.empty()) return with("stuck", stuck);
-  return with(cursor_->paused ? "paused" : "running", worst.error);
+  if (out.cannotStart) return with(SinkState::Starting, port_->startError());
+  if (!cursor_ || node == nullptr || !port_->ready()) return with(SinkState::Starting, {});
+  if (!blocked_.empty()) return with(SinkState::Standby, blocked_);
+  if (const std::string stuck = whatIsStuck(); !stuck.empty()) return with(SinkState::Stuck, stuck);
+  return with(cursor_->paused ? SinkState::Paused : SinkState::Running, worst.error);
 }
 
 void PartitionSink::fail(const std::string& reason) {

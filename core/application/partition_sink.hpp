@@ -33,7 +33,7 @@ class PartitionSink final : public RunningSink {
     setPaused(false, std::move(answered), by);
   }
   SinkStatus status() const override;
-  void whenLoaded(Answered answered) override { answered(status()); }
+  void whenLoaded(Answered responded) override { responded(status()); }
 
  private:
   struct Running {
@@ -56,7 +56,7 @@ class PartitionSink final : public RunningSink {
   void pump();
   void work(const NodeRecord& node);
   void deliver(const HookCall& call);
-  void answered(std::uint64_t seq, const SinkAnswer& answer);
+  void answered(std::uint64_t seq, const SinkAnswer& response);
   void propose(CommandBody command);
   void setPaused(bool paused, Answered answered, const std::string& by);
   void save(const SinkCursor& cursor, const std::string& by, CallHandler done);
@@ -70,7 +70,7 @@ class PartitionSink final : public RunningSink {
   SinkMeters meters_;
   CallSchedule schedule_;
   std::optional<SinkCursor> cursor_;  // It is unset until it has been loaded.
-  LogIndex storeStart_;               // The schedule belongs to this start of the store; 0 if there is none.
+  LogIndex applicationStart_;         // The schedule belongs to this start of the store; 0 if there is none.
   std::map<std::uint64_t, Running> running_;
   std::uint64_t begun_ = 0, succeeded_ = 0, failed_ = 0;
   std::string failure_;  // The sink has failed for good if this is not empty.

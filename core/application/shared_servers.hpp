@@ -12,8 +12,8 @@
 namespace clusterkit {
 
 // SharedServers compares addresses as text, and resolves no names. A node is suspected only of sharing the
-// server of a node whose hooks have started, so a newcomer's mistake does not stop the node that it has
-// copied. The class is pure, and not thread-safe.
+// server of a node whose hooks have started, and that had the address first, so a mistake does not stop the
+// node whose configuration was copied. The class is pure, and not thread-safe.
 class SharedServers {
  public:
   // Returns whether the result has changed. It is cheap unless nodes, services or stores have changed.

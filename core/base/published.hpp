@@ -71,8 +71,6 @@ class Published {
     });
   }
 
-  // Replaced values that some reader still held at the last publish. The writer's thread only.
-
  private:
   struct alignas(64) Slot {
     std::atomic<const T*> value{nullptr};

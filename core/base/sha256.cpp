@@ -1,45 +1,37 @@
 #include "base/sha256.hpp"
 
-#include <Poco/Crypto/DigestEngine.h>
-#include <Poco/Exception.h>
 #include <Poco/HMACEngine.h>
-#include <Poco/SHA2Engine.h>
-#include <openssl/err.h>
+#include <openssl/sha.h>
 
 namespace clusterkit {
 namespace {
 
-// Poco::Crypto hashes several times as fast as Foundation's portable engine, but takes locks and microseconds
-// to set up. That would slow down every request with a token.
-constexpr std::size_t kMinBytesForCrypto = 512;
+// These functions of OpenSSL use the CPU's SHA instructions, and no global state. Its EVP interface stops
+// working at exit, while a Node in a global variable still runs. Poco::Crypto uses EVP, and its newer
+// versions also activate providers for the whole program.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+class Sha256Engine final : public Poco::DigestEngine {
+ public:
+  static constexpr int BLOCK_SIZE = 64, DIGEST_SIZE = 32;  // HMACEngine needs these names.
 
-// HMACEngine needs a default constructor and these two constants.
-struct Sha256Sizes {
-  static constexpr int BLOCK_SIZE = 64, DIGEST_SIZE = 32;
+  Sha256Engine() { SHA256_Init(&context_); }
+  std::size_t digestLength() const override { return DIGEST_SIZE; }
+  void reset() override { SHA256_Init(&context_); }
+  const Digest& digest() override {
+    digest_.resize(DIGEST_SIZE);
+    SHA256_Final(digest_.data(), &context_);
+    reset();
+    return digest_;
+  }
+
+ private:
+  void updateImpl(const void* bytes, std::size_t size) override { SHA256_Update(&context_, bytes, size); }
+
+  SHA256_CTX context_{};
+  Digest digest_;
 };
-struct PortableSha256 : Poco::SHA2Engine, Sha256Sizes {};
-struct CryptoSha256 : Poco::Crypto::DigestEngine, Sha256Sizes {
-  CryptoSha256() : Poco::Crypto::DigestEngine("SHA256") {}
-};
-
-// Poco::Crypto ignores OpenSSL's errors, so it must not be used if openssl.cnf leaves no provider of SHA-256.
-bool startCrypto() try {
-  // This is never undone. Otherwise the last engine would unload the TLS policy of openssl.cnf.
-  Poco::Crypto::initializeCrypto();
-  EVP_MD* const algorithm = EVP_MD_fetch(nullptr, "SHA256", nullptr);
-  const bool available = algorithm != nullptr;
-  EVP_MD_free(algorithm);
-  ERR_clear_error();
-  return available;
-} catch (const Poco::Exception&) {
-  return false;  // Some versions of Poco insist on OpenSSL's legacy provider.
-}
-
-bool usesCrypto(std::string_view bytes) {
-  if (bytes.size() < kMinBytesForCrypto) return false;
-  static const bool available = startCrypto();
-  return available;
-}
+#pragma GCC diagnostic pop
 
 std::string digestWith(Poco::DigestEngine&& engine, std::string_view bytes) {
   engine.update(bytes.data(), bytes.size());
@@ -49,13 +41,10 @@ std::string digestWith(Poco::DigestEngine&& engine, std::string_view bytes) {
 
 }  // namespace
 
-std::string sha256(std::string_view bytes) {
-  return usesCrypto(bytes) ? digestWith(CryptoSha256(), bytes) : digestWith(PortableSha256(), bytes);
-}
+std::string sha256(std::string_view bytes) { return digestWith(Sha256Engine(), bytes); }
 
 std::string hmac(std::string key, std::string_view text) {
-  return usesCrypto(text) ? digestWith(Poco::HMACEngine<CryptoSha256>(key), text)
-                          : digestWith(Poco::HMACEngine<PortableSha256>(key), text);
+  return digestWith(Poco::HMACEngine<Sha256Engine>(key), text);
 }
 
 }  // namespace clusterkit

@@ -124,6 +124,8 @@ std::vector<fs::path> configFilesAt(const fs::path& path) {
   return files;
 }
 
+}  // namespace
+
 void mergeSection(std::vector<ConfigSection>& sections, const ConfigSection& later) {
   const auto earlier = std::ranges::find_if(sections, [&later](const ConfigSection& section) {
     return section.kind == later.kind && section.instance == later.instance;
@@ -131,8 +133,6 @@ void mergeSection(std::vector<ConfigSection>& sections, const ConfigSection& lat
   if (earlier == sections.end()) return sections.push_back(later);
   for (const auto& [key, value] : later.values) earlier->set(key, value);
 }
-
-}  // namespace
 
 std::vector<ConfigSection> readConfigFile(const fs::path& path, const Environment& environment) {
   return parseConfigFile(path, readConfigBytes(path, oneLine(path.string())), environment);
@@ -148,7 +148,7 @@ ConfigFiles readConfigFiles(const std::vector<fs::path>& paths, const Environmen
       // A file that is named must have content, because it may hold the settings for security.
       if (file != path && hasOnlyComments(bytes)) continue;
       for (const ConfigSection& section : parseConfigFile(file, bytes, environment))
-        mergeSection(files.sections, section);
+        files.sections.push_back(section);
       files.withSections.insert(file.string());
     }
   }

@@ -40,9 +40,12 @@ struct ConfigFiles {
   std::set<std::string> withSections = {}, empty = {};  // See Settings::filesWithSections.
 };
 
-// Reads files and directories in order. A later file adds to the sections of earlier ones, and overrides
-// their keys. A directory stands for its *.ini, *.xml and *.conf files, sorted by name, except hidden ones.
+// Reads files and directories in order, and lists the sections of each file separately.
+// A directory stands for its *.ini, *.xml and *.conf files, sorted by name, except hidden ones.
 // Only a single named file must not be empty. Throws ConfigError.
 ConfigFiles readConfigFiles(const std::vector<std::filesystem::path>& paths, const Environment& environment);
+
+// Adds a section to those of earlier files, and overrides their keys.
+void mergeSection(std::vector<ConfigSection>& sections, const ConfigSection& later);
 
 }  // namespace clusterkit

@@ -8,6 +8,7 @@
 #include "base/text.hpp"
 #include "config/settings_schema.hpp"
 #include "options/options.hpp"
+#include "options/secrecy.hpp"
 
 namespace clusterkit {
 namespace {
@@ -64,7 +65,9 @@ std::optional<Target> namedTarget(const SectionSchema& schema, std::string_view 
   std::optional<Target> best;
   for (const auto& section : sections) {
     if (section.kind != schema.kind || section.instance.empty()) continue;
-    const auto key = behind(rest, upper(section.instance));
+    auto key = behind(rest, upper(section.instance));
+    if (!key && schema.owner == SectionOwner::Plugin)  // [store.sqlite] is also [store.store-sqlite].
+      key = behind(rest, upper(section.kind + "-" + section.instance));
     if (key && (!best || section.instance.size() > best->instance.size()))
       best = Target{&schema, section.instance, lowered(*key)};
   }
@@ -128,9 +131,10 @@ KeyOverride parseAssignment(const std::string& text, const std::string& origin) 
   const std::string name = text.substr(0, equals);
   const std::size_t first = name.find('.');
   const std::size_t last = name.rfind('.');
-  const std::string where = origin + " " + inQuotes(name);
+  const std::string where = origin + " " + citedKey(name);
   const std::string flag = origin.starts_with("--") ? origin + " " : "";
-  if (equals == std::string::npos || first == std::string::npos || first == 0 || last + 1 == name.size())
+  if (equals == std::string::npos || first == std::string::npos || first == 0 || last + 1 == name.size() ||
+      name.find_first_of(": \t", last) != std::string::npos)
     throw ConfigError(where + ": allowed: " + flag + "section.key=value or " + flag + "sink.NAME.key=value");
   KeyOverride out{name.substr(0, first), "", name.substr(last + 1), text.substr(equals + 1), origin};
   if (last > first) out.instance = name.substr(first + 1, last - first - 1);

@@ -11,6 +11,7 @@
 #include "base/text.hpp"
 #include "base/text_encoding.hpp"
 #include "base/utf8.hpp"
+#include "options/secrecy.hpp"
 #include "options/section.hpp"
 #include "os/owned_descriptor.hpp"
 
@@ -48,6 +49,10 @@ bool isControl(char c) {
   return (u < 0x20 && c != '\t' && c != '\r' && c != '\n') || u == 0x7F;
 }
 
+std::string citedLine(std::string_view line) {
+  return concernsSecurity(lowered(line)) ? citedKey(trimmed(line)) : inQuotes(line);
+}
+
 // Refuses bytes that no text editor would show, and names the line they are in.
 void checkText(std::string_view text, const std::string& file) {
   if (trimmed(text).empty()) fail(file, "is empty; [node] and [http] are needed");
@@ -57,9 +62,9 @@ void checkText(std::string_view text, const std::string& file) {
     const std::string where = file + ":" + std::to_string(number + 1);
     if (line.find('\0') != std::string_view::npos)
       fail(where, "holds a zero byte; allowed: text in UTF-8, or in UTF-16 with a byte-order mark");
-    if (!isUtf8(line)) fail(where, "is not UTF-8: " + inQuotes(line) + "; save the file as UTF-8");
+    if (!isUtf8(line)) fail(where, "is not UTF-8: " + citedLine(line) + "; save the file as UTF-8");
     if (std::any_of(line.begin(), line.end(), isControl))
-      fail(where, "holds a control character: " + inQuotes(line));
+      fail(where, "holds a control character: " + citedLine(line));
     at += line.size() + 1;
   }
 }

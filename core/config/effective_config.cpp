@@ -28,6 +28,10 @@ std::map<std::string, std::string> derivedValues(const Settings& settings) {
   return values;
 }
 
+bool hasQuotedArgument(std::string_view command) {
+  return command.find_first_of("\"'", command.find_first_of(" \t")) != command.npos;
+}
+
 std::string doubtAboutKey(const std::string& name, const ck_option& row, const ConfigValue& value) {
   const bool isAllowList =
       name == "http.allowed_hosts" || name == "plugins.allow" || name == "checks.targets";
@@ -37,6 +41,9 @@ std::string doubtAboutKey(const std::string& name, const ck_option& row, const C
       isEmptyValue(row, value))
     return "this empty list replaces the one from " + value.overrides +
            ", so a node without data bootstraps a new cluster";
+  if (name.starts_with("service.") && name.ends_with(".check_command") && hasQuotedArgument(value.text))
+    return "the command is split at every space, and the program receives the quotes; put a command that "
+           "needs quoting into a script";
   return value.origin.starts_with("default from ") ? "" : doubtAbout(row, value);
 }
 

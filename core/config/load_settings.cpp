@@ -1,7 +1,10 @@
 #include "config/load_settings.hpp"
 
+#include <utility>
+
 #include "base/text.hpp"
 #include "config/config_overrides.hpp"
+#include "config/plugin_lookup.hpp"
 
 namespace clusterkit {
 
@@ -10,6 +13,7 @@ namespace {
 struct Gathered : ConfigFiles {
   SettingsFolders folders;
   std::vector<std::string> ignoredVariables;
+  std::vector<KeyOverride> assignments = {};
 };
 
 Gathered gather(const ConfigSources& sources) {
@@ -20,17 +24,37 @@ Gathered gather(const ConfigSources& sources) {
     out.folders.base = std::filesystem::is_directory(first) ? first : first.parent_path();
     out.folders.origin = oneLine(sources.files.front().string());
   }
-  const auto assignments = parseAssignments(sources.assignments, sources.assignmentOrigin);
-  declareSections(out.sections, assignments);
-  out.ignoredVariables = applyEnvironment(out.sections, sources.environment);
-  applyAssignments(out.sections, assignments);
+  out.assignments = parseAssignments(sources.assignments, sources.assignmentOrigin);
   return out;
+}
+
+Gathered merged(Gathered given, const Environment& environment) {
+  for (const ConfigSection& section : std::exchange(given.sections, {}))
+    mergeSection(given.sections, section);
+  declareSections(given.sections, given.assignments);
+  given.ignoredVariables = applyEnvironment(given.sections, environment);
+  applyAssignments(given.sections, given.assignments);
+  return given;
+}
+
+// Titles are converted before the merge, so that precedence does not depend on their spelling.
+Gathered mergedWithPluginIds(const Gathered& written, const ConfigSources& sources) {
+  PluginIds ids([&] {
+    return findPlugins(sources.pluginPath,
+                       readPluginSettings(merged(written, sources.environment).sections, written.folders));
+  });
+  Gathered given = written;
+  for (ConfigSection& section : given.sections) ids.convertTitle(section.kind, section.instance);
+  for (KeyOverride& assignment : given.assignments) ids.convertTitle(assignment.kind, assignment.instance);
+  given = merged(std::move(given), sources.environment);
+  for (ConfigSection& section : given.sections) ids.convertValues(section);
+  return given;
 }
 
 }  // namespace
 
 LoadedSettings loadSettings(const ConfigSources& sources) {
-  Gathered given = gather(sources);
+  Gathered given = mergedWithPluginIds(gather(sources), sources);
   if (given.sections.empty() && !sources.files.empty())
     throw ConfigError(given.folders.origin +
                       ": no section was found; a directory needs files named *.ini, *.xml or *.conf");
@@ -45,7 +69,7 @@ LoadedSettings loadSettings(const ConfigSources& sources) {
 }
 
 PluginSettings loadPluginSettings(const ConfigSources& sources) {
-  const Gathered given = gather(sources);
+  const Gathered given = mergedWithPluginIds(gather(sources), sources);
   return readPluginSettings(given.sections, given.folders);
 }
 

@@ -15,8 +15,9 @@ struct ConfigSources {
   std::vector<std::filesystem::path> files;  // These are the files and directories of --config.
   std::vector<std::string> assignments;      // These come from --set, as "section.key=value".
   Environment environment;
-  std::filesystem::path workingFolder;     // absolute
-  std::string assignmentOrigin = "--set";  // Messages name this as the source of the assignments.
+  std::filesystem::path workingFolder;                 // absolute
+  std::string assignmentOrigin = "--set";              // Messages name this as the source of the assignments.
+  std::vector<std::filesystem::path> pluginPath = {};  // This is searched before [plugins] path.
 };
 
 struct LoadedSettings {
@@ -24,7 +25,8 @@ struct LoadedSettings {
   std::vector<std::string> ignoredVariables;  // CLUSTERKIT_… that name no section of ours; worth a log line
 };
 
-// Throws ConfigError: one line for the first thing that is wrong.
+// Throws ConfigError: one line for the first thing that is wrong. The result names plugins only by
+// their IDs. Finding the ID for another spelling may throw PluginRefused.
 LoadedSettings loadSettings(const ConfigSources& sources);
 
 // Of [plugins] alone: other sections may lack what a node needs.

@@ -4,6 +4,7 @@
 
 #include "base/text.hpp"
 #include "options/options.hpp"
+#include "options/secrecy.hpp"
 
 namespace clusterkit {
 namespace {
@@ -29,13 +30,13 @@ void SectionBuilder::open(const std::string& kind, const std::string& instance, 
 }
 
 ConfigValue& SectionBuilder::add(const std::string& key, std::string value, std::size_t line) {
-  if (sections_.empty()) fail(line, "key " + inQuotes(key) + " comes before the first section");
+  if (sections_.empty()) fail(line, "key " + citedKey(key) + " comes before the first section");
   ConfigSection& section = sections_.back();
   if (!isKey(key)) {
     const bool caseOnly = isKey(lowered(key));
     fail(line,
-         sectionTitle(section) + " " + inQuotes(key) + " is not a key" +
-             (caseOnly ? ", keys are lower-case: " + inQuotes(lowered(key)) : "; allowed: a-z, 0-9 and _"));
+         sectionTitle(section) + " " + citedKey(key) + " is not a key" +
+             (caseOnly ? ", keys are lower-case: " + citedKey(lowered(key)) : "; allowed: a-z, 0-9 and _"));
   }
   const auto [there, isNew] = section.values.try_emplace(key, ConfigValue{std::move(value), at(line)});
   if (!isNew)

@@ -124,20 +124,20 @@ void AgentHandler::showService(http::Call& call) const {
   const auto find = [node = api_.local.node().id, id = call.path[0]](const ClusterState& state) {
     return findService(state, node, id);
   };
-  const auto answer = [find, id = call.path[0]](const ClusterState& state) {
+  const auto respond = [find, id = call.path[0]](const ClusterState& state) {
     return serviceWithHash(find(state), id);
   };
   const auto now = api_.reader.state();
   const ServiceRecord* present = find(*now);
   if (present == nullptr || parameters.text("hash") != hex64(present->changedAt.value))
-    return call.responder.respond(answer(*now));
+    return call.responder.respond(respond(*now));
   const auto index = [find](const ClusterState& state) {
     const ServiceRecord* service = find(state);
     return service != nullptr ? service->changedAt : state.appliedIndex;
   };
   const Parameters waiting("stale&index=" + std::to_string(present->changedAt.value) +
                            "&wait=" + http::percentEncode(parameters.text("wait")));
-  answerRead(api_, call, waiting, {index, answer});
+  respondToRead(api_, call, waiting, {index, respond});
 }
 
 void AgentHandler::listChecks(http::Call& call) const {
@@ -162,8 +162,8 @@ void AgentHandler::listChecks(http::Call& call) const {
 
 void AgentHandler::healthByName(http::Call& call) const {
   const std::string node = api_.local.node().id;
-  const auto answer = [node, service = call.path[0],
-                       asText = asksForText(call.request)](const ClusterState& state) {
+  const auto respond = [node, service = call.path[0],
+                        asText = asksForText(call.request)](const ClusterState& state) {
     std::vector<ServiceView> instances;
     for (const std::string& name : spellingsOf(state, service))
       for (ServiceView& instance : findInstances(state, {name, {}, node}))
@@ -184,7 +184,7 @@ void AgentHandler::healthByName(http::Call& call) const {
   const auto state = api_.reader.state();
   const bool large =
       http::isLargeRange(state->services, keyOnNode(node, "")) && http::isLargeService(*state, call.path[0]);
-  http::respondWithList(api_, call.responder, large, answer);
+  http::respondWithList(api_, call.responder, large, respond);
 }
 
 void AgentHandler::healthById(http::Call& call) const {

@@ -7,7 +7,7 @@
 #include "consul/catalog_handler.hpp"
 #include "consul/event_handler.hpp"
 #include "consul/external_nodes.hpp"
-#include "consul/fixed_answers.hpp"
+#include "consul/fixed_responses.hpp"
 #include "consul/kv_handler.hpp"
 #include "consul/query_handler.hpp"
 #include "consul/registration_handler.hpp"
@@ -66,7 +66,7 @@ Api::Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options o
   router_.mount<SessionHandler>(cluster);
   router_.mount<StatusHandler>(cluster);
   router_.mount<TransactionHandler>(cluster);
-  addFixedAnswers(router_, cluster, options);
+  addFixedResponses(router_, cluster, options);
 }
 
 void Api::allowHosts(std::vector<std::string> names) {
@@ -104,8 +104,9 @@ std::variant<http::BodyLimit, http::Response> Api::admitBy(http::Freshness fresh
     gate_.check(**route, shown, freshness);
   } catch (const http::RequestError& refusal) {
     if (refusal.error().code != http::ErrorCode::unauthorized || !shown.headers.find("Authorization")) throw;
-    // These words tell clients that they need another token, not another permission.
-    throw http::RequestError(http::ErrorCode::unauthorized, "ACL not found: " + refusal.error().message);
+    http::Error invalid = refusal.error();
+    invalid.name = kInvalidTokenError;
+    throw http::RequestError(std::move(invalid));
   }
   if (head.method == http::Method::del) return http::BodyLimit{http::kMaxIgnoredBody};
   return http::BodyLimit{(*route)->bodyLimit, (*route)->urgent};
@@ -129,7 +130,7 @@ void Api::handle(const http::Request& request, http::Responder& responder) {
       http::refuseRequest(std::string("Request decode failed: ") + fault.what());
     }
   };
-  http::callEndpoint(cluster_, decoding, call, answerDeadline());
+  http::callEndpoint(cluster_, decoding, call, responseDeadline());
 }
 
 http::Position Api::position() const { return http::positionOf(*cluster_.reader.state()); }

@@ -31,7 +31,7 @@ std::string parseNear(const Parameters& parameters, const facade::Cluster& api) 
 
 // Returns the cache key: requests with the same key get the same body from one state. It includes every
 // parameter that is not known to be irrelevant.
-std::string answerKeyOf(const http::Request& request) {
+std::string responseKeyOf(const http::Request& request) {
   std::string key = request.path + "?";
   for (const auto& [name, value] : http::parametersIn(request.query))
     if (name != "index" && name != "wait" && name != "stale" && name != "consistent" && name != "token")
@@ -120,12 +120,12 @@ void CatalogHandler::addTo(http::Router& router) {
   addRead(router, "/v1/health/state/{status}", {filter::checkFields(), writeChecksIn, indexOfCatalog});
   router.add({http::Method::get, "/v1/catalog/datacenters", http::RequiredAccess::read(AccessArea::Services),
               0, [this](http::Call& call) {
-                answerRead(api_, call, Parameters(call.request.query),
-                           {[](const ClusterState&) { return LogIndex(1); },
-                            [this](const ClusterState&) {
-                              return http::jsonResponse(
-                                  JsonText().beginArray().string(datacenter_).endArray().take());
-                            }});
+                respondToRead(api_, call, Parameters(call.request.query),
+                              {[](const ClusterState&) { return LogIndex(1); },
+                               [this](const ClusterState&) {
+                                 return http::jsonResponse(
+                                     JsonText().beginArray().string(datacenter_).endArray().take());
+                               }});
               }});
 }
 
@@ -136,7 +136,7 @@ void CatalogHandler::addRead(http::Router& router, const char* pattern, List lis
 
 // `list` belongs to the router, and so outlives every request.
 void CatalogHandler::read(http::Call& call, const List& list) {
-  using Coding = http::SharedAnswers::Coding;
+  using Coding = http::SharedResponses::Coding;
   const Parameters parameters(call.request.query);
   struct Asked {
     const List& list;
@@ -144,7 +144,7 @@ void CatalogHandler::read(http::Call& call, const List& list) {
     std::string key;
     Coding coding;
 
-    http::SharedAnswers::Subject in(const ClusterState& state) const {
+    http::SharedResponses::Subject in(const ClusterState& state) const {
       return {key, list.changedAt(state, wanted), coding};
     }
   };
@@ -152,13 +152,13 @@ void CatalogHandler::read(http::Call& call, const List& list) {
       list,
       {call.path.empty() ? "" : call.path.front(), parseNodeMeta(parameters), parseNear(parameters, api_),
        parameters.all("tag"), parameters.flag("passing"), parseFilter(parameters)},
-      answerKeyOf(call.request),
+      responseKeyOf(call.request),
       http::acceptsGzip(call.request) ? Coding::Gzip : Coding::Plain});
   const Selection refusedBeforeTheWait(asked->wanted.filter, list.fields);
   Subject subject;
   subject.index = [asked](const ClusterState& state) { return asked->list.index(state, asked->wanted); };
   subject.answer = [this, asked](const ClusterState& state) {
-    return answers_.respond(state, asked->in(state), [&] {
+    return responses_.respond(state, asked->in(state), [&] {
       Selection selection(asked->wanted.filter, asked->list.fields);
       JsonText json;
       asked->list.write(json, state, asked->wanted, selection);
@@ -167,14 +167,14 @@ void CatalogHandler::read(http::Call& call, const List& list) {
   };
   // `answer` owns what these two refer to.
   subject.cached = [this, own = asked.get()](const ClusterState& state) {
-    return answers_.find(state, own->in(state));
+    return responses_.find(state, own->in(state));
   };
-  subject.answerIsSlow = [own = asked.get()](const ClusterState& state) {
+  subject.responseIsSlow = [own = asked.get()](const ClusterState& state) {
     if (!own->wanted.filter.empty()) return true;  // a filter can be slow on few entries
     return own->list.index == indexOfInstances ? http::isLargeService(state, own->wanted.name)
                                                : http::isLargeCatalog(state);
   };
-  answerRead(api_, call, parameters, std::move(subject));
+  respondToRead(api_, call, parameters, std::move(subject));
 }
 
 CatalogHandler::Write CatalogHandler::instancesBy(

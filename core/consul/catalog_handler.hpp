@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "api/common/router.hpp"
-#include "api/common/shared_answers.hpp"
+#include "api/common/shared_responses.hpp"
 #include "consul/reads.hpp"
 #include "consul/selection.hpp"
 #include "consul/wire/catalog.hpp"
@@ -59,7 +59,7 @@ class CatalogHandler {
 
   const facade::Cluster& api_;
   const std::string datacenter_;
-  http::SharedAnswers answers_;
+  http::SharedResponses responses_;
 };
 
 }  // namespace clusterkit::consul

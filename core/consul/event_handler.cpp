@@ -47,13 +47,13 @@ void EventHandler::list(http::Call& call) {
     forListed(state, [&last](const UserEvent& event) { last = event.firedAt; });
     return last;
   };
-  answerRead(api_, call, parameters,
-             {index, [forListed](const ClusterState& state) {
-                JsonText json;
-                json.beginArray();
-                forListed(state, [&json](const UserEvent& event) { writeUserEvent(json, event); });
-                return http::jsonResponse(json.endArray().take());
-              }});
+  respondToRead(api_, call, parameters,
+                {index, [forListed](const ClusterState& state) {
+                   JsonText json;
+                   json.beginArray();
+                   forListed(state, [&json](const UserEvent& event) { writeUserEvent(json, event); });
+                   return http::jsonResponse(json.endArray().take());
+                 }});
 }
 
 }  // namespace clusterkit::consul

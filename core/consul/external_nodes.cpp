@@ -161,7 +161,7 @@ void ExternalNodes::remove(http::Call& call) const {
   const std::string node = parseNodeName(fields, *state);
   const std::string service = fields.text("ServiceID"), check = fields.text("CheckID");
   if (node.empty()) http::refuseRequest("Must provide node");
-  const auto answer = [](const Outcome& outcome) {
+  const auto respond = [](const Outcome& outcome) {
     if (!outcome.applied() && outcome.code != OutcomeCode::NotFound) fail(outcome.message);
     return sayTrue();
   };
@@ -177,11 +177,11 @@ void ExternalNodes::remove(http::Call& call) const {
     requireChangeable(record, check);
     dropCheck(record, check);
     const std::uint64_t version = record.changedAt.value;
-    return propose(api_, call, RegisterService{std::move(record), version}, answer);
+    return propose(api_, call, RegisterService{std::move(record), version}, respond);
   }
   if (service.empty() && state->findNode(node) != nullptr)
     fail("node " + node + " is a member of the cluster; it leaves by 'clusterkit remove'");
-  propose(api_, call, DeregisterService{node, service}, answer);
+  propose(api_, call, DeregisterService{node, service}, respond);
 }
 
 }  // namespace clusterkit::consul

@@ -58,12 +58,12 @@ Subject oneKey(const std::string& key, http::Response (*answer)(const ClusterSta
           [key, answer](const ClusterState& state) { return answer(state, key); }};
 }
 
-Subject treeBelow(const std::string& prefix, std::function<http::Response(const ClusterState&)> answer) {
+Subject treeBelow(const std::string& prefix, std::function<http::Response(const ClusterState&)> respond) {
   const auto index = std::make_shared<TreeIndex>(prefix);
   const auto isLarge = [prefix](const ClusterState& state) {
     return http::isLargeRange(state.consulValues, prefix);
   };
-  return {[index](const ClusterState& state) { return index->at(state); }, std::move(answer), isLarge,
+  return {[index](const ClusterState& state) { return index->at(state); }, std::move(respond), isLarge,
           [index, isLarge](const ClusterState& state) { return index->needsScan(state) && isLarge(state); }};
 }
 
@@ -103,16 +103,16 @@ void KvHandler::get(http::Call& call) const {
     const auto list = [key, separator](const ClusterState& state) {
       return listResponse(keysBelow(state, key, separator), key.empty());
     };
-    return answerRead(api_, call, parameters, treeBelow(key, list));
+    return respondToRead(api_, call, parameters, treeBelow(key, list));
   }
   if (parameters.has("recurse")) {
     const auto list = [key](const ClusterState& state) {
       return listResponse(entriesBelow(state, key), false);
     };
-    return answerRead(api_, call, parameters, treeBelow(key, list));
+    return respondToRead(api_, call, parameters, treeBelow(key, list));
   }
-  answerRead(api_, call, parameters,
-             oneKey(requiredKey(call), parameters.has("raw") ? rawResponse : entryResponse));
+  respondToRead(api_, call, parameters,
+                oneKey(requiredKey(call), parameters.has("raw") ? rawResponse : entryResponse));
 }
 
 void KvHandler::put(http::Call& call) const {
@@ -124,15 +124,15 @@ void KvHandler::put(http::Call& call) const {
   if (parameters.has("acquire")) {
     change.kind = Kind::Lock;
     change.session = parameters.text("acquire");
-    Respond answer = answerFor(change.session);
-    return proposeLocks(api_, call, ChangeConsulValues{{std::move(change)}}, std::move(answer));
+    Respond response = answerFor(change.session);
+    return proposeLocks(api_, call, ChangeConsulValues{{std::move(change)}}, std::move(response));
   }
   if (parameters.has("release")) {
     change.kind = Kind::Unlock;
     change.session = parameters.text("release");
   }
-  Respond answer = answerFor(change.session);
-  propose(api_, call, ChangeConsulValues{{std::move(change)}}, std::move(answer));
+  Respond response = answerFor(change.session);
+  propose(api_, call, ChangeConsulValues{{std::move(change)}}, std::move(response));
 }
 
 void KvHandler::remove(http::Call& call) const {

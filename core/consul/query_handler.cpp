@@ -131,12 +131,13 @@ void QueryHandler::read(http::Call& call) const {
   const std::string path = call.path.empty() ? "" : call.path[0];
   const std::string name = path.substr(0, path.rfind('/'));
   if (path.ends_with("/execute")) return execute(call, name);
-  answerRead(api_, call, Parameters(call.request.query),
-             {queriesChangedAt,
-              [path, name](const ClusterState& state) {
-                return path.ends_with("/explain") ? explainQuery(state, name) : listQueries(state, path);
-              },
-              [path](const ClusterState& state) { return path.empty() && http::isLargeMap(state.queries); }});
+  respondToRead(
+      api_, call, Parameters(call.request.query),
+      {queriesChangedAt,
+       [path, name](const ClusterState& state) {
+         return path.ends_with("/explain") ? explainQuery(state, name) : listQueries(state, path);
+       },
+       [path](const ClusterState& state) { return path.empty() && http::isLargeMap(state.queries); }});
 }
 
 void QueryHandler::execute(http::Call& call, const std::string& name) const {
@@ -148,7 +149,7 @@ void QueryHandler::execute(http::Call& call, const std::string& name) const {
   const auto index = [](const ClusterState& state) {
     return std::max(queriesChangedAt(state), nodesChangedAt(state));
   };
-  const auto answer = [this, name, near, limit, self = api_.local.node().id](const ClusterState& state) {
+  const auto respond = [this, name, near, limit, self = api_.local.node().id](const ClusterState& state) {
     auto query = queryCalled(state, name);
     if (!query) return noSuchQuery();
     if (!near.empty()) query->near = near;
@@ -164,7 +165,7 @@ void QueryHandler::execute(http::Call& call, const std::string& name) const {
     const auto query = http::isLargeCatalog(state) ? queryCalled(state, name) : std::nullopt;
     return query && http::isLargeService(state, query->service);
   };
-  answerRead(api_, call, parameters, {index, answer, isSlow});
+  respondToRead(api_, call, parameters, {index, respond, isSlow});
 }
 
 }  // namespace clusterkit::consul

@@ -34,7 +34,7 @@ class BlockingQuery final : public http::LongPoll {
       return std::nullopt;
     }
     if (auto known = cached(*state)) return withHeaders(*std::move(known), *state, index);
-    postponed_ = answerIsSlow(*state);
+    postponed_ = responseIsSlow(*state);
     if (postponed_) return std::nullopt;
     return withHeaders(subject_.answer(*state), *state, index);
   }
@@ -49,7 +49,7 @@ class BlockingQuery final : public http::LongPoll {
     if (!std::exchange(postponed_, false)) {
       if (!last) return {};
       const auto state = api_.reader.state();
-      if (!indexIsSlow(*state) && (cached(*state) || !answerIsSlow(*state))) return {};
+      if (!indexIsSlow(*state) && (cached(*state) || !responseIsSlow(*state))) return {};
     }
     return [query = *this, last](http::Responder& responder) { query.finishSlowly(responder, last); };
   }
@@ -68,8 +68,7 @@ class BlockingQuery final : public http::LongPoll {
 
   void requirePermit(const ClusterState& state) const {
     if (permit_ && !permit_->holds(state))
-      throw http::RequestError(http::ErrorCode::forbidden,
-                               "Permission denied: the token has ended, or access was closed");
+      throw http::RequestError(http::ErrorCode::forbidden, "the token has ended, or access was closed");
   }
 
   // A client with a higher index than this node's got it from another node, or before a recovery.
@@ -79,8 +78,8 @@ class BlockingQuery final : public http::LongPoll {
   bool indexIsSlow(const ClusterState& state) const {
     return subject_.indexIsSlow && subject_.indexIsSlow(state);
   }
-  bool answerIsSlow(const ClusterState& state) const {
-    return subject_.answerIsSlow && subject_.answerIsSlow(state);
+  bool responseIsSlow(const ClusterState& state) const {
+    return subject_.responseIsSlow && subject_.responseIsSlow(state);
   }
   std::optional<http::Response> cached(const ClusterState& state) const {
     return subject_.cached ? subject_.cached(state) : std::nullopt;
@@ -104,7 +103,8 @@ class BlockingQuery final : public http::LongPoll {
 
 }  // namespace
 
-void answerRead(const facade::Cluster& api, http::Call& call, const Parameters& parameters, Subject subject) {
+void respondToRead(const facade::Cluster& api, http::Call& call, const Parameters& parameters,
+                   Subject subject) {
   const LogIndex behind = parameters.waitBehind();
   const MonotonicTime now = std::chrono::steady_clock::now();
   const Duration wait = parameters.wait();
@@ -120,7 +120,7 @@ void answerRead(const facade::Cluster& api, http::Call& call, const Parameters& 
   }
   auto kept = std::make_shared<std::unique_ptr<BlockingQuery>>(std::move(query));
   api.proposer.readBarrier(
-      answerDeadline(),
+      responseDeadline(),
       http::withAnswer<LogIndex>(call.responder, [kept, end](http::Responder& responder, LogIndex) {
         responder.poll(end, std::move(*kept));
       }));

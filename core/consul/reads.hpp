@@ -20,7 +20,7 @@ struct Subject {
   std::function<http::Response(const ClusterState&)> answer;
   // The remaining members are optional, and only for lists. If one of these two returns true, that step runs
   // on the render thread.
-  std::function<bool(const ClusterState&)> answerIsSlow = {};
+  std::function<bool(const ClusterState&)> responseIsSlow = {};
   std::function<bool(const ClusterState&)> indexIsSlow = {};
   // Returns the response if it has been written before. It is called before `answer`.
   std::function<std::optional<http::Response>(const ClusterState&)> cached = {};
@@ -28,7 +28,8 @@ struct Subject {
 
 // Responds with `subject` at the consistency that `parameters` request, and waits first if they make it a
 // blocking query.
-void answerRead(const facade::Cluster& api, http::Call& call, const Parameters& parameters, Subject subject);
+void respondToRead(const facade::Cluster& api, http::Call& call, const Parameters& parameters,
+                   Subject subject);
 
 // A Subject::index for data that is not part of the replicated state.
 inline LogIndex lastChange(const ClusterState& state) { return state.appliedIndex; }

@@ -157,7 +157,7 @@ void RegistrationHandler::report(http::Call& call, CheckStatus status, std::stri
   if (findCheck(*api_.reader.state(), api_.local.node().id, id) == nullptr) http::requireCurrentState(call);
   auto respond = http::answerTo<CheckStatus>(call.responder, [](CheckStatus) { return done(); });
   const auto words = [this, id] { return withoutTtl(*api_.reader.state(), api_.local.node().id, id); };
-  services_.reportCheck({id, status, std::move(output)}, answerDeadline(),
+  services_.reportCheck({id, status, std::move(output)}, responseDeadline(),
                         whenNotFound(std::move(respond), words));
 }
 

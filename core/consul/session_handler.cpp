@@ -131,12 +131,12 @@ http::Endpoint reading(const facade::Cluster& api,
                        http::Response (*answer)(const ClusterState&, const std::string&)) {
   return [&api, answer](http::Call& call) {
     const std::string name = call.path.empty() ? "" : call.path.front();
-    answerRead(api, call, Parameters(call.request.query),
-               {[](const ClusterState& state) { return state.sessionsChangedAt; },
-                [answer, name](const ClusterState& state) { return answer(state, name); },
-                [answer](const ClusterState& state) {
-                  return answer != oneSession && http::isLargeMap(state.sessions);
-                }});
+    respondToRead(api, call, Parameters(call.request.query),
+                  {[](const ClusterState& state) { return state.sessionsChangedAt; },
+                   [answer, name](const ClusterState& state) { return answer(state, name); },
+                   [answer](const ClusterState& state) {
+                     return answer != oneSession && http::isLargeMap(state.sessions);
+                   }});
   };
 }
 
@@ -178,7 +178,7 @@ void SessionHandler::renew(http::Call& call) const {
     if (state->sessions.find(id) == nullptr) http::requireRenewalApplied(*state, changedAt);
     return oneSession(*state, id);
   });
-  facade::renewSession(api_, id, answerDeadline(), whenNotFound(std::move(respond), [id] {
+  facade::renewSession(api_, id, responseDeadline(), whenNotFound(std::move(respond), [id] {
                          return "Session id '" + id + "' not found";
                        }));
 }

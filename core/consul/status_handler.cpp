@@ -27,9 +27,9 @@ std::string leaderAddress(const facade::Cluster& api, const ClusterState& state)
 
 // Clients also query a node that has lost the others, so these routes use the node's own view.
 void StatusHandler::addTo(http::Router& router) {
-  const auto add = [&router](const char* path, auto answer) {
+  const auto add = [&router](const char* path, auto respond) {
     router.add({http::Method::get, path, http::RequiredAccess::token(), 0,
-                [answer](http::Call& call) { call.responder.respond(answer()); }});
+                [respond](http::Call& call) { call.responder.respond(respond()); }});
   };
   add("/v1/status/leader", [this] {
     return http::jsonResponse(JsonText().string(leaderAddress(api_, *api_.reader.state())).take());

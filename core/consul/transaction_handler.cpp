@@ -13,14 +13,14 @@ namespace {
 
 constexpr std::size_t kTransactionBytes = 2 * 1024 * 1024;
 
-void answerRolledBack(http::Responder& responder, const RolledBack& failure) {
+void respondRolledBack(http::Responder& responder, const RolledBack& failure) {
   http::Response response = http::jsonResponse(errorsJson(failure));
   response.status = 409;
   responder.respond(std::move(response));
 }
 
-void answerResults(const facade::Cluster& api, http::Responder& responder,
-                   const std::shared_ptr<const TransactionPlan>& plan, LogIndex appliedAt) {
+void respondToTransaction(const facade::Cluster& api, http::Responder& responder,
+                          const std::shared_ptr<const TransactionPlan>& plan, LogIndex appliedAt) {
   http::Continuation write = [&api, plan, appliedAt](http::Responder& resumed) {
     resumed.respond(http::jsonResponse(resultsJson(*plan, appliedAt, *api.reader.state())));
   };
@@ -66,17 +66,17 @@ void TransactionHandler::begin(http::Responder& responder,
 void TransactionHandler::attempt(http::Responder& responder,
                                  const std::shared_ptr<const Transaction>& transaction) const {
   auto tried = planTransaction(transaction->operations, *api_.reader.state());
-  if (const auto* failure = std::get_if<RolledBack>(&tried)) return answerRolledBack(responder, *failure);
+  if (const auto* failure = std::get_if<RolledBack>(&tried)) return respondRolledBack(responder, *failure);
   const auto plan = std::make_shared<const TransactionPlan>(std::get<TransactionPlan>(std::move(tried)));
-  if (!plan->writes) return answerResults(api_, responder, plan, {});
+  if (!plan->writes) return respondToTransaction(api_, responder, plan, {});
 
   const auto finish = [this, transaction, plan](http::Responder& kept, const Outcome& outcome) {
-    if (outcome.applied()) return answerResults(api_, kept, plan, outcome.index);
+    if (outcome.applied()) return respondToTransaction(api_, kept, plan, outcome.index);
     // The next plan shows whether a condition of the client has failed, or one that guards a read.
     if (outcome.code == OutcomeCode::VersionConflict) return begin(kept, transaction);
     if (outcome.code == OutcomeCode::UpgradeNeeded) fail(outcome.message);
     const ConsulChange& refused = plan->command.changes.at(outcome.version);
-    answerRolledBack(
+    respondRolledBack(
         kept, {plan->operationOf.at(outcome.version), reasonOf(refused, outcome, *api_.reader.state())});
   };
   if (plan->locks)

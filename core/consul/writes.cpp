@@ -5,7 +5,7 @@
 namespace clusterkit::consul {
 
 facade::WriteOptions optionsFor(const http::Call& call) {
-  return {answerDeadline(), std::nullopt, std::string(call.by)};
+  return {responseDeadline(), std::nullopt, std::string(call.by)};
 }
 
 void propose(const facade::Cluster& api, http::Call& call, CommandBody command, Respond respond) {

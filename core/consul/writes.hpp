@@ -12,9 +12,9 @@ namespace clusterkit::consul {
 
 // The timeout of a write. Clients wait slightly longer, and some treat a node that does not respond as
 // broken.
-inline constexpr std::chrono::seconds kAnswerTime{3};
+inline constexpr std::chrono::seconds kResponseTime{3};
 
-inline MonotonicTime answerDeadline() { return std::chrono::steady_clock::now() + kAnswerTime; }
+inline MonotonicTime responseDeadline() { return std::chrono::steady_clock::now() + kResponseTime; }
 facade::WriteOptions optionsFor(const http::Call& call);
 
 using Respond = std::function<http::Response(const Outcome&)>;
@@ -29,9 +29,10 @@ void proposeLocks(const facade::Cluster& api, http::Call& call, CommandBody comm
 // compare it.
 template <class T>
 facade::Callback<T> whenNotFound(facade::Callback<T> done, std::function<std::string()> words) {
-  return [done = std::move(done), words = std::move(words)](facade::Answer<T> answer) {
-    if (!answer && answer.failure().kind == facade::FailureKind::NotFound) answer.failure().message = words();
-    done(std::move(answer));
+  return [done = std::move(done), words = std::move(words)](facade::Answer<T> response) {
+    if (!response && response.failure().kind == facade::FailureKind::NotFound)
+      response.failure().message = words();
+    done(std::move(response));
   };
 }
 

@@ -21,8 +21,11 @@ bool hasChangedSince(const ClusterState& state, const FinishedRebalance& last) {
                        node.spec.weight > 0 && !state.partitions->ownsAny(member);
     const bool drained = node.drainRequested &&
                          !(plan.trigger == RebalanceTrigger::NodeLeave && plan.triggerNode == node.spec.id);
-    if (wentAway || isNew || drained) return true;
+    const bool exits = node.leaving && isLive(node.status) && state.partitions->ownsAny(member);
+    if (wentAway || isNew || drained || exits) return true;
   }
+  for (const auto& entry : state.departed)
+    if (entry.value.removedAt > plan.plan) return state.health.partitionsUnderReplicated > 0;
   return false;
 }
 

@@ -11,10 +11,10 @@ LogIndex lastPinOf(const ClusterState& state);
 // Returns true if there is a reason to rebalance that the cancellation of `last` did not cover. A leader that
 // has not seen the cancellation itself asks this.
 //
-// One reason is that settings or pins have changed since `last` began. The others are a node that has gone
-// away since `last` finished, one that has arrived since and owns nothing, and one that is being drained
-// although `last` was not its drain. In those cases the previous leader, and not an operator, may have
-// cancelled the plan.
+// Some reasons date from the start of `last`: settings or pins have changed, or a removal has left copies
+// missing. The others are a node that has gone away since `last` finished, one that has arrived since and
+// owns nothing, one that is about to exit, and one that is being drained although `last` was not its drain.
+// In those cases the previous leader, and not an operator, may have cancelled the plan.
 bool hasChangedSince(const ClusterState& state, const FinishedRebalance& last);
 
 }  // namespace clusterkit

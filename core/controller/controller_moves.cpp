@@ -35,11 +35,11 @@ bool Controller::restsWithTheSilent(PartitionId partition) const {
   const bool given = std::any_of(present.begin(), present.end(), [&](MemberId member) {
     return state_.isLiveMember(member) && std::find(target.begin(), target.end(), member) == target.end();
   });
-  const auto answers = [&](MemberId member) {
+  const auto responds = [&](MemberId member) {
     const auto seen = detector_.lastSeen(member);
     return member == self_.member || (seen && *seen >= planSeenAt_);
   };
-  return given && std::none_of(target.begin(), target.end(), answers);
+  return given && std::none_of(target.begin(), target.end(), responds);
 }
 
 }  // namespace clusterkit

@@ -66,9 +66,7 @@ bool Controller::awaitsRestart(const NodeRecord& node, Now now) const {
 
 // New owners may still be copying from a drained node. A node that stops or is gone cannot wait for them.
 bool Controller::awaitsHooks(const NodeRecord& node) const {
-  const Verdict verdict = seen(node);
-  return rebalancer_.pace().behind && !node.leaving && verdict != Verdict::Suspect &&
-         verdict != Verdict::Down;
+  return rebalancer_.pace().behind && !node.leaving && seen(node) != Verdict::Down;
 }
 
 bool Controller::awaitsDown() const { return !downLanes_.empty(); }
@@ -103,6 +101,7 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
       return std::nullopt;
     case NodeStatus::Draining:
       if (hasLeft(node) && !awaitsHooks(node)) return become(NodeStatus::Left);
+      if (hasLeft(node)) return std::nullopt;
       [[fallthrough]];
     case NodeStatus::Active:
       if (verdict == Verdict::Suspect) return become(NodeStatus::Suspect);

@@ -243,7 +243,9 @@ void LeaderDuties::tick() {
   if (!view || !sinks_) return;
   sinks_->poll(probesRarely_);
   sinks_->update();
-  if (sinks_) controller_.onSinkPace(sinks_->pace());
+  if (!sinks_) return;
+  controller_.onSinkPace(sinks_->pace());
+  if (const auto again = sinks_->pollCopiers()) nextTick_.startNoLaterThan(*again);
   carryOut(controller_.onTick(now()));
   if (!controller_.leads()) return;
   const MonotonicTime present = parts_.loop.now();

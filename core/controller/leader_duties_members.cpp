@@ -97,13 +97,13 @@ MemberId LeaderDuties::successor() {
   return view ? preferredSuccessor(*view, parts_.coordinator.current()) : MemberId();
 }
 
-void LeaderDuties::removeAfterRollCall(const RemoveDuty& duty, MonotonicTime deadline, DutyAnswer answer) {
+void LeaderDuties::removeAfterRollCall(const RemoveDuty& duty, MonotonicTime deadline, DutyAnswer respond) {
   const NodeRecord* node = parts_.coordinator.current().findNode(duty.node);
   const std::vector<MemberId> voters = parts_.coordinator.membership()->all(MemberKind::Voter);
   if (node == nullptr || std::ranges::count(voters, node->spec.member) == 0)
-    return admission_.remove(duty, deadline, std::move(answer));
+    return admission_.remove(duty, deadline, std::move(respond));
   rollCall_.afterTestWrite(membersOtherThan(members_, node->spec.member),
-                           [this, duty, deadline, a = std::move(answer)](bool) mutable {
+                           [this, duty, deadline, a = std::move(respond)](bool) mutable {
                              if (!controller_.leads())
                                return a(Failure{Status::NotLeader, "leadership changed"});
                              admission_.remove(duty, deadline, std::move(a));
@@ -111,18 +111,18 @@ void LeaderDuties::removeAfterRollCall(const RemoveDuty& duty, MonotonicTime dea
 }
 
 // Without a target there is no roll call, because that transfer may be the remedy for writes that hang.
-void LeaderDuties::transferAfterRollCall(const TransferDuty& duty, DutyAnswer answer) {
+void LeaderDuties::transferAfterRollCall(const TransferDuty& duty, DutyAnswer respond) {
   const NodeRecord* node = parts_.coordinator.current().findNode(duty.node);
   if (node == nullptr || parts_.consensus.quorumOutside())
-    return admission_.transfer(duty, std::move(answer));
-  rollCall_.afterTestWrite({node->spec.member}, [this, duty, a = std::move(answer)](bool) mutable {
+    return admission_.transfer(duty, std::move(respond));
+  rollCall_.afterTestWrite({node->spec.member}, [this, duty, a = std::move(respond)](bool) mutable {
     if (!controller_.leads()) return a(Failure{Status::NotLeader, "leadership changed"});
     admission_.transfer(duty, std::move(a));
   });
 }
 
 // Only a permission needs a roll call. So a caller that waits for one causes no writes meanwhile.
-void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer answer) {
+void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer respond) {
   const auto evaluate = [this, id = duty.node](bool writesComplete) -> Result<DutyResult> {
     if (!controller_.leads() || !lookAtConsensus()) return Failure{Status::NotLeader, "leadership changed"};
     const NodeRecord* node = parts_.coordinator.current().findNode(id);
@@ -133,11 +133,11 @@ void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer answer) {
     return result;
   };
   Result<DutyResult> first = evaluate(true);
-  if (!permitsStop(first)) return answer(std::move(first));
+  if (!permitsStop(first)) return respond(std::move(first));
   const MemberId member = parts_.coordinator.current().findNode(duty.node)->spec.member;
   rollCall_.afterTestWrite(
       membersOtherThan(members_, member),
-      [this, evaluate, member, a = std::move(answer)](bool completed) mutable {
+      [this, evaluate, member, a = std::move(respond)](bool completed) mutable {
         Result<DutyResult> second = evaluate(completed);
         if (permitsStop(second) && member == parts_.coordinator.self() && !parts_.consensus.quorumOutside())
           confirmOwnStop(std::move(second.value()), std::move(a));
@@ -147,14 +147,14 @@ void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer answer) {
 }
 
 // The other voters must elect a leader over links that carry nothing now.
-void LeaderDuties::confirmOwnStop(DutyResult permission, DutyAnswer answer) {
+void LeaderDuties::confirmOwnStop(DutyResult permission, DutyAnswer respond) {
   std::vector<MemberId> voters = parts_.coordinator.membership()->all(MemberKind::Voter);
   const std::size_t others = voters.size() / 2;
   std::erase_if(voters, [this](MemberId voter) {
     return voter == parts_.coordinator.self() || writeWatch_.fails(voter);
   });
   linkSurvey_.run(voters, others, std::min(2 * probeTimeout_, kProposalLimit / 2),
-                  [result = std::move(permission), a = std::move(answer)](bool connected) mutable {
+                  [result = std::move(permission), a = std::move(respond)](bool connected) mutable {
                     if (!connected)
                       result.stop = StopVerdict{
                           false, false, "the other voters do not reach each other; check the network"};

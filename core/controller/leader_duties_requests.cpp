@@ -26,54 +26,54 @@ bool needsCurrentState(const Duty& duty) {
 
 }  // namespace
 
-void LeaderDuties::handle(const Duty& duty, MonotonicTime deadline, DutyAnswer answer) {
+void LeaderDuties::handle(const Duty& duty, MonotonicTime deadline, DutyAnswer respond) {
   if (!controller_.leads()) {
-    parts_.loop.post([a = std::move(answer)]() mutable {
+    parts_.loop.post([a = std::move(respond)]() mutable {
       a(Failure{Status::Unavailable, "the leader has just been elected"});
     });
     return;
   }
-  if (!needsCurrentState(duty) && !dispatch(duty, deadline, answer)) return;
-  dispatchAfterBarrier(duty, deadline, std::move(answer));
+  if (!needsCurrentState(duty) && !dispatch(duty, deadline, respond)) return;
+  dispatchAfterBarrier(duty, deadline, std::move(respond));
 }
 
 // This node may lack a write that another node has acknowledged, or may have been deposed. After the barrier
 // it has applied every write from before the request, so what it decides then is linearizable.
-void LeaderDuties::dispatchAfterBarrier(Duty duty, MonotonicTime deadline, DutyAnswer answer) {
+void LeaderDuties::dispatchAfterBarrier(Duty duty, MonotonicTime deadline, DutyAnswer respond) {
   parts_.coordinator.readBarrier(
       deadline, [this, alive = lifetime_.watch(), term = term_, duty = std::move(duty), deadline,
-                 a = std::move(answer)](const Result<LogIndex>& barrier) mutable {
+                 a = std::move(respond)](const Result<LogIndex>& barrier) mutable {
         if (alive.expired() || term_ != term || !barrier)
           return a(Failure{Status::NotLeader, "leadership was lost meanwhile"});
         if (LocalRefusal refusal = dispatch(duty, deadline, a)) a(*std::move(refusal));
       });
 }
 
-LocalRefusal LeaderDuties::dispatch(const Duty& duty, MonotonicTime deadline, DutyAnswer& answer) {
+LocalRefusal LeaderDuties::dispatch(const Duty& duty, MonotonicTime deadline, DutyAnswer& respond) {
   if (const auto* renewal = std::get_if<RenewSessionDuty>(&duty))
-    return leases_->sessions.renew(*renewal, deadline, answer);
+    return leases_->sessions.renew(*renewal, deadline, respond);
   if (const auto* lock = std::get_if<AcquireLockDuty>(&duty))
-    return leases_->sessions.acquire(*lock, deadline, answer);
+    return leases_->sessions.acquire(*lock, deadline, respond);
   if (const auto* worker = std::get_if<RenewWorkerDuty>(&duty))
-    return leases_->groups.renew(*worker, deadline, answer);
+    return leases_->groups.renew(*worker, deadline, respond);
   if (const auto* join = std::get_if<JoinDuty>(&duty))
-    admission_.join(*join, deadline, std::move(answer));
+    admission_.join(*join, deadline, std::move(respond));
   else if (const auto* announcement = std::get_if<AnnounceDuty>(&duty))
-    admission_.announce(*announcement, deadline, std::move(answer));
+    admission_.announce(*announcement, deadline, std::move(respond));
   else if (const auto* removal = std::get_if<RemoveDuty>(&duty))
-    removeAfterRollCall(*removal, deadline, std::move(answer));
+    removeAfterRollCall(*removal, deadline, std::move(respond));
   else if (const auto* stop = std::get_if<StopCheckDuty>(&duty))
-    checkStop(*stop, std::move(answer));
+    checkStop(*stop, std::move(respond));
   else if (const auto* transfer = std::get_if<TransferDuty>(&duty))
-    transferAfterRollCall(*transfer, std::move(answer));
+    transferAfterRollCall(*transfer, std::move(respond));
   else if (const auto* rebalance = std::get_if<RebalanceDuty>(&duty))
-    startRebalance(*rebalance, std::move(answer));
+    startRebalance(*rebalance, std::move(respond));
   else if (const auto* finish = std::get_if<FinishUpgradeDuty>(&duty))
-    admission_.finishUpgrade(*finish, deadline, std::move(answer));
+    admission_.finishUpgrade(*finish, deadline, std::move(respond));
   else if (const auto* loads = std::get_if<GroupLoadsDuty>(&duty))
-    leases_->groups.respondWithLoads(*loads, std::move(answer));
+    leases_->groups.respondWithLoads(*loads, std::move(respond));
   else
-    preview(std::move(answer));
+    preview(std::move(respond));
   return std::nullopt;
 }
 
@@ -96,25 +96,25 @@ std::optional<Result<DutyResult>> LeaderDuties::answerWithoutPlan(
   return std::nullopt;
 }
 
-void LeaderDuties::startRebalance(const RebalanceDuty& duty, DutyAnswer answer) {
+void LeaderDuties::startRebalance(const RebalanceDuty& duty, DutyAnswer respond) {
   CommandRequest request{idempotencyOf(duty, "rebalance"), duty.by};
   if (auto known = answerWithoutPlan(request.idempotency))
-    return parts_.loop.post([a = std::move(answer), r = *std::move(known)]() mutable { a(std::move(r)); });
-  if (manual_) return manual_->waiting.push_back(std::move(answer));
-  dryRun(std::move(answer),
+    return parts_.loop.post([a = std::move(respond), r = *std::move(known)]() mutable { a(std::move(r)); });
+  if (manual_) return manual_->waiting.push_back(std::move(respond));
+  dryRun(std::move(respond),
          [this, request = std::move(request)](const SharedPlan& plan, DutyAnswer a) mutable {
            beginManual(std::move(request), *plan, std::move(a));
          });
 }
 
 // While the plan was computed, another rebalance may have started or the plan's input may have changed.
-void LeaderDuties::beginManual(CommandRequest request, const RebalancePlan& plan, DutyAnswer answer) {
-  if (auto known = answerWithoutPlan(request.idempotency)) return answer(*std::move(known));
+void LeaderDuties::beginManual(CommandRequest request, const RebalancePlan& plan, DutyAnswer respond) {
+  if (auto known = answerWithoutPlan(request.idempotency)) return respond(*std::move(known));
   if (!manual_) {
     if (!canMoveAny(parts_.coordinator.current(), plan))
-      return answer(Failure{Status::Conflict, "nothing to move"});
+      return respond(Failure{Status::Conflict, "nothing to move"});
     if (!planner_.find(controller_.planInput(now())))
-      return dryRun(std::move(answer),
+      return dryRun(std::move(respond),
                     [this, request = std::move(request)](const SharedPlan& newer, DutyAnswer a) mutable {
                       beginManual(std::move(request), *newer, std::move(a));
                     });
@@ -122,14 +122,14 @@ void LeaderDuties::beginManual(CommandRequest request, const RebalancePlan& plan
     controller_.requestRebalance();
     wake();
   }
-  manual_->waiting.push_back(std::move(answer));
+  manual_->waiting.push_back(std::move(respond));
 }
 
 void LeaderDuties::endManual(const Result<DutyResult>& result) {
   if (!manual_) return;
   std::vector<DutyAnswer> waiting = std::move(manual_->waiting);
   manual_.reset();
-  for (DutyAnswer& answer : waiting) answer(result);
+  for (DutyAnswer& respond : waiting) respond(result);
 }
 
 void LeaderDuties::preview(DutyAnswer answer) {
@@ -143,12 +143,12 @@ void LeaderDuties::preview(DutyAnswer answer) {
   });
 }
 
-void LeaderDuties::dryRun(DutyAnswer answer, UniqueFunction<void(const SharedPlan&, DutyAnswer)> then) {
+void LeaderDuties::dryRun(DutyAnswer respond, UniqueFunction<void(const SharedPlan&, DutyAnswer)> then) {
   if (planner_.waiting() >= kMaxWaiting)
-    return parts_.loop.post([a = std::move(answer)]() mutable {
+    return parts_.loop.post([a = std::move(respond)]() mutable {
       a(Failure{Status::Unavailable, "too many requests are waiting for a rebalance plan"});
     });
-  planner_.get(controller_.planInput(now()), [this, term = term_, a = std::move(answer),
+  planner_.get(controller_.planInput(now()), [this, term = term_, a = std::move(respond),
                                               then = std::move(then)](const SharedPlan& plan) mutable {
     if (term_ != term) return a(Failure{Status::NotLeader, "leadership changed"});
     then(plan, std::move(a));

@@ -54,7 +54,7 @@ void LeaderGroups::onState(const ClusterState& state, ClusterObserver::Events ev
 }
 
 // Most requests only renew, and write nothing to the log.
-LocalRefusal LeaderGroups::renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer& answer) {
+LocalRefusal LeaderGroups::renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer& respond) {
   const ClusterState& state = coordinator_.current();
   if (auto refusal = whyNotReport(state, duty.report)) return resultWith(*std::move(refusal));
   if (const WorkerRecord* worker = findRun(state, duty.report)) {
@@ -66,15 +66,15 @@ LocalRefusal LeaderGroups::renew(const RenewWorkerDuty& duty, MonotonicTime dead
     return resultWith(runIsOver(duty.report, "has left with this run: join with another one"));
   }
   if (isNews(state, forTheLog(state, duty.report)))
-    report(duty, deadline, std::move(answer));
+    report(duty, deadline, std::move(respond));
   else
-    confirm(duty.report, deadline, std::move(answer));
+    confirm(duty.report, deadline, std::move(respond));
   return std::nullopt;
 }
 
 // A worker that has a lease keeps it even if the log accepts no writes, for example on full disks. The worker
 // then repeats its report.
-void LeaderGroups::report(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer) {
+void LeaderGroups::report(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer respond) {
   const WorkerRecord* worker = findRun(coordinator_.current(), duty.report);
   const bool hasLease = worker != nullptr && leases_.renew(*worker, loop_.now());
   const MonotonicTime limit =
@@ -83,7 +83,7 @@ void LeaderGroups::report(const RenewWorkerDuty& duty, MonotonicTime deadline, D
   planner_.onReport(command, loop_.now());
   coordinator_.propose(
       std::move(command), {{}, duty.by}, limit,
-      [this, alive = lifetime_.watch(), hasLease, deadline, a = std::move(answer),
+      [this, alive = lifetime_.watch(), hasLease, deadline, a = std::move(respond),
        run = ReportWorker{duty.report.group, duty.report.worker, duty.report.run}](
           const WriteResult& result) mutable {
         if (alive.expired()) return a(deposed());
@@ -98,12 +98,12 @@ void LeaderGroups::report(const RenewWorkerDuty& duty, MonotonicTime deadline, D
 
 // The lease counts from now, and a majority must confirm afterwards that this node still leads. So any newer
 // leader starts the worker's full TTL later than now.
-void LeaderGroups::confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer answer) {
+void LeaderGroups::confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer respond) {
   const WorkerRecord* worker = findRun(coordinator_.current(), report);
   const bool renewed =
       worker != nullptr && worker->status != WorkerStatus::Evicted && leases_.renew(*worker, loop_.now());
   ReadHandler confirmed =
-      [this, alive = lifetime_.watch(), renewed, a = std::move(answer),
+      [this, alive = lifetime_.watch(), renewed, a = std::move(respond),
        run = ReportWorker{report.group, report.worker, report.run}](const Result<LogIndex>& barrier) mutable {
         if (alive.expired() || !barrier) return a(deposed());
         a(resultOfRenewal(run, renewed));
@@ -129,7 +129,7 @@ Result<DutyResult> LeaderGroups::resultOfRenewal(const ReportWorker& run, bool r
   return resultWith({OutcomeCode::Applied, worker->version, 0, {}});
 }
 
-void LeaderGroups::respondWithLoads(const GroupLoadsDuty& duty, DutyAnswer answer) {
+void LeaderGroups::respondWithLoads(const GroupLoadsDuty& duty, DutyAnswer respond) {
   const ClusterState& state = coordinator_.current();
   DutyResult result;
   result.index = state.appliedIndex;
@@ -137,7 +137,7 @@ void LeaderGroups::respondWithLoads(const GroupLoadsDuty& duty, DutyAnswer answe
     state.forEachPartition(duty.group, [&](const GroupPartition& one) {
       if (const auto load = loads->find(one.name)) result.loads.push_back(PartitionLoad::of(one.name, *load));
     });
-  loop_.post([a = std::move(answer), r = std::move(result)]() mutable { a(std::move(r)); });
+  loop_.post([a = std::move(respond), r = std::move(result)]() mutable { a(std::move(r)); });
 }
 
 // A single node that has restarted may run on an old copy of its data. Only the running workers can tell, so

@@ -22,19 +22,19 @@ class LeaderGroups final : private ExpirySource {
 
   // Updates leases and plans. Call it after every applied batch of entries.
   void onState(const ClusterState& state, ClusterObserver::Events events);
-  // Commits the worker's report if it changes anything, and renews the lease. It responds through `answer`
+  // Commits the worker's report if it changes anything, and renews the lease. It responds through `respond`
   // once a majority has confirmed this node's leadership. The response fails with NotLeader if that was not
   // confirmed, and with Unavailable if the lease has expired but its end is not committed yet.
   //
-  // Returns a refusal instead, and leaves `answer` alone, if the state rejects the report or the run has just
-  // left.
-  LocalRefusal renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
+  // Returns a refusal instead, and leaves `respond` alone, if the state rejects the report or the run has
+  // just left.
+  LocalRefusal renew(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer& respond);
   // Responds in a later task with the known loads of the group's partitions. An unknown group has none.
-  void respondWithLoads(const GroupLoadsDuty& duty, DutyAnswer answer);
+  void respondWithLoads(const GroupLoadsDuty& duty, DutyAnswer respond);
 
  private:
-  void report(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer answer);
-  void confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer answer);
+  void report(const RenewWorkerDuty& duty, MonotonicTime deadline, DutyAnswer respond);
+  void confirm(const ReportWorker& report, MonotonicTime deadline, DutyAnswer respond);
   Result<DutyResult> resultOfRenewal(const ReportWorker& run, bool renewed) const;
   MonotonicTime nextExpiry() const override { return leases_.nextExpiry(); }
   MonotonicTime nextOtherWork() const override;

@@ -128,7 +128,8 @@ void LeaderSessions::end(const std::string& id) {
 
 // The TTL counts from now, and a majority must confirm afterwards that this node still leads. So any newer
 // leader starts the session's full TTL later than now.
-LocalRefusal LeaderSessions::renew(const RenewSessionDuty& duty, MonotonicTime deadline, DutyAnswer& answer) {
+LocalRefusal LeaderSessions::renew(const RenewSessionDuty& duty, MonotonicTime deadline,
+                                   DutyAnswer& respond) {
   if (coordinator_.current().sessions.find(duty.session) == nullptr) return noSuchSession(duty.session);
   // Until its end is committed, a new leader could still keep the session. The requesting node retries.
   if (!keeper_.renew(coordinator_.current(), duty.session, loop_.now()))
@@ -136,7 +137,7 @@ LocalRefusal LeaderSessions::renew(const RenewSessionDuty& duty, MonotonicTime d
                    "session " + duty.session + " has expired, and its end is not committed yet"};
   proposer_.schedule();
   coordinator_.readBarrier(deadline, [this, alive = lifetime_.watch(), id = duty.session,
-                                      a = std::move(answer)](const Result<LogIndex>& confirmed) mutable {
+                                      a = std::move(respond)](const Result<LogIndex>& confirmed) mutable {
     if (alive.expired() || !confirmed) return a(Failure{Status::NotLeader, "leadership was lost meanwhile"});
     if (coordinator_.current().sessions.find(id) == nullptr) return a(noSuchSession(id));
     DutyResult result;
@@ -171,7 +172,7 @@ std::optional<Outcome> LeaderSessions::whyNotNow(const CommandBody& body) const 
 }
 
 LocalRefusal LeaderSessions::acquire(const AcquireLockDuty& duty, MonotonicTime deadline,
-                                     DutyAnswer& answer) {
+                                     DutyAnswer& respond) {
   Result<Command> read = parseLockCommand(duty.command);
   if (!read) return read.failure();
   Command& command = read.value();
@@ -180,11 +181,11 @@ LocalRefusal LeaderSessions::acquire(const AcquireLockDuty& duty, MonotonicTime 
   const bool repeated = command.idempotency && state.idempotency.find(command.idempotency->key) != nullptr;
   if (auto refusal = repeated ? std::nullopt : whyNotNow(command.body))
     return dutyResultOf({WriteResult::Fate::Applied, *std::move(refusal), Status::Ok, {}}, state.facts->id);
-  auto answered = [cluster = state.facts->id, a = std::move(answer)](const WriteResult& result) mutable {
+  auto responded = [cluster = state.facts->id, a = std::move(respond)](const WriteResult& result) mutable {
     a(dutyResultOf(result, cluster));
   };
   coordinator_.propose(std::move(command.body), {std::move(command.idempotency), std::move(command.by)},
-                       deadline, std::move(answered), Route::HereOnly);
+                       deadline, std::move(responded), Route::HereOnly);
   return std::nullopt;
 }
 

@@ -25,19 +25,19 @@ class LeaderSessions final : private ExpirySource {
 
   // Adjusts the timer. Call it after each SessionKeeper::onState().
   void onKeeperChanged() { proposer_.schedule(); }
-  // Restarts the session's TTL, and responds through `answer` once a majority has confirmed this node's
+  // Restarts the session's TTL, and responds through `respond` once a majority has confirmed this node's
   // leadership. The response fails with NotLeader if that was not confirmed, and with NotFound if the session
   // has ended meanwhile.
   //
-  // Returns a refusal instead, and leaves `answer` alone, if the session does not exist (NotFound) or has
+  // Returns a refusal instead, and leaves `respond` alone, if the session does not exist (NotFound) or has
   // expired without its end being committed yet (Unavailable).
-  LocalRefusal renew(const RenewSessionDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
-  // Proposes the request's command, and responds through `answer` with its outcome.
+  LocalRefusal renew(const RenewSessionDuty& duty, MonotonicTime deadline, DutyAnswer& respond);
+  // Proposes the request's command, and responds through `respond` with its outcome.
   //
-  // Returns a refusal instead, and leaves `answer` alone, if the command is malformed (Invalid) or a lock
+  // Returns a refusal instead, and leaves `respond` alone, if the command is malformed (Invalid) or a lock
   // cannot be granted now: the state forbids it, it is in a lock delay or in the wait after a restore, or too
   // many lock delays are running.
-  LocalRefusal acquire(const AcquireLockDuty& duty, MonotonicTime deadline, DutyAnswer& answer);
+  LocalRefusal acquire(const AcquireLockDuty& duty, MonotonicTime deadline, DutyAnswer& respond);
 
  private:
   std::optional<Outcome> whyNotNow(const CommandBody& body) const;

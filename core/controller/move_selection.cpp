@@ -81,7 +81,7 @@ std::vector<MemberId> runningCopies(const ClusterState& state, PartitionId parti
   Owners busy = target;
   std::erase_if(busy, [&](MemberId member) { return copies.isWhole(member) || !copies.takesWrites(member); });
   // A node whose hooks have not started reads nothing, and must not hold up the moves to other nodes.
-  if (std::ranges::any_of(busy, [&state](MemberId member) { return storeAnswers(state, member); }))
+  if (std::ranges::any_of(busy, [&state](MemberId member) { return applicationResponds(state, member); }))
     busy.push_back(copies.source());
   return busy;
 }
@@ -178,9 +178,10 @@ std::uint32_t EntryLimit::trim(std::vector<OwnerChange>& changes) const {
 }
 
 MoveSelection::Choice MoveSelection::next(const ClusterState& state, std::uint32_t maxMoves,
-                                          std::size_t limit) {
+                                          const SinkPace& pace) {
   const auto& pending = state.pendingMoves;
-  if (unseen_ == 0 || limit == 0) return {};
+  if (std::exchange(ordersVersion_, pace.ordersVersion) != pace.ordersVersion) observe(state);
+  if (unseen_ == 0 || pace.maxMoves == 0) return {};
   Business business(movesPerNode(state, maxMoves));
   const bool hooks = usesHooks(state), waits = waitsForOwners(state);
   if (hooks)
@@ -191,7 +192,7 @@ MoveSelection::Choice MoveSelection::next(const ClusterState& state, std::uint32
                                  : participantsOf(state, entry.value.partition, entry.value.target));
   const std::size_t examined = std::min(pending.size(), kMaxMovesExamined);
   auto at = examined == pending.size() ? pending.begin() : pending.from(BigEndianKey(from_));
-  const std::size_t wanted = std::min(limit, movesPerEntry(state));
+  const std::size_t wanted = std::min(pace.maxMoves, movesPerEntry(state));
   Choice choice;
   for (std::size_t i = 0; i < examined; ++i, ++at) {
     if (!at) at = pending.begin();
@@ -200,6 +201,7 @@ MoveSelection::Choice MoveSelection::next(const ClusterState& state, std::uint32
     if (readiness == Readiness::Never) return {{}, true};
     if (readiness == Readiness::Wait || choice.moves.size() >= wanted) continue;
     if (waits && conditionOf(state, partition) == PartitionCondition::Offline) continue;
+    if (pace.orders && pace.orders->copyingSource(state, at->value)) continue;
     const auto participants =
         hooks ? newCopies(state, partition, owners) : participantsOf(state, partition, owners);
     if (!business.allows(participants)) continue;

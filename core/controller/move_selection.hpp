@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cluster/model/state.hpp"
+#include "controller/probes/sink_pacer.hpp"
 #include "placement/plan_rebalance.hpp"
 
 namespace clusterkit {
@@ -49,15 +50,16 @@ class MoveSelection {
 
   // Call it for every new state.
   void observe(const ClusterState& state) { unseen_ = state.pendingMoves.size(); }
-  // Returns at most `limit` pending moves that can begin while no node has more than `maxMoves` moves in
-  // progress.
-  Choice next(const ClusterState& state, std::uint32_t maxMoves, std::size_t limit);
+  // Returns pending moves that `pace` allows, and that can begin while no node has more than `maxMoves` moves
+  // in progress.
+  Choice next(const ClusterState& state, std::uint32_t maxMoves, const SinkPace& pace);
   // Returns true if next() may find a move even though the state is the same.
   bool hasUnseen() const { return unseen_ > 0; }
 
  private:
   PartitionId from_;
   std::size_t unseen_ = 0;
+  std::uint64_t ordersVersion_ = 0;
 };
 
 }  // namespace clusterkit

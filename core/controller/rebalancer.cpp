@@ -1,6 +1,7 @@
 #include "controller/rebalancer.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <set>
 #include <unordered_map>
@@ -8,6 +9,7 @@
 
 #include "controller/cancellation.hpp"
 #include "controller/first_policy.hpp"
+#include "controller/left_behind_moves.hpp"
 
 namespace clusterkit {
 
@@ -99,6 +101,22 @@ class NothingToCopy {
   std::vector<bool> waits_;
 };
 
+// Returns whether a node has failed, was removed or is about to exit, and only a new plan can replace its copies.
+// `isOutdated` says that the nodes have changed since the running plan was made.
+bool needsRepairPlan(const ClusterState& state, const Rebalance& running, bool isOutdated,
+                     const std::function<bool(MemberId)>& isLost) {
+  for (const auto& entry : state.nodes) {
+    const MemberId member = entry.value->spec.member;
+    // The last old owner of a partition is released only by the plan after the one that has moved it.
+    const bool exits = entry.value->leaving && isLive(entry.value->status);
+    const bool isDue = exits ? isOutdated || running.partitionsMoved > 0 : isOutdated && isLost(member);
+    if (isDue && state.partitions->ownsAny(member)) return true;
+  }
+  for (const auto& entry : state.departed)
+    if (entry.value.removedAt > running.plan) return state.health.partitionsUnderReplicated > 0;
+  return false;
+}
+
 RebalancePlan withoutOwnedOnlyBy(const std::set<MemberId>& nodes, RebalancePlan plan) {
   std::erase_if(plan.moves, [&nodes](const Move& move) {
     return !move.from.empty() &&
@@ -112,13 +130,17 @@ RebalancePlan withoutOwnedOnlyBy(const std::set<MemberId>& nodes, RebalancePlan 
 RebalancePlan withoutWaiting(const ClusterState& state, const RebalancePlan& plan) {
   RebalancePlan rest;
   std::ranges::remove_copy_if(plan.moves, std::back_inserter(rest.moves), NothingToCopy(state));
-  if (usesHooks(state))
-    for (Move& move : rest.moves) adaptToHooks(state, move);
+  if (!usesHooks(state)) return rest;
+  for (Move& move : rest.moves) adaptToHooks(state, move);
+  avoidLeftBehindData(state, rest);
   return rest;
 }
 
 bool canMoveAny(const ClusterState& state, const RebalancePlan& plan) {
-  return !std::ranges::all_of(plan.moves, NothingToCopy(state));
+  const NothingToCopy waits(state);
+  const bool hooks = usesHooks(state);
+  return !std::ranges::all_of(
+      plan.moves, [&](const Move& move) { return waits(move) || (hooks && waitsForAdoption(state, move)); });
 }
 
 // A node that is held back for flapping gets nothing new, but what only it has it must serve. One whose application fails
@@ -296,8 +318,17 @@ std::optional<CommandBody> Rebalancer::advance(const ClusterState& state, Monoto
   }
   if (!overdue.empty()) return FinishHandoffs{running.plan, std::move(overdue)};
   if (running.phase == RebalancePhase::Paused) return std::nullopt;
-  MoveSelection::Choice choice = selection_.next(state, policy_.maxMoves, pace_.maxMoves);
-  if (choice.obsolete || (hooks && choice.moves.empty() && isHeldUpByHooks(now))) {
+  MoveSelection::Choice choice = selection_.next(state, policy_.maxMoves, pace_);
+  const auto isLost = [&](MemberId member) {
+    return absences_.overdue(member, policy_.grace, now) ||
+           absences_.failsForLong(member, policy_.grace, now);
+  };
+  const bool awaitsCopies = pace_.orders && pace_.awaited && pace_.maxMoves > 0 && !selection_.hasUnseen();
+  const bool isInTheWay =
+      choice.moves.empty() &&
+      (hooks ? isHeldUpByHooks(now)
+             : awaitsCopies && needsRepairPlan(state, running, outdatedAt_.has_value(), isLost));
+  if (choice.obsolete || isInTheWay) {
     abandonedPlan_ = running.plan;
     return ControlRebalance{running.plan, ControlRebalance::Action::Cancel, hooks};
   }

@@ -30,7 +30,7 @@ namespace clusterkit {
 inline constexpr Duration kRetryDelay = std::chrono::milliseconds(250);
 
 // Removes the moves of partitions without an in-sync owner. They have nothing to copy, and would block all later plans.
-// With copy hooks, it applies adaptToHooks() to the others.
+// With copy hooks, it applies adaptToHooks() and avoidLeftBehindData() to the others.
 RebalancePlan withoutWaiting(const ClusterState& state, const RebalancePlan& plan);
 // Returns false if withoutWaiting() would leave no move.
 bool canMoveAny(const ClusterState& state, const RebalancePlan& plan);

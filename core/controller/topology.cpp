@@ -17,6 +17,7 @@ ClusterState topologyOf(const ClusterState& state) {
   out.unproven = state.unproven;
   out.pins = state.pins;
   out.copies = state.copies;
+  out.gatherings = state.gatherings;  // They change only together with the map.
   out.health = state.health;
   out.stores = state.stores;
   out.rebalance = state.rebalance;

@@ -26,6 +26,7 @@
 #include "host/loader/plugin_help.hpp"
 #include "host/loader/plugin_list.hpp"
 #include "host/loader/plugin_refused.hpp"
+#include "host/loader/plugin_spelling.hpp"
 #include "node/frontends/port_reservation.hpp"
 #include "node/launch.hpp"
 #include "node/settings_view.hpp"
@@ -39,7 +40,9 @@ namespace {
 constexpr std::uint64_t kFilesForChecks = 32 * 1024;  // as far as the hard limit has room for them
 
 ConfigSources sourcesOf(const CommandLine& line) {
-  return {line.config, line.assignments, processEnvironment(), std::filesystem::current_path()};
+  ConfigSources sources{line.config, line.assignments, processEnvironment(), std::filesystem::current_path()};
+  sources.pluginPath = line.pluginPath;
+  return sources;
 }
 
 // Reads the configuration again for a node that has run with `running`. A template that fails leaves an empty
@@ -107,15 +110,20 @@ int listPlugins(const CommandLine& line) {
   return 0;
 }
 
+// Returns the role and the name in "store.sqlite" or "store-sqlite".
+std::pair<std::string, std::string> roleAndNameIn(const std::string& text) {
+  if (const auto dot = text.find('.'); dot != std::string::npos)
+    return {text.substr(0, dot), text.substr(dot + 1)};
+  for (const char* role : {"consensus", "transport", "store", "sink"})
+    if (withoutRolePrefix(role, text) != text) return {role, text};
+  throw ConfigError("--plugin-help '" + text + "': expected KIND.ID, for example consensus.raft");
+}
+
 int helpOnPlugin(const CommandLine& line) {
-  const auto dot = line.pluginHelp.find('.');
-  if (dot == std::string::npos)
-    throw ConfigError("--plugin-help '" + line.pluginHelp +
-                      "': expected KIND.ID, for example consensus.raft");
+  const auto [role, plugin] = roleAndNameIn(line.pluginHelp);
   const PluginCatalog catalog = catalogOf(line);
   PluginLibraries libraries({});
-  std::cout << pluginHelp(
-      libraries.component(catalog, line.pluginHelp.substr(0, dot), line.pluginHelp.substr(dot + 1)));
+  std::cout << pluginHelp(libraries.component(catalog, role, pluginIdOf(catalog, role, plugin)));
   return 0;
 }
 

@@ -50,12 +50,12 @@ bool isLeftOver(const std::string& path) {
          !withAddress(::connect, unixSocket(SOCK_DGRAM, 0), path) && errno == ECONNREFUSED;
 }
 
-std::string responseTo(const facade::Answer<facade::ReloadView>& answer) {
-  if (!answer) {
-    const bool wrong = answer.failure().kind == facade::FailureKind::Invalid;
-    return std::to_string(wrong ? kExitConfiguration : kExitNotReloaded) + answer.failure().message;
+std::string responseTo(const facade::Answer<facade::ReloadView>& response) {
+  if (!response) {
+    const bool wrong = response.failure().kind == facade::FailureKind::Invalid;
+    return std::to_string(wrong ? kExitConfiguration : kExitNotReloaded) + response.failure().message;
   }
-  const std::vector<std::string>& problems = answer.value().problems;
+  const std::vector<std::string>& problems = response.value().problems;
   return problems.empty() ? "0" : std::to_string(kExitPlugin) + joined(problems);
 }
 

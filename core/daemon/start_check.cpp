@@ -26,6 +26,7 @@
 #include "node/running_node.hpp"
 #include "node/swap/consensus_check.hpp"
 #include "node/swap/former_plugins.hpp"
+#include "os/line_ends.hpp"
 #include "runtime/line_log.hpp"
 #include "tls/peer.hpp"
 
@@ -153,7 +154,7 @@ class TrialStart {
     return usable ? dataDir : fs::temp_directory_path();
   }
 
-  void onCopy(DataCopy& copy, DataCopy::Paths ofStore, DataFolder folder,
+  void onCopy(DataCopy& copy, DataCopy::Paths ofStore, DataFolder directory,
               const std::function<void(RunningNode&)>& use) try {
     Settings settings = settings_;
     settings.node.dataDir = copy.folder();
@@ -163,7 +164,7 @@ class TrialStart {
     for (std::size_t i = 0; i < settings.sinks.size(); ++i)
       copy.redirect(settings.sinks[i].section, chosen_.sinks[i].options, DataCopy::Paths::Inputs);
     NoLog log;
-    ChosenPlugins plugins = choosePlugins(settings, catalog_, libraries_, folder, {.trialStart = true});
+    ChosenPlugins plugins = choosePlugins(settings, catalog_, libraries_, directory, {.trialStart = true});
     RunningNode node(settings, std::move(plugins), log, [](int, const std::string&) {});
     use(node);
   } catch (const ConfigError& error) {
@@ -254,13 +255,27 @@ std::string noteOfLostStore(const Settings& settings) {
          " is empty or gone: the next start joins again by cluster.seeds, and does not bootstrap a cluster";
 }
 
+// The node starts with such a hook, so this is not an error.
+std::vector<std::string> notesOfHooks(const Settings& settings, const ChosenPlugins& chosen) {
+  std::vector<std::string> notes;
+  for (std::size_t i = 0; i < settings.sinks.size(); ++i) {
+    const CheckedOptions& options = chosen.sinks[i].options;
+    for (const ck_option& row : options.rows())
+      if (row.type == CK_TYPE_PATH && std::string_view(row.name) == "command" &&
+          hasWindowsLineEnds(options.text(row.name)))
+        notes.push_back("[sink." + settings.sinks[i].rules.name +
+                        "] command = " + inQuotes(options.text(row.name)) + ": " + kWindowsLineEnds);
+  }
+  return notes;
+}
+
 }  // namespace
 
 std::vector<std::string> checkStart(Settings settings, const PluginCatalog& catalog,
                                     PluginLibraries& libraries) {
   const ChosenPlugins chosen = choosePlugins(settings, catalog, libraries, DataFolder::LeaveAlone);
   TrialStart trial(settings, chosen, catalog, libraries);
-  std::vector<std::string> notes;
+  std::vector<std::string> notes = notesOfHooks(settings, chosen);
   const auto attempt = [&](const char* what, const auto& step) {
     try {
       step();

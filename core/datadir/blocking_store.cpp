@@ -26,12 +26,12 @@ void BlockingStore::updateAndNotify(F change) {
 // Runs `call` on the loop with a completion handler, and waits for the value that the handler receives.
 template <class T, class Call>
 T BlockingStore::await(Wait wait, Call call) {
-  const auto answer = std::make_shared<std::vector<T>>();
+  const auto response = std::make_shared<std::vector<T>>();
   host_.onLoop([&] {
-    call([this, answer](T value) { updateAndNotify([&] { answer->push_back(std::move(value)); }); });
+    call([this, response](T value) { updateAndNotify([&] { response->push_back(std::move(value)); }); });
   });
-  waitUntil([&] { return !answer->empty(); }, wait);
-  return std::move(answer->front());
+  waitUntil([&] { return !response->empty(); }, wait);
+  return std::move(response->front());
 }
 
 template <class T, class Call>

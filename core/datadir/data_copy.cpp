@@ -35,8 +35,8 @@ void removeAbandoned(const fs::path& dataDir) {
     if (isCopy(entry) && !makerRuns(entry)) fs::remove_all(entry);
 }
 
-bool isWithin(const fs::path& path, const fs::path& folder) {
-  const fs::path rest = path.lexically_normal().lexically_relative(folder.lexically_normal());
+bool isWithin(const fs::path& path, const fs::path& directory) {
+  const fs::path rest = path.lexically_normal().lexically_relative(directory.lexically_normal());
   return !rest.empty() && *rest.begin() != "..";
 }
 
@@ -71,9 +71,9 @@ DataCopy::DataCopy(const fs::path& dataDir, const fs::path& place) : original_(d
   if (::mkdtemp(pattern.data()) == nullptr)
     throw fs::filesystem_error("no directory for a copy", place, {errno, std::generic_category()});
   root_ = pattern;
-  folder_ = root_ / "data";
+  directory_ = root_ / "data";
   std::error_code error;
-  if (fs::create_directory(folder_, root_, error)) return;
+  if (fs::create_directory(directory_, root_, error)) return;
   ::rmdir(root_.c_str());
   throw fs::filesystem_error("no directory for a copy", place, error);
 }
@@ -100,7 +100,7 @@ void DataCopy::fill(const Filter& wanted) {
   if (!fs::is_directory(original_)) return;
   for (const fs::directory_entry& entry : fs::directory_iterator(original_)) {
     const std::string name = entry.path().filename().string();
-    if (!isOfTheHost(name) && (!wanted || wanted(name))) copy(entry.path(), folder_ / name);
+    if (!isOfTheHost(name) && (!wanted || wanted(name))) copy(entry.path(), directory_ / name);
   }
 }
 
@@ -111,7 +111,7 @@ fs::path DataCopy::standInFor(const fs::path& path, Paths paths) {
   if (there && paths == Paths::Inputs && fs::is_regular_file(path) && may(X_OK, path))
     return path;  // It is a program.
   if (isWithin(path, original_)) {
-    fs::path inside = folder_ / path.lexically_relative(original_.lexically_normal());
+    fs::path inside = directory_ / path.lexically_relative(original_.lexically_normal());
     if (fs::exists(inside) || (!there && (filled_ || !fs::exists(original_)))) return inside;
   }
   // The stand-in lacks the same directories as the original, so that the plugin runs into the same errors.
@@ -148,7 +148,7 @@ void DataCopy::redirect(ConfigSection& section, const CheckedOptions& options, P
 
 std::string DataCopy::ofOriginal(std::string text) const {
   for (const auto& [standIn, original] : standIns_) replaceAll(text, standIn.string(), original.string());
-  replaceAll(text, folder_.string(), original_.string());
+  replaceAll(text, directory_.string(), original_.string());
   return text;
 }
 

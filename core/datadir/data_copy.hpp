@@ -43,7 +43,7 @@ class DataCopy {
   void redirect(ConfigSection& section, const CheckedOptions& options, Paths paths);
 
   // Returns the directory that stands in for the data directory.
-  const std::filesystem::path& folder() const { return folder_; }
+  const std::filesystem::path& folder() const { return directory_; }
   // Replaces the paths of the copy in a message with the original paths.
   std::string ofOriginal(std::string text) const;
 
@@ -51,7 +51,7 @@ class DataCopy {
   std::filesystem::path standInFor(const std::filesystem::path& path, Paths paths);
   void copy(const std::filesystem::path& from, const std::filesystem::path& to) const;
 
-  std::filesystem::path original_, root_, folder_;
+  std::filesystem::path original_, root_, directory_;
   bool filled_ = false;
   // Each pair is a stand-in directory and its original.
   std::vector<std::pair<std::filesystem::path, std::filesystem::path>> standIns_;

@@ -94,9 +94,10 @@ FolderRecord decodeRecord(const JsonBody& json) {
 
 // The node's user must be able to read what root writes in its directory.
 std::optional<FileOwner> recordOwner(const fs::path& dataDir) {
-  struct stat folder {};
-  if (::geteuid() != 0 || ::stat(dataDir.c_str(), &folder) != 0 || folder.st_uid == 0) return std::nullopt;
-  return FileOwner{folder.st_uid, folder.st_gid};
+  struct stat directory {};
+  if (::geteuid() != 0 || ::stat(dataDir.c_str(), &directory) != 0 || directory.st_uid == 0)
+    return std::nullopt;
+  return FileOwner{directory.st_uid, directory.st_gid};
 }
 
 }  // namespace

@@ -46,11 +46,12 @@ bool holdsMoreThanTheHosts(const fs::path& dataDir) {
 }
 
 // Other stores may have a lock, a log and snapshots, too.
-bool isOfDefaultStore(const fs::path& folder, bool wanted) {
-  if (isVacant(folder) || !fs::is_directory(folder)) return false;
-  if (fs::exists(folder / "store.db") || fs::exists(folder / "high-water")) return true;
+bool isOfDefaultStore(const fs::path& directory, bool wanted) {
+  if (isVacant(directory) || !fs::is_directory(directory)) return false;
+  if (fs::exists(directory / "store.db") || fs::exists(directory / "high-water")) return true;
   const Ids lesser = {"lock", "log", "snapshots", "store.db-wal", "damaged.db", "lost+found"};
-  return wanted && std::ranges::all_of(fs::directory_iterator(folder), [&](const fs::directory_entry& entry) {
+  return wanted &&
+         std::ranges::all_of(fs::directory_iterator(directory), [&](const fs::directory_entry& entry) {
            const std::string name = entry.path().filename().string();
            return lesser.contains(name) || name.starts_with("high-water");
          });
@@ -111,7 +112,7 @@ FolderRecord traced(const fs::path& dataDir, const WantedPlugins& wanted, bool i
 
 bool isOfTheHost(const std::string& name) {
   return name == "plugins" || name == "dead-letters" || name == "sink-backlog" || name == "lost+found" ||
-         name == "service-ids" || name.starts_with("check-");
+         name == "sink-types" || name == "service-ids" || name.starts_with("check-");
 }
 
 KnownFolder recognize(const fs::path& dataDir, const WantedPlugins& wanted) try {

@@ -27,9 +27,9 @@ bool isNote(const fs::path& file) {
 }
 
 // Lists all entries except a bar and lost+found.
-std::vector<fs::path> dataIn(const fs::path& folder) {
+std::vector<fs::path> dataIn(const fs::path& directory) {
   std::vector<fs::path> found;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder)) {
+  for (const fs::directory_entry& entry : fs::directory_iterator(directory)) {
     const fs::path name = entry.path().filename();
     if (name != "lost+found" && !(name == "lock" && entry.is_directory())) found.push_back(entry.path());
   }
@@ -76,8 +76,8 @@ bool isVacant(const fs::path& place) {
   return fs::is_regular_file(place) ? isNote(place) : !fs::exists(fs::symlink_status(place));
 }
 
-std::optional<std::string> soleEntryOf(const fs::path& folder) {
-  const std::vector<fs::path> entries = dataIn(folder);
+std::optional<std::string> soleEntryOf(const fs::path& directory) {
+  const std::vector<fs::path> entries = dataIn(directory);
   return entries.size() == 1 ? std::optional(entries.front().filename().string()) : std::nullopt;
 }
 
@@ -117,19 +117,19 @@ void moveContents(const fs::path& place, const fs::path& target) {
   sync(place);
 }
 
-bool isBarred(const fs::path& folder) { return fs::is_directory(folder / "lock"); }
+bool isBarred(const fs::path& directory) { return fs::is_directory(directory / "lock"); }
 
-void bar(const fs::path& folder) {
-  if (isBarred(folder)) return;
-  fs::remove(folder / "lock");
-  fs::create_directories(folder / "lock");
-  writeNote(folder / "lock" / "README");
-  sync(folder);
-  sync(folder.parent_path());
+void bar(const fs::path& directory) {
+  if (isBarred(directory)) return;
+  fs::remove(directory / "lock");
+  fs::create_directories(directory / "lock");
+  writeNote(directory / "lock" / "README");
+  sync(directory);
+  sync(directory.parent_path());
 }
 
-void unbar(const fs::path& folder) {
-  if (isBarred(folder)) fs::remove_all(folder / "lock");
+void unbar(const fs::path& directory) {
+  if (isBarred(directory)) fs::remove_all(directory / "lock");
 }
 
 void tidy(const fs::path& dataDir, FolderRecord& record) {

@@ -32,7 +32,7 @@ std::optional<std::string> placeOf(const std::filesystem::path& dataDir, const F
 bool isVacant(const std::filesystem::path& place);
 // Returns the name of the directory's only entry, or nothing if it has none or several. A bar and lost+found
 // are not counted.
-std::optional<std::string> soleEntryOf(const std::filesystem::path& folder);
+std::optional<std::string> soleEntryOf(const std::filesystem::path& directory);
 // Moves the usual directory of a new store from `draft` up into the data directory. Returns false if the
 // store has to stay in `draft`: it has other files, or the target is occupied or a mount point.
 bool moveUp(const std::filesystem::path& draft, const std::string& store);
@@ -41,9 +41,9 @@ bool moveUp(const std::filesystem::path& draft, const std::string& store);
 void moveContents(const std::filesystem::path& place, const std::filesystem::path& target);
 
 // These set, remove and test the bar in a directory named `store`.
-void bar(const std::filesystem::path& folder);
-void unbar(const std::filesystem::path& folder);
-bool isBarred(const std::filesystem::path& folder);
+void bar(const std::filesystem::path& directory);
+void unbar(const std::filesystem::path& directory);
+bool isBarred(const std::filesystem::path& directory);
 
 // Removes the record's leftovers from the directory and then from the record, in memory and on disk. It also
 // removes the bar from the store in use.

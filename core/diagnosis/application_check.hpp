@@ -9,11 +9,11 @@
 namespace clusterkit::diagnosis {
 
 // Returns the subject "service", or nothing if the cluster has no application to report on.
-std::optional<Subject> applicationOf(const ClusterAnswer& cluster);
+std::optional<Subject> applicationOf(const ClusterResponse& cluster);
 
 // Returns true if that subject has a finding on a missing or failing hook of a node that may own partitions.
-bool hooksBlockCopies(const ClusterAnswer& cluster);
+bool hooksBlockCopies(const ClusterResponse& cluster);
 // Returns false if that subject has a finding or a warning on the calls of this node's hook.
-bool copyHookWorks(const NodeAnswer& node);
+bool copyHookWorks(const NodeResponse& node);
 
 }  // namespace clusterkit::diagnosis

@@ -16,21 +16,25 @@ inline std::string allOf(const std::set<std::string>& names) {
   return clusterkit::joined(std::vector<std::string>(names.begin(), names.end()));
 }
 
-inline bool isAway(const NodeAnswer& node) { return node.status == "down" || node.status == "left"; }
-inline bool answers(const NodeAnswer& node) { return node.silence.empty(); }
+inline bool isAway(const NodeResponse& node) {
+  return node.status == NodeStatus::Down || node.status == NodeStatus::Left;
+}
+inline bool answers(const NodeResponse& node) { return node.silence.empty(); }
 
-inline const NodeAnswer* findNode(const ClusterAnswer& cluster, const std::string& id) {
+inline const NodeResponse* findNode(const ClusterResponse& cluster, const std::string& id) {
   const auto found = std::find_if(cluster.nodes.begin(), cluster.nodes.end(),
-                                  [&id](const NodeAnswer& node) { return node.id == id; });
+                                  [&id](const NodeResponse& node) { return node.id == id; });
   return found == cluster.nodes.end() ? nullptr : &*found;
 }
 
-inline std::size_t withStatus(const ClusterAnswer& cluster, const std::string& status) {
+inline std::size_t withStatus(const ClusterResponse& cluster, NodeStatus status) {
   return static_cast<std::size_t>(
       std::count_if(cluster.nodes.begin(), cluster.nodes.end(),
-                    [&status](const NodeAnswer& node) { return node.status == status; }));
+                    [status](const NodeResponse& node) { return node.status == status; }));
 }
 
-inline bool lacksCopies(const ClusterAnswer& cluster) { return cluster.withFewCopies + cluster.offline > 0; }
+inline bool lacksCopies(const ClusterResponse& cluster) {
+  return cluster.withFewCopies + cluster.offline > 0;
+}
 
 }  // namespace clusterkit::diagnosis

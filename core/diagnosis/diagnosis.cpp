@@ -34,10 +34,10 @@ std::string roundSize(std::uint64_t bytes) {
 
 // Nodes of one cluster have the same state at the same index. This reports the first index at which they do
 // not.
-std::optional<std::string> splitOf(const ClusterAnswer& cluster) {
+std::optional<std::string> splitOf(const ClusterResponse& cluster) {
   using NodesByHash = std::map<std::string, std::set<std::string>>;
   std::map<std::pair<std::string, std::uint64_t>, NodesByHash> states;
-  for (const NodeAnswer& node : cluster.nodes)
+  for (const NodeResponse& node : cluster.nodes)
     for (const auto& [index, hash] : node.stateHashes) states[{node.clusterId, index}][hash].insert(node.id);
   for (const auto& [place, hashes] : states) {
     if (hashes.size() < 2) continue;
@@ -51,10 +51,10 @@ std::optional<std::string> splitOf(const ClusterAnswer& cluster) {
   return std::nullopt;
 }
 
-Subject nodesOf(const ClusterAnswer& cluster) {
+Subject nodesOf(const ClusterResponse& cluster) {
   Subject subject{"nodes", "", downNodeFindings(cluster)};
   std::size_t answering = 0;
-  for (const NodeAnswer& node : cluster.nodes) {
+  for (const NodeResponse& node : cluster.nodes) {
     answering += answers(node) ? 1 : 0;
     if (!answers(node) && !isAway(node))
       subject.findings.push_back(node.id + ": " + node.silence +
@@ -67,13 +67,13 @@ Subject nodesOf(const ClusterAnswer& cluster) {
   for (std::string& stall : stallFindings(cluster)) subject.findings.push_back(std::move(stall));
   if (auto split = splitOf(cluster)) subject.findings.push_back(*std::move(split));
   subject.summary = std::to_string(answering) + " of " + std::to_string(cluster.nodes.size()) + " answer";
-  if (const std::size_t left = withStatus(cluster, "left"); left > 0)
+  if (const std::size_t left = withStatus(cluster, NodeStatus::Left); left > 0)
     subject.summary += ", " + std::to_string(left) + " left the cluster";
   subject.addWarning(seedWarning(cluster));
   return subject;
 }
 
-Subject leaderOf(const ClusterAnswer& cluster) {
+Subject leaderOf(const ClusterResponse& cluster) {
   if (!cluster.leader.empty())
     return {"leader", cluster.leader + ", term " + std::to_string(cluster.term), {}};
   if (cluster.engine && cluster.engine->quorumOutside)
@@ -94,12 +94,12 @@ Subject leaderOf(const ClusterAnswer& cluster) {
            "other; if the quorum is lost permanently, see docs/operate/recovery.md"}};
 }
 
-Subject votersOf(const ClusterAnswer& cluster) {
+Subject votersOf(const ClusterResponse& cluster) {
   if (cluster.voters.empty()) return {"voters", "none known", {}};
   const std::size_t all = cluster.voters.size(), majority = all / 2 + 1;
   std::set<std::string> silent;
   for (const std::string& id : cluster.voters) {
-    const NodeAnswer* node = findNode(cluster, id);
+    const NodeResponse* node = findNode(cluster, id);
     if (node == nullptr || !answers(*node) || isAway(*node)) silent.insert(id);
   }
   const std::size_t live = all - silent.size();
@@ -122,14 +122,14 @@ Subject votersOf(const ClusterAnswer& cluster) {
 }
 
 // Nodes with the same problem share a line.
-Subject engineOf(const ClusterAnswer& cluster, const EngineAnswer& engine) {
+Subject engineOf(const ClusterResponse& cluster, const EngineResponse& engine) {
   struct Affected {
     std::string message;
     std::set<std::string> nodes;
   };
   std::map<std::string, Affected> problems;
   std::size_t asked = 0, served = 0;
-  for (const NodeAnswer& node : cluster.nodes) {
+  for (const NodeResponse& node : cluster.nodes) {
     if (!node.engine) continue;
     ++asked;
     served += node.engine->up ? 1 : 0;
@@ -150,10 +150,10 @@ Subject engineOf(const ClusterAnswer& cluster, const EngineAnswer& engine) {
   return subject;
 }
 
-Subject lagOf(const ClusterAnswer& cluster) {
+Subject lagOf(const ClusterResponse& cluster) {
   Subject subject{"lag", "no node is behind", {}};
   std::uint64_t most = 0;
-  for (const NodeAnswer& node : cluster.nodes) {
+  for (const NodeResponse& node : cluster.nodes) {
     if (!answers(node) || isAway(node) || node.appliedIndex >= cluster.commitIndex) continue;
     const std::uint64_t behind = cluster.commitIndex - node.appliedIndex;
     if (behind > most) subject.summary = node.id + " lacks " + std::to_string(behind) + " log entries";
@@ -166,12 +166,12 @@ Subject lagOf(const ClusterAnswer& cluster) {
   return subject;
 }
 
-Subject disksOf(const ClusterAnswer& cluster) {
+Subject disksOf(const ClusterResponse& cluster) {
   Subject subject{"disks", "not known", slowDiskFindings(cluster)};
   std::optional<std::uint64_t> least;
-  for (const NodeAnswer& node : cluster.nodes) {
+  for (const NodeResponse& node : cluster.nodes) {
     if (!node.disk) continue;
-    const DiskAnswer& disk = *node.disk;
+    const DiskResponse& disk = *node.disk;
     const std::string room = roundSize(disk.free) + " of " + roundSize(disk.size) + " free";
     if (!least || disk.free < *least) {
       least = disk.free;
@@ -188,19 +188,19 @@ Subject disksOf(const ClusterAnswer& cluster) {
   return subject;
 }
 
-Subject clocksOf(const ClusterAnswer& cluster) {
-  std::vector<std::pair<milliseconds, milliseconds>> clocks;  // each with its answerTime
-  for (const NodeAnswer& node : cluster.nodes)
-    if (node.clock) clocks.emplace_back(*node.clock, node.answerTime);
+Subject clocksOf(const ClusterResponse& cluster) {
+  std::vector<std::pair<milliseconds, milliseconds>> clocks;  // each with its responseTime
+  for (const NodeResponse& node : cluster.nodes)
+    if (node.clock) clocks.emplace_back(*node.clock, node.responseTime);
   if (clocks.empty()) return {"clocks", "not known", {}};
   std::sort(clocks.begin(), clocks.end());
   const auto [middle, middleTime] = clocks[(clocks.size() - 1) / 2];
   Subject subject{"clocks", "", {}};
   milliseconds most{};
-  for (const NodeAnswer& node : cluster.nodes) {
+  for (const NodeResponse& node : cluster.nodes) {
     if (!node.clock) continue;
     const milliseconds apart = std::chrono::abs(*node.clock - middle);
-    const milliseconds certain = std::max(milliseconds(), apart - std::max(node.answerTime, middleTime));
+    const milliseconds certain = std::max(milliseconds(), apart - std::max(node.responseTime, middleTime));
     most = std::max(most, certain);
     if (certain > kClockDrift)
       subject.findings.push_back(
@@ -212,7 +212,7 @@ Subject clocksOf(const ClusterAnswer& cluster) {
   return subject;
 }
 
-Subject versionsOf(const ClusterAnswer& cluster) {
+Subject versionsOf(const ClusterResponse& cluster) {
   Subject subject{"versions", "feature level " + std::to_string(cluster.level), {}};
   if (cluster.newestLevel <= cluster.level) return subject;
   const std::set<std::string> older(cluster.notUpgraded.begin(), cluster.notUpgraded.end());
@@ -222,9 +222,9 @@ Subject versionsOf(const ClusterAnswer& cluster) {
   return subject;
 }
 
-Subject quotasOf(const ClusterAnswer& cluster) {
+Subject quotasOf(const ClusterResponse& cluster) {
   Subject subject{"quotas", "", {}};
-  for (const QuotaAnswer& quota : cluster.quotas) {
+  for (const QuotaResponse& quota : cluster.quotas) {
     if (quota.usedBytes * 100 <= quota.quotaBytes * kAlmostUsedPercent) continue;
     subject.findings.push_back(
         quota.of + " take " + roundSize(quota.usedBytes) + " of " + roundSize(quota.quotaBytes) +
@@ -238,7 +238,7 @@ Subject quotasOf(const ClusterAnswer& cluster) {
 
 }  // namespace
 
-std::vector<Subject> diagnose(const ClusterAnswer& cluster) {
+std::vector<Subject> diagnose(const ClusterResponse& cluster) {
   std::vector<Subject> all{nodesOf(cluster), leaderOf(cluster)};
   if (!cluster.engine || !cluster.engine->quorumOutside) all.push_back(votersOf(cluster));
   if (cluster.engine) all.push_back(engineOf(cluster, *cluster.engine));

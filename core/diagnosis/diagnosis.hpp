@@ -9,16 +9,22 @@
 #include <string>
 #include <vector>
 
+#include "base/api_states.hpp"
+#include "base/reported_state.hpp"
+#include "cluster/model/node.hpp"
+#include "cluster/serving/serving_status.hpp"
 #include "diagnosis/evenness.hpp"
 
 namespace clusterkit::diagnosis {
 
-struct DiskAnswer {
+struct DiskResponse {
   std::uint64_t free = 0, size = 0;  // bytes
   bool full = false;                 // writes wait for free space
 };
 struct SinkAnswer {
-  std::string name, state, lastError;
+  std::string name;
+  ReportedState<SinkState> state;
+  std::string lastError;
   std::uint64_t lag = 0;        // events
   std::uint64_t restarts = 0;   // restarts of its process
   std::uint64_t crashedAt = 0;  // the event at which it crashed its node; 0 if it has not
@@ -28,18 +34,20 @@ struct SinkAnswer {
   std::uint64_t recentGaps = 0, recentGapEvents = 0;
   std::string backlogError = {};
   bool cannotStart = false;
-  std::uint64_t kept = 0;  // partitions that a copy hook does not drop, because nobody has copied them
+  std::uint64_t kept = 0;    // partitions that a copy hook does not drop, because nobody has copied them
+  bool hasDelivered = true;  // at least one event since the sink started
 };
 
-struct ExpiryAnswer {
-  std::string what, port, name;  // "certificate", "authority" or "admin_token"; "http" or "transport"
+struct ExpiryResponse {
+  ReportedState<ExpiryKind> what;
+  std::string port, name;  // The port is "http" or "transport".
   std::uint64_t secondsLeft = 0;
   bool soon = false;
   bool renewalRefused = false;
 };
 
 // The external consensus engine, as one node sees it.
-struct EngineAnswer {
+struct EngineResponse {
   std::string name;
   bool quorumOutside = true;
   bool up = true;  // false if the problem stops this node's writes
@@ -49,85 +57,90 @@ struct EngineAnswer {
 };
 
 // Whether the requests of a node complete, as it reports itself. Older versions do not report it.
-struct ServingAnswer {
+struct ServingResponse {
   bool stalled = false;
-  std::string cause = {}, message = {};   // the first thing that requests wait for, and the whole sentence
+  ReportedState<WaitCause> cause = {};    // the first thing that requests wait for
+  std::string message = {};               // the whole sentence
   std::chrono::milliseconds diskDelay{};  // zero unless its disk is slow or hangs
 };
 
-struct PluginAnswer {
-  std::string kind, id, state, message;
+struct PluginResponse {
+  std::string kind, id;
+  ReportedState<PluginState> state;
+  std::string message;
 };
 
 // One node, as the cluster lists it and as it reports itself.
-struct NodeAnswer {
+struct NodeResponse {
   std::string id, address;
-  std::string status;   // "active", "down", ...; empty if it is not in a cluster yet
-  std::string silence;  // why it did not respond; the fields below are then empty
-  std::string problem;  // the problem that the node reports; empty if none
+  ReportedState<NodeStatus> status;  // empty if it is not in a cluster yet
+  std::string silence;               // why it did not respond; the fields below are then empty
+  std::string problem;               // the problem that the node reports; empty if none
   std::vector<std::string> warnings;
   std::uint64_t appliedIndex = 0;
-  std::optional<DiskAnswer> disk;                  // older versions report neither this nor `clock`
+  std::optional<DiskResponse> disk;                // older versions report neither this nor `clock`
   std::optional<std::chrono::milliseconds> clock;  // its offset ahead of the caller's clock
-  std::chrono::milliseconds answerTime{};          // the round trip, which limits the precision of `clock`
+  std::chrono::milliseconds responseTime{};        // the round trip, which limits the precision of `clock`
   std::vector<SinkAnswer> sinks;
   bool sinksKnown = true;  // false if an older version hides them from other nodes
-  std::optional<EngineAnswer> engine;
+  std::optional<EngineResponse> engine;
   std::string clusterId;
   std::map<std::uint64_t, std::string> stateHashes;  // by log index
-  std::vector<ExpiryAnswer> expiries = {};
-  ServingAnswer serving = {};
+  std::vector<ExpiryResponse> expiries = {};
+  ServingResponse serving = {};
   std::string zone = {};  // this and the weight are known even if the node does not respond
   std::uint64_t weight = 1;
-  std::vector<PluginAnswer> plugins = {};
+  std::vector<PluginResponse> plugins = {};
   // These are the status of the followed service, and the service that announces its starts.
-  std::string application = {}, announcedService = {};
+  ReportedState<ApplicationStatus> application = {};
+  std::string announcedService = {};
   std::optional<SinkAnswer> copyHook = {};  // It is not among `sinks`.
   bool staleSeeds = false;                  // None of its seeds leads to a live member.
   bool unknownData = false;                 // Its server may have had data before it joined.
 };
 
-struct QuotaAnswer {
+struct QuotaResponse {
   // The resource, such as "services", and the setting that raises its quota. `setting` is empty if there is
   // none.
   std::string of, setting;
   std::uint64_t usedBytes = 0, quotaBytes = 0;
 };
 
-struct ClusterAnswer {
+struct ClusterResponse {
   std::string leader;  // empty if none is known
   std::uint64_t term = 0;
   std::uint64_t commitIndex = 0;  // the leader's, read before the nodes were queried
   std::vector<std::string> voters;
-  std::optional<EngineAnswer> engine;
-  std::vector<NodeAnswer> nodes;
+  std::optional<EngineResponse> engine;
+  std::vector<NodeResponse> nodes;
   std::size_t partitions = 0, offline = 0, withFewCopies = 0;
-  std::set<std::set<std::string>> owners;  // each distinct set of nodes that owns a partition
-  std::set<std::string> awaited;           // nodes without which some partitions have no primary
-  std::vector<std::string> storeProblems;  // problems of application stores, each with its remedy
-  std::size_t withoutWhole = 0;            // offline partitions that these problems explain
-  std::uint64_t replicationFactor = 0;     // 0 if unknown
-  std::string rebalance;                   // "idle", "running", "paused"
-  std::string massFailure, awaitedSink;    // why copying waits, in words; empty if it does not
+  std::set<std::set<std::string>> owners;        // each distinct set of nodes that owns a partition
+  std::set<std::string> awaited;                 // nodes without which some partitions have no primary
+  std::vector<std::string> applicationProblems;  // problems of application stores, each with its remedy
+  std::vector<std::string> rolledBack;           // partitions that were recently rolled back
+  std::string lastRollback;                      // the time of the last of these rollbacks
+  std::size_t withoutWhole = 0;                  // offline partitions that these problems explain
+  std::uint64_t replicationFactor = 0;           // 0 if unknown
+  ReportedState<RebalanceStatus> rebalance;
+  std::string massFailure, awaitedSink;  // why copying waits, in words; empty if it does not
   std::map<std::string, std::vector<std::string>> inOneZone;  // by zone: partitions with no copy elsewhere
   bool strictZones = false, hasPins = false;
-  EvennessAnswer evenness;
+  EvennessResponse evenness;
   std::string followed;             // the service of rebalance.follow
   std::set<std::string> failingAt;  // the nodes on which that service is critical
   // These nodes have the followed service, and these have it without a check.
   std::set<std::string> registeredAt, uncheckedAt;
-  std::set<std::string> warningAt, primaries;
-  // Without a followed service, this maps a few services to the nodes on which they are critical.
-  std::map<std::string, std::set<std::string>> criticalAt;
+  std::set<std::string> warningAt;
   // The next fields are set only with handoff = safe.
   bool safe = false;
   std::set<std::set<std::string>> inSync;  // each distinct set of in-sync owners
   std::set<std::string> catchingUp;
+  std::map<std::string, std::vector<std::string>> leftBehind;  // by node: partitions that lack its data
   // The cluster knows some application stores. Some have started through copy hooks, or by themselves.
-  bool hasStores = false, hasHookStores = false, hasOwnStores = false;
+  bool hasApplications = false, hasHookApplications = false, hasOwnApplications = false;
   std::uint64_t level = 0, newestLevel = 0;
   std::vector<std::string> notUpgraded;  // nodes that do not know the newest level
-  std::vector<QuotaAnswer> quotas;
+  std::vector<QuotaResponse> quotas;
 };
 
 // One line of `clusterkit check`. It is healthy if there are no findings.
@@ -147,6 +160,6 @@ struct Subject {
 // Returns the subjects in a fixed order. "engine" appears only if the consensus has one, "voters" if nodes
 // vote, "quotas" while a quota is almost used up, and "expiry" if something expires. A
 // "service" with findings moves ahead of "sinks" and "partitions", which show its consequences.
-std::vector<Subject> diagnose(const ClusterAnswer& cluster);
+std::vector<Subject> diagnose(const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

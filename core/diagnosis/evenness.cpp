@@ -4,18 +4,22 @@
 #include <cstdlib>
 #include <utility>
 
+#include "base/api_states.hpp"
+#include "base/reported_state.hpp"
+#include "cluster/model/rebalance.hpp"
+
 namespace clusterkit::diagnosis {
 namespace {
 
-using Shares = std::map<std::string, EvennessAnswer::Share>;
+using Shares = std::map<std::string, EvennessResponse::Share>;
 
 constexpr std::size_t kMaxNamed = 5;  // names in one finding
 
 // Returns an empty object if the node lacks the resource, because it is an older version or a leader that was
 // just elected.
-JsonBody optionalAnswer(Source& client, const std::string& target) {
-  const http::ClientAnswer answer = client.get(target);
-  return client.parse(answer.status == 200 ? answer.body : "{}");
+JsonBody optionalResponse(Source& client, const std::string& target) {
+  const http::ClientAnswer response = client.get(target);
+  return client.parse(response.status == 200 ? response.body : "{}");
 }
 
 std::vector<std::string> parseOwners(const JsonBody& partition) {
@@ -25,8 +29,8 @@ std::vector<std::string> parseOwners(const JsonBody& partition) {
   return owners;
 }
 
-void countOwners(EvennessAnswer& map, const std::vector<std::string>& owners,
-                 std::int64_t EvennessAnswer::Share::*number) {
+void countOwners(EvennessResponse& map, const std::vector<std::string>& owners,
+                 std::int64_t EvennessResponse::Share::*number) {
   if (!owners.empty()) ++(map.primaries[owners.front()].*number);
   for (const std::string& owner : owners) ++(map.copies[owner].*number);
 }
@@ -34,7 +38,7 @@ void countOwners(EvennessAnswer& map, const std::vector<std::string>& owners,
 // Returns "node-1 has 64 instead of 22, ...", with the largest difference first. The result is empty if each
 // node has its share.
 std::string differencesIn(const Shares& shares) {
-  std::vector<std::pair<std::string, EvennessAnswer::Share>> nodes(shares.begin(), shares.end());
+  std::vector<std::pair<std::string, EvennessResponse::Share>> nodes(shares.begin(), shares.end());
   std::ranges::stable_sort(nodes, {},
                            [](const auto& node) { return -std::abs(node.second.has - node.second.wanted); });
   std::vector<std::string> parts;
@@ -45,7 +49,7 @@ std::string differencesIn(const Shares& shares) {
   return firstOf(parts);
 }
 
-std::string helpForPrimaries(const EvennessAnswer& map) {
+std::string helpForPrimaries(const EvennessResponse& map) {
   if (map.cancelled) return "the last rebalance was cancelled, and clusterkit rebalance starts another one";
   if (map.evenAfter.empty())
     return "clusterkit rebalance spreads them now, and with clusterkit rebalance settings even_after=1m the "
@@ -63,33 +67,35 @@ std::string firstOf(const std::vector<std::string>& parts) {
                                   : text;
 }
 
-EvennessAnswer askEvenness(Source& client, bool mayHavePins) {
-  const JsonBody rebalance = optionalAnswer(client, "/v1/rebalance");
-  if (rebalance.text("state") != "idle" || rebalance.has("mass_failure")) return {};
+EvennessResponse askEvenness(Source& client, bool mayHavePins) {
+  const JsonBody rebalance = optionalResponse(client, "/v1/rebalance");
+  if (stateIn<RebalanceStatus>(rebalance, "state") != RebalanceStatus::Idle || rebalance.has("mass_failure"))
+    return {};
   std::map<std::string, JsonBody> moves;
-  for (const JsonBody& move : optionalAnswer(client, "/v1/rebalance?dry_run=true").objects("moves"))
+  for (const JsonBody& move : optionalResponse(client, "/v1/rebalance?dry_run=true").objects("moves"))
     moves.emplace(move.requiredText("partition"), move);
   if (moves.empty() && !mayHavePins) return {};
-  EvennessAnswer map;
-  for (const JsonBody& partition : optionalAnswer(client, "/partitions").objects("partitions")) {
+  EvennessResponse map;
+  for (const JsonBody& partition : optionalResponse(client, "/partitions").objects("partitions")) {
     const std::string id = partition.requiredText("id");
     const std::vector<std::string> owners = parseOwners(partition);
     const auto move = moves.find(id);
     if (move != moves.end() && move->second.texts("from") != owners) return {};
-    countOwners(map, owners, &EvennessAnswer::Share::has);
-    countOwners(map, move != moves.end() ? move->second.texts("to") : owners, &EvennessAnswer::Share::wanted);
+    countOwners(map, owners, &EvennessResponse::Share::has);
+    countOwners(map, move != moves.end() ? move->second.texts("to") : owners,
+                &EvennessResponse::Share::wanted);
     const std::string primary = owners.empty() ? "nobody" : owners.front();
     if (const auto pin = partition.text("pinned_to"); pin && *pin != primary)
       map.missedPins.push_back({id, *pin, primary});
   }
-  map.evenAfter = optionalAnswer(client, "/v1/rebalance/settings").text("even_after").value_or("");
+  map.evenAfter = optionalResponse(client, "/v1/rebalance/settings").text("even_after").value_or("");
   if (map.evenAfter == "0s") map.evenAfter.clear();
   const auto last = rebalance.object("last");
-  map.cancelled = last && last->text("outcome") == "cancelled";
+  map.cancelled = last && stateIn<RebalanceOutcome>(*last, "outcome") == RebalanceOutcome::Cancelled;
   return map;
 }
 
-std::vector<std::string> findingsOn(const EvennessAnswer& map) {
+std::vector<std::string> findingsOn(const EvennessResponse& map) {
   std::vector<std::string> findings;
   if (const std::string copies = differencesIn(map.copies); !copies.empty())
     findings.push_back("the copies are uneven (" + copies + "): clusterkit rebalance spreads them");

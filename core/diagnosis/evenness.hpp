@@ -11,7 +11,7 @@
 
 namespace clusterkit::diagnosis {
 
-struct EvennessAnswer {
+struct EvennessResponse {
   struct Share {
     std::int64_t has = 0, wanted = 0;
   };
@@ -28,12 +28,12 @@ struct EvennessAnswer {
 // Compares the map with the plan. The result is empty during a rebalance or a mass failure, and if the map
 // changes between the requests. Without pins and moves it does not read the map. Throws what the client
 // throws.
-EvennessAnswer askEvenness(Source& client, bool mayHavePins = true);
+EvennessResponse askEvenness(Source& client, bool mayHavePins = true);
 
 // Joins the first few of `parts`, and counts the others: "a, b, c, d, e and 2 more".
 std::string firstOf(const std::vector<std::string>& parts);
 
 // Returns one sentence for each finding: what is uneven, and what helps. The function is pure.
-std::vector<std::string> findingsOn(const EvennessAnswer& map);
+std::vector<std::string> findingsOn(const EvennessResponse& map);
 
 }  // namespace clusterkit::diagnosis

@@ -21,19 +21,20 @@ std::string whenText(std::uint64_t seconds) {
 
 // An expiry that several nodes report.
 struct SharedExpiry {
-  ExpiryAnswer first;  // the earliest
+  ExpiryResponse first;  // the earliest
   std::vector<std::string> nodes;
 
   std::string text() const {
     const std::string when = whenText(first.secondsLeft);
-    if (first.what == "admin_token") return "the last token with the permission admin=write" + when;
-    if (first.what == "certificate") return "the " + first.port + " certificate of " + joined(nodes) + when;
+    if (first.what == ExpiryKind::AdminToken) return "the last token with the permission admin=write" + when;
+    if (first.what == ExpiryKind::Certificate)
+      return "the " + first.port + " certificate of " + joined(nodes) + when;
     return (first.name.empty() ? "a CA" : "the CA " + inQuotes(first.name)) + " of the " + first.port +
            " port of " + joined(nodes) + when;
   }
   std::string remedy() const {
-    if (first.what == "certificate") return "replace its files, which needs no restart";
-    if (first.what != "admin_token") return "renew it, or move to another CA and remove this one";
+    if (first.what == ExpiryKind::Certificate) return "replace its files, which needs no restart";
+    if (first.what != ExpiryKind::AdminToken) return "renew it, or move to another CA and remove this one";
     return first.secondsLeft == 0 ? "create another one with the file operator.token of a node"
                                   : "create another one with clusterkit token new";
   }
@@ -41,18 +42,18 @@ struct SharedExpiry {
 
 }  // namespace
 
-std::optional<Subject> expiryOf(const ClusterAnswer& cluster) {
+std::optional<Subject> expiryOf(const ClusterResponse& cluster) {
   Subject subject{"expiry", "", {}};
   std::map<std::tuple<std::string, std::string, std::string, bool>, SharedExpiry> all;
-  for (const NodeAnswer& node : cluster.nodes) {
-    for (const ExpiryAnswer& one : node.expiries) {
+  for (const NodeResponse& node : cluster.nodes) {
+    for (const ExpiryResponse& one : node.expiries) {
       if (one.renewalRefused)
         subject.findings.push_back(
             node.id + " refuses its new " + one.port +
             " certificate files: correct them before it restarts; its log has the reason under " +
             (one.port == "http" ? "tls" : "transport") + "_files_refused");
-      SharedExpiry& shared =
-          all[{one.what, one.port, one.what == "certificate" ? node.id : one.name, one.soon}];
+      SharedExpiry& shared = all[{one.what.text(), one.port,
+                                  one.what == ExpiryKind::Certificate ? node.id : one.name, one.soon}];
       if (shared.nodes.empty() || one.secondsLeft < shared.first.secondsLeft) shared.first = one;
       shared.nodes.push_back(node.id);
     }

@@ -8,6 +8,6 @@
 namespace clusterkit::diagnosis {
 
 // Returns nothing if no node reports an expiry.
-std::optional<Subject> expiryOf(const ClusterAnswer& cluster);
+std::optional<Subject> expiryOf(const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

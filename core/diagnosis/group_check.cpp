@@ -7,8 +7,11 @@
 #include <thread>
 #include <utility>
 
+#include "base/api_states.hpp"
+#include "base/reported_state.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "cluster/groups/group.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::diagnosis {
@@ -44,7 +47,7 @@ void explain(const JsonBody& map, IdleGroup& idle) {
   std::string drained;
   bool takes = false, hasCapacity = false, confirmed = map.has("splitting_from");
   for (const JsonBody& worker : map.objects("workers")) {
-    if (worker.text("status") != "active") continue;
+    if (stateIn<WorkerStatus>(worker, "status") != WorkerStatus::Active) continue;
     if (worker.flag("drained") == true) {
       if (drained.empty()) drained = textIn(worker, "id");
       continue;
@@ -53,7 +56,7 @@ void explain(const JsonBody& map, IdleGroup& idle) {
     confirmed |= worker.flag("unconfirmed") != true;
     hasCapacity |= !worker.has("max_partitions") || worker.number("grants") < worker.number("max_partitions");
   }
-  const bool waits = map.text("state") == "waiting";
+  const bool waits = stateIn<GroupStatus>(map, "state") == GroupStatus::Waiting;
   idle.mayPass = takes && !waits;
   if (waits)
     idle.reason = "after a restore nothing is granted for " + textIn(map, "max_ttl") +
@@ -79,10 +82,10 @@ void explain(const JsonBody& map, IdleGroup& idle) {
 IdleGroup parseIdleGroup(const JsonBody& map) {
   IdleGroup idle;
   for (const JsonBody& one : map.objects("partitions"))
-    if (one.text("state") == "free" && !one.has("failure"))
+    if (stateIn<GrantState>(one, "state") == GrantState::Free && !one.has("failure"))
       idle.partitions.emplace_back(textIn(one, "partition"), one.requiredNumber("epoch"));
   idle.count = idle.partitions.size();
-  if (map.text("kind") == "tasks") idle.unit = "task";
+  if (stateIn<GroupKind>(map, "kind") == GroupKind::Tasks) idle.unit = "task";
   explain(map, idle);
   return idle;
 }
@@ -99,12 +102,13 @@ void addFailures(const JsonBody& map, std::vector<std::string>& findings) {
       first = names[0] + " failed on " + textIn(failure, "worker") + ": " + textIn(failure, "reason");
   }
   if (!names.empty())
-    findings.push_back(group + " has " +
-                       numberOf(map.number("failing").value_or(names.size()),
-                                map.text("kind") == "tasks" ? "failing task" : "failing partition") +
-                       " (" + joined(names) + "): " + first + "; see clusterkit group show " + group);
+    findings.push_back(
+        group + " has " +
+        numberOf(map.number("failing").value_or(names.size()),
+                 stateIn<GroupKind>(map, "kind") == GroupKind::Tasks ? "failing task" : "failing partition") +
+        " (" + joined(names) + "): " + first + "; see clusterkit group show " + group);
   for (const JsonBody& worker : map.objects("workers"))
-    if (worker.text("held_back") == "lost_responses" && worker.number("grants") > 0U)
+    if (worker.text("held_back") == kHeldForLostResponses && worker.number("grants") > 0U)
       findings.push_back(
           "worker " + textIn(worker, "id") + " of " + group +
           " does not acknowledge its grants: check the network path to it, or start another worker");
@@ -129,7 +133,7 @@ GroupsLook lookAtMaps(Source& client) {
     look.workers += group.requiredNumber("worker_count");
     look.reserved += group.requiredNumber("reserved");
     look.heldBack += group.number("held_back").value_or(0);
-    if (group.text("state") == "paused" ||
+    if (stateIn<GroupStatus>(group, "state") == GroupStatus::Paused ||
         (group.flag("allow_empty") == true && group.number("worker_count") == 0U)) {
       ++look.resting;
       continue;

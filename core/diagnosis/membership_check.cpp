@@ -6,13 +6,13 @@
 
 namespace clusterkit::diagnosis {
 
-std::vector<std::string> downNodeFindings(const ClusterAnswer& cluster) {
+std::vector<std::string> downNodeFindings(const ClusterResponse& cluster) {
   std::set<std::string> needed(cluster.voters.begin(), cluster.voters.end());
   for (const std::set<std::string>& owners : cluster.owners) needed.insert(owners.begin(), owners.end());
   const bool mayHaveLastCopy = cluster.leader.empty() || cluster.offline > 0;
   std::vector<std::string> findings, replaced;
-  for (const NodeAnswer& node : cluster.nodes) {
-    if (node.status != "down") continue;
+  for (const NodeResponse& node : cluster.nodes) {
+    if (node.status != NodeStatus::Down) continue;
     if (!node.problem.empty())  // The node's own report has the remedy.
       findings.push_back(node.id + " is down");
     else if (mayHaveLastCopy)
@@ -41,9 +41,9 @@ std::vector<std::string> downNodeFindings(const ClusterAnswer& cluster) {
   return findings;
 }
 
-std::string seedWarning(const ClusterAnswer& cluster) {
+std::string seedWarning(const ClusterResponse& cluster) {
   std::vector<std::string> nodes;
-  for (const NodeAnswer& node : cluster.nodes)
+  for (const NodeResponse& node : cluster.nodes)
     if (node.staleSeeds) nodes.push_back(node.id);
   if (nodes.empty()) return {};
   return "no seed of " + firstOf(nodes) +
@@ -51,11 +51,11 @@ std::string seedWarning(const ClusterAnswer& cluster) {
 }
 
 // A cluster in one zone is not meant to survive the loss of that zone.
-std::string voterZoneWarning(const ClusterAnswer& cluster) {
+std::string voterZoneWarning(const ClusterResponse& cluster) {
   std::map<std::string, std::size_t> votersByZone;
-  for (const NodeAnswer& node : cluster.nodes) {
+  for (const NodeResponse& node : cluster.nodes) {
     const bool votes = std::ranges::count(cluster.voters, node.id) > 0;
-    if (votes || node.status != "left") votersByZone[node.zone] += votes ? 1 : 0;
+    if (votes || node.status != NodeStatus::Left) votersByZone[node.zone] += votes ? 1 : 0;
   }
   if (votersByZone.size() < 2) return {};
   for (const auto& [zone, voters] : votersByZone)

@@ -11,10 +11,10 @@ namespace clusterkit::diagnosis {
 
 // Returns the findings about the nodes that are down. They advise replacing or removing a node only while the
 // cluster has a leader and all its partitions without it.
-std::vector<std::string> downNodeFindings(const ClusterAnswer& cluster);
+std::vector<std::string> downNodeFindings(const ClusterResponse& cluster);
 
 // These two return a warning, or an empty string. A warning does not fail the check.
-std::string seedWarning(const ClusterAnswer& cluster);
-std::string voterZoneWarning(const ClusterAnswer& cluster);
+std::string seedWarning(const ClusterResponse& cluster);
+std::string voterZoneWarning(const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

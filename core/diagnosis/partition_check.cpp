@@ -5,49 +5,51 @@
 #include "diagnosis/application_check.hpp"
 #include "diagnosis/cluster_queries.hpp"
 #include "diagnosis/placement_check.hpp"
+#include "diagnosis/rollback_check.hpp"
 
 namespace clusterkit::diagnosis {
 namespace {
 
-bool hasFailedService(const ClusterAnswer& cluster) {
-  return std::ranges::any_of(cluster.nodes, [&](const NodeAnswer& node) {
+bool hasFailedService(const ClusterResponse& cluster) {
+  return std::ranges::any_of(cluster.nodes, [&](const NodeResponse& node) {
     return !isAway(node) && (cluster.failingAt.contains(node.id) ||
-                             (!node.application.empty() && node.application != "passing"));
+                             (!node.application.empty() && node.application != ApplicationStatus::Passing));
   });
 }
 
-std::string becauseOfService(const ClusterAnswer& cluster) {
+std::string becauseOfService(const ClusterResponse& cluster) {
   return ", because service " + cluster.followed + " is not passing";
 }
 
 // Returns the end of a sentence, or "" if the application is not the cause.
-std::string applicationCause(const ClusterAnswer& cluster) {
+std::string applicationCause(const ClusterResponse& cluster) {
   if (hasFailedService(cluster)) return becauseOfService(cluster);
   return hooksBlockCopies(cluster) ? ", because a copy hook is missing or not working" : "";
 }
 
-std::string helpForAwaited(const ClusterAnswer& cluster) {
-  const bool isAnyAway = std::ranges::any_of(cluster.nodes, [&](const NodeAnswer& node) {
+std::string helpForAwaited(const ClusterResponse& cluster) {
+  const bool isAnyAway = std::ranges::any_of(cluster.nodes, [&](const NodeResponse& node) {
     return isAway(node) && cluster.awaited.contains(node.id);
   });
   if (!isAnyAway && hasFailedService(cluster)) return becauseOfService(cluster);
   return ": start it again, or see clusterkit promote in docs/concepts/replication.md";
 }
 
-std::string helpForCopies(const ClusterAnswer& cluster) {
-  const std::size_t nodes = cluster.nodes.size() - withStatus(cluster, "left");
+std::string helpForCopies(const ClusterResponse& cluster) {
+  const std::size_t nodes = cluster.nodes.size() - withStatus(cluster, NodeStatus::Left);
   if (cluster.replicationFactor > nodes)
     return ": add nodes (docs/operate/manage.md), or lower the replication factor: clusterkit settings "
            "replication_factor=" +
            std::to_string(nodes);
-  if (withStatus(cluster, "down") > 0)
+  if (withStatus(cluster, NodeStatus::Down) > 0)
     return cluster.leader.empty() || cluster.offline > 0
                ? ": start the nodes that are down"
                : ": start the nodes that are down, or replace them (docs/operate/manage.md)";
-  if ((cluster.hasOwnStores || !cluster.hasHookStores) && !cluster.storeProblems.empty())
+  if ((cluster.hasOwnApplications || !cluster.hasHookApplications) && !cluster.applicationProblems.empty())
     return ": repair the application stores, see clusterkit stores";
   if (std::string cause = applicationCause(cluster); !cause.empty()) return cause;
-  if (cluster.rebalance == "paused") return ": the rebalance is paused: clusterkit rebalance resume";
+  if (cluster.rebalance == RebalanceStatus::Paused)
+    return ": the rebalance is paused: clusterkit rebalance resume";
   if (!cluster.catchingUp.empty())
     return ": they are being copied to " + firstOf({cluster.catchingUp.begin(), cluster.catchingUp.end()}) +
            ", see clusterkit explain " + *cluster.catchingUp.begin();
@@ -55,14 +57,15 @@ std::string helpForCopies(const ClusterAnswer& cluster) {
 }
 
 // Counts the in-sync copies on nodes and servers that are up, which may be fewer than the replication factor.
-std::string copiesSummaryOf(const ClusterAnswer& cluster) {
+std::string copiesSummaryOf(const ClusterResponse& cluster) {
   const std::uint64_t wanted = cluster.replicationFactor;
   if (wanted == 0) return {};
   const auto isUp = [&cluster](const std::string& id) {
-    const NodeAnswer* node = findNode(cluster, id);
+    const NodeResponse* node = findNode(cluster, id);
     if (node == nullptr || isAway(*node)) return false;
     // With handoff = safe, a server in maintenance stays in sync only where it still serves.
-    const bool isOut = node->application == "failed" || (node->application == "maintenance" && !cluster.safe);
+    const bool isOut = node->application == ApplicationStatus::Failed ||
+                       (node->application == ApplicationStatus::Maintenance && !cluster.safe);
     if (isOut && lacksCopies(cluster)) return false;
     // Without a leader nobody marks a dead node as down.
     return answers(*node) || !cluster.leader.empty();
@@ -79,21 +82,22 @@ std::string copiesSummaryOf(const ClusterAnswer& cluster) {
 }
 
 // A promotion gives up writes, so it is not suggested while the repair of a hook may end the wait.
-std::vector<std::string> storeFindings(const ClusterAnswer& cluster) {
-  if (cluster.hasOwnStores || !hooksBlockCopies(cluster) || cluster.withoutWhole == 0)
-    return cluster.storeProblems;
+std::vector<std::string> applicationFindings(const ClusterResponse& cluster) {
+  if (cluster.hasOwnApplications || !hooksBlockCopies(cluster) || cluster.withoutWhole == 0)
+    return cluster.applicationProblems;
   return {count(cluster.withoutWhole, "partition") + " without an in-sync owner" + applicationCause(cluster)};
 }
 
 }  // namespace
 
-Subject partitionsOf(const ClusterAnswer& cluster) {
+Subject partitionsOf(const ClusterResponse& cluster) {
   Subject subject{"partitions", std::to_string(cluster.partitions) + copiesSummaryOf(cluster), {}};
-  if (cluster.rebalance != "idle" && !cluster.rebalance.empty())
-    subject.summary += ", a rebalance is " + cluster.rebalance;
+  if (cluster.rebalance != RebalanceStatus::Idle && !cluster.rebalance.empty())
+    subject.summary += ", a rebalance is " + cluster.rebalance.text();
   if (!cluster.awaitedSink.empty()) subject.summary += " and " + cluster.awaitedSink;
   subject.addWarning(partitionCountWarning(cluster));
-  subject.findings = storeFindings(cluster);
+  subject.addWarning(rollbackWarning(cluster));
+  subject.findings = applicationFindings(cluster);
   if (!cluster.massFailure.empty()) subject.findings.push_back(cluster.massFailure);
   if (!cluster.awaited.empty())
     subject.findings.push_back("some partitions wait for " + allOf(cluster.awaited) +
@@ -105,7 +109,7 @@ Subject partitionsOf(const ClusterAnswer& cluster) {
   if (cluster.withFewCopies > 0)
     subject.findings.push_back(count(cluster.withFewCopies, "partition") + " with too few live copies" +
                                helpForCopies(cluster));
-  else if (cluster.rebalance == "paused")
+  else if (cluster.rebalance == RebalanceStatus::Paused)
     subject.findings.push_back("a rebalance is paused: run clusterkit rebalance resume");
   for (std::string& finding : zoneFindings(cluster)) subject.findings.push_back(std::move(finding));
   // Uneven primaries are then only a consequence.

@@ -7,6 +7,6 @@ namespace clusterkit::diagnosis {
 
 // Returns the subject "partitions". A consequence of a failed service or hook names its cause, and leaves the
 // remedy to the subject "service".
-Subject partitionsOf(const ClusterAnswer& cluster);
+Subject partitionsOf(const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

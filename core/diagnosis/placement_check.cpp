@@ -11,7 +11,7 @@ constexpr std::size_t kPartitionsPerNode = 10;
 // The default count suits this many nodes. Up to here, a lower count was chosen on purpose.
 constexpr std::size_t kSmallClusterNodes = 6;
 
-bool takesCopies(const NodeAnswer& node) { return node.status == "active" && node.weight > 0; }
+bool takesCopies(const NodeResponse& node) { return node.status == NodeStatus::Active && node.weight > 0; }
 
 }  // namespace
 
@@ -33,7 +33,7 @@ std::string describeAwaitedSink(const JsonBody& rebalance) {
          std::to_string(awaited->requiredNumber("backlog")) + " partition events behind";
 }
 
-void noteZoneRisk(ClusterAnswer& cluster, const std::map<std::string, std::string>& zones,
+void noteZoneRisk(ClusterResponse& cluster, const std::map<std::string, std::string>& zones,
                   const std::string& partition, const std::set<std::string>& owners) {
   const std::string* common = nullptr;
   for (const std::string& owner : owners) {
@@ -44,11 +44,11 @@ void noteZoneRisk(ClusterAnswer& cluster, const std::map<std::string, std::strin
   if (common != nullptr && owners.size() > 1) cluster.inOneZone[*common].push_back(partition);
 }
 
-std::vector<std::string> zoneFindings(const ClusterAnswer& cluster) {
+std::vector<std::string> zoneFindings(const ClusterResponse& cluster) {
   std::set<std::string> usable;
-  for (const NodeAnswer& node : cluster.nodes)
+  for (const NodeResponse& node : cluster.nodes)
     if (takesCopies(node)) usable.insert(node.zone);
-  if (usable.size() < 2 || cluster.rebalance == "running") return {};
+  if (usable.size() < 2 || cluster.rebalance == RebalanceStatus::Running) return {};
   const std::string remedy =
       cluster.strictZones ? "clusterkit rebalance" : "clusterkit rebalance settings strict_zones=true";
   std::vector<std::string> findings;
@@ -60,7 +60,7 @@ std::vector<std::string> zoneFindings(const ClusterAnswer& cluster) {
   return findings;
 }
 
-std::string partitionCountWarning(const ClusterAnswer& cluster) {
+std::string partitionCountWarning(const ClusterResponse& cluster) {
   const auto nodes = static_cast<std::size_t>(std::ranges::count_if(cluster.nodes, takesCopies));
   const std::size_t enough = nodes > kSmallClusterNodes ? nodes * kPartitionsPerNode : nodes;
   if (cluster.partitions == 0 || cluster.partitions >= enough) return {};

@@ -15,14 +15,14 @@ std::string describeAwaitedSink(const JsonBody& rebalance);
 
 // Records the partition in `cluster.inOneZone` if it has several owners, and all are in one zone. `zones` has
 // the zone of each node.
-void noteZoneRisk(ClusterAnswer& cluster, const std::map<std::string, std::string>& zones,
+void noteZoneRisk(ClusterResponse& cluster, const std::map<std::string, std::string>& zones,
                   const std::string& partition, const std::set<std::string>& owners);
 // Returns one finding per zone whose loss would lose partitions. There is none while a rebalance runs, or if
 // no second zone could take copies.
-std::vector<std::string> zoneFindings(const ClusterAnswer& cluster);
+std::vector<std::string> zoneFindings(const ClusterResponse& cluster);
 
 // Returns a warning if the partitions are too few to spread evenly, or an empty string. It is not a finding,
 // because the count cannot be changed and `check` would fail for ever.
-std::string partitionCountWarning(const ClusterAnswer& cluster);
+std::string partitionCountWarning(const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

@@ -16,26 +16,28 @@ struct PluginUse {
   std::vector<std::string> switching;
 };
 
-PluginUse pluginUseOf(const ClusterAnswer& cluster, const std::string& kind) {
+PluginUse pluginUseOf(const ClusterResponse& cluster, const std::string& kind) {
   PluginUse use;
-  for (const NodeAnswer& node : cluster.nodes) {
-    for (const PluginAnswer& plugin : node.plugins) {
+  for (const NodeResponse& node : cluster.nodes) {
+    for (const PluginResponse& plugin : node.plugins) {
       if (plugin.kind != kind) continue;
-      const bool isNext = plugin.state == "prepared" || plugin.state == "preparing";
+      const bool isNext = plugin.state == PluginState::Prepared || plugin.state == PluginState::Preparing;
       (isNext ? use.configured : use.running)[plugin.id].push_back(node.id);
-      if (plugin.state == "preparing") use.problems[plugin.id + ": " + plugin.message].push_back(node.id);
-      if (plugin.state == "switching") use.switching.push_back(node.id);
+      if (plugin.state == PluginState::Preparing)
+        use.problems[plugin.id + ": " + plugin.message].push_back(node.id);
+      if (plugin.state == PluginState::Switching) use.switching.push_back(node.id);
     }
   }
   return use;
 }
 
-void addAwaitedNodes(const ClusterAnswer& cluster, const std::string& kind, const std::string& id,
+void addAwaitedNodes(const ClusterResponse& cluster, const std::string& kind, const std::string& id,
                      std::vector<std::string>& findings) {
   std::vector<std::string> unchanged, silent;
-  for (const NodeAnswer& node : cluster.nodes)
-    if (std::ranges::none_of(
-            node.plugins, [&](const PluginAnswer& plugin) { return plugin.kind == kind && plugin.id == id; }))
+  for (const NodeResponse& node : cluster.nodes)
+    if (std::ranges::none_of(node.plugins, [&](const PluginResponse& plugin) {
+          return plugin.kind == kind && plugin.id == id;
+        }))
       (node.silence.empty() ? unchanged : silent).push_back(node.id);
   const std::string change = "the change to " + kind + " " + id;
   if (!unchanged.empty())
@@ -48,7 +50,7 @@ void addAwaitedNodes(const ClusterAnswer& cluster, const std::string& kind, cons
 
 }  // namespace
 
-std::optional<Subject> pluginsOf(const ClusterAnswer& cluster) {
+std::optional<Subject> pluginsOf(const ClusterResponse& cluster) {
   Subject subject{"plugins", "", {}};
   std::vector<std::string> parts;
   for (const std::string kind : {"consensus", "transport", "store"}) {

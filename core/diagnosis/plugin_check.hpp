@@ -8,6 +8,6 @@ namespace clusterkit::diagnosis {
 
 // Returns the subject "plugins": what runs, what is configured, and which nodes hold up a change. Returns
 // nothing if no node reports its plugins.
-std::optional<Subject> pluginsOf(const ClusterAnswer& cluster);
+std::optional<Subject> pluginsOf(const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

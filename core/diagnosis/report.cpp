@@ -24,24 +24,27 @@ void writeSubjects(JsonText& json, const std::vector<Subject>& subjects) {
   json.endArray();
 }
 
-void writeNodeAnswers(JsonText& json, const ClusterAnswer& cluster) {
+void writeNodeResponses(JsonText& json, const ClusterResponse& cluster) {
   json.key("nodes").beginArray();
-  for (const NodeAnswer& node : cluster.nodes) {
-    const bool answers = node.silence.empty();
-    json.beginObject().field("id", node.id).field("address", node.address).field("status", node.status);
-    json.flag("answers", answers).field("silence", node.silence).field("problem", node.problem);
+  for (const NodeResponse& node : cluster.nodes) {
+    const bool responds = node.silence.empty();
+    json.beginObject()
+        .field("id", node.id)
+        .field("address", node.address)
+        .field("status", node.status.text());
+    json.flag("answers", responds).field("silence", node.silence).field("problem", node.problem);
     if (node.serving.stalled) json.field("stall", node.serving.message);
     if (const auto delay = node.serving.diskDelay.count(); delay > 0)
       json.key("disk_delay_ms").integer(delay);
     json.key("warnings").beginArray();
     for (const std::string& warning : node.warnings) json.string(warning);
     json.endArray().field("applied_index", node.appliedIndex);
-    json.field("lag", answers ? cluster.commitIndex - std::min(cluster.commitIndex, node.appliedIndex) : 0);
-    json.flag("sinks_known", answers && node.sinksKnown).key("sinks").beginArray();
+    json.field("lag", responds ? cluster.commitIndex - std::min(cluster.commitIndex, node.appliedIndex) : 0);
+    json.flag("sinks_known", responds && node.sinksKnown).key("sinks").beginArray();
     std::vector<SinkAnswer> sinks = node.sinks;
     if (node.copyHook) sinks.push_back(*node.copyHook);
     for (const SinkAnswer& sink : sinks) {
-      json.beginObject().field("name", sink.name).field("state", sink.state).field("lag", sink.lag);
+      json.beginObject().field("name", sink.name).field("state", sink.state.text()).field("lag", sink.lag);
       if (sink.kept > 0) json.field("kept", sink.kept);
       json.field("last_error", sink.lastError).endObject();
     }

@@ -12,6 +12,6 @@ bool isHealthy(const std::vector<Subject>& subjects);
 // Writes the fields `well` and `subjects` into an open object.
 void writeSubjects(JsonText& json, const std::vector<Subject>& subjects);
 // Writes the field `nodes` into an open object.
-void writeNodeAnswers(JsonText& json, const ClusterAnswer& cluster);
+void writeNodeResponses(JsonText& json, const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

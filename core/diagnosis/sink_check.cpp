@@ -24,18 +24,18 @@ std::string deliveryProblemOf(const SinkAnswer& sink) {
   if (sink.crashedAt != 0)
     return " is failed" + error + ": to skip the event, " + run("skip") +
            "; or set isolation = process or fix the plugin, and reload the sink";
-  if (sink.state == "restarting")
+  if (sink.state == SinkState::Restarting)
     return " is restarting, " + amount(sink.restarts, "time") + " so far" + error +
            ": see the node's log and docs/develop/hooks.md";
   if (sink.cannotStart) return " cannot start" + error + ": repair the receiver; the node keeps trying";
-  if (sink.state == "paused") return " is paused: " + run("resume");
-  if (sink.state == "failed" || sink.state == "stuck")
-    return " is " + sink.state + error + ": fix its settings, and " + run("reload");
-  if (sink.attempts >= kManyAttempts && sink.state == "running")
+  if (sink.state == SinkState::Paused) return " is paused: " + run("resume");
+  if (sink.state == SinkState::Failed || sink.state == SinkState::Stuck)
+    return " is " + sink.state.text() + error + ": fix its settings, and " + run("reload");
+  if (sink.attempts >= kManyAttempts && sink.state == SinkState::Running)
     return " is at attempt " + std::to_string(sink.attempts) + " of event " +
            std::to_string(sink.delivered + 1) + error + ", and is " + amount(sink.lag, "event") +
            " behind: repair the receiver, or set max_attempts (docs/develop/hooks.md)";
-  if (sink.lag > kManyEventsBehind && sink.state == "running")
+  if (sink.lag > kManyEventsBehind && sink.state == SinkState::Running)
     return " is " + std::to_string(sink.lag) + " events behind" + error + ": see docs/develop/hooks.md" +
            (sink.recentGaps == 0 && sink.backlogError.empty() ? ", before it misses events" : "");
   if (sink.recentRestarts >= kManyRestarts)
@@ -58,23 +58,23 @@ std::string lossOf(const SinkAnswer& sink) {
   return " cannot keep its backlog" + cause + ": repair the receiver or the disk, or raise node.sink_backlog";
 }
 
-std::string absenceOf(const SinkAnswer& sink, const ClusterAnswer& cluster) {
-  const auto lacksIt = [&](const NodeAnswer& node) {
+std::string absenceOf(const SinkAnswer& sink, const ClusterResponse& cluster) {
+  const auto lacksIt = [&](const NodeResponse& node) {
     return node.id == cluster.leader && node.silence.empty() && node.sinksKnown &&
            std::ranges::none_of(node.sinks, [&](const SinkAnswer& own) { return own.name == sink.name; });
   };
-  if (sink.state != "standby" || std::ranges::none_of(cluster.nodes, lacksIt)) return {};
+  if (sink.state != SinkState::Standby || std::ranges::none_of(cluster.nodes, lacksIt)) return {};
   return " has scope = leader, and nobody runs it: add [sink." + sink.name + "] to the leader " +
          cluster.leader + " and all other nodes, and run clusterkit reload";
 }
 
 }  // namespace
 
-Subject sinksOf(const ClusterAnswer& cluster) {
+Subject sinksOf(const ClusterResponse& cluster) {
   Subject subject{"sinks", "", {}};
   std::size_t sinks = 0, healthy = 0, restarts = 0, unknown = 0;
   std::vector<std::string> brokenHooks;
-  for (const NodeAnswer& node : cluster.nodes) {
+  for (const NodeResponse& node : cluster.nodes) {
     unknown += node.sinksKnown ? 0 : 1;
     const std::size_t copyHooks = node.copyHook ? 1 : 0;  // The subject "service" has its findings.
     sinks += node.sinks.size() + copyHooks;
@@ -85,7 +85,13 @@ Subject sinksOf(const ClusterAnswer& cluster) {
       const std::size_t before = subject.findings.size();
       for (const std::string& problem : {deliveryProblemOf(sink), lossOf(sink), absenceOf(sink, cluster)})
         if (!problem.empty()) subject.findings.push_back("sink " + sink.name + " of " + node.id + problem);
-      healthy += subject.findings.size() == before ? 1 : 0;
+      if (subject.findings.size() != before) continue;
+      // The receiver may still be starting, so the first failures do not fail the check.
+      if (sink.state == SinkState::Running && !sink.hasDelivered && !sink.lastError.empty())
+        subject.addWarning("sink " + sink.name + " of " + node.id + " has only failed so far (" +
+                           sink.lastError + ")");
+      else
+        ++healthy;
     }
   }
   subject.summary =

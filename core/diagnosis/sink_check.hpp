@@ -6,6 +6,6 @@
 namespace clusterkit::diagnosis {
 
 // Returns the subject "sinks". A loss is reported in addition to any other problem of the same sink.
-Subject sinksOf(const ClusterAnswer& cluster);
+Subject sinksOf(const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

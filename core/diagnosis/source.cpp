@@ -6,10 +6,10 @@
 
 namespace clusterkit::diagnosis {
 
-std::string checked(const http::ClientAnswer& answer) {
-  if (answer.status / 100 == 2) return answer.body;
-  const auto refusal = http::parseErrorResponse(answer);
-  if (!refusal) throw std::runtime_error("status " + std::to_string(answer.status) + ": " + answer.body);
+std::string checked(const http::ClientAnswer& response) {
+  if (response.status / 100 == 2) return response.body;
+  const auto refusal = http::parseErrorResponse(response);
+  if (!refusal) throw std::runtime_error("status " + std::to_string(response.status) + ": " + response.body);
   throw std::runtime_error(refusal->message + " (" + refusal->code + ", " + refusal->outcome + ")");
 }
 

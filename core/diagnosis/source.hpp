@@ -20,7 +20,7 @@ class Source {
 };
 
 // Returns the body of a 2xx response. Otherwise it throws std::runtime_error with the API's own message.
-std::string checked(const http::ClientAnswer& answer);
+std::string checked(const http::ClientAnswer& response);
 JsonBody parseResponse(const std::string& body);               // throws JsonError
 std::string textIn(const JsonBody& object, const char* name);  // empty if the field is absent
 

@@ -7,26 +7,26 @@
 namespace clusterkit::diagnosis {
 namespace {
 
-std::string adviceForStall(const std::string& cause) {
-  if (cause == "disk") return "check that disk, or stop its node";
-  if (cause == "full_disk") return "free space on the file system of node.data_dir";
-  if (cause == "link")
+std::string adviceForStall(const ReportedState<WaitCause>& cause) {
+  if (cause == WaitCause::Disk) return "check that disk, or stop its node";
+  if (cause == WaitCause::FullDisk) return "free space on the file system of node.data_dir";
+  if (cause == WaitCause::Link)
     return "check the network between the nodes for packet loss, firewall rules and the MTU";
-  if (cause == "leader") return "check the network between the nodes";
-  if (cause == "engine") return "check the engine's disks and the network";
-  if (cause == "catch_up") return "if this lasts, check the node's disk, CPU and network";
+  if (cause == WaitCause::Leader) return "check the network between the nodes";
+  if (cause == WaitCause::Engine) return "check the engine's disks and the network";
+  if (cause == WaitCause::CatchUp) return "if this lasts, check the node's disk, CPU and network";
   return "check the node's log and CPU";
 }
 
 }  // namespace
 
-std::vector<std::string> stallFindings(const ClusterAnswer& cluster) {
+std::vector<std::string> stallFindings(const ClusterResponse& cluster) {
   std::map<std::string, std::vector<std::string>> nodesByText;
-  for (const NodeAnswer& node : cluster.nodes) {
-    const ServingAnswer& serving = node.serving;
-    const bool reportedElsewhere = (serving.cause == "leader" && cluster.leader.empty()) ||
+  for (const NodeResponse& node : cluster.nodes) {
+    const ServingResponse& serving = node.serving;
+    const bool reportedElsewhere = (serving.cause == WaitCause::Leader && cluster.leader.empty()) ||
                                    (node.engine && !node.engine->up) || !node.problem.empty();
-    if (!serving.stalled || reportedElsewhere || node.status == "left") continue;
+    if (!serving.stalled || reportedElsewhere || node.status == NodeStatus::Left) continue;
     nodesByText[serving.message + "; " + adviceForStall(serving.cause)].push_back(node.id);
   }
   std::vector<std::string> findings;
@@ -36,9 +36,9 @@ std::vector<std::string> stallFindings(const ClusterAnswer& cluster) {
   return findings;
 }
 
-std::vector<std::string> slowDiskFindings(const ClusterAnswer& cluster) {
+std::vector<std::string> slowDiskFindings(const ClusterResponse& cluster) {
   std::vector<std::string> findings;
-  for (const NodeAnswer& node : cluster.nodes)
+  for (const NodeResponse& node : cluster.nodes)
     if (const auto delay = node.serving.diskDelay.count(); delay > 0 && !(node.disk && node.disk->full))
       findings.push_back(
           "the disk of " + node.id + " is slow or hangs: a write has taken " + std::to_string(delay) +

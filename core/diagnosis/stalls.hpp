@@ -10,7 +10,7 @@ namespace clusterkit::diagnosis {
 
 // Nodes that wait for the same thing share a finding. A missing leader and a problem of the engine are left
 // to their own subjects.
-std::vector<std::string> stallFindings(const ClusterAnswer& cluster);
-std::vector<std::string> slowDiskFindings(const ClusterAnswer& cluster);
+std::vector<std::string> stallFindings(const ClusterResponse& cluster);
+std::vector<std::string> slowDiskFindings(const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

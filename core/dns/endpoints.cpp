@@ -81,6 +81,24 @@ Endpoints healthyInstances(const ClusterState& state, std::string_view service,
   return found;
 }
 
+// With copy hooks and one copy, a server needs no node to serve, no other server can take over, and a move
+// closes the partition at the server. The last results of its checks therefore apply while its node is down.
+Endpoints serversOfDownNode(const ClusterState& state, std::string_view service, const NodeRecord& node,
+                            PartitionId partition) {
+  const StoreRecord* store = state.findStore(node.spec.member);
+  if (state.facts->replicationFactor != 1 || !tracksStores(state) || store == nullptr || !store->byHooks ||
+      node.application != ApplicationStatus::Passing || !equalsIgnoreCase(service, followed(state)) ||
+      state.copiesOf(partition).whole() != Owners{node.spec.member})
+    return {};
+  InstanceEndpoints endpoints(state);
+  Endpoints found;
+  for (ServiceView& one : findInstances(state, {.service = followed(state), .node = node.spec.id})) {
+    one.status = checkedStatus(*one.service);
+    found.push_back(endpoints.of(*one.service, {0, discovery::weightOf(one)}));
+  }
+  return found;
+}
+
 }  // namespace
 
 Endpoint endpointAt(std::string_view text) {
@@ -132,15 +150,18 @@ Endpoints endpointsOfOwners(const ClusterState& state, Name path, PartitionId pa
   const bool primaryOnly = !path.empty() && equalsIgnoreCase(path.back(), "primary");
   const bool replicasOnly = !path.empty() && equalsIgnoreCase(path.back(), "replica");
   if (primaryOnly || replicasOnly) path.pop_back();
+  const std::string service = joined(path, 0, path.size());
   Endpoints found;
   std::uint32_t place = 0;
   for (const MemberId owner : state.partitions->ownersOf(partition)) {
     const bool isPrimary = ++place == 1;
     const NodeRecord* node = state.findNode(owner);
-    if (node == nullptr || !isLive(node->status) || (isPrimary ? replicasOnly : primaryOnly)) continue;
-    Endpoints there = path.empty() ? Endpoints{endpointOfNode(state, node->spec.id)}
-                                   : healthyInstances(state, joined(path, 0, path.size()), {}, node->spec.id);
+    if (node == nullptr || (isPrimary ? replicasOnly : primaryOnly)) continue;
+    Endpoints there = !isLive(node->status) ? serversOfDownNode(state, service, *node, partition)
+                      : path.empty()        ? Endpoints{endpointOfNode(state, node->spec.id)}
+                                            : healthyInstances(state, service, {}, node->spec.id);
     for (Endpoint& one : there) {
+      if (!path.empty() && !node->sharesServerWith.empty()) break;  // The address leads to another server.
       if (path.empty()) one.port = endpointAt(node->spec.httpAddress).port;
       one.priority = isPrimary ? 1 : 2;
       one.standing.rank = replicasOnly ? 0 : place;

@@ -38,7 +38,8 @@ Endpoints endpointsOfService(const ClusterState& state, std::string_view service
                              std::optional<std::string_view> tag);
 Endpoints endpointsOfQuery(const ClusterState& state, const PreparedQuery& query, std::string_view self);
 // Returns the live owners of a partition. `path` has the form [service.][primary|replica]. With a service,
-// the result has its instances on those nodes, and otherwise the nodes themselves.
+// the result has its instances on those nodes, and otherwise the nodes themselves. With copy hooks and one
+// copy, the followed service of the in-sync owner is also returned while only its node is down.
 Endpoints endpointsOfOwners(const ClusterState& state, Name path, PartitionId partition);
 // Returns those of workersCalled() that have a valid address.
 Endpoints endpointsOfWorkers(const ClusterState& state, const Name& path);

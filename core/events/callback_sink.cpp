@@ -146,13 +146,17 @@ struct CallbackSink::Calls {
   const void* destroyedNode = nullptr;  // `inNode` guards it.
   static inline thread_local Calls* ofThisThread = nullptr;
 
-  void call(const OutgoingEvent& event) {
+  void call(const OutgoingEvent& event, bool outdated) {
     if (hooks.onEvent) guarded(event, [&] { hooks.onEvent(common<NodeEvent>(event)); });
-    guarded(event, [&] { std::visit(Caller(hooks, event), event.event->body); });
+    if (!outdated) callHookOfType(event);
     const auto* change = std::get_if<ValueChange>(&event.event->body);
     if (change == nullptr || dataHooks.empty()) return;
     const DataChangedEvent told = dataChanged(event, *change);
     for (const DataHook& hook : dataHooks) guarded(event, [&] { hook(told); });
+  }
+
+  void callHookOfType(const OutgoingEvent& event) {
+    guarded(event, [&] { std::visit(Caller(hooks, event), event.event->body); });
   }
 
   template <class F>
@@ -183,13 +187,14 @@ struct CallbackSink::Calls {
   }
 };
 
-CallbackSink::CallbackSink(Hooks hooks, std::vector<DataHook> dataHooks, EventLoop& loop, Log& log,
-                           MetricsSink& metrics)
+CallbackSink::CallbackSink(Hooks hooks, std::vector<DataHook> dataHooks, QuorumHealth::StateSource state,
+                           EventLoop& loop, Log& log, MetricsSink& metrics)
     : loop_(loop),
       calls_(
           std::make_shared<Calls>(std::move(hooks), std::move(dataHooks), log,
                                   metrics.counter("clusterkit_callback_exceptions_total",
                                                   "Hooks of the embedding program that have thrown.", {}))),
+      health_(std::move(state)),
       threads_(loop, 1) {}
 
 CallbackSink::~CallbackSink() {
@@ -198,9 +203,12 @@ CallbackSink::~CallbackSink() {
 }
 
 void CallbackSink::deliver(OutgoingEvent event, Answered answered) {
+  const bool outdated = health_.isOutdated(event);
+  std::optional<OutgoingEvent> health = health_.after(event, loop_.wall());
   threads_.run(
-      [calls = calls_, event = std::move(event)]() -> SinkAnswer {
-        calls->call(event);
+      [calls = calls_, event = std::move(event), outdated, health = std::move(health)]() -> SinkAnswer {
+        if (!event.local) calls->call(event, outdated);
+        if (health) calls->callHookOfType(*health);
         return {};
       },
       std::move(answered));

@@ -9,6 +9,7 @@
 #include "base/lifetime.hpp"
 #include "events/cursor_store.hpp"
 #include "events/delivery_threads.hpp"
+#include "events/quorum_health.hpp"
 #include "runtime/log.hpp"
 #include "runtime/metrics.hpp"
 
@@ -16,7 +17,8 @@ namespace clusterkit {
 
 class CallbackSink final : public SinkPort {
  public:
-  CallbackSink(Hooks hooks, std::vector<DataHook> dataHooks, EventLoop& loop, Log& log, MetricsSink& metrics);
+  CallbackSink(Hooks hooks, std::vector<DataHook> dataHooks, QuorumHealth::StateSource state, EventLoop& loop,
+               Log& log, MetricsSink& metrics);
   ~CallbackSink() override;
 
   void deliver(OutgoingEvent event, Answered answered) override;
@@ -33,6 +35,7 @@ class CallbackSink final : public SinkPort {
 
   EventLoop& loop_;
   std::shared_ptr<Calls> calls_;
+  QuorumHealth health_;
   DeliveryThreads threads_;
   Lifetime lifetime_;
 };

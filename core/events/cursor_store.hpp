@@ -21,7 +21,10 @@ class CursorStore {
                     CallHandler done) = 0;
   // What somebody else has set since this generation: another node, for a cursor that is replicated.
   virtual std::optional<SinkCursor> setByOthers(std::uint64_t /*generation*/) const { return std::nullopt; }
-  // Returns the cursor that the sink had with its other scope, if any. It applies while load() finds none.
+  // Returns true after a load() if the sink must begin with a gap, because the node has lost the former cursor.
+  // That ends when a cursor beyond 0 is saved.
+  virtual bool owesGap() const { return false; }
+  // Returns the cursor with which the sink continues after a change of its scope, if any. It is not saved yet.
   virtual std::optional<SinkCursor> inherited() const { return std::nullopt; }
 };
 

@@ -195,6 +195,11 @@ Duration DeliverySchedule::pauseAfter(std::uint32_t attempts) const {
   return backoffPause(attempts - 1, rules_.backoff, rules_.maxBackoff);
 }
 
+void DeliverySchedule::addGapBefore(const ClusterState& state, EventSeq first) {
+  const EventSeq from = after(scanned_);
+  if (from < first) admit(before(first), gapEvent(state, from, before(first)), from);
+}
+
 void DeliverySchedule::moveTo(const SinkCursor& cursor) {
   for (const auto& [id, of] : running_) orphans_.insert(id);
   running_.clear();

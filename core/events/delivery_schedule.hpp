@@ -58,6 +58,8 @@ class DeliverySchedule {
 
   // Goes on from there, forwards or back. What is under way is waited for, its results count for nothing.
   void moveTo(const SinkCursor& cursor);
+  // Replaces the events before `first` that have not been scheduled yet with one gap.
+  void addGapBefore(const ClusterState& state, EventSeq first);
 
   // Done: all up to `delivered`, and those that `above` names.
   SinkCursor cursor() const;

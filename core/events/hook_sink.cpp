@@ -31,7 +31,7 @@ HookSink::HookSink(SinkRules rules, Parts parts, std::unique_ptr<SinkPort> port,
       port_(std::move(port)),
       cursors_(std::move(cursors)),
       self_(self),
-      meters_(parts_.metrics, rules_.name),
+      statistics_(parts_.metrics, rules_.name),
       schedule_(rules_.delivery, {}, readerOf(parts_.backlog.get())),
       waking_(parts_.loop, [this] { wake(); }),
       stuckTimer_(parts_.loop, [this] {
@@ -49,10 +49,11 @@ HookSink::HookSink(SinkRules rules, Parts parts, std::unique_ptr<SinkPort> port,
 }
 
 void HookSink::onState(const ClusterState& state) {
+  if (state_ == nullptr && phase_ == Phase::Loading && state.exists()) addedAt_ = state.nextEvent;
   state_ = &state;
   if (phase_ == Phase::WaitingForStart) awaitStart();
   if (phase_ == Phase::Running)
-    if (const auto foreign = cursors_->setByOthers(std::max(generation_, controlling_))) adopt(*foreign);
+    if (const auto foreign = cursors_->setByOthers(saves_.newestGeneration())) adopt(*foreign);
   pump();
 }
 
@@ -62,7 +63,7 @@ void HookSink::setActive(bool active) {
   if (active == (phase_ != Phase::Standby)) return;
   if (active) return load();
   phase_ = Phase::Standby;
-  startAnnounced_ = false;
+  notices_.setStartAnnounced(false);
   adopt({});
   measure();
 }
@@ -88,6 +89,7 @@ void HookSink::loaded(Result<std::optional<SinkCursor>> cursor) {
   if (!cursor) return fail(cursor.failure().text);
   if (const std::optional<SinkCursor>& known = cursor.value()) {
     begin(*known);
+    if (gapDue_ || inheritedCursor()) save();
     return pump();
   }
   phase_ = Phase::WaitingForStart;
@@ -105,15 +107,11 @@ void HookSink::begin(const SinkCursor& cursor) {
 
 void HookSink::adopt(const SinkCursor& cursor) {
   paused_ = cursor.paused;
-  generation_ = cursor.generation;
+  CursorSaves::Waiters overtaken = saves_.reset(cursor);
   moveSchedule(cursor);
-  savedUpTo_ = cursor.delivered;
+  gapDue_ = cursors_->owesGap();
   if (parts_.backlog && phase_ == Phase::Running) parts_.backlog->setCursor(cursor.delivered);
-  unsaved_ = 0;
-  dirty_ = control_ = false;
-  controlling_ = 0;
-  ++course_;
-  for (Answered& answer : std::exchange(waiting_, {}))
+  for (Answered& answer : overtaken)
     answer(Failure{Status::Conflict, "the sink's cursor was changed meanwhile"});
 }
 
@@ -122,32 +120,12 @@ void HookSink::awaitStart() {
   const auto inherited = inheritedCursor();
   if (inherited && parts_.backlog) parts_.backlog->setCursor(inherited->delivered);
   const auto start = ownStart();
-  if (!start) return;
+  if (!start || (inherited && !knowsOwnRun())) return;
   begin(inherited.value_or(SinkCursor{EventSeq(start->value - 1), {}, false, 0}));
   // Without a cursor the next run would begin later, so nothing is delivered until this one is safe.
-  if (rules_.start != SinkStart::Oldest) unsaved_ = rules_.delivery.concurrency;
+  if (rules_.start != SinkStart::Oldest) saves_.holdSlots(rules_.delivery.concurrency);
   save();
   pump();
-}
-
-// The event that tells of this run of this node; when it is kept no more, the oldest that is.
-std::optional<EventSeq> HookSink::ownStart() const {
-  if (rules_.start == SinkStart::Oldest) return state_->oldestEvent();
-  if (rules_.start == SinkStart::Next) return state_->nextEvent;
-  for (EventSeq seq = state_->oldestEvent(); seq < state_->nextEvent; seq = EventSeq(seq.value + 1)) {
-    const std::string_view type = eventTypes()[state_->events.typeOf(seq)];
-    if (type != "node_join" && type != "node_rejoin") continue;
-    const auto event = findEvent(*state_, seq);
-    const auto* join = std::get_if<NodeJoin>(&event->body);
-    const auto* rejoin = std::get_if<NodeRejoin>(&event->body);
-    const NodeRecord* node = join != nullptr     ? join->node.get()
-                             : rejoin != nullptr ? rejoin->node.get()
-                                                 : nullptr;
-    if (node != nullptr && self_.of(node->spec)) return seq;
-  }
-  for (const auto& entry : state_->nodes)
-    if (self_.of(entry.value->spec)) return state_->oldestEvent();
-  return std::nullopt;
 }
 
 void HookSink::pump() {
@@ -159,11 +137,12 @@ void HookSink::pump() {
 void HookSink::measure() {
   const bool serves = phase_ == Phase::Running || phase_ == Phase::Failed;
   const std::uint64_t newest = state_ != nullptr && serves ? state_->nextEvent.value - 1 : 0;
-  meters_.lag.set(static_cast<double>(newest - std::min(newest, schedule_.delivered().value)));
   const bool cannotStart = !stopping_ && !port_->startError().empty();
-  meters_.down.set(phase_ == Phase::Failed || guilt_ || isRestarting() || cannotStart ? 1 : 0);
-  meters_.active.set(!stopping_ && phase_ != Phase::Standby ? 1 : 0);
-  meters_.standby.set(phase_ == Phase::Standby ? 1 : 0);
+  statistics_.setGauges(
+      {.lag = newest - std::min(newest, schedule_.delivered().value),
+       .down = phase_ == Phase::Failed || crashHold_.active() || isRestarting() || cannotStart,
+       .active = !stopping_ && phase_ != Phase::Standby,
+       .standby = phase_ == Phase::Standby});
 }
 
 bool HookSink::isRestarting() const {
@@ -176,11 +155,12 @@ void HookSink::deliverDue() {
   if (removingCrashes_) return;
   if (letter_) deliverLetter();
   announceStart();
-  if (letter_ || deliverNotice()) return;
-  if (phase_ != Phase::Running || paused_ || guilt_ || state_ == nullptr || !port_->ready()) return;
+  if (letter_ || deliverNotice() || !scheduleFirstGap()) return;
+  if (phase_ != Phase::Running || paused_ || crashHold_.active() || state_ == nullptr || !port_->ready())
+    return;
   suspects_.forgetUpTo(schedule_.delivered());
   const std::size_t limit = suspects_.any() ? 1 : rules_.delivery.concurrency;
-  const std::size_t room = limit - std::min(limit, unsaved_ + schedule_.running());
+  const std::size_t room = limit - std::min(limit, saves_.unsaved() + schedule_.running());
   for (Delivery& delivery : schedule_.next(*state_, parts_.loop.now(), room)) deliver(std::move(delivery));
   // What is due already waits for an answer or a cursor, not for a time.
   if (const MonotonicTime next = schedule_.nextWake(); next > parts_.loop.now())
@@ -188,7 +168,7 @@ void HookSink::deliverDue() {
   // A backlog that ends with filtered events is freed only when the saved cursor has passed them.
   const bool freesBacklog = parts_.backlog && parts_.backlog->bytes() != 0 &&
                             schedule_.delivered().value + 1 == state_->nextEvent.value;
-  if (schedule_.delivered().value >= savedUpTo_.value + (freesBacklog ? 1 : kSkippedPerSave)) save();
+  if (schedule_.delivered().value >= saves_.submitted().value + (freesBacklog ? 1 : kSkippedPerSave)) save();
 }
 
 void HookSink::deliver(Delivery delivery) {
@@ -196,10 +176,10 @@ void HookSink::deliver(Delivery delivery) {
   const MonotonicTime deadline = now + rules_.timeout;
   underWay_.emplace(delivery.id, UnderWay{delivery.event, delivery.attempt, deadline});
   reportIfGap(delivery);
-  const bool crashed = skipped_ && skipped_->seq == delivery.event->seq;
-  if (crashed || abandoned_ == delivery.event->seq)
+  const CrashHold::Verdict* crash = crashHold_.skipped(delivery.event->seq);
+  if (crash != nullptr || abandoned_ == delivery.event->seq)
     return parts_.loop.post(
-        lifetime_.guard([this, id = delivery.id, why = crashed ? skipped_->reason : lastError_] {
+        lifetime_.guard([this, id = delivery.id, why = crash != nullptr ? crash->reason : lastError_] {
           answered(id, {Status::Invalid, "skipped by an operator: " + why, {}});
         }));
   watchDeadlines();
@@ -208,7 +188,7 @@ void HookSink::deliver(Delivery delivery) {
   auto line = jsonOf(*delivery.event);
   port_->deliver({delivery.event, std::move(line), delivery.attempt, deadline},
                  lifetime_.guard([this, id = delivery.id, now](SinkAnswer answer) {
-                   meters_.seconds.observe(std::chrono::duration<double>(parts_.loop.now() - now).count());
+                   statistics_.addDuration(parts_.loop.now() - now);
                    answered(id, std::move(answer));
                  }));
 }
@@ -238,8 +218,7 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
   lastError_ = answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
   if (hopeless || schedule_.fail(id, parts_.loop.now(), answer.retryAfter) == DeliverySchedule::Fate::GivenUp)
     return giveUp(id, was, answer);
-  ++retries_;
-  meters_.retries.add(1);
+  statistics_.addRetry();
   if (isPowerOfTwo(was.attempt))
     parts_.log.warn("sink_retry", {{"sink", rules_.name},
                                    {"seq", was.event->seq},
@@ -259,16 +238,16 @@ bool HookSink::isLethal(EventSeq seq, SinkAnswer& answer) {
 
 void HookSink::giveUp(DeliveryId id, const UnderWay& was, const SinkAnswer& answer) {
   suspects_.dismiss(was.event->seq);
-  ++given_;
-  meters_.deadLetters.add(1);
+  const bool isLoss = !isFirstGap(*was.event), keeps = isLoss && rules_.deadLetter;
+  if (isLoss) statistics_.addGivenUp();
   parts_.log.error("sink_gave_up", {{"sink", rules_.name},
                                     {"seq", was.event->seq},
                                     {"type", eventType(was.event->body)},
                                     {"attempts", was.attempt},
                                     {"reason", lastError_},
-                                    {"kept", rules_.deadLetter}});
-  if (!rules_.deadLetter) return done(id, Ending::GivenUp);
-  recentLetters_.add(parts_.loop.now());
+                                    {"kept", keeps}});
+  if (!keeps) return done(id, Ending::GivenUp);
+  statistics_.addKeptLetter(parts_.loop.now());
   parts_.deadLetters.keep(
       {rules_.name, was.event, parts_.line(*was.event), was.attempt, answer.text, parts_.loop.wall()},
       lifetime_.guard([this, id](SinkAnswer kept) {
@@ -282,11 +261,8 @@ void HookSink::giveUp(DeliveryId id, const UnderWay& was, const SinkAnswer& answ
 void HookSink::done(DeliveryId id, Ending ending) {
   const bool taken = ending == Ending::Taken;
   if (schedule_.finish(id)) {
-    if (taken) {
-      ++delivered_;
-      meters_.delivered.add(1);
-    }
-    ++unsaved_;
+    if (taken) statistics_.addDelivered(1);
+    saves_.addDelivery();
     save();
   }
   // An event that waits for its next attempt keeps its error, whatever other lanes deliver.
@@ -320,7 +296,7 @@ void HookSink::reportStuck() {
 }
 
 void HookSink::wake() {
-  if (dirty_) save();
+  if (saves_.dirty()) save();
   pump();
 }
 
@@ -343,7 +319,7 @@ void HookSink::stop(MonotonicTime deadline, Task done) {
   if (letter_) deliverLetter();  // refuses one that waits
   if (parts_.crashes) parts_.crashes->unwatch();
   port_->stop(deadline, [this, alive = lifetime_.watch(), deadline, d = std::move(done)]() mutable {
-    if (alive.expired() || !saving_) return d();
+    if (alive.expired() || !saves_.saving()) return d();
     stopped_ = std::move(d);
     parts_.loop.timerAt(deadline, lifetime_.guard([this] { endStop(); }));
   });

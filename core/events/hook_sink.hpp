@@ -4,9 +4,11 @@
 //
 // A sink is given no more events than it may have under way beyond what its saved cursor covers: after a
 // crash it is told again only of those, and of nothing that it had acknowledged and whose cursor was saved.
+//
+// HookSink connects the port, the cursor store and the timers to parts that own their state and do not know
+// it: DeliverySchedule, CursorSaves, NoticeQueue, BatchSize, Suspects, CrashHold, LeaderWatch, SinkStatistics.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -16,15 +18,18 @@
 #include "base/lifetime.hpp"
 #include "cluster/quota/event_retention.hpp"
 #include "events/batch_size.hpp"
+#include "events/crashes/crash_hold.hpp"
 #include "events/crashes/crash_record.hpp"
 #include "events/crashes/suspects.hpp"
+#include "events/cursor_saves.hpp"
 #include "events/cursor_store.hpp"
 #include "events/dead_letters.hpp"
 #include "events/delivery_schedule.hpp"
-#include "events/recent_failures.hpp"
+#include "events/leader_watch.hpp"
+#include "events/notice_queue.hpp"
 #include "events/running_sink.hpp"
-#include "events/sink_meters.hpp"
 #include "events/sink_port.hpp"
+#include "events/sink_statistics.hpp"
 #include "events/sink_status.hpp"
 #include "runtime/event_loop.hpp"
 #include "runtime/log.hpp"
@@ -106,10 +111,14 @@ class HookSink final : public RunningSink {
   void tellLoaded();
   void awaitStart();
   std::optional<EventSeq> ownStart() const;
+  bool knowsOwnRun() const;
+  bool scheduleFirstGap();
+  bool isFirstGap(const ClusterEvent& event) const;
   void pump();
   void deliverDue();
   void measure();
   bool isRestarting() const;
+  bool mayBeCopying() const;
   void deliver(Delivery delivery);
   std::shared_ptr<const std::string> jsonOf(const ClusterEvent& event) const;
   bool takesBatchFrom(const ClusterEvent& first) const;
@@ -136,13 +145,7 @@ class HookSink final : public RunningSink {
   void reportStuck();
   bool isStuck(const UnderWay& delivery) const;
   void save();
-  struct Save {
-    SinkCursor cursor;
-    CursorChange change;
-    std::size_t covered;  // deliveries done that it covers
-    std::uint64_t course;
-  };
-  void saved(const Save& save, const CallOutcome& outcome, std::vector<Answered> answered);
+  void saved(const CursorSaves::Save& save, const CallOutcome& outcome, CursorSaves::Waiters answered);
   void reload();
   void endStop();
   void wake();
@@ -155,7 +158,7 @@ class HookSink final : public RunningSink {
   void watchCrashes();
   void judge();  // after the cursor was set
   void tellGuilt(const CrashHistory::Verdict& verdict, const std::string& remedy);
-  std::string guiltText() const;
+  std::string guiltText(const CrashHistory::Verdict& verdict) const;
   void forgetOldCrashes(const SinkCursor& durable);
   void eraseCrashes();
 
@@ -164,46 +167,29 @@ class HookSink final : public RunningSink {
   std::unique_ptr<SinkPort> port_;
   std::unique_ptr<CursorStore> cursors_;
   const NodeRun self_;
-  SinkMeters meters_;
+  SinkStatistics statistics_;
   DeliverySchedule schedule_;
   const ClusterState* state_ = nullptr;
   Phase phase_ = Phase::Standby;
   bool paused_ = false;
-  std::uint64_t generation_ = 0;   // of the cursor that was saved or loaded last
-  std::uint64_t controlling_ = 0;  // of the operator's change that is being saved; 0: none
-  // Rises whenever the cursor is set from elsewhere: older saves say nothing of it.
-  std::uint64_t course_ = 0;
+  bool gapDue_ = false;              // The sink must begin with a gap, which the schedule does not have yet.
+  std::optional<EventSeq> addedAt_;  // This was the next event when the sink was added, unless in standby.
+  CursorSaves saves_;
   std::map<DeliveryId, UnderWay> underWay_;
   struct Letter {
     OutgoingEvent event;
     Answered answered;
   };
   std::optional<Letter> letter_;  // of sendAgain(); while it is under way, its id in underWay_ is 0
-  struct Notice {
-    std::shared_ptr<const FlatEvent> event;
-    std::uint32_t failures = 0, deaths = 0;
-    MonotonicTime notBefore{};
-    bool skipped = false;
-  };
-  std::deque<Notice> notices_;  // While the first is under way, its id in underWay_ is 0.
-  bool startAnnounced_ = false, quorumLost_ = false;
+  NoticeQueue notices_;           // While the first is under way, its id in underWay_ is 0.
   BatchSize batchSize_{rules_.timeout};
-  EventSeq replayEnd_;                      // The sink had come this far when an operator moved it back.
-  EventSeq abandoned_;                      // An operator has skipped this event while it was being retried.
-  std::optional<EventSeq> leaderBehindAt_;  // In standby: the leader's cursor, while events wait behind it.
-  bool leaderReported_ = false;
+  EventSeq replayEnd_;  // The sink had come this far when an operator moved it back.
+  EventSeq abandoned_;  // An operator has skipped this event while it was being retried.
+  LeaderWatch leaderWatch_;
   Suspects suspects_;
-  std::optional<CrashHistory::Verdict> guilt_;    // holds the sink up
-  std::optional<CrashHistory::Verdict> skipped_;  // by an operator
+  CrashHold crashHold_;
   bool removingCrashes_ = false;
 
-  EventSeq savedUpTo_;       // by the last cursor that was handed to the store
-  std::size_t unsaved_ = 0;  // deliveries done that no cursor in the store covers
-  bool saving_ = false;
-  bool dirty_ = false;             // something has changed since the last save was begun
-  bool control_ = false;           // and an operator did it
-  std::string controlledBy_;       // these
-  std::vector<Answered> waiting_;  // for a control that is to be saved first
   std::vector<Answered> loading_;  // who waits for the cursor
   Task stopped_;
   bool stopping_ = false;
@@ -213,9 +199,6 @@ class HookSink final : public RunningSink {
   LoopTimer stuckTimer_;
   LoopTimer quorumTimer_{parts_.loop, [this] { loseQuorum(); }};
   LoopTimer leaderTimer_{parts_.loop, [this] { watchLeader(); }};
-  std::uint64_t delivered_ = 0, retries_ = 0, given_ = 0, gaps_ = 0;
-  RecentFailures recentLetters_, recentGaps_, recentGapEvents_;
-  std::weak_ptr<const ClusterEvent> reportedGap_;
   std::string lastError_;
   Lifetime lifetime_;
 };

@@ -33,40 +33,39 @@ void HookSink::deliverBatch(Delivery first, MonotonicTime deadline) {
   // After a crash, both ends of the batch are suspects, so the events between them come one at a time.
   const EventSeq last = events.back().event->seq;
   if (parts_.crashes && ids.size() > 1) parts_.crashes->begun(last);
-  port_->deliverBatch(
-      std::move(events), lifetime_.guard([this, ids = std::move(ids), last, now](SinkAnswer answer) {
-        meters_.seconds.observe(std::chrono::duration<double>(parts_.loop.now() - now).count());
-        if (parts_.crashes && ids.size() > 1) parts_.crashes->ended(last);
-        batchAnswered(ids, std::move(answer), parts_.loop.now() - now);
-      }));
+  port_->deliverBatch(std::move(events),
+                      lifetime_.guard([this, ids = std::move(ids), last, now](SinkAnswer response) {
+                        statistics_.addDuration(parts_.loop.now() - now);
+                        if (parts_.crashes && ids.size() > 1) parts_.crashes->ended(last);
+                        batchAnswered(ids, std::move(response), parts_.loop.now() - now);
+                      }));
 }
 
 // Any event of a batch may have caused its failure, so only an event that fails alone is blamed.
-void HookSink::batchAnswered(const std::vector<DeliveryId>& ids, SinkAnswer answer, Duration took) {
-  const bool ok = answer.status == Status::Ok;
-  const bool failed = !ok && !isProgress(answer);
-  const bool backsOff = batchSize_.learn(ids.size(), answer, took) == BatchSize::Next::AfterBackoff;
-  if (ids.size() == 1) return answered(ids.front(), std::move(answer));
+void HookSink::batchAnswered(const std::vector<DeliveryId>& ids, SinkAnswer response, Duration took) {
+  const bool ok = response.status == Status::Ok;
+  const bool failed = !ok && !isProgress(response);
+  const bool backsOff = batchSize_.learn(ids.size(), response, took) == BatchSize::Next::AfterBackoff;
+  if (ids.size() == 1) return answered(ids.front(), std::move(response));
   const EventSeq first = underWay_.extract(ids.front()).mapped().event->seq;
   if (parts_.crashes) parts_.crashes->ended(first);
-  const std::size_t taken = ok ? ids.size() : std::min<std::size_t>(answer.done, ids.size() - 1);
+  const std::size_t taken = ok ? ids.size() : std::min<std::size_t>(response.done, ids.size() - 1);
   std::size_t finished = 0;
   for (std::size_t i = 0; i < taken; ++i) finished += schedule_.finish(ids[i]) ? 1 : 0;
   const Duration pause =
-      backsOff ? std::min(rules_.delivery.backoff, rules_.delivery.maxBackoff) : answer.retryAfter;
+      backsOff ? std::min(rules_.delivery.backoff, rules_.delivery.maxBackoff) : response.retryAfter;
   for (std::size_t i = taken; i < ids.size(); ++i)
     schedule_.putBack(ids[i], parts_.loop.now(), i == taken ? pause : Duration());
   if (!failed && notices_.empty()) lastError_.clear();
   if (failed && phase_ == Phase::Running) {
-    lastError_ = answer.text;
-    meters_.retries.add(1);
-    if (std::has_single_bit(++retries_))
-      parts_.log.warn("sink_batch_failed", {{"sink", rules_.name}, {"seq", first}, {"reason", answer.text}});
+    lastError_ = response.text;
+    if (std::has_single_bit(statistics_.addRetry()))
+      parts_.log.warn("sink_batch_failed",
+                      {{"sink", rules_.name}, {"seq", first}, {"reason", response.text}});
   }
   if (finished != 0) {
-    delivered_ += finished;
-    meters_.delivered.add(static_cast<double>(finished));
-    ++unsaved_;
+    statistics_.addDelivered(finished);
+    saves_.addDelivery();
     save();
   }
   pump();

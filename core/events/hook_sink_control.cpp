@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/api_states.hpp"
 #include "events/hook_sink.hpp"
 
 namespace clusterkit {
@@ -11,7 +12,7 @@ void HookSink::pause(Answered answered, const std::string& by) {
 }
 
 void HookSink::resume(Answered answered, const std::string& by) {
-  if (guilt_ && phase_ == Phase::Running) eraseCrashes();
+  if (crashHold_.active() && phase_ == Phase::Running) eraseCrashes();
   change([](SinkCursor& cursor) { cursor.paused = false; }, by, std::move(answered));
 }
 
@@ -25,11 +26,7 @@ void HookSink::replay(EventSeq seq, Answered answered, const std::string& by) {
 
 // An attempt that is in progress is the last one.
 bool HookSink::skipRetried() {
-  if (!notices_.empty() && notices_.front().failures != 0) {
-    notices_.front().skipped = true;
-    notices_.front().notBefore = {};
-    return true;
-  }
+  if (notices_.skipRetried()) return true;
   if (phase_ != Phase::Running) return false;
   abandoned_ = schedule_.hurryFailed(parts_.loop.now());
   return static_cast<bool>(abandoned_);
@@ -37,9 +34,10 @@ bool HookSink::skipRetried() {
 
 std::optional<Failure> HookSink::cannotSendAgain() const {
   const std::string state = status().state;
-  if (state != "running" && state != "standby") return Failure{Status::Conflict, "the sink is " + state};
+  if (state != toString(SinkState::Running) && state != toString(SinkState::Standby))
+    return Failure{Status::Conflict, "the sink is " + state};
   // In standby only the cluster's cursor knows of a pause.
-  if (const auto shared = state == "standby" ? cursors_->setByOthers(0) : std::nullopt;
+  if (const auto shared = state == toString(SinkState::Standby) ? cursors_->setByOthers(0) : std::nullopt;
       shared && shared->paused)
     return Failure{Status::Conflict, "the sink is paused"};
   if (!port_->ready()) return Failure{Status::Conflict, "the process of the sink does not run"};
@@ -73,8 +71,7 @@ void HookSink::deliverLetter() {
     Answered answered = std::move(letter_->answered);
     letter_.reset();
     if (answer.status == Status::Ok) {
-      ++delivered_;
-      meters_.delivered.add(1);
+      statistics_.addResentLetter();
       answered(status());
     } else {
       const std::string why =
@@ -103,10 +100,7 @@ void HookSink::change(const Edit& edit, const std::string& by, Answered answered
   edit(wanted);
   if (wanted.delivered != before.delivered || wanted.above != before.above) moveSchedule(wanted);
   paused_ = wanted.paused;
-  control_ = true;  // several that come while a save is under way are one step
-  if (!controlledBy_.empty() && !by.empty() && controlledBy_ != by) controlledBy_ += ", " + by;
-  if (controlledBy_.empty()) controlledBy_ = by;
-  waiting_.push_back(std::move(answered));
+  saves_.addControl(by, std::move(answered));
   save();
   pump();
 }
@@ -129,9 +123,18 @@ void HookSink::changeElsewhere(const Edit& edit, const std::string& by, Answered
   });
 }
 
+// A hook that asks for a retry, for example because its source is busy, is not failing yet.
+bool HookSink::mayBeCopying() const {
+  constexpr std::uint64_t kMaxFailuresInARow = 2;
+  if (statistics_.failuresInARow() > kMaxFailuresInARow) return false;
+  if (port_ && !port_->startError().empty()) return false;
+  return rules_.scope == SinkScope::Every && schedule_.wants("partition_change") &&
+         !rules_.ignoresPartitionChanges;
+}
+
 std::optional<SinkProgress> HookSink::progress() const {
   if (phase_ == Phase::Standby || stoppedInStandby_) return std::nullopt;
-  if (state_ == nullptr || phase_ == Phase::Failed || paused_ || guilt_) return std::nullopt;
+  if (state_ == nullptr || phase_ == Phase::Failed || paused_ || crashHold_.active()) return std::nullopt;
   std::vector<bool> needed;
   for (const std::string_view type : eventTypes())
     needed.push_back(isPartitionEvent(needed.size()) && schedule_.wants(type));
@@ -142,52 +145,47 @@ std::optional<SinkProgress> HookSink::progress() const {
   // The backlog may have partition events that the state has dropped.
   const bool inBacklog = parts_.backlog && schedule_.delivered().value + 1 < state_->oldestEvent().value;
   const bool idle = next >= end && !inBacklog;
-  return SinkProgress{rules_.name, idle ? EventSeq(end - 1) : schedule_.delivered(), idle, delivered_,
-                      rules_.timeout};
+  return SinkProgress{rules_.name,    idle ? EventSeq(end - 1) : schedule_.delivered(),
+                      idle,           statistics_.delivered(),
+                      rules_.timeout, !mayBeCopying()};
 }
 
 SinkStatus HookSink::status() const {
   SinkStatus out;
   out.name = rules_.name;
   switch (phase_) {
-    case Phase::Standby: out.state = "standby"; break;
+    case Phase::Standby: out.state = toString(SinkState::Standby); break;
     case Phase::Loading:
-    case Phase::WaitingForStart: out.state = "starting"; break;
-    case Phase::Running: out.state = paused_ ? "paused" : "running"; break;
-    case Phase::Stopped: out.state = "stopped"; break;
-    case Phase::Failed: out.state = "failed"; break;
+    case Phase::WaitingForStart: out.state = toString(SinkState::Starting); break;
+    case Phase::Running: out.state = toString(paused_ ? SinkState::Paused : SinkState::Running); break;
+    case Phase::Stopped: out.state = toString(SinkState::Stopped); break;
+    case Phase::Failed: out.state = toString(SinkState::Failed); break;
   }
   for (const auto& [id, delivery] : underWay_)
-    if (phase_ == Phase::Running && isStuck(delivery)) out.state = "stuck";
+    if (phase_ == Phase::Running && isStuck(delivery)) out.state = toString(SinkState::Stuck);
   out.delivered = schedule_.delivered();
   if (state_ != nullptr) out.newest = EventSeq(state_->nextEvent.value - 1);
   out.underWay = underWay_.size();
-  out.attempts = std::max(schedule_.headAttempts(), notices_.empty() ? 0 : notices_.front().failures);
-  out.gapsTotal = gaps_;
-  out.recentGaps = recentGaps_.count(parts_.loop.now());
-  out.recentGapEvents = recentGapEvents_.count(parts_.loop.now());
+  out.attempts = std::max(schedule_.headAttempts(), notices_.headFailures());
+  statistics_.fill(out, parts_.loop.now());
   if (parts_.backlog) {
     out.backlogBytes = parts_.backlog->bytes();
     out.backlogError = parts_.backlog->problem();
   }
-  out.deliveredTotal = delivered_;
-  out.retriesTotal = retries_;
-  out.deadLettersTotal = given_;
-  out.recentDeadLetters = recentLetters_.count(parts_.loop.now());
   out.lastError = lastError_;
   out.cannotStart = port_ && !port_->startError().empty();
   if (out.cannotStart) out.lastError = port_->startError();
   if (port_) out.process = port_->process();
   if (out.process && phase_ != Phase::Failed && isRestarting()) {
-    out.state = "restarting";
+    out.state = toString(SinkState::Restarting);
     out.lastError = out.process->lastEnd;
-  } else if (out.state == "running" && !port_->ready()) {
-    out.state = "starting";
+  } else if (out.state == toString(SinkState::Running) && !port_->ready()) {
+    out.state = toString(SinkState::Starting);
   }
-  if (guilt_ && phase_ == Phase::Running) {
-    out.state = "failed";
-    out.lastError = guiltText();
-    out.crashedAt = guilt_->seq;
+  if (const auto* verdict = crashHold_.verdict(); verdict != nullptr && phase_ == Phase::Running) {
+    out.state = toString(SinkState::Failed);
+    out.lastError = guiltText(*verdict);
+    out.crashedAt = verdict->seq;
   }
   return out;
 }

@@ -5,7 +5,6 @@
 
 #include "cluster/codec/event_json.hpp"
 #include "events/hook_sink.hpp"
-#include "os/waits.hpp"
 
 namespace clusterkit {
 namespace {
@@ -13,7 +12,6 @@ namespace {
 // An ordinary election is over long before this.
 constexpr Duration kQuorumTimeout = std::chrono::seconds(3);
 constexpr Duration kLeaderWatchInterval = std::chrono::seconds(30);
-constexpr std::size_t kMaxNotices = 16;
 
 FlatEvent noticeOf(const char* type, const ClusterState& state, const std::string& node, EventLoop& loop) {
   EventId id;
@@ -36,46 +34,35 @@ FlatEvent noticeOf(const char* type, const ClusterState& state, const std::strin
 
 void HookSink::continueFrom(const HookSink& old) {
   replayEnd_ = old.replayEnd_;
-  quorumLost_ = old.quorumLost_;
-  for (const Notice& notice : old.notices_)
-    if (notice.event->type != kSinkStart && rules_.delivery.types.contains(notice.event->type))
-      notices_.push_back({notice.event});
+  notices_.continueFrom(old.notices_, rules_.delivery);
 }
 
 void HookSink::watchQuorum() {
   const auto& types = rules_.delivery.types;
   if (!parts_.knowsLeader || !(types.contains(kQuorumLost) || types.contains(kQuorumRegained))) return;
   if (!parts_.knowsLeader()) {
-    if (!quorumLost_ && !quorumTimer_.pending()) quorumTimer_.startAfter(kQuorumTimeout);
+    if (!notices_.quorumLost() && !quorumTimer_.pending()) quorumTimer_.startAfter(kQuorumTimeout);
     return;
   }
   quorumTimer_.cancel();
-  if (std::exchange(quorumLost_, false)) addNotice(kQuorumRegained);
+  if (notices_.regainQuorum()) addNotice(kQuorumRegained);
 }
 
 void HookSink::loseQuorum() {
-  quorumLost_ = true;
+  notices_.loseQuorum();
   addNotice(kQuorumLost);
 }
 
 // A state that has this run of the node is current, so the hook can read it.
 void HookSink::announceStart() {
-  if (startAnnounced_ || phase_ != Phase::Running || state_ == nullptr) return;
-  const NodeRecord* node = state_->findNode(self_.member);
-  if (node == nullptr || !self_.of(node->spec)) return;
-  startAnnounced_ = true;
+  if (notices_.startAnnounced() || phase_ != Phase::Running || !knowsOwnRun()) return;
+  notices_.setStartAnnounced(true);
   addNotice(kSinkStart);
 }
 
 void HookSink::addNotice(const char* type) {
   if (!rules_.delivery.types.contains(type) || state_ == nullptr) return;
-  // In a full queue, a notice replaces the waiting ones of its type.
-  if (notices_.size() >= kMaxNotices)
-    notices_.erase(std::remove_if(notices_.begin() + 1, notices_.end(),
-                                  [type](const Notice& notice) { return notice.event->type == type; }),
-                   notices_.end());
-  notices_.push_back(
-      {std::make_shared<const FlatEvent>(noticeOf(type, *state_, parts_.nodeId, parts_.loop))});
+  notices_.add(std::make_shared<const FlatEvent>(noticeOf(type, *state_, parts_.nodeId, parts_.loop)));
   waking_.startNoLaterThan(parts_.loop.now());
 }
 
@@ -84,9 +71,10 @@ bool HookSink::deliverNotice() {
   if (notices_.empty()) return false;
   const SinkCursor* shared = phase_ == Phase::Standby ? state_->sinkCursors.find(rules_.name) : nullptr;
   const bool paused = paused_ || (shared != nullptr && shared->paused);
-  if (stopping_ || phase_ == Phase::Failed || phase_ == Phase::Loading || paused || guilt_ || !port_->ready())
+  if (stopping_ || phase_ == Phase::Failed || phase_ == Phase::Loading || paused || crashHold_.active() ||
+      !port_->ready())
     return true;
-  const Notice& notice = notices_.front();
+  const NoticeQueue::Notice& notice = notices_.front();
   if (notice.notBefore > parts_.loop.now()) {
     waking_.startNoLaterThan(notice.notBefore);
     return false;
@@ -101,39 +89,32 @@ bool HookSink::deliverNotice() {
     }));
   else
     port_->deliver({nullptr, nullptr, notice.failures + 1, deadline, notice.event},
-                   lifetime_.guard([this](const SinkAnswer& answer) { noticeAnswered(answer); }));
+                   lifetime_.guard([this](const SinkAnswer& response) { noticeAnswered(response); }));
   return true;
 }
 
-void HookSink::noticeAnswered(const SinkAnswer& answer) {
+void HookSink::noticeAnswered(const SinkAnswer& response) {
   underWay_.erase(DeliveryId());
   if (stopping_) return pump();
-  if (answer.status == Status::Ok) {
-    notices_.pop_front();
+  if (response.status == Status::Ok) {
+    notices_.pop();
     if (schedule_.headAttempts() == 0) lastError_.clear();
     return pump();
   }
-  Notice& notice = notices_.front();
-  const DeliveryRules& rules = rules_.delivery;
-  lastError_ = answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
-  notice.notBefore =
-      parts_.loop.now() +
-      std::max(answer.retryAfter, backoffPause(notice.failures, rules.backoff, rules.maxBackoff));
-  const bool lethal = answer.death == SinkAnswer::Death::Alone && ++notice.deaths >= Suspects::kMostDeaths;
-  if (++notice.failures == rules.maxAttempts || lethal || !answer.mayRetry() || notice.skipped) {
-    ++given_;
-    meters_.deadLetters.add(1);
+  const NoticeQueue::Notice& notice = notices_.front();
+  lastError_ = response.text.empty() ? std::string(clusterkit::name(response.status)) : response.text;
+  if (!notices_.fail(response, rules_.delivery, parts_.loop.now())) {
+    statistics_.addGivenUp();
     parts_.log.error("sink_gave_up", {{"sink", rules_.name},
                                       {"seq", EventSeq()},
                                       {"type", notice.event->type},
                                       {"attempts", notice.failures},
                                       {"reason", lastError_},
                                       {"kept", false}});
-    notices_.pop_front();
+    notices_.pop();
     return pump();
   }
-  ++retries_;
-  meters_.retries.add(1);
+  statistics_.addRetry();
   if (std::has_single_bit(notice.failures))
     parts_.log.warn("sink_retry", {{"sink", rules_.name},
                                    {"seq", EventSeq()},
@@ -144,29 +125,23 @@ void HookSink::noticeAnswered(const SinkAnswer& answer) {
 }
 
 void HookSink::reportIfGap(const Delivery& delivery) {
-  const auto* gap = std::get_if<Gap>(&delivery.event->body);
-  if (gap == nullptr || delivery.attempt > 1 || reportedGap_.lock() == delivery.event) return;
-  reportedGap_ = delivery.event;
-  ++gaps_;
-  recentGaps_.add(parts_.loop.now());
-  recentGapEvents_.add(parts_.loop.now(), gap->to.value - gap->from.value + 1);
-  meters_.gaps.add(1);
-  parts_.log.error("sink_gap", {{"sink", rules_.name}, {"from_seq", gap->from}, {"to_seq", gap->to}});
+  if (delivery.attempt > 1 || isFirstGap(*delivery.event)) return;
+  if (const Gap* gap = statistics_.addIfNewGap(delivery.event, parts_.loop.now()))
+    parts_.log.error("sink_gap", {{"sink", rules_.name}, {"from_seq", gap->from}, {"to_seq", gap->to}});
 }
 
 // Only the cursor shows a follower whether the leader runs the sink.
 void HookSink::watchLeader() {
   leaderTimer_.startAfter(kLeaderWatchInterval);
-  const std::optional<EventSeq> earlier = std::exchange(leaderBehindAt_, std::nullopt);
+  std::optional<EventSeq> behindAt;
   if (phase_ == Phase::Standby && state_ != nullptr && state_->exists()) {
     const SinkCursor* cursor = state_->sinkCursors.find(rules_.name);
     if (cursor == nullptr)
-      leaderBehindAt_ = EventSeq();
+      behindAt = EventSeq();
     else if (!cursor->paused && hasWorkAfter(cursor->delivered))
-      leaderBehindAt_ = cursor->delivered;
+      behindAt = cursor->delivered;
   }
-  const bool stalled = earlier && earlier == leaderBehindAt_;
-  if (!std::exchange(leaderReported_, stalled) && stalled)
+  if (leaderWatch_.sample(behindAt))
     parts_.log.warn(
         "sink_not_served",
         {{"sink", rules_.name}, {"reason", "the leader lacks this sink's section, or cannot deliver"}});

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "events/dead_letters.hpp"
-#include "events/letters/letter_index.hpp"
+#include "events/letter_index.hpp"
 #include "runtime/event_loop.hpp"
 #include "runtime/log.hpp"
 

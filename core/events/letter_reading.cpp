@@ -52,8 +52,8 @@ LetterFiles::Stored storedLetter(const std::string& line) {
 
 template <class T, class Work>
 void LetterFiles::onWorker(Work work, UniqueFunction<void(Result<T>)> done) {
-  auto answer = std::make_shared<decltype(done)>(std::move(done));
-  const bool taken = workers_.tryRun([&loop = loop_, place = place_, work = std::move(work), answer] {
+  auto response = std::make_shared<decltype(done)>(std::move(done));
+  const bool taken = workers_.tryRun([&loop = loop_, place = place_, work = std::move(work), response] {
     Result<T> result = Failure{};
     try {
       const std::lock_guard lock(place->mutex);
@@ -61,9 +61,9 @@ void LetterFiles::onWorker(Work work, UniqueFunction<void(Result<T>)> done) {
     } catch (const std::runtime_error& error) {
       result = Failure{Status::Io, error.what()};
     }
-    loop.post([answer, result = std::move(result)]() mutable { (*answer)(std::move(result)); });
+    loop.post([response, result = std::move(result)]() mutable { (*response)(std::move(result)); });
   });
-  if (!taken) loop_.post([answer] { (*answer)(Failure{Status::Again, "the workers are busy"}); });
+  if (!taken) loop_.post([response] { (*response)(Failure{Status::Again, "the workers are busy"}); });
 }
 
 void LetterFiles::list(std::string sink, std::uint64_t offset, std::uint64_t limit,

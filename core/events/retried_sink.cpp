@@ -59,9 +59,9 @@ void RetriedSink::createAgain() {
   if (!taken) retryLater();
 }
 
-void RetriedSink::deliver(OutgoingEvent event, Answered answered) {
-  if (started_) return port_->deliver(std::move(event), std::move(answered));
-  loop_.post([answered = std::move(answered)]() mutable { answered({Status::Again, {}, {}}); });
+void RetriedSink::deliver(OutgoingEvent event, Answered responded) {
+  if (started_) return port_->deliver(std::move(event), std::move(responded));
+  loop_.post([responded = std::move(responded)]() mutable { responded({Status::Again, {}, {}}); });
 }
 
 void RetriedSink::deliverBatch(std::vector<OutgoingEvent> events, Answered answered) {

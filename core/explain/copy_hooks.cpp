@@ -30,7 +30,7 @@ Wait waitForHook(const ClusterState& state, MemberId node, const std::string& ta
 
 std::string describeKeptData(const std::string& nodes, const std::string& partitions) {
   return "The data of " + partitions + " is kept on " + nodes +
-         ", because nobody has copied it from there; clusterkit check says how to merge it.";
+         ", because nobody has copied it from there; clusterkit check says whether to merge it.";
 }
 
 }  // namespace clusterkit::explain

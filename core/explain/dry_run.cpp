@@ -85,7 +85,7 @@ bool DryRun::turn() {
   --turnsLeft_;
   Actions actions = controller_->onTick(now_);
   wake_ = actions.nextWake;
-  answerProbes(actions);
+  respondToProbes(actions);
   for (Proposal& proposal : actions.proposals) {
     const bool moves = std::holds_alternative<StartRebalance>(proposal.body) ||
                        std::holds_alternative<BeginMoves>(proposal.body);
@@ -98,7 +98,7 @@ bool DryRun::turn() {
          !actions.inquiries.empty();
 }
 
-void DryRun::answerProbes(const Actions& actions) {
+void DryRun::respondToProbes(const Actions& actions) {
   for (const SendProbe& probe : actions.probes)
     if (isAlive(probe.node))
       controller_->onProbeAnswered(probe.node, probe.seq, state_.findNode(probe.node)->spec.boot, now_);

@@ -39,7 +39,7 @@ class DryRun {
   void elect(MemberId leader);
   Outcome commit(CommandBody command);
   bool turn();
-  void answerProbes(const Actions& actions);
+  void respondToProbes(const Actions& actions);
   void changeVoters(const VoterChange& change);
   bool finishCopies();
 

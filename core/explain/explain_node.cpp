@@ -209,6 +209,12 @@ class NodeExplainer {
       out_.waiting.push_back(forecast_.waitForPlan(
           *nextPlanned, "In the next rebalance " + id_ + " " + planned.inWords() + "."));
     moves_ = runs || nextPending != nullptr || nextPlanned != nullptr;
+    // A new or draining node also waits for a rebalance that does not concern it.
+    if (moves_ || !isLive(node_.status) || !(node_.drainRequested || (copies_ == 0 && state_.rebalance)))
+      return;
+    if (const auto wait =
+            forecast_.waitForSink(state_.rebalance ? "The running rebalance" : "The drain", out_.since))
+      out_.waiting.push_back(*wait);
   }
 
   void addDrain() {

@@ -187,17 +187,18 @@ class PartitionExplainer {
 
   void addLackOfWholeOwner(const PartitionCopies& copies) {
     const std::string promote = "clusterkit promote " + name_ + " --lose-writes";
-    const std::string store = usesCopyHooks(state_) ? "server" : "application store";
+    const std::string application = usesCopyHooks(state_) ? "server" : "application store";
     if (const std::vector<NodeId> awaited = waitsFor(state_, partition_); !awaited.empty())
       out_.waiting.push_back(
-          {"With handoff = safe only an owner with all writes may serve, so it waits for the " + store +
+          {"With handoff = safe only an owner with all writes may serve, so it waits for the " + application +
                " of " + listOf(awaited) + ".",
            std::nullopt,
-           "Start that " + store + " and its node; or continue without its writes with " + promote + "."});
+           "Start that " + application + " and its node; or continue without its writes with " + promote +
+               "."});
     else if (copies.filling().empty())
       out_.waiting.push_back(
-          {"No " + store + " is known to have all its writes, so it waits for an operator.", std::nullopt,
-           promote + " continues with the data of the running " + store + "s."});
+          {"No " + application + " is known to have all its writes, so it waits for an operator.",
+           std::nullopt, promote + " continues with the data of the running " + application + "s."});
   }
 
   std::string reportRemedy(const std::string& nodes) const {

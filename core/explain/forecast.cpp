@@ -174,6 +174,11 @@ bool Forecast::isCancelled() const {
 }
 
 Wait Forecast::waitForPlan(const Move& move, const std::string& what) const {
+  for (const MemberId server : leftBehindOn(state_, move.partition))
+    if (state_.facts->replicationFactor == 1 && std::ranges::count(move.added(), server) > 0)
+      return {what + " But " + toString(move.partition) + " has left data behind on " +
+                  NodeId(state_.nodeIdOf(server)) + ", which a move would overwrite.",
+              std::nullopt, "clusterkit adopt merges it."};
   if (isCancelled())
     return {what +
                 " But the last rebalance was cancelled, and the next one begins only when nodes, pins or "
@@ -219,6 +224,15 @@ Wait Forecast::waitForPrimary(const Move& move, const std::string& what) const {
           since, now};
 }
 
+std::optional<Wait> Forecast::waitForSink(const std::string& subject, std::optional<WallTime> since) const {
+  const auto& awaited = situation_.news.awaitedSink;
+  if (!awaited || state_.findNode(awaited->node) == nullptr) return std::nullopt;
+  return Wait{subject + " waits for " +
+                  (awaited->sink.empty() ? "the hook sinks" : "the hook sink " + awaited->sink) + " on " +
+                  state_.findNode(awaited->node)->spec.id + " to catch up.",
+              since};
+}
+
 // This mirrors how the leader selects the moves to begin.
 Wait Forecast::waitForTurn(const OwnerChange& move, const std::string& what) const {
   const Rebalance& rebalance = *state_.rebalance;
@@ -232,11 +246,7 @@ Wait Forecast::waitForTurn(const OwnerChange& move, const std::string& what) con
           what + " It cannot begin while " + node.spec.id + " is " + std::string(toString(node.status)) + ".",
           rebalance.startedAt};
   }
-  if (const auto& awaited = situation_.news.awaitedSink; awaited && state_.findNode(awaited->node) != nullptr)
-    return {what + " The rebalance waits for " +
-                (awaited->sink.empty() ? "the hook sinks" : "the hook sink " + awaited->sink) + " on " +
-                state_.findNode(awaited->node)->spec.id + " to catch up.",
-            rebalance.startedAt};
+  if (const auto wait = waitForSink(what + " The rebalance", rebalance.startedAt)) return *wait;
   if (state_.handoffs.empty()) return {what + " Its turn comes in a moment.", rebalance.startedAt};
   return {what + " It waits for its turn: a node takes part in at most " + countOf(policy_.maxMoves, "move") +
               " at a time, and the rebalance waits for " + countOf(state_.handoffs.size(), "hand-over") + ".",

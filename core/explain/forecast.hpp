@@ -37,6 +37,8 @@ class Forecast {
   Wait waitForPlan(const Move& move, const std::string& what) const;
   // Explains why a pending move of the rebalance in progress has not begun.
   Wait waitForTurn(const OwnerChange& move, const std::string& what) const;
+  // Says that `subject` waits for the hook sink that the leader has named. Returns nothing if there is none.
+  std::optional<Wait> waitForSink(const std::string& subject, std::optional<WallTime> since) const;
 
  private:
   bool graceIsOver(const NodeRecord& node) const;

@@ -7,7 +7,7 @@
 #include "cluster/codec/event_json.hpp"
 #include "cluster/model/services.hpp"
 #include "cluster/replication/cluster_clock.hpp"
-#include "facade/store_health.hpp"
+#include "facade/application_health.hpp"
 
 namespace clusterkit::facade {
 namespace {
@@ -54,6 +54,7 @@ std::vector<std::string> newsOf(const ClusterState& state, const NodeView& node)
 std::string applicationProblem(const ClusterState& state, const NodeRecord& node) {
   if (followed(state).empty()) return {};
   const std::string service = "service " + std::string(followed(state));
+  if (!node.sharesServerWith.empty()) return service + " has the address of " + node.sharesServerWith;
   if (node.application == ApplicationStatus::Maintenance) return service + " is in maintenance";
   for (const ServiceView& instance : findInstances(state, {.service = followed(state), .node = node.spec.id}))
     if (instance.status == CheckStatus::Critical) return service + " fails a check";
@@ -174,7 +175,7 @@ std::vector<std::string> healthReasons(const ClusterState& state, const Membersh
     reasons.push_back(std::to_string(health.partitionsUnderReplicated) +
                       " partitions have fewer live owners than the replication factor");
   }
-  const std::vector<std::string> ofStores = storeProblems(state);
+  const std::vector<std::string> ofStores = applicationProblems(state);
   reasons.insert(reasons.end(), ofStores.begin(), ofStores.end());
   for (const std::string& id : awaitedOwners(state))
     reasons.push_back("only node " + id +
@@ -189,8 +190,8 @@ HealthStatus healthSeenBy(const ClusterState& state, const Membership& membershi
   if (!membership.leader || node.engineStopsWrites() || node.isStalled()) return HealthStatus::Critical;
   const bool slow =
       node.diskDelay > Duration() || !node.news.slowDisks.empty() || !node.news.stalledNodes.empty();
-  const bool writesLack =
-      node.storeFull || node.stall || slow || !node.news.fullDisks.empty() || !failedStores(state).empty();
+  const bool writesLack = node.storeFull || node.stall || slow || !node.news.fullDisks.empty() ||
+                          !failedApplications(state).empty();
   return writesLack ? std::max(state.health.status, HealthStatus::Degraded) : state.health.status;
 }
 

@@ -13,9 +13,9 @@ namespace {
 // Returns a callback that passes a failure to `done` unchanged, and a result through `convert`.
 template <class T, class Convert>
 Callback<DutyResult> converted(Callback<T> done, Convert convert) {
-  return [done = std::move(done), convert = std::move(convert)](Answer<DutyResult> answer) {
-    if (!answer) return done(std::move(answer.failure()));
-    done(convert(std::move(answer.value())));
+  return [done = std::move(done), convert = std::move(convert)](Answer<DutyResult> response) {
+    if (!response) return done(std::move(response.failure()));
+    done(convert(std::move(response.value())));
   };
 }
 
@@ -111,9 +111,9 @@ void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteO
                         Callback<MemberId> done) {
   const MonotonicTime deadline = options.deadline;
   auto record = [&cluster, options = std::move(options),
-                 done = std::move(done)](const Answer<DutyResult>& answer) {
-    if (!answer) return done(answer.failure());
-    const MemberId leader = answer.value().leader;
+                 done = std::move(done)](const Answer<DutyResult>& response) {
+    if (!response) return done(response.failure());
+    const MemberId leader = response.value().leader;
     if (cluster.reader.state()->level < TransferLeadership::since) return done(leader);
     // The transfer has succeeded even if this command, and with it the event, is lost.
     cluster.proposer.propose(TransferLeadership{leader}, options,
@@ -124,10 +124,11 @@ void transferLeadership(const Cluster& cluster, std::optional<NodeId> to, WriteO
 
 void checkStop(const Cluster& cluster, NodeId node, MonotonicTime deadline, Callback<StopVerdict> done) {
   cluster.leader.ask(
-      StopCheckDuty{std::move(node)}, deadline, [done = std::move(done)](Answer<DutyResult> answer) {
-        if (answer)
-          return done(answer.value().stop.value_or(StopVerdict{false, false, "the leader gave no verdict"}));
-        const Failure& failure = answer.failure();
+      StopCheckDuty{std::move(node)}, deadline, [done = std::move(done)](Answer<DutyResult> response) {
+        if (response)
+          return done(
+              response.value().stop.value_or(StopVerdict{false, false, "the leader gave no verdict"}));
+        const Failure& failure = response.failure();
         if (failure.kind == FailureKind::NotFound) return done(failure);
         if (failure.kind == FailureKind::Unsupported)
           return done(Failure{failure.kind, "the leader runs an older version: use clusterkit can-stop"});
@@ -136,10 +137,10 @@ void checkStop(const Cluster& cluster, NodeId node, MonotonicTime deadline, Call
 }
 
 void finishUpgrade(const Cluster& cluster, WriteOptions options, Callback<Outcome> done) {
-  Callback<Outcome> explain = [done = std::move(done)](Answer<Outcome> answer) {
-    if (!answer && answer.failure().kind == FailureKind::Unsupported)
-      answer = Failure{FailureKind::Refused, "the leader runs an older version: upgrade it first"};
-    done(std::move(answer));
+  Callback<Outcome> explain = [done = std::move(done)](Answer<Outcome> response) {
+    if (!response && response.failure().kind == FailureKind::Unsupported)
+      response = Failure{FailureKind::Refused, "the leader runs an older version: upgrade it first"};
+    done(std::move(response));
   };
   cluster.leader.ask(FinishUpgradeDuty{std::move(options.by)}, options.deadline,
                      converted(std::move(explain), outcomeOf));

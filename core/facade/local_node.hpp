@@ -69,6 +69,9 @@ struct NodeView {
   // `engine` is the status of an outside consensus engine. A problem of the engine that does not stop writes
   // is also listed in `warnings`.
   SharedEngineStatus engine;
+  // `applicationRun` identifies the start of the application store that last sent this process a heartbeat,
+  // or is 0.
+  std::uint64_t applicationRun = 0;
 
   bool isStalled() const { return stall && stall->stopsServing(); }
   bool engineStopsWrites() const { return engine && engine->stopsWrites(); }
@@ -176,7 +179,7 @@ class LocalNode {
   // Records that another node has requested this node's status. `asker` is its header kAskerHeader.
   virtual void seenBy(const std::string& asker) = 0;
   // Records a heartbeat of the application store that runs next to this node. `run` identifies the store's
-  // start.
+  // start. A `run` of 0 says that the followed service has passed its checks.
   virtual void storeHeartbeat(std::uint64_t run) = 0;
 };
 

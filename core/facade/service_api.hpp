@@ -27,9 +27,10 @@ class ServiceApi {
   // Returns the last report for a check, or nullopt if there was none. It may be newer than the replicated
   // state, which changes only with the status.
   virtual std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const = 0;
-  // Returns whether a request that names no node may change `instance`, which belongs to another node and is
-  // not cluster-wide. It may not if this node has held that name and ID itself. Otherwise it logs a warning.
-  virtual bool allowForwarding(const ServiceRecord& instance) = 0;
+  // Returns whether this node has held an instance with that name and ID that was not cluster-wide.
+  virtual bool hasHeld(const ServiceRecord& instance) const = 0;
+  // Logs that a request without a node goes to another node's `instance`, which is not cluster-wide.
+  virtual void warnOfForwarding(const ServiceRecord& instance) = 0;
 };
 
 }  // namespace clusterkit::facade

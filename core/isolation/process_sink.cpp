@@ -110,9 +110,9 @@ void ProcessSink::enqueue(Order order) {
   });
 }
 
-void ProcessSink::answer(Answered answered, SinkAnswer result) {
-  loop_.post([answered = std::move(answered), result = std::move(result)]() mutable {
-    answered(std::move(result));
+void ProcessSink::answer(Answered responded, SinkAnswer result) {
+  loop_.post([responded = std::move(responded), result = std::move(result)]() mutable {
+    responded(std::move(result));
   });
 }
 

@@ -86,7 +86,7 @@ class ProcessSink final : public SinkPort {
   std::optional<isolation::Reply> hear(isolation::SinkProcess& process, MonotonicTime until);
   void take(const isolation::Answer& told);
   void bury(const End& end, Duration pause);
-  void answerOpen(const SinkAnswer& result);
+  void respondToOpen(const SinkAnswer& result);
   void reportStopped();
   std::optional<MonotonicTime> stopTime() const;
 

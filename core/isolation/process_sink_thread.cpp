@@ -58,7 +58,7 @@ void ProcessSink::run() {
     std::unique_lock lock(mutex_);
     if (news_.wait_for(lock, pause, [this] { return stopAt_.has_value(); })) break;
   }
-  answerOpen({Status::Cancelled, "the sink has stopped", {}});
+  respondToOpen({Status::Cancelled, "the sink has stopped", {}});
   reportStopped();
 }
 
@@ -144,7 +144,7 @@ void ProcessSink::sendOrders(SinkProcess& process) {
 // ProcessEnded.
 void ProcessSink::leave(SinkProcess& process, MonotonicTime deadline) {
   ask(process, isolation::Stop{deadline}, "stop");
-  answerOpen({Status::Cancelled, "the sink has stopped", {}});
+  respondToOpen({Status::Cancelled, "the sink has stopped", {}});
   reportStopped();
   for (const MonotonicTime end = steadyNow() + kTimeToDestroy; steadyNow() < end;) hear(process, end);
 }
@@ -204,15 +204,15 @@ void ProcessSink::bury(const End& end, Duration pause) {
     log_.warn("sink_process_ended",
               {{"sink", rules_.name}, {"reason", end.reason}, {"restart_in_ms", pause}});
   });
-  if (end.timedOut && sent_.size() == 1) return answerOpen({Status::Timeout, end.reason, {}});
-  answerOpen({Status::Unavailable,
-              end.reason,
-              {},
-              sent_.size() == 1 ? SinkAnswer::Death::Alone : SinkAnswer::Death::Shared});
+  if (end.timedOut && sent_.size() == 1) return respondToOpen({Status::Timeout, end.reason, {}});
+  respondToOpen({Status::Unavailable,
+                 end.reason,
+                 {},
+                 sent_.size() == 1 ? SinkAnswer::Death::Alone : SinkAnswer::Death::Shared});
 }
 
 // Completes the events that the process has received with `result`. Queued events get Status::Again.
-void ProcessSink::answerOpen(const SinkAnswer& result) {
+void ProcessSink::respondToOpen(const SinkAnswer& result) {
   const std::lock_guard lock(mutex_);
   ready_ = false;
   for (auto& [delivery, sent] : std::exchange(sent_, {})) answer(std::move(sent.answered), result);

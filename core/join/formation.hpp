@@ -24,7 +24,7 @@ struct SeedResponse {
 };
 
 // Returns, in one line, why this node without data must not bootstrap a cluster yet. Returns nothing if it
-// must bootstrap now. `answers` has one entry for each seed.
-std::optional<std::string> whyNotBootstrap(std::span<const SeedResponse> answers, const Asker& self);
+// must bootstrap now. `responses` has one entry for each seed.
+std::optional<std::string> whyNotBootstrap(std::span<const SeedResponse> responses, const Asker& self);
 
 }  // namespace clusterkit

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/released_messages.hpp"
 #include "join/former_cluster.hpp"
 
 namespace clusterkit {
@@ -134,7 +135,7 @@ bool Joiner::trySeed(const std::string& seed) {
   if (abort_->aborted()) return false;
   if (const auto* refusal = std::get_if<JoinRefusal>(&answer)) {
     // A seed that is still starting speaks of itself as "this node", and is no reason for a warning.
-    if (refusal->reason.starts_with("this node is not yet part of a cluster")) {
+    if (released_messages::kindOf(refusal->reason) == released_messages::Kind::NotInCluster) {
       refusal_ = refusal_.value_or("the seed " + seed + " is not yet part of a cluster");
       return false;
     }

@@ -10,7 +10,7 @@ namespace clusterkit::http {
 namespace {
 
 // Requests and responses use different derived keys, so a proof for one is never valid for the other.
-constexpr std::string_view kQuestion = "clusterkit question", kAnswer = "clusterkit answer";
+constexpr std::string_view kRequestLabel = "clusterkit question", kResponseLabel = "clusterkit answer";
 
 // Each part is prefixed with its length, so different lists never give the same text.
 std::string joinedParts(std::initializer_list<std::string_view> parts) {
@@ -62,19 +62,19 @@ bool isProved(const ClusterSecrets& secrets, std::string_view proofs, std::strin
 }  // namespace
 
 std::string proofsOf(const ClusterSecrets& secrets, const SignedRequest& request) {
-  return proofsOf(secrets, kQuestion, textOf(request));
+  return proofsOf(secrets, kRequestLabel, textOf(request));
 }
 
 std::string proofsOf(const ClusterSecrets& secrets, const SignedResponse& response) {
-  return proofsOf(secrets, kAnswer, textOf(response));
+  return proofsOf(secrets, kResponseLabel, textOf(response));
 }
 
 bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const SignedRequest& request) {
-  return isProved(secrets, proofs, kQuestion, textOf(request));
+  return isProved(secrets, proofs, kRequestLabel, textOf(request));
 }
 
 bool isProved(const ClusterSecrets& secrets, std::string_view proofs, const SignedResponse& response) {
-  return isProved(secrets, proofs, kAnswer, textOf(response));
+  return isProved(secrets, proofs, kResponseLabel, textOf(response));
 }
 
 // A challenge looks like "0000000000012ab4.…": its time in milliseconds, and an HMAC of that time.

@@ -25,9 +25,9 @@ constexpr const char* kUnnamed = "unnamed";  // The other node does not record a
 constexpr std::size_t kNonceBytes = 16;
 
 // Returns the message of the API's error object, or else the status and the start of the body.
-std::string parseRefusalReason(const http::ClientAnswer& answer) {
-  if (const auto refusal = http::parseErrorResponse(answer)) return refusal->message;
-  return "status " + std::to_string(answer.status) + ": " + answer.body.substr(0, 200);
+std::string parseRefusalReason(const http::ClientAnswer& response) {
+  if (const auto refusal = http::parseErrorResponse(response)) return refusal->message;
+  return "status " + std::to_string(response.status) + ": " + response.body.substr(0, 200);
 }
 
 struct OtherProgram : UntrustedPeer {
@@ -48,13 +48,14 @@ http::ClientAnswer send(http::HttpClient& client, const PeerHttpRequest& request
 
 // The request is anonymous, so that a node without a secret does not record a peer that will distrust it.
 std::string challengeOf(http::HttpClient& client, const std::string& nonce) {
-  const http::ClientAnswer answer =
+  const http::ClientAnswer response =
       send(client, {.target = kStatus, .asker = kUnnamed}, {{http::kNonceHeader, nonce}});
-  if (const std::string* challenge = answer.headers.find(http::kChallengeHeader)) return *challenge;
-  if (answer.status == 200 && parsePeerStatus(client.address(), answer.body))
+  if (const std::string* challenge = response.headers.find(http::kChallengeHeader)) return *challenge;
+  if (response.status == 200 && parsePeerStatus(client.address(), response.body))
     throw UntrustedPeer("it does not know the secret of this node: set cluster.secret_file there");
-  if (const auto refusal = http::parseErrorResponse(answer)) throw UntrustedPeer(refusal->message);
-  throw OtherProgram(answer.status == 200 ? "another program responds there" : parseRefusalReason(answer));
+  if (const auto refusal = http::parseErrorResponse(response)) throw UntrustedPeer(refusal->message);
+  throw OtherProgram(response.status == 200 ? "another program responds there"
+                                            : parseRefusalReason(response));
 }
 
 // Throws UntrustedPeer if the response has no valid proof. `challenge` may come from an earlier request; if
@@ -70,13 +71,13 @@ http::ClientAnswer ask(http::HttpClient& client, const http::ClusterSecrets& sec
                                                       .body = request.body,
                                                       .nonce = nonce,
                                                       .challenge = challenge});
-  http::ClientAnswer answer =
+  http::ClientAnswer response =
       send(client, request,
            {{http::kNonceHeader, nonce}, {http::kChallengeHeader, challenge}, {http::kProofHeader, proofs}});
-  const std::string* proof = answer.headers.find(http::kProofHeader);
+  const std::string* proof = response.headers.find(http::kProofHeader);
   if (proof != nullptr &&
-      http::isProved(secrets, *proof, http::SignedResponse{proofs, answer.status, answer.body}))
-    return answer;
+      http::isProved(secrets, *proof, http::SignedResponse{proofs, response.status, response.body}))
+    return response;
   throw UntrustedPeer("it has another secret: compare the files in cluster.secret_file of both nodes");
 }
 
@@ -122,11 +123,11 @@ std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
   try {
     const Credentials credentials = this->credentials();
     http::HttpClient client(address, kJoinTimeouts, std::move(abort), credentials.access);
-    const http::ClientAnswer answer =
+    const http::ClientAnswer response =
         ask(client, credentials.secrets, {.method = http::Method::post, .target = "/join", .body = body});
-    if (answer.status == 410) return JoinRefusal{Kind::Removed, parseRefusalReason(answer)};
-    if (answer.status != 200) return JoinRefusal{Kind::Refused, parseRefusalReason(answer)};
-    const http::JoinReply reply = http::parseJoinReply(answer.body);
+    if (response.status == 410) return JoinRefusal{Kind::Removed, parseRefusalReason(response)};
+    if (response.status != 200) return JoinRefusal{Kind::Refused, parseRefusalReason(response)};
+    const http::JoinReply reply = http::parseJoinReply(response.body);
     JoinAcceptance accepted{
         reply.accepted.cluster, reply.accepted.nodeCount, {}, reply.log, reply.needsSnapshot};
     for (const http::JoinMember& member : reply.members)
@@ -150,12 +151,12 @@ std::variant<ScannedPeer, PeerStatusFailure> PeerClient::fetchStatus(
   try {
     const Credentials credentials = this->credentials();
     http::HttpClient client(address, kLookTimeouts, std::move(abort), credentials.access);
-    const http::ClientAnswer answer =
+    const http::ClientAnswer response =
         ask(client, credentials.secrets, {.target = kStatus, .asker = toText(asker)});
-    if (answer.status != 200)
-      return PeerStatusFailure{parseRefusalReason(answer), answer.status == 401,
-                               http::parseErrorResponse(answer).has_value()};
-    if (auto seen = parsePeerStatus(address, answer.body)) return *std::move(seen);
+    if (response.status != 200)
+      return PeerStatusFailure{parseRefusalReason(response), response.status == 401,
+                               http::parseErrorResponse(response).has_value()};
+    if (auto seen = parsePeerStatus(address, response.body)) return *std::move(seen);
     return PeerStatusFailure{"another program responds there"};
   } catch (const http::ClientError& error) {
     return PeerStatusFailure{.reason = error.what(),
@@ -175,10 +176,10 @@ std::optional<std::string> PeerClient::extendGrace(const std::string& address, c
   http::HttpClient client(address, kLookTimeouts, std::move(abort), credentials.access);
   JsonText body;
   body.beginObject().field("node", node).endObject();
-  const http::ClientAnswer answer =
+  const http::ClientAnswer response =
       ask(client, credentials.secrets,
           {.method = http::Method::post, .target = "/join/grace", .body = body.take()});
-  return answer.status == 200 ? std::nullopt : std::optional(parseRefusalReason(answer));
+  return response.status == 200 ? std::nullopt : std::optional(parseRefusalReason(response));
 } catch (const std::exception& error) {
   return error.what();
 }

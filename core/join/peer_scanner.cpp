@@ -167,9 +167,9 @@ bool PeerScanner::startScan(std::vector<Target> targets) {
     for (const Target& target : targets) {
       if (abort->aborted()) return;
       self.expected = target.expected;
-      auto answer = client.fetchStatus(target.address, self, abort);
-      if (auto* peer = std::get_if<ScannedPeer>(&answer)) seen.nodes.push_back(std::move(*peer));
-      const auto* failure = std::get_if<PeerStatusFailure>(&answer);
+      auto response = client.fetchStatus(target.address, self, abort);
+      if (auto* peer = std::get_if<ScannedPeer>(&response)) seen.nodes.push_back(std::move(*peer));
+      const auto* failure = std::get_if<PeerStatusFailure>(&response);
       if (failure != nullptr && failure->isUntrusted) seen.unproved[target.address] = failure->reason;
     }
     loop.post(

@@ -1,11 +1,12 @@
 #include "join/plugin_names.hpp"
 
+#include "base/api_states.hpp"
 #include "base/text.hpp"
 
 namespace clusterkit {
 
 void PluginNames::note(std::string_view kind, const std::string& id, std::string_view state) {
-  const bool isNext = state == "preparing" || state == "prepared";
+  const bool isNext = state == toString(PluginState::Preparing) || state == toString(PluginState::Prepared);
   if (kind == "transport") (isNext ? nextTransport : transport) = id;
   if (kind == "consensus") (isNext ? nextConsensus : consensus) = id;
 }

@@ -29,7 +29,7 @@ struct Resolver::Question {
   std::vector<SocketAddress> addresses;
   std::string problem;
 
-  void answer(const Address& address, const Lookup& lookup) noexcept {
+  void respond(const Address& address, const Lookup& lookup) noexcept {
     std::vector<SocketAddress> found;
     std::string failure = address.host + " has no IP address";
     const SlowForkGuard libcHasLocks;
@@ -76,7 +76,7 @@ std::shared_ptr<Resolver::Question> Resolver::ask(const Address& address) {
   }
   auto question = std::make_shared<Question>();
   try {
-    std::thread([question, address, lookup = lookup_] { question->answer(address, lookup); }).detach();
+    std::thread([question, address, lookup = lookup_] { question->respond(address, lookup); }).detach();
   } catch (const std::system_error& error) {  // the system has no thread left
     throw LookupError("cannot look up " + address.host + ": " + error.code().message());
   }

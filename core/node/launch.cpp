@@ -17,8 +17,6 @@
 #include "node/swap/peer_survey.hpp"
 #include "runtime/log.hpp"
 
-namespace fs = std::filesystem;
-
 namespace clusterkit {
 namespace {
 
@@ -66,15 +64,6 @@ void addFormerPlugins(Settings& settings, FolderRecord record, ChosenPlugins& ch
 
 }  // namespace
 
-PluginCatalog findPlugins(const std::vector<fs::path>& first, const PluginSettings& settings) {
-  PluginSearch search;
-  search.places = first;
-  search.places.insert(search.places.end(), settings.path.begin(), settings.path.end());
-  search.builtinFolder = builtinPluginFolder();
-  search.trust = PluginTrust::ofThisProcess(settings.allow);
-  return PluginCatalog::scan(search);
-}
-
 ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, PluginLibraries& libraries,
                             DataFolder folder, const ChangeWatch& watch) {
   const PluginSettings& wanted = settings.plugins;
@@ -84,7 +73,7 @@ ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, Pl
     if (const auto aside = moveRemovedMemberAside(settings.node.dataDir); aside && watch.log != nullptr)
       watch.log->warn("data_moved_aside",
                       {{"to", aside->string()},
-                       {"then", "the node joins as a new member, and its sinks get no earlier events"}});
+                       {"then", "the node joins as a new member, and its sinks begin with a gap"}});
   const FolderRecord record = prepared ? recordOfStart(settings, catalog) : FolderRecord();
   addTransportDefaults(settings, libraries.component(catalog, "transport", wanted.transport));
   ChosenPlugins chosen{choosePlugin(settings, settings.store, catalog, libraries, wanted.store),

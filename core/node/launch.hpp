@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "config/plugin_lookup.hpp"
 #include "config/settings.hpp"
 #include "host/loader/plugin_catalog.hpp"
 #include "host/loader/plugin_library.hpp"
@@ -11,10 +12,6 @@
 #include "node/store_choice.hpp"
 
 namespace clusterkit {
-
-// Where plugins are looked for: `first`, then [plugins] path, then beside the executable. Throws
-// PluginRefused.
-PluginCatalog findPlugins(const std::vector<std::filesystem::path>& first, const PluginSettings& settings);
 
 enum class DataFolder { Prepare, LeaveAlone };
 // Loads and configures what the settings choose. Prepare makes the data folder (0700), or changes its store to the chosen

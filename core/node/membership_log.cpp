@@ -1,8 +1,11 @@
 #include "node/membership_log.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 #include <vector>
+
+#include "base/text.hpp"
 
 namespace clusterkit {
 namespace {
@@ -10,6 +13,25 @@ namespace {
 bool isBootstrap(const std::shared_ptr<const ClusterEvent>& event) {
   const auto* join = std::get_if<NodeJoin>(&event->body);
   return join != nullptr && join->kind == NodeJoin::Kind::Bootstrap;
+}
+
+void logRollbacks(Log& log, const ClusterState& state, ClusterObserver::Events events) {
+  constexpr std::size_t kMaxNamed = 100;
+  std::set<PartitionId> partitions;
+  for (const auto& event : events) {
+    const auto* change = std::get_if<PartitionChange>(&event->body);
+    if (change == nullptr) continue;
+    const OwnerHistory* history = state.ownerHistory.find(BigEndianKey(change->partition));
+    if (history != nullptr && history->rollbackIndex == event->index) partitions.insert(change->partition);
+  }
+  if (partitions.empty()) return;
+  std::vector<std::string> names;
+  for (const PartitionId partition : partitions)
+    if (names.size() < kMaxNamed) names.push_back(std::to_string(partition.value));
+  log.error("partitions_rolled_back",
+            {{"count", partitions.size()},
+             {"partitions", joined(names)},
+             {"effect", "acknowledged writes that only the last in-sync owner had may be lost"}});
 }
 
 }  // namespace
@@ -36,6 +58,7 @@ void MembershipLog::onState(const ClusterState& state, Events events) {
   const PersistentMap<StoreRecord> storesBefore = std::exchange(stores_, state.stores);
   if (!present_) return;
   if (storesBefore.hash() != state.stores.hash()) tellOfStores(storesBefore, state);
+  if (isSafe(state)) logRollbacks(log_, state, events);
   if (rises && std::ranges::none_of(events, isBootstrap))
     log_.info("feature_level", {{"feature_level", state.level}, {"effect", "older versions are refused"}});
   for (const auto& event : events) {

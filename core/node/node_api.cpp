@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/released_messages.hpp"
 #include "cluster/quota/watch_mark.hpp"
 #include "cluster/replication/serving_monitor.hpp"
 
@@ -37,7 +38,7 @@ FailureKind kindOf(Status status) {
 facade::Failure failureOf(const Failure& failure, const ClusterState& state) {
   const FailureKind kind = kindOf(failure.status);
   if ((kind == FailureKind::NoLeader || kind == FailureKind::Unavailable) && !state.exists())
-    return {FailureKind::NotReady, "this node is not yet part of a cluster"};
+    return {FailureKind::NotReady, released_messages::kNotInCluster};
   return {kind, failure.text};
 }
 

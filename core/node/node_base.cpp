@@ -29,12 +29,12 @@ NodeBase::NodeBase(Log& nodeLog, Ended ended)
       ended_(std::move(ended)) {}
 
 void NodeBase::started() {
-  if (!std::exchange(startAnswered_, true)) start_.set_value();
+  if (!std::exchange(startResponded_, true)) start_.set_value();
 }
 
 void NodeBase::fail(int exitCode, const std::string& reason) {
   if (std::exchange(failed_, true)) return;
-  if (!std::exchange(startAnswered_, true)) {
+  if (!std::exchange(startResponded_, true)) {
     start_.set_exception(std::make_exception_ptr(NodeFailure(exitCode, reason)));
   } else {
     log.error("node_failed", {{"reason", reason}, {"then", adviceFor(exitCode)}, {"exit_code", exitCode}});

@@ -37,7 +37,7 @@ class NodeBase {
   // Calls `Ended` with exit code 0, for an end that is no fault, such as a removal from the cluster.
   void end(const std::string& reason);
   // Returns true once the start has succeeded or failed.
-  bool hasStarted() const { return startAnswered_; }
+  bool hasStarted() const { return startResponded_; }
   // Returns true after fail() or end().
   bool hasFailed() const { return failed_; }
   bool isEnding() const { return failed_ || stopping; }
@@ -59,7 +59,7 @@ class NodeBase {
  private:
   const Ended ended_;
   std::promise<void> start_;
-  bool startAnswered_ = false;
+  bool startResponded_ = false;
   bool failed_ = false;
 };
 

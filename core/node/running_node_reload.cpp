@@ -77,15 +77,16 @@ void RunningNode::takeReload(Reload::Prepared& prepared, facade::Callback<facade
     return done(
         facade::Failure{facade::FailureKind::NotReady,
                         "[node] and [service]: the cluster has yet to learn that this node runs; try again"});
-  cluster().proposer.propose(
-      UpdateNode{self}, {base_.loop.now() + kRecordLimit, std::nullopt, prepared.by},
-      lifetime_.guard([this, &prepared, self, done = std::move(done)](const facade::Answer<Outcome>& answer) {
-        if (!answer) return done(answer.failure());
-        const Outcome& outcome = answer.value();
-        if (!outcome.applied()) return done(facade::Failure{facade::FailureKind::Refused, outcome.message});
-        member_->described(self);
-        takeSettings(prepared, done);
-      }));
+  cluster().proposer.propose(UpdateNode{self}, {base_.loop.now() + kRecordLimit, std::nullopt, prepared.by},
+                             lifetime_.guard([this, &prepared, self, done = std::move(done)](
+                                                 const facade::Answer<Outcome>& response) {
+                               if (!response) return done(response.failure());
+                               const Outcome& outcome = response.value();
+                               if (!outcome.applied())
+                                 return done(facade::Failure{facade::FailureKind::Refused, outcome.message});
+                               member_->described(self);
+                               takeSettings(prepared, done);
+                             }));
 }
 
 // Nothing can fail once the sinks are exchanged. A transport that has to begin encrypting does so at the next

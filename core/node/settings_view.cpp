@@ -21,14 +21,10 @@ ClusterFacts clusterFacts(const Settings& settings) {
   ClusterFacts facts;
   facts.name = settings.cluster.name;
   facts.partitionCount = settings.cluster.partitionCount;
-  facts.replicationFactor = settings.cluster.replicationFactor;
-  facts.maxVoters = settings.cluster.maxVoters;
   facts.strategy = settings.rebalance.strategy;
-  facts.valueQuotaBytes = settings.cluster.valueQuota;
-  if (settings.cluster.serviceQuota != kDefaultServiceQuota)
-    facts.serviceQuotaBytes = settings.cluster.serviceQuota;
+  static_cast<ChangeableFacts&>(facts) = settings.cluster.initial;
+  if (facts.serviceQuotaBytes == kDefaultServiceQuota) facts.serviceQuotaBytes = 0;
   facts.eventsRetain = settings.events.retain;
-  facts.idempotencyRetain = settings.cluster.idempotencyRetain;
   return facts;
 }
 

@@ -4,10 +4,12 @@
 #include <utility>
 
 #include "application/partition_sink.hpp"
+#include "datadir/rejoin_mark.hpp"
 #include "events/callback_sink.hpp"
-#include "events/cursors/scoped_cursor.hpp"
 #include "events/local_cursor.hpp"
+#include "events/scoped_cursor.hpp"
 #include "isolation/isolated_plugin.hpp"
+#include "node/cursor_names.hpp"
 
 namespace clusterkit {
 namespace {
@@ -40,8 +42,8 @@ bool sameValues(const ConfigSection& a, const ConfigSection& b) {
 class AbsentSink final : public SinkPort {
  public:
   explicit AbsentSink(EventLoop& loop) : loop_(loop) {}
-  void deliver(OutgoingEvent, Answered answered) override {
-    loop_.post([answered = std::move(answered)]() mutable { answered({Status::Again, {}, {}}); });
+  void deliver(OutgoingEvent, Answered responded) override {
+    loop_.post([responded = std::move(responded)]() mutable { responded({Status::Again, {}, {}}); });
   }
   void stop(MonotonicTime, Task done) override { loop_.post(std::move(done)); }
 
@@ -105,12 +107,14 @@ std::unique_ptr<SinkPort> Sinks::makeSink(const SinkSettings& sink, const Chosen
 }
 
 EventJournal::NewSink Sinks::placed(const SinkSettings& sink, const ChosenPlugin& plugin,
-                                    std::unique_ptr<SinkPort> port, std::shared_ptr<CrashRecord> crashes) {
+                                    std::unique_ptr<SinkPort> port, std::shared_ptr<CrashRecord> crashes,
+                                    MissingCursor missing) {
   std::unique_ptr<CursorStore> cursors;
   if (sink.rules.copies())
-    cursors = std::make_unique<LocalCursor>(stack_.store(), sink.rules.name + ".drops");
+    cursors = std::make_unique<LocalCursor>(stack_.store(), dropCursorOf(sink.rules));
   else
-    cursors = std::make_unique<ScopedCursor>(base_.loop, base_.coordinator, stack_.store(), sink.rules);
+    cursors =
+        std::make_unique<ScopedCursor>(base_.loop, base_.coordinator, stack_.store(), sink.rules, missing);
   return {sink.rules,
           {sink.plugin, plugin.version, plugin.file},
           std::move(port),
@@ -124,7 +128,7 @@ EventJournal::NewSink Sinks::placed(const SinkSettings& sink, const ChosenPlugin
 EventJournal::NewSink Sinks::probedSink(const SinkSettings& sink, const ChosenPlugin& plugin) {
   auto port = makeSink(sink, plugin, SinkUse::Check);
   port->probe();
-  return placed(sink, plugin, std::move(port), crashRecordOf(sink, plugin));
+  return placed(sink, plugin, std::move(port), crashRecordOf(sink, plugin), MissingCursor::NewSink);
 }
 
 void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
@@ -148,16 +152,23 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
       [this](ChosenSink sink) { sinkTaken(std::move(sink)); });
   control_ =
       std::make_unique<JournalControl>(base_.loop, base_.coordinator, *journal_, deadLetters_, *reload_);
+  const auto missing = pendingRejoin(settings_.node.dataDir) ? MissingCursor::Lost : MissingCursor::NewSink;
   for (std::size_t i = 0; i < ports_.size(); ++i)
     journal_->add(placed(settings_.sinks[i], plugins_[i], std::move(ports_[i]),
-                         crashes_[settings_.sinks[i].rules.name]));
+                         crashes_[settings_.sinks[i].rules.name], missing));
   listLocalSinks();
   ports_.clear();
   if (!hooks.any() && dataHooks.empty()) return;
   SinkRules rules;
+  rules.ignoresPartitionChanges = !hooks.onPartitionChange && !hooks.onEvent;
   rules.name = kCallbacks;
-  auto port = std::make_unique<CallbackSink>(std::move(hooks), std::move(dataHooks), base_.loop, base_.log,
-                                             base_.metrics);
+  if (hooks.onClusterHealthChange) {
+    rules.delivery.types = {kQuorumLost, kQuorumRegained};
+    for (const std::string_view type : eventTypes()) rules.delivery.types.emplace(type);
+  }
+  const auto state = [this]() -> const ClusterState& { return base_.coordinator.current(); };
+  auto port = std::make_unique<CallbackSink>(std::move(hooks), std::move(dataHooks), state, base_.loop,
+                                             base_.log, base_.metrics);
   callbacks_ = port.get();
   journal_->add({std::move(rules), {}, std::move(port), std::make_unique<ForgottenCursor>()});
 }
@@ -196,7 +207,8 @@ void Sinks::removeUnusedBacklogs() {
 void Sinks::listLocalSinks() {
   std::string local;
   for (const SinkSettings& sink : settings_.sinks)
-    if (sink.rules.scope != SinkScope::Leader) local += sink.rules.name + "\n";
+    if (sink.rules.scope != SinkScope::Leader)
+      for (const std::string& cursor : localCursorsOf(sink.rules)) local += cursor + "\n";
   if (local.empty()) return;
   stack_.store().putMeta(std::string(kLocalSinks), local, [this](const CallOutcome& outcome) {
     if (!outcome.ok()) base_.log.warn("sinks_not_listed", {{"reason", outcome.text}});

@@ -7,9 +7,10 @@
 #include <vector>
 
 #include "clusterkit/hooks.hpp"
-#include "events/cursors/sink_roster.hpp"
 #include "events/event_journal.hpp"
 #include "events/letter_files.hpp"
+#include "events/local_cursor.hpp"
+#include "events/sink_roster.hpp"
 #include "node/reload/reload.hpp"
 #include "node/reload/sink_control.hpp"
 #include "node/sink_assembly.hpp"
@@ -57,7 +58,8 @@ class Sinks {
   bool recallCrashes(const SinkSettings& sink, const ChosenPlugin& plugin);
   bool needsNewInstance(const SinkSettings& sink, const ChosenPlugin& plugin) const;
   EventJournal::NewSink placed(const SinkSettings& sink, const ChosenPlugin& plugin,
-                               std::unique_ptr<SinkPort> port, std::shared_ptr<CrashRecord> crashes);
+                               std::unique_ptr<SinkPort> port, std::shared_ptr<CrashRecord> crashes,
+                               MissingCursor missing);
   EventJournal::NewSink probedSink(const SinkSettings& sink, const ChosenPlugin& plugin);
   void sinkTaken(ChosenSink sink);
   void listLocalSinks();

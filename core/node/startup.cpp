@@ -75,7 +75,7 @@ Startup::Startup(NodeBase& base, const Settings& settings, const ChosenPlugins& 
       transportConfig_(plugins.transport.options.config()),
       consensusConfig_(plugins.consensus.options.config()),
       plugins_{plugins},
-      folder_(settings, plugins_, base.diskWorker, base.log),
+      directoryKeeper_(settings, plugins_, base.diskWorker, base.log),
       stack_(makeStack(plugins)) {
   addFormerPlugins();
 }
@@ -123,7 +123,7 @@ PluginStack Startup::makeStack(const ChosenPlugins& plugins) try {
 void Startup::open(std::function<void()> then) {
   opened_ = std::move(then);
   try {
-    folder_.take();
+    directoryKeeper_.take();
   } catch (const NodeFailure& failure) {
     return base_.fail(failure.exitCode, failure.what());
   }
@@ -202,7 +202,7 @@ void Startup::loadRestoreMark(std::optional<Identity> found) {
 
 bool Startup::refusesStore(const std::optional<Identity>& found) {
   const std::string consensus = plugins_.consensus().component.id;
-  FolderRecord record = folder_.record();
+  FolderRecord record = directoryKeeper_.record();
   if (!log_.plugin.empty()) record.consensus = log_.plugin;
   if (!found && !image_.empty())
     base_.fail(
@@ -210,7 +210,7 @@ bool Startup::refusesStore(const std::optional<Identity>& found) {
         "the data directory " + settings_.node.dataDir.string() +
             " holds a log but no identity: move it aside and join as a new member, or restore a copy made "
             "after its last stop");
-  else if (!found && folder_.inDoubt())
+  else if (!found && directoryKeeper_.inDoubt())
     base_.fail(
         kExitStore,
         "store " + settings_.plugins.store + " is empty, and the data directory " +
@@ -239,19 +239,20 @@ void Startup::identityLoaded(std::optional<Identity> found) {
   // A node without a log knows no other member, so it bootstraps or joins again under the ids that it has.
   // Otherwise a kill between storing the identity and the first entry would leave it isolated.
   restarted_ = identity_.cluster && (image_.last || image_.snapshot.index);
-  lostItsLog_ = !restarted_ && (folder_.record().member || (identity_.cluster && image_.repairing()));
+  lostItsLog_ =
+      !restarted_ && (directoryKeeper_.record().member || (identity_.cluster && image_.repairing()));
   if (refusesToFound()) return;
   if (lostItsLog_ && !image_.repairing())
     base_.log.warn("store_is_empty", {{"store", settings_.plugins.store}, {"then", "the node joins again"}});
   plugins_.changesTransport = plugins_.changesTransport && restarted_;
-  folder_.confirm(restarted_);
-  base_.coordinator.addObserver(folder_);
+  directoryKeeper_.confirm(restarted_);
+  base_.coordinator.addObserver(directoryKeeper_);
   previousBoot_ = identity_.boot;
   while (!identity_.member) identity_.member = MemberId(base_.loop.random64());
   identity_.nodeId = settings_.node.id;
   // The boot number is on disk before this run sends anything under it.
   identity_.boot = nextBoot(identity_.boot, base_.loop.wall());
-  folder_.setMember(identity_.member, identity_.boot);
+  directoryKeeper_.setMember(identity_.member, identity_.boot);
   save([this] { startTransport(); });
 }
 
@@ -289,20 +290,20 @@ void Startup::startFormerTransport() try {
 } catch (const PluginError& error) {
   if (error.status() == Status::Conflict) return base_.fail(kExitAddressInUse, error.what());
   dropFormerTransport(error);
-  folder_.confirm(restarted_);
+  directoryKeeper_.confirm(restarted_);
 }
 
 void Startup::transportChanged() {
   transport_ = nextTransport_;
   plugins_.changesTransport = false;
-  folder_.pluginsChanged();
+  directoryKeeper_.pluginsChanged();
 }
 
 void Startup::consensusChanged(const LogName& log, bool restored) {
   log_ = log;
   restored_ = restored;
   plugins_.changesConsensus = false;
-  folder_.pluginsChanged();
+  directoryKeeper_.pluginsChanged();
 }
 
 // The step may destroy the standby, so it runs in a turn of its own.

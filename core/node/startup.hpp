@@ -8,7 +8,7 @@
 #include "config/chosen_plugins.hpp"
 #include "datadir/identity.hpp"
 #include "host/ports/plugin_stack.hpp"
-#include "node/folder_keeper.hpp"
+#include "node/directory_keeper.hpp"
 #include "node/membership_log.hpp"
 #include "node/node_base.hpp"
 #include "swap/log_record.hpp"
@@ -47,7 +47,7 @@ class Startup {
   // `then`, unless the node has failed or is stopping.
   void takeOwnPort(std::function<void(const TransportAddress&)> then);
 
-  FolderKeeper& folder() { return folder_; }
+  DirectoryKeeper& folder() { return directoryKeeper_; }
   PluginStack& stack() { return stack_; }
   // This and the following accessors are valid once open() has called `then`.
   Identity& identity() { return identity_; }
@@ -83,7 +83,7 @@ class Startup {
   const Settings& settings_;
   const ck_config storeConfig_, transportConfig_, consensusConfig_;
   RunningPlugins plugins_;
-  FolderKeeper folder_;
+  DirectoryKeeper directoryKeeper_;
   PeerNamingLog stackLog_{base_.log, base_.coordinator};
   PluginStack stack_;
   StoreImage image_;

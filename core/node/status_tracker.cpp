@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <utility>
+#include "base/api_states.hpp"
 #include "net/named_key.hpp"
 #include "os/alarm.hpp"
 
@@ -144,6 +145,7 @@ facade::NodeView StatusTracker::node() const {
   view.waitsFor = notices->waitsFor;
   view.news = notices->news;
   view.clockAhead = clockAhead_;
+  view.applicationRun = storeWatch_.lastHeardRun();
   const Peer peer = changeable_.read()->peer;
   view.transportAddress = peer.endpoint;
   view.transportKey = peer.publicKey;
@@ -201,12 +203,13 @@ std::vector<facade::CertificateEnd> StatusTracker::certificates() const {
     return std::chrono::sys_seconds(std::chrono::seconds(static_cast<std::int64_t>(seconds)));
   };
   const auto refused = metrics_.samples("clusterkit_transport_certificate_refused");
-  for (const std::string kind : {"certificate", "authority"}) {
+  for (const ExpiryKind expiry : {ExpiryKind::Certificate, ExpiryKind::Authority}) {
+    const std::string kind(toString(expiry));
     const auto begins = metrics_.samples("clusterkit_transport_" + kind + "_begin_seconds");
     const auto ends = metrics_.samples("clusterkit_transport_" + kind + "_end_seconds");
     if (!begins.empty() && !ends.empty())
       all.push_back({"transport", kind, "", parseTime(begins.front()), parseTime(ends.front()),
-                     kind == "certificate" && !refused.empty() && refused.front().value > 0});
+                     expiry == ExpiryKind::Certificate && !refused.empty() && refused.front().value > 0});
   }
   return all;
 }

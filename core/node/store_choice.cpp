@@ -10,9 +10,10 @@
 #include "datadir/recorded_options.hpp"
 #include "datadir/store_change.hpp"
 #include "datadir/store_places.hpp"
-#include "events/cursors/sink_roster.hpp"
+#include "events/sink_roster.hpp"
 #include "host/ports/restore_mark.hpp"
 #include "node/access_memory.hpp"
+#include "node/cursor_names.hpp"
 #include "node/settings_view.hpp"
 #include "node/startup.hpp"
 #include "node/swap/grace_keeper.hpp"
@@ -35,7 +36,8 @@ std::vector<std::string> namesOfTheCore(BlockingStore& store, const Settings& se
       kOldCopyMarkName,           kLogRecordName,           kSinkRosterName};
   std::istringstream listed(store.value(std::string(kLocalSinks)).value_or(""));
   for (std::string sink; std::getline(listed, sink);) names.insert(nameOfLocalCursor(sink));
-  for (const SinkSettings& sink : settings.sinks) names.insert(nameOfLocalCursor(sink.rules.name));
+  for (const SinkSettings& sink : settings.sinks)
+    for (const std::string& cursor : localCursorsOf(sink.rules)) names.insert(nameOfLocalCursor(cursor));
   return {names.begin(), names.end()};
 }
 

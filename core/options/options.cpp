@@ -108,7 +108,10 @@ void CheckedOptions::Values::checkNames(const ConfigSection& from, const OptionR
   const auto allowed = allowedKeys(rules.hostKeys);
   for (const auto& [key, value] : from.values) {
     if (std::binary_search(allowed.begin(), allowed.end(), key)) continue;
-    const auto nearest = nearestName(key, allowed);
+    // "rejoin" is nearer to "join", but a new node that has only that key bootstraps a second cluster.
+    const bool meansSeeds =
+        from.kind == "cluster" && key.find("join") != std::string::npos && !key.starts_with("rejoin");
+    const std::string nearest = meansSeeds ? "seeds" : nearestName(key, allowed);
     const std::string what = "unknown key" +
                              (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") +
                              "; allowed: " + joined(allowed);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "base/url_credentials.hpp"
 #include "options/written_value.hpp"
 
@@ -31,6 +32,14 @@ std::string withoutCredentials(std::string_view key, const std::string& text) {
   const bool mayBeCommand = key == "check" || key == "check_command" || key == "command";
   const std::size_t end = mayBeCommand ? shown.find_first_of(" \t?") : shown.find('?', shown.find("://"));
   return end == std::string::npos ? shown : shown.substr(0, end + 1) + kHiddenValue;
+}
+
+std::string citedKey(std::string_view text) {
+  constexpr std::size_t kMaxWordBytes = 20;  // A secret of 128 bits is longer in base64.
+  const std::size_t end = text.find_first_of(":=> \t");
+  const std::string_view key = text.substr(0, end);
+  if (key.size() > kMaxWordBytes && key.find_first_of("._-") == key.npos) return kHiddenValue;
+  return inQuotes(end == text.npos ? std::string(key) : std::string(text.substr(0, end + 1)) + kHiddenValue);
 }
 
 bool concernsSecurity(std::string_view key) {

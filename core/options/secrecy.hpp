@@ -24,6 +24,10 @@ std::optional<std::string> visibleValue(std::string_view kind, const ck_option& 
 // Applies only the last part of the rule, for a key of the host that is not a secret.
 std::string withoutCredentials(std::string_view key, const std::string& text);
 
+// Returns what may be shown of a malformed key, in quotes. The text before the first `=` may contain a secret
+// in base64, as in "secret: c2VjcmV0cw==", or be one.
+std::string citedKey(std::string_view text);
+
 // Returns whether a key protects something, as far as its name tells. This is all that is known about a
 // misspelled key, and plugins do not declare it.
 bool concernsSecurity(std::string_view key);

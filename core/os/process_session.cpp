@@ -7,11 +7,13 @@
 
 #include <atomic>
 #include <cerrno>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <map>
 #include <numeric>
 #include <set>
+#include <sstream>
 #include <string>
 #include <system_error>
 #include <thread>
@@ -94,42 +96,81 @@ bool stillRuns(pid_t process) {
   return ::poll(&readable, 1, 0) != 1;
 }
 
+// Returns clock ticks since the boot, or 0 if the process is gone. Field 2 is a name with any characters.
+std::uint64_t startTimeOf(pid_t process) {
+  constexpr int kStartField = 22;
+  std::string text;
+  std::getline(std::ifstream("/proc/" + std::to_string(process) + "/stat"), text, '\0');
+  std::istringstream fields(text.substr(text.rfind(')') + 1));
+  for (int field = 3; field < kStartField; ++field) fields >> text;
+  std::uint64_t ticks = 0;
+  fields >> ticks;
+  return ticks;
+}
+
 }  // namespace
 
-std::vector<pid_t> ProcessSession::members() const {
+std::vector<pid_t> ProcessSession::members(pid_t session) const {
   const pid_t since = newestProcess() - leader_;
   const bool few = since < kFewNumbers && std::chrono::steady_clock::now() < startedAt_ + kShortRun;
-  if (since < 0 || (!few && procIsOurs())) return membersInProc(leader_);
+  if (since < 0 || (!few && procIsOurs())) return membersInProc(session);
   std::vector<pid_t> found(static_cast<std::size_t>(since) + 1);
   std::iota(found.begin(), found.end(), leader_);
-  std::erase_if(found, [this](pid_t process) { return ::getsid(process) != leader_; });
+  std::erase_if(found, [session](pid_t process) { return ::getsid(process) != session; });
   return found;
 }
 
-// Signals go to process groups, because such a signal also reaches a process that was forked just now.
-bool ProcessSession::signal(int number) const {
-  if (leader_ <= 0) return false;
-  std::set<pid_t> groups{leader_};
-  bool anybody = false;
-  for (const pid_t process : members()) {
-    if (stillRuns(process)) {
-      anybody = true;
-      if (const pid_t group = ::getpgid(process); group > 1) groups.insert(group);
-    } else if (process != leader_) {
+std::vector<pid_t> ProcessSession::runningMembers() {
+  // Since the last signal, a session may have ended, and an unrelated process may have got its ID.
+  std::erase_if(departed_, [](const auto& session) {
+    const std::uint64_t start = startTimeOf(session.first);
+    return start != 0 && start != session.second;
+  });
+  std::vector<pid_t> found = members(leader_), running;
+  for (const auto& session : departed_)
+    for (const pid_t process : members(session.first)) found.push_back(process);
+  for (const pid_t process : found) {
+    if (stillRuns(process))
+      running.push_back(process);
+    else if (process != leader_)
       ::waitpid(process, nullptr, WNOHANG);
-    }
   }
-  for (const pid_t group : groups) signalGroup(group, number);
-  return anybody;
+  return running;
 }
 
-void ProcessSession::killDeparted() const {
-  if (leader_ <= 0 || !procIsOurs()) return;
-  std::vector<pid_t> running = members();
-  std::erase_if(running, [](pid_t process) { return !stillRuns(process); });
-  if (running.empty()) return;
-  for (const pid_t process : withDescendants(std::move(running)))
-    if (::getsid(process) != leader_) ::kill(process, SIGKILL);
+void ProcessSession::addDeparted(std::vector<pid_t>& running) {
+  if (running.empty() || !procIsOurs()) return;
+  std::set<pid_t> spared;
+  for (const pid_t process : withDescendants(running)) {
+    const pid_t session = ::getsid(process);
+    if (session <= 1 || session == leader_) continue;
+    if (startTimeOf(process) < sparedBefore_ || spared.contains(parentOf(process))) {
+      spared.insert(process);
+    } else {
+      departed_.emplace(session, startTimeOf(session));
+      running.push_back(process);
+    }
+  }
+}
+
+// Signals go to process groups, because such a signal also reaches a process that was forked just now.
+bool ProcessSession::signal(int number) {
+  if (leader_ <= 0) return false;
+  std::vector<pid_t> running = runningMembers();
+  if (number != 0) addDeparted(running);
+  std::set<pid_t> groups{leader_};
+  for (const pid_t process : running)
+    if (const pid_t group = ::getpgid(process); group > 1) groups.insert(group);
+  for (const pid_t group : groups) signalGroup(group, number);
+  return !running.empty();
+}
+
+void ProcessSession::spareDaemons() {
+  timespec now{};
+  ::clock_gettime(CLOCK_BOOTTIME, &now);
+  const auto sinceBoot = std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
+  const auto tick = std::chrono::nanoseconds(std::chrono::seconds(1)) / ::sysconf(_SC_CLK_TCK);
+  sparedBefore_ = static_cast<std::uint64_t>(sinceBoot / tick) + 1;
 }
 
 }  // namespace clusterkit

@@ -1,11 +1,14 @@
 // Finds and signals all processes of a program that SpawnPlan has started. The program leads a session. Its
 // children stay in that session even if they create a process group, as timeout(1) does, or their parent
-// exits. Only setsid() takes a process out.
+// exits. A descendant that calls setsid(), as the command of `su -c` does, is found through its parent. Its
+// session then belongs to the program too, even after that parent has exited.
 #pragma once
 
 #include <sys/types.h>
 
 #include <chrono>
+#include <cstdint>
+#include <map>
 #include <vector>
 
 namespace clusterkit {
@@ -19,15 +22,19 @@ class ProcessSession {
 
   // Sends the signal to all members, and returns whether any of them was still running. Signal 0 only checks
   // that. It also reaps exited members that this process has adopted, but not the leader.
-  bool signal(int number) const;
-  // Kills the processes that have left the session but still descend from a member, such as the command of
-  // `su -c`.
-  void killDeparted() const;
+  bool signal(int number);
+  // Exempts the processes that exist now if they leave the session, and all their descendants.
+  void spareDaemons();
 
  private:
-  std::vector<pid_t> members() const;
+  std::vector<pid_t> members(pid_t session) const;
+  std::vector<pid_t> runningMembers();
+  void addDeparted(std::vector<pid_t>& running);
 
   pid_t leader_;
+  // Times are in clock ticks since the boot.
+  std::map<pid_t, std::uint64_t> departed_;  // This has the other sessions, and the starts of their leaders.
+  std::uint64_t sparedBefore_ = 0;
   std::chrono::steady_clock::time_point startedAt_ = std::chrono::steady_clock::now();
 };
 

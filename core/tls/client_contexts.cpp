@@ -22,7 +22,7 @@ struct Entry {
 std::shared_ptr<const Context> clientContext(const Files& files) {
   const ForkGuard whileLocked;
   static std::mutex mutex;
-  // `mutex` guards the entries, and the newest is first. They are never destroyed, because OpenSSL has
+  // `mutex` guards the entries, and the newest is first. They are never destroyed, because OpenSSL may have
   // cleaned up by then.
   static auto& entries = *new std::deque<Entry>;
   const FileStamps stamps(files);

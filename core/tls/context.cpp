@@ -61,12 +61,18 @@ bool signsChainOf(SSL_CTX* context, const X509* authority) {
   return signs(own);
 }
 
+// OpenSSL's exit handler would run before the destructor of a Node in a global variable, which still uses
+// TLS. The option has no effect if the program has used OpenSSL before.
+SSL_CTX* newContext(const SSL_METHOD* method) {
+  return OPENSSL_init_ssl(OPENSSL_INIT_NO_ATEXIT, nullptr) == 1 ? SSL_CTX_new(method) : nullptr;
+}
+
 }  // namespace
 
 Context::Context(const Files& files, Side side)
-    : raw_(SSL_CTX_new(side == Side::Server   ? TLS_server_method()
-                       : side == Side::Client ? TLS_client_method()
-                                              : TLS_method()),
+    : raw_(newContext(side == Side::Server   ? TLS_server_method()
+                      : side == Side::Client ? TLS_client_method()
+                                             : TLS_method()),
            Release()),
       side_(side),
       authorities_(files.authorities) {

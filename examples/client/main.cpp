@@ -9,7 +9,7 @@ int main(int count, char** arguments) {
   }
   const std::string key = arguments[1];
   std::vector<std::string> addresses(arguments + 2, arguments + count);
-  if (addresses.empty()) addresses = {"127.0.0.1:8081", "127.0.0.1:8082", "127.0.0.1:8083"};
+  if (addresses.empty()) addresses = {"127.0.0.1:8080", "127.0.0.1:8081", "127.0.0.1:8082"};
   try {
     const auto onStale = [](bool stale) {
       std::cerr << (stale ? "the map is stale\n" : "the map is current\n");

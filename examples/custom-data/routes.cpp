@@ -63,15 +63,15 @@ class Handler : public Poco::Net::HTTPRequestHandler {
 
   void handleRequest(HTTPServerRequest& request, HTTPServerResponse& response) override {
     try {
-      answer(response, HTTPResponse::HTTP_OK, resultOf(request));
+      respond(response, HTTPResponse::HTTP_OK, resultOf(request));
     } catch (const NoSuchRoute& error) {
-      answer(response, HTTPResponse::HTTP_NOT_FOUND, error.what());
+      respond(response, HTTPResponse::HTTP_NOT_FOUND, error.what());
     } catch (const std::invalid_argument& error) {
-      answer(response, HTTPResponse::HTTP_BAD_REQUEST, error.what());
+      respond(response, HTTPResponse::HTTP_BAD_REQUEST, error.what());
     } catch (const clusterkit::NodeError& error) {
-      answer(response, HTTPResponse::HTTP_SERVICE_UNAVAILABLE, error.what());
+      respond(response, HTTPResponse::HTTP_SERVICE_UNAVAILABLE, error.what());
     } catch (const std::exception& error) {
-      answer(response, HTTPResponse::HTTP_INTERNAL_SERVER_ERROR, error.what());
+      respond(response, HTTPResponse::HTTP_INTERNAL_SERVER_ERROR, error.what());
     }
   }
 
@@ -99,7 +99,8 @@ class Handler : public Poco::Net::HTTPRequestHandler {
     return "{\"version\":" + std::to_string(version) + "}";
   }
 
-  static void answer(HTTPServerResponse& response, HTTPResponse::HTTPStatus status, const std::string& text) {
+  static void respond(HTTPServerResponse& response, HTTPResponse::HTTPStatus status,
+                      const std::string& text) {
     const std::string line = text + "\n";
     response.setStatusAndReason(status);
     response.setContentType(status == HTTPResponse::HTTP_OK ? "application/json" : "text/plain");

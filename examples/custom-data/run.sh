@@ -6,12 +6,10 @@ cd "$(dirname "$0")/../.."
 each=${1:-200}
 [[ $each =~ ^[1-9][0-9]{0,4}$ ]] || { echo "run.sh: count '$each': expected a whole number, 1 to 99999" >&2; exit 2; }
 if [ $# -lt 2 ]; then
-  scripts/build release
-  cmake -G Ninja -S examples/custom-data -B build/example-custom-data -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$PWD/build/release" \
-    -DCMAKE_RUNTIME_OUTPUT_DIRECTORY="$PWD/build/release/examples"
-  cmake --build build/example-custom-data
+  source scripts/existing_build.bash
+  build_example custom-data
 fi
-build=$(realpath "${2:-build/release}")
+build=$(realpath "${2:-build/$preset}")
 program=$build/examples/custom-data
 [ -x "$program" ] || { echo "run.sh: there is no $program: build the target custom-data first" >&2; exit 2; }
 source scripts/nodes.bash  # a folder for this run, ports, waiting; ends what was started here

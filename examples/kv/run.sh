@@ -7,16 +7,14 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 mode=${1:-server} count=${2:-10} keys=${3:-1000}
 refuse() { echo "run.sh: $*" >&2; exit 2; }
-[[ $mode =~ ^(server|sync|async)$ ]] || refuse "'$mode': expected server, sync and async"
+[[ $mode =~ ^(server|sync|async)$ ]] || refuse "'$mode': expected server, sync or async"
 [[ $count =~ ^[1-9][0-9]?$ && $count -ge 3 && $count -le 20 ]] || refuse "nodes '$count': expected 3 to 20"
 [[ $keys =~ ^[1-9][0-9]{1,4}$ ]] || refuse "keys '$keys': expected 10 to 99999"
 if [ $# -lt 4 ]; then
-  scripts/build release
-  cmake -G Ninja -S examples/kv -B build/example-kv -DCMAKE_BUILD_TYPE=Release -DCMAKE_PREFIX_PATH="$PWD/build/release" \
-    -DCMAKE_RUNTIME_OUTPUT_DIRECTORY="$PWD/build/release/examples"
-  cmake --build build/example-kv
+  source scripts/existing_build.bash
+  build_example kv
 fi
-build=$(realpath "${4:-build/release}")
+build=$(realpath "${4:-build/$preset}")
 for program in examples/kv examples/kv-load bin/clusterkitd; do
   [ -x "$build/$program" ] || refuse "there is no $build/$program: build the target ${program#*/} first"
 done

@@ -43,11 +43,11 @@ class Handler : public Poco::Net::HTTPRequestHandler {
       } catch (const clusterkit::NotPrimary& elsewhere) {
         if (Clock::now() >= forwardUntil) return {HTTPResponse::HTTP_MISDIRECTED_REQUEST, elsewhere.what()};
         if (!elsewhere.primary()) continue;
-        const Answer answer = ask(*elsewhere.primary(), target, body);
+        const Answer response = ask(*elsewhere.primary(), target, body);
         // A write that may have been carried out is not repeated: it could undo a later one.
         const bool again =
-            answer.status == HTTPResponse::HTTP_GATEWAY_TIMEOUT && target.starts_with("/kv/get");
-        if (answer.status != HTTPResponse::HTTP_MISDIRECTED_REQUEST && !again) return answer;
+            response.status == HTTPResponse::HTTP_GATEWAY_TIMEOUT && target.starts_with("/kv/get");
+        if (response.status != HTTPResponse::HTTP_MISDIRECTED_REQUEST && !again) return response;
       } catch (const Poco::Exception& error) {
         return {HTTPResponse::HTTP_BAD_REQUEST, error.displayText()};
       } catch (const std::exception& error) {

@@ -3,12 +3,14 @@ from __future__ import annotations
 
 import http.client
 import itertools
-import random
 import subprocess
 import threading
+import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
+
+import psycopg2  # type: ignore
 
 from postgres_cluster import HERE, PGBIN, Cluster, Machine, wait_for
 
@@ -22,6 +24,24 @@ def create_database(machine: Machine, partition: str) -> None:
         CREATE TABLE accounts (id int PRIMARY KEY, balance int NOT NULL);
         CREATE TABLE ledger (id serial PRIMARY KEY, run int NOT NULL, number int NOT NULL);
         INSERT INTO accounts SELECT generate_series(1, {ACCOUNTS}), 0""", partition, "app")
+
+
+def wait_for_writes(cluster: Cluster) -> None:
+    first_count: dict[str, list[tuple[int]]] = {}
+    waiting = list(cluster.partitions)
+
+    def has_grown(partition: str) -> bool:
+        try:
+            count = cluster.owners()[partition].sql("SELECT count(*) FROM ledger", partition)
+        except (KeyError, psycopg2.OperationalError):  # It is offline, or is moving again.
+            return False
+        return count > first_count.setdefault(partition, count)
+
+    def have_grown() -> bool:
+        time.sleep(0.25)
+        waiting[:] = [partition for partition in waiting if not has_grown(partition)]
+        return not waiting
+    wait_for("all partitions take writes", have_grown)
 
 
 class Commit(NamedTuple):
@@ -51,8 +71,7 @@ class Pgbench:
                 for process in list(self.processes.values()):
                     process.kill()
             else:  # A signal would lose the end of pgbench's log.
-                for machine in self.cluster.machines:
-                    machine.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'")
+                self.cluster.disconnect_clients()
             return all(writer.done() for writer in self.writers)
         self.stopped.set()
         wait_for("pgbench has stopped", have_stopped)
@@ -63,15 +82,15 @@ class Pgbench:
     def _write(self, partition: str) -> None:
         while not self.stopped.wait(self.retry_after):
             try:
-                owner = self.cluster.owners(random.choice(self.cluster.machines)).get(partition)
+                server = self.cluster.locate(partition)
             except (OSError, http.client.HTTPException):  # That node is down.
                 continue
-            if owner:
-                self._run(partition, owner.host, next(self.runs))
+            if server:
+                self._run(partition, server, next(self.runs))
 
-    def _run(self, partition: str, host: str, run: int) -> None:
+    def _run(self, partition: str, server: str, run: int) -> None:
         prefix = self.cluster.directory / f"pgbench-{run}"
-        database = f"host={host} dbname={partition} user=app keepalives_idle=2 keepalives_interval=2"
+        database = f"{server} dbname={partition} user=app keepalives_idle=2 keepalives_interval=2"
         process = self.processes[partition] = subprocess.Popen(
             [PGBIN / "pgbench", "--no-vacuum", "--time=600", "--log", f"--log-prefix={prefix}", f"--define=run={run}",
              *self.options, database], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)

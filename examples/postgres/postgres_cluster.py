@@ -3,6 +3,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import random
 import secrets
 import shutil
 import signal
@@ -18,7 +19,7 @@ HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent / "common"))
 import local_cluster  # noqa: E402
 
-kill, wait_for = local_cluster.kill, local_cluster.wait_for
+DIRECT, kill, wait_for = local_cluster.DIRECT, local_cluster.kill, local_cluster.wait_for
 NOBODY = 65534
 
 
@@ -62,28 +63,41 @@ def without_root(directory: Path) -> list[str]:
 
 class Machine(local_cluster.Machine):
     """After `install`, a machine has a running server with the roles `postgres` and `app`, and no node yet."""
+    programs = PGBIN
 
-    def install(self, password: str) -> None:
+    @property
+    def server_host(self) -> str:
+        return self.host
+
+    def install_hook(self) -> None:
         (self.directory / "hook").mkdir(0o755)
         for file in HERE.glob("hook/*.py"):
             shutil.copyfile(file, self.directory / "hook" / file.name).chmod(0o755)
+
+    def create_home(self) -> Path:
+        """Returns a directory for the user under whom the server runs."""
         self.directory.chmod(0o755)
         home = self.directory / "postgres"
         home.mkdir(0o700)
+        self.as_server, self.data = ["env", "-i", *without_root(home)], home / "data"
+        return home
+
+    def install(self, password: str) -> None:
+        self.install_hook()
+        home = self.create_home()
         (home / "password").write_text(password)
         (home / "password").chmod(0o644)
-        self.as_server, self.data = ["env", "-i", *without_root(home)], home / "data"
-        subprocess.run([*self.as_server, PGBIN / "initdb", "--no-sync", "--username=postgres", "--pwfile=password",
-                        "--auth=scram-sha-256", "--encoding=UTF8", self.data],
+        subprocess.run([*self.as_server, self.programs / "initdb", "--no-sync", "--username=postgres",
+                        "--pwfile=password", "--auth=scram-sha-256", "--encoding=UTF8", self.data],
                        cwd=home, stdout=subprocess.DEVNULL, check=True)
-        (self.data / "pg_hba.conf").write_text("host all all samenet scram-sha-256\n")
+        (self.data / "pg_hba.conf").write_text("host all,replication all samenet scram-sha-256\n")
         shutil.copyfile(HERE / "postgresql.conf", self.data / "postgresql.conf")
         self.run_server()
         self.sql(f"CREATE USER app PASSWORD '{password}'")
 
     def run_server(self) -> None:
-        command: list[str | Path] = [*self.as_server, PGBIN / "postgres", "-D", self.data, "-h", self.host, "-k", "",
-                                     "--dynamic_shared_memory_type=mmap"]
+        command: list[str | Path] = [*self.as_server, self.programs / "postgres", "-D", self.data, "-h", self.host,
+                                     "-k", "", "--dynamic_shared_memory_type=mmap"]
         self.server = self.spawn(*command)
 
         def is_ready() -> bool:
@@ -119,7 +133,7 @@ class Machine(local_cluster.Machine):
             self.server.wait()
 
     def connect(self, database: str = "postgres", user: str = "postgres") -> contextlib.closing[Any]:
-        connection = psycopg2.connect(host=self.host, dbname=database, user=user)
+        connection = psycopg2.connect(host=self.server_host, dbname=database, user=user)
         connection.autocommit = True
         return contextlib.closing(connection)
 
@@ -133,7 +147,7 @@ class Machine(local_cluster.Machine):
         return sorted(name for name, in self.sql("SELECT datname FROM pg_database WHERE datname LIKE 'partition-%'"))
 
     def slots(self) -> list[str]:
-        return [name for name, in self.sql("SELECT slot_name FROM pg_replication_slots")]
+        return [name for name, in self.sql("SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical'")]
 
 
 class Cluster(local_cluster.Cluster):
@@ -148,7 +162,7 @@ class Cluster(local_cluster.Cluster):
         self.directory.chmod(0o711)
         passwords = self.directory / "pgpass"
         passwords.touch(0o600)
-        passwords.write_text(f"*:5432:*:*:{self.password}\n")
+        passwords.write_text(f"*:*:*:*:{self.password}\n")
         for name in [name for name in os.environ if name.startswith("PG")]:  # They are meant for other servers.
             del os.environ[name]
         os.environ.update(PGBIN=str(PGBIN), PGPASSFILE=str(passwords), PGCONNECT_TIMEOUT="30")
@@ -161,8 +175,9 @@ class Cluster(local_cluster.Cluster):
     def new_machine(self, number: int) -> Machine:
         return Machine(self, number)
 
-    def add_server(self) -> Machine:
+    def add_server(self, programs: Path = PGBIN) -> Machine:
         self.machines.append(self.new_machine(len(self.machines) + 1))
+        self.machines[-1].programs = programs
         self.machines[-1].install(self.password)
         return self.machines[-1]
 
@@ -170,17 +185,26 @@ class Cluster(local_cluster.Cluster):
         """Starts a cluster beside the first server, which has all databases and keeps running."""
         self.machines[0].start_node()
         self.machines[0].announce_start("--complete")
-        self.settle()
-        self.machines[0].cli("adopt")
-        self.settle()
+        self.adopt()
+
+    def adopt(self) -> None:
+        """Ends the setup. The cluster finds each database, on whichever server it is."""
+        first = self.machines[0]
+        wait_for("all hooks run", lambda: first.cli("stores").count(" running\n") == len(self.machines))
+        first.cli("adopt")
+        self.wait_until_spread()
 
     def add(self, count: int = 1, timeout: float = 300) -> None:
         new = [self.add_server() for _ in range(count)]
         for machine in new:
+            machine.shut_down()
             machine.start_node()
         for machine in new:
-            machine.announce_start()  # Without --complete, this says that the server is empty.
-        wait_for("the new machines have partitions",
+            machine.start_server()
+        self.wait_until_spread(timeout)
+
+    def wait_until_spread(self, timeout: float = 300) -> None:
+        wait_for("all machines have partitions",
                  lambda: len(set(self.owners().values())) == min(len(self.machines), len(self.partitions)), timeout)
         self.settle(timeout)
 
@@ -188,6 +212,15 @@ class Cluster(local_cluster.Cluster):
         partitions = (asked or self.machines[0]).get("/cluster")["cluster"]["partition_map"]["partitions"]
         return {name: machine for name, partition in partitions.items()
                 for machine in self.machines if machine.name == partition["primary_node"]}
+
+    def locate(self, partition: str) -> str | None:
+        """Returns the parameters with which a client reaches the partition's server, if it has one."""
+        owner = self.owners(random.choice(self.machines)).get(partition)
+        return f"host={owner.host}" if owner else None
+
+    def disconnect_clients(self) -> None:
+        for machine in self.machines:
+            machine.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'app'")
 
     def settle(self, timeout: float = 300) -> None:
         """Waits until nothing moves, and each partition is open at its owner."""

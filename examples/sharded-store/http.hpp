@@ -14,6 +14,7 @@ using namespace Poco::Net;
 
 inline std::string fetch(const std::string& address, const std::string& path) {
   HTTPClientSession session{SocketAddress(address)};
+  session.setTimeout(Poco::Timespan(5, 0));  // A source that hangs must not block a copy for long.
   HTTPRequest request(HTTPRequest::HTTP_GET, path, HTTPMessage::HTTP_1_1);
   session.sendRequest(request);
   HTTPResponse response;
@@ -23,36 +24,41 @@ inline std::string fetch(const std::string& address, const std::string& path) {
 }
 
 // Returns the response body, and may set the status.
-using Answer = std::function<std::string(HTTPServerRequest&, const std::string& body, HTTPServerResponse&)>;
+using Respond = std::function<std::string(HTTPServerRequest&, const std::string& body, HTTPServerResponse&)>;
 
 struct Handler : HTTPRequestHandler {
-  explicit Handler(const Answer& answer) : answer(answer) {}
+  explicit Handler(const Respond& respond) : respond(respond) {}
   void handleRequest(HTTPServerRequest& request, HTTPServerResponse& response) override {
     std::string body, text;
     Poco::StreamCopier::copyToString(request.stream(), body);
     try {
-      text = answer(request, body, response);
+      text = respond(request, body, response);
     } catch (const std::exception& error) {
       response.setStatusAndReason(HTTPResponse::HTTP_SERVICE_UNAVAILABLE);
       text = std::string(error.what()) + "\n";
     }
     response.sendBuffer(text.data(), text.size());
   }
-  const Answer answer;
+  const Respond respond;
 };
 
 struct Handlers : HTTPRequestHandlerFactory {
-  explicit Handlers(const Answer& answer) : answer(answer) {}
-  HTTPRequestHandler* createRequestHandler(const HTTPServerRequest&) override { return new Handler(answer); }
-  const Answer answer;
+  explicit Handlers(const Respond& respond) : respond(respond) {}
+  HTTPRequestHandler* createRequestHandler(const HTTPServerRequest&) override { return new Handler(respond); }
+  const Respond respond;
 };
 
 // Serves requests on its own thread pool.
 class Server {
  public:
-  Server(const std::string& address, const Answer& answer)
-      : server_(new Handlers(answer), threads_, ServerSocket(SocketAddress(address)), new HTTPServerParams) {
+  Server(const std::string& address, const Respond& respond)
+      : server_(new Handlers(respond), threads_, ServerSocket(SocketAddress(address)), new HTTPServerParams) {
     server_.start();
+  }
+  // Closes all connections, and waits for the requests in progress.
+  ~Server() {
+    server_.stopAll(true);
+    threads_.joinAll();
   }
 
  private:

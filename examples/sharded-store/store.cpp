@@ -1,12 +1,12 @@
 // store PORT [PORT-OF-ANOTHER]: a key-value server with an embedded node. See README.md.
-#include <unistd.h>
-
+#include <csignal>
 #include <iostream>
 
 #include "http.hpp"
 #include "table.hpp"
 
-// Handles GET, PUT and DELETE of /KEY, and redirects to the key's primary if that is another server.
+// Handles GET, PUT, DELETE, and POST to append, of /KEY. Redirects to the key's primary if that is another
+// server.
 std::string serve(clusterkit::ShardedStore& store, HTTPServerRequest& request, const std::string& body,
                   HTTPServerResponse& response) {
   const std::string key = request.getURI().substr(1);
@@ -14,6 +14,10 @@ std::string serve(clusterkit::ShardedStore& store, HTTPServerRequest& request, c
     if (request.getMethod() == "PUT") {
       store.set(key, body);
       return "stored\n";
+    }
+    if (request.getMethod() == "POST") {
+      store.update(key, [&](const std::optional<std::string>& value) { return value.value_or("") + body; });
+      return "appended\n";
     }
     if (request.getMethod() == "DELETE") {
       store.remove(key);
@@ -27,16 +31,41 @@ std::string serve(clusterkit::ShardedStore& store, HTTPServerRequest& request, c
     response.setStatusAndReason(HTTPResponse::HTTP_TEMPORARY_REDIRECT);
     response.set("Location", "http://" + elsewhere.primary()->services.at("kv") + request.getURI());
     return "";
+  } catch (const clusterkit::StoreError& error) {
+    // Clients retry after 503, but an append that may have been applied must not be repeated.
+    if (request.getMethod() != "POST" || error.applied() == clusterkit::Applied::No) throw;
+    response.setStatusAndReason(HTTPResponse::HTTP_CONFLICT);
+    return std::string(error.what()) + "\n";
   }
 }
 
 std::string address(int port) { return "127.0.0.1:" + std::to_string(port); }
+
+// Call this before any thread starts, so that only runUntilSignal() receives these signals.
+sigset_t blockStopSignals() {
+  sigset_t signals;
+  sigemptyset(&signals);
+  sigaddset(&signals, SIGTERM);
+  sigaddset(&signals, SIGINT);
+  pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+  return signals;
+}
+
+void runUntilSignal(clusterkit::ShardedStore& store, const sigset_t& signals) {
+  const timespec noWait{};
+  while (!store.waitInSync(std::chrono::milliseconds(200)))
+    if (sigtimedwait(&signals, nullptr, &noWait) > 0) return;
+  std::cout << "in sync" << std::endl;  // A rolling restart may now continue with the next server.
+  int received = 0;
+  sigwait(&signals, &received);
+}
 
 int main(int argc, char** argv) try {
   if (argc < 2) {
     std::cerr << "usage: store PORT [PORT-OF-ANOTHER]\n";
     return 2;
   }
+  const sigset_t signals = blockStopSignals();
   const int port = std::atoi(argv[1]);
   const std::string forClients = address(port - 1000), forStores = address(port - 2000);
   clusterkit::NodeOptions options{.nodeId = "node-" + std::to_string(port), .httpListen = address(port)};
@@ -68,7 +97,11 @@ int main(int argc, char** argv) try {
     return serve(store, request, body, response);
   });
   std::cout << "ready: http://" << forClients << std::endl;
-  pause();
+  runUntilSignal(store, signals);
+
+  // Both servers still run, because other stores may have to copy from this one.
+  if (!store.stop()) std::cerr << "some partitions still depend on this server\n";
+  node.stop();
 } catch (const std::exception& error) {
   std::cerr << error.what() << "\n";
   return 1;

@@ -16,11 +16,11 @@ class LmdbDatabase : public clusterkit::KeyValueDatabase {
 
   explicit LmdbDatabase(const clusterkit::Setup& setup) : mapSize_(setup.config.size("map_size")) {}
 
-  void open(const std::filesystem::path& folder) override {
+  void open(const std::filesystem::path& directory) override {
     check(mdb_env_create(&env_));
     check(mdb_env_set_mapsize(env_, mapSize_));
     // The SDK locks the folder, and calls from one thread.
-    check(mdb_env_open(env_, folder.c_str(), MDB_NOLOCK, 0600));
+    check(mdb_env_open(env_, directory.c_str(), MDB_NOLOCK, 0600));
     check(mdb_dbi_open(begin(MDB_RDONLY).get(), nullptr, 0, &table_));
   }
 

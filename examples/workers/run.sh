@@ -4,8 +4,11 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 command -v python3 >/dev/null || scripts/install-deps
-[ $# -ge 1 ] || scripts/build release clusterkitd plugins
-build=$(realpath "${1:-build/release}")
+if [ $# -eq 0 ]; then
+  source scripts/existing_build.bash
+  update_build
+fi
+build=$(realpath "${1:-build/$preset}")
 [ -x "$build/bin/clusterkitd" ] || { echo "run.sh: there is no $build/bin/clusterkitd: build it first" >&2; exit 2; }
 source scripts/nodes.bash  # a folder for this run, ports, waiting; ends what was started here
 

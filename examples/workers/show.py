@@ -24,8 +24,8 @@ HOT_KEY = "user:famous"
 
 
 class Show:
-    def __init__(self, cluster: clusterkit.Client, folder: Path, nodes: list[str]) -> None:
-        self.cluster, self.folder, self.nodes = cluster, folder, nodes
+    def __init__(self, cluster: clusterkit.Client, directory: Path, nodes: list[str]) -> None:
+        self.cluster, self.folder, self.nodes = cluster, directory, nodes
         self.group = cluster.group(GROUP)
         self.router = Router(self.group)
         self.workers: dict[str, subprocess.Popen[bytes]] = {}
@@ -64,9 +64,9 @@ class Show:
         self.halted[name] = time.monotonic()
         self.settle(*others)
         self.workers[name].send_signal(signal.SIGCONT)
-        answer = late.getresponse().read().decode()
-        print(f"   she wakes up and writes. The cluster says: {answer}")
-        require(answer.startswith("fenced"), "the write of a deposed worker is refused")
+        response = late.getresponse().read().decode()
+        print(f"   she wakes up and writes. The cluster says: {response}")
+        require(response.startswith("fenced"), "the write of a deposed worker is refused")
         print("   she joins again")
         self.settle(name, *others)
 
@@ -155,10 +155,10 @@ def require(is_so: bool, what: str) -> None:
 
 
 def main() -> None:
-    folder, *nodes = sys.argv[1:]
+    directory, *nodes = sys.argv[1:]
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("ended by SIGTERM"))
     with clusterkit.Client(nodes) as cluster:
-        show = Show(cluster, Path(folder), nodes)
+        show = Show(cluster, Path(directory), nodes)
         try:
             show.play()
             show.judge()

@@ -37,6 +37,9 @@ def install(build: Path, root: Path) -> None:
     shutil.rmtree(root / "lib/pkgconfig")
     # The manual's commands name the samples as config/....
     shutil.copytree(SOURCE / "config", root / "config", ignore=shutil.ignore_patterns("*.md"))
+    (root / "scripts").mkdir()
+    for name in ("cluster", "cluster_node.bash"):
+        shutil.copy(SOURCE / "scripts" / name, root / "scripts")
     for name in ("clusterkit.service", "sharded-server.conf"):
         unit = (SOURCE / "packaging/debian" / name).read_text()
         (root / "share/clusterkit" / name).write_text(unit.replace("/usr/bin/", "/opt/clusterkit/bin/"))

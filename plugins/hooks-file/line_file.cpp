@@ -33,8 +33,8 @@ Stat statOf(int fd) {
 }
 
 std::string folderOf(const std::string& path) {
-  const std::string folder = std::filesystem::path(path).parent_path();
-  return folder.empty() ? "." : folder;
+  const std::string directory = std::filesystem::path(path).parent_path();
+  return directory.empty() ? "." : directory;
 }
 
 std::string kindOf(mode_t mode) {

@@ -1,19 +1,13 @@
-// One child process: started without a shell in a session and process group of its own, with nothing
-// inherited but its standard streams, an empty signal mask and default signal handlers.
+// Starts a script with pipes for its standard streams, and explains why it failed.
 #pragma once
 
-#include <sys/types.h>
-
 #include <memory>
-#include <optional>
 #include <stdexcept>
 #include <string>
 #include <vector>
 
-#include "os/exit_status.hpp"
+#include "os/child_process.hpp"
 #include "os/pipe.hpp"
-#include "os/process_session.hpp"
-#include "os/supervisor.hpp"
 
 namespace clusterkit::script {
 
@@ -38,35 +32,16 @@ class LaunchFailure : public std::runtime_error {
   bool transient_;
 };
 
-class Child {
- public:
-  explicit Child(const Launch& launch);  // throws LaunchFailure, std::system_error
-  Child(const Child&) = delete;
-  Child& operator=(const Child&) = delete;
-  ~Child();  // kills what still runs
+// Returns the exit status, followed by the likely causes: Windows line ends, and the last line of output.
+std::string describeFailure(const ExitStatus& status, const std::string& program,
+                            const std::string& lastLine);
 
-  pid_t pid() const { return pid_; }
-  const ProcessSession& session() const { return session_; }
-  // Readable once the process has ended.
-  int endDescriptor() const { return supervisor_ ? supervisor_->descriptor() : pidfd_.get(); }
+struct Child {
+  explicit Child(const Launch& launch);  // throws LaunchFailure, std::system_error
+
   // Ends of its pipes; all nonblocking.
   OwnedDescriptor input, output, errors, acks;
-
-  // To the whole session; does nothing once the child was waited for.
-  void signal(int number);
-  // The status if it has ended; from then on the session may hold only what it left behind.
-  std::optional<ExitStatus> reap();
-
- private:
-  void start(const Launch& launch, const Pipe& in, const Pipe& out, const Pipe& err, const Pipe& ack);
-  void startSupervised(const Launch& launch, const Supervisor::Spawn& spawn);
-  void startAsChild(const Launch& launch, const Supervisor::Spawn& spawn);
-
-  pid_t pid_ = 0;
-  ProcessSession session_;
-  OwnedDescriptor pidfd_;                   // open unless there is a supervisor
-  std::unique_ptr<Supervisor> supervisor_;  // waits for the process when this one cannot
-  bool reaped_ = false;
+  std::unique_ptr<ChildProcess> process;  // It is never null.
 };
 
 }  // namespace clusterkit::script

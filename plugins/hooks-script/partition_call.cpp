@@ -16,7 +16,7 @@ std::map<std::string, std::string> variablesOfCall(const Event& event) {
       {"partition_id", "CLUSTERKIT_PARTITION"}, {"partition_count", "CLUSTERKIT_PARTITION_COUNT"},
       {"cluster_id", "CLUSTERKIT_CLUSTER_ID"},  {"reason", "CLUSTERKIT_REASON"},
       {"source", "CLUSTERKIT_SOURCE"},          {"source_node", "CLUSTERKIT_SOURCE_NODE"},
-      {"target", "CLUSTERKIT_TARGET"}};
+      {"target", "CLUSTERKIT_TARGET"},          {"replication_factor", "CLUSTERKIT_REPLICATION_FACTOR"}};
   const std::vector<EventItem> items = itemsOf(std::string(event.json()));
   std::map<std::string, std::string> variables;
   for (std::size_t i = 0; i + 1 < items.size(); ++i) {

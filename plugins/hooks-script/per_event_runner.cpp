@@ -35,11 +35,14 @@ Verdict PerEventRunner::deliverBatch(SinkBatch& batch) try {
   process.closeInputWhenSent();
   const Ended ended = runToEnd(process, event.deadline());
   // Exit code 0 after SIGTERM says that the script obeyed, not that it had finished its work.
-  if (ended == Ended::byCancel || !process.exit()) return retry("the sink is stopping");
-  std::string reason = describe(*process.exit());
-  if (isPartitionCall(event) && !output.lastLine().empty()) reason += ": " + output.lastLine();
+  const std::optional<ExitStatus> exit = process.exit();
+  if (ended == Ended::byCancel || !exit) return retry("the sink is stopping");
+  const ExitStatus status = *exit;
+  if (ended == Ended::byItself && status.kind == ExitStatus::Kind::code && status.number == 0) return ack();
+  const bool showsOutput = settings_.maxOutput != 0 || isPartitionCall(event);
+  const std::string reason = describeFailure(status, settings_.file, showsOutput ? output.lastLine() : "");
   if (ended == Ended::byDeadline) return retry("deadline exceeded, " + reason);
-  return verdictOf(*process.exit(), reason);
+  return verdictOf(status, reason);
 } catch (const LaunchFailure& failure) {
   if (settings_.damper->admits(failure.what(), host_.now()))
     host_.log(CK_LOG_ERROR, "script_not_run",
@@ -68,7 +71,6 @@ PerEventRunner::Ended PerEventRunner::runToEnd(ScriptProcess& process, std::uint
 
 Verdict PerEventRunner::verdictOf(const ExitStatus& status, const std::string& reason) const {
   if (status.kind == ExitStatus::Kind::unknown) return retry(reason);
-  if (status.kind == ExitStatus::Kind::code && status.number == 0) return ack();
   if (status.kind == ExitStatus::Kind::code && status.number == kTryAgain) return retry(reason);
   return settings_.failed(reason);
 }

@@ -10,7 +10,6 @@
 #include <limits>
 #include <memory>
 
-#include "leftovers.hpp"
 #include "os/waits.hpp"
 
 namespace clusterkit::script {
@@ -43,8 +42,8 @@ void ScriptProcess::terminate(std::chrono::nanoseconds grace) {
   if (exit_) return;
   const std::uint64_t killAt = host_.now() + static_cast<std::uint64_t>(grace.count());
   if (!terminating()) {
-    child_.signal(SIGTERM);
-    child_.signal(SIGCONT);  // one that is stopped would not see it
+    child_.process->signalAll(SIGTERM);
+    child_.process->signalAll(SIGCONT);  // one that is stopped would not see it
   }
   killAt_ = terminating() ? std::min(killAt_, killAt) : killAt;
 }
@@ -53,11 +52,12 @@ void ScriptProcess::escalate() {
   if (!terminating()) return;
   const std::uint64_t now = host_.now();
   if (killedAt_ == 0 && now >= killAt_) {
-    child_.signal(SIGKILL);
+    child_.process->signalAll(SIGKILL);
     killedAt_ = now;
   } else if (killedAt_ != 0 && !stuck_ && now >= killedAt_ + kStuckAfter) {
     stuck_ = true;
-    host_.log(CK_LOG_ERROR, "script_stuck", {{"pid", child_.pid()}, {"reason", "SIGKILL does not end it"}});
+    host_.log(CK_LOG_ERROR, "script_stuck",
+              {{"pid", child_.process->pid()}, {"reason", "SIGKILL does not end it"}});
   }
 }
 
@@ -75,7 +75,7 @@ int ScriptProcess::timeoutUntil(std::uint64_t until) const {
 void ScriptProcess::step(std::uint64_t until, int wake) {
   enum { ended, in, out, err, ack, flag, count };
   std::array<pollfd, count> set{};  // poll skips entries whose descriptor is -1
-  set[ended] = {child_.endDescriptor(), POLLIN, 0};
+  set[ended] = {child_.process->endDescriptor(), POLLIN, 0};
   set[in] = {feed_.waiting() ? child_.input.get() : -1, POLLOUT, 0};
   set[out] = {child_.output.get(), POLLIN, 0};
   set[err] = {child_.errors.get(), POLLIN, 0};
@@ -88,7 +88,7 @@ void ScriptProcess::step(std::uint64_t until, int wake) {
   if (set[ack].revents != 0) readAcks();
   escalate();
   if (set[ended].revents == 0) return;
-  if (const auto status = child_.reap()) finish(*status);
+  if (const auto status = child_.process->status()) finish(*status);
 }
 
 void ScriptProcess::drain(OwnedDescriptor& from, Stream stream, Drain how) {
@@ -110,10 +110,8 @@ void ScriptProcess::readAcks() {
 
 void ScriptProcess::finish(const ExitStatus& status) {
   // A script that ends by itself may have started a daemon in a group of its own.
-  if (terminating())
-    endLeftovers([this](int number) { return child_.session().signal(number); }, kLeftoverGrace);
-  else
-    endLeftovers([this](int number) { return ::kill(-child_.pid(), number) == 0; }, kLeftoverGrace);
+  using Leftovers = ChildProcess::Leftovers;
+  child_.process->endLeftovers(terminating() ? Leftovers::All : Leftovers::ProcessGroup, kLeftoverGrace);
   drain(child_.output, Stream::output, Drain::rest);
   drain(child_.errors, Stream::errors, Drain::rest);
   for (std::size_t before = acks_.size(); child_.acks.open() && before < kMostAfterExit;) {

@@ -20,7 +20,8 @@ void refuseOptionsOfOtherModes(const Config& config, const std::string& mode) {
   const bool lua = modeOf(mode) == Mode::lua;
   for (const char* option : {"command", "args", "env", "directory"})
     if (lua && !config.str(option).empty())
-      refuse(option, config.str(option), "has no meaning with mode = lua; allowed there: script, allow");
+      throw Error(CK_INVALID,
+                  std::string(option) + ": has no meaning with mode = lua; allowed there: script, allow");
   for (const char* option : {"script", "allow"})
     if (!lua && !config.str(option).empty())
       refuse(option, config.str(option), "has no meaning with mode = " + mode + "; it belongs to mode = lua");
@@ -43,11 +44,14 @@ std::map<std::string, std::string> variables(const std::vector<std::string>& lis
   for (const std::string& entry : list) {
     const auto equals = entry.find('=');
     const std::string name = entry.substr(0, equals);
-    // Only the name is told: the value may be a secret.
-    const std::string told = name.substr(0, name.find_first_of(" \t:"));
-    if (equals == std::string::npos || !isVariableName(name)) refuse("env", told, "expected NAME=value");
-    if (name.starts_with("CLUSTERKIT_")) refuse("env", told, "names with CLUSTERKIT_ are given by the node");
-    if (!out.emplace(name, entry.substr(equals + 1)).second) refuse("env", told, "is set twice");
+    // Even the name may be a secret: the rest of a password with a comma.
+    const auto refuseItem = [number = out.size() + 1](const char* what) {
+      throw Error(CK_INVALID, "env: item " + std::to_string(number) + ": " + what);
+    };
+    if (equals == std::string::npos || !isVariableName(name))
+      refuseItem("expected NAME=value; a value cannot contain a comma");
+    if (name.starts_with("CLUSTERKIT_")) refuseItem("names with CLUSTERKIT_ are given by the node");
+    if (!out.emplace(name, entry.substr(equals + 1)).second) refuseItem("its name is set twice");
   }
   return out;
 }

@@ -93,7 +93,10 @@ Verdict StreamChild::deliver(SinkBatch& batch, Kind kind) {
 void StreamChild::serve() noexcept {
   try {
     run();
-    reason_ = process_.exit() ? "the script ended, " + describe(*process_.exit()) : "the script hangs";
+    const auto& status = process_.exit();
+    const std::string lastLine = settings_.maxOutput != 0 ? output_.lastLine() : "";
+    reason_ = status ? "the script ended, " + describeFailure(*status, settings_.file, lastLine)
+                     : "the script hangs";
   } catch (...) {
     reason_ = currentError().msg;
   }
@@ -107,6 +110,7 @@ void StreamChild::run() {
     takeOutbox();
     readAcks();
     if (stop_) {
+      process_.spareDaemons();
       end(kStopGrace, "the sink is stopping");
     } else if (const auto seq = checkDeadlines()) {
       host_.log(CK_LOG_WARN, "script_hangs", {{"script", settings_.name}, {"seq", *seq}});
@@ -147,6 +151,7 @@ void StreamChild::onAckLine(const LineSplitter::Piece& piece) {
     waiter->released = waiter->open.empty();
     if (waiter->released) answered_.notify_all();
   }
+  process_.spareDaemons();
   useful_ = true;
   badInARow_ = 0;
 }

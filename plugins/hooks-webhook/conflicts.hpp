@@ -21,7 +21,7 @@ class Conflicts {
   // Classifies the response to event `seq`. `repeated` says that an earlier request may have delivered the
   // event, and `now` is in nanoseconds. Returns Refusal for every status other than 409, and forgets the
   // event then.
-  Conflict meaningOf(const Answer& answer, std::uint64_t seq, bool repeated, std::uint64_t now);
+  Conflict meaningOf(const Answer& response, std::uint64_t seq, bool repeated, std::uint64_t now);
 
  private:
   std::mutex mutex_;

@@ -8,22 +8,31 @@ bool RefusalStreak::shouldRetry(int status, const std::vector<std::string>& type
   const std::lock_guard lock(mutex_);
   if (status / 100 == 2) {
     pauseEnd_ = refused_ = 0;
-    accepted_.insert(types.begin(), types.end());
+    handled_.erase(std::exchange(pausedBy_, {}));  // The receiver may have stopped handling that type.
+    handled_.insert(types.begin(), types.end());
   }
   if (status != 403 && status != 404) return false;
-  if (isUnhandled(types.front(), now)) return false;
+  const bool counts = handled_.contains(types.front()) || mayBeHandled(types.front(), now);
+  if (handled_.empty() && !counts) return false;
   if (now < pauseEnd_) return true;
   // The refusal of several events makes no dead letter.
-  if (types.size() == 1 && ++refused_ >= kMaxInARow)
+  if (counts && types.size() == 1 && ++refused_ >= kMaxInARow) {
     pauseEnd_ =
         now + static_cast<std::uint64_t>(backoffPause(refused_ - kMaxInARow, kMinPause, kMaxPause).count());
+    pausedBy_ = types.front();
+  }
   return false;
 }
 
-bool RefusalStreak::isUnhandled(const std::string& type, std::uint64_t now) {
-  if (accepted_.contains(type)) return false;
+bool RefusalStreak::mayBeHandled(const std::string& type, std::uint64_t now) {
   const std::uint64_t first = firstRefusals_.try_emplace(type, now).first->second;
-  return now >= first + static_cast<std::uint64_t>((accepted_.empty() ? kInitialGrace : kGrace).count());
+  if (handled_.empty()) return now < first + static_cast<std::uint64_t>(kInitialGrace.count());
+  return refused_ != 0 && now < first + static_cast<std::uint64_t>(kGrace.count());
+}
+
+SavedStreak RefusalStreak::toSave() const {
+  const std::lock_guard lock(mutex_);
+  return {handled_, refused_ >= kMaxInARow};
 }
 
 }  // namespace clusterkit::webhook

@@ -10,6 +10,7 @@
 #include "http/client/client_connection.hpp"
 #include "refusal_streak.hpp"
 #include "settings.hpp"
+#include "types_file.hpp"
 
 namespace clusterkit::webhook {
 
@@ -42,7 +43,8 @@ class WebhookSink : public BatchingSink {
   const Dialer dialer_;
   ConnectionPool pool_;
   Conflicts conflicts_;
-  RefusalStreak refusals_;
+  TypesFile typesFile_;
+  RefusalStreak refusals_{typesFile_.load()};
   std::atomic<bool> settled_ = false;  // an event is done with since the start
 };
 

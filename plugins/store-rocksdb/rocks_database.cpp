@@ -57,12 +57,12 @@ void check(const Status& status) {
 }
 
 // Without CURRENT, RocksDB would begin a new database among the files, and later remove the tables as unused.
-void refuseLostCurrent(const std::filesystem::path& folder) {
-  if (!std::filesystem::exists(folder) || std::filesystem::exists(folder / "CURRENT")) return;
-  for (const auto& file : std::filesystem::directory_iterator(folder)) {
+void refuseLostCurrent(const std::filesystem::path& directory) {
+  if (!std::filesystem::exists(directory) || std::filesystem::exists(directory / "CURRENT")) return;
+  for (const auto& file : std::filesystem::directory_iterator(directory)) {
     const std::filesystem::path kind = file.path().extension();
     if (kind == ".log" || kind == ".sst" || kind == ".blob")
-      throw Error(CK_CORRUPT, "RocksDB's file " + (folder.filename() / "CURRENT").string() +
+      throw Error(CK_CORRUPT, "RocksDB's file " + (directory.filename() / "CURRENT").string() +
                                   " is missing, so this store is damaged");
   }
 }
@@ -85,10 +85,10 @@ rocksdb::WriteBatch batchOf(const KeyValueDatabase::Changes& changes) {
 RocksDatabase::RocksDatabase(const Setup& setup)
     : memory_(setup.config.size("memory")), infoLog_(makeInfoLog(setup.host)) {}
 
-void RocksDatabase::open(const std::filesystem::path& folder) {
-  folder_ = folder;
-  refuseLostCurrent(folder_);
-  std::filesystem::remove(folder_ / probeName);
+void RocksDatabase::open(const std::filesystem::path& directory) {
+  directory_ = directory;
+  refuseLostCurrent(directory_);
+  std::filesystem::remove(directory_ / probeName);
   environment_ = makeEnvironment();
   check(openFor(Access::createIfMissing));
   check(db_->VerifyChecksum());  // Covers erased data too: its damage would stop a compaction.
@@ -103,8 +103,8 @@ Status RocksDatabase::openFor(Access access) {
   settings.info_log = infoLog_;
   settings.listeners.push_back(failure_);
   rocksdb::DB* db = nullptr;
-  Status status = access != Access::readOnly ? rocksdb::DB::Open(settings, folder_, &db)
-                                             : rocksdb::DB::OpenForReadOnly(settings, folder_, &db);
+  Status status = access != Access::readOnly ? rocksdb::DB::Open(settings, directory_, &db)
+                                             : rocksdb::DB::OpenForReadOnly(settings, directory_, &db);
   db_.reset(db);
   return status;
 }
@@ -146,11 +146,11 @@ Status RocksDatabase::probeRoom(std::uint64_t bytes) {
   // One block more than `bytes` needs is written, for the manifest and the padding.
   const std::string zeros(512 * 1024, '\0');
   std::unique_ptr<rocksdb::WritableFile> file;
-  Status status = environment_->NewWritableFile(folder_ / probeName, &file, rocksdb::EnvOptions());
+  Status status = environment_->NewWritableFile(directory_ / probeName, &file, rocksdb::EnvOptions());
   for (std::uint64_t size = 0; status.ok() && size < bytes + zeros.size(); size += zeros.size())
     status = file->Append(zeros);
   file.reset();
-  std::filesystem::remove(folder_ / probeName);
+  std::filesystem::remove(directory_ / probeName);
   return status;
 }
 

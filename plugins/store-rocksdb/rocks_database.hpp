@@ -27,7 +27,7 @@ class RocksDatabase : public KeyValueDatabase {
 
   explicit RocksDatabase(const Setup& setup);
 
-  void open(const std::filesystem::path& folder) override;
+  void open(const std::filesystem::path& directory) override;
   void write(const Changes& changes) override;
   void scan(std::string_view from, std::string_view to, const Visitor& each) override;
   void close() noexcept override;
@@ -41,7 +41,7 @@ class RocksDatabase : public KeyValueDatabase {
 
   const std::uint64_t memory_;
   const std::shared_ptr<rocksdb::Logger> infoLog_;
-  std::filesystem::path folder_;
+  std::filesystem::path directory_;
   std::unique_ptr<rocksdb::Env> environment_;
   std::shared_ptr<FirstFailure> failure_;  // The listener of `db_`.
   std::unique_ptr<rocksdb::DB> db_;

@@ -29,15 +29,15 @@ void syncForGood(File& file) {
 
 }  // namespace
 
-LogFiles::LogFiles(std::filesystem::path folder, Sync sync, std::uint64_t segmentBytes)
-    : folder_(std::move(folder)), sync_(sync), segmentBytes_(segmentBytes) {}
+LogFiles::LogFiles(std::filesystem::path directory, Sync sync, std::uint64_t segmentBytes)
+    : directory_(std::move(directory)), sync_(sync), segmentBytes_(segmentBytes) {}
 
 void LogFiles::create() {
   std::error_code failure;
-  std::filesystem::remove_all(folder_, failure);
+  std::filesystem::remove_all(directory_, failure);
   if (failure)
-    throw Error(CK_IO, "cannot remove " + folder_.string() + ": " + failure.message(), failure.value());
-  makeFolder(folder_);
+    throw Error(CK_IO, "cannot remove " + directory_.string() + ": " + failure.message(), failure.value());
+  makeFolder(directory_);
 }
 
 void LogFiles::begin(std::uint64_t step) {

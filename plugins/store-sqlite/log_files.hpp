@@ -20,7 +20,7 @@ class LogFiles final : public Log {
  public:
   enum class Sync : std::uint8_t { Always, Never };
 
-  LogFiles(std::filesystem::path folder, Sync sync, std::uint64_t segmentBytes = Segment::usualSize);
+  LogFiles(std::filesystem::path directory, Sync sync, std::uint64_t segmentBytes = Segment::usualSize);
   // Deletes and recreates the directory, for a log that has no files yet.
   void create();
   // Sends all later writes to segments with a salt, which format 4 does not support.
@@ -82,10 +82,10 @@ class LogFiles final : public Log {
   std::deque<Extent>::const_iterator extentOf(std::uint64_t index) const;
   SegmentPtr oldestNeeded() const;
   std::string bytesOf(const Extent& extent) const;
-  std::filesystem::path nextPath() { return folder_ / ("segment-" + std::to_string(++lastPath_)); }
+  std::filesystem::path nextPath() { return directory_ / ("segment-" + std::to_string(++lastPath_)); }
   void removeExcess();
 
-  const std::filesystem::path folder_;
+  const std::filesystem::path directory_;
   const Sync sync_;
   const std::uint64_t segmentBytes_;
   bool salting_ = false;

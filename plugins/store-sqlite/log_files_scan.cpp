@@ -78,13 +78,13 @@ class LogFiles::Replay {
 };
 
 void LogFiles::Replay::look() {
-  for (const auto& entry : std::filesystem::directory_iterator(log_.folder_)) {
+  for (const auto& entry : std::filesystem::directory_iterator(log_.directory_)) {
     const std::uint64_t number = parseSegmentNumber(entry.path().filename().string());
     if (number == 0) continue;
     log_.lastPath_ = std::max(log_.lastPath_, number);
     lookAt(entry.path());
   }
-  syncFolder(log_.folder_);  // A process may have been killed before the name of its new file was durable.
+  syncFolder(log_.directory_);  // A process may have been killed before the name of its new file was durable.
   std::sort(found_.begin(), found_.end(),
             [](const Found& a, const Found& b) { return a.segment->use.number < b.segment->use.number; });
   log_.lastNumber_ = lastNumber();
@@ -228,7 +228,7 @@ void LogFiles::Replay::addLost() {
 }
 
 Log::Scan LogFiles::scan(LogBase base, std::uint64_t step) {
-  makeFolder(folder_);
+  makeFolder(directory_);
   Replay replay(*this, base.chain, step);
   replay.look();
   replay.run();

@@ -13,14 +13,25 @@ namespace {
 constexpr std::uint64_t readSize = 256 << 10;  // stays in the processor's cache
 // Synced in slices, so that the log's own sync never waits for a whole snapshot.
 constexpr std::uint64_t syncSlice = 8 << 20;
+constexpr std::string_view incomingPrefix = "incoming-";
 
 // The same as Crc64, several times as fast where the processor multiplies without carry.
 std::uint64_t checksumWith(std::uint64_t before, std::string_view bytes) {
   return lzma_crc64(reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size(), before);
 }
 
+// These two recognize only the names that the store gives. Any other file is the user's.
 bool isSnapshot(const std::filesystem::path& path) {
-  return path.extension() == ".snap" || path.extension() == ".db";
+  constexpr std::size_t digits = 16;
+  std::string stem = path.stem().string();
+  return (path.extension() == ".snap" || path.extension() == ".db") && stem.size() == 2 * digits + 1 &&
+         stem[digits] == '-' && stem.erase(digits, 1).find_first_not_of("0123456789abcdef") == stem.npos;
+}
+
+bool isIncoming(const std::filesystem::path& path) {
+  const std::string stem = path.stem().string();
+  return path.extension() == ".tmp" && stem.starts_with(incomingPrefix) && stem != incomingPrefix &&
+         stem.find_first_not_of("0123456789", incomingPrefix.size()) == stem.npos;
 }
 
 }  // namespace
@@ -55,7 +66,7 @@ std::filesystem::path SnapshotFolder::fileOf(const SnapshotRow& row, SnapshotFor
 }
 
 std::filesystem::path SnapshotFolder::incomingFile(std::uint64_t handle) const {
-  return path_ / ("incoming-" + std::to_string(handle) + ".tmp");
+  return path_ / (std::string(incomingPrefix) + std::to_string(handle) + ".tmp");
 }
 
 SnapshotReader SnapshotFolder::openVerified(const SnapshotRow& row) const {
@@ -79,10 +90,9 @@ bool SnapshotFolder::isEmpty() const {
 void SnapshotFolder::keepOnly(const std::vector<SnapshotRow>& rows) const {
   bool removed = false;
   for (const auto& file : std::filesystem::directory_iterator(path_)) {
-    const auto extension = file.path().extension();
     const bool known =
         std::any_of(rows.begin(), rows.end(), [&](const SnapshotRow& r) { return fileOf(r) == file.path(); });
-    if (known || (!isSnapshot(file.path()) && extension != ".tmp")) continue;
+    if (known || (!isSnapshot(file.path()) && !isIncoming(file.path()))) continue;
     removeFile(file.path());
     removed = true;
   }

@@ -101,14 +101,14 @@ void Dialer::note(const Error& failure) {
 void Dialer::lookUp() {
   if (wiring_.host.now() < lookUpAt_) return;
   lookUpAt_ = kNever;
-  resolver_.resolve(endpoint_, [this](const net::PoolResolver::Answer& answer) {
+  resolver_.resolve(endpoint_, [this](const net::PoolResolver::Answer& response) {
     lookUpAt_ = wiring_.host.now() + kBetweenLookUps;
-    if (answer.addresses.empty()) {
-      if (active() && addresses_.empty()) outcomes_.refused(Error(CK_UNAVAILABLE, answer.problem));
+    if (response.addresses.empty()) {
+      if (active() && addresses_.empty()) outcomes_.refused(Error(CK_UNAVAILABLE, response.problem));
       return;
     }
-    if (std::ranges::is_permutation(answer.addresses, addresses_)) return;
-    addresses_ = net::byTurns(answer.addresses);
+    if (std::ranges::is_permutation(response.addresses, addresses_)) return;
+    addresses_ = net::byTurns(response.addresses);
     if (!active()) return;
     stop();
     start();

@@ -8,7 +8,7 @@ namespace {
 // TCP's own backoff keeps growing, so it would be slow to notice that the network has recovered.
 constexpr std::uint64_t kConnectTime = 2 * kSecond;
 // Heartbeats are counted instead of timed, so that a pause of this node's own loop is not blamed on a peer.
-constexpr unsigned kMaxUnanswered = 3;
+constexpr unsigned kMaxMissedResponses = 3;
 
 }  // namespace
 
@@ -29,7 +29,7 @@ void Outbound::greet() {
 }
 
 bool Outbound::wants(FrameKind kind, std::size_t size) {
-  unanswered_ = 0;
+  missedResponses_ = 0;
   if (welcomed_) return false;
   if (!greeted_ || kind != FrameKind::Welcome || size > kLargestGreeting)
     throw Error(CK_DENIED, "another program responds there");
@@ -49,7 +49,8 @@ bool Outbound::overdue() const {
 }
 
 void Outbound::beat() {
-  if (unanswered_++ >= kMaxUnanswered) throw Error(CK_UNAVAILABLE, "it does not respond to heartbeats");
+  if (missedResponses_++ >= kMaxMissedResponses)
+    throw Error(CK_UNAVAILABLE, "it does not respond to heartbeats");
   connection_.stage(frameOf(FrameKind::Ping));
 }
 

@@ -42,7 +42,7 @@ class Outbound final : private FrameReader::Handler {
   const std::uint32_t lane_;
   Connection connection_;
   bool greeted_ = false, welcomed_ = false;
-  unsigned unanswered_ = 0;
+  unsigned missedResponses_ = 0;
 };
 
 }  // namespace clusterkit::tls_transport

@@ -150,6 +150,18 @@ TEST(DropHooks, DropNothingAfterARestoreUntilAllServersAreMerged) {
   }
 }
 
+TEST(CopyHooks, MergeAllOwnersIfThePromotionAfterARestorePrecedesTheirStart) {
+  HookedServers cluster;
+  cluster.write(7);
+  cluster.data.erase(1);
+  cluster.restoreFrom(ClusterState(cluster.state()), true);
+  cluster.pass(1);
+  cluster.must(GiveUpWaiting{PartitionId(0), true});
+  for (const std::uint64_t n : {2, 3}) cluster.restart(n), cluster.pass(n);
+  cluster.work(15s);
+  cluster.expectEverywhere({7});
+}
+
 TEST(DropHooks, KeepTheDataOfAServerThatMissedThePromotionAfterARestore) {
   HookedServers cluster(2);
   cluster.restoreFrom(ClusterState(cluster.state()), true);

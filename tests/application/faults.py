@@ -87,6 +87,21 @@ def cancel(machine, seconds):
     machine.cli("rebalance", check=False)
 
 
+def cut_power(cluster):
+    """Ends all processes. The nodes are frozen first, so that none sees another one fail."""
+    for machine in cluster.machines:
+        machine.node.send_signal(signal.SIGSTOP)
+    for machine in cluster.machines:
+        machine.kill()
+
+
+def boot(machines, *flags):
+    for machine in machines:
+        machine.start_node()
+    for machine in machines:
+        machine.start_server(*flags)
+
+
 def lose_all_nodes(cluster):
     """Kills the nodes and deletes their data. The servers keep running."""
     kill(*(machine.node for machine in cluster.machines))

@@ -97,6 +97,22 @@ TEST(SingleCopies, WaitForTheirMachineWhenOtherPartitionsArePromoted) {
   EXPECT_EQ(cluster.state().health.partitionsOffline, 4u);
 }
 
+TEST(SingleCopies, StayWhereTheyAreWhenARefusedSecondCopyIsTakenBack) {
+  HookedServers cluster(1);
+  cluster.write(1);
+  for (const std::uint32_t copies : {2, 1}) {
+    SetClusterSettings change;
+    change.settings.replicationFactor = copies;
+    change.only = {1};
+    cluster.must(change);
+    cluster.run(2s);
+    EXPECT_EQ(cluster.state().handoffs.empty(), copies == 1);
+  }
+  cluster.work(10s);
+  EXPECT_EQ(cluster.copyCalls, 0u);
+  cluster.expectEverywhere({1});
+}
+
 class OpenHooks : public testing::Test {
  protected:
   OpenHooks() {

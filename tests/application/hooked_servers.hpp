@@ -1,6 +1,7 @@
 // A followed cluster whose nodes run their copy, open and drop hooks through real call schedules.
 #pragma once
 
+#include "application/call_event.hpp"
 #include "application/call_schedule.hpp"
 #include "application/followed_cluster.hpp"
 #include "base/cluster_generation.hpp"
@@ -11,7 +12,17 @@ namespace clusterkit::test {
 // Each node has a schedule, and a server whose data is a set of numbers for each partition.
 class HookedServers : public FollowedCluster {
  public:
-  explicit HookedServers(std::uint32_t copies = 3) : FollowedCluster(HandoffMode::Safe, copies) { work(1s); }
+  enum class Joins : std::uint8_t { AfterSafe, BeforeSafe };
+
+  explicit HookedServers(std::uint32_t copies = 3, Joins joins = Joins::AfterSafe,
+                         FeatureLevel level = kNewestLevel)
+      : FollowedCluster(HandoffMode::Safe, copies, level) {
+    if (joins == Joins::BeforeSafe) return;
+    ClusterState unmarked = state();
+    unmarked.gatherings = PersistentMap<GatheringRecord>(state().facts->seed);
+    restore(std::move(unmarked));
+    work(1s);
+  }
 
   CallSchedule& scheduleOf(std::uint64_t n) {
     CallSchedule& schedule = schedules.try_emplace(n, member(n), rules).first->second;
@@ -25,6 +36,8 @@ class HookedServers : public FollowedCluster {
   }
   void finish(std::uint64_t n, const HookCall& call) {
     std::set<int>& own = data[n][call.partition];
+    const std::string json = callEvent(state(), member(n), call, 1, {}).json;
+    if (movesReplace && json.find(R"("reason":"move")") != std::string::npos) own.clear();
     if (call.action == CallAction::Copy) own.merge(std::set(data[call.source.value][call.partition]));
     if (call.action == CallAction::Copy) ++copyCalls;
     if (call.action == CallAction::Drop) own.clear(), ++drops;
@@ -107,6 +120,7 @@ class HookedServers : public FollowedCluster {
   std::map<std::uint64_t, CallSchedule> schedules;
   std::map<std::uint64_t, std::map<PartitionId, std::set<int>>> data;
   std::size_t drops = 0, copyCalls = 0;
+  bool movesReplace = false;  // The contract allows a hook for one copy to clear the target of a move.
 };
 
 }  // namespace clusterkit::test

@@ -1,8 +1,10 @@
 """Calls the hooks, the check and the scripts of the Redis and rsync examples on real servers, without nodes."""
 import os
+import shutil
 import socket
 import subprocess
 import unittest
+from unittest import mock
 
 from load import EXAMPLES, Cluster, FileServers, server, wait_for
 from servers import READ, WRITE, Connection, Stale, exchange, script_call
@@ -91,7 +93,32 @@ class RedisHook(TwoServers):
         self.machines[0].kill_server()
         self.assertIn("Connection refused", self.call("copy", 7))
 
-    def test_copies_when_the_source_has_an_ipv6_address(self):
+    def test_fails_when_the_target_is_dead(self):
+        self.machines[1].kill_server()
+        for event in "copy", "drop", "open":
+            self.assertIn("Connection refused", self.call(event, 7))
+
+    def test_authenticates_when_the_servers_have_a_password(self):
+        password = "a \"b\" 'c' \\n & é $d %s\\"
+        for one in self.source, self.target:
+            one.config_set("requirepass", password)
+        self.assertIn("NOAUTH", self.call("drop", 6))
+        with mock.patch.dict(os.environ, REDISCLI_AUTH="wrong"):
+            self.assertIn("WRONGPASS", self.call("drop", 6))
+        with mock.patch.dict(os.environ, REDISCLI_AUTH=password):
+            self.assertIsNone(self.call("copy", 7))
+        self.assertEqual(self.target.hget(PARTITION, "key"), record(5, b"=value"))
+
+    def test_starts_redis_cli_only_to_transfer_keys(self):
+        directory = self.machines[1].directory
+        (directory / "redis-cli").write_text(f'#!/bin/sh\necho start >>starts\nexec {shutil.which("redis-cli")} "$@"')
+        (directory / "redis-cli").chmod(0o755)
+        with mock.patch.dict(os.environ, PATH=f"{directory}:{os.environ['PATH']}"):
+            for event in "copy", "open", "drop":
+                self.assertIsNone(self.call(event, 7))
+        self.assertEqual((directory / "starts").read_text().split(), ["start"] * 2)
+
+    def test_copies_when_a_server_has_an_ipv6_address(self):
         try:
             with socket.create_server(("::1", 0), family=socket.AF_INET6) as unused:
                 port = unused.getsockname()[1]
@@ -99,6 +126,7 @@ class RedisHook(TwoServers):
             self.skipTest("the loopback interface has no IPv6 address")
         self.source.execute_command("CONFIG", "SET", "port", port, "bind", "::1")
         self.assertIsNone(self.call("copy", 7, source=f"[::1]:{port}"))
+        self.assertIsNone(self.call("drop", 8, target=f"[::1]:{port}"))
         self.assertEqual(self.target.hget(PARTITION, "key"), record(5, b"=value"))
 
     def test_refuses_another_cluster_until_it_adopts(self):

@@ -32,10 +32,44 @@ TEST_P(Mistakes, MakeNoCallWhileANewNodeNamesTheServerOfAnother) {
   cluster.expectEverywhere({1});
 }
 
-TEST_P(Mistakes, ReadNoSourceWhoseAddressIsShared) {
-  for (const std::uint64_t n : {2, 3}) cluster.publish(n, "kv", "", 7001);
-  cluster.addWithoutCopying(4);
-  for (const std::uint64_t n : {1, 2, 3, 4}) EXPECT_THAT(cluster.begin(n), IsEmpty());
+TEST_P(Mistakes, ReadNoSourceWhoseAddressIsSharedBelowLevel6) {
+  HookedServers older(GetParam(), HookedServers::Joins::AfterSafe, 5);
+  for (const std::uint64_t n : {2, 3}) older.publish(n, "kv", "", 7001);
+  older.addWithoutCopying(4);
+  for (const std::uint64_t n : {1, 2, 3, 4}) EXPECT_THAT(older.begin(n), IsEmpty());
+}
+
+TEST_P(Mistakes, FailOnlyTheNodeThatTakesTheAddressOfAnother) {
+  cluster.write(1);
+  cluster.publish(2, "kv", "", 7001);
+  cluster.must(DeregisterService{"node-1", "kv"});
+  cluster.offer(1);
+  cluster.pass(2);
+  cluster.work(1s);
+  EXPECT_EQ(cluster.node(1).application, ApplicationStatus::Passing);
+  EXPECT_EQ(cluster.scheduleOf(1).whyBlocked(cluster.state()), "");
+  EXPECT_THAT(cluster.scheduleOf(2).whyBlocked(cluster.state()), HasSubstr("node-2 and node-1 both publish"));
+  EXPECT_EQ(cluster.state().health.partitionsOffline, GetParam() == 1 ? 4u : 0u);
+  for (std::uint32_t p = 0; p < cluster.kPartitions; ++p)
+    EXPECT_THAT(writeOrder(cluster.state(), PartitionId(p)),
+                testing::Not(testing::Contains(cluster.member(2))));
+  cluster.offer(2);
+  cluster.work(2s);
+  cluster.write(2);
+  cluster.expectEverywhere({1, 2});
+}
+
+TEST_P(Mistakes, EndWhenTwoServersHaveExchangedTheirAddresses) {
+  cluster.publish(2, "kv", "", 7001);
+  cluster.publish(1, "kv", "", 7002);
+  cluster.work(2s);
+  cluster.write(1);
+  cluster.expectEverywhere({1});
+}
+
+TEST_P(Mistakes, CanBeRefusedByAHookThatKnowsTheReplicationFactor) {
+  EXPECT_THAT(callEvent(cluster.state(), cluster.member(1), {}, 1, {}).json,
+              HasSubstr("\"replication_factor\":" + std::to_string(GetParam())));
 }
 
 TEST(HookAdvice, NamesAdoptIfNodesJoinedBeforeTheHandoffWasSafe) {

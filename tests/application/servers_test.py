@@ -74,6 +74,13 @@ class ShardedRedis(RedisTest):
         self.cluster.settle()
         self.assertEqual(held_by(self.first), owned_by(self.first))
 
+    def test_fails_over_to_a_server_whose_node_has_restarted(self):
+        self.start()
+        changes_by_restarting_daemons(self.cluster)
+        kill(*(machine.server for machine in self.cluster.machines[1:]))
+        self.write(b"new")
+        self.expect(b"new")
+
     def test_is_offline_but_ready_when_every_server_is_dead(self):
         self.start()
         kill(*(machine.server for machine in self.cluster.machines))

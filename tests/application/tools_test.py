@@ -14,7 +14,8 @@ SETTINGS = ["cluster.partition_count=8", "service.kv.timeout=10s", "health.timeo
 
 def break_hook(machine):
     hook = machine.directory / "hook.sh"
-    hook.write_text('#!/bin/sh\necho "no space for $CLUSTERKIT_PARTITION" >&2\nexit 1\n')
+    hook.write_text('#!/bin/sh\n'
+                    'echo "no space for $CLUSTERKIT_PARTITION, $CLUSTERKIT_REPLICATION_FACTOR copies" >&2\nexit 1\n')
 
 
 def log_of(machine):
@@ -50,7 +51,7 @@ class Tools(unittest.TestCase):
                          r"!!  partitions +8; 2 of 3 copies each.*\n.*, because a copy hook[^:\n]*\n")
         for subject in "partition-0", "node-2":
             self.assertIn("The copy hook of node-2", self.first.cli("explain", subject))
-        self.assertIn("no space", self.first.get("/v1/check")["nodes"][1]["sinks"][0]["last_error"])
+        self.assertIn(", 3 copies", self.first.get("/v1/check")["nodes"][1]["sinks"][0]["last_error"])
         self.assertLess(log_of(self.second).count("script_output"), 10)
         owners = self.at_terminal("lookup", "key")
         self.assertRegex(owners, f"{self.first.host}:6379 +in sync")

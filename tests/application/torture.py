@@ -1,8 +1,9 @@
 """torture.py BUILD [FAULTS [SEED]]: strikes two of four machines with Redis at a time, while clients read and write.
 
-Halfway, it restores all nodes from a backup. It runs in network namespaces of its own, and exits with 1 if a read is
-stale or an in-sync owner lacks a confirmed write."""
+After every 20 faults it cuts the power, and halfway it restores all nodes from a backup. It runs in network namespaces
+of its own, and exits with 1 if a read is stale or an in-sync owner lacks a confirmed write."""
 import random
+import shutil
 import subprocess
 import sys
 import time
@@ -16,6 +17,8 @@ RECORDING_HOOK = '#!/bin/sh\necho $(env | grep ^CLUSTERKIT_) >>../calls\nexec ..
 
 
 class TorturedCluster(Networked, Cluster):
+    keeps_data = False  # Except after a power cut, a server starts empty.
+
     def __exit__(self, failure, *rest):
         try:
             for command in ["check", "nodes", "rebalance show"] if failure and self.machines else []:
@@ -33,7 +36,12 @@ class TorturedCluster(Networked, Cluster):
         return machine
 
     def server_command(self, machine):
-        return [*super().server_command(machine), "--protected-mode", "no"]  # The network is not loopback.
+        log = machine.directory / "appendonlydir"
+        if log.exists() and not self.keeps_data:
+            shutil.rmtree(log)
+        # The network is not loopback. Without syncs, Redis never postpones a write to its log.
+        return [*super().server_command(machine), "--protected-mode", "no", "--appendonly", "yes",
+                "--appendfsync", "no"]
 
 
 def late_hooks(machine, seconds):
@@ -64,6 +72,21 @@ def recover(cluster):
     cluster.settle()
 
 
+def cut_power(cluster, choices):
+    """All machines but one return, and must serve every partition without a command."""
+    late, *others = choices.sample(cluster.machines, len(cluster.machines))
+    print(f"power cut, without {late.name}", flush=True)
+    faults.cut_power(cluster)
+    cluster.keeps_data = True
+    faults.boot(others, "--complete")
+    client = cluster.client(60)
+    for number in range(100):
+        client.set(f"after-the-cut-{number}", b"served")
+    faults.boot([late], "--complete")
+    cluster.keeps_data = False
+    recover(cluster)
+
+
 def main(build, count="200", seed=""):
     seed, rounds = seed or str(int(time.time())), (int(count) + 1) // 2
     choices, settings = random.Random(int(seed)), ["cluster.partition_count=12", "rebalance.grace=2s"]
@@ -79,6 +102,8 @@ def main(build, count="200", seed=""):
                 for strike in [pool.submit(*strike) for strike in strikes]:
                     strike.result()
                 recover(cluster)
+                if number % 10 == 0:
+                    cut_power(cluster, choices)
                 if number == rounds // 2:
                     print("restore", flush=True)
                     faults.restore(cluster, backup)

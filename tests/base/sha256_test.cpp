@@ -1,6 +1,8 @@
 #include "base/sha256.hpp"
 
 #include <gtest/gtest.h>
+#include <openssl/crypto.h>
+#include <openssl/evp.h>
 #include <sys/mman.h>
 
 #include <cstdlib>
@@ -48,11 +50,25 @@ void configureNoProvider() {
 TEST(Sha256, GivesTheStandardDigestsForShortAndLongInput) { expectKnownDigests(); }
 
 // OpenSSL reads its configuration once, so this needs a new process.
-TEST(Sha256, GivesTheSameDigestsWhenOpenSslHasNoProvider) {
+TEST(Sha256, NeitherNeedsNorActivatesAProviderOfOpenSsl) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   EXPECT_EXIT(
       {
         configureNoProvider();
+        expectKnownDigests();
+        EXPECT_EQ(EVP_MD_fetch(nullptr, "SHA256", nullptr), nullptr);
+        std::_Exit(HasFailure() ? 1 : 0);
+      },
+      testing::ExitedWithCode(0), "");
+}
+
+TEST(Sha256, WorksAfterTheExitHandlerOfOpenSsl) {
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  EXPECT_EXIT(
+      {
+        OPENSSL_init_crypto(OPENSSL_INIT_LOAD_CONFIG, nullptr);
+        expectKnownDigests();
+        OPENSSL_cleanup();
         expectKnownDigests();
         std::_Exit(HasFailure() ? 1 : 0);
       },

@@ -113,8 +113,8 @@ class StandIn(http.server.ThreadingHTTPServer):
 
 
 class Node(nodes.Node):
-    def __init__(self, folder: Path, name: str, settings: dict[str, str]) -> None:
-        super().__init__(BIN / "clusterkitd", name, folder / name, {"cluster.partition_count": "8", **settings},
+    def __init__(self, directory: Path, name: str, settings: dict[str, str]) -> None:
+        super().__init__(BIN / "clusterkitd", name, directory / name, {"cluster.partition_count": "8", **settings},
                          env={"PATH": os.environ["PATH"]})
         self.start()
 

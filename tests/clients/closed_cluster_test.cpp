@@ -15,9 +15,9 @@ class ClosedCluster : public testing::TestWithParam<Language> {
  protected:
   // One node for all stories of a run. It speaks TLS, and without it to the fixtures of the tests.
   static void SetUpTestSuite() {
-    folder_ = std::make_unique<TempDir>();
-    const Finished made =
-        runToEnd({cliPath(), "new", "certificates", folder_->path().string(), "node-1", "--client", "ann"});
+    directory_ = std::make_unique<TempDir>();
+    const Finished made = runToEnd(
+        {cliPath(), "new", "certificates", directory_->path().string(), "node-1", "--client", "ann"});
     ASSERT_EQ(made.exitCode, 0) << made.output;
     cluster_ = std::make_unique<TestCluster>(Settings{{"http.tls_certificate", file("node-1.pem")},
                                                       {"http.tls_key", file("node-1.key")},
@@ -34,22 +34,22 @@ class ClosedCluster : public testing::TestWithParam<Language> {
   }
   static void TearDownTestSuite() {
     cluster_.reset();
-    folder_.reset();
+    directory_.reset();
   }
 
   static std::string newToken(const std::string& name, const std::string& rule) {
-    const HttpAnswer answer = cluster_->node(1).send({"PUT",
-                                                      "/v1/tokens/" + name,
-                                                      R"({"rules":[")" + rule + "\"]}",
-                                                      {{"Content-Type", "application/json"}}});
-    EXPECT_EQ(answer.status / 100, 2) << answer.body;
-    const std::size_t begin = answer.body.find("\"ck.");
+    const HttpAnswer response = cluster_->node(1).send({"PUT",
+                                                        "/v1/tokens/" + name,
+                                                        R"({"rules":[")" + rule + "\"]}",
+                                                        {{"Content-Type", "application/json"}}});
+    EXPECT_EQ(response.status / 100, 2) << response.body;
+    const std::size_t begin = response.body.find("\"ck.");
     return begin == std::string::npos
                ? ""
-               : answer.body.substr(begin + 1, answer.body.find('"', begin + 1) - begin - 1);
+               : response.body.substr(begin + 1, response.body.find('"', begin + 1) - begin - 1);
   }
 
-  static std::string file(const std::string& name) { return (folder_->path() / name).string(); }
+  static std::string file(const std::string& name) { return (directory_->path() / name).string(); }
   // `"name":"value"`, as further fields of a request.
   static std::string field(const std::string& name, const std::string& value) {
     return ",\"" + name + "\":\"" + value + "\"";
@@ -62,7 +62,7 @@ class ClosedCluster : public testing::TestWithParam<Language> {
     return refusal(client.ask(R"({"do":"set","value":"v","key":")" + key + "\"}"));
   }
 
-  inline static std::unique_ptr<TempDir> folder_;
+  inline static std::unique_ptr<TempDir> directory_;
   inline static std::unique_ptr<TestCluster> cluster_;
   inline static std::string admin_, writer_;
 };
@@ -84,20 +84,20 @@ TEST_P(ClosedCluster, KnowsAClientByItsCertificate) {
 }
 
 TEST_P(ClosedCluster, TakesTheTokenThatTheFileHasNow) {
-  folder_->write("token", "ck.writer.old");
+  directory_->write("token", "ck.writer.old");
   const auto writer = client(authority() + field("token_file", file("token")));
   EXPECT_EQ(set(*writer, "app/k"), "unauthorized, not_applied");
-  folder_->write("token", writer_);
+  directory_->write("token", writer_);
   EXPECT_THAT(set(*writer, "app/k"), HasSubstr("version"));
 }
 
 TEST_P(ClosedCluster, TakesATokenAsPeopleSaveIt) {
   const std::string mark = "\xEF\xBB\xBF";
-  folder_->write("saved", writer_);
+  directory_->write("saved", writer_);
   const auto writer = client(authority() + field("token_file", file("saved")));
   for (const std::string& saved :
        {writer_ + "\n", mark + writer_ + "\r\n", "\n\t " + writer_ + " \r\n\r\n"}) {
-    folder_->write("saved", saved);
+    directory_->write("saved", saved);
     EXPECT_THAT(set(*writer, "app/k"), HasSubstr("version"));
   }
   const auto fromVariable = client(authority() + field("token", mark + writer_ + "\\r\\n"));
@@ -108,11 +108,11 @@ TEST_P(ClosedCluster, NamesATokenFileThatHasNoTokenWithoutShowingIt) {
   DriverProcess driver(GetParam().command, GetParam().environment);
   for (const std::string saved :
        {"", "\r\n", "ck.secret two", "ck.secret\nck.secret\n", "ck.secret\xC2\xA0", "\xFF\xFEsecret"}) {
-    folder_->write("no-token", saved);
-    const auto answer = driver.ask(R"({"do":"connect","addresses":["127.0.0.1:1"])" +
-                                   field("token_file", file("no-token")) + "}");
-    EXPECT_TRUE(answer->has("error")) << saved;
-    EXPECT_THAT(answer->optValue<std::string>("message", ""),
+    directory_->write("no-token", saved);
+    const auto response = driver.ask(R"({"do":"connect","addresses":["127.0.0.1:1"])" +
+                                     field("token_file", file("no-token")) + "}");
+    EXPECT_TRUE(response->has("error")) << saved;
+    EXPECT_THAT(response->optValue<std::string>("message", ""),
                 AllOf(HasSubstr("no-token"), Not(HasSubstr("secret"))));
   }
 }
@@ -143,10 +143,10 @@ TEST_P(ClosedCluster, WatchesWithTheRuleForThePrefixAlone) {
   const auto watcher = client(authority() + field("token", writer_));
   EXPECT_EQ(text(watcher->ask(R"({"do":"watch","prefix":"app/"})")), R"({"ok":true})");
   EXPECT_EQ(text(watcher->ask(R"({"do":"change","wait_ms":50000})")), R"({"change":"reset"})");
-  auto answer = watcher->ask(R"({"do":"watch","prefix":"other/"})");
-  if (!answer->has("error"))
-    answer = watcher->ask(R"({"do":"change","wait_ms":50000})");  // it may ask only now
-  EXPECT_EQ(refusal(answer), "forbidden, n/a");
+  auto response = watcher->ask(R"({"do":"watch","prefix":"other/"})");
+  if (!response->has("error"))
+    response = watcher->ask(R"({"do":"change","wait_ms":50000})");  // it may ask only now
+  EXPECT_EQ(refusal(response), "forbidden, n/a");
 }
 
 TEST_P(ClosedCluster, IsToldNothingByAClientThatDoesNotTrustIt) {

@@ -91,9 +91,9 @@ class Driver {
     } catch (const ClientError& error) {
       const bool changes = kChanges.contains(what);
       const std::string applied = error.applied() == clusterkit::Applied::No ? "not_applied" : "unknown";
-      Object answer = refused(error.code(), changes ? applied : "n/a", error.what());
-      if (const auto condition = error.condition()) answer.set("condition", *condition);
-      return answer;
+      Object response = refused(error.code(), changes ? applied : "n/a", error.what());
+      if (const auto condition = error.condition()) response.set("condition", *condition);
+      return response;
     }
   }
 
@@ -133,15 +133,15 @@ class Driver {
   }
 
   static Object with(const std::string& name, const Poco::Dynamic::Var& value) {
-    Object answer;
-    answer.set(name, value);
-    return answer;
+    Object response;
+    response.set(name, value);
+    return response;
   }
   static Object refused(const std::string& code, const std::string& outcome, const std::string& message) {
-    Object answer = with("error", code);
-    answer.set("outcome", outcome);
-    answer.set("message", message);
-    return answer;
+    Object response = with("error", code);
+    response.set("outcome", outcome);
+    response.set("message", message);
+    return response;
   }
   static Object conflict(const clusterkit::DataChange& change) {
     return refused("version_conflict", "not_applied",
@@ -180,9 +180,9 @@ class Driver {
     const auto key = request.getValue<std::string>("key");
     const auto value = request.optValue("local", false) ? client_->getLocalData(key) : client_->getData(key);
     if (!value) return with("value", {});
-    Object answer = with("value", value->bytes);
-    answer.set("version", value->version);
-    return answer;
+    Object response = with("value", value->bytes);
+    response.set("version", value->version);
+    return response;
   }
   Object remove(const Object& request) {
     const auto key = request.getValue<std::string>("key");
@@ -215,9 +215,9 @@ class Driver {
     Array::Ptr results = new Array;
     for (std::size_t i = 0; i < result.results.size(); ++i)
       results->add(resultOf(*operations.at(i), result.results[i]));
-    Object answer = with("index", result.index.value);
-    answer.set("results", results);
-    return answer;
+    Object response = with("index", result.index.value);
+    response.set("results", results);
+    return response;
   }
   Object watch(const Object& request) {
     using clusterkit::Watch;
@@ -238,13 +238,13 @@ class Driver {
     const auto change = watch_->next(std::chrono::milliseconds(request.getValue<std::int64_t>("wait_ms")));
     if (!change) return with("change", {});
     cursor_ = change->cursor;
-    Object answer = with("change", words.at(change->kind));
-    if (change->key.empty()) return answer;
-    answer.set("key", change->key);
-    answer.set("version", change->version);
-    if (change->kind != Kind::Deleted) answer.set("value", change->bytes);
-    if (change->expired) answer.set("expired", true);
-    return answer;
+    Object response = with("change", words.at(change->kind));
+    if (change->key.empty()) return response;
+    response.set("key", change->key);
+    response.set("version", change->version);
+    if (change->kind != Kind::Deleted) response.set("value", change->bytes);
+    if (change->expired) response.set("expired", true);
+    return response;
   }
   Object cursor(const Object&) { return with("cursor", cursor_); }
   Object keep(const Object& request) {
@@ -262,26 +262,26 @@ class Driver {
   Object owners(const Object& request) {
     const clusterkit::Partition partition = client_->getPartition(request.getValue<std::string>("key"));
     const auto primary = client_->getPrimary(partition);
-    Object answer = with("partition", partition.id);
-    answer.set("epoch", partition.epoch.value);
-    answer.set("primary", partition.primary);
-    answer.set("primary_address", primary ? primary->ip : "");
-    answer.set("replicas", listOf(partition.replicas, [](const std::string& id) { return id; }));
-    return answer;
+    Object response = with("partition", partition.id);
+    response.set("epoch", partition.epoch.value);
+    response.set("primary", partition.primary);
+    response.set("primary_address", primary ? primary->ip : "");
+    response.set("replicas", listOf(partition.replicas, [](const std::string& id) { return id; }));
+    return response;
   }
   Object lookup(const Object& request) {
     const clusterkit::KeyOwners found = client_->lookup(request.getValue<std::string>("key"));
-    Object answer = with("partition", found.partition);
-    answer.set("epoch", found.epoch.value);
-    answer.set("map_epoch", found.mapEpoch.value);
-    answer.set("cluster_id", found.clusterId);
-    answer.set("owners", listOf(found.owners, [](const clusterkit::KeyOwner& owner) {
-                 Object one = with("node", owner.node);
-                 one.set("address", owner.address);
-                 one.set("in_sync", owner.inSync);
-                 return one;
-               }));
-    return answer;
+    Object response = with("partition", found.partition);
+    response.set("epoch", found.epoch.value);
+    response.set("map_epoch", found.mapEpoch.value);
+    response.set("cluster_id", found.clusterId);
+    response.set("owners", listOf(found.owners, [](const clusterkit::KeyOwner& owner) {
+                   Object one = with("node", owner.node);
+                   one.set("address", owner.address);
+                   one.set("in_sync", owner.inSync);
+                   return one;
+                 }));
+    return response;
   }
   Object stale(const Object&) {
     const std::lock_guard guard(mutex_);
@@ -300,10 +300,10 @@ class Driver {
   Object next(const Object& request) {
     const auto event = events_->next(std::chrono::milliseconds(request.getValue<std::int64_t>("wait_ms")));
     if (!event) return with("type", {});
-    Object answer = with("type", event->type);
-    answer.set("seq", event->seq.value);
-    answer.set("data", Poco::JSON::Parser().parse(event->json));
-    return answer;
+    Object response = with("type", event->type);
+    response.set("seq", event->seq.value);
+    response.set("data", Poco::JSON::Parser().parse(event->json));
+    return response;
   }
   Object lock(const Object& request) {
     const auto key = request.getValue<std::string>("key");

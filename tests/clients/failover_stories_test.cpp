@@ -9,7 +9,7 @@
 #include <future>
 #include <thread>
 
-#include "clients/lost_answers.hpp"
+#include "clients/lost_responses.hpp"
 #include "clients/shared_cluster.hpp"
 
 namespace clusterkit::test {
@@ -185,7 +185,7 @@ TEST(AllClients, ApplyAFirstWriteOnceWhenAnAttemptArrivesAfterItsKeyIsForgotten)
   TestCluster lonely;
   TestNode& node = lonely.add({{"cluster.idempotency_retain", "100"}});
   startUntilReady(node);
-  LostAnswers between(node.address());
+  LostResponses between(node.address());
   std::vector<std::unique_ptr<DriverProcess>> clients;
   std::vector<std::string> firstAttempts;
   for (const Language& language : kLanguages) {
@@ -215,7 +215,7 @@ TEST(AllClients, ApplyAWriteOnceWhenAProxyRetriesItAfterItsKeyIsForgotten) {
   TestCluster lonely;
   TestNode& node = lonely.add({{"cluster.idempotency_retain", "100"}});
   startUntilReady(node);
-  LostAnswers proxy(node.address(), LostAnswers::Then::Hold);
+  LostResponses proxy(node.address(), LostResponses::Then::Hold);
   std::vector<std::future<std::string>> results;
   for (const Language& language : kLanguages) {
     auto client = connected(language, {proxy.address()}, R"(,"timeout_ms":60000)");

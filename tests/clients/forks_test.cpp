@@ -36,9 +36,9 @@ using testing::HasSubstr;
 class Forks : public testing::Test {
  protected:
   static void SetUpTestSuite() {
-    folder_ = std::make_unique<TempDir>();
-    const auto file = [](const std::string& name) { return (folder_->path() / name).string(); };
-    const Finished made = runToEnd({cliPath(), "new", "certificates", folder_->path().string(), "node-1"});
+    directory_ = std::make_unique<TempDir>();
+    const auto file = [](const std::string& name) { return (directory_->path() / name).string(); };
+    const Finished made = runToEnd({cliPath(), "new", "certificates", directory_->path().string(), "node-1"});
     ASSERT_EQ(made.exitCode, 0) << made.output;
     cluster_ = std::make_unique<TestCluster>(
         Settings{{"http.tls_certificate", file("node-1.pem")},
@@ -54,7 +54,7 @@ class Forks : public testing::Test {
   }
   static void TearDownTestSuite() {
     cluster_.reset();
-    folder_.reset();
+    directory_.reset();
   }
   void SetUp() override {
 #if defined(__SANITIZE_THREAD__) || defined(__SANITIZE_ADDRESS__)
@@ -94,7 +94,7 @@ class Forks : public testing::Test {
     return client.getData(key).value_or(DataValue{}).bytes;
   }
 
-  inline static std::unique_ptr<TempDir> folder_;
+  inline static std::unique_ptr<TempDir> directory_;
   inline static std::unique_ptr<TestCluster> cluster_;
   inline static std::vector<std::string> nodes_;
   inline static ClientOptions options_;

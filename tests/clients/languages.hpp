@@ -33,9 +33,9 @@ inline const Language kLanguages[] = {
     {"asyncio", {"/usr/bin/python3", kPython + "tests/driver_asyncio.py"}, {{"PYTHONPATH", kPython + "src"}}},
 };
 
-inline std::string text(const Poco::JSON::Object::Ptr& answer) {
+inline std::string text(const Poco::JSON::Object::Ptr& response) {
   std::ostringstream out;
-  answer->stringify(out);
+  response->stringify(out);
   return out.str();
 }
 
@@ -46,10 +46,10 @@ inline std::string quoted(const std::vector<std::string>& texts) {
 }
 
 // Returns the code and the outcome of an error, such as "version_conflict, not_applied".
-inline std::string refusal(const Poco::JSON::Object::Ptr& answer) {
-  if (!answer->has("error")) return text(answer);
-  EXPECT_NE(answer->optValue<std::string>("message", ""), "") << text(answer);
-  return answer->getValue<std::string>("error") + ", " + answer->getValue<std::string>("outcome");
+inline std::string refusal(const Poco::JSON::Object::Ptr& response) {
+  if (!response->has("error")) return text(response);
+  EXPECT_NE(response->optValue<std::string>("message", ""), "") << text(response);
+  return response->getValue<std::string>("error") + ", " + response->getValue<std::string>("outcome");
 }
 
 // Returns a client that tries these nodes in order. `more` adds request fields, such as `,"token":"t"`.
@@ -57,8 +57,8 @@ inline std::unique_ptr<DriverProcess> connected(const Language& language,
                                                 const std::vector<std::string>& addresses,
                                                 const std::string& more = "") {
   auto client = std::make_unique<DriverProcess>(language.command, language.environment);
-  const auto answer = client->ask(R"({"do":"connect","addresses":)" + quoted(addresses) + more + "}");
-  EXPECT_TRUE(answer->optValue("ok", false)) << text(answer);
+  const auto response = client->ask(R"({"do":"connect","addresses":)" + quoted(addresses) + more + "}");
+  EXPECT_TRUE(response->optValue("ok", false)) << text(response);
   return client;
 }
 

@@ -11,8 +11,8 @@ KNOWN_CASE = "Workers.FollowAResizedGroupAsItsRouterDoes"
 
 class ReleasedTests(unittest.TestCase):
     def passes(self, script: str, commit: str = "84f50ccd") -> bool:
-        with tempfile.TemporaryDirectory() as folder:
-            old, new = Path(folder, "old"), Path(folder, "new")
+        with tempfile.TemporaryDirectory() as directory:
+            old, new = Path(directory, "old"), Path(directory, "new")
             for build in (old, new):
                 (build / "bin").mkdir(parents=True)
                 for program in (build / "bin/clusterkit", build / "bin/clusterkitd"):

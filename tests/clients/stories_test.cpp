@@ -7,7 +7,7 @@
 
 #include <sstream>
 
-#include "clients/lost_answers.hpp"
+#include "clients/lost_responses.hpp"
 #include "clients/shared_cluster.hpp"
 
 namespace clusterkit::test {
@@ -23,10 +23,10 @@ TEST_P(Clients, WritesValuesThatEveryOtherClientReads) {
   for (const std::string key : {"greeting", "a b/../ü?&%+"}) {
     const std::string name = R"("key":")" + key + R"("})";
     const std::string version = versionOf(one->ask(R"({"do":"set","value":"hé\nllo",)" + name));
-    EXPECT_ANSWER(other, R"({"do":"get",)" + name, R"({"value":"hé\nllo","version":)" + version + "}");
-    EXPECT_ANSWER(other, R"({"do":"delete",)" + name, R"({"deleted":true})");
-    EXPECT_ANSWER(one, R"({"do":"delete",)" + name, R"({"deleted":false})");
-    EXPECT_ANSWER(one, R"({"do":"get",)" + name, R"({"value":null})");
+    EXPECT_RESPONSE(other, R"({"do":"get",)" + name, R"({"value":"hé\nllo","version":)" + version + "}");
+    EXPECT_RESPONSE(other, R"({"do":"delete",)" + name, R"({"deleted":true})");
+    EXPECT_RESPONSE(one, R"({"do":"delete",)" + name, R"({"deleted":false})");
+    EXPECT_RESPONSE(one, R"({"do":"get",)" + name, R"({"value":null})");
   }
 }
 
@@ -39,38 +39,38 @@ TEST_P(Clients, ChangesAValueOnlyWhileItHasTheExpectedVersion) {
       versionOf(client->ask(R"({"do":"set","key":"lock","value":"still me","cas":)" + first + "}"));
   EXPECT_EQ(refusal(client->ask(R"({"do":"delete","key":"lock","cas":)" + first + "}")),
             "version_conflict, not_applied");
-  EXPECT_ANSWER(client, R"({"do":"delete","key":"lock","cas":)" + second + "}", R"({"deleted":true})");
+  EXPECT_RESPONSE(client, R"({"do":"delete","key":"lock","cas":)" + second + "}", R"({"deleted":true})");
 }
 
 TEST_P(Clients, FindsTheServicesThatSayTheyAreWell) {
   const auto one = clientOfAll(), other = clientBeginningWith(cluster().node(3));
   const std::string find = R"({"do":"find","service":"a/b","tags":["eu"]})";
   const std::string found = R"({"found":["node-1 127.0.0.1:7000"]})", none = R"({"found":[]})";
-  const auto finds = [&](const std::string& answer) {
-    return eventually([&] { return text(other->ask(find)) == answer; });
+  const auto finds = [&](const std::string& response) {
+    return eventually([&] { return text(other->ask(find)) == response; });
   };
-  EXPECT_ANSWER(one, R"({"do":"offer","service":"a/b","port":7000,"tags":["eu","v2"],"ttl_s":600})",
-                R"({"ok":true})");
-  EXPECT_ANSWER(one, find, none);
-  EXPECT_ANSWER(one, R"({"do":"report","service":"a/b","well":true})", R"({"ok":true})");
-  EXPECT_ANSWER(one, find, found);
+  EXPECT_RESPONSE(one, R"({"do":"offer","service":"a/b","port":7000,"tags":["eu","v2"],"ttl_s":600})",
+                  R"({"ok":true})");
+  EXPECT_RESPONSE(one, find, none);
+  EXPECT_RESPONSE(one, R"({"do":"report","service":"a/b","well":true})", R"({"ok":true})");
+  EXPECT_RESPONSE(one, find, found);
   EXPECT_TRUE(finds(found)) << "at another node, too";
-  EXPECT_ANSWER(one, R"({"do":"report","service":"a/b","well":false})", R"({"ok":true})");
+  EXPECT_RESPONSE(one, R"({"do":"report","service":"a/b","well":false})", R"({"ok":true})");
   EXPECT_TRUE(finds(none));
   EXPECT_EQ(refusal(other->ask(R"({"do":"report","service":"a/b","well":true})")), "not_found, not_applied");
-  EXPECT_ANSWER(one, R"({"do":"withdraw","service":"a/b"})", R"({"removed":true})");
-  EXPECT_ANSWER(one, R"({"do":"withdraw","service":"a/b"})", R"({"removed":false})");
+  EXPECT_RESPONSE(one, R"({"do":"withdraw","service":"a/b"})", R"({"removed":true})");
+  EXPECT_RESPONSE(one, R"({"do":"withdraw","service":"a/b"})", R"({"removed":false})");
 }
 
 TEST_P(Clients, HoldsALockThatAnotherOneGetsAfterIt) {
   const auto one = clientOfAll(), other = clientBeginningWith(cluster().node(3));
-  const auto numberOf = [](const Object::Ptr& answer) { return answer->getValue<std::uint64_t>("lock"); };
+  const auto numberOf = [](const Object::Ptr& response) { return response->getValue<std::uint64_t>("lock"); };
   const std::uint64_t first = numberOf(one->ask(R"({"do":"lock","key":"job","wait_ms":0})"));
-  EXPECT_ANSWER(other, R"({"do":"lock","key":"job","wait_ms":0})", R"({"lock":null})");
+  EXPECT_RESPONSE(other, R"({"do":"lock","key":"job","wait_ms":0})", R"({"lock":null})");
   other->send(R"({"do":"lock","key":"job","wait_ms":60000})");
-  EXPECT_ANSWER(one, R"({"do":"release"})", R"({"ok":true})");
+  EXPECT_RESPONSE(one, R"({"do":"release"})", R"({"ok":true})");
   EXPECT_GT(numberOf(other->answer()), first);
-  EXPECT_ANSWER(other, R"({"do":"release"})", R"({"ok":true})");
+  EXPECT_RESPONSE(other, R"({"do":"release"})", R"({"ok":true})");
 }
 
 TEST_P(Clients, ListsTheKeysBelowAPrefix) {
@@ -82,8 +82,8 @@ TEST_P(Clients, ListsTheKeysBelowAPrefix) {
     expected += (expected.empty() ? "\"" : ",\"") + key + "\"";
   }
   ASSERT_EQ(cluster().node(1).put("listless", "x").status, 200);
-  EXPECT_ANSWER(client, R"({"do":"list","prefix":"list/"})", R"({"keys":[)" + expected + "]}");
-  EXPECT_ANSWER(client, R"({"do":"list","prefix":"nothing/"})", R"({"keys":[]})");
+  EXPECT_RESPONSE(client, R"({"do":"list","prefix":"list/"})", R"({"keys":[)" + expected + "]}");
+  EXPECT_RESPONSE(client, R"({"do":"list","prefix":"nothing/"})", R"({"keys":[]})");
 }
 
 TEST_P(Clients, HandsOnWhatTheClusterRefuses) {
@@ -93,12 +93,12 @@ TEST_P(Clients, HandsOnWhatTheClusterRefuses) {
   EXPECT_EQ(refusal(client->ask(R"({"do":"get",)" + tooLong + "}")), "invalid, n/a");
 }
 
-TEST_P(Clients, AppliesAChangeOnceWhenItsAnswerIsLost) {
-  const LostAnswers between(cluster().node(1).address());
+TEST_P(Clients, AppliesAChangeOnceWhenItsResponseIsLost) {
+  const LostResponses between(cluster().node(1).address());
   const auto client = clientOf({between.address(), cluster().node(2).address()});
   // Made anew, the change would meet its own first attempt: a version conflict.
   const std::string version = versionOf(client->ask(R"({"do":"set","key":"once","value":"x","cas":0})"));
-  EXPECT_ANSWER(client, R"({"do":"get","key":"once"})", R"({"value":"x","version":)" + version + "}");
+  EXPECT_RESPONSE(client, R"({"do":"get","key":"once"})", R"({"value":"x","version":)" + version + "}");
   EXPECT_EQ(cluster().node(1).send({.method = "DELETE", .target = "/v1/kv/once"}).status, 200);
 }
 
@@ -108,24 +108,24 @@ std::string ownersBy(const TestNode& node, const std::string& key) {
   Poco::JSON::Array::Ptr replicas = new Poco::JSON::Array;
   const auto nodes = found->getArray("replicas");
   for (unsigned i = 0; i < nodes->size(); ++i) replicas->add(nodes->getObject(i)->get("id"));
-  Object::Ptr answer = new Object;
-  for (const char* name : {"partition", "epoch"}) answer->set(name, found->get(name));
-  answer->set("primary", found->getObject("primary")->get("id"));
-  answer->set("primary_address", found->getObject("primary")->get("ip"));
-  answer->set("replicas", replicas);
-  return text(answer);
+  Object::Ptr response = new Object;
+  for (const char* name : {"partition", "epoch"}) response->set(name, found->get(name));
+  response->set("primary", found->getObject("primary")->get("id"));
+  response->set("primary_address", found->getObject("primary")->get("ip"));
+  response->set("replicas", replicas);
+  return text(response);
 }
 
 TEST_P(Clients, KnowsTheOwnersOfAKeyWithoutARequest) {
   const auto client = clientOfAll();
-  EXPECT_ANSWER(client, R"({"do":"nodes"})", R"({"nodes":["node-1","node-2","node-3"]})");
+  EXPECT_RESPONSE(client, R"({"do":"nodes"})", R"({"nodes":["node-1","node-2","node-3"]})");
   std::map<std::string, std::string> expected;
   for (const std::string key : {"user:123", "user:124", "user:125", "%C3%BC"})
     expected[key == "%C3%BC" ? "ü" : key] = ownersBy(cluster().node(2), key);
   EXPECT_TRUE(client->ask(R"({"do":"owners","key":"first"})")->has("primary")) << "the map is there";
   for (TestNode* node : cluster().running()) node->process().freeze();
   for (const auto& [key, owners] : expected)
-    EXPECT_ANSWER(client, R"({"do":"owners","key":")" + key + "\"}", owners);
+    EXPECT_RESPONSE(client, R"({"do":"owners","key":")" + key + "\"}", owners);
   for (TestNode* node : cluster().running()) node->process().signal(SIGCONT);
 }
 
@@ -177,9 +177,9 @@ TEST_P(Clients, WorksAndRoutesWhileAGroupIsMultiplied) {
   };
   const auto ann = clientOfAll(), bob = clientBeginningWith(cluster().node(3));
   ASSERT_EQ(putDocument(node, target, R"({"partitions":1})") / 100, 2);
-  EXPECT_ANSWER(ann, R"({"do":"work","id":"ann")" + group, R"({"ok":true})");
+  EXPECT_RESPONSE(ann, R"({"do":"work","id":"ann")" + group, R"({"ok":true})");
   ASSERT_TRUE(says(ann, grants, R"({"grants":["partition-0/1"]})"));
-  EXPECT_ANSWER(bob, R"({"do":"work","id":"bob")" + group, R"({"ok":true})");
+  EXPECT_RESPONSE(bob, R"({"do":"work","id":"bob")" + group, R"({"ok":true})");
   EXPECT_TRUE(says(bob, route, R"({"owner":"partition-0 ann"})"));
 
   ASSERT_EQ(putDocument(node, target + "/partitions/partition-0/pin", R"({"worker":"ann"})"), 200);
@@ -195,7 +195,7 @@ TEST_P(Clients, GoesOnWhenItsNodeIsKilledAndComesBack) {
   TestNode& dying = cluster().leader();
   const auto client = clientBeginningWith(dying), follower = clientBeginningWith(dying);
   const std::string types = R"("types":["node_leave","node_rejoin","value_change"])";
-  EXPECT_ANSWER(follower, R"({"do":"follow",)" + types + "}", R"({"ok":true})");
+  EXPECT_RESPONSE(follower, R"({"do":"follow",)" + types + "}", R"({"ok":true})");
   const auto next = [&] { return follower->ask(R"({"do":"next","wait_ms":50000})"); };
   const auto primary = [&] { return client->ask(R"({"do":"owners","key":"user:123"})"); };
   ASSERT_TRUE(primary()->has("primary"));
@@ -205,7 +205,7 @@ TEST_P(Clients, GoesOnWhenItsNodeIsKilledAndComesBack) {
   EXPECT_THAT(text(first), HasSubstr(R"("type":"value_change")"));
   dying.kill9();
   const std::string version = versionOf(client->ask(R"({"do":"set","key":"story","value":"after"})"));
-  EXPECT_ANSWER(client, R"({"do":"get","key":"story"})", R"({"value":"after","version":)" + version + "}");
+  EXPECT_RESPONSE(client, R"({"do":"get","key":"story"})", R"({"value":"after","version":)" + version + "}");
   const std::string two = text(next()) + text(next());  // in the order in which the cluster noticed them
   EXPECT_THAT(two, HasSubstr(R"("type":"node_leave")"));
   EXPECT_THAT(two, HasSubstr(R"("version":)" + version));
@@ -222,7 +222,7 @@ TEST_P(Clients, IsToldOfEventsThatAreNotKeptAnyMore) {
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
   for (int i = 0; i < 100; ++i) ASSERT_EQ(node.put("k", "v").status, 200);
   const auto client = clientOf({node.address()});
-  EXPECT_ANSWER(client, R"({"do":"follow","since":0})", R"({"ok":true})");
+  EXPECT_RESPONSE(client, R"({"do":"follow","since":0})", R"({"ok":true})");
   const Object::Ptr gap = client->ask(R"({"do":"next","wait_ms":50000})");
   ASSERT_EQ(gap->optValue<std::string>("type", ""), "gap") << text(gap);
   auto last = gap->getValue<std::uint64_t>("seq");
@@ -230,10 +230,10 @@ TEST_P(Clients, IsToldOfEventsThatAreNotKeptAnyMore) {
     const Object::Ptr event = client->ask(R"({"do":"next","wait_ms":50000})");
     ASSERT_EQ(event->optValue<std::uint64_t>("seq", 0), ++last) << text(event);
   }
-  EXPECT_ANSWER(client, R"({"do":"next","wait_ms":0})", R"({"type":null})");
+  EXPECT_RESPONSE(client, R"({"do":"next","wait_ms":0})", R"({"type":null})");
 }
 
-TEST_P(Clients, SaysWhetherAChangeMayHaveHappenedWhenNoNodeAnswers) {
+TEST_P(Clients, SaysWhetherAChangeMayHaveHappenedWhenNoNodeResponds) {
   TestCluster frozen;
   TestNode& node = frozen.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));

@@ -1,7 +1,7 @@
 // More of the table of stories: transactions, watches and times to live, and a node behind a proxy.
 #include <gmock/gmock.h>
 
-#include "clients/lost_answers.hpp"
+#include "clients/lost_responses.hpp"
 #include "clients/shared_cluster.hpp"
 
 namespace clusterkit::test {
@@ -17,8 +17,8 @@ std::string setBy(DriverProcess& client, const std::string& key, const std::stri
 }
 
 // "version_conflict, not_applied at 1"
-std::string failedCondition(const Object::Ptr& answer) {
-  return refusal(answer) + " at " + answer->optValue<std::string>("condition", "none");
+std::string failedCondition(const Object::Ptr& response) {
+  return refusal(response) + " at " + response->optValue<std::string>("condition", "none");
 }
 
 std::string changeText(const std::string& kind, const std::string& key, const std::string& value,
@@ -31,7 +31,7 @@ class PathProxy {
  public:
   std::string url() const { return "HTTP://127.0.0.1:" + port_ + "/team/clusterkit/"; }
   void start(const TestNode& node) {
-    const auto log = folder_.path() / "log";
+    const auto log = directory_.path() / "log";
     process_ = std::make_unique<Process>(
         Process::Command{{"/usr/bin/python3", CLUSTERKIT_SOURCE_DIR "/tests/clients/path_proxy.py", port_,
                           "/team/clusterkit", node.address()},
@@ -42,7 +42,7 @@ class PathProxy {
 
  private:
   const std::string port_ = std::to_string(freePort());
-  TempDir folder_;
+  TempDir directory_;
   std::unique_ptr<Process> process_;
 };
 
@@ -64,11 +64,11 @@ TEST_P(Clients, ChangesSeveralValuesTogetherOrNotAtAll) {
 
   setBy(*client, "bank/old", "again");
   EXPECT_EQ(failedCondition(client->ask(move)), "version_conflict, not_applied at 1");
-  EXPECT_ANSWER(client, R"({"do":"values","prefix":"bank/"})",
-                R"({"values":{"bank/from":"90","bank/kept":"é","bank/old":"again","bank/to":""}})");
-  EXPECT_ANSWER(client, R"({"do":"delete_prefix","prefix":"bank/"})", R"({"deleted":4})");
-  EXPECT_ANSWER(client, R"({"do":"delete_prefix","prefix":"bank/"})", R"({"deleted":0})");
-  EXPECT_ANSWER(client, R"({"do":"values","prefix":"bank/"})", R"({"values":{}})");
+  EXPECT_RESPONSE(client, R"({"do":"values","prefix":"bank/"})",
+                  R"({"values":{"bank/from":"90","bank/kept":"é","bank/old":"again","bank/to":""}})");
+  EXPECT_RESPONSE(client, R"({"do":"delete_prefix","prefix":"bank/"})", R"({"deleted":4})");
+  EXPECT_RESPONSE(client, R"({"do":"delete_prefix","prefix":"bank/"})", R"({"deleted":0})");
+  EXPECT_RESPONSE(client, R"({"do":"values","prefix":"bank/"})", R"({"values":{}})");
 }
 
 TEST_P(Clients, FencesATransactionByALock) {
@@ -79,18 +79,18 @@ TEST_P(Clients, FencesATransactionByALock) {
       R"({"do":"transact","if":[{"key":"nothing","version":0},{"lock":"fence","lock_index":)" + index +
       R"(}],"then":[{"put":"fenced","value":"x"}]})";
   EXPECT_THAT(text(client->ask(write)), HasSubstr("results"));
-  EXPECT_ANSWER(client, R"({"do":"release"})", R"({"ok":true})");
+  EXPECT_RESPONSE(client, R"({"do":"release"})", R"({"ok":true})");
   EXPECT_EQ(failedCondition(client->ask(write)), "fenced, not_applied at 1");
 }
 
-TEST_P(Clients, GetsTheFirstResultsWhenTheAnswerToATransactionIsLost) {
-  const LostAnswers between(cluster().node(1).address());
+TEST_P(Clients, GetsTheFirstResultsWhenTheResponseToATransactionIsLost) {
+  const LostResponses between(cluster().node(1).address());
   const auto unlucky = [&] { return clientOf({between.address(), cluster().node(2).address()}); };
   // Made anew, each request would meet what its first attempt has done.
   const Object::Ptr done = unlucky()->ask(R"({"do":"transact","if":[{"key":"lost/a","version":0}],)"
                                           R"("then":[{"get":"lost/a"},{"put":"lost/a","value":"x"}]})");
   EXPECT_THAT(text(done), HasSubstr(R"("results":[{"value":null,"version":0},{"version":)"));
-  EXPECT_ANSWER(unlucky(), R"({"do":"delete_prefix","prefix":"lost/"})", R"({"deleted":1})");
+  EXPECT_RESPONSE(unlucky(), R"({"do":"delete_prefix","prefix":"lost/"})", R"({"deleted":1})");
 }
 
 TEST_P(Clients, ReadsAllPagesOfTheValuesBelowAPrefix) {
@@ -107,36 +107,36 @@ TEST_P(Clients, ReadsAllPagesOfTheValuesBelowAPrefix) {
   ASSERT_FALSE(values.isNull());
   EXPECT_EQ(values->size(), std::size_t{kEach * kTransactions});
   for (const auto& [key, value] : *values) ASSERT_EQ(value.toString(), "v" + key.substr(10));
-  EXPECT_ANSWER(client, R"({"do":"delete_prefix","prefix":"pages/a b+"})", R"({"deleted":1080})");
+  EXPECT_RESPONSE(client, R"({"do":"delete_prefix","prefix":"pages/a b+"})", R"({"deleted":1080})");
 }
 
 TEST_P(Clients, WatchesAKeyUntilItsTimeToLiveIsOver) {
   const auto client = clientOfAll();
-  EXPECT_ANSWER(client, R"({"do":"watch","key":"brief"})", R"({"ok":true})");
-  EXPECT_ANSWER(client, kNextChange, R"({"change":"reset"})");
-  EXPECT_ANSWER(client, kNextChange, R"({"change":"synced"})");
+  EXPECT_RESPONSE(client, R"({"do":"watch","key":"brief"})", R"({"ok":true})");
+  EXPECT_RESPONSE(client, kNextChange, R"({"change":"reset"})");
+  EXPECT_RESPONSE(client, kNextChange, R"({"change":"synced"})");
   setBy(*client, "briefer", "another key");
   const std::string version =
       versionOf(client->ask(R"({"do":"set","key":"brief","value":"x","ttl_ms":1000})"));
-  EXPECT_ANSWER(client, kNextChange, changeText("set", "brief", "x", version));
+  EXPECT_RESPONSE(client, kNextChange, changeText("set", "brief", "x", version));
   EXPECT_THAT(text(client->ask(kNextChange)),
               HasSubstr(R"({"change":"deleted","expired":true,"key":"brief")"));
-  EXPECT_ANSWER(client, R"({"do":"get","key":"brief"})", R"({"value":null})");
-  EXPECT_ANSWER(client, R"({"do":"change","wait_ms":0})", R"({"change":null})");
+  EXPECT_RESPONSE(client, R"({"do":"get","key":"brief"})", R"({"value":null})");
+  EXPECT_RESPONSE(client, R"({"do":"change","wait_ms":0})", R"({"change":null})");
   client->ask(R"({"do":"transact","then":[{"put":"brief","value":"x","ttl_ms":60000}]})");
   const auto listed = cluster().node(1).get("/v1/kv?prefix=brief").body;
   EXPECT_THAT(listed, HasSubstr(R"("ttl":"1m")"));
-  EXPECT_ANSWER(client, R"({"do":"delete_prefix","prefix":"brief"})", R"({"deleted":2})");
+  EXPECT_RESPONSE(client, R"({"do":"delete_prefix","prefix":"brief"})", R"({"deleted":2})");
 }
 
 TEST_P(Clients, WatchesAPrefixWithoutAGapWhenItsNodeIsKilled) {
   TestNode& dying = cluster().follower();
   const auto watcher = clientBeginningWith(dying), writer = clientBeginningWith(dying);
   const std::string first = setBy(*writer, "seen/a", "1");
-  EXPECT_ANSWER(watcher, R"({"do":"watch","prefix":"seen/"})", R"({"ok":true})");
-  EXPECT_ANSWER(watcher, kNextChange, R"({"change":"reset"})");
-  EXPECT_ANSWER(watcher, kNextChange, changeText("present", "seen/a", "1", first));
-  EXPECT_ANSWER(watcher, kNextChange, R"({"change":"synced"})");
+  EXPECT_RESPONSE(watcher, R"({"do":"watch","prefix":"seen/"})", R"({"ok":true})");
+  EXPECT_RESPONSE(watcher, kNextChange, R"({"change":"reset"})");
+  EXPECT_RESPONSE(watcher, kNextChange, changeText("present", "seen/a", "1", first));
+  EXPECT_RESPONSE(watcher, kNextChange, R"({"change":"synced"})");
 
   watcher->send(kNextChange);
   dying.kill9();
@@ -145,8 +145,8 @@ TEST_P(Clients, WatchesAPrefixWithoutAGapWhenItsNodeIsKilled) {
   EXPECT_EQ(text(watcher->answer()),
             changeText("set", "seen/b", "2", done->optValue<std::string>("index", "none")));
   const std::string second = setBy(*writer, "seen/a", "3");
-  EXPECT_ANSWER(watcher, kNextChange, changeText("set", "seen/a", "3", second));
-  EXPECT_ANSWER(writer, R"({"do":"delete_prefix","prefix":"seen/"})", R"({"deleted":2})");
+  EXPECT_RESPONSE(watcher, kNextChange, changeText("set", "seen/a", "3", second));
+  EXPECT_RESPONSE(writer, R"({"do":"delete_prefix","prefix":"seen/"})", R"({"deleted":2})");
   for (const std::string key : {"seen/a", "seen/b"})
     EXPECT_THAT(text(watcher->ask(kNextChange)), HasSubstr(R"({"change":"deleted","key":")" + key));
   dying.start();
@@ -166,11 +166,11 @@ TEST_P(Clients, WaitsForALockUntilItsNodeAppearsBelowThePathOfAProxy) {
 
   const auto client = clientOf({proxy.url()});
   const std::string version = setBy(*client, "behind/a b", "x");
-  EXPECT_ANSWER(client, R"({"do":"values","prefix":"behind/"})", R"({"values":{"behind/a b":"x"}})");
+  EXPECT_RESPONSE(client, R"({"do":"values","prefix":"behind/"})", R"({"values":{"behind/a b":"x"}})");
   EXPECT_TRUE(client->ask(R"({"do":"owners","key":"k"})")->has("primary"));
-  EXPECT_ANSWER(client, R"({"do":"watch","prefix":"behind/"})", R"({"ok":true})");
-  EXPECT_ANSWER(client, kNextChange, R"({"change":"reset"})");
-  EXPECT_ANSWER(client, kNextChange, changeText("present", "behind/a b", "x", version));
+  EXPECT_RESPONSE(client, R"({"do":"watch","prefix":"behind/"})", R"({"ok":true})");
+  EXPECT_RESPONSE(client, kNextChange, R"({"change":"reset"})");
+  EXPECT_RESPONSE(client, kNextChange, changeText("present", "behind/a b", "x", version));
   const Finished command = runToEnd({cliPath(), "--address", proxy.url(), "kv", "get", "behind/a b"});
   EXPECT_EQ(command.exitCode, 0) << command.output;
   waiter->ask(R"({"do":"release"})");
@@ -187,7 +187,7 @@ TEST_P(Clients, HitsItsKeyBehindAProxyThatNormalizesPaths) {
     const std::string version = setBy(*client, key, "x"), named = R"(","key":")" + key + "\"}";
     for (DriverProcess* reader : {client.get(), direct.get()})
       EXPECT_EQ(versionOf(reader->ask(R"({"do":"get)" + named)), version) << key;
-    EXPECT_ANSWER(client, R"({"do":"delete)" + named, R"({"deleted":true})");
+    EXPECT_RESPONSE(client, R"({"do":"delete)" + named, R"({"deleted":true})");
   }
 }
 
@@ -198,7 +198,8 @@ TEST_P(Clients, MarksTheEndOfEachTransactionAndResumesThere) {
     return client->ask(R"({"do":"cursor"})")->getValue<std::string>("cursor");
   };
   const auto watchFrom = [&](const std::string& cursor) {
-    EXPECT_ANSWER(client, R"({"do":"watch","prefix":"cache/","cursor":")" + cursor + "\"}", R"({"ok":true})");
+    EXPECT_RESPONSE(client, R"({"do":"watch","prefix":"cache/","cursor":")" + cursor + "\"}",
+                    R"({"ok":true})");
   };
   setBy(*client, "cache/a", "1");
   watchFrom("");
@@ -212,7 +213,7 @@ TEST_P(Clients, MarksTheEndOfEachTransactionAndResumesThere) {
   EXPECT_EQ(next(R"("deleted","key":"cache/a")"), "");
   watchFrom(next("cache/b"));
   EXPECT_NE(next(R"("set","key":"cache/c")"), "");
-  EXPECT_ANSWER(client, R"({"do":"delete_prefix","prefix":"cache"})", R"({"deleted":3})");
+  EXPECT_RESPONSE(client, R"({"do":"delete_prefix","prefix":"cache"})", R"({"deleted":3})");
 }
 
 TEST_P(Clients, DeletesEphemeralKeysWithTheirSession) {
@@ -226,7 +227,7 @@ TEST_P(Clients, DeletesEphemeralKeysWithTheirSession) {
   versionOf(owner->ask(keep));
   versionOf(owner->ask(R"({"do":"keep","key":"online/b","value":"2"})"));
   versionOf(owner->ask(R"({"do":"keep","key":"online/b","value":"3"})"));
-  EXPECT_ANSWER(other, list, R"({"values":{"online/a":"1","online/b":"3"}})");
+  EXPECT_RESPONSE(other, list, R"({"values":{"online/a":"1","online/b":"3"}})");
   EXPECT_EQ(refusal(other->ask(keep)), "locked, not_applied");
   EXPECT_TRUE(end(*owner));
   versionOf(other->ask(keep));

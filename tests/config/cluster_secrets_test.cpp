@@ -30,10 +30,10 @@ TEST(ClusterSecrets, OneALineTheNewestFirst) {
 TEST(ClusterSecrets, ReadsWhatEditorsMakeOfAFile) {
   EXPECT_THAT(parseClusterSecrets("# since may\r\n  " + kFirst + " \t\r\n\r\n" + kSecond),
               ElementsAre(kFirst, kSecond));
-  TempDir folder;
-  folder.write("secret", "\xEF\xBB\xBF" + kFirst + "\r\n");
-  std::filesystem::permissions(folder.path() / "secret", std::filesystem::perms(0600));
-  EXPECT_THAT(readClusterSecrets(folder.path() / "secret"), ElementsAre(kFirst));
+  TempDir directory;
+  directory.write("secret", "\xEF\xBB\xBF" + kFirst + "\r\n");
+  std::filesystem::permissions(directory.path() / "secret", std::filesystem::perms(0600));
+  EXPECT_THAT(readClusterSecrets(directory.path() / "secret"), ElementsAre(kFirst));
 }
 
 TEST(ClusterSecrets, RefusesWhatCouldBeGuessedAndDoesNotShowIt) {
@@ -52,9 +52,9 @@ TEST(ClusterSecrets, AreAtMostFour) {
 }
 
 TEST(ClusterSecrets, MayBeReadByAGroupAndNotByEverybody) {
-  TempDir folder;
-  const auto file = folder.path() / "secret";
-  folder.write("secret", kFirst);
+  TempDir directory;
+  const auto file = directory.path() / "secret";
+  directory.write("secret", kFirst);
   for (const int mode : {0400, 0600, 0440, 0640}) {
     std::filesystem::permissions(file, std::filesystem::perms(mode));
     EXPECT_THAT(readClusterSecrets(file), ElementsAre(kFirst)) << std::oct << mode;

@@ -90,7 +90,8 @@ TEST(ConfigIni, WhatIsNoIniIsRefusedWithItsLine) {
   EXPECT_EQ(iniError("[sink.]\n"), "c.ini:1: '[sink.]' has no name after the dot");
   EXPECT_EQ(iniError("id = 1\n"), "c.ini:1: key 'id' comes before the first section");
   EXPECT_EQ(iniError("[node]\n= 1\n"), "c.ini:2: [node] '' is not a key; allowed: a-z, 0-9 and _");
-  EXPECT_EQ(iniError("[node]\na b = 1\n"), "c.ini:2: [node] 'a b' is not a key; allowed: a-z, 0-9 and _");
+  EXPECT_EQ(iniError("[node]\na b = 1\n"),
+            "c.ini:2: [node] 'a (hidden)' is not a key; allowed: a-z, 0-9 and _");
 }
 
 TEST(ConfigIni, KeysAreLowerCaseAndThereOnce) {

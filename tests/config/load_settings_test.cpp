@@ -54,6 +54,12 @@ class LoadSettings : public testing::Test {
   fs::path file_ = folder_.path() / "c.ini";
 };
 
+TEST_F(LoadSettings, SuggestsSeedsForTheJoinKeysOfOtherPrograms) {
+  for (const std::string key : {"join", "join_addr", "joinaddr", "retry_join"})
+    EXPECT_THAT(errorOf({"cluster." + key + "=127.0.0.1:8080"}), HasSubstr("did you mean 'seeds'?"));
+  EXPECT_THAT(errorOf({"cluster.rejoins=127.0.0.1:8080"}), HasSubstr("did you mean 'rejoin'?"));
+}
+
 TEST_F(LoadSettings, FindsARelativeCheckCommandBesideItsFileAndNotInPath) {
   std::ofstream(folder_.path() / "up.sh") << "#!/bin/sh\n";
   const Settings settings =

@@ -45,8 +45,8 @@ TEST(Settings, TwoKeysAreEnoughAndTheRestHasDefaults) {
   EXPECT_EQ(s.cluster.name, "clusterkit");
   EXPECT_TRUE(s.cluster.seeds.empty());
   EXPECT_EQ(s.cluster.partitionCount, 64u);
-  EXPECT_EQ(s.cluster.replicationFactor, 3u);
-  EXPECT_EQ(s.cluster.maxVoters, 5u);
+  EXPECT_EQ(s.cluster.initial.replicationFactor, 3u);
+  EXPECT_EQ(s.cluster.initial.maxVoters, 5u);
   EXPECT_EQ(s.plugins.consensus, "raft");
   EXPECT_EQ(s.plugins.transport, "zmq");
   EXPECT_EQ(s.plugins.store, "sqlite");

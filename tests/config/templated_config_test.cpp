@@ -18,14 +18,14 @@ class TemplatedConfig : public testing::Test {
  protected:
   TemplatedConfig() { write("node.cfg", "[node]\nid = n1\n[http]\nlisten = 10.0.0.7:8080\n"); }
 
-  std::filesystem::path at(const std::string& name) const { return folder_.path() / name; }
+  std::filesystem::path at(const std::string& name) const { return directory_.path() / name; }
   void write(const std::string& name, const std::string& text) const {
     std::filesystem::create_directories(at(name).parent_path());
     std::ofstream(at(name)) << text;
   }
   Settings load(const std::string& text) const {
     write("conf.d/50.ini", text);
-    return loadSettings({{at("node.cfg"), at("conf.d")}, {}, environment_, folder_.path()}).settings;
+    return loadSettings({{at("node.cfg"), at("conf.d")}, {}, environment_, directory_.path()}).settings;
   }
   std::string refusal(const std::string& text) const try {
     load(text);
@@ -43,7 +43,7 @@ class TemplatedConfig : public testing::Test {
     return all;
   }
 
-  test::TempDir folder_;
+  test::TempDir directory_;
   Environment environment_;
 };
 
@@ -84,8 +84,8 @@ TEST_F(TemplatedConfig, AcceptsWhatAnsibleHelmAndGoPrint) {
   EXPECT_EQ(settings.log.level, LogLevel::Warn);
   EXPECT_EQ(settings.health.interval, std::chrono::seconds(90));
   EXPECT_EQ(settings.cluster.seeds.size(), 2U);
-  EXPECT_EQ(settings.cluster.valueQuota, 128U << 20);
-  EXPECT_EQ(settings.cluster.serviceQuota, 128U << 20);
+  EXPECT_EQ(settings.cluster.initial.valueQuotaBytes, 128U << 20);
+  EXPECT_EQ(settings.cluster.initial.serviceQuotaBytes, 128U << 20);
   EXPECT_EQ(settings.http.maxBodyMemory, 128U << 20);
 }
 
@@ -100,6 +100,24 @@ TEST_F(TemplatedConfig, WarnsOfForeignSyntaxAndNamesTheRightForm) {
   EXPECT_EQ(warnings("[node]\nname = it's $5\nzone = $${env:A}\nweight = 1 ; ${env:UNSET}\n"
                      "[http]\nallowed_hosts = [::1]\n[cluster]\nseeds = [::1]:1, [::2]:1"),
             "");
+}
+
+TEST_F(TemplatedConfig, WarnsOfQuotesInACheckCommandAndKeepsThem) {
+  const std::string head =
+      "[checks]\nscripts = true\n[service.a]\naddress = a:1\ncheck = script\ncheck_command = /bin/sh ";
+  for (const std::string arguments : {"-c \"exit 0\"", "-c 'exit 0'", "--name='a b'"})
+    EXPECT_THAT(warnings(head + arguments), HasSubstr("split at every space")) << arguments;
+  EXPECT_THAT(load(head + "'a b'").services.at(0).check.value_or(CheckSpec()).arguments,
+              ElementsAre("'a", "b'"));
+  EXPECT_EQ(warnings(head + "-c true"), "");
+}
+
+TEST_F(TemplatedConfig, HidesASecretInAMalformedLine) {
+  for (const std::string start : {"[cluster]\nsecret: ", "[cluster]\nsecret ",
+                                  "secret:", "[cluster]\nsecret =\n", "[cluster]\nsecret = \xff"})
+    EXPECT_THAT(refusal(start + "1234567Zk1sLw7Yb2Nd5Rt9Xc4Jm6Pf0Ha3Ue8Go1="),
+                testing::AllOf(HasSubstr("(hidden)"), testing::Not(HasSubstr("1234567"))))
+        << start;
 }
 
 TEST_F(TemplatedConfig, WarnsWhenAnEmptyVariableLiftsARestriction) {

@@ -74,11 +74,11 @@ TEST_F(ConsulCatalog, ANodeAndItsServiceCannotHaveTheSameCheck) {
 }
 
 TEST_F(ConsulCatalog, ChecksThatAnAgentWouldRunAreRefusedInsideAService) {
-  const RawResponse answer =
+  const RawResponse response =
       put("catalog/register",
           R"({"Node":"node-1","Service":{"Service":"web","Check":{"HTTP":"no url","Interval":"1s"}}})");
-  EXPECT_EQ(answer.status, 400);
-  EXPECT_THAT(answer.body, HasSubstr("/v1/agent/service/register"));
+  EXPECT_EQ(response.status, 400);
+  EXPECT_THAT(response.body, HasSubstr("/v1/agent/service/register"));
   EXPECT_EQ(bodyOf("catalog/service/web"), "[]");
 }
 

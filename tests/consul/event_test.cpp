@@ -35,9 +35,9 @@ TEST_F(ConsulEvents, WakeOnlyTheWatchersOfTheirName) {
   put("event/fire/other");
   put("event/fire/deploy?node=node-2");
   const std::string fired = put("event/fire/deploy").body;
-  const auto answer = watcher.receive();
-  ASSERT_TRUE(answer);
-  EXPECT_EQ(answer->body, "[" + fired + "]");
+  const auto response = watcher.receive();
+  ASSERT_TRUE(response);
+  EXPECT_EQ(response->body, "[" + fired + "]");
 }
 
 TEST_F(ConsulEvents, ReachTheNodesThatTheirFiltersSelect) {

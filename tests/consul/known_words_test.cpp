@@ -11,9 +11,9 @@ TEST_F(ConsulWords, OpenTofuLearnsThatItsStateIsTooLarge) {
   for (const std::size_t letters : {800'000U, 3'000'000U}) {
     const std::string body =
         R"([{"KV":{"Verb":"cas","Key":"s","Value":")" + std::string(letters, 'A') + "\"}}]";
-    const RawResponse answer = put("txn", body);
-    EXPECT_EQ(answer.status, 413);
-    EXPECT_THAT(answer.body, HasSubstr("is too large"));
+    const RawResponse response = put("txn", body);
+    EXPECT_EQ(response.status, 413);
+    EXPECT_THAT(response.body, HasSubstr("is too large"));
   }
 }
 
@@ -43,9 +43,9 @@ TEST_F(ConsulWords, ALoadBalancerAsksByANameInAnyCaseAndHearsOfAMaintenance) {
   put("agent/service/register", R"({"Name":"Shop"})");
   EXPECT_EQ(request("GET", "agent/health/service/name/shop", "", "Accept: text/plain\r\n").body, "passing");
   put("agent/maintenance?enable=true");
-  const RawResponse answer = get("agent/health/service/name/SHOP?format=text");
-  EXPECT_EQ(answer.status, 503);
-  EXPECT_EQ(answer.body, "maintenance");
+  const RawResponse response = get("agent/health/service/name/SHOP?format=text");
+  EXPECT_EQ(response.status, 503);
+  EXPECT_EQ(response.body, "maintenance");
 }
 
 TEST_F(ConsulWords, NomadFindsAllThatItReadsOfTheAgent) {

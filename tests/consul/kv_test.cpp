@@ -7,21 +7,21 @@ using ConsulKv = ConsulTest;
 
 TEST_F(ConsulKv, AValueComesBackWithItsFlagsAndIndexes) {
   EXPECT_EQ(put("kv/app/name?flags=16210313421097356768", "n1").body, "true");
-  const RawResponse answer = get("kv/app/name");
-  const std::string index = answer.header("X-Consul-Index");
-  EXPECT_EQ(answer.body,
+  const RawResponse response = get("kv/app/name");
+  const std::string index = response.header("X-Consul-Index");
+  EXPECT_EQ(response.body,
             R"([{"Key":"app/name","Value":"bjE=","Flags":16210313421097356768,"LockIndex":0,"CreateIndex":)" +
                 index + ",\"ModifyIndex\":" + index + "}]");
-  EXPECT_EQ(answer.header("X-Consul-KnownLeader"), "true");
-  EXPECT_EQ(answer.header("X-Consul-LastContact"), "0");
+  EXPECT_EQ(response.header("X-Consul-KnownLeader"), "true");
+  EXPECT_EQ(response.header("X-Consul-LastContact"), "0");
   EXPECT_EQ(cluster_.state()->findValue("app/name"), nullptr) << "apart from the values of our own API";
 }
 
-TEST_F(ConsulKv, WithoutAKeyTheAnswerIs404WithAnIndex) {
-  const RawResponse answer = get("kv/nothing");
-  EXPECT_EQ(answer.status, 404);
-  EXPECT_EQ(answer.body, "");
-  EXPECT_GE(indexOf(answer), 1U);
+TEST_F(ConsulKv, WithoutAKeyTheResponseIs404WithAnIndex) {
+  const RawResponse response = get("kv/nothing");
+  EXPECT_EQ(response.status, 404);
+  EXPECT_EQ(response.body, "");
+  EXPECT_GE(indexOf(response), 1U);
   EXPECT_EQ(get("kv/?recurse").status, 404);
   EXPECT_EQ(bodyOf("kv/?keys"), "[]");
   EXPECT_EQ(request("DELETE", "kv/nothing").body, "true");
@@ -39,10 +39,10 @@ TEST_F(ConsulKv, ATreeIsReadInOrderAsValuesOrAsNames) {
 
 TEST_F(ConsulKv, ARawValueIsShownAsTextOnly) {
   put("kv/page", "<script>");
-  const RawResponse answer = get("kv/page?raw");
-  EXPECT_EQ(answer.body, "<script>");
-  EXPECT_EQ(answer.header("Content-Type"), "text/plain");
-  EXPECT_EQ(answer.header("X-Content-Type-Options"), "nosniff");
+  const RawResponse response = get("kv/page?raw");
+  EXPECT_EQ(response.body, "<script>");
+  EXPECT_EQ(response.header("Content-Type"), "text/plain");
+  EXPECT_EQ(response.header("X-Content-Type-Options"), "nosniff");
 }
 
 TEST_F(ConsulKv, CompareAndSetIsFalseWhenSomebodyWasFaster) {
@@ -74,10 +74,10 @@ TEST_F(ConsulKv, ABlockingQueryWaitsForAChangeOfWhatItReads) {
   put("kv/b", "1");
   EXPECT_EQ(get("kv/a?wait=1ms&index=" + index).header("X-Consul-Index"), index) << "the time is over";
   put("kv/a", "2");
-  const auto answer = watcher.receive();
-  ASSERT_TRUE(answer);
-  EXPECT_THAT(answer->body, HasSubstr("\"Value\":\"Mg==\""));
-  EXPECT_GT(indexOf(*answer), std::stoull(index));
+  const auto response = watcher.receive();
+  ASSERT_TRUE(response);
+  EXPECT_THAT(response->body, HasSubstr("\"Value\":\"Mg==\""));
+  EXPECT_GT(indexOf(*response), std::stoull(index));
 }
 
 TEST_F(ConsulKv, ABlockingQueryEndsWhenTheNodeStalls) {
@@ -91,7 +91,7 @@ TEST_F(ConsulKv, ABlockingQueryEndsWhenTheNodeStalls) {
   EXPECT_EQ(get("kv/a?stale").status, 200);
 }
 
-TEST_F(ConsulKv, AnIndexFromTheFutureIsAnsweredAtOnce) {
+TEST_F(ConsulKv, AnIndexFromTheFutureGetsAResponseAtOnce) {
   put("kv/a", "1");
   EXPECT_LT(indexOf(get("kv/a?index=999999")), 999999U);
 }

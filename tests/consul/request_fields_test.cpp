@@ -15,9 +15,9 @@ class ConsulFields : public ConsulTest {
     return put("agent/service/register", R"({"Name":"web",)" + fields + "}");
   }
   CheckSpec check(const std::string& fields) const {
-    const RawResponse answer = put("agent/check/register", R"({"Name":"c",)" + fields + "}");
-    EXPECT_EQ(answer.body, "") << fields;
-    return answer.status == 200 ? findCheck(*cluster_.state(), "node-1", "c")->spec : CheckSpec();
+    const RawResponse response = put("agent/check/register", R"({"Name":"c",)" + fields + "}");
+    EXPECT_EQ(response.body, "") << fields;
+    return response.status == 200 ? findCheck(*cluster_.state(), "node-1", "c")->spec : CheckSpec();
   }
   RawResponse external(const std::string& fields, const std::string& node = "far") const {
     return put("catalog/register", R"({"Address":"10.1.10.9","Node":")" + node + "\"," + fields + "}");
@@ -56,9 +56,9 @@ TEST_F(ConsulFields, OneThatIsNotServedIsRefusedOnEveryRouteAndChangesNothing) {
             R"({"Node":"far","Address":"a","Check":{"Name":"c","Definition":{"SocketPath":1}}})"},
            {"catalog/deregister", R"({"Node":"far","SocketPath":"db"})"},
            {"txn", R"([{"KV":{"Verb":"set","Key":"a","SocketPath":1}}])"}}) {
-    const RawResponse answer = put(path, body);
-    EXPECT_EQ(answer.status, 400) << body;
-    EXPECT_THAT(answer.body, testing::EndsWith(R"(: json: unknown field "SocketPath")")) << body;
+    const RawResponse response = put(path, body);
+    EXPECT_EQ(response.status, 400) << body;
+    EXPECT_THAT(response.body, testing::EndsWith(R"(: json: unknown field "SocketPath")")) << body;
   }
   EXPECT_EQ(cluster_.state()->appliedIndex, before);
 }

@@ -50,10 +50,10 @@ TEST_F(ConsulRules, EveryRouteHasARule) {
 
 TEST_F(ConsulRules, TemporaryFailuresAre500InPlainText) {
   cluster_.fail(facade::Failure{facade::FailureKind::NoLeader, "no leader was found in time"});
-  const RawResponse answer = get("kv/a");
-  EXPECT_EQ(answer.status, 500);
-  EXPECT_EQ(answer.body, "No cluster leader: no leader was found in time");
-  EXPECT_THAT(answer.header("Content-Type"), StartsWith("text/plain"));
+  const RawResponse response = get("kv/a");
+  EXPECT_EQ(response.status, 500);
+  EXPECT_EQ(response.body, "No cluster leader: no leader was found in time");
+  EXPECT_THAT(response.header("Content-Type"), StartsWith("text/plain"));
 }
 
 TEST_F(ConsulRules, WhatIsNotServedSaysSo) {

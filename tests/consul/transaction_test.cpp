@@ -32,10 +32,10 @@ TEST_F(ConsulTransactions, VaultWritesReadsAndDeletes) {
 }
 
 TEST_F(ConsulTransactions, OneThatFailsChangesNothingAndSaysWhere) {
-  const RawResponse answer = run({op(R"("Verb":"set","Key":"a","Value":"MQ==")"),
-                                  op(R"("Verb":"cas","Key":"b","Value":"MQ==","Index":7)")});
-  EXPECT_EQ(answer.status, 409);
-  EXPECT_THAT(answer.body, StartsWith(R"({"Results":null,"Errors":[{"OpIndex":1,"What":")"));
+  const RawResponse response = run({op(R"("Verb":"set","Key":"a","Value":"MQ==")"),
+                                    op(R"("Verb":"cas","Key":"b","Value":"MQ==","Index":7)")});
+  EXPECT_EQ(response.status, 409);
+  EXPECT_THAT(response.body, StartsWith(R"({"Results":null,"Errors":[{"OpIndex":1,"What":")"));
   EXPECT_EQ(bodyOf("kv/?keys"), "[]");
   EXPECT_EQ(run({op(R"("Verb":"get","Key":"gone")")}).status, 409);
 }

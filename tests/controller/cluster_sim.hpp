@@ -87,6 +87,7 @@ class ClusterSim {
   void restart(std::uint64_t n) {
     runAgain(n);
     announce(n);
+    if (node(n).unverified) apply(VerifyStore{member(n), node(n).spec.boot});
   }
   // The process runs and answers probes; what it has to say of itself is still under way.
   void runAgain(std::uint64_t n) {

@@ -71,7 +71,7 @@ TEST_F(OutsideQuorum, NobodyIsDeclaredDownWhileTheHoldersAreUnknown) {
   EXPECT_EQ(down(), 1U);
 }
 
-TEST_F(OutsideQuorum, ALostLeaseCondemnsNobodyWhoAnswers) {
+TEST_F(OutsideQuorum, ALostLeaseCondemnsNobodyWhoResponds) {
   form(3);
   leases({1});
   sim.run(seconds(30));
@@ -86,7 +86,7 @@ TEST_F(OutsideQuorum, HalfOfTheHoldersMayDecide) {
   EXPECT_EQ(down(), 1U);
 }
 
-TEST_F(OutsideQuorum, NodesThatHaveLeftAndStillRunCountAsAnswering) {
+TEST_F(OutsideQuorum, NodesThatHaveLeftAndStillRunCountAsResponding) {
   form(5);
   for (const std::uint64_t n : {3, 4, 5}) {
     ASSERT_TRUE(sim.apply(DrainNode{MemberId(n)}).applied());
@@ -112,7 +112,7 @@ TEST_F(OutsideQuorum, ADeadNodeIsRemovedHoweverFewAreLeft) {
   EXPECT_EQ(sim.consensus.find(MemberId(2)), nullptr);
 }
 
-TEST_F(OutsideQuorum, LeadershipGoesToAnyNodeThatAnswersAndStays) {
+TEST_F(OutsideQuorum, LeadershipGoesToAnyNodeThatRespondsAndStays) {
   form(4);
   die(2);
   ASSERT_TRUE(sim.apply(DrainNode{MemberId(3)}).applied());

@@ -1,8 +1,8 @@
 // How long sessions and lock delays last, by the clock of one node.
 #include "controller/leases/session_keeper.hpp"
 
+#include "cluster/apply/application_fixture.hpp"
 #include "cluster/apply/state_fixture.hpp"
-#include "cluster/apply/store_fixture.hpp"
 
 namespace clusterkit {
 namespace {
@@ -158,7 +158,7 @@ TEST_F(SessionTime, ASnapshotEndsTheDelayOfALockThatWasAcquiredSince) {
   }
 }
 
-using SessionTimeAfterARestore = StoreFixture;
+using SessionTimeAfterARestore = ApplicationFixture;
 
 TEST_F(SessionTimeAfterARestore, EachLeaderWaitsUntilTheClusterKnowsThatItIsOver) {
   found(0x11);

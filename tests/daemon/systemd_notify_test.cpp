@@ -67,8 +67,8 @@ TEST_F(ServiceManagerTest, WithoutOneNothingIsSaid) {
 }
 
 TEST_F(ServiceManagerTest, ASocketThatIsNotThereIsLogged) {
-  const test::TempDir folder;
-  const std::string file = (folder.path() / "log").string();
+  const test::TempDir directory;
+  const std::string file = (directory.path() / "log").string();
   LineLog log({.file = file});
   setenv("NOTIFY_SOCKET", "/nowhere/notify", 1);
   SystemdNotifier(log).ready();

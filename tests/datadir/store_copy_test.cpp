@@ -15,11 +15,12 @@ using testing::UnorderedElementsAre;
 
 class CopiedStore : public testing::Test {
  protected:
-  std::unique_ptr<BlockingStore> open(const std::string& id, const test::TempDir& folder) {
+  std::unique_ptr<BlockingStore> open(const std::string& id, const test::TempDir& directory) {
     PluginSearch search;
     search.builtinFolder = CLUSTERKIT_PLUGINS;
     const ck_component& store = libraries_.component(PluginCatalog::scan(search), "store", id);
-    const CheckedOptions options({"store", "", "", {}}, optionRows(store), {"/", folder.path().string(), {}});
+    const CheckedOptions options({"store", "", "", {}}, optionRows(store),
+                                 {"/", directory.path().string(), {}});
     return std::make_unique<BlockingStore>(store, options, log_);
   }
   static void put(BlockingStore& store, const char* name, ck_span value) {

@@ -7,10 +7,10 @@
 namespace clusterkit::diagnosis {
 namespace {
 
-ClusterAnswer twoOwners() {
-  ClusterAnswer cluster;
+ClusterResponse twoOwners() {
+  ClusterResponse cluster;
   for (const char* id : {"n1", "n2"}) {
-    NodeAnswer& node = cluster.nodes.emplace_back();
+    NodeResponse& node = cluster.nodes.emplace_back();
     node.id = id;
     node.status = "active";
     node.weight = 1;
@@ -19,19 +19,12 @@ ClusterAnswer twoOwners() {
   return cluster;
 }
 
-TEST(ApplicationCheck, SuggestsFollowingOnlyForACriticalServiceOfAPrimary) {
-  ClusterAnswer cluster = twoOwners();
-  cluster.criticalAt["kv"] = {"n2"};
-  cluster.primaries = {"n1"};
-  EXPECT_FALSE(applicationOf(cluster));
-  cluster.primaries.insert("n2");
-  const Subject subject = applicationOf(cluster).value_or(Subject());
-  EXPECT_THAT(subject.summary, testing::HasSubstr("settings follow=kv"));
-  EXPECT_THAT(subject.findings, testing::IsEmpty());
+TEST(ApplicationCheck, SaysNothingWithoutAFollowedServiceOrHooks) {
+  EXPECT_FALSE(applicationOf(twoOwners()));
 }
 
 TEST(ApplicationCheck, FailsForADeregisteredServiceAndMentionsOneThatNeverExisted) {
-  ClusterAnswer cluster = twoOwners();
+  ClusterResponse cluster = twoOwners();
   cluster.followed = "kv";
   cluster.nodes[0].application = "failed";
   const Subject subject = applicationOf(cluster).value_or(Subject());
@@ -40,7 +33,7 @@ TEST(ApplicationCheck, FailsForADeregisteredServiceAndMentionsOneThatNeverExiste
 }
 
 TEST(ApplicationCheck, NamesANodeWithoutTheHookAndAServerThatNeverAnnouncedAStart) {
-  ClusterAnswer cluster = twoOwners();
+  ClusterResponse cluster = twoOwners();
   cluster.followed = cluster.nodes[1].announcedService = "kv";
   cluster.registeredAt = {"n1", "n2"};
   cluster.nodes[0].copyHook.emplace().state = "running";
@@ -58,12 +51,12 @@ class ShardedCheck : public testing::Test {
     cluster_.leader = "n1";
     cluster_.level = 4;
     cluster_.followed = "kv";
-    cluster_.safe = cluster_.hasHookStores = true;
+    cluster_.safe = cluster_.hasHookApplications = true;
     cluster_.registeredAt = {"n1", "n2"};
     cluster_.owners = cluster_.inSync = {cluster_.registeredAt};
     cluster_.partitions = 8;
     cluster_.replicationFactor = 2;
-    for (NodeAnswer& node : cluster_.nodes) {
+    for (NodeResponse& node : cluster_.nodes) {
       node.announcedService = "kv";
       node.copyHook = SinkAnswer{"shards", "running", ""};
     }
@@ -82,7 +75,7 @@ class ShardedCheck : public testing::Test {
     for (std::size_t i = 0; i < lines.size(); ++i) EXPECT_THAT(lines[i], testing::ContainsRegex(patterns[i]));
   }
 
-  ClusterAnswer cluster_ = twoOwners();
+  ClusterResponse cluster_ = twoOwners();
 };
 
 TEST_F(ShardedCheck, NamesABrokenHookBeforeItsConsequenceEvenWhenItsErrorIsHidden) {
@@ -126,22 +119,22 @@ TEST_F(ShardedCheck, NamesCopiesThatStartOverBeforeTheFailureThatTheyCause) {
 
 TEST_F(ShardedCheck, SuggestsNoPromotionWhileAHookIsMissing) {
   cluster_.offline = cluster_.withoutWhole = 8;
-  cluster_.storeProblems = {"promote"};
+  cluster_.applicationProblems = {"promote"};
   expectLines(&Subject::findings, {"promote"});
   cluster_.nodes[1].copyHook.reset();
   expectLines(&Subject::findings, {"no copy hook on n2", "without an in-sync owner"});
 }
 
 TEST_F(ShardedCheck, NamesSafeHandoffWhenNothingCopies) {
-  for (NodeAnswer& node : cluster_.nodes) node.copyHook.reset();
-  cluster_.hasHookStores = false;
+  for (NodeResponse& node : cluster_.nodes) node.copyHook.reset();
+  cluster_.hasHookApplications = false;
   expectLines(&Subject::warnings, {"no copy hook or ShardedStore"});
   cluster_.replicationFactor = 1;
   expectLines(&Subject::findings, {"no copy hook or ShardedStore"});
   cluster_.replicationFactor = 2;
   emptySecondServer();
   expectLines(&Subject::findings, {"no copy hook or ShardedStore", "because a copy hook"});
-  cluster_.hasStores = cluster_.hasOwnStores = true;
+  cluster_.hasApplications = cluster_.hasOwnApplications = true;
   expectLines(&Subject::findings, {"being copied"});
 }
 
@@ -155,6 +148,17 @@ TEST_F(ShardedCheck, WarnsOfKeptPartitionsAndOfUnknownDataWithoutAnAnnouncedStar
   cluster_.nodes[1].status = "left";
   expectLines(&Subject::warnings, {"undrain n2, clusterkit adopt", "never run", "adopt"});
   expectLines(&Subject::findings, {});
+}
+
+TEST_F(ShardedCheck, AdvisesAdoptionForDataThatWasLeftBehindButNotForOutdatedCopies) {
+  for (NodeResponse& node : cluster_.nodes) node.unknownData = true;
+  secondHook().kept = 3;
+  expectLines(&Subject::warnings, {});
+  const std::string summary = applicationOf(cluster_).value_or(Subject()).summary;
+  EXPECT_THAT(summary, testing::HasSubstr("n2 keeps outdated copies of 3 partitions"));
+  EXPECT_THAT(summary, testing::Not(testing::HasSubstr("adopt")));
+  cluster_.leftBehind["n2"] = {"partition-5"};
+  expectLines(&Subject::warnings, {"^partition-5 .* of n2: clusterkit adopt"});
 }
 
 }  // namespace

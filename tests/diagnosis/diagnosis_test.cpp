@@ -25,14 +25,14 @@ class Diagnosis : public testing::Test {
     cluster_.commitIndex = 5000;
     cluster_.voters = {"n1", "n2", "n3"};
     for (const char* id : {"n1", "n2", "n3"}) {
-      NodeAnswer node;
+      NodeResponse node;
       node.id = id;
       node.address = std::string(id) + ":8080";
       node.status = "active";
       node.appliedIndex = 5000;
-      node.disk = DiskAnswer{40 * kGiB, 50 * kGiB, false};
+      node.disk = DiskResponse{40 * kGiB, 50 * kGiB, false};
       node.clock = 3ms;
-      node.answerTime = 2ms;
+      node.responseTime = 2ms;
       cluster_.nodes.push_back(std::move(node));
     }
     cluster_.partitions = 64;
@@ -41,7 +41,7 @@ class Diagnosis : public testing::Test {
     cluster_.level = cluster_.newestLevel = 1;
   }
 
-  NodeAnswer& node(int number) { return cluster_.nodes[static_cast<std::size_t>(number - 1)]; }
+  NodeResponse& node(int number) { return cluster_.nodes[static_cast<std::size_t>(number - 1)]; }
   Subject of(const std::string& name) const {
     const std::vector<Subject> all = diagnose(cluster_);
     return *std::find_if(all.begin(), all.end(), [&name](const Subject& s) { return s.name == name; });
@@ -53,7 +53,7 @@ class Diagnosis : public testing::Test {
     node(number).clock = {};
   }
 
-  ClusterAnswer cluster_;
+  ClusterResponse cluster_;
 };
 
 TEST_F(Diagnosis, AWholeClusterHasOneLineASubjectAndNothingToDo) {
@@ -76,7 +76,7 @@ TEST_F(Diagnosis, AWholeClusterHasOneLineASubjectAndNothingToDo) {
 
 TEST_F(Diagnosis, NamesPartitionsInOneZoneWhenAnotherCouldTakeCopies) {
   const std::map<std::string, std::string> zones{{"n1", "a"}, {"n2", "a"}, {"n3", "b"}};
-  for (NodeAnswer& one : cluster_.nodes) one.zone = zones.at(one.id);
+  for (NodeResponse& one : cluster_.nodes) one.zone = zones.at(one.id);
   noteZoneRisk(cluster_, zones, "partition-0", {"n1", "n3"});
   noteZoneRisk(cluster_, zones, "partition-1", {"n1", "n2"});
   EXPECT_THAT(of("partitions").findings,
@@ -86,7 +86,7 @@ TEST_F(Diagnosis, NamesPartitionsInOneZoneWhenAnotherCouldTakeCopies) {
 }
 
 TEST_F(Diagnosis, WarnsOfTooFewPartitionsWithoutFailing) {
-  const NodeAnswer another = node(1);
+  const NodeResponse another = node(1);
   cluster_.nodes.resize(6, another);
   EXPECT_EQ(of("partitions").summary, "64 with 3 copies each");
   cluster_.nodes.push_back(another);
@@ -170,7 +170,7 @@ TEST_F(Diagnosis, DisksWithLittleRoomAreNamed) {
   node(3).disk->full = true;
   EXPECT_THAT(of("disks").findings, ElementsAre(HasSubstr("n2 has 512 MiB of 50 GiB free: free up space"),
                                                 HasSubstr("the disk of n3 is full, and writes wait")));
-  node(3).disk = node(2).disk = DiskAnswer{kGiB / 2, kGiB, false};
+  node(3).disk = node(2).disk = DiskResponse{kGiB / 2, kGiB, false};
   EXPECT_THAT(of("disks").findings, IsEmpty()) << "a small disk, half empty";
 }
 
@@ -193,15 +193,15 @@ TEST_F(Diagnosis, NamesASlowDiskAlthoughItsNodeServes) {
 
 TEST_F(Diagnosis, DoesNotCallAFullDiskSlow) {
   node(2).serving.diskDelay = 1500ms;
-  node(2).disk = DiskAnswer{.free = 0, .size = 1000, .full = true};
+  node(2).disk = DiskResponse{.free = 0, .size = 1000, .full = true};
   EXPECT_THAT(of("disks").findings, ElementsAre(HasSubstr("is full")));
 }
 
-TEST_F(Diagnosis, AClockThatIsWrongIsNamedAndASlowAnswerIsNone) {
+TEST_F(Diagnosis, AClockThatIsWrongIsNamedAndASlowResponseIsNone) {
   node(2).clock = 5000ms;
   EXPECT_THAT(of("clocks").findings,
               ElementsAre(HasSubstr("the clock of n2 is 4997 ms ahead of the others")));
-  node(2).answerTime = 4900ms;
+  node(2).responseTime = 4900ms;
   EXPECT_THAT(of("clocks").findings, IsEmpty());
 }
 
@@ -213,6 +213,14 @@ TEST_F(Diagnosis, SinksThatDoNotGetOnAreNamedWithTheirError) {
               ElementsAre(HasSubstr("sink mail of n1 is stuck (status 500)"),
                           HasSubstr("sink audit of n2 is paused: run clusterkit sink resume audit"),
                           HasSubstr("sink mail of n2 is 4000 events behind")));
+}
+
+TEST_F(Diagnosis, WarnsOfASinkThatHasOnlyFailed) {
+  node(1).sinks = {{"new", "running", "exit code 1"}, {"idle", "running", ""}, {"old", "running", "busy"}};
+  node(1).sinks[0].hasDelivered = node(1).sinks[1].hasDelivered = false;
+  EXPECT_EQ(of("sinks").summary, "2 of 3 healthy");
+  EXPECT_THAT(of("sinks").warnings, ElementsAre("sink new of n1 has only failed so far (exit code 1)"));
+  EXPECT_THAT(of("sinks").findings, IsEmpty());
 }
 
 TEST_F(Diagnosis, NamesSinksThatHaveLostEventsOrThatNobodyRuns) {
@@ -257,10 +265,10 @@ TEST_F(Diagnosis, AnUpgradeIsToBeFinished) {
 }
 
 TEST_F(Diagnosis, NamesTheStoreOfAnApplicationThatHasFailed) {
-  cluster_.storeProblems = {"the store of node n2 is dead or stands still: start it again"};
+  cluster_.applicationProblems = {"the store of node n2 is dead or stands still: start it again"};
   cluster_.withFewCopies = 64;
   EXPECT_THAT(of("partitions").findings,
-              ElementsAre(cluster_.storeProblems[0], HasSubstr("see clusterkit stores")));
+              ElementsAre(cluster_.applicationProblems[0], HasSubstr("see clusterkit stores")));
 }
 
 TEST_F(Diagnosis, StatesThatDifferAtOneIndexAreAFinding) {
@@ -279,11 +287,11 @@ class DiagnosisOnAnEngine : public Diagnosis {
  protected:
   DiagnosisOnAnEngine() {
     cluster_.voters.clear();
-    cluster_.engine = EngineAnswer{"etcd", true, true, "", "", 2, kGiB, 2 * kGiB};
-    for (NodeAnswer& one : cluster_.nodes) one.engine = cluster_.engine;
+    cluster_.engine = EngineResponse{"etcd", true, true, "", "", 2, kGiB, 2 * kGiB};
+    for (NodeResponse& one : cluster_.nodes) one.engine = cluster_.engine;
   }
   void meet(int number, const std::string& problem, const std::string& message, bool up) {
-    node(number).engine = EngineAnswer{"etcd", true, up, problem, message};
+    node(number).engine = EngineResponse{"etcd", true, up, problem, message};
     if (up) node(number).warnings = {message};
   }
   std::string screen() const {

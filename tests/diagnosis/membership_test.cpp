@@ -10,13 +10,13 @@ namespace {
 using testing::HasSubstr;
 
 // Has one node for each letter, which names its zone. The first three vote, and own all partitions.
-ClusterAnswer clusterInZones(const std::string& zones) {
-  ClusterAnswer cluster;
+ClusterResponse clusterInZones(const std::string& zones) {
+  ClusterResponse cluster;
   cluster.leader = "n1";
   cluster.voters = {"n1", "n2", "n3"};
   cluster.owners = {{"n1", "n2", "n3"}};
   for (const char zone : zones) {
-    NodeAnswer& node = cluster.nodes.emplace_back();
+    NodeResponse& node = cluster.nodes.emplace_back();
     node.id = "n" + std::to_string(cluster.nodes.size());
     node.status = "active";
     node.zone = zone;
@@ -25,7 +25,7 @@ ClusterAnswer clusterInZones(const std::string& zones) {
 }
 
 TEST(DownNodeAdvice, NamesRemoveOnlyForANodeWithoutCopiesOrAVote) {
-  ClusterAnswer cluster = clusterInZones("aaaa");
+  ClusterResponse cluster = clusterInZones("aaaa");
   cluster.nodes[2].status = cluster.nodes[3].status = "down";
   EXPECT_THAT(downNodeFindings(cluster),
               testing::ElementsAre(HasSubstr("aside"), HasSubstr("clusterkit remove n4")));
@@ -33,7 +33,7 @@ TEST(DownNodeAdvice, NamesRemoveOnlyForANodeWithoutCopiesOrAVote) {
 
 TEST(DownNodeAdvice, KeepsTheDataWhenItMayBeTheLastCopy) {
   for (const bool hasLeader : {false, true}) {
-    ClusterAnswer cluster = clusterInZones("aaaa");
+    ClusterResponse cluster = clusterInZones("aaaa");
     cluster.nodes[2].status = cluster.nodes[3].status = "down";
     cluster.leader = hasLeader ? "n1" : "";
     cluster.offline = hasLeader ? 1 : 0;
@@ -43,7 +43,7 @@ TEST(DownNodeAdvice, KeepsTheDataWhenItMayBeTheLastCopy) {
 }
 
 TEST(LeaderAdvice, NamesTheSeedsFirstForANodeThatHasNotJoined) {
-  ClusterAnswer cluster;
+  ClusterResponse cluster;
   cluster.nodes.emplace_back().id = "n1";
   EXPECT_THAT(diagnose(cluster).at(1).findings,
               testing::ElementsAre(HasSubstr("refused: if this node is new, check that cluster.seeds")));
@@ -57,7 +57,7 @@ TEST(StandingRisks, WarnWhenOneOfSeveralZonesHasMostVoters) {
 }
 
 TEST(StandingRisks, DoNotFailTheCheck) {
-  ClusterAnswer cluster = clusterInZones("aba");
+  ClusterResponse cluster = clusterInZones("aba");
   cluster.nodes[1].staleSeeds = true;
   const std::vector<Subject> subjects = diagnose(cluster);
   EXPECT_THAT(subjects.at(0).warnings, testing::ElementsAre(HasSubstr("no seed of n2")));

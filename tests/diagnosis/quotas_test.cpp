@@ -7,7 +7,7 @@ namespace clusterkit::diagnosis {
 namespace {
 
 TEST(QuotaDiagnosis, NamesEachThatIsAlmostUsedUpAndWhatRaisesIt) {
-  ClusterAnswer cluster;
+  ClusterResponse cluster;
   cluster.quotas = {{"values", "value_quota", 800, 1000}};
   EXPECT_NE(diagnose(cluster).back().name, "quotas");
   cluster.quotas.push_back({"services", "service_quota", 3 << 20, 1 << 20});

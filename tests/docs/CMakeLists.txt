@@ -67,3 +67,6 @@ endforeach()
 # The commands of README.md and docs/.
 add_test(NAME docs_pages COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_pages ${CMAKE_BINARY_DIR}/bin)
 set_tests_properties(docs_pages PROPERTIES LABELS e2e TIMEOUT 480 SKIP_RETURN_CODE 77)
+
+add_test(NAME docs_cluster COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_cluster ${CMAKE_BINARY_DIR})
+set_tests_properties(docs_cluster PROPERTIES LABELS e2e TIMEOUT 240)

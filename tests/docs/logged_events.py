@@ -146,9 +146,9 @@ class Source:
         return name_in(items(item, 0)[0] if item[0] == "{" else item)
 
 
-def calls_below(*folders: Path) -> list[Call]:
+def calls_below(*directories: Path) -> list[Call]:
     calls: list[Call] = []
-    for path in sorted(path for folder in folders for path in folder.rglob("*.[ch]pp")):
+    for path in sorted(path for directory in directories for path in directory.rglob("*.[ch]pp")):
         try:
             calls += Source(path.read_text(encoding="utf-8")).calls()
         except Unreadable as error:

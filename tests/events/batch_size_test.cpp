@@ -16,9 +16,9 @@ class BatchSizes : public HookSinkTest {
     start();
     for (int step = 0; step < 20'000 && sink_->status().delivered < last; ++step, scheduler_.runFor(50ms)) {
       if (port_->open.empty()) continue;
-      const SinkAnswer answer = receiver(port_->batches.back());
-      ++(answer.status == Status::Ok ? accepted_ : refused_);
-      port_->answer(answer);
+      const SinkAnswer response = receiver(port_->batches.back());
+      ++(response.status == Status::Ok ? accepted_ : refused_);
+      port_->answer(response);
     }
     EXPECT_EQ(sink_->status().delivered, last);
   }
@@ -38,39 +38,34 @@ TEST_F(BatchSizes, StayFullUnderARateLimit) {
   }
 }
 
-TEST_F(BatchSizes, TimeOutOnlyOnceAtASlowReceiver) {
-  deliverAll(600, [&](std::size_t size) -> SinkAnswer {
+TEST_F(BatchSizes, TimeOutEverMoreRarelyAtASlowReceiver) {
+  std::vector<int> timeoutsAfter;
+  deliverAll(900, [&](std::size_t size) -> SinkAnswer {
     const Duration needed = 2s * static_cast<int>(size);
     scheduler_.runFor(std::min(needed, rules_.timeout));
+    if (needed >= rules_.timeout) timeoutsAfter.push_back(accepted_);
     return {needed < rules_.timeout ? Status::Ok : Status::Retry, {}, {}};
   });
-  EXPECT_EQ(refused_, 1);
-  EXPECT_LE(accepted_, 60);
+  EXPECT_THAT(timeoutsAfter, testing::ElementsAre(0, 4, 15, 82));
 }
 
-TEST_F(BatchSizes, StayBelowASizeThatHasFailed) {
-  for (const Status failure : {Status::Timeout, Status::Invalid}) {
-    deliverAll(600, [&](std::size_t size) { return SinkAnswer{size > 20 ? failure : Status::Ok, {}, {}}; });
-    EXPECT_EQ(refused_, 2);
-  }
+TEST_F(BatchSizes, StayBelowASizeThatWasRejected) {
+  deliverAll(600, [&](std::size_t size) {
+    return SinkAnswer{size > 20 ? Status::Invalid : Status::Ok, {}, {}};
+  });
+  EXPECT_EQ(refused_, 2);
 }
 
-TEST_F(BatchSizes, RecoverFromATimeoutThatHadAnotherCause) {
-  BatchSize size(30s);
-  size.learn(2, {Status::Timeout, {}, {}}, 30s);
-  for (std::size_t i = 0; i < BatchSize::kSuccessesPerLimit + 10; ++i) size.learn(size.get(), {}, 1ms);
-  EXPECT_EQ(size.get(), CK_SINK_MAX_BATCH);
-}
-
-TEST(BatchSize, DropsItsLimitOnlyWhenASingleEventTimesOutRepeatedly) {
-  BatchSize size(30s);
-  const auto sizeAfter = [&size](std::initializer_list<std::size_t> timedOut) {
+TEST(BatchSize, GrowsAgainAtOnceUnlessBatchesKeepTimingOut) {
+  const auto sizeAfter = [](std::initializer_list<std::size_t> timedOut) {
+    BatchSize size(30s);
     for (const std::size_t events : timedOut) size.learn(events, {Status::Timeout, {}, {}}, 30s);
-    for (int i = 0; i < 6; ++i) size.learn(size.get(), {}, 1ms);
+    for (int i = 0; i < 6; ++i) size.learn(size.get(), {}, 29s);
     return size.get();
   };
-  EXPECT_EQ(sizeAfter({3, 1, 1}), 64U);
-  EXPECT_EQ(sizeAfter({20, 1}), 10U);
+  EXPECT_EQ(sizeAfter({2}), 64U);
+  EXPECT_EQ(sizeAfter({40, 20}), 10U);
+  EXPECT_EQ(sizeAfter({40, 20, 1}), 64U);
 }
 
 TEST_F(BatchSizes, GiveUpOnlyTheEventThatIsAlwaysRetried) {

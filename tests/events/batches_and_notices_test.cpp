@@ -14,7 +14,7 @@ class SinkBatches : public HookSinkTest {
     for (int i = 0; i < events; ++i) history_.value(std::string(keyBytes, 'k'));
     start();
   }
-  void answerAll() {
+  void respondToAll() {
     while (!port_->open.empty()) port_->answer();
   }
   bool skip() {
@@ -38,7 +38,7 @@ TEST_F(SinkBatches, CostOneSaveEachAndWaitForIt) {
 
 TEST_F(SinkBatches, AreLimitedInBytes) {
   startWith(3, 400'000);
-  answerAll();
+  respondToAll();
   EXPECT_THAT(port_->batches, ElementsAre(2, 1));
 }
 
@@ -48,7 +48,7 @@ TEST_F(SinkBatches, ContinueAfterTheEventsThatAreDone) {
   EXPECT_EQ(sink_->status().delivered, EventSeq(3));
   EXPECT_THAT(port_->open, testing::IsEmpty());
   scheduler_.runFor(5s);
-  answerAll();
+  respondToAll();
   EXPECT_THAT(port_->batches, ElementsAre(8, 7));
 }
 
@@ -65,9 +65,9 @@ TEST_F(SinkBatches, GiveUpOnlyTheEventThatTheReceiverRejects) {
 
 TEST_F(SinkBatches, DoNotIncludeReplayedEvents) {
   startWith(3);
-  answerAll();
+  respondToAll();
   sink_->replay(EventSeq(1), [](const Result<SinkStatus>&) {});
-  answerAll();
+  respondToAll();
   EXPECT_THAT(port_->seen, ElementsAre(1, 2, 3, 2, 3));
   EXPECT_THAT(port_->batches, ElementsAre(3));
 }
@@ -87,7 +87,7 @@ TEST_F(SinkSkip, EndsThePauseThatAFailedBatchAskedFor) {
   startWith(3);
   port_->answer({Status::Retry, "busy", 1h});
   EXPECT_TRUE(skip());
-  answerAll();
+  respondToAll();
   EXPECT_EQ(sink_->status().deliveredTotal, 2U);
 }
 
@@ -115,7 +115,7 @@ TEST_F(SinkNotices, ReportALostQuorumInOrderAlsoInStandbyButNoElection) {
   setLeader(false, 4s, false);
   port_->answer({Status::Retry, "busy", {}});
   setLeader(true, 2s, false);
-  answerAll();
+  respondToAll();
   EXPECT_THAT(port_->notices, ElementsAre("quorum_lost", "quorum_lost", "quorum_regained"));
 }
 
@@ -139,7 +139,7 @@ TEST_F(SinkNotices, SurviveAReload) {
   start();
   sink_->continueFrom(*old);
   setLeader(true, 1s);
-  answerAll();
+  respondToAll();
   EXPECT_THAT(port_->notices, ElementsAre("quorum_lost", "quorum_regained"));
 }
 

@@ -47,6 +47,34 @@ TEST_F(HookSinkTest, ReportsProgressOnPartitionEventsUnlessPaused) {
   EXPECT_FALSE(sink_->progress());
 }
 
+TEST_F(HookSinkTest, CopiesNothingFromTheThirdFailureUntilTheNextSuccess) {
+  history_.partition(0);
+  initial_ = SinkCursor{};
+  start();
+  for (int failures = 0; failures < 3; ++failures) {
+    EXPECT_FALSE(sink_->progress().value().copiesNothing);
+    port_->answer({Status::Retry, "not now", {}});
+    scheduler_.runFor(std::chrono::seconds(5));
+  }
+  EXPECT_TRUE(sink_->progress().value().copiesNothing);
+  port_->answer();
+  EXPECT_FALSE(sink_->progress().value().copiesNothing);
+}
+
+TEST_F(HookSinkTest, CopiesNothingUnlessItHandlesThePartitionChangesOfItsNode) {
+  history_.partition(0);
+  initial_ = SinkCursor{};
+  std::vector<SinkRules> unrelated(3, rules_);
+  unrelated[0].delivery.types = {"partition_released"};
+  unrelated[1].ignoresPartitionChanges = true;
+  unrelated[2].scope = SinkScope::Leader;
+  for (const SinkRules& rules : unrelated) {
+    rules_ = rules;
+    start();
+    EXPECT_TRUE(sink_->progress().value().copiesNothing);
+  }
+}
+
 TEST_F(HookSinkTest, ReportsNoProgressInStandbyEvenAfterAStop) {
   history_.partition(0);
   initial_ = SinkCursor{};

@@ -59,7 +59,10 @@ class FakePort final : public SinkPort {
 
 class FakeCursors final : public CursorStore {
  public:
-  void load(Loaded loaded) override { loaded(stored); }
+  void load(Loaded loaded) override {
+    if (!slowLoad) return loaded(stored);
+    loading = std::move(loaded);
+  }
   void save(const SinkCursor& cursor, CursorChange change, const std::string& by, CallHandler done) override {
     ++saves;
     savedBy = by;
@@ -81,7 +84,8 @@ class FakeCursors final : public CursorStore {
   std::optional<SinkCursor> stored, foreign;
   SinkCursor wanted;
   CallHandler waiting;
-  bool prompt = true;
+  Loaded loading;
+  bool prompt = true, slowLoad = false;
   int saves = 0;
   std::string savedBy;
   std::vector<CursorChange> changes;
@@ -130,6 +134,7 @@ class HookSinkTest : public ::testing::Test {
     cursors_ = cursors.get();
     cursors_->stored = initial_;
     cursors_->prompt = prompt_;
+    cursors_->slowLoad = slowLoad_;
     sink_ = std::make_unique<HookSink>(
         rules_,
         HookSink::Parts{
@@ -164,7 +169,7 @@ class HookSinkTest : public ::testing::Test {
   std::unique_ptr<LetterFiles> letters_;
   SinkRules rules_;
   std::optional<SinkCursor> initial_;
-  bool prompt_ = true;
+  bool prompt_ = true, slowLoad_ = false;
   bool knowsLeader_ = true;
   std::size_t batch_ = 1;
   std::shared_ptr<SinkBacklog> backlog_;

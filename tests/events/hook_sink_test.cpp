@@ -34,6 +34,17 @@ TEST_F(HookSinkTest, ANewSinkGetsNothingUntilItsFirstCursorIsSafe) {
   EXPECT_THAT(port_->seen, ElementsAre(1));
 }
 
+TEST_F(HookSinkTest, ASinkThatAReloadAddsMissesNothingWhileItsCursorIsRead) {
+  history_.value("before");
+  rules_.start = SinkStart::Next;
+  slowLoad_ = true;
+  start();
+  history_.value("after the reload");
+  tell();
+  cursors_->loading(cursors_->stored);
+  EXPECT_THAT(port_->seen, ElementsAre(2));
+}
+
 TEST_F(HookSinkTest, ANewSinkMayBeginWithTheOldestEvent) {
   history_.value("before");
   rules_.start = SinkStart::Oldest;

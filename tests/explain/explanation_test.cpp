@@ -136,7 +136,7 @@ TEST(Explain, AnnouncesTheRebalanceThatADrainOrASettingBeginsAfterACancellation)
   }
 }
 
-TEST(Explain, NamesTheStoreThatASafePartitionWaitsFor) {
+TEST(Explain, NamesTheApplicationThatASafePartitionWaitsFor) {
   ClusterSim sim(newestOptions(HandoffMode::Safe), 3);
   EXPECT_THAT(why(sim, sim.state().handoffs.first()->value.partition),
               HasSubstr("takes over only when its application store reports a complete copy"));

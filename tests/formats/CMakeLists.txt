@@ -6,7 +6,7 @@ clusterkit_test(formats_test LABEL unit SOURCES backup_test.cpp formats_test.cpp
 target_compile_definitions(formats_test PRIVATE CLUSTERKIT_FORMATS_DIR="${CMAKE_CURRENT_SOURCE_DIR}")
 
 # Writes these files for the present version; the README says when.
-add_executable(write_formats write_formats.cpp data_folder.cpp)
+add_executable(write_formats write_formats.cpp data_directory.cpp)
 target_link_libraries(write_formats PRIVATE clusterkit_formats clusterkit_e2e_support clusterkit_warnings)
 set_target_properties(write_formats PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 add_dependencies(write_formats clusterkitd plugins)
@@ -22,3 +22,6 @@ foreach(variant ${variants})
   add_test(NAME old_data_${variant} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/plugin_data_test.py ${CMAKE_BINARY_DIR} ${variant})
   set_tests_properties(old_data_${variant} PROPERTIES LABELS e2e TIMEOUT 480)
 endforeach()
+
+add_test(NAME refusal_texts COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/refusal_texts_test.py)
+set_tests_properties(refusal_texts PROPERTIES LABELS unit TIMEOUT 120)

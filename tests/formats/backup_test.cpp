@@ -11,6 +11,9 @@
 #include "cluster/codec/event_tables.hpp"
 #include "cluster/codec/snapshot.hpp"
 #include "cluster/codec/snapshot_format.hpp"
+#include "cluster/codec/upgrade.hpp"
+#include "cluster/settings/cluster_options.hpp"
+#include "cluster/settings/policy_options.hpp"
 #include "formats/every_field.hpp"
 #include "formats/record_list.hpp"
 
@@ -85,6 +88,17 @@ class Backups : public testing::Test {
     EXPECT_EQ(level, kBackupLevel);
   }
 
+  // Returns the last state of the history that uses no newer collection or setting.
+  ClusterState lastStateThatFits() const {
+    ClusterState last;
+    StateBuilder builder{ClusterState()};
+    for (const HistoryEntry& entry : history_.entries()) {
+      builder.apply(entry.index, entry.term, std::get<Command>(decodeCommand(entry.command)));
+      if (fitsOlderReader(builder.state())) last = builder.state();
+    }
+    return last;
+  }
+
   std::map<std::string, std::uint64_t> highestField_;
   const History history_ = everyCommand();
 };
@@ -93,6 +107,15 @@ TEST_F(Backups, AreReadableAtLevel4AfterEveryCommand) {
   StateBuilder builder{ClusterState()};
   for (const HistoryEntry& entry : history_.entries()) {
     builder.apply(entry.index, entry.term, std::get<Command>(decodeCommand(entry.command)));
+    // Only a command of a later level may bring a newer collection or setting into use.
+    if (!fitsOlderReader(builder.state())) {
+      const Command command = std::get<Command>(decodeCommand(entry.command));
+      ClusterState released = builder.state();
+      released.level = 5;
+      EXPECT_TRUE(notYet(released, command.body));
+      EXPECT_FALSE(std::holds_alternative<RaiseLevel>(command.body));
+      break;
+    }
     if (builder.state().level >= kBackupLevel) expectReadableAtBothLevels(builder.state());
   }
 }
@@ -112,16 +135,25 @@ TEST_F(Backups, AreReadableAtLevel4AfterRandomCommands) {
 }
 
 TEST_F(Backups, AreReadableAtLevel4WithNewerFieldsInRecordsAndEvents) {
-  ClusterState state = history_.state();
+  ClusterState state = lastStateThatFits();
   state.level = kNewestLevel;
   const HashSeed seed = state.facts->seed;
   const auto node = std::make_shared<NodeRecord>(*state.nodes.first()->value);
   node->serverData = ServerData::Unknown;
   put(state.nodes, seed, node);
+  const auto moved =
+      std::make_shared<const ServiceRecord>(ServiceRecord{.node = node->spec.id,
+                                                          .spec = {"moved", "moved", "pod", 80, {}, {}},
+                                                          .clusterWide = true,
+                                                          .formerNodes = {"gone"}});
+  put(state.services, seed, moved);
+  put(state.parkedServices, seed, ParkedService{moved});
   DepartedNode departed;
   departed.id = "gone";
   departed.automatic = true;
   put(state.departed, seed, departed);
+  const Outcome refusal{OutcomeCode::NotFound, state.appliedIndex, 0, "any wording"};
+  put(state.idempotency, seed, "unhashed", {1, state.nextIdempotencySequence++, refusal, true});
   GatheringRecord gathering{};
   gathering.deferred = gathering.kept = {state.partitions->primaryOf(PartitionId(0))};
   put(state.gatherings, seed, gathering);
@@ -135,6 +167,27 @@ TEST_F(Backups, AreReadableAtLevel4WithNewerFieldsInRecordsAndEvents) {
     state.events.append(event.seq, event.body.index(), encodeEvent(event));
   }
   expectReadableAtBothLevels(state);
+}
+
+TEST_F(Backups, ClaimLevel4WithTheDefaultSettings) {
+  ClusterState state;
+  RebalancePolicy policy;
+  for (std::size_t i = 0; i < kPolicyOptions; ++i) setPolicyText(policy, i, policyOptions()[i].fallback);
+  ClusterFacts facts;
+  for (std::size_t i = 0; i < kClusterOptions; ++i) setClusterOption(facts, i, clusterOptions()[i].fallback);
+  state.rebalancePolicy = policy;
+  state.facts = std::make_shared<const ClusterFacts>(facts);
+  EXPECT_TRUE(fitsOlderReader(state));
+  EXPECT_FALSE(fitsOlderReader(state, 3)) << "remove_after needs level 4";
+}
+
+TEST_F(Backups, FitAnOlderReaderOnlyWhileNewerCollectionsAreEmpty) {
+  constexpr int kTombstonesField = 4;
+  ClusterState state;
+  EXPECT_TRUE(fitsOlderReader(state, kBackupLevel, kTombstonesField - 1));
+  put(state.tombstones, state.facts->seed, Tombstone{MemberId(1), LogIndex(1)});
+  EXPECT_FALSE(fitsOlderReader(state, kBackupLevel, kTombstonesField - 1));
+  EXPECT_TRUE(fitsOlderReader(state, kBackupLevel, kTombstonesField));
 }
 
 TEST_F(Backups, OfANewerLevelAreSummarizedOnlyIfComplete) {

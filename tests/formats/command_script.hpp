@@ -8,8 +8,8 @@
 
 namespace clusterkit::formats {
 
-inline MemberId memberOf(std::uint32_t node, std::uint32_t folder = 1) {
-  return fullSpec(node, folder).member;
+inline MemberId memberOf(std::uint32_t node, std::uint32_t directory = 1) {
+  return fullSpec(node, directory).member;
 }
 
 inline NodeId nameOf(std::uint32_t node) { return fullSpec(node).id; }

@@ -20,7 +20,7 @@ class EveryCommand : public CommandScript {
     upgrade();
     lock();
     attachACheck();
-    trackStores();
+    trackApplications();
   }
 
  private:
@@ -250,7 +250,7 @@ class EveryCommand : public CommandScript {
   }
 
   // Everything of feature level 2. Ends with partitions that wait for what stores offer.
-  void trackStores() {
+  void trackApplications() {
     run(ControlRebalance{state().rebalance->plan, ControlRebalance::Action::Cancel});
     run(RemoveNode{memberOf(4, 2), LeaveReason::RemovedByAdmin, RemoveNode::Consent::LoseLastCopies});
     for (const std::uint32_t node : {1u, 2u, 3u}) {
@@ -287,11 +287,11 @@ class EveryCommand : public CommandScript {
 
 }  // namespace
 
-NodeSpec fullSpec(std::uint32_t node, std::uint32_t folder) {
+NodeSpec fullSpec(std::uint32_t node, std::uint32_t directory) {
   const std::string number = std::to_string(node), host = "10.0.0." + number;
   NodeSpec spec;
   spec.id = "node-" + number;
-  spec.member = MemberId(0xa0b0c0d000000000 + folder * 0x10000 + node);
+  spec.member = MemberId(0xa0b0c0d000000000 + directory * 0x10000 + node);
   spec.boot = 1'700'000'000'000 + node;
   spec.name = "S\xc3\xa9rver " + number;
   spec.httpAddress = host + ":8080";

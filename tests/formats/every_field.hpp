@@ -17,7 +17,8 @@ History everyCommand();
 // Returns every kind of event that a state keeps.
 std::vector<ClusterEvent> everyEvent();
 
-// Returns a node with two services, tags and meta entries. `folder` numbers the data directories of one node.
-NodeSpec fullSpec(std::uint32_t node, std::uint32_t folder = 1);
+// Returns a node with two services, tags and meta entries. `directory` numbers the data directories of one
+// node.
+NodeSpec fullSpec(std::uint32_t node, std::uint32_t directory = 1);
 
 }  // namespace clusterkit::formats

@@ -70,7 +70,8 @@ std::vector<std::string> everyNewPeerMessage() {
           full(TransportOffer{"tls", {MemberId(315), 316, "host:1", text, true}, 317, true}),
           full(TransportPeers{"tls", 317, {{MemberId(315), 316, "host:1", text, true}}}),
           full(ForwardedReport{1700000000007, 318, "service:a", 2, text}),
-          full(ForwardedReportAnswer{1700000000007, 318, 3, text})};
+          full(ForwardedReportAnswer{1700000000007, 318, 3, text}),
+          full(ProbeAnswer{306, 1700000000006, time, false, {}, false, {{"audit", {}, false, 0, {}, true}}})};
 }
 
 std::vector<std::string> everyDuty() {

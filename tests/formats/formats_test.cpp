@@ -27,13 +27,13 @@ std::vector<std::string> releasedVersions() {
 
 class Formats : public testing::TestWithParam<std::string> {
  protected:
-  static std::string read(const std::string& file) { return test::readFile(folder() / file); }
+  static std::string read(const std::string& file) { return test::readFile(directory() / file); }
 
   // The names of its histories: of "commands-random-1" it is "random-1".
   static std::vector<std::string> histories() {
     const std::string prefix = "commands-";
     std::vector<std::string> names;
-    for (const auto& entry : fs::directory_iterator(folder())) {
+    for (const auto& entry : fs::directory_iterator(directory())) {
       const std::string file = entry.path().filename().string();
       if (file.starts_with(prefix)) names.push_back(file.substr(prefix.size()));
     }
@@ -41,7 +41,7 @@ class Formats : public testing::TestWithParam<std::string> {
     return names;
   }
 
-  static fs::path folder() { return fs::path(CLUSTERKIT_FORMATS_DIR) / GetParam(); }
+  static fs::path directory() { return fs::path(CLUSTERKIT_FORMATS_DIR) / GetParam(); }
 };
 
 // Says where the bytes part, and does not show all of them.

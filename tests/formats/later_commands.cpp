@@ -18,6 +18,7 @@ class LaterCommands : public CommandScript {
     followAnApplication();
     moveAClusterWideInstance();
     keepTheDataOfServers();
+    verifyAnApplication();
   }
 
  private:
@@ -190,6 +191,20 @@ class LaterCommands : public CommandScript {
     run(StartStore{.member = server, .data = StoredData::Complete, .byHooks = true});
     history_.add(commandOf(ControlRebalance{{}, ControlRebalance::Action::Cancel, true}, "replan"));
     run(SetRebalancePolicy{{.handoff = HandoffMode::Safe, .follow = "pods"}});
+  }
+
+  void verifyAnApplication() {
+    const auto nodes = state().nodes;
+    for (const auto& entry : nodes) {
+      NodeSpec spec = entry.value->spec;
+      spec.version = "0.7.0+level.6";
+      run(UpdateNode{spec});
+    }
+    run(RaiseLevel{6});
+    NodeSpec spec = state().nodes.first()->value->spec;
+    ++spec.boot;
+    run(RejoinNode{spec, now_ - 1s});
+    runThrice(VerifyStore{spec.member, spec.boot});
   }
 
   void splitAndReportInBatches() {

@@ -7,7 +7,7 @@
 #include "cluster/apply/random_commands.hpp"
 #include "cluster/codec/event_codec.hpp"
 #include "cluster/codec/snapshot.hpp"
-#include "formats/data_folder.hpp"
+#include "formats/data_directory.hpp"
 #include "formats/every_field.hpp"
 #include "formats/every_message.hpp"
 #include "formats/record_list.hpp"
@@ -22,9 +22,9 @@ void write(const fs::path& file, const std::string& bytes) {
   if (!(out << bytes).flush()) throw std::runtime_error("cannot write " + file.string());
 }
 
-void writeHistory(const fs::path& folder, const std::string& name, const History& history) {
-  write(folder / ("commands-" + name), writeHistory(history.entries()));
-  write(folder / ("snapshot-" + name), writeSnapshot(history.state()));
+void writeHistory(const fs::path& directory, const std::string& name, const History& history) {
+  write(directory / ("commands-" + name), writeHistory(history.entries()));
+  write(directory / ("snapshot-" + name), writeSnapshot(history.state()));
 }
 
 // Has every kind of record that random commands lead to.
@@ -48,17 +48,17 @@ void writeList(const fs::path& file, const std::vector<std::string>& records) {
   write(file, list);
 }
 
-void writeRecords(const fs::path& folder) {
-  write(folder / "snapshot-empty", writeSnapshot(ClusterState()));
-  writeHistory(folder, "full", everyCommand());
+void writeRecords(const fs::path& directory) {
+  write(directory / "snapshot-empty", writeSnapshot(ClusterState()));
+  writeHistory(directory, "full", everyCommand());
   for (const unsigned seed : {1u, 2u, 3u, 14u})
-    writeHistory(folder, "random-" + std::to_string(seed), randomHistory(seed));
+    writeHistory(directory, "random-" + std::to_string(seed), randomHistory(seed));
   std::vector<std::string> events;
   for (const ClusterEvent& event : everyEvent()) events.push_back(encodeEvent(event));
-  writeList(folder / "events", events);
-  writeList(folder / "peer-messages", everyPeerMessage());
-  writeList(folder / "duties", everyDuty());
-  writeList(folder / "duty-results", everyDutyResult());
+  writeList(directory / "events", events);
+  writeList(directory / "peer-messages", everyPeerMessage());
+  writeList(directory / "duties", everyDuty());
+  writeList(directory / "duty-results", everyDutyResult());
 }
 
 }  // namespace
@@ -70,10 +70,10 @@ int main(int count, char** arguments) {
     return 2;
   }
   try {
-    const std::filesystem::path folder = arguments[1];
-    std::filesystem::create_directories(folder);
-    clusterkit::formats::writeRecords(folder);
-    clusterkit::formats::writeDataFolder(folder);
+    const std::filesystem::path directory = arguments[1];
+    std::filesystem::create_directories(directory);
+    clusterkit::formats::writeRecords(directory);
+    clusterkit::formats::writeDataDirectory(directory);
   } catch (const std::exception& error) {
     std::cerr << "write_formats: " << error.what() << "\n";
     return 1;

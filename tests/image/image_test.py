@@ -40,15 +40,15 @@ class Image(unittest.TestCase):
 
     def make_secrets(self, holders, group, mode):
         """Returns a folder with the folder `secrets`, made by the command in the image."""
-        folder = tempfile.mkdtemp(dir=FOLDER)
+        directory = tempfile.mkdtemp(dir=FOLDER)
         script = f"cd /mnt && clusterkit new certificates secrets {' '.join(holders)}"
         script += " && clusterkit new secret secrets/cluster.secret"
-        self.containers.call("run", "--rm", *HERE, "--user=0", f"--volume={folder}:/mnt", IMAGE, "sh", "-c", script)
-        os.chmod(f"{folder}/secrets", 0o755)
-        for file in pathlib.Path(folder, "secrets").iterdir():
+        self.containers.call("run", "--rm", *HERE, "--user=0", f"--volume={directory}:/mnt", IMAGE, "sh", "-c", script)
+        os.chmod(f"{directory}/secrets", 0o755)
+        for file in pathlib.Path(directory, "secrets").iterdir():
             os.chown(file, 0, group)
             file.chmod(mode)
-        return folder
+        return directory
 
     def close_access(self, name):
         def succeeds(*words):
@@ -104,9 +104,9 @@ class Pods(Image):
         self.template = PodTemplate(secured=True)
         [volume] = self.template.pod["volumes"]
         holders = [f"{name}={self.template.host(name)}" for name in self.names]
-        folder = self.make_secrets(holders, self.template.group, volume["secret"]["defaultMode"])
+        directory = self.make_secrets(holders, self.template.group, volume["secret"]["defaultMode"])
         for number, name in enumerate(self.names, 1):
-            self.start(name, f"127.0.5.{number}", f"{folder}/secrets")
+            self.start(name, f"127.0.5.{number}", f"{directory}/secrets")
         self.expect_ready()
         self.close_access(self.names[0])
         self.expect_ready()

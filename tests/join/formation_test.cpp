@@ -21,13 +21,13 @@ SeedResponse emptyAt(const std::string& address, const std::string& founder = "a
 }
 
 SeedResponse memberAt(const std::string& address) {
-  SeedResponse answer = emptyAt(address);
-  answer.seen->founder.reset();
-  return answer;
+  SeedResponse response = emptyAt(address);
+  response.seen->founder.reset();
+  return response;
 }
 
-std::string waitsFor(const std::string& self, const std::vector<SeedResponse>& answers) {
-  return whyNotBootstrap(answers, nodeAt(self)).value_or("nothing");
+std::string waitsFor(const std::string& self, const std::vector<SeedResponse>& responses) {
+  return whyNotBootstrap(responses, nodeAt(self)).value_or("nothing");
 }
 
 TEST(Founding, IsTheFirstAddressesTaskOnly) {
@@ -66,7 +66,7 @@ TEST(Founding, OfOneSeedIsForTheNodeThatHasThisAddress) {
   EXPECT_THAT(waitsFor("a:1", {name}), HasSubstr("all-nodes:1 is this node itself"));
 }
 
-TEST(Founding, KnowsTheNodeItselfByWhoAnswers) {
+TEST(Founding, KnowsTheNodeItselfByWhoResponds) {
   SeedResponse self = emptyAt("a:1");
   self.seed = "a.example:1";
   EXPECT_EQ(waitsFor("a:1", {self, emptyAt("b.example:1")}), "nothing");

@@ -65,7 +65,7 @@ TEST(MemberProof, SurvivesWhatHttpDoesToHeaders) {
   EXPECT_TRUE(isProved({kNew}, proofsOf({kNew}, sent), join()));
 }
 
-TEST(MemberProof, OfAnAnswerIsForItsQuestionStatusAndBody) {
+TEST(MemberProof, OfAResponseIsForItsRequestStatusAndBody) {
   const std::string question = proofsOf({kNew}, join());
   const std::string proof = proofsOf({kNew}, SignedResponse{question, 200, "yes"});
   EXPECT_TRUE(isProved({kNew, kOld}, proof, SignedResponse{question, 200, "yes"}));

@@ -60,10 +60,10 @@ class Asking : public testing::Test {
  protected:
   // "node-1", or why nobody was seen.
   static std::string look(const http::ClusterSecrets& own, const std::string& address) {
-    const auto answer =
+    const auto response =
         PeerClient({}, own).fetchStatus(address, kAsker, std::make_shared<const http::AbortSwitch>());
-    const auto* nobody = std::get_if<PeerStatusFailure>(&answer);
-    return nobody != nullptr ? nobody->reason : std::get<ScannedPeer>(answer).node;
+    const auto* nobody = std::get_if<PeerStatusFailure>(&response);
+    return nobody != nullptr ? nobody->reason : std::get<ScannedPeer>(response).node;
   }
   static std::variant<JoinAcceptance, JoinRefusal> join(const http::ClusterSecrets& own,
                                                         const AskedNode& asked) {
@@ -112,8 +112,8 @@ TEST_F(Asking, WithTheSecretIsNotTakenInByANodeWithoutIt) {
 TEST_F(Asking, BelievesThatItWasRemovedOnlyWithAProof) {
   AskedNode open({}), closed({kSecret});
   for (AskedNode* node : {&open, &closed}) node->fail({facade::FailureKind::Removed, "removed for good"});
-  const auto kindOf = [](const std::variant<JoinAcceptance, JoinRefusal>& answer) {
-    return std::get<JoinRefusal>(answer).kind;
+  const auto kindOf = [](const std::variant<JoinAcceptance, JoinRefusal>& response) {
+    return std::get<JoinRefusal>(response).kind;
   };
   EXPECT_EQ(kindOf(join({kSecret}, closed)), JoinRefusal::Kind::Removed);
   EXPECT_EQ(kindOf(join({kSecret}, open)), JoinRefusal::Kind::NoAnswer);

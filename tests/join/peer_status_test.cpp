@@ -70,7 +70,7 @@ TEST(Successor, IsALaterGenerationOfTheSameClusterOnly) {
   EXPECT_FALSE(successor({generation(3, 0x11223344, 2)})) << "a sibling supersedes nobody";
 }
 
-TEST(Successor, IsTheLatestInWhateverOrderTheAnswersCome) {
+TEST(Successor, IsTheLatestInWhateverOrderTheResponsesCome) {
   EXPECT_EQ(successor({generation(4), generation(6), ClusterId(), generation(5)}), generation(6));
   EXPECT_EQ(successor({generation(6), generation(4)}), generation(6));
 }

@@ -30,13 +30,13 @@ class SlowNames : public testing::Test {
  protected:
   ~SlowNames() override { release(); }
   void release() {
-    if (!std::exchange(released_, true)) answer_.set_value(lookUp({"192.0.2.1", 0}));
+    if (!std::exchange(released_, true)) response_.set_value(lookUp({"192.0.2.1", 0}));
   }
 
-  std::promise<std::vector<SocketAddress>> answer_;
+  std::promise<std::vector<SocketAddress>> response_;
   bool released_ = false;
   std::shared_ptr<std::atomic<int>> lookups_ = std::make_shared<std::atomic<int>>(0);
-  Resolver resolver_{[answered = answer_.get_future().share(), lookups = lookups_](const Address&) {
+  Resolver resolver_{[answered = response_.get_future().share(), lookups = lookups_](const Address&) {
     ++*lookups;
     return answered.get();
   }};

@@ -105,12 +105,12 @@ def faults_of_headers(response, answer):
             yield f"without the header {name}, which {NAME} requires"
 
 
-def faults_of_content(content, answer):
-    if answer.kind not in content:
-        return [f"as '{answer.kind}', but {NAME} has {', '.join(content) or 'no content'}"]
-    if answer.kind != "application/json":
+def faults_of_content(content, response):
+    if response.kind not in content:
+        return [f"as '{response.kind}', but {NAME} has {', '.join(content) or 'no content'}"]
+    if response.kind != "application/json":
         return []
-    errors = Draft202012Validator(content[answer.kind]["schema"]).iter_errors(json.loads(answer.body))
+    errors = Draft202012Validator(content[response.kind]["schema"]).iter_errors(json.loads(response.body))
     return [line for error in errors for line in lines_of(error)]
 
 

@@ -96,14 +96,14 @@ class RealNodes(unittest.TestCase):
         request["headers"] = key | request.get("headers", {})
 
         def answer_of_the_cluster():
-            answer = ask(ADDRESSES[node], operation.method, target, **request)
-            return answer if answer.status < 500 else None
+            response = ask(ADDRESSES[node], operation.method, target, **request)
+            return response if response.status < 500 else None
 
-        answer = eventually(answer_of_the_cluster, what=f"{name} is answered")
-        self.assertEqual(answer.status, status, f"{name}: {answer.text()}")
-        expect_none(operation.faults_of(answer))
+        response = eventually(answer_of_the_cluster, what=f"{name} is answered")
+        self.assertEqual(response.status, status, f"{name}: {response.text()}")
+        expect_none(operation.faults_of(response))
         self.asked.add(name)
-        return answer
+        return response
 
     def read_everything(self):
         for name, operation in DESCRIPTION.operations.items():

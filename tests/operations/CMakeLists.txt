@@ -1,4 +1,15 @@
-foreach(name routine remedies services sinks)
+# This plugin's ID is the directory name of a bundled one.
+set(CLUSTERKIT_PLUGIN_DIR ${CMAKE_CURRENT_BINARY_DIR}/namesake)
+clusterkit_add_plugin(test_store_namesake KIND store SOURCES ../e2e/storage/plugins/other_store.cpp
+  LIBRARIES store_sqlite_parts clusterkit_warnings NO_INSTALL)
+target_compile_definitions(test_store_namesake PRIVATE STORE_ID="store-sqlite")
+
+find_package(Poco REQUIRED COMPONENTS Net)
+add_executable(embedded_kv embedded_kv.cpp)
+target_link_libraries(embedded_kv PRIVATE ClusterKit::node clusterkit_warnings Poco::Net)
+set_target_properties(embedded_kv PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+
+foreach(name growth plugin_names routine remedies services sinks)
   add_test(NAME operations_${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${CMAKE_BINARY_DIR})
   set_tests_properties(operations_${name} PROPERTIES LABELS e2e TIMEOUT 900 COST 100)
   if(CLUSTERKIT_SANITIZE)

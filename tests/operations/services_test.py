@@ -1,6 +1,9 @@
 """Routine changes keep the registry of services right."""
+import json
+import select
 import socket
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from operated_cluster import OperatedCluster
 from nodes import eventually
@@ -11,13 +14,22 @@ def instances(cluster, service):
     return [(each["node"], each["status"]) for each in listed]
 
 
+def await_checks(server):
+    """Waits for two more connections, so that a TCP check has a result that is newer than this call."""
+    while select.select([server], [], [], 0)[0]:
+        server.accept()[0].close()
+    server.settimeout(60)
+    for _ in range(2):
+        server.accept()[0].close()
+
+
 class Services(unittest.TestCase):
     def listen(self, host, port=0):
         server = socket.create_server((host, port), backlog=4096)
         self.addCleanup(server.close)
         return server
 
-    def test_a_node_does_not_forward_for_an_id_that_it_has_held(self):
+    def test_a_node_forwards_all_but_the_deregistration_of_an_id_that_it_has_held(self):
         path, body = "/v1/services/web/web-9000", b'{"address":"pod","checks":[{"ttl":"1h"}]}'
         with OperatedCluster({"consensus.snapshot_entries": "10"}) as cluster:
             neighbor, own = cluster.grow(2)
@@ -30,10 +42,45 @@ class Services(unittest.TestCase):
                 if restarts:
                     cluster.write(own, 30)
                     cluster.restart(own, {})
-                for method, action in ("DELETE", ""), ("POST", "/fail"), ("PUT", "/maintenance"):
-                    self.assertEqual(cluster.ask(own, method, path + action)[0], 404, (method, restarts))
+                self.assertEqual(cluster.ask(own, "DELETE", path)[0], 404, restarts)
+                for method, action in ("POST", "/pass"), ("PUT", "/maintenance"), ("DELETE", "/maintenance"):
+                    self.assertEqual(cluster.ask(own, method, path + action)[0], 200, (method, restarts))
             self.assertEqual(instances(cluster, "web"), [("n1", "passing")])
             self.assertEqual(cluster.ask(own, "DELETE", path + "?node=n1")[0], 200)
+
+    def test_a_check_keeps_its_query_when_it_is_registered_again_as_it_was_read(self):
+        server = self.listen("127.0.0.1")
+        server.settimeout(60)
+        url = f"http://127.0.0.1:{server.getsockname()[1]}/health"
+        with OperatedCluster() as cluster:
+            node, = cluster.grow(1)
+            for method, sent, used in ("GET", "a=1", "a=1"), ("PUT", "***", "a=1"), ("POST", "a=2", "a=2"):
+                body = json.dumps({"checks": [{"http": f"{url}?{sent}", "method": method, "interval": "1s"}]})
+                self.assertEqual(cluster.ask(node, "PUT", "/v1/services/web/a", body.encode())[0], 200)
+                instance, = cluster.get(node, "/v1/services/web")["instances"]
+                self.assertEqual(instance["checks"][0]["target"], url + "?***")
+                request = ""
+                while not request.startswith(method):
+                    with server.accept()[0] as connection:
+                        request = connection.recv(4096).decode()
+                self.assertEqual(request.split()[1], "/health?" + used)
+
+    def test_a_registration_that_is_sent_to_the_service_itself_fails_and_names_the_right_flag(self):
+        server = self.listen("127.0.0.1")
+        server.settimeout(90)
+        register = ("service", "register", "db", "--address", f"127.0.0.1:{server.getsockname()[1]}")
+        with OperatedCluster() as cluster, ThreadPoolExecutor() as pool:
+            for response in (b"HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}", b"-ERR unknown command\r\n",
+                             b"HTTP/1.1 404 Not Found\r\nContent-Length: 6\r\n\r\n<html>",
+                             b"HTTP/1.1 502 Bad Gateway\r\nContent-Length: 11\r\n\r\nno upstream"):
+                command = pool.submit(cluster.cli, *register)
+                with server.accept()[0] as connection:
+                    connection.recv(4096)
+                    connection.sendall(response)
+                    connection.shutdown(socket.SHUT_WR)
+                    self.assertEqual(command.result().returncode, 1)
+                    self.assertIn("--host and --port", command.result().stderr)
+                    self.assertIn(response.partition(b"\r\n\r\n")[2].decode(), command.result().stderr)
 
     def test_a_cluster_wide_instance_is_checked_by_another_node_after_a_replacement(self):
         server = self.listen("127.0.0.9")
@@ -50,6 +97,40 @@ class Services(unittest.TestCase):
             self.assertEqual(instances(cluster, "api"), [("n1", "passing")])
             server.close()
             eventually(lambda: instances(cluster, "api") == [("n1", "critical")])
+
+    def test_cluster_wide_instances_return_to_their_node_and_expire_only_where_they_have_passed(self):
+        private, shared = self.listen("127.0.0.9"), self.listen("127.0.0.8")
+        with OperatedCluster({"checks.targets": "127.0.0.8"}) as cluster:
+            first, _, home = cluster.grow(3)
+            cluster.restart(home, {"checks.targets": "127.0.0.0/8"})
+
+            def register(service, host, *checks):
+                body = json.dumps({"address": host, "cluster_wide": True, "checks": checks}).encode()
+                self.assertEqual(cluster.ask(home, "PUT", f"/v1/services/{service}/{service}", body)[0], 200)
+                eventually(lambda: instances(cluster, service) == [("n3", "passing")])
+
+            for service, server, limit in ("private", private, "100ms"), ("shared", shared, "2s"):
+                host, port = server.getsockname()
+                register(service, host, {"tcp": f"{host}:{port}", "interval": "200ms", "deregister_after": limit})
+            register("ttl", "pod", {"ttl": "1h", "status": "passing"})
+            register("unchecked", "pod")
+
+            home.stop()
+            eventually(lambda: "[checks] targets" in str(cluster.get(first, "/v1/services/private")))
+            eventually(lambda: cluster.ask(first, "POST", "/v1/services/ttl/ttl/pass")[0] == 200)
+            await_checks(shared)
+            shared.close()
+            eventually(lambda: cluster.get(first, "/v1/services/shared")["instances"] == [])
+
+            home.start()
+            for service in "private", "ttl", "unchecked":
+                eventually(lambda: instances(cluster, service) == [("n3", "passing")], what=service)
+            await_checks(private)
+            self.assertEqual(instances(cluster, "ttl"), [("n3", "passing")])
+            events = cluster.get(first, "/v1/events?since=0&types=service_change")["events"]
+            self.assertEqual([each["service"] for each in events if each["change"] == "deregistered"], ["shared"])
+            private.close()
+            eventually(lambda: instances(cluster, "private") == [])
 
     def test_a_service_with_only_a_port_is_checked_at_the_published_host(self):
         port = self.listen("127.0.0.1").getsockname()[1]

@@ -1,11 +1,15 @@
 """Changes sinks that have waiting events. Each event arrives once, or its loss is reported."""
+import http.server
 import json
 import shutil
+import sqlite3
 import subprocess
 import sys
 import tempfile
+import threading
 import unittest
 import urllib.request
+from contextlib import closing
 from pathlib import Path
 
 from operated_cluster import BUILD
@@ -13,6 +17,7 @@ from nodes import Program, eventually, free_port
 
 EVENTS = 300  # The state retains only 100 of them.
 KEYS = [f"k{number}" for number in range(EVENTS)]
+OTHER_STORE = "[plugins]\nstore = rocksdb" if (BUILD / "lib/clusterkit/plugins/store-rocksdb.so").exists() else ""
 STREAM = f"""#!{sys.executable}
 import json, os, sys, time
 seen = open("seen", "a", buffering=1)
@@ -36,9 +41,9 @@ def section(more="", name="s"):
 
 
 class SinkNode(Program):
-    def __init__(self, folder, name, cluster):
-        self.file, self.address = folder / f"{name}.ini", f"127.0.0.1:{free_port(also_above=1000)}"
-        super().__init__(folder / f"{name}.log", [BUILD / "bin/clusterkitd", "--config", self.file], cwd=folder)
+    def __init__(self, directory, name, cluster):
+        self.file, self.address = directory / f"{name}.ini", f"127.0.0.1:{free_port(also_above=1000)}"
+        super().__init__(directory / f"{name}.log", [BUILD / "bin/clusterkitd", "--config", self.file], cwd=directory)
         self.head = (f"[node]\nid = {name}\n[http]\nlisten = {self.address}\n[events]\nretain = 100\n"
                      f"[cluster]\nreplication_factor = 1\npartition_count = 4\n{cluster}\n")
 
@@ -74,7 +79,16 @@ class SinkNode(Program):
         return [int(line.split(" events=")[1].split()[0]) for line in lines]
 
 
-class LaggingSinks(unittest.TestCase):
+class Receiver(http.server.BaseHTTPRequestHandler):
+    """Handles only service_change."""
+
+    def do_POST(self):
+        event = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        self.send_response_only(204 if event["type"] == "service_change" else 404)
+        self.end_headers()
+
+
+class SinkTest(unittest.TestCase):
     def setUp(self):
         self.folder = Path(tempfile.mkdtemp(prefix="clusterkit-sinks-"))
         self.addCleanup(shutil.rmtree, self.folder)
@@ -87,6 +101,41 @@ class LaggingSinks(unittest.TestCase):
         node.restart(sections)
         return node
 
+
+class NewSinks(SinkTest):
+    def check_config(self, sections):
+        node = SinkNode(self.folder, "n1", "")
+        node.file.write_text(node.head + sections)
+        return subprocess.run([BUILD / "bin/clusterkitd", "--config", node.file, "--check-config"], cwd=self.folder,
+                              capture_output=True, text=True)
+
+    def test_both_checks_name_windows_line_ends(self):
+        (self.folder / "stream").write_bytes(b"#!/bin/sh\r\n")
+        self.assertIn("Windows line ends", self.check_config(section()).stderr)
+        node = self.start(section("backoff = 1m"))
+        node.cli("kv", "put", "k", "v")
+        eventually(lambda: "Windows line ends" in node.cli("check", check=False))
+        self.assertIn("0 of 1 healthy", node.cli("check", check=False))
+
+    def test_a_sink_with_its_own_openssl_loads_when_it_is_isolated(self):
+        source = Path(__file__).resolve().parents[2]
+        (self.folder / "plugins").mkdir(0o755)
+        (self.folder / "own.c").write_text("void newer(void) {}")
+        (self.folder / "own.map").write_text("OPENSSL_3.99.0 { global: newer; };")
+        (self.folder / "use.c").write_text("void newer(void); void (*used)(void) = newer;")
+        for words in (["own.c", "-Wl,--version-script=own.map,-soname,libcrypto.so.3", "-o", "libcrypto.so.3"],
+                      [f"-I{source}/core/include", source / "examples/sink-file-c/sink-file-c.c", "use.c",
+                       "libcrypto.so.3", f"-Wl,-rpath,{self.folder}", "-o", "plugins/own.so"]):
+            subprocess.run(["cc", "-shared", "-fPIC", *words], cwd=self.folder, check=True, umask=0o022)
+        sections = "[plugins]\npath = plugins\n[sink.s]\nplugin = sink-file-c\npath = events\n"
+        self.assertIn("set isolation = process", self.check_config(sections).stderr)
+        node = self.start(sections + "isolation = process\n")
+        eventually(lambda: node.sink()["delivered_total"])
+        subprocess.run([BUILD / "bin/clusterkit", "check-plugin", "plugins/own.so", "--set", "path={file}",
+                        "--rule", "sink-delivers"], cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
+
+
+class LaggingSinks(SinkTest):
     def lagging(self, more=""):
         node = self.start(section(more))
         node.fall_behind()
@@ -111,6 +160,91 @@ class LaggingSinks(unittest.TestCase):
         node = self.lagging("scope = leader")
         node.restart(section())
         self.assertEqual(self.catch_up(node), KEYS)
+
+    def test_each_event_arrives_once_when_the_scope_changes_back_and_forth(self):
+        node = self.start(section())
+        for times, scope in enumerate(["leader", "every", "leader", "every"], 1):
+            node.fall_behind()
+            node.restart(section(f"scope = {scope}"))
+            eventually(lambda: node.sink()["state"] == "paused")
+            self.assertEqual((self.catch_up(node), node.abandoned()), (KEYS * times, []))
+
+    def test_a_follower_repeats_nothing_when_it_leads_long_after_its_scope_has_changed_back(self):
+        leader = self.start(section("scope = leader"))
+        leader.control("resume")
+        leader.reload("")
+        follower = self.start(section(), seed=leader)
+        follower.fall_behind()
+        self.catch_up(follower)
+        for _ in range(2):
+            follower.restart(section("scope = leader"))
+        leader.cli("drain", "n1")
+        eventually(lambda: follower.sink()["state"] == "running")
+        self.assertEqual(self.catch_up(follower), KEYS)
+
+    def removed_node(self):
+        leader = self.start("")
+        node = self.start(section(), seed=leader)
+        leader.cli("drain", "n2", "--wait", "1m")
+        node.stop()
+        leader.cli("rebalance", "settings", "remove_after=1s")
+        eventually(lambda: "n2" not in leader.cli("nodes"))
+        leader.cli("rebalance", "settings", "remove_after=72h")
+        leader.cli("kv", "put", "missed", "v")
+        return node
+
+    def test_check_passes_after_an_automatic_rejoin_even_if_the_receiver_rejects_the_gap(self):
+        node = self.removed_node()
+        (self.folder / "gap").write_text("reject")
+        node.restart(section())
+        self.assertEqual(self.catch_up(node), ["gap"])
+        eventually(lambda: "sink_gave_up" in node.log.read_text())
+        self.assertEqual((node.sink().get("gaps_total", 0), node.sink()["dead_letters_total"]), (0, 0))
+        eventually(lambda: node.cli("check"), ignoring=subprocess.CalledProcessError)
+
+    def test_a_copy_hook_stays_paused_after_a_recovery_and_a_change_of_the_storage_plugin(self):
+        policy = "[rebalance]\nfollow = kv\nhandoff = safe\n[service.kv]\naddress = :7001\n"
+        hook = policy + "[sink.s]\nplugin = script\ncommand = /bin/true\nevents = partition_copy, partition_drop\n"
+        leader = self.start(policy.replace("7001", "7002"))
+        node = self.start(hook, seed=leader)
+        node.control("pause")
+        node.stop()
+        leader.stop()
+        subprocess.run([BUILD / "bin/clusterkit", "recover", "--config", node.file, "--as-sole-voter"],
+                       cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
+        for store in "", OTHER_STORE:
+            node.restart(hook + store)
+            eventually(lambda: node.sink()["state"] == "paused")
+
+    def test_a_sink_gets_one_gap_after_an_automatic_rejoin_even_if_the_node_restarts_first(self):
+        node = self.removed_node()
+        node.restart(section().replace("command = stream", "command = /bin/false"))
+        eventually(lambda: node.sink()["retries_total"], ignoring=subprocess.CalledProcessError)
+        node.cli("kv", "put", "later", "v")
+        node.stop()
+        with closing(sqlite3.connect(next(self.folder.glob("*/n2/store/store.db")))) as store:
+            names = [name for name, in store.execute("SELECT CAST(name AS TEXT) FROM meta")]
+        self.assertIn("core.sinks", names)
+        self.assertNotIn("core.sink.s", names, "after a rollback, 0.6 would refuse it or repeat old events")
+        for _ in range(2):
+            node.restart(section(OTHER_STORE))
+            self.assertEqual(self.catch_up(node), ["gap", "later"])
+
+    def test_a_webhook_still_knows_after_a_restart_which_types_its_receiver_handles(self):
+        server = http.server.HTTPServer(("127.0.0.1", 0), Receiver)
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        sections = (f"[sink.s]\nplugin = webhook\nurl = http://127.0.0.1:{server.server_port}/\n"
+                    "events = service_change, value_change\n")
+        node = self.start(sections)
+        node.cli("service", "register", "web", "--port", "80")
+        eventually(lambda: node.sink()["delivered_total"])
+        node.fall_behind()
+        node.restart(sections)
+        node.control("resume")
+        eventually(lambda: node.sink()["dead_letters_total"] >= 10)
+        self.assertEqual(node.sink()["retries_total"], 0)
 
     def test_a_new_node_does_not_inherit_the_cursor_of_the_leader(self):
         follower = self.start(section(), seed=self.lagging("scope = leader"))

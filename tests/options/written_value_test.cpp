@@ -45,7 +45,7 @@ TEST(WrittenValue, TextIsTakenAsItIsWritten) {
 class WrittenPath : public testing::Test {
  protected:
   std::string meant(const std::string& bare, const std::string& comment = "") {
-    return meantPath({bare + comment, "c.ini:1", comment}, folder_.path());
+    return meantPath({bare + comment, "c.ini:1", comment}, directory_.path());
   }
   std::string refusal(const std::string& bare, const std::string& comment = "") {
     try {
@@ -54,9 +54,9 @@ class WrittenPath : public testing::Test {
       return error.what();
     }
   }
-  void make(const std::string& name) { std::filesystem::create_directories(folder_.path() / name); }
+  void make(const std::string& name) { std::filesystem::create_directories(directory_.path() / name); }
 
-  test::TempDir folder_;
+  test::TempDir directory_;
 };
 
 TEST_F(WrittenPath, QuotesAndACommentAreNoPartOfIt) {
@@ -85,14 +85,14 @@ TEST_F(WrittenPath, DataOfAnOlderVersionIsFoundUnderTheWholeText) {
   EXPECT_EQ(meant("\"quoted\""), "\"quoted\"");
 }
 
-TEST_F(WrittenPath, AFolderOnADiskWithSuchANameIsMeant) {
+TEST_F(WrittenPath, ADirectoryOnADiskWithSuchANameIsMeant) {
   make("disk");
   make("disk #2");
   EXPECT_EQ(meant("disk", " #2/data"), "disk #2/data");
   EXPECT_EQ(meant("disk", " # see docs/disks"), "disk");
 }
 
-TEST_F(WrittenPath, OfTwoFoldersNoneIsGuessed) {
+TEST_F(WrittenPath, OfTwoDirectoriesNoneIsGuessed) {
   make("ssd" + kComment);
   make("ssd");
   EXPECT_THAT(refusal("ssd", kComment),

@@ -17,7 +17,7 @@ class ReplaceFile : public testing::Test {
   ~ReplaceFile() override { ::umask(umask_); }
 
   std::ptrdiff_t fileCount() const {
-    return std::distance(std::filesystem::directory_iterator(folder_.path()), {});
+    return std::distance(std::filesystem::directory_iterator(directory_.path()), {});
   }
   struct stat fileStatus() const {
     struct stat found {};
@@ -27,8 +27,8 @@ class ReplaceFile : public testing::Test {
   mode_t fileMode() const { return fileStatus().st_mode & 0777; }
 
   const mode_t umask_ = ::umask(022);
-  test::TempDir folder_;
-  const std::filesystem::path file_ = folder_.path() / "file";
+  test::TempDir directory_;
+  const std::filesystem::path file_ = directory_.path() / "file";
 };
 
 TEST_F(ReplaceFile, CreatesAFileForItsOwnerAloneAndLeavesNoDraft) {
@@ -39,7 +39,7 @@ TEST_F(ReplaceFile, CreatesAFileForItsOwnerAloneAndLeavesNoDraft) {
 }
 
 TEST_F(ReplaceFile, KeepsTheOldContentUntilTheCommit) {
-  folder_.write("file", "old");
+  directory_.write("file", "old");
   FileReplacement replacement(file_, {.sync = false});
   replacement.write("one, ");
   replacement.write("two");
@@ -49,7 +49,7 @@ TEST_F(ReplaceFile, KeepsTheOldContentUntilTheCommit) {
 }
 
 TEST_F(ReplaceFile, RemovesTheDraftWithoutACommit) {
-  folder_.write("file", "old");
+  directory_.write("file", "old");
   FileReplacement{file_}.write("new");
   EXPECT_EQ(test::readFile(file_), "old");
   EXPECT_EQ(fileCount(), 1);
@@ -74,11 +74,11 @@ TEST_F(ReplaceFile, SetsTheOwnerOrFailsWithoutATrace) {
 }
 
 TEST_F(ReplaceFile, DoesNotWriteThroughALeftoverDraft) {
-  folder_.write("other", "untouched");
-  std::filesystem::create_symlink("other", folder_.path() / "file.new");
+  directory_.write("other", "untouched");
+  std::filesystem::create_symlink("other", directory_.path() / "file.new");
   replaceFile(file_, "content");
   EXPECT_EQ(test::readFile(file_), "content");
-  EXPECT_EQ(test::readFile(folder_.path() / "other"), "untouched");
+  EXPECT_EQ(test::readFile(directory_.path() / "other"), "untouched");
   EXPECT_EQ(fileCount(), 2);
 }
 
@@ -94,7 +94,7 @@ TEST_F(ReplaceFile, KeepsTwoWritersApartWithUniqueDrafts) {
 }
 
 TEST_F(ReplaceFile, NamesTheDraftThatCannotBeCreated) {
-  const std::string nowhere = (folder_.path() / "none" / "file").string();
+  const std::string nowhere = (directory_.path() / "none" / "file").string();
   try {
     replaceFile(nowhere, "content");
     FAIL() << "no error";

@@ -23,8 +23,8 @@ def eventually(condition, timeout=20, what="a condition"):
 
 def ask(url, method="GET", body=None):
     data = None if body is None else json.dumps(body).encode()
-    with urllib.request.urlopen(urllib.request.Request(url, data, method=method), timeout=10) as answer:
-        text = answer.read()
+    with urllib.request.urlopen(urllib.request.Request(url, data, method=method), timeout=10) as response:
+        text = response.read()
         return json.loads(text) if text else None
 
 

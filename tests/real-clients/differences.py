@@ -19,8 +19,8 @@ def each_object(change):
         return change({name: changed(one) for name, one in value.items()}) if isinstance(value, dict) else value
 
     def rule(request, consul, node):
-        for answer in consul, node:
-            answer["json"] = changed(answer["json"])
+        for response in consul, node:
+            response["json"] = changed(response["json"])
 
     return rule
 
@@ -36,8 +36,8 @@ def longer_errors(request, consul, node):
 
 def errors_of_json(request, consul, node):
     if "unknown field" not in consul["text"]:
-        for answer in consul, node:
-            answer["text"] = re.sub(r"^(Request decode failed|Failed to parse body): .*", r"\1", answer["text"])
+        for response in consul, node:
+            response["text"] = re.sub(r"^(Request decode failed|Failed to parse body): .*", r"\1", response["text"])
 
 
 def more_headers(request, consul, node):
@@ -79,8 +79,8 @@ def order_of_checks(request, consul, node):
         return value
 
     each_object(lambda fields: {name: ordered(value) for name, value in fields.items()})(request, consul, node)
-    for answer in consul, node:
-        answer["json"] = ordered(answer["json"])
+    for response in consul, node:
+        response["json"] = ordered(response["json"])
 
 
 def lists_of_the_agent(request, consul, node):
@@ -110,8 +110,8 @@ def facts_of_servers(request, consul, node):
 
     each_object(comparable)(request, consul, node)
     if request.target.startswith("status/"):
-        for answer in consul, node:
-            answer["json"] = re.sub(r":\d+", ":port", str(answer["json"]))
+        for response in consul, node:
+            response["json"] = re.sub(r":\d+", ":port", str(response["json"]))
 
 
 @each_object

@@ -108,9 +108,9 @@ def watchers(cluster):
     for number in range(1000):
         connection = http.client.HTTPConnection("127.0.0.1", cluster.consul[1])
         connection.request("GET", f"/v1/kv/key-{number}")
-        answer = connection.getresponse()
-        answer.read()
-        connection.request("GET", f"/v1/kv/key-{number}?wait=5m&index={answer.getheader('X-Consul-Index')}")
+        response = connection.getresponse()
+        response.read()
+        connection.request("GET", f"/v1/kv/key-{number}?wait=5m&index={response.getheader('X-Consul-Index')}")
         waiting.append(connection)
     more = status(pid, "Threads") - threads, (status(pid, "VmRSS") - memory) // 1024
     times = []

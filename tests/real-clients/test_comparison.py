@@ -17,16 +17,16 @@ HERE = pathlib.Path(__file__).resolve().parent
 GROUPS = sorted((HERE / "requests").glob("*.txt"))
 
 
-def comparable(request, answers, but=None):
-    consul, node = copy.deepcopy(answers)
+def comparable(request, responses, but=None):
+    consul, node = copy.deepcopy(responses)
     for name, rule in OF_MANY_REQUESTS.items():
         if name != but:
             rule(request, consul, node)
     return consul, node
 
 
-def alike(request, answers, but=None):
-    consul, node = comparable(request, answers, but)
+def alike(request, responses, but=None):
+    consul, node = comparable(request, responses, but)
     return consul == node
 
 
@@ -45,20 +45,20 @@ def settled(request, servers):
     """Consul answers some changes before they can be read."""
     end = time.monotonic() + 2
     while True:
-        answers = [server.answer(request) for server in servers]
-        if request.method != "GET" or request.difference or alike(request, answers) or time.monotonic() > end:
-            return answers
+        responses = [server.answer(request) for server in servers]
+        if request.method != "GET" or request.difference or alike(request, responses) or time.monotonic() > end:
+            return responses
         time.sleep(0.05)
 
 
-def fault_of(request, answers):
-    consul, node = comparable(request, answers)
+def fault_of(request, responses):
+    consul, node = comparable(request, responses)
     if request.difference and consul == node:
         return f"the difference '{request.difference}' is gone"
     if node["status"] == int(request.status) if request.difference else consul == node:
         return None
-    return "".join(f"\n  {name}: {json.dumps(answer, sort_keys=True)[:1500]}"
-                   for name, answer in (("Consul", consul), ("node  ", node)))
+    return "".join(f"\n  {name}: {json.dumps(response, sort_keys=True)[:1500]}"
+                   for name, response in (("Consul", consul), ("node  ", node)))
 
 
 class Lists(unittest.TestCase):
@@ -79,7 +79,7 @@ class Comparison(unittest.TestCase):
         for group in GROUPS:
             with self.subTest(group.stem):
                 faults = [f"{request.place}: {request.method} {request.target}: {fault}"
-                          for request, answers in exchanges_of(group) if (fault := fault_of(request, answers))]
+                          for request, responses in exchanges_of(group) if (fault := fault_of(request, responses))]
                 if faults:
                     self.fail("\n" + "\n".join(faults))
 

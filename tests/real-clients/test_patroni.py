@@ -75,22 +75,22 @@ class Patroni(unittest.TestCase):
         self.watcher = Watcher(list(self.postgres.values()))
 
     def start(self, number):
-        folder = f"{self.cluster.folder}/pg{number}"
-        os.makedirs(folder, mode=0o700, exist_ok=True)
+        directory = f"{self.cluster.folder}/pg{number}"
+        os.makedirs(directory, mode=0o700, exist_ok=True)
         user = {}
         if os.getuid() == 0:  # PostgreSQL refuses to run as root
-            shutil.chown(folder, "postgres", "postgres")
+            shutil.chown(directory, "postgres", "postgres")
             user = {"user": "postgres", "group": "postgres", "extra_groups": []}
         config = CONFIG.format(
             number=number,
             rest=self.rest[number],
             port=self.postgres[number],
             consul=self.cluster.consul[number],
-            folder=folder,
+            folder=directory,
             programs=sorted(glob.glob("/usr/lib/postgresql/*/bin"))[-1],
         )
         path = self.cluster.write(f"patroni{number}.yml", config)
-        self.patroni[number] = self.cluster.run(f"patroni{number}", "patroni", path, cwd=folder, **user)
+        self.patroni[number] = self.cluster.run(f"patroni{number}", "patroni", path, cwd=directory, **user)
 
     def primary(self):
         found = [number for number, port in self.postgres.items() if takes_writes(port)]

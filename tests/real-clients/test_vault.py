@@ -37,8 +37,8 @@ class Vault(unittest.TestCase):
         data = None if body is None else json.dumps(body).encode()
         url = f"http://127.0.0.1:{self.ports[number]}/v1/{path}"
         request = urllib.request.Request(url, data, {"X-Vault-Token": self.token})
-        with urllib.request.urlopen(request, timeout=60) as answer:
-            return json.loads(answer.read() or "null")
+        with urllib.request.urlopen(request, timeout=60) as response:
+            return json.loads(response.read() or "null")
 
     def active(self):
         """Ports by the catalog."""

@@ -23,10 +23,10 @@ string_mask = {strings}
 
 
 class Authority:
-    def __init__(self, folder, name="root", begins=-DAY, ends=400 * DAY, parent=None):
-        self.folder = folder
+    def __init__(self, directory, name="root", begins=-DAY, ends=400 * DAY, parent=None):
+        self.folder = directory
         self.name = name
-        (folder / "index").touch()
+        (directory / "index").touch()
         signer = ["-cert", f"{parent.name}.pem", "-keyfile", f"{parent.name}.key"] if parent else []
         signer = signer or ["-selfsign", "-keyfile", f"{name}.key"]
         self.file, _ = self._sign(name, f"/CN={name}", "basicConstraints = CA:true", begins, ends, signer)

@@ -29,11 +29,11 @@ def port_of(number):
 
 
 class Node(Program):
-    def __init__(self, folder, number):
-        super().__init__(folder.with_suffix(f".{number}.log"), [])  # where run_secured looks after a failure
+    def __init__(self, directory, number):
+        super().__init__(directory.with_suffix(f".{number}.log"), [])  # where run_secured looks after a failure
         self.port = port_of(number)
         self.address = f"127.0.0.1:{self.port}"
-        self.data = folder / f"data-{number}"
+        self.data = directory / f"data-{number}"
         self.variables = {"CLUSTERKIT_NODE_ID": f"n{number}", "CLUSTERKIT_NODE_DATA_DIR": str(self.data),
                           "CLUSTERKIT_HTTP_LISTEN": self.address}
 

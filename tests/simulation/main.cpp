@@ -1,5 +1,5 @@
 // The simulation from a command line: clusterkit_sim --seeds N --seed S [--consensus raft|etcd|swap] [--gray]
-// [--applications] [--until-broken] [--trace]
+// [--applications] [--growth] [--until-broken] [--trace]
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -9,6 +9,7 @@
 
 #include "simulation/applications/application_run.hpp"
 #include "simulation/gray/gray_run.hpp"
+#include "simulation/growth/growth_run.hpp"
 #include "simulation/simulation.hpp"
 
 namespace {
@@ -20,13 +21,13 @@ struct Arguments {
   Trace::Echo echo = Trace::Echo::Silent;
   Backend backend = Backend::Raft;
   bool untilBroken = false;
-  bool onlyGray = false, onlyApplications = false;
+  bool onlyGray = false, onlyApplications = false, onlyGrowth = false;
 };
 
 [[noreturn]] void usage(std::string_view wrong) {
   std::cerr << "clusterkit_sim: '" << wrong
             << "': expected --seed S, --seeds N, --consensus raft|etcd|swap, --gray, --applications, "
-               "--until-broken and --trace\n";
+               "--growth, --until-broken and --trace\n";
   std::exit(2);
 }
 
@@ -46,6 +47,8 @@ Arguments parse(int argc, char** argv) {
       arguments.onlyGray = true;
     else if (name == "--applications")
       arguments.onlyApplications = true;
+    else if (name == "--growth")
+      arguments.onlyGrowth = true;
     else if (name == "--trace")
       arguments.echo = Trace::Echo::Everything;
     else if (name == "--consensus" && i + 1 < argc)
@@ -122,6 +125,7 @@ int main(int argc, char** argv) {
   std::uint64_t seeds = 0, broken = 0;
   const auto run = arguments.onlyGray           ? simulateGray
                    : arguments.onlyApplications ? simulateApplications
+                   : arguments.onlyGrowth       ? simulateGrowth
                                                 : simulate;
   for (std::uint64_t seed = arguments.first; seed < arguments.first + arguments.count; ++seed) {
     if (arguments.onlyGray && !hasGrayRun(seed)) continue;

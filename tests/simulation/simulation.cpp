@@ -9,6 +9,7 @@
 #include "simulation/engine/rewind.hpp"
 #include "simulation/gray/gray_run.hpp"
 #include "simulation/groups/worker_fleet.hpp"
+#include "simulation/growth/growth_run.hpp"
 #include "simulation/invariants/convergence.hpp"
 #include "simulation/swap/swap_operator.hpp"
 #include "simulation/workloads/clients.hpp"
@@ -55,9 +56,10 @@ class Run {
     if (cluster_.verdict().holds()) safety();
     if (cluster_.verdict().holds()) liveness();
     tooHard_ = clients_.judge(cluster_.verdict());
-    stores_.judge(cluster_.verdict());
     cluster_.oracle().leases.judge(cluster_.verdict());
     if (workers_) workers_->holders().judge();
+    if (plan_.stores) cutPower(cluster_, stores_);
+    stores_.judge(cluster_.verdict());
     if (cluster_.verdict().holds() && plan_.engine && plan_.engine->rewinds)
       stoppedByRewind_ = rewind(cluster_, *plan_.engine);
   }
@@ -227,9 +229,12 @@ SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo, Bac
     run.run();
     return run.result(out);
   }();
-  if (result.violation || plan.swaps || !(hasGrayRun(seed) || hasApplicationRun(seed))) return result;
-  const SeedResult second =
-      (hasGrayRun(seed) ? simulateGray : simulateApplications)(seed, out, echo, backend);
+  const auto secondRun = hasGrayRun(seed)          ? simulateGray
+                         : hasApplicationRun(seed) ? simulateApplications
+                         : hasGrowthRun(seed)      ? simulateGrowth
+                                                   : nullptr;
+  if (result.violation || plan.swaps || secondRun == nullptr) return result;
+  const SeedResult second = secondRun(seed, out, echo, backend);
   result.add(second);
   result.violation = second.violation;
   result.traceHash ^= second.traceHash;

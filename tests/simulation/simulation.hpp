@@ -40,7 +40,7 @@ struct SeedResult {
   void add(const SeedResult& other);
 };
 
-// Includes the seed's gray run or application run, if it has one. A failure's last steps go to `out`.
+// Includes the seed's gray, application or growth run, if it has one. A failure's last steps go to `out`.
 SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo = Trace::Echo::Silent,
                     Backend backend = Backend::Raft);
 

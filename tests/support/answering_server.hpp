@@ -16,9 +16,9 @@ namespace clusterkit::test {
 
 class AnsweringServer {
  public:
-  // `answer` gets the first line of a request.
-  explicit AnsweringServer(std::function<std::string(const std::string&)> answer)
-      : answer_(std::move(answer)), reserved_(bindTo(0)), port_(portOf(reserved_)) {
+  // `respond` gets the first line of a request.
+  explicit AnsweringServer(std::function<std::string(const std::string&)> respond)
+      : respond_(std::move(respond)), reserved_(bindTo(0)), port_(portOf(reserved_)) {
     start();
   }
   ~AnsweringServer() {
@@ -66,12 +66,12 @@ class AnsweringServer {
              (size = ::recv(client, bytes, sizeof bytes, 0)) > 0)
         request.append(bytes, static_cast<std::size_t>(size));
       if (size <= 0) continue;
-      const std::string answer = answer_(request.substr(0, request.find("\r\n")));
-      ::send(client, answer.data(), answer.size(), MSG_NOSIGNAL);
+      const std::string response = respond_(request.substr(0, request.find("\r\n")));
+      ::send(client, response.data(), response.size(), MSG_NOSIGNAL);
     }
   }
 
-  const std::function<std::string(const std::string&)> answer_;
+  const std::function<std::string(const std::string&)> respond_;
   const int reserved_;  // bound, and never listening
   const std::uint16_t port_;
   int listener_ = -1;

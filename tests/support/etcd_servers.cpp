@@ -63,7 +63,7 @@ std::map<std::string, std::string> EtcdServers::nodeSettings(std::map<std::strin
 }
 
 std::filesystem::path EtcdServers::fileOf(std::size_t number, const std::string& ending) const {
-  return folder_.path() / (memberName(number) + ending);
+  return directory_.path() / (memberName(number) + ending);
 }
 
 std::vector<std::string> EtcdServers::identityFlags(std::size_t number) const {
@@ -135,14 +135,14 @@ void EtcdServers::enableLogin(const std::string& user, const std::string& passwo
 }
 
 void EtcdServers::saveBackup() {
-  runEtcdctl({"--endpoints=" + clientUrl(1), "snapshot", "save", folder_.path() / "backup"});
+  runEtcdctl({"--endpoints=" + clientUrl(1), "snapshot", "save", directory_.path() / "backup"});
 }
 
 void EtcdServers::restoreBackup() {
   for (Member& member : members_) member.process.reset();
   for (std::size_t number = 1; number <= size(); ++number) {
     std::filesystem::remove_all(fileOf(number, ".data"));
-    std::vector<std::string> command{"snapshot", "restore", folder_.path() / "backup"};
+    std::vector<std::string> command{"snapshot", "restore", directory_.path() / "backup"};
     extend(command, identityFlags(number));
     runEtcdctl(command);
     start(number);

@@ -65,7 +65,7 @@ class EtcdServers {
   std::vector<std::string> identityFlags(std::size_t number) const;
   std::filesystem::path fileOf(std::size_t number, const std::string& ending) const;
 
-  TempDir folder_;
+  TempDir directory_;
   Wish wish_;
   std::vector<Member> members_;
   bool login_ = false;

@@ -27,7 +27,7 @@ class NotifySocket {
   NotifySocket& operator=(const NotifySocket&) = delete;
   ~NotifySocket() { ::close(socket_); }
 
-  std::string path() const { return (folder_.path() / "notify").string(); }
+  std::string path() const { return (directory_.path() / "notify").string(); }
 
   // Returns the messages that have arrived since the last call.
   std::vector<std::string> messages() {
@@ -39,7 +39,7 @@ class NotifySocket {
   }
 
  private:
-  TempDir folder_;
+  TempDir directory_;
   int socket_ = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 };
 

@@ -32,11 +32,11 @@ class TestAuthority {
   Certificate issue(const std::string& file, const Wish& wish) const;
   Certificate issue(const std::string& name) const { return issue(name, {.commonName = name}); }
 
-  std::string file() const { return (folder_.path() / "authority.pem").string(); }
-  const std::filesystem::path& folder() const { return folder_.path(); }
+  std::string file() const { return (directory_.path() / "authority.pem").string(); }
+  const std::filesystem::path& folder() const { return directory_.path(); }
 
  private:
-  TempDir folder_;
+  TempDir directory_;
   std::shared_ptr<evp_pkey_st> key_;
   std::shared_ptr<x509_st> certificate_;
 };

@@ -186,7 +186,7 @@ class Shift(unittest.TestCase):
                 node.start()
             for node in cluster.nodes:
                 self.expect_key(cluster, node, "before")
-            self.assertIn("seal_missed", leader.log.read_text())
+            eventually(lambda: "seal_missed" in leader.log.read_text())
 
     @needs_preload
     def test_finishes_the_change_after_a_kill_at_every_nth_write(self) -> None:

@@ -22,10 +22,10 @@ NO_RESPONSE = (OSError, http.client.HTTPException)
 Settings = Mapping[str, str]
 
 
-def faulty_disk(build: Path, folder: Path, orders: Path) -> dict[str, Path]:
+def faulty_disk(build: Path, directory: Path, orders: Path) -> dict[str, Path]:
     """Returns the environment that tests/e2e/support/faulty_disk.hpp describes."""
     return {"LD_PRELOAD": Path("libfaulty_disk_preload.so"), "LD_LIBRARY_PATH": build / "tests",
-            "FAULTY_DISK_FOLDER": folder, "FAULTY_DISK_ORDERS": orders,
+            "FAULTY_DISK_FOLDER": directory, "FAULTY_DISK_ORDERS": orders,
             "FAULTY_DISK_REPORT": orders.with_name("report")}
 
 

@@ -120,7 +120,7 @@ class Swap(unittest.TestCase):
             cluster.restart(node, {"plugins.transport": "tls"})
             node.process.send_signal(signal.SIGHUP)
             eventually(lambda: " reloaded " in node.log.read_text())
-            self.assertIn("reloaded changed=0 wait_for_restart=0", node.log.read_text())
+            eventually(lambda: "reloaded changed=0 wait_for_restart=0" in node.log.read_text())
 
     def test_changes_the_transport_at_its_port_after_a_stop_of_all_nodes(self) -> None:
         with SwapCluster(BUILD) as cluster:
@@ -197,7 +197,7 @@ class Swap(unittest.TestCase):
             cluster.programs.append(copy)
             copy.start()
             eventually(lambda: "is an older copy" in third.log.read_text())
-            self.assertIn("former_transport_not_started", copy.log.read_text())
+            eventually(lambda: "former_transport_not_started" in copy.log.read_text())
             cluster.restart(second, {})
             self.assertEqual(cluster.ask(third, "PUT", "/v1/kv/after", b"")[0], 200)
 

@@ -129,7 +129,7 @@ class Trial(unittest.TestCase):
             leader.options["env"] = None
             cluster.restart(leader, {})
             cluster.await_plugin("consensus", "etcd")
-            self.assertIn("seal_missed", leader.log.read_text())
+            eventually(lambda: "seal_missed" in leader.log.read_text())
             for node in cluster.nodes:
                 self.assertEqual(cluster.ask(node, "GET", "/v1/kv/kept")[1], b"yes")
                 self.assertNotIn("problem=superseded", node.log.read_text())

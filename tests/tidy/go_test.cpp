@@ -10,7 +10,7 @@
 namespace clusterkit::tidy {
 namespace {
 
-constexpr int kGoFileLimit = 500, kGoFunctionLimit = 70, kGoFolderLimit = 40;
+constexpr int kGoFileLimit = 500, kGoFunctionLimit = 70, kGoDirectoryLimit = 40;
 constexpr const char* kGoModule = CLUSTERKIT_SOURCE_DIR "/clients/go";
 
 void expectShortGoFile(const std::filesystem::path& file) {
@@ -26,7 +26,7 @@ void expectShortGoFile(const std::filesystem::path& file) {
   EXPECT_LE(number, kGoFileLimit) << file << " is too long: split it";
 }
 
-TEST(Tidy, GoFilesFunctionsAndFoldersStayShort) {
+TEST(Tidy, GoFilesFunctionsAndDirectoriesStayShort) {
   std::map<std::filesystem::path, int> sources;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(kGoModule)) {
     if (entry.path().extension() != ".go") continue;
@@ -34,8 +34,8 @@ TEST(Tidy, GoFilesFunctionsAndFoldersStayShort) {
     ++sources[entry.path().parent_path()];
   }
   EXPECT_FALSE(sources.empty());
-  for (const auto& [folder, count] : sources)
-    EXPECT_LE(count, kGoFolderLimit) << folder << " has too many sources: split it";
+  for (const auto& [directory, count] : sources)
+    EXPECT_LE(count, kGoDirectoryLimit) << directory << " has too many sources: split it";
 }
 
 TEST(Tidy, GoNeedsOnlyItsStandardLibrary) {

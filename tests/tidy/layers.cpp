@@ -16,9 +16,9 @@ const std::map<std::string, Layer>& layers() {
     std::ifstream in(CLUSTERKIT_FOLDERS);
     for (std::string line; std::getline(in, line);) {
       std::istringstream words(line);
-      std::string folder, pure;
-      words >> folder >> pure;
-      Layer& layer = found[pathOf(folder)] = {pure == "TRUE", {pathOf(folder)}};
+      std::string directory, pure;
+      words >> directory >> pure;
+      Layer& layer = found[pathOf(directory)] = {pure == "TRUE", {pathOf(directory)}};
       for (std::string used; words >> used;) {
         const auto& below = found.at(pathOf(used)).mayInclude;
         layer.mayInclude.insert(below.begin(), below.end());

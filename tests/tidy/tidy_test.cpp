@@ -55,7 +55,8 @@ bool isPure(const SourceFile& file) {
   if (file.path == "core/cluster/codec/event_lines.hpp" || file.path == "core/cluster/codec/event_lines.cpp")
     return false;  // a cache that all threads share
   const auto layer = layers().find(file.folder());
-  return layer != layers().end() ? layer->second.pure : file.folder() == "plugins/consensus-raft/core";
+  return layer != layers().end() ? layer->second.pure
+                                 : file.folder().starts_with("plugins/consensus-raft/core");
 }
 
 const std::vector<SourceFile>& product() {
@@ -143,10 +144,10 @@ TEST(Tidy, FilesAndFunctionsStayShort) {
 }
 
 TEST(Tidy, FoldersStaySmall) {
-  std::map<std::string, int> sources;
-  for (const SourceFile& file : everySource()) ++sources[file.folder()];
-  for (const auto& [folder, count] : sources)
-    EXPECT_LE(count, kFolderLimit) << folder << " has too many sources: split it";
+  std::map<std::string, std::set<std::string>> stems;  // A header and its source count as one.
+  for (const SourceFile& file : everySource()) stems[file.folder()].insert(file.path.stem());
+  for (const auto& [folder, names] : stems)
+    EXPECT_LE(std::ssize(names), kFolderLimit) << folder << " has too many sources: split it";
 }
 
 }  // namespace

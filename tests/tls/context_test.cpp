@@ -23,21 +23,21 @@ class TlsFiles : public testing::Test {
     }
   }
   std::string write(const std::string& name, const std::string& text) {
-    return folder_.write(name, text).string();
+    return directory_.write(name, text).string();
   }
 
-  clusterkit::test::TempDir folder_;
+  clusterkit::test::TempDir directory_;
   TestAuthority authority_;
   const Certificate own_ = authority_.issue("own");
-  const std::string missing_ = (folder_.path() / "missing.pem").string();
+  const std::string missing_ = (directory_.path() / "missing.pem").string();
 };
 
 TEST_F(TlsFiles, ThatAreMissingOrNoneAreNamed) {
   expectRefused({missing_, own_.key, authority_.file()}, Of::Certificate, missing_, "No such file");
   expectRefused({own_.certificate, missing_, authority_.file()}, Of::Key, missing_, "No such file");
   expectRefused({own_.certificate, own_.key, missing_}, Of::Authorities, missing_, "No such file");
-  const std::string folder = folder_.path().string();
-  expectRefused({folder, own_.key, authority_.file()}, Of::Certificate, folder, "Is a directory");
+  const std::string directory = directory_.path().string();
+  expectRefused({directory, own_.key, authority_.file()}, Of::Certificate, directory, "Is a directory");
 }
 
 // As `openssl x509 -trustout` writes them, and Red Hat's bundle has them.

@@ -109,11 +109,11 @@ TEST_F(TlsRefusal, OldVersionsGetAnAlert) {
   SocketPair sockets;
   Stream end(server(), sockets.server(), hello);
   (void)read(end);
-  std::string answer(64, '\0');
-  answer.resize(static_cast<std::size_t>(::recv(sockets.client(), answer.data(), answer.size(), 0)));
-  ASSERT_EQ(answer.size(), 7U);
-  EXPECT_EQ(answer[0], 21);  // an alert
-  EXPECT_EQ(answer[6], 70);  // protocol_version
+  std::string response(64, '\0');
+  response.resize(static_cast<std::size_t>(::recv(sockets.client(), response.data(), response.size(), 0)));
+  ASSERT_EQ(response.size(), 7U);
+  EXPECT_EQ(response[0], 21);  // an alert
+  EXPECT_EQ(response[6], 70);  // protocol_version
 }
 
 }  // namespace

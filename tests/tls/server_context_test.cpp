@@ -57,11 +57,11 @@ TEST_F(TlsChange, ToFilesThatCannotBeUsedLeavesTheOldOnesInForceAndIsToldOnce) {
 
 TEST_F(TlsChange, OfWhatALinkLeadsToCounts) {
   const Certificate one = authority_.issue("one"), two = authority_.issue("two");
-  const fs::path folder = authority_.folder();
+  const fs::path directory = authority_.folder();
   const auto lead = [&](const std::string& name, const std::string& file) {
-    fs::create_symlink(file, folder / "next");
-    fs::rename(folder / "next", folder / name);
-    return (folder / name).string();
+    fs::create_symlink(file, directory / "next");
+    fs::rename(directory / "next", directory / name);
+    return (directory / name).string();
   };
   const Certificate links{lead("tls.crt", one.certificate), lead("tls.key", one.key)};
   ServerContext context = contextOf(links);

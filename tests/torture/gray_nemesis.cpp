@@ -15,13 +15,13 @@ std::string nodeName(std::size_t number) { return "node-" + std::to_string(numbe
 
 GrayNemesis::GrayNemesis(TestCluster& cluster, OwnNetwork& network, std::size_t count, std::uint64_t seed)
     : cluster_(cluster), network_(network), count_(count), dice_(seed), links_(network), disks_(count) {
-  std::ofstream(folder_.path() / "clock").flush();
+  std::ofstream(directory_.path() / "clock").flush();
   shiftClocks(0);
   for (std::size_t number = 1; number <= count_; ++number) {
     TestNode& node = cluster_.node(number);
     auto environment = disks_[number - 1].environment(node.dataDir());
     environment["LD_PRELOAD"] += ":" CLUSTERKIT_WRONG_CLOCK;
-    environment["WRONG_CLOCK_FILE"] = (folder_.path() / "clock").string();
+    environment["WRONG_CLOCK_FILE"] = (directory_.path() / "clock").string();
     node.setEnvironment(std::move(environment));
   }
 }
@@ -115,7 +115,7 @@ GrayNemesis::Fault GrayNemesis::cutOneDirection(std::size_t node) {
 
 // The nodes have mapped the file, so it is overwritten in place and never truncated.
 void GrayNemesis::shiftClocks(std::int64_t seconds) {
-  std::fstream file(folder_.path() / "clock", std::ios::in | std::ios::out | std::ios::binary);
+  std::fstream file(directory_.path() / "clock", std::ios::in | std::ios::out | std::ios::binary);
   if (!file.write(reinterpret_cast<const char*>(&seconds), sizeof seconds).flush())
     throw std::runtime_error("cannot write the offset of the clocks");
 }

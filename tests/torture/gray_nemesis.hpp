@@ -58,7 +58,7 @@ class GrayNemesis {
   sim::Dice dice_;
   LinkFaults links_;
   std::vector<FaultyDisk> disks_;  // The disk of node N is at index N - 1.
-  TempDir folder_;
+  TempDir directory_;
   std::vector<Kind> remaining_;
 };
 

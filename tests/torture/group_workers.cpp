@@ -30,7 +30,7 @@ void GroupWorkers::start(Worker& worker) {
   std::vector<std::string> arguments = network_.host(worker.host).launcher;
   arguments.insert(arguments.end(),
                    {"/usr/bin/python3", "-B", CLUSTERKIT_SOURCE_DIR "/tests/torture/worker.py", worker.id,
-                    (folder_.path() / "journal").string()});
+                    (directory_.path() / "journal").string()});
   for (const HttpServer& server : servers_)
     arguments.push_back(server.host + ":" + std::to_string(server.port));
   worker.process.emplace(Process::Command{
@@ -85,7 +85,7 @@ void GroupWorkers::heal() {
 
 // The last line may be incomplete.
 void GroupWorkers::readJournal() {
-  std::ifstream file(folder_.path() / "journal");
+  std::ifstream file(directory_.path() / "journal");
   file.seekg(read_);
   for (std::string line; std::getline(file, line) && !file.eof(); read_ += std::ssize(line) + 1)
     journal_.add(line);

@@ -40,12 +40,12 @@ class GroupWorkers {
   void start(Worker& worker);
   std::string part();
   void readJournal();
-  std::filesystem::path logOf(const Worker& worker) const { return folder_.path() / (worker.id + ".log"); }
+  std::filesystem::path logOf(const Worker& worker) const { return directory_.path() / (worker.id + ".log"); }
 
   OwnNetwork& network_;
   const std::vector<HttpServer> servers_;  // server N - 1 is on host N
   sim::Dice dice_;
-  TempDir folder_;
+  TempDir directory_;
   std::vector<Worker> workers_;
   WorkerJournal journal_;
   std::streamoff read_ = 0;  // of the journal's file

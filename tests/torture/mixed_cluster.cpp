@@ -92,11 +92,11 @@ void MixedCluster::expectReturn(TestNode& node, const std::filesystem::path& dae
 }
 
 void MixedCluster::ask(const TestNode& asked, const HttpRequest& request) {
-  HttpAnswer answer;
-  ASSERT_TRUE(waitUntil([&] { return (answer = asked.send(request)).status / 100 != 5; }));
+  HttpAnswer response;
+  ASSERT_TRUE(waitUntil([&] { return (response = asked.send(request)).status / 100 != 5; }));
   // 409: there is nothing to move, or it moves already.
-  EXPECT_THAT(answer.status, testing::AnyOf(200, 202, 409))
-      << request.method << " " << request.target << ": " << answer.body;
+  EXPECT_THAT(response.status, testing::AnyOf(200, 202, 409))
+      << request.method << " " << request.target << ": " << response.body;
 }
 
 void MixedCluster::operate() {
@@ -117,11 +117,11 @@ void MixedCluster::operate() {
 void MixedCluster::expectSinksWereTold() {
   const auto oldest = node(1).json("/v1/events")->optValue<std::uint64_t>("oldest_seq", 1);
   const std::string since = "/v1/events?limit=1000&since=" + std::to_string(oldest - 1);
-  const auto answer = node(1).json(since + "&types=" + kMemberEvents)->getArray("events");
-  ASSERT_FALSE(answer.isNull());
+  const auto response = node(1).json(since + "&types=" + kMemberEvents)->getArray("events");
+  ASSERT_FALSE(response.isNull());
   std::vector<std::uint64_t> events;
-  for (unsigned i = 0; i < answer->size(); ++i)
-    events.push_back(answer->getObject(i)->getValue<std::uint64_t>("seq"));
+  for (unsigned i = 0; i < response->size(); ++i)
+    events.push_back(response->getObject(i)->getValue<std::uint64_t>("seq"));
   expectAllTold(leadersHook_, events);
   for (std::size_t number = 1; number <= kNodes; ++number) expectAllTold(*ownHooks_.at(number - 1), events);
 }

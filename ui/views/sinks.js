@@ -15,7 +15,7 @@ const LETTERS = 20;
 const SENDING_MS = 35000; // the node waits 30 s for the sink
 
 const CONTROLS = {
-  pause: ['Pause', 'No new delivery starts, even after a restart. Events wait for as long as the cluster retains them.', 'is paused'],
+  pause: ['Pause', 'No new delivery starts, even after a restart. Events wait in the backlog on disk, up to its size limit.', 'is paused'],
   resume: ['Resume', 'The sink continues with the events that have waited.', 'is resumed'],
   skip: ['Unblock', 'The event at which the sink has crashed the node becomes a dead letter, and the sink continues.', 'is resumed'],
 };

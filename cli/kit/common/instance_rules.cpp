@@ -62,9 +62,9 @@ void createCalls(Trial& trial) {
 
 void createAndDestroy(Trial& trial) {
   const auto surroundings = surroundingsOf(trial);
-  const std::filesystem::path folder = trial.newFolder();
+  const std::filesystem::path directory = trial.newDirectory();
   expectNoLeak(trial, 1000, 16, "create and destroy", [&] {
-    const Instance instance(trial, {.folder = folder});
+    const Instance instance(trial, {.directory = directory});
     Instance::hasStarted();
   });
 }

@@ -22,8 +22,8 @@ constexpr std::array kHeld{"threads", "descriptors", "child processes", "bytes o
 constexpr std::int64_t kHeapNoise = 4096;
 using Held = std::array<std::int64_t, kHeld.size()>;
 
-std::int64_t entriesIn(const char* folder) {
-  return std::distance(std::filesystem::directory_iterator(folder), {});
+std::int64_t entriesIn(const char* directory) {
+  return std::distance(std::filesystem::directory_iterator(directory), {});
 }
 
 // The rule's process adopts orphans, so orphaned grandchildren are counted too.

@@ -111,8 +111,8 @@ void stepDown(Trial& trial) {
     cluster.converge();
     ConsensusNode& before = cluster.awaitLeader();
     const std::uint64_t epoch = before.epoch();
-    const Answer answer = before.stepDown(done == 1 ? 0 : cluster.follower().identity().member);
-    if (answer.status != CK_OK) continue;
+    const Answer response = before.stepDown(done == 1 ? 0 : cluster.follower().identity().member);
+    if (response.status != CK_OK) continue;
     ++done;
     trial.loop().expect([&] { return cluster.awaitLeader().epoch() > epoch; },
                         "a leader in a later epoch, after step_down had returned CK_OK");

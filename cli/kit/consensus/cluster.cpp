@@ -67,7 +67,7 @@ Identity& Cluster::identity(int number) {
              .member = trial_.random().next() | 1,
              .cluster = id_,
              .endpoint = "127.0.0.1:" + std::to_string(number),
-             .folder = trial_.newFolder()};
+             .directory = trial_.newDirectory()};
   return known;
 }
 
@@ -132,14 +132,14 @@ ConsensusNode& Cluster::awaitLeader() {
 
 void Cluster::change(std::uint32_t kind, int number) {
   static constexpr const char* names[] = {"ADD_LEARNER", "PROMOTE", "DEMOTE", "REMOVE", "UPDATE_PEER"};
-  Answer answer;
+  Answer response;
   for (const std::uint64_t end = loop_.in(loop_.timeout()); loop_.now() < end;
        loop_.runFor(std::chrono::milliseconds(20))) {
-    answer = awaitLeader().change(kind, identity(number));
-    if (answer.status == CK_OK) return;
+    response = awaitLeader().change(kind, identity(number));
+    if (response.status == CK_OK) return;
   }
   fail(std::string("change_members returns CK_CHANGE_") + names[kind] + " of node " + std::to_string(number) +
-       " with " + answer.text() + " again and again");
+       " with " + response.text() + " again and again");
 }
 
 void Cluster::add(int number) {
@@ -152,7 +152,7 @@ void Cluster::write() {
   const auto done = std::make_shared<bool>(false);
   const auto attempt = [&] {
     if (ConsensusNode* leading = leader())
-      leading->propose(1, [done](const Answer& answer) { *done = *done || answer.status == CK_OK; });
+      leading->propose(1, [done](const Answer& response) { *done = *done || response.status == CK_OK; });
   };
   loop_.retry(
       attempt, std::chrono::milliseconds(100), [&] { return *done; },

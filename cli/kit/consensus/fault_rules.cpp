@@ -111,7 +111,8 @@ void barriers(Trial& trial) {
         const auto passed = std::make_shared<bool>(false);
         trial.loop().retry(
             [&] {
-              node->barrier([passed](const Answer& answer) { *passed = *passed || answer.status == CK_OK; });
+              node->barrier(
+                  [passed](const Answer& response) { *passed = *passed || response.status == CK_OK; });
             },
             milliseconds(100), [&] { return *passed; }, "a barrier on " + node->name() + " to return CK_OK");
       }

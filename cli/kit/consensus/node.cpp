@@ -116,7 +116,7 @@ ConsensusNode::ConsensusNode(Trial& trial, const ck_component* component, Identi
       needs_(trial.subject().note.flags),
       port_{network, identity.member},
       instance_(trial, {.node = identity.node,
-                        .folder = identity.folder,
+                        .directory = identity.directory,
                         .component = component,
                         .upcallsId = CK_CONSENSUS_HOST,
                         .upcalls = &Upcalls::table,
@@ -151,8 +151,8 @@ void ConsensusNode::start() {
 }
 
 void ConsensusNode::stop() {
-  const Answer answer = instance_.stop([&](ck_token token) { table_.stop(instance_.self(), token); });
-  if (answer.status != CK_OK) breach("stop returned " + answer.text());
+  const Answer response = instance_.stop([&](ck_token token) { table_.stop(instance_.self(), token); });
+  if (response.status != CK_OK) breach("stop returned " + response.text());
   if (powered_) identity_.disk = store_.contents();
 }
 
@@ -170,23 +170,23 @@ void ConsensusNode::later(const char* call, Task task) {
 }
 
 NodeStore::Listener ConsensusNode::storeListener() {
-  return {[this](ck_token token, Answer answer) { completeExpected(token, std::move(answer)); },
+  return {[this](ck_token token, Answer response) { completeExpected(token, std::move(response)); },
           [this](std::uint64_t seq) {
             later("on_durable", [this, seq] { table_.on_durable(instance_.self(), seq, nullptr); });
           },
           [this] { later("on_store_writable", [this] { table_.on_store_writable(instance_.self()); }); }};
 }
 
-void ConsensusNode::completeExpected(ck_token token, Answer answer) {
+void ConsensusNode::completeExpected(ck_token token, Answer response) {
   const auto found = expected_.extract(token);
   if (found.empty()) return breach(name() + " used a token that expect has not made, or used it twice");
-  later("the done of expect", [done = found.mapped(), answer = std::move(answer)]() mutable {
+  later("the done of expect", [done = found.mapped(), response = std::move(response)]() mutable {
     const ck_result result{sizeof result,
-                           answer.status,
-                           answer.value0,
+                           response.status,
+                           response.value0,
                            0,
-                           answer.payload.release(),
-                           makeError(answer.status, "")};
+                           response.payload.release(),
+                           makeError(response.status, "")};
     done.first(done.second, &result);
   });
 }
@@ -261,9 +261,9 @@ void ConsensusNode::propose(std::size_t count, const Then& then) {
   ck_token last = 0;
   for (std::size_t i = 0; i < count; ++i)
     last = instance_.issue(
-        "propose", [this, then, command = commands.emplace_back(oracle_.newCommand())](Answer answer) {
-          if (powered_) oracle_.answered(identity_.node, position_, command, answer);
-          if (then) then(answer);
+        "propose", [this, then, command = commands.emplace_back(oracle_.newCommand())](Answer response) {
+          if (powered_) oracle_.answered(identity_.node, position_, command, response);
+          if (then) then(response);
         });
   std::vector<ck_span> spans;
   for (const std::string& command : commands) spans.push_back(span(command));
@@ -274,17 +274,17 @@ void ConsensusNode::propose(std::size_t count, const Then& then) {
 
 void ConsensusNode::barrier(const Then& then) {
   const ck_token token =
-      instance_.issue("barrier", [this, then, before = oracle_.acknowledged()](Answer answer) {
-        if (powered_ && answer.status == CK_OK) {
+      instance_.issue("barrier", [this, then, before = oracle_.acknowledged()](Answer response) {
+        if (powered_ && response.status == CK_OK) {
           const std::string what =
-              "a barrier on " + name() + " returned the index " + std::to_string(answer.value0);
-          if (answer.value0 < before)
+              "a barrier on " + name() + " returned the index " + std::to_string(response.value0);
+          if (response.value0 < before)
             breach(what + ", and a write at index " + std::to_string(before) +
                    " was acknowledged before it began");
-          if (position_ < oracle_.countUpTo(answer.value0))
+          if (position_ < oracle_.countUpTo(response.value0))
             breach(what + " before commit had taken all commands up to it");
         }
-        if (then) then(answer);
+        if (then) then(response);
       });
   const InCall call("barrier");
   table_.barrier(instance_.self(), token);

@@ -28,7 +28,7 @@ struct Identity {
   // The CK_BOOT_ mode of the node's first start.
   std::uint32_t firstBoot = CK_BOOT_JOIN;
   std::string endpoint = {};
-  std::filesystem::path folder = {};
+  std::filesystem::path directory = {};
   Contents disk = {};
   std::uint64_t boot = 0;  // The boot number of the last run; 0 before the first.
   bool restored = false;   // If it is true, the next run gets CK_RUN_RESTORED.
@@ -104,7 +104,7 @@ class ConsensusNode {
   NodeStore::Listener storeListener();
   // Posts a call into the plugin, which is dropped if the plugin has stopped by then.
   void later(const char* call, Task task);
-  void completeExpected(ck_token token, Answer answer);
+  void completeExpected(ck_token token, Answer response);
   ck_status commit(const ck_committed* entries, std::uint64_t count);
   void takeRole(std::uint32_t role, std::uint64_t epoch, std::uint64_t leader);
   void writeSnapshot(const ck_snap_meta& meta);

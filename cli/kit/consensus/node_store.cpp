@@ -18,7 +18,7 @@ ck_snap_meta wholeMetaOf(const Snapshot& snapshot) {
   return meta;
 }
 
-Answer bytesAnswer(std::string bytes) {
+Answer bytesResponse(std::string bytes) {
   const std::uint64_t size = bytes.size();
   return {CK_OK, size, Buffer::of(std::move(bytes))};
 }
@@ -162,7 +162,7 @@ struct NodeStore::Calls {
     NodeStore& store = of(self);
     const auto found = store.live_.values.find(name);
     store.listener_.complete(
-        token, found != store.live_.values.end() ? bytesAnswer(found->second) : Answer{CK_NOT_FOUND});
+        token, found != store.live_.values.end() ? bytesResponse(found->second) : Answer{CK_NOT_FOUND});
   }
   static ck_status create(void* self, const ck_snap_meta* meta, std::uint64_t* handle) noexcept {
     NodeStore& store = of(self);
@@ -193,7 +193,7 @@ struct NodeStore::Calls {
     const auto found = store.readable_.find(handle);
     if (found == store.readable_.end()) return store.listener_.complete(token, {CK_STALE});
     const std::string& data = found->second.data;
-    store.listener_.complete(token, bytesAnswer(offset < data.size() ? data.substr(offset, max) : ""));
+    store.listener_.complete(token, bytesResponse(offset < data.size() ? data.substr(offset, max) : ""));
   }
   static void close(void* self, std::uint64_t handle) noexcept { of(self).readable_.erase(handle); }
 };

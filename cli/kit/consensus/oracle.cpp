@@ -42,19 +42,20 @@ void Oracle::committed(int node, std::size_t position, const ck_committed& entry
   chosen_.push_back({entry.index, entry.epoch, std::string(command)});
 }
 
-void Oracle::answered(int node, std::size_t position, const std::string& command, const Answer& answer) {
+void Oracle::answered(int node, std::size_t position, const std::string& command, const Answer& response) {
   Fate& fate = proposed_.at(command);
   const auto refuse = [&](const std::string& why) {
-    breach(nodeText(node) + " completed the proposal " + inQuotes(command) + " with " + answer.text() + why);
+    breach(nodeText(node) + " completed the proposal " + inQuotes(command) + " with " + response.text() +
+           why);
   };
-  switch (answer.status) {
+  switch (response.status) {
     case CK_UNKNOWN: return;
     case CK_OK:
       if (fate.position >= position) return refuse(" before it had given the command to commit");
-      if (chosen_[fate.position].index != answer.value0)
-        refuse(" and index " + std::to_string(answer.value0) + ", and committed it at " +
+      if (chosen_[fate.position].index != response.value0)
+        refuse(" and index " + std::to_string(response.value0) + ", and committed it at " +
                std::to_string(chosen_[fate.position].index));
-      acknowledged_ = std::max(acknowledged_, answer.value0);
+      acknowledged_ = std::max(acknowledged_, response.value0);
       return;
     case CK_NOT_LEADER:
     case CK_CANCELLED:
@@ -64,7 +65,7 @@ void Oracle::answered(int node, std::size_t position, const std::string& command
     case CK_INVALID:
       if (fate.position != SIZE_MAX)
         refuse(", which means that it is not done, and the command is committed");
-      fate.refusal = answer.status;
+      fate.refusal = response.status;
       return;
     default: refuse(", which is not a valid result of a proposal");
   }

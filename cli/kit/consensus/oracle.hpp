@@ -29,7 +29,7 @@ class Oracle {
   // These two record a commit and the result of a proposal. `position` is the number of commands that the
   // node's state has so far; every state is a prefix of chosen().
   void committed(int node, std::size_t position, const ck_committed& entry);
-  void answered(int node, std::size_t position, const std::string& command, const Answer& answer);
+  void answered(int node, std::size_t position, const std::string& command, const Answer& response);
   void leads(int node, std::uint64_t epoch);
 
   const std::vector<Chosen>& chosen() const { return chosen_; }

@@ -25,7 +25,7 @@ Instance::Instance(Trial& trial, Plan plan)
   seat_->lenient = trial.conditions().lenient;
   seat_->instance = this;
   if (plan_.component == nullptr) plan_.component = &trial.component();
-  if (plan_.folder.empty()) plan_.folder = trial.newFolder();
+  if (plan_.directory.empty()) plan_.directory = trial.newDirectory();
   if (trial.has(CK_COMPONENT_SINGLETON) && living > 0)
     skip("the rule needs two instances, and the component is a SINGLETON");
   create();
@@ -33,7 +33,7 @@ Instance::Instance(Trial& trial, Plan plan)
 
 void Instance::create() {
   try {
-    const CheckedOptions options = trial_.options(plan_.node, plan_.folder, plan_.settings);
+    const CheckedOptions options = trial_.options(plan_.node, plan_.directory, plan_.settings);
     const ck_config config = options.config();
     const InCall call("create");
     const ck_status status = plan_.component->create(&seat_->host, &config, &self_, &refusal_);
@@ -107,18 +107,18 @@ ck_token Instance::issue(const char* call, Handler handler) {
 }
 
 Answer Instance::await(const char* call, const Call& begin) {
-  Answer answer;
-  bool answered = false;
+  Answer response;
+  bool responded = false;
   const ck_token token = issue(call, [&](Answer given) {
-    answer = std::move(given);
-    answered = true;
+    response = std::move(given);
+    responded = true;
   });
   {
     const InCall inCall(call);
     begin(token);
   }
-  loop_.await([&] { return answered; }, std::string("the token of ") + call + " to be completed");
-  return answer;
+  loop_.await([&] { return responded; }, std::string("the token of ") + call + " to be completed");
+  return response;
 }
 
 Answer Instance::stop(const Call& begin) { return await("stop", begin); }
@@ -129,8 +129,8 @@ const char* Instance::openCall() const {
 }
 
 void Instance::complete(ck_token token, const ck_result& result) {
-  Answer answer{result.status, result.value0, Buffer(result.payload_take),
-                result.error.code != CK_OK ? messageOf(result.error) : ""};
+  Answer response{result.status, result.value0, Buffer(result.payload_take),
+                  result.error.code != CK_OK ? messageOf(result.error) : ""};
   std::unique_lock lock(mutex_);
   auto found = pending_.extract(token);
   if (found.empty())
@@ -143,8 +143,8 @@ void Instance::complete(ck_token token, const ck_result& result) {
     fail(std::string(call) + " returned " + statusName(result.status));
   if (call == "stop") phase_ = Phase::Stopped;
   if (onCompletion_) onCompletion_(call);
-  post([handler = std::move(found.mapped().handler), answer = std::move(answer)]() mutable {
-    if (handler) handler(std::move(answer));
+  post([handler = std::move(found.mapped().handler), response = std::move(response)]() mutable {
+    if (handler) handler(std::move(response));
   });
 }
 

@@ -49,7 +49,7 @@ class Instance {
   struct Plan {
     // The node's number, from 1. It selects the --set options and replaces "{node}".
     int node = 1;
-    std::filesystem::path folder = {};  // The data directory. If it is empty, the instance gets a new one.
+    std::filesystem::path directory = {};  // The data directory. If it is empty, the instance gets a new one.
     const ck_component* component = nullptr;  // If it is null, the trial's component is used.
     std::vector<Setting> settings = {};       // These options override the user's.
     // ck_host.iface returns `upcalls` for `upcallsId`, and `moreUpcalls` for `moreUpcallsId`. Both tables
@@ -81,7 +81,7 @@ class Instance {
   // Returns the plugin's own pointer, which is the first argument of its functions.
   void* self() const { return self_; }
   Loop& loop() const { return loop_; }
-  const std::filesystem::path& folder() const { return plan_.folder; }
+  const std::filesystem::path& directory() const { return plan_.directory; }
   // Ends the rule because the plugin does not start. The outcome is Unusable, which blames the options,
   // unless hasStarted() was called before in this process; then it is Failed.
   [[noreturn]] static void cannotStart(const std::string& why);

@@ -27,10 +27,10 @@ std::string expanded(std::string text, const std::map<std::string, std::string>&
 
 }  // namespace
 
-Trial::Trial(const Subject& subject, const Conditions& conditions, fs::path folder, int rule)
+Trial::Trial(const Subject& subject, const Conditions& conditions, fs::path directory, int rule)
     : subject_(subject),
       conditions_(conditions),
-      folder_(std::move(folder)),
+      directory_(std::move(directory)),
       random_(Random(conditions.seed).next() + static_cast<std::uint64_t>(rule)) {}
 
 // This bypasses PluginLibraries, which checks permissions: who may write to an author's build directory says
@@ -58,7 +58,7 @@ const ck_component& Trial::component() {
 
 const ck_component& Trial::loadCopy() {
   PluginFile copy = subject_.file;
-  copy.path = newFolder() / copy.path.filename();
+  copy.path = newDirectory() / copy.path.filename();
   fs::copy_file(subject_.file.path, copy.path);
   return load(copy);
 }
@@ -72,10 +72,10 @@ Loop& Trial::loop() {
   return *loop_;
 }
 
-fs::path Trial::newFolder() {
-  fs::path folder = folder_ / std::to_string(++folders_);
-  fs::create_directories(folder);
-  return folder;
+fs::path Trial::newDirectory() {
+  fs::path directory = directory_ / std::to_string(++directories_);
+  fs::create_directories(directory);
+  return directory;
 }
 
 bool Trial::mentions(std::string_view name) const {
@@ -84,11 +84,11 @@ bool Trial::mentions(std::string_view name) const {
                              [&](const Setting& one) { return one.value.find(mark) != std::string::npos; });
 }
 
-CheckedOptions Trial::options(int node, const fs::path& dataFolder, const std::vector<Setting>& more) {
+CheckedOptions Trial::options(int node, const fs::path& dataDirectory, const std::vector<Setting>& more) {
   auto placeholders = placeholders_;
   placeholders["node"] = std::to_string(node);
   placeholders.try_emplace("cluster", "none");  // The default is for an instance that is never started.
-  placeholders["dir"] = dataFolder.string();
+  placeholders["dir"] = dataDirectory.string();
   const std::string role(roleOf(subject_.note.kind));
   ConfigSection section{role, role == "sink" ? "check" : "", "--set", {}};
   const auto set = [&](const Setting& one) {
@@ -103,7 +103,7 @@ CheckedOptions Trial::options(int node, const fs::path& dataFolder, const std::v
     for (const Setting& one : conditions_.settings)
       if (one.node == wanted) set(one);
   for (const Setting& one : more) set(one);
-  return {section, std::move(rows), OptionRules{fs::current_path(), dataFolder.string(), {}}};
+  return {section, std::move(rows), OptionRules{fs::current_path(), dataDirectory.string(), {}}};
 }
 
 }  // namespace clusterkit::kit

@@ -49,9 +49,9 @@ struct Subject {
 // thread. The Subject and the Conditions must outlive it.
 class Trial {
  public:
-  // The trial creates its directories below `folder`. Its random numbers depend on the user's seed and on
+  // The trial creates its directories below `directory`. Its random numbers depend on the user's seed and on
   // `rule`, the rule's number.
-  Trial(const Subject& subject, const Conditions& conditions, std::filesystem::path folder, int rule);
+  Trial(const Subject& subject, const Conditions& conditions, std::filesystem::path directory, int rule);
 
   const Subject& subject() const { return subject_; }
   const Conditions& conditions() const { return conditions_; }
@@ -68,30 +68,31 @@ class Trial {
   const ck_component& loadCopy();
 
   // Creates an empty directory, and returns its path.
-  std::filesystem::path newFolder();
+  std::filesystem::path newDirectory();
   // Returns a new trial with a loop of its own. All trials made this way draw the same random numbers.
-  Trial again() { return {subject_, conditions_, newFolder(), 0}; }
+  Trial again() { return {subject_, conditions_, newDirectory(), 0}; }
 
   // Returns whether the value of any --set option contains the placeholder "{name}".
   bool mentions(std::string_view name) const;
   // Makes options() replace the placeholder "{name}" by `value` from now on.
   void define(const std::string& name, std::string value) { placeholders_[name] = std::move(value); }
   // Builds the options of one node: the user's for all nodes, then the user's for this node, then `more`; the
-  // last value of a key wins. A required path that is not set becomes a file in `dataFolder`. Throws
+  // last value of a key wins. A required path that is not set becomes a file in `dataDirectory`. Throws
   // ConfigError if the result does not fit the plugin's declarations.
-  CheckedOptions options(int node, const std::filesystem::path& dataFolder, const std::vector<Setting>& more);
+  CheckedOptions options(int node, const std::filesystem::path& dataDirectory,
+                         const std::vector<Setting>& more);
 
  private:
   const ck_component& load(const PluginFile& file) const;
 
   const Subject& subject_;
   const Conditions& conditions_;
-  const std::filesystem::path folder_;
+  const std::filesystem::path directory_;
   Random random_;
   const ck_component* component_ = nullptr;
   std::unique_ptr<Loop> loop_;
   std::map<std::string, std::string> placeholders_;
-  int folders_ = 0;
+  int directories_ = 0;
 };
 
 }  // namespace clusterkit::kit

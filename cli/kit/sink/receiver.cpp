@@ -33,7 +33,7 @@ bool isWholeRequest(const std::string& request) {
 
 }  // namespace
 
-Receiver::Receiver(Trial& trial) : file_(trial.newFolder() / "events"), usesFile_(trial.mentions("file")) {
+Receiver::Receiver(Trial& trial) : file_(trial.newDirectory() / "events"), usesFile_(trial.mentions("file")) {
   trial.define("file", file_.string());
   if (!trial.mentions("url")) return;
   listening_ = net::listenOn({"127.0.0.1", 0}, 64);

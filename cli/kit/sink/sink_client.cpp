@@ -21,7 +21,7 @@ Reply replyOf(ck_status status) {
   }
 }
 
-std::string answerText(ck_status status, const ck_error& error) {
+std::string responseText(ck_status status, const ck_error& error) {
   const std::string message = messageOf(error);
   return statusName(status) + (message.empty() ? "" : " (" + message + ")");
 }
@@ -61,7 +61,7 @@ void SinkClient::start() {
   ck_error error = makeError(CK_OK, "");
   const InCall call("start");
   if (const ck_status status = async_->start(instance_.self(), &error); status != CK_OK)
-    Instance::cannotStart("start returned " + answerText(status, error));
+    Instance::cannotStart("start returned " + responseText(status, error));
 }
 
 void SinkClient::probe() {
@@ -76,21 +76,36 @@ void SinkClient::probe() {
   });
   instance_.loop().await([&] { return ended.load(); }, "probe to return");
   worker.join();
-  if (status != CK_OK && receiver_.used()) breach("probe returned " + answerText(status, error));
+  if (status != CK_OK && receiver_.used()) breach("probe returned " + responseText(status, error));
 }
 
 TestEvent::Plan SinkClient::nextEvent() {
   return {.seq = ++lastSeq_, .deadline = instance_.loop().in(instance_.loop().timeout() / 2)};
 }
 
+bool SinkClient::hasArrived(const Delivery& delivery) const {
+  return receiver_.taken().find(TestEvent::subjectOf(delivery.seq)) != std::string::npos;
+}
+
+// The wait tells a filter from a sink that acknowledges too early.
+bool SinkClient::filtersEvents() {
+  const Delivery& first = deliver(nextEvent());
+  const auto passedOn = [&] { return first.reply != Reply::Done || !receiver_.used() || hasArrived(first); };
+  mustArrive_ = instance_.loop().runUntil(passedOn, std::chrono::seconds(1));
+  return !mustArrive_;
+}
+
 // The receiver is checked here, before the sink's thread can continue.
-void SinkClient::answer(Delivery& delivery, Reply reply, const std::string& text) {
+void SinkClient::respond(Delivery& delivery, Reply reply, const std::string& text) {
   const std::string event = "event " + std::to_string(delivery.seq);
   if (delivery.answered.exchange(true)) return breach("the sink completed " + event + " twice");
   delivery.event.revoke();
-  if (reply == Reply::Done && delivery.isUsual && receiver_.used() &&
-      receiver_.taken().find(TestEvent::subjectOf(delivery.seq)) == std::string::npos)
-    breach("the sink acknowledged " + event + ", and the receiver has not taken it");
+  if (reply == Reply::Done && delivery.isUsual && receiver_.used()) {
+    if (hasArrived(delivery))
+      mustArrive_ = true;
+    else if (mustArrive_)
+      breach("the sink acknowledged " + event + ", and the receiver has not taken it");
+  }
   instance_.post([&delivery, reply, text] {
     delivery.reply = reply;
     delivery.text = text;
@@ -102,7 +117,7 @@ void SinkClient::callSimple(Delivery& delivery) {
   const InCall call("deliver");
   const ck_status status = simple_->deliver(instance_.self(), delivery.event.abi(), &error);
   if (status < CK_OK || status > CK_FATAL) breach("deliver returned " + statusName(status));
-  answer(delivery, replyOf(status), answerText(status, error));
+  respond(delivery, replyOf(status), responseText(status, error));
 }
 
 const Delivery& SinkClient::begin(const TestEvent::Plan& plan) {
@@ -117,7 +132,7 @@ const Delivery& SinkClient::begin(const TestEvent::Plan& plan) {
   const InCall call("deliver");
   if (const ck_status status = async_->deliver(instance_.self(), delivery.event.abi(), 1, batch);
       status != CK_OK)
-    answer(delivery, replyOf(status), statusName(status));
+    respond(delivery, replyOf(status), statusName(status));
   return delivery;
 }
 
@@ -153,7 +168,7 @@ std::uint64_t SinkClient::deliverBatch() {
     std::uint64_t done = 0;
     const InCall call("deliver");
     const ck_status status = table.deliver(instance_.self(), events.data(), events.size(), &done, &error);
-    for (Delivery* delivery : batch) answer(*delivery, replyOf(status), answerText(status, error));
+    for (Delivery* delivery : batch) respond(*delivery, replyOf(status), responseText(status, error));
   });
   if (await(*batch.back()).reply != Reply::Done)
     breach("the sink completed a batch with " + batch.back()->text);
@@ -174,7 +189,7 @@ Delivery& SinkClient::named(const char* upcall, std::uint64_t batch, std::uint64
 
 void SinkClient::ackUpcall(void* cx, std::uint64_t batch, std::uint64_t uptoSeq) noexcept {
   if (auto* client = Instance::ownerOf<SinkClient>(cx, "ack", Thread::Any))
-    client->answer(client->named("ack", batch, uptoSeq), Reply::Done, "ack");
+    client->respond(client->named("ack", batch, uptoSeq), Reply::Done, "ack");
 }
 
 void SinkClient::nackUpcall(void* cx, std::uint64_t batch, std::uint64_t seq, std::uint32_t disposition,
@@ -185,8 +200,8 @@ void SinkClient::nackUpcall(void* cx, std::uint64_t batch, std::uint64_t seq, st
     return breach("nack has the unknown disposition " + std::to_string(disposition));
   constexpr Reply replies[] = {Reply::Again, Reply::Dropped, Reply::DeadLetter};
   constexpr const char* names[] = {"CK_NACK_RETRY", "CK_NACK_DROP", "CK_NACK_DEAD_LETTER"};
-  client->answer(client->named("nack", batch, seq), replies[disposition],
-                 names[disposition] + (why != nullptr ? " (" + messageOf(*why) + ")" : ""));
+  client->respond(client->named("nack", batch, seq), replies[disposition],
+                  names[disposition] + (why != nullptr ? " (" + messageOf(*why) + ")" : ""));
 }
 
 void SinkClient::stop() {

@@ -33,8 +33,9 @@ struct Delivery {
   std::string text;           // The sink's result as text, for messages. [loop]
 };
 
-// SinkClient drives a sink through either sink interface. It fails the rule if the sink acknowledges an event
-// that the receiver does not have. Use it on the loop's thread; the Trial must outlive it. A returned
+// SinkClient drives a sink through either sink interface. Once an event has arrived at the receiver, it
+// fails the rule if the sink acknowledges one that has not. Until then, the sink may be filtering them out.
+// Use it on the loop's thread; the Trial must outlive it. A returned
 // Delivery stays valid as long as the client.
 class SinkClient {
  public:
@@ -47,6 +48,9 @@ class SinkClient {
   // Returns whether stop() can interrupt a delivery.
   bool canEndDelivery() const { return simple_ == nullptr || CK_HAS(simple_, cancel); }
 
+  // Delivers one event, and returns true if the sink acknowledges it without ever passing it on. Otherwise,
+  // the receiver must have every event that is acknowledged from now on.
+  bool filtersEvents();
   // Returns the plan of an ordinary event with the next sequence number.
   TestEvent::Plan nextEvent();
   // Starts a delivery without waiting for it.
@@ -71,9 +75,10 @@ class SinkClient {
   static constexpr ck_sink_host_1 kUpcalls{sizeof(ck_sink_host_1), 0, ackUpcall, nackUpcall};
   // Returns the delivery that an upcall refers to. Fails the rule if there is none.
   Delivery& named(const char* upcall, std::uint64_t batch, std::uint64_t seq);
-  void answer(Delivery& delivery, Reply reply, const std::string& text);  // [any]
+  void respond(Delivery& delivery, Reply reply, const std::string& text);  // [any]
   void callSimple(Delivery& delivery);
   void start();
+  bool hasArrived(const Delivery& delivery) const;  // [any]
 
   Receiver receiver_;
   std::mutex mutex_;
@@ -81,6 +86,7 @@ class SinkClient {
   std::vector<std::thread> threads_;
   std::uint64_t lastSeq_ = 0;
   bool stopped_ = false;
+  std::atomic<bool> mustArrive_{false};
   Instance instance_;
   const ck_sink_simple_1* simple_ = nullptr;  // Exactly one of these two tables is set.
   const ck_sink_1* async_ = nullptr;

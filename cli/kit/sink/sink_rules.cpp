@@ -14,6 +14,7 @@ using namespace std::chrono_literals;
 void needServer(SinkClient& sink) {
   if (!sink.receiver().usesServer())
     skip("no option has {url}, so the kit cannot make the sink's receiver fail or wait");
+  if (sink.filtersEvents()) skip("the sink does not pass on the kit's events; see sink-delivers");
 }
 
 void expectDone(const Delivery& delivery) {
@@ -47,8 +48,12 @@ void delivers(Trial& trial) {
   SinkClient sink(trial);
   if (!sink.receiver().used())
     skip("no option has {file} or {url}, so the kit does not see where the events go");
+  if (sink.filtersEvents())
+    fail("the sink acknowledged event 1, and the receiver has not taken it; if the sink leaves out " +
+         TestEvent::Plan().type +
+         " on purpose, filter with the key 'events' of its section instead, or add --skip sink-delivers");
   constexpr std::uint64_t singles = 20;
-  for (std::uint64_t i = 0; i < singles; ++i) expectDone(sink.deliver(sink.nextEvent()));
+  for (std::uint64_t i = 1; i < singles; ++i) expectDone(sink.deliver(sink.nextEvent()));
   const std::uint64_t count = singles + sink.deliverBatch();
   const std::string taken = sink.receiver().taken();
   std::size_t last = 0;
@@ -70,11 +75,12 @@ void oddEvents(Trial& trial) {
       sink.deliver(event);
     });
   };
-  deliver("an event of an unknown type", {.seq = 1, .type = "type_of_a_later_version"});
-  deliver("an event of 1 MiB", {.seq = 2, .note = std::string(1 << 20, 'x')});
+  deliver("an ordinary event", sink.nextEvent());
+  deliver("an event of an unknown type", {.seq = 2, .type = "type_of_a_later_version"});
+  deliver("an event of 1 MiB", {.seq = 3, .note = std::string(1 << 20, 'x')});
   deliver("quotes, percent signs and UTF-8 in an event",
-          {.seq = 3, .note = "%s%n \" ' \\ \n \xc3\xa4\xf0\x9f\x99\x82"});
-  deliver("an event that was delivered before", {.seq = 3, .attempt = 2});
+          {.seq = 4, .note = "%s%n \" ' \\ \n \xc3\xa4\xf0\x9f\x99\x82"});
+  deliver("an event that was delivered before", {.seq = 4, .attempt = 2});
   deliver("a gap in the numbers of events", {.seq = std::uint64_t{1} << 40});
 }
 
@@ -120,6 +126,7 @@ void slowReceiver(Trial& trial) {
 void endInDelivery(Trial& trial) {
   SinkClient sink(trial);
   if (!sink.canEndDelivery()) skip("the sink has no cancel");
+  sink.deliver(sink.nextEvent());  // If this event arrives, the next one must too.
   TestEvent::Plan event = sink.nextEvent();
   event.deadline = 0;
   const Delivery& delivery =

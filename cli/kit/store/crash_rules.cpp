@@ -37,13 +37,13 @@ struct Progress {
 
 // Runs the script on a new store. Calls `onPromise` inside each `durable` upcall and each completion of
 // snap_commit.
-void runScript(Trial& trial, const fs::path& folder, const Script& script, Form form, Progress& progress,
+void runScript(Trial& trial, const fs::path& directory, const Script& script, Form form, Progress& progress,
                const std::function<void()>& onPromise) {
   const auto promise = [&](std::size_t step) {
     if (step > progress.promised) progress.promised = step;
     onPromise();
   };
-  StoreClient store(trial, folder);
+  StoreClient store(trial, directory);
   store.onDurable([&](std::uint64_t seq) {
     if (seq < progress.stepOfSeq.size()) promise(progress.stepOfSeq[seq]);
   });
@@ -62,9 +62,9 @@ void runScript(Trial& trial, const fs::path& folder, const Script& script, Form 
 
 // Checks that the store holds the contents after some step from `promised` to `begun`, and accepts another
 // batch.
-void expectPrefix(Trial& trial, const fs::path& folder, const Script& script, std::size_t promised,
+void expectPrefix(Trial& trial, const fs::path& directory, const Script& script, std::size_t promised,
                   std::size_t begun) {
-  StoreClient store(trial, folder);
+  StoreClient store(trial, directory);
   if (const Answer opened = store.tryOpen(); opened.status != CK_OK)
     return breach("open returned " + opened.text());
   const auto survived = survivingContents(store, script.names);
@@ -86,7 +86,7 @@ std::string crashText(const char* crash, std::size_t promised, std::size_t begun
 }
 
 struct Victim {
-  fs::path folder;
+  fs::path directory;
   Progress* progress;
 };
 
@@ -99,8 +99,8 @@ struct Victim {
   const auto countDown = [&](bool isPromise) {
     if (isPromise == atPromise && victim.progress->begun > 0 && --left == 0) ::raise(SIGKILL);
   };
-  const Disk disk(victim.folder, {.beforeChange = [&] { countDown(false); }});
-  runScript(trial, victim.folder, script, form, *victim.progress, [&] { countDown(true); });
+  const Disk disk(victim.directory, {.beforeChange = [&] { countDown(false); }});
+  runScript(trial, victim.directory, script, form, *victim.progress, [&] { countDown(true); });
   ::raise(SIGKILL);
   ::_exit(1);
 }
@@ -122,7 +122,7 @@ struct Cut {
 
 // Returns the disk's image at each report of durability, and before each write and sync.
 std::vector<Cut> cutsOf(Trial& trial, const Script& script, Form form, Disk::Loss loss) {
-  const fs::path folder = trial.newFolder();
+  const fs::path directory = trial.newDirectory();
   Progress progress;
   std::mutex mutex;
   std::vector<Cut> cuts;
@@ -135,13 +135,13 @@ std::vector<Cut> cutsOf(Trial& trial, const Script& script, Form form, Disk::Los
     const std::lock_guard lock(mutex);
     cuts.push_back(std::move(one));
   };
-  Disk disk(folder, {.keepsSynced = true,
-                     .beforeChange = cut,
-                     .loss = loss,
-                     .seed = loss == Disk::Loss::Sectors ? trial.random().next() : 0});
+  Disk disk(directory, {.keepsSynced = true,
+                        .beforeChange = cut,
+                        .loss = loss,
+                        .seed = loss == Disk::Loss::Sectors ? trial.random().next() : 0});
   seen = &disk;
-  runScript(trial, folder, script, form, progress, cut);
-  skipIfItKeepsNothing(trial, folder);
+  runScript(trial, directory, script, form, progress, cut);
+  skipIfItKeepsNothing(trial, directory);
   return cuts;
 }
 
@@ -157,12 +157,12 @@ void tryPowerCuts(Trial& trial, Disk::Loss loss, Form form) {
       const Cut& cut = cuts[i];
       const bool isPromise = !tears && cut.promised != (i == 0 ? 0 : cuts[i - 1].promised);
       if (!isPromise && trial.random().below(cuts.size()) >= tried) return;
-      const fs::path folder = trial.newFolder();
-      cut.image.writeTo(folder);
+      const fs::path directory = trial.newDirectory();
+      cut.image.writeTo(directory);
       const Circumstance after(crashText("a power cut", cut.promised, cut.begun) + " and " +
                                std::to_string(cut.syncs) + " syncs seen");
-      expectPrefix(trial, folder, script, cut.promised, cut.begun);
-      fs::remove_all(folder);
+      expectPrefix(trial, directory, script, cut.promised, cut.begun);
+      fs::remove_all(directory);
     });
 }
 
@@ -174,20 +174,20 @@ void tryPowerCuts(Trial& trial, Disk::Loss loss) {
 
 void reopening(Trial& trial) {
   const Script script(trial.random(), 48);
-  const fs::path folder = trial.newFolder();
+  const fs::path directory = trial.newDirectory();
   bool isBehind = false;
   for (std::size_t done = 0, end = 0; done <= script.steps.size(); done = end) {
     end = done + (done < 12 ? 2 : 6);
     isBehind = !runCase([&] {
       const Circumstance after("after a stop after step " + std::to_string(done));
       if (isBehind) {
-        StoreClient refilled(trial, folder);
+        StoreClient refilled(trial, directory);
         refilled.open();
         fillWith(refilled, script.after[done]);
         refilled.stop();
-        skipIfItKeepsNothing(trial, folder);
+        skipIfItKeepsNothing(trial, directory);
       }
-      StoreClient store(trial, folder);
+      StoreClient store(trial, directory);
       store.model() = reopened(store, script.names, done >= 24 ? Form::Newest : Form::Oldest);
       if (const std::string wrong = difference(store.model(), script.after[done]); !wrong.empty())
         fail(wrong);
@@ -196,7 +196,7 @@ void reopening(Trial& trial) {
       for (std::size_t step = done; step < end; ++step) store.perform(script.steps[step]);
       store.store({});
       store.stop();
-      skipIfItKeepsNothing(trial, folder);
+      skipIfItKeepsNothing(trial, directory);
     });
   }
 }
@@ -208,11 +208,11 @@ void kills(Trial& trial) {
   void* shared =
       ::mmap(nullptr, count * sizeof(Progress), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (shared == MAP_FAILED) conclude(Outcome::Unusable, "the kit has no memory");
-  const fs::path folders = trial.newFolder();
+  const fs::path directories = trial.newDirectory();
   std::vector<Victim> victims;
   for (std::size_t i = 0; i < count; ++i) {
-    victims.push_back({folders / std::to_string(i), new (static_cast<Progress*>(shared) + i) Progress});
-    fs::create_directory(victims.back().folder);
+    victims.push_back({directories / std::to_string(i), new (static_cast<Progress*>(shared) + i) Progress});
+    fs::create_directory(victims.back().directory);
     const bool atPromise = i % 2 == 0;
     const std::uint64_t when = trial.random().between(1, atPromise ? 15 : 80);
     const pid_t child = ::fork();
@@ -221,12 +221,12 @@ void kills(Trial& trial) {
     awaitDeath(child);
   }
   Instance::hasStarted();
-  skipIfItKeepsNothing(trial, folders);
+  skipIfItKeepsNothing(trial, directories);
   for (const Victim& victim : victims)
     runCase([&] {
       const Progress& progress = *victim.progress;
       const Circumstance after(crashText("SIGKILL", progress.promised, progress.begun));
-      expectPrefix(trial, victim.folder, script, progress.promised, progress.begun);
+      expectPrefix(trial, victim.directory, script, progress.promised, progress.begun);
     });
 }
 

@@ -35,13 +35,13 @@ bool needsNewBlocks(const struct stat& file, off_t end) {
 }
 
 // Returns the inode of each file, and 0 for a directory.
-std::map<fs::path, ino_t> listingOf(const fs::path& folder) {
+std::map<fs::path, ino_t> listingOf(const fs::path& directory) {
   std::map<fs::path, ino_t> listing;
   std::error_code gone;  // Another thread may rename and remove files.
-  for (fs::recursive_directory_iterator at(folder, gone), end; !gone && at != end; at.increment(gone)) {
+  for (fs::recursive_directory_iterator at(directory, gone), end; !gone && at != end; at.increment(gone)) {
     struct stat file {};
     if (::lstat(at->path().c_str(), &file) == 0 && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode)))
-      listing[at->path().lexically_relative(folder)] = S_ISREG(file.st_mode) ? file.st_ino : 0;
+      listing[at->path().lexically_relative(directory)] = S_ISREG(file.st_mode) ? file.st_ino : 0;
   }
   return listing;
 }
@@ -102,23 +102,23 @@ DiskImage::File torn(DiskImage::File file, const DiskImage::File& present, Rando
 
 }  // namespace
 
-void DiskImage::writeTo(const fs::path& folder) const {
+void DiskImage::writeTo(const fs::path& directory) const {
   for (const auto& [name, file] : files) {
     if (file.size < 0) {
-      fs::create_directories(folder / name);
+      fs::create_directories(directory / name);
       continue;
     }
-    std::ofstream out(folder / name, std::ios::binary);
+    std::ofstream out(directory / name, std::ios::binary);
     for (const auto& [offset, block] : file.blocks) out.seekp(offset) << *block;
     out.close();
-    if (!out) conclude(Outcome::Unusable, "the kit cannot write " + (folder / name).string());
-    fs::resize_file(folder / name, static_cast<std::uintmax_t>(file.size));
+    if (!out) conclude(Outcome::Unusable, "the kit cannot write " + (directory / name).string());
+    fs::resize_file(directory / name, static_cast<std::uintmax_t>(file.size));
   }
 }
 
-Disk::Disk(const fs::path& folder, Plan plan)
-    : folder_(fs::canonical(folder)),
-      prefix_(folder_.string() + "/"),
+Disk::Disk(const fs::path& directory, Plan plan)
+    : directory_(fs::canonical(directory)),
+      prefix_(directory_.string() + "/"),
       plan_(std::move(plan)),
       random_(plan_.seed) {
   theDisk = this;
@@ -134,12 +134,12 @@ DiskImage Disk::cut() {
   DiskImage image;
   struct stat now {};
   if (plan_.loss == Loss::Names) {
-    if (const Synced* root = track(folder_, now)) addSyncedEntries(image, {}, *root);
+    if (const Synced* root = track(directory_, now)) addSyncedEntries(image, {}, *root);
     return image;
   }
-  auto listing = listingOf(folder_);
+  auto listing = listingOf(directory_);
   for (int again = 0; again < 100; ++again) {
-    const auto before = std::exchange(listing, listingOf(folder_));
+    const auto before = std::exchange(listing, listingOf(directory_));
     if (before == listing) break;
   }
   for (const auto& [name, inode] : listing) {
@@ -147,7 +147,7 @@ DiskImage Disk::cut() {
     image.files[name] =
         known != synced_.end() ? known->second.file : DiskImage::File{inode == 0 ? -1 : 0, {}};
     if (plan_.loss != Loss::Sectors || inode == 0) continue;
-    if (const Synced* one = track(folder_ / name, now))
+    if (const Synced* one = track(directory_ / name, now))
       image.files[name] =
           torn(one->file, presentBytes(one->descriptor.get(), now.st_size, one->file), random_);
   }
@@ -277,9 +277,10 @@ int Disk::syncAll() {
   Disk* disk = theDisk;
   if (disk == nullptr) return 0;
   if (const int error = disk->change(false, true, false); error != 0) return error;
-  for (const auto& [name, inode] : listingOf(disk->folder_))
-    inode != 0 ? disk->keep(disk->folder_ / name, 0, kWholeFile) : disk->keepEntries(disk->folder_ / name);
-  disk->keepEntries(disk->folder_);
+  for (const auto& [name, inode] : listingOf(disk->directory_))
+    inode != 0 ? disk->keep(disk->directory_ / name, 0, kWholeFile)
+               : disk->keepEntries(disk->directory_ / name);
+  disk->keepEntries(disk->directory_);
   return 0;
 }
 

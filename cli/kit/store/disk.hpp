@@ -28,8 +28,8 @@ struct DiskImage {
   // The key is a relative path. A negative size marks a directory.
   std::map<std::filesystem::path, File> files;
 
-  // Creates the files in `folder`. Ends the rule as unusable if it cannot write one.
-  void writeTo(const std::filesystem::path& folder) const;
+  // Creates the files in `directory`. Ends the rule as unusable if it cannot write one.
+  void writeTo(const std::filesystem::path& directory) const;
 };
 
 // Disk sees this process's writes and syncs below one directory, through interposed.cpp. It knows what a
@@ -50,7 +50,7 @@ class Disk {
     std::uint64_t seed = 0;  // It chooses the sectors.
   };
 
-  Disk(const std::filesystem::path& folder, Plan plan);
+  Disk(const std::filesystem::path& directory, Plan plan);
   ~Disk();
   Disk(const Disk&) = delete;
   Disk& operator=(const Disk&) = delete;
@@ -87,7 +87,7 @@ class Disk {
   void addSyncedEntries(DiskImage& image, const std::filesystem::path& name, const Synced& directory) const;
   void keep(const std::string& path, off_t from, off_t to);
 
-  const std::filesystem::path folder_;
+  const std::filesystem::path directory_;
   const std::string prefix_;
   const Plan plan_;
   std::atomic<Trouble> trouble_{Trouble::None};

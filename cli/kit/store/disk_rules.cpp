@@ -26,14 +26,14 @@ Batch nextEntry(Trial& trial, StoreClient& store, std::size_t bytes) {
 void openAndWrite(Trial& trial, StoreClient& store, StoreClient::Form form) {
   store.open(form);
   for (int i = 0; i < 3; ++i) store.store(nextEntry(trial, store, 100));
-  skipIfItKeepsNothing(trial, store.instance().folder());
+  skipIfItKeepsNothing(trial, store.instance().directory());
 }
 
 // Returns false if the store made no call that could fail.
 bool expectFailureIsFinal(Trial& trial, Disk::Trouble trouble, StoreClient::Form form) {
-  const fs::path folder = trial.newFolder();
-  Disk disk(folder, {});
-  StoreClient store(trial, folder);
+  const fs::path directory = trial.newDirectory();
+  Disk disk(directory, {});
+  StoreClient store(trial, directory);
   openAndWrite(trial, store, form);
   const Circumstance after(trouble == Disk::Trouble::NextSyncFails ? "after a sync had failed with EIO"
                                                                    : "after a write had failed with EIO");
@@ -84,9 +84,9 @@ void fillUntilRefused(Trial& trial, StoreClient& store, const Disk& disk) {
 }
 
 // Flips one bit in each copy of these bytes. Returns false if no file contains them verbatim.
-bool flipBit(const fs::path& folder, const std::string& bytes, std::size_t at) {
+bool flipBit(const fs::path& directory, const std::string& bytes, std::size_t at) {
   bool found = false;
-  for (const auto& entry : fs::recursive_directory_iterator(folder)) {
+  for (const auto& entry : fs::recursive_directory_iterator(directory)) {
     if (!entry.is_regular_file()) continue;
     std::fstream file(entry.path(), std::ios::in | std::ios::out | std::ios::binary);
     // Anything after the first 16 MiB is preallocated space.
@@ -101,9 +101,9 @@ bool flipBit(const fs::path& folder, const std::string& bytes, std::size_t at) {
   return found;
 }
 
-Contents writeMarked(Trial& trial, const fs::path& folder, std::uint64_t seed, StoreClient::Form form) {
+Contents writeMarked(Trial& trial, const fs::path& directory, std::uint64_t seed, StoreClient::Form form) {
   Random random(seed);
-  StoreClient store(trial, folder);
+  StoreClient store(trial, directory);
   store.open(form);
   store.store({.hard = ck_hard_state{3, random.next(), 2}, .values = {{"name", random.bytes(40)}}});
   for (std::uint64_t index = 1; index <= 6; ++index)
@@ -111,7 +111,7 @@ Contents writeMarked(Trial& trial, const fs::path& folder, std::uint64_t seed, S
   store.snapshot({2, 3, "config", random.bytes(40)});
   store.store({.entries = entriesOf(random, 7, 7, 3)});
   store.stop();
-  skipIfItKeepsNothing(trial, folder);
+  skipIfItKeepsNothing(trial, directory);
   return store.model();
 }
 
@@ -124,8 +124,8 @@ std::vector<std::pair<const char*, std::string>> marksOf(const Contents& written
           {"the vote", vote}};
 }
 
-void expectDamageTold(Trial& trial, const fs::path& folder, const Contents& written) {
-  StoreClient store(trial, folder);
+void expectDamageTold(Trial& trial, const fs::path& directory, const Contents& written) {
+  StoreClient store(trial, directory);
   store.allowFailure();
   if (const Answer opened = store.tryOpen(); opened.status != CK_OK) {
     if (opened.status != CK_CORRUPT)
@@ -146,10 +146,10 @@ void inUse(Trial& trial) {
   StoreClient first(trial);
   openAndWrite(trial, first, StoreClient::Form::Oldest);
   {
-    StoreClient second(trial, first.instance().folder());
-    const Answer answer = second.tryOpen();
-    checkStatus(answer.status, CK_CONFLICT, "open of a directory that is in use");
-    if (answer.status == CK_CONFLICT && answer.message.empty())
+    StoreClient second(trial, first.instance().directory());
+    const Answer response = second.tryOpen();
+    checkStatus(response.status, CK_CONFLICT, "open of a directory that is in use");
+    if (response.status == CK_CONFLICT && response.message.empty())
       breach("open returned CK_CONFLICT without a text");
   }
   first.store(nextEntry(trial, first, 100));
@@ -166,11 +166,11 @@ void failedSync(Trial& trial) {
 }
 
 void fullDisk(Trial& trial) {
-  const fs::path folder = trial.newFolder();
+  const fs::path directory = trial.newDirectory();
   Contents written;
   {
-    Disk disk(folder, {});
-    StoreClient store(trial, folder);
+    Disk disk(directory, {});
+    StoreClient store(trial, directory);
     openAndWrite(trial, store, StoreClient::Form::Newest);
     const Circumstance during("with a full disk");
     disk.set(Disk::Trouble::Full);
@@ -186,7 +186,7 @@ void fullDisk(Trial& trial) {
     written = store.model();
   }
   const Circumstance after("after a full disk and a stop");
-  StoreClient store(trial, folder);
+  StoreClient store(trial, directory);
   if (const std::string wrong = difference(reopened(store, {}), written); !wrong.empty()) fail(wrong);
 }
 
@@ -195,13 +195,13 @@ void damage(Trial& trial) {
   for (const auto form : {StoreClient::Form::Oldest, StoreClient::Form::Newest})
     for (std::size_t mark = 0; mark < 4; ++mark)
       runCase([&] {
-        const fs::path folder = trial.newFolder();
-        const Contents written = writeMarked(trial, folder, trial.random().next(), form);
+        const fs::path directory = trial.newDirectory();
+        const Contents written = writeMarked(trial, directory, trial.random().next(), form);
         const auto [what, bytes] = marksOf(written).at(mark);
-        if (!flipBit(folder, bytes, trial.random().below(bytes.size()))) return;
+        if (!flipBit(directory, bytes, trial.random().below(bytes.size()))) return;
         ++flipped;
         const Circumstance after(std::string("after a bit of ") + what + " was flipped in the store's files");
-        expectDamageTold(trial, folder, written);
+        expectDamageTold(trial, directory, written);
       });
   if (flipped == 0) skip("no file has the data as it was given; the store may compress or encrypt it");
 }

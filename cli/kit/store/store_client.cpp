@@ -14,12 +14,12 @@ constexpr std::uint64_t kEveryLevel = 1'000'000;
 constexpr std::uint64_t kChunk = 7'000;
 
 template <class Struct>
-Struct payloadOf(const Answer& answer, const char* call) {
+Struct payloadOf(const Answer& response, const char* call) {
   Struct value{};
-  if (answer.payload.bytes().size() < sizeof value)
-    fail(std::string("the payload of ") + call + " has " + std::to_string(answer.payload.bytes().size()) +
+  if (response.payload.bytes().size() < sizeof value)
+    fail(std::string("the payload of ") + call + " has " + std::to_string(response.payload.bytes().size()) +
          " bytes, expected " + std::to_string(sizeof value));
-  std::memcpy(&value, answer.payload.bytes().data(), sizeof value);
+  std::memcpy(&value, response.payload.bytes().data(), sizeof value);
   return value;
 }
 
@@ -39,9 +39,10 @@ void scribbleOver(Batch& batch) {
 
 }  // namespace
 
-StoreClient::StoreClient(Trial& trial, std::filesystem::path folder, const ck_component* component, int node)
+StoreClient::StoreClient(Trial& trial, std::filesystem::path directory, const ck_component* component,
+                         int node)
     : instance_(trial, {.node = node,
-                        .folder = std::move(folder),
+                        .directory = std::move(directory),
                         .component = component,
                         .upcallsId = CK_STORE_HOST,
                         .upcalls = &kUpcalls,
@@ -81,17 +82,17 @@ void StoreClient::allowFailure() {
 
 Answer StoreClient::tryOpen() {
   asked_ = true;
-  Answer answer = instance_.await("open", [&](ck_token token) { table_.open(self(), token); });
-  if (answer.status != CK_OK) return answer;
+  Answer response = instance_.await("open", [&](ck_token token) { table_.open(self(), token); });
+  if (response.status != CK_OK) return response;
   Instance::hasStarted();
-  image_ = payloadOf<ck_store_image>(answer, "open");
+  image_ = payloadOf<ck_store_image>(response, "open");
   imageConfig_ = view(std::exchange(image_.snapshot.config, {}));
-  return answer;
+  return response;
 }
 
 void StoreClient::open(Form form) {
-  if (const Answer answer = tryOpen(); answer.status != CK_OK)
-    Instance::cannotStart("open returned " + answer.text());
+  if (const Answer response = tryOpen(); response.status != CK_OK)
+    Instance::cannotStart("open returned " + response.text());
   if (form == Form::Oldest || instance_.find(CK_STORE_UPGRADE) == nullptr) return;
   const auto& upgrade = instance_.table<ck_store_upgrade_1>(CK_STORE_UPGRADE);
   const InCall call("level_reached");
@@ -99,8 +100,8 @@ void StoreClient::open(Form form) {
 }
 
 void StoreClient::stop() {
-  const Answer answer = instance_.stop([&](ck_token token) { table_.stop(self(), token); });
-  if (answer.status != CK_OK && !failureAllowed_) breach("stop returned " + answer.text());
+  const Answer response = instance_.stop([&](ck_token token) { table_.stop(self(), token); });
+  if (response.status != CK_OK && !failureAllowed_) breach("stop returned " + response.text());
   if (const char* call = instance_.openCall())
     fail(std::string("stop has completed, and the token of ") + call + " has not");
 }
@@ -156,17 +157,17 @@ void StoreClient::perform(const Step& step) {
 
 Answer StoreClient::read(std::uint64_t low, std::uint64_t high, std::uint64_t maxBytes,
                          std::vector<Entry>& entries) {
-  Answer answer =
+  Answer response =
       instance_.await("read", [&](ck_token token) { table_.read(self(), low, high, maxBytes, token); });
   entries.clear();
-  if (answer.status != CK_OK) return answer;
-  const std::string_view payload = answer.payload.bytes();
-  if (answer.value0 == 0 || payload.size() / sizeof(ck_log_entry) < answer.value0)
-    fail("read returned CK_OK with value0 = " + std::to_string(answer.value0) + " and a payload of " +
+  if (response.status != CK_OK) return response;
+  const std::string_view payload = response.payload.bytes();
+  if (response.value0 == 0 || payload.size() / sizeof(ck_log_entry) < response.value0)
+    fail("read returned CK_OK with value0 = " + std::to_string(response.value0) + " and a payload of " +
          std::to_string(payload.size()) + " bytes");
-  for (std::uint64_t i = 0; i < answer.value0; ++i)
+  for (std::uint64_t i = 0; i < response.value0; ++i)
     entries.push_back(Entry::of(reinterpret_cast<const ck_log_entry*>(payload.data())[i]));
-  return answer;
+  return response;
 }
 
 std::optional<std::uint64_t> StoreClient::termAt(std::uint64_t index) const {
@@ -202,8 +203,9 @@ Answer StoreClient::commitSnapshot(std::uint64_t handle) {
 Answer StoreClient::trySnapshot(const Snapshot& snapshot, const ck_snap_meta& meta) {
   const std::uint64_t handle = createSnapshot(meta);
   for (std::size_t at = 0; at < snapshot.data.size(); at += kChunk)
-    if (Answer answer = writeSnapshot(handle, at, snapshot.data.substr(at, kChunk)); answer.status != CK_OK)
-      return answer;
+    if (Answer response = writeSnapshot(handle, at, snapshot.data.substr(at, kChunk));
+        response.status != CK_OK)
+      return response;
   return commitSnapshot(handle);
 }
 
@@ -211,8 +213,8 @@ Answer StoreClient::trySnapshot(const Snapshot& snapshot, const ck_snap_meta& me
 // all batches.
 void StoreClient::snapshot(const Snapshot& snapshot) {
   if (durable_ != seq_) store({});
-  if (const Answer answer = trySnapshot(snapshot, snapshot.abi()); answer.status != CK_OK)
-    fail("the snapshot at index " + std::to_string(snapshot.index) + " was refused with " + answer.text());
+  if (const Answer response = trySnapshot(snapshot, snapshot.abi()); response.status != CK_OK)
+    fail("the snapshot at index " + std::to_string(snapshot.index) + " was refused with " + response.text());
   model_.install(snapshot);
 }
 
@@ -221,12 +223,12 @@ Answer StoreClient::openSnapshot() {
 }
 
 Answer StoreClient::readSnapshot(std::uint64_t handle, std::uint64_t offset, std::uint64_t max) {
-  Answer answer = instance_.await(
+  Answer response = instance_.await(
       "snap_read", [&](ck_token token) { table_.snap_read(self(), handle, offset, max, token); });
-  if (answer.payload.bytes().size() > max)
-    breach("snap_read gave " + std::to_string(answer.payload.bytes().size()) + " bytes, and max is " +
+  if (response.payload.bytes().size() > max)
+    breach("snap_read gave " + std::to_string(response.payload.bytes().size()) + " bytes, and max is " +
            std::to_string(max));
-  return answer;
+  return response;
 }
 
 void StoreClient::closeSnapshot(std::uint64_t handle) {
@@ -237,8 +239,8 @@ void StoreClient::closeSnapshot(std::uint64_t handle) {
 std::string StoreClient::readLog(std::uint64_t first, std::uint64_t last, Contents& into) {
   std::vector<Entry> entries;
   for (std::uint64_t next = first; first != 0 && next <= last;) {
-    if (const Answer answer = read(next, last + 1, 64 << 10, entries); answer.status != CK_OK)
-      return "read of entry " + std::to_string(next) + " returned " + answer.text();
+    if (const Answer response = read(next, last + 1, 64 << 10, entries); response.status != CK_OK)
+      return "read of entry " + std::to_string(next) + " returned " + response.text();
     for (Entry& entry : entries) {
       if (entry.index != next)
         fail("read gave entry " + std::to_string(entry.index) + " in the place of entry " +
@@ -252,11 +254,11 @@ std::string StoreClient::readLog(std::uint64_t first, std::uint64_t last, Conten
 
 std::string StoreClient::readValues(const std::set<std::string>& names, Contents& into) {
   for (const std::string& name : names) {
-    const Answer answer = value(name);
-    if (answer.status == CK_OK)
-      into.values[name] = answer.payload.bytes();
-    else if (answer.status != CK_NOT_FOUND)
-      return "meta_get of " + inQuotes(name) + " returned " + answer.text();
+    const Answer response = value(name);
+    if (response.status == CK_OK)
+      into.values[name] = response.payload.bytes();
+    else if (response.status != CK_NOT_FOUND)
+      return "meta_get of " + inQuotes(name) + " returned " + response.text();
   }
   return "";
 }
@@ -315,10 +317,10 @@ StoreClient::Found StoreClient::contents(const std::set<std::string>& names) {
 void StoreClient::expectNames() {
   if (instance_.find(CK_STORE_NAMES) == nullptr) return;
   const auto& names = instance_.table<ck_store_names_1>(CK_STORE_NAMES);
-  const Answer answer = instance_.await("list", [&](ck_token token) { names.list(self(), token); });
-  expectStatus(answer.status, CK_OK, "list");
+  const Answer response = instance_.await("list", [&](ck_token token) { names.list(self(), token); });
+  expectStatus(response.status, CK_OK, "list");
   std::set<std::string> listed;
-  for (std::string_view rest = answer.payload.bytes(); !rest.empty();
+  for (std::string_view rest = response.payload.bytes(); !rest.empty();
        rest.remove_prefix(rest.find('\0') + 1)) {
     if (rest.find('\0') == std::string_view::npos)
       fail("the last name of list does not end with a zero byte");

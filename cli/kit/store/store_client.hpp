@@ -33,8 +33,8 @@ class StoreClient {
     std::string refusal;
   };
 
-  // Creates the store, but does not open it. An empty `folder` means a new directory.
-  explicit StoreClient(Trial& trial, std::filesystem::path folder = {},
+  // Creates the store, but does not open it. An empty `directory` means a new directory.
+  explicit StoreClient(Trial& trial, std::filesystem::path directory = {},
                        const ck_component* component = nullptr, int node = 1);
   ~StoreClient();  // Stops the store if it was asked to open.
 

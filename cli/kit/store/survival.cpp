@@ -4,9 +4,9 @@
 
 namespace clusterkit::kit {
 
-void skipIfItKeepsNothing(const Trial& trial, const std::filesystem::path& folder) {
+void skipIfItKeepsNothing(const Trial& trial, const std::filesystem::path& directory) {
   if (!trial.has(CK_COMPONENT_DETERMINISTIC)) return;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder))
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(directory))
     if (!entry.is_directory()) return;
   skip("the store is DETERMINISTIC and writes no file: it keeps nothing by design");
 }

@@ -10,9 +10,9 @@
 
 namespace clusterkit::kit {
 
-// Skips the rule if the store is DETERMINISTIC and has written no file. `folder` must belong to a store that
-// has been given data.
-void skipIfItKeepsNothing(const Trial& trial, const std::filesystem::path& folder);
+// Skips the rule if the store is DETERMINISTIC and has written no file. `directory` must belong to a store
+// that has been given data.
+void skipIfItKeepsNothing(const Trial& trial, const std::filesystem::path& directory);
 
 // Reads all of an open store whose directory is undamaged. It is a breach if the store reports that it is
 // repairing, or refuses a read. After a refusal, the result is empty.

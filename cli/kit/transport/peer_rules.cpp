@@ -57,17 +57,19 @@ void peers(Trial& trial) {
 void restart(Trial& trial) {
   Ledger ledger{.records = {}, .reconnects = true};
   TransportNode a(trial, ledger, {.node = 1});
-  const std::filesystem::path folder = trial.newFolder();
+  const std::filesystem::path directory = trial.newDirectory();
   std::string endpoint;
   for (int start = 1; start <= 4; ++start) {
     const Circumstance after("after start " + std::to_string(start) + " of member 2");
     std::optional<TransportNode> b;
     if (start % 2 == 0)
-      b.emplace(trial, ledger,
-                TransportNode::Plan{
-                    .node = 2, .folder = folder, .settings = {{"listen", endpoint}}, .mayRefuse = true});
+      b.emplace(
+          trial, ledger,
+          TransportNode::Plan{
+              .node = 2, .directory = directory, .settings = {{"listen", endpoint}}, .mayRefuse = true});
     TransportNode& again =
-        b && b->started() ? *b : b.emplace(trial, ledger, TransportNode::Plan{.node = 2, .folder = folder});
+        b && b->started() ? *b
+                          : b.emplace(trial, ledger, TransportNode::Plan{.node = 2, .directory = directory});
     if (std::exchange(endpoint, again.endpoint()) != again.endpoint()) a.setPeers({again.asPeer()});
     again.setPeers({a.asPeer()});
     runCase([&] { reachEachOther(a, again); });

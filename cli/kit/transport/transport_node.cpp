@@ -29,7 +29,7 @@ TransportNode::TransportNode(Trial& trial, Ledger& ledger, const Plan& plan)
     : ledger_(ledger),
       member_(plan.member != 0 ? plan.member : static_cast<std::uint64_t>(plan.node)),
       instance_(trial, {.node = plan.node,
-                        .folder = plan.folder,
+                        .directory = plan.directory,
                         .component = plan.component,
                         .settings = plan.settings,
                         .upcallsId = CK_TRANSPORT_HOST,
@@ -67,8 +67,8 @@ void TransportNode::start(bool mayRefuse) {
 }
 
 void TransportNode::stop() {
-  const Answer answer = instance_.stop([&](ck_token token) { table_->stop(instance_.self(), token); });
-  if (answer.status != CK_OK) breach("stop returned " + answer.text());
+  const Answer response = instance_.stop([&](ck_token token) { table_->stop(instance_.self(), token); });
+  if (response.status != CK_OK) breach("stop returned " + response.text());
 }
 
 ck_peer TransportNode::asPeer(std::uint32_t flags) const {

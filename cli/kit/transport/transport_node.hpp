@@ -45,7 +45,7 @@ class TransportNode {
   struct Plan {
     int node = 1;
     std::uint64_t member = 0;  // 0 means the node's number.
-    std::filesystem::path folder = {};
+    std::filesystem::path directory = {};
     const ck_component* component = nullptr;
     std::vector<Setting> settings = {};
     bool mayRefuse = false;  // If it is true, a failed `create` or `start` does not end the rule.

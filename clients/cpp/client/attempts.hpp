@@ -11,10 +11,10 @@ namespace clusterkit {
 
 // Returns true if every other node would give the same response. That is not so for a 5xx, 408 or 429, for a
 // removed node, or for a server that is not a node.
-bool isFinal(const http::ClientAnswer& answer);
+bool isFinal(const http::ClientAnswer& response);
 
 // Returns the pause that a 429 asks for in Retry-After, and zero for any other status.
-Duration pauseAfter(const http::ClientAnswer& answer);
+Duration pauseAfter(const http::ClientAnswer& response);
 
 // OutageError means that the timeout passed before any node gave a final response. A later request may
 // succeed.
@@ -34,14 +34,14 @@ class Attempts {
   // Records an attempt that the request's own deadline has ended. If the attempt before it got a response,
   // that response's error is kept, because it says more.
   void cutShort(const http::ClientError& error);
-  // Returns true if `answer` is final. Otherwise records it, and the caller sends the request again.
-  bool decided(const http::ClientAnswer& answer);
+  // Returns true if `response` is final. Otherwise records it, and the caller sends the request again.
+  bool decided(const http::ClientAnswer& response);
   // Records a response that has changed nothing, whatever its outcome says.
-  void notApplied(const http::ClientAnswer& answer);
+  void notApplied(const http::ClientAnswer& response);
 
   bool maybeApplied() const { return maybeApplied_; }
   // Turns a final error response into a ClientError, whose applied() also covers the earlier attempts.
-  ClientError refused(const http::ClientAnswer& answer) const;
+  ClientError refused(const http::ClientAnswer& response) const;
   // Returns the error for a request whose time is over.
   OutageError givenUp() const;
 

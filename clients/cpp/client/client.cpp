@@ -35,15 +35,15 @@ std::string withFence(const std::string& key, const WriteFence& fence,
   return target + "group=" + http::percentEncode(fence.group) + "&partition=" + name + "&epoch=" + number;
 }
 
-std::uint64_t versionOf(const http::ClientAnswer& answer) {
-  if (const auto version = answer.number(http::kVersionHeader)) return *version;
+std::uint64_t versionOf(const http::ClientAnswer& response) {
+  if (const auto version = response.number(http::kVersionHeader)) return *version;
   throw ClientError("bad_answer", "the response has no version", Applied::Unknown);
 }
 
-std::optional<DataValue> parseDataValue(http::ClientAnswer answer) {
-  if (answer.status == 404) return std::nullopt;
-  const std::uint64_t version = versionOf(answer);
-  return DataValue{std::move(answer.body), version};
+std::optional<DataValue> parseDataValue(http::ClientAnswer response) {
+  if (response.status == 404) return std::nullopt;
+  const std::uint64_t version = versionOf(response);
+  return DataValue{std::move(response.body), version};
 }
 
 TransactionResult parseResult(const JsonBody& body) {
@@ -55,11 +55,11 @@ TransactionResult parseResult(const JsonBody& body) {
   return result;
 }
 
-KeyOwners parseKeyOwners(const http::ClientAnswer& answer) {
-  const JsonBody body(answer.body);
+KeyOwners parseKeyOwners(const http::ClientAnswer& response) {
+  const JsonBody body(response.body);
   const std::vector<JsonBody> keys = body.objects("keys");
   if (keys.size() != 1) throw JsonError("the lookup does not have exactly one key");
-  const std::string* cluster = answer.headers.find(http::kClusterHeader);
+  const std::string* cluster = response.headers.find(http::kClusterHeader);
   KeyOwners found{.partition = keys.front().requiredText("partition"),
                   .epoch = Epoch(keys.front().requiredNumber("epoch")),
                   .mapEpoch = Epoch(body.requiredNumber("map_epoch")),
@@ -102,20 +102,20 @@ struct Client::Parts {
     return ask(connections, request, endOf(options.timeout), also);
   }
   DataChange changeIf(NodeRequest request) {
-    const http::ClientAnswer answer = change(std::move(request), {404, 409});
-    if (answer.status == 404) return {false, 0};
-    if (answer.status != 409) return {true, versionOf(answer)};
-    const auto refusal = http::parseErrorResponse(answer);
+    const http::ClientAnswer response = change(std::move(request), {404, 409});
+    if (response.status == 404) return {false, 0};
+    if (response.status != 409) return {true, versionOf(response)};
+    const auto refusal = http::parseErrorResponse(response);
     if (refusal && refusal->code == "version_conflict") return {false, refusal->version.value_or(0)};
-    throw Attempts(true).refused(answer);
+    throw Attempts(true).refused(response);
   }
   // Calls `each` for every entry, and requests one page after the other.
   void list(const std::string& query, const std::function<void(const JsonBody&)>& each) {
     const std::string target = "/v1/kv?limit=1000&" + query;
     for (std::string after;;) {
-      const http::ClientAnswer answer = get(target + after);
+      const http::ClientAnswer response = get(target + after);
       const auto next = read([&] {
-        const JsonBody page(answer.body);
+        const JsonBody page(response.body);
         for (const JsonBody& entry : page.objects("keys")) each(entry);
         return page.text("next_after");
       });
@@ -176,9 +176,9 @@ std::optional<Partition> Client::waitForOwners(const Partition& known, Duration 
 }
 
 KeyOwners Client::lookup(std::string_view key) const {
-  const http::ClientAnswer answer =
+  const http::ClientAnswer response =
       parts_->get("/v1/lookup?consistency=linearizable&key=" + http::percentEncode(key));
-  return read([&answer] { return parseKeyOwners(answer); });
+  return read([&response] { return parseKeyOwners(response); });
 }
 
 std::uint64_t Client::setData(const std::string& key, const std::string& bytes) {
@@ -222,18 +222,18 @@ std::uint64_t Client::setDataFor(const std::string& key, const std::string& byte
 }
 
 std::uint64_t Client::deletePrefix(const std::string& prefix) {
-  const http::ClientAnswer answer =
+  const http::ClientAnswer response =
       parts_->change({.method = http::Method::del, .target = "/v1/kv?prefix=" + http::percentEncode(prefix)});
-  return read([&answer] { return JsonBody(answer.body).requiredNumber("deleted"); }, Applied::Unknown);
+  return read([&response] { return JsonBody(response.body).requiredNumber("deleted"); }, Applied::Unknown);
 }
 
 TransactionResult Client::transact(const Transaction& transaction) {
-  const http::ClientAnswer answer =
+  const http::ClientAnswer response =
       parts_->change({.method = http::Method::post, .target = "/v1/kv", .body = transaction.json()}, {409});
-  if (answer.status != 409)
-    return read([&answer] { return parseResult(JsonBody(answer.body)); }, Applied::Unknown);
-  const auto refusal = http::parseErrorResponse(answer);
-  if (!refusal || refusal->code != "version_conflict") throw Attempts(true).refused(answer);
+  if (response.status != 409)
+    return read([&response] { return parseResult(JsonBody(response.body)); }, Applied::Unknown);
+  const auto refusal = http::parseErrorResponse(response);
+  if (!refusal || refusal->code != "version_conflict") throw Attempts(true).refused(response);
   return {.applied = false, .failedCondition = refusal->condition.value_or(0), .index = {}, .results = {}};
 }
 

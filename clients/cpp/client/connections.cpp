@@ -24,9 +24,9 @@ constexpr auto kMinConnect = 250ms, kConnect = 1000ms;
 
 http::ClientTimeouts timeoutsOf(const NodeRequest& request, Duration limit) {
   const auto whole = std::max(1ms, std::chrono::ceil<std::chrono::milliseconds>(limit));
-  const auto answer = std::chrono::ceil<std::chrono::milliseconds>(request.silence);
+  const auto response = std::chrono::ceil<std::chrono::milliseconds>(request.silence);
   // A short lease must not be spent on one address whose packets are dropped.
-  return {.connect = std::clamp(answer, kMinConnect, kConnect), .answer = answer, .whole = whole};
+  return {.connect = std::clamp(response, kMinConnect, kConnect), .answer = response, .whole = whole};
 }
 
 bool hasTimedOut(const http::ClientError& error, const http::ClientTimeouts& timeouts, Duration took) {
@@ -150,16 +150,16 @@ http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limi
   client->setTimeouts(timeouts);
   const MonotonicTime begun = Clock::now();
   try {
-    http::ClientAnswer answer = sendBy(*client, request);
+    http::ClientAnswer response = sendBy(*client, request);
     const std::lock_guard lock(pool.mutex);
-    if (isFinal(answer))
+    if (isFinal(response))
       pool.rotation.responded(node, node < addresses_.size() && isGateway(address, memory().members()));
     else
       pool.rotation.moveOn(node);
     Target& target = pool.targets[node];
-    target.reportsStalls = answer.headers.find(http::kClusterHeader) != nullptr;
+    target.reportsStalls = response.headers.find(http::kClusterHeader) != nullptr;
     if (target.address == address) target.idle.push_back({std::move(client), Clock::now()});
-    return answer;
+    return response;
   } catch (const http::ClientError& error) {
     if (aborted()) throw;
     memory().recordSilence(address);

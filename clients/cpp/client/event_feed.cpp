@@ -11,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
-constexpr Duration kAnswer = 3s;  // A node has this long to respond after its wait is over.
+constexpr Duration kResponseMargin = 3s;  // A node has this long to respond after its wait is over.
 
 std::string eventsTarget(const std::vector<std::string>& types) {
   std::string list;
@@ -30,9 +30,9 @@ http::ClientAnswer longPoll(Connections& connections, const std::string& target,
     const auto millis = std::chrono::ceil<std::chrono::milliseconds>(wait).count();
     return NodeRequest{.target = target + "&wait=" + std::to_string(millis) + "ms",
                        .headers = headers,
-                       .silence = wait + kAnswer};
+                       .silence = wait + kResponseMargin};
   };
-  return askAnew(connections, poll, until + kAnswer, also);
+  return askAnew(connections, poll, until + kResponseMargin, also);
 }
 
 EventFeed::EventFeed(const std::vector<std::string>& addresses, const std::vector<std::string>& types,
@@ -40,15 +40,15 @@ EventFeed::EventFeed(const std::vector<std::string>& addresses, const std::vecto
     : connections_(addresses, std::move(access)), target_(eventsTarget(types)) {}
 
 LogIndex EventFeed::beginNow(MonotonicTime until) {
-  const http::ClientAnswer answer = ask(connections_, {.target = target_}, until);
-  last_ = read([&] { return parsePage(answer, {}).last; });
-  return indexOf(answer);
+  const http::ClientAnswer response = ask(connections_, {.target = target_}, until);
+  last_ = read([&] { return parsePage(response, {}).last; });
+  return indexOf(response);
 }
 
 std::vector<NodeEvent> EventFeed::next(MonotonicTime until) {
-  const http::ClientAnswer answer =
+  const http::ClientAnswer response =
       longPoll(connections_, target_ + "&since=" + std::to_string(last_.value), until, {410});
-  EventPage page = read([&] { return parsePage(answer, last_); });
+  EventPage page = read([&] { return parsePage(response, last_); });
   last_ = page.last;
   if (page.events.empty()) connections_.afterQuietPoll();
   return std::move(page.events);

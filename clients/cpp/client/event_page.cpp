@@ -57,13 +57,13 @@ std::vector<std::string_view> elementsOf(std::string_view page) {
 }
 
 // Builds a gap event as hook sinks get it. It has the number of the last event that it stands for.
-NodeEvent gapBehind(EventSeq since, const http::ClientAnswer& answer) {
-  const std::uint64_t oldest = answer.number(http::kOldestSeqHeader).value_or(0);
+NodeEvent gapBehind(EventSeq since, const http::ClientAnswer& response) {
+  const std::uint64_t oldest = response.number(http::kOldestSeqHeader).value_or(0);
   if (oldest <= since.value + 1) throw JsonError("the node does not say which event is the oldest");
   NodeEvent gap;
   gap.seq = EventSeq(oldest - 1);
-  gap.index = LogIndex(answer.number(http::kIndexHeader).value_or(0));
-  gap.epoch = Epoch(answer.number(http::kEpochHeader).value_or(0));
+  gap.index = LogIndex(response.number(http::kIndexHeader).value_or(0));
+  gap.epoch = Epoch(response.number(http::kEpochHeader).value_or(0));
   gap.type = "gap";
   JsonText json;
   json.beginObject().field("seq", gap.seq.value).field("type", gap.type);
@@ -74,14 +74,14 @@ NodeEvent gapBehind(EventSeq since, const http::ClientAnswer& answer) {
 
 }  // namespace
 
-EventPage parsePage(const http::ClientAnswer& answer, EventSeq since) {
-  if (answer.status == 410) {
-    NodeEvent gap = gapBehind(since, answer);
+EventPage parsePage(const http::ClientAnswer& response, EventSeq since) {
+  if (response.status == 410) {
+    NodeEvent gap = gapBehind(since, response);
     const EventSeq last = gap.seq;
     return {{std::move(gap)}, last};
   }
-  EventPage page{{}, EventSeq(JsonBody(answer.body).requiredNumber("last_seq"))};
-  for (const std::string_view event : elementsOf(answer.body)) page.events.push_back(parseEvent(event));
+  EventPage page{{}, EventSeq(JsonBody(response.body).requiredNumber("last_seq"))};
+  for (const std::string_view event : elementsOf(response.body)) page.events.push_back(parseEvent(event));
   return page;
 }
 

@@ -17,6 +17,6 @@ struct EventPage {
 
 // Parses the response to a request for the events after `since`. A 410 becomes a page with one "gap" event,
 // which reaches up to the oldest retained event. Throws JsonError if the response is malformed.
-EventPage parsePage(const http::ClientAnswer& answer, EventSeq since);
+EventPage parsePage(const http::ClientAnswer& response, EventSeq since);
 
 }  // namespace clusterkit

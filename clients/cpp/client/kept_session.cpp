@@ -75,8 +75,8 @@ void KeptSession::create(MonotonicTime until) {
                             .target = "/v1/sessions",
                             .body = bodyFor(options_, purpose_),
                             .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
-  const http::ClientAnswer answer = ask(renewals_, request, until);
-  id_ = read([&] { return JsonBody(answer.body).requiredText("id"); });
+  const http::ClientAnswer response = ask(renewals_, request, until);
+  id_ = read([&] { return JsonBody(response.body).requiredText("id"); });
 }
 
 bool KeptSession::hold(LogIndex lock) {

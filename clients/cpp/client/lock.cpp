@@ -73,18 +73,18 @@ struct Lock::Parts {
   }
 
   Attempt attempt() {
-    const http::ClientAnswer answer = put("acquire", own->session->id(), limit());
-    if (answer.status != 409) {
-      index = LogIndex(answer.number(http::kLockIndexHeader).value_or(0));
+    const http::ClientAnswer response = put("acquire", own->session->id(), limit());
+    if (response.status != 409) {
+      index = LogIndex(response.number(http::kLockIndexHeader).value_or(0));
       return own->session->hold(index) ? Attempt::Acquired : Attempt::SessionEnded;
     }
-    const auto refusal = http::parseErrorResponse(answer);
+    const auto refusal = http::parseErrorResponse(response);
     const std::string code = refusal ? refusal->code : "";
     if (code == "no_session") return Attempt::SessionEnded;
-    if (code != "locked" && code != "lock_delayed") throw Attempts(true).refused(answer);
+    if (code != "locked" && code != "lock_delayed") throw Attempts(true).refused(response);
     delayed.reset();
     if (code == "lock_delayed")
-      delayed = endOf(std::chrono::seconds(answer.number("Retry-After").value_or(1)));
+      delayed = endOf(std::chrono::seconds(response.number("Retry-After").value_or(1)));
     return Attempt::Refused;
   }
 

@@ -90,9 +90,9 @@ bool MapFollower::pollChanges(Duration limit) {
     request.silence = wait + age_.grace(request.silence, sentAt);
     return request;
   };
-  const http::ClientAnswer answer = askAnew(nodes, poll, before.empty() ? until : until + kTry, {404});
-  if (answer.status == 404) return false;
-  if (!take(answer, sentAt))
+  const http::ClientAnswer response = askAnew(nodes, poll, before.empty() ? until : until + kTry, {404});
+  if (response.status == 404) return false;
+  if (!take(response, sentAt))
     tryAnotherNode();
   else if (position_.cursor == before)
     nodes.afterQuietPoll();
@@ -104,30 +104,30 @@ bool MapFollower::pollChanges(Duration limit) {
 void MapFollower::pollWholeMap(Duration limit) {
   const LogIndex least = feed_.beginNow(endOf(limit));
   const MonotonicTime sentAt = bootNow();
-  const http::ClientAnswer answer = ask(
+  const http::ClientAnswer response = ask(
       feed_.connections(), {.target = "/cluster", .headers = position_.conditions()}, endOf(limit), {304});
-  if ((answer.status == 304 ? age_.confirm(sentAt, answer) : take(answer, sentAt)) &&
-      indexOf(answer) >= least)
+  if ((response.status == 304 ? age_.confirm(sentAt, response) : take(response, sentAt)) &&
+      indexOf(response) >= least)
     feed_.next(endOf(age_.wait(EventFeed::kTurn)));
   else
     tryAnotherNode();
 }
 
 // Returns false if the response is older than the known map, or too old for the maximum age.
-bool MapFollower::take(const http::ClientAnswer& answer, MonotonicTime sentAt) {
+bool MapFollower::take(const http::ClientAnswer& response, MonotonicTime sentAt) {
   const auto askFor = [this](const std::string& target) {
     return ask(feed_.connections(), {.target = target}, endOf(kTry));
   };
   // This reference also keeps the old map from being freed under the mutex.
   const auto known = map_ ? map_ : std::make_shared<const Topology>();
-  const MapUpdate update =
-      read([&] { return parseMapUpdate(answer, JsonBody(answer.body), known->partitions.size(), askFor); });
+  const MapUpdate update = read(
+      [&] { return parseMapUpdate(response, JsonBody(response.body), known->partitions.size(), askFor); });
   auto next = std::make_shared<const Topology>(read([&] { return known->with(update); }));
   if (map_ && !isNewer(*next, *known)) return false;
   position_ = update.position;
   const std::lock_guard lock(mutex_);
   map_ = std::move(next);
-  const bool isRecent = age_.confirm(sentAt, answer);
+  const bool isRecent = age_.confirm(sentAt, response);
   if (notifier_) notifier_->start();
   changed_.notify_all();
   return isRecent;

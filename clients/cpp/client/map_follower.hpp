@@ -42,7 +42,7 @@ class MapFollower {
   void follow();
   bool pollChanges(Duration limit);
   void pollWholeMap(Duration limit);
-  bool take(const http::ClientAnswer& answer, MonotonicTime sentAt);
+  bool take(const http::ClientAnswer& response, MonotonicTime sentAt);
   void tryAnotherNode();
 
   // Only the thread uses feed_ and position_, which belongs to map_. The destructor aborts the feed.

@@ -47,19 +47,19 @@ http::ClientAnswer askAnew(Connections& connections, const std::function<NodeReq
     try {
       const auto unusable = probeIndex(connections, index, next, until);
       index.addTo(next);
-      http::ClientAnswer answer = unusable ? *unusable : connections.askOne(next, until - Clock::now());
+      http::ClientAnswer response = unusable ? *unusable : connections.askOne(next, until - Clock::now());
       if (unusable) {
-        attempts.notApplied(answer);
-      } else if (index.renewsAfter(answer)) {
-        attempts.notApplied(answer);
+        attempts.notApplied(response);
+      } else if (index.renewsAfter(response)) {
+        attempts.notApplied(response);
         connections.moveOn();  // This node may be the one that is behind.
-      } else if (attempts.decided(answer)) {
+      } else if (attempts.decided(response)) {
         const bool wanted =
-            answer.status / 100 == 2 || std::find(also.begin(), also.end(), answer.status) != also.end();
-        if (!wanted) throw attempts.refused(answer);
-        return answer;
+            response.status / 100 == 2 || std::find(also.begin(), also.end(), response.status) != also.end();
+        if (!wanted) throw attempts.refused(response);
+        return response;
       }
-      pause = std::max(pause, pauseAfter(answer));
+      pause = std::max(pause, pauseAfter(response));
     } catch (const http::ClientError& error) {
       Clock::now() < until ? attempts.silent(error) : attempts.cutShort(error);
     }

@@ -20,8 +20,8 @@ http::ClientAnswer askAnew(Connections& connections, const std::function<NodeReq
                            MonotonicTime until, std::initializer_list<int> also = {});
 
 // Returns the applied index of the node that responded, or 0 if the response has none.
-inline LogIndex indexOf(const http::ClientAnswer& answer) {
-  return LogIndex(answer.number(http::kIndexHeader).value_or(0));
+inline LogIndex indexOf(const http::ClientAnswer& response) {
+  return LogIndex(response.number(http::kIndexHeader).value_or(0));
 }
 
 // Returns parse(), and turns a JsonError into the ClientError "bad_answer" with the outcome `applied`.

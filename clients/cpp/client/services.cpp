@@ -139,11 +139,11 @@ std::vector<Service> Services::find(const std::string& name, const std::vector<s
   std::string target = "/v1/services/" + http::percentEncode(name) +
                        (want == Want::Passing ? "?passing=true" : "?passing=false");
   for (const std::string& tag : tags) target += "&tag=" + http::percentEncode(tag);
-  const http::ClientAnswer answer =
+  const http::ClientAnswer response =
       ask(parts_->all, {.target = target}, std::chrono::steady_clock::now() + parts_->options.timeout);
-  return read([&answer] {
+  return read([&response] {
     std::vector<Service> found;
-    for (const JsonBody& one : JsonBody(answer.body).objects("instances"))
+    for (const JsonBody& one : JsonBody(response.body).objects("instances"))
       found.push_back(parseServiceInstance(one));
     return found;
   });

@@ -59,14 +59,14 @@ std::vector<http::Header> MapPosition::conditions() const {
   return headers;
 }
 
-MapUpdate parseMapUpdate(const http::ClientAnswer& answer, const JsonBody& body, std::size_t knownCount,
+MapUpdate parseMapUpdate(const http::ClientAnswer& response, const JsonBody& body, std::size_t knownCount,
                          const AskNode& ask) {
   const JsonBody cluster = body.requiredObject("cluster");
   MapUpdate update;
   update.cluster = parseClusterId(cluster.requiredText("id"));
-  update.index = LogIndex(answer.number(http::kIndexHeader).value_or(0));
+  update.index = LogIndex(response.number(http::kIndexHeader).value_or(0));
   update.position.cursor = body.text("cursor").value_or("");
-  if (const std::string* etag = answer.headers.find("ETag")) update.position.etag = *etag;
+  if (const std::string* etag = response.headers.find("ETag")) update.position.etag = *etag;
   update.full = body.flag("full").value_or(true);
   if (update.full || cluster.has("nodes")) update.nodes = parseNodesById(cluster, ask);
   const JsonBody partitions = cluster.requiredObject("partition_map").requiredObject("partitions");

@@ -62,7 +62,7 @@ using AskNode = std::function<http::ClientAnswer(const std::string& target)>;
 // Parses a response and its `body`, for a client that has `knownCount` partitions. If the response has only
 // the ports of nodes (http.ip_format), `ask` fetches the addresses. Throws JsonError if the response is no
 // cluster map, or changes a partition that the client lacks.
-MapUpdate parseMapUpdate(const http::ClientAnswer& answer, const JsonBody& body, std::size_t knownCount,
+MapUpdate parseMapUpdate(const http::ClientAnswer& response, const JsonBody& body, std::size_t knownCount,
                          const AskNode& ask);
 
 }  // namespace clusterkit

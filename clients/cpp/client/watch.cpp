@@ -56,10 +56,10 @@ struct Watch::Parts {
         ask(connections, {.target = target + start + "&wait=0s", .headers = headers}, endOf(client.timeout)));
   }
 
-  void take(const http::ClientAnswer& answer) {
+  void take(const http::ClientAnswer& response) {
     std::vector<WatchedChange> changes;
     std::string next = read([&] {
-      const JsonBody page(answer.body);
+      const JsonBody page(response.body);
       for (const JsonBody& change : page.objects("changes")) changes.push_back(parseChange(change));
       return page.requiredText("cursor");
     });

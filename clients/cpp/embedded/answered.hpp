@@ -20,22 +20,23 @@ class Answered {
   facade::Callback<T> callback() {
     auto promise = std::make_shared<std::promise<facade::Answer<T>>>();
     future_ = promise->get_future();
-    return
-        [promise = std::move(promise)](facade::Answer<T> answer) { promise->set_value(std::move(answer)); };
+    return [promise = std::move(promise)](facade::Answer<T> response) {
+      promise->set_value(std::move(response));
+    };
   }
   // Blocks until the result arrives, and throws NodeError if it is a failure.
   T wait() {
-    facade::Answer<T> answer = facade::Failure{facade::FailureKind::Unknown, "the node stopped"};
+    facade::Answer<T> response = facade::Failure{facade::FailureKind::Unknown, "the node stopped"};
     try {
-      answer = future_.get();
+      response = future_.get();
     } catch (const std::future_error&) {
       // The callback was dropped, so the outcome is unknown.
     }
-    if (!answer) {
-      const bool unknown = answer.failure().kind == facade::FailureKind::Unknown;
-      throw NodeError(answer.failure().message, 0, unknown ? Applied::Unknown : Applied::No);
+    if (!response) {
+      const bool unknown = response.failure().kind == facade::FailureKind::Unknown;
+      throw NodeError(response.failure().message, 0, unknown ? Applied::Unknown : Applied::No);
     }
-    return std::move(answer.value());
+    return std::move(response.value());
   }
 
  private:

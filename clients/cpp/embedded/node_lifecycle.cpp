@@ -21,19 +21,20 @@ constexpr Duration kFailureStopTimeout = 5s;
 constexpr Duration kJoinsTimeout = 5s;
 constexpr const char* kForked = "this Node belongs to the parent of this process";
 
-Settings settingsOf(const NodeOptions& options) {
-  ConfigSources sources;
-  sources.workingFolder = std::filesystem::current_path();
-  sources.assignmentOrigin = "NodeOptions";
-  sources.assignments = {"node.id=" + options.nodeId, "http.listen=" + options.httpListen};
-  for (const auto& [key, value] : options.settings) sources.assignments.push_back(key + "=" + value);
-  return loadSettings(sources).settings;
-}
-
 std::vector<std::filesystem::path> absolute(const std::vector<std::string>& paths) {
   std::vector<std::filesystem::path> out;
   for (const std::string& path : paths) out.push_back(std::filesystem::absolute(path));
   return out;
+}
+
+Settings settingsOf(const NodeOptions& options) {
+  ConfigSources sources;
+  sources.workingFolder = std::filesystem::current_path();
+  sources.assignmentOrigin = "NodeOptions";
+  sources.pluginPath = absolute(options.pluginPath);
+  sources.assignments = {"node.id=" + options.nodeId, "http.listen=" + options.httpListen};
+  for (const auto& [key, value] : options.settings) sources.assignments.push_back(key + "=" + value);
+  return loadSettings(sources).settings;
 }
 
 Duration checkedMaxAge(const NodeOptions& options) {
@@ -162,9 +163,14 @@ void Node::Parts::handleFailure() {
 }
 
 void Node::Parts::stopNode() {
+  std::unique_lock lock(mutex);
+  const std::shared_ptr<StopHook> hook = storeStop.lock();
+  lock.unlock();
+  // A node that leaves keeps its store in sync until the partitions have moved.
+  if (hook) (hasFailed || settings.node.leaveOnStop) ? hook->cancel() : hook->run();
   enter(Phase::Stopped);
   node.stop();
-  const std::lock_guard lock(mutex);
+  lock.lock();
   closeOnFork.reset();
 }
 

@@ -3,6 +3,7 @@
 #include <mutex>
 
 #include "clients/cpp/embedded/public_view.hpp"
+#include "facade/application_health.hpp"
 #include "node/running_node.hpp"
 
 namespace clusterkit {
@@ -77,10 +78,11 @@ class LinkInside final : public NodeLink {
     node_.cluster().proposer.propose(
         std::visit([](auto& command) { return CommandBody(std::move(command)); }, report),
         {node_.loop().now() + kProposalLimit, std::move(idempotency)},
-        [relay = relay_, &node = node_, told = std::move(told), key](const facade::Answer<Outcome>& answer) {
-          if (answer && key) key->decided();
-          relay->answer(told, node, answer && answer.value().applied(),
-                        answer ? answer.value().message : answer.failure().message);
+        [relay = relay_, &node = node_, told = std::move(told),
+         key](const facade::Answer<Outcome>& response) {
+          if (response && key) key->decided();
+          relay->answer(told, node, response && response.value().applied(),
+                        response ? response.value().message : response.failure().message);
         });
   }
   void refresh(Told told) override {
@@ -90,9 +92,14 @@ class LinkInside final : public NodeLink {
   void catchUp(Duration limit, Told told) override {
     node_.cluster().proposer.readBarrier(
         node_.loop().now() + limit,
-        [relay = relay_, &node = node_, told = std::move(told)](const facade::Answer<LogIndex>& answer) {
-          relay->answer(told, node, answer.ok(), answer ? "" : answer.failure().message);
+        [relay = relay_, &node = node_, told = std::move(told)](const facade::Answer<LogIndex>& response) {
+          relay->answer(told, node, response.ok(), response ? "" : response.failure().message);
         });
+  }
+  void confirmInSync(Told told) override {
+    const std::string reason =
+        facade::whyApplicationIsNotInSync(*node_.cluster().reader.state(), node_.cluster().local.node());
+    told(reason.empty(), reason);
   }
   void heartbeat(std::uint64_t run) override { node_.cluster().local.storeHeartbeat(run); }
   Log& log() override { return node_.log(); }

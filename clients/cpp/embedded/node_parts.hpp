@@ -12,6 +12,7 @@
 #include "clients/cpp/client/stale_notifier.hpp"
 #include "clients/cpp/embedded/close_on_fork.hpp"
 #include "clients/cpp/embedded/program_log.hpp"
+#include "clients/cpp/embedded/stop_hook.hpp"
 #include "events/callback_sink.hpp"
 #include "node/frontends/port_reservation.hpp"
 #include "node/launch.hpp"
@@ -78,13 +79,14 @@ struct Node::Parts {
   std::atomic<bool> hasFailed = false;
   std::future<void> failureStop;  // `failureThread` sets it, and the destructor waits for it.
   std::condition_variable changed;
-  // The mutex guards the next four members.
+  // The mutex guards the next five members.
   std::mutex mutex;
   // This is empty unless the node has failed.
   std::string failure;
   int failureExit = 0;
   Phase phase = Phase::Created;
   std::optional<CloseOnFork> closeOnFork;
+  std::weak_ptr<StopHook> storeStop;  // This belongs to the node's newest ShardedStore.
   RunningNode node;
   // `startedAt` is on CLOCK_BOOTTIME, and is written once, before `started` is set.
   MonotonicTime startedAt;

@@ -6,6 +6,8 @@
 #include <tuple>
 
 #include "clients/cpp/embedded/node_link_inside.hpp"
+#include "clients/cpp/embedded/node_parts.hpp"
+#include "clients/cpp/embedded/store_waits.hpp"
 #include "clients/cpp/sharding/history_file.hpp"
 #include "clients/cpp/sharding/store_codec.hpp"
 #include "clients/cpp/sharding/store_requests.hpp"
@@ -21,9 +23,9 @@ namespace {
 
 // The wait also ends if the call is dropped because the store is being destroyed.
 template <class T>
-T waitFor(std::future<T>& answer) {
+T waitFor(std::future<T>& response) {
   try {
-    return answer.get();
+    return response.get();
   } catch (const std::future_error&) {
     throw StoreError("the store has ended", 0, Applied::Unknown);
   }
@@ -50,7 +52,11 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
         options(std::move(chosen)),
         requests(options),
         rules(loop.loop(), home->self(), loop.loop().random64() | 1, *this, *this) {
-    home->follow([this](const OwnershipMap& map) { loop.loop().post([this, map] { rules.follow(map); }); });
+    home->follow([this](const OwnershipMap& map) {
+      const std::lock_guard lock(ownersMutex);
+      newestOwners = map.partitions;
+      loop.loop().post([this, map] { rules.follow(map); });
+    });
   }
   // The loop stops before anything that the rules use is destroyed.
   ~Parts() override { loop.stop(); }
@@ -74,11 +80,11 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   // --- StorePorts ---
 
   void send(MemberId to, const StoreRequest& request, Replied replied) override {
-    auto answer = std::make_shared<Replied>(std::move(replied));
+    auto response = std::make_shared<Replied>(std::move(replied));
     const auto node = home->nodeOf(to);
-    const auto reply = [this, answer](const std::optional<std::string>& bytes) {
+    const auto reply = [this, response](const std::optional<std::string>& bytes) {
       loop.loop().post(
-          [answer, reply = bytes ? decodeStoreReply(*bytes) : std::nullopt] { (*answer)(reply); });
+          [response, reply = bytes ? decodeStoreReply(*bytes) : std::nullopt] { (*response)(reply); });
     };
     if (node)
       requests.send(*node, encode(request), reply);
@@ -86,21 +92,31 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
       reply(std::nullopt);
   }
 
+  // Returns nothing if the source has failed, or the order has ended, while the copy was queued.
+  std::optional<ClusterNode> sourceOfCopy(PartitionId partition, MemberId from) {
+    std::optional<ClusterNode> node = home->nodeOf(from);
+    const std::lock_guard lock(ownersMutex);
+    if (!node || node->status == "down" || partition.value >= newestOwners.size()) return std::nullopt;
+    const PartitionOwnership& now = newestOwners[partition.value];
+    return now.isSource(from) && !now.filling.empty() ? node : std::nullopt;
+  }
+
   void copy(PartitionId partition, MemberId from, Told told) override {
-    auto answer = std::make_shared<Told>(std::move(told));
-    const bool taken = copies.tryRun([this, partition, node = home->nodeOf(from), answer] {
+    auto response = std::make_shared<Told>(std::move(told));
+    const bool taken = copies.tryRun([this, partition, from, response] {
+      const auto node = sourceOfCopy(partition, from);
       std::string problem;
       try {
         if (node && !functions.copy(partition.value, *node)) problem = "it has returned false";
       } catch (const std::exception& error) {
         problem = "it throws: " + std::string(error.what());
       }
-      loop.loop().post([this, answer, partition, node, problem] {
+      loop.loop().post([this, response, partition, node, problem] {
         if (!problem.empty()) rules.copyFailed(partition, "from node " + node->id + " " + problem);
-        (*answer)(node && problem.empty());
+        (*response)(node && problem.empty());
       });
     });
-    if (!taken) loop.loop().post([answer] { (*answer)(false); });
+    if (!taken) loop.loop().post([response] { (*response)(false); });
   }
 
   void report(StoreReport report, Told told) override {
@@ -126,12 +142,12 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   template <class Ask>
   StoreResult call(Ask ask) {
     auto promise = std::make_shared<std::promise<StoreResult>>();
-    auto answer = promise->get_future();
+    auto response = promise->get_future();
     loop.loop().post([this, promise, ask = std::move(ask)]() mutable {
       ask(loop.loop().now() + options.timeout,
           [promise](StoreResult result) { promise->set_value(std::move(result)); });
     });
-    StoreResult result = waitFor(answer);
+    StoreResult result = waitFor(response);
     if (result.thrown) std::rethrow_exception(result.thrown);
     if (result.code == StoreResult::Code::NotPrimary)
       throw NotPrimary(home->nodeOf(result.primary), result.reason);
@@ -169,6 +185,8 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   }
 
   RunningLoop loop;  // The loop outlives everything that posts to it.
+  std::mutex ownersMutex;
+  SharedArray<PartitionOwnership> newestOwners;  // guarded by ownersMutex
   const std::unique_ptr<NodeLink> home;
   const StoreFunctions functions;
   const StoreOptions options;
@@ -178,17 +196,27 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   ThreadWorkers copies{{.threads = 4, .queued = kMaxPartitionCount}};
   StoreRules rules;
   const OwningProcess process;
+  // A store on disk hands over only in stop(), because it could otherwise restart without copying.
+  std::atomic<bool> handsOverAtEnd = false;
+  const std::shared_ptr<StopHook> stopHook = std::make_shared<StopHook>([this] {
+    if (handsOverAtEnd) handStoreOver(loop.loop(), rules, std::chrono::seconds(1));
+  });
 };
 
 ShardedStore::ShardedStore(Node& node, StoreFunctions functions, StoreOptions options)
-    : parts_(std::make_unique<Parts>(linkInside(node.running()), std::move(functions), std::move(options))) {}
+    : parts_(std::make_unique<Parts>(linkInside(node.running()), std::move(functions), std::move(options))) {
+  const std::lock_guard lock(node.parts_->mutex);
+  node.parts_->storeStop = parts_->stopHook;
+}
 
 ShardedStore::ShardedStore(const std::string& nodeAddress, StoreFunctions functions, StoreOptions options)
     : parts_(std::make_unique<Parts>(linkBeside(nodeAddress, options), std::move(functions), options)) {}
 
 ShardedStore::~ShardedStore() {
-  // The threads exist only in the parent.
-  if (!parts_->process.isThis()) std::ignore = parts_.release();
+  if (parts_->process.isThis())
+    parts_->stopHook->run();
+  else
+    std::ignore = parts_.release();  // The threads exist only in the parent.
 }
 
 void ShardedStore::start(StoreHistory history, Duration limit) {
@@ -201,7 +229,19 @@ void ShardedStore::start(StoreHistory history, Duration limit) {
   if (history == StoreHistory::FromFile && hasFile)
     return parts_->start(StoreClaim::CompleteUnlessWiped, limit);
   if (hasFile) HistoryFile(path).remove();
+  parts_->handsOverAtEnd = path.empty();
   parts_->start(StoreClaim::Incomplete, limit);
+}
+
+bool ShardedStore::waitInSync(Node::WaitLimit limit) {
+  parts_->refuseAfterFork();
+  return awaitStoreInSync(parts_->loop.loop(), parts_->rules, *parts_->home, limit.value);
+}
+
+bool ShardedStore::stop(Node::WaitLimit limit) {
+  parts_->refuseAfterFork();
+  parts_->handsOverAtEnd = false;
+  return handStoreOver(parts_->loop.loop(), parts_->rules, limit.value);
 }
 
 std::optional<ClusterNode> ShardedStore::primaryOf(const std::string& key) const {
@@ -233,6 +273,35 @@ std::optional<std::string> ShardedStore::get(const std::string& key) {
   return result.value ? result.value->bytes : std::nullopt;
 }
 
+// If the function throws, the value that it saw is written back. That proves that the value was current.
+std::optional<std::string> ShardedStore::update(const std::string& key, const UpdateFunction& function) {
+  parts_->refuseAfterFork();
+  bool hasResult = false;
+  std::exception_ptr thrown;
+  const UpdateFunction guarded = [&](const std::optional<std::string>& current) {
+    try {
+      std::optional<std::string> next = function(current);
+      hasResult = true;
+      return next;
+    } catch (...) {
+      thrown = std::current_exception();
+      return current;
+    }
+  };
+  StoreResult result;
+  try {
+    result = parts_->call([this, key, guarded](MonotonicTime deadline, StoreRules::Done done) {
+      parts_->rules.update(key, guarded, deadline, std::move(done));
+    });
+  } catch (const NotPrimary&) {
+    throw;
+  } catch (const std::exception& error) {
+    throw StoreError(error.what(), 0, hasResult ? Applied::Unknown : Applied::No);
+  }
+  if (thrown) std::rethrow_exception(thrown);
+  return result.value ? result.value->bytes : std::nullopt;
+}
+
 std::string ShardedStore::answer(const std::string& request) {
   parts_->refuseAfterFork();
   auto question = decodeStoreRequest(request);
@@ -241,7 +310,7 @@ std::string ShardedStore::answer(const std::string& request) {
   auto reply = promise->get_future();
   parts_->loop.loop().post([this, promise, question = std::move(*question)]() mutable {
     parts_->rules.receive(std::move(question),
-                          [promise](const StoreReply& answer) { promise->set_value(encode(answer)); });
+                          [promise](const StoreReply& response) { promise->set_value(encode(response)); });
   });
   return waitFor(reply);
 }

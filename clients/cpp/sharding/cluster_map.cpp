@@ -29,20 +29,20 @@ std::optional<ClusterNode> ClusterMap::nodeOf(MemberId member) const {
 }
 
 bool ClusterMapReader::refresh(http::HttpClient& client) {
-  http::ClientAnswer answer = client.get(position_.changesTarget());
-  if (answer.status == 404) answer = client.get("/cluster", position_.conditions());
-  return answer.status != 304 && apply(answer, client);
+  http::ClientAnswer response = client.get(position_.changesTarget());
+  if (response.status == 404) response = client.get("/cluster", position_.conditions());
+  return response.status != 304 && apply(response, client);
 }
 
-bool ClusterMapReader::apply(const http::ClientAnswer& answer, http::HttpClient& client) try {
-  if (const auto refusal = http::parseErrorResponse(answer)) throw std::runtime_error(refusal->message);
-  if (answer.status != 200) throw std::runtime_error("the node is not part of a cluster yet");
-  const JsonBody body(answer.body);
-  const MapUpdate update = parseMapUpdate(answer, body, map_.ownership.partitions.size(),
+bool ClusterMapReader::apply(const http::ClientAnswer& response, http::HttpClient& client) try {
+  if (const auto refusal = http::parseErrorResponse(response)) throw std::runtime_error(refusal->message);
+  if (response.status != 200) throw std::runtime_error("the node is not part of a cluster yet");
+  const JsonBody body(response.body);
+  const MapUpdate update = parseMapUpdate(response, body, map_.ownership.partitions.size(),
                                           [&](const std::string& target) { return client.get(target); });
   if (!update.full && update.position.cursor == position_.cursor) return false;
   ClusterMap next = update.full ? ClusterMap() : map_;
-  next.ownership.epoch = Epoch(answer.number(http::kEpochHeader).value_or(0));
+  next.ownership.epoch = Epoch(response.number(http::kEpochHeader).value_or(0));
   next.ownership.cluster = update.cluster;
   next.ownership.index = update.index;
   if (update.nodes) takeNodes(next, update, body);

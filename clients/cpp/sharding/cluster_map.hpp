@@ -37,7 +37,7 @@ class ClusterMapReader {
   // Applies the response to a request for position(), and returns false if nothing has changed. `client`
   // fetches addresses that the response lacks. Throws std::runtime_error, and keeps the map, if the body is
   // no cluster map or if handoff is not safe.
-  bool apply(const http::ClientAnswer& answer, http::HttpClient& client);
+  bool apply(const http::ClientAnswer& response, http::HttpClient& client);
 
  private:
   void takeNodes(ClusterMap& next, const MapUpdate& update, const JsonBody& body);

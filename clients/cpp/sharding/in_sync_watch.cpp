@@ -1,6 +1,7 @@
 #include "clients/cpp/sharding/in_sync_watch.hpp"
 
 #include <algorithm>
+#include <functional>
 
 #include "clients/cpp/sharding/store_marks.hpp"
 
@@ -12,10 +13,17 @@ void InSyncWatch::tick(const Ticks& waits) {
     owner.idleTicks = waits.contains(member) ? 0 : std::min(owner.idleTicks + 1, kStoreTimeoutTicks);
     if (owner.idleTicks == kStoreTimeoutTicks) owner.silentTicks = 0;
   }
+  Owners late;
   for (const auto& [member, ticks] : waits) {
     Owner& owner = owners_[member];
-    if (std::max(++owner.silentTicks, ticks) >= kStoreTimeoutTicks && !owner.busy) report(member, false);
+    if (std::max(++owner.silentTicks, ticks) >= kStoreTimeoutTicks) late.push_back(member);
   }
+  // Owners that are catching up go first. At the report of the last in-sync replica, the cluster then knows
+  // that this primary reaches nobody.
+  const auto catchesUp = [this](MemberId member) { return isCatchingUp(member); };
+  if (std::ranges::any_of(late, catchesUp)) std::erase_if(late, std::not_fn(catchesUp));
+  for (const MemberId member : late)
+    if (!owners_[member].busy) report(member, false);
   for (std::uint32_t p = 0; p < map_.partitions.size(); ++p) {
     if (map_.partitions[p].primary != self_) continue;
     for (const MemberId member : map_.partitions[p].outOfSync) {
@@ -23,6 +31,12 @@ void InSyncWatch::tick(const Ticks& waits) {
       if (!owner.busy && owner.backoff.isOver(loop_.now())) probe(member, PartitionId(p));
     }
   }
+}
+
+bool InSyncWatch::isCatchingUp(MemberId owner) const {
+  for (std::size_t p = 0; p < map_.partitions.size(); ++p)
+    if (map_.partitions[p].primary == self_ && map_.partitions[p].orderFor(owner)) return true;
+  return false;
 }
 
 void InSyncWatch::report(MemberId owner, bool inSync) {
@@ -34,8 +48,9 @@ void InSyncWatch::report(MemberId owner, bool inSync) {
     known.silentTicks = 0;
     if (inSync) return;
     known.backoff.failed(loop_.now());
-    ports_.log().warn("store_out_of_sync",
-                      {{"node", map_.idOf(owner)}, {"effect", "writes continue without it"}});
+    ports_.log().warn(
+        "store_out_of_sync",
+        {{"node", map_.idOf(owner)}, {"effect", "writes continue without it, or with another primary"}});
   }));
 }
 

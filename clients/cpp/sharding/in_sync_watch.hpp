@@ -38,6 +38,7 @@ class InSyncWatch {
     Backoff backoff;
   };
 
+  bool isCatchingUp(MemberId owner) const;
   void report(MemberId owner, bool inSync);
   void probe(MemberId owner, PartitionId partition);
 

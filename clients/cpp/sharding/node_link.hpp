@@ -35,6 +35,9 @@ class NodeLink {
   virtual void refresh(Told told) = 0;
   virtual void catchUp(Duration limit, Told told) = 0;
 
+  // Asks whether the node regards its store as in sync. Unlike the store, it knows of partitions that are
+  // about to arrive. A node that cannot judge that agrees.
+  virtual void confirmInSync(Told told) = 0;
   virtual void heartbeat(std::uint64_t run) = 0;
   // Returns the node's log, or for a node in another process a log on standard error.
   virtual Log& log() = 0;

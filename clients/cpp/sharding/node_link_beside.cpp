@@ -37,9 +37,10 @@ const std::string& checkedAddress(const std::string& address) {
 
 std::string nodeIdAt(const std::string& address, const Access& access) {
   try {
-    const http::ClientAnswer answer = http::HttpClient(address, kRequest, nullptr, access).get("/v1/status");
-    if (const auto refusal = http::parseErrorResponse(answer)) throw std::runtime_error(refusal->message);
-    return JsonBody(answer.body).object("node").value().requiredText("id");
+    const http::ClientAnswer response =
+        http::HttpClient(address, kRequest, nullptr, access).get("/v1/status");
+    if (const auto refusal = http::parseErrorResponse(response)) throw std::runtime_error(refusal->message);
+    return JsonBody(response.body).object("node").value().requiredText("id");
   } catch (const std::exception& error) {
     throw StoreError("no node responds at " + address + ": " + error.what(), 0);
   }
@@ -85,15 +86,25 @@ class LinkBeside final : public NodeLink {
     });
   }
 
+  // A node before version 0.7 refuses the parameter.
+  void confirmInSync(Told told) override {
+    run([told = std::move(told)](http::HttpClient& client) {
+      runAndReport(told, [&] {
+        const http::ClientAnswer response = client.get("/readyz?store=true");
+        if (response.status != 200 && response.status != 400) throw std::runtime_error(response.body);
+      });
+    });
+  }
+
   // Heartbeats have their own thread, because other requests may wait long. Those other requests also report
   // a node that is down.
-  void heartbeat(std::uint64_t storeRun) override {
-    heart_.tryRun([this, storeRun] {
+  void heartbeat(std::uint64_t applicationRun) override {
+    heart_.tryRun([this, applicationRun] {
       try {
-        const StoreReportRequest request = heartbeatRequest(nodeId_, storeRun);
-        const http::ClientAnswer answer = heartClient_.post(request.target, request.body);
-        if (answer.status != 200) return;
-        const bool isNews = std::exchange(lastBeat_, answer.body) != answer.body;
+        const StoreReportRequest request = heartbeatRequest(nodeId_, applicationRun);
+        const http::ClientAnswer response = heartClient_.post(request.target, request.body);
+        if (response.status != 200) return;
+        const bool isNews = std::exchange(lastBeat_, response.body) != response.body;
         if (mapIsOld_.exchange(false) || isNews)
           refresh([this](bool done, const std::string&) { mapIsOld_ = mapIsOld_ || !done; });
       } catch (const std::exception&) {
@@ -120,9 +131,9 @@ class LinkBeside final : public NodeLink {
       std::string reason;
       try {
         // This read is linearizable.
-        const http::ClientAnswer answer = client.get("/v1/kv?limit=1");
-        done = answer.status == 200;
-        done ? readMap(client) : void(reason = answer.body);
+        const http::ClientAnswer response = client.get("/v1/kv?limit=1");
+        done = response.status == 200;
+        done ? readMap(client) : void(reason = response.body);
       } catch (const std::exception& error) {
         done = false;
         reason = error.what();
@@ -157,11 +168,11 @@ class LinkBeside final : public NodeLink {
         requestFor(report, [this](MemberId member) { return member == self_ ? nodeId_ : idOf(member); });
     std::vector<http::Header> headers;
     if (std::string key = startKey_.of(report); !key.empty()) headers.push_back({"Idempotency-Key", key});
-    const http::ClientAnswer answer = client.post(request.target, request.body, headers);
-    const bool isRefused = answer.status / 100 == 4;
-    if (answer.status == 200) readMap(client);
-    if (!headers.empty() && (answer.status == 200 || isRefused)) startKey_.decided();
-    if (answer.status != 200) throw std::runtime_error(answer.body);
+    const http::ClientAnswer response = client.post(request.target, request.body, headers);
+    const bool isRefused = response.status / 100 == 4;
+    if (response.status == 200) readMap(client);
+    if (!headers.empty() && (response.status == 200 || isRefused)) startKey_.decided();
+    if (response.status != 200) throw std::runtime_error(response.body);
   }
 
   NodeId idOf(MemberId member) const {
@@ -191,10 +202,10 @@ class LinkBeside final : public NodeLink {
     const MapPosition from = reader_.position();
     if (from.cursor.empty()) return false;
     order.unlock();
-    const http::ClientAnswer answer = client.get(from.changesTarget() + "&wait=30s");
+    const http::ClientAnswer response = client.get(from.changesTarget() + "&wait=30s");
     order.lock();
     if (reader_.position().cursor != from.cursor) return true;
-    if (answer.status == 404 ? reader_.refresh(client) : reader_.apply(answer, client)) deliverMap();
+    if (response.status == 404 ? reader_.refresh(client) : reader_.apply(response, client)) deliverMap();
     return true;
   }
 

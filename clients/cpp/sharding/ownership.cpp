@@ -14,6 +14,11 @@ bool PartitionOwnership::isOwner(MemberId member) const {
   return std::find(owners.begin(), owners.end(), member) != owners.end();
 }
 
+// The last in-sync owner keeps that status while it is down, but then there is no primary.
+bool PartitionOwnership::isSource(MemberId member) const {
+  return whole.empty() ? std::ranges::count(mergeFrom, member) > 0 : primary && isWhole(member);
+}
+
 LogIndex PartitionOwnership::orderFor(MemberId member) const {
   for (const FillingOwner& copier : filling)
     if (copier.member == member) return copier.order;

@@ -29,6 +29,8 @@ struct PartitionOwnership {
 
   bool isWhole(MemberId member) const;
   bool isOwner(MemberId member) const;
+  // Returns whether a copy or a merge may read from `member` now.
+  bool isSource(MemberId member) const;
   // Returns the log index that ordered `member` to copy the partition, or 0 if it has no such order.
   LogIndex orderFor(MemberId member) const;
 

@@ -79,17 +79,18 @@ struct OwnersClient final : ClientPorts {
   void ask(const std::vector<std::string>& owners, const StoreRequest& asked, Replies replied) override {
     StoreRequest request = asked;
     request.cluster = map.ownership.cluster;
-    std::vector<std::future<std::optional<std::string>>> answers;
+    std::vector<std::future<std::optional<std::string>>> responses;
     const std::string bytes = encode(request);
     for (const std::string& owner : owners) {
       auto promise = std::make_shared<std::promise<std::optional<std::string>>>();
-      answers.push_back(promise->get_future());
-      requests.send(map.nodeOf(reader.memberOf(owner)).value_or(ClusterNode()), bytes,
-                    [promise](std::optional<std::string> answer) { promise->set_value(std::move(answer)); });
+      responses.push_back(promise->get_future());
+      requests.send(
+          map.nodeOf(reader.memberOf(owner)).value_or(ClusterNode()), bytes,
+          [promise](std::optional<std::string> response) { promise->set_value(std::move(response)); });
     }
     std::vector<std::optional<StoreReply>> replies;
-    for (auto& answer : answers) {
-      const auto body = answer.get();
+    for (auto& response : responses) {
+      const auto body = response.get();
       replies.push_back(body ? decodeStoreReply(*body) : std::nullopt);
     }
     replied(std::move(replies));
@@ -103,7 +104,7 @@ struct OwnersClient final : ClientPorts {
     const MonotonicTime until = std::chrono::steady_clock::now() + options.timeout;
     lastProblem.clear();
     ClientRules::Result result;
-    ask([&result](ClientRules::Result answer) { result = std::move(answer); });
+    ask([&result](ClientRules::Result response) { result = std::move(response); });
     while (auto again = std::exchange(nextAttempt, nullptr)) {
       mapIsStale = true;
       moveOn();

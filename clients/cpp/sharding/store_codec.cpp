@@ -11,6 +11,7 @@ std::string_view toString(StoreRequest::Kind kind) {
     case StoreRequest::Kind::BeginCopy: return "begin_copy";
     case StoreRequest::Kind::EndCopy: return "end_copy";
     case StoreRequest::Kind::Finish: return "finish";
+    case StoreRequest::Kind::Settle: return "settle";
   }
   return {};
 }

@@ -39,14 +39,27 @@ void StoreRules::copyAgain(Copy copy) {
 // `then` gets the source's `run`. In a merge, no source is in sync.
 void StoreRules::askSource(const Copy& copy, StoreRequest::Kind kind,
                            std::function<void(std::uint64_t)> then) {
+  if (!at(copy.partition).isSource(copy.sources.back())) return copyAgain(copy);
+  shards_[copy.partition.value].asking = copy;
   send(copy.sources.back(), {kind, copy.partition, at(copy.partition).epoch},
        [this, copy, then = std::move(then)](const std::optional<StoreReply>& reply) {
          if (!copies(copy)) return;
+         std::optional<Copy>& asking = shards_[copy.partition.value].asking;
+         if (!asking || asking->attempt != copy.attempt) return;
+         asking.reset();
          const bool merges = at(copy.partition).whole.empty();
          const bool may = reply && (reply->code == StoreReply::Code::Done ||
                                     (merges && reply->code == StoreReply::Code::NotWhole));
          may ? then(reply->run) : copyAgain(copy);
        });
+}
+
+// The requests to a source that hangs time out a few at a time, which would delay the last copy for minutes.
+void StoreRules::leaveLostSource(PartitionId partition) {
+  std::optional<Copy>& asking = shards_[partition.value].asking;
+  if (!asking || at(partition).isSource(asking->sources.back())) return;
+  copyAgain(*asking);
+  asking.reset();
 }
 
 // The source's response shows that it knows about this copy. Whatever it does not have by then arrives here

@@ -20,6 +20,7 @@ struct StoreRequest {
     BeginCopy = 3,  // Asks whether the sender may copy the partition.
     EndCopy = 4,    // Asks whether the receiver was in sync throughout the copy.
     Finish = 5,     // Asks the primary to complete a write that began before it took over.
+    Settle = 6,     // Asks the primary to store its value of a key at all owners, and to name its version.
   };
   Kind kind = Kind::Keep;
   PartitionId partition;
@@ -42,7 +43,7 @@ struct StoreReply {
   Epoch epoch;
   // The run changes with each start of the store, and whenever the store ceases to be in sync.
   std::uint64_t run = 0;
-  // This is the result of a Read.
+  // This is the result of a Read or, without bytes, of a Settle.
   std::optional<VersionedValue> value = {};
 };
 

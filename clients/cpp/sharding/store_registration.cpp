@@ -17,7 +17,9 @@ bool isKnown(const StoreStanding* store) {
 }
 
 // oneLine() may expand one byte to four.
-std::string asProblem(const std::string& text) { return oneLine(text.substr(0, kMaxStoreProblemBytes / 4)); }
+std::string asProblem(const std::string& text) {
+  return oneLine(text.substr(0, kMaxApplicationProblemBytes / 4));
+}
 
 }  // namespace
 
@@ -33,12 +35,22 @@ StoreRegistration::StoreRegistration(const Parts& parts, MemberId self, std::uin
       serves_(std::move(serves)) {}
 
 void StoreRegistration::start(StoreClaim claim, Started started) {
+  stopping_ = false;
   // The caller has timed out before, and is trying again.
   if (servesIn_) return started(std::nullopt);
   if (!wasAccepted_) claim_ = claim;
   started_ = std::move(started);
   refusedIn_.reset();
   attempt();
+}
+
+void StoreRegistration::stop() {
+  stopping_ = true;
+  if (isRunning()) reportFailure("it was stopped");
+}
+
+bool StoreRegistration::isRunning() const {
+  return own() != nullptr && own()->state == StoreState::Running && own()->run == run_;
 }
 
 bool StoreRegistration::isForgottenIn(const OwnershipMap& map) const {
@@ -69,6 +81,7 @@ void StoreRegistration::onMap() {
 
 void StoreRegistration::tick() {
   ports_.heartbeat(run_);
+  if (stopping_) return stop();
   if (!servesIn_ || busy_) return;
   if (marks_.seesAgain()) {
     stopServing();
@@ -100,7 +113,7 @@ void StoreRegistration::reportFailure(const std::string& problem) {
 
 void StoreRegistration::attempt() {
   wanted_ = true;
-  if (std::exchange(busy_, true)) return;
+  if (stopping_ || std::exchange(busy_, true)) return;
   ports_.refresh(lifetime_.guard([this](bool known) {
     // A joining node has the state before it appears in it, and marks need the node's id.
     known && !map_.idOf(self_).empty() ? announce() : attemptLater();

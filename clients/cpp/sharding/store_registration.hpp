@@ -41,6 +41,11 @@ class StoreRegistration {
   // Reports the start until it is accepted or refused. After a refusal, it tries again once the cluster has
   // adopted the data, and calls `started` again.
   void start(StoreClaim claim, Started started);
+  // Reports the store as failing, so that the other owners take over. It reports no start until start() is
+  // called again.
+  void stop();
+  // Returns true if the cluster regards this run of the store as working.
+  bool isRunning() const;
   // Returns true if the store serves, but the cluster of `map` does not know its start.
   bool isForgottenIn(const OwnershipMap& map) const;
   // Stops serving until the start has been reported and accepted again.
@@ -78,7 +83,7 @@ class StoreRegistration {
   Started started_;
   // wanted_ means that a start has to be reported, and busy_ that an attempt is in progress.
   bool wanted_ = false, busy_ = false;
-  bool reporting_ = false, failed_ = false, wasAccepted_ = false;
+  bool reporting_ = false, failed_ = false, wasAccepted_ = false, stopping_ = false;
   // This is the latest start that the cluster knew when the pending one was sent.
   std::optional<LogIndex> sentAfter_;
   ClusterId sentIn_;

@@ -65,11 +65,11 @@ std::optional<std::string> StoreRequests::post(Lane& lane, const std::string& ad
   }
   if (!client || client->address() != address)
     client = std::make_unique<http::HttpClient>(address, kTimeouts, abort_, access_);
-  http::ClientAnswer answer =
+  http::ClientAnswer response =
       client->post(options_.path, request, {{"Content-Type", "application/octet-stream"}});
   const std::lock_guard lock(lane.mutex);
   lane.idle.push_back(std::move(client));
-  return answer.status == 200 ? std::optional(std::move(answer.body)) : std::nullopt;
+  return response.status == 200 ? std::optional(std::move(response.body)) : std::nullopt;
 }
 
 }  // namespace clusterkit

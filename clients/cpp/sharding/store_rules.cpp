@@ -14,6 +14,10 @@ using namespace std::chrono_literals;
 constexpr Duration kCatchUpLimit = 2s;
 constexpr std::size_t kMaxWaiting = 10'000;  // At most this many requests wait so.
 
+bool isForPrimary(const StoreRequest& request) {
+  return request.kind == StoreRequest::Kind::Finish || request.kind == StoreRequest::Kind::Settle;
+}
+
 }  // namespace
 
 StoreRules::StoreRules(EventLoop& loop, MemberId self, std::uint64_t run, StoreData& data, StorePorts& ports)
@@ -30,6 +34,30 @@ StoreRules::StoreRules(EventLoop& loop, MemberId self, std::uint64_t run, StoreD
 void StoreRules::start(StoreClaim claim, StoreRegistration::Started started) {
   registration_.start(claim, std::move(started));
   if (!std::exchange(ticks_, true)) tick();
+}
+
+StopProgress StoreRules::stopProgress() const {
+  if (!started_ || !map_.tracksStores) return StopProgress::Needed;
+  if (registration_.isRunning()) return StopProgress::Unreported;
+  if (!writes_.empty()) return StopProgress::Waiting;
+  StopProgress progress = StopProgress::Done;
+  for (std::size_t p = 0; p < map_.partitions.size(); ++p) {
+    const PartitionOwnership& now = map_.partitions[p];
+    if (!now.isWhole(self_) && !now.isSource(self_)) continue;
+    // After an election, this store stays in sync until the new primary has confirmed that it works.
+    const StoreStanding* primary = map_.storeOf(now.primary);
+    if (!now.filling.empty() || (primary != nullptr && primary->state == StoreState::Running))
+      return StopProgress::Waiting;
+    progress = StopProgress::Needed;
+  }
+  return progress;
+}
+
+bool StoreRules::isInSync() const {
+  if (!started_ || (map_.tracksStores && !registration_.isRunning())) return false;
+  for (std::size_t p = 0; p < map_.partitions.size(); ++p)
+    if (map_.partitions[p].isOwner(self_) && !map_.partitions[p].isWhole(self_)) return false;
+  return true;
 }
 
 void StoreRules::tick() {
@@ -97,6 +125,7 @@ void StoreRules::followOne(PartitionId partition) {
   const bool isNew = order && order != shard.order;
   shard.order = order;
   if (isNew) queueCopy({map_.cluster, partition, order});
+  leaveLostSource(partition);
 
   // Writes in progress begin again under the new epoch, or at the new primary.
   std::vector<WriteId> begun, queued;
@@ -138,12 +167,12 @@ void StoreRules::read(std::string key, MonotonicTime deadline, Done done) {
   // rule ConfirmPrimaryBeforeRead
   ports_.catchUp(
       lifetime_.guard([this, key = std::move(key), deadline, done = std::move(done)](bool caughtUp) mutable {
-        caughtUp ? answerRead(key, deadline, std::move(done)) : done({StoreResult::Code::NotPrimary});
+        caughtUp ? respondToRead(key, deadline, std::move(done)) : done({StoreResult::Code::NotPrimary});
       }));
 }
 
 // A value from before this store became the primary may not have reached every owner.
-void StoreRules::answerRead(const std::string& key, MonotonicTime deadline, Done done) {
+void StoreRules::respondToRead(const std::string& key, MonotonicTime deadline, Done done) {
   if (!started_) return done({StoreResult::Code::NotPrimary});
   const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(map_.partitions.size()));
   const auto why = whyNotPrimary(partition);
@@ -163,9 +192,9 @@ void StoreRules::answerRead(const std::string& key, MonotonicTime deadline, Done
 // --- Requests of others ---
 
 void StoreRules::receive(StoreRequest request, Reply reply) {
-  StoreReply answer = answerTo(request);
+  StoreReply response = answerTo(request);
   if (!isEarly(request) || waiting_.size() >= kMaxWaiting)
-    return respond(std::move(request), std::move(answer), std::move(reply));
+    return respond(std::move(request), std::move(response), std::move(reply));
   const MonotonicTime until = loop_.now() + kCatchUpLimit;
   waiting_.push_back({std::move(request), std::move(reply), until});
   loop_.timerAt(until, lifetime_.guard([this] { answerWaiting(); }));
@@ -174,29 +203,32 @@ void StoreRules::receive(StoreRequest request, Reply reply) {
 void StoreRules::answerWaiting() {
   std::deque<Waiting> waiting = std::exchange(waiting_, {});
   for (Waiting& one : waiting) {
-    StoreReply answer = answerTo(one.request);
+    StoreReply response = answerTo(one.request);
     if (isEarly(one.request) && loop_.now() < one.until)
       waiting_.push_back(std::move(one));
     else
-      respond(std::move(one.request), std::move(answer), std::move(one.reply));
+      respond(std::move(one.request), std::move(response), std::move(one.reply));
   }
 }
 
-void StoreRules::respond(StoreRequest request, StoreReply answer, Reply reply) {
-  if (request.kind != StoreRequest::Kind::Finish || answer.code != StoreReply::Code::Done)
-    return reply(std::move(answer));
-  auto done = [reply = std::move(reply), answer = std::move(answer)](const StoreResult& result) mutable {
+void StoreRules::respond(StoreRequest request, StoreReply response, Reply reply) {
+  if (!isForPrimary(request) || response.code != StoreReply::Code::Done) return reply(std::move(response));
+  const bool settles = request.kind == StoreRequest::Kind::Settle;
+  auto done = [settles, reply = std::move(reply),
+               response = std::move(response)](const StoreResult& result) mutable {
     const bool isReplaced = result.code == StoreResult::Code::Unknown && result.value;
     if (result.code != StoreResult::Code::Done)
-      answer.code = isReplaced ? StoreReply::Code::Replaced : StoreReply::Code::NotReady;
-    reply(std::move(answer));
+      response.code = isReplaced ? StoreReply::Code::Replaced : StoreReply::Code::NotReady;
+    if (settles && result.value) response.value = VersionedValue{result.value->version, {}};
+    reply(std::move(response));
   };
   enqueue({.partition = request.partition,
            .key = std::move(request.key),
            .bytes = std::move(request.value.bytes),
            .deadline = loop_.now() + kCatchUpLimit,
            .done = std::move(done),
-           .earlier = std::move(request.value.version)});
+           .earlier = settles ? std::nullopt : std::optional(std::move(request.value.version)),
+           .settles = settles});
 }
 
 bool StoreRules::isEarly(const StoreRequest& request) const {
@@ -210,17 +242,17 @@ StoreReply StoreRules::answerTo(const StoreRequest& request) {
   using Code = StoreReply::Code;
   if (isEarly(request)) return {Code::NotReady, {}};
   const Epoch epoch = shards_[request.partition.value].epoch;
-  if (request.kind == StoreRequest::Kind::Finish)
+  if (isForPrimary(request))
     return {whyNotPrimary(request.partition) ? Code::OldEpoch : Code::Done, epoch, run_};
   if (request.epoch < epoch) return {Code::OldEpoch, epoch};  // rule RefuseOlderEpoch
   try {
-    return answerFromData(request, epoch);
+    return respondFromData(request, epoch);
   } catch (const std::exception&) {
     return {Code::NotReady, epoch};
   }
 }
 
-StoreReply StoreRules::answerFromData(const StoreRequest& request, Epoch epoch) {
+StoreReply StoreRules::respondFromData(const StoreRequest& request, Epoch epoch) {
   using Code = StoreReply::Code;
   const PartitionId partition = request.partition;
   const Shard& shard = shards_[partition.value];
@@ -239,7 +271,8 @@ StoreReply StoreRules::answerFromData(const StoreRequest& request, Epoch epoch) 
       // A failure is ignored, because a full disk must not keep the last copy from being rescued.
       if (shard.whole || !at(partition).mergeFrom.empty()) tryToMark(partition);
       return {shard.whole ? Code::Done : Code::NotWhole, epoch, run_ + shard.generation};
-    case StoreRequest::Kind::Finish: break;  // answerTo() has handled it.
+    case StoreRequest::Kind::Finish:
+    case StoreRequest::Kind::Settle: break;  // answerTo() has handled these.
   }
   return {Code::NotReady, epoch};
 }

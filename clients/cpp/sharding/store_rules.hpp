@@ -12,6 +12,7 @@
 
 #include "clients/cpp/sharding/in_sync_watch.hpp"
 #include "clients/cpp/sharding/store_registration.hpp"
+#include "clients/cpp/sharding/write_lineage.hpp"
 
 namespace clusterkit {
 
@@ -32,6 +33,14 @@ struct StoreResult {
   std::string reason = {};
 };
 
+// StopProgress says how far a stopping store has handed its partitions over.
+enum class StopProgress : std::uint8_t {
+  Unreported,  // The cluster does not know of the stop yet.
+  Waiting,     // Writes of this store are in progress, or another owner is about to take over.
+  Needed,      // A partition depends on this store, and waiting will not change that.
+  Done,
+};
+
 // StoreRules runs one store for all its partitions: as the primary, as another owner, and while it copies. It
 // does no I/O of its own (see store_ports.hpp). Use it on the store's loop.
 class StoreRules {
@@ -44,6 +53,12 @@ class StoreRules {
 
   // Registers the store, which serves nothing before that. See StoreRegistration::start().
   void start(StoreClaim claim, StoreRegistration::Started started);
+  // Asks the cluster to continue without this store, until the next start(). The store keeps serving the
+  // partitions whose last in-sync owner it is.
+  void stop() { registration_.stop(); }
+  StopProgress stopProgress() const;
+  // Returns whether the store serves, and is in sync for every partition that it owns.
+  bool isInSync() const;
   // Applies the node's newest map. A map that is not newer than the last one is ignored.
   void follow(OwnershipMap map);
   // Returns 0 if the key's partition has no primary.
@@ -52,6 +67,9 @@ class StoreRules {
   // Writes as the primary; without bytes, it deletes the key. `done` is called once every owner has the
   // write, on a failure, or at the deadline.
   void write(std::string key, std::optional<std::string> bytes, MonotonicTime deadline, Done done);
+  // Writes, as the primary, what `function` makes of the current value. `function` is called at most once,
+  // and must not throw. The update is atomic, also if the primary changes.
+  void update(std::string key, ShardedStore::UpdateFunction function, MonotonicTime deadline, Done done);
   // Reads as the primary. The read is linearizable.
   void read(std::string key, MonotonicTime deadline, Done done);
   // Handles a request of another store or of a client.
@@ -61,6 +79,11 @@ class StoreRules {
   void copyFailed(PartitionId partition, std::string_view what) { data_.logThrown("copy", partition, what); }
 
  private:
+  struct Update {
+    ShardedStore::UpdateFunction function;
+    WriteAttempt base = {};  // The function has seen this value.
+    std::set<WriteAttempt> attempts = {};
+  };
   struct Write {
     PartitionId partition;
     std::string key;
@@ -71,8 +94,11 @@ class StoreRules {
     bool again = false;
     // This is the version that the write had when another primary took over.
     std::optional<WriteVersion> earlier = {};
+    std::unique_ptr<Update> update = {};  // This is null for other writes.
+    // The write stores the present value at all owners, which decides the fate of an interrupted update.
+    bool settles = false;
     VersionedValue value = {};
-    Epoch epoch = {};
+    Epoch firstEpoch = {}, epoch = {};
     // These owners have not stored the write yet.
     std::set<MemberId> missing = {};
     // The write has waited this many ticks for each missing owner.
@@ -99,6 +125,8 @@ class StoreRules {
     LogIndex order;  // This is the current order to copy, or 0.
     // This copy begins with the partition's next chore.
     std::optional<Copy> due;
+    // This copy is waiting for a response of its source.
+    std::optional<Copy> asking;
     std::uint64_t lastNumber = 0;
     // Each key has a queue of writes, of which the first is in progress.
     std::map<std::string, std::deque<WriteId>> lines;
@@ -120,6 +148,7 @@ class StoreRules {
   void beginCopy(Copy copy);
   void copyAgain(Copy copy);
   void askSource(const Copy& copy, StoreRequest::Kind kind, std::function<void(std::uint64_t)> then);
+  void leaveLostSource(PartitionId partition);
   void copyFromNext(Copy copy);
   void endCopy(const Copy& copy, std::uint64_t run);
   void reportCopy(const Copy& copy);
@@ -130,8 +159,10 @@ class StoreRules {
   void doNextChore();
   void dropIfOthersHaveIt(PartitionId partition);
 
+  void submit(Write write);
   void enqueue(Write write);
   void begin(WriteId id);
+  std::optional<StoreResult> chooseValue(Write& write, const std::optional<VersionedValue>& present);
   void handOver(WriteId id);
   bool isAt(WriteId id, Epoch epoch) const;
   void sendTo(WriteId id, MemberId owner);
@@ -140,18 +171,22 @@ class StoreRules {
   void finish(WriteId id, StoreResult result);
   void expire(WriteId id);
   InSyncWatch::Ticks countWaits();
-  void answerRead(const std::string& key, MonotonicTime deadline, Done done);
+  void respondToRead(const std::string& key, MonotonicTime deadline, Done done);
+
+  static void prepareUpdate(Write& write, const std::optional<VersionedValue>& present);
+  void resolveUpdate(WriteId id);
+  StoreResult resultOf(const Write& write, const VersionedValue& stored) const;
 
   const PartitionOwnership& at(PartitionId partition) const { return map_.partitions[partition.value]; }
   std::optional<StoreResult> whyNotPrimary(PartitionId partition) const;
   bool isEarly(const StoreRequest& request) const;
   StoreReply answerTo(const StoreRequest& request);
-  StoreReply answerFromData(const StoreRequest& request, Epoch epoch);
+  StoreReply respondFromData(const StoreRequest& request, Epoch epoch);
   static StoreResult thrownByData() {
     return {.code = StoreResult::Code::Unknown, .thrown = std::current_exception()};
   }
   void answerWaiting();
-  void respond(StoreRequest request, StoreReply answer, Reply reply);
+  void respond(StoreRequest request, StoreReply response, Reply reply);
 
   EventLoop& loop_;
   const MemberId self_;

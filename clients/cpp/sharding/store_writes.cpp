@@ -1,7 +1,6 @@
 // The writes of a primary. Each goes to all owners, writes of one key run in order, and a change of owners
 // restarts them or hands them over.
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "base/text.hpp"
@@ -12,28 +11,6 @@ namespace {
 
 std::uint64_t numberOf(const std::optional<VersionedValue>& value) {
   return value ? value->version.number : 0;
-}
-
-// A value that is written a second time carries its former version as the writer's name.
-std::string nameOf(const WriteVersion& version) {
-  return "@" + std::to_string(version.epoch) + "." + std::to_string(version.number) + "." + version.writer;
-}
-
-WriteVersion before(const WriteVersion& version) {
-  if (!version.writer.starts_with('@')) return version;
-  WriteVersion named;
-  const char *at = version.writer.data(), *const end = at + version.writer.size();
-  for (std::uint64_t* number : {&named.epoch, &named.number})
-    if (at != end) at = std::from_chars(at + 1, end, *number).ptr;  // This skips the @ or the dot.
-  if (at != end) named.writer.assign(at + 1, end);
-  return named;
-}
-
-// Returns the version, ignoring repetitions for reads. These have the number 0, and do not make a value
-// newer.
-WriteVersion writtenAs(const std::optional<VersionedValue>& value) {
-  if (!value) return {};
-  return value->version.number == 0 ? before(value->version) : value->version;
 }
 
 // Data without marks has been brought into a new cluster, so `keep` would ignore the write.
@@ -47,12 +24,17 @@ StoreResult foreignValue(const VersionedValue& sent, const VersionedValue& prese
 }  // namespace
 
 void StoreRules::write(std::string key, std::optional<std::string> bytes, MonotonicTime deadline, Done done) {
-  if (!started_) return done({StoreResult::Code::NotPrimary});
-  const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(map_.partitions.size()));
-  if (const auto why = whyNotPrimary(partition)) return done(*why);
-  if (key == markKey(partition))
-    return done({.code = StoreResult::Code::Refused, .reason = "the key " + key + " is the library's own"});
-  enqueue({partition, std::move(key), std::move(bytes), deadline, std::move(done)});
+  submit({{}, std::move(key), std::move(bytes), deadline, std::move(done)});
+}
+
+void StoreRules::submit(Write write) {
+  if (!started_) return write.done({StoreResult::Code::NotPrimary});
+  write.partition = partitionOfKey(write.key, static_cast<std::uint32_t>(map_.partitions.size()));
+  if (const auto why = whyNotPrimary(write.partition)) return write.done(*why);
+  if (write.key == markKey(write.partition))
+    return write.done(
+        {.code = StoreResult::Code::Refused, .reason = "the key " + write.key + " is the library's own"});
+  enqueue(std::move(write));
 }
 
 // Writes of one key run one after the other.
@@ -69,8 +51,9 @@ void StoreRules::enqueue(Write write) {
 // Sends the write to all owners, in sync or catching up. The primary stores it last.
 void StoreRules::begin(WriteId id) {
   Write& write = writes_.at(id);
-  Shard& shard = shards_[write.partition.value];
+  const Shard& shard = shards_[write.partition.value];
   write.epoch = shard.epoch;
+  if (!write.firstEpoch) write.firstEpoch = shard.epoch;
   std::optional<VersionedValue> present;
   try {
     marks_.mark(write.partition);  // rule MarkBeforeNewEpoch
@@ -80,22 +63,8 @@ void StoreRules::begin(WriteId id) {
   }
   if (present && present->version.epoch > shard.epoch.value)
     return finish(id, foreignValue(write.value, *present));
-  const WriteVersion written = writtenAs(present);
-  const bool isPresent = write.earlier && before(written) == *write.earlier;
-  // Either the write was overwritten, and must not come back, or it began after the other one was done, and
-  // is in no store.
-  if (write.earlier && !isPresent && written > *write.earlier)
-    return finish(id, {StoreResult::Code::Unknown, self_, present});
-  if (write.again || isPresent) {
-    // The previous write of this key has already settled the value.
-    if (!present || present->version.epoch >= shard.office.value) return finish(id, {.value = present});
-    write.value = {{shard.epoch.value, 0, nameOf(written)}, present->bytes};
-  } else {
-    // Clients that write to all owners themselves have numbers of their own.
-    shard.lastNumber = std::max(shard.lastNumber, numberOf(present));  // rule UniqueVersionPerWrite
-    write.value = {{shard.epoch.value, ++shard.lastNumber, write.earlier ? nameOf(*write.earlier) : ""},
-                   write.bytes};
-  }
+  if (write.update) prepareUpdate(write, present);
+  if (auto result = chooseValue(write, present)) return finish(id, *std::move(result));
   const PartitionOwnership& owners = at(write.partition);
   write.missing = {owners.whole.begin(), owners.whole.end()};
   for (const FillingOwner& copier : owners.filling)
@@ -103,6 +72,40 @@ void StoreRules::begin(WriteId id) {
   write.missing.erase(self_);
   if (write.missing.empty()) return complete(id);
   for (const MemberId owner : std::set<MemberId>(write.missing)) sendTo(id, owner);
+}
+
+// Sets the value of the next attempt, or returns the result if nothing has to be sent.
+std::optional<StoreResult> StoreRules::chooseValue(Write& write,
+                                                   const std::optional<VersionedValue>& present) {
+  Shard& shard = shards_[write.partition.value];
+  const WriteVersion written = writtenAs(present);
+  const bool isPresent = write.earlier && beforeRewrite(written) == *write.earlier;
+  // Either the write was overwritten, and must not come back, or it began after the other one was done, and
+  // is in no store.
+  if (write.earlier && !isPresent && mayHaveReplaced(written, *write.earlier))
+    return StoreResult{StoreResult::Code::Unknown, self_, present};
+  if (write.settles) {
+    if (present && present->version.epoch == shard.epoch.value) return resultOf(write, *present);
+    write.value = {{shard.epoch.value, 0, rewriteOf(written)}, present ? present->bytes : std::nullopt};
+  } else if (write.again || isPresent) {
+    // The previous write of this key has already settled the value.
+    if (!present || present->version.epoch >= shard.office.value) return StoreResult{.value = present};
+    write.value = {{shard.epoch.value, 0, rewriteOf(written)}, present->bytes};
+  } else {
+    // Clients that write to all owners themselves have numbers of their own.
+    shard.lastNumber = std::max(shard.lastNumber, numberOf(present));  // rule UniqueVersionPerWrite
+    write.value = {{shard.epoch.value, ++shard.lastNumber, {}}, write.bytes};
+    std::string& writer = write.value.version.writer;
+    if (write.update) {
+      writer = updateOf(present, shard.office);
+      write.update->attempts.insert({shard.epoch.value, shard.lastNumber});
+    } else if (write.earlier) {
+      writer = rewriteOf(*write.earlier);
+    } else if (write.firstEpoch != shard.epoch) {
+      writer = retrySince(write.firstEpoch);
+    }
+  }
+  return std::nullopt;
 }
 
 bool StoreRules::isAt(WriteId id, Epoch epoch) const {
@@ -115,7 +118,8 @@ bool StoreRules::isAt(WriteId id, Epoch epoch) const {
 void StoreRules::handOver(WriteId id) {
   Write& write = writes_.at(id);
   const PartitionOwnership& now = at(write.partition);
-  if (write.again) return finish(id, {StoreResult::Code::NotPrimary, now.primary});
+  if (write.update) return resolveUpdate(id);  // rule UpdateIsNotHandedOver
+  if (write.again || write.settles) return finish(id, {StoreResult::Code::NotPrimary, now.primary});
   if (!write.earlier) write.earlier = write.value.version;
   write.epoch = now.epoch;
   write.missing.clear();
@@ -146,10 +150,10 @@ void StoreRules::sendTo(WriteId id, MemberId owner) {
 
 // An owner that does not respond delays the write until the cluster removes it, which changes the epoch.
 void StoreRules::onReply(WriteId id, Epoch epoch, MemberId owner, const std::optional<StoreReply>& reply) {
-  const bool answers = reply && reply->code != StoreReply::Code::NotReady;
-  if (answers) inSync_.answered(owner);
+  const bool responds = reply && reply->code != StoreReply::Code::NotReady;
+  if (responds) inSync_.answered(owner);
   if (!isAt(id, epoch)) return;
-  if (answers) writes_.at(id).waited.erase(owner);
+  if (responds) writes_.at(id).waited.erase(owner);
   if (reply && reply->code == StoreReply::Code::OldEpoch && !behindFor_) behindFor_ = 0;
   if (!reply || reply->code != StoreReply::Code::Done) {
     loop_.timerAfter(kStoreRetry, lifetime_.guard([this, id, epoch, owner] {
@@ -180,7 +184,7 @@ void StoreRules::complete(WriteId id) {
   } catch (const std::exception&) {
     return finish(id, thrownByData());
   }
-  finish(id, {.value = write.value});
+  finish(id, resultOf(write, write.value));
 }
 
 void StoreRules::finish(WriteId id, StoreResult result) {

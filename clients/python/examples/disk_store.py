@@ -53,10 +53,10 @@ class DiskTable(Table):
 
 def main() -> None:
     node, own, name = sys.argv[1:]
-    folder = Path(name)
-    folder.mkdir(exist_ok=True)
-    table = DiskTable(folder / "data.db")
-    store = ShardedStore(node, table, service="store", history_file=folder / "history")
+    directory = Path(name)
+    directory.mkdir(exist_ok=True)
+    table = DiskTable(directory / "data.db")
+    store = ShardedStore(node, table, service="store", history_file=directory / "history")
     serve(own, table, store, complete=None)  # the history file tells
 
 

@@ -57,7 +57,7 @@ class Leadership:
 
 def main() -> None:
     name, *addresses = sys.argv[1:]
-    nodes = addresses or ["127.0.0.1:8081", "127.0.0.1:8082", "127.0.0.1:8083"]
+    nodes = addresses or ["127.0.0.1:8080", "127.0.0.1:8081", "127.0.0.1:8082"]
     with clusterkit.Client(nodes, timeout=PAUSE) as cluster:
         leadership = Leadership(cluster, name)
         led = False

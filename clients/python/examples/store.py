@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import math
+import signal
 import sys
 import threading
 import urllib.request
@@ -35,8 +37,8 @@ class Table:
 
     def copy(self, partition: int, source: clusterkit.Node) -> bool:
         address = f"http://{source.services['store']}/partitions/{partition}"
-        with urllib.request.urlopen(address, timeout=10) as answer:
-            for key, (epoch, number, writer), data in json.load(answer):
+        with urllib.request.urlopen(address, timeout=10) as response:
+            for key, (epoch, number, writer), data in json.load(response):
                 version = WriteVersion(epoch, number, writer.encode("latin-1"))
                 self.keep(
                     partition, key, VersionedValue(version, None if data is None else data.encode("latin-1"))
@@ -58,7 +60,7 @@ class Table:
 
 
 class Handler(BaseHTTPRequestHandler):
-    """GET, PUT and DELETE of /keys/KEY. A client whose key is at another server is sent there."""
+    """GET, PUT, DELETE, and POST to append, of /keys/KEY. Clients are redirected to the key's primary."""
 
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True  # Otherwise each body waits 40 ms for the ACK of its headers.
@@ -81,6 +83,8 @@ class Handler(BaseHTTPRequestHandler):
         try:
             if self.command == "PUT":
                 self.store.set(key, body)
+            elif self.command == "POST":
+                self.store.update(key, lambda value: (value or b"") + body)
             elif self.command == "DELETE":
                 self.store.delete(key)
             else:
@@ -92,7 +96,9 @@ class Handler(BaseHTTPRequestHandler):
                 return self.respond(503, str(elsewhere).encode())
             self.respond(307, b"", Location=f"http://{elsewhere.primary.services['store']}{self.path}")
         except clusterkit.ClusterKitError as error:
-            self.respond(503, str(error).encode())
+            # Clients retry after 503, but an append that may have been applied must not be repeated.
+            is_in_doubt = self.command == "POST" and error.outcome == clusterkit.Outcome.UNKNOWN
+            self.respond(409 if is_in_doubt else 503, str(error).encode())
 
     def log_request(self, code: int | str = "-", size: int | str = "-") -> None:
         """Logs nothing, because every write and every copy makes several requests."""
@@ -119,8 +125,16 @@ def serve(address: str, table: Table, store: ShardedStore, complete: bool | None
         store.start(complete=complete)
     except clusterkit.ClusterKitError as error:
         sys.exit(str(error))
-    print("ready", flush=True)
-    serving.join()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    try:
+        print("ready", flush=True)
+        store.wait_in_sync(math.inf)
+        print("in sync", flush=True)  # A rolling restart may now continue with the next server.
+        serving.join()
+    finally:
+        if not store.stop():  # The server still responds to the other stores.
+            print("some partitions still depend on this server", file=sys.stderr)
+        store.close()
 
 
 def main() -> None:

@@ -17,8 +17,8 @@ PATIENCE = 10.0  # seconds, for what should take none
 
 
 class Story(unittest.TestCase):
-    def node(self, answers: Answers, tls: ssl.SSLContext | None = None) -> FakeNode:
-        node = FakeNode(answers, tls)
+    def node(self, responses: Answers, tls: ssl.SSLContext | None = None) -> FakeNode:
+        node = FakeNode(responses, tls)
         self.addCleanup(node.stop)
         return node
 

@@ -186,7 +186,14 @@ class WorkerTest(AsyncStory):
 
     async def test_leaves_after_its_callbacks_when_its_task_is_cancelled(self) -> None:
         self.has_left, story = self.gate(), []
-        node = self.node(self.group)
+
+        def group(asked: Asked) -> Reply:
+            # The leave need not arrive last: it can overtake a renewal on another connection.
+            if asked.method == "DELETE":
+                story.append("left")
+            return self.group(asked)
+
+        node = self.node(group)
 
         async def gained(grant: clusterkit.aio.Grant) -> None:
             story.append("gained")
@@ -204,7 +211,7 @@ class WorkerTest(AsyncStory):
         working = asyncio.create_task(work())
         await self.soon(lambda: story)
         await self.cancel(working)
-        self.assertEqual((story, node.asked[-1].method), (["gained", ("lost", False)], "DELETE"))
+        self.assertEqual(story, ["gained", ("lost", False), "left"])
         self.assertTrue(worker.has_left)
 
     @mock.patch("clusterkit.groups.callbacks.PAUSE_AFTER_FAILURE", 0.0)

@@ -23,8 +23,8 @@ def cluster(primary: str, cluster_id: str = "c100010001") -> dict:
     }
 
 
-def map_of(answer: dict) -> ClusterMap:
-    return ClusterMap(answer, [node_of(record) for record in answer["cluster"]["nodes"]], index=1)
+def map_of(response: dict) -> ClusterMap:
+    return ClusterMap(response, [node_of(record) for record in response["cluster"]["nodes"]], index=1)
 
 
 class ClusterMapTest(unittest.TestCase):

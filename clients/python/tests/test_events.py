@@ -12,8 +12,8 @@ def told(*seqs: int, last: int | None = None) -> Reply:
 
 
 def cut(oldest: int) -> Reply:
-    answer = refusal(410, "history_cut", "n/a")
-    return Reply(answer.body, answer.status, headers={"X-ClusterKit-Oldest-Seq": str(oldest)})
+    response = refusal(410, "history_cut", "n/a")
+    return Reply(response.body, response.status, headers={"X-ClusterKit-Oldest-Seq": str(oldest)})
 
 
 class EventsTest(Story):

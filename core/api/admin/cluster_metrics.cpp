@@ -5,7 +5,7 @@
 #include "api/common/backends.hpp"
 #include "api/groups/group_metrics.hpp"
 #include "cluster/quota/quotas.hpp"
-#include "facade/store_health.hpp"
+#include "facade/application_health.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -144,7 +144,7 @@ void addPartitions(Gauges& gauges, const ClusterState& state, MemberId self) {
              static_cast<double>(state.unproven.size()));
   gauges.add("clusterkit_stores_failed",
              "Application stores that are down, cannot write, or hold another cluster's data.",
-             static_cast<double>(failedStores(state).size()));
+             static_cast<double>(failedApplications(state).size()));
   gauges.add(partitionsOwned(*state.partitions, self));
 }
 

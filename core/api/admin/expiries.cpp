@@ -4,6 +4,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/api_states.hpp"
+
 namespace clusterkit::http {
 namespace {
 
@@ -39,7 +41,8 @@ void writeExpiries(JsonText& json, const std::vector<facade::CertificateEnd>& ce
     endExpiry(json, timeLeft(one, now),
               std::min<std::chrono::seconds>((one.ends - one.begins) / 5, kCertificateWarning));
   }
-  if (token) endExpiry(json.beginObject().field("what", "admin_token"), *token, kTokenWarning);
+  if (token)
+    endExpiry(json.beginObject().field("what", toString(ExpiryKind::AdminToken)), *token, kTokenWarning);
   json.endArray();
 }
 

@@ -5,6 +5,7 @@
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/units.hpp"
+#include "facade/application_health.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
@@ -14,7 +15,7 @@ constexpr std::chrono::seconds kSilenceUntilDead{30};  // WatchdogSec of the Deb
 // A loop that is using the CPU, for example on a large state, gets this many times longer.
 constexpr int kTimesLongerAtWork = 4;
 
-void answerProbe(Call& call, const char* field, const std::string& problem) {
+void respondToProbe(Call& call, const char* field, const std::string& problem) {
   JsonText json;
   json.beginObject().flag(field, problem.empty());
   if (!problem.empty()) json.field("message", problem);
@@ -45,7 +46,7 @@ void probeLife(const Cluster& api, Call& call) {
   const Duration allowed = allowedSilence(Query(call.request.query, {"silence"}));
   const LoopPulse pulse = api.local.pulse();
   const bool hangs = pulse.silence > allowed * (pulse.computes ? kTimesLongerAtWork : 1);
-  answerProbe(call, "live", hangs ? silenceText(pulse) : "");
+  respondToProbe(call, "live", hangs ? silenceText(pulse) : "");
 }
 
 // A node with TLS or authentication does not reveal names to a client that has shown neither.
@@ -71,8 +72,11 @@ std::string whyCannotServe(const Cluster& api) {
 }
 
 void probeReadiness(const Cluster& api, Call& call) {
-  const Query none(call.request.query, {});
-  answerProbe(call, "ready", whyCannotServe(api));
+  const bool withStore = Query(call.request.query, {"store"}).flag("store");
+  std::string problem = whyCannotServe(api);
+  if (problem.empty() && withStore)
+    problem = whyApplicationIsNotInSync(*api.reader.state(), api.local.node());
+  respondToProbe(call, "ready", problem);
 }
 
 }  // namespace

@@ -5,12 +5,22 @@
 #include "api/common/api_answers.hpp"
 #include "api/common/list_size.hpp"
 #include "api/common/state_reads.hpp"
+#include "base/api_states.hpp"
 #include "base/json_text.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
 namespace {
+
+RebalanceStatus rebalanceStatusOf(const ClusterState& state) {
+  if (!state.rebalance) return RebalanceStatus::Idle;
+  switch (state.rebalance->phase) {
+    case RebalancePhase::Paused: return RebalanceStatus::Paused;
+    case RebalancePhase::Running: break;
+  }
+  return RebalanceStatus::Running;
+}
 
 // Leaves the object open.
 void beginRebalance(JsonText& json, const Rebalance& rebalance) {
@@ -48,9 +58,7 @@ void writeRebalanceWaits(JsonText& json, const ClusterState& state, const NodeCo
 
 std::string stateJson(const ClusterState& state, const NodeConditions& news) {
   JsonText json;
-  json.beginObject()
-      .field("state", state.rebalance ? toString(state.rebalance->phase) : "idle")
-      .key("rebalance");
+  json.beginObject().field("state", toString(rebalanceStatusOf(state))).key("rebalance");
   if (state.rebalance) {
     beginRebalance(json, *state.rebalance);
     json.field("pending", state.pendingMoves.size()).key("handoffs").beginArray();

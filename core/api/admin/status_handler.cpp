@@ -3,8 +3,11 @@
 #include "api/admin/expiries.hpp"
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
+#include "base/api_states.hpp"
 #include "base/cluster_generation.hpp"
+#include "base/cluster_types.hpp"
 #include "base/json_text.hpp"
+#include "base/reported_state.hpp"
 #include "base/text.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "cluster/quota/quotas.hpp"
@@ -15,11 +18,11 @@ namespace {
 
 std::string_view nameOf(ConsensusRole role) {
   switch (role) {
-    case ConsensusRole::Leader: return "leader";
-    case ConsensusRole::Follower: return "follower";
-    case ConsensusRole::Candidate: return "candidate";
-    case ConsensusRole::Learner: return "learner";
-    case ConsensusRole::Removed: return "removed";
+    case ConsensusRole::Leader: return name(Role::Leader);
+    case ConsensusRole::Follower: return name(Role::Follower);
+    case ConsensusRole::Candidate: return name(Role::Candidate);
+    case ConsensusRole::Learner: return name(Role::Learner);
+    case ConsensusRole::Removed: return name(Role::Removed);
     case ConsensusRole::NotStarted: break;
   }
   return "not_started";
@@ -97,10 +100,13 @@ void writePlugins(JsonText& json, const std::vector<PluginView>& plugins) {
 Response pluginsResponse(std::vector<PluginView> plugins, const std::vector<SinkView>& sinks) {
   for (const SinkView& sink : sinks) {
     if (sink.plugin.empty()) continue;  // the functions of an embedding program
-    const bool failed = sink.state == "failed" || sink.state == "restarting";
-    const char* state = failed ? "failed" : sink.state == "paused" ? "paused" : "running";
-    plugins.push_back(
-        {"sink", sink.name, sink.plugin, sink.version, sink.file, state, failed ? sink.lastError : ""});
+    const ReportedState<SinkState> sinkState = sink.state;
+    const bool failed = sinkState == SinkState::Failed || sinkState == SinkState::Restarting;
+    const PluginState state = failed                           ? PluginState::Failed
+                              : sinkState == SinkState::Paused ? PluginState::Paused
+                                                               : PluginState::Running;
+    plugins.push_back({"sink", sink.name, sink.plugin, sink.version, sink.file, std::string(toString(state)),
+                       failed ? sink.lastError : ""});
   }
   JsonText json;
   writePlugins(json.beginObject(), plugins);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/released_messages.hpp"
 #include "base/sha256.hpp"
 #include "base/text.hpp"
 #include "cluster/codec/event_json.hpp"
@@ -99,7 +100,7 @@ WriteOptions writeOptionsByRequest(const Call& call, const ClusterState& state) 
 
 void requireCluster(const ClusterState& state) {
   if (!state.exists()) {
-    throw RequestError(ErrorCode::notReady, "this node is not yet part of a cluster", Applied::no);
+    throw RequestError(ErrorCode::notReady, released_messages::kNotInCluster, Applied::no);
   }
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "base/released_messages.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
@@ -116,7 +117,7 @@ std::variant<const Route*, Response> Router::resolve(const Request& head) const 
     return errorResponse(toldTo(head.method, {ErrorCode::methodNotAllowed, message, Applied::no}))
         .with("Allow", other->allow);
   }
-  const std::string message = "there is no such path" + unknownPathHint(head.path);
+  const std::string message = released_messages::kUnknownPath + unknownPathHint(head.path);
   return errorResponse(toldTo(head.method, {ErrorCode::notFound, message, Applied::no}));
 }
 

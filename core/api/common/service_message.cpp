@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/text.hpp"
 #include "base/units.hpp"
 #include "net/address.hpp"
 #include "services/spec/check_target.hpp"
@@ -35,16 +36,30 @@ CheckStatus parseStatus(const JsonBody& body) {
   refuseRequest("field checks[].status: '" + text + "'; expected passing, warning or critical");
 }
 
+// Clients that are generated from openapi.yaml send defaults and empty collections for the fields of all
+// kinds of checks.
+bool hasDefaultValue(const JsonBody& body, std::string_view name) {
+  if (name == "script") return body.texts(name).empty();
+  if (name == "headers") return !body.has(name) || body.requiredObject(name).names().empty();
+  if (name == "method") return body.text(name).value_or("GET") == "GET";
+  if (name == "interval") return parseDurationField(body, name, kCheckInterval) == kCheckInterval;
+  if (name == "timeout") return parseDurationField(body, name, kCheckTimeout) == kCheckTimeout;
+  return (name == "tls" || name == "any_certificate" || name == "no_redirects") &&
+         !body.flag(name).value_or(false);
+}
+
 // The field that holds a check's target determines its kind.
 CheckKind parseKind(const JsonBody& body) {
   std::optional<CheckKind> found;
   for (const CheckKind kind :
        {CheckKind::Ttl, CheckKind::Http, CheckKind::Tcp, CheckKind::Grpc, CheckKind::Script}) {
-    if (!body.has(toString(kind))) continue;
+    if (!body.has(toString(kind)) || hasDefaultValue(body, toString(kind))) continue;
     if (found) refuseRequest("a check has one of ttl, http, tcp, grpc and script");
     found = kind;
   }
   if (found) return *found;
+  if (body.has("script"))
+    refuseRequest("field checks[].script is empty; expected [\"/path/of/program\", \"argument\"]");
   std::string given;
   for (const std::string& name : body.names()) given += (given.empty() ? "; this one has " : ", ") + name;
   refuseRequest("a check has ttl, http, tcp, grpc or script" + given);
@@ -53,8 +68,6 @@ CheckKind parseKind(const JsonBody& body) {
 void takeTarget(CheckSpec& spec, const JsonBody& body) {
   if (spec.kind == CheckKind::Script) {
     std::vector<std::string> command = body.texts("script");
-    if (command.empty())
-      refuseRequest("field checks[].script is empty; expected [\"/path/of/program\", \"argument\"]");
     spec.target = std::move(command.front());
     spec.arguments.assign(std::next(command.begin()), command.end());
   } else if (spec.kind != CheckKind::Ttl) {
@@ -62,10 +75,16 @@ void takeTarget(CheckSpec& spec, const JsonBody& body) {
   }
 }
 
+void allowFields(const JsonBody& body, const std::vector<std::string>& allowed) {
+  for (const std::string& name : body.names())
+    if (std::ranges::count(allowed, name) == 0 && !hasDefaultValue(body, name))
+      refuseRequest("field checks[]." + oneLine(name) + " is not known here; allowed: " + joined(allowed));
+}
+
 void allowFieldsOf(CheckKind kind, const JsonBody& body) {
   const auto ofAll = [&](auto... more) {
-    body.allowOnly(
-        {toString(kind), "id", "name", "notes", "status", "deregister_after", "output_bytes", more...});
+    allowFields(body, {std::string(toString(kind)), "id", "name", "notes", "status", "deregister_after",
+                       "output_bytes", more...});
   };
   const auto ofRuns = [&](auto... more) {
     ofAll("interval", "timeout", "successes_before_passing", "failures_before_warning",
@@ -81,9 +100,9 @@ void allowFieldsOf(CheckKind kind, const JsonBody& body) {
   }
 }
 
-// allowFieldsOf() has already refused the options of other kinds of checks.
+// allowFieldsOf() has already refused the options of other kinds of checks, except for their defaults.
 void takeOptions(CheckSpec& spec, const JsonBody& body) {
-  spec.method = body.text("method").value_or("");
+  if (spec.kind == CheckKind::Http) spec.method = body.text("method").value_or("");
   if (const auto headers = body.object("headers")) spec.headers = headers->textMap();
   spec.body = body.text("body").value_or("");
   spec.noRedirects = body.flag("no_redirects").value_or(false);
@@ -204,6 +223,8 @@ void checkRegistration(const ServiceSpec& service) {
   if (!host.empty() && !parseAddress((ipv6 ? "[" + host + "]" : host) + ":0"))
     refuseRequest("address '" + host + "' is not a host; expected a name or an IP address, without a port");
 }
+
+bool isWildcardHost(const std::string& host) { return host == "[::]" || Address{host, 0}.isWildcard(); }
 
 void writeService(JsonText& json, const ClusterState& state, const ServiceView& instance) {
   const ServiceRecord& service = *instance.service;

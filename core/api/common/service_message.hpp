@@ -14,6 +14,9 @@ ServiceRecord parseService(const JsonBody& body, const NodeId& node, const std::
 // Throws RequestError if the service has the reserved name "consul", or an address that is not a host.
 void checkRegistration(const ServiceSpec& service);
 
+// Returns true for 0.0.0.0 and ::. A program that registers its listening address means its node's host.
+bool isWildcardHost(const std::string& host);
+
 void writeService(JsonText& json, const ClusterState& state, const ServiceView& instance);
 
 }  // namespace clusterkit::http

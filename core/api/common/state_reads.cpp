@@ -14,36 +14,36 @@ std::string ageMillis(const Cluster& api) {
 }  // namespace
 
 void answerFromState(const Cluster& api, Call& call, const Query& query,
-                     std::function<Response(const ClusterState&)> answer) {
+                     std::function<Response(const ClusterState&)> respond) {
   if (query.choice("consistency", {"linearizable", "local"}) == 0) {
-    api.proposer.readBarrier(clusterDeadline(), answerTo<LogIndex>(call.responder, [&api, answer](LogIndex) {
-                               return answer(*api.reader.state());
+    api.proposer.readBarrier(clusterDeadline(), answerTo<LogIndex>(call.responder, [&api, respond](LogIndex) {
+                               return respond(*api.reader.state());
                              }));
     return;
   }
   const auto state = api.reader.state();
   requireCluster(*state);
-  Response response = answer(*state);
+  Response response = respond(*state);
   response.with(kAgeHeader, ageMillis(api));
   call.responder.respond(std::move(response));
 }
 
 void listFromState(const Cluster& api, Call& call, const Query& query,
                    std::function<bool(const ClusterState&)> isLarge,
-                   std::function<Response(const ClusterState&)> answer) {
+                   std::function<Response(const ClusterState&)> respond) {
   if (query.choice("consistency", {"linearizable", "local"}) != 0) {
     const auto state = api.reader.state();
     requireCluster(*state);
     return respondWithList(api, call.responder, isLarge(*state),
-                           [&api, answer = std::move(answer)](const ClusterState& newest) {
-                             Response response = answer(newest);
+                           [&api, respond = std::move(respond)](const ClusterState& newest) {
+                             Response response = respond(newest);
                              response.with(kAgeHeader, ageMillis(api));
                              return response;
                            });
   }
-  Continuation list = [&api, isLarge = std::move(isLarge), answer = std::move(answer)](Responder& to) {
+  Continuation list = [&api, isLarge = std::move(isLarge), respond = std::move(respond)](Responder& to) {
     const bool large = isLarge(*api.reader.state());
-    respondWithList(api, to, large, answer);
+    respondWithList(api, to, large, respond);
   };
   api.proposer.readBarrier(
       clusterDeadline(),
@@ -52,10 +52,10 @@ void listFromState(const Cluster& api, Call& call, const Query& query,
 }
 
 void respondWithList(const Cluster& api, Responder& responder, bool large,
-                     std::function<Response(const ClusterState&)> answer) {
-  if (!large) return responder.respond(answer(*api.reader.state()));
+                     std::function<Response(const ClusterState&)> respond) {
+  if (!large) return responder.respond(respond(*api.reader.state()));
   responder.offload(
-      [&api, answer = std::move(answer)](Responder& to) { to.respond(answer(*api.reader.state())); });
+      [&api, respond = std::move(respond)](Responder& to) { to.respond(respond(*api.reader.state())); });
 }
 
 }  // namespace clusterkit::http

@@ -20,6 +20,8 @@ void writeCopies(JsonText& json, const ClusterState& state, PartitionId partitio
   json.endArray();
   if (const Owners behind = outOfSync(state, partition); !behind.empty())
     writeNodes(json.key("out_of_sync"), state, behind);
+  if (const Owners servers = leftBehindOn(state, partition); !servers.empty())
+    writeNodes(json.key("left_behind"), state, servers);
   if (std::ranges::any_of(copies.whole(), [&state](MemberId member) { return state.canServe(member); }))
     return;
   json.key("waits_for").beginArray();

@@ -19,23 +19,26 @@ bool isRemoteInstance(const ClusterState& state, const ServiceRecord& service) {
 
 }  // namespace
 
-NodeId nodeOfInstance(const Cluster& api, ServiceApi& services, const Call& call, const Query& query) {
+NodeId nodeOfInstance(const Cluster& api, const ClusterState& state, ServiceApi& services, const Call& call,
+                      const Query& query, InstanceRequest request) {
   if (auto named = query.text("node")) return *std::move(named);
   const std::string &name = call.path[0], &id = call.path[1];
-  const auto state = api.reader.state();
   NodeId self = api.local.node().id;
-  const ServiceRecord* own = findService(*state, self, id);
-  if ((own != nullptr && own->spec.service == name) || state->level < 4) return self;
+  const ServiceRecord* own = findService(state, self, id);
+  if ((own != nullptr && own->spec.service == name) || state.level < 4) return self;
   requireCurrentState(call);
-  const std::vector<ServicePointer> others = instancesElsewhere(*state, self, name, id);
+  const std::vector<ServicePointer> others = instancesElsewhere(state, self, name, id);
   if (others.size() != 1) return self;
   const ServiceRecord& other = *others.front();
-  const bool isMeant =
-      other.clusterWide || (isRemoteInstance(*state, other) && services.allowForwarding(other));
-  return isMeant ? other.node : self;
+  if (other.clusterWide) return other.node;
+  if (!isRemoteInstance(state, other) ||
+      (request == InstanceRequest::Deregistration && services.hasHeld(other)))
+    return self;
+  services.warnOfForwarding(other);
+  return other.node;
 }
 
-NodeId nodeForRegistration(const ClusterState& state, const Call& call, const ServiceRecord& service) {
+void placeRegistration(const ClusterState& state, const Call& call, ServiceRecord& service) {
   if (service.clusterWide) requireCurrentState(call);
   for (const ServicePointer& other :
        instancesElsewhere(state, service.node, service.spec.service, service.spec.id)) {
@@ -44,9 +47,14 @@ NodeId nodeForRegistration(const ClusterState& state, const Call& call, const Se
                          "id " + service.spec.id + " belongs to a cluster-wide instance on node " +
                              other->node + ": register with cluster_wide, or deregister it first",
                          Applied::no);
-    if (service.clusterWide && runsChecks(state, other->node)) return other->node;
+    if (service.clusterWide && runsChecks(state, other->node)) {
+      service.node = other->node;
+      break;
+    }
   }
-  return service.node;
+  const ServiceRecord* present = findService(state, service.node, service.spec.id);
+  if (service.clusterWide && present != nullptr && present->spec.address == service.spec.address)
+    service.formerNodes = present->formerNodes;
 }
 
 bool runsChecks(const ClusterState& state, const NodeId& node) {

@@ -11,15 +11,19 @@
 
 namespace clusterkit::http {
 
-// Returns the parameter `node` if there is one. Otherwise returns this node, unless it lacks the instance and
-// another node's instance is cluster-wide, or is unambiguous and has an ID that this node has never held. The
-// caller checks that the instance exists.
-NodeId nodeOfInstance(const Cluster& api, ServiceApi& services, const Call& call, const Query& query);
+enum class InstanceRequest : std::uint8_t { StatusChange, Deregistration };
 
-// Returns the node for a registration that names none. `service.node` is this node. A cluster-wide instance
-// stays where it is while that node is up, so its checks keep running. Throws RequestError (409) if `service`
-// is not cluster-wide, but another node has a cluster-wide instance with its id.
-NodeId nodeForRegistration(const ClusterState& state, const Call& call, const ServiceRecord& service);
+// Returns the parameter `node` if there is one. Otherwise returns this node, unless it lacks the instance and
+// another node's instance is cluster-wide or unambiguous. For a deregistration, an ID that this node has held
+// is ambiguous. The caller checks that the instance exists.
+NodeId nodeOfInstance(const Cluster& api, const ClusterState& state, ServiceApi& services, const Call& call,
+                      const Query& query, InstanceRequest request = InstanceRequest::StatusChange);
+
+// Chooses the node for a registration that names none. At first, `service.node` is this node. A cluster-wide
+// instance stays where it is while that node is up, so its checks keep running. It keeps its former nodes
+// unless its address changes. Throws RequestError (409) if `service` is not cluster-wide, but another node
+// has a cluster-wide instance with its id.
+void placeRegistration(const ClusterState& state, const Call& call, ServiceRecord& service);
 
 // Returns whether `node` is a member that runs its checks.
 bool runsChecks(const ClusterState& state, const NodeId& node);

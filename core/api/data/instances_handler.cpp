@@ -4,6 +4,8 @@
 #include "api/data/instance_node.hpp"
 #include "api/data/routes.hpp"
 #include "base/utf8.hpp"
+#include "cluster/model/service_moves.hpp"
+#include "services/spec/check_target.hpp"
 #include "services/spec/no_result.hpp"
 
 namespace clusterkit::http {
@@ -24,11 +26,15 @@ std::string instanceJson(const ClusterState& state, const NodeId& node, const st
   return json.take();
 }
 
+bool takesReports(const ServiceCheck& check) {
+  return check.spec.kind == CheckKind::Ttl && !isMaintenance(check.spec.id);
+}
+
 // Returns the check to which a report without a check's id applies.
 std::string onlyTtlOf(const ServiceRecord& service) {
   std::string found;
   for (const ServiceCheck& check : service.checks) {
-    if (check.spec.kind != CheckKind::Ttl || isMaintenance(check.spec.id)) continue;
+    if (!takesReports(check)) continue;
     if (!found.empty())
       refuseRequest("service " + service.spec.id +
                     " has several checks with a time to live: name one with ?check=");
@@ -50,6 +56,16 @@ void requireRegistrable(const ClusterState& state, const ServiceApi& services, c
     refuseRequest("service " + id + ": " + refusal);
 }
 
+// A client that reads an instance and registers it again sends the URLs with their secrets hidden.
+void restoreHiddenTargets(const ClusterState& state, ServiceRecord& service) {
+  const ServiceRecord* present = findService(state, service.node, service.spec.id);
+  if (present == nullptr) return;
+  for (ServiceCheck& check : service.checks)
+    for (const ServiceCheck& old : present->checks)
+      if (old.spec.id == check.spec.id && shownTarget(old.spec) == check.spec.target)
+        check.spec.target = old.spec.target;
+}
+
 void registerInstance(const Cluster& api, const ServiceApi& services, Call& call) {
   const Query query(call.request.query, {"node"});
   const std::string &name = call.path[0], &id = call.path[1];
@@ -58,7 +74,13 @@ void registerInstance(const Cluster& api, const ServiceApi& services, Call& call
   if (std::string fault = checkService(service); !fault.empty()) refuseRequest(std::move(fault));
   checkRegistration(service.spec);
   const auto state = api.reader.state();
-  if (!query.has("node")) service.node = nodeForRegistration(*state, call, service);
+  if (isWildcardHost(service.spec.address)) {
+    service.spec.address.clear();
+    // The host must not change when the instance moves.
+    if (service.clusterWide) service.spec.address = hostOf(*state, service);
+  }
+  if (!query.has("node")) placeRegistration(*state, call, service);
+  restoreHiddenTargets(*state, service);
   requireRegistrable(*state, services, service);
   const auto respond = [&api, node = service.node, name, id](const Outcome&) {
     return jsonResponse(instanceJson(*api.reader.state(), node, name, id));
@@ -68,8 +90,9 @@ void registerInstance(const Cluster& api, const ServiceApi& services, Call& call
 
 void deregisterInstance(const Cluster& api, ServiceApi& services, Call& call) {
   const std::string &name = call.path[0], &id = call.path[1];
-  const NodeId node = nodeOfInstance(api, services, call, Query(call.request.query, {"node"}));
   const auto state = api.reader.state();
+  const NodeId node = nodeOfInstance(api, *state, services, call, Query(call.request.query, {"node"}),
+                                     InstanceRequest::Deregistration);
   // With an Idempotency-Key, an earlier attempt of this request may have removed the service.
   const std::string* key = call.request.headers.find("Idempotency-Key");
   if (key == nullptr || findService(*state, node, id) != nullptr) {
@@ -94,10 +117,10 @@ Response reportResponse(const std::string& check, CheckStatus status) {
 // Moves a cluster-wide instance from a node that is down to this one. Only the reported check has a result.
 void takeOverInstance(const Cluster& api, const ServiceApi& services, Call& call, ServiceRecord service,
                       const SetCheckStatuses::Change& report) {
-  service.node = api.local.node().id;
+  assignToNode(service, api.local.node().id);
   for (ServiceCheck& check : service.checks) {
     const bool reported = check.spec.id == report.check;
-    if (reported && (check.spec.kind != CheckKind::Ttl || isMaintenance(check.spec.id)))
+    if (reported && !takesReports(check))
       throw RequestError(ErrorCode::notFound, "check " + report.check + " has no time to live", Applied::no);
     if (isMaintenance(check.spec.id)) continue;
     check.status = reported ? report.status : CheckStatus::Critical;
@@ -115,6 +138,15 @@ void takeOverInstance(const Cluster& api, const ServiceApi& services, Call& call
                        answerTo<Outcome>(call.responder, respond));
 }
 
+// A cluster-wide instance may move while a report is on its way. 404 would tell the client that it is gone.
+facade::Callback<CheckStatus> retriedAfterMove(facade::Callback<CheckStatus> done) {
+  return [done = std::move(done)](facade::Answer<CheckStatus> response) {
+    if (response || response.failure().kind != facade::FailureKind::NotFound)
+      return done(std::move(response));
+    done(facade::Failure{facade::FailureKind::Unavailable, "the instance has just left its node; try again"});
+  };
+}
+
 void reportToCheck(const Cluster& api, ServiceApi& services, Call& call, CheckStatus status) {
   const Query query(call.request.query, {"check", "note", "node"});
   const std::string &name = call.path[0], &id = call.path[1];
@@ -123,7 +155,7 @@ void reportToCheck(const Cluster& api, ServiceApi& services, Call& call, CheckSt
   const NodeId self = api.local.node().id;
   const bool forwards = state->level >= kForwardedReportsLevel;
   const NodeId node =
-      forwards ? nodeOfInstance(api, services, call, query) : query.text("node").value_or(self);
+      forwards ? nodeOfInstance(api, *state, services, call, query) : query.text("node").value_or(self);
   if (node != self && !forwards)
     throw RequestError(errorOf(
         Outcome{OutcomeCode::UpgradeNeeded, {}, 0, "a report for another node needs feature level 4"}));
@@ -140,8 +172,10 @@ void reportToCheck(const Cluster& api, ServiceApi& services, Call& call, CheckSt
                            ", which is not up; only a cluster-wide instance moves to another node",
                        Applied::no);
   }
-  auto done = answerTo<CheckStatus>(
+  facade::Callback<CheckStatus> done = answerTo<CheckStatus>(
       call.responder, [check = report.check](CheckStatus now) { return reportResponse(check, now); });
+  if (service.clusterWide && takesReports(*findCheck(*state, node, report.check)))
+    done = retriedAfterMove(std::move(done));
   if (node != self) return services.forwardReport(node, std::move(report), std::move(done));
   services.reportCheck(std::move(report), clusterDeadline(), std::move(done));
 }

@@ -34,7 +34,7 @@ std::function<Response(const Outcome&)> respondAbout(const Cluster& api, const N
 void changeMaintenance(const Cluster& api, ServiceApi& services, Call& call, const Query& query,
                        bool enable) {
   NamedInstance instance = namedInstance(api, call, query);
-  instance.node = nodeOfInstance(api, services, call, query);
+  instance.node = nodeOfInstance(api, *api.reader.state(), services, call, query);
   const auto change = [instance, enable,
                        reason = query.text("reason").value_or("")](const ClusterState& state) {
     ServiceRecord service = requireInstance(state, instance.node, instance.service, instance.id);

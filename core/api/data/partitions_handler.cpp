@@ -4,6 +4,7 @@
 #include "api/common/topology_view.hpp"
 #include "api/data/routes.hpp"
 #include "base/json_body.hpp"
+#include "base/released_messages.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "http/common/query.hpp"
 
@@ -21,7 +22,7 @@ PartitionId partitionOf(const ClusterState& state, const std::string& text) {
                              ? PartitionId(static_cast<std::uint32_t>(*number))
                              : parsePartitionId(text);
   if (!number && !partition)
-    throw RequestError(ErrorCode::invalid, "a partition is named like partition-7", Applied::no);
+    throw RequestError(ErrorCode::invalid, released_messages::kBadPartitionName, Applied::no);
   if (!partition || !state.partitions->contains(*partition)) {
     throw RequestError(ErrorCode::notFound, "there is no such partition", Applied::no);
   }

@@ -8,7 +8,7 @@
 #include "api/common/request_fields.hpp"
 #include "api/common/service_edit.hpp"
 #include "api/common/service_message.hpp"
-#include "api/common/shared_answers.hpp"
+#include "api/common/shared_responses.hpp"
 #include "api/common/stalled_node.hpp"
 #include "api/common/state_reads.hpp"
 #include "api/common/stream_authorization.hpp"
@@ -115,11 +115,11 @@ class ServicesHandler {
   void prometheusTargets(Call& call) const;
   // Uses the cache, because clients that watch the events all send this request at once after a change.
   // `service` is the one that the list shows, or empty for all. `write` may run later, on the render thread.
-  void answerShared(Responder& to, std::string key, const std::string& service,
-                    std::function<std::string(const ClusterState&)> write) const;
+  void respondShared(Responder& to, std::string key, const std::string& service,
+                     std::function<std::string(const ClusterState&)> write) const;
 
   const Cluster& cluster_;
-  mutable SharedAnswers answers_;
+  mutable SharedResponses responses_;
 };
 
 void ServicesHandler::addTo(Router& router) {
@@ -130,13 +130,13 @@ void ServicesHandler::addTo(Router& router) {
       {Method::get, "/v1/prometheus-targets", read, 0, [this](Call& call) { prometheusTargets(call); }});
 }
 
-void ServicesHandler::answerShared(Responder& to, std::string key, const std::string& service,
-                                   std::function<std::string(const ClusterState&)> write) const {
+void ServicesHandler::respondShared(Responder& to, std::string key, const std::string& service,
+                                    std::function<std::string(const ClusterState&)> write) const {
   const auto versionOf = [](const ClusterState& state, const std::string& name) {
     return name.empty() ? state.serviceIndex.checkedAt : changedAt(state, name);
   };
   const auto state = cluster_.reader.state();
-  if (std::optional<Response> known = answers_.find(*state, {key, versionOf(*state, service)})) {
+  if (std::optional<Response> known = responses_.find(*state, {key, versionOf(*state, service)})) {
     known->position = positionOf(*state);
     return to.respond(*std::move(known));
   }
@@ -145,7 +145,7 @@ void ServicesHandler::answerShared(Responder& to, std::string key, const std::st
       cluster_, to, large,
       [this, versionOf, service, key = std::move(key), write = std::move(write)](const ClusterState& newest) {
         Response response =
-            answers_.respond(newest, {key, versionOf(newest, service)}, [&] { return write(newest); });
+            responses_.respond(newest, {key, versionOf(newest, service)}, [&] { return write(newest); });
         response.position = positionOf(newest);
         return response;
       });
@@ -156,7 +156,7 @@ void ServicesHandler::list(Call& call) const {
   const auto node = query.text("node");
   if (node && node->empty()) refuseRequest("query parameter 'node' must not be empty");
   requireServices(*cluster_.reader.state());
-  answerShared(call.responder, cacheKey(call.request), {}, [node](const ClusterState& state) {
+  respondShared(call.responder, cacheKey(call.request), {}, [node](const ClusterState& state) {
     if (node) return servicesOfNodeJson(state, *node);
     JsonText json;
     json.beginObject().key("services").beginArray();
@@ -181,9 +181,10 @@ void ServicesHandler::show(Call& call) const {
   };
   const Duration wait = waitIn(query, Duration{});
   const std::optional<MapCursor> since = parseMapCursor(query);
-  if (!since) return answerShared(call.responder, cacheKey(call.request), name, write);
+  if (!since) return respondShared(call.responder, cacheKey(call.request), name, write);
   const auto respond = [this, name, write, key = cacheKey(call.request)](const ClusterState& state) {
-    Response response = answers_.respond(state, {key, changedAt(state, name)}, [&] { return write(state); });
+    Response response =
+        responses_.respond(state, {key, changedAt(state, name)}, [&] { return write(state); });
     response.position = positionOf(state);
     return response;
   };
@@ -194,7 +195,7 @@ void ServicesHandler::show(Call& call) const {
 void ServicesHandler::prometheusTargets(Call& call) const {
   const Query query(call.request.query, {"passing"}, {"service", "tag"});
   requireServices(*cluster_.reader.state());
-  answerShared(
+  respondShared(
       call.responder, cacheKey(call.request), {},
       [named = query.all("service"), wanted = queryOf(query)](const ClusterState& state) {
         std::vector<std::string> services = named;

@@ -15,9 +15,9 @@ struct CheckRights {
 };
 
 Response checkResponse(const CheckRound& round, CheckRights rights) {
-  diagnosis::ClusterAnswer cluster = round.cluster;
+  diagnosis::ClusterResponse cluster = round.cluster;
   if (!rights.sinkErrors)
-    for (diagnosis::NodeAnswer& node : cluster.nodes) {
+    for (diagnosis::NodeResponse& node : cluster.nodes) {
       for (diagnosis::SinkAnswer& sink : node.sinks) sink.lastError.clear();
       if (node.copyHook) node.copyHook->lastError.clear();
     }
@@ -33,7 +33,7 @@ Response checkResponse(const CheckRound& round, CheckRights rights) {
   JsonText json;
   diagnosis::writeSubjects(json.beginObject(), subjects);
   json.key("age_ms").integer(std::chrono::duration_cast<std::chrono::milliseconds>(age).count());
-  diagnosis::writeNodeAnswers(json, cluster);
+  diagnosis::writeNodeResponses(json, cluster);
   return jsonResponse(json.endObject().take());
 }
 

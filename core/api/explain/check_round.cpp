@@ -7,7 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "diagnosis/cluster_answers.hpp"
+#include "diagnosis/cluster_responses.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -30,7 +30,8 @@ class PeerSource final : public diagnosis::Source {
                                std::chrono::milliseconds(1));
     if (target == "/v1/status") return reader_.get(target, {left, left, left});
     try {
-      if (ClientAnswer answer = reader_.get(target, {left, left, left}); answer.status == 200) return answer;
+      if (ClientAnswer response = reader_.get(target, {left, left, left}); response.status == 200)
+        return response;
       return notKnown();
     } catch (const std::runtime_error&) {
       return notKnown();
@@ -66,7 +67,7 @@ bool waitForGroupLook(MonotonicTime begunAt, const AbortSwitch& abort) {
 
 CheckRound makeCheckRound(diagnosis::Source& own, const NodeId& self, const PeerClient* peers,
                           const std::shared_ptr<const AbortSwitch>& abort) {
-  const auto connect = [&](const diagnosis::NodeAnswer& node) -> std::unique_ptr<diagnosis::Source> {
+  const auto connect = [&](const diagnosis::NodeResponse& node) -> std::unique_ptr<diagnosis::Source> {
     if (node.id == self) return std::make_unique<BorrowedSource>(own);
     if (peers == nullptr) throw std::runtime_error("this node does not query other nodes");
     return std::make_unique<PeerSource>(peers->readerOf(node.address, abort), node.address);

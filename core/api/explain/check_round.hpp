@@ -13,7 +13,7 @@ namespace clusterkit::http {
 
 struct CheckRound {
   MonotonicTime begunAt;
-  diagnosis::ClusterAnswer cluster;
+  diagnosis::ClusterResponse cluster;
   std::optional<diagnosis::GroupsReport> groups;
 };
 

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "api/common/api_answers.hpp"
+#include "base/api_states.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "placement/partition_hash.hpp"
@@ -13,9 +14,9 @@ namespace clusterkit::http {
 namespace {
 
 std::string_view stateOf(const Group& group) {
-  if (group.deleting) return "deleting";
-  if (group.paused) return "paused";
-  return group.waits ? "waiting" : "active";
+  if (group.deleting) return toString(GroupStatus::Deleting);
+  if (group.paused) return toString(GroupStatus::Paused);
+  return toString(group.waits ? GroupStatus::Waiting : GroupStatus::Active);
 }
 
 // Leaves the object open.

@@ -12,6 +12,7 @@
 #include "api/common/topology_view.hpp"
 #include "api/groups/group_json.hpp"
 #include "api/groups/routes.hpp"
+#include "base/api_states.hpp"
 #include "cluster/apply/groups/group_split.hpp"
 
 namespace clusterkit::http {
@@ -273,7 +274,8 @@ void GroupsHandler::remove(Call& call) const {
     JsonText json;
     json.beginObject()
         .field("name", name)
-        .field("state", group != nullptr && group->deleting ? "deleting" : "deleted");
+        .field("state",
+               toString(group != nullptr && group->deleting ? GroupStatus::Deleting : GroupStatus::Deleted));
     return jsonResponse(json.field("index", outcome.index.value).endObject().take());
   });
 }

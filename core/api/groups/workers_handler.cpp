@@ -9,6 +9,7 @@
 #include "api/common/stream_authorization.hpp"
 #include "api/groups/group_json.hpp"
 #include "api/groups/routes.hpp"
+#include "base/released_messages.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "cluster/apply/groups/worker_report.hpp"
@@ -139,11 +140,11 @@ Response workerResponse(const std::string& id, std::string_view status, const Ou
   return jsonResponse(json.endObject().take());
 }
 
-// The text of an outcome is replicated state, and must be the same in every version. So it is reworded here.
+// Older nodes need the released wording of this refusal, so it is improved here and not in apply.
 Outcome withCreationHint(Outcome refusal) {
-  constexpr std::string_view kReplicated = "a worker that names partitions makes it";
-  if (refusal.message.ends_with(kReplicated))
-    refusal.message.replace(refusal.message.size() - kReplicated.size(), kReplicated.size(),
+  constexpr std::size_t kLength = released_messages::kGroupCreationHint.size();
+  if (released_messages::kindOf(refusal.message) == released_messages::Kind::GroupNotCreated)
+    refusal.message.replace(refusal.message.size() - kLength, kLength,
                             "to create it, set the number of partitions (in the CLI: --partitions N)");
   return refusal;
 }

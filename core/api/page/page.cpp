@@ -15,7 +15,7 @@ std::span<const EmbeddedFile> pageFiles();
 namespace clusterkit::http {
 namespace {
 
-constexpr std::string_view kPageFolder = "/ui/";
+constexpr std::string_view kPageDirectory = "/ui/";
 constexpr const char* kPagePolicy =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri "
     "'none'; "
@@ -23,8 +23,8 @@ constexpr const char* kPagePolicy =
 
 // Returns null if the web UI has no such file.
 const EmbeddedFile* pageFileAt(std::string_view path) {
-  if (!path.starts_with(kPageFolder)) return nullptr;
-  const std::string_view name = path == kPageFolder ? "index.html" : path.substr(kPageFolder.size());
+  if (!path.starts_with(kPageDirectory)) return nullptr;
+  const std::string_view name = path == kPageDirectory ? "index.html" : path.substr(kPageDirectory.size());
   const auto files = pageFiles();
   const auto found = std::find_if(files.begin(), files.end(),
                                   [name](const EmbeddedFile& file) { return file.name == name; });

@@ -22,7 +22,7 @@ ValueCondition parseCondition(const JsonBody& body) {
   }
   if (!body.has("key") || body.has("version") == body.has("exists"))
     refuseRequest(
-        "expected key with version or with exists; lock and lock_index; group, partition and epoch");
+        "expected key with version or with exists; lock and lock_index; or group, partition and epoch");
   body.allowOnly({"key", "version", "exists"});
   ValueCondition condition{*body.text("key"), body.number("version")};
   if (!body.flag("exists").value_or(true)) condition.version = 0;
@@ -40,7 +40,7 @@ ValueOperation parseOperation(const JsonBody& body) {
     body.allowOnly({toString(kind)});
     return {kind, *key};
   }
-  refuseRequest("expected put, delete, delete_prefix and get");
+  refuseRequest("expected put, delete, delete_prefix or get");
 }
 
 // An error message names the index of the entry.

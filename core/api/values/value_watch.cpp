@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/values/value_json.hpp"
+#include "base/api_states.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -61,7 +62,7 @@ ValueWatch::Stop ValueWatch::advance(const ClusterState& state, std::size_t byte
   Turn turn{state, take, bytes};
   if (cursor_.cluster != history || !sendChanges(turn)) {
     cursor_ = {history, turn.newest(), false, {}};
-    turn.give("reset", itemOf("reset").endObject().take());
+    turn.give(toString(WatchMarker::Reset), itemOf(toString(WatchMarker::Reset)).endObject().take());
   }
   // If the cursor is not at the newest event, this node lags behind it, or its history is about to get the
   // newest changes.
@@ -102,14 +103,14 @@ void ValueWatch::sendCurrentValues(Turn& turn) {
   for (auto at = cursor_.given.empty() ? values.from(keys_.text) : values.after(cursor_.given);
        at && keys_.covers(at->key); ++at) {
     if (turn.room == 0) return;
-    JsonText json = itemOf("present");
+    JsonText json = itemOf(toString(WatchMarker::Present));
     writeValueBytes(json.field("key", at->key).field("version", at->value.version), at->value.bytes);
     cursor_.given = at->key;
-    turn.give("present", json.endObject().take());
+    turn.give(toString(WatchMarker::Present), json.endObject().take());
   }
   cursor_.synced = true;
   cursor_.given.clear();
-  turn.give("synced", itemOf("synced").endObject().take());
+  turn.give(toString(WatchMarker::Synced), itemOf(toString(WatchMarker::Synced)).endObject().take());
 }
 
 }  // namespace clusterkit::http

@@ -27,6 +27,8 @@ ApplicationStatus statusOfInstances(const ClusterState& state, const NodeId& nod
   ApplicationStatus status = ApplicationStatus::None;
   for (const ServiceView& instance : findInstances(state, {.service = followed(state), .node = node}))
     status = std::max(status, statusByChecks(*instance.service));
+  if (status != ApplicationStatus::None && !state.findNode(node)->sharesServerWith.empty())
+    return ApplicationStatus::Failed;  // rule SharedAddressIsAFailure
   const ServiceRecord* own = findService(state, node, "");
   return status == ApplicationStatus::None || own == nullptr ? status
                                                              : std::max(status, statusByChecks(*own));
@@ -34,14 +36,14 @@ ApplicationStatus statusOfInstances(const ClusterState& state, const NodeId& nod
 
 // A store in maintenance is Failing: it gets no writes, but serves and can be copied where it has the last
 // copy.
-void updateStoreOfHooks(ApplyStep& step, const NodeRecord& node) {
+void updateApplicationOfHooks(ApplyStep& step, const NodeRecord& node) {
   const StoreRecord* known = step.state.stores.find(node.spec.id);
   if (known == nullptr || !known->byHooks) return;
-  StoreRecord store = *known;
-  store.state = node.application == ApplicationStatus::Failed        ? StoreState::Silent
-                : node.application == ApplicationStatus::Maintenance ? StoreState::Failing
-                                                                     : StoreState::Running;
-  put(step.state.stores, step.seed(), store);
+  StoreRecord application = *known;
+  application.state = node.application == ApplicationStatus::Failed        ? StoreState::Silent
+                      : node.application == ApplicationStatus::Maintenance ? StoreState::Failing
+                                                                           : StoreState::Running;
+  put(step.state.stores, step.seed(), application);
 }
 
 // The leader would promote them a moment later. Until then, discovery would name no primary.
@@ -61,7 +63,7 @@ void promoteOtherOwners(ApplyStep& step, MemberId member) {
 void applicationWentAway(ApplyStep& step, MemberId member, ApplicationStatus status) {
   step.spendOnPartitionsOf(member);
   if (isSafe(step.state))
-    storeWentAway(step, member);
+    trackedApplicationWentAway(step, member);
   else if (status == ApplicationStatus::Maintenance)
     promoteOtherOwners(step, member);
   dropMovesTo(step, member);
@@ -74,7 +76,7 @@ void setApplication(ApplyStep& step, const NodeRecord& old, ApplicationStatus st
   const ApplicationStatus before = std::exchange(node->application, status);
   const MemberId member = node->spec.member;
   putNode(step, node);
-  updateStoreOfHooks(step, *node);
+  updateApplicationOfHooks(step, *node);
   if (!isLive(node->status) || reportsForItself(step.state.findStore(member))) return;
   if (isOutOfService(status))
     applicationWentAway(step, member, status);
@@ -93,6 +95,8 @@ void forgetData(ApplyStep& step, MemberId member) {
       changes.gatheringOf(partition).mergeOwners(member);  // rule MergeBeforeTakeover
   }
   changes.commit();
+  // A cluster that promotes automatically has no operator who would adopt the server after each outage.
+  if (step.state.rebalancePolicy->noWholeOwner == NoWholeOwner::Promote) forgetLeftBehind(step, member);
 }
 
 // While no service is followed, the first one that announces itself is taken for the one that will be.
@@ -101,18 +105,7 @@ bool isTheApplication(const ClusterState& state, const NodeRecord& node, const s
   return node.announcedService.empty() || node.announcedService == service;
 }
 
-}  // namespace
-
-void noteServiceChange(ApplyStep& step, const ServiceRecord& service) {
-  const std::string_view name = followed(step.state);
-  if (step.state.level < kApplicationLevel || name.empty() ||
-      (!service.ofNode() && service.spec.service != name))
-    return;
-  if (const NodeRecord* node = step.state.findNode(service.node))
-    step.changedApplications.try_emplace(service.node, applicationAddress(step.state, node->spec.member));
-}
-
-void followApplications(ApplyStep& step) {
+void updateChangedApplications(ApplyStep& step) {
   for (const auto& [id, oldAddress] : std::exchange(step.changedApplications, {})) {
     const NodeRecord* node = step.state.findNode(id);
     if (node == nullptr) continue;
@@ -128,6 +121,25 @@ void followApplications(ApplyStep& step) {
   }
 }
 
+}  // namespace
+
+void noteServiceChange(ApplyStep& step, const ServiceRecord& service) {
+  const std::string_view name = followed(step.state);
+  if (step.state.level < kApplicationLevel || name.empty() ||
+      (!service.ofNode() && service.spec.service != name))
+    return;
+  if (const NodeRecord* node = step.state.findNode(service.node))
+    step.changedApplications.try_emplace(service.node, applicationAddress(step.state, node->spec.member));
+}
+
+void followApplications(ApplyStep& step) {
+  if (step.changedApplications.empty() && !step.nodesChanged) return;
+  for (const auto& [id, oldAddress] : step.changedApplications) reviewAddress(step, id, oldAddress);
+  updateChangedApplications(step);
+  reviewSharedAddresses(step);
+  updateChangedApplications(step);
+}
+
 void followAnotherService(ApplyStep& step) {
   if (step.state.level < kApplicationLevel) return;
   const auto nodes = step.state.nodes;
@@ -135,9 +147,9 @@ void followAnotherService(ApplyStep& step) {
   const bool needsServers = usesHooks(step.state) && !followed(step.state).empty();
   for (const auto& entry : nodes) {
     const ApplicationStatus status = statusOfInstances(step.state, entry.key);
-    const StoreRecord* store = step.state.stores.find(entry.key);
+    const StoreRecord* application = step.state.stores.find(entry.key);
     const bool isGone =
-        status == ApplicationStatus::None && needsServers && store != nullptr && store->byHooks;
+        status == ApplicationStatus::None && needsServers && application != nullptr && application->byHooks;
     setApplication(step, *entry.value, isGone ? ApplicationStatus::Failed : status);
   }
 }
@@ -149,7 +161,10 @@ void applicationCatchesUp(ApplyStep& step, MemberId member) {
   for (const PartitionId partition : ownedBy(step.state, member).all()) {
     PartitionCopies& copies = changes.of(partition);
     const auto isAnother = [&](MemberId owner) { return owner != member && storeWorks(step.state, owner); };
-    if (std::ranges::any_of(copies.whole(), isAnother)) copies.fallBehind(member);
+    if (step.state.level >= kVerifiedApplicationsLevel)
+      copies.markOutgoing(member);
+    else if (std::ranges::any_of(copies.whole(), isAnother))
+      copies.fallBehind(member);
     copies.returned(member, StoredData::Complete, step.index);
   }
   changes.commit();
@@ -177,8 +192,8 @@ Outcome applyBody(ApplyStep& step, const AnnounceStart& command) {
       setServerData(step, member, isEmpty ? ServerData::Known : ServerData::Unknown);
   }
   followApplications(step);
-  const StoreRecord* store = state.findStore(member);
-  if (reportsForItself(store) || (followed(state).empty() && store == nullptr)) return {};
+  const StoreRecord* application = state.findStore(member);
+  if (reportsForItself(application) || (followed(state).empty() && application == nullptr)) return {};
   if (isSafe(state) && command.data == StoredData::Incomplete)
     forgetData(step, member);
   else

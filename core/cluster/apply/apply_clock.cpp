@@ -82,7 +82,7 @@ void limitShownDates(ApplyStep& step) {
   limitRecords(step, state.tokens, [now](AccessToken& token) { return limitDates(now, token.createdAt); });
   limitRecords(step, state.ownerHistory, [now](OwnerHistory& history) {
     const auto newest = newestIn(history);
-    if (!newest || newest->at <= now) return false;
+    if (!newest || std::max(newest->at, history.rolledBackAt) <= now) return false;
     history = withDatesUpTo(history, now);
     return true;
   });

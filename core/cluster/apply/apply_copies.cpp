@@ -48,24 +48,27 @@ bool CopyChanges::giveUp(Change& change) {
 bool CopyChanges::givesUpByItself(const Change& change) const {
   const ClusterState& state = step_.state;
   const auto lives = [&state](MemberId member) { return state.isLiveMember(member); };
-  const auto answers = [&state](MemberId member) { return storeAnswers(state, member); };
+  const auto responds = [&state](MemberId member) { return applicationResponds(state, member); };
   if (!change.oldPrimary && !change.gathering.isOpen()) return true;
   if (state.rebalancePolicy->noWholeOwner != NoWholeOwner::Promote)
     return false;  // rule LastWholeOwnerStaysWhole
-  if (change.gathering.isOpen()) return std::ranges::any_of(change.copies.owners(), answers);
+  if (change.gathering.isOpen()) return std::ranges::any_of(change.copies.owners(), responds);
   if (const Owners sources = change.gathering.sources(); !sources.empty())
-    return !std::ranges::all_of(sources, answers);
+    return !std::ranges::all_of(sources, responds);
+  if (change.gathering.awaitsFullServer()) return false;
   return std::ranges::none_of(change.copies.whole(), lives);
 }
 
 void CopyChanges::settle(PartitionId partition, Change& change) {
   const ClusterState& state = step_.state;
   if (change.ready) change.gathering.copiedFrom(change.oldSources);
+  shrink(change.copies);  // A merge must not wait for an owner that can leave.
   if (tracksStores(state)) change.gathering.settle();
   if (givesUpByItself(change) && giveUp(change) && tracksStores(state)) change.gathering.settle();
   const Owners& dismissed = change.gathering.dismissed();
   change.released.insert(change.released.end(), dismissed.begin(), dismissed.end());
   if (byHooks() && change.copies.mayHaveLostWrites()) change.gathering.keepAtFormerOwners();
+  shrink(change.copies);
   change.copies.settle([this](MemberId member) { return isUp(member); }, change.preferred);
   endHandoff(partition, change);
   if (byHooks()) {
@@ -76,9 +79,20 @@ void CopyChanges::settle(PartitionId partition, Change& change) {
   const bool hasNewSource =
       byHooks() && !difference(hookSources(state, partition, change.copies), change.oldSources).empty();
   if (hasNewSource || change.copies.source() != change.oldSource) renewOrdersOfHooks(change.copies);
-  const auto hasStarted = [&state](MemberId member) { return storeAnswers(state, member); };
+  const auto hasStarted = [&state](MemberId member) { return applicationResponds(state, member); };
   if (std::ranges::any_of(change.copies.whole(), hasStarted)) change.copies.setUnwritten(false);
   save(partition, change);
+  recordRollback(partition, change);
+}
+
+void CopyChanges::shrink(PartitionCopies& copies) const {
+  if (step_.state.level < kVerifiedApplicationsLevel) return;
+  copies.shrink([this](MemberId member) { return isUp(member); },
+                [this](MemberId member) { return isKnownToWork(step_.state, member); }, step_.index);
+  // A store that only cannot write is still a better source than a dead one.
+  const auto readable =
+      std::ranges::find_if(copies.whole(), [this](MemberId member) { return step_.state.canServe(member); });
+  if (copies.hasOutgoing() && readable != copies.whole().end()) copies.setSource(*readable);
 }
 
 // A node that is held back gets no new order to copy, whatever caused the order. If no owner is in sync, the
@@ -95,8 +109,9 @@ void CopyChanges::withdrawOrdersOfHeldNodes(PartitionCopies& copies) const {
 void CopyChanges::renewOrdersOfHooks(PartitionCopies& copies) const {
   if (copies.whole().empty()) return;
   for (const FillingOwner& copier : std::vector(copies.filling())) {
-    const StoreRecord* store = step_.state.findStore(copier.member);
-    if (store != nullptr && store->byHooks) copies.returned(copier.member, StoredData::Complete, step_.index);
+    const StoreRecord* application = step_.state.findStore(copier.member);
+    if (application != nullptr && application->byHooks)
+      copies.returned(copier.member, StoredData::Complete, step_.index);
   }
 }
 
@@ -121,6 +136,20 @@ void CopyChanges::save(PartitionId partition, const Change& change) {
     state.unproven.erase(BigEndianKey(partition));
 }
 
+// A loss that the operator has accepted is no rollback, and neither is one after which the partition waits
+// for the operator.
+void CopyChanges::recordRollback(PartitionId partition, const Change& change) {
+  ClusterState& state = step_.state;
+  const PartitionCopies& copies = change.copies;
+  if (state.level < kRollbackLevel || !copies.mayHaveLostWrites()) return;
+  const bool isAutomatic =
+      reason_ == ChangeReason::StoreStart || state.rebalancePolicy->noWholeOwner == NoWholeOwner::Promote;
+  const bool continues = !copies.whole().empty() || copies.awaitedSuccessor() || change.gathering.isMerging();
+  const OwnerHistory* history = state.ownerHistory.find(BigEndianKey(partition));
+  if (isAutomatic && continues && history != nullptr)
+    put(state.ownerHistory, step_.seed(), OwnerHistory{partition, history->changes, step_.index, step_.now});
+}
+
 // Releases the old owners as soon as enough of the target owners are in sync and up.
 void CopyChanges::endHandoff(PartitionId partition, Change& change) {
   ClusterState& state = step_.state;
@@ -129,7 +158,8 @@ void CopyChanges::endHandoff(PartitionId partition, Change& change) {
   Handoff handoff = *found;
   handoff.waiting.clear();
   for (const MemberId member : handoff.target)
-    if (!change.copies.isWhole(member) || !isUp(member)) handoff.waiting.push_back(member);
+    if (!change.copies.isWhole(member) || !isUp(member) || change.copies.hasOutgoing())
+      handoff.waiting.push_back(member);
   const std::size_t ready = handoff.target.size() - handoff.waiting.size();
   const std::size_t wanted = std::min<std::size_t>(state.facts->replicationFactor, handoff.target.size());
   if (ready < wanted) return putHandoff(step_, handoff);  // rule ReleaseAfterEnoughCopies
@@ -143,6 +173,7 @@ void CopyChanges::release(Change& change, const Owners& members) {
   change.released.insert(change.released.end(), members.begin(), members.end());
   for (const MemberId member : members) change.gathering.released(member);
   change.copies.remove(members, step_.index);
+  shrink(change.copies);
   change.copies.settle([this](MemberId member) { return isUp(member); }, change.preferred);
 }
 
@@ -242,9 +273,13 @@ void changeHandoffMode(ApplyStep& step, HandoffMode after) {
   for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
     const Owners owners = presentOwners(state, PartitionId(p));
     if (owners.size() > 1) changes.of(PartitionId(p)).trustOnly({owners.front()}, step.index);
+    if (state.level < kServerGuardsLevel) continue;
+    step.spend();
+    for (const MemberId former : formerPrimaries(state, PartitionId(p)))
+      changes.gatheringOf(PartitionId(p)).leaveBehind(former);
   }
   changes.commit();
-  if (tracksStores(state)) beginToTrackStores(step);
+  if (tracksStores(state)) beginToTrackApplications(step);
 }
 
 Outcome reportCopy(ApplyStep& step, const ReportPartitionReady& report) {

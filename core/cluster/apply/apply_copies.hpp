@@ -32,7 +32,7 @@ class CopyChanges {
   // Writes all changes to the state, and emits their events. Without this call nothing changes.
   void commit();
 
-  // --- Copy hooks (hooks/hook_moves.cpp) ---
+  // --- Copy hooks (hook_moves.cpp) ---
 
   // Returns usesHooks(), which is evaluated at the first use.
   bool byHooks();
@@ -65,6 +65,7 @@ class CopyChanges {
   bool giveUp(Change& change);
   bool givesUpByItself(const Change& change) const;
   void settle(PartitionId partition, Change& change);
+  void shrink(PartitionCopies& copies) const;
   void withdrawOrdersOfHeldNodes(PartitionCopies& copies) const;
   void renewOrdersOfHooks(PartitionCopies& copies) const;
   void endHandoff(PartitionId partition, Change& change);
@@ -72,6 +73,7 @@ class CopyChanges {
   void releaseSurplus(PartitionId partition, Change& change);
   void orderNeededCopies(PartitionId partition, PartitionCopies& copies) const;
   void save(PartitionId partition, const Change& change);
+  void recordRollback(PartitionId partition, const Change& change);
   void emitEvents(PartitionId partition, const Change& change);
   NodeId idOf(MemberId member) const;
 
@@ -109,10 +111,12 @@ void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves);
 // unless `undoes` is true. It completes a rebalance of which nothing is left.
 void abandonHookMoves(ApplyStep& step, const std::vector<Handoff>& handoffs, bool undoes);
 
-// --- Servers with copy hooks (hooks/hook_servers.cpp) ---
+// --- Servers with copy hooks (hook_servers.cpp) ---
 
 // Returns the members whose servers a copy hook can read now.
 Owners readableServers(const ClusterState& state);
+// Returns the nodes that may have been the partition's primary before the present one.
+Owners formerPrimaries(const ClusterState& state, PartitionId partition);
 // Does nothing below kHookRulesLevel. Pointers to the node's record become invalid.
 void setServerData(ApplyStep& step, MemberId member, ServerData data);
 // Returns a refusal unless every server can be read.
@@ -121,11 +125,29 @@ std::optional<Outcome> whyNotAdoptServers(const ClusterState& state);
 void mergeServers(ApplyStep& step, CopyChanges& changes);
 // Handles a change of the followed service.
 void mergeFollowedServers(ApplyStep& step);
+// Lets partitions move to a server again that has announced an empty start.
+void forgetLeftBehind(ApplyStep& step, MemberId member);
 
-// --- Stores (apply_stores.cpp). These functions require tracksStores(). ---
+// --- NodeRecord::sharesServerWith (hook_addresses.cpp). Pointers to nodes become invalid. ---
+
+// Updates the field if the address of the node's server is no longer `before`.
+void reviewAddress(ApplyStep& step, const NodeId& id, const std::string& before);
+// Clears the field wherever the conflict has ended, and adds those nodes to ApplyStep::changedApplications.
+void reviewSharedAddresses(ApplyStep& step);
+
+// --- NodeRecord::unverified (apply_verification.cpp) ---
+
+// Returns whether an election or the node's restart makes it unverified.
+bool needsVerification(const ClusterState& state, MemberId member);
+// Handles an election. Pointers to nodes become invalid.
+void unverifyOwners(ApplyStep& step);
+// Shrinks the in-sync sets that have waited for the member, if it is now known to work.
+void shrinkToward(ApplyStep& step, MemberId member);
+
+// --- Stores (apply_application_reports.cpp). These functions require tracksStores(). ---
 
 // Creates the records of the stores that have started, and marks the partitions that are unwritten.
-void beginToTrackStores(ApplyStep& step);
+void beginToTrackApplications(ApplyStep& step);
 // Records that a node has a new data directory, and so a new member id. Its store may still have all its
 // data.
 void storeChangesMember(ApplyStep& step, MemberId old, const NodeSpec& node);
@@ -138,10 +160,10 @@ void storeMayReturn(ApplyStep& step, const NodeSpec& node, const std::vector<Par
 // node that will remain, or 0.
 void doubtAllStores(ApplyStep& step, ClusterId before, MemberId survivor);
 // Awaits the stores that have not reported, because any of them may have adopted data.
-void awaitAdoptedStores(ApplyStep& step);
+void awaitAdoptedApplications(ApplyStep& step);
 // Records a store's failure. It stays in sync only for the partitions whose last in-sync owner it is.
-void storeFailed(ApplyStep& step, MemberId member, const StoreRecord& store);
+void storeFailed(ApplyStep& step, MemberId member, const StoreRecord& application);
 // Does the same for a store whose failure is recorded already.
-void storeWentAway(ApplyStep& step, MemberId member);
+void trackedApplicationWentAway(ApplyStep& step, MemberId member);
 
 }  // namespace clusterkit

@@ -7,9 +7,9 @@ namespace clusterkit {
 namespace {
 
 bool canMerge(const ClusterState& state, MemberId member) {
-  const StoreRecord* store = state.findStore(member);
-  return state.isLiveMember(member) && store != nullptr && store->state == StoreState::Running &&
-         (store->run != 0 || store->byHooks);
+  const StoreRecord* application = state.findStore(member);
+  return state.isLiveMember(member) && application != nullptr && application->state == StoreState::Running &&
+         (application->run != 0 || application->byHooks);
 }
 
 }  // namespace
@@ -20,6 +20,7 @@ Gathering::Gathering(const ClusterState& state, PartitionId partition, Partition
   if (const GatheringRecord* known = state.gatherings.find(BigEndianKey(partition))) record_ = *known;
   deferred_ = record_.deferred;
   kept_ = record_.kept;
+  leftBehind_ = record_.leftBehind;
 }
 
 std::optional<GatheringRecord> Gathering::record() const {
@@ -27,9 +28,11 @@ std::optional<GatheringRecord> Gathering::record() const {
   GatheringRecord all = record_;
   all.deferred = deferred_;
   all.kept = kept_;
+  all.leftBehind = stillLeftBehind();
   std::erase_if(all.deferred, [this](MemberId member) { return !copies_.owns(member); });
   std::erase_if(all.kept, [this](MemberId member) { return state_.findNode(member) == nullptr; });
-  return isBlank && all.deferred.empty() && all.kept.empty() ? std::nullopt : std::optional(std::move(all));
+  if (isBlank && all.deferred.empty() && all.kept.empty() && all.leftBehind.empty()) return std::nullopt;
+  return all;
 }
 
 bool Gathering::isWitness(std::string_view node) const {
@@ -93,8 +96,8 @@ void Gathering::started(MemberId member, StoredData data, const PartitionMark* m
   const bool hasData = mark != nullptr && mark->hasData();
   const bool complete = hasData && data == StoredData::Complete && mark->holding == Holding::Complete;
   if (Offer* known = find(member); known != nullptr && known->role == MergeRole::Base) {
-    const bool isSameStore = state_.findNode(member)->storeStart || complete;
-    if (data == StoredData::Complete && isSameStore) return;
+    const bool isSameApplication = state_.findNode(member)->storeStart || complete;
+    if (data == StoredData::Complete && isSameApplication) return;
     known->role = MergeRole::Extra;
   }
   if (isOpen()) {
@@ -118,7 +121,7 @@ void Gathering::offerUnmarked(MemberId member) {
 
 void Gathering::replace(MemberId old, MemberId member) {
   if (Offer* offer = find(old)) offer->member = member;
-  for (Owners* some : {&deferred_, &kept_}) std::ranges::replace(*some, old, member);
+  for (Owners* some : {&deferred_, &kept_, &leftBehind_}) std::ranges::replace(*some, old, member);
 }
 
 // --- Judging the offers ---
@@ -141,7 +144,7 @@ void Gathering::classifyOffers() {
   }
   const bool hasWhole = latest && std::ranges::all_of(witnesses, reported);
   const bool isProven = hasWhole && intact == witnesses.size(), hasOwnWrites = has(MergeRole::Base);
-  if (!isProven && !((hasWhole || hasOwnWrites) && awaitedStores(state_).empty())) return;
+  if (!isProven && !((hasWhole || hasOwnWrites) && awaitedApplications(state_).empty())) return;
   for (Offer& offer : record_.offers) {
     if (offer.role == MergeRole::Base) continue;
     const bool isCovered = offer.cluster ? offer.cluster == record_.newest.cluster : isProven;
@@ -186,13 +189,14 @@ void Gathering::merge() {
   }
   const auto reported = [this](MemberId member) { return hasReported(state_, state_.nodeIdOf(member)); };
   if ((all.size() == 1 || !has(MergeRole::Extra)) && std::ranges::all_of(all, reported)) return finish(all);
-  const auto answers = [this](MemberId member) { return storeAnswers(state_, member); };
-  if (!std::ranges::all_of(all, answers)) return copies_.orderMerge({}, order_);
+  const auto responds = [this](MemberId member) { return applicationResponds(state_, member); };
+  if (!std::ranges::all_of(all, responds)) return copies_.orderMerge({}, order_);
   if (copies_.filling().empty() || !canMerge(state_, copies_.filling().front().member))
     copies_.orderMerge(merger(), order_);
 }
 
 void Gathering::finish(const Owners& whole) {
+  for (const MemberId source : sources()) forgetLeftBehind(source);
   copies_.trustOnly(whole, order_);
   if (hooks_) copies_.orderMerge({}, order_);  // CopyChanges orders only the copies that are needed.
   if (record_.givenUp) copies_.admitLoss();
@@ -231,7 +235,7 @@ MemberId Gathering::chooseSuccessor() const {
   const auto rank = [&](MemberId owner) {
     const auto offer = std::ranges::find(record_.offers, owner, &Offer::member);
     const Offer known = offer != record_.offers.end() ? *offer : Offer{};
-    return std::tuple(works(owner), storeAnswers(state_, owner), known.role == MergeRole::Base,
+    return std::tuple(works(owner), applicationResponds(state_, owner), known.role == MergeRole::Base,
                       wasWhole(owner), known.epoch, known.member == owner);
   };
   const auto best = std::ranges::max_element(copies_.owners(), {}, rank);
@@ -239,9 +243,10 @@ MemberId Gathering::chooseSuccessor() const {
 }
 
 bool Gathering::giveUp() {
+  recallLeftBehind();
   const MemberId best = chooseSuccessor();
   Owners sources = copies_.owners();
-  std::erase_if(sources, [this](MemberId owner) { return !storeAnswers(state_, owner); });
+  std::erase_if(sources, [this](MemberId owner) { return !applicationResponds(state_, owner); });
   const auto offered = [this](MemberId owner) { return find(owner) != nullptr; };
   const auto merges = [this](MemberId owner) { return canMerge(state_, owner); };
   const bool isScattered =
@@ -249,7 +254,10 @@ bool Gathering::giveUp() {
       !copies_.bestSuccessor([this](MemberId owner) { return storeWorks(state_, owner); });
   const bool isMerged = isScattered && sources.size() > 1 && std::ranges::any_of(sources, merges);
   if (!isMerged && !best) return false;
-  if (hooks_) {
+  // After a restore, nothing shows that the servers have copy hooks until the first of those has started.
+  const bool mayHaveHooks =
+      state_.level >= kServerGuardsLevel && !followed(state_).empty() && sources.empty();
+  if (hooks_ || mayHaveHooks) {
     Owners former = sources;
     std::erase_if(former, [this](MemberId owner) { return !wasWhole(owner); });
     copies_.listFirst(former);

@@ -54,7 +54,7 @@ class Gathering {
   // Lets the partition continue with the data of the owners that are up. Returns false if there are none.
   bool giveUp();
 
-  // --- Copy hooks (hooks/hook_merges.cpp) ---
+  // --- Copy hooks (hook_merges.cpp) ---
 
   bool isMerging() const { return record_.phase == Phase::Merging; }
   bool isDeferred(MemberId member) const;
@@ -68,6 +68,12 @@ class Gathering {
   void released(MemberId member);
   // Stops the drops that are still due, because the owners may have lost the data.
   void keepAtFormerOwners();
+  // These add a server to GatheringRecord::leftBehind, and remove it.
+  void leaveBehind(MemberId member);
+  void forgetLeftBehind(MemberId member) { std::erase(leftBehind_, member); }
+  // Returns whether giveUp() would choose an empty server, although the node of one that may have the data is
+  // up.
+  bool awaitsFullServer() const;
 
   // Advances the gathering as far as the offers allow. Call it before PartitionCopies::settle().
   void settle();
@@ -88,13 +94,16 @@ class Gathering {
   void finish(const Owners& whole);
   void deferAllBut(const Owners& merged);
   void admitDeferred();
+  bool hasOnlyEmptySuccessors() const;
+  void recallLeftBehind();
+  Owners stillLeftBehind() const;
 
   const ClusterState& state_;
   PartitionCopies& copies_;
   const LogIndex order_;
   const bool hooks_;
   GatheringRecord record_;
-  Owners deferred_, kept_;  // These outlive a merge, which resets `record_`.
+  Owners deferred_, kept_, leftBehind_;  // These outlive a merge, which resets `record_`.
   Owners dismissed_, copied_;
 };
 

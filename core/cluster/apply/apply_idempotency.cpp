@@ -12,6 +12,9 @@ namespace {
 constexpr int kForgottenAtOnce = 100;
 constexpr int kFingerprintsAtOnce = 20;  // for each of them
 constexpr FeatureLevel kFingerprintHorizonLevel = 3;
+constexpr FeatureLevel kUnhashedMessageLevel = 6;
+
+bool omitsMessages(const ClusterState& state) { return state.level >= kUnhashedMessageLevel; }
 
 std::uint64_t fingerprint(HashSeed seed, std::string_view key) { return sipHash(seed, key); }
 
@@ -50,7 +53,7 @@ void dropOldestResults(ApplyStep& step) {
                               std::to_string(record.outcome.index.value) +
                               ", but its results are no longer kept; it was not applied again"};
   state.keptResults.erase(BigEndianKey(record.sequence));
-  put(state.idempotency, step.seed(), key, {record.digest, record.sequence, forgotten});
+  put(state.idempotency, step.seed(), key, {record.digest, record.sequence, forgotten, omitsMessages(state)});
 }
 
 // Returns true if a key that was first used after `index` may have left neither a result nor a fingerprint.
@@ -87,7 +90,7 @@ void rememberOutcome(ApplyStep& step, const Idempotency& request, std::uint64_t 
                      const Outcome& outcome) {
   ClusterState& state = step.state;
   const std::uint64_t sequence = state.nextIdempotencySequence++;
-  put(state.idempotency, step.seed(), request.key, {digest, sequence, outcome});
+  put(state.idempotency, step.seed(), request.key, {digest, sequence, outcome, omitsMessages(state)});
   state.idempotencyOrder.set(BigEndianKey(sequence), request.key, 0);
   const std::uint64_t weight = weightOfLargeResults(outcome.results);
   if (weight == 0) return;

@@ -12,7 +12,7 @@ Outcome applyBody(ApplyStep& step, const RaiseLevel& command) {
   step.state.level = std::max(before, command.level);
   if (before == 0 && step.state.level > 0) storeServicesOfNodes(step);
   if (before < kOwnerHistoryLevel) markOwnerHistory(step, HistoryMark::Upgrade);
-  if (before < kStoreLevel && tracksStores(step.state)) beginToTrackStores(step);
+  if (before < kStoreLevel && tracksStores(step.state)) beginToTrackApplications(step);
   if (before < kWatchMarkLevel && step.state.level >= kWatchMarkLevel) applyBody(step, renewWatchMark());
   if (before < kApplicationLevel) followAnotherService(step);
   if (before < kReplacedNodesLevel && step.state.level >= kReplacedNodesLevel) step.nodesChanged = true;

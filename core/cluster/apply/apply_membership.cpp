@@ -158,6 +158,7 @@ Outcome returnOf(ApplyStep& step, const NodeRecord& old, const RejoinNode& comma
   node.lastSeenAt = step.now;
   node.absentSince = {};
   node.heldBack = onlyDaemon ? old.heldBack : command.heldBack;
+  node.unverified |= !sameRun && needsVerification(step.state, spec.member);
   node.partitionsBeforeLeave.clear();
   const auto record = std::make_shared<const NodeRecord>(std::move(node));
   const bool wasLive = isLive(old.status), wasHeldBack = old.heldBack;

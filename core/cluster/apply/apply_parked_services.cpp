@@ -6,8 +6,8 @@
 
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"
+#include "cluster/model/service_moves.hpp"
 #include "cluster/model/services.hpp"
-#include "services/spec/check_target.hpp"
 #include "services/spec/no_result.hpp"
 
 namespace clusterkit {
@@ -18,26 +18,6 @@ bool isWorthKeeping(const ServiceRecord& service) { return !service.fixed || !se
 
 constexpr FeatureLevel kServiceMovesLevel = 5;
 
-// Returns whether another node would check something else. Nodes with loopback addresses share one machine.
-bool needsItsNode(const NodeRecord& node, const ServiceRecord& service, const CheckSpec& check) {
-  std::optional<Address> server;
-  if (const auto http = parseHttpTarget(check.target))
-    server = http->url.server;
-  else if (const auto other = parseGrpcTarget(check.target))
-    server = other->server;
-  const bool isOneMachine = parseAddress(node.spec.httpAddress).value_or(Address()).isLoopback();
-  return check.kind == CheckKind::Script ||
-         (server && server->isLoopback() && (!isOneMachine || server->host != service.spec.address));
-}
-
-// An instance of the followed service has the data of its node's partitions.
-bool isMovable(const ClusterState& state, const NodeRecord& node, const ServiceRecord& service) {
-  return service.clusterWide && service.spec.service != followed(state) &&
-         std::ranges::none_of(service.checks, [&](const ServiceCheck& check) {
-           return needsItsNode(node, service, check.spec);
-         });
-}
-
 // Prefers healthy nodes that stay, and then the same zone. A hash spreads the instances among those nodes.
 const NodeRecord* nextNodeFor(const ApplyStep& step, const ServiceRecord& service, const std::string& zone) {
   const ClusterState& state = step.state;
@@ -46,12 +26,7 @@ const NodeRecord* nextNodeFor(const ApplyStep& step, const ServiceRecord& servic
   std::tuple<bool, bool, bool, std::uint64_t> bestRank;
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
-    const auto isTaken = [&](const ServiceCheck& check) {
-      return findCheck(state, entry.key, check.spec.id) != nullptr;
-    };
-    if (!isLive(node.status) || findService(state, entry.key, service.spec.id) != nullptr ||
-        std::ranges::any_of(service.checks, isTaken))
-      continue;
+    if (!isLive(node.status) || hasTakenIds(state, entry.key, service)) continue;
     const std::tuple rank(conditionOf(state, entry.key) == CheckStatus::Passing,
                           isPlaceable(node.status) && !node.stopping, node.spec.zone == zone,
                           sipHash(step.seed(), keyOnNode(entry.key, service.spec.id)));
@@ -76,15 +51,14 @@ void moveClusterWideServices(ApplyStep& step, const NodeRecord& node, NodeStatus
     const NodeRecord* target = nextNodeFor(step, *at->value, node.spec.zone);
     if (target == nullptr) continue;
     ServiceRecord service = *at->value;
-    service.node = target->spec.id;
+    rememberNode(step.state, service);
+    assignToNode(service, target->spec.id);
     for (ServiceCheck& check : service.checks) {
       const bool losesTtl = check.spec.kind == CheckKind::Ttl && next == NodeStatus::Down && !node.stopping;
       if (check.spec.interval > Duration{} && (losesTtl || !isLive(node.status)))
         check = {check.spec, CheckStatus::Critical, std::string(kNoResultYet)};
-      check.changedAt = step.index;
     }
-    removeService(step, at->value);
-    storeService(step, std::move(service));
+    moveService(step, at->value, std::move(service));
   }
 }
 

@@ -6,6 +6,7 @@
 #include "cluster/apply/apply_old_results.hpp"
 #include "cluster/codec/collections.hpp"
 #include "cluster/consul/spelling_key.hpp"
+#include "cluster/model/service_moves.hpp"
 #include "cluster/model/services.hpp"
 #include "cluster/quota/service_quota.hpp"
 #include "services/spec/no_result.hpp"
@@ -97,6 +98,17 @@ void endSessions(ApplyStep& step, const ServiceRecord& before, const ServiceReco
   }
 }
 
+// Removes a service without emitting its event. The pointer must not be the state's own.
+void eraseService(ApplyStep& step, const ServicePointer& service) {
+  ClusterState& state = step.state;
+  step.spend(1 + service->checks.size());
+  noteServiceChange(step, *service);
+  dropFromIndex(state.serviceIndex, *service);
+  state.services.erase(keyOf(service));
+  state.serviceIndex.checkedAt = step.index;
+  endSessions(step, *service, nullptr);
+}
+
 void keepStatuses(ServiceRecord& service, const ServiceRecord& before) {
   for (ServiceCheck& check : service.checks)
     for (const ServiceCheck& old : before.checks)
@@ -176,8 +188,8 @@ void takeStatus(ApplyStep& step, const NodeId& node, const SetCheckStatuses::Cha
 }
 
 // `node` is the record of the external node that is registered together with the service, or null.
-std::optional<Outcome> whyNotStore(const ClusterState& state, const ServiceRecord& service,
-                                   const ServiceRecord* node) {
+std::optional<Outcome> whyNotApplication(const ClusterState& state, const ServiceRecord& service,
+                                         const ServiceRecord* node) {
   if (std::string fault = checkService(service); !fault.empty())
     return refused(OutcomeCode::InvalidArgument, std::move(fault));
   // The output has its own limit, and must not keep a service from entering maintenance.
@@ -193,7 +205,7 @@ bool tellsNothingNew(const ServiceRecord& present, const ServiceRecord& service)
   const auto sameStatus = [](const ServiceCheck& a, const ServiceCheck& b) {
     return a.status == b.status && a.output == b.output;
   };
-  return sameDefinition(present, service) &&
+  return sameDefinition(present, service) && present.formerNodes == service.formerNodes &&
          (!service.external || std::equal(present.checks.begin(), present.checks.end(),
                                           service.checks.begin(), service.checks.end(), sameStatus));
 }
@@ -246,18 +258,25 @@ void storeService(ApplyStep& step, ServiceRecord service) {
 }
 
 void removeService(ApplyStep& step, ServicePointer service) {
-  ClusterState& state = step.state;
   const CheckStatus status = statusOf(step, *service);
-  step.spend(1 + service->checks.size());
-  noteServiceChange(step, *service);
-  dropFromIndex(state.serviceIndex, *service);
-  state.services.erase(keyOf(service));
-  state.serviceIndex.checkedAt = step.index;
-  endSessions(step, *service, nullptr);
-  if (service->external) state.serviceIndex.listedAt = step.index;
+  eraseService(step, service);
+  if (service->external) step.state.serviceIndex.listedAt = step.index;
   if (service->ofNode()) return markServicesOf(step, service->node);
   markListed(step, service->spec.service);
   emitServiceChange(step, *service, ServiceChange::Kind::Deregistered, status);
+}
+
+void moveService(ApplyStep& step, ServicePointer before, ServiceRecord service) {
+  for (ServiceCheck& check : service.checks) check.changedAt = step.index;
+  if (step.state.level < kServiceReturnsLevel) {
+    removeService(step, std::move(before));
+    return storeService(step, std::move(service));
+  }
+  eraseService(step, before);
+  noteServiceChange(step, service);
+  const ServicePointer record = putService(step, nullptr, std::move(service));
+  markListed(step, record->spec.service);
+  emitServiceChange(step, *record, ServiceChange::Kind::Updated, statusOf(step, *record));
 }
 
 void removeServicesOf(ApplyStep& step, const NodeId& node) {
@@ -280,7 +299,7 @@ void storeServicesOfNodes(ApplyStep& step) {
 void returnService(ApplyStep& step, ServiceRecord parked) {
   if (!displacedBy(step.state, parked).empty()) return;  // It has registered at another node since.
   ServiceRecord service = withAttachedChecks(step.state, std::move(parked));
-  if (!whyNotStore(step.state, service, nullptr)) take(step, std::move(service));
+  if (!whyNotApplication(step.state, service, nullptr)) take(step, std::move(service));
 }
 
 Outcome applyBody(ApplyStep& step, const RegisterService& command) {
@@ -290,8 +309,8 @@ Outcome applyBody(ApplyStep& step, const RegisterService& command) {
   if (command.externalNode) externalNode = withAttachedChecks(step.state, *command.externalNode);
   const ServiceRecord* node = externalNode ? &*externalNode : nullptr;
   if (node != nullptr)
-    if (auto refusal = whyNotStore(step.state, *node, nullptr)) return *std::move(refusal);
-  if (auto refusal = whyNotStore(step.state, service, node)) return *std::move(refusal);
+    if (auto refusal = whyNotApplication(step.state, *node, nullptr)) return *std::move(refusal);
+  if (auto refusal = whyNotApplication(step.state, service, node)) return *std::move(refusal);
   const ServiceRecord* present = replacedBy(step.state, service);
   const std::uint64_t version = present ? present->changedAt.value : 0;
   if (command.expected.value_or(version) != version)
@@ -302,7 +321,12 @@ Outcome applyBody(ApplyStep& step, const RegisterService& command) {
   if (auto refusal = onlyMoves ? std::nullopt : beyondServiceQuota(step.state, service, node))
     return *std::move(refusal);
   if (service.clusterWide) step.spend(step.state.nodes.size());
-  for (const ServicePointer& other : displacedBy(step.state, service)) removeService(step, other);
+  for (const ServicePointer& other : displacedBy(step.state, service)) {
+    if (other.get() == present && other->clusterWide && step.state.level >= kServiceReturnsLevel)
+      moveService(step, other, service);
+    else
+      removeService(step, other);
+  }
   if (node != nullptr) take(step, *node);
   return appliedAt(take(step, service));
 }

@@ -190,6 +190,7 @@ Outcome applyBody(ApplyStep& step, const SetNodeStatus& command) {
   const WallTime seen =
       command.status == NodeStatus::Suspect ? lastSign(step, *node, command.lastSeenAt) : step.now;
   setStatus(step, *node, drains ? NodeStatus::Draining : command.status, seen);
+  shrinkToward(step, command.member);
   return {};
 }
 
@@ -272,6 +273,7 @@ Outcome applyBody(ApplyStep& step, const AnnounceLeader& command) {
   const NodeId previous = known ? known->node : NodeId();
   state.leader = LeaderRecord{command.leader, node->spec.id, step.term, step.now};
   step.emit(LeaderChange{node->spec.id, previous, step.term});
+  if (!previous.empty()) unverifyOwners(step);
   return {};
 }
 

@@ -47,6 +47,8 @@ struct ApplyStep {
   }
 };
 
+// Below feature level 6, the state hash covers `message`. To reword one, keep the old text for those levels
+// (tests/formats/refusal_texts_test.py).
 inline Outcome refused(OutcomeCode code, std::string message, std::uint64_t version = 0) {
   return {code, {}, version, std::move(message)};
 }
@@ -100,6 +102,8 @@ void markServicesOf(ApplyStep& step, const NodeId& node);
 // Stores the record and tells of what has changed; removes it, and tells of that.
 void storeService(ApplyStep& step, ServiceRecord service);
 void removeService(ApplyStep& step, ServicePointer service);
+// Replaces a cluster-wide instance by `service`, whose node does not have its ID.
+void moveService(ApplyStep& step, ServicePointer before, ServiceRecord service);
 void removeServicesOf(ApplyStep& step, const NodeId& node);
 // Registers a parked service again, whatever the quota says: it has counted all the time.
 void returnService(ApplyStep& step, ServiceRecord parked);

@@ -25,7 +25,7 @@ MapBaseline::MapBaseline(const ClusterState& state)
     : cluster_(state.facts->id),
       replicationFactor_(state.facts->replicationFactor),
       safe_(isSafe(state)),
-      tracksStores_(tracksStores(state)),
+      tracksApplications_(tracksStores(state)),
       partitions_(state.partitions),
       nodes_(state.nodesByMember),
       stores_(state.stores),
@@ -36,7 +36,7 @@ MapBaseline::MapBaseline(const ClusterState& state)
 
 bool MapBaseline::affectsAll(const ClusterState& state) const {
   return cluster_ != state.facts->id || replicationFactor_ != state.facts->replicationFactor ||
-         safe_ != isSafe(state) || tracksStores_ != tracksStores(state);
+         safe_ != isSafe(state) || tracksApplications_ != tracksStores(state);
 }
 
 // A node that comes or goes for good changes the owners themselves.
@@ -53,10 +53,12 @@ void MapBaseline::addByAvailability(const ClusterState& state, std::vector<Parti
     if (const NodeRecord* node = state.findNode((is != nullptr ? is : was)->key))
       members.insert(node->spec.member);
   });
-  // An open gathering also waits for the stores of nodes that do not own the partition.
+  // An open gathering also waits for the stores of nodes that do not own the partition. Data that was left
+  // behind is shown once the hooks of its node have started.
   if (state.stores.hash() != stores_.hash())
     for (const auto& entry : state.gatherings)
-      if (entry.value.phase == GatheringRecord::Phase::Open) changed.push_back(entry.value.newest.partition);
+      if (entry.value.phase == GatheringRecord::Phase::Open || !entry.value.leftBehind.empty())
+        changed.push_back(entry.value.newest.partition);
   for (const MemberId member : members) {
     const std::vector<PartitionId> owned = state.partitions->ownedBy(member);
     changed.insert(changed.end(), owned.begin(), owned.end());

@@ -29,7 +29,7 @@ class MapBaseline {
 
   ClusterId cluster_;
   std::uint32_t replicationFactor_;
-  bool safe_, tracksStores_;
+  bool safe_, tracksApplications_;
   std::shared_ptr<const PartitionMap> partitions_;
   PersistentMap<std::shared_ptr<const NodeRecord>> nodes_;
   PersistentMap<StoreRecord> stores_;

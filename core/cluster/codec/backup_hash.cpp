@@ -6,6 +6,19 @@
 
 namespace clusterkit {
 
+bool fitsOlderReader(const ClusterState& state, FeatureLevel level, int lastCollection) {
+  if (fields::levelOfFields(*state.facts) > level) return false;
+  if (state.rebalancePolicy && fields::levelOfFields(*state.rebalancePolicy) > level) return false;
+  const StateHashInput input = hashInputOf(state);  // An empty collection has the hash 0.
+  bool usesNewer = false;
+  std::size_t next = 0;
+  Collections::forEach([&]<class Each>() {
+    if (Each::field > lastCollection && input.collections[next] != 0) usesNewer = true;
+    ++next;
+  });
+  return !usesNewer;
+}
+
 // The hash of a window is the sum of the hashes of its events.
 void BackupHash::noteEvent(EventSeq seq) {
   const std::size_t type = older_.events.typeOf(seq);

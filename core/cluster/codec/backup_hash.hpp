@@ -2,8 +2,9 @@
 // hash of the records as that version reads them, which is without newer fields. A backup therefore states
 // that level and that hash, and has the differences to the real ones in fields that the old CLI skips.
 //
-// This allows new fields directly in the records of a collection, and in the node of an event. It allows no
-// new collections, kinds of events or enumerators. tests/formats/backup_test.cpp checks that.
+// This allows new fields directly in the records of a collection, and in the node of an event. A state with
+// a newer collection or setting in use states its real level, and needs the CLI of 0.6.0 or later.
+// tests/formats/backup_test.cpp checks that nothing else is new.
 #pragma once
 
 #include <memory>
@@ -15,6 +16,11 @@
 namespace clusterkit {
 
 inline constexpr FeatureLevel kBackupLevel = 4;
+inline constexpr int kLastBackupCollection = 35;  // This is the highest field in Collections at that level.
+
+// Returns whether the state uses no setting above `level`, and no collection after `lastCollection`.
+bool fitsOlderReader(const ClusterState& state, FeatureLevel level = kBackupLevel,
+                     int lastCollection = kLastBackupCollection);
 
 // BackupHash computes the hash that a reader of kBackupLevel gets for a state. It takes the records one by
 // one, so that the work is spread over the pieces of a backup. It is pure, and not thread-safe.
@@ -53,6 +59,7 @@ class BackupHash {
     if constexpr (fields::HasTable<T>) return hasNewerFields(fields::Type<fields::TableOf<T>>());
     return false;
   }
+  static constexpr bool hasNewerFields(fields::Type<ParkedService>) { return true; }
 
   template <class... Field>
   static std::string encodeOlderFields(fields::Table<Field...> table, const auto& record) {
@@ -72,6 +79,9 @@ class BackupHash {
   template <class T>
   static std::shared_ptr<const T> withoutNewerFields(const std::shared_ptr<const T>& record) {
     return std::make_shared<const T>(withoutNewerFields(*record));
+  }
+  static ParkedService withoutNewerFields(const ParkedService& parked) {
+    return {withoutNewerFields(parked.service)};
   }
 
   ClusterState older_;

@@ -5,6 +5,7 @@
 
 #include "cluster/fields/record_fields.hpp"
 #include "cluster/model/cluster_facts.hpp"
+#include "cluster/model/cluster_settings.hpp"
 #include "cluster/model/node.hpp"
 #include "cluster/model/rebalance.hpp"
 #include "cluster/model/state.hpp"
@@ -20,15 +21,11 @@ auto tableOf(Type<NodeSpec>)
 
 auto tableOf(Type<EarlierGeneration>)
     -> Table<Fixed64<1, &EarlierGeneration::id>, Varint<2, &EarlierGeneration::end>>;
-auto tableOf(Type<ClusterFacts>)
-    -> Table<Fixed64<1, &ClusterFacts::id>, Data<2, &ClusterFacts::name>, Fixed64<3, &ClusterFacts::seed>,
-             Varint<4, &ClusterFacts::partitionCount>, Varint<5, &ClusterFacts::replicationFactor>,
-             Varint<6, &ClusterFacts::maxVoters>, Data<7, &ClusterFacts::strategy>,
-             Varint<8, &ClusterFacts::valueQuotaBytes>, Varint<9, &ClusterFacts::eventsRetain>,
-             Varint<10, &ClusterFacts::idempotencyRetain>, Varint<11, &ClusterFacts::createdAt>,
-             Message<12, &ClusterFacts::earlier>, Since<1, Varint<13, &ClusterFacts::settingsVersion>>,
-             Since<2, Fixed64s<14, &ClusterFacts::adopted>>,
-             Since<2, Varint<15, &ClusterFacts::serviceQuotaBytes>>>;
+auto tableOf(Type<ClusterFacts>) -> decltype(kClusterSettingRows)::TableWith<
+    Fixed64<1, &ClusterFacts::id>, Data<2, &ClusterFacts::name>, Fixed64<3, &ClusterFacts::seed>,
+    Varint<4, &ClusterFacts::partitionCount>, Data<7, &ClusterFacts::strategy>,
+    Varint<11, &ClusterFacts::createdAt>, Message<12, &ClusterFacts::earlier>,
+    Since<1, Varint<13, &ClusterFacts::settingsVersion>>, Since<2, Fixed64s<14, &ClusterFacts::adopted>>>;
 
 auto tableOf(Type<OwnerChange>)
     -> Table<Varint<1, &OwnerChange::partition>, Fixed64s<2, &OwnerChange::owners>>;
@@ -40,7 +37,8 @@ auto tableOf(Type<NodeRecord>) -> Table<
     Varint<9, &NodeRecord::leaving>, Since<1, Varint<10, &NodeRecord::storeStart>>,
     Since<1, Varints<11, &NodeRecord::primariesBeforeDrain>>, Since<3, Varint<12, &NodeRecord::heldBack>>,
     Since<4, Word<13, &NodeRecord::application>>, Since<4, Data<14, &NodeRecord::announcedService>>,
-    Since<4, Varint<15, &NodeRecord::stopping>>, Since<5, Word<16, &NodeRecord::serverData>>>;
+    Since<4, Varint<15, &NodeRecord::stopping>>, Since<5, Word<16, &NodeRecord::serverData>>,
+    Since<6, Varint<17, &NodeRecord::unverified>>, Since<6, Data<18, &NodeRecord::sharesServerWith>>>;
 
 auto tableOf(Type<DepartedNode>)
     -> Table<Data<1, &DepartedNode::id>, Fixed64<2, &DepartedNode::member>,
@@ -75,7 +73,8 @@ auto tableOf(Type<Outcome>)
              Since<2, Message<6, &Outcome::results>>>;
 auto tableOf(Type<IdempotencyRecord>)
     -> Table<Fixed64<2, &IdempotencyRecord::digest>, Varint<3, &IdempotencyRecord::sequence>,
-             Message<4, &IdempotencyRecord::outcome>>;
+             Message<4, &IdempotencyRecord::outcome>,
+             Since<6, Varint<5, &IdempotencyRecord::hashOmitsMessage>>>;
 
 auto tableOf(Type<Tombstone>) -> Table<Fixed64<1, &Tombstone::member>, Varint<2, &Tombstone::removedAt>>;
 auto tableOf(Type<RetiredKey>)

@@ -62,7 +62,7 @@ SnapshotHeader headerOf(const ClusterState& state, FeatureLevel statedLevel) {
 
 SnapshotWriter::SnapshotWriter(ClusterState state, SnapshotUse use)
     : state_(std::make_shared<const ClusterState>(std::move(state))) {
-  if (use == SnapshotUse::Backup && state_->level > kBackupLevel)
+  if (use == SnapshotUse::Backup && state_->level > kBackupLevel && fitsOlderReader(*state_))
     backupHash_ = std::make_shared<BackupHash>(*state_);
   Collections::forEach([this]<class Each>() {
     sections_.emplace_back(recordsOf<Each>(*state_.*Each::member, backupHash_.get()));

@@ -110,7 +110,8 @@ std::uint64_t contentHash(HashSeed seed, const EntryOf<IdempotencyRecord>& entry
   HashChain chain(seed);
   const IdempotencyRecord& record = entry.value;
   const Outcome& outcome = record.outcome;
-  chain.add(record.digest, record.sequence, outcome.code, outcome.index, outcome.version, outcome.message);
+  chain.add(record.digest, record.sequence, outcome.code, outcome.index, outcome.version);
+  if (!record.hashOmitsMessage) chain.add(outcome.message);
   if (outcome.condition) chain.add(*outcome.condition);
   for (const OperationResult& result : outcome.results)
     chain.add(result.version, result.deleted, *result.bytes);

@@ -334,7 +334,7 @@ using CommandKinds = std::variant<
     ChangeConsulValues, ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
     ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions, PinPrimary,
     SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues, ReadmitNode, AdjustClock,
-    ReportPartitionsReady, SealLog, SwitchTransport, ExtendGrace, AnnounceStart, AnnounceStop>;
+    ReportPartitionsReady, SealLog, SwitchTransport, ExtendGrace, AnnounceStart, AnnounceStop, VerifyStore>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

@@ -18,7 +18,7 @@ std::vector<NodeId> idsOf(const ClusterState& state, const Owners& members) {
 std::vector<NodeId> stillToReport(const ClusterState& state, const GatheringRecord& gathering) {
   std::vector<NodeId> nodes = gathering.newest.witnesses();
   std::erase_if(nodes, [&state](const NodeId& node) { return hasReported(state, node); });
-  return nodes.empty() ? awaitedStores(state) : nodes;
+  return nodes.empty() ? awaitedApplications(state) : nodes;
 }
 
 }  // namespace
@@ -62,14 +62,30 @@ Owners hookSources(const ClusterState& state, PartitionId partition, const Parti
   std::erase_if(sources, [&](MemberId owner) {
     const bool departs = handoff != nullptr && std::ranges::count(handoff->target, owner) == 0;
     return owner != copies.source() &&
-           !(departs && hasUnknownData(state, owner) && storeAnswers(state, owner));
+           !(departs && hasUnknownData(state, owner) && applicationResponds(state, owner));
   });
   return sources;
 }
 
+Owners leftBehindOn(const ClusterState& state, PartitionId partition) {
+  const GatheringRecord* gathering = state.gatherings.find(BigEndianKey(partition));
+  Owners servers = gathering != nullptr ? gathering->leftBehind : Owners();
+  std::erase_if(servers, [&state](MemberId server) {
+    const StoreRecord* application = state.findStore(server);
+    return application == nullptr || !application->byHooks;
+  });
+  return servers;
+}
+
+bool hasLeftBehind(const ClusterState& state, MemberId member, PartitionId partition) {
+  const GatheringRecord* gathering = state.gatherings.find(BigEndianKey(partition));
+  return gathering != nullptr && std::ranges::count(gathering->leftBehind, member) > 0;
+}
+
 bool keepsData(const ClusterState& state, MemberId member, PartitionId partition) {
   const GatheringRecord* gathering = state.gatherings.find(BigEndianKey(partition));
-  return gathering != nullptr && std::ranges::count(gathering->kept, member) > 0;
+  return gathering != nullptr && (std::ranges::count(gathering->kept, member) > 0 ||
+                                  std::ranges::count(leftBehindOn(state, partition), member) > 0);
 }
 
 std::vector<NodeId> waitsFor(const ClusterState& state, PartitionId partition) {
@@ -80,7 +96,7 @@ std::vector<NodeId> waitsFor(const ClusterState& state, PartitionId partition) {
     return stillToReport(state, *gathering);
   Owners awaited = mergeSources(state, partition);
   if (awaited.empty() && copies.awaitedSuccessor()) awaited = {copies.awaitedSuccessor()};
-  std::erase_if(awaited, [&state](MemberId member) { return storeAnswers(state, member); });
+  std::erase_if(awaited, [&state](MemberId member) { return applicationResponds(state, member); });
   return idsOf(state, awaited);
 }
 
@@ -88,6 +104,8 @@ Owners writeOrder(const ClusterState& state, PartitionId partition) {
   const PartitionCopies copies = state.copiesOf(partition);
   Owners owners = copies.owners();
   if (owners.empty() || !state.holdsLiveCopy(owners.front(), partition) || copies.isUnwritten()) return {};
+  const auto serves = [&state](MemberId owner) { return state.canServe(owner); };
+  if (copies.hasOutgoing() && !std::ranges::all_of(copies.whole(), serves)) return {};
   std::erase_if(owners, [&](MemberId owner) {
     return isSafe(state) ? !copies.isWhole(owner) : !state.canServe(owner);
   });

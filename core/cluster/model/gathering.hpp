@@ -50,6 +50,8 @@ struct GatheringRecord {
   // owner has missed a merge, which is repeated when it responds. A `kept` server must not drop the
   // partition.
   Owners deferred = {}, kept = {};
+  // The partition has continued without the data of these servers, which stays until a merge reads it.
+  Owners leftBehind = {};
 
   friend bool operator==(const GatheringRecord&, const GatheringRecord&) = default;
 };
@@ -67,6 +69,10 @@ Owners mergeSources(const ClusterState& state, PartitionId partition);
 // the in-sync owners with unknown data that a handoff will release or, without an in-sync owner, those of the
 // merge.
 Owners hookSources(const ClusterState& state, PartitionId partition, const PartitionCopies& copies);
+// Returns the servers with copy hooks on which data of the partition was left behind.
+Owners leftBehindOn(const ClusterState& state, PartitionId partition);
+// Returns whether the member is marked as such a server, even if its hooks have not started.
+bool hasLeftBehind(const ClusterState& state, MemberId member, PartitionId partition);
 // Returns whether the member must not drop the partition, although it may have been released.
 bool keepsData(const ClusterState& state, MemberId member, PartitionId partition);
 
@@ -87,8 +93,8 @@ auto tableOf(Type<Offer>)
 auto tableOf(Type<GatheringRecord>)
     -> Table<Message<1, &GatheringRecord::newest>, Word<2, &GatheringRecord::phase>,
              Message<3, &GatheringRecord::offers>, Varint<4, &GatheringRecord::givenUp>,
-             Since<5, Fixed64s<5, &GatheringRecord::deferred>>,
-             Since<5, Fixed64s<6, &GatheringRecord::kept>>>;
+             Since<5, Fixed64s<5, &GatheringRecord::deferred>>, Since<5, Fixed64s<6, &GatheringRecord::kept>>,
+             Since<6, Fixed64s<7, &GatheringRecord::leftBehind>>>;
 
 }  // namespace fields
 }  // namespace clusterkit

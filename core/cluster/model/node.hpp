@@ -113,6 +113,10 @@ struct NodeRecord {
   bool stopping = false;              // This run has announced a clean stop.
   // This field exists from feature level 5 on.
   ServerData serverData = ServerData::Unset;
+  // The next two fields exist from feature level 6 on. The state of an `unverified` node's application is
+  // from before the last election or the node's last start, and so perhaps from before a power cut.
+  bool unverified = false;
+  NodeId sharesServerWith = {};  // The followed service has taken the address of this other node's server.
 
   friend bool operator==(const NodeRecord&, const NodeRecord&) = default;
 };

@@ -72,7 +72,7 @@ OwnerHistory withChange(const OwnerHistory& history, const PastOwners& change) {
   std::string all;
   all.reserve(first.size() + older.size());
   all.append(first).append(older);
-  return {history.partition, std::move(all)};
+  return {history.partition, std::move(all), history.rollbackIndex, history.rolledBackAt};
 }
 
 OwnerHistory withDatesUpTo(const OwnerHistory& history, WallTime limit) {
@@ -81,7 +81,8 @@ OwnerHistory withDatesUpTo(const OwnerHistory& history, WallTime limit) {
     change.at = std::min(change.at, limit);
     all.changes.push_back({std::move(change)});
   }
-  return {history.partition, fields::encode(all)};
+  return {history.partition, fields::encode(all), history.rollbackIndex,
+          std::min(history.rolledBackAt, limit)};
 }
 
 bool fits(const PersistentMap<OwnerHistory>::Entry& entry) {

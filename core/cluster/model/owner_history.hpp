@@ -20,6 +20,7 @@ namespace clusterkit {
 
 inline constexpr std::size_t kKeptOwnerChanges = 16;
 inline constexpr FeatureLevel kOwnerHistoryLevel = 2;
+inline constexpr FeatureLevel kRollbackLevel = 6;
 
 // A HistoryMark identifies an entry that is recorded even if the owners did not change.
 enum class HistoryMark : std::uint8_t {
@@ -51,6 +52,10 @@ std::string_view reasonOf(const PastOwners& change);
 struct OwnerHistory {
   PartitionId partition;
   SharedText changes;  // This is the schema's message OwnerChanges, newest first.
+  // These identify the partition's last rollback, or are 0. In a rollback, the partition continues without
+  // the data of its last in-sync owner, although no operator has asked for that.
+  LogIndex rollbackIndex = {};
+  WallTime rolledBackAt{};
 };
 
 // Decodes the changes, newest first. Returns an empty list if the bytes are damaged.
@@ -63,7 +68,9 @@ OwnerHistory withChange(const OwnerHistory& history, const PastOwners& change);
 OwnerHistory withDatesUpTo(const OwnerHistory& history, WallTime limit);
 
 auto tableOf(fields::Type<OwnerHistory>)
-    -> fields::Table<fields::Varint<1, &OwnerHistory::partition>, fields::Data<2, &OwnerHistory::changes>>;
+    -> fields::Table<fields::Varint<1, &OwnerHistory::partition>, fields::Data<2, &OwnerHistory::changes>,
+                     fields::Since<6, fields::Varint<3, &OwnerHistory::rollbackIndex>>,
+                     fields::Since<6, fields::Varint<4, &OwnerHistory::rolledBackAt>>>;
 
 inline std::string keyOf(const OwnerHistory& history) { return std::string(BigEndianKey(history.partition)); }
 bool fits(const PersistentMap<OwnerHistory>::Entry& entry);

@@ -22,10 +22,13 @@ PartitionCopies::PartitionCopies(std::span<const MemberId> owners, const CopiesR
   unconfirmed_ = record->unconfirmed;
   filling_ = record->filling;
   unwritten_ = record->unwritten;
+  isolated_ = record->isolated;
+  outgoing_ = record->outgoing;
 }
 
 bool PartitionCopies::owns(MemberId member) const { return has(owners_, member); }
 bool PartitionCopies::isWhole(MemberId member) const { return has(whole_, member); }
+bool PartitionCopies::wasInSync(MemberId member) const { return isWhole(member) || has(earlier_, member); }
 
 bool PartitionCopies::takesWrites(MemberId member) const {
   return isWhole(member) || std::ranges::count(filling_, member, &FillingOwner::member) > 0;
@@ -63,8 +66,11 @@ MemberId PartitionCopies::bestSuccessor(const IsUp& isUp) const {
 }
 
 std::optional<CopiesRecord> PartitionCopies::record(PartitionId partition) const {
-  if (whole_.size() == owners_.size() && !unwritten_) return std::nullopt;
-  return CopiesRecord{partition, whole_, filling_, earlier_, unconfirmed_, unwritten_};
+  if (whole_.size() == owners_.size() && !unwritten_ && !hasOutgoing()) return std::nullopt;
+  CopiesRecord record{partition, whole_, filling_, earlier_, unconfirmed_, unwritten_};
+  if (!whole_.empty() && owns(isolated_) && isolated_ != owners_.front()) record.isolated = isolated_;
+  record.outgoing = outgoing_;
+  return record;
 }
 
 // Without an in-sync owner there is nothing to copy, and nobody may accept writes.
@@ -80,6 +86,7 @@ void PartitionCopies::fillOthers(LogIndex order) {
 }
 
 void PartitionCopies::forget(MemberId member) {
+  if (member == isolated_) isolated_ = {};
   std::erase(earlier_, member);
   std::erase(unconfirmed_, member);
 }
@@ -100,6 +107,12 @@ void PartitionCopies::away(MemberId member) {
 void PartitionCopies::fallBehind(MemberId member) {
   away(member);
   if (whole_.size() > 1 && std::erase(whole_, member) > 0) earlier_.push_back(member);
+}
+
+void PartitionCopies::replaceIsolatedPrimary(MemberId successor) {
+  isolated_ = owners_.front();
+  listFirst({successor});
+  setSource(successor);
 }
 
 void PartitionCopies::returned(MemberId member, StoredData data, LogIndex order) {
@@ -123,7 +136,7 @@ void PartitionCopies::replace(MemberId old, MemberId member, LogIndex order) {
     if (whole_.empty()) filling_.clear();
   }
   if (has(earlier_, member) && !has(unconfirmed_, member))
-    unconfirmed_.push_back(member);  // rule NewFolderNeedsMarks
+    unconfirmed_.push_back(member);  // rule NewDirectoryNeedsMarks
   if (!isWhole(member)) fill(member, order);
 }
 
@@ -153,6 +166,7 @@ bool PartitionCopies::report(MemberId member, LogIndex order) {
   away(member);
   forget(member);
   whole_.push_back(member);
+  if (isWhole(isolated_)) fallBehind(isolated_);
   unwritten_ = false;
   return true;
 }
@@ -186,6 +200,7 @@ void PartitionCopies::trustOnly(const Owners& members, LogIndex order) {
 Owners PartitionCopies::trustNobody() {
   earlier_.clear();
   unconfirmed_.clear();
+  outgoing_.clear();
   filling_.clear();
   unwritten_ = false;
   return std::exchange(whole_, {});
@@ -206,10 +221,39 @@ void PartitionCopies::promote(MemberId successor, LogIndex order) {
   admitLoss();
 }
 
+void PartitionCopies::markOutgoing(MemberId member) {
+  if (isWhole(member) && !has(outgoing_, member)) outgoing_.push_back(member);
+}
+
+void PartitionCopies::shrink(const IsUp& isUp, const IsUp& isKnownToWork, LogIndex order) {
+  for (const MemberId member : whole_)
+    if (!isUp(member)) markOutgoing(member);
+  std::erase_if(outgoing_, [this](MemberId member) { return whole_.size() == 1 || !isWhole(member); });
+  if (!hasOutgoing()) return;
+  // The best owner comes first, and so is the source of copies meanwhile.
+  const auto rank = [&](MemberId member) {
+    if (!has(outgoing_, member)) return 0;
+    return isUp(member) ? (isKnownToWork(member) ? 1 : 2) : (isKnownToWork(member) ? 3 : 4);
+  };
+  std::ranges::stable_sort(whole_, {}, rank);
+  Owners remaining = whole_;
+  remaining.resize(std::max<std::size_t>(whole_.size() - outgoing_.size(), 1));
+  if (std::ranges::none_of(remaining, isKnownToWork)) return;  // rule ShrinkTowardAWorkingOwner
+  whole_ = std::move(remaining);
+  for (const MemberId member : std::exchange(outgoing_, {})) {
+    if (isWhole(member)) continue;
+    earlier_.push_back(member);
+    if (isUp(member)) fill(member, order);
+  }
+}
+
 void PartitionCopies::settle(const IsUp& isUp, MemberId preferred) {
   Owners up;
   std::copy_if(whole_.begin(), whole_.end(), std::back_inserter(up), isUp);
-  if (!up.empty()) {
+  if (hasOutgoing()) {
+    const bool staysPrimary = isWhole(owners_.front()) && !has(outgoing_, owners_.front());
+    if (!has(up, preferred)) preferred = staysPrimary ? owners_.front() : source();
+  } else if (!up.empty()) {
     std::copy_if(whole_.begin(), whole_.end(), std::back_inserter(earlier_),
                  [&](MemberId m) { return !has(up, m); });
     whole_ = std::move(up);

@@ -4,7 +4,8 @@
 // An owner is in sync ("whole" in the names here) if it has every acknowledged write. It is catching up
 // ("filling") if it receives new writes and copies the old ones. An owner that is down or out of sync is
 // neither. The exception is the last in-sync owner, which keeps that status, so that the partition waits for
-// its return.
+// its return. From feature level 6 on, so do all owners that fail while no other is known to work. They are
+// "outgoing". No write is acknowledged without them, so any of them can continue after a power cut.
 #pragma once
 
 #include <functional>
@@ -26,7 +27,8 @@ struct FillingOwner {
   friend bool operator==(const FillingOwner&, const FillingOwner&) = default;
 };
 
-// A CopiesRecord exists only for a partition that is unwritten, or has an owner that is not in sync.
+// A CopiesRecord exists only for a partition that is unwritten, or has an owner that is outgoing or not
+// in sync.
 struct CopiesRecord {
   PartitionId partition;
   Owners whole;  // These owners are in sync. The list may be empty from feature level 2 on.
@@ -36,6 +38,9 @@ struct CopiesRecord {
   // different one.
   Owners unconfirmed = {};
   bool unwritten = false;  // No store has served the partition yet.
+  // `isolated` is a former primary that could reach none of its replicas and has not caught up since, or 0.
+  MemberId isolated = {};
+  Owners outgoing = {};  // These in-sync owners have failed or restarted, in this order.
 
   friend bool operator==(const CopiesRecord&, const CopiesRecord&) = default;
 };
@@ -76,6 +81,10 @@ class PartitionCopies {
   // Returns whether the member is in sync or catching up.
   bool takesWrites(MemberId member) const;
   bool isUnwritten() const { return unwritten_; }
+  MemberId isolated() const { return isolated_; }
+  bool hasOutgoing() const { return !outgoing_.empty(); }
+  // Returns whether the owner has been in sync, and has not lost its data since.
+  bool wasInSync(MemberId member) const;
   // If no owner is in sync, returns the owner that will be once its store confirms that it has its data.
   // Returns 0 if there is no such owner.
   MemberId awaitedSuccessor() const;
@@ -93,8 +102,13 @@ class PartitionCopies {
   void add(const Owners& members, LogIndex order);
   // Records that the member is down, and no longer copies.
   void away(MemberId member);
+  // Records that the member should catch up from another in-sync owner, if shrink() finds one.
+  void markOutgoing(MemberId member);
   // Records that the member does not receive the primary's writes, which continue without it.
   void fallBehind(MemberId member);
+  // Records that the primary can reach none of its replicas, and makes the in-sync owner `successor` the
+  // primary. The replicas may just have died, so the former primary stays in sync until one reports a copy.
+  void replaceIsolatedPrimary(MemberId successor);
   // Records that a node is back, or that its store has started. `data` says whether the store has every write
   // that it ever accepted.
   void returned(MemberId member, StoredData data, LogIndex order);
@@ -128,9 +142,13 @@ class PartitionCopies {
   // Records that writes may be lost, unless the partition is unwritten.
   void admitLoss() { lost_ = !unwritten_; }
 
-  // Takes the in-sync status from owners that are down, unless no in-sync owner is up. Then chooses a primary
-  // that is in sync and up, `preferred` if possible. If there is none, the primary is the owner that the
-  // partition waits for.
+  // Marks the in-sync owners that are down as outgoing. The outgoing owners then lose their status if another
+  // in-sync owner is known to work. If all are outgoing, one that is known to work remains. From feature
+  // level 6 on, call it before settle().
+  void shrink(const IsUp& isUp, const IsUp& isKnownToWork, LogIndex order);
+  // Takes the in-sync status from owners that are down, unless no in-sync owner is up or shrink() has kept
+  // them. Then chooses a primary that is in sync and up, `preferred` if possible. If there is none, the
+  // primary is the owner that the partition waits for.
   void settle(const IsUp& isUp, MemberId preferred = {});
 
  private:
@@ -140,8 +158,9 @@ class PartitionCopies {
   void replaceLastWhole(LogIndex order);
 
   Succession succession_;
-  Owners owners_, whole_, earlier_, unconfirmed_;
+  Owners owners_, whole_, earlier_, unconfirmed_, outgoing_;
   std::vector<FillingOwner> filling_;
+  MemberId isolated_;
   bool unwritten_ = false, lost_ = false;
 };
 
@@ -151,8 +170,8 @@ auto tableOf(Type<FillingOwner>) -> Table<Fixed64<1, &FillingOwner::member>, Var
 auto tableOf(Type<CopiesRecord>)
     -> Table<Varint<1, &CopiesRecord::partition>, Fixed64s<2, &CopiesRecord::whole>,
              Message<3, &CopiesRecord::filling>, Fixed64s<4, &CopiesRecord::earlier>,
-             Since<2, Fixed64s<5, &CopiesRecord::unconfirmed>>,
-             Since<2, Varint<6, &CopiesRecord::unwritten>>>;
+             Since<2, Fixed64s<5, &CopiesRecord::unconfirmed>>, Since<2, Varint<6, &CopiesRecord::unwritten>>,
+             Since<6, Fixed64<7, &CopiesRecord::isolated>>, Since<6, Fixed64s<8, &CopiesRecord::outgoing>>>;
 
 }  // namespace fields
 

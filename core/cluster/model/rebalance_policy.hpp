@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/fields/record_fields.hpp"
+#include "cluster/fields/setting_rows.hpp"
 #include "cluster/model/rebalance.hpp"
 #include "clusterkit/types.hpp"
 
@@ -25,11 +25,8 @@ std::string_view toString(NoWholeOwner choice);
 
 // The default of `even_after` in the configuration, and therefore in a new cluster.
 inline constexpr Duration kDefaultEvenAfter = std::chrono::minutes(1);
-// These are the options' numbers in SetRebalancePolicy::only.
-inline constexpr std::uint32_t kEvenAfterOption = 8, kStrictZonesOption = 9, kMassFailureGraceOption = 10,
-                               kRemoveAfterOption = 11;
 
-// The defaults are those of the configuration (policy_options.hpp), except for the fields from `evenAfter`
+// The defaults are those of the configuration (the rows below), except for the fields from `evenAfter`
 // on, which older versions do not have.
 struct RebalancePolicy {
   Duration delay = std::chrono::milliseconds(200);  // Changes within this time make one rebalance.
@@ -56,13 +53,62 @@ struct RebalancePolicy {
   friend bool operator==(const RebalancePolicy&, const RebalancePolicy&) = default;
 };
 
+inline constexpr fields::SettingRows kPolicySettingRows{
+    fields::SettingRow<&RebalancePolicy::delay, 1>(
+        "delay", "200ms", "Joins and leaves within this time are batched into one rebalance", Duration(),
+        std::chrono::hours(1)),
+    fields::SettingRow<&RebalancePolicy::grace, 2>(
+        "grace", "10s", "How long a node may be down before its copies are reassigned", Duration(),
+        std::chrono::hours(24)),
+    fields::SettingRow<&RebalancePolicy::maxMoves, 3>("max_moves", CK_TYPE_INT, "8",
+                                                      "Maximum concurrent moves per node", 1, 10'000),
+    fields::SettingRow<&RebalancePolicy::handoff, 4>(
+        "handoff", "immediate|acknowledged|safe", "immediate",
+        "Whether a new owner takes over immediately, or once it has reported that it holds the data"),
+    fields::SettingRow<&RebalancePolicy::handoffTimeout, 5>(
+        "handoff_timeout", "5m",
+        "Maximum wait for a new owner's report, or with handoff = immediate for each copy by its hooks",
+        std::chrono::seconds(1), std::chrono::hours(168)),
+    fields::SettingRow<&RebalancePolicy::noWholeOwner, 6>(
+        "no_whole_owner", "wait|promote", "wait",
+        "With handoff = safe, what happens to a partition when no in-sync owner is up: wait for "
+        "one, or promote another owner and lose writes"),
+    fields::SettingRow<&RebalancePolicy::follow, 8>(
+        "follow", CK_TYPE_STRING, "",
+        "Name of a service that runs next to each node. A node where its check fails loses its primaries, "
+        "and after 'grace' its copies; empty: only node health applies"),
+    fields::SettingRow<&RebalancePolicy::evenAfter, 9, 2>(
+        "even_after", "1m",
+        "How long a node must be up and in sync before it gets its share of primaries back; 0: never",
+        Duration(), std::chrono::hours(24)),
+    fields::SettingRow<&RebalancePolicy::strictZones, 10, 3>(
+        "strict_zones", CK_TYPE_BOOL, "true",
+        "Keep the copies of each partition in at least two zones, even if that gives some nodes more than "
+        "their share"),
+    fields::SettingRow<&RebalancePolicy::massFailureGrace, 11, 3>(
+        "mass_failure_grace", "30m",
+        "How long copying waits when at least 2 nodes and 30 % of the nodes are down; 0: only 'grace' "
+        "applies",
+        Duration(), std::chrono::hours(168)),
+    fields::SettingRow<&RebalancePolicy::removeAfter, 12, 4>(
+        "remove_after", "72h",
+        "How long a node without copies or a vote may be gone before it is removed; 0: never", Duration(),
+        std::chrono::hours(8760))};
+
+inline constexpr std::uint32_t kFollowOption = kPolicySettingRows.optionNumber("follow");
+inline constexpr std::uint32_t kEvenAfterOption = kPolicySettingRows.optionNumber("even_after");
+inline constexpr std::uint32_t kStrictZonesOption = kPolicySettingRows.optionNumber("strict_zones");
+inline constexpr std::uint32_t kMassFailureGraceOption =
+    kPolicySettingRows.optionNumber("mass_failure_grace");
+inline constexpr std::uint32_t kRemoveAfterOption = kPolicySettingRows.optionNumber("remove_after");
+
 // SetRebalancePolicy changes the values that `only` names, so two operators who change different values at
 // the same time both succeed.
 struct SetRebalancePolicy {
   static constexpr std::string_view name = "set_rebalance_policy";
   static constexpr std::uint32_t since = 1;
   RebalancePolicy policy;
-  // `only` lists option numbers (policy_options.hpp), starting at 1. An empty list means all options.
+  // `only` lists option numbers of kPolicySettingRows, starting at 1. An empty list means all options.
   std::vector<std::uint32_t> only = {};
   // If `expectedVersion` is set, it must equal RebalancePolicy::version. 0 requires that there is no policy
   // yet.
@@ -70,25 +116,13 @@ struct SetRebalancePolicy {
 };
 Outcome applyBody(ApplyStep& step, const SetRebalancePolicy& command);
 
-auto tableOf(fields::Type<RebalancePolicy>) -> fields::Table<
-    fields::Varint<1, &RebalancePolicy::delay>, fields::Varint<2, &RebalancePolicy::grace>,
-    fields::Varint<3, &RebalancePolicy::maxMoves>, fields::Word<4, &RebalancePolicy::handoff>,
-    fields::Varint<5, &RebalancePolicy::handoffTimeout>, fields::Word<6, &RebalancePolicy::noWholeOwner>,
-    fields::Varint<7, &RebalancePolicy::version>, fields::Data<8, &RebalancePolicy::follow>,
-    fields::Since<2, fields::Varint<9, &RebalancePolicy::evenAfter>>,
-    fields::Since<3, fields::Varint<10, &RebalancePolicy::strictZones>>,
-    fields::Since<3, fields::Varint<11, &RebalancePolicy::massFailureGrace>>,
-    fields::Since<4, fields::Varint<12, &RebalancePolicy::removeAfter>>>;
+auto tableOf(fields::Type<RebalancePolicy>)
+    -> decltype(kPolicySettingRows)::TableWith<fields::Varint<7, &RebalancePolicy::version>>;
 // Naming an option requires its feature level even if its value is 0, because an older version would refuse
 // the unknown option.
 struct NamedPolicyOptions : fields::Varints<2, &SetRebalancePolicy::only> {
   static FeatureLevel level(const SetRebalancePolicy& command) {
-    const auto names = [&command](std::uint32_t option) {
-      return std::ranges::count(command.only, option) > 0;
-    };
-    if (names(kRemoveAfterOption)) return 4;
-    if (names(kStrictZonesOption) || names(kMassFailureGraceOption)) return 3;
-    return names(kEvenAfterOption) ? 2 : 0;
+    return kPolicySettingRows.levelOfOptions(command.only);
   }
 };
 auto tableOf(fields::Type<SetRebalancePolicy>)

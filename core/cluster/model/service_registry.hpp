@@ -60,6 +60,8 @@ struct ServiceRecord {
   std::string nodeUuid = {};                        // Only an external node has one.
   // The name and id identify the instance in the whole cluster, so a registration at another node moves it.
   bool clusterWide = false;
+  // A cluster-wide instance had to leave these nodes, in this order, and returns to them (service_moves.hpp).
+  std::vector<NodeId> formerNodes = {};
 
   // Returns whether this is the record of a node itself, and not of a service.
   bool ofNode() const { return spec.service.empty(); }
@@ -181,7 +183,8 @@ auto tableOf(Type<ServiceRecord>)
              Message<7, &ServiceRecord::checks>, Varint<8, &ServiceRecord::createdAt>,
              Varint<9, &ServiceRecord::changedAt>, Varint<10, &ServiceRecord::external>,
              Since<2, Message<11, &ServiceRecord::taggedAddresses>>,
-             Since<2, Data<12, &ServiceRecord::nodeUuid>>, Since<4, Varint<13, &ServiceRecord::clusterWide>>>;
+             Since<2, Data<12, &ServiceRecord::nodeUuid>>, Since<4, Varint<13, &ServiceRecord::clusterWide>>,
+             Since<6, Message<14, &ServiceRecord::formerNodes>>>;
 auto tableOf(Type<ParkedService>) -> Table<Message<1, &ParkedService::service>>;
 auto tableOf(Type<RegisterService>)
     -> Table<Message<1, &RegisterService::service>, OptionalVarint<2, &RegisterService::expected>,

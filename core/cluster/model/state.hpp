@@ -65,6 +65,8 @@ struct IdempotencyRecord {
   std::uint64_t digest = 0;    // of the command's body
   std::uint64_t sequence = 0;  // order of arrival, for eviction
   Outcome outcome;
+  // This is set in records written from feature level 6 on. Older records keep their hash until they expire.
+  bool hashOmitsMessage = false;
 };
 
 // Who was removed for good.

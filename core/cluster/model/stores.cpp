@@ -101,31 +101,41 @@ bool hasUnknownData(const ClusterState& state, MemberId member) {
   return node != nullptr && node->serverData == ServerData::Unknown;
 }
 
-bool reportsForItself(const StoreRecord* store) {
-  return store != nullptr && !store->byHooks && store->state != StoreState::Awaited &&
-         store->state != StoreState::Removed;
+bool reportsForItself(const StoreRecord* application) {
+  return application != nullptr && !application->byHooks && application->state != StoreState::Awaited &&
+         application->state != StoreState::Removed;
 }
 
 bool storeWorks(const ClusterState& state, MemberId member) {
   const NodeRecord* node = state.findNode(member);
   if (node == nullptr || !isLive(node->status)) return false;
-  const StoreRecord* store = state.findStore(member);
-  return reportsForItself(store) ? store->state == StoreState::Running : !isOutOfService(node->application);
+  const StoreRecord* application = state.findStore(member);
+  return reportsForItself(application) ? application->state == StoreState::Running
+                                       : !isOutOfService(node->application);
 }
 
-bool storeAnswers(const ClusterState& state, MemberId member) {
-  const StoreRecord* store = state.findStore(member);
-  return state.isLiveMember(member) && store != nullptr &&
-         (store->state == StoreState::Running || store->state == StoreState::Failing);
+bool isKnownToWork(const ClusterState& state, MemberId member) {
+  // Commands of other nodes can precede the announcement of a new leader, which makes the owners unverified.
+  if (!state.canServe(member) || (state.leader && state.leader->term != state.appliedTerm)) return false;
+  const NodeRecord& node = *state.findNode(member);
+  return !node.unverified && node.status != NodeStatus::Suspect &&
+         (storeWorks(state, member) || !reportsForItself(state.findStore(member)));
+}
+
+bool applicationResponds(const ClusterState& state, MemberId member) {
+  const StoreRecord* application = state.findStore(member);
+  return state.isLiveMember(member) && application != nullptr &&
+         (application->state == StoreState::Running || application->state == StoreState::Failing);
 }
 
 bool hasReported(const ClusterState& state, std::string_view node) {
-  const StoreRecord* store = state.stores.find(node);
-  return store != nullptr && (store->state == StoreState::Running || store->state == StoreState::Silent ||
-                              store->state == StoreState::Failing);
+  const StoreRecord* application = state.stores.find(node);
+  return application != nullptr &&
+         (application->state == StoreState::Running || application->state == StoreState::Silent ||
+          application->state == StoreState::Failing);
 }
 
-std::vector<NodeId> awaitedStores(const ClusterState& state) {
+std::vector<NodeId> awaitedApplications(const ClusterState& state) {
   std::vector<NodeId> nodes;
   for (const auto& entry : state.stores)
     if (entry.value.state == StoreState::Awaited) nodes.push_back(entry.key);
@@ -137,13 +147,13 @@ bool isOwnData(const ClusterState& state, ClusterId cluster) {
   return same(state.facts->id) || std::ranges::any_of(state.facts->adopted, same);
 }
 
-std::string problemOf(const ClusterState& state, const StoreRecord& store) {
-  if (store.byHooks) return {};  // The problems of the followed service are reported as such.
-  const std::string name = "the store of node " + store.node + " ";
-  switch (store.state) {
+std::string problemOf(const ClusterState& state, const StoreRecord& application) {
+  if (application.byHooks) return {};  // The problems of the followed service are reported as such.
+  const std::string name = "the store of node " + application.node + " ";
+  switch (application.state) {
     case StoreState::Silent: return name + "is dead or stands still: start it again";
-    case StoreState::Failing: return name + "cannot write: " + store.problem;
-    case StoreState::Foreign: return name + foreignProblem(state, store.foreign);
+    case StoreState::Failing: return name + "cannot write: " + application.problem;
+    case StoreState::Foreign: return name + foreignProblem(state, application.foreign);
     case StoreState::Running:
     case StoreState::Awaited:
     case StoreState::Removed: break;

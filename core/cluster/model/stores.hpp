@@ -22,12 +22,18 @@ struct Outcome;
 inline constexpr FeatureLevel kStoreLevel = 2;
 // From this level on, the state tracks the followed service of each node.
 inline constexpr FeatureLevel kApplicationLevel = 4;
-// From this level on, the rules of cluster/apply/hooks apply.
+// From this level on, the rules in cluster/apply/hook_*.cpp apply.
 inline constexpr FeatureLevel kHookRulesLevel = 5;
+// From this level on, a primary that reaches none of its replicas is replaced.
+inline constexpr FeatureLevel kIsolatedPrimaryLevel = 6;
+// From this level on, the in-sync set shrinks only in favor of an owner that is known to work.
+inline constexpr FeatureLevel kVerifiedApplicationsLevel = 6;
+// From this level on, the state records data that was left behind, and servers that two nodes publish.
+inline constexpr FeatureLevel kServerGuardsLevel = 6;
 // A store sends a heartbeat every tick. It is considered failed after kStoreTimeoutTicks ticks without one.
 inline constexpr Duration kStoreTick = std::chrono::milliseconds(500);
 inline constexpr int kStoreTimeoutTicks = 6;
-inline constexpr std::size_t kMaxStoreProblemBytes = 512;
+inline constexpr std::size_t kMaxApplicationProblemBytes = 512;
 inline constexpr std::size_t kMaxAdoptedClusters = 64;
 // This limit keeps epochs exact in programs that read JSON numbers as doubles.
 inline constexpr std::uint64_t kMaxStoredEpoch = std::uint64_t{1} << 52;
@@ -117,7 +123,7 @@ struct StoreRecord {
 
   friend bool operator==(const StoreRecord&, const StoreRecord&) = default;
 };
-inline std::string keyOf(const StoreRecord& store) { return store.node; }
+inline std::string keyOf(const StoreRecord& application) { return application.node; }
 
 // ReportStoreFailure marks a store as Silent, which its node reports, or as Failing, which the store reports
 // itself. The store's next start clears that.
@@ -147,6 +153,15 @@ struct AdoptStores {
   Epoch above;
 };
 
+// VerifyStore says that this run of a node has seen its application work. It clears NodeRecord::unverified.
+struct VerifyStore {
+  static constexpr std::string_view name = "verify_store";
+  static constexpr std::uint32_t since = 6;
+  MemberId member;
+  std::uint64_t boot = 0;
+};
+
+Outcome applyBody(ApplyStep& step, const VerifyStore& command);
 Outcome applyBody(ApplyStep& step, const ReportStoreFailure& command);
 Outcome applyBody(ApplyStep& step, const ReportOwnerSync& command);
 Outcome applyBody(ApplyStep& step, const AdoptStores& command);
@@ -160,22 +175,25 @@ bool tracksStores(const ClusterState& state);
 bool usesHooks(const ClusterState& state);
 bool hasUnknownData(const ClusterState& state, MemberId member);
 // Returns whether a store has started and reports its own state, which then counts instead of the followed
-// service. `store` may be null.
-bool reportsForItself(const StoreRecord* store);
+// service. `application` may be null.
+bool reportsForItself(const StoreRecord* application);
 // Returns whether the node is up and its store is not known to have failed. The store need not have started.
 bool storeWorks(const ClusterState& state, MemberId member);
+// Returns whether the store can accept writes, and its node has verified that under the present leader and
+// is not suspect. A server in maintenance counts, because it serves its last copies.
+bool isKnownToWork(const ClusterState& state, MemberId member);
 // Returns whether the node is up and its store has started and is readable.
-bool storeAnswers(const ClusterState& state, MemberId member);
+bool applicationResponds(const ClusterState& state, MemberId member);
 // Returns whether the store has reported which data it has.
 bool hasReported(const ClusterState& state, std::string_view node);
 // Returns the nodes whose stores are Awaited.
-std::vector<NodeId> awaitedStores(const ClusterState& state);
+std::vector<NodeId> awaitedApplications(const ClusterState& state);
 // Returns whether data that is marked with `cluster` belongs to any generation of this cluster, or was
 // adopted.
 bool isOwnData(const ClusterState& state, ClusterId cluster);
 // Describes the problem of a store that is Silent, Failing or Foreign, and how to fix it. Returns an empty
 // string for other states.
-std::string problemOf(const ClusterState& state, const StoreRecord& store);
+std::string problemOf(const ClusterState& state, const StoreRecord& application);
 
 namespace fields {
 
@@ -202,6 +220,7 @@ auto tableOf(Type<ReportOwnerSync>)
     -> Table<Fixed64<1, &ReportOwnerSync::primary>, Fixed64<2, &ReportOwnerSync::owner>,
              Varint<3, &ReportOwnerSync::inSync>>;
 auto tableOf(Type<AdoptStores>) -> Table<Varint<1, &AdoptStores::above>>;
+auto tableOf(Type<VerifyStore>) -> Table<Fixed64<1, &VerifyStore::member>, Varint<2, &VerifyStore::boot>>;
 
 }  // namespace fields
 }  // namespace clusterkit

@@ -26,6 +26,8 @@ struct SinkProgress {
   bool idle = false;               // `delivered` is the newest event that its node has.
   std::uint64_t acknowledged = 0;  // This counts its successful deliveries since it was started.
   Duration timeout{};              // One delivery may take this long.
+  // The sink is failing, or does not handle its node's partition_change events. Older nodes never set this.
+  bool copiesNothing = false;
 };
 
 // Returns true for partition_change, partition_ready and partition_released. `type` is an index into

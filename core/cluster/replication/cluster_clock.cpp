@@ -36,7 +36,7 @@ void ClusterClock::answered(MemberId member, std::uint64_t question, WallTime th
   clock.question = 0;
   if (theirs == WallTime()) return;
   lastWord_ = clock.answeredAt = now.steady;
-  if (!firstAnswer_) firstAnswer_ = now.steady;
+  if (!firstResponse_) firstResponse_ = now.steady;
   clock.distance = distance(theirs, clock.askedAt + (now.steady - clock.askedAt) / 2);
   if (!isKnown() && mostAgree(now)) return trustOwn(now);
   arrange();
@@ -53,7 +53,7 @@ bool ClusterClock::mostAgree(Now now) const {
 
 void ClusterClock::heard(WallTime time, Now now) {
   lastWord_ = now.steady;
-  firstAnswer_.reset();
+  firstResponse_.reset();
   told_ = distance(time, now.steady);
   for (auto& [member, clock] : others_) clock.distance.reset();
   arrange();
@@ -72,7 +72,7 @@ void ClusterClock::arrange() {
   std::vector<Duration> clocks;
   clocks.reserve(others_.size() + 1);
   for (const auto& [member, clock] : others_) {
-    if (firstAnswer_ && lastWord_ - std::max(clock.answeredAt, *firstAnswer_) > kRemembered) continue;
+    if (firstResponse_ && lastWord_ - std::max(clock.answeredAt, *firstResponse_) > kRemembered) continue;
     if (clock.distance || told_) clocks.push_back(clock.distance ? *clock.distance : *told_);
   }
   if (told_ && clocks.size() % 2 == 1) clocks.push_back(*told_);

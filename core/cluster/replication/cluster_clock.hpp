@@ -71,8 +71,8 @@ class ClusterClock {
   std::map<MemberId, Clock> others_;
   std::optional<Duration> told_;  // This is the offset of the time last sent or heard.
   MonotonicTime lastWord_{};      // Another clock was last heard at this time.
-  // `firstAnswer_` is the first response since this node last followed a leader.
-  std::optional<MonotonicTime> firstAnswer_;
+  // `firstResponse_` is the first response since this node last followed a leader.
+  std::optional<MonotonicTime> firstResponse_;
   // This node's clock is the median while its offset lies between these two.
   std::optional<Duration> earliest_, latest_;
 };

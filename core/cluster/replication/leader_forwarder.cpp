@@ -62,9 +62,9 @@ void LeaderForwarder::propose(CommandBody body, CommandRequest request, Monotoni
   take(std::move(write), deadline);
 }
 
-void LeaderForwarder::ask(std::string request, MonotonicTime deadline, RequestAnswer answer,
+void LeaderForwarder::ask(std::string request, MonotonicTime deadline, RequestAnswer respond,
                           SettledBy settledBy, MemberId neverDoneBy) {
-  take(Request{std::move(request), std::move(answer), std::move(settledBy), neverDoneBy}, deadline);
+  take(Request{std::move(request), std::move(respond), std::move(settledBy), neverDoneBy}, deadline);
 }
 
 void LeaderForwarder::take(std::variant<Write, Request> what, MonotonicTime deadline) {

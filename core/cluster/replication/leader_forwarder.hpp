@@ -69,10 +69,10 @@ class LeaderForwarder {
   // this call.
   void propose(CommandBody body, CommandRequest request, MonotonicTime deadline, WriteHandler handler,
                Route route = Route::ToLeader);
-  // Sends a leader request. `answer` runs exactly once, and never inside this call. It gets NotLeader if no
+  // Sends a leader request. `respond` runs exactly once, and never inside this call. It gets NotLeader if no
   // leader was found. `neverDoneBy` is a member that would transfer its leadership instead of carrying out
   // this request, so the request goes to the next leader even without a response from that member.
-  void ask(std::string request, MonotonicTime deadline, RequestAnswer answer, SettledBy settledBy = {},
+  void ask(std::string request, MonotonicTime deadline, RequestAnswer respond, SettledBy settledBy = {},
            MemberId neverDoneBy = {});
   // Sets the handler that carries out requests while this node is the leader. It may be null.
   void serve(RequestHandler* handler) { requestServer_.serve(handler); }
@@ -155,7 +155,7 @@ class LeaderForwarder {
   void askForOutcomes();
 
   void onRefused(const CommandRefused& refusal);
-  void onAnswer(MemberId from, const LeaderAnswer& answer);
+  void onAnswer(MemberId from, const LeaderAnswer& response);
 
   // These functions complete a ticket.
   void resolve(Tickets::iterator ticket, Outcome outcome);

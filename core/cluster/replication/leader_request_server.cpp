@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 constexpr Duration kRemoteLimit = 10s;  // The leader works on another node's request for this long.
 // A response that cannot be sent within this time is dropped. The requester then reports Unknown at its
 // deadline, which is correct from its point of view.
-constexpr Duration kAnswerSendTimeout = 5s;
+constexpr Duration kResponseSendTimeout = 5s;
 
 }  // namespace
 
@@ -100,12 +100,12 @@ void LeaderRequestServer::refuse(MemberId to, CommandRefused refusal, const Call
   refusal.status = static_cast<std::uint32_t>(toAbi(outcome.status));
   refusal.leader = outcome.leader();
   refusal.text = outcome.text;
-  (void)peers_.send(to, Lane::Log, std::move(refusal), loop_.now() + kAnswerSendTimeout);
+  (void)peers_.send(to, Lane::Log, std::move(refusal), loop_.now() + kResponseSendTimeout);
 }
 
-void LeaderRequestServer::carryOut(std::string_view request, MonotonicTime deadline, RequestAnswer answer) {
-  if (handler_ == nullptr) return answer(Failure{Status::Unavailable, "this node carries out no requests"});
-  handler_->handle(request, deadline, std::move(answer));
+void LeaderRequestServer::carryOut(std::string_view request, MonotonicTime deadline, RequestAnswer respond) {
+  if (handler_ == nullptr) return respond(Failure{Status::Unavailable, "this node carries out no requests"});
+  handler_->handle(request, deadline, std::move(respond));
 }
 
 void LeaderRequestServer::onRequest(MemberId from, const LeaderRequest& request) {
@@ -125,17 +125,17 @@ void LeaderRequestServer::onRequest(MemberId from, const LeaderRequest& request)
 }
 
 void LeaderRequestServer::reply(MemberId to, const Attempt& attempt, const Result<std::string>& result) {
-  LeaderAnswer answer;
-  answer.attempt = attempt.number;
-  answer.boot = attempt.boot;
+  LeaderAnswer response;
+  response.attempt = attempt.number;
+  response.boot = attempt.boot;
   if (result) {
-    answer.answer = result.value();
+    response.answer = result.value();
   } else {
-    answer.status = static_cast<std::uint32_t>(toAbi(result.failure().status));
-    answer.text = result.failure().text;
+    response.status = static_cast<std::uint32_t>(toAbi(result.failure().status));
+    response.text = result.failure().text;
   }
-  const Lane lane = laneOfLeaderRequest(answer.answer.size() + answer.text.size());
-  (void)peers_.send(to, lane, std::move(answer), loop_.now() + kAnswerSendTimeout);
+  const Lane lane = laneOfLeaderRequest(response.answer.size() + response.text.size());
+  (void)peers_.send(to, lane, std::move(response), loop_.now() + kResponseSendTimeout);
 }
 
 }  // namespace clusterkit

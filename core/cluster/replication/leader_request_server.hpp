@@ -27,7 +27,7 @@ class RequestHandler {
  public:
   virtual ~RequestHandler() = default;
   // Carries out a request. It is called on the node loop, and only while this node is the leader.
-  virtual void handle(std::string_view request, MonotonicTime deadline, RequestAnswer answer) = 0;
+  virtual void handle(std::string_view request, MonotonicTime deadline, RequestAnswer respond) = 0;
 };
 
 // LeaderRequestServer must be used on the node loop. The arguments of its constructor must outlive it.
@@ -56,8 +56,8 @@ class LeaderRequestServer {
                          commitSeconds_.observe(std::chrono::duration<double>(loop_.now() - since).count());
                        }));
   }
-  // Passes a request to the handler while this node is the leader. `answer` may run inside this call.
-  void carryOut(std::string_view request, MonotonicTime deadline, RequestAnswer answer);
+  // Passes a request to the handler while this node is the leader. `respond` may run inside this call.
+  void carryOut(std::string_view request, MonotonicTime deadline, RequestAnswer respond);
 
  private:
   bool mustHold(std::size_t bytes) const;

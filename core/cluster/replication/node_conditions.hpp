@@ -38,7 +38,7 @@ struct MassFailure {
   WallTime until{};  // Copying begins at this time, unless an operator starts it earlier.
   friend bool operator==(const MassFailure&, const MassFailure&) = default;
 };
-// AwaitedSink names the hook sink that the running rebalance waits for.
+// AwaitedSink names the hook sink that the running rebalance, or the end of a drain, waits for.
 struct AwaitedSink {
   MemberId node;
   std::string sink;           // It is empty if the node has not reported its sinks yet.

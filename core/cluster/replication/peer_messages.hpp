@@ -160,7 +160,7 @@ auto tableOf(Type<AwaitedSink>)
 auto tableOf(Type<SinkProgress>)
     -> Table<Data<1, &SinkProgress::name>, Varint<2, &SinkProgress::delivered>,
              Varint<3, &SinkProgress::idle>, Varint<4, &SinkProgress::acknowledged>,
-             Varint<5, &SinkProgress::timeout>>;
+             Varint<5, &SinkProgress::timeout>, Varint<6, &SinkProgress::copiesNothing>>;
 auto tableOf(Type<NodeConditions>)
     -> Table<Fixed64s<1, &NodeConditions::fullDisks>, Message<2, &NodeConditions::heldBack>,
              Message<3, &NodeConditions::wrongClocks>, Message<4, &NodeConditions::slowDisks>,

@@ -1,6 +1,5 @@
 #include "cluster/settings/cluster_options.hpp"
 
-#include <clusterkit/plugin.hpp>
 #include <stdexcept>
 
 #include "cluster/settings/option_members.hpp"
@@ -8,26 +7,8 @@
 namespace clusterkit {
 namespace {
 
-constexpr std::int64_t kMiB = 1024 * 1024;
-
-constexpr ck_option kClusterRows[kClusterOptions] = {
-    option("replication_factor", CK_TYPE_INT, "3", "Copies of each partition, including the primary", 1, 16),
-    option("max_voters", CK_TYPE_INT, "5",
-           "Maximum number of voters, an odd number; further nodes are learners", 1, 15),
-    option("value_quota", CK_TYPE_SIZE, "64MiB",
-           "Quota of the key-value store: all keys and values, plus 128 bytes per key", kMiB,
-           16 * 1024 * kMiB),
-    option("idempotency_retain", CK_TYPE_INT, "10000", "Number of results kept for idempotent retries", 100,
-           kMaxRetain),
-    option("events.retain", CK_TYPE_INT, "10000", "Number of events to retain", 100, kMaxRetain),
-    option("service_quota", CK_TYPE_SIZE, "128MiB",
-           "Quota for all services and their checks, plus about 1 KiB per service", kMiB, 16 * 1024 * kMiB)};
-constexpr std::size_t kMaxVoters = 1;
-
-constexpr OptionMembers<&ChangeableFacts::replicationFactor, &ChangeableFacts::maxVoters,
-                        &ChangeableFacts::valueQuotaBytes, &ChangeableFacts::idempotencyRetain,
-                        &ChangeableFacts::eventsRetain, &ChangeableFacts::serviceQuotaBytes>
-    kClusterMembers{kClusterRows};
+constexpr auto kClusterMembers = optionMembersOf(kClusterSettingRows);
+constexpr std::size_t kMaxVoters = kClusterSettingRows.optionNumber("max_voters") - 1;
 
 std::string valueFault(const ChangeableFacts& facts, std::size_t option) {
   if (!kClusterMembers.allows(facts, option)) return "is out of range";
@@ -37,7 +18,7 @@ std::string valueFault(const ChangeableFacts& facts, std::size_t option) {
 
 }  // namespace
 
-std::span<const ck_option, kClusterOptions> clusterOptions() { return kClusterRows; }
+std::span<const ck_option, kClusterOptions> clusterOptions() { return kClusterSettingRows.options; }
 
 std::string clusterOptionText(const ChangeableFacts& facts, std::size_t option) {
   ChangeableFacts shown = facts;
@@ -60,7 +41,7 @@ std::string checkChange(const SetClusterSettings& change) {
     return "there is " + fault;
   for (const std::uint32_t field : change.only)
     if (const std::string fault = valueFault(change.settings, field - 1); !fault.empty())
-      return std::string(kClusterRows[field - 1].name) + " " + fault;
+      return std::string(kClusterSettingRows.options[field - 1].name) + " " + fault;
   return {};
 }
 

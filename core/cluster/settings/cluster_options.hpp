@@ -12,7 +12,7 @@
 
 namespace clusterkit {
 
-inline constexpr std::size_t kClusterOptions = 6;
+inline constexpr std::size_t kClusterOptions = kClusterSettingRows.options.size();
 inline constexpr const char* kEvenVoters = "is even; allowed: an odd number from 1 to 15";
 // Returns the name, range, default and help of each option. Option k is field k + 1 of the facts.
 // "events.retain" is in a different section of the configuration than the others. Apply validates with these
@@ -25,8 +25,8 @@ std::string clusterOptionText(const ChangeableFacts& facts, std::size_t option);
 void setClusterOption(ChangeableFacts& facts, std::size_t option, const std::string& text);
 // Returns `present` with the values that `change` names.
 ChangeableFacts changedFacts(const ChangeableFacts& present, const SetClusterSettings& change);
-// Returns what is wrong with the values that `change` names, or an empty string. The state keeps this text
-// for idempotent retries, so it must be the same in all versions.
+// Returns what is wrong with the values that `change` names, or an empty string.
+// Below feature level 6, the state hash covers this text.
 std::string checkChange(const SetClusterSettings& change);
 
 }  // namespace clusterkit

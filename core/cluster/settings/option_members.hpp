@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/units.hpp"
+#include "cluster/fields/setting_rows.hpp"
 #include "clusterkit/types.hpp"
 #include "options/option_value.hpp"
 #include "services/spec/service.hpp"
@@ -111,5 +112,10 @@ class OptionMembers {
 
   std::span<const ck_option, kCount> options_;
 };
+
+template <class... Row>
+constexpr auto optionMembersOf(const fields::SettingRows<Row...>& rows) {
+  return OptionMembers<Row::member...>(rows.options);
+}
 
 }  // namespace clusterkit

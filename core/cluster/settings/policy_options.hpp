@@ -16,8 +16,7 @@
 
 namespace clusterkit {
 
-inline constexpr std::size_t kPolicyOptions = 11;
-inline constexpr std::uint32_t kFollowOption = 7;  // This is its number in SetRebalancePolicy::only.
+inline constexpr std::size_t kPolicyOptions = kPolicySettingRows.options.size();
 // Returns the name, range, default and help of each option. Apply validates with these ranges, so changing
 // one needs a new feature level.
 std::span<const ck_option, kPolicyOptions> policyOptions();
@@ -36,8 +35,8 @@ RebalancePolicy limitedToLevel(RebalancePolicy policy, FeatureLevel level);
 // Returns why the state has no policy, or nullopt if it has one. The reason is a feature level that is too
 // low, or a rebalance that must end first.
 std::optional<Outcome> whyNoPolicy(const ClusterState& state);
-// Returns which value is not allowed, or an empty string. The state keeps this text for idempotent retries,
-// so it must be the same in all versions.
+// Returns which value is not allowed, or an empty string.
+// Below feature level 6, the state hash covers this text.
 std::string checkPolicy(const RebalancePolicy& policy);
 
 }  // namespace clusterkit

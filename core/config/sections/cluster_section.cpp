@@ -66,6 +66,20 @@ std::vector<std::string> readSecrets(const CheckedOptions& options) {
   }
 }
 
+ChangeableFacts readInitialSettings(const CheckedOptions& options) {
+  ChangeableFacts facts;
+  for (std::size_t i = 0; i < kClusterOptions; ++i) {
+    const char* const key = clusterOptions()[i].name;
+    if (std::string_view(key).find('.') != std::string_view::npos) continue;  // It is in another section.
+    try {
+      setClusterOption(facts, i, options.text(key));
+    } catch (const std::invalid_argument& error) {
+      throw options.fault(key, error.what());
+    }
+  }
+  return facts;
+}
+
 }  // namespace
 
 SectionSchema clusterSection() {
@@ -82,12 +96,7 @@ ClusterSettings readCluster(const CheckedOptions& options) {
   cluster.seeds = readAddresses(options, "seeds");
   if (options.has("rejoin")) cluster.rejoin = readAddresses(options, "rejoin");
   if (options.has("secret_file")) cluster.secrets = readSecrets(options);
-  readValue(cluster.replicationFactor, options, "replication_factor");
-  readValue(cluster.maxVoters, options, "max_voters");
-  if (cluster.maxVoters % 2 == 0) throw options.fault("max_voters", kEvenVoters);
-  readValue(cluster.valueQuota, options, "value_quota");
-  readValue(cluster.serviceQuota, options, "service_quota");
-  readValue(cluster.idempotencyRetain, options, "idempotency_retain");
+  cluster.initial = readInitialSettings(options);
   return cluster;
 }
 

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/model/cluster_facts.hpp"
 #include "config/sections/section_schema.hpp"
 #include "net/address.hpp"
 
@@ -18,11 +19,9 @@ struct ClusterSettings {
   std::vector<Address> rejoin;
   // These are the secrets of secret_file, the newest first. The list is empty if the key is not set.
   std::vector<std::string> secrets;
-  std::uint32_t partitionCount = 0, replicationFactor = 0, maxVoters = 0;
-  // The quota is in bytes, for keys and values together.
-  std::uint64_t valueQuota = 0;
-  std::uint64_t serviceQuota = 0;
-  std::uint32_t idempotencyRetain = 0;
+  std::uint32_t partitionCount = 0;
+  // A new cluster starts with these settings, except that EventSettings has events.retain.
+  ChangeableFacts initial;
   Duration finishUpgradeAfter{};
 };
 

@@ -46,7 +46,7 @@ bool isNodeId(std::string_view id) {
 
 SectionSchema nodeSection() { return {"node", false, SectionOwner::Core, "This node.", rowsOf(kNodeKeys)}; }
 
-NodeSettings readNode(const CheckedOptions& options, const SettingsFolders& folders) {
+NodeSettings readNode(const CheckedOptions& options, const SettingsFolders& directories) {
   auto node = readKeys(kNodeKeys, options);
   if (!isNodeId(node.id)) {
     throw options.fault(
@@ -57,7 +57,7 @@ NodeSettings readNode(const CheckedOptions& options, const SettingsFolders& fold
   checkName(options, "zone");
   if (node.name.empty()) node.name = node.id;
   if (!options.has("data_dir"))
-    node.dataDir = (folders.working / "clusterkit-data" / node.id).lexically_normal();
+    node.dataDir = (directories.working / "clusterkit-data" / node.id).lexically_normal();
   return node;
 }
 

@@ -25,6 +25,6 @@ struct NodeSettings {
 };
 
 SectionSchema nodeSection();
-NodeSettings readNode(const CheckedOptions& options, const SettingsFolders& folders);
+NodeSettings readNode(const CheckedOptions& options, const SettingsFolders& directories);
 
 }  // namespace clusterkit

@@ -27,12 +27,12 @@ SectionSchema pluginsSection() {
           rowsOf(kPluginsKeys)};
 }
 
-PluginSettings readPlugins(const CheckedOptions& options, const SettingsFolders& folders) {
+PluginSettings readPlugins(const CheckedOptions& options, const SettingsFolders& directories) {
   auto plugins = readKeys(kPluginsKeys, options);
-  for (const auto& folder : options.list("path")) {
-    if (folder.empty())
+  for (const auto& directory : options.list("path")) {
+    if (directory.empty())
       throw options.fault("path", "has an empty item; allowed: directories, comma-separated");
-    plugins.path.push_back((folders.base / folder).lexically_normal());
+    plugins.path.push_back((directories.base / directory).lexically_normal());
   }
   for (const char* key : {"consensus", "transport", "store"})
     if (!isInstanceName(options.text(key)))

@@ -19,6 +19,6 @@ struct PluginSettings {
 };
 
 SectionSchema pluginsSection();
-PluginSettings readPlugins(const CheckedOptions& options, const SettingsFolders& folders);
+PluginSettings readPlugins(const CheckedOptions& options, const SettingsFolders& directories);
 
 }  // namespace clusterkit

@@ -19,8 +19,7 @@ std::string textHere(const http::Error& error) {
     case http::ErrorCode::noLeader: return "No cluster leader: " + error.message;
     case http::ErrorCode::unauthorized:
     case http::ErrorCode::forbidden:
-      if (error.message.starts_with("Permission denied") || error.message.starts_with("ACL not found")) break;
-      return "Permission denied: " + error.message;
+      return (error.name == kInvalidTokenError ? "ACL not found: " : "Permission denied: ") + error.message;
     default: break;
   }
   return error.message;
@@ -49,8 +48,8 @@ void requireDatacenter(const std::string& asked, const std::string& here) {
 void refuseWithoutName(const std::string& path) {
   for (const auto& [part, name] : kMissingNames)
     if (path.find(part) != std::string::npos)
-      http::refuseRequest("Missing " + std::string(name) + " behind " + path);
-  http::refuseRequest("Missing name behind " + path);
+      http::refuseRequest("Missing " + std::string(name) + " after " + path);
+  http::refuseRequest("Missing name after " + path);
 }
 
 void fail(std::string text) {

@@ -7,6 +7,9 @@
 
 namespace clusterkit::consul {
 
+// This is the Error::name for a token that is not valid, as opposed to one that lacks a permission.
+inline constexpr const char* kInvalidTokenError = "invalid_token";
+
 // Converts an error. A transient one becomes 500, because some clients give up at 503 and others fail at 429.
 http::Response errorResponse(const http::Error& error);
 

@@ -14,6 +14,10 @@ bool isNeeded(const NodeRecord& node, const ClusterState& state, const Consensus
     return true;
   for (const auto& pin : state.pins)
     if (pin.value.node == node.spec.id) return true;
+  // A removal would forget the data that was left behind on its server. Automatic promotion accepts losses.
+  if (!usesHooks(state) || state.rebalancePolicy->noWholeOwner == NoWholeOwner::Promote) return false;
+  for (const auto& entry : state.gatherings)
+    if (std::ranges::count(entry.value.leftBehind, node.spec.member) > 0) return true;
   return false;
 }
 

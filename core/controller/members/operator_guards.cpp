@@ -103,7 +103,9 @@ std::optional<StopVerdict> partitionObjection(const NodeRecord& node, OtherNodes
                                               const ClusterState& state) {
   const MemberId member = node.spec.member;
   if (!state.canServe(member)) return std::nullopt;
-  std::erase_if(others, [&state](MemberId other) { return !state.canServe(other); });
+  std::erase_if(others, [&state](MemberId other) {
+    return !state.canServe(other) || state.findNode(other)->unverified;
+  });
   std::vector<PartitionId> last;
   auto record = state.copies.begin();  // The records and ownedBy() are both in the order of partitions.
   for (const PartitionId partition : state.partitions->ownedBy(member)) {

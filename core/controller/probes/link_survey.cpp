@@ -15,12 +15,12 @@ void LinkSurvey::run(const std::vector<MemberId>& members, std::size_t others, D
   loop_.timerAfter(timeout, lifetime_.guard([this, sequence] { end(sequence, false); }));
 }
 
-void LinkSurvey::onAnswer(MemberId from, const IndirectAnswer& answer) {
-  const auto survey = surveys_.find(answer.sequence);
-  if (survey == surveys_.end() || !answer.reachable) return;
+void LinkSurvey::onAnswer(MemberId from, const IndirectAnswer& response) {
+  const auto survey = surveys_.find(response.sequence);
+  if (survey == surveys_.end() || !response.reachable) return;
   std::set<MemberId>& reached = survey->second.reached[from];
-  reached.insert(answer.target);
-  if (reached.size() >= survey->second.others) end(answer.sequence, true);
+  reached.insert(response.target);
+  if (reached.size() >= survey->second.others) end(response.sequence, true);
 }
 
 void LinkSurvey::end(std::uint64_t sequence, bool connected) {

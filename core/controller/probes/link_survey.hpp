@@ -22,7 +22,7 @@ class LinkSurvey {
   // `timeout`, it calls `then` with false.
   void run(const std::vector<MemberId>& members, std::size_t others, Duration timeout, Then then);
   // Ignores the responses to other requests.
-  void onAnswer(MemberId from, const IndirectAnswer& answer);
+  void onAnswer(MemberId from, const IndirectAnswer& response);
 
  private:
   struct Survey {

@@ -44,14 +44,14 @@ Probe ProbePayload::question(MemberId to, std::uint64_t sequence) {
   return probe;
 }
 
-void ProbePayload::answered(MemberId from, const ProbeAnswer& answer) {
-  coordinator_.clock().answered(from, answer.sequence, answer.time, now());
-  if (answer.diskFull)
+void ProbePayload::answered(MemberId from, const ProbeAnswer& response) {
+  coordinator_.clock().answered(from, response.sequence, response.time, now());
+  if (response.diskFull)
     fullDisks_.insert(from);
   else
     fullDisks_.erase(from);
-  if (answer.stalled || answer.diskDelay > Duration())
-    troubled_[from] = answer;
+  if (response.stalled || response.diskDelay > Duration())
+    troubled_[from] = response;
   else
     troubled_.erase(from);
   if (waiting_ && coordinator_.clock().isKnown()) goOn();
@@ -65,9 +65,12 @@ void ProbePayload::agreeOnTime(Task then) {
 }
 
 void ProbePayload::probeAll(Duration timeout) {
-  for (const MemberId member : others_)
-    (void)coordinator_.peers().send(member, Lane::Control, question(member, ++lastQuestion_),
-                                    loop_.now() + timeout);
+  for (const MemberId member : others_) probeOne(member, timeout);
+}
+
+void ProbePayload::probeOne(MemberId member, Duration timeout) {
+  (void)coordinator_.peers().send(member, Lane::Control, question(member, ++lastQuestion_),
+                                  loop_.now() + timeout);
 }
 
 void ProbePayload::goOn() {
@@ -124,13 +127,13 @@ void ProbePayload::refresh() {
 }
 
 void ProbePayload::addServingNews(NodeConditions& news) const {
-  const auto add = [&news](MemberId node, const ProbeAnswer& answer) {
-    if (answer.diskDelay > Duration()) news.slowDisks.push_back({node, answer.diskDelay});
-    if (answer.stalled) news.stalledNodes.push_back(node);
+  const auto add = [&news](MemberId node, const ProbeAnswer& response) {
+    if (response.diskDelay > Duration()) news.slowDisks.push_back({node, response.diskDelay});
+    if (response.stalled) news.stalledNodes.push_back(node);
   };
   add(coordinator_.self(), answerTo({}));
-  for (const auto& [node, answer] : troubled_)
-    if (coordinator_.current().isLiveMember(node)) add(node, answer);
+  for (const auto& [node, response] : troubled_)
+    if (coordinator_.current().isLiveMember(node)) add(node, response);
   news.commitWait = coordinator_.serving().commitWait();
 }
 

@@ -38,8 +38,10 @@ class ProbePayload {
   Probe question(MemberId to, std::uint64_t sequence);
   // On the leader: sends every other member a probe that the failure detector ignores. It may be lost.
   void probeAll(Duration timeout);
+  // On the leader: sends such a probe to one other member.
+  void probeOne(MemberId member, Duration timeout);
   // On the leader: records a node's response to a probe.
-  void answered(MemberId from, const ProbeAnswer& answer);
+  void answered(MemberId from, const ProbeAnswer& response);
   // On the leader: calls `then` once this node knows the cluster's time, inside this call if it already does.
   // Otherwise it probes the other members, and trusts its own clock if that has not settled the time after
   // kClockWait.

@@ -8,10 +8,18 @@ namespace {
 
 // Moving a copy emits at most an order, a report, a change of the owners and a release.
 constexpr std::uint64_t kEventsPerCopy = 4;
+// Moves that can begin soon leave the plan, so a move that waits is found among the first.
+constexpr std::size_t kMaxMovesSearched = 64;
 
 // The position of a busy sink also advances by gaps and dead letters, which are no sign that it works.
 bool hasProgressed(const SinkProgress& before, const SinkProgress& after) {
   return after.acknowledged > before.acknowledged || (after.idle && after.delivered > before.delivered);
+}
+
+bool isAnyNodeDraining(const ClusterState& state) {
+  for (const auto& entry : state.nodes)
+    if (entry.value->status == NodeStatus::Draining) return true;
+  return false;
 }
 
 SinkPace paceFor(const ClusterState& state, const AwaitedSink& slowest) {
@@ -21,10 +29,16 @@ SinkPace paceFor(const ClusterState& state, const AwaitedSink& slowest) {
   SinkPace pace{(spare + perMove - 1) / perMove, slowest.backlog > 0};
   // The backlog hovers just below the window while the sink sets the pace.
   if (!state.pendingMoves.empty() && spare <= window / 4) pace.awaited = slowest;
+  if (!state.rebalance && pace.behind && isAnyNodeDraining(state)) pace.awaited = slowest;
   return pace;
 }
 
 }  // namespace
+
+bool SinkPacer::Sink::isStalled(MonotonicTime now) const {
+  const Duration stalledFor = now - workedAt;
+  return stalledFor >= kSinkStallTimeout && stalledFor / 2 >= progress.timeout;
+}
 
 void SinkPacer::onReport(MemberId node, const std::vector<SinkProgress>& sinks, MonotonicTime now) {
   std::vector<Sink>& known = nodes_[node].sinks;
@@ -32,8 +46,9 @@ void SinkPacer::onReport(MemberId node, const std::vector<SinkProgress>& sinks, 
   for (const SinkProgress& progress : sinks) {
     const auto old =
         std::ranges::find_if(known, [&](const Sink& sink) { return sink.progress.name == progress.name; });
-    const bool works = old == known.end() || hasProgressed(old->progress, progress);
-    next.push_back({progress, works ? now : old->workedAt});
+    Sink& updated = next.emplace_back(old != known.end() ? *old : Sink{progress, now});
+    if (hasProgressed(updated.progress, progress)) updated.workedAt = now;
+    updated.progress = progress;
     hasSeenSink_ = true;
   }
   known = std::move(next);
@@ -49,8 +64,7 @@ void SinkPacer::update(const ClusterState& state, MonotonicTime now) {
     for (Sink& sink : node.sinks) {
       const std::uint64_t backlog = backlogAfter(sink.progress.delivered);
       if (backlog == 0 && node.live) sink.workedAt = now;
-      const Duration stalledFor = now - sink.workedAt;
-      if (stalledFor >= kSinkStallTimeout && stalledFor / 2 >= sink.progress.timeout) continue;
+      if (sink.isStalled(now)) continue;
       slowest_ = std::min(slowest_, sink.progress.delivered);
       if (node.live && (!slowestLive || backlog > slowestLive->backlog))
         slowestLive = AwaitedSink{member, sink.progress.name, backlog};
@@ -58,6 +72,54 @@ void SinkPacer::update(const ClusterState& state, MonotonicTime now) {
     }
   }
   pace_ = slowestLive ? paceFor(state, *slowestLive) : SinkPace();
+  awaitsCopies_ = false;
+  const bool hasSinks = hasSeenSink_ || state.sinkCursors.find(kSlowestSinkCursor) != nullptr;
+  if (const auto& policy = state.rebalancePolicy;
+      hasSinks && policy && policy->handoff == HandoffMode::Immediate)
+    awaitCopies(state, policy->handoffTimeout, now);
+}
+
+void SinkPacer::awaitCopies(const ClusterState& state, Duration timeout, MonotonicTime now) {
+  const bool knowsAll = orders_->follow(state);
+  for (auto& [member, node] : nodes_) findCopier(member, node, timeout, now);
+  pace_.orders = orders_;
+  pace_.ordersVersion = ordersVersion_;
+  if (!knowsAll) pace_.maxMoves = 0;
+  if (!state.rebalance || state.rebalance->phase == RebalancePhase::Paused) return;
+  MemberId source;
+  auto move = state.pendingMoves.begin();
+  for (std::size_t i = 0; move && !source && i < kMaxMovesSearched; ++i, ++move)
+    source = orders_->copyingSource(state, move->value);
+  awaitsCopies_ = source || !knowsAll;
+  if (source && !pace_.awaited) pace_.awaited = nodes_.at(source).copier;
+}
+
+void SinkPacer::findCopier(MemberId member, Node& node, Duration timeout, MonotonicTime now) {
+  EventSeq firstOpen;
+  node.copier.reset();
+  for (Sink& sink : node.sinks) {
+    const SinkProgress& progress = sink.progress;
+    // A node that has not reported yet may have any of its copies left.
+    const EventSeq handled = progress.name.empty() ? EventSeq() : progress.delivered;
+    const EventSeq order = node.live ? orders_->firstAfter(member, handled) : EventSeq();
+    // An overdue order that the state drops has not been handled, so the time does not start again.
+    if (!order || sink.order <= handled || order < sink.order) {
+      sink.order = order;
+      sink.orderSince = now;
+    }
+    if (!order || progress.copiesNothing || sink.isStalled(now) || now - sink.orderSince >= timeout) continue;
+    if (firstOpen && firstOpen <= order) continue;
+    firstOpen = order;
+    node.copier = AwaitedSink{member, progress.name, backlogAfter(handled)};
+  }
+  if (orders_->setFirstOpen(member, firstOpen)) ++ordersVersion_;
+}
+
+std::vector<MemberId> SinkPacer::copyingNodes() const {
+  std::vector<MemberId> members;
+  for (const auto& [member, node] : nodes_)
+    if (node.copier) members.push_back(member);
+  return members;
 }
 
 std::optional<SetSinkCursor> SinkPacer::nextCursor(const ClusterState& state, MemberId leader) const {

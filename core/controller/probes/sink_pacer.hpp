@@ -5,12 +5,14 @@
 #include <deque>
 #include <limits>
 #include <map>
+#include <memory>
 #include <optional>
 #include <vector>
 
 #include "cluster/model/command.hpp"
 #include "cluster/quota/event_retention.hpp"
 #include "cluster/replication/node_conditions.hpp"
+#include "controller/probes/copy_orders.hpp"
 
 namespace clusterkit {
 
@@ -22,11 +24,19 @@ struct SinkPace {
   std::size_t maxMoves = std::numeric_limits<std::size_t>::max();  // This many moves may begin now.
   bool behind = false;  // A working sink on a live node has partition events to deliver.
   std::optional<AwaitedSink> awaited = {};
+  // If `orders` is set, a move waits for its copyingSource(). The pacer's update() changes the object, and
+  // raises `ordersVersion` when that may let a move begin.
+  std::shared_ptr<const CopyOrders> orders = {};
+  std::uint64_t ordersVersion = 0;
 };
 
-// SinkPacer follows the sinks of all nodes for one term of a leader, and makes two decisions. Moves begin
+// SinkPacer follows the sinks of all nodes for one term of a leader, and makes three decisions. Moves begin
 // only while every working sink is less than half of `events.retain` behind. A failover cannot wait, so the
 // state also keeps partition events until the slowest working sink has them (event_retention.hpp).
+//
+// With handoff = immediate, a move also waits until the working sinks of its sources have handled their own
+// copies of the partition (copy_orders.hpp). A sink has `handoff_timeout` for each copy, counted from the end
+// of its previous one.
 //
 // Only partition events count as backlog, so that client writes cannot starve a rebalance. A node that has
 // not reported yet counts as a sink that makes no progress. A node that is down delays no move, but its
@@ -44,6 +54,10 @@ class SinkPacer {
   // Returns true while a working sink on a drained node is behind. The failure detector does not probe such a
   // node, so the caller must, or the sink would count as stalled.
   bool awaitsDrainedNode() const { return awaitsDrainedNode_; }
+  // Returns true while moves wait for copies, or for events that the next update() will read.
+  bool awaitsCopies() const { return awaitsCopies_; }
+  // Returns the nodes that have open orders, whose next reports may end that wait.
+  std::vector<MemberId> copyingNodes() const;
   // Returns the command that starts keeping events or lets the state drop some, or nothing if neither is due.
   // `state` must be that of the last update(). A leader that was removed from the cluster gets nothing,
   // because the sinks with `scope = leader` are then missing from the reports.
@@ -53,15 +67,22 @@ class SinkPacer {
   struct Sink {
     SinkProgress progress;
     MonotonicTime workedAt;  // It last made progress, or had nothing to do, at this time.
+    EventSeq order = {};     // This is the first order of its node that it has not handled, or 0.
+    MonotonicTime orderSince = {};
+
+    bool isStalled(MonotonicTime now) const;
   };
   struct Node {
     std::vector<Sink> sinks;
     bool live = true;
     bool drained = false;
+    std::optional<AwaitedSink> copier;  // This sink keeps the most orders of the node open.
   };
 
   void followNodes(const ClusterState& state, MonotonicTime now);
   void followEvents(const ClusterState& state);
+  void awaitCopies(const ClusterState& state, Duration timeout, MonotonicTime now);
+  void findCopier(MemberId member, Node& node, Duration timeout, MonotonicTime now);
   std::uint64_t backlogAfter(EventSeq delivered) const;
 
   std::map<MemberId, Node> nodes_;
@@ -71,6 +92,9 @@ class SinkPacer {
   EventSeq slowest_;  // No working sink needs a partition event up to this one.
   bool hasSeenSink_ = false;
   bool awaitsDrainedNode_ = false;
+  bool awaitsCopies_ = false;
+  std::shared_ptr<CopyOrders> orders_ = std::make_shared<CopyOrders>();
+  std::uint64_t ordersVersion_ = 0;
   SinkPace pace_;
 };
 

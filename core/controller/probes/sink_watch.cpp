@@ -1,11 +1,13 @@
 #include "controller/probes/sink_watch.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace clusterkit {
 namespace {
 
 constexpr Duration kCursorSaveTimeout = std::chrono::seconds(10);
+constexpr Duration kMinCopierPoll = std::chrono::milliseconds(20);
 
 }  // namespace
 
@@ -13,6 +15,19 @@ void SinkWatch::poll(bool probesRarely) {
   if (!(probesRarely || pacer_.awaitsDrainedNode()) || coordinator_.now() < pollAt_) return;
   pollAt_ = coordinator_.now() + kInterval;
   probes_.probeAll(kInterval);
+}
+
+// The pauses grow with the wait, so slow hooks cause little traffic.
+std::optional<MonotonicTime> SinkWatch::pollCopiers() {
+  const MonotonicTime now = coordinator_.now();
+  if (!pacer_.awaitsCopies()) return waitingSince_ = std::nullopt;
+  if (waitingSince_ && now < pollCopiersAt_) return pollCopiersAt_;
+  const MonotonicTime since = waitingSince_.value_or(now);
+  waitingSince_ = since;
+  pollCopiersAt_ = now + std::clamp<Duration>((now - since) / 4, kMinCopierPoll, kInterval);
+  for (const MemberId node : pacer_.copyingNodes())
+    if (node != coordinator_.self()) probes_.probeOne(node, kInterval);
+  return pollCopiersAt_;
 }
 
 void SinkWatch::update() {

@@ -18,14 +18,17 @@ class SinkWatch {
       : log_(log), coordinator_(coordinator), probes_(probes) {}
 
   // Records the progress of the sinks that a node has reported in its response to a probe.
-  void onAnswer(MemberId node, const ProbeAnswer& answer) {
-    pacer_.onReport(node, answer.sinks, coordinator_.now());
+  void onAnswer(MemberId node, const ProbeAnswer& response) {
+    pacer_.onReport(node, response.sinks, coordinator_.now());
   }
   // Probes all nodes, at most once per kInterval, if the failure detector's probes do not bring the reports.
   // `probesRarely` means that it probes less often than that, or never.
   void poll(bool probesRarely);
   // Updates the pace, and saves the position of the slowest sink if that is due.
   void update();
+  // Probes the nodes that are copying if moves wait for them, so that a fast sink does not cost a whole
+  // interval of the failure detector. Call it after update(). Returns when to call both again, if moves wait.
+  std::optional<MonotonicTime> pollCopiers();
   const SinkPace& pace() const { return pacer_.pace(); }
 
  private:
@@ -34,6 +37,8 @@ class SinkWatch {
   ProbePayload& probes_;
   SinkPacer pacer_;
   MonotonicTime pollAt_{}, saveAt_{};
+  MonotonicTime pollCopiersAt_{};
+  std::optional<MonotonicTime> waitingSince_;
   Lifetime lifetime_;
 };
 

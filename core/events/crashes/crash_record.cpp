@@ -22,7 +22,7 @@ namespace clusterkit {
 
 // The signal handler reads this state, so it is never freed. A later sink with the same names reuses it.
 struct CrashWatch {
-  const std::string folder, file, label, sha256;
+  const std::string directory, file, label, sha256;
   CrashWatch* next = nullptr;
   std::atomic<bool> active{true};
   // There are more slots than the highest concurrency. A free slot holds 0.
@@ -76,7 +76,7 @@ void addEvents(CrashWords& words, const CrashWatch& watch, std::string_view func
 }
 
 void appendCrash(const CrashWatch& watch, std::string_view line) {
-  ::mkdir(watch.folder.c_str(), 0700);
+  ::mkdir(watch.directory.c_str(), 0700);
   ::close(STDIN_FILENO);  // the sink may have used up all other descriptors
   const int fd = ::open(watch.file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
   if (fd >= 0 && ::write(fd, line.data(), line.size()) == std::ssize(line)) return;

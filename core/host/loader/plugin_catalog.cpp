@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "host/loader/plugin_kinds.hpp"
+#include "host/loader/plugin_spelling.hpp"
 
 namespace clusterkit {
 namespace {
@@ -206,7 +207,7 @@ void PluginCatalog::refuseUnknown(std::string_view role, std::string_view id) co
       throw PluginRefused(std::string(role) + " plugin " + inQuotes(id) + " was refused: " + name(file.path) +
                           " " + file.refusal);
   const auto known = ids(role);
-  const std::string package = packageHint(role, id);
+  const std::string package = packageHint(role, withoutRolePrefix(role, id));
   const std::string nearest = package.empty() ? nearestName(id, known) : "";
   std::string refused;
   for (const PluginFile& file : files_)

@@ -4,11 +4,13 @@
 
 #include <dlfcn.h>
 
+#include <algorithm>
 #include <boost/dll/shared_library.hpp>
 #include <new>
 
 #include "base/text.hpp"
 #include "host/loader/plugin_entry.hpp"
+#include "host/loader/plugin_kinds.hpp"
 #include "host/loader/private_copy.hpp"
 
 namespace clusterkit {
@@ -39,6 +41,18 @@ std::string loaderText(const std::string& what) {
       what.substr(start + before.size(), end == std::string::npos ? end : end - start - before.size()));
 }
 
+// The dynamic loader has refused the file.
+class PluginNotMapped : public PluginRefused {
+ public:
+  using PluginRefused::PluginRefused;
+};
+
+std::string isolationAdvice(const PluginFile& file) {
+  const auto isSink = [](const ComponentNote& component) { return roleOf(component.kind) == "sink"; };
+  if (!file.notes || std::ranges::none_of(file.notes->components, isSink)) return {};
+  return "; if the sink brings its own version of a library such as OpenSSL, set isolation = process";
+}
+
 void openLibrary(boost::dll::shared_library& library, const fs::path& path) {
   using boost::dll::load_mode::type;
   // Boost.DLL has no name for NODELETE but passes what it does not know on to dlopen.
@@ -47,7 +61,7 @@ void openLibrary(boost::dll::shared_library& library, const fs::path& path) {
   try {
     library.load(path, mode);
   } catch (const std::exception& e) {
-    refuse("cannot be mapped: " + loaderText(e.what()));
+    throw PluginNotMapped("cannot be mapped: " + loaderText(e.what()));
   }
 }
 
@@ -94,6 +108,8 @@ const PluginLibrary& PluginLibraries::load(const PluginFile& file) {
       if (library->file().sha256 == file.sha256) return *library;
     libraries_.push_back(map(file));
     return *libraries_.back();
+  } catch (const PluginNotMapped& e) {
+    throw PluginRefused("plugin " + oneLine(file.path.string()) + " " + e.what() + isolationAdvice(file));
   } catch (const PluginRefused& e) {
     throw PluginRefused("plugin " + oneLine(file.path.string()) + " " + e.what());
   }

@@ -25,9 +25,9 @@ bool isMountedNoexec(const fs::path& path) {
   return ::statvfs(path.c_str(), &st) == 0 && (st.f_flag & ST_NOEXEC) != 0;
 }
 
-bool isTrusted(const fs::path& folder, const PluginTrust& trust) {
+bool isTrusted(const fs::path& directory, const PluginTrust& trust) {
   try {
-    checkFolderTrust(folder, trust);
+    checkFolderTrust(directory, trust);
     return true;
   } catch (const PluginRefused&) {
     return false;
@@ -92,13 +92,14 @@ bool holds(const fs::path& path, const std::string& sha256, const PluginTrust& t
 
 }  // namespace
 
-fs::path privateCopy(const fs::path& folder, const PluginFile& file, Bytes bytes, const PluginTrust& trust) {
-  const fs::path above = folder.parent_path();
+fs::path privateCopy(const fs::path& directory, const PluginFile& file, Bytes bytes,
+                     const PluginTrust& trust) {
+  const fs::path above = directory.parent_path();
   if (isMountedNoexec(above) || !isTrusted(above, trust)) return inMemory(file, bytes);
-  const fs::path own = folder / file.sha256;
+  const fs::path own = directory / file.sha256;
   std::error_code error;
   fs::create_directories(own, error);
-  if (!error) fs::permissions(folder, fs::perms::owner_all, error);
+  if (!error) fs::permissions(directory, fs::perms::owner_all, error);
   if (!error) fs::permissions(own, fs::perms::owner_all, error);
   if (error) refuse("cannot be copied: directory " + oneLine(own.string()) + ": " + error.message());
   checkFolderTrust(own, trust);

@@ -12,10 +12,10 @@
 namespace clusterkit {
 
 // Creates <folder>/<sha256>/<name>.so, or reuses it if its content matches, and returns the path. `bytes`
-// must be the content of `file`. If the parent of `folder` is mounted noexec or is writable by others, the
+// must be the content of `file`. If the parent of `directory` is mounted noexec or is writable by others, the
 // loadable part of the file is copied into memory instead, and stays there until the process ends. Throws
 // PluginRefused with a message that does not name the file.
-std::filesystem::path privateCopy(const std::filesystem::path& folder, const PluginFile& file,
+std::filesystem::path privateCopy(const std::filesystem::path& directory, const PluginFile& file,
                                   std::span<const std::uint8_t> bytes, const PluginTrust& trust);
 
 // Returns the path of the installed file itself, for short-lived tools. If its volume is mounted noexec,

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "base/released_messages.hpp"
 #include "http/client/http_client.hpp"
 
 namespace clusterkit::http {
@@ -18,6 +19,10 @@ struct ErrorResponse {
 };
 
 // Parses the body of an error response. Returns nothing if it is not a node's error, for example a proxy's.
-std::optional<ErrorResponse> parseErrorResponse(const ClientAnswer& answer);
+std::optional<ErrorResponse> parseErrorResponse(const ClientAnswer& response);
+
+// ErrorKind distinguishes errors that share a code. A response that is not a node's error is Other.
+using ErrorKind = released_messages::Kind;
+ErrorKind errorKindOf(const ClientAnswer& response);
 
 }  // namespace clusterkit::http

@@ -69,6 +69,8 @@ struct PartitionChangedEvent : NodeEvent {
   ClusterNode copyTo;
 };
 
+// The health hook also gets "critical" when this node has known no leader for 3 seconds, and the cluster's
+// status when it knows one again. These two calls are not in the log: seq is 0, and onEvent is not called.
 struct ClusterHealthChangedEvent : NodeEvent {
   std::string status;  // healthy, degraded, critical
   std::uint32_t healthyNodes = 0, unhealthyNodes = 0, totalNodes = 0;

@@ -26,7 +26,7 @@ namespace clusterkit {
 struct WriteVersion {
   std::uint64_t epoch = 0;   // the partition's epoch
   std::uint64_t number = 0;  // used only once within the epoch
-  std::string writer;        // identifies a client that writes to all owners itself; empty for a primary
+  std::string writer;        // the library's own text, often empty; store it unchanged
 
   friend auto operator<=>(const WriteVersion&, const WriteVersion&) = default;
 };
@@ -40,7 +40,7 @@ struct VersionedValue {
 
 // The application's storage functions. `keep`, `read` and `drop` run one at a time on a thread of the
 // library. If a call takes three seconds, the store is considered dead. `copy` runs concurrently on up to
-// four other threads, without a time limit.
+// four other threads. The library cannot interrupt it, so it needs a timeout for a source that hangs.
 //
 // Exceptions are logged. If `keep` or `read` throws while serving a call of this store, that call throws too.
 //
@@ -98,6 +98,9 @@ class StoreError : public NodeError {
 
 class ShardedStore {
  public:
+  // Gets a key's current value, and returns its new one. nullopt stands for a missing key.
+  using UpdateFunction = std::function<std::optional<std::string>(const std::optional<std::string>& current)>;
+
   // Uses an embedded node, which must be started and must outlive this object.
   ShardedStore(Node& node, StoreFunctions functions, StoreOptions options);
   // Uses a node that runs as a separate process, at this HTTP address. Throws StoreError if it does not
@@ -111,6 +114,17 @@ class ShardedStore {
   // that. Throws StoreError if `limit` elapses, if `handoff` is not safe, or if the data belongs to another
   // cluster.
   void start(StoreHistory history, Duration limit = std::chrono::seconds(30));
+  // Waits until this store has started and has copied all its partitions. Returns false if `limit` elapses
+  // first. In a rolling restart, wait for this before you stop the next store.
+  bool waitInSync(Node::WaitLimit limit);
+  // Hands this store's partitions over to their other owners, so that writes continue without a pause. Where
+  // it is the last in-sync owner, it waits for running copies. Returns false if a partition still depends on
+  // this store, if the cluster does not respond within 3 s, or if `limit` elapses. Keep serving other stores
+  // until it returns. After its next start, the store copies the partitions that it has handed over.
+  //
+  // A store that started as Incomplete without a history file has to copy anyway. So its destructor and
+  // Node::stop() also hand over, for up to one second.
+  bool stop(Node::WaitLimit limit = std::chrono::seconds(30));
 
   // Returns the node that currently serves the key, or nullopt while its partition waits for an owner.
   std::optional<ClusterNode> primaryOf(const std::string& key) const;
@@ -118,6 +132,11 @@ class ShardedStore {
   void set(const std::string& key, const std::string& bytes);
   void remove(const std::string& key);
   std::optional<std::string> get(const std::string& key);
+  // Atomically replaces the key's value by the result of `function`, and returns that result. `function` runs
+  // at most once, on the thread of `keep`, and must not call this store. If it throws, the value stays, and
+  // the exception reaches the caller. Every other failure is a StoreError: repeat the call only if applied()
+  // is Applied::No, as it is for NotPrimary.
+  std::optional<std::string> update(const std::string& key, const UpdateFunction& function);
 
   // Handles a request of another store. Takes the body of POST `path`, and returns the body of the response.
   std::string answer(const std::string& request);

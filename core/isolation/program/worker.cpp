@@ -163,8 +163,8 @@ class Worker {
   }
 
   SinkPort::Answered answerTo(std::uint64_t delivery) {
-    return [this, delivery](const SinkAnswer& answer) {
-      node_.send(Answer{delivery, toAbi(answer.status), answer.text, answer.retryAfter, answer.done});
+    return [this, delivery](const SinkAnswer& response) {
+      node_.send(Answer{delivery, toAbi(response.status), response.text, response.retryAfter, response.done});
     };
   }
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "api/explain/inquiries.hpp"
+#include "base/api_states.hpp"
 #include "base/version.hpp"
 #include "node/frontends/access_control.hpp"
 #include "node/frontends/listening.hpp"
@@ -78,10 +79,12 @@ std::vector<facade::CertificateEnd> Frontends::certificates() const {
   const auto context = tls->at(std::chrono::steady_clock::now());
   std::vector<facade::CertificateEnd> all;
   if (const auto& own = context->own())
-    all.push_back({"http", "certificate", own->name, own->begins, own->ends, tls->refusesFiles()});
+    all.push_back({"http", std::string(toString(ExpiryKind::Certificate)), own->name, own->begins, own->ends,
+                   tls->refusesFiles()});
   const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::system_clock::now());
   if (const auto next = context->nextAuthority(now))
-    all.push_back({"http", "authority", next->name, next->begins, next->ends});
+    all.push_back(
+        {"http", std::string(toString(ExpiryKind::Authority)), next->name, next->begins, next->ends});
   return all;
 }
 

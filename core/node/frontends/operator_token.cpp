@@ -7,10 +7,10 @@
 
 namespace clusterkit {
 
-OperatorToken writeOperatorToken(const std::filesystem::path& folder, const NodeId& node) {
+OperatorToken writeOperatorToken(const std::filesystem::path& directory, const NodeId& node) {
   const std::string name = std::string(http::kOperatorToken) + node;
   const std::string text = tokenText(name, randomBytes(kSecretBytes));
-  replaceFile(folder / kOperatorTokenFile, text + "\n", {.sync = false});
+  replaceFile(directory / kOperatorTokenFile, text + "\n", {.sync = false});
   return {name, secretHash(parseToken(text)->secret)};
 }
 

@@ -22,6 +22,6 @@ struct OperatorToken {
 
 // Creates a token, and replaces the file of an earlier run. It blocks, and throws std::system_error if the
 // file cannot be written.
-OperatorToken writeOperatorToken(const std::filesystem::path& folder, const NodeId& node);
+OperatorToken writeOperatorToken(const std::filesystem::path& directory, const NodeId& node);
 
 }  // namespace clusterkit

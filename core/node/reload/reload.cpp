@@ -42,9 +42,9 @@ void Reload::take(Fresh fresh) {
   prepared->by = askedBy();
   steps_.take(
       *prepared,
-      lifetime_.guard([this, rest = prepared](const facade::Answer<facade::ReloadView>& answer) mutable {
+      lifetime_.guard([this, rest = prepared](const facade::Answer<facade::ReloadView>& response) mutable {
         dispose(std::move(rest));
-        end(answer);
+        end(response);
       }));
 }
 
@@ -58,15 +58,15 @@ void Reload::dispose(std::shared_ptr<Prepared> rest) {
   (void)workers_.tryRun([rest = std::move(rest)] {});
 }
 
-void Reload::end(const facade::Answer<facade::ReloadView>& answer) {
-  if (!answer)
-    log_.error("reload_refused", {{"reason", answer.failure().message},
-                                  {"effect", answer.failure().kind == facade::FailureKind::Unknown
+void Reload::end(const facade::Answer<facade::ReloadView>& response) {
+  if (!response)
+    log_.error("reload_refused", {{"reason", response.failure().message},
+                                  {"effect", response.failure().kind == facade::FailureKind::Unknown
                                                  ? "the cluster may have the node's new record; reload again"
                                                  : "nothing was changed"}});
   else
-    report(answer.value());
-  for (const auto& done : std::exchange(asked_, {})) done(answer);
+    report(response.value());
+  for (const auto& done : std::exchange(asked_, {})) done(response);
   turns_.end();
 }
 

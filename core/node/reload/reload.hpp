@@ -72,7 +72,7 @@ class Reload final : public facade::ReloadApi {
   void begin();
   void take(Fresh fresh);
   void dispose(std::shared_ptr<Prepared> rest);
-  void end(const facade::Answer<facade::ReloadView>& answer);
+  void end(const facade::Answer<facade::ReloadView>& response);
   void report(const facade::ReloadView& view);
   std::string askedBy() const;
 

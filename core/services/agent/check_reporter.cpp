@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/model/service_moves.hpp"
 #include "services/agent/service_changes.hpp"
 #include "services/spec/no_result.hpp"
 
@@ -18,8 +19,8 @@ constexpr Duration kSaveReports = 1s;
 constexpr std::size_t kLoggedOutput = 200;
 constexpr std::size_t kMaxAtOnce = 200;  // One proposal has this many changes, of up to 4 KiB each.
 
-std::string problemOf(const facade::Answer<Outcome>& answer) {
-  return answer ? answer.value().message : answer.failure().message;
+std::string problemOf(const facade::Answer<Outcome>& response) {
+  return response ? response.value().message : response.failure().message;
 }
 
 bool hasTimeToLive(const ServiceCheck& check) {
@@ -46,6 +47,16 @@ bool wasReset(const ServiceCheck& before, const ServiceRecord& after) {
   });
 }
 
+// An instance that has moved here may be critical only because this node cannot check it. Its former node
+// decides that when it returns.
+bool isLeftToFormerNode(const ClusterState& state, const CheckSchedule& schedule,
+                        const ServiceRecord& service) {
+  return awaitsFormerNode(state, service) &&
+         std::ranges::any_of(service.checks, [&schedule](const ServiceCheck& check) {
+           return check.spec.deregisterAfter > Duration{} && !schedule.hasEverPassed(check.spec.id);
+         });
+}
+
 }  // namespace
 
 CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, const facade::Cluster& api,
@@ -58,6 +69,10 @@ CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, co
       configured_(std::move(configured)),
       runner_(loop, log, [this] { act(); }),
       reports_(loop, log, runner_.schedule(), self_.reportsFile),
+      returns_(loop, coordinator, log, self_.node, self_.boot,
+               [this](CommandBody command, facade::Callback<Outcome> done) {
+                 propose(std::move(command), loop_.now() + kChangeLimit, std::move(done));
+               }),
       retry_(loop,
              [this] {
                follow();
@@ -113,8 +128,10 @@ void CheckReporter::follow() {
       runner_.put(known);
     }
   }
+  returns_.add(instancesMovedFrom(services_, state->services, self_.node));
   services_ = state->services;
   if (!present) return;
+  verifyFollowedService();
   if (ttlsChanged) reports_.saveWithin(Duration{});
   registerConfigured(*state);
 }
@@ -144,10 +161,10 @@ void CheckReporter::registerOne(ServiceRecord service) {
   for (ServiceCheck& check : service.checks)
     check.status = runner_.schedule().statusOf(check.spec.id).value_or(CheckStatus::Critical);
   const std::string id = service.spec.id;
-  propose(RegisterService{std::move(service)}, loop_.now() + kChangeLimit, [this, id](const auto& answer) {
-    if (answer && answer.value().applied()) return;
-    log_.warn("service_not_registered", {{"service", id}, {"reason", problemOf(answer)}});
-    if (answer) return;  // it would be refused again
+  propose(RegisterService{std::move(service)}, loop_.now() + kChangeLimit, [this, id](const auto& response) {
+    if (response && response.value().applied()) return;
+    log_.warn("service_not_registered", {{"service", id}, {"reason", problemOf(response)}});
+    if (response) return;  // it would be refused again
     registeredAt_.reset();
     tryAgain();
   });
@@ -166,8 +183,24 @@ void CheckReporter::report(const SetCheckStatuses::Change& report, MonotonicTime
 }
 
 void CheckReporter::act() {
+  verifyFollowedService();
   removeExpired();
   if (!retry_.pending()) proposeStatuses(loop_.now() + kChangeLimit);
+}
+
+// The replicated status may be from before a power cut, and a result that confirms it is not proposed.
+void CheckReporter::verifyFollowedService() {
+  if (verified_ || !begun_) return;
+  const auto state = coordinator_.state();
+  if (followed(*state).empty()) return;
+  const auto instances = findInstances(*state, {.service = followed(*state), .node = self_.node});
+  const auto passes = [this](const ServiceCheck& check) {
+    return check.spec.interval == Duration{} || runner_.schedule().hasSucceeded(check.spec.id);
+  };
+  verified_ = !instances.empty() && std::ranges::all_of(instances, [&](const ServiceView& instance) {
+    return std::ranges::all_of(instance.service->checks, passes);
+  });
+  if (verified_) api_.local.storeHeartbeat(0);
 }
 
 void CheckReporter::proposeStatuses(MonotonicTime deadline) {
@@ -176,24 +209,24 @@ void CheckReporter::proposeStatuses(MonotonicTime deadline) {
     statusesInFlight_.push_back({change.check, change.result.status, std::move(change.result.output)});
   if (statusesInFlight_.empty()) return;
   propose(SetCheckStatuses{self_.node, statusesInFlight_}, deadline,
-          [this](const auto& answer) { onStatusesProposed(answer); });
+          [this](const auto& response) { onStatusesProposed(response); });
 }
 
-void CheckReporter::onStatusesProposed(const facade::Answer<Outcome>& answer) {
+void CheckReporter::onStatusesProposed(const facade::Answer<Outcome>& response) {
   const auto changes = std::exchange(statusesInFlight_, {});
-  const bool known = answer && answer.value().applied();
+  const bool known = response && response.value().applied();
   if (known) follow();
   for (Waiting& one : std::exchange(waiting_, {})) {
     if (!known)
-      one.done(answer ? facade::Failure{facade::FailureKind::Refused, answer.value().message}
-                      : answer.failure());
+      one.done(response ? facade::Failure{facade::FailureKind::Refused, response.value().message}
+                        : response.failure());
     else if (runner_.schedule().isChanged(one.check))
       waiting_.push_back(std::move(one));
     else
       one.done(one.status);
   }
   if (!known) {
-    log_.debug("checks_not_told", {{"reason", problemOf(answer)}});
+    log_.debug("checks_not_told", {{"reason", problemOf(response)}});
     return tryAgain();
   }
   for (const SetCheckStatuses::Change& change : changes)
@@ -206,13 +239,16 @@ void CheckReporter::onStatusesProposed(const facade::Answer<Outcome>& answer) {
 void CheckReporter::removeExpired() {
   for (const std::string& service : runner_.schedule().expired(loop_.now())) {
     if (service.empty()) continue;  // a check of the node itself, which stays
+    const auto state = coordinator_.state();
+    const ServiceRecord* record = findService(*state, self_.node, service);
+    if (record == nullptr || isLeftToFormerNode(*state, runner_.schedule(), *record)) continue;
     propose(DeregisterService{self_.node, service}, loop_.now() + kChangeLimit,
-            [this, service](const auto& answer) {
-              if (answer && answer.value().applied())
+            [this, service](const auto& response) {
+              if (response && response.value().applied())
                 log_.warn("service_removed",
                           {{"service", service}, {"reason", "critical for longer than deregister_after"}});
               else  // The schedule will report the service again.
-                log_.debug("checks_not_told", {{"reason", problemOf(answer)}});
+                log_.debug("checks_not_told", {{"reason", problemOf(response)}});
             });
   }
 }
@@ -220,8 +256,8 @@ void CheckReporter::removeExpired() {
 void CheckReporter::propose(CommandBody command, MonotonicTime deadline, facade::Callback<Outcome> done) {
   api_.proposer.propose(
       std::move(command), {deadline, std::nullopt},
-      [back = mailbox_.sender(), done = std::move(done)](facade::Answer<Outcome> answer) {
-        back.post([done, answer = std::move(answer)]() mutable { done(std::move(answer)); });
+      [back = mailbox_.sender(), done = std::move(done)](facade::Answer<Outcome> response) {
+        back.post([done, response = std::move(response)]() mutable { done(std::move(response)); });
       });
 }
 

@@ -13,6 +13,7 @@
 #include "runtime/loop_mailbox.hpp"
 #include "runtime/timer.hpp"
 #include "services/agent/configured_services.hpp"
+#include "services/agent/instance_returns.hpp"
 #include "services/agent/saved_reports.hpp"
 #include "services/checks/check_runner.hpp"
 
@@ -54,8 +55,9 @@ class CheckReporter {
   void registerConfigured(const ClusterState& state);
   void registerOne(ServiceRecord service);
   void act();
+  void verifyFollowedService();
   void proposeStatuses(MonotonicTime deadline);
-  void onStatusesProposed(const facade::Answer<Outcome>& answer);
+  void onStatusesProposed(const facade::Answer<Outcome>& response);
   void removeExpired();
   void propose(CommandBody command, MonotonicTime deadline, facade::Callback<Outcome> done);
   void tryAgain();
@@ -68,9 +70,11 @@ class CheckReporter {
   ConfiguredServices configured_;
   CheckRunner runner_;
   SavedReports reports_;
+  InstanceReturns returns_;
   PersistentMap<ServicePointer> services_;  // The checks reflect this version of all nodes' services.
   bool behind_ = false;                     // The cluster has a newer version.
   bool begun_ = false;                      // A state has included this run of the node.
+  bool verified_ = false;                   // The followed service has passed a check in this run.
   // The configured services have been proposed, as far as this feature level allows. Unset means that they
   // must be proposed.
   std::optional<FeatureLevel> registeredAt_;

@@ -1,5 +1,5 @@
-// Remembers the service instances that this node has held, also across restarts. A request for such an
-// instance comes from this node's own program, and must not be forwarded to a neighbor with the same ID.
+// Remembers the service instances that this node has held, also across restarts. A deregistration of such
+// an instance comes from this node's own program, and must not be forwarded to a neighbor with the same ID.
 #pragma once
 
 #include <cstdint>

@@ -26,7 +26,8 @@ ReportRelay::ReportRelay(EventLoop& loop, Coordinator& coordinator, const facade
       mailbox_(loop) {
   PeerLink& peers = coordinator_.peers();
   peers.on<ForwardedReport>([this](MemberId from, const ForwardedReport& report) { receive(from, report); });
-  peers.on<ForwardedReportAnswer>([this](MemberId, const ForwardedReportAnswer& answer) { finish(answer); });
+  peers.on<ForwardedReportAnswer>(
+      [this](MemberId, const ForwardedReportAnswer& response) { finish(response); });
 }
 
 void ReportRelay::forward(const NodeId& node, SetCheckStatuses::Change report,
@@ -73,24 +74,25 @@ void ReportRelay::record(MemberId from, const ForwardedReport& report) {
 // If the response is lost, the sender reports its timeout.
 void ReportRelay::respond(MemberId to, const ForwardedReport& report,
                           const facade::Answer<CheckStatus>& result) {
-  ForwardedReportAnswer answer{report.boot, report.number, CK_OK, {}};
+  ForwardedReportAnswer response{report.boot, report.number, CK_OK, {}};
   if (!result) {
     const bool notFound = result.failure().kind == facade::FailureKind::NotFound;
-    answer.status = static_cast<std::uint32_t>(notFound ? Status::NotFound : Status::Unknown);
-    answer.text = result.failure().message;
+    response.status = static_cast<std::uint32_t>(notFound ? Status::NotFound : Status::Unknown);
+    response.text = result.failure().message;
   }
-  (void)coordinator_.peers().send(to, Lane::Log, answer, loop_.now() + kRelayTimeout);
+  (void)coordinator_.peers().send(to, Lane::Log, response, loop_.now() + kRelayTimeout);
 }
 
-void ReportRelay::finish(const ForwardedReportAnswer& answer) {
-  if (answer.boot != boot_ || !pending_.contains(answer.number)) return;
-  const auto entry = pending_.extract(answer.number);
+void ReportRelay::finish(const ForwardedReportAnswer& response) {
+  if (response.boot != boot_ || !pending_.contains(response.number)) return;
+  const auto entry = pending_.extract(response.number);
   const Pending& pending = entry.mapped();
-  if (answer.status == static_cast<std::uint32_t>(Status::NotFound))
-    return pending.done(facade::Failure{facade::FailureKind::NotFound, answer.text});
-  if (answer.status != CK_OK)
-    return pending.done(facade::Failure{facade::FailureKind::Unknown, "the report was forwarded to node " +
-                                                                          pending.node + ": " + answer.text});
+  if (response.status == static_cast<std::uint32_t>(Status::NotFound))
+    return pending.done(facade::Failure{facade::FailureKind::NotFound, response.text});
+  if (response.status != CK_OK)
+    return pending.done(
+        facade::Failure{facade::FailureKind::Unknown,
+                        "the report was forwarded to node " + pending.node + ": " + response.text});
   const CheckStatus status = pending.report.status;
   const ServiceCheck* check = findCheck(coordinator_.current(), pending.node, pending.report.check);
   if (check != nullptr && check->status == status) return pending.done(status);

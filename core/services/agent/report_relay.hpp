@@ -40,7 +40,7 @@ class ReportRelay {
   void receive(MemberId from, const ForwardedReport& report);
   void record(MemberId from, const ForwardedReport& report);
   void respond(MemberId to, const ForwardedReport& report, const facade::Answer<CheckStatus>& result);
-  void finish(const ForwardedReportAnswer& answer);
+  void finish(const ForwardedReportAnswer& response);
 
   EventLoop& loop_;
   Coordinator& coordinator_;

@@ -26,7 +26,7 @@ ServiceAgent::ServiceAgent(EventLoop& loop, Workers& disk, Coordinator& coordina
       self_(std::move(self)),
       configured_(std::make_unique<const ConfiguredServices>(std::move(configured))),
       relay_(loop, coordinator, api, *this, self_.node, self_.boot),
-      held_(loop, disk, log, self_.dataFolder / "service-ids") {
+      held_(loop, disk, log, self_.dataDirectory / "service-ids") {
   coordinator_.addObserver(*this);
 }
 
@@ -63,13 +63,13 @@ std::string ServiceAgent::refusalOf(const ServiceRecord& service) const {
 void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
                                facade::Callback<CheckStatus> done) {
   done = [this, last = SetCheckStatuses::Change{report.check, report.status, checkOutput(report.output)},
-          done = std::move(done)](facade::Answer<CheckStatus> answer) {
-    if (answer) {
+          done = std::move(done)](facade::Answer<CheckStatus> response) {
+    if (response) {
       const std::lock_guard guard(reportsMutex_);
       // follow() would not see the removal of the check again.
       if (findCheck(*coordinator_.state(), self_.node, last.check)) keepReport(last);
     }
-    done(std::move(answer));
+    done(std::move(response));
   };
   loop_.post(lifetime_.guard([this, report = std::move(report), deadline, done = std::move(done)]() mutable {
     if (!thread_)
@@ -89,17 +89,17 @@ void ServiceAgent::forwardReport(NodeId node, SetCheckStatuses::Change report,
       }));
 }
 
-bool ServiceAgent::allowForwarding(const ServiceRecord& instance) {
-  if (held_.contains(instance.spec)) return false;
+bool ServiceAgent::hasHeld(const ServiceRecord& instance) const { return held_.contains(instance.spec); }
+
+void ServiceAgent::warnOfForwarding(const ServiceRecord& instance) {
   const MonotonicTime now = std::chrono::steady_clock::now();
-  if (now < nextForwardingWarning_.load()) return true;
+  if (now < nextForwardingWarning_.load()) return;
   nextForwardingWarning_ = now + std::chrono::minutes(1);
   log_.warn("service_node_guessed",
             {{"service", instance.spec.service},
              {"id", instance.spec.id},
              {"node", instance.node},
              {"advice", "this is deprecated: register with cluster_wide, or add ?node="}});
-  return true;
 }
 
 void ServiceAgent::keepReport(const SetCheckStatuses::Change& report) {
@@ -125,8 +125,9 @@ void ServiceAgent::onState(const ClusterState& state, Events) {
   const bool began = present && !beganAt_;
   if (began) beganAt_ = state.topologyIndex;
   const bool raised = std::exchange(level_, state.level) != state.level;
+  const bool isDoubted = !std::exchange(unverified_, present && node->unverified) && unverified_;
   const LogIndex now = state.serviceIndex.checkedAt;
-  if (std::exchange(seen_, now) != now || began || raised) follow(state);
+  if (std::exchange(seen_, now) != now || began || raised || isDoubted) follow(state);
 }
 
 void ServiceAgent::follow(const ClusterState& state) {
@@ -141,8 +142,10 @@ void ServiceAgent::follow(const ClusterState& state) {
     for (const ServiceCheck& check : before->checks)
       if (!findCheck(state, self_.node, check.spec.id)) forgetReport(check.spec.id);
   }
-  services_ = state.services;
-  if (!thread_ && !hasChecks && !hasConfiguredChecks()) return;
+  const auto earlier = std::exchange(services_, state.services);
+  if (!thread_ && !hasChecks && !hasConfiguredChecks() &&
+      instancesMovedFrom(earlier, services_, self_.node).empty())
+    return;
   if (!thread_) begin();
   thread_->loop().post([this] {
     if (checks_) checks_->changed();
@@ -165,7 +168,7 @@ bool ServiceAgent::lacksConfigured(const ClusterState& state) const {
 
 void ServiceAgent::begin() {
   thread_ = std::make_unique<RunningLoop>(ThreadLoopOptions{.name = "ck-checks"});
-  const CheckReporter::Self self{self_.node, self_.boot, self_.dataFolder / "check-reports", beganAt_};
+  const CheckReporter::Self self{self_.node, self_.boot, self_.dataDirectory / "check-reports", beganAt_};
   // The reporter is created by a posted task, because the node loop must not wait for another loop.
   thread_->loop().post([this, &loop = thread_->loop(), self, configured = *configured_.read()] {
     checks_ = std::make_unique<CheckReporter>(loop, coordinator_, api_, log_, self, configured);

@@ -16,16 +16,16 @@
 
 namespace clusterkit {
 
-// ServiceAgent starts the thread of the checks once this node has a check, and forwards changes and reports
-// to it. The functions of facade::ServiceApi may be called from any thread, and the others on the node loop
-// unless noted.
+// ServiceAgent starts the thread of the checks once this node has a check or an instance to take back, and
+// forwards changes and reports to it. The functions of facade::ServiceApi may be called from any thread, and
+// the others on the node loop unless noted.
 class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
  public:
   struct Self {
     NodeId node;
     MemberId member;
     std::uint64_t boot = 0;
-    std::filesystem::path dataFolder;
+    std::filesystem::path dataDirectory;
   };
   // Registers the agent as an observer of the coordinator. All references must outlive the agent.
   ServiceAgent(EventLoop& loop, Workers& disk, Coordinator& coordinator, const facade::Cluster& api, Log& log,
@@ -41,7 +41,8 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   void forwardReport(NodeId node, SetCheckStatuses::Change report,
                      facade::Callback<CheckStatus> done) override;
   std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const override;
-  bool allowForwarding(const ServiceRecord& instance) override;
+  bool hasHeld(const ServiceRecord& instance) const override;
+  void warnOfForwarding(const ServiceRecord& instance) override;
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role, Term, MemberId) override {}
@@ -69,6 +70,7 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   LogIndex seen_;                           // The services or their checks last changed at this index.
   PersistentMap<ServicePointer> services_;  // follow() last saw this version of all nodes' services.
   FeatureLevel level_ = 0;
+  bool unverified_ = false;
   std::optional<LogIndex> beganAt_;  // The cluster learned of this run of the node at this index.
   std::unique_ptr<RunningLoop> thread_;
   std::unique_ptr<CheckReporter> checks_;  // Only thread_ uses it.

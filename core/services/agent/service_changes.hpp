@@ -1,7 +1,8 @@
 // Finds the services of one node that differ between two versions of the catalog. The cost is proportional to
-// the number of changes, and not to the number of services. The function is pure.
+// the number of changes, and not to the number of services. The functions are pure.
 #pragma once
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,18 @@ inline std::vector<ChangedService> serviceChanges(const PersistentMap<ServicePoi
       changes.push_back({from != nullptr ? from->value : nullptr, to != nullptr ? to->value : nullptr});
   });
   return changes;
+}
+
+// Returns the keys of the added or changed instances that have `node` as a former node.
+inline std::vector<std::string> instancesMovedFrom(const PersistentMap<ServicePointer>& before,
+                                                   const PersistentMap<ServicePointer>& after,
+                                                   const NodeId& node) {
+  using Entry = PersistentMap<ServicePointer>::Entry;
+  std::vector<std::string> keys;
+  after.forEachChangeSince(before, [&](const Entry*, const Entry* to) {
+    if (to != nullptr && std::ranges::count(to->value->formerNodes, node) > 0) keys.push_back(to->key);
+  });
+  return keys;
 }
 
 }  // namespace clusterkit

@@ -157,6 +157,7 @@ bool CheckSchedule::report(const std::string& name, CheckResult result, Monotoni
   Check& check = at->second;
   const Duration live = check.known.spec->interval;
   if (live > Duration{}) setTime(ttls_, name, check.nextAt, now + live);
+  check.successes = result.status == CheckStatus::Critical ? 0 : check.successes + 1;
   found(name, check, std::move(result), now);
   return true;
 }
@@ -171,6 +172,7 @@ std::map<std::string, CheckSchedule::TtlReport> CheckSchedule::ttlReports() cons
 void CheckSchedule::found(const std::string& name, Check& check, CheckResult result, MonotonicTime now) {
   if (const std::uint32_t kept = check.known.spec->outputBytes; kept != 0)
     result.output = cutUtf8(result.output, kept);
+  check.everPassed = check.everPassed || check.successes > 0;  // A failure may count as a warning.
   check.found = std::move(result);
   check.hadItsChance = true;
   trackChange(name, check, now);
@@ -205,6 +207,16 @@ std::vector<CheckSchedule::Change> CheckSchedule::changes(std::size_t most) cons
 std::optional<CheckStatus> CheckSchedule::statusOf(const std::string& name) const {
   const auto check = checks_.find(name);
   return check != checks_.end() ? std::optional(check->second.status()) : std::nullopt;
+}
+
+bool CheckSchedule::hasSucceeded(const std::string& name) const {
+  const auto check = checks_.find(name);
+  return check != checks_.end() && check->second.successes > 0;
+}
+
+bool CheckSchedule::hasEverPassed(const std::string& name) const {
+  const auto check = checks_.find(name);
+  return check != checks_.end() && check->second.everPassed;
 }
 
 std::vector<std::string> CheckSchedule::expired(MonotonicTime now) {

@@ -77,6 +77,10 @@ class CheckSchedule {
   std::vector<Change> changes(std::size_t most) const;
   bool isChanged(const std::string& check) const { return changed_.contains(check); }
   std::optional<CheckStatus> statusOf(const std::string& check) const;
+  // Returns whether the check has had a successful run or report on this node.
+  bool hasEverPassed(const std::string& check) const;
+  // Returns whether the latest run or report since the check was added was a success.
+  bool hasSucceeded(const std::string& check) const;
   // Returns the services that have been critical for longer than `deregister_after`. Each is returned again
   // every 5 s until its checks are removed.
   std::vector<std::string> expired(MonotonicTime now);
@@ -92,7 +96,8 @@ class CheckSchedule {
 
     Known known;
     std::optional<CheckResult> found;
-    bool hadItsChance = false;                  // `deregister_after` applies only once this is true.
+    bool hadItsChance = false;  // `deregister_after` applies only once this is true.
+    bool everPassed = false;
     std::uint64_t successes = 0, failures = 0;  // These count consecutive results.
     CheckPace pace = CheckPace::Untried;
     std::optional<MonotonicTime> nextAt;        // This is the time of the next run, or the expiry of a TTL.

@@ -4,7 +4,6 @@
 
 #include "base/base64.hpp"
 #include "base/text.hpp"
-#include "base/url_credentials.hpp"
 
 namespace clusterkit {
 namespace {
@@ -58,6 +57,9 @@ HttpDialog::HttpDialog(CheckSpec check, const HttpTarget& target, bool keepsToSe
     secrets_ = {toBase64(target.login->user + ":" + target.login->password), target.login->password};
     check_.headers["Authorization"] = "Basic " + secrets_.front();
   }
+  // Error pages often repeat the URL.
+  if (const std::size_t query = url_.target.find('?'); query != std::string::npos)
+    secrets_.push_back(url_.target.substr(query));
   ask();
 }
 
@@ -92,8 +94,7 @@ const std::string* HttpDialog::locationToFollow() const {
 CheckDialog::Step HttpDialog::follow(const std::string& location) {
   const int status = response_->head().status;
   const auto refuse = [&](const char* why) {
-    return failedRun("HTTP " + std::to_string(status) + " to " + withCredentialsHidden(location) + ": " +
-                     why);
+    return failedRun("HTTP " + std::to_string(status) + " to " + shownUrl(location) + ": " + why);
   };
   const auto to = redirected(url_, location);
   if (!to) return refuse("expected an http or https URL without a user");

@@ -3,7 +3,6 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,6 +15,7 @@
 #include <utility>
 
 #include "os/exit_status.hpp"
+#include "os/line_ends.hpp"
 #include "os/spawn.hpp"
 #include "os/waits.hpp"
 #include "services/checks/shortage.hpp"
@@ -25,10 +25,6 @@ namespace {
 
 constexpr std::chrono::milliseconds kFirstKillPause(1), kTimeToDie(1000);
 
-void require(int error, const char* what) {
-  if (error != 0) throw std::system_error(error, std::generic_category(), what);
-}
-
 std::vector<std::string> environmentOf(const CheckSpec& check) {
   const char* home = std::getenv("HOME");
   return {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -37,6 +33,8 @@ std::vector<std::string> environmentOf(const CheckSpec& check) {
 }
 
 CheckResult resultOfExit(const ExitStatus& status, const std::string& said) {
+  if (status.kind == ExitStatus::Kind::unknown)
+    return missedRun("another part of this process has taken the script's exit status");
   if (status.kind != ExitStatus::Kind::code)
     return failedRun(describe(status) + (said.empty() ? "" : ": " + said));
   const CheckStatus meaning = status.number == 0   ? CheckStatus::Passing
@@ -53,8 +51,11 @@ void ScriptRun::execute(const CheckSpec& check, Task hasResult) {
     found = runToItsEnd(check);
   } catch (const std::system_error& error) {
     const std::string problem = check.target + ": " + error.what();
-    found = isShortage(error.code().value()) ? missedRun(problem) : failedRun(problem);
+    const int code = error.code().value();
+    found = isShortage(code) || code == ESRCH ? missedRun(problem) : failedRun(problem);
   }
+  if (found && found->status == CheckStatus::Critical && hasWindowsLineEnds(check.target))
+    found->output = checkOutput(std::string(kWindowsLineEnds) + ": " + found->output);
   if (found) {
     const std::lock_guard lock(mutex_);
     result_ = found;
@@ -63,56 +64,25 @@ void ScriptRun::execute(const CheckSpec& check, Task hasResult) {
   killAll(!found);
 }
 
-void ScriptRun::start(const Supervisor::Spawn& spawn) {
-  if (needsSupervisor()) supervisor_ = std::make_unique<Supervisor>(spawn);
-  pid_t process = supervisor_ ? supervisor_->program() : 0;
-  require(supervisor_ ? supervisor_->error() : spawn(process), "cannot run it");
-  process_ = process;
-  session_ = ProcessSession(process);
-}
-
 // Returns nothing if the run was cancelled.
 std::optional<CheckResult> ScriptRun::runToItsEnd(const CheckSpec& check) {
   Pipe output = makePipe();
   setNonBlocking(output.read);
   const std::vector<int> streams = {SpawnPlan::kNoInput, output.write.get(), output.write.get()};
   const SpawnPlan plan({check.target, check.arguments, environmentOf(check), streams});
-  start([&plan](pid_t& process) { return plan.spawn(process); });
+  child_ = std::make_unique<ChildProcess>(plan);
+  process_ = child_->pid();
   output.write.close();
-  const OwnedDescriptor pidfd = supervisor_ ? OwnedDescriptor() : openPidfd(process_);
-  const int ended = supervisor_ ? supervisor_->descriptor() : pidfd.get();
-  if (ended < 0 && errno == ESRCH) return resultAfterExit();
-  if (ended < 0) require(errno, "pidfd_open");
-  for (bool runs = true; runs;) {
-    pollfd ready[] = {
-        {cancelled_.descriptor(), POLLIN, 0}, {ended, POLLIN, 0}, {output.read.get(), POLLIN, 0}};
-    if (::poll(ready, std::size(ready), -1) < 0 && errno != EINTR) require(errno, "poll");
+  for (;;) {
+    pollfd ready[] = {{cancelled_.descriptor(), POLLIN, 0},
+                      {child_->endDescriptor(), POLLIN, 0},
+                      {output.read.get(), POLLIN, 0}};
+    if (::poll(ready, std::size(ready), -1) < 0 && errno != EINTR)
+      throw std::system_error(errno, std::generic_category(), "poll");
     if (ready[0].revents != 0) return std::nullopt;
-    runs = ready[1].revents == 0;
     read(output.read);
-  }
-  return resultAfterExit();
-}
-
-// A child of this process is left as a zombie, so that its session id is not reused.
-CheckResult ScriptRun::resultAfterExit() {
-  siginfo_t info{};
-  if (!supervisor_ && ::waitid(P_PID, static_cast<id_t>(process_), &info, WEXITED | WNOWAIT) == 0)
-    return resultOfExit(statusOf(info), said());
-  reaped_ = true;
-  if (supervisor_) return resultOfExit(supervisor_->status().value_or(ExitStatus{}), said());
-  noteLostChild();
-  return missedRun("another part of this process has taken the script's exit status");
-}
-
-void ScriptRun::reap() {
-  if (process_ == 0 || reaped_) return;
-  if (supervisor_) {
-    pollfd ended{supervisor_->descriptor(), POLLIN, 0};
-    while (!supervisor_->status()) ::poll(&ended, 1, -1);
-    return;
-  }
-  while (::waitpid(process_, nullptr, 0) < 0 && errno == EINTR) {
+    if (ready[1].revents == 0) continue;
+    if (const auto status = child_->status()) return resultOfExit(*status, said());
   }
 }
 
@@ -130,15 +100,14 @@ void ScriptRun::read(OwnedDescriptor& output) {
 // A process of another user, or one that waits for a dead disk, cannot be killed. With `outwait`, the run
 // lasts as long as that process, so that such processes do not pile up.
 void ScriptRun::killAll(bool outwait) {
-  session_.killDeparted();
-  bool left = session_.signal(SIGKILL);
+  bool left = child_ && child_->signalAll(SIGKILL);
   signal_.set_value();
   for (Duration pause = kFirstKillPause; left && (outwait || pause < kTimeToDie);) {
     std::this_thread::sleep_for(pause);
     pause = doubledPause(pause, kFirstKillPause, kTimeToDie);
-    left = session_.signal(SIGKILL);
+    left = child_->signalAll(SIGKILL);
   }
-  reap();
+  child_.reset();
 }
 
 void ScriptRun::awaitKill(MonotonicTime until) const {

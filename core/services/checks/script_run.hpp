@@ -13,9 +13,8 @@
 #include <string>
 #include <vector>
 
+#include "os/child_process.hpp"
 #include "os/pipe.hpp"
-#include "os/process_session.hpp"
-#include "os/supervisor.hpp"
 #include "runtime/loop_mailbox.hpp"
 #include "services/checks/check_result.hpp"
 
@@ -39,17 +38,12 @@ class ScriptRun {
 
  private:
   std::optional<CheckResult> runToItsEnd(const CheckSpec& check);
-  void start(const Supervisor::Spawn& spawn);
-  CheckResult resultAfterExit();
-  void reap();
   void read(OwnedDescriptor& output);
   void killAll(bool outwait);
 
   WakeFlag cancelled_;
   std::atomic<pid_t> process_{0};
-  ProcessSession session_;
-  std::unique_ptr<Supervisor> supervisor_;  // This is null if the program is a child of this process.
-  bool reaped_ = false;
+  std::unique_ptr<ChildProcess> child_;  // Only the run's own thread uses it.
   std::promise<void> signal_;
   const std::future<void> signalled_ = signal_.get_future();
   mutable std::mutex mutex_;  // This guards said_ and result_.

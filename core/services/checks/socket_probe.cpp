@@ -12,6 +12,7 @@
 
 #include "base/lifetime.hpp"
 #include "net/connecting.hpp"
+#include "net/own_address.hpp"
 #include "runtime/timer.hpp"
 #include "services/checks/grpc_dialog.hpp"
 #include "services/checks/http_dialog.hpp"
@@ -103,7 +104,10 @@ class SocketProbe final : public CheckProbe {
       const net::SocketAddress loopback = loopbackAt(peer_.server.port);
       triesLoopback_ = tools_.isOwnHost && tools_.targets->allow(loopback.host(), loopback) &&
                        std::ranges::count(addresses_, loopback) == 0;
-      if (triesLoopback_) addresses_.push_back(loopback);
+      if (triesLoopback_) {
+        published_ = host.addresses;
+        addresses_.push_back(loopback);
+      }
       connectNext(host.problem);
     };
     tools_.names.find({peer_.server, tools_.pace, lifetime_.watch(), found});
@@ -141,13 +145,13 @@ class SocketProbe final : public CheckProbe {
     socklen_t size = sizeof refusal;
     if (::getsockopt(socket_->descriptor(), SOL_SOCKET, SO_ERROR, &refusal, &size) != 0) refusal = errno;
     if (refusal != 0) return notConnected(refusal);
-    if (triesLoopback_ && addresses_.empty())
-      return fail(earlierProblem_ + "; only loopback responds: let the service listen on " +
-                  toString(peer_.server) + ", or write address = " + toString(loopbackAt(peer_.server.port)) +
-                  " if all its clients are on this machine");
     try {
+      if (triesLoopback_ && addresses_.empty() && std::ranges::any_of(published_, net::isOwnAddress))
+        return fail(earlierProblem_ + "; only loopback responds: let the service listen on " +
+                    toString(peer_.server) + ", or write address = " +
+                    toString(loopbackAt(peer_.server.port)) + " if all its clients are on this machine");
       if (peer_.tls) beginTls();
-    } catch (const std::runtime_error& error) {  // a file that cannot be used
+    } catch (const std::runtime_error& error) {
       return cannotSetUp(error);
     }
     exchange();
@@ -264,8 +268,9 @@ class SocketProbe final : public CheckProbe {
   CheckPeer peer_;
   bool looksUp_ = false;
   // The target is the node's own host, which is allowed wherever loopback is. Loopback is then the last
-  // address, and is tried only to explain a failure.
+  // address. It only explains a failure, unless no published address belongs to this machine, as behind NAT.
   bool triesLoopback_ = false;
+  std::vector<net::SocketAddress> published_;
   std::string earlierProblem_;                // The previous address has failed for this reason.
   std::deque<net::SocketAddress> addresses_;  // still to be tried
   std::string where_;                         // the beginning of a message about the present address

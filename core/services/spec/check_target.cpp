@@ -54,8 +54,14 @@ bool hasLogin(const CheckSpec& check) {
          UrlParts(check.target).authority.find('@') != std::string_view::npos;
 }
 
+std::string shownUrl(std::string_view url) {
+  const std::string shown = withCredentialsHidden(url);
+  const std::size_t query = shown.find('?');
+  return query == shown.npos ? shown : shown.substr(0, query + 1) + "***";
+}
+
 std::string shownTarget(const CheckSpec& check) {
-  return check.kind == CheckKind::Script ? check.target : withCredentialsHidden(check.target);
+  return check.kind == CheckKind::Script ? check.target : shownUrl(check.target);
 }
 
 }  // namespace clusterkit

@@ -31,7 +31,8 @@ std::optional<GrpcTarget> parseGrpcTarget(std::string_view text);
 
 // Returns true for an HTTP check whose URL contains a user.
 bool hasLogin(const CheckSpec& check);
-// Returns the target with user and password hidden, for responses and messages.
+// These hide the user, the password and the query of a URL, for responses and messages.
+std::string shownUrl(std::string_view url);
 std::string shownTarget(const CheckSpec& check);
 
 }  // namespace clusterkit

@@ -32,9 +32,9 @@ class ServerClient final : public Client {
     if (!ask("/kv/set", text.str())) throw Poco::NotFoundException("/kv/set");
   }
   std::optional<std::string> get(const std::string& key) override {
-    const auto answer = ask("/kv/get?key=" + key, {});
-    if (!answer) return std::nullopt;
-    return Poco::JSON::Parser().parse(*answer).extract<Object::Ptr>()->getValue<std::string>("value");
+    const auto response = ask("/kv/get?key=" + key, {});
+    if (!response) return std::nullopt;
+    return Poco::JSON::Parser().parse(*response).extract<Object::Ptr>()->getValue<std::string>("value");
   }
 
  private:

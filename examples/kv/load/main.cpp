@@ -62,10 +62,10 @@ class Load {
     const auto client = makeClient(0);
     const auto until = Clock::now() + kLastReads;
     for (std::size_t key = 0; key < keys_; ++key) {
-      bool answered = false;
-      while (!answered && Clock::now() < until)
-        answered = attempt([&] { judge_.last(key, numberOf(client->get(nameOf(key)))); });
-      if (!answered) judge_.last(key, std::nullopt);
+      bool responded = false;
+      while (!responded && Clock::now() < until)
+        responded = attempt([&] { judge_.last(key, numberOf(client->get(nameOf(key)))); });
+      if (!responded) judge_.last(key, std::nullopt);
     }
   }
 

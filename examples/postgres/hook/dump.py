@@ -3,10 +3,23 @@ import subprocess
 import tempfile
 
 from server import Server
-from session import Failure
+from session import Failure, Session
 
 # The values of these settings are lists of names. A quoted value would become a single name.
 LIST_SETTINGS = "search_path", "temp_tablespaces", "local_preload_libraries", "session_preload_libraries"
+
+
+class DumpFailure(Failure):
+    """Has the messages of a pg_dump or pg_restore that has failed."""
+
+
+def require_ready(source: Server, original: str, target: Server) -> None:
+    """Fails for the conditions that would otherwise end a move after it has disconnected the clients."""
+    source.standbys.require_connected()
+    target.standbys.require_connected()
+    source.require_no_replication(original)
+    source.require_no_prepared_transaction(original)
+    require_roles(source, original, target)
 
 
 def require_roles(source: Server, original: str, target: Server) -> None:
@@ -38,9 +51,26 @@ def create_like(source: Server, original: str, target: Server) -> str:
     return name
 
 
+def has_only_fixed_policies(session: Session) -> bool:
+    """Returns whether row security certainly shows a role the same rows in every session.
+
+    Only then may the target refresh a materialized view under row security. Without row security, a refresh that
+    a policy would affect fails, instead of silently giving other rows than the application's own refresh.
+    """
+    return not session.run(r"""
+        SELECT oid FROM pg_policy WHERE polqual::text ~ 'SUBLINK|SQLVALUEFUNCTION' OR EXISTS (
+            SELECT FROM regexp_matches(polqual::text, 'funcid (\d+)', 'g') id JOIN pg_proc p ON p.oid = id[1]::oid
+            WHERE provolatile <> 'i' OR p.oid >= 16384)""")
+
+
 def dump_and_restore(source: Server, original: str, target: Server, incoming: str, *options: str) -> None:
     dump_command = ["pg_dump", "--format=custom", "--compress=0", *options, source.connection_string(original)]
-    restore_command = ["pg_restore", "--exit-on-error", "--dbname", target.connection_string(incoming)]
+    # pg_restore sets a safe search_path itself, and postgis_topology needs the default one for its installation.
+    restore_command = ["pg_restore", "--exit-on-error",
+                       "--dbname", target.connection_string(incoming, without_setting="search_path")]
+    with source.connect(original) as session:
+        if has_only_fixed_policies(session):
+            restore_command.append("--enable-row-security")
     with tempfile.TemporaryFile("w+", errors="replace") as messages:
         with subprocess.Popen(dump_command, stdout=subprocess.PIPE, stderr=messages) as dump:
             restore = subprocess.run(restore_command, stdin=dump.stdout, stderr=messages)
@@ -48,13 +78,23 @@ def dump_and_restore(source: Server, original: str, target: Server, incoming: st
                 dump.kill()
         if dump.returncode or restore.returncode:
             messages.seek(0)
-            raise Failure(messages.read() or "pg_dump or pg_restore was killed")
+            raise DumpFailure(messages.read() or "pg_dump or pg_restore was killed")
     with target.connect(incoming) as session:
         # A dump has no statistics, without which the first queries get bad plans.
         if tables := session.column("""
                 SELECT oid::regclass FROM pg_class WHERE relkind IN ('r', 'm', 'p')
                 AND relnamespace NOT IN ('pg_catalog'::regnamespace, 'information_schema'::regnamespace)"""):
             session.run(f"ANALYZE {', '.join(tables)}")
+
+
+def try_properties(source: Server, original: str, target: Server, incoming: str) -> None:
+    """Fails if `copy_properties` would. The application's settings must not apply to the copy yet."""
+    target.control.run("BEGIN")
+    try:
+        copy_properties(source, original, target, incoming)
+    finally:
+        if not target.control.connection.closed:
+            target.control.run("ROLLBACK")
 
 
 def copy_properties(source: Server, original: str, target: Server, incoming: str) -> None:
@@ -74,12 +114,15 @@ def copy_properties(source: Server, original: str, target: Server, incoming: str
         option = "WITH GRANT OPTION" if is_grantable else ""
         target.control.run(f"GRANT {privilege} ON {database} TO {role or 'PUBLIC'} {option}")
 
+    target.control.run(f"ALTER {database} RESET ALL")  # The installation of an extension can add settings.
     for role, setting in source.control.run("""
             SELECT nullif(setrole, 0)::regrole, unnest(setconfig)
             FROM pg_db_role_setting WHERE setdatabase = %s""", oid):
         name, _, value = setting.partition("=")
         alter = f'ALTER ROLE {role or "ALL"} IN {database} SET "{name}"'.replace("%", "%%")
         if name in LIST_SETTINGS:
-            target.control.run(f"SELECT set_config(%s, %s, true); {alter} FROM CURRENT", name, value)
+            # The owner's search_path must not apply to the later statements of a transaction.
+            target.control.run(f"SELECT pg_catalog.set_config(%s, %s, true); {alter} FROM CURRENT; RESET {name}",
+                               name, value)
         else:
             target.control.run(f"{alter} TO %s", value)

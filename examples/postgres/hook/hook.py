@@ -3,6 +3,7 @@
 
 One rule keeps every commit: a partition accepts clients only while no other owner has a finished copy, or is
 finishing one. So a copy leaves both databases closed, and ClusterKit then says which of them to open.
+The rule must survive a failover, so a copy succeeds only when the standbys of both ends have its result.
 
 The node repeats a call until it exits with 0. A call can be killed at any line, run twice at once, or arrive late.
 """
@@ -10,10 +11,11 @@ import os
 import signal
 import sys
 
-from dump import copy_properties, create_like, dump_and_restore, require_roles
-from replication import CannotReplicate, replicate_and_close
+from attempts import first_attempt, forget_outdated_failure, record_failed_switch, require_no_failed_switch
+from dump import copy_properties, create_like, dump_and_restore, require_ready, try_properties
+from replication import CannotReplicate, find_obstacle, replicate_and_close
 from server import Database, Server
-from session import DatabaseError, Failure
+from session import DatabaseError, Failure, NotReady
 
 MISSING = "has no such database: run 'clusterkit adopt' if another server has it, or else create or restore it there"
 
@@ -27,44 +29,74 @@ def copy_partition(source: Server, target: Server, is_recovery: bool) -> None:
 
     if present:
         if present.contains(original):  # The call is a repetition, or the source has only an outdated copy.
+            source.clean_up()
+            source.standbys.wait(only_connected=True)  # All of them had the closing before the copy was finished.
+            target.standbys.wait()
             return
         if not original.contains(present):
             raise Failure(f"{source.address} and {target.address} have different databases, which cannot be merged: "
                           "rename the wrong one")
         target.discard(present)
+    elif original.is_closed_by_this_move():
+        # No attempt has succeeded, or the target would have the copy, even after a failover. None can succeed later,
+        # because it has lost its claims. A copy on a former primary becomes outdated, which its history shows.
+        source.open()
+        original = original._replace(name=source.partition, is_open=True)
 
     source.clean_up()
-    # Without these checks, every attempt would disconnect the clients before it fails.
-    source.require_no_replication(original.name)
-    source.require_no_prepared_transaction(original.name)
-    require_roles(source, original.name, target)
+    require_ready(source, original.name, target)
     try:
+        if original.is_open:
+            require_no_failed_switch(source, target)
         transfer(source, original, target)
-    except BaseException:
+    except BaseException as error:
         # Nobody will use a failed copy, so the clients can return. But if an earlier call has closed the source,
         # that call's copy may be in use.
         if original.is_open and source.is_claimed():
             source.open()
-        raise
-    finally:
+            # The loss of the target's server says nothing about the next attempt.
+            if source.has_disconnected_clients and not isinstance(error, NotReady) and target.is_claimed():
+                record_failed_switch(source, error)
         for server in source, target:
             if server.is_claimed():
                 server.clean_up()
+        raise
+    if source.is_claimed():  # The clients are still waiting, and nothing is left at the target.
+        source.clean_up()
 
 
 def transfer(source: Server, original: Database, target: Server) -> None:
     """Closes the source as late as possible, and gives the target a closed copy of it."""
-    try:
-        incoming = replicate_and_close(source, original, target)
-    except CannotReplicate as reason:
-        print(f"{source.partition} is closed while it moves by dump: {reason}", flush=True)
-        source.clean_up()
-        incoming = create_like(source, original.name, target)
-        source.close()
-        dump_and_restore(source, source.closed_name, target, incoming)
+    if not original.is_open:
+        incoming = close_and_dump(source, original, target, "an earlier call has closed it")
+    elif obstacle := find_obstacle(source):
+        trial = create_like(source, original.name, target)  # Not every dump can be restored.
+        dump_and_restore(source, original.name, target, trial, "--schema-only")
+        try_properties(source, original.name, target, trial)
+        incoming = close_and_dump(source, original, target, obstacle)
+    else:
+        try:
+            incoming = replicate_and_close(source, target)
+        except CannotReplicate as reason:
+            incoming = close_and_dump(source, original, target, str(reason))
     source.require_no_replication(source.closed_name)  # A client may have created a slot during the copy.
     copy_properties(source, source.closed_name, target, incoming)
+    source.standbys.wait()  # A failover must not reopen the source once a finished copy exists.
     target.finish(incoming, source.history_of(source.closed_name))
+    target.standbys.wait()
+
+
+def close_and_dump(source: Server, original: Database, target: Server, reason: str) -> str:
+    """Returns the name of a scratch database at the target that has the same contents as the closed source."""
+    incoming = create_like(source, original.name, target)
+    source.standbys.wait()
+    target.standbys.wait()
+    require_ready(source, original.name, target)
+    print(f"{source.partition} is closed while it moves by dump: {reason}", flush=True)
+    source.close()
+    source.clean_up()
+    dump_and_restore(source, source.closed_name, target, incoming)
+    return incoming
 
 
 def open_partition(server: Server) -> None:
@@ -72,6 +104,7 @@ def open_partition(server: Server) -> None:
         raise Failure(f"{server.address} {MISSING}")
     server.open()
     server.clean_up()  # The target of an abandoned move may be dead, and unable to remove its slot.
+    server.standbys.wait(only_connected=True)  # If a failover undoes the call, it must fail and be repeated.
 
 
 def drop_partition(server: Server) -> None:
@@ -81,18 +114,36 @@ def drop_partition(server: Server) -> None:
                           "rename it, or run 'clusterkit adopt' to use it")
         server.discard(database)
     server.clean_up()
+    server.standbys.wait(only_connected=True)
+
+
+def attempt_copy(partition: str, epoch: int) -> None:
+    with first_attempt(partition) as is_first:
+        copies = int(os.environ.get("CLUSTERKIT_REPLICATION_FACTOR", 1))  # Nodes before 0.7 do not pass it.
+        if copies > 1:
+            raise Failure(f"replication_factor is {copies}, but a database can have only one owner: "
+                          "run 'clusterkit settings replication_factor=1', and use standbys for failover")
+        target = Server(os.environ["CLUSTERKIT_TARGET"], partition, epoch)
+        source = Server(os.environ["CLUSTERKIT_SOURCE"], partition, epoch)
+        forget_outdated_failure(source, is_first)
+    is_recovery = os.environ["CLUSTERKIT_REASON"] == "recovery"
+    try:
+        copy_partition(source, target, is_recovery)
+    except (Failure, DatabaseError) as error:
+        # Only the cluster knows whether it has accepted a copy.
+        if not is_recovery and source.is_claimed() and (left := source.find()) and not left.is_open:
+            raise Failure(f"closed until you run 'clusterkit rebalance cancel' or fix this: {error}") from error
+        raise
 
 
 def main(partition: str) -> None:
     call, epoch = os.environ["CLUSTERKIT_EVENT_TYPE"], int(os.environ["CLUSTERKIT_EVENT_EPOCH"])
-    target = Server(os.environ["CLUSTERKIT_TARGET"], partition, epoch)
     if call == "partition_copy":
-        source = Server(os.environ["CLUSTERKIT_SOURCE"], partition, epoch)
-        copy_partition(source, target, is_recovery=os.environ["CLUSTERKIT_REASON"] == "recovery")
+        attempt_copy(partition, epoch)
     elif call == "partition_open":
-        open_partition(target)
+        open_partition(Server(os.environ["CLUSTERKIT_TARGET"], partition, epoch))
     elif call == "partition_drop":
-        drop_partition(target)
+        drop_partition(Server(os.environ["CLUSTERKIT_TARGET"], partition, epoch))
     else:
         raise Failure(f"'{call}': expected partition_copy, partition_open or partition_drop")
 

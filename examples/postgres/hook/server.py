@@ -9,18 +9,22 @@ from __future__ import annotations
 import os
 from typing import NamedTuple
 
-from session import DatabaseError, Failure, Session, connection_string, wait_until
+from session import DatabaseError, Failure, NotReady, Session, connection_string, wait_until
+from standbys import Standbys
 
 # This names a move's schema, publication and subscription, and is the prefix of its replication slot.
 MOVE = "clusterkit_move"
 # This is the first key of the hook's advisory locks. The second is the partition's number.
 LOCKS = 0x636B6974
+# This is the same in all attempts of one move, and differs for another source or target.
+MOVE_ID = os.environ.get("CLUSTERKIT_EVENT_ID", "")
 
 SETUP = f"""
     SELECT pg_advisory_xact_lock({LOCKS});
     CREATE SCHEMA IF NOT EXISTS clusterkit;
     CREATE TABLE IF NOT EXISTS clusterkit.fences (partition text PRIMARY KEY, epoch bigint NOT NULL);
-    CREATE TABLE IF NOT EXISTS clusterkit.histories (database oid PRIMARY KEY, history text[] NOT NULL)"""
+    CREATE TABLE IF NOT EXISTS clusterkit.histories (database oid PRIMARY KEY, history text[] NOT NULL);
+    CREATE TABLE IF NOT EXISTS clusterkit.failures (partition text PRIMARY KEY, move text, reason text, in_dump bool)"""
 
 
 def random_id() -> str:
@@ -37,6 +41,9 @@ class Database(NamedTuple):
         """Returns whether this database is known to have every commit of the other."""
         return not other.is_open and bool(other.history) and self.history[:len(other.history)] == other.history
 
+    def is_closed_by_this_move(self) -> bool:
+        return not self.is_open and bool(MOVE_ID and self.history) and self.history[-1].endswith(f"-{MOVE_ID}")
+
 
 class Server:
     """Claims a partition on a server, until the process exits or another call claims it.
@@ -49,7 +56,9 @@ class Server:
         self.address, self.partition, self.closed_name = address, partition, f"{partition}.closed"
         self.application_name = f"clusterkit {partition}"
         self.control = Session(self.connection_string("postgres"))
-        if not self.control.value("SELECT to_regclass('clusterkit.fences')"):
+        self.standbys = Standbys(self.control, address)
+        self.has_disconnected_clients = False
+        if not self.control.value("SELECT to_regclass('clusterkit.failures')"):
             self.control.run(SETUP)
         wait_until(f"an earlier call has left {address}", lambda: self._try_to_claim(epoch))
         self._terminate("application_name = %s AND datname <> 'postgres'", self.application_name)
@@ -106,10 +115,12 @@ class Server:
     def open(self) -> None:
         if (database := self.find()) and not database.is_open:
             self._rename(database.name, self.partition, database.history)
+        elif self.has_disconnected_clients:
+            self.control.run(f'ALTER DATABASE "{self.partition}" ALLOW_CONNECTIONS true')
 
     def close(self) -> None:
         if (database := self.find()) and database.is_open:
-            self._rename(database.name, self.closed_name, [*database.history, random_id()])
+            self._rename(database.name, self.closed_name, [*database.history, f"{random_id()}-{MOVE_ID}"])
 
     def finish(self, scratch: str, history: list[str]) -> None:
         """Declares a copy complete. It stays closed."""
@@ -122,6 +133,7 @@ class Server:
 
     def disconnect_clients(self, name: str) -> None:
         """Refuses new connections, and returns when only this call's own sessions remain."""
+        self.has_disconnected_clients |= name == self.partition
         self.control.run(f'ALTER DATABASE "{name}" ALLOW_CONNECTIONS false')
         # A session that was admitted just before holds this lock until it appears in pg_stat_activity.
         wait_until(f"no session of {name} is starting", lambda: not self.control.run("""
@@ -150,8 +162,8 @@ class Server:
                 UNION ALL
                 SELECT subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid WHERE datname = %s""",
                                        name, MOVE, name):
-            raise Failure(f"a move would break the replication slot or subscription {found} at {self.address}: "
-                          "drop it, or pin the partition there")
+            raise NotReady(f"a move would break the replication slot or subscription {found} at {self.address}: "
+                           "drop it, or pin the partition there")
 
     def require_no_prepared_transaction(self, name: str) -> None:
         if found := self.control.column("SELECT gid FROM pg_prepared_xacts WHERE database = %s", name):

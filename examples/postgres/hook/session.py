@@ -11,8 +11,10 @@ DatabaseError, errors = psycopg2.Error, psycopg2.errors
 
 # These take precedence over the settings of a server or a database, which are made for the application.
 SETTINGS = {
-    # Each step must be on disk before the next begins.
-    "synchronous_commit": "on",
+    # Each step must be on disk before the next begins. standbys.py waits for the standbys.
+    "synchronous_commit": "local",
+    # Compiling the queries of the catalogs would take longer than running them.
+    "jit": "off",
     # The hook is a superuser, and must not run the application's functions or triggers by accident.
     "search_path": "pg_catalog", "session_replication_role": "replica", "role": "none",
     # A copy takes long, and writes at both ends.
@@ -27,13 +29,18 @@ class Failure(Exception):
     """Ends a call, with a message for the operator."""
 
 
-def connection_string(address: str, database: str, **options: str) -> str:
+class NotReady(Failure):
+    """Names a lasting condition that every attempt checks before it disconnects the clients, so a retry is safe."""
+
+
+def connection_string(address: str, database: str, without_setting: str = "", **options: str) -> str:
     """Returns libpq's parameters. With them, a connection fails when its peer is unreachable for 20 seconds."""
     host, _, port = address.rpartition(":")
     return str(psycopg2.extensions.make_dsn(
         host=host.strip("[]"), port=port, dbname=database, connect_timeout=20, keepalives_idle=5,
         keepalives_interval=5, tcp_user_timeout=20_000,
-        options=" ".join(f"--{name}={value}" for name, value in SETTINGS.items()), **options))
+        options=" ".join(f"--{name}={value}" for name, value in SETTINGS.items() if name != without_setting),
+        **options))
 
 
 def wait_until(what: str, condition: Callable[[], object], timeout: float = 30) -> None:
@@ -51,6 +58,8 @@ class Session:
         self.connection = psycopg2.connect(parameters)
         self.connection.autocommit = True
         self.cursor = self.connection.cursor()
+        if self.connection.server_version >= 170000:
+            self.run("SET transaction_timeout = 0")
 
     def __enter__(self) -> Session:
         return self

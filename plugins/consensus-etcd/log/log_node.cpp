@@ -55,7 +55,7 @@ void LogNode::step() {
   appender.advance();
   if (!replica.isRemoved()) reader.advance(presence.holds() && peers.misses() == 0);
   replica.advance();
-  appender.answer();
+  appender.respond();
   // With the default lease, reads outlast an election inside etcd, which takes up to 2 s.
   if (!barriers.isEmpty())
     if (const auto why = whyNoReads(context.now(), context.lease() * 5 / 6)) barriers.refuseAll(why->text);

@@ -10,11 +10,10 @@
 namespace clusterkit::raft {
 
 void Raft::on(const Propose& event) {
-  for (std::size_t i = 0; i < event.commands.size(); ++i)
-    gathered_.push_back({event.commands[i], Handle{event.first.value + i}});
+  proposals_.gather(event);
   LeaderState* leader = leading();
-  if (leader != nullptr &&
-      leader->group.holdsBack(now_, gathered_.size(), proposals_.size(), options_.groupCommitPatience))
+  if (leader != nullptr && leader->group.holdsBack(now_, proposals_.gathered(), proposals_.pending(),
+                                                   options_.groupCommitPatience))
     return;
   appendGathered();
 }
@@ -25,19 +24,15 @@ void Raft::tickGroupCommit() {
 }
 
 void Raft::appendGathered() {
-  if (LeaderState* leader = leading()) leader->group.leaves(gathered_.size(), proposals_.size());
+  if (LeaderState* leader = leading()) leader->group.leaves(proposals_.gathered(), proposals_.pending());
   bool appended = false;
-  for (GatheredCommand& gathered : gathered_) {
-    const OutcomeCode code = admit(gathered.command);
-    if (code != OutcomeCode::Ok) {
-      finish(gathered.handle, code);
-      continue;
-    }
-    appendOwn(std::move(gathered.command));
-    proposals_.push_back({log_.lastIndex(), gathered.handle});
+  proposals_.drain([&](Bytes&& command, Handle handle) {
+    const OutcomeCode code = admit(command);
+    if (code != OutcomeCode::Ok) return finish(handle, code);
+    appendOwn(std::move(command));
+    proposals_.track(log_.lastIndex(), handle);
     appended = true;
-  }
-  gathered_.clear();
+  });
   if (!appended) return;
   leading()->news.carried();
   broadcast();
@@ -47,7 +42,7 @@ void Raft::appendGathered() {
 OutcomeCode Raft::admit(const Bytes& command) const {
   const LeaderState* leader = leading();
   if (leader == nullptr) return leader_ ? OutcomeCode::NotLeader : OutcomeCode::Unavailable;
-  if (leader->transfer) return OutcomeCode::Refused;
+  if (transfer_.isActive()) return OutcomeCode::Refused;
   if (storeFull_) return OutcomeCode::NoSpace;
   if (command.size() > options_.maxEntryBytes) return OutcomeCode::TooLarge;
   const bool tooMuchUnderWay = log_.bytesAfter(commit_) >= options_.maxUncommittedBytes;
@@ -55,15 +50,7 @@ OutcomeCode Raft::admit(const Bytes& command) const {
 }
 
 void Raft::appendOwn(EntryPayload payload) {
-  appendEntry(Entry{next(log_.lastIndex()), term_, std::move(payload)});
-}
-
-// Committed ones stay: they end Ok when they are applied.
-void Raft::failUncommitted() {
-  while (!proposals_.empty() && proposals_.back().index > commit_) {
-    finish(proposals_.back().handle, OutcomeCode::Unknown);
-    proposals_.pop_back();
-  }
+  appendEntry(Entry{next(log_.lastIndex()), term(), std::move(payload)});
 }
 
 // Only an entry of the own term commits by counting; older ones commit with it (3.6.2, Figure 3.7). The
@@ -77,7 +64,7 @@ void Raft::leaderCommit() {
   if (reached <= commit_) return;
   const LogIndex agreed = onSecondDisk(reached);
   if (agreed <= commit_) return;
-  if (log_.termAt(agreed) != term_) return;
+  if (log_.termAt(agreed) != term()) return;
   const LogIndex before = commit_;
   advanceCommit(agreed);
   if (!isLeader()) return;
@@ -133,45 +120,27 @@ void Raft::advanceCommit(LogIndex to) {
   const LogIndex before = std::exchange(commit_, to);
   if (configurations_.latestIndex() > before && configurations_.latestIndex() <= to) configurationCommitted();
   leaveJointWhenCommitted();
-  dropOvertaken();
+  incoming_.abortIfOvertaken(commit_, ready_);
 }
 
 // Only what is durable here too is applied, or a crash could take back what the state machine has seen
 // (etcd#10508). A leader does not wait for its own disk: a majority has stored what is committed, and every
 // write, read and lease renewal of the cluster would wait with it. It waits only to take a snapshot.
 void Raft::handOut() {
-  if (restoring_) return;
-  const bool runsAhead = isLeader() && !storeFull_ && !snapshotAwaitsDisk_;
+  const bool runsAhead = isLeader() && !storeFull_ && !snapshots_.awaitsDisk();
   const LogIndex limit = runsAhead ? commit_ : std::min(commit_, durability_.durableIndex());
-  if (handedOut_ >= limit) return;
-  const std::uint64_t out = log_.bytesAfter(applied_) - log_.bytesAfter(handedOut_);
-  if (handedOut_ > applied_ && out >= options_.maxApplyBytes) return;
-  auto entries =
-      log_.slice(next(handedOut_), limit, options_.maxApplyBytes - std::min(out, options_.maxApplyBytes));
-  handedOut_ = entries.back().index;
-  ready_.committed = std::move(entries);
+  apply_.handOut(log_, limit, options_.maxApplyBytes, ready_);
 }
 
 void Raft::on(const Applied& event) {
-  if (restoring_ || event.index <= applied_) return;  // of entries that a snapshot has replaced
-  ensure(event.index <= handedOut_, "OnlyCommittedEntriesAreApplied", [&] {
-    return "applied " + std::to_string(event.index.value) + ", handed out " +
-           std::to_string(handedOut_.value);
-  });
-  applied_ = event.index;
+  if (!apply_.noteApplied(event.index)) return;
   resolveApplied();
   maybeTakeSnapshot();
 }
 
 void Raft::resolveApplied() {
-  while (!proposals_.empty() && proposals_.front().index <= applied_) {
-    finish(proposals_.front().handle, OutcomeCode::Ok, proposals_.front().index);
-    proposals_.pop_front();
-  }
-  while (!confirmedReads_.empty() && confirmedReads_.begin()->first <= applied_) {
-    finish(confirmedReads_.begin()->second.handle, OutcomeCode::Ok, confirmedReads_.begin()->first);
-    confirmedReads_.erase(confirmedReads_.begin());
-  }
+  proposals_.finishApplied(apply_.applied(), ready_);
+  reads_.finishApplied(apply_.applied(), ready_);
 }
 
 }  // namespace clusterkit::raft

@@ -10,9 +10,6 @@
 namespace clusterkit::raft {
 namespace {
 
-// A disk that takes longer for a vote has hung, which says nothing about the disks of the other voters.
-constexpr int kSlowVoteTimeouts = 4;
-
 // Returns the voter with the longest log among those that have not responded after `since`.
 MemberId furthestSilentVoter(const LeaderState& leader, const Configuration& configuration,
                              MonotonicTime since) {
@@ -30,7 +27,7 @@ MemberId furthestSilentVoter(const LeaderState& leader, const Configuration& con
 }  // namespace
 
 void Raft::tickElection() {
-  if (isLeader() || now_ < electionDeadline_) return;
+  if (isLeader() || now_ < timer_.deadline()) return;
   if (mayCampaign() && !isVoteBeingWritten()) {
     preCampaign();
     return;
@@ -46,52 +43,25 @@ void Raft::tickElection() {
 bool Raft::mayCampaign() const {
   const bool votes = needed_ || configuration().isVoter(self_) ||
                      configurations_.asOf(commit_).configuration->isVoter(self_);
-  return votes && !repairing_ && !removed_ && !storeFull_ && !logIsBeingReplaced();
+  return votes && !repair_.isActive() && !removed_ && !storeFull_ && !incoming_.replacesLog();
 }
 
 // The candidate's configuration decides who votes, so a promoted learner that does not know it yet votes all
 // the same.
-bool Raft::mayVote() const { return !repairing_ && !configuration().members.empty(); }
+bool Raft::mayVote() const { return !repair_.isActive() && !configuration().members.empty(); }
 
 // A leader that asks for votes itself leads no longer, so it does not count as heard.
 bool Raft::hearsLeaderOtherThan(MemberId candidate) const {
   if (isLeader()) return true;
-  if (!leader_ || leader_ == candidate) return false;
-  if (suspectsLeader()) return now_ < heartbeatOverdueAt(lastLeaderContact_);
-  return now_ - lastLeaderContact_ < timeout_.at(now_);
+  return leader_ && leader_ != candidate && timer_.hearsLeader(now_);
 }
 
 // The election cannot go on before the vote has left this node, so that time does not count against it.
-bool Raft::isVoteBeingWritten() const { return votedFor_ && !durability_.isDurable(hardStateBatch()); }
+bool Raft::isVoteBeingWritten() const { return hard_.votedFor() && !hard_.isDurable(durability_); }
 
-MonotonicTime Raft::heartbeatOverdueAt(MonotonicTime lastSign) const {
-  return std::max(lastSign, lastHeartbeat_ + options_.heartbeatInterval) + options_.heartbeatInterval / 5;
-}
-
-// The kernel closes the connections of a crashed process at once. It may also be only this node's connection
-// that broke: then the next heartbeat still arrives, or the voters that hear the leader refuse the pre-vote.
-void Raft::suspectLeader() {
-  if (!configuration().isVoter(self_)) return;
-  suspectUntil_ = now_ + options_.electionTimeout;
-  const MonotonicTime before = electionDeadline_;
-  resetElectionTimer();
-  electionDeadline_ = std::min(electionDeadline_, before);
-}
-
-// A learner hears the leader less often, and does nothing but forget it.
 void Raft::resetElectionTimer() {
-  const auto upTo = [this](Duration spread) {
-    return Duration(static_cast<Duration::rep>(prng_.below(static_cast<std::uint64_t>(spread.count()))));
-  };
-  if (suspectsLeader()) {
-    electionDeadline_ = heartbeatOverdueAt(now_) + upTo(options_.heartbeatInterval) / 5;
-    return;
-  }
-  const Duration timeout = timeout_.at(now_);
-  const bool isPatient = !needed_ && !configuration().isVoter(self_);
-  // Without a leader the spread rises with the timeout, or candidates on slow links would collide every time.
-  electionDeadline_ =
-      now_ + timeout * (isPatient ? 2 : 1) + upTo(leader_ ? options_.electionTimeout : timeout);
+  timer_.reset(
+      now_, {.hasLeader = leader_ != MemberId{}, .onlyListens = !needed_ && !configuration().isVoter(self_)});
 }
 
 void Raft::preCampaign() {
@@ -114,16 +84,15 @@ void Raft::preCampaign() {
 }
 
 void Raft::campaign(VoteReason reason) {
-  if (campaignedIn_ && campaignedIn_ == term_ && !termLeader_) timeout_.noteFailedElection(now_);
-  const bool afterCrash = suspectsLeader();
-  adoptTerm(next(term_));
-  campaignedIn_ = term_;
-  voteFor(self_);
+  timer_.noteCampaign(now_, term(), termLeader_ != MemberId{});
+  const bool afterCrash = timer_.suspectsLeader(now_);
+  adoptTerm(next(term()));
+  hard_.voteFor(self_);
   leader_ = MemberId{};
   CandidateState candidate;
   candidate.campaign = Campaign::Vote;
   candidate.reason = reason;
-  candidate.selfVote = hardStateBatch();
+  candidate.selfVote = hard_.batch(durability_);
   candidate.votedAt = now_;
   candidate.afterCrash = afterCrash;
   roleState_ = std::move(candidate);
@@ -135,8 +104,7 @@ void Raft::requestVotes() {
   CandidateState& candidate = *running();
   candidate.askedAt = now_;
   candidate.votes[self_] = true;
-  // The voters may need as long for their votes. A further term would depose the winner of this one.
-  electionDeadline_ += std::min(now_ - candidate.votedAt, kSlowVoteTimeouts * options_.electionTimeout);
+  timer_.allowForVotes(now_ - candidate.votedAt);
   for (const Member& m : configuration().members) {
     if (m.id != self_ && configuration().isVoter(m.id)) {
       send(m.id, VoteRequest{log_.lastIndex(), log_.lastTerm(), candidate.reason});
@@ -149,7 +117,7 @@ void Raft::countVotes() {
   const CandidateState& candidate = *running();
   switch (tally(configuration(), candidate.votes)) {
     case VoteResult::Pending: return retrySplitVote();
-    case VoteResult::Lost: becomeFollower(term_, MemberId{}); return;
+    case VoteResult::Lost: becomeFollower(term(), MemberId{}); return;
     case VoteResult::Won: break;
   }
   if (candidate.campaign == Campaign::PreVote) {
@@ -168,44 +136,41 @@ void Raft::retrySplitVote() {
   });
   if (silent != 1 || std::ranges::all_of(candidate.votes, [](const auto& vote) { return vote.second; }))
     return;
-  const auto spread = static_cast<std::uint64_t>(options_.heartbeatInterval.count());
-  electionDeadline_ = now_ + Duration(static_cast<Duration::rep>(prng_.below(spread)));
+  timer_.retrySplitVote(now_);
 }
 
-void Raft::becomeFollower(Term term, MemberId leader) {
-  ensure(term >= term_, "TermNeverFalls",
-         [&] { return std::to_string(term_.value) + " to " + std::to_string(term.value); });
+void Raft::becomeFollower(Term inTerm, MemberId leader) {
+  ensure(inTerm >= term(), "TermNeverFalls",
+         [&] { return std::to_string(term().value) + " to " + std::to_string(inTerm.value); });
   const bool wasFollower = std::holds_alternative<FollowerState>(roleState_);
   if (LeaderState* old = leading()) {
-    failLeaderReads();
-    lastLeaderContact_ = contactAt();
-    departing_ = std::exchange(old->transfer, std::nullopt);
+    failReads(old->reads.takeAll(), OutcomeCode::Unavailable);
+    timer_.noteLeaderContact(contactAt());
     if (old->jointChange) finish(*old->jointChange, OutcomeCode::Unknown);
-    failUncommitted();
+    // Committed proposals stay, and succeed when they are applied.
+    while (const auto handle = proposals_.takeUncommitted(commit_)) finish(*handle, OutcomeCode::Unknown);
   }
-  if (term > term_) adoptTerm(term);
+  if (inTerm > term()) adoptTerm(inTerm);
   roleState_ = FollowerState{};
   leader_ = leader;
   appendGathered();  // which refuses them now: they are definitely not done
   if (!wasFollower || leader) resetElectionTimer();
   if (!leader) return;
   termLeader_ = leader;
-  electedAt_ = lastLeaderContact_ = now_;
-  settleTransfer();
+  electedAt_ = now_;
+  timer_.noteLeaderContact(now_);
+  transfer_.noteLeader(leader_, ready_);
   forwardReads();
 }
 
 void Raft::becomeLeader() {
-  ensure(!termLeader_ && votedFor_ == self_, "OneLeaderPerTerm",
-         [&] { return "term " + std::to_string(term_.value) + " already has a leader"; });
-  if (incoming_) {
-    ready_.snapshotSteps.emplace_back(std::in_place_type<AbortSnapshot>);
-    incoming_.reset();
-  }
+  ensure(!termLeader_ && hard_.votedFor() == self_, "OneLeaderPerTerm",
+         [&] { return "term " + std::to_string(term().value) + " already has a leader"; });
+  incoming_.abort(ready_);
   leader_ = termLeader_ = self_;
   electedAt_ = now_;
   // The first answers to its heartbeats may take as long as the votes have.
-  timeout_.noteGap(now_, now_ - running()->askedAt);
+  timer_.timeout().noteGap(now_, now_ - running()->askedAt);
   roleState_ = LeaderState{};
   LeaderState& leader = *leading();
   leader.nextHeartbeat = now_ + options_.heartbeatInterval;
@@ -213,11 +178,8 @@ void Raft::becomeLeader() {
   configurationChanged();
   appendOwn(NoOp{});  // entries of older terms commit only with one of this term (5.4.2)
   broadcast();
-  settleTransfer();
-  for (auto* readers : {&forwarded_.asked, &forwarded_.waiting}) {
-    leader.waitingReads.insert(leader.waitingReads.end(), readers->begin(), readers->end());
-    readers->clear();
-  }
+  transfer_.noteLeader(leader_, ready_);
+  for (const PendingRead& read : reads_.takeForwarded()) leader.reads.add(read);
 }
 
 // A leader that a majority no longer answers steps down, so that clients are not kept waiting and a majority
@@ -225,7 +187,7 @@ void Raft::becomeLeader() {
 void Raft::checkQuorum() {
   LeaderState* leader = leading();
   if (leader == nullptr || now_ < leader->heardUntil) return;
-  const Duration patience = timeout_.forQuorum(now_, leader->learners);
+  const Duration patience = timer_.timeout().forQuorum(now_, leader->learners);
   auto until = MonotonicTime::max();
   const bool heard = hasQuorum(configuration(), [&](MemberId id) {
     if (id == self_) return true;
@@ -246,8 +208,8 @@ void Raft::checkQuorum() {
   }
   // The silent voters may still hear this node. If only its links are slow, it would win the next election, because they
   // have learned to wait for it.
-  const MemberId heir = furthestSilentVoter(*leader, configuration(), now_ - timeout_.at(now_));
-  if (heir && !leader->transfer) send(heir, TimeoutNow{});
+  const MemberId heir = furthestSilentVoter(*leader, configuration(), now_ - timer_.timeout().at(now_));
+  if (heir && !transfer_.isActive()) send(heir, TimeoutNow{});
   resign(Alarm::QuorumLost);
 }
 
@@ -267,17 +229,12 @@ void Raft::on(MemberId from, const PreVoteRequest& request, const Message& messa
   const bool upToDate = log_.isUpToDate(request.lastIndex, request.lastTerm);
   if (!upToDate) needed_ = true;
   const bool granted =
-      mayVote() && !storeFull_ && proposed > term_ && !hearsLeaderOtherThan(from) && upToDate;
+      mayVote() && !storeFull_ && proposed > term() && !hearsLeaderOtherThan(from) && upToDate;
   if (granted) yieldTo(from, request);
-  const bool awaitsOtherCandidate = votedFor_ && votedFor_ != self_ && !termLeader_;
-  if ((!upToDate || proposed <= term_) && !leader_ && !awaitsOtherCandidate) campaignSoon();
+  const bool awaitsOtherCandidate = hard_.votedFor() && hard_.votedFor() != self_ && !termLeader_;
+  // The candidate is behind this node, and neither has a leader.
+  if ((!upToDate || proposed <= term()) && !leader_ && !awaitsOtherCandidate) timer_.campaignSoon(now_);
   sendWhenDurable(from, PreVoteReply{proposed, granted});  // it carries our term
-}
-
-// This node has refused a candidate that is behind it, and neither has a leader. The timeout may have grown
-// because of the former leader's links, so it waits no longer than the configured one.
-void Raft::campaignSoon() {
-  electionDeadline_ = std::min(electionDeadline_, std::max(abstainsUntil_, now_ + options_.electionTimeout));
 }
 
 // Followers notice a crash at the same moment, and would split the vote. Of two that ask at once, the one with the
@@ -287,10 +244,10 @@ void Raft::yieldTo(MemberId candidate, const PreVoteRequest& request) {
     const bool sameLog = request.lastIndex == log_.lastIndex() && request.lastTerm == log_.lastTerm();
     if (own->campaign != Campaign::PreVote || (sameLog && self_ < candidate)) return;
     own->withdrawn = true;
-  } else if (!suspectsLeader()) {
+  } else if (!timer_.suspectsLeader(now_)) {
     return;
   }
-  suspectUntil_ = {};
+  timer_.clearSuspicion();
   leader_ = MemberId{};
   resetElectionTimer();
 }
@@ -298,23 +255,23 @@ void Raft::yieldTo(MemberId candidate, const PreVoteRequest& request) {
 void Raft::on(MemberId from, const PreVoteReply& reply, const Message&) {
   CandidateState* candidate = running();
   const bool asked =
-      candidate != nullptr && candidate->campaign == Campaign::PreVote && reply.proposed == next(term_);
+      candidate != nullptr && candidate->campaign == Campaign::PreVote && reply.proposed == next(term());
   if (!asked || candidate->withdrawn) return;
   candidate->votes[from] = reply.granted;
   countVotes();
 }
 
 void Raft::on(MemberId from, const VoteRequest& request, const Message&) {
-  const bool free = !votedFor_ || votedFor_ == from;
+  const bool free = !hard_.votedFor() || hard_.votedFor() == from;
   const bool leaderless = !termLeader_ || termLeader_ == from;
   const bool granted =
       mayVote() && free && leaderless && log_.isUpToDate(request.lastIndex, request.lastTerm);
   if (granted) {
-    if (running() != nullptr) becomeFollower(term_, MemberId{});
-    voteFor(from);
+    if (running() != nullptr) becomeFollower(term(), MemberId{});
+    hard_.voteFor(from);
     resetElectionTimer();
-  } else if (!votedFor_ && !termLeader_) {
-    campaignSoon();
+  } else if (!hard_.votedFor() && !termLeader_) {
+    timer_.campaignSoon(now_);
   }
   sendWhenDurable(from, VoteReply{granted});
 }

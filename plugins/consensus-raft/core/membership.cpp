@@ -28,7 +28,7 @@ void Raft::on(const ChangeMembers& event) {
   if (joint) {
     leader->jointChange = event.handle;  // ends with the entry that leaves the joint phase
   } else {
-    proposals_.push_back({log_.lastIndex(), event.handle});
+    proposals_.track(log_.lastIndex(), event.handle);
   }
   broadcast();
   leaderCommit();
@@ -39,7 +39,7 @@ OutcomeCode Raft::admitChange(const MemberChange& change) const {
   if (storeFull_) return OutcomeCode::NoSpace;
   const bool ownTermCommitted = commit_ >= leader.firstIndexOfTerm;
   const bool previousCommitted = configurations_.latestIndex() <= commit_;
-  if (!ownTermCommitted || !previousCommitted || leader.transfer) return OutcomeCode::Conflict;
+  if (!ownTermCommitted || !previousCommitted || transfer_.isActive()) return OutcomeCode::Conflict;
   if (const auto* promote = std::get_if<PromoteLearner>(&change)) {
     return hasCaughtUp(promote->member) ? OutcomeCode::Ok : OutcomeCode::Conflict;
   }
@@ -98,7 +98,7 @@ void Raft::giveWay() {
   } else {
     broadcast();
   }
-  becomeFollower(term_, MemberId{});
+  becomeFollower(term(), MemberId{});
   needed_ = false;
 }
 
@@ -118,15 +118,15 @@ void Raft::leaveJointWhenCommitted() {
   if (configurations_.latestIndex() > commit_ || commit_ < leader->firstIndexOfTerm) return;
   appendOwn(std::make_shared<const Configuration>(leaveJoint(configuration())));
   if (leader->jointChange)
-    proposals_.push_back({log_.lastIndex(), *std::exchange(leader->jointChange, std::nullopt)});
+    proposals_.track(log_.lastIndex(), *std::exchange(leader->jointChange, std::nullopt));
 }
 
 void Raft::becomeRemoved() {
   if (removed_) return;
-  if (!std::holds_alternative<FollowerState>(roleState_)) becomeFollower(term_, MemberId{});
+  if (!std::holds_alternative<FollowerState>(roleState_)) becomeFollower(term(), MemberId{});
   removed_ = true;
   leader_ = MemberId{};
-  held_.clear();
+  hard_.dropHeld();
   ready_.alarms.push_back(Alarm::RemovedFromCluster);
 }
 

@@ -6,9 +6,11 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <optional>
 
 #include "options.hpp"
+#include "parts/outgoing_snapshot.hpp"
 #include "types.hpp"
 
 namespace clusterkit::raft {
@@ -36,14 +38,6 @@ class Inflight {
   std::uint64_t bytes_ = 0;
 };
 
-struct OutgoingSnapshot {
-  SnapshotMeta meta;
-  std::uint64_t offset = 0;  // of the chunk that is read or under way
-  enum class Wait : std::uint8_t { Read, Reply, Retry } wait = Wait::Read;
-  MonotonicTime since;
-  int repeats = 0;  // of this chunk
-};
-
 enum class ProgressState : std::uint8_t { Probe, Replicate, Snapshot };
 
 struct Progress {
@@ -67,6 +61,14 @@ struct Progress {
 
   void becomeProbe(LogIndex nextToSend);
   void becomeReplicate();
+  // Returns whether the member has been silent for ten election timeouts.
+  bool isAbsent(MonotonicTime now, const Options& options) const;
+  // Counts a rejection of acknowledged entries, and returns true once the member must be believed.
+  bool keepsDenying(MonotonicTime now, LogIndex rejected, const Options& options);
+  // Returns whether a rejection may move nextIndex back now, and records that it does.
+  bool rewinds(MonotonicTime now, const Options& options);
 };
+
+using Followers = std::map<MemberId, Progress>;
 
 }  // namespace clusterkit::raft

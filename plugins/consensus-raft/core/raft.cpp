@@ -14,8 +14,12 @@ namespace {
 // and there would be no next one, ever.
 constexpr std::uint64_t kMostTermsAhead = std::uint64_t{1} << 40;
 
-// While a disk stalls the peers go on asking. What is not kept is as good as lost on the way: they ask again.
-constexpr std::size_t maxHeldMessages = 1024;
+bool isLeaderMessage(const Message& message) {
+  return std::holds_alternative<AppendRequest>(message.body) ||
+         std::holds_alternative<Heartbeat>(message.body) ||
+         std::holds_alternative<SnapshotChunk>(message.body) ||
+         std::holds_alternative<TimeoutNow>(message.body);
+}
 
 }  // namespace
 
@@ -77,7 +81,7 @@ void Raft::on(const Receive& event) {
     ++counters_.wrongAddress;
     return;
   }
-  if (message.term.value > term_.value && message.term.value - term_.value > kMostTermsAhead) {
+  if (message.term.value > term().value && message.term.value - term().value > kMostTermsAhead) {
     ++counters_.impossible;
     return;
   }
@@ -103,13 +107,6 @@ bool Raft::isWelcome(MemberId from, const Message& message) {
   return false;
 }
 
-bool Raft::isLeaderMessage(const Message& message) const {
-  return std::holds_alternative<AppendRequest>(message.body) ||
-         std::holds_alternative<Heartbeat>(message.body) ||
-         std::holds_alternative<SnapshotChunk>(message.body) ||
-         std::holds_alternative<TimeoutNow>(message.body);
-}
-
 // Adopts a newer term, answers an older one. False: the message has nothing more to say.
 bool Raft::settleTerm(const Message& message) {
   // A question about a vote changes nothing, and a notice of removal must reach a node whose term has run
@@ -118,7 +115,7 @@ bool Raft::settleTerm(const Message& message) {
       std::holds_alternative<RemovedNotice>(message.body)) {
     return true;
   }
-  if (message.term > term_) {
+  if (message.term > term()) {
     // Stickiness (4.2.3): while a leader is heard, nobody else's candidacy moves our term.
     const auto* vote = std::get_if<VoteRequest>(&message.body);
     if (vote != nullptr && vote->reason == VoteReason::Timeout && hearsLeaderOtherThan(message.from))
@@ -126,7 +123,7 @@ bool Raft::settleTerm(const Message& message) {
     becomeFollower(message.term, isLeaderMessage(message) ? message.from : MemberId{});
     return true;
   }
-  if (message.term == term_ || std::holds_alternative<PreVoteReply>(message.body)) return true;
+  if (message.term == term() || std::holds_alternative<PreVoteReply>(message.body)) return true;
   ++counters_.staleTerm;
   answerOldTerm(message);
   return false;
@@ -142,7 +139,7 @@ void Raft::answerOldTerm(const Message& message) {
 // cuts).
 void Raft::noteContact(const Message& message) {
   Progress* progress = follower(message.from);
-  if (progress == nullptr || message.term != term_) return;
+  if (progress == nullptr || message.term != term()) return;
   const bool answer = std::holds_alternative<AppendAccepted>(message.body) ||
                       std::holds_alternative<AppendRejected>(message.body) ||
                       std::holds_alternative<HeartbeatReply>(message.body) ||
@@ -150,16 +147,16 @@ void Raft::noteContact(const Message& message) {
   if (!answer) return;
   const Duration gap = now_ - progress->lastContact;
   // A member that lacks the newest configuration may have been a learner until now, which is asked less often.
-  if (progress->heardInTerm && timeout_.isLate(gap) &&
+  if (progress->heardInTerm && timer_.timeout().isLate(gap) &&
       progress->matchIndex >= configurations_.latestIndex() && configuration().isVoter(message.from))
-    timeout_.noteGap(now_, gap);
+    timer_.timeout().noteGap(now_, gap);
   progress->lastContact = now_;
   progress->heardInTerm = true;
 }
 
 MonotonicTime Raft::contactAt() const {
   const LeaderState* leader = leading();
-  if (leader == nullptr) return lastLeaderContact_;
+  if (leader == nullptr) return timer_.lastLeaderContact();
   const MonotonicTime answered = quorumTime(configuration(), [&](MemberId id) {
     if (id == self_) return now_;
     const auto progress = leader->progress.find(id);
@@ -172,13 +169,14 @@ MonotonicTime Raft::contactAt() const {
 // A message of this term's leader has come.
 void Raft::heedLeader(MemberId leader) {
   ensure(!isLeader() && (!termLeader_ || termLeader_ == leader), "OneLeaderPerTerm", [&] {
-    return "term " + std::to_string(term_.value) + " is led by " + hex64(termLeader_.value) + " and " +
+    return "term " + std::to_string(term().value) + " is led by " + hex64(termLeader_.value) + " and " +
            hex64(leader.value);
   });
-  const Duration gap = now_ - lastLeaderContact_;
-  if (termLeader_ && timeout_.isLate(gap) && configuration().isVoter(self_)) timeout_.noteGap(now_, gap);
-  if (running() != nullptr || leader_ != leader) becomeFollower(term_, leader);
-  lastLeaderContact_ = now_;
+  const Duration gap = now_ - timer_.lastLeaderContact();
+  if (termLeader_ && timer_.timeout().isLate(gap) && configuration().isVoter(self_))
+    timer_.timeout().noteGap(now_, gap);
+  if (running() != nullptr || leader_ != leader) becomeFollower(term(), leader);
+  timer_.noteLeaderContact(now_);
   needed_ = false;
   resetElectionTimer();
 }
@@ -187,7 +185,7 @@ void Raft::on(const Durable& event) {
   const bool wasVoting = isVoteBeingWritten();
   durability_.complete(event.batch);
   if (wasVoting && !isVoteBeingWritten() && !leader_) resetElectionTimer();
-  releaseHeld();
+  hard_.releaseHeld(durability_, ready_);
   commitIncoming();
   if (CandidateState* candidate = running(); candidate != nullptr && candidate->campaign == Campaign::Vote &&
                                              candidate->votes.count(self_) == 0 &&
@@ -196,8 +194,8 @@ void Raft::on(const Durable& event) {
   }
   if (isLeader()) {
     leaderCommit();
-  } else if (leader_ && std::min(verified_, durability_.durableIndex()) > acked_) {
-    ackDue_ = true;
+  } else if (leader_) {
+    acks_.scheduleIfAdvanced(durability_.durableIndex());
   }
   checkRepaired();
 }
@@ -212,22 +210,20 @@ void Raft::on(const StoreFull&) {
 void Raft::on(const StoreWritable&) { storeFull_ = false; }
 
 void Raft::on(const PeerUp& event) {
-  if (event.member == leader_ && suspectsLeader()) {
-    suspectUntil_ = {};
+  if (event.member == leader_ && timer_.suspectsLeader(now_)) {
+    timer_.clearSuspicion();
     resetElectionTimer();
   }
   Progress* progress = follower(event.member);
   if (progress == nullptr) return;
   progress->probeSent = false;
-  if (auto& snapshot = progress->snapshot; snapshot && snapshot->wait == OutgoingSnapshot::Wait::Reply) {
-    snapshot->repeats = 0;  // nobody was there to answer: the wait between the tries has grown for nothing
-    readChunk(event.member, *snapshot);
-  }
+  if (progress->snapshot) progress->snapshot->noteReconnected(now_, ready_);
   replicateTo(event.member, *progress, Hint::Always);
 }
 
 void Raft::on(const PeerDown& event) {
-  if (leader_ && event.member == leader_ && !isLeader()) suspectLeader();
+  const bool isOurLeader = leader_ && event.member == leader_ && !isLeader();
+  if (isOurLeader && configuration().isVoter(self_)) timer_.suspectLeader(now_);
   Progress* progress = follower(event.member);
   if (progress == nullptr || progress->state != ProgressState::Replicate) return;
   progress->becomeProbe(next(progress->matchIndex));  // what was under way is lost
@@ -254,17 +250,14 @@ const Progress* Raft::progressOf(MemberId member) const {
 MonotonicTime Raft::nextDeadline() const {
   if (!started_) return now_;
   const LeaderState* leader = leading();
-  MonotonicTime deadline = leader != nullptr ? leader->nextHeartbeat : electionDeadline_;
-  if (leader != nullptr && leader->transfer) deadline = std::min(deadline, leader->transfer->deadline);
-  if (leader != nullptr) deadline = std::min(deadline, leader->group.due().value_or(deadline));
-  if (leader != nullptr) deadline = std::min(deadline, leader->news.due().value_or(deadline));
-  if (leader != nullptr) deadline = std::min(deadline, leader->learnerBudget.due().value_or(deadline));
-  if (leader != nullptr && !leader->waitingReads.empty() && !leader->rounds.empty() &&
-      leader->rounds.size() < kMaxReadRounds)
-    deadline = std::min(deadline, std::max(leader->nextRound, now_));
-  if (leader != nullptr) deadline = std::min(deadline, leader->askAllAt());
-  if (departing_) deadline = std::min(deadline, departing_->deadline);
-  if (pendingReads() > 0 || persistedCommit_ != commit_) {
+  MonotonicTime deadline = leader != nullptr ? leader->nextHeartbeat : timer_.deadline();
+  deadline = std::min(deadline, transfer_.deadline());
+  if (leader != nullptr) {
+    deadline =
+        std::min({deadline, leader->group.due().value_or(deadline), leader->news.due().value_or(deadline),
+                  leader->learnerBudget.due().value_or(deadline), leader->reads.deadline(now_)});
+  }
+  if (pendingReads() > 0 || hard_.writtenCommit() != commit_) {
     deadline = std::min(deadline, now_ + options_.heartbeatInterval);
   }
   return deadline;
@@ -273,20 +266,20 @@ MonotonicTime Raft::nextDeadline() const {
 Status Raft::status() const {
   Status s;
   s.role = role();
-  s.term = term_;
-  s.votedFor = votedFor_;
+  s.term = term();
+  s.votedFor = hard_.votedFor();
   s.leader = leader_;
   s.commitIndex = commit_;
-  s.appliedIndex = applied_;
+  s.appliedIndex = apply_.applied();
   s.lastIndex = log_.lastIndex();
   s.lastTerm = log_.lastTerm();
   s.durableIndex = durability_.durableIndex();
   s.firstIndex = log_.firstIndex();
-  s.snapshotIndex = snapshot_.index;
+  s.snapshotIndex = snapshots_.newest().index;
   s.configurationIndex = configurations_.latestIndex();
   s.electedAt = electedAt_;
   s.contactAt = contactAt();
-  s.repairing = repairing_;
+  s.repairing = repair_.isActive();
   s.logBytes = log_.bytes();
   s.uncommittedBytes = log_.bytesAfter(commit_);
   s.counters = counters_;
@@ -294,22 +287,18 @@ Status Raft::status() const {
 }
 
 Message Raft::make(MemberId to, MessageBody&& body) const {
-  return Message{cluster_, self_, to, term_, configurations_.latestIndex(), std::move(body)};
+  return Message{cluster_, self_, to, term(), configurations_.latestIndex(), std::move(body)};
 }
 
 void Raft::send(MemberId to, MessageBody&& body) { ready_.messages.push_back(make(to, std::move(body))); }
 
 void Raft::sendWhenDurable(MemberId to, MessageBody&& body) {
-  const BatchNumber batch = hardStateBatch();
-  if (durability_.isDurable(batch)) {
-    send(to, std::move(body));
-  } else if (held_.size() < maxHeldMessages) {
-    held_.push_back({batch, make(to, std::move(body))});
-  }
+  hard_.sendWhenDurable(make(to, std::move(body)), durability_, ready_);
 }
 
-void Raft::finish(Handle handle, OutcomeCode code, LogIndex index) {
-  ready_.outcomes.push_back({handle, code, index, code == OutcomeCode::NotLeader ? leader_ : MemberId{}});
+void Raft::finish(Handle handle, OutcomeCode code) {
+  ready_.outcomes.push_back(
+      {handle, code, LogIndex{}, code == OutcomeCode::NotLeader ? leader_ : MemberId{}});
 }
 
 }  // namespace clusterkit::raft

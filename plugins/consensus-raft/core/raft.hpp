@@ -5,24 +5,32 @@
 // group of events, and at nextDeadline() at the latest. The first Ready asks for a restore when there is a
 // snapshot. A broken invariant throws InvariantBroken; the object must not be used after that.
 //
-// One topic per source file: election, replication (leader), append (follower), commit, membership, reads,
-// snapshot_send, snapshot_receive, transfer, persistence; raft.cpp dispatches.
+// The classes in parts/ own most of the state, and do not know Raft. Raft has the role, the log and the
+// commit index, and the rules that involve several parts. raft.cpp dispatches, and each topic has one source
+// file, named above its methods.
 #pragma once
 
-#include <deque>
-#include <map>
 #include <optional>
 #include <vector>
 
-#include "adaptive_timeout.hpp"
 #include "configuration_history.hpp"
 #include "events.hpp"
 #include "log.hpp"
 #include "options.hpp"
+#include "parts/acknowledgements.hpp"
+#include "parts/apply_cursor.hpp"
+#include "parts/change_reporter.hpp"
+#include "parts/election_timer.hpp"
+#include "parts/hard_state_tracker.hpp"
+#include "parts/incoming_snapshot.hpp"
+#include "parts/leadership_transfer.hpp"
+#include "parts/local_reads.hpp"
+#include "parts/local_snapshots.hpp"
+#include "parts/log_repair.hpp"
+#include "parts/proposals.hpp"
 #include "prng.hpp"
 #include "ready.hpp"
 #include "roles.hpp"
-#include "snapshot_schedule.hpp"
 
 namespace clusterkit::raft {
 
@@ -66,7 +74,7 @@ class Raft {
   Status status() const;
   const Counters& counters() const { return counters_; }
   Role role() const;
-  Term term() const { return term_; }
+  Term term() const { return hard_.term(); }
   MemberId leader() const { return leader_; }
   const Configuration& configuration() const { return configurations_.latest(); }
   // Leader only, else null. Every other member is in it.
@@ -78,40 +86,6 @@ class Raft {
   bool isSendingSnapshot() const;
 
  private:
-  struct GatheredCommand {
-    Bytes command;
-    Handle handle;
-  };
-  struct PendingProposal {
-    LogIndex index;
-    Handle handle;
-  };
-  struct HeldMessage {
-    BatchNumber until;
-    Message message;
-  };
-  struct IncomingSnapshot {
-    ReceptionId reception;
-    SnapshotMeta meta;
-    Term sentIn;  // the leader's term
-    std::uint64_t written = 0;
-    enum class Phase : std::uint8_t {
-      Waiting,     // for a chunk
-      Writing,     // one
-      Whole,       // until the log's own writes are done
-      Committing,  // the store replaces its newest snapshot, and the log when it does not agree
-    } phase = Phase::Waiting;
-  };
-  struct ConfirmedRead {  // waiting until applied reaches its index
-    Handle handle;
-    MonotonicTime deadline;
-  };
-  struct ForwardedReads {  // a follower's barriers: one request at a time, later ones wait for the next
-    RequestId lastId;
-    std::vector<ReadRound::Reader> asked, waiting;
-    MonotonicTime askedAt;
-    MemberId askedOf;
-  };
   // What an append is sent for: entries, or news of a commit that does not wait; any such news; anyway.
   enum class Hint : std::uint8_t { OnlyNews, AllNews, Always };
 
@@ -128,7 +102,6 @@ class Raft {
   bool isWelcome(MemberId from, const Message& message);
   bool settleTerm(const Message& message);
   void answerOldTerm(const Message& message);
-  bool isLeaderMessage(const Message& message) const;
   void noteContact(const Message& message);
   MonotonicTime contactAt() const;
   void heedLeader(MemberId leader);
@@ -139,9 +112,6 @@ class Raft {
   bool hearsLeaderOtherThan(MemberId candidate) const;
   bool mayVote() const;
   bool isVoteBeingWritten() const;
-  bool suspectsLeader() const { return now_ < suspectUntil_; }
-  MonotonicTime heartbeatOverdueAt(MonotonicTime lastSign) const;
-  void suspectLeader();
   void resetElectionTimer();
   void yieldTo(MemberId candidate, const PreVoteRequest& request);
   void preCampaign();
@@ -149,7 +119,7 @@ class Raft {
   void requestVotes();
   void countVotes();
   void retrySplitVote();
-  void becomeFollower(Term term, MemberId leader);
+  void becomeFollower(Term inTerm, MemberId leader);
   void becomeLeader();
   void checkQuorum();
   void forgiveOwnPause(Duration pause);
@@ -164,9 +134,6 @@ class Raft {
   void replicateTo(MemberId member, Progress& progress, Hint hint);
   bool sendAppend(MemberId member, Progress& progress, Hint hint);
   bool isWindowFull(MemberId member, const Progress& p) const;
-  bool isAbsent(const Progress& p) const;
-  bool keepsDenying(Progress& progress, const AppendRejected& reply);
-  bool rewinds(Progress& progress);
   void tickCommitNews();
   void tickLearnerBudget();
   void tickHeartbeat();
@@ -180,7 +147,6 @@ class Raft {
   void on(MemberId from, const AppendRequest& request, const Message& message);
   void on(MemberId from, const Heartbeat& request, const Message& message);
   void rejectAppend(const AppendRequest& request);
-  bool isPlausible(const AppendRequest& request, Term term) const;
   void storeEntries(const AppendRequest& request);
   void acknowledge();
   void checkRepaired();
@@ -191,7 +157,6 @@ class Raft {
   void appendGathered();
   OutcomeCode admit(const Bytes& command) const;
   void appendOwn(EntryPayload payload);
-  void failUncommitted();
   void leaderCommit();
   std::optional<LogIndex> secondDisk() const;
   LogIndex onSecondDisk(LogIndex reached);
@@ -218,20 +183,16 @@ class Raft {
   void on(MemberId from, const ReadIndexRequest& request, const Message& message);
   void on(MemberId from, const ReadIndexReply& reply, const Message& message);
   void startReadRound();
-  void askQuickest();
-  void askEverybody();
   void confirmReadRounds();
-  void readConfirmed(const ReadRound::Reader& reader, LogIndex index);
-  void readFailed(const ReadRound::Reader& reader, OutcomeCode code);
-  void failLeaderReads();
+  void readConfirmed(const PendingRead& read, LogIndex index);
+  void failReads(const std::vector<PendingRead>& reads, OutcomeCode code);
   void forwardReads();
   void tickReads();
   std::size_t pendingReads() const;
-  void askLater(ReadRound::Reader reader);
+  void askLater(const PendingRead& read);
 
   // snapshot_send.cpp
   void beginSnapshot(MemberId member, Progress& progress);
-  void readChunk(MemberId member, OutgoingSnapshot& snapshot);
   void tickSnapshots();
   void on(const SnapshotBytesRead& event);
   void on(const SnapshotReadFailed& event);
@@ -239,19 +200,16 @@ class Raft {
   void maybeTakeSnapshot();
   void doubtSnapshot(LogIndex index, Alarm why);
   void finishSnapshotTo(Progress& progress, const SnapshotReply& reply);
-  void compactLog();
+  void compactLog(LogIndex to);
   void tickRestingLog();
   void on(const SnapshotWritten& event);
   void on(const SnapshotNotWritten& event);
 
   // snapshot_receive.cpp
   void on(MemberId from, const SnapshotChunk& chunk, const Message& message);
-  void dropOvertaken();
   void replySnapshot(const SnapshotMeta& meta, SnapshotProgress progress);
-  bool logIsBeingReplaced() const;
   void commitIncoming();
-  bool isReceiving(ReceptionId reception, IncomingSnapshot::Phase phase) const;
-  void installSnapshot();
+  void installSnapshot(const SnapshotMeta& meta);
   void on(const SnapshotChunkWritten& event);
   void on(const SnapshotStored& event);
   void on(const SnapshotStoreFailed& event);
@@ -261,33 +219,26 @@ class Raft {
   void on(const TransferLeadership& event);
   void on(MemberId from, const TimeoutNow& order, const Message& message);
   MemberId bestVoter() const;
-  void beginTransfer(MemberId asked, MemberId to, std::optional<Handle> handle);
-  void endTransfer(std::optional<Transfer>& transfer, OutcomeCode code);
+  void beginTransfer(const LeadershipTransfer::Request& request);
   void tellTransferTarget();
   void tickTransfer();
   std::optional<Alarm> whyUnfit() const;
   void tickDiskPace();
   void tickFitness();
   void handOver();
-  void campaignSoon();
   bool othersCouldElect() const;
   void resign(std::optional<Alarm> why);
-  bool transferIsStuck() const;
-  void settleTransfer();
 
   // persistence.cpp
+  Raft(const Options& options, InitialState& initial, Prng prng);
   void loadState(InitialState& initial);
   void loadLog(InitialState& initial);
   void firstTick();
   void bootstrap(const Member& local);
   void adoptTerm(Term term);
-  void voteFor(MemberId candidate);
   void truncateLog(LogIndex from);
   void appendEntry(Entry entry);
-  BatchNumber hardStateBatch() const;
-  void releaseHeld();
   void persistStep();
-  void reportChanges();
   void finishReady();
   void checkInvariants() const;
 
@@ -295,7 +246,7 @@ class Raft {
   Message make(MemberId to, MessageBody&& body) const;
   void send(MemberId to, MessageBody&& body);
   void sendWhenDurable(MemberId to, MessageBody&& body);  // after the present term and vote are on disk
-  void finish(Handle handle, OutcomeCode code, LogIndex index = {});
+  void finish(Handle handle, OutcomeCode code);
   bool isLeader() const { return std::holds_alternative<LeaderState>(roleState_); }
   LeaderState* leading() { return std::get_if<LeaderState>(&roleState_); }
   const LeaderState* leading() const { return std::get_if<LeaderState>(&roleState_); }
@@ -304,69 +255,41 @@ class Raft {
   Options options_;
   ClusterId cluster_;
   MemberId self_;
-  Prng prng_;
-  AdaptiveTimeout timeout_;
   MonotonicTime now_;
   bool started_ = false;
   bool poisoned_ = false;
 
   // persistent (5.1); the copies on disk follow by batches
-  Term term_;
-  MemberId votedFor_;
+  HardStateTracker hard_;
   Log log_;
   ConfigurationHistory configurations_;
-  SnapshotMeta snapshot_;
-  SnapshotSchedule snapshotSchedule_;
   Durability durability_;
-  bool hardStateChanged_ = false;
-  BatchNumber hardStateBatch_;
-  LogIndex persistedCommit_;
-  MonotonicTime nextCommitFlush_;
+  LocalSnapshots snapshots_;
+
+  // The clients' calls wait here for their outcomes.
+  Proposals proposals_;
+  LocalReads reads_;
+  LeadershipTransfer transfer_;
 
   // volatile
   RoleState roleState_;
   MemberId leader_;      // 0 = none is heard
   MemberId termLeader_;  // who has led in this term, kept when it is no longer heard
   MonotonicTime electedAt_;
-  MonotonicTime lastLeaderContact_;
-  MonotonicTime lastHeartbeat_;
-  MonotonicTime
-      suspectUntil_;  // the connection to the leader has closed: until then one missed heartbeat is enough
-  MonotonicTime electionDeadline_;
-  Term campaignedIn_;
-  MonotonicTime abstainsUntil_{};  // See resign().
-  LogIndex commit_, handedOut_, applied_;
-  LogIndex verified_;  // follower: the log agrees with this term's leader up to here
-  LogIndex acked_;     // follower: last acknowledgement to this term's leader
-  bool ackDue_ = false;
+  ElectionTimer timer_;
+  LogIndex commit_;
+  ApplyCursor apply_;
   bool removed_ = false;
   bool needed_ = false;  // our vote, by a candidate with an older log, since a leader was last heard
   bool storeFull_ = false;
   bool gaveWayFull_ = false;  // because of a full log, which has had no room since
 
-  bool repairing_ = false;
-  LogIndex highWater_;
-  LogIndex leaderCommit_;  // as told by this term's leader
-  Term repairTerm_;        // the term at the start: only acknowledgements of this or earlier terms were lost
+  // These track what a follower gets from its leader.
+  Acknowledgements acks_;
+  LogRepair repair_;
+  IncomingSnapshot incoming_;
 
-  bool takingSnapshot_ = false;
-  bool snapshotAwaitsDisk_ = false;  // one is due, but entries were applied that are not durable here yet
-  bool shedsLog_ = false;            // A large log is at rest, so a snapshot is due whatever the limits say.
-  MonotonicTime snapshotRetryAt_;
-  LogIndex doubted_;  // our snapshot that a follower has refused as a whole, or that cannot be read
-  MonotonicTime doubtAgainAt_{};
-  bool restoring_ = false;
-  ReceptionId lastReception_;
-  std::optional<IncomingSnapshot> incoming_;
-
-  std::vector<GatheredCommand> gathered_;  // not in the log yet; of the leader only, between two steps
-  std::deque<PendingProposal> proposals_;  // ascending by index
-  std::multimap<LogIndex, ConfirmedRead> confirmedReads_;
-  ForwardedReads forwarded_;
-  std::optional<Transfer> departing_;  // a transfer whose leadership has ended, waiting for the next leader
-  std::deque<HeldMessage> held_;
-  RoleChange reported_;
-  ConfigurationPtr reportedMembers_;
+  ChangeReporter reporter_;
   Counters counters_;
   Ready ready_;
 };

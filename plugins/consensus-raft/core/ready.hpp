@@ -120,6 +120,9 @@ struct Ready {
   std::vector<Alarm> alarms;
   std::vector<MemberId> forgetful;  // members that lack entries which they had acknowledged, unknown to them
 
+  void finish(Handle handle, OutcomeCode code, LogIndex index = {}) {
+    outcomes.push_back({handle, code, index, MemberId{}});
+  }
   // Asks for nothing again; what was allocated stays for the next step.
   void clear();
 };

@@ -5,12 +5,6 @@
 #include "raft.hpp"
 
 namespace clusterkit::raft {
-namespace {
-
-constexpr int denialsBelieved = 3;
-constexpr int absentAfterTimeouts = 10;
-
-}  // namespace
 
 void Raft::broadcast() {
   for (auto& [member, progress] : leading()->progress) replicateTo(member, progress, Hint::OnlyNews);
@@ -28,7 +22,7 @@ bool Raft::sendAppend(MemberId member, Progress& p, Hint hint) {
   const LogIndex prev = previous(p.nextIndex);
   const auto prevTerm = log_.termAt(prev);
   if (!prevTerm) {
-    if (!isAbsent(p)) beginSnapshot(member, p);
+    if (!p.isAbsent(now_, options_)) beginSnapshot(member, p);
     return false;
   }
   AppendRequest request{prev, *prevTerm, {}, commit_, Answer::Wanted};
@@ -66,12 +60,6 @@ bool Raft::isWindowFull(MemberId member, const Progress& p) const {
   return p.inflight.isFull(options_, configuration().isVoter(member) ? 1 : leading()->learners);
 }
 
-// Probes and snapshot chunks do not expire, so they would fill the transport's queues for a dead member. They
-// resume when it responds to a heartbeat.
-bool Raft::isAbsent(const Progress& p) const {
-  return now_ - p.lastContact >= absentAfterTimeouts * options_.electionTimeout;
-}
-
 void Raft::tickCommitNews() {
   LeaderState* leader = leading();
   if (leader == nullptr || !leader->news.due() || now_ < *leader->news.due()) return;
@@ -101,7 +89,7 @@ void Raft::tickHeartbeat() {
   }
   sendHeartbeats();
   for (auto& [member, progress] : leader->progress) {
-    if (progress.state != ProgressState::Probe || isAbsent(progress)) continue;
+    if (progress.state != ProgressState::Probe || progress.isAbsent(now_, options_)) continue;
     progress.probeSent = false;
     replicateTo(member, progress, Hint::Always);
   }
@@ -124,7 +112,7 @@ void Raft::sendHeartbeats() {
 }
 
 void Raft::sendHeartbeat(MemberId member, Progress& progress) {
-  send(member, Heartbeat{commit_, leading()->lastRound});
+  send(member, Heartbeat{commit_, leading()->reads.lastRound()});
   progress.commitSent = std::max(progress.commitSent, std::min(commit_, progress.matchIndex));
 }
 
@@ -162,16 +150,16 @@ void Raft::on(MemberId from, const AppendRejected& reply, const Message&) {
   Progress& p = *progress;
   // Its log may end beyond that all the same: what was lost may have replaced older entries, which are back.
   const bool lost = reply.lastIndex < p.matchIndex || reply.prevIndex <= p.matchIndex;
-  if (lost && (reply.repairing || keepsDenying(p, reply))) {
+  if (lost && (reply.repairing || p.keepsDenying(now_, reply.prevIndex, options_))) {
     if (!reply.repairing) ready_.forgetful.push_back(from);
     p.matchIndex = LogIndex{};  // at once: it must not count for what it has lost
     p.denials = 0;
-    if (!rewinds(p)) return;
+    if (!p.rewinds(now_, options_)) return;
     p.becomeProbe(next(std::min(reply.lastIndex, reply.hintIndex)));
   } else {
     const bool answersProbe = p.state != ProgressState::Probe || reply.prevIndex == previous(p.nextIndex);
     if (p.state == ProgressState::Snapshot || reply.prevIndex <= p.matchIndex || !answersProbe) return;
-    if (!rewinds(p)) return;
+    if (!p.rewinds(now_, options_)) return;
     // Skip a whole term at a time: agreement is impossible above the hint, nor where our term is above its
     // term.
     LogIndex agreed = std::min({reply.hintIndex, previous(reply.prevIndex), log_.lastIndex()});
@@ -182,31 +170,12 @@ void Raft::on(MemberId from, const AppendRejected& reply, const Message&) {
   replicateTo(from, p, Hint::Always);
 }
 
-// Its disk has lost entries that it had acknowledged, and nothing there has noticed: without this it would
-// lack them for ever, and with another voter down nothing would be committed any more. A rejection that is
-// older than the acknowledgement looks the same, but it does not come with every probe.
-bool Raft::keepsDenying(Progress& p, const AppendRejected& reply) {
-  if (p.state == ProgressState::Snapshot || reply.prevIndex != p.matchIndex || now_ < p.nextDenial)
-    return false;
-  p.nextDenial = now_ + options_.heartbeatInterval;
-  return ++p.denials >= denialsBelieved;
-}
-
-// While replicating, a rejection says that an append was lost or overtaken. Those behind it speak of the same
-// window: to send that again for each of them would multiply it without end when much is overtaken.
-bool Raft::rewinds(Progress& p) {
-  if (p.state != ProgressState::Replicate) return true;
-  if (now_ < p.nextRewind) return false;
-  p.nextRewind = now_ + options_.heartbeatInterval;
-  return true;
-}
-
 void Raft::on(MemberId from, const HeartbeatReply& reply, const Message&) {
   Progress* progress = follower(from);
   if (progress == nullptr) return;
   Progress& p = *progress;
   LeaderState* leader = leading();
-  if (reply.round > leader->lastRound) {
+  if (reply.round > leader->reads.lastRound()) {
     ++counters_.impossible;
     return;
   }

@@ -1,17 +1,16 @@
 // What a node knows only while it has a role; leaving the role forgets it.
 #pragma once
 
-#include <deque>
 #include <map>
 #include <optional>
 #include <variant>
-#include <vector>
 
 #include "batching/commit_news.hpp"
 #include "batching/group_commit.hpp"
 #include "batching/learner_budget.hpp"
 #include "disk_pace.hpp"
 #include "messages.hpp"
+#include "parts/read_rounds.hpp"
 #include "progress.hpp"
 #include "ready.hpp"
 #include "types.hpp"
@@ -36,31 +35,6 @@ struct CandidateState {
   MonotonicTime askedAt;    // when the vote requests of the current term left
 };
 
-// A read point is `index` once a majority has answered a heartbeat of `round`, sent after the read came in.
-struct ReadRound {
-  RoundId round;
-  LogIndex index;
-  struct Reader {
-    Handle handle;    // a local read, or
-    MemberId member;  // a follower that asked
-    RequestId request;
-    MonotonicTime deadline;
-  };
-  std::vector<Reader> readers;
-  MonotonicTime askAllAt;  // also those who were not asked at first; max(): they were
-};
-
-inline constexpr std::size_t kMaxReadRounds = 4;  // under way; further reads share the next one
-
-struct Transfer {
-  MemberId asked;                // as the client named it; 0 = whoever is best
-  MemberId to;                   // who is to lead
-  std::optional<Handle> handle;  // none: the leader itself has decided to hand over
-  MonotonicTime deadline;
-  bool told = false;  // TimeoutNow was sent
-  MonotonicTime begunAt{};
-};
-
 // Why a leader cannot serve, and since when.
 struct Unfit {
   Alarm why;
@@ -68,13 +42,9 @@ struct Unfit {
 };
 
 struct LeaderState {
-  std::map<MemberId, Progress> progress;  // every other member of the configuration
-  LogIndex firstIndexOfTerm;              // the no-op
-  RoundId lastRound;
-  std::vector<ReadRound::Reader> waitingReads;  // for the next round
-  std::deque<ReadRound> rounds;                 // oldest first
-  MonotonicTime nextRound;                      // beside one that is under way
-  std::optional<Transfer> transfer;
+  Followers progress;         // every other member of the configuration
+  LogIndex firstIndexOfTerm;  // the no-op
+  ReadRounds reads;
   std::optional<Handle> jointChange;  // ends when the joint phase has ended
   MonotonicTime nextHeartbeat;
   MonotonicTime nextHeartbeatToAll;  // also to learners
@@ -95,9 +65,6 @@ struct LeaderState {
   // With a single voter: since when a learner's disk has been waited for without getting on, and how far it was.
   std::optional<MonotonicTime> secondAwaitedSince;
   LogIndex secondReached;
-
-  // Until then those rounds wait for whom they have asked first; max(): none does.
-  MonotonicTime askAllAt() const;
 };
 
 using RoleState = std::variant<FollowerState, CandidateState, LeaderState>;

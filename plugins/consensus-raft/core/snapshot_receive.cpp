@@ -1,20 +1,12 @@
 // Snapshots from the leader: chunks into the store, then log, configuration and state machine are replaced
 // (5.3). Never an older state over a newer one; a log that agrees with the snapshot keeps what comes after
 // it.
-#include <algorithm>
-#include <utility>
+#include <optional>
 
 #include "invariant.hpp"
 #include "raft.hpp"
 
 namespace clusterkit::raft {
-namespace {
-
-bool isSame(const SnapshotMeta& a, const SnapshotMeta& b) {
-  return a.index == b.index && a.term == b.term && a.totalSize == b.totalSize && a.checksum == b.checksum;
-}
-
-}  // namespace
 
 void Raft::on(MemberId from, const SnapshotChunk& chunk, const Message& message) {
   heedLeader(from);
@@ -27,133 +19,83 @@ void Raft::on(MemberId from, const SnapshotChunk& chunk, const Message& message)
     ++counters_.impossible;
     return;
   }
-  if (restoring_ || logIsBeingReplaced()) return;
+  if (apply_.isRestoring() || incoming_.replacesLog()) return;
   if (meta.index <= commit_ || log_.matches(meta.index, meta.term)) {
     // Nothing to replace: all of it is here (Log Matching), and committed.
-    verified_ = std::max(verified_, meta.index);
+    acks_.verifyUpTo(meta.index);
     advanceCommit(meta.index);
-    dropOvertaken();
+    incoming_.abortIfOvertaken(commit_, ready_);
     replySnapshot(meta, SnapshotProgress::UpToDate);
     return;
   }
-  if (!incoming_ || !isSame(incoming_->meta, meta)) {
-    // One leader's snapshots only get newer, so an older one is a late chunk; a new leader may well have an
-    // older one.
-    if (incoming_ && incoming_->sentIn == term_ && meta.index < incoming_->meta.index) return;
-    // One of our own that this very step has asked for gives way: the store writes one at a time.
-    if (std::exchange(ready_.takeSnapshot, std::nullopt)) takingSnapshot_ = false;
-    lastReception_ = ReceptionId{lastReception_.value + 1};
-    incoming_ = IncomingSnapshot{lastReception_, meta, term_, 0, IncomingSnapshot::Phase::Waiting};
-    ready_.snapshotSteps.push_back(BeginSnapshot{lastReception_, meta});
-  }
-  incoming_->sentIn = term_;
-  if (incoming_->phase == IncomingSnapshot::Phase::Writing) return;
-  if (chunk.offset != incoming_->written || (chunk.bytes.size() == 0 && meta.totalSize > 0)) {
-    replySnapshot(meta, SnapshotProgress::Partial);
-    return;
-  }
-  incoming_->phase = IncomingSnapshot::Phase::Writing;
-  ready_.snapshotSteps.push_back(WriteSnapshot{incoming_->reception, chunk.offset, chunk.bytes});
-}
-
-// The log has brought by now what this snapshot was for, so nobody may ever send the rest of it; and while
-// one is being received no own snapshot is taken. What is being written is waited for.
-void Raft::dropOvertaken() {
-  if (!incoming_ || incoming_->meta.index > commit_) return;
-  if (incoming_->phase != IncomingSnapshot::Phase::Waiting) return;
-  incoming_.reset();
-  ready_.snapshotSteps.emplace_back(std::in_place_type<AbortSnapshot>);
+  snapshots_.withdraw(ready_);  // The storage plugin writes one snapshot at a time.
+  if (!incoming_.receive(chunk, term(), ready_)) replySnapshot(meta, SnapshotProgress::Partial);
 }
 
 void Raft::replySnapshot(const SnapshotMeta& meta, SnapshotProgress progress) {
   if (!leader_ || isLeader()) return;
-  const std::uint64_t offset = incoming_ ? incoming_->written : 0;
-  const LogIndex match = std::min(verified_, durability_.durableIndex());
-  if (progress == SnapshotProgress::UpToDate) acked_ = std::max(acked_, match);
-  sendWhenDurable(leader_, SnapshotReply{meta.index, meta.term, progress, offset, match});
-}
-
-// From here on nothing is appended to the log, and nobody campaigns with it.
-bool Raft::logIsBeingReplaced() const {
-  return incoming_ && incoming_->phase >= IncomingSnapshot::Phase::Whole;
+  const LogIndex match = acks_.match(durability_.durableIndex());
+  if (progress == SnapshotProgress::UpToDate) acks_.noteSent(match);
+  sendWhenDurable(leader_, SnapshotReply{meta.index, meta.term, progress, incoming_.written(), match});
 }
 
 // Entries that a full disk or a full queue has held up must not reach the store after the snapshot: they
 // would continue a log that is no longer there.
 void Raft::commitIncoming() {
-  if (!incoming_ || incoming_->phase != IncomingSnapshot::Phase::Whole) return;
-  if (durability_.durableIndex() < log_.lastIndex() || !durability_.isDurable(hardStateBatch())) return;
-  incoming_->phase = IncomingSnapshot::Phase::Committing;
-  ready_.snapshotSteps.push_back(CommitSnapshot{incoming_->reception});
-}
-
-// Two leaders may send different snapshots of one index, so an index does not say which one was written.
-bool Raft::isReceiving(ReceptionId reception, IncomingSnapshot::Phase phase) const {
-  return incoming_ && incoming_->reception == reception && incoming_->phase == phase;
+  if (durability_.durableIndex() < log_.lastIndex() || !hard_.isDurable(durability_)) return;
+  incoming_.commitIfComplete(ready_);
 }
 
 void Raft::on(const SnapshotChunkWritten& event) {
-  if (!isReceiving(event.reception, IncomingSnapshot::Phase::Writing)) return;
-  incoming_->written = event.nextOffset;
-  if (event.nextOffset >= incoming_->meta.totalSize) {
-    incoming_->phase = IncomingSnapshot::Phase::Whole;
-    if (running() != nullptr) becomeFollower(term_, MemberId{});  // the log it campaigns with is replaced
+  if (!incoming_.noteWritten(event)) return;
+  if (incoming_.replacesLog()) {
+    if (running() != nullptr) becomeFollower(term(), MemberId{});  // the log it campaigns with is replaced
     commitIncoming();
     return;
   }
-  incoming_->phase = IncomingSnapshot::Phase::Waiting;
-  const SnapshotMeta meta = incoming_->meta;
-  dropOvertaken();
-  replySnapshot(meta, incoming_ ? SnapshotProgress::Partial : SnapshotProgress::UpToDate);
+  const SnapshotMeta meta = incoming_.meta();
+  incoming_.abortIfOvertaken(commit_, ready_);
+  replySnapshot(meta, incoming_.isActive() ? SnapshotProgress::Partial : SnapshotProgress::UpToDate);
 }
 
 void Raft::on(const SnapshotStoreFailed& event) {
-  if (!incoming_ || incoming_->reception != event.reception) return;
-  // Told as "whole, and refused", which makes the leader doubt its own, only when the bytes were wrong.
-  if (event.fault == SnapshotFault::Store) incoming_->written = 0;
-  replySnapshot(incoming_->meta, SnapshotProgress::Failed);
-  incoming_.reset();
-  ready_.snapshotSteps.emplace_back(std::in_place_type<AbortSnapshot>);
+  if (!incoming_.noteFailed(event)) return;
+  replySnapshot(incoming_.meta(), SnapshotProgress::Failed);
+  incoming_.abort(ready_);
 }
 
 void Raft::on(const SnapshotStored& event) {
-  if (!isReceiving(event.reception, IncomingSnapshot::Phase::Committing)) return;
-  installSnapshot();
-  replySnapshot(snapshot_, SnapshotProgress::UpToDate);
+  const std::optional<SnapshotMeta> meta = incoming_.noteStored(event);
+  if (!meta) return;
+  installSnapshot(*meta);
+  replySnapshot(*meta, SnapshotProgress::UpToDate);
   checkRepaired();
 }
 
 // The store did the same in its commit: it keeps a log that contains the snapshot's last entry, else drops it
 // whole.
-void Raft::installSnapshot() {
-  SnapshotMeta meta = std::exchange(incoming_, std::nullopt)->meta;
+void Raft::installSnapshot(const SnapshotMeta& meta) {
   if (!log_.matches(meta.index, meta.term)) {
     ensure(meta.index > commit_, "CommittedEntriesNeverChange",
            [&] { return "snapshot " + std::to_string(meta.index.value) + " contradicts a committed entry"; });
     log_.resetTo(meta.index, meta.term);
     durability_.resetTo(meta.index);
     configurations_.reset(meta.configurationIndex, meta.configuration);
-    verified_ = meta.index;
+    acks_.resetTo(meta.index);
     configurationChanged();
   }
-  snapshot_ = std::move(meta);
-  snapshotSchedule_.resume(snapshot_.totalSize);
-  verified_ = std::max(verified_, snapshot_.index);
-  if (handedOut_ < snapshot_.index) {  // else the state machine is as far or further
-    restoring_ = true;
-    handedOut_ = snapshot_.index;
-    ready_.restore = snapshot_;
-  }
-  if (commit_ < snapshot_.index) {
-    commit_ = snapshot_.index;
+  snapshots_.adopt(meta);
+  acks_.verifyUpTo(meta.index);
+  if (apply_.handedOut() < meta.index) apply_.restore(meta, ready_);
+  if (commit_ < meta.index) {
+    commit_ = meta.index;
     if (configuration().isRemoved(self_) && configurations_.latestIndex() <= commit_) becomeRemoved();
   }
 }
 
 void Raft::on(const SnapshotRestored& event) {
-  if (!restoring_ || event.index != snapshot_.index) return;
-  restoring_ = false;
-  applied_ = snapshot_.index;
+  if (!apply_.isRestoring() || event.index != snapshots_.newest().index) return;
+  apply_.noteRestored(event.index);
   resolveApplied();
 }
 

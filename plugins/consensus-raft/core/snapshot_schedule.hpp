@@ -29,7 +29,7 @@ class SnapshotSchedule {
   }
 
   // Returns the configured limits, multiplied by the number of times that the weighted size contains 64 MiB.
-  // The byte limit is not raised to half of the log that compactLog() keeps for a follower. Otherwise a
+  // The byte limit is not raised to half of the log that LocalSnapshots keeps for a follower. Otherwise a
   // follower that is receiving a snapshot would have to start over after the next one.
   Limits limits(const Options& options) const {
     const std::uint64_t times = std::max<std::uint64_t>(weight_ / kPlainSize, 1);

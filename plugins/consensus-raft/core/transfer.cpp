@@ -17,26 +17,18 @@ void Raft::on(const TransferLeadership& event) {
   const MemberId to = event.to ? event.to : bestVoter();
   const Member* member = configuration().find(to);
   const bool possible = member != nullptr && to != self_ && member->kind == MemberKind::Voter;
-  if (!possible || leader->transfer) {
+  if (!possible || transfer_.isActive()) {
     finish(event.handle, OutcomeCode::Conflict);
     return;
   }
-  beginTransfer(event.to, to, event.handle);
+  beginTransfer({.to = to, .isNamed = to == event.to, .handle = event.handle});
 }
 
-// The target needs a sync to catch up, one for its own vote, and one of another voter.
-void Raft::beginTransfer(MemberId asked, MemberId to, std::optional<Handle> handle) {
-  LeaderState& leader = *leading();
+void Raft::beginTransfer(const LeadershipTransfer::Request& request) {
   appendGathered();
-  const Duration syncs = std::min(4 * leader.disk.commitTime(), 10 * options_.electionTimeout);
-  leader.transfer = Transfer{asked, to, handle, now_ + std::max(options_.electionTimeout, syncs)};
-  leader.transfer->begunAt = now_;
-  replicateTo(to, *follower(to), Hint::Always);
+  transfer_.begin(now_, request, leading()->disk.commitTime());
+  replicateTo(request.to, *follower(request.to), Hint::Always);
   tellTransferTarget();
-}
-
-void Raft::endTransfer(std::optional<Transfer>& transfer, OutcomeCode code) {
-  if (const auto handle = std::exchange(transfer, std::nullopt)->handle) finish(*handle, code);
 }
 
 // The voter that holds most of the log, among those that answer.
@@ -56,67 +48,34 @@ MemberId Raft::bestVoter() const {
 }
 
 void Raft::tellTransferTarget() {
-  LeaderState* leader = leading();
-  if (leader == nullptr || !leader->transfer || leader->transfer->told) return;
-  const Progress* progress = progressOf(leader->transfer->to);
-  if (progress == nullptr || progress->matchIndex < log_.lastIndex()) return;
-  leader->transfer->told = true;
-  send(leader->transfer->to, TimeoutNow{});
-}
-
-// If the last entry has not reached a majority within a whole timeout, nobody is served by keeping the lead.
-// A caller that has named no target wants any other leader, so it is enough that the best voter has gone silent.
-bool Raft::transferIsStuck() const {
-  const LeaderState& leader = *leading();
-  const Transfer& transfer = *leader.transfer;
-  const bool wasPaused = leader.forgivenUntil && now_ < *leader.forgivenUntil;
-  if (now_ - transfer.begunAt < options_.electionTimeout || wasPaused || !othersCouldElect()) return false;
-  const auto responds = [this](MemberId id) {
-    return now_ - progressOf(id)->lastContact < options_.electionTimeout;
-  };
-  const auto receives = [&](MemberId id) {
-    if (id == self_) return true;
-    const Progress& p = *progressOf(id);
-    const bool waitsForItsDisk = p.receivedIndex > p.matchIndex && responds(id);
-    return waitsForItsDisk || std::max(p.matchIndex, p.receivedIndex) >= log_.lastIndex();
-  };
-  if (!hasQuorum(configuration(), receives)) return true;
-  return transfer.handle && !transfer.asked && now_ >= transfer.deadline && !responds(transfer.to);
+  if (transfer_.tryTellTarget(leading()->progress, log_.lastIndex())) send(transfer_.target(), TimeoutNow{});
 }
 
 // A majority without this leader has responded lately, although perhaps over bad links.
 bool Raft::othersCouldElect() const {
   return hasQuorum(configuration(), [this](MemberId id) {
     const Progress* p = progressOf(id);
-    return p != nullptr && now_ - p->lastContact < 4 * timeout_.at(now_);
+    return p != nullptr && now_ - p->lastContact < 4 * timer_.timeout().at(now_);
   });
 }
 
 void Raft::tickTransfer() {
-  if (LeaderState* leader = leading(); leader != nullptr && leader->transfer) {
-    const bool gone = !configuration().isVoter(leader->transfer->to);
-    if (!gone && transferIsStuck()) {
-      send(leader->transfer->to, TimeoutNow{});
-      leader->transfer->deadline = now_ + 3 * timeout_.at(now_);  // The caller learns who wins.
+  if (!transfer_.isActive()) return;
+  if (const LeaderState* leader = leading()) {
+    if (!configuration().isVoter(transfer_.target())) return transfer_.giveUp(ready_);
+    const bool wasPaused = leader->forgivenUntil && now_ < *leader->forgivenUntil;
+    const bool mayResign = !wasPaused && othersCouldElect();
+    if (mayResign && transfer_.isStuck(now_, configuration(), leader->progress, log_.lastIndex())) {
+      send(transfer_.target(), TimeoutNow{});
+      transfer_.waitUntil(now_ + 3 * timer_.timeout().at(now_));  // The caller learns who wins.
       // Voters that have fallen silent, as when all nodes stop, say nothing about this node's network.
       const bool othersRespond = hasQuorum(configuration(), [this](MemberId id) {
         return id == self_ || now_ - progressOf(id)->lastContact < options_.electionTimeout / 2;
       });
       return resign(othersRespond ? std::optional(Alarm::AppendsLost) : std::nullopt);
     }
-    if (!gone && now_ < leader->transfer->deadline) return;
-    endTransfer(leader->transfer, OutcomeCode::Timeout);
-  } else if (departing_ && now_ >= departing_->deadline) {
-    endTransfer(departing_, OutcomeCode::Timeout);
   }
-}
-
-// Leadership has ended while a transfer was under way: how it ended shows with the next leader. Who only
-// wanted this node to lead no longer is content with any other.
-void Raft::settleTransfer() {
-  if (!departing_) return;
-  const bool reached = departing_->asked ? leader_ == departing_->asked : leader_ != self_;
-  endTransfer(departing_, reached ? OutcomeCode::Ok : OutcomeCode::Timeout);
+  if (now_ >= transfer_.deadline()) transfer_.giveUp(ready_);
 }
 
 // Gives up leadership without a client asking for it: the best voter is told to campaign at once.
@@ -129,10 +88,8 @@ void Raft::handOver() {
 void Raft::resign(std::optional<Alarm> why) {
   const bool abstains = othersCouldElect();
   if (why) ready_.alarms.push_back(*why);
-  becomeFollower(term_, MemberId{});
-  if (!abstains) return;
-  electionDeadline_ += 2 * timeout_.at(now_);
-  abstainsUntil_ = electionDeadline_;
+  becomeFollower(term(), MemberId{});
+  if (abstains) timer_.abstain(now_);
 }
 
 // While others may serve: the disk is full, or so many snapshots have failed that the log in memory has reached
@@ -168,12 +125,13 @@ void Raft::tickFitness() {
 // This leader still commits and applies, so it hands over in an orderly way: the target first gets the whole log.
 void Raft::tickDiskPace() {
   LeaderState* leader = leading();
-  if (leader == nullptr || leader->transfer || storeFull_ || !leader->disk.isTooSlow(now_, options_)) return;
+  if (leader == nullptr || transfer_.isActive() || storeFull_ || !leader->disk.isTooSlow(now_, options_))
+    return;
   const MemberId to = bestVoter();
   if (!to) return;
   leader->disk.restart();
   ready_.alarms.push_back(Alarm::StoreStalled);
-  beginTransfer(MemberId{}, to, std::nullopt);
+  beginTransfer({.to = to, .isNamed = false, .handle = std::nullopt});
 }
 
 void Raft::on(MemberId from, const TimeoutNow&, const Message&) {

@@ -102,6 +102,38 @@ TEST_F(ServicesOverHttp, WhatIsWrongIsNamed) {
   EXPECT_TRUE(cluster_.state()->services.empty()) << "nothing is half registered";
 }
 
+TEST_F(ServicesOverHttp, AcceptsTheDefaultsThatGeneratedClientsSendForEveryKindOfCheck) {
+  const std::string defaults = R"({"checks":[{"interval":"10s","timeout":"10s","method":"GET","headers":{},)"
+                               R"("tls":false,"any_certificate":false,"no_redirects":false,"script":)";
+  for (const char* rest : {R"([],"ttl":"30s")", R"([],"http":"http://a/")", R"([],"tcp":"a:1")",
+                           R"([],"grpc":"a:1")", R"(["/bin/true"])"})
+    EXPECT_EQ(put("/v1/services/web/a", defaults + rest + "}]}").status, 200) << rest;
+  refuses(defaults + "[]}]}", "script is empty");
+  refuses(R"({"checks":[{"tcp":"a:1","method":"PUT"}]})", "method is not known here");
+}
+
+TEST_F(ServicesOverHttp, PublishesTheHostOfTheNodeForAWildcardAddress) {
+  for (const std::string rest : {R"("0.0.0.0"})", R"("::"})", R"("0.0.0.0","cluster_wide":true})"}) {
+    EXPECT_THAT(put("/v1/services/web/a", R"({"port":80,"address":)" + rest).body,
+                HasSubstr(R"("address":"127.0.0.1")"));
+    EXPECT_THAT(get("/v1/prometheus-targets").body, HasSubstr("127.0.0.1:80"));
+  }
+}
+
+TEST_F(ServicesOverHttp, KeepsTheFormerNodesUnlessARegistrationNamesANodeOrAnotherAddress) {
+  const auto stillReturns = [this](const std::string& query, const std::string& address) {
+    cluster_.apply(RegisterService{{.node = "node-2",
+                                    .spec = {"web", "a", "pod", 0, {}, {}},
+                                    .clusterWide = true,
+                                    .formerNodes = {"node-3"}}});
+    put("/v1/services/web/a" + query, R"({"cluster_wide":true,"address":")" + address + "\"}");
+    return !cluster_.state()->services.first()->value->formerNodes.empty();
+  };
+  EXPECT_TRUE(stillReturns("", "pod"));
+  EXPECT_FALSE(stillReturns("", "other"));
+  EXPECT_FALSE(stillReturns("?node=node-2", "pod"));
+}
+
 TEST_F(ServicesOverHttp, AReportNamesItsCheckWhereThereAreSeveral) {
   ASSERT_EQ(
       put("/v1/services/web/a", R"({"checks":[{"ttl":"5s"},{"id":"mine","ttl":"5s"},{"tcp":"a:1"}]})").status,

@@ -26,7 +26,8 @@ class FakeServices : public ServiceApi {
     const auto found = reports_.find(check);
     return found == reports_.end() ? std::nullopt : std::optional(found->second);
   }
-  bool allowForwarding(const ServiceRecord&) override { return true; }
+  bool hasHeld(const ServiceRecord&) const override { return false; }
+  void warnOfForwarding(const ServiceRecord&) override {}
 
  private:
   FakeCluster& cluster_;

@@ -7,6 +7,7 @@ import subprocess
 import time
 
 import example  # noqa: F401
+from patroni_cluster import PatroniCluster, enter_namespaces
 from payments import Pgbench
 from postgres_cluster import PGBIN, Cluster, wait_for
 
@@ -14,7 +15,7 @@ PARTITION = "partition-0"
 
 
 def pgbench(machine, *options):
-    return subprocess.run([PGBIN / "pgbench", "-h", machine.host, "-U", "app", *options, PARTITION],
+    return subprocess.run([PGBIN / "pgbench", "-h", machine.server_host, "-U", "app", *options, PARTITION],
                           capture_output=True, text=True, check=True).stdout
 
 
@@ -55,8 +56,7 @@ def pause(build, rounds):
     with Cluster(build, partitions=1) as cluster:
         start(cluster)
         cluster.add()
-        ways = {"dump": "CREATE MATERIALIZED VIEW obstacle AS SELECT 1",
-                "replication": "DROP MATERIALIZED VIEW obstacle"}
+        ways = {"dump": "SELECT lo_create(1)", "replication": "SELECT lo_unlink(1)"}
         for scale in 1, 10:
             pgbench(cluster.owners()[PARTITION], "--initialize", f"--scale={scale}")
             pauses = {way: [] for way in ways}
@@ -65,6 +65,22 @@ def pause(build, rounds):
                 pauses[way].append(pause_of_one_move(cluster))
             for way in ways:
                 print(f"longest write pause, {scale * 100_000:,} rows by {way}: {summary(pauses[way])} s", flush=True)
+
+
+def pooled(build, rounds):
+    """Moves a database with a materialized view between synchronous pairs, with the clients behind PgBouncer."""
+    with PatroniCluster(build, partitions=1) as cluster:
+        cluster.start()
+        cluster.machines[0].sql(f'CREATE DATABASE "{PARTITION}" OWNER app')
+        cluster.adopt()
+        for scale in 1, 10:
+            owner = cluster.owners()[PARTITION]
+            owner.sql("DROP MATERIALIZED VIEW IF EXISTS totals", PARTITION)
+            pgbench(owner, "--initialize", f"--scale={scale}")
+            owner.sql("CREATE MATERIALIZED VIEW totals AS SELECT bid, sum(abalance) FROM pgbench_accounts GROUP BY 1",
+                      PARTITION, "app")
+            pauses = [pause_of_one_move(cluster) for _ in range(rounds)]
+            print(f"longest write pause, {scale * 100_000:,} rows through PgBouncer: {summary(pauses)} s", flush=True)
 
 
 def overhead(build, rounds):
@@ -90,11 +106,13 @@ def overhead(build, rounds):
 
 
 if __name__ == "__main__":
-    parts = {part.__name__: part for part in (pause, overhead)}
+    parts = {part.__name__: part for part in (pause, overhead, pooled)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--build", default="build/release")
     parser.add_argument("--only", choices=parts, action="append")
     parser.add_argument("--rounds", type=int, default=5)
     arguments = parser.parse_args()
+    if "pooled" in (arguments.only or parts):
+        enter_namespaces()
     for name in arguments.only or parts:
         parts[name](arguments.build, arguments.rounds)

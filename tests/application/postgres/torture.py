@@ -1,7 +1,9 @@
 """torture.py BUILD [FAULTS [SEED]]: strikes three of four machines with PostgreSQL during each move, under pgbench.
 
 It exits with 1 if a commit is lost or applied twice, if a partition stays closed, or if a move leaves anything behind.
+With TEST_RELEASED_HOOK, every second machine runs that hook.
 """
+import os
 import random
 import signal
 import subprocess
@@ -10,26 +12,26 @@ import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 
-import psycopg2
-
 from example import HOOK
 import faults
 from network import Networked, enter_namespace
-from payments import PAYMENTS, Pgbench, create_database
+from payments import PAYMENTS, Pgbench, create_database, wait_for_writes
 from postgres_cluster import Cluster, children_of, signal_family, wait_for
 
-ROUNDS_PER_RESTORE = 12
+# Of this many rounds, one restores the cluster, and two cut the power of all machines.
+ROUNDS_PER_CYCLE = 12
 # Each line of the file `calls` has the environment of one call.
-RECORDING_HOOK = f"""#!/bin/sh
+RECORDING_HOOK = """#!/bin/sh
 echo $(/usr/bin/env) >>../calls
-exec "{HOOK}"
+exec "{hook}"
 """
 
 
 class RecordedCluster(Networked, Cluster):
     def add_server(self):
         machine = super().add_server()
-        (machine.directory / "hook/hook.py").write_text(RECORDING_HOOK)
+        machine.hook = os.environ.get("TEST_RELEASED_HOOK", HOOK) if len(self.machines) % 2 else HOOK
+        (machine.directory / "hook/hook.py").write_text(RECORDING_HOOK.format(hook=machine.hook))
         (machine.directory / "calls").touch()
         machine.paused_hooks = []
         return machine
@@ -56,8 +58,8 @@ def repeat_old_calls(machine, seconds):
     calls = calls_of(machine)
     for kind in "partition_drop", "partition_open", "partition_copy":
         for call in [call for call in calls if call.get("CLUSTERKIT_EVENT_TYPE") == kind][-2:]:
-            subprocess.run([*machine.launcher, "env", *map("=".join, call.items()), HOOK],
-                           capture_output=True, timeout=300)
+            subprocess.run([*machine.launcher, "env", *map("=".join, call.items()), machine.hook],
+                           cwd=machine.directory, capture_output=True, timeout=300)
         time.sleep(seconds / 3)
 
 
@@ -65,15 +67,15 @@ def outlive_node(machine, seconds):
     """Pauses the running hooks and restarts their node. The hooks continue during the next move."""
     machine.node.send_signal(signal.SIGSTOP)
     for pid in children_of(machine.node.pid):
-        if is_hook(pid):
+        if is_hook(machine, pid):
             signal_family(pid, signal.SIGSTOP)
             machine.paused_hooks.append(pid)
     faults.kill_node(machine, seconds / 4)
 
 
-def is_hook(pid):
+def is_hook(machine, pid):
     with open(f"/proc/{pid}/cmdline") as command:
-        return str(HOOK) in command.read()
+        return str(machine.hook) in command.read()
 
 
 def kill_machine(machine, seconds):
@@ -124,25 +126,33 @@ def heal(cluster):
     cluster.settle()
 
 
-def wait_for_writes(cluster):
-    first_count, waiting = {}, list(cluster.partitions)
+def cut_power(cluster, choices):
+    """Kills everything at once. The machines return in any order, nodes before servers, and one only much later."""
+    for machine in cluster.machines:
+        signal_family(machine.node.pid, signal.SIGSTOP)
+    for machine in cluster.machines:
+        machine.kill_server()
+        machine.kill_node_and_hooks()
+    *early, late = choices.sample(cluster.machines, len(cluster.machines))
+    for machine in early:
+        machine.start_node()
+    for machine in choices.sample(early, len(early)):
+        time.sleep(choices.uniform(0, 2))
+        machine.start_server()
 
-    def has_grown(partition):
-        try:
-            count = cluster.owners()[partition].sql("SELECT count(*) FROM ledger", partition)
-        except (KeyError, psycopg2.OperationalError):  # It is offline, or is moving again.
-            return False
-        return count > first_count.setdefault(partition, count)
-
-    def have_grown():
+    def early_machines_serve():
         time.sleep(0.25)
-        waiting[:] = [partition for partition in waiting if not has_grown(partition)]
-        return not waiting
-    wait_for("all partitions take writes", have_grown)
+        owners = cluster.owners(early[0])
+        return len(owners) == len(cluster.partitions) and all(
+            owner is late or name in owner.databases() for name, owner in owners.items())
+    wait_for("the partitions of the returned machines are open", early_machines_serve)
+    late.start_node()
+    late.start_server()
 
 
-def run_round(cluster, choices, restores):
+def run_round(cluster, choices, number):
     """Strikes during one move, and returns the names of the faults."""
+    restores, cuts_power = number % ROUNDS_PER_CYCLE == 1, number % ROUNDS_PER_CYCLE in (2, 8)
     partition, stage = choices.choice(cluster.partitions), choices.choice(list(STAGES))
     first, source, backup = cluster.machines[0], cluster.owners()[partition], cluster.directory / "backup"
     target, bystander = choices.sample([machine for machine in cluster.machines if machine is not source], 2)
@@ -158,6 +168,10 @@ def run_round(cluster, choices, restores):
         faults.restore(cluster, backup)
         insist(first, *command)
         return ["restore"]
+    if cuts_power:
+        print("power cut", flush=True)
+        cut_power(cluster, choices)
+        return ["cut_power"]
 
     def strike(fault, victim, delay, seconds):
         time.sleep(delay)
@@ -185,14 +199,15 @@ def main(build, count="200", seed=""):
         first = cluster.add_server()
         for partition in cluster.partitions:
             create_database(first, partition)
-        first.sql("CREATE MATERIALIZED VIEW moves_by_dump AS SELECT 1", "partition-0")
+        first.sql("SELECT lo_create(0)", "partition-0")  # It moves by dump.
         first.sql("ALTER TABLE ledger DROP CONSTRAINT ledger_pkey", "partition-1")  # It is copied during the pause.
         cluster.bootstrap()
         with Pgbench(cluster, *PAYMENTS, "--rate=20", retry_after=0.5) as pgbench:
             cluster.add(3)
+            cluster.adopt()  # Until then, the new servers keep the copies of abandoned moves.
             while done.total() < int(count):
                 print(done.total(), end=" ")
-                done.update(run_round(cluster, choices, restores=rounds % ROUNDS_PER_RESTORE == 1))
+                done.update(run_round(cluster, choices, rounds))
                 heal(cluster)
                 wait_for_writes(cluster)
                 rounds += 1

@@ -21,7 +21,7 @@ namespace {
 class KitDisk : public testing::Test {
  protected:
   OwnedDescriptor opened(const char* name, int flags = 0) const {
-    return OwnedDescriptor(::open((folder.path() / name).c_str(), O_RDWR | O_CREAT | flags, 0600));
+    return OwnedDescriptor(::open((directory.path() / name).c_str(), O_RDWR | O_CREAT | flags, 0600));
   }
   static bool put(const OwnedDescriptor& file, const std::string& bytes, off_t offset) {
     return ::pwrite(file.get(), bytes.data(), bytes.size(), offset) == static_cast<ssize_t>(bytes.size());
@@ -32,8 +32,8 @@ class KitDisk : public testing::Test {
     return test::readFile(copy.path() / name);
   }
 
-  test::TempDir folder;
-  Disk disk{folder.path(), {.keepsSynced = true}};
+  test::TempDir directory;
+  Disk disk{directory.path(), {.keepsSynced = true}};
 };
 
 TEST_F(KitDisk, LosesWhatWasWrittenAfterTheLastSync) {
@@ -77,11 +77,11 @@ TEST_F(KitDisk, KeepsAMappingAtMsync) {
 }
 
 TEST_F(KitDisk, FollowsARenameAndDoesNotTakeANewFileForARemovedOne) {
-  std::ofstream(folder.path() / "new") << "by a stream";
+  std::ofstream(directory.path() / "new") << "by a stream";
   ASSERT_EQ(::syncfs(opened("new").get()), 0);
-  std::filesystem::rename(folder.path() / "new", folder.path() / "current");
+  std::filesystem::rename(directory.path() / "new", directory.path() / "current");
   EXPECT_EQ(afterPowerCut("current"), "by a stream");
-  std::filesystem::remove(folder.path() / "current");
+  std::filesystem::remove(directory.path() / "current");
   ASSERT_TRUE(put(opened("current"), "never synced", 0));
   EXPECT_EQ(afterPowerCut("current"), "");
 }

@@ -135,6 +135,11 @@ class Sinks(Case):
     def test_each_rule_finds_its_faults(self) -> None:
         self.expect_found(faults.SINKS)
 
+    def test_a_sink_that_filters_events_fails_only_the_rule_on_delivery(self) -> None:
+        rules = rules_of(SIMPLE_SINK.run("filters", "--json").stdout)
+        self.assertEqual([name for name, rule in rules.items() if rule["result"] == "failed"], ["sink-delivers"])
+        self.assertIn("--skip sink-delivers", rules["sink-delivers"]["reason"])
+
     def test_both_interfaces_pass_without_a_fault(self) -> None:
         self.assertEqual(self.skipped_by(SIMPLE_SINK), {"deterministic-imports"})
         self.assertEqual(self.skipped_by(SINK), {"deterministic-imports", "sink-concurrent"})

@@ -22,7 +22,7 @@ using Certificate = std::unique_ptr<X509, Freed<X509_free>>;
 class NewCertificates : public testing::Test {
  protected:
   std::string make(std::vector<std::string> arguments) {
-    arguments.insert(arguments.begin(), {"new", "certificates", folder().string()});
+    arguments.insert(arguments.begin(), {"new", "certificates", directory().string()});
     std::istringstream in;
     std::ostringstream out;
     http::HttpClient nobody("127.0.0.1:1");
@@ -39,8 +39,8 @@ class NewCertificates : public testing::Test {
     }
   }
 
-  std::filesystem::path folder() const { return parent_.path() / "certs"; }
-  std::string text(const std::string& file) const { return test::readFile(folder() / file); }
+  std::filesystem::path directory() const { return parent_.path() / "certs"; }
+  std::string text(const std::string& file) const { return test::readFile(directory() / file); }
   Certificate read(const std::string& file) const {
     const std::string pem = text(file);
     const std::unique_ptr<BIO, Freed<BIO_free_all>> in(BIO_new_mem_buf(pem.data(), -1));
@@ -69,9 +69,10 @@ class NewCertificates : public testing::Test {
 
 TEST_F(NewCertificates, AreForTheHostsOfEachServer) {
   const std::string printed = make({"node1.example", "node-2=10.0.0.2,fd00::2,*.node2.example"});
-  EXPECT_THAT(printed, HasSubstr("; node-2\n[http]\ntls_certificate = " + (folder() / "node-2.pem").string() +
-                                 "\ntls_key = " + (folder() / "node-2.key").string() +
-                                 "\ntls_authorities = " + (folder() / "authority.pem").string() + "\n"));
+  EXPECT_THAT(printed,
+              HasSubstr("; node-2\n[http]\ntls_certificate = " + (directory() / "node-2.pem").string() +
+                        "\ntls_key = " + (directory() / "node-2.key").string() +
+                        "\ntls_authorities = " + (directory() / "authority.pem").string() + "\n"));
   for (const char* host : {"node1.example", "localhost", "127.0.0.1", "::1"})
     EXPECT_TRUE(isFor("node1.example.pem", host)) << host;
   for (const char* host : {"10.0.0.2", "fd00::2", "a.node2.example"})
@@ -82,7 +83,7 @@ TEST_F(NewCertificates, AreForTheHostsOfEachServer) {
 }
 
 TEST_F(NewCertificates, OfAClientIsNoneForAServer) {
-  EXPECT_THAT(make({"--client", "ann"}), HasSubstr("export CLUSTERKIT_CERTIFICATE=" + folder().string()));
+  EXPECT_THAT(make({"--client", "ann"}), HasSubstr("export CLUSTERKIT_CERTIFICATE=" + directory().string()));
   EXPECT_EQ(verified("ann.pem", X509_PURPOSE_SSL_CLIENT), "ok");
   EXPECT_THAT(verified("ann.pem", X509_PURPOSE_SSL_SERVER), HasSubstr("purpose"));
 }
@@ -91,7 +92,7 @@ TEST_F(NewCertificates, OfANodeThatIsAddedComeFromTheSameAuthority) {
   make({"node-1"});
   const std::string authority = text("authority.pem"), key = text("node-1.key");
   EXPECT_THAT(refusalOf({"node-2", "node-1"}), HasSubstr("node-1.pem exists already"));
-  EXPECT_FALSE(std::filesystem::exists(folder() / "node-2.pem"));
+  EXPECT_FALSE(std::filesystem::exists(directory() / "node-2.pem"));
   make({"node-2"});
   EXPECT_EQ(verified("node-2.pem", X509_PURPOSE_SSL_SERVER), "ok");
   EXPECT_EQ(text("authority.pem") + text("node-1.key"), authority + key);
@@ -100,14 +101,15 @@ TEST_F(NewCertificates, OfANodeThatIsAddedComeFromTheSameAuthority) {
 TEST_F(NewCertificates, LetOnlyTheirOwnerReadTheKeys) {
   make({"node-1"});
   for (const char* file : {"authority.key", "node-1.key"})
-    EXPECT_EQ(std::filesystem::status(folder() / file).permissions(), std::filesystem::perms(0600)) << file;
+    EXPECT_EQ(std::filesystem::status(directory() / file).permissions(), std::filesystem::perms(0600))
+        << file;
 }
 
 TEST_F(NewCertificates, AreRefusedWithoutTheKeyOfTheirAuthority) {
   make({"node-1"});
-  std::filesystem::remove(folder() / "authority.key");
+  std::filesystem::remove(directory() / "authority.key");
   EXPECT_THAT(refusalOf({"node-2"}), HasSubstr("authority.key cannot be read"));
-  std::filesystem::copy(folder() / "node-1.key", folder() / "authority.key");
+  std::filesystem::copy(directory() / "node-1.key", directory() / "authority.key");
   EXPECT_THAT(refusalOf({"node-2"}), HasSubstr("do not match"));
 }
 
@@ -117,7 +119,7 @@ TEST_F(NewCertificates, RefuseOtherNamesAndWriteNothing) {
   for (const std::string host : {"", "a b", "node1:8080", "a,,b"})
     EXPECT_THAT(refusalOf({"node-1=" + host}), HasSubstr("not a host name or an IP address")) << host;
   EXPECT_THAT(refusalOf({"a", "--client", "a"}), HasSubstr("'a' is given twice"));
-  EXPECT_FALSE(std::filesystem::exists(folder()));
+  EXPECT_FALSE(std::filesystem::exists(directory()));
 }
 
 }  // namespace

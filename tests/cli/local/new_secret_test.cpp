@@ -19,8 +19,8 @@ class NewSecret : public testing::Test {
     return std::filesystem::status(file).permissions();
   }
 
-  test::TempDir folder_;
-  const std::filesystem::path file_ = folder_.path() / "secret";
+  test::TempDir directory_;
+  const std::filesystem::path file_ = directory_.path() / "secret";
 };
 
 TEST_F(NewSecret, IsRandomAndForItsOwnerOnly) {
@@ -29,12 +29,12 @@ TEST_F(NewSecret, IsRandomAndForItsOwnerOnly) {
   const auto first = readClusterSecrets(file_);
   ASSERT_EQ(first.size(), 1u);
   EXPECT_EQ(first.front().size(), 64u);
-  writeSecret(folder_.path() / "another");
-  EXPECT_NE(readClusterSecrets(folder_.path() / "another"), first);
+  writeSecret(directory_.path() / "another");
+  EXPECT_NE(readClusterSecrets(directory_.path() / "another"), first);
 }
 
 TEST_F(NewSecret, TouchesNothingThatExists) {
-  folder_.write("secret", "mine");
+  directory_.write("secret", "mine");
   std::filesystem::permissions(file_, std::filesystem::perms(0644));
   EXPECT_THAT([&] { writeSecret(file_); },
               ThrowsMessage<UsageError>(HasSubstr("exists already; --add puts")));
@@ -42,7 +42,7 @@ TEST_F(NewSecret, TouchesNothingThatExists) {
   std::filesystem::permissions(file_, std::filesystem::perms(0600));
   EXPECT_THAT([&] { addSecret(file_); }, ThrowsMessage<UsageError>(HasSubstr("has 4 characters")));
   EXPECT_EQ(test::readFile(file_), "mine");
-  EXPECT_THROW(addSecret(folder_.path() / "missing"), UsageError);
+  EXPECT_THROW(addSecret(directory_.path() / "missing"), UsageError);
 }
 
 TEST_F(NewSecret, IsAddedAboveTheOthers) {

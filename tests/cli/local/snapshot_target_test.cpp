@@ -13,8 +13,8 @@ namespace clusterkit::cli {
 namespace {
 
 TEST(SnapshotTarget, APipeGetsTheBytesAsTheyComeAlsoWhenTheRestIsMissing) {
-  const test::TempDir folder;
-  const auto pipe = folder.path() / "pipe";
+  const test::TempDir directory;
+  const auto pipe = directory.path() / "pipe";
   ASSERT_EQ(::mkfifo(pipe.c_str(), 0600), 0);
   const OwnedDescriptor reader(::open(pipe.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
   std::ostringstream output;

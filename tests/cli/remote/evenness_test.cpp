@@ -51,7 +51,7 @@ TEST_F(UnevenMap, APinIsListedAndNamedUntilItsNodeIsThePrimary) {
 }
 
 TEST(EvennessFindings, NameTheNodesTheNumbersAndTheRemedy) {
-  diagnosis::EvennessAnswer map;
+  diagnosis::EvennessResponse map;
   map.primaries = {{"n1", {0, 21}}, {"n2", {64, 22}}, {"n3", {0, 21}}, {"n4", {5, 5}}};
   const std::string uneven =
       "the primaries are uneven (n2 has 64 instead of 22, n1 has 0 instead of 21, n3 has 0 instead of 21): ";

@@ -14,7 +14,7 @@ class StoresCommand : public test::CommandTest {
   }
 };
 
-TEST_F(StoresCommand, DoesNotShowTheStoreOfADeadNodeAsRunningAtATerminal) {
+TEST_F(StoresCommand, DoesNotShowTheApplicationOfADeadNodeAsRunningAtATerminal) {
   run("rebalance settings", {"handoff=safe"});
   for (const MemberId member : {MemberId(1), MemberId(2)})
     ASSERT_TRUE(cluster_.apply(StartStore{member, StoredData::Complete}).applied());

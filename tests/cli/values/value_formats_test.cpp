@@ -62,7 +62,7 @@ TEST(ExportFormat, NamesTheEntryThatIsWrong) {
   EXPECT_THAT(problemOfExport(R"([{"key":"a","value":"","ttl":"0s"}])"), HasSubstr("1ms to 8760h"));
   EXPECT_THAT(problemOfExport(R"([{"key":"a"} {}])"), HasSubstr("line 1, column 14"));
   for (const char* text : {"", "{}", "[1]", "[{\"key\":\"a\",\"value\":\"\"}"})
-    EXPECT_THAT(problemOfExport(text), StartsWith("file is no export")) << text;
+    EXPECT_THAT(problemOfExport(text), StartsWith("file is not an export")) << text;
 }
 
 }  // namespace

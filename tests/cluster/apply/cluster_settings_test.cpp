@@ -126,5 +126,34 @@ TEST(ClusterOptions, AreReadAsTheyAreWritten) {
   EXPECT_EQ(defaults, ChangeableFacts{.serviceQuotaBytes = ChangeableFacts().serviceQuota()});
 }
 
+template <class Record, class... Row>
+void expectEachSettingInHash(const fields::SettingRows<Row...>& rows, const Record& record,
+                             const auto& hashOf) {
+  std::size_t position = 0;
+  const auto expectInHash = [&](auto member) {
+    Record changed = record;
+    using Value = std::decay_t<decltype(changed.*member)>;
+    if constexpr (std::is_same_v<Value, std::string>)
+      changed.*member += "x";
+    else
+      changed.*member = static_cast<Value>(fields::numberOf(changed.*member) + 1);
+    EXPECT_NE(hashOf(changed), hashOf(record)) << rows.options[position].name;
+    ++position;
+  };
+  (expectInHash(Row::member), ...);
+}
+
+TEST_F(ClusterSettingsStory, EverySettingIsPartOfTheStateHash) {
+  ClusterState copy = state();
+  expectEachSettingInHash(kClusterSettingRows, *state().facts, [&copy](const ClusterFacts& facts) {
+    copy.facts = std::make_shared<const ClusterFacts>(facts);
+    return stateHash(copy);
+  });
+  expectEachSettingInHash(kPolicySettingRows, RebalancePolicy(), [&copy](const RebalancePolicy& policy) {
+    copy.rebalancePolicy = policy;
+    return stateHash(copy);
+  });
+}
+
 }  // namespace
 }  // namespace clusterkit

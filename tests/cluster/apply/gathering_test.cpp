@@ -1,5 +1,5 @@
 // The cluster has forgotten who has the data of a partition, and the stores tell it.
-#include "cluster/apply/store_fixture.hpp"
+#include "cluster/apply/application_fixture.hpp"
 
 namespace clusterkit {
 namespace {
@@ -10,7 +10,7 @@ using testing::IsEmpty;
 using testing::UnorderedElementsAre;
 
 // Nodes 1 and 2 have the partition when the backup is made.
-class GatheringStory : public StoreFixture {
+class GatheringStory : public ApplicationFixture {
  protected:
   void SetUp() override {
     found(0x11);
@@ -37,7 +37,7 @@ class GatheringStory : public StoreFixture {
   ClusterState backup_;
 };
 
-TEST_F(GatheringStory, AnEmptyStoreServesOnlyWhatWasNeverWritten) {
+TEST_F(GatheringStory, AnEmptyApplicationServesOnlyWhatWasNeverWritten) {
   EXPECT_THAT(whole(), ElementsAre("node-1", "node-2")) << "all began empty";
   startWiped(1);
   startWiped(2);
@@ -49,25 +49,25 @@ TEST_F(GatheringStory, AnEmptyStoreServesOnlyWhatWasNeverWritten) {
   EXPECT_THAT(whole(), ElementsAre("node-1", "node-2"));
 }
 
-TEST_F(GatheringStory, TheLastCopyOutlivesTheFolderOfItsNode) {
+TEST_F(GatheringStory, TheLastCopyOutlivesTheDirectoryOfItsNode) {
   setStatus(2, NodeStatus::Down);
   write();
-  loseFolder(1);
+  loseDirectory(1);
   EXPECT_THAT(awaited(), ElementsAre("node-1"));
   start(1);
   EXPECT_THAT(whole(), ElementsAre("node-1"));
   EXPECT_TRUE(state().unproven.empty());
 }
 
-TEST_F(GatheringStory, AnotherStoreBesideANewFolderIsNotTheOldOne) {
+TEST_F(GatheringStory, AnotherApplicationBesideANewDirectoryIsNotTheOldOne) {
   setStatus(2, NodeStatus::Down);
-  loseFolder(1);
+  loseDirectory(1);
   marks_.erase(1);
   must(startOf(1, StoredData::Complete));
   EXPECT_THAT(whole(), IsEmpty()) << "its word is not enough";
 }
 
-TEST_F(GatheringStory, AfterARestoreThePartitionIsWhereTheStoresHaveIt) {
+TEST_F(GatheringStory, AfterARestoreThePartitionIsWhereTheApplicationsHaveIt) {
   moveOn();
   restoreAll();
   EXPECT_TRUE(isOffline());
@@ -79,7 +79,7 @@ TEST_F(GatheringStory, AfterARestoreThePartitionIsWhereTheStoresHaveIt) {
   EXPECT_TRUE(state().unproven.empty());
 }
 
-TEST_F(GatheringStory, StoresThatNoMarkNamesAreNotWaitedFor) {
+TEST_F(GatheringStory, ApplicationsThatNoMarkNamesAreNotWaitedFor) {
   restoreAll();
   start(1);
   start(2);
@@ -87,7 +87,7 @@ TEST_F(GatheringStory, StoresThatNoMarkNamesAreNotWaitedFor) {
   EXPECT_EQ(storeOf(3), StoreState::Awaited);
 }
 
-TEST_F(GatheringStory, AfterAWipedStoreAllOthersAreHeard) {
+TEST_F(GatheringStory, AfterAWipedApplicationAllOthersAreHeard) {
   restoreAll();
   start(1);
   startWiped(2);
@@ -110,7 +110,7 @@ TEST_F(GatheringStory, WhatComesAfterTheOperatorHasGivenUpIsMerged) {
   EXPECT_FALSE(isOffline());
 }
 
-TEST_F(GatheringStory, StoresWithoutMarksKeepTheirDataAndWaitForTheOperator) {
+TEST_F(GatheringStory, ApplicationsWithoutMarksKeepTheirDataAndWaitForTheOperator) {
   restoreAll();
   for (const int number : {1, 2, 3, 4}) must(StartStore{member(number), StoredData::Complete});
   EXPECT_THAT(copies().owners(), testing::SizeIs(4)) << "a store drops what its node does not own";
@@ -162,7 +162,7 @@ TEST_F(GatheringStory, AStartThatComesLateDoesNotCount) {
   EXPECT_EQ(run(late).code, OutcomeCode::StaleNode);
 }
 
-TEST_F(GatheringStory, StoresThatRanBeforeTheUpgradeCountAsWritten) {
+TEST_F(GatheringStory, ApplicationsThatRanBeforeTheUpgradeCountAsWritten) {
   found(0x11, 1);
   must(StartStore{member(1), StoredData::Incomplete});
   EXPECT_EQ(run(startOf(1)).code, OutcomeCode::UpgradeNeeded);
@@ -172,13 +172,13 @@ TEST_F(GatheringStory, StoresThatRanBeforeTheUpgradeCountAsWritten) {
   EXPECT_TRUE(isOffline());
 }
 
-using FailedStore = GatheringStory;
+using FailedApplication = GatheringStory;
 
-TEST_F(FailedStore, IsNoOwnerUntilItStartsAgain) {
-  const std::uint64_t storeRun = state().findStore(member(1))->run;
-  EXPECT_EQ(run(ReportStoreFailure{member(1), storeRun + 1}).code, OutcomeCode::StaleNode)
+TEST_F(FailedApplication, IsNoOwnerUntilItStartsAgain) {
+  const std::uint64_t applicationRun = state().findStore(member(1))->run;
+  EXPECT_EQ(run(ReportStoreFailure{member(1), applicationRun + 1}).code, OutcomeCode::StaleNode)
       << "of an earlier process";
-  must(ReportStoreFailure{member(1), storeRun, StoreState::Failing, "the disk is full"});
+  must(ReportStoreFailure{member(1), applicationRun, StoreState::Failing, "the disk is full"});
   EXPECT_THAT(whole(), ElementsAre("node-2"));
   EXPECT_EQ(state().partitions->primaryOf(kPartition), member(2));
   EXPECT_EQ(state().health.status, HealthStatus::Degraded);
@@ -189,7 +189,7 @@ TEST_F(FailedStore, IsNoOwnerUntilItStartsAgain) {
   EXPECT_EQ(state().health.status, HealthStatus::Healthy);
 }
 
-TEST_F(FailedStore, StaysWholeIfItIsTheLastOne) {
+TEST_F(FailedApplication, StaysWholeIfItIsTheLastOne) {
   must(ReportOwnerSync{member(1), member(2), false});
   EXPECT_THAT(idsOf(outOfSync(state(), kPartition)), ElementsAre("node-2"));
   must(ReportOwnerSync{member(2), member(1), false});
@@ -198,7 +198,7 @@ TEST_F(FailedStore, StaysWholeIfItIsTheLastOne) {
   EXPECT_THAT(awaited(), ElementsAre("node-1"));
 }
 
-TEST_F(FailedStore, CopiesWhenItsPrimaryReachesItAgain) {
+TEST_F(FailedApplication, CopiesWhenItsPrimaryReachesItAgain) {
   must(ReportOwnerSync{member(1), member(2), false});
   EXPECT_THAT(copies().filling(), IsEmpty()) << "writes do not wait for it";
   must(ReportOwnerSync{member(1), member(2), true});

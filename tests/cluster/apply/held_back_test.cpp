@@ -68,7 +68,7 @@ TEST_P(HeldBackNode, CopiesWhenItRestartsUnderALeaderThatDoesNotHoldIt) {
   EXPECT_FALSE(node(2).heldBack);
 }
 
-TEST_P(HeldBackNode, CopiesNothingWhenItsStoreStarts) {
+TEST_P(HeldBackNode, CopiesNothingWhenItsApplicationStarts) {
   flap();
   EXPECT_EQ(run(StartStore{MemberId(2), StoredData::Complete}).applied(), isSafe(state()));
   EXPECT_EQ(orders(), 0U);

@@ -27,7 +27,7 @@ class OldResults : public StateFixture {
     if (number == 2) spec.services.push_back({"kv", "", "", 7000, {}, {}});
     return spec;
   }
-  static NodeSpec withNewFolder() {
+  static NodeSpec withNewDirectory() {
     NodeSpec fresh = spec(2);
     fresh.member = MemberId(22);
     return fresh;
@@ -104,10 +104,10 @@ TEST_F(OldResults, DoNotCountWhenADeregisteredServiceComesBack) {
   expectItWaitsForAResult();
 }
 
-TEST_F(OldResults, DoNotCountWhenTheNodeHasLostItsDataFolder) {
+TEST_F(OldResults, DoNotCountWhenTheNodeHasLostItsDataDirectory) {
   begin();
   run(status(2, NodeStatus::Down));
-  ASSERT_TRUE(run(AddNode{withNewFolder(), {}}).applied());
+  ASSERT_TRUE(run(AddNode{withNewDirectory(), {}}).applied());
   expectItWaitsForAResult();
 }
 
@@ -120,7 +120,7 @@ TEST_F(OldResults, DoNotCountAtTheSurvivorOfARecovery) {
 TEST_F(OldResults, DoNotCountAtANodeThatJoinsAfterARecovery) {
   begin();
   recoverWith(1);
-  ASSERT_TRUE(run(AddNode{withNewFolder(), {}}).applied());
+  ASSERT_TRUE(run(AddNode{withNewDirectory(), {}}).applied());
   expectItWaitsForAResult();
 }
 

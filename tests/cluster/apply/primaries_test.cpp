@@ -72,7 +72,7 @@ TEST_F(PrimariesStory, OnlyANodeThatMayOwnPartitionsGetsAPin) {
   EXPECT_TRUE(state().pins.empty());
 }
 
-TEST_F(PrimariesStory, APinOutlivesALostDataFolderButNotARemoval) {
+TEST_F(PrimariesStory, APinOutlivesALostDataDirectoryButNotARemoval) {
   foundAt(2);
   run(PinPrimary{kFirst, "node-3"});
   run(status(3, NodeStatus::Down));

@@ -1,11 +1,11 @@
 // Tests Consul's prepared queries and user events. must() also verifies each command through a snapshot.
-#include "cluster/apply/store_fixture.hpp"
+#include "cluster/apply/application_fixture.hpp"
 #include "cluster/codec/whole_state.hpp"
 
 namespace clusterkit {
 namespace {
 
-class PreparedQueries : public StoreFixture {
+class PreparedQueries : public ApplicationFixture {
  protected:
   void SetUp() override { found(0x11); }
   void TearDown() override { EXPECT_EQ(faultOf(state()), ""); }

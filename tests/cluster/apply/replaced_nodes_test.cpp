@@ -1,11 +1,12 @@
 // What outlives a node that is drained, fails or is removed.
-#include "cluster/apply/store_fixture.hpp"
+#include "cluster/apply/application_fixture.hpp"
+#include "cluster/model/service_moves.hpp"
 #include "cluster/model/services.hpp"
 
 namespace clusterkit {
 namespace {
 
-class ReplacedNodes : public StoreFixture {
+class ReplacedNodes : public ApplicationFixture {
  protected:
   // Registers a passing, cluster-wide instance at node 2.
   void add(const std::string& name, CheckKind kind, const std::string& target = "") {
@@ -38,6 +39,40 @@ TEST_F(ReplacedNodes, MovesInstancesWithinTheZoneWhenTheirNodeFails) {
   setStatus(2, NodeStatus::Down);
   EXPECT_EQ(where("tcp"), "node-4 passing");
   EXPECT_EQ(where("ttl"), "node-4 critical");
+}
+
+TEST_F(ReplacedNodes, AnnouncesAMoveAsOneUpdateFromLevel6) {
+  const auto changes = [this] {
+    std::string all;
+    for (const ServiceChange& one : eventsOf<ServiceChange>()) all += std::string(toString(one.kind)) + " ";
+    return all;
+  };
+  for (const FeatureLevel level : {5U, 6U}) {
+    const std::string expected = level == 5 ? "deregistered registered " : "updated ";
+    found(1, level);
+    add("tcp", CheckKind::Tcp, "pod:80");
+    setStatus(2, NodeStatus::Down);
+    EXPECT_EQ(changes(), expected);
+    ServiceRecord service = *findService(state(), "node-4", "tcp");
+    EXPECT_EQ(service.formerNodes.empty(), level == 5);
+    assignToNode(service, "node-1");
+    must(RegisterService{service});
+    EXPECT_EQ(changes(), expected);
+    EXPECT_EQ(where("tcp"), "node-1 passing");
+  }
+}
+
+TEST_F(ReplacedNodes, RemembersEachFormerNodeUntilTheInstanceReturnsOrTheNodeIsRemoved) {
+  found(1);
+  add("tcp", CheckKind::Tcp, "pod:80");
+  for (const int number : {2, 4}) setStatus(number, NodeStatus::Down);
+  ServiceRecord service = *findInstances(state(), {"tcp"}).at(0).service;
+  EXPECT_EQ(service.formerNodes, (Nodes{"node-2", "node-4"}));
+  assignToNode(service, "node-4");
+  EXPECT_EQ(service.formerNodes, Nodes{"node-2"});
+  EXPECT_TRUE(awaitsFormerNode(state(), service));
+  removeAutomatically(2);
+  EXPECT_FALSE(awaitsFormerNode(state(), service));
 }
 
 TEST_F(ReplacedNodes, AvoidsNodesThatDrainOrHaveTheId) {
@@ -86,7 +121,7 @@ TEST_F(ReplacedNodes, BehavesAsReleasedBelowLevel5) {
   EXPECT_TRUE(state().departed.find("node-2")->automatic);
 }
 
-TEST_F(ReplacedNodes, DoesNotTrustTheStoreOfANodeThatReturnsAfterItsRemoval) {
+TEST_F(ReplacedNodes, DoesNotTrustTheApplicationOfANodeThatReturnsAfterItsRemoval) {
   found(1);
   for (const int number : {1, 2, 3, 4}) start(number);
   move(1, 2);

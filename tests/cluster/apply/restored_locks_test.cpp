@@ -1,11 +1,11 @@
 // What a restore or a recovery does to the locks and services of programs that may still run.
-#include "cluster/apply/store_fixture.hpp"
+#include "cluster/apply/application_fixture.hpp"
 #include "cluster/model/services.hpp"
 
 namespace clusterkit {
 namespace {
 
-class RestoredLocks : public StoreFixture {
+class RestoredLocks : public ApplicationFixture {
  protected:
   void SetUp() override { found(0x11); }
 

@@ -106,7 +106,7 @@ TEST_F(SafeHandoffStory, SettingsThatDoNotWaitCountForWhatWaitsAlready) {
   EXPECT_NE(conditionOf(state(), PartitionId(0)), PartitionCondition::Offline);
 }
 
-TEST_F(SafeHandoffStory, AStoreThatStartsWithoutItsDataCopies) {
+TEST_F(SafeHandoffStory, AnApplicationThatStartsWithoutItsDataCopies) {
   ASSERT_TRUE(run(StartStore{MemberId(1), StoredData::Incomplete}).applied());
   EXPECT_EQ(ownersOf(0), owners({2, 1}));
   EXPECT_EQ(eventsOf<PartitionChange>()[0].copyToNode, "node-1");

@@ -180,7 +180,7 @@ class EachCollection : public QuotaFixture {
   }
 
   // The stores have told what they have after an earlier restore, and one of them is copying.
-  ClusterState withStores() {
+  ClusterState withApplications() {
     found(0x11);
     for (const int number : {1, 2, 3, 4}) start(number);
     move(1, 2);
@@ -226,7 +226,7 @@ TEST_F(EachCollection, HasAStatedLimitAndFate) {
 
 TEST_F(EachCollection, GoesThroughARestoreAsStated) {
   std::map<int, Stated> untried = kStated;
-  for (const ClusterState& backup : {withMovesAndAllThatClientsMake(), withStores()}) {
+  for (const ClusterState& backup : {withMovesAndAllThatClientsMake(), withApplications()}) {
     const auto alone = contentsOf(restored(backup, false)), withNodes = contentsOf(restored(backup, true));
     for (const auto& [field, content] : contentsOf(backup)) {
       if (content.hashes.empty() || untried.erase(field) == 0) continue;

@@ -40,9 +40,9 @@ class ManyLockDelays : public testing::Test {
     Command command;
     command.body = AcquireLock{key, "", session};
     std::optional<DutyResult> told;
-    DutyAnswer answer = [&](Result<DutyResult> result) { told = result.value(); };
+    DutyAnswer respond = [&](Result<DutyResult> result) { told = result.value(); };
     if (const LocalRefusal refusal =
-            leader_->acquire({encodeCommand(command)}, node_.loop.now() + 10s, answer))
+            leader_->acquire({encodeCommand(command)}, node_.loop.now() + 10s, respond))
       told = refusal->value();
     EXPECT_TRUE(cluster_.runUntil([&] { return told.has_value(); }));
     return static_cast<OutcomeCode>(told.value_or(DutyResult()).outcomeCode);

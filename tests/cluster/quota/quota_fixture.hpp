@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "cluster/apply/store_fixture.hpp"
+#include "cluster/apply/application_fixture.hpp"
 #include "cluster/model/services.hpp"
 #include "cluster/quota/quotas.hpp"
 
@@ -27,7 +27,7 @@ inline ServiceRecord serviceOf(const NodeId& node, const std::string& id, std::s
   return service;
 }
 
-class QuotaFixture : public StoreFixture {
+class QuotaFixture : public ApplicationFixture {
  protected:
   // Bootstraps a cluster. By default, values and services may take 1 MiB each.
   void foundSmall(FeatureLevel level = kNewestLevel, const ChangeableFacts& settings = kSmall) {

@@ -15,7 +15,7 @@ class Clocks : public testing::Test {
   Now now() const { return {MonotonicTime(passed_ + 5s), day_ + passed_ + ownError_}; }
   // How far a stamp of this node would be from the right time.
   Duration errorOfStamp() { return clock_.issueTimestamp(now()) - (day_ + passed_); }
-  void answers(MemberId member, Duration error) {
+  void responds(MemberId member, Duration error) {
     clock_.asked(member, ++question_, now().steady);
     clock_.answered(member, question_, day_ + passed_ + error, now());
   }
@@ -34,8 +34,8 @@ TEST_F(Clocks, ANodeAloneStampsByItsOwnClock) {
 
 TEST_F(Clocks, ALeaderWithAWrongClockStampsByThoseOfTheOthers) {
   others({kSecond, kThird});
-  answers(kSecond, 0s);
-  answers(kThird, 10ms);
+  responds(kSecond, 0s);
+  responds(kThird, 10ms);
   for (const Duration error : {Duration(2h), Duration(-2h), Duration(1500ms)}) {
     ownError_ = error;
     EXPECT_LE(std::chrono::abs(errorOfStamp()), 1s);
@@ -48,8 +48,8 @@ TEST_F(Clocks, ALeaderWithAWrongClockStampsByThoseOfTheOthers) {
 
 TEST_F(Clocks, AnotherMemberWithAWrongClockMovesNothingAndIsNamed) {
   others({kSecond, kThird});
-  answers(kSecond, 3h);
-  answers(kThird, 0s);
+  responds(kSecond, 3h);
+  responds(kThird, 0s);
   EXPECT_EQ(errorOfStamp(), 0s);
   const auto wrong = clock_.wrongClocks(now());
   ASSERT_EQ(wrong.size(), 1U);
@@ -57,11 +57,11 @@ TEST_F(Clocks, AnotherMemberWithAWrongClockMovesNothingAndIsNamed) {
   EXPECT_EQ(std::chrono::round<std::chrono::hours>(wrong[0].second), 3h);
 }
 
-TEST_F(Clocks, BeforeTheOthersHaveAnsweredAStampMovesNothing) {
+TEST_F(Clocks, BeforeTheOthersHaveRespondedAStampMovesNothing) {
   others({kSecond, kThird});
   EXPECT_FALSE(clock_.isKnown());
   EXPECT_EQ(clock_.issueTimestamp(now()), WallTime());
-  answers(kSecond, 1h);
+  responds(kSecond, 1h);
   EXPECT_FALSE(clock_.isKnown()) << "of two clocks that differ, which one is right?";
   clock_.trustOwn(now());
   EXPECT_EQ(errorOfStamp(), 0s);
@@ -69,9 +69,9 @@ TEST_F(Clocks, BeforeTheOthersHaveAnsweredAStampMovesNothing) {
 
 TEST_F(Clocks, OnceMostClocksAgreeNobodyWaitsForTheRest) {
   others({kSecond, kThird, kFourth});
-  answers(kSecond, 0s);
+  responds(kSecond, 0s);
   EXPECT_FALSE(clock_.isKnown()) << "two of four are not most";
-  answers(kThird, 200ms);
+  responds(kThird, 200ms);
   EXPECT_TRUE(clock_.isKnown());
   EXPECT_EQ(errorOfStamp(), 0s);
 }
@@ -88,7 +88,7 @@ TEST_F(Clocks, TheNextLeaderGoesOnWithTheTimeOfTheLast) {
   clock_.heard(day_ + passed_, now());
   passed_ += 5s;
   EXPECT_LE(errorOfStamp(), 1s);
-  answers(kSecond, 0s);  // the last leader is gone, and does not answer
+  responds(kSecond, 0s);  // the last leader is gone, and does not answer
   EXPECT_LE(errorOfStamp(), 1s);
 }
 
@@ -96,7 +96,7 @@ TEST_F(Clocks, OfTwoNodesTheOneThatGoesOnAsBeforeIsRight) {
   others({kSecond});
   clock_.heard(day_ + passed_, now());
   ownError_ = 2h;
-  answers(kSecond, 0s);
+  responds(kSecond, 0s);
   EXPECT_LE(errorOfStamp(), 1s);
 }
 
@@ -111,24 +111,24 @@ TEST_F(Clocks, WithoutAWordOfAnyOtherItsOwnCountsInTheEnd) {
 
 TEST_F(Clocks, AClockThatMostHaveSetAnewCounts) {
   others({kSecond, kThird, kFourth});
-  for (const MemberId member : {kSecond, kThird, kFourth}) answers(member, 0s);
+  for (const MemberId member : {kSecond, kThird, kFourth}) responds(member, 0s);
   EXPECT_EQ(errorOfStamp(), 0s);
   ownError_ = 1h;
-  for (const MemberId member : {kSecond, kThird}) answers(member, 1h);
+  for (const MemberId member : {kSecond, kThird}) responds(member, 1h);
   EXPECT_EQ(errorOfStamp(), 1h);
 }
 
 TEST_F(Clocks, AbsentMembersDoNotKeepAWrongTimeForGood) {
   others({kSecond, kThird, kFourth, MemberId(5)});
   clock_.heard(day_ + passed_ + 1h, now());
-  answers(kSecond, 0s);
+  responds(kSecond, 0s);
   EXPECT_EQ(errorOfStamp(), 1h);
   passed_ += 11s;
-  answers(kSecond, 0s);
+  responds(kSecond, 0s);
   EXPECT_EQ(errorOfStamp(), 0s);
 }
 
-TEST_F(Clocks, AnAnswerToAnEarlierQuestionSaysNothing) {
+TEST_F(Clocks, AResponseToAnEarlierRequestSaysNothing) {
   others({kSecond, kThird});
   clock_.asked(kSecond, 7, now().steady);
   clock_.asked(kSecond, 8, now().steady);

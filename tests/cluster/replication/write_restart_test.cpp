@@ -83,7 +83,7 @@ TEST_F(Writes, ANodeThatKnowsNoLeaderYetHoldsALimitedNumberOfMessages) {
   EXPECT_EQ(timesLogged("many"), LeaderRequestServer::kMaxHeld);
 }
 
-TEST_F(Writes, WhatAnEarlierRunLeftInTheLogAnswersNobodyNow) {
+TEST_F(Writes, WhatAnEarlierRunLeftInTheLogRespondsToNobodyNow) {
   cluster_.commits = false;
   cluster_.propose(2, put("old"));
   cluster_.runFor(5ms);

@@ -80,7 +80,7 @@ TEST_F(CheckResults, ACheckOfTheConfigurationWaitsForItsFeatureLevelAndSaysSo) {
   ASSERT_TRUE(
       shows(node, "kv", R"("problem":"its check cannot run yet: register_service needs feature level 2)"))
       << shown(node, "kv") << node.log();
-  EXPECT_THAT(node.log(), HasSubstr("service_not_registered"));
+  EXPECT_TRUE(eventually([&] { return node.log().find("service_not_registered") != std::string::npos; }));
   EXPECT_THAT(
       node.send({"PUT", "/v1/services/a/a", R"({"checks":[{"http":"http://me:pass@127.0.0.1:1/"}]})"}).body,
       HasSubstr("needs feature level 2"));

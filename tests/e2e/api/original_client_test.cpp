@@ -26,13 +26,13 @@ std::string text(const Object::Ptr& object, const std::string& name) {
 class OriginalClient {
  public:
   explicit OriginalClient(const TestNode& node) {
-    const Object::Ptr answer = node.json("/cluster");
-    const Object::Ptr hash = answer->getObject("hash_config");
+    const Object::Ptr response = node.json("/cluster");
+    const Object::Ptr hash = response->getObject("hash_config");
     EXPECT_EQ(text(hash, "algorithm"), "md5") << "the only one that it knows";
     EXPECT_TRUE(hash->get("modulo").isInteger());
     modulo_ = hash->getValue<std::uint32_t>("modulo");
     format_ = text(hash, "format");
-    const Object::Ptr cluster = answer->getObject("cluster");
+    const Object::Ptr cluster = response->getObject("cluster");
     for (const auto& entry : *cluster->getArray("nodes")) {
       const auto& known = entry.extract<Object::Ptr>();
       nodes_[text(known, "id")] = known;
@@ -101,8 +101,8 @@ TEST(OriginalClient, FindsTheOwnersOfAThousandKeysAsTheNodeDoes) {
       Poco::URI::encode(key, "+&=%", encoded);
       query += (query.empty() ? "?key=" : "&key=") + encoded;
     }
-    const Array::Ptr answers = cluster.node(3).json("/v1/lookup" + query)->getArray("keys");
-    for (const auto& entry : *answers) {
+    const Array::Ptr responses = cluster.node(3).json("/v1/lookup" + query)->getArray("keys");
+    for (const auto& entry : *responses) {
       const auto& found = entry.extract<Object::Ptr>();
       const std::string partition = client.partitionOf(found->getValue<std::string>("key"));
       std::vector<std::string> own{partition};

@@ -37,7 +37,7 @@ TEST(Resources, S054_ANodeWhoseStoreFailsStopsAndTheOthersGoOn) {
     exit = failing.process().waitExit(0ms);
   }
   if (!exit) exit = failing.process().waitExit(20s);
-  ASSERT_TRUE(exit.has_value()) << "its application store has failed, and it goes on";
+  ASSERT_TRUE(exit.has_value()) << "its store has failed, and it goes on";
   EXPECT_EQ(*exit, 4) << "the exit code of a failed store";
   EXPECT_THAT(failing.log(), testing::HasSubstr("the store failed"));
   for (int i = 0; i < written; ++i) EXPECT_EQ(cluster.node(1).value("k/" + std::to_string(i)), "v");

@@ -15,16 +15,16 @@ class Services : public HookedCluster {
     return node;
   }
   static void add(const TestNode& node, const std::string& service, const std::string& body) {
-    const HttpAnswer answer = node.send({"PUT", "/v1/services/" + service, body});
-    EXPECT_EQ(answer.status, 200) << answer.body;
+    const HttpAnswer response = node.send({"PUT", "/v1/services/" + service, body});
+    EXPECT_EQ(response.status, 200) << response.body;
   }
   // The ids of a service's instances.
   static std::vector<std::string> found(const TestNode& node, const std::string& service,
                                         bool passing = true) {
     std::vector<std::string> ids;
-    const auto answer = node.json("/v1/services/" + service + (passing ? "?passing=true" : ""));
-    if (!answer->isArray("instances")) return {"no response"};
-    for (const auto& instance : *answer->getArray("instances"))
+    const auto response = node.json("/v1/services/" + service + (passing ? "?passing=true" : ""));
+    if (!response->isArray("instances")) return {"no response"};
+    for (const auto& instance : *response->getArray("instances"))
       ids.push_back(text(instance.extract<Poco::JSON::Object::Ptr>(), "id"));
     return ids;
   }

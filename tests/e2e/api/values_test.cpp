@@ -24,20 +24,21 @@ class WatchedValues : public testing::Test {
   }
   // Until it is known to be applied; its body is its key.
   std::string transact(const TestNode& node, const std::string& body) const {
-    HttpAnswer answer;
-    EXPECT_TRUE(eventually([&] { return (answer = ask(node, "POST", "/v1/kv", body, body)).status == 200; }))
-        << answer.body;
-    return answer.body;
+    HttpAnswer response;
+    EXPECT_TRUE(eventually([&] {
+      return (response = ask(node, "POST", "/v1/kv", body, body)).status == 200;
+    })) << response.body;
+    return response.body;
   }
   // Asks the running nodes in turn until `last` has come, and returns the items up to it.
   std::vector<std::string> watchUntil(const std::string& last) {
     std::vector<std::string> items;
     EXPECT_TRUE(eventually([&] {
       const std::vector<TestNode*> nodes = cluster_.running();
-      const HttpAnswer answer =
+      const HttpAnswer response =
           ask(*nodes[++turn_ % nodes.size()], "GET", "/v1/watch?prefix=app/&wait=1s&cursor=" + cursor_);
-      if (answer.status != 200) return false;
-      const auto page = Poco::JSON::Parser().parse(answer.body).extract<Poco::JSON::Object::Ptr>();
+      if (response.status != 200) return false;
+      const auto page = Poco::JSON::Parser().parse(response.body).extract<Poco::JSON::Object::Ptr>();
       cursor_ = page->getValue<std::string>("cursor");
       for (const auto& change : *page->getArray("changes")) {
         const auto& item = change.extract<Poco::JSON::Object::Ptr>();

@@ -59,7 +59,7 @@ TEST_F(EtcdNodes, ALateNodeGetsASnapshotAndOldKeysAreDeleted) {
   EXPECT_TRUE(eventually([&] { return late.ready() && late.value("key") == "first"; }));
 }
 
-TEST_F(EtcdNodes, ACopyOfADataFolderNeverLeads) {
+TEST_F(EtcdNodes, ACopyOfADataDirectoryNeverLeads) {
   TestNode& original = startOne();
   EXPECT_EQ(original.stop(), 0);
   TestNode& copy = cluster_.addCopyOf(original);
@@ -77,7 +77,7 @@ TEST_F(EtcdNodes, ACopyOfADataFolderNeverLeads) {
 }
 
 // Unlike a folder of Raft it holds no promise, and the log in etcd brings it up to date.
-TEST_F(EtcdNodes, AnOlderCopyOfAFolderCanTakeThePlaceOfANodeThatIsGone) {
+TEST_F(EtcdNodes, AnOlderCopyOfADirectoryCanTakeThePlaceOfANodeThatIsGone) {
   TestNode& original = startOne();
   EXPECT_EQ(original.stop(), 0);
   TestNode& copy = cluster_.addCopyOf(original);

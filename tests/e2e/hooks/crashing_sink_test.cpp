@@ -2,6 +2,7 @@
 #include <signal.h>
 
 #include "e2e/hooks/unruly_sink.hpp"
+#include "e2e/support/node_log.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -69,8 +70,8 @@ TEST_F(CrashingSink, IsNamedWithItsEventAndGoesOnWhenThatIsSkipped) {
   TestNode& node = failedAt("segv");
   const std::string seq = field(node, "crashed_at");
   ASSERT_EQ(node.put("next", "1").status, 200);
-  EXPECT_THAT(node.log(),
-              ContainsRegex("sink_failed sink=x [^\n]*seq=" + seq + " [^\n]*clusterkit sink skip x"));
+  EXPECT_TRUE(
+      logs(node, ContainsRegex("sink_failed sink=x [^\n]*seq=" + seq + " [^\n]*clusterkit sink skip x")));
   const Finished check = command(node, "check");
   EXPECT_EQ(check.exitCode, 1);
   EXPECT_THAT(check.output, ContainsRegex("sink x of node-1 is failed .*event " + seq +

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "e2e/hooks/unruly_sink.hpp"
+#include "e2e/support/node_log.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -62,7 +63,7 @@ TEST_P(IsolatedKind, DeliversLogsMeasuresAndStopsAsInsideTheNode) {
   ASSERT_EQ(node.put("print", "1").status, 200);
   ASSERT_TRUE(becomes(node, "delivered_total", "1"));
   EXPECT_EQ(taken(), "print 1\n");
-  EXPECT_THAT(node.log(), ContainsRegex("unruly_took .*\\(x\\)\" key=print"));
+  EXPECT_TRUE(logs(node, ContainsRegex("unruly_took .*\\(x\\)\" key=print")));
   EXPECT_TRUE(eventually([&] { return node.log().find("printed by the plugin") != std::string::npos; }));
   EXPECT_THAT(node.get("/metrics").body,
               ContainsRegex("clusterkit_sink[a-z_]*_taken_total[^\n]*instance=\"x\"[^\n]* 1\n"));
@@ -91,7 +92,7 @@ TEST_F(IsolatedSink, GivesAnEventUpAfterThreeDeathsWithGrowingPauses) {
   for (const char* key : {"segv", "next"}) ASSERT_EQ(node.put(key, "1").status, 200);
   ASSERT_TRUE(takes("next 1\n"));
   EXPECT_THAT(letters(node), ContainsRegex("\"attempts\":3.*3 times at this event.*\"key\":\"segv\""));
-  EXPECT_THAT(node.log(), ContainsRegex("restart_in_ms=10.*restart_in_ms=20.*restart_in_ms=40"));
+  EXPECT_TRUE(logs(node, ContainsRegex("restart_in_ms=10.*restart_in_ms=20.*restart_in_ms=40")));
 }
 
 TEST_F(IsolatedSink, TellsHowItsProcessHasEnded) {
@@ -167,7 +168,7 @@ TEST_F(IsolatedSink, FillsNoLogWithWhatItPrints) {
   ASSERT_EQ(node.put("flood", "1").status, 200);
   ASSERT_TRUE(takes("flood 1"));
   EXPECT_EQ(node.stop(), 0);
-  EXPECT_THAT(node.log(), HasSubstr("sink_output_dropped"));
+  EXPECT_TRUE(logs(node, HasSubstr("sink_output_dropped")));
   EXPECT_EQ(node.log().find('\x1b'), std::string::npos);
   EXPECT_LT(node.log().size(), 1'000'000U);
 }
@@ -265,9 +266,9 @@ TEST_F(IsolatedSink, ThatIsRefusedAtAReloadLeavesTheOldOneRunning) {
   for (const auto& [at, says] : Settings{{"probe", "nobody listens"}, {"crash", "its process has ended"}}) {
     node.set("sink.x.at", at);
     node.writeConfig();
-    const HttpAnswer answer = order(node, "reload");
-    EXPECT_EQ(answer.status, 400);
-    EXPECT_THAT(answer.body, HasSubstr(says));
+    const HttpAnswer response = order(node, "reload");
+    EXPECT_EQ(response.status, 400);
+    EXPECT_THAT(response.body, HasSubstr(says));
   }
   EXPECT_EQ(field(node, "pid"), pid);
   node.unset("sink.x.at");

@@ -32,11 +32,11 @@ class ReceiverOutage : public UnrulySink {
         puts += R"(,{"value":"v","put":")" + std::to_string(key) + "\"}";
         keys += std::to_string(key) + "\n";
       } while (++key < count && key % 100 != 0);
-      const HttpAnswer answer = node.send({.method = "POST",
-                                           .target = "/v1/kv",
-                                           .body = "{\"then\":[" + puts.substr(1) + "]}",
-                                           .headers = {{"Content-Type", "application/json"}}});
-      EXPECT_EQ(answer.status, 200) << answer.body;
+      const HttpAnswer response = node.send({.method = "POST",
+                                             .target = "/v1/kv",
+                                             .body = "{\"then\":[" + puts.substr(1) + "]}",
+                                             .headers = {{"Content-Type", "application/json"}}});
+      EXPECT_EQ(response.status, 200) << response.body;
     }
     return keys;
   }

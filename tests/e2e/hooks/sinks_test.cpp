@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "e2e/support/hooked_cluster.hpp"
+#include "e2e/support/node_log.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -119,7 +120,8 @@ TEST_F(HookedCluster, AHookOfANodeThatDiesInDeliveryAndCatchesUpByASnapshotMisse
     victim.start();
     ASSERT_TRUE(
         eventually([&] { return victim.ready() && newest(victim) == newest(cluster_.leader()); }, 60s));
-    EXPECT_GT(occurrences(victim.log(), "snapshot_restored"), before + 1) << "its own, and then the leader's";
+    EXPECT_TRUE(eventually([&] { return occurrences(victim.log(), "snapshot_restored") > before + 1; }))
+        << "its own, and then the leader's";
   }
   const std::uint64_t last = newest(cluster_.leader());
   ASSERT_TRUE(getsDone(hook, [&] { return isDone(victim, "audit", last); }));
@@ -182,7 +184,7 @@ TEST_F(HookedCluster, CheckNamesASinkThatRepeatsOneEventAlsoWhileOtherEventsPass
   const Finished check = runToEnd({cliPath(), "--address", node.address(), "check"});
   EXPECT_EQ(check.exitCode, 1);
   const std::string seq = std::to_string(sink(node, "bad")->getValue<int>("delivered") + 1);
-  EXPECT_THAT(node.log(), testing::HasSubstr("sink_retry sink=bad seq=" + seq + " "));
+  EXPECT_TRUE(logs(node, testing::HasSubstr("sink_retry sink=bad seq=" + seq + " ")));
   EXPECT_THAT(check.output,
               testing::ContainsRegex("sink bad of node-1 is at attempt [0-9]+ of event " + seq + " \\(.*75"));
 }
@@ -231,7 +233,7 @@ TEST_F(HookedCluster, ASinkThatWasAwayLongerThanTheHistoryIsToldOfTheGap) {
   EXPECT_EQ(gaps[0].json->getValue<std::uint64_t>("from_seq"), stopped + 1);
   const auto told = hook(1).told();
   EXPECT_EQ(told.back().seq, stopped + 150);
-  EXPECT_THAT(node.log(), testing::HasSubstr("sink_gap"));
+  EXPECT_TRUE(logs(node, testing::HasSubstr("sink_gap")));
   EXPECT_THAT(node.get("/metrics").body, testing::HasSubstr("clusterkit_sink_gaps_total{sink=\"audit\"} 1"));
   const std::uint64_t lost = gaps[0].json->getValue<std::uint64_t>("to_seq") - stopped;
   EXPECT_THAT(runToEnd({cliPath(), "--address", node.address(), "check"}).output,

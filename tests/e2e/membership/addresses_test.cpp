@@ -17,7 +17,7 @@ void listenAs(TestNode& node, const std::string& host) {
   node.set("transport.listen", "[::]" + portOf(node.transportAddress()));
 }
 
-TEST(Addresses, ANameAnIpv6AndAnIpv4NodeAreOneClusterAndAnswerWhereTheySay) {
+TEST(Addresses, ANameAnIpv6AndAnIpv4NodeAreOneClusterAndRespondWhereTheySay) {
   TestCluster cluster;
   TestNode &named = cluster.add(), &six = cluster.add(), &four = cluster.add();
   named.set("http.listen", "localhost" + portOf(named.address()));
@@ -35,9 +35,9 @@ TEST(Addresses, ANameAnIpv6AndAnIpv4NodeAreOneClusterAndAnswerWhereTheySay) {
   EXPECT_THAT(addresses, testing::UnorderedElementsAre("localhost" + portOf(named.address()),
                                                        "[::1]" + portOf(six.address()), four.address()));
   for (const std::string& address : addresses) {
-    const Finished answer = runToEnd({cliPath(), "--address", address, "nodes"});
-    EXPECT_EQ(answer.exitCode, 0) << answer.output;
-    EXPECT_THAT(answer.output, testing::HasSubstr("[::1]" + portOf(six.address())));
+    const Finished response = runToEnd({cliPath(), "--address", address, "nodes"});
+    EXPECT_EQ(response.exitCode, 0) << response.output;
+    EXPECT_THAT(response.output, testing::HasSubstr("[::1]" + portOf(six.address())));
   }
 
   six.kill9();

@@ -34,12 +34,12 @@ bool encrypts(const TestNode& node) {
 class Secret : public testing::Test {
  protected:
   std::string newSecret(const std::string& name) const {
-    const std::string file = (folder_.path() / name).string();
+    const std::string file = (directory_.path() / name).string();
     clusterkit({"new", "secret", file});
     return file;
   }
 
-  const TempDir folder_;
+  const TempDir directory_;
 };
 
 TEST_F(Secret, LetsInOnlyWhoKnowsIt) {
@@ -89,7 +89,7 @@ TEST_F(Secret, LetsANodeJoinWhileAccessIsClosed) {
 TEST_F(Secret, IsCheckedWithoutMakingAKey) {
   TestCluster cluster({{kKey, newSecret("ours")}});
   TestNode& node = cluster.add();
-  const auto elsewhere = folder_.path() / "own.key";
+  const auto elsewhere = directory_.path() / "own.key";
   for (const bool own : {false, true}) {
     if (own) node.set("transport.key_file", elsewhere.string());
     const Finished check = node.checkConfig();
@@ -162,7 +162,7 @@ TEST_F(Secret, IsTakenUpByARunningClusterNodeByNode) {
 TEST_F(Secret, IsChangedWhileANodeIsAway) {
   TestCluster cluster;
   const std::string old = newSecret("old");
-  const auto fileOf = [&](std::size_t number) { return folder_.path() / std::to_string(number); };
+  const auto fileOf = [&](std::size_t number) { return directory_.path() / std::to_string(number); };
   for (const std::size_t number : {1u, 2u, 3u}) {
     std::filesystem::copy_file(old, fileOf(number));
     cluster.addStarted({{kKey, fileOf(number).string()}});
@@ -184,7 +184,9 @@ TEST_F(Secret, IsChangedWhileANodeIsAway) {
   ASSERT_TRUE(eventually([&] { return away.ready() && cluster.allActive(3); }))
       << "it is a member all the same";
   EXPECT_TRUE(eventually([&] { return warns(away, "it has another secret"); })) << away.get("/ready").body;
-  EXPECT_THAT(cluster.node(1).log(), HasSubstr("node_refused address=" + away.address()));
+  EXPECT_TRUE(eventually([&] {
+    return cluster.node(1).log().find("node_refused address=" + away.address()) != std::string::npos;
+  }));
   std::ofstream(fileOf(3)) << fresh;
   reload(away);
   EXPECT_TRUE(eventually([&] { return !warns(away, "another secret"); })) << away.get("/ready").body;

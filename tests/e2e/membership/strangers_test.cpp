@@ -13,7 +13,7 @@ namespace {
 
 using testing::HasSubstr;
 
-TEST(Strangers, AFounderThatLostItsFolderIsNoSecondClusterInSilence) {
+TEST(Strangers, AFounderThatLostItsDirectoryIsNoSecondClusterInSilence) {
   TestCluster cluster;
   cluster.startThree();
   TestNode& founder = cluster.node(1);
@@ -25,7 +25,7 @@ TEST(Strangers, AFounderThatLostItsFolderIsNoSecondClusterInSilence) {
   })) << founder.log();
   EXPECT_EQ(founder.get("/ready").status, 503);
   EXPECT_THAT(founder.get("/v1/status").body, HasSubstr("name that address in cluster.seeds"));
-  EXPECT_THAT(founder.log(), HasSubstr("error stranger"));
+  EXPECT_TRUE(eventually([&] { return founder.log().find("error stranger") != std::string::npos; }));
   const HttpAnswer grants = founder.send({"POST", "/v1/groups/g/workers/w", R"({"run":"1","partitions":1})"});
   EXPECT_THAT(grants.body, HasSubstr("wrong_cluster"));
   EXPECT_FALSE(grants.headers.contains("x-clusterkit-cluster"));
@@ -35,7 +35,7 @@ TEST(Strangers, AFounderThatLostItsFolderIsNoSecondClusterInSilence) {
         [&] { return node.get("/ready").body.find("belongs to another cluster") != std::string::npos; }));
     EXPECT_TRUE(node.ready()) << "it serves, and says so";
     EXPECT_THAT(node.get("/v1/status").body, HasSubstr(R"("warnings":[")"));
-    EXPECT_THAT(node.log(), HasSubstr("warn stranger"));
+    EXPECT_TRUE(eventually([&] { return node.log().find("warn stranger") != std::string::npos; }));
   }
   // As it was told.
   founder.stop();
@@ -90,7 +90,7 @@ TEST(Strangers, ANodeWithoutSeedsWaitsForANodeThatRefusesItButNotForAnotherProgr
   EXPECT_TRUE(eventually([&] { return node.ready(); })) << node.log();
 }
 
-TEST(Strangers, ACopyOfADataFolderTakesNobodysPlace) {
+TEST(Strangers, ACopyOfADataDirectoryTakesNobodysPlace) {
   TestCluster cluster;
   cluster.startThree();
   TestNode& original = cluster.node(3);

@@ -8,6 +8,7 @@
 #include <fstream>
 
 #include "base/text.hpp"
+#include "e2e/support/node_log.hpp"
 #include "e2e/support/test_cluster.hpp"
 #include "net/named_key.hpp"
 #include "support/answering_server.hpp"
@@ -28,12 +29,10 @@ class Transports : public testing::Test {
     EXPECT_EQ(command.exitCode, 0) << command.output;
     return command.output;
   }
-  static bool logs(const TestNode& node, const std::string& text) {
-    return eventually([&] { return node.log().find(text) != std::string::npos; });
-  }
   std::string file(const std::string& name) const { return (cluster_.folder() / name).string(); }
-  void certify(const std::string& folder) const {
-    run({"new", "certificates", file(folder), "node-1", "node-2", "node-3", "node-4", "--client", "alice"});
+  void certify(const std::string& directory) const {
+    run({"new", "certificates", file(directory), "node-1", "node-2", "node-3", "node-4", "--client",
+         "alice"});
   }
   void useTls(TestNode& node, const std::string& holder) const {
     node.set("plugins.transport", "tls");
@@ -107,7 +106,7 @@ TEST_F(Transports, NodesWithTlsTakeTheFilesOfTheirApiAndOutliveTheirLeader) {
   }
   ASSERT_TRUE(eventually([&] { return cluster_.allActive(3) && cluster_.allVote(3); }));
   TestNode& leader = cluster_.leader();
-  EXPECT_THAT(leader.log(), HasSubstr("keys=\"certificate of " + leader.id() + "\""));
+  EXPECT_TRUE(logs(leader, HasSubstr("keys=\"certificate of " + leader.id() + "\"")));
   EXPECT_THAT(run({"--address", leader.address(), "reload"}), testing::Not(HasSubstr("transport.")));
   ASSERT_TRUE(writes(leader, "before"));
   leader.kill9();
@@ -152,7 +151,7 @@ TEST_F(Transports, ARunningClusterMovesToAnotherAuthority) {
   EXPECT_THAT(fresh.checkConfig().output, HasSubstr("node-4.pem: its certificate was signed by"));
 }
 
-TEST_F(Transports, AMembersFolderWithAnotherCertificateIsRefusedByName) {
+TEST_F(Transports, AMembersDirectoryWithAnotherCertificateIsRefusedByName) {
   startThree("tls");
   TestNode &node = cluster_.node(3), &other = cluster_.node(1);
   node.stop();
@@ -160,9 +159,9 @@ TEST_F(Transports, AMembersFolderWithAnotherCertificateIsRefusedByName) {
   EXPECT_THAT(node.checkConfig().output, HasSubstr("a node needs serverAuth and clientAuth"));
   useTls(node, "node-4");
   node.start();
-  EXPECT_TRUE(logs(node, "transport_name_changed"));
+  EXPECT_TRUE(logs(node, HasSubstr("transport_name_changed")));
   const std::string reason = "its certificate is of 'node-4', and the member is known as 'node-3'";
-  EXPECT_TRUE(logs(other, "cannot talk with this node: " + reason));
+  EXPECT_TRUE(logs(other, HasSubstr("cannot talk with this node: " + reason)));
   const auto peer = node.json("/v1/status")->getObject("peer");
   const std::string join =
       R"({"node":{"id":"node-3","ip":")" + node.address() + R"(","version":"9.0.0+level.9","member":")" +
@@ -185,7 +184,7 @@ TEST_F(Transports, AMembersFolderWithAnotherCertificateIsRefusedByName) {
   EXPECT_TRUE(has(node, "meanwhile"));
 }
 
-TEST_F(Transports, AMemberIsFollowedOnlyWithItsCertificateAndItsNewestFolder) {
+TEST_F(Transports, AMemberIsFollowedOnlyWithItsCertificateAndItsNewestDirectory) {
   startThree("tls");
   TestNode& node = cluster_.node(1);
   const auto status = cluster_.node(3).json("/v1/status");
@@ -208,7 +207,7 @@ TEST_F(Transports, AMemberIsFollowedOnlyWithItsCertificateAndItsNewestFolder) {
   for (TestNode* each : cluster_.running()) each->stop();
   node.set("cluster.seeds", seed.address());
   node.start();
-  ASSERT_TRUE(logs(node, rightPlace));
+  ASSERT_TRUE(logs(node, HasSubstr(rightPlace)));
   const std::string log = node.log();
   EXPECT_THAT(log, testing::Not(HasSubstr(wrongPlace)));
   EXPECT_THAT(log, HasSubstr("is an older copy"));
@@ -234,16 +233,17 @@ TEST_F(Transports, AJoinWithAnotherTransportOrConsensusIsRefusedByName) {
   TestNode& candidate = cluster_.add();
   use("tls", candidate);
   candidate.start();
-  EXPECT_TRUE(logs(candidate, "join refused: plugins.transport: this node has 'tls', node-1 has 'zmq'"));
+  EXPECT_TRUE(
+      logs(candidate, HasSubstr("join refused: plugins.transport: this node has 'tls', node-1 has 'zmq'")));
   EXPECT_EQ(founder.status("node-2"), "");
-  const HttpAnswer answer =
+  const HttpAnswer response =
       founder.send({.method = "POST",
                     .target = "/join",
                     .body = R"({"node":{"id":"node-2","ip":")" + candidate.address() +
                             R"(","member":"07"},"transport_address":")" + candidate.transportAddress() +
                             R"(","transport":"zmq","consensus":"paxos"})"});
-  EXPECT_EQ(answer.status, 409);
-  EXPECT_THAT(answer.body, HasSubstr("plugins.consensus: the node has 'paxos', node-1 has 'raft'"));
+  EXPECT_EQ(response.status, 409);
+  EXPECT_THAT(response.body, HasSubstr("plugins.consensus: the node has 'paxos', node-1 has 'raft'"));
 }
 
 TEST_F(Transports, AMemberThatRestartsWithAnotherOneIsNamedUntilItFitsAgain) {
@@ -256,10 +256,10 @@ TEST_F(Transports, AMemberThatRestartsWithAnotherOneIsNamedUntilItFitsAgain) {
   for (TestNode* each : cluster_.running()) each->stop();
   use("tls", node);
   node.start();
-  ASSERT_TRUE(logs(node, "former_transport_not_started"));
+  ASSERT_TRUE(logs(node, HasSubstr("former_transport_not_started")));
   other.start();
   cluster_.node(2).start();
-  EXPECT_TRUE(logs(node, "plugins.transport: node-1 has 'zmq', this node has 'tls'"));
+  EXPECT_TRUE(logs(node, HasSubstr("plugins.transport: node-1 has 'zmq', this node has 'tls'")));
   EXPECT_TRUE(
       eventually([&] { return other.get("/ready").body.find("plugins.transport") != std::string::npos; }));
   EXPECT_TRUE(checkNamesIt());

@@ -143,13 +143,13 @@ std::string journalAt(const std::filesystem::path& file) {
   return std::to_string(there.st_dev) + ":" + std::to_string(there.st_ino);
 }
 
-std::vector<std::string> linesOfARunWith(const TempDir& folder, const std::string& stream,
+std::vector<std::string> linesOfARunWith(const TempDir& directory, const std::string& stream,
                                          const std::string& logFile) {
-  const std::filesystem::path output = folder.path() / "output";
+  const std::filesystem::path output = directory.path() / "output";
   std::vector<std::string> command{daemonPath()};
   for (const std::string& setting :
        {std::string("node.id=n1"), std::string("http.listen=127.0.0.1:0"),
-        std::string("transport.listen=127.0.0.1:0"), "node.data_dir=" + (folder.path() / "data").string(),
+        std::string("transport.listen=127.0.0.1:0"), "node.data_dir=" + (directory.path() / "data").string(),
         std::string("log.level=debug"),
         std::string(logFile.empty() ? "log.format=text" : "log.file=" + logFile)}) {
     command.insert(command.end(), {"--set", setting});
@@ -163,25 +163,26 @@ std::vector<std::string> linesOfARunWith(const TempDir& folder, const std::strin
 }
 
 TEST(Log, ToTheJournalOfSystemdEachLineHasItsPriority) {
-  const TempDir folder;
-  const auto lines = linesOfARunWith(folder, journalAt(folder.write("output", "")), "");
+  const TempDir directory;
+  const auto lines = linesOfARunWith(directory, journalAt(directory.write("output", "")), "");
   EXPECT_THAT(lines, Each(MatchesRegex("<(7>[^ ]+ debug|6>[^ ]+ info|4>[^ ]+ warn|3>[^ ]+ error) .*")));
   EXPECT_THAT(lines, Contains(MatchesRegex("<6>.* stopped")));
 }
 
 TEST(Log, ElsewhereNoLineHasAMark) {
-  const TempDir folder;
-  const std::string file = (folder.path() / "node.log").string();
-  const std::string journal = journalAt(folder.write("output", ""));
-  EXPECT_THAT(linesOfARunWith(folder, journal, file), Each(Not(MatchesRegex("<.*"))))
+  const TempDir directory;
+  const std::string file = (directory.path() / "node.log").string();
+  const std::string journal = journalAt(directory.write("output", ""));
+  EXPECT_THAT(linesOfARunWith(directory, journal, file), Each(Not(MatchesRegex("<.*"))))
       << "a file is no journal";
-  EXPECT_THAT(linesOfARunWith(folder, "1:2", ""), Each(Not(MatchesRegex("<.*")))) << "another one's stream";
+  EXPECT_THAT(linesOfARunWith(directory, "1:2", ""), Each(Not(MatchesRegex("<.*"))))
+      << "another one's stream";
 }
 
 // The reason why a node does not start is no line of its log, and an error all the same.
 TEST(Log, TheJournalHasTheReasonOfARefusedStartAsAnError) {
-  const TempDir folder;
-  const std::filesystem::path output = folder.write("output", "");
+  const TempDir directory;
+  const std::filesystem::path output = directory.write("output", "");
   Process node({{daemonPath(), "--set", "node.id=n1"}, output, {{"JOURNAL_STREAM", journalAt(output)}}});
   EXPECT_EQ(node.waitExit(std::chrono::seconds(10)), 2);
   EXPECT_THAT(linesOf(readFile(output)), Each(MatchesRegex("<3>clusterkitd: .*")));

@@ -59,14 +59,14 @@ const std::set<std::string> kOfOtherChecks = {"service.orders.no_redirects", "se
 
 // Returns a suitable file for a key that names a file with specific content, and "" for any other key.
 std::string fileFor(const std::string& key) {
-  static const TempDir folder;
+  static const TempDir directory;
   static const TestAuthority authority;
   static const Certificate certificate = authority.issue("node");
   if (key == "http.tls_certificate") return certificate.certificate;
   if (key == "http.tls_key") return certificate.key;
   if (key.ends_with("authorities")) return authority.file();
   if (key != "cluster.secret_file") return {};
-  const auto file = folder.write("secret", "0123456789abcdef0123456789abcdef");
+  const auto file = directory.write("secret", "0123456789abcdef0123456789abcdef");
   std::filesystem::permissions(file, std::filesystem::perms(0600));
   return file.string();
 }
@@ -88,9 +88,9 @@ std::string otherValue(const std::string& key, const ck_option& row) {
   return written(row, row.max);
 }
 
-std::set<std::string> keysIn(const Object::Ptr& answer, const std::string& list) {
+std::set<std::string> keysIn(const Object::Ptr& response, const std::string& list) {
   std::set<std::string> keys;
-  for (const auto& entry : *answer->getArray(list))
+  for (const auto& entry : *response->getArray(list))
     keys.insert(entry.extract<Object::Ptr>()->getValue<std::string>("key"));
   return keys;
 }
@@ -103,9 +103,9 @@ class ReloadKeys : public HookedCluster {
  protected:
   Object::Ptr reload(TestNode& node) {
     node.writeConfig();
-    const HttpAnswer answer = node.send({.method = "POST", .target = "/v1/node/reload"});
-    EXPECT_EQ(answer.status, 200) << answer.body;
-    return Poco::JSON::Parser().parse(answer.body).extract<Object::Ptr>();
+    const HttpAnswer response = node.send({.method = "POST", .target = "/v1/node/reload"});
+    EXPECT_EQ(response.status, 200) << response.body;
+    return Poco::JSON::Parser().parse(response.body).extract<Object::Ptr>();
   }
 };
 
@@ -128,10 +128,10 @@ TEST_F(ReloadKeys, EachIsTakenOrNamedAsTheTableOfKeysSays) {
       old["checks.scripts"] = std::nullopt;
       node.set("checks.scripts", "true");
     }
-    const Object::Ptr answer = reload(node);
+    const Object::Ptr response = reload(node);
     for (const auto& [key, expected] : listed)
       for (const char* list : {"taken", "restart", "cluster"})
-        EXPECT_EQ(keysIn(answer, list).contains(key), list == expected) << key << " in " << list;
+        EXPECT_EQ(keysIn(response, list).contains(key), list == expected) << key << " in " << list;
     for (const auto& [key, value] : old) value ? node.set(key, *value) : node.unset(key);
     reload(node);
   }

@@ -23,8 +23,8 @@ class Reload : public HookedCluster {
   }
   static void change(TestNode& node, const Settings& settings) {
     for (const auto& [key, value] : settings) node.set(key, value);
-    const HttpAnswer answer = reload(node);
-    ASSERT_EQ(answer.status, 200) << answer.body;
+    const HttpAnswer response = reload(node);
+    ASSERT_EQ(response.status, 200) << response.body;
   }
   static Finished command(const TestNode& node, std::vector<std::string> words) {
     words.insert(words.begin(), {cliPath(), "--address", node.address()});
@@ -127,9 +127,9 @@ TEST_F(Reload, WhatIsWrongAnywhereChangesNothing) {
     node.set("node.zone", "b");
     node.set("http.allowed_hosts", "elsewhere");
     node.set(key, mistake.first);
-    const HttpAnswer answer = reload(node);
-    EXPECT_EQ(answer.status, 400) << answer.body;
-    EXPECT_THAT(answer.body, HasSubstr(mistake.second));
+    const HttpAnswer response = reload(node);
+    EXPECT_EQ(response.status, 400) << response.body;
+    EXPECT_THAT(response.body, HasSubstr(mistake.second));
     EXPECT_EQ(text(node.json("/v1/nodes/node-1"), "zone"), "") << key;
     EXPECT_EQ(node.get("http://cluster.example/health").status, 200) << key;
     before ? node.set(key, *before) : node.unset(key);
@@ -223,11 +223,11 @@ TEST_F(Reload, CredentialsAreNeverShown) {
                             {"sink.web.secret", "first-secret"}});
   node.set("sink.web.headers", "Authorization: second-token");
   node.set("sink.web.secret", "second-secret");
-  const HttpAnswer answer = reload(node);
-  EXPECT_EQ(answer.status, 200) << answer.body;
-  EXPECT_THAT(answer.body,
+  const HttpAnswer response = reload(node);
+  EXPECT_EQ(response.status, 200) << response.body;
+  EXPECT_THAT(response.body,
               HasSubstr(R"({"key":"sink.web.secret","before":null,"after":null,"secret":true})"));
-  for (const std::string& shown : {answer.body, node.log()})
+  for (const std::string& shown : {response.body, node.log()})
     for (const char* word : {"first-", "second-"}) EXPECT_THAT(shown, Not(HasSubstr(word)));
 }
 

@@ -28,7 +28,7 @@ class Service : public testing::Test {
   TestCluster cluster_;
 };
 
-TEST_F(Service, IsReadyWhenTheApiAnswersAndSaysWhatTheNodeWaitsFor) {
+TEST_F(Service, IsReadyWhenTheApiRespondsAndSaysWhatTheNodeWaitsFor) {
   TestNode& node = cluster_.add({{"cluster.seeds", "127.0.0.1:" + std::to_string(freePort())}});
   node.setEnvironment({{"NOTIFY_SOCKET", socket_.path()}});
   node.start();

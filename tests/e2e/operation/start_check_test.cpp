@@ -20,8 +20,8 @@ Finished checkConfig(const std::map<std::string, std::string>& settings) {
 }
 
 TEST(StartCheck, ItNamesTheKeyOfWhatWouldStopAStart) {
-  const TempDir folder;
-  const std::string file = folder.write("file", "").string(), here = "127.0.0.1:0";
+  const TempDir directory;
+  const std::string file = directory.write("file", "").string(), here = "127.0.0.1:0";
   const Finished data = checkConfig({{"http.listen", here}, {"node.data_dir", file + "/data"}});
   EXPECT_EQ(data.exitCode, 2);
   EXPECT_THAT(data.output,

@@ -36,7 +36,7 @@ std::vector<Direction> directions() {
   return all;
 }
 
-class InterruptedChange : public UsedFolder, public testing::WithParamInterface<Direction> {
+class InterruptedChange : public UsedDirectory, public testing::WithParamInterface<Direction> {
  protected:
   // The copies of the plugins are large, and no part of a store.
   void copyFolder(const fs::path& from, const fs::path& to) const {
@@ -126,7 +126,7 @@ TEST_P(InterruptedChange, ADiskThatIsFullAtAnyStepLeavesTheOldStoreInUse) {
   ::umount2(node_.dataDir().c_str(), MNT_DETACH);
 }
 
-class RefusedChange : public UsedFolder {
+class RefusedChange : public UsedDirectory {
  protected:
   void SetUp() override {
     ASSERT_NO_FATAL_FAILURE(use({{"consensus.snapshot_entries", "1000"}}));
@@ -134,7 +134,7 @@ class RefusedChange : public UsedFolder {
   }
   void expectTheOldStore() {
     node_.unset("store.fault");
-    EXPECT_THAT(foldersWith("store.db"), ElementsAre("store"));
+    EXPECT_THAT(directoriesWith("store.db"), ElementsAre("store"));
     expectValuesWith("sqlite");
   }
 };
@@ -166,7 +166,7 @@ TEST_F(RefusedChange, AStoreThatLacksAcknowledgedDataIsNotMadeToLookWhole) {
   EXPECT_EQ(inspected("store"), "sqlite");
 }
 
-TEST_F(RefusedChange, TheFolderOfAnotherNodeIsLeftAlone) {
+TEST_F(RefusedChange, TheDirectoryOfAnotherNodeIsLeftAlone) {
   node_.set("node.id", "other");
   EXPECT_THAT(refusedStart(2), HasSubstr("belongs to node 'node-1'"));
   node_.set("node.id", "node-1");

@@ -3,6 +3,7 @@
 
 #include "e2e/storage/other_stores.hpp"
 #include "e2e/support/hooked_cluster.hpp"
+#include "e2e/support/node_log.hpp"
 #include "torture/verdict.hpp"
 
 namespace clusterkit::test {
@@ -14,7 +15,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
 
-class ChangeStore : public UsedFolder, public testing::WithParamInterface<std::string> {};
+class ChangeStore : public UsedDirectory, public testing::WithParamInterface<std::string> {};
 INSTANTIATE_TEST_SUITE_P(Stores, ChangeStore, testing::ValuesIn(otherStores()), nameOfOtherStore);
 
 TEST_P(ChangeStore, ASingleNodeKeepsItsValuesAndStaysTheSameMember) {
@@ -24,10 +25,10 @@ TEST_P(ChangeStore, ASingleNodeKeepsItsValuesAndStaysTheSameMember) {
   EXPECT_EQ(inspected("store"), GetParam());
   EXPECT_EQ(inspected("member"), member);
   EXPECT_EQ(inspected("cluster"), cluster);
-  EXPECT_THAT(node_.log(), AllOf(HasSubstr("store_change_started from=sqlite to=" + GetParam()),
-                                 HasSubstr("store_change_progress step=copy part=log"),
-                                 HasSubstr("store_change_progress step=verify part=snapshot"),
-                                 HasSubstr("store_changed")));
+  EXPECT_TRUE(logs(node_, AllOf(HasSubstr("store_change_started from=sqlite to=" + GetParam()),
+                                HasSubstr("store_change_progress step=copy part=log"),
+                                HasSubstr("store_change_progress step=verify part=snapshot"),
+                                HasSubstr("store_changed"))));
   EXPECT_FALSE(fs::exists(node_.dataDir() / "store" / "store.db"));
   EXPECT_TRUE(fs::is_directory(node_.dataDir() / "store" / "lock")) << "older versions cannot open it";
 }
@@ -65,7 +66,7 @@ TEST_P(ChangeStore, APausedSinkStaysPausedThereAndBack) {
   EXPECT_EQ(node_.stop(), 0);
 }
 
-TEST_P(ChangeStore, FoldersOfBothReleasesKeepEveryValue) {
+TEST_P(ChangeStore, DirectoriesOfBothReleasesKeepEveryValue) {
   for (const char* release : {"902bc94", "cc25dd8"}) {
     SCOPED_TRACE(release);
     const fs::path released = fs::path(CLUSTERKIT_SOURCE_DIR) / "tests/formats" / release;
@@ -138,7 +139,7 @@ TEST_P(ChangeStoreUnderLoad, NodeByNodeAndBackTheHistoryIsLinearizable) {
       node.set("plugins.store", store);
       node.start();
       ASSERT_TRUE(eventually([&] { return node.ready() && cluster.allVote(3); })) << node.id();
-      EXPECT_THAT(node.log(), HasSubstr(" to=" + store + " took_ms="));
+      EXPECT_TRUE(logs(node, HasSubstr(" to=" + store + " took_ms=")));
     }
   }
   expectNothingWrong(cluster, 3, clients, followers);
@@ -149,9 +150,9 @@ TEST_P(ChangeStoreUnderLoad, NodeByNodeAndBackTheHistoryIsLinearizable) {
   }
 }
 
-using FolderOfTheOldStore = UsedFolder;
+using DirectoryOfTheOldStore = UsedDirectory;
 
-TEST_F(FolderOfTheOldStore, IsNoPlaceForTheNewOne) {
+TEST_F(DirectoryOfTheOldStore, IsNoPlaceForTheNewOne) {
   ASSERT_NO_FATAL_FAILURE(use());
   node_.set("plugins.store", "twin");
   node_.set("store.path", (node_.dataDir() / "store" / "new").string());
@@ -160,7 +161,7 @@ TEST_F(FolderOfTheOldStore, IsNoPlaceForTheNewOne) {
   expectValuesWith("sqlite");
 }
 
-TEST_F(FolderOfTheOldStore, KeepsTheFilesOfOthers) {
+TEST_F(DirectoryOfTheOldStore, KeepsTheFilesOfOthers) {
   ASSERT_NO_FATAL_FAILURE(use());
   std::ofstream(node_.dataDir() / "store" / "notes") << "mine";
   ASSERT_NO_FATAL_FAILURE(expectValuesWith("twin"));
@@ -168,14 +169,14 @@ TEST_F(FolderOfTheOldStore, KeepsTheFilesOfOthers) {
   EXPECT_EQ(readFile(node_.dataDir() / "store" / "notes"), "mine");
 }
 
-using OptionsOfTheOldStore = UsedFolder;
+using OptionsOfTheOldStore = UsedDirectory;
 
 TEST_F(OptionsOfTheOldStore, ComeFromTheRecordAndItsPlaceIsNeverUsedAgain) {
   const std::string place = (cluster_.folder() / "elsewhere").string();
   ASSERT_NO_FATAL_FAILURE(use({{"plugins.store", "twin"}, {"store.path", place}}));
   node_.unset("store.path");
   ASSERT_NO_FATAL_FAILURE(expectValuesWith("sqlite"));
-  EXPECT_THAT(node_.log(), HasSubstr("store_files_stay store=twin"));
+  EXPECT_TRUE(logs(node_, HasSubstr("store_files_stay store=twin")));
   node_.set("plugins.store", "twin");
   node_.set("store.path", place);
   EXPECT_THAT(refusedStart(4), HasSubstr("holds data already"));
@@ -198,7 +199,7 @@ TEST_F(OptionsOfTheOldStore, HaveASecretOnlyAsTheNameOfItsFile) {
   EXPECT_THAT(readFile(node_.dataDir() / "folder.json"), Not(HasSubstr("opensesame")));
   node_.unset("store.password_file");
   ASSERT_NO_FATAL_FAILURE(expectValuesWith("sqlite"));
-  EXPECT_THAT(foldersWith("store.db"), ElementsAre("store"));
+  EXPECT_THAT(directoriesWith("store.db"), ElementsAre("store"));
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <fstream>
 
 #include "e2e/storage/other_stores.hpp"
+#include "e2e/support/node_log.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -11,7 +12,7 @@ using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
 
-class KnownFolder : public UsedFolder {
+class KnownFolder : public UsedDirectory {
  protected:
   // Names, sizes and times of all files, but for the node's configuration.
   std::string allFiles() const {
@@ -108,7 +109,7 @@ TEST_F(KnownFolder, AMemberWhoseStoreIsGoneJoinsAgainByItsSeeds) {
   EXPECT_THAT(check.output, HasSubstr("is empty or gone: the next start joins again by cluster.seeds"));
   third.start();
   EXPECT_TRUE(eventually([&] { return third.ready() && third.value("k") == "v"; }));
-  EXPECT_THAT(third.log(), HasSubstr("store_is_empty"));
+  EXPECT_TRUE(logs(third, HasSubstr("store_is_empty")));
 }
 
 TEST_F(KnownFolder, AnOutsideStoreIsRecognizedWithoutARecord) {
@@ -178,18 +179,19 @@ TEST_F(KnownFolder, AStoreWhoseLogTheConsensusRefusesIsBlamed) {
 }
 
 TEST_F(KnownFolder, ToolsFindAnOutsideStoreAndItsOptionsAndChangeNothing) {
-  const std::string folder = node_.dataDir().string();
+  const std::string directory = node_.dataDir().string();
   ASSERT_NO_FATAL_FAILURE(use({{"plugins.store", "twin"}, {"store.path", "elsewhere"}}));
   const std::string before = allFiles();
-  EXPECT_THAT(runToEnd({cliPath(), "store", "verify", folder}).output, HasSubstr("no store plugin 'twin'"));
+  EXPECT_THAT(runToEnd({cliPath(), "store", "verify", directory}).output,
+              HasSubstr("no store plugin 'twin'"));
   for (const Finished& verified :
        {tool({"store", "verify"}),
-        runToEnd({cliPath(), "store", "verify", folder, "--plugin-path", CLUSTERKIT_OTHER_PLUGINS}),
-        runToEnd({cliPath(), "--plugin-path", CLUSTERKIT_OTHER_PLUGINS, "store", "verify", folder}),
-        runToEnd({cliPath(), "store", "verify", folder}, 60s,
+        runToEnd({cliPath(), "store", "verify", directory, "--plugin-path", CLUSTERKIT_OTHER_PLUGINS}),
+        runToEnd({cliPath(), "--plugin-path", CLUSTERKIT_OTHER_PLUGINS, "store", "verify", directory}),
+        runToEnd({cliPath(), "store", "verify", directory}, 60s,
                  {{"CLUSTERKIT_PLUGINS_PATH", CLUSTERKIT_OTHER_PLUGINS}})})
     EXPECT_EQ(verified.exitCode, 0) << verified.output;
-  EXPECT_THAT(tool({"store", "verify", folder, "sqlite"}).output, HasSubstr("was written by store twin"));
+  EXPECT_THAT(tool({"store", "verify", directory, "sqlite"}).output, HasSubstr("was written by store twin"));
   EXPECT_EQ(allFiles(), before);
 }
 

@@ -2,6 +2,7 @@
 // lost nothing.
 #include <Poco/Base64Decoder.h>
 #include <Poco/URI.h>
+#include <sqlite3.h>
 
 #include "cluster/apply/apply.hpp"
 #include "cluster/codec/command_codec.hpp"
@@ -126,7 +127,19 @@ std::string newestSnapshotIn(const fs::path& dataDir) {
   fs::path newest;
   for (const auto& file : fs::directory_iterator(dataDir / "store" / "snapshots"))
     newest = std::max(newest, file.path());
-  return readFile(newest);
+  if (newest.extension() != ".db") return readFile(newest);
+  sqlite3* database = nullptr;
+  sqlite3_stmt* chunks = nullptr;
+  EXPECT_EQ(sqlite3_open_v2(newest.c_str(), &database, SQLITE_OPEN_READONLY, nullptr), SQLITE_OK);
+  EXPECT_EQ(sqlite3_prepare_v2(database, "SELECT bytes FROM chunk ORDER BY start", -1, &chunks, nullptr),
+            SQLITE_OK);
+  std::string bytes;
+  while (sqlite3_step(chunks) == SQLITE_ROW)
+    bytes.append(static_cast<const char*>(sqlite3_column_blob(chunks, 0)),
+                 static_cast<std::size_t>(sqlite3_column_bytes(chunks, 0)));
+  sqlite3_finalize(chunks);
+  sqlite3_close(database);
+  return bytes;
 }
 
 // The entry's command; none when it is the consensus' own.
@@ -139,9 +152,9 @@ std::optional<Command> commandIn(const Object& entry) {
 }
 
 TEST_P(OldData, LeadsToTheSameStateByItsSnapshotAndLog) {
-  const fs::path folder = node().dataDir();
-  StateBuilder builder(std::get<ClusterState>(readSnapshot(newestSnapshotIn(folder))));
-  std::istringstream log(runToEnd({cliPath(), "--json", "store", "dump", folder.string()}).output);
+  const fs::path directory = node().dataDir();
+  StateBuilder builder(std::get<ClusterState>(readSnapshot(newestSnapshotIn(directory))));
+  std::istringstream log(runToEnd({cliPath(), "--json", "store", "dump", directory.string()}).output);
   for (std::string line; std::getline(log, line);) {
     const auto entry = Poco::JSON::Parser().parse(line).extract<Object::Ptr>();
     const LogIndex index(entry->getValue<std::uint64_t>("index"));
@@ -170,8 +183,8 @@ TEST_P(OldData, HasEveryValueWithItsVersion) {
 
 TEST_P(OldData, KeepsItsFormatUntilTheUpgradeIsFinishedAndThenTakesTheNewest) {
   start();
-  const std::map<std::string, std::string> formats{
-      {"902bc94", "3"}, {"cc25dd8", "4"}, {"84f50ccd", "5"}, {"85181fd2", "5"}, {"466b99d2", "5"}};
+  const std::map<std::string, std::string> formats{{"902bc94", "3"},  {"cc25dd8", "4"},  {"84f50ccd", "5"},
+                                                   {"85181fd2", "5"}, {"466b99d2", "5"}, {"a7a08a44", "6"}};
   EXPECT_EQ(formatOf(node()), formats.at(GetParam()));
   start();
   for (const std::string old : {"node-2", "node-3"}) {
@@ -205,17 +218,18 @@ TEST_P(OldData, HasEveryOwnerEpochNodeAndEvent) {
   EXPECT_TRUE(saysStill(node().json(all)->get("events"), events));
 }
 
-TEST_P(OldData, GivesARepeatedRequestItsFirstAnswer) {
+TEST_P(OldData, GivesARepeatedRequestItsFirstResponse) {
   start();
   for (const auto& entry : *old_->getArray("requests")) {
     const auto& request = entry.extract<Object::Ptr>();
     SCOPED_TRACE(shown(request));
-    const HttpAnswer answer = node().send({text(request, "method"),
-                                           text(request, "target"),
-                                           text(request, "body"),
-                                           {{"Idempotency-Key", text(request, "key")}}});
-    EXPECT_EQ(answer.status, request->getValue<int>("status"));
-    EXPECT_TRUE(saysStill(Poco::JSON::Parser().parse(answer.body), request->get("answer"))) << answer.body;
+    const HttpAnswer response = node().send({text(request, "method"),
+                                             text(request, "target"),
+                                             text(request, "body"),
+                                             {{"Idempotency-Key", text(request, "key")}}});
+    EXPECT_EQ(response.status, request->getValue<int>("status"));
+    EXPECT_TRUE(saysStill(Poco::JSON::Parser().parse(response.body), request->get("answer")))
+        << response.body;
   }
 }
 

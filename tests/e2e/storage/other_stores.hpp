@@ -36,8 +36,8 @@ inline Poco::JSON::Object::Ptr objectIn(const std::string& text) {
   return Poco::JSON::Parser().parse(text.substr(0, text.find('\n'))).extract<Poco::JSON::Object::Ptr>();
 }
 
-// UsedFolder has one stopped node that has been a cluster with some keys.
-class UsedFolder : public testing::Test {
+// UsedDirectory has one stopped node that has been a cluster with some keys.
+class UsedDirectory : public testing::Test {
  protected:
   static constexpr int kValues = 30;
 
@@ -83,7 +83,7 @@ class UsedFolder : public testing::Test {
     return objectIn(readFile(node_.dataDir() / "folder.json"))->get(field).toString();
   }
   // Returns the directories below the data directory that contain a file with this name.
-  std::set<std::string> foldersWith(const std::string& name) const {
+  std::set<std::string> directoriesWith(const std::string& name) const {
     std::set<std::string> found;
     for (const auto& file : std::filesystem::recursive_directory_iterator(node_.dataDir()))
       if (file.path().filename() == name)

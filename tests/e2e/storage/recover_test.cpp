@@ -138,7 +138,7 @@ TEST_F(Recover, NodesOnTheirOldFoldersAreFencedAndSayWhatToDo) {
     TestNode& old = lost(number);
     ASSERT_TRUE(eventually([&] { return !problemOf(old).empty(); })) << old.id();
     EXPECT_THAT(problemOf(old), HasSubstr("move its data directory aside"));
-    EXPECT_THAT(old.log(), HasSubstr("superseded cluster="));
+    EXPECT_TRUE(eventually([&] { return old.log().find("superseded cluster=") != std::string::npos; }));
     const HttpAnswer ready = old.get("/ready");
     EXPECT_EQ(ready.status, 503);
     EXPECT_THAT(ready.body, HasSubstr("generation 2 has replaced it since a recovery"));

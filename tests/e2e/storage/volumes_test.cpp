@@ -10,9 +10,9 @@ namespace {
 
 class Volumes : public testing::Test {
  protected:
-  // A node whose data folder is `folder`, in the cluster's own.
-  void expectStart(const std::string& folder) {
-    const std::string data = (cluster_.folder() / folder).string();
+  // Starts a node whose data is in `directory`, below the cluster's directory.
+  void expectStart(const std::string& directory) {
+    const std::string data = (cluster_.folder() / directory).string();
     TestNode& node = cluster_.add({{"node.data_dir", data}});
     const Finished check = node.checkConfig();
     EXPECT_EQ(check.exitCode, 0) << check.output;

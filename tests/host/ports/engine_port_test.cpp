@@ -102,7 +102,7 @@ TEST_F(EnginePortOfNode, NobodyIsAVoterAndNoRoleIsLearner) {
   EXPECT_THAT(node.listener.roles, ElementsAre("follower 2"));
 }
 
-TEST_F(EnginePortOfNode, ThePluginLearnsWhichRunOfTheFolderThisIs) {
+TEST_F(EnginePortOfNode, ThePluginLearnsWhichRunOfTheDirectoryThisIs) {
   node.make().startStore([](const Result<StoreImage>&) {});
   node.settle();
   node.stack->startTransport(test::self);

@@ -31,7 +31,7 @@ TEST(ResponseParser, EndsWhereItSaysSo) {
   expectAnswer("SSH-2.0-OpenSSH_9.2\r\n", Progress::Broken, "");
 }
 
-TEST(ResponseParser, TakesABodyThatLooksLikeItsEndAndAnotherAnswerAsABody) {
+TEST(ResponseParser, TakesABodyThatLooksLikeItsEndAndAnotherResponseAsABody) {
   const std::string body = "\r\n0\r\n\r\nHTTP/1.1 200 OK\r\n\r\n";
   expectAnswer("HTTP/1.1 503 No\r\nContent-Length: 26\r\n\r\n" + body, Progress::Whole, body);
   expectAnswer("HTTP/1.1 503 No\r\nTransfer-Encoding: chunked\r\n\r\n1a\r\n" + body + "\r\n0\r\n\r\n",

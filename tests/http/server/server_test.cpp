@@ -270,6 +270,17 @@ TEST(HttpServer, AnAnswerThatDoesNotComeInTimeIs504) {
       << "a late answer must not be taken for the next one";
 }
 
+// The second begins after a response to a new client. By then the server has handled what the test sent
+// before, so TLS handshakes and disconnects are not counted.
+std::chrono::nanoseconds processorTimeOfAnIdleSecond(const TestServer& server) {
+  RawClient last(server.port());
+  last.send(get("/hello"));
+  EXPECT_EQ(last.receive().value_or(RawResponse{}).status, 200);
+  const ProcessorTime used;
+  EXPECT_FALSE(last.endsWithin(1s));
+  return used.soFar();
+}
+
 TEST(HttpServer, UsesNoProcessorTimeWhenNothingHappens) {
   TestServer server;
   std::deque<RawClient> clients;
@@ -280,9 +291,8 @@ TEST(HttpServer, UsesNoProcessorTimeWhenNothingHappens) {
   std::deque<Responder> kept;
   for (int i = 0; i < 25; ++i) kept.push_back(server.handler().takeKept());
   for (int i = 0; i < 50; i += 4) clients[static_cast<std::size_t>(i)].endSending();
-  const ProcessorTime used;
-  EXPECT_FALSE(clients[1].endsWithin(1000ms));
-  EXPECT_LT(used.soFar(), 50ms);
+  EXPECT_LT(processorTimeOfAnIdleSecond(server), 50ms);
+  EXPECT_FALSE(clients[1].endsWithin(0ms));
 }
 
 // Found by the fuzzer: a request that was not whole yet was parsed again in every turn of the loop.
@@ -295,9 +305,8 @@ TEST(HttpServer, HalfSentRequestsCostNoProcessorTime) {
     clients.emplace_back(server.port());
     clients.back().send(half);
   }
-  const ProcessorTime used;
-  EXPECT_FALSE(clients[1].endsWithin(1000ms));
-  EXPECT_LT(used.soFar(), 50ms);
+  EXPECT_LT(processorTimeOfAnIdleSecond(server), 50ms);
+  EXPECT_FALSE(clients[1].endsWithin(0ms));
 }
 
 TEST(HttpServer, RefusesAnAddressInUseAndABadOne) {

@@ -14,7 +14,7 @@ namespace clusterkit::http::test {
 class AnsweringServer final : public RequestHandler {
  public:
   using Answers = std::function<Response(const Request&)>;
-  explicit AnsweringServer(Answers answers) : answers_(std::move(answers)) { server_.start(); }
+  explicit AnsweringServer(Answers responses) : responses_(std::move(responses)) { server_.start(); }
 
   std::string address() const { return "127.0.0.1:" + std::to_string(server_.port()); }
   std::vector<Request> asked() const {
@@ -26,12 +26,12 @@ class AnsweringServer final : public RequestHandler {
   void handle(const Request& request, Responder& responder) override {
     const std::lock_guard lock(mutex_);
     asked_.push_back(request);
-    responder.respond(answers_(request));
+    responder.respond(responses_(request));
   }
   Position position() const override { return {LogIndex(42), Epoch(7)}; }
 
  private:
-  const Answers answers_;
+  const Answers responses_;
   mutable std::mutex mutex_;
   std::vector<Request> asked_;
   HttpServer server_{onFreePort(), {this}};  // It is destroyed first.

@@ -105,13 +105,13 @@ TEST_F(EtcdLog, AnIdleNodeAsksEtcdAboutOnceASecondAndWritesNothing) {
 }
 
 TEST_F(EtcdLog, ARehearsalAsksEtcdNothing) {
-  folder(1).empty = BootKind::New;
-  folder(1).rehearsal = true;
+  directory(1).empty = BootKind::New;
+  directory(1).rehearsal = true;
   start(1);
   runFor(1s);
   stop(1);
   EXPECT_EQ(server.calls.reads + server.calls.writes, 0u);
-  EXPECT_TRUE(folder(1).disk.durable.shape.empty());
+  EXPECT_TRUE(directory(1).disk.durable.shape.empty());
 }
 
 }  // namespace

@@ -86,16 +86,16 @@ TEST_F(EtcdLog, AFrozenLeaderLearnsOfItsSuccessorBeforeItsBarrierEnds) {
 
 TEST_F(EtcdLog, ALeaderWithAFullDiskHandsOver) {
   found(2);
-  folder(1).disk.fill();
+  directory(1).disk.fill();
   const Pending pending = propose(1, "committed");
   ASSERT_TRUE(eventually([&] { return node(2).leads(); }, 1s));
-  folder(1).disk.free();
+  directory(1).disk.free();
   EXPECT_EQ(await(pending).status, Status::Ok);
 }
 
 TEST_F(EtcdLog, ALeaderHandsOverWhenItsHangingDiskTakesNoMoreEntries) {
   found(2);
-  folder(1).disk.faults.hangsUntil = scheduler.now() + 1h;
+  directory(1).disk.faults.hangsUntil = scheduler.now() + 1h;
   for (int sent = 0; sent < 1000 && node(1).leads(); ++sent) {
     propose(1, "command");
     runFor(10ms);
@@ -105,9 +105,9 @@ TEST_F(EtcdLog, ALeaderHandsOverWhenItsHangingDiskTakesNoMoreEntries) {
   EXPECT_EQ(write(2, "after"), Status::Ok);
 }
 
-TEST_F(EtcdLog, ACopyOfADataFolderDoesNotCampaignAndSaysWhy) {
+TEST_F(EtcdLog, ACopyOfADataDirectoryDoesNotCampaignAndSaysWhy) {
   found(1);
-  Folder& copy = folders[9] = folder(1);
+  Directory& copy = directories[9] = directory(1);
   copy.disk.onSpace = nullptr;
   start(9, &elsewhere);
   ASSERT_TRUE(shows(9, EngineProblem::Duplicate));

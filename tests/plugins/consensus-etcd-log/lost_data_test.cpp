@@ -20,7 +20,7 @@ TEST_F(EtcdLog, NeverFoundsAnewWhenItsKeysAreDeletedAndGoesOnByARecovery) {
   recover(1, state, kSecondLife);
   start(1);
   ASSERT_EQ(write(awaitLeader(), "afterwards"), Status::Ok);
-  folder(3).cluster = kSecondLife;
+  directory(3).cluster = kSecondLife;
   add(3);
   ASSERT_EQ(read(3), Status::Ok);
   EXPECT_THAT(node(3).commands, ElementsAre("kept", "afterwards"));
@@ -41,7 +41,7 @@ TEST_F(EtcdLog, AnOldNodeTakesNoPartAfterARecovery) {
   EXPECT_EQ(read(2), Status::Unavailable);
 }
 
-TEST_F(EtcdLog, ASecondRestoredFolderDoesNotWipeTheClusterThatWentOn) {
+TEST_F(EtcdLog, ASecondRestoredDirectoryDoesNotWipeTheClusterThatWentOn) {
   recover(1, {"first"}, kSecondLife);
   recover(2, {"second"}, ClusterId(kSecondLife.value + 1));
   start(1);
@@ -58,8 +58,8 @@ TEST_F(EtcdLog, ASecondRestoredFolderDoesNotWipeTheClusterThatWentOn) {
 
 TEST_F(EtcdLog, LeavesThePrefixOfAnotherClusterAlone) {
   found(1);
-  folder(2).empty = BootKind::New;
-  folder(2).cluster = ClusterId(0xbeef'0001'0001);
+  directory(2).empty = BootKind::New;
+  directory(2).cluster = ClusterId(0xbeef'0001'0001);
   recover(3, {}, ClusterId(0xbeef'0002'0001));
   for (const int number : {2, 3}) {
     start(number, &elsewhere);
@@ -73,11 +73,11 @@ TEST_F(EtcdLog, LeavesThePrefixOfAnotherClusterAlone) {
 TEST_F(EtcdLog, AFounderThatLosesPowerAtAnyMomentFoundsOneCluster) {
   for (int number = 1; number <= 40; ++number) {
     settings.prefix = "/attempt-" + std::to_string(number);
-    folder(number).empty = BootKind::New;
+    directory(number).empty = BootKind::New;
     start(number);
     runFor(number * 300us);
     nodes.erase(number);
-    Folder& crashed = folder(number);
+    Directory& crashed = directory(number);
     crashed.disk.unsynced.clear();
     if (crashed.disk.durable.shape.empty())
       crashed.cluster = ClusterId(0xbeef'0001'0001);  // as the host does

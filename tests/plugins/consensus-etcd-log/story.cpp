@@ -36,11 +36,11 @@ CallHandler into(const EtcdLog::Pending& pending) {
 
 }  // namespace
 
-StoryNode::StoryNode(EtcdLog& story, Folder& folder, Network& network)
-    : storeParts_{folder.member, folder.disk, power_, story.dice, story.trace, witness_, 1000},
-      transportParts_{network, power_, witness_, folder.disk, story.dice, Version::Ours},
+StoryNode::StoryNode(EtcdLog& story, Directory& directory, Network& network)
+    : storeParts_{directory.member, directory.disk, power_, story.dice, story.trace, witness_, 1000},
+      transportParts_{network, power_, witness_, directory.disk, story.dice, Version::Ours},
       loop(story.scheduler),
-      engineParts_{folder.member, &story.server, loop, power_, story.settings},
+      engineParts_{directory.member, &story.server, loop, power_, story.settings},
       storeConfig_(configOf(storeParts_, "store")),
       transportConfig_(configOf(transportParts_, "transport")),
       consensusConfig_(configOf(engineParts_, "consensus")),
@@ -51,12 +51,13 @@ StoryNode::StoryNode(EtcdLog& story, Folder& folder, Network& network)
                              {etcdComponent(), consensusConfig_}},
                 StackServices{loop, workers_, log_, metrics_}, listener,
                 [](const std::string& reason, PluginExit) { ADD_FAILURE() << reason; });
-  stack->startStore([this, &folder](Result<StoreImage> image) {
-    stack->startTransport(folder.member);
-    if (folder.standby) return consensus().addStandby(etcdComponent(), consensusConfig_);
-    const std::uint64_t previous = folder.boot++;
-    stack->startConsensus({image.value().empty() ? folder.empty : BootKind::Restart, folder.cluster,
-                           peerOf(folder.member), folder.boot, previous, folder.restored, folder.rehearsal});
+  stack->startStore([this, &directory](Result<StoreImage> image) {
+    stack->startTransport(directory.member);
+    if (directory.standby) return consensus().addStandby(etcdComponent(), consensusConfig_);
+    const std::uint64_t previous = directory.boot++;
+    stack->startConsensus({image.value().empty() ? directory.empty : BootKind::Restart, directory.cluster,
+                           peerOf(directory.member), directory.boot, previous, directory.restored,
+                           directory.rehearsal});
   });
 }
 
@@ -88,20 +89,20 @@ void StoryNode::restore(const SnapshotMeta&, Restored restored) {
   });
 }
 
-Folder& EtcdLog::folder(int number) {
-  Folder& found = folders[number];
+Directory& EtcdLog::directory(int number) {
+  Directory& found = directories[number];
   if (!found.member) found.member = MemberId(static_cast<std::uint64_t>(number));
   return found;
 }
 
 StoryNode& EtcdLog::start(int number, Network* wires) {
-  nodes[number] = std::make_unique<StoryNode>(*this, folder(number), wires != nullptr ? *wires : network);
+  nodes[number] = std::make_unique<StoryNode>(*this, directory(number), wires != nullptr ? *wires : network);
   runFor(1us);
   return node(number);
 }
 
 void EtcdLog::found(int count) {
-  folder(1).empty = BootKind::New;
+  directory(1).empty = BootKind::New;
   start(1);
   awaitLeader();
   for (int number = 2; number <= count; ++number) add(number);
@@ -113,13 +114,13 @@ void EtcdLog::add(int number) {
   const auto pending = std::make_shared<std::optional<CallOutcome>>();
   node(awaitLeader())
       .consensus()
-      .changeMembers({ChangeKind::AddLearner, peerOf(folder(number).member)}, into(pending));
+      .changeMembers({ChangeKind::AddLearner, peerOf(directory(number).member)}, into(pending));
   ASSERT_EQ(await(pending).status, Status::Ok);
 }
 
 void EtcdLog::kill(int number) {
   nodes.erase(number);
-  Disk& disk = folder(number).disk;
+  Disk& disk = directory(number).disk;
   disk.settle(disk.unsynced.size());
 }
 
@@ -134,7 +135,7 @@ void EtcdLog::stop(int number) {
 }
 
 void EtcdLog::recover(int number, const std::vector<std::string>& commands, ClusterId cluster) {
-  Folder& restored = folder(number);
+  Directory& restored = directory(number);
   const Peer peer = peerOf(restored.member);
   restored.cluster = cluster;
   restored.restored = true;
@@ -142,7 +143,7 @@ void EtcdLog::recover(int number, const std::vector<std::string>& commands, Clus
 }
 
 void EtcdLog::seal(int number, ClusterId log, std::uint64_t ticket) {
-  Folder& sealed = folder(number);
+  Directory& sealed = directory(number);
   const Peer peer = peerOf(sealed.member);
   const ck_member member{sizeof(ck_member), CK_MEMBER_VOTER, toAbi(peer)};
   sealed.cluster = log;
@@ -151,8 +152,8 @@ void EtcdLog::seal(int number, ClusterId log, std::uint64_t ticket) {
 
 void EtcdLog::cutBetween(int one, const std::vector<int>& others) {
   for (const int other : others) {
-    network.cut(folder(one).member, folder(other).member);
-    network.cut(folder(other).member, folder(one).member);
+    network.cut(directory(one).member, directory(other).member);
+    network.cut(directory(other).member, directory(one).member);
   }
 }
 

@@ -28,7 +28,7 @@ using testing::HasSubstr;
 
 inline constexpr ClusterId kFirstLife{0xc0ffee'0001'0001}, kSecondLife{0xc0ffee'0002'0001};
 
-struct Folder {
+struct Directory {
   MemberId member;
   ClusterId cluster = kFirstLife;
   BootKind empty = BootKind::Join;
@@ -42,7 +42,7 @@ class EtcdLog;
 
 class StoryNode final : private ConsensusListener {
  public:
-  StoryNode(EtcdLog& story, Folder& folder, Network& network);
+  StoryNode(EtcdLog& story, Directory& directory, Network& network);
 
   ConsensusPort& consensus() { return stack->consensus(); }
   bool leads() const { return toldRole == Role::Leader; }
@@ -89,7 +89,7 @@ class EtcdLog : public testing::Test {
   // Starts `count` nodes. Node 1 bootstraps the cluster and leads; the others hold leases and have caught up.
   void found(int count);
   void add(int number);
-  Folder& folder(int number);
+  Directory& directory(int number);
   StoryNode& start(int number, Network* wires = nullptr);
   StoryNode& node(int number) { return *nodes.at(number); }
   void kill(int number);  // Its disk keeps everything that was written.
@@ -123,7 +123,7 @@ class EtcdLog : public testing::Test {
   Trace trace{scheduler};
   Network network{scheduler, dice, trace}, elsewhere{scheduler, dice, trace};
   FakeEtcd server{scheduler, 1};
-  std::map<int, Folder> folders;
+  std::map<int, Directory> directories;
   std::map<int, std::unique_ptr<StoryNode>> nodes;
 
  protected:

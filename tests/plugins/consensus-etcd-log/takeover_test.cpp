@@ -10,7 +10,7 @@ namespace {
 class EtcdTakeover : public EtcdLog {
  protected:
   void SetUp() override {
-    folder(1).standby = true;
+    directory(1).standby = true;
     start(1);
   }
 
@@ -124,8 +124,8 @@ TEST_F(EtcdTakeover, ASealedNodeThatHasMissedLaterChangesIsSuperseded) {
 
 TEST_F(EtcdTakeover, ANewOrRestoredClusterLeavesAReservedPrefixAlone) {
   seal(2, kSecondLife, probe(kSecondLife).value0);
-  folder(3).empty = BootKind::New;
-  folder(3).cluster = ClusterId(0xbeef'0001'0001);
+  directory(3).empty = BootKind::New;
+  directory(3).cluster = ClusterId(0xbeef'0001'0001);
   recover(4, {}, nextGeneration(kFirstLife, 0x5000).value());
   for (const int number : {3, 4}) {
     start(number, &elsewhere);
@@ -138,8 +138,8 @@ TEST_F(EtcdTakeover, ANewOrRestoredClusterLeavesAReservedPrefixAlone) {
 
 TEST_F(EtcdTakeover, ANewClusterBeginsWhenTheReservationIsDeleted) {
   expectReserves(kFirstLife);
-  folder(2).empty = BootKind::New;
-  folder(2).cluster = ClusterId(0xbeef'0001'0001);
+  directory(2).empty = BootKind::New;
+  directory(2).cluster = ClusterId(0xbeef'0001'0001);
   start(2);
   ASSERT_TRUE(shows(2, EngineProblem::Foreign));
   server.write({{}, {}, {{keys().ticket(), {}}}});

@@ -53,8 +53,8 @@ TEST(EtcdAccess, LogsInAgainWhenEtcdHasForgottenTheToken) {
 }
 
 TEST(EtcdAccess, LogsInAgainWhenTheRightsOfASignedTokenAreOld) {
-  const test::TempDir folder;
-  const std::string key = folder.write("key", "what etcd signs its tokens with");
+  const test::TempDir directory;
+  const std::string key = directory.write("key", "what etcd signs its tokens with");
   EtcdServers etcd({.flags = {"--bcrypt-cost=4", "--auth-token=jwt,sign-method=HS256,priv-key=" + key}});
   etcd.enableLogin("nodes", "sesame", "/a");
   EngineUnderTest engine(etcd, loginOf("nodes", "sesame"));

@@ -31,12 +31,12 @@ TEST(EtcdDeployment, DialsBothAddressFamilies) {
 
 TEST(EtcdDeployment, RenewsLeasesBehindTheProxy) {
   const EtcdServers etcd;
-  const test::TempDir folder;
+  const test::TempDir directory;
   const std::string address = "127.0.0.1:" + std::to_string(test::freePort());
   const test::Process proxy({{std::string(CLUSTERKIT_SOURCE_DIR) + "/scripts/etcd", "etcd", "grpc-proxy",
                               "start", "--endpoints=" + etcd.address(1), "--listen-addr=" + address,
-                              "--advertise-client-url=" + address, "--data-dir=" + folder.path().string()},
-                             folder.path() / "log",
+                              "--advertise-client-url=" + address, "--data-dir=" + directory.path().string()},
+                             directory.path() / "log",
                              {}});
   EngineUnderTest engine({address});
   ASSERT_TRUE(engine.writesAgain("key"));

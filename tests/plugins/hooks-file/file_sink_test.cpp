@@ -36,7 +36,8 @@ class FileSinks : public testing::Test {
 
   Instance sinkFor(const fs::path& path, Options options = {}) {
     options["path"] = path;
-    return std::make_unique<contract::PluginInstance>(pluginFile(), host_.table(), folder_.path(), options);
+    return std::make_unique<contract::PluginInstance>(pluginFile(), host_.table(), directory_.path(),
+                                                      options);
   }
   std::string refusal(const fs::path& path, Options options = {}) {
     try {
@@ -74,9 +75,9 @@ class FileSinks : public testing::Test {
   }
   std::string text() const { return test::readFile(path_); }
 
-  test::TempDir folder_;
+  test::TempDir directory_;
   contract::FakeHost host_;
-  const fs::path path_ = folder_.path() / "audit.log";
+  const fs::path path_ = directory_.path() / "audit.log";
 };
 
 TEST_F(FileSinks, EachEventBecomesALine) {
@@ -99,29 +100,30 @@ TEST_F(FileSinks, TheModeIsThatOfTheOptionWhateverTheUmask) {
 TEST_F(FileSinks, GoesOnInANewFileWhenTheOldOneWasMovedAway) {
   const Instance sink = sinkFor(path_);
   deliver(sink, 1);
-  fs::rename(path_, folder_.path() / "audit.log.1");
+  fs::rename(path_, directory_.path() / "audit.log.1");
   EXPECT_EQ(deliver(sink, 2), "");
   EXPECT_EQ(text(), linesOf({2}));
-  EXPECT_EQ(test::readFile(folder_.path() / "audit.log.1"), linesOf({1}));
+  EXPECT_EQ(test::readFile(directory_.path() / "audit.log.1"), linesOf({1}));
 }
 
 TEST_F(FileSinks, ATornLineIsCutBeforeTheNextOne) {
-  folder_.write("audit.log", linesOf({1}) + R"({"seq":2,"ty)");
+  directory_.write("audit.log", linesOf({1}) + R"({"seq":2,"ty)");
   EXPECT_EQ(deliver(sinkFor(path_), 2), "");
   EXPECT_EQ(text(), linesOf({1, 2}));
-  folder_.write("audit.log", R"({"s)");
+  directory_.write("audit.log", R"({"s)");
   EXPECT_EQ(deliver(sinkFor(path_), 2), "");
   EXPECT_EQ(text(), linesOf({2}));
 }
 
 TEST_F(FileSinks, ATornLineIsCutWholeWhenItEndsLikeAnotherEvent) {
-  folder_.write("audit.log", linesOf({1}) + R"({"seq":2,"key":"\n)" + std::string(70'000, 'x') + jsonOf(9));
+  directory_.write("audit.log",
+                   linesOf({1}) + R"({"seq":2,"key":"\n)" + std::string(70'000, 'x') + jsonOf(9));
   EXPECT_EQ(deliver(sinkFor(path_), 2), "");
   EXPECT_EQ(text(), linesOf({1, 2}));
 }
 
 TEST_F(FileSinks, TextOfSomebodyElseStays) {
-  folder_.write("audit.log", "begun by hand");
+  directory_.write("audit.log", "begun by hand");
   EXPECT_EQ(deliver(sinkFor(path_), 1), "");
   EXPECT_EQ(text(), "begun by hand\n" + linesOf({1}));
 }
@@ -145,14 +147,14 @@ TEST_F(FileSinks, AFullDiskLeavesNoHalfLineAndTheEventComesAgain) {
 }
 
 TEST_F(FileSinks, WhatIsNoFileIsRefusedByName) {
-  EXPECT_THAT(refusal(folder_.path()),
-              HasSubstr("path = '" + folder_.path().string() + "' is a directory; allowed"));
+  EXPECT_THAT(refusal(directory_.path()),
+              HasSubstr("path = '" + directory_.path().string() + "' is a directory; allowed"));
   EXPECT_THAT(refusal("/dev/null"), HasSubstr("path = '/dev/null' is a device"));
-  EXPECT_THAT(refusal(folder_.path() / "none" / "audit.log"),
+  EXPECT_THAT(refusal(directory_.path() / "none" / "audit.log"),
               HasSubstr("no file can be made in its directory: No such file or directory"));
 }
 
-TEST_F(FileSinks, AFolderThatTakesTheFilesPlaceIsARetryWithTheReason) {
+TEST_F(FileSinks, ADirectoryThatTakesTheFilesPlaceIsARetryWithTheReason) {
   const Instance sink = sinkFor(path_);
   fs::create_directory(path_);
   EXPECT_THAT(deliver(sink, 1), HasSubstr("cannot be opened: Is a directory"));

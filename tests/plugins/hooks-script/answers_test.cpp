@@ -54,6 +54,25 @@ TEST(Answers, AMissingInterpreterIsNamedAsTheLikelyReason) {
   EXPECT_THAT(answer.text, HasSubstr("interpreter that its first line names is missing"));
 }
 
+TEST(Answers, NameWindowsLineEnds) {
+  for (const char* mode : {"per-event", "stream"})
+    for (const char* text : {"#!/bin/sh\r\n", "#!/bin/sh -e\r\n", "#!/usr/bin/env sh\r\n"}) {
+      ScriptUnderTest sink;
+      sink.create({{"command", sink.writeScript("odd", text)}, {"mode", mode}});
+      EXPECT_THAT(sink.deliver().text, HasSubstr("Windows line ends")) << mode << text;
+    }
+}
+
+TEST(Answers, IncludeTheLastOutputUnlessOutputIsTurnedOff) {
+  const std::string script = "echo first >&2; echo no route >&2; echo bye; exit 1\n";
+  for (const char* mode : {"per-event", "stream"}) {
+    EXPECT_THAT(ScriptUnderTest::shell(script, {{"mode", mode}})->deliver().text,
+                testing::EndsWith("exit code 1: no route"));
+    EXPECT_THAT(ScriptUnderTest::shell(script, {{"mode", mode}, {"max_output", "0"}})->deliver().text,
+                testing::EndsWith("exit code 1"));
+  }
+}
+
 TEST(Answers, AFileThatIsNoProgramFailsWithAHint) {
   ScriptUnderTest sink;
   sink.create({{"command", sink.writeScript("odd", "just text\n")}, {"on_failure", "dead_letter"}});

@@ -53,6 +53,35 @@ TEST(Endings, OneThatIgnoresSigtermIsKilledAfterTheConfiguredTime) {
   EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
 }
 
+// Like `su -c`, this runs its command in another session. The worker ignores SIGTERM, and has no parent there.
+constexpr const char* kHangsInAnotherSession =
+    "setsid -w bash -c '(trap \"\" TERM; sleep 1000 & echo $! > child); sleep 1000'\n";
+
+TEST(Endings, ATimeoutEndsTheSessionsThatTheScriptHasStarted) {
+  const auto sink = ScriptUnderTest::shell(kHangsInAnotherSession);
+  TestEvent event;
+  event.within = kTimeToBegin;
+  EXPECT_THAT(sink->deliver(event).text, HasSubstr("deadline exceeded"));
+  EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
+}
+
+TEST(Endings, AHangingStreamEndsWholeExceptForTheDaemonsOfEarlierEvents) {
+  // The kernel records start times in steps of 10 ms.
+  const std::string first =
+      "read -r; setsid sleep 1000 & echo $! > daemon; echo 7 >&3; read -r; sleep 0.02\n";
+  const auto sink = ScriptUnderTest::shell(first + kHangsInAnotherSession, {{"mode", "stream"}});
+  ASSERT_EQ(sink->deliver().status, CK_OK);
+  TestEvent event;
+  event.seq = 8;
+  event.within = kTimeToBegin;
+  EXPECT_EQ(sink->deliver(event).status, CK_RETRY);
+  sink->destroy();
+  EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
+  const int daemon = pidIn(*sink, "daemon");
+  ASSERT_TRUE(daemon > 0 && processExists(daemon));
+  ::kill(daemon, SIGKILL);
+}
+
 TEST(Endings, AStoppedScriptIsEndedAsWell) {
   const auto sink = ScriptUnderTest::shell("kill -STOP $$\n");
   TestEvent event;
@@ -62,7 +91,8 @@ TEST(Endings, AStoppedScriptIsEndedAsWell) {
 }
 
 TEST(Endings, ExitCodeZeroAfterTheDeadlineIsStillARetry) {
-  const auto sink = ScriptUnderTest::shell("trap 'exit 0' TERM; while :; do sleep 0.01; done\n");
+  const auto sink =
+      ScriptUnderTest::shell("exec 2>/dev/null; trap 'exit 0' TERM; while :; do sleep 0.01; done\n");
   TestEvent event;
   event.within = kTimeToBegin;
   const Answer answer = sink->deliver(event);

@@ -47,10 +47,12 @@ TEST_F(Refused, ACommandThatEverybodyCouldChange) {
 
 TEST_F(Refused, VariablesThatAreNone) {
   EXPECT_THAT(refusal(sink_, {{"command", good_}, {"env", "COLOUR"}}),
-              HasSubstr("env = 'COLOUR': expected NAME="));
-  EXPECT_THAT(refusal(sink_, {{"command", good_}, {"env", "2X=1"}}), HasSubstr("env = '2X'"));
-  EXPECT_THAT(refusal(sink_, {{"command", good_}, {"env", "TOKEN secret"}}),
-              testing::Not(HasSubstr("secret")));
+              HasSubstr("env: item 1: expected NAME="));
+  EXPECT_THAT(refusal(sink_, {{"command", good_}, {"env", "2X=1"}}), HasSubstr("env: item 1"));
+  for (const char* env : {"TOKEN secret", "A=a,secret", "A=a,+secret=", "A=a,secret=,B=a,secret="})
+    for (const Options& options :
+         {Options{{"command", good_}, {"env", env}}, Options{{"mode", "lua"}, {"env", env}}})
+      EXPECT_THAT(refusal(sink_, options), AllOf(HasSubstr("env: "), testing::Not(HasSubstr("secret"))));
   EXPECT_THAT(refusal(sink_, {{"command", good_}, {"env", "A=1,A=2"}}), HasSubstr("is set twice"));
   EXPECT_THAT(refusal(sink_, {{"command", good_}, {"env", "CLUSTERKIT_EVENT_SEQ=1"}}),
               HasSubstr("given by the node"));

@@ -30,10 +30,10 @@ std::uint64_t refuseAll(RefusalStreak& streak, const std::string& type, int even
   return second;
 }
 
-TEST(RefusalStreak, WaitsOnlyOnceWhenATypeIsNeverAccepted) {
+TEST(RefusalStreak, DoesNotWaitWhenATypeIsNeverAccepted) {
   RefusalStreak streak;
   streak.shouldRetry(200, {"value_change"}, 0);
-  EXPECT_EQ(refuseAll(streak, "partition_change", 256, 1000), 1060U);
+  EXPECT_EQ(refuseAll(streak, "partition_change", 256, 1000), 1000U);
   streak.shouldRetry(200, {"value_change"}, 1'060'000'000'000);
   EXPECT_EQ(refuseAll(streak, "partition_change", 256, 2000), 2000U);
 }
@@ -41,14 +41,40 @@ TEST(RefusalStreak, WaitsOnlyOnceWhenATypeIsNeverAccepted) {
 TEST(RefusalStreak, WaitsFiveMinutesWhenNothingWasAccepted) {
   RefusalStreak streak;
   EXPECT_EQ(refuseAll(streak, "partition_change", 256, 0), 300U);
+  EXPECT_EQ(refuseAll(streak, "node_leave", 256, 1000), 1300U);
 }
 
-TEST(RefusalStreak, ProtectsATypeWhenItIsFirstSeenDuringADeployment) {
-  RefusalStreak streak;
-  streak.shouldRetry(200, {"node_join"}, 0);
-  EXPECT_EQ(refuseAll(streak, "value_change", 8, 1000), 1031U);
-  streak.shouldRetry(200, {"node_join", "node_join", "value_change"}, 1'032'000'000'000);
-  EXPECT_GT(refuseAll(streak, "value_change", 100, 2000), 2000U + 3600);
+TEST(RefusalStreak, ProtectsANewTypeOnceWhileAHandledTypeIsRefusedToo) {
+  RefusalStreak streak(SavedStreak{{"node_join"}});
+  refuseAll(streak, "node_join", 1, 0);
+  EXPECT_EQ(refuseAll(streak, "partition_change", 256, 0), 63U);
+  streak.shouldRetry(200, {"node_join"}, 64'000'000'000);
+  refuseAll(streak, "node_join", 1, 100);
+  EXPECT_EQ(refuseAll(streak, "partition_change", 256, 100), 100U);
+}
+
+TEST(RefusalStreak, ProtectsEveryTypeOfAnAcceptedBatchAfterARestart) {
+  RefusalStreak before;
+  before.shouldRetry(200, {"node_join", "node_join", "value_change"}, 0);
+  RefusalStreak streak(before.toSave());
+  EXPECT_GT(refuseAll(streak, "value_change", 100, 0), 3600U);
+}
+
+TEST(RefusalStreak, ProtectsANewTypeAfterARestartOnlyDuringABackoff) {
+  RefusalStreak before(SavedStreak{{"node_join"}});
+  refuseAll(before, "node_join", 3, 0);
+  RefusalStreak during(before.toSave());
+  EXPECT_EQ(refuseAll(during, "partition_change", 256, 0), 62U);
+  before.shouldRetry(200, {"node_join"}, 0);
+  RefusalStreak after(before.toSave());
+  EXPECT_EQ(refuseAll(after, "partition_change", 256, 0), 0U);
+}
+
+TEST(RefusalStreak, WaitsOnlyOnceWhenATypeIsNoLongerHandled) {
+  RefusalStreak streak(SavedStreak{{"node_join", "value_change"}});
+  EXPECT_EQ(refuseAll(streak, "value_change", 8, 0), 31U);
+  streak.shouldRetry(200, {"node_join"}, 32'000'000'000);
+  EXPECT_EQ(refuseAll(streak, "value_change", 100, 40), 40U);
 }
 
 }  // namespace

@@ -44,7 +44,7 @@ TEST_F(KeyValueDamage, RepairsFromADamagedEntryUntilTheLogIsAsLongAsItWas) {
   data.records[entryKey(8)][25] ^= 1;
   EXPECT_EQ(expectRepairing(7, 10).hard.voted_for, 3u);
   EXPECT_EQ(count(allEntries()), 4u);
-  EXPECT_TRUE(std::filesystem::exists(folder->path() / "store-fake/damaged"));
+  EXPECT_TRUE(std::filesystem::exists(directory->path() / "store-fake/damaged"));
   append(8, 9, 1);
   expectRepairing(9, 10);
   append(10, 10, 1);
@@ -126,7 +126,7 @@ TEST_F(KeyValueDamage, RefusesWhatTheDatabaseItselfCallsDamaged) {
 
 TEST_F(KeyValueDamage, MakesADatabaseAnewThatWasNeverFinished) {
   data.records.clear();
-  folder = std::make_unique<contract::TempFolder>(contract::memoryFolder());
+  directory = std::make_unique<contract::TempFolder>(contract::memoryFolder());
   data.openFindsDamageOnce = true;
   EXPECT_EQ(start().status, CK_OK);
 }

@@ -18,9 +18,9 @@ class FakeDatabase : public KeyValueDatabase {
 
   explicit FakeDatabase(const Setup& setup) { data_.pages = setup.config.num("pages"); }
 
-  void open(const std::filesystem::path& folder) override {
+  void open(const std::filesystem::path& directory) override {
     ++data_.opens;
-    EXPECT_TRUE(std::filesystem::is_directory(folder));
+    EXPECT_TRUE(std::filesystem::is_directory(directory));
     if (data_.openFindsDamageOnce.exchange(false)) throw Error(CK_CORRUPT, "a torn page");
   }
   void write(const Changes& changes) override {
@@ -59,7 +59,7 @@ OnFakeDatabase::OnFakeDatabase() { present = &data; }
 std::unique_ptr<StoreUnderTest> OnFakeDatabase::another(StoreUnderTest::Options options) const {
   options.emplace("space_retry", "1ms");
   const contract::PluginFile thisProgram("", "fake");
-  return std::make_unique<StoreUnderTest>(thisProgram, folder->path(), std::move(options));
+  return std::make_unique<StoreUnderTest>(thisProgram, directory->path(), std::move(options));
 }
 
 StoreUnderTest::Opened OnFakeDatabase::start(StoreUnderTest::Options options) {

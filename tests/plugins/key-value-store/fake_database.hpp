@@ -45,10 +45,10 @@ class OnFakeDatabase : public testing::Test {
   // Submits batches until the store refuses one, and returns that status.
   ck_status submitUntilRefused();
   std::size_t count(const Range& range);
-  std::filesystem::path markFile() const { return folder->path() / "store-fake/high-water"; }
+  std::filesystem::path markFile() const { return directory->path() / "store-fake/high-water"; }
 
   FakeData data;
-  std::unique_ptr<contract::TempFolder> folder =
+  std::unique_ptr<contract::TempFolder> directory =
       std::make_unique<contract::TempFolder>(contract::memoryFolder());
   std::unique_ptr<StoreUnderTest> store;
 };

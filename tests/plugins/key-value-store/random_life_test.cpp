@@ -109,7 +109,7 @@ class KeyValueLife : public OnFakeDatabase {
   void live() {
     life = {};
     data.records.clear();
-    folder = std::make_unique<contract::TempFolder>(contract::memoryFolder());
+    directory = std::make_unique<contract::TempFolder>(contract::memoryFolder());
     ASSERT_EQ(start().status, CK_OK);
     write(BatchOf().hard(1, 0, 0));
     for (int step = 0; step < 40 && !HasFailure(); ++step) {

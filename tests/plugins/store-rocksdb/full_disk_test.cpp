@@ -17,13 +17,13 @@ class SmallDisk : public testing::TestWithParam<std::string> {
   void SetUp() override {
     mounted = ::unshare(CLONE_NEWNS) == 0 &&
               ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0 &&
-              ::mount("tmpfs", folder.path().c_str(), "tmpfs", 0, "size=16m") == 0;
+              ::mount("tmpfs", directory.path().c_str(), "tmpfs", 0, "size=16m") == 0;
     if (!mounted) GTEST_SKIP() << "this process may not mount a file system";
     ASSERT_EQ(start().status, CK_OK);
   }
   void TearDown() override {
     store.reset();
-    if (mounted) ::umount2(folder.path().c_str(), MNT_DETACH);
+    if (mounted) ::umount2(directory.path().c_str(), MNT_DETACH);
   }
 
   contract::StoreUnderTest::Opened start() {
@@ -31,7 +31,7 @@ class SmallDisk : public testing::TestWithParam<std::string> {
     if (GetParam() == "rocksdb") options["memory"] = "1MiB";
     if (GetParam() == "lmdb") options["map_size"] = "1MiB";  // so it has to grow
     store.reset();
-    store = std::make_unique<contract::StoreUnderTest>(GetParam(), folder.path(), options);
+    store = std::make_unique<contract::StoreUnderTest>(GetParam(), directory.path(), options);
     return store->open();
   }
   ck_status append() {
@@ -50,11 +50,11 @@ class SmallDisk : public testing::TestWithParam<std::string> {
     return status;
   }
   void leaveRoom(std::uintmax_t bytes) const {
-    std::ofstream(ballast) << std::string(std::filesystem::space(folder.path()).available - bytes, 'b');
+    std::ofstream(ballast) << std::string(std::filesystem::space(directory.path()).available - bytes, 'b');
   }
 
-  const contract::TempFolder folder;
-  const std::filesystem::path ballast = folder.path() / "ballast";
+  const contract::TempFolder directory;
+  const std::filesystem::path ballast = directory.path() / "ballast";
   bool mounted = false;
   std::unique_ptr<contract::StoreUnderTest> store;
   std::uint64_t last = 0;

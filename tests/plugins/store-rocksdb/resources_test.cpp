@@ -14,19 +14,19 @@ using contract::BatchOf;
 using contract::StoreUnderTest;
 using contract::TempFolder;
 
-long entriesIn(const char* folder) { return std::distance(fs::directory_iterator(folder), {}); }
+long entriesIn(const char* directory) { return std::distance(fs::directory_iterator(directory), {}); }
 
-std::uintmax_t bytesBelow(const fs::path& folder) {
+std::uintmax_t bytesBelow(const fs::path& directory) {
   std::uintmax_t bytes = 0;
-  for (const auto& file : fs::recursive_directory_iterator(folder))
+  for (const auto& file : fs::recursive_directory_iterator(directory))
     if (file.is_regular_file()) bytes += file.file_size();
   return bytes;
 }
 
 TEST(RocksResources, LeavesNoThreadAndNoDescriptorAfterItsStop) {
-  const TempFolder folder(contract::memoryFolder());
+  const TempFolder directory(contract::memoryFolder());
   const long threads = entriesIn("/proc/self/task"), descriptors = entriesIn("/proc/self/fd");
-  StoreUnderTest store("rocksdb", folder.path(), {{"memory", "256KiB"}});
+  StoreUnderTest store("rocksdb", directory.path(), {{"memory", "256KiB"}});
   ASSERT_EQ(store.open().status, CK_OK);
   for (std::uint64_t i = 1; i <= 50; ++i) {
     ASSERT_EQ(store.submit(BatchOf().entry(i, 1, std::string(20'000, 'x'))), CK_OK);
@@ -39,8 +39,8 @@ TEST(RocksResources, LeavesNoThreadAndNoDescriptorAfterItsStop) {
 }
 
 TEST(RocksResources, GivesBackTheRoomOfCompactedEntriesAndOldSnapshots) {
-  const TempFolder folder(contract::memoryFolder());
-  StoreUnderTest store("rocksdb", folder.path(), {{"memory", "1MiB"}});
+  const TempFolder directory(contract::memoryFolder());
+  StoreUnderTest store("rocksdb", directory.path(), {{"memory", "1MiB"}});
   ASSERT_EQ(store.open().status, CK_OK);
   const std::string entry(4000, 'e'), state(600'000, 's');
   std::uint64_t index = 0;
@@ -54,8 +54,8 @@ TEST(RocksResources, GivesBackTheRoomOfCompactedEntriesAndOldSnapshots) {
     ASSERT_EQ(store.submit(BatchOf().compactTo(index - 10)), CK_OK);
   }
   ASSERT_EQ(store.stop(), CK_OK);
-  EXPECT_LT(bytesBelow(folder.path()), 20'000'000u);
-  EXPECT_FALSE(fs::exists(folder.path() / "store-rocksdb/database/LOG"));
+  EXPECT_LT(bytesBelow(directory.path()), 20'000'000u);
+  EXPECT_FALSE(fs::exists(directory.path() / "store-rocksdb/database/LOG"));
 }
 
 }  // namespace

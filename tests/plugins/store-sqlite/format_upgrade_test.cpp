@@ -79,8 +79,9 @@ class FormatUpgrade : public testing::TestWithParam<Rise> {
     EXPECT_EQ(store.stop(), CK_OK);
   }
 
-  TempFolder folder{contract::memoryFolder()};
-  const fs::path old = folder.path() / "old", data = folder.path() / "data", image = folder.path() / "image";
+  TempFolder directory{contract::memoryFolder()};
+  const fs::path old = directory.path() / "old", data = directory.path() / "data",
+                 image = directory.path() / "image";
 };
 INSTANTIATE_TEST_SUITE_P(, FormatUpgrade,
                          testing::Values(Rise{"sqlite", "sqlite_unsalted", 3, 4},
@@ -91,7 +92,7 @@ INSTANTIATE_TEST_SUITE_P(, FormatUpgrade,
                                          Rise{"sqlite_files", "sqlite_databases", 5, 6}),
                          testing::PrintToStringParamName());
 
-TEST_P(FormatUpgrade, AFolderKeepsItsFormatUntilTheLevelHasRisen) {
+TEST_P(FormatUpgrade, ADirectoryKeepsItsFormatUntilTheLevelHasRisen) {
   expectWhole(GetParam().from, freshCopy(), last);
   EXPECT_EQ(formatOf(data), GetParam().oldFormat);
   EXPECT_EQ(fs::exists(data / "store" / "log") && hasSalts(data), GetParam().oldFormat >= 5);

@@ -47,9 +47,9 @@ class JournalLife {
   JournalLife(std::uint64_t seed, Values values) : random_(seed), values_(values) {}
 
   // What the folder holds must be one of the states since the last that was acknowledged.
-  void begin(const fs::path& folder) {
-    folder_ = folder;
-    journal_ = std::make_unique<Journal>(JournalOptions{folder, "full", 50, 32 * 1024});
+  void begin(const fs::path& directory) {
+    directory_ = directory;
+    journal_ = std::make_unique<Journal>(JournalOptions{directory, "full", 50, 32 * 1024});
     const Journal::Opened opened = journal_->open();
     ASSERT_FALSE(opened.verdict.repairing()) << opened.verdict.missing;
     const Held found = read(opened);
@@ -106,7 +106,7 @@ class JournalLife {
   // With a named value, the transaction may be written to the log and come to nothing all the same.
   std::vector<BatchOf> lookAlikeGroup(Held& state) {
     state.log.push_back(
-        {state.last() + 1, ++term_, lookAlikesFor(folder_, 500 + random_() % 12'000, random_)});
+        {state.last() + 1, ++term_, lookAlikesFor(directory_, 500 + random_() % 12'000, random_)});
     std::vector<BatchOf> group(1);
     group.front().entry(state.log.back());
     if (random_() % 2 == 0) group.front().meta("value", state.value = std::to_string(random_()));
@@ -170,7 +170,7 @@ class JournalLife {
 
   std::mt19937_64 random_;
   const Values values_;
-  fs::path folder_;
+  fs::path directory_;
   std::unique_ptr<Journal> journal_;
   std::vector<Held> states_{Held()};
   mutable std::mutex mutex_;  // of states_, which the log's own thread may ask for
@@ -183,14 +183,14 @@ constexpr int roundsOfALife = 25;
 // Its folder has format 4 until the round `salted`, and takes format 5 while power may be lost. `bare` counts
 // the starts that had look-alikes outside of any frame.
 void live(std::uint64_t seed, Values values, int salted, int& bare) {
-  TempFolder folder(contract::memoryFolder());
+  TempFolder directory(contract::memoryFolder());
   std::mt19937_64 random(seed);
   JournalLife life(seed, values);
-  fs::path data = folder.path() / "0";
+  fs::path data = directory.path() / "0";
   fs::create_directory(data);
   for (int round = 1; round <= roundsOfALife; ++round) {
     SCOPED_TRACE("seed " + std::to_string(seed) + ", round " + std::to_string(round));
-    const fs::path image = folder.path() / std::to_string(round);
+    const fs::path image = directory.path() / std::to_string(round);
     const bool powerIsLost = random() % 3 != 0;
     {
       VolatileDisk disk(data);

@@ -126,6 +126,17 @@ TEST_F(Reopen, UnfinishedAndUnknownSnapshotFilesAreRemoved) {
   EXPECT_EQ(snapshotFiles(), 0u);
 }
 
+TEST_F(Reopen, KeepsFilesThatTheStoreDidNotName) {
+  const auto names = {"mycopy.db",         "old.snap",   "notes.tmp",
+                      "incoming-mail.tmp", "2027-01.db", "0000000000000009-0000000000000001.copy.db"};
+  ASSERT_EQ(start().status, CK_OK);
+  store->stop();
+  for (const char* name : names) std::ofstream(storeFolder() / "snapshots" / name) << "mine";
+  ASSERT_EQ(start().status, CK_OK);
+  for (const char* name : names)
+    EXPECT_TRUE(std::filesystem::exists(storeFolder() / "snapshots" / name)) << name;
+}
+
 TEST_F(Reopen, S067_PreviousSnapshotServesWhenTheNewestIsDamagedAndTheLogReachesBack) {
   ASSERT_EQ(start().status, CK_OK);
   appendDurably(1, 30, 1);

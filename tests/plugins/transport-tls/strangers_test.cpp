@@ -33,7 +33,7 @@ class Caller {
     answered_ = answered_ || size > 0;
     return size == 0 || (size < 0 && errno != EAGAIN);
   }
-  bool wasAnswered() const { return answered_; }  // as far as isCutOff() has read
+  bool gotResponse() const { return answered_; }  // as far as isCutOff() has read
 
   // To be called until it is true: the handshake is over, one way or the other.
   bool shakesHands(const std::shared_ptr<const tls::Context>& context) {
@@ -85,7 +85,7 @@ TEST_F(TlsStrangers, ACallerThatHasGivenUpBeforeItsTurnCostsNoHandshake) {
   ASSERT_FALSE(caller.shakesHands(tls::Context::forPeers({"", "", net.authority().file()})));
   caller.hangUp();
   EXPECT_TRUE(until([&] { return caller.isCutOff(); }));
-  EXPECT_FALSE(caller.wasAnswered());
+  EXPECT_FALSE(caller.gotResponse());
 }
 
 TEST_F(TlsStrangers, ACallerThatDoesNotGreetIsCutOffAfterItsTime) {

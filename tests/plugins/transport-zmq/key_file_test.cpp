@@ -26,8 +26,8 @@ class KeyFile : public ZmqNetwork {
     return {std::istreambuf_iterator<char>(file), {}};
   }
 
-  const test::TempDir folder;
-  const fs::path path = folder.path() / "transport.key";
+  const test::TempDir directory;
+  const fs::path path = directory.path() / "transport.key";
   const Options options{{"key_file", path.string()}};
 };
 
@@ -70,7 +70,7 @@ TEST_F(KeyFile, IsRefusedWhenEverybodyOnTheMachineMayReadIt) {
 }
 
 TEST_F(KeyFile, ThatCannotBeMadeIsNamed) {
-  const std::string nowhere = (folder.path() / "none" / "transport.key").string();
+  const std::string nowhere = (directory.path() / "none" / "transport.key").string();
   const Node::Started started = net.make(1, {{"key_file", nowhere}}).start();
   EXPECT_EQ(started.status, CK_IO);
   EXPECT_THAT(started.error, HasSubstr(nowhere));

@@ -45,7 +45,7 @@ TEST_F(RulesOfAKey, OnceAllHaveOneOnlyTheirsCountForGood) {
   EXPECT_NE(rules.problemOf(none), "");
 }
 
-TEST_F(RulesOfAKey, ANodeThatJoinsAnswersWhoeverLooksForItAndHearsMembersOnly) {
+TEST_F(RulesOfAKey, ANodeThatJoinsRespondsToWhoeverLooksForItAndHearsMembersOnly) {
   EXPECT_TRUE(rules.takesPlain() && rules.admits(unknown)) << "the leader comes before its key is known";
   rules.declare({{2, keyOf2}}, std::nullopt);
   EXPECT_TRUE(rules.takesPlain() && rules.admits(unknown) && rules.hears(2, keyOf2));

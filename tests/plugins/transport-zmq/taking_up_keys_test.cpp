@@ -25,7 +25,7 @@ class TakingUpKeys : public ZmqNetwork {
   }
 
   std::string keyFile(std::uint64_t member) const {
-    return (folder.path() / (std::to_string(member) + ".key")).string();
+    return (directory.path() / (std::to_string(member) + ".key")).string();
   }
   Options withKey(std::uint64_t member) const {
     return {{"key_file", keyFile(member)}, {"plain_peers", "true"}};
@@ -83,7 +83,7 @@ class TakingUpKeys : public ZmqNetwork {
     return std::any_of(received.begin(), received.end(), [&](const Message& m) { return m.bytes == word; });
   }
 
-  const test::TempDir folder;
+  const test::TempDir directory;
   std::map<std::uint64_t, Node*> nodes;
   std::map<std::uint64_t, std::string> addresses;
   std::vector<PeerOf> records;

@@ -189,6 +189,18 @@ TEST_F(Schedule, FailuresAreNoWarningUnlessThatIsAskedFor) {
   EXPECT_EQ(schedule_.changes(1).at(0).result.output, "conn");
 }
 
+TEST_F(Schedule, AFailureThatCountsAsAWarningIsNotAPass) {
+  Known check = http("a");
+  check.definition.failuresBeforeWarning = 1;
+  check.definition.failuresBeforeCritical = 3;
+  put(check);
+  finish(next().at(0), CheckStatus::Critical);
+  EXPECT_FALSE(schedule_.hasEverPassed("a"));
+  finish(next().at(0), CheckStatus::Passing);
+  finish(next().at(0), CheckStatus::Critical);
+  EXPECT_TRUE(schedule_.hasEverPassed("a"));
+}
+
 TEST_F(Schedule, AFailureLiftsNoCheckThatTheClusterHasMadeCritical) {
   Known check = http("a");
   check.definition.failuresBeforeWarning = 1;

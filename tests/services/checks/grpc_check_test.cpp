@@ -68,7 +68,7 @@ TEST_F(GrpcCheck, PassesOnlyWhenTheServiceIsServing) {
   EXPECT_THAT(judged(success("\x08\x01\x12\x7f")).output, HasSubstr("not a HealthCheckResponse"));
 }
 
-TEST_F(GrpcCheck, SaysWhatHasAnsweredInstead) {
+TEST_F(GrpcCheck, SaysWhatHasRespondedInstead) {
   EXPECT_EQ(judged(headersOnly(field(":status", "200") + field("grpc-status", "5") +
                                field("grpc-message", "no%20such service")))
                 .output,

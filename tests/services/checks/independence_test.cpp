@@ -2,6 +2,7 @@
 #include <signal.h>
 #include <sys/resource.h>
 
+#include <filesystem>
 #include <fstream>
 #include <future>
 
@@ -71,7 +72,15 @@ TEST_F(Checks, WithoutDescriptorsKeepTheirStatusAndTheNodeSaysSo) {
   EXPECT_EQ(awaitNews("script").output, "exit code 2");
 }
 
+bool noScriptRunIsLeft() {
+  for (const auto& thread : std::filesystem::directory_iterator("/proc/self/task"))
+    if (std::string name; std::ifstream(thread.path() / "comm") >> name && name == "ck-check-run")
+      return false;
+  return true;
+}
+
 TEST_F(Checks, ARunWaitsWhileOnlyReservedDescriptorsAreFree) {
+  ASSERT_TRUE(eventually(noScriptRunIsLeft));  // The run of an earlier test would free descriptors later.
   AnsweringServer gone([](const std::string&) { return ""; });
   gone.stop();
   put(check(CheckKind::Ttl, ""));  // the runner has seen the usual limit
@@ -92,16 +101,16 @@ TEST_F(Checks, ARunWaitsWhileOnlyReservedDescriptorsAreFree) {
 }
 
 TEST_F(Checks, AScriptThatEndsLeavesNoProcessInAnotherGroup) {
-  const TempDir folder;
-  const std::string file = folder.path() / "child";
+  const TempDir directory;
+  const std::string file = directory.path() / "child";
   runWell(shell("[ -s " + file + " ] && exit; timeout 1000 sh -c 'echo $$ >" + file +
                 "; exec sleep 1000' & until [ -s " + file + " ]; do sleep 0.01; done"));
   EXPECT_TRUE(eventually([child = awaitNumberIn(file)] { return hasEnded(child); }));
 }
 
 TEST_F(Checks, AScriptThatIsStoppedTakesAChildInAnotherSessionAlong) {
-  const TempDir folder;
-  const std::string file = folder.path() / "child";
+  const TempDir directory;
+  const std::string file = directory.path() / "child";
   put(shell("setsid -fw sh -c 'echo $$ >" + file + "; exec sleep 1000'; true", 1h));
   const pid_t child = awaitNumberIn(file);
   stop();

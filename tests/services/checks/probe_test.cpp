@@ -35,6 +35,26 @@ TEST_F(Checks, AnHttpCheckGoesByTheStatus) {
   EXPECT_EQ(run(check(CheckKind::Http, "http://" + server.address())).output, "HTTP 503 Not Now: busy");
 }
 
+TEST_F(Checks, HidesAQueryThatTheServerRepeats) {
+  const test::AnsweringServer server([](const std::string& line) {
+    return line.starts_with("GET /away") ? redirectTo("ftp://web/?token=abc") : test::httpOk(line);
+  });
+  const std::string url = "http://" + server.address();
+  EXPECT_EQ(runWell(check(CheckKind::Http, url + "/?token=abc")).output, "HTTP 200 OK: GET /*** HTTP/1.1");
+  EXPECT_THAT(run(check(CheckKind::Http, url + "/away?token=abc")).output, HasSubstr("ftp://web/?***: "));
+}
+
+// The kernel refuses a TCP connection to a multicast address without sending anything.
+TEST_F(Checks, AcceptsLoopbackOnlyIfThePublishedHostIsNotOnThisMachine) {
+  const test::AnsweringServer server([](const std::string&) { return test::httpOk(""); });
+  const std::string port = server.address().substr(server.address().rfind(':'));
+  const CheckSpec behindNat = check(CheckKind::Tcp, "239.0.0.1" + port);
+  EXPECT_EQ(run(behindNat).status, CheckStatus::Critical);
+  rules_.ownHostChecks = {behindNat.id};
+  EXPECT_EQ(runWell(behindNat).status, CheckStatus::Passing);
+  EXPECT_THAT(run(check(CheckKind::Tcp, "127.0.0.7" + port)).output, HasSubstr("only loopback responds"));
+}
+
 TEST_F(Checks, ARedirectIsFollowedWhereChecksMayConnect) {
   const test::AnsweringServer other([](const std::string&) { return test::httpOk("somebody else"); });
   const test::AnsweringServer server([&other](const std::string& line) {
@@ -52,7 +72,7 @@ TEST_F(Checks, ARedirectIsFollowedWhereChecksMayConnect) {
   EXPECT_THAT(run(check(CheckKind::Http, url + "/forbidden")).output, HasSubstr("[checks] targets"));
 }
 
-TEST_F(Checks, AnAnswerThatNeverEndsIsCutOffByTheDeadline) {
+TEST_F(Checks, AResponseThatNeverEndsIsCutOffByTheDeadline) {
   const test::DrippingServer server(1ms);
   const CheckResult result =
       run(check(CheckKind::Http, "http://127.0.0.1:" + std::to_string(server.port()), 100ms));

@@ -62,11 +62,11 @@ TEST(ServiceCheck, SaysWhatIsWrong) {
             "check c: a check with a time to live counts no results");
 }
 
-TEST(ServiceCheck, NeverShowsThePasswordOfItsUrl) {
+TEST(ServiceCheck, NeverShowsThePasswordOrQueryOfItsUrl) {
   CheckSpec spec = httpCheck();
   spec.target = "http://me:p@ss@web/?mail=a@b";
   EXPECT_EQ(refusalOf(spec, true, {}), "");
-  EXPECT_EQ(shownTarget(spec), "http://***@web/?mail=a@b");
+  EXPECT_EQ(shownTarget(spec), "http://***@web/?***");
   spec.headers["authorization"] = "Bearer x";
   EXPECT_EQ(refusalOf(spec, true, {}), "a user in the URL and a header Authorization exclude each other");
   for (const char* wrong : {"http://me:pass/word@web/", "http://me:pass%4@web/", "ftp://me:pass@web/"}) {
@@ -74,7 +74,7 @@ TEST(ServiceCheck, NeverShowsThePasswordOfItsUrl) {
     EXPECT_NE(refusalOf(spec, true, {}).find("//***@web/' is no URL"), std::string::npos) << wrong;
   }
   spec.target = "http://[::1]:81/?mail=a@b";
-  EXPECT_EQ(shownTarget(spec), spec.target);
+  EXPECT_EQ(shownTarget(spec), "http://[::1]:81/?***");
 }
 
 }  // namespace

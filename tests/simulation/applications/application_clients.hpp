@@ -16,6 +16,7 @@ class ApplicationClients {
   // Sends requests until the run ends.
   void begin();
   void slowDown() { pause_ = std::chrono::seconds(1); }
+  void speedUp() { pause_ = std::chrono::milliseconds(200); }
   std::size_t acknowledged() const { return acknowledged_; }
 
  private:

@@ -34,6 +34,15 @@ Plan planWithApplications(std::uint64_t seed, Backend backend) {
   return plan;
 }
 
+// A drain cannot move a partition onto data that was left behind.
+bool needsAdoption(const ClusterState& state) {
+  if (state.health.partitionsOffline > 0 || state.rebalance) return false;
+  for (const auto& entry : state.gatherings)
+    for (const MemberId server : entry.value.leftBehind)
+      if (applicationResponds(state, server)) return true;
+  return false;
+}
+
 class ApplicationRun {
  public:
   ApplicationRun(const Plan& plan, Trace::Echo echo) : cluster_(plan, echo), dice_(plan.seed ^ 0x6f706572u) {}
@@ -47,6 +56,9 @@ class ApplicationRun {
     strike(dice_.between(Duration(300ms), Duration(4s)));
     cluster_.runFor(cluster_.plan().safety);
     recover();
+    operates_ = false;
+    clients_.speedUp();
+    cutPower(cluster_, servers_);
     SeedResult result;
     result.seed = cluster_.plan().seed;
     result.violation = cluster_.verdict().violation();
@@ -76,6 +88,7 @@ class ApplicationRun {
 
   // Requests has the operator's joins, drains, pauses, cancels and changes of the replication factor.
   void operate() {
+    if (!operates_) return;
     later(2s, [this] { operate(); });
     const ClusterState state = servers_.newest();
     if (!state.rebalancePolicy || cluster_.leader() == nullptr) return;
@@ -83,6 +96,7 @@ class ApplicationRun {
     policy.follow = kServiceName;
     if (followed(state).empty()) return propose(SetRebalancePolicy{policy});
     if (servers_.allPass()) promote(state);
+    if (healed_ && servers_.allPass() && needsAdoption(state)) propose(AdoptStores{});
     if (healed_ || !meddles_) return;
     switch (dice_.below(16)) {
       case 0:
@@ -145,7 +159,7 @@ class ApplicationRun {
   Nemesis nemesis_{cluster_};
   ApplicationClients clients_{cluster_, servers_};
   const bool meddles_ = !dice_.oneIn(3);
-  bool healed_ = false;
+  bool healed_ = false, operates_ = true;
 };
 
 }  // namespace

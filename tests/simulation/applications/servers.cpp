@@ -164,6 +164,7 @@ void Servers::check(MemberId member) {
   const ServiceRecord wanted = instanceOf(member, at(member).inMaintenance);
   const ServiceRecord* known = findService(node->coordinator().current(), wanted.node, kServiceName);
   const CheckStatus status = at(member).responds() ? CheckStatus::Passing : CheckStatus::Critical;
+  if (status == CheckStatus::Passing) node->storeWatch().heartbeat(0);
   const auto propose = [&](CommandBody command) {
     node->coordinator().propose(std::move(command), {}, cluster_.scheduler().now() + 1s,
                                 [](const WriteResult&) {});
@@ -229,15 +230,29 @@ bool Servers::allPass() const {
   });
 }
 
-std::string Servers::whatIsClosed() {
+bool Servers::isClosed(PartitionId partition) {
   const PartitionMap& map = *newest().partitions;
-  for (std::uint32_t p = 0; p < map.partitionCount(); ++p) {
-    const PartitionId partition(p);
-    if (map.ownersOf(partition).size() == 1 &&
-        at(map.primaryOf(partition)).openedAt[partition] != map.epochOf(partition))
-      return toString(partition) + " is not opened";
-  }
+  return map.ownersOf(partition).size() == 1 &&
+         at(map.primaryOf(partition)).openedAt[partition] != map.epochOf(partition);
+}
+
+std::string Servers::whatIsClosed() {
+  for (std::uint32_t p = 0; p < newest().partitions->partitionCount(); ++p)
+    if (isClosed(PartitionId(p))) return toString(PartitionId(p)) + " is not opened";
   return {};
+}
+
+void Servers::powerOff() {
+  for (auto& [member, server] : servers_) {
+    server.runs = false;
+    server.announces = StoredData::Complete;
+    ++server.starts;
+  }
+}
+
+bool Servers::serves(PartitionId partition) {
+  const std::size_t writes = invariants_.guaranteed(partition).size();
+  return std::exchange(served_[partition], writes) < writes && !isClosed(partition);
 }
 
 }  // namespace clusterkit::sim

@@ -3,11 +3,12 @@
 #pragma once
 
 #include "simulation/applications/data_invariants.hpp"
+#include "simulation/workloads/power_cut.hpp"
 
 namespace clusterkit::sim {
 
 // The cluster must outlive Servers.
-class Servers {
+class Servers final : public DurableApplication {
  public:
   explicit Servers(Cluster& cluster);
 
@@ -22,6 +23,11 @@ class Servers {
   bool allPass() const;
   // Names a partition that has a single owner and has not been opened in its present epoch, if there is one.
   std::string whatIsClosed();
+
+  // DurableApplication
+  void powerOff() override;
+  void powerOn(MemberId member) override { start(member, at(member).starts); }
+  bool serves(PartitionId partition) override;
 
   DataInvariants& invariants() { return invariants_; }
   const ClusterState& newest() const { return invariants_.newest(); }
@@ -44,6 +50,7 @@ class Servers {
   void check(MemberId member);
   void start(MemberId member, std::uint64_t number);
   bool runStep(const Call& call);
+  bool isClosed(PartitionId partition);
   void after(Duration most, Task task);
 
   Cluster& cluster_;
@@ -53,6 +60,7 @@ class Servers {
   ServerMap servers_;
   DataInvariants invariants_{cluster_, servers_};
   std::set<MemberId> created_;
+  std::map<PartitionId, std::size_t> served_;  // serves() has seen this many writes.
   std::uint64_t priorKeys_ = kPriorKeys;
   std::size_t calls_ = 0;
   bool calm_ = false;

@@ -183,11 +183,11 @@ class OperatorRun {
   }
 
   Result<DutyResult> ask(Duty duty) {
-    const auto answer = std::make_shared<std::optional<Result<DutyResult>>>();
+    const auto response = std::make_shared<std::optional<Result<DutyResult>>>();
     cluster_.node(via_)->gate().ask(std::move(duty), cluster_.scheduler().now() + kOperatorTimeout,
-                                    [answer](Result<DutyResult> result) { *answer = std::move(result); });
-    cluster_.runUntil([&] { return answer->has_value(); }, kOperatorTimeout);
-    return answer->value_or(Failure{Status::Unknown, "no response"});
+                                    [response](Result<DutyResult> result) { *response = std::move(result); });
+    cluster_.runUntil([&] { return response->has_value(); }, kOperatorTimeout);
+    return response->value_or(Failure{Status::Unknown, "no response"});
   }
 
   bool note(const std::string& action, MemberId target, bool accepted) {

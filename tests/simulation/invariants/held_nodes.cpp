@@ -9,17 +9,24 @@ namespace {
 // one batch as one change.
 constexpr std::uint32_t kUncountedFailures = 2;
 
+bool isOfflineForMerge(const ClusterState& state, PartitionId partition) {
+  const GatheringRecord* record = state.gatherings.find(BigEndianKey(partition));
+  return record != nullptr && record->phase == GatheringRecord::Phase::Merging &&
+         state.copiesOf(partition).whole().empty();
+}
+
 }  // namespace
 
-void HeldNodesCopyNothing::state(ClusterObserver::Events events, Verdict& verdict) {
+void HeldNodesCopyNothing::state(const ClusterState& state, ClusterObserver::Events events,
+                                 Verdict& verdict) {
   for (const auto& event : events) {
     if (event->seq < nextEvent_) continue;  // another member was first
     nextEvent_ = EventSeq(event->seq.value + 1);
-    take(*event, verdict);
+    take(state, *event, verdict);
   }
 }
 
-void HeldNodesCopyNothing::take(const ClusterEvent& event, Verdict& verdict) {
+void HeldNodesCopyNothing::take(const ClusterState& state, const ClusterEvent& event, Verdict& verdict) {
   if (std::holds_alternative<LeaderChange>(event.body)) failures_.clear();
   if (const auto* leave = std::get_if<NodeLeave>(&event.body)) {
     away_.insert(leave->node->spec.member);
@@ -33,7 +40,8 @@ void HeldNodesCopyNothing::take(const ClusterEvent& event, Verdict& verdict) {
     returnedAt_ = event.index;
   }
   const auto* change = std::get_if<PartitionChange>(&event.body);
-  if (change != nullptr && event.index == returnedAt_ && change->copyToNode == flapping_)
+  if (change != nullptr && event.index == returnedAt_ && change->copyToNode == flapping_ &&
+      !isOfflineForMerge(state, change->partition))
     verdict.broken("HeldNodesCopyNothing", flapping_ + " is flapping, and its return at index " +
                                                text(event.index.value) + " orders a copy");
 }

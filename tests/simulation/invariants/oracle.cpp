@@ -84,7 +84,7 @@ void Oracle::state(MemberId member, const ClusterState& state, std::uint64_t has
   events_.state(member, state, events, verdict_);
   epochs_.state(member, state, verdict_);
   ownerHistory_.state(member, state, verdict_);
-  heldNodes_.state(events, verdict_);
+  heldNodes_.state(state, events, verdict_);
   leases.state(state, events);
   if (watchesSinks) sinks_.state(member, state, events, verdict_);
   if (onState) onState(member, events);

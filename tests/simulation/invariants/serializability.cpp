@@ -56,24 +56,25 @@ void judgeTransactions(const std::vector<Transaction>& transactions, const Clust
   std::map<LogIndex, const Transaction*> order;
   for (const Transaction& transaction : transactions) {
     const StoredValue* marker = last.findValue(transaction.marker);
-    const std::optional<Outcome>& answer = transaction.answer;
-    const bool asAnswered =
-        !answer || (answer->applied() ? marker && marker->version == answer->index.value : !marker);
-    if (!asAnswered || (transaction.refused && marker))
+    const std::optional<Outcome>& response = transaction.answer;
+    const bool matchesResponse =
+        !response || (response->applied() ? marker && marker->version == response->index.value : !marker);
+    if (!matchesResponse || (transaction.refused && marker))
       return verdict.broken("TransactionsAreAtomic", transaction.marker + " is not as its client was told");
-    if (answer || marker) order.emplace(answer ? answer->index : LogIndex(marker->version), &transaction);
+    if (response || marker)
+      order.emplace(response ? response->index : LogIndex(marker->version), &transaction);
   }
   PlainValues values;
   std::uint64_t lastInvocation = 0;
   for (const auto& [index, transaction] : order) {
     const std::string which = transaction->marker + " at index " + text(index.value);
     const Outcome expected = runOn(values, transaction->command, index);
-    const std::optional<Outcome>& answer = transaction->answer;
-    if (answer ? answer->code != expected.code || answer->condition != expected.condition ||
-                     answer->results != expected.results
-               : !expected.applied())
+    const std::optional<Outcome>& response = transaction->answer;
+    if (response ? response->code != expected.code || response->condition != expected.condition ||
+                       response->results != expected.results
+                 : !expected.applied())
       return verdict.broken("TransactionsAreSerial", which + " does not follow from those before it");
-    if (answer && transaction->returned < lastInvocation)
+    if (response && transaction->returned < lastInvocation)
       return verdict.broken("TransactionsAreSerial", which + " comes behind one that began after its end");
     lastInvocation = std::max(lastInvocation, transaction->invoked);
   }

@@ -33,7 +33,7 @@ void Stores::look() {
       if (member != MemberId(1)) clients_.addMember(member);
     }
     SimNode* const node = cluster_.node(member);
-    const bool runs = node != nullptr && node->isRunning();
+    const bool runs = node != nullptr && node->isRunning() && beside.hasPower;
     if (beside.store->runs() && (!runs || node->boot() != beside.boot)) beside.store->die();
     if (!runs || !isSafe(node->coordinator().current())) continue;
     if (!beside.store->runs()) {
@@ -109,7 +109,7 @@ void Stores::clientTurn() {
 
 void Stores::lastRound() {
   if (!cluster_.plan().stores) return;
-  wanted_ = clients_.readsAnswered() + kKeys;
+  wanted_ = clients_.readsServed() + kKeys;
   askAll();
 }
 
@@ -118,6 +118,33 @@ void Stores::askAll() {
   if (isIdle()) return;
   for (std::uint64_t key = 0; key < kKeys; ++key) clients_.read(keyOf(key));
   scheduler().after(1s, [this] { askAll(); });
+}
+
+void Stores::heartbeat(MemberId from, std::uint64_t run) {
+  if (SimNode* const node = cluster_.node(from)) node->storeWatch().heartbeat(run);
+}
+
+void Stores::powerOff() {
+  for (auto& [member, beside] : stores_) beside.hasPower = false;
+}
+
+// A client picks any store, and some are off. The reads let judge() notice a rollback.
+bool Stores::serves(PartitionId partition) {
+  const auto isInside = [&](const std::string& key) {
+    return partitionOfKey(key, cluster_.plan().facts.partitionCount) == partition;
+  };
+  const bool hasServed =
+      std::ranges::any_of(std::exchange(probes_[partition], {}), [this](const std::string& key) {
+        return clients_.histories().at(key).front().returned != Operation::kOpen;
+      });
+  while (probes_[partition].size() < 4) {
+    const std::string probe = "probe-" + text(++lastProbe_);
+    if (!isInside(probe)) continue;
+    clients_.write(probes_[partition].emplace_back(probe));
+    for (std::uint64_t key = 0; key < kKeys; ++key)
+      if (isInside(keyOf(key))) clients_.read(keyOf(key));
+  }
+  return hasServed;
 }
 
 void Stores::judge(Verdict& verdict) const {

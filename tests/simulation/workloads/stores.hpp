@@ -6,11 +6,11 @@
 #include <memory>
 
 #include "clients/cpp/sharding/store_clients.hpp"
-#include "simulation/cluster.hpp"
+#include "simulation/workloads/power_cut.hpp"
 
 namespace clusterkit::sim {
 
-class Stores final : private StoreSurroundings {
+class Stores final : public DurableApplication, private StoreSurroundings {
  public:
   // Does nothing without Plan::stores.
   explicit Stores(Cluster& cluster);
@@ -19,14 +19,20 @@ class Stores final : private StoreSurroundings {
   void stop() { stopped_ = true; }
   // Reads each key once. isIdle() is true when all these reads have a response.
   void lastRound();
-  bool isIdle() const { return clients_.readsAnswered() >= wanted_; }
+  bool isIdle() const { return clients_.readsServed() >= wanted_; }
   // Reports to `verdict` if a history is not linearizable.
   void judge(Verdict& verdict) const;
+
+  // DurableApplication
+  void powerOff() override;
+  void powerOn(MemberId member) override { stores_.at(member).hasPower = true; }
+  bool serves(PartitionId partition) override;
 
  private:
   struct Beside {
     std::unique_ptr<SimulatedStore> store;
     std::uint64_t boot = 0;  // of the node's run that the store belongs to
+    bool hasPower = true;
   };
 
   // StoreSurroundings
@@ -36,6 +42,7 @@ class Stores final : private StoreSurroundings {
   SimulatedStore* storeOf(MemberId member) override;
   void propose(MemberId from, StoreReport report, StorePorts::Told told) override;
   void catchUp(MemberId from, StorePorts::Told told) override;
+  void heartbeat(MemberId from, std::uint64_t run) override;
 
   void look();
   void hear(SimNode& node);
@@ -48,6 +55,8 @@ class Stores final : private StoreSurroundings {
   std::map<MemberId, Beside> stores_;
   std::map<std::pair<PartitionId, Epoch>, MemberId> primaries_;  // that anybody has heard of
   StoreClients clients_;
+  std::map<PartitionId, std::vector<std::string>> probes_;  // serves() has written these keys.
+  std::uint64_t lastProbe_ = 0;
   std::uint64_t wanted_ = 0;
   bool stopped_ = false;
 };

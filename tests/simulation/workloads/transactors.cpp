@@ -90,17 +90,17 @@ void Transactors::take(const Attempt& attempt, const WriteResult& result) {
     transaction.refused = attempt.number == 1;
     return;
   }
-  const bool isAnswer = result.fate == WriteResult::Fate::Applied;
-  if (isAnswer && result.outcome.code == OutcomeCode::IdempotencyExpired) return;
-  if (isAnswer && transaction.answer && *transaction.answer != result.outcome)
+  const bool isResponse = result.fate == WriteResult::Fate::Applied;
+  if (isResponse && result.outcome.code == OutcomeCode::IdempotencyExpired) return;
+  if (isResponse && transaction.answer && *transaction.answer != result.outcome)
     cluster_.verdict().broken("RepeatsGetTheFirstResults", transaction.marker + " got two different answers");
-  if (isAnswer && !transaction.answer) {
+  if (isResponse && !transaction.answer) {
     cluster_.oracle().acknowledged(result.outcome.index);
     transaction.answer = result.outcome;
     transaction.returned = ++clock_;
     ++answered_;
   }
-  if (!attempt.key || (isAnswer && !dice_.oneIn(4))) return;
+  if (!attempt.key || (isResponse && !dice_.oneIn(4))) return;
   cluster_.scheduler().after(dice_.between(Duration(), Duration(500ms)), [this, attempt] {
     send({attempt.transaction, attempt.key, attempt.number + 1});
   });

@@ -71,7 +71,8 @@ SimNode::Duties::Duties(const LeaderDuties::Parts& parts, const ControllerOption
                         LeaderDuties::Founding founding, const NodeSpec& self)
     : leader(parts, options, std::move(founding)),
       gate(parts.coordinator, leader),
-      announcer(parts.loop, parts.coordinator, gate, parts.log, self) {}
+      announcer(parts.loop, parts.coordinator, gate, parts.log, self),
+      storeWatch(parts.loop, parts.coordinator) {}
 
 void SimNode::takeSinks() {
   if (parts_.plan.sinks.empty()) return;

@@ -6,6 +6,7 @@
 
 #include "cluster/replication/coordinator.hpp"
 #include "controller/announcer.hpp"
+#include "controller/store_watch.hpp"
 #include "host/ports/plugin_stack.hpp"
 #include "runtime/workers.hpp"
 #include "simulation/engine/engine_link.hpp"
@@ -62,6 +63,7 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
   SimulatedLoop& loop() { return loop_; }
   Coordinator& coordinator() { return coordinator_; }
   const Coordinator& coordinator() const { return coordinator_; }
+  StoreWatch& storeWatch() { return duties_->storeWatch; }      // only with Plan::duties
   LeaderGate& gate() { return duties_->gate; }                  // only with Plan::duties
   SimSinks& sinks() { return *sinks_; }                         // only with Plan::sinks, of a running one
   bool isRunning() const { return running_ && power_.isOn(); }  // its consensus has been started
@@ -90,6 +92,7 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
     LeaderDuties leader;
     LeaderGate gate;
     Announcer announcer;
+    StoreWatch storeWatch;
   };
 
   void takeDuties(const ControllerOptions& options);

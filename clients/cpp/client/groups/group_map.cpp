@@ -20,10 +20,10 @@ ClusterId clusterInPosition(std::string_view position) {
 
 }  // namespace
 
-GroupMap parseGroupMap(const http::ClientAnswer& answer) {
-  const JsonBody body(answer.body);
+GroupMap parseGroupMap(const http::ClientAnswer& response) {
+  const JsonBody body(response.body);
   GroupMap map;
-  if (const std::string* etag = answer.headers.find("ETag")) map.etag = *etag;
+  if (const std::string* etag = response.headers.find("ETag")) map.etag = *etag;
   map.cursor = body.text("cursor").value_or("");
   map.cluster = clusterInPosition(body.text("cluster_id").value_or(map.etag));
   map.full = body.flag("full").value_or(true);

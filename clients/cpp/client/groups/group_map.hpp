@@ -43,6 +43,6 @@ struct GroupMap {
 };
 
 // Throws JsonError if the response is no group map.
-GroupMap parseGroupMap(const http::ClientAnswer& answer);
+GroupMap parseGroupMap(const http::ClientAnswer& response);
 
 }  // namespace clusterkit

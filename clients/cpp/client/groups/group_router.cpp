@@ -59,8 +59,8 @@ struct FollowedGroup {
       changes.target += wait + "&since=" + map.cursor;
       changes.silence += kMapWait;
     }
-    if (http::ClientAnswer answer = ask(connections, changes, until, {404}); answer.status != 404)
-      return answer;
+    if (http::ClientAnswer response = ask(connections, changes, until, {404}); response.status != 404)
+      return response;
     NodeRequest whole{.target = path, .silence = kMapTimeout};
     if (!map.etag.empty()) {
       whole.target += wait;
@@ -73,13 +73,13 @@ struct FollowedGroup {
   // Returns false if the next request would not wait at the node. Only the calling thread changes the map, so
   // it reads the map without the mutex.
   bool refresh(MonotonicTime until) {
-    const http::ClientAnswer answer = poll(until);
-    if (answer.status == 404) {
-      publish(GroupMap{map.cluster, map.version, {}, 0, {}}, Attempts(false).refused(answer));
+    const http::ClientAnswer response = poll(until);
+    if (response.status == 404) {
+      publish(GroupMap{map.cluster, map.version, {}, 0, {}}, Attempts(false).refused(response));
       return false;
     }
     std::optional<GroupMap> told;
-    if (answer.status != 304) told = read([&answer] { return parseGroupMap(answer); });
+    if (response.status != 304) told = read([&response] { return parseGroupMap(response); });
     if (told && told->isOlderThan(map)) {
       connections.moveOn();
       return false;

@@ -44,7 +44,7 @@ WorkerOptions withId(WorkerOptions options, const std::string& id) {
   return options;
 }
 
-ClientError parseClientError(const http::ClientAnswer& answer) { return Attempts(false).refused(answer); }
+ClientError parseClientError(const http::ClientAnswer& response) { return Attempts(false).refused(response); }
 
 }  // namespace
 
@@ -165,10 +165,10 @@ bool KeptWorker::renew() {
 
   Duration pause{};
   try {
-    const http::ClientAnswer answer = connections_.askOne(sent, sent.silence);
+    const http::ClientAnswer response = connections_.askOne(sent, sent.silence);
     guard.lock();
     waits_ = false;
-    pause = hear(request, answer);
+    pause = hear(request, response);
   } catch (const http::ClientError& error) {
     guard.lock();
     if (!connections_.aborted()) pause = fail(Refusal::Outage, {"unreachable", error.what()});
@@ -200,10 +200,10 @@ void KeptWorker::sayGoodbye() {
   }
 }
 
-Duration KeptWorker::hear(const WorkerState::Request& request, const http::ClientAnswer& answer) {
-  if (answer.status == 200) {
+Duration KeptWorker::hear(const WorkerState::Request& request, const http::ClientAnswer& response) {
+  if (response.status == 200) {
     try {
-      if (accept(request, WorkerRequests::parseResponse(answer))) return {};
+      if (accept(request, WorkerRequests::parseResponse(response))) return {};
       connections_.moveOn();
       return fail(Refusal::Outage, {"unavailable", "a response was too late, or older than the last one"});
     } catch (const ClientError& error) {
@@ -211,7 +211,7 @@ Duration KeptWorker::hear(const WorkerState::Request& request, const http::Clien
       return fail(Refusal::Outage, error);
     }
   }
-  const ClientError error = parseClientError(answer);
+  const ClientError error = parseClientError(response);
   if (error.code() == "partitions_differ" && state_.followsCount() && start_ == Start::Answered) {
     state_.doubtCount();
     if (request.confirms) return {};
@@ -220,10 +220,10 @@ Duration KeptWorker::hear(const WorkerState::Request& request, const http::Clien
     requests_.setRun(newRunName());
     return fail(Refusal::Outage, error);
   }
-  const Refusal refusal = WorkerRequests::refusalOf(answer, error);
+  const Refusal refusal = WorkerRequests::refusalOf(response, error);
   if (refusal == Refusal::Ended || refusal == Refusal::NoGroup) state_.ended(request);
   if (refusal == Refusal::NoGroup && requests_.groupIsMissing()) return {};
-  return std::max(fail(refusal, error), std::min(pauseAfter(answer), kMaxRetryAfter));
+  return std::max(fail(refusal, error), std::min(pauseAfter(response), kMaxRetryAfter));
 }
 
 bool KeptWorker::accept(const WorkerState::Request& request, const WorkerState::Response& response) {

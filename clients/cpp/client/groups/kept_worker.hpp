@@ -80,7 +80,7 @@ class KeptWorker {
   void sayGoodbye();
 
   // These functions require mutex_. A returned Duration is the pause before the next request.
-  Duration hear(const WorkerState::Request& request, const http::ClientAnswer& answer);
+  Duration hear(const WorkerState::Request& request, const http::ClientAnswer& response);
   bool accept(const WorkerState::Request& request, const WorkerState::Response& response);
   Duration fail(Refusal refusal, const ClientError& error);
   void takeFailures();

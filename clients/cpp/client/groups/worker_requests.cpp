@@ -104,12 +104,12 @@ WorkerState::Response WorkerRequests::parseResponse(const http::ClientAnswer& an
   });
 }
 
-WorkerRequests::Refusal WorkerRequests::refusalOf(const http::ClientAnswer& answer,
+WorkerRequests::Refusal WorkerRequests::refusalOf(const http::ClientAnswer& response,
                                                   const ClientError& error) {
   const std::string& code = error.code();
-  if (!isFinal(answer) || code == "bad_answer") return Refusal::Outage;
+  if (!isFinal(response) || code == "bad_answer") return Refusal::Outage;
   if (code == "worker_ended" || code == "worker_runs" || code == "group_in_use") return Refusal::Ended;
-  return answer.status == 404 ? Refusal::NoGroup : Refusal::Lasting;
+  return response.status == 404 ? Refusal::NoGroup : Refusal::Lasting;
 }
 
 bool WorkerRequests::groupIsMissing() {

@@ -34,8 +34,8 @@ class WorkerRequests {
   NodeRequest renewal(const WorkerState::Request& request);
   NodeRequest leave() const;
   // Throws ClientError if the body is not a node's response.
-  static WorkerState::Response parseResponse(const http::ClientAnswer& answer);
-  static Refusal refusalOf(const http::ClientAnswer& answer, const ClientError& error);
+  static WorkerState::Response parseResponse(const http::ClientAnswer& response);
+  static Refusal refusalOf(const http::ClientAnswer& response, const ClientError& error);
 
   // Stops naming the partition count in requests. A group can be resized while its workers run, so they name
   // the count only while the group may be missing.

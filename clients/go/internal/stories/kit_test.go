@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sort"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -106,6 +107,14 @@ func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
 	expect.Equal(t, ck.GetCluster().NodeMap["node-3"].Alive(), false)
 	cluster.Start(3)
 	diary.await(t, "rejoin node-3 true 3")
+
+	var status atomic.Value
+	ck.OnClusterHealthChange(func(e *clusterkit.ClusterHealthEvent) { status.Store(e.Status) })
+	cluster.Kill(2)
+	cluster.Kill(3)
+	expect.Eventually(t, "the quorum is lost", func() bool { return status.Load() == "critical" })
+	cluster.Start(2)
+	expect.Eventually(t, "the quorum is back", func() bool { return status.Load() == "degraded" })
 
 	cluster.Kill(1)
 	expect.Error(t, ck.HealthCheck().Err, clusterkit.ErrUnreachable)

@@ -34,10 +34,10 @@ class EventFeed(Feed[Event]):
         start = {"since": str(self._last_seq), "wait": f"{int(wait * 1000)}ms"}
         return "/v1/events?" + urlencode(({} if self._last_seq is None else start) | self._types)
 
-    def _take(self, answer: Answer) -> bool:
-        told, known = answer.json(), self._last_seq or 0
+    def _take(self, response: Answer) -> bool:
+        told, known = response.json(), self._last_seq or 0
         self._told.extend(Event(event["seq"], event["type"], event) for event in told["events"])
-        self.index, self._last_seq = answer.index, max(told["last_seq"], known)
+        self.index, self._last_seq = response.index, max(told["last_seq"], known)
         return self._last_seq != known
 
     def _mend(self, refusal: ClusterKitError) -> bool:

@@ -58,7 +58,7 @@ class Feed(ABC, Generic[T]):
         """Of the next poll."""
 
     @abstractmethod
-    def _take(self, answer: Answer) -> bool:
+    def _take(self, response: Answer) -> bool:
         """Adds to `_told`. False: the node has no news."""
 
     def _mend(self, refusal: ClusterKitError) -> bool:
@@ -83,7 +83,7 @@ class Feed(ABC, Generic[T]):
 
     def _poll(self, wait: float) -> Plan[None]:
         try:
-            answer = yield from self._ask(wait)
+            response = yield from self._ask(wait)
         except NoAnswer as failure:
             yield from self._go_on_elsewhere(Unreachable(str(failure)), 0.0, wait)
         except Refused as refusal:
@@ -93,7 +93,7 @@ class Feed(ABC, Generic[T]):
                 raise refusal.error from None
         else:
             self.problem, self._failures, now = None, 0, time.monotonic()
-            if self._take(answer):
+            if self._take(response):
                 self._last_news = now
             elif now - self._last_news >= LONGEST_POLL:
                 self._place, self._last_news = self._nodes.endpoints.after_quiet_poll(self._place, now), now

@@ -74,9 +74,9 @@ def _read_whole_map(nodes: Nodes, since: Position, at_least: int) -> Plan[Answer
 
 def _take_and_confirm(read: Plan[Answer], since: Position, take: Take, age: MapAge) -> Plan[bool]:
     sent_at = lease_clock()
-    answer = yield from read
-    if taken := (yield from take(since, answer)):
-        age.confirm(sent_at, answer)
+    response = yield from read
+    if taken := (yield from take(since, response)):
+        age.confirm(sent_at, response)
     return taken
 
 
@@ -160,15 +160,15 @@ class FollowedMap:
         finally:
             is_followed = False
 
-    def _take(self, _: Position, answer: Answer) -> Plan[bool]:
-        if answer.status == 304:
+    def _take(self, _: Position, response: Answer) -> Plan[bool]:
+        if response.status == 304:
             return True
-        body = answer.json()
+        body = response.json()
         nodes = [node_of(record) for record in body["cluster"].get("nodes", ())]
         if any(node.address.startswith(":") for node in nodes):  # http.ip_format = port
             nodes = yield from nodes_of(self._nodes)
-        known, told = self._map, ClusterMap(body, nodes, answer.index, self._map)
+        known, told = self._map, ClusterMap(body, nodes, response.index, self._map)
         if known is not None and known.is_newer_than(told) and not told.is_newer_than(known):
             return False
-        self._map, self._position = told, Position(body.get("cursor", ""), answer.headers.get("etag", ""))
+        self._map, self._position = told, Position(body.get("cursor", ""), response.headers.get("etag", ""))
         return True

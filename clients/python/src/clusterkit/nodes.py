@@ -110,13 +110,13 @@ class Nodes:
             raise Refused(400, ClusterKitError("invalid", message, Failures(request.changes).outcome()))
         began = time.monotonic()
         try:
-            answer: Answer = yield Ask(endpoint.address, request, timeout)
-            self._learn(endpoint, answer)
-            if answer.status >= 400:
-                raise refusal_of(answer, request.changes)
-            if "x-clusterkit-index" not in answer.headers:
-                raise not_from_a_node(answer, request.changes)
-            if answer.index < at_least:
+            response: Answer = yield Ask(endpoint.address, request, timeout)
+            self._learn(endpoint, response)
+            if response.status >= 400:
+                raise refusal_of(response, request.changes)
+            if "x-clusterkit-index" not in response.headers:
+                raise not_from_a_node(response, request.changes)
+            if response.index < at_least:
                 raise Refused(503, ClusterKitError("not_ready", "the node is behind the others"))
         except (NoAnswer, Refused) as failure:
             if isinstance(failure, NoAnswer) or failure.passing:
@@ -124,7 +124,7 @@ class Nodes:
                 endpoint.refuses = _was_refused(failure, endpoint.failed_at - began, timeout)
             raise
         self.endpoints.last = place
-        return answer
+        return response
 
     def _headers_of(self, request: Request) -> dict[str, str]:
         headers, path = {**self.identity.headers(), **request.headers}, request.target.partition("?")[0]
@@ -134,15 +134,15 @@ class Nodes:
             headers["X-ClusterKit-Members"] = "true"
         return headers
 
-    def _learn(self, endpoint: Endpoint, answer: Answer) -> None:
-        cluster = answer.headers.get("x-clusterkit-cluster")
+    def _learn(self, endpoint: Endpoint, response: Answer) -> None:
+        cluster = response.headers.get("x-clusterkit-cluster")
         endpoint.failed_at, endpoint.reports_stalls = -math.inf, cluster is not None
         # Any other refusal may come from a cluster that the client has no business with.
-        if not answer.index or (answer.status >= 400 and answer.status not in (404, 409)):
+        if not response.index or (response.status >= 400 and response.status not in (404, 409)):
             return
-        if cluster is None or self.identity.adopt(cluster, answer.index):
-            self._seen = answer.index, time.monotonic()
-            if self._follows_members and (members := answer.headers.get("x-clusterkit-members")):
+        if cluster is None or self.identity.adopt(cluster, response.index):
+            self._seen = response.index, time.monotonic()
+            if self._follows_members and (members := response.headers.get("x-clusterkit-members")):
                 self.endpoints.learn(members)
 
     def _probe(self, place: int, index: WriteIndex, timeout: float) -> Plan[None]:
@@ -178,7 +178,7 @@ class Nodes:
                 began = time.monotonic()
                 left = max(deadline - began, 0.001)
                 indexed = index.added_to(request, self._seen[0])
-                answer = yield from self.ask(place, indexed, min(left, share), at_least)
+                response = yield from self.ask(place, indexed, min(left, share), at_least)
             except Closed:
                 raise Closed(failures.outcome()) from None
             except NoAnswer as failure:
@@ -194,6 +194,6 @@ class Nodes:
                 raise
             else:
                 self.preferred = place
-                return answer
+                return response
             place = self.after(place)
         raise failures.time_is_over()

@@ -71,8 +71,8 @@ class ServicePlans:
 
     def find(self, name: str, tags: str | Sequence[str], passing: bool) -> Plan[list[Service]]:
         query = [("passing", "true" if passing else "false"), *(("tag", tag) for tag in listed(tags))]
-        answer = yield from self._all.read(f"/v1/services/{quote(name, safe='')}?{urlencode(query)}")
-        return [_service(instance) for instance in answer.json()["instances"]]
+        response = yield from self._all.read(f"/v1/services/{quote(name, safe='')}?{urlencode(query)}")
+        return [_service(instance) for instance in response.json()["instances"]]
 
 
 class Services(WithOptions):

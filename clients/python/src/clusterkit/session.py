@@ -36,8 +36,8 @@ class Session:
         time_text = f"{round(self._ttl * 1000)}ms"
         end = {"lock_delay": "0s", "behavior": "delete"} if self._deletes_keys else {"lock_delay": time_text}
         body = json.dumps({"name": name, "ttl": time_text} | end).encode()
-        answer = yield from self._nodes.change("POST", "/v1/sessions", body, JSON, timeout)
-        self.id = str(answer.json()["id"])
+        response = yield from self._nodes.change("POST", "/v1/sessions", body, JSON, timeout)
+        self.id = str(response.json()["id"])
         self._wake = yield Start(self._keep(), "clusterkit-lock")
 
     def hold(self, lock: int) -> bool:
@@ -85,8 +85,8 @@ class Session:
             return False
         began, lock = lease_clock(), self._lock
         timeout = self._renewed + self._ttl * 2 / 3 - began
-        answer = yield from self._nodes.change("POST", f"/v1/sessions/{self.id}/renew", timeout=timeout)
-        if lock != 0 and all(held["index"] != lock for held in answer.json()["locks"]):
+        response = yield from self._nodes.change("POST", f"/v1/sessions/{self.id}/renew", timeout=timeout)
+        if lock != 0 and all(held["index"] != lock for held in response.json()["locks"]):
             return False
         self._renewed = began
         return True

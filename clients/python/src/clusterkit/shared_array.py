@@ -23,6 +23,9 @@ class SharedArray(Generic[T]):
     def __getitem__(self, index: int) -> T:
         return self._blocks[index // _BLOCK][index % _BLOCK]
 
+    def __iter__(self) -> Iterator[T]:
+        return map(self.__getitem__, range(len(self)))
+
     def replaced(self, changes: Mapping[int, T]) -> SharedArray[T]:
         """Returns a version with these elements. Raises IndexError for an index beyond the end."""
         result: SharedArray[T] = SharedArray()

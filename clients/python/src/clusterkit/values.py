@@ -26,25 +26,25 @@ class Values:
 
     def get(self, key: str, local: bool) -> Plan[Value | None]:
         try:
-            answer = yield from self._nodes.read(_target(key, _consistency(local), Outcome.NONE_ASKED))
+            response = yield from self._nodes.read(_target(key, _consistency(local), Outcome.NONE_ASKED))
         except ClusterKitError as error:
             if error.code == "not_found":
                 return None
             raise
-        return Value(answer.body, answer.number("x-clusterkit-version"))
+        return Value(response.body, response.number("x-clusterkit-version"))
 
     def set(
         self, key: str, data: bytes | str, cas: int | None, fence: Fence | None, ttl: float | None
     ) -> Plan[int]:
         body = data.encode("utf-8") if isinstance(data, str) else data
         query = _condition(cas, fence) | ({} if ttl is None else {"ttl": duration_text("ttl", ttl)})
-        answer = yield from self._nodes.change("PUT", _target(key, query), body)
-        return answer.number("x-clusterkit-version")
+        response = yield from self._nodes.change("PUT", _target(key, query), body)
+        return response.number("x-clusterkit-version")
 
     def acquire(self, key: str, data: bytes | str, session: str) -> Plan[int]:
         body = data.encode("utf-8") if isinstance(data, str) else data
-        answer = yield from self._nodes.change("PUT", _target(key, {"acquire": session}), body)
-        return answer.number("x-clusterkit-version")
+        response = yield from self._nodes.change("PUT", _target(key, {"acquire": session}), body)
+        return response.number("x-clusterkit-version")
 
     def delete(self, key: str, cas: int | None, fence: Fence | None) -> Plan[bool]:
         return self._nodes.remove(_target(key, _condition(cas, fence)))
@@ -52,12 +52,12 @@ class Values:
     def delete_prefix(self, prefix: str) -> Plan[int]:
         if not isinstance(prefix, str):
             raise TypeError(f"prefix {prefix!r}: expected a text")
-        answer = yield from self._nodes.change("DELETE", "/v1/kv?" + urlencode({"prefix": prefix}))
-        return int(answer.json()["deleted"])
+        response = yield from self._nodes.change("DELETE", "/v1/kv?" + urlencode({"prefix": prefix}))
+        return int(response.json()["deleted"])
 
     def transact(self, transaction: Transaction) -> Plan[Committed]:
-        answer = yield from self._nodes.change("POST", "/v1/kv", transaction.body(), JSON)
-        return committed_in(answer.json())
+        response = yield from self._nodes.change("POST", "/v1/kv", transaction.body(), JSON)
+        return committed_in(response.json())
 
 
 class Pages:

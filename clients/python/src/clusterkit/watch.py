@@ -50,8 +50,8 @@ class WatchFeed(Feed[Change]):
     def _target(self, wait: float) -> str:
         return "/v1/watch?" + urlencode(self._query | {"wait": f"{int(wait * 1000)}ms"})
 
-    def _take(self, answer: Answer) -> bool:
-        told = answer.json()
+    def _take(self, response: Answer) -> bool:
+        told = response.json()
         changes = [_change_in(one) for one in told["changes"]]
         self._query["cursor"] = told["cursor"]
         for change in changes:

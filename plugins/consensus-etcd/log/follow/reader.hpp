@@ -70,7 +70,7 @@ class Reader {
   // Returns the raw value of `owner` from the last successful read, even if it names another cluster.
   const std::optional<std::string>& owner() const { return owner_; }
   // Returns the number of the last read that the engine has answered, whatever the standing is.
-  std::uint64_t lastAnswered() const { return answered_; }
+  std::uint64_t lastCompleted() const { return answered_; }
   // Describes the standing for the operator. Returns nothing for Good and Unknown.
   std::optional<Problem> problem() const;
   // Sets the standing Rewound, and marks the replica as disputed. `how` continues the sentence "the log in

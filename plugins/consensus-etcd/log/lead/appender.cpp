@@ -213,7 +213,7 @@ void Appender::abandon(ck_status status, std::string_view text) {
   context_.again();
 }
 
-void Appender::answer() {
+void Appender::respond() {
   while (!committed_.empty() && replica_.hasApplied(committed_.front().first)) {
     const auto [index, token] = committed_.front();
     committed_.pop_front();

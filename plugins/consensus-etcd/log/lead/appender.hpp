@@ -36,7 +36,7 @@ class Appender {
   // does not lead or the engine is full.
   void advance();
   // Completes the tokens of the commands that have been applied.
-  void answer();
+  void respond();
 
   bool isAppending() const { return flight_ || !queue_.empty(); }
   // Returns the last index of the log, including the batch in flight.

@@ -60,7 +60,8 @@ bool Founding::isReserved() const {
 
 void Founding::advance() {
   over_ = over_ || reader_.isGood();
-  if (busy_ || !isUnderWay() || (problem() && !isReserved()) || reader_.lastAnswered() < awaitedRead_) return;
+  if (busy_ || !isUnderWay() || (problem() && !isReserved()) || reader_.lastCompleted() < awaitedRead_)
+    return;
   if (replica_.durable() < replica_.end().index || !context_.due(retryAt_)) return;
   busy_ = true;
   if (isReserved()) return readReservation();

@@ -24,12 +24,12 @@ bool Peers::hears(std::uint64_t member, MonotonicTime now) const {
   return last != nullptr && now - last->at < kSilentBeats * context_.beat();
 }
 
-std::uint64_t Peers::misses() const { return unanswered_ > kSilentBeats ? task_.epoch : 0; }
+std::uint64_t Peers::misses() const { return missedResponses_ > kSilentBeats ? task_.epoch : 0; }
 
 void Peers::advance(const Task& task) {
   const Task before = std::exchange(task_, task);
   if (task.leader != before.leader || task.epoch != before.epoch) {
-    unanswered_ = leaderApplied_ = 0;
+    missedResponses_ = leaderApplied_ = 0;
     leaderIsFull_ = false;
     beatAt_ = context_.now();
     std::erase_if(heard_,
@@ -46,7 +46,7 @@ void Peers::advance(const Task& task) {
     reader_.hint(leaderApplied_);  // The watch has had enough time to deliver these entries.
   }
   if (task.leader != 0) {
-    unanswered_ += beats ? 1 : 0;
+    missedResponses_ += beats ? 1 : 0;
     if (!beats && (reported_ == replica_.applied().index || !context_.due(reportAt_))) return;
     reported_ = replica_.applied().index;
     reportAt_ = context_.now() + 2 * context_.shortPause();
@@ -86,7 +86,7 @@ void Peers::onMessage(std::uint64_t from, std::string_view bytes) {
   }
   if (!note->isReply) return send(from, true);
   if (from != task_.leader) return;
-  unanswered_ = 0;
+  missedResponses_ = 0;
   leaderApplied_ = note->applied;
   leaderIsFull_ = note->full;
 }

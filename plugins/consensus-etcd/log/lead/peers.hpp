@@ -56,7 +56,7 @@ class Peers {
   Task task_;
   std::map<std::uint64_t, Heard> heard_;  // Has no entries for senders that are not members.
   MonotonicTime beatAt_, reportAt_, needsUntil_;
-  std::uint64_t reported_ = 0, unanswered_ = 0, needs_ = 0;
+  std::uint64_t reported_ = 0, missedResponses_ = 0, needs_ = 0;
   std::uint64_t leaderApplied_ = 0;
   bool leaderIsFull_ = false;
 };

@@ -10,15 +10,15 @@ namespace clusterkit::etcd {
 Keys::Keys(const std::string& prefix, std::uint64_t cluster)
     : owner_(prefix + "/owner"), ticket_(prefix + "/ticket"), root_(prefix + "/" + hex64(cluster) + "/") {}
 
-// `folder` ends with a slash.
-KeyRange Keys::below(std::string folder) {
-  std::string end = folder;
+// `directory` ends with a slash.
+KeyRange Keys::below(std::string directory) {
+  std::string end = directory;
   ++end.back();
-  return {std::move(folder), std::move(end)};
+  return {std::move(directory), std::move(end)};
 }
 
-KeyRange Keys::upTo(const char* folder, std::uint64_t index) const {
-  return {root_ + folder, root_ + folder + hex64(index + 1)};
+KeyRange Keys::upTo(const char* directory, std::uint64_t index) const {
+  return {root_ + directory, root_ + directory + hex64(index + 1)};
 }
 
 KeyRange Keys::watched() const { return {root_, root_ + "part"}; }
@@ -26,8 +26,8 @@ KeyRange Keys::watched() const { return {root_, root_ + "part"}; }
 std::string Keys::holder(std::uint64_t member) const { return root_ + "alive/" + hex64(member); }
 
 std::optional<std::uint64_t> Keys::parseMember(std::string_view key) const {
-  const std::string folder = root_ + "alive/";
-  return key.starts_with(folder) ? numberInHex(key.substr(folder.size())) : std::nullopt;
+  const std::string directory = root_ + "alive/";
+  return key.starts_with(directory) ? numberInHex(key.substr(directory.size())) : std::nullopt;
 }
 
 std::string Keys::batch(std::uint64_t last) const { return root_ + "log/" + hex64(last); }

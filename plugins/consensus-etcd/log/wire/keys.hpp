@@ -52,8 +52,8 @@ class Keys {
   KeyRange chunksUpTo(std::uint64_t index) const;  // Covers all snapshots up to and including `index`.
 
  private:
-  static KeyRange below(std::string folder);
-  KeyRange upTo(const char* folder, std::uint64_t index) const;
+  static KeyRange below(std::string directory);
+  KeyRange upTo(const char* directory, std::uint64_t index) const;
 
   std::string owner_, ticket_, root_;
 };

@@ -21,6 +21,7 @@ static ck_status deliver(void* self, const ck_event* event, ck_error* error) {
   if (fault("reads-behind-the-end")) peeked = strlen((const char*)event->json.data);
   if (fault("fixed-buffer") && event->json.size > 65536) abort();
   if (fault("rejects-everything")) return CK_INVALID;
+  if (fault("filters") && strcmp(event->type, "node_leave") != 0) return CK_OK;
   if (fault("skips-an-event") && event->seq == 17) return CK_OK;
   if (fault("not-thread-safe") && overlaps()) return CK_INTERNAL;
   const ck_status status = inner->deliver(self, event, error);

@@ -56,11 +56,11 @@ TEST(ClientAccess, RepeatsAWriteOfUnknownOutcomeWithTheIndexFromBefore) {
 
 TEST(ClientAccess, ShowsTheTokenThatItsFileHasNow) {
   const AnsweringServer node(stored);
-  const test::TempDir folder;
-  const std::string file = folder.write("token", "old\n").string();
+  const test::TempDir directory;
+  const std::string file = directory.write("token", "old\n").string();
   Client client({node.address()}, {.tokenFile = file});
   client.setData("k", "1");
-  folder.write("token", "new\n");
+  directory.write("token", "new\n");
   client.setData("k", "1");
   Client({node.address()}, {.token = "ck.ann.secret"}).setData("k", "1");
   Client({node.address()}).setData("k", "1");
@@ -104,7 +104,7 @@ TEST(ClientAccess, WaitsAsLongAsALimitSays) {
 }
 
 TEST(ClientAccess, NamesAFileThatCannotBeUsed) {
-  const test::TempDir folder;
+  const test::TempDir directory;
   const auto problemOf = [](const ClientOptions& options) -> std::string {
     try {
       const Client client({"127.0.0.1:1"}, options);
@@ -114,7 +114,7 @@ TEST(ClientAccess, NamesAFileThatCannotBeUsed) {
     }
     return "";
   };
-  const std::string wrong = folder.write("token", "my secret\n").string();
+  const std::string wrong = directory.write("token", "my secret\n").string();
   EXPECT_THAT(problemOf({.tokenFile = wrong}), HasSubstr(wrong + " holds no token"));
   EXPECT_THAT(problemOf({.tokenFile = wrong}), testing::Not(HasSubstr("my secret")));
   EXPECT_EQ(problemOf({.authorities = "/nowhere.pem"}), "/nowhere.pem: No such file or directory");

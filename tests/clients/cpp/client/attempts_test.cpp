@@ -15,13 +15,13 @@ using Reached = http::ClientError::Reached;
 const http::ClientError kRefused(Reached::No, "connection refused"),
     kCut(Reached::Possibly, "no complete response");
 
-http::ClientAnswer answerWith(ErrorCode code, Applied applied, std::string_view name = {}) {
-  http::ClientAnswer answer{http::statusOf(code), {}, {}};
-  answer.headers.add(http::kIndexHeader, "7");
-  answer.body = http::errorBody({.code = code, .message = "said so", .applied = applied, .name = name});
-  return answer;
+http::ClientAnswer respondWith(ErrorCode code, Applied applied, std::string_view name = {}) {
+  http::ClientAnswer response{http::statusOf(code), {}, {}};
+  response.headers.add(http::kIndexHeader, "7");
+  response.body = http::errorBody({.code = code, .message = "said so", .applied = applied, .name = name});
+  return response;
 }
-const http::ClientAnswer kNoLeader = answerWith(ErrorCode::noLeader, Applied::no);
+const http::ClientAnswer kNoLeader = respondWith(ErrorCode::noLeader, Applied::no);
 
 TEST(Attempts, AChangeThatReachedNobodyIsNotApplied) {
   Attempts attempts(true);
@@ -31,7 +31,7 @@ TEST(Attempts, AChangeThatReachedNobodyIsNotApplied) {
   EXPECT_EQ(attempts.givenUp().applied(), clusterkit::Applied::No);
 }
 
-TEST(Attempts, AChangeWhoseAnswerWasLostStaysUnknownWhateverComesLater) {
+TEST(Attempts, AChangeWhoseResponseWasLostStaysUnknownWhateverComesLater) {
   Attempts attempts(true);
   attempts.silent(kCut);
   EXPECT_FALSE(attempts.decided(kNoLeader));
@@ -51,7 +51,7 @@ TEST(Attempts, TheEndOfTheTimeDoesNotHideWhatANodeHasSaid) {
 TEST(Attempts, WhatTheLogDecidedHoldsForAllAttempts) {
   Attempts attempts(true);
   attempts.silent(kCut);
-  const auto full = answerWith(ErrorCode::quotaExceeded, Applied::no);
+  const auto full = respondWith(ErrorCode::quotaExceeded, Applied::no);
   ASSERT_TRUE(attempts.decided(full));
   EXPECT_EQ(attempts.refused(full).applied(), clusterkit::Applied::No);
 }
@@ -59,7 +59,7 @@ TEST(Attempts, WhatTheLogDecidedHoldsForAllAttempts) {
 TEST(Attempts, WhatOneNodeRefusesSaysNothingAboutTheAttemptsBefore) {
   Attempts attempts(true);
   attempts.silent(kCut);
-  const auto forbidden = answerWith(ErrorCode::forbidden, Applied::no);
+  const auto forbidden = respondWith(ErrorCode::forbidden, Applied::no);
   ASSERT_TRUE(attempts.decided(forbidden));
   EXPECT_EQ(attempts.refused(forbidden).applied(), clusterkit::Applied::Unknown);
 }
@@ -86,8 +86,8 @@ TEST(Attempts, AnotherProgramDoesNotSayThatThereIsNoValue) {
 
 TEST(Attempts, ANodeThatWasRemovedDoesNotSpeakForTheCluster) {
   Attempts attempts(true);
-  EXPECT_FALSE(attempts.decided(answerWith(ErrorCode::gone, Applied::no)));
-  EXPECT_TRUE(attempts.decided(answerWith(ErrorCode::gone, Applied::notApplicable, "history_cut")));
+  EXPECT_FALSE(attempts.decided(respondWith(ErrorCode::gone, Applied::no)));
+  EXPECT_TRUE(attempts.decided(respondWith(ErrorCode::gone, Applied::notApplicable, "history_cut")));
 }
 
 }  // namespace

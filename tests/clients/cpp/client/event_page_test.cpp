@@ -37,9 +37,9 @@ TEST(EventPage, TakesAKeyThatLooksLikeEventsAsAKey) {
 }
 
 TEST(EventPage, TellsLostEventsAsOneGap) {
-  http::ClientAnswer answer{410, {}, "{}"};
-  answer.headers.add("X-ClusterKit-Oldest-Seq", "101");
-  const EventPage page = parsePage(answer, EventSeq(6));
+  http::ClientAnswer response{410, {}, "{}"};
+  response.headers.add("X-ClusterKit-Oldest-Seq", "101");
+  const EventPage page = parsePage(response, EventSeq(6));
   EXPECT_EQ(page.last, EventSeq(100));
   ASSERT_EQ(page.events.size(), 1u);
   EXPECT_EQ(page.events[0].json, R"({"seq":100,"type":"gap","from_seq":7,"to_seq":100})");

@@ -9,9 +9,9 @@ namespace {
 using namespace std::chrono_literals;
 
 http::ClientAnswer responseOfAge(const char* age) {
-  http::ClientAnswer answer;
-  answer.headers.add(http::kAgeHeader, age);
-  return answer;
+  http::ClientAnswer response;
+  response.headers.add(http::kAgeHeader, age);
+  return response;
 }
 
 TEST(MapAge, CountsFromTheStartOfTheRequestAndIgnoresOlderConfirmations) {

@@ -13,7 +13,7 @@ using namespace std::chrono_literals;
 
 const MonotonicTime kNow{1h};
 
-TEST(Rotation, StaysWithANodeThatAnswers) {
+TEST(Rotation, StaysWithANodeThatResponds) {
   Rotation rotation(3);
   EXPECT_EQ(rotation.choose(kNow), 0u);
   EXPECT_EQ(rotation.choose(kNow + 1h), 0u);

@@ -10,11 +10,11 @@ namespace clusterkit::test {
 namespace {
 
 TEST(EmbeddedSink, RunsIsolatedAlsoWhenTheProgramIgnoresItsChildren) {
-  const TempDir folder;
-  const auto audit = folder.path() / "audit";
+  const TempDir directory;
+  const auto audit = directory.path() / "audit";
   NodeOptions options{.nodeId = "inside", .httpListen = "127.0.0.1:0"};
   options.pluginPath = {CLUSTERKIT_PLUGINS};
-  options.settings = {{"node.data_dir", (folder.path() / "data").string()},
+  options.settings = {{"node.data_dir", (directory.path() / "data").string()},
                       {"log.level", "error"},
                       {"plugins.store", "memory"},
                       {"plugins.transport", "inproc"},

@@ -29,7 +29,7 @@ class LibraryNode : public testing::Test {
   NodeOptions options() const {
     NodeOptions out{.nodeId = "inside", .httpListen = "127.0.0.1:0"};
     out.pluginPath = {CLUSTERKIT_PLUGINS};
-    out.settings = {{"node.data_dir", (folder_.path() / "data").string()},
+    out.settings = {{"node.data_dir", (directory_.path() / "data").string()},
                     {"log.level", "error"},
                     {"plugins.store", "memory"},
                     {"plugins.transport", "inproc"}};
@@ -39,7 +39,7 @@ class LibraryNode : public testing::Test {
   NodeOptions real(const std::string& id, std::uint16_t httpPort) const {
     NodeOptions out{.nodeId = id, .httpListen = "127.0.0.1:" + std::to_string(httpPort)};
     out.pluginPath = {CLUSTERKIT_PLUGINS};
-    out.settings = {{"node.data_dir", (folder_.path() / id).string()},
+    out.settings = {{"node.data_dir", (directory_.path() / id).string()},
                     {"log.level", "error"},
                     {"cluster.partition_count", "8"},
                     {"cluster.replication_factor", "2"},
@@ -87,7 +87,7 @@ class LibraryNode : public testing::Test {
     EXPECT_EQ(node.myNodeId(), "inside");
   }
 
-  TempDir folder_;
+  TempDir directory_;
 };
 
 }  // namespace clusterkit::test

@@ -53,7 +53,7 @@ TEST_F(LibraryNode, ManyWritersCountTogetherByTryingAgain) {
   EXPECT_EQ(node.getData("counter").value_or(DataValue{}).bytes, "100");
 }
 
-TEST_F(LibraryNode, SaysOfAnAnsweredWriteThatItIsApplied) {
+TEST_F(LibraryNode, SaysOfAnAcknowledgedWriteThatItIsApplied) {
   const std::uint16_t port = freePort();
   Node node(real("alone", port));
   node.start();

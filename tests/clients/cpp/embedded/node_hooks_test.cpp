@@ -146,6 +146,39 @@ TEST_F(LibraryNode, AllSevenHooksAreToldOfAnotherNodesJoinLeaveAndReturn) {
                                      "health critical 1/2"}));
 }
 
+TEST_F(LibraryNode, TheHealthHookSaysCriticalUntilALostQuorumReturns) {
+  Heard heard;
+  NodeOptions told = real("first", freePort());
+  told.hooks.onClusterHealthChange = [&](const ClusterHealthChangedEvent& e) {
+    EXPECT_THAT(e.json, testing::HasSubstr("\"status\":\"" + e.status));
+    heard.add(e.status + " of " + std::to_string(e.totalNodes));
+  };
+  told.hooks.onEvent = [](const NodeEvent& e) { EXPECT_NE(e.seq.value, 0U) << e.json; };
+  const auto lastIs = [&](const std::string& what) {
+    return eventually([&] { return !heard.all().empty() && heard.all().back() == what; }, 60s);
+  };
+  NodeOptions secondOptions = real("second", freePort()), thirdOptions = real("third", freePort());
+  secondOptions.settings["cluster.seeds"] = thirdOptions.settings["cluster.seeds"] = told.httpListen;
+  Node first(told);
+  {
+    Node second(secondOptions), third(thirdOptions);
+    ASSERT_TRUE(startAll({&first, &second, &third}));
+    ASSERT_TRUE(eventually(
+        [&] {
+          const auto verdict = httpGet(httpPortOf(first), "/v1/nodes/first/can-stop");
+          return verdict.body.find("\"can_stop\":true") != std::string::npos;
+        },
+        60s))
+        << "all three vote";
+  }
+  ASSERT_TRUE(lastIs("critical of 3"));
+  Node second(secondOptions), third(thirdOptions);
+  second.start();
+  ASSERT_TRUE(lastIs("degraded of 3"));
+  third.start();
+  EXPECT_TRUE(lastIs("healthy of 3"));
+}
+
 TEST_F(LibraryNode, AHookThatThrowsIsCaughtAndTheNextEventGoesOn) {
   Heard heard;
   NodeOptions hooked = options();

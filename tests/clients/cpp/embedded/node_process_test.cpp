@@ -60,7 +60,7 @@ TEST_F(LibraryNode, KeepsServingWhenItsLoggerBlocksOrThrows) {
   }
   EXPECT_THAT(lines, HasSubstr(R"("event":"log_lines_dropped","lines":1})"));
   EXPECT_THAT(lines, HasSubstr(R"("event":"stopped")"));
-  chosen.settings["log.file"] = folder_.path() / "node.log";
+  chosen.settings["log.file"] = directory_.path() / "node.log";
   EXPECT_THAT(errorOf([&] { const Node node(chosen); }), HasSubstr("allowed: one of the two"));
 }
 
@@ -106,7 +106,7 @@ TEST_F(LibraryNode, RestartsWhileAForkedChildOfTheProgramRuns) {
   ASSERT_TRUE(startAll({node.get()}));
   // The program's own descriptors resemble those of the node.
   const net::Listening ownPort = net::listenOn({"127.0.0.2", httpPortOf(*node)}, 1);
-  const OwnedDescriptor ownFile(::creat((folder_.path() / "a/store-of-program").c_str(), 0600));
+  const OwnedDescriptor ownFile(::creat((directory_.path() / "a/store-of-program").c_str(), 0600));
   Pipe toParent = makePipe(), toChild = makePipe();
   char byte = 0;
   const pid_t child = ::fork();

@@ -1,203 +1,12 @@
 // Stores over real nodes: what one of them has acknowledged, the others have when it is gone.
-#include <gmock/gmock.h>
-#include <gtest/gtest.h>
-#include <clusterkit/sharded_store.hpp>
-#include <clusterkit/sharded_store_client.hpp>
-
-#include <atomic>
+#include <fstream>
 #include <future>
-#include <map>
-#include <mutex>
-#include <shared_mutex>
-#include <thread>
+#include <sstream>
 
-#include "support/eventually.hpp"
-#include "support/http.hpp"
-#include "support/process.hpp"
-#include "support/temp_dir.hpp"
+#include "clients/cpp/embedded/sharded_stores.hpp"
 
 namespace clusterkit::test {
 namespace {
-
-using namespace std::chrono_literals;
-
-// The application's part: values in memory, and a way to reach the others.
-struct Memory {
-  std::mutex mutex;
-  std::map<std::pair<std::uint32_t, std::string>, VersionedValue> values;
-  std::shared_mutex asked;        // shared by who asks the store
-  ShardedStore* store = nullptr;  // guarded by asked
-  std::atomic<bool> isFull = false;
-  std::string log;  // guarded by mutex
-};
-
-class ShardedStores : public testing::Test {
- protected:
-  enum class Home { Inside, Beside };
-
-  struct Site {
-    std::unique_ptr<Node> node;
-    std::shared_ptr<Memory> memory = std::make_shared<Memory>();
-    std::unique_ptr<ShardedStore> store;
-  };
-
-  void SetUp() override {
-    for (const char* id : {"a", "b", "c"}) sites_[id];  // none comes later, so that others can look here
-  }
-
-  void start(const std::string& id, Home home = Home::Inside) {
-    Site& site = sites_[id];
-    const std::uint16_t port = ports_.try_emplace(id, freePort()).first->second;
-    NodeOptions options{.nodeId = id, .httpListen = "127.0.0.1:" + std::to_string(port)};
-    options.pluginPath = {CLUSTERKIT_PLUGINS};
-    options.settings = {{"node.data_dir", (folder_.path() / id).string()},
-                        {"log.level", "error"},
-                        {"cluster.partition_count", partitions_},
-                        {"cluster.replication_factor", "2"},
-                        {"rebalance.handoff", handoff_},
-                        {"health.interval", "200ms"},
-                        {"transport.listen", "127.0.0.1:" + std::to_string(freePort())}};
-    if (id != "a") options.settings["cluster.seeds"] = "127.0.0.1:" + std::to_string(ports_["a"]);
-    site.node = std::make_unique<Node>(options);
-    site.node->start();
-    ASSERT_TRUE(site.node->waitReady(20s));
-    if (handoff_ == "safe") startStore(site, home, port);
-  }
-
-  // A store with a history file keeps its values, as on a disk.
-  void startStore(Site& site, Home home, std::uint16_t port) {
-    if (!isOnDisk_) wipe(site);
-    StoreOptions options;
-    if (isOnDisk_) options.historyFile = folder_.path() / ("history-" + std::to_string(port));
-    options.log = [memory = site.memory](const std::string& line) {
-      const std::lock_guard lock(memory->mutex);
-      memory->log += line;
-    };
-    options.send = [this](const ClusterNode& to, const std::string& request) { return send(to.id, request); };
-    if (home == Home::Inside)
-      site.store = std::make_unique<ShardedStore>(*site.node, functionsOf(site.memory), options);
-    else
-      site.store = std::make_unique<ShardedStore>("127.0.0.1:" + std::to_string(port),
-                                                  functionsOf(site.memory), options);
-    {
-      const std::lock_guard lock(site.memory->asked);
-      site.memory->store = site.store.get();
-    }
-    site.store->start(isOnDisk_ ? StoreHistory::FromFile : StoreHistory::Incomplete);
-  }
-  void wipe(Site& site) {
-    const std::lock_guard lock(replacing_);
-    site.memory = std::make_shared<Memory>();
-  }
-
-  void stop(const std::string& id) {
-    Site& site = sites_[id];
-    endStore(site);
-    site.node.reset();
-  }
-  static void endStore(Site& site) {
-    {
-      const std::lock_guard lock(site.memory->asked);
-      site.memory->store = nullptr;
-    }
-    site.store.reset();
-  }
-
-  StoreFunctions functionsOf(const std::shared_ptr<Memory>& memory) {
-    return {
-        .keep =
-            [memory, time = diskTime_](std::uint32_t partition, const std::string& key,
-                                       const VersionedValue& value) {
-              std::this_thread::sleep_for(time);
-              if (memory->isFull) throw std::runtime_error("the disk is full");
-              const std::lock_guard lock(memory->mutex);
-              VersionedValue& mine = memory->values[{partition, key}];
-              if (value.version > mine.version) mine = value;
-            },
-        .read = [memory](std::uint32_t partition, const std::string& key) -> std::optional<VersionedValue> {
-          const std::lock_guard lock(memory->mutex);
-          const auto found = memory->values.find({partition, key});
-          return found != memory->values.end() ? std::optional(found->second) : std::nullopt;
-        },
-        .copy =
-            [this, memory](std::uint32_t partition, const ClusterNode& from) {
-              const std::shared_ptr<Memory> source = memoryOf(from.id);
-              const std::shared_lock asks(source->asked);
-              if (source->store == nullptr || source == memory) return false;
-              const std::scoped_lock lock(source->mutex, memory->mutex);
-              for (const auto& [key, value] : source->values) {
-                if (key.first != partition) continue;
-                VersionedValue& mine = memory->values[key];
-                if (value.version > mine.version) mine = value;
-              }
-              return true;
-            },
-        .drop =
-            [memory](std::uint32_t partition) {
-              const std::lock_guard lock(memory->mutex);
-              std::erase_if(memory->values,
-                            [partition](const auto& e) { return e.first.first == partition; });
-            }};
-  }
-
-  std::optional<std::string> send(const std::string& id, const std::string& request) {
-    const std::shared_ptr<Memory> memory = memoryOf(id);
-    const std::shared_lock lock(memory->asked);
-    return memory->store != nullptr ? std::optional(memory->store->answer(request)) : std::nullopt;
-  }
-  std::shared_ptr<Memory> memoryOf(const std::string& id) {
-    const std::lock_guard lock(replacing_);
-    return sites_.at(id).memory;
-  }
-
-  // As a client does: at the primary, wherever that is.
-  template <class Call>
-  void atPrimary(const std::string& key, Call call) {
-    ASSERT_TRUE(eventually([&] {
-      for (auto& [id, site] : sites_) {
-        if (!site.store) continue;
-        try {
-          call(*site.store);
-          return true;
-        } catch (const NotPrimary&) {
-          // the next one is
-        }
-      }
-      return false;
-    })) << key
-        << " is served by nobody";
-  }
-  void set(const std::string& key, const std::string& value) {
-    atPrimary(key, [&](ShardedStore& store) { store.set(key, value); });
-  }
-  std::string get(const std::string& key) {
-    std::optional<std::string> value;
-    atPrimary(key, [&](ShardedStore& store) { value = store.get(key); });
-    return value.value_or("(none)");
-  }
-  void awaitWhole() {
-    ASSERT_TRUE(eventually([this] { return sites_["a"].node->health().clusterHealth == "healthy"; }));
-  }
-  void writeAll(const std::string& value) {
-    for (int i = 0; i < 20; ++i) set("key-" + std::to_string(i), value);
-  }
-  void expectAll(const std::string& value) {
-    for (int i = 0; i < 20; ++i) EXPECT_EQ(get("key-" + std::to_string(i)), value) << i;
-  }
-
-  std::string ask(const std::string& method, const std::string& target) {
-    return http({"127.0.0.1", ports_["a"]}, {.method = method, .target = target}).body;
-  }
-
-  TempDir folder_;
-  std::string partitions_ = "4";
-  Duration diskTime_{};  // of each keep
-  bool isOnDisk_ = false;
-  std::string handoff_ = "safe";
-  std::mutex replacing_;  // of Site::memory
-  std::map<std::string, std::uint16_t> ports_;
-  std::map<std::string, Site> sites_;
-};
 
 TEST_F(ShardedStores, KeepEverythingOverARollingRestartAlthoughTheyAreInMemory) {
   for (const char* id : {"a", "b", "c"}) start(id);
@@ -206,7 +15,7 @@ TEST_F(ShardedStores, KeepEverythingOverARollingRestartAlthoughTheyAreInMemory) 
   for (const char* id : {"b", "c"}) {
     stop(id);
     start(id);
-    awaitWhole();
+    ASSERT_TRUE(sites_[id].store->waitInSync(60s));
     expectAll("1");
   }
   writeAll("2");
@@ -224,6 +33,7 @@ TEST_F(ShardedStores, CanStandBesideTheirNodesAndStartAnewAlone) {
 }
 
 TEST_F(ShardedStores, GoOnWithoutOneThatCannotWriteAndOneThatIsDead) {
+  isOnDisk_ = true;  // Such a store does not hand over when it is destroyed.
   for (const char* id : {"a", "b"}) start(id, Home::Beside);
   awaitWhole();
   Memory& full = *sites_["b"].memory;
@@ -259,7 +69,112 @@ TEST_F(ShardedStores, StayAliveWhileTheyBeginManyCopiesOnASlowDisk) {
   endStore(sites_["b"]);
   diskTime_ = 60ms;
   startStore(sites_["b"], Home::Inside, ports_["b"]);
+  // A store that has been silent reports another start, so its record would differ.
+  const auto records = [this] {
+    const std::string body = http({"127.0.0.1", ports_["b"]}, {.method = "GET", .target = "/v1/stores"}).body;
+    return body.substr(0, body.find("\"problems\""));
+  };
+  const std::string atStart = records();
+  ASSERT_THAT(atStart, testing::HasSubstr(R"("node":"b","state":"running","start":)"));
+  ASSERT_TRUE(sites_["b"].store->waitInSync(120s));
+  EXPECT_EQ(records(), atStart);
+}
+
+TEST_F(ShardedStores, AreReadyButNotInSyncWhileTheyCopy) {
+  start("a");
+  for (const Home home : {Home::Inside, Home::Beside}) {
+    std::unique_lock gate(copyGate_);
+    start("b", home);
+    EXPECT_FALSE(sites_["b"].store->waitInSync(0s));
+    EXPECT_TRUE(eventually([&] { return probe("b", "/readyz") == 200; }));
+    EXPECT_EQ(probe("b", "/readyz?store=true"), 503);
+    gate.unlock();
+    EXPECT_TRUE(sites_["b"].store->waitInSync(60s));
+    EXPECT_TRUE(eventually([&] { return probe("b", "/readyz?store=true") == 200; }));
+    stop("b");
+  }
+}
+
+TEST_F(ShardedStores, HandOverWhenTheirNodeStops) {
+  for (const char* id : {"a", "b"}) start(id);
+  ASSERT_TRUE(sites_["b"].store->waitInSync(60s));
+  sites_["b"].node->stop();
+  EXPECT_THAT(ask("GET", "/v1/stores"), testing::HasSubstr(R"("node":"b","state":"failing")"));
+  EXPECT_FALSE(sites_["a"].store->stop()) << "it has the last copies";
+}
+
+TEST_F(ShardedStores, HandDataOnDiskOverOnlyWhenAsked) {
+  isOnDisk_ = true;
+  for (const char* id : {"a", "b"}) start(id);
+  ASSERT_TRUE(sites_["b"].store->waitInSync(60s));
+  endStore(sites_["b"]);
+  EXPECT_THAT(ask("GET", "/v1/stores"), testing::Not(testing::HasSubstr("failing")));
+  startStore(sites_["b"], Home::Beside, ports_["b"]);
+  EXPECT_TRUE(sites_["b"].store->stop());
+}
+
+TEST_F(ShardedStores, BeginNoQueuedCopyFromASourceThatHasFailed) {
+  partitions_ = "32";
+  copies_ = "3";
+  for (const char* id : {"a", "b", "c"}) start(id);
   awaitWhole();
+  endStore(sites_["c"]);
+  // The store that has been in sync for the longest time is the source, and that is now b.
+  endStore(sites_["a"]);
+  startStore(sites_["a"], Home::Inside, ports_["a"]);
+  ASSERT_TRUE(sites_["a"].store->waitInSync(60s));
+  std::unique_lock gate(copyGate_);
+  copiesFromB_ = 0;
+  startStore(sites_["c"], Home::Inside, ports_["c"]);
+  ASSERT_TRUE(eventually([&] { return copiesFromB_ == 4; }));
+  ASSERT_TRUE(sites_["b"].store->stop());
+  EXPECT_THROW(sites_["c"].store->get("key"), NotPrimary) << "a read brings the store's map up to date";
+  gate.unlock();
+  ASSERT_TRUE(sites_["c"].store->waitInSync(60s));
+  EXPECT_EQ(copiesFromB_, 4);
+}
+
+TEST_F(ShardedStores, UpdateAValueAndSayWhetherAFailedUpdateMayBeApplied) {
+  using Value = std::optional<std::string>;
+  start("a");
+  set("other", "1");
+  ShardedStore& store = *sites_["a"].store;
+  const auto append = [](const Value& value) { return value.value_or("") + "x"; };
+  const auto failsAs = [](Applied applied) {
+    return testing::Throws<StoreError>(testing::Property(&StoreError::applied, applied));
+  };
+  EXPECT_EQ(store.update("key", append), "x");
+  EXPECT_THROW(store.update("key", [](const Value&) -> Value { throw std::domain_error("no"); }),
+               std::domain_error);
+  EXPECT_EQ(store.update("key", append), "xx");
+  EXPECT_EQ(store.update("key", [](const Value&) { return Value(); }), std::nullopt);
+  EXPECT_EQ(get("key"), "(none)");
+  sites_["a"].memory->isFull = true;
+  EXPECT_THAT([&] { store.update("key", append); }, failsAs(Applied::Unknown));
+  EXPECT_THAT([&] { store.update("key", [](const Value&) -> Value { throw std::domain_error("no"); }); },
+              failsAs(Applied::No));
+}
+
+TEST_F(ShardedStores, AreNeverRolledBackSilently) {
+  isOnDisk_ = true;
+  for (const char* id : {"a", "b"}) start(id);
+  ASSERT_TRUE(sites_["b"].store->waitInSync(60s));
+  writeAll("1");
+  ASSERT_TRUE(sites_["b"].store->stop());
+  writeAll("2");
+  EXPECT_THAT(ask("GET", "/v1/stores"), testing::Not(testing::HasSubstr("rolled_back")));
+  for (const char* id : {"a", "b"}) endStore(sites_[id]);
+  wipe(sites_["a"]);
+  for (const char* id : {"a", "b"}) startStore(sites_[id], Home::Inside, ports_[id]);
+  ASSERT_TRUE(sites_["a"].store->waitInSync(60s));
+  expectAll("1");
+  EXPECT_THAT(ask("GET", "/v1/check"),
+              testing::HasSubstr("partition-2, partition-3 continued without the data"));
+  EXPECT_TRUE(eventually([&] {
+    std::ostringstream log;
+    log << std::ifstream(directory_.path() / "a.log").rdbuf();
+    return log.str().find("partitions_rolled_back count=4 partitions=\"0, 1, 2, 3\"") != std::string::npos;
+  }));
 }
 
 TEST_F(ShardedStores, LoseNothingByAStartThatIsRepeated) {
@@ -288,7 +203,7 @@ TEST_F(ShardedStores, RefuseANewClusterUntilItAdoptsTheirData) {
   start("a");
   writeAll("1");
   stop("a");
-  std::filesystem::remove_all(folder_.path() / "a");
+  std::filesystem::remove_all(directory_.path() / "a");
   EXPECT_THAT([&] { start("a"); },
               testing::ThrowsMessage<StoreError>(testing::HasSubstr("run 'clusterkit adopt'")));
   ask("POST", "/v1/stores/adopt");
@@ -308,7 +223,7 @@ TEST_F(ShardedStores, AndTheirClientsAreRefusedByANodeOfAnotherCluster) {
   ShardedStoreClient client({address}, {.service = "kv", .timeout = 200ms});
   EXPECT_THROW(client.get("key"), StoreError) << "it has read the map, but these stores have no HTTP port";
   stop("a");
-  std::filesystem::remove_all(folder_.path() / "a");
+  std::filesystem::remove_all(directory_.path() / "a");
   start("a");
   EXPECT_THAT([&] { client.get("key"); }, isRefused);
 }

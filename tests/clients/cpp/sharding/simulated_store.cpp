@@ -63,18 +63,18 @@ std::optional<VersionedValue> SimulatedStore::read(PartitionId partition, const 
 
 void SimulatedStore::send(MemberId to, const StoreRequest& request, Replied replied) {
   auto waiting = std::make_shared<Replied>(std::move(replied));
-  const auto answer = [waiting](std::optional<StoreReply> reply) {
+  const auto respond = [waiting](std::optional<StoreReply> reply) {
     if (Replied once = std::exchange(*waiting, nullptr)) once(std::move(reply));
   };
-  loop_->timerAfter(500ms, [answer] { answer(std::nullopt); });
-  if (!around_.arrives(member_, to)) return;
-  around_.scheduler().after(around_.delay(), [this, running = std::weak_ptr(running_), to, request, answer] {
+  loop_->timerAfter(500ms, [respond] { respond(std::nullopt); });
+  if (!around_.connects(member_, to) || !around_.arrives(member_, to)) return;
+  around_.scheduler().after(around_.delay(), [this, running = std::weak_ptr(running_), to, request, respond] {
     SimulatedStore* other = around_.storeOf(to);
     if (other == nullptr) return;
-    other->rules().receive(request, [this, running, to, answer](const StoreReply& reply) {
+    other->rules().receive(request, [this, running, to, respond](const StoreReply& reply) {
       if (!around_.arrives(to, member_)) return;
-      around_.scheduler().after(around_.delay(), [this, running, answer, reply] {
-        if (!running.expired()) loop_->post([answer, reply] { answer(reply); });
+      around_.scheduler().after(around_.delay(), [this, running, respond, reply] {
+        if (!running.expired()) loop_->post([respond, reply] { respond(reply); });
       });
     });
   });
@@ -94,7 +94,7 @@ void SimulatedStore::copyNext(PartitionId partition, MemberId from, std::vector<
                     [this, partition, from, keys = std::move(keys), told = std::move(told)]() mutable {
                       SimulatedStore* source = around_.storeOf(from);
                       if (source == nullptr || !around_.arrives(from, member_)) return told(false);
-                      if (source->broken_ || broken_) return told(false);
+                      if (source->broken_ || broken_ || !around_.connects(member_, from)) return told(false);
                       if (keys.empty()) return told(true);
                       if (const auto value = source->read(partition, keys.back()))
                         keep(partition, keys.back(), *value);

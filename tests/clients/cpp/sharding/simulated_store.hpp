@@ -24,6 +24,8 @@ class StoreSurroundings {
   // Both call `told` exactly once. True means that the node and its store know the state concerned.
   virtual void propose(MemberId from, StoreReport report, StorePorts::Told told) = 0;
   virtual void catchUp(MemberId from, StorePorts::Told told) = 0;
+  // Returns whether `from` can open a connection to `to`. Responses to requests of `to` do not need one.
+  virtual bool connects(MemberId /*from*/, MemberId /*to*/) { return true; }
   virtual void heartbeat(MemberId, std::uint64_t /*run*/) {}
   virtual void dropped(MemberId, PartitionId) {}
   virtual Duration copyDelay() { return delay(); }  // Returns the time that copying the next key takes.

@@ -14,10 +14,10 @@ class StoreClients::Writer final : public ClientPorts {
   void begin() { until_ = now() + 5s; }
 
   void ownersOf(const std::string& key, Owners told) override {
-    auto answer = std::make_shared<Owners>(std::move(told));
-    around().scheduler().after(around().delay(), [this, key, answer] {
+    auto response = std::make_shared<Owners>(std::move(told));
+    around().scheduler().after(around().delay(), [this, key, response] {
       SimulatedStore* store = around().storeOf(clients_.anybody());
-      if (store == nullptr || store->map().partitions.empty()) return (*answer)(std::nullopt);
+      if (store == nullptr || store->map().partitions.empty()) return (*response)(std::nullopt);
       const auto& partitions = store->map().partitions;
       const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(partitions.size()));
       const PartitionOwnership& known = partitions[partition.value];
@@ -25,7 +25,7 @@ class StoreClients::Writer final : public ClientPorts {
       for (const MemberId member : known.whole) owners.nodes.push_back(std::to_string(member.value));
       for (const FillingOwner& copier : known.filling)
         owners.nodes.push_back(std::to_string(copier.member.value));
-      (*answer)(std::move(owners));
+      (*response)(std::move(owners));
     });
   }
 
@@ -109,8 +109,8 @@ void StoreClients::ask(const Call& call, MemberId member) {
   SimulatedStore* store = around_.storeOf(member);
   if (store == nullptr) return;
   const auto done = [this, call, store, began = around_.scheduler().now()](const StoreResult& result) {
-    if (result.code == StoreResult::Code::Done && call.value != 0 && onAnswer_)
-      onAnswer_(*store, call.key, result.value->version, began);
+    if (result.code == StoreResult::Code::Done && call.value != 0 && onResponse_)
+      onResponse_(*store, call.key, result.value->version, began);
     if (result.code == StoreResult::Code::Done) return end(call, result.value);
     if (result.code == StoreResult::Code::Unknown) {
       ++unknown_;

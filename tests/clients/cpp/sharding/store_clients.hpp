@@ -25,7 +25,7 @@ class StoreClients {
   // Answered is called for each write that a primary acknowledges, with that store and the write's start.
   using Answered =
       std::function<void(const SimulatedStore&, const std::string& key, const WriteVersion&, MonotonicTime)>;
-  void onAnswer(Answered answered) { onAnswer_ = std::move(answered); }
+  void onAnswer(Answered answered) { onResponse_ = std::move(answered); }
   void write(const std::string& key);
   void read(const std::string& key);
 
@@ -35,7 +35,7 @@ class StoreClients {
   std::uint64_t unknown() const { return unknown_; }
   // Counts the reads that show an unacknowledged write in place of a later, acknowledged one.
   std::uint64_t overruled() const { return overruled_; }
-  std::uint64_t readsAnswered() const { return read_; }
+  std::uint64_t readsServed() const { return read_; }
 
  private:
   class Writer;
@@ -57,7 +57,7 @@ class StoreClients {
   std::vector<MemberId> members_;
   const Way way_;
   bool patient_ = false;
-  Answered onAnswer_;
+  Answered onResponse_;
   std::vector<std::unique_ptr<Writer>> writers_;
   std::map<std::string, sim::History> histories_;
   std::uint64_t clock_ = 0, lastValue_ = 0, answered_ = 0, unknown_ = 0, read_ = 0, overruled_ = 0;

@@ -87,6 +87,75 @@ TEST_F(StoreFailureStory, AReplicaThatItsPrimaryCannotReachStaysOutUntilItCan) {
   EXPECT_EQ(world_.comeToRest(), "");
 }
 
+TEST_F(StoreFailureStory, APrimaryThatReachesNoReplicaStaysOutUntilItDoes) {
+  world_.blockConnectionsOf(primary_);
+  EXPECT_LT(timeToWrite(), 6s);
+  world_.pass(60s);
+  EXPECT_TRUE(isWhole(replica_) && isWhole(third_));
+  EXPECT_FALSE(isWhole(primary_));
+  EXPECT_LT(timeToWrite(), 1s);
+  world_.heal();
+  EXPECT_EQ(world_.comeToRest(), "");
+}
+
+TEST_F(StoreFailureStory, APrimaryThatReachesNoReplicaLeavesAlthoughOneIsCatchingUp) {
+  const MemberId inSync = std::min(replica_, third_), copier = std::max(replica_, third_);
+  world_.blockConnectionsOf(copier);
+  world_.store(copier).die();
+  world_.store(copier).replaceDisk({});
+  world_.store(copier).start();
+  world_.stopLog(copier, false);
+  world_.pass(2s);
+  world_.blockConnectionsOf(primary_);
+  EXPECT_LT(timeToWrite(), 7s);
+  EXPECT_EQ(world_.state().partitions->primaryOf(PartitionId(0)), inSync);
+}
+
+TEST_F(StoreFailureStory, APrimaryKeepsServingIfItsUnreachableReplicasWereDying) {
+  world_.blockConnectionsOf(primary_);
+  write(world_.store(primary_), 10s);
+  world_.pass(2s);
+  for (const MemberId member : {replica_, third_}) world_.store(member).die();
+  world_.pass(2s);
+  ASSERT_NE(world_.state().partitions->primaryOf(PartitionId(0)), primary_);
+  EXPECT_LT(timeToWrite(), 4s);
+  EXPECT_EQ(world_.state().copiesOf(PartitionId(0)).isolated(), MemberId());
+}
+
+TEST_F(StoreFailureStory, OneStoreServesIfNoneReachesAnother) {
+  for (const MemberId member : {primary_, replica_, third_}) world_.blockConnectionsOf(member);
+  EXPECT_LT(timeToWrite(), 10s);
+}
+
+TEST_F(StoreFailureStory, AStoppedStoreHandsOverAndStaysOut) {
+  StoreRules& rules = world_.store(primary_).rules();
+  ASSERT_TRUE(rules.isInSync());
+  rules.stop();
+  EXPECT_EQ(rules.stopProgress(), StopProgress::Unreported);
+  for (const Duration time : {1s, 60s}) {
+    world_.pass(time);
+    EXPECT_EQ(rules.stopProgress(), StopProgress::Done);
+    EXPECT_FALSE(rules.isInSync());
+    EXPECT_LT(timeToWrite(), 1s);
+  }
+}
+
+TEST_F(StoreFailureStory, TheLastStoreToStopWaitsForRunningCopies) {
+  for (const MemberId member : {replica_, third_, primary_}) {
+    world_.store(member).rules().stop();
+    world_.pass(1s);
+  }
+  const StoreRules& last = world_.store(primary_).rules();
+  EXPECT_EQ(last.stopProgress(), StopProgress::Needed);
+  world_.blockConnectionsOf(replica_);
+  world_.store(replica_).rules().start(StoreClaim::Complete, [](const auto&) {});
+  world_.pass(3s);
+  EXPECT_EQ(last.stopProgress(), StopProgress::Waiting);
+  world_.heal();
+  world_.pass(3s);
+  EXPECT_EQ(last.stopProgress(), StopProgress::Done);
+}
+
 TEST_F(StoreFailureStory, APrimaryWhoseNodeHearsNothingNewGivesWay) {
   world_.stopLog(primary_, true);
   SimulatedStore& replica = world_.store(replica_);

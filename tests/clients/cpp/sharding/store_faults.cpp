@@ -24,8 +24,8 @@ void StoreWorld::nemesis() {
     crashStore(node, true);
   } else if (now(plan_.losses) && mayLoseData(node)) {
     crashStore(node, false);
-    if (chance(0.5)) stopNode(node, plan_.lostFolders == 0 || chance(0.5));
-  } else if (now(plan_.lostFolders)) {
+    if (chance(0.5)) stopNode(node, plan_.lostDirectories == 0 || chance(0.5));
+  } else if (now(plan_.lostDirectories)) {
     if (chance(0.5)) crashStore(node, true);
     stopNode(node, false);
   } else if (now(plan_.removals) && node.runs && mayLoseData(node) &&
@@ -43,7 +43,51 @@ void StoreWorld::nemesis() {
     setStatus(node, NodeStatus::Down);
   } else if (now(plan_.moves)) {
     beginMove();
+  } else if (plan_.oneWayCuts > 0 && now(plan_.oneWayCuts)) {
+    cutOneWay(node.store.member());
+  } else if (plan_.isolations > 0 && now(plan_.isolations)) {
+    isolate(node.store.member());
+  } else if (plan_.cleanStops > 0 && now(plan_.cleanStops) && node.store.runs()) {
+    node.store.rules().stop();
+    exitAfterHandover(node, scheduler_.now() + 3s);
   }
+}
+
+void StoreWorld::blockConnectionsOf(MemberId name) {
+  for (const auto& other : nodes_) blocked_.emplace(name, other->store.member());
+}
+
+void StoreWorld::cutOneWay(MemberId name) {
+  if (chance(0.5))
+    blockConnectionsOf(name);
+  else
+    blocked_.emplace(name, MemberId(1 + below(nodes_.size())));
+  scheduler_.after(upTo(9s), [this, name] {
+    std::erase_if(blocked_, [name](const auto& link) { return link.first == name; });
+  });
+}
+
+void StoreWorld::isolate(MemberId name) {
+  if (!blocked_.empty()) return;
+  if (!whatIsWrong().empty()) return beginMove();
+  blockConnectionsOf(name);
+  checkIsolation(name, scheduler_.now() + upTo(9s));
+}
+
+void StoreWorld::checkIsolation(MemberId name, MonotonicTime until) {
+  for (const auto& entry : state().copies)
+    if (entry.value.whole == Owners{at(name).member})
+      wrongIsolation_ =
+          "store " + std::to_string(name.value) + " reaches nobody, and is the only in-sync owner";
+  if (scheduler_.now() >= until) return heal();
+  scheduler_.after(100ms, [=, this] { checkIsolation(name, until); });
+}
+
+void StoreWorld::exitAfterHandover(Node& node, MonotonicTime deadline) {
+  if (!node.store.runs()) return;
+  if (node.store.rules().stopProgress() == StopProgress::Done || scheduler_.now() >= deadline)
+    return crashStore(node, chance(0.5) || !mayLoseData(node));
+  scheduler_.after(20ms, [this, &node, deadline] { exitAfterHandover(node, deadline); });
 }
 
 void StoreWorld::crashStore(Node& node, bool withData) {
@@ -60,10 +104,10 @@ void StoreWorld::crashStore(Node& node, bool withData) {
 }
 
 // leader() lets it join or come back.
-void StoreWorld::stopNode(Node& node, bool withFolder) {
+void StoreWorld::stopNode(Node& node, bool withDirectory) {
   if (std::exchange(node.runs, false)) node.diedAt = scheduler_.now();
-  if (!withFolder) node.member = MemberId(++lastMember_);
-  if (!withFolder) node.heard = {};
+  if (!withDirectory) node.member = MemberId(++lastMember_);
+  if (!withDirectory) node.heard = {};
   for (auto& [index, told] : std::exchange(node.waiting, {})) told(false);
   scheduler_.after(chance(0.5) ? Duration(50ms) : upTo(3s), [this, &node, boot = ++node.boot] {
     if (node.boot != boot) return;

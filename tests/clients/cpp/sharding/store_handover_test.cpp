@@ -51,6 +51,14 @@ class HandoverStory : public ::testing::Test, private StoreSurroundings {
       at(member).rules().write("key", value, scheduler_.now() + timeout, std::move(done));
     });
   }
+  Answered append(MemberId member, const std::string& text) {
+    const auto function = [text](const std::optional<std::string>& value) {
+      return value.value_or("") + text;
+    };
+    return ask([&](auto done) {
+      at(member).rules().update("key", function, scheduler_.now() + 10s, std::move(done));
+    });
+  }
   Answered read(MemberId member) {
     return ask([&](auto done) { at(member).rules().read("key", scheduler_.now() + 10s, std::move(done)); });
   }
@@ -69,13 +77,13 @@ class HandoverStory : public ::testing::Test, private StoreSurroundings {
   }
   template <class Ask>
   Answered ask(Ask ask) {
-    auto answer = std::make_shared<Answer>();
-    ask([answer](const StoreResult& result) {
-      *answer = {result.code, result.value ? result.value->bytes.value_or("") : "", problemOf(result),
-                 result.primary};
+    auto response = std::make_shared<Answer>();
+    ask([response](const StoreResult& result) {
+      *response = {result.code, result.value ? result.value->bytes.value_or("") : "", problemOf(result),
+                   result.primary};
     });
     pass();
-    return answer;
+    return response;
   }
   static std::string problemOf(const StoreResult& result) {
     try {
@@ -159,7 +167,7 @@ TEST_F(HandoverStory, ThePrimaryFinishesAWriteOnceInEveryCountry) {
 }
 
 // The message that asks C to finish it is late, and A hears late that it is no primary any more.
-TEST_F(HandoverStory, AWriteThatWasGivenUpDoesNotReplaceALaterOneWithAnAnswer) {
+TEST_F(HandoverStory, AWriteThatWasGivenUpDoesNotReplaceALaterOneWithAResponse) {
   hears({B, C}, 2, B);
   cut(B, C);
   const auto apple = write(B, "apple", 100ms);
@@ -195,6 +203,72 @@ TEST_F(HandoverStory, AWriteThatWasReadAndReplacedDoesNotComeBack) {
   ASSERT_EQ(before->value, "apple");
   ASSERT_EQ(pear->code, Code::Done);
   EXPECT_EQ(read(C)->value, "pear");
+}
+
+TEST_F(HandoverStory, AnUpdateSucceedsIfTheNextPrimaryHasBuiltOnIt) {
+  cut(A, C);
+  const auto first = append(A, "a");
+  heal();
+  hears({B, C}, 2, B);
+  append(B, "b");
+  append(B, "c");
+  hears({A}, 2, B);
+  pass();
+  EXPECT_EQ(first->code, Code::Done);
+  EXPECT_EQ(first->value, "a");
+  EXPECT_EQ(read(B)->value, "abc");
+}
+
+TEST_F(HandoverStory, AnUpdateThatTheNextPrimaryLacksNeverTakesEffect) {
+  cut(A, B);
+  const auto first = append(A, "a");  // C has it.
+  heal();
+  hears({A, B, C}, 2, B);
+  pass();
+  EXPECT_EQ(first->code, Code::NotPrimary);
+  EXPECT_EQ(first->primary, B);
+  hears({A, B, C}, 3, C);
+  EXPECT_EQ(append(C, "c")->value, "c");
+}
+
+TEST_F(HandoverStory, AnUpdateIsInDoubtIfASetHasFollowed) {
+  cut(A, C);
+  const auto first = append(A, "a");
+  heal();
+  hears({B, C}, 2, B);
+  write(B, "pear");
+  hears({A}, 2, B);
+  pass();
+  EXPECT_EQ(first->code, Code::Unknown);
+}
+
+TEST_F(HandoverStory, APrimaryThatReturnsDoesNotWriteItsUpdateOverALaterOne) {
+  cut(A, B);
+  const auto first = append(A, "a");
+  hears({A, B, C}, 2, B);
+  heal();
+  ASSERT_EQ(append(B, "b")->code, Code::Done);
+  hears({A, B, C}, 3, A);
+  pass();
+  EXPECT_EQ(first->code, Code::NotPrimary);
+  EXPECT_EQ(read(A)->value, "b");
+}
+
+// A never learns that B was the primary in between, so its second attempt has a higher version than B's
+// update.
+TEST_F(HandoverStory, ASetDoesNotComeBackAfterAnUpdateOfItsValue) {
+  cut(A, C);
+  write(A, "apple");
+  hears({B, C}, 2, B);
+  const auto plural = append(B, "s");
+  hears({A}, 3, A);
+  heal();
+  hears({B, C}, 4, C);
+  pass();
+  hears({A}, 4, C);
+  pass(1s);
+  ASSERT_EQ(plural->value, "apples");
+  EXPECT_EQ(read(C)->value, "apples");
 }
 
 }  // namespace

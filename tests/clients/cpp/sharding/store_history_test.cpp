@@ -93,8 +93,8 @@ const Trouble kEverydayTroubles[] = {
 };
 
 const Trouble kDisasters[] = {
-    {"LostFolders", {.losses = 0.2, .suspicions = 0.3, .moves = 0.5, .lostFolders = 0.4}, 16s},
-    {"LostFoldersWithOneCopy", {.replicas = 1, .moves = 0.5, .lostFolders = 0.4}, 16s},
+    {"LostFolders", {.losses = 0.2, .suspicions = 0.3, .moves = 0.5, .lostDirectories = 0.4}, 16s},
+    {"LostFoldersWithOneCopy", {.replicas = 1, .moves = 0.5, .lostDirectories = 0.4}, 16s},
     {"Restores", {.nodes = 5, .suspicions = 0.5, .moves = 1, .restores = 0.1}, 20s},
     {"Recoveries", {.replicas = 3, .suspicions = 0.5, .recoveries = 0.1, .messageLoss = 0.02}, 20s},
     {"NewClusters", {.nodes = 4, .suspicions = 0.3, .moves = 1, .newClusters = 0.1}, 20s},
@@ -107,7 +107,7 @@ const Trouble kDisasters[] = {
       .storesAlone = 0.1,
       .brokenDisks = 0.05,
       .cuts = 0.05,
-      .lostFolders = 0.1,
+      .lostDirectories = 0.1,
       .removals = 0.05,
       .restores = 0.05,
       .recoveries = 0.05,
@@ -118,7 +118,7 @@ const Trouble kDisasters[] = {
      {.losses = 0.2,
       .suspicions = 0.3,
       .moves = 0.5,
-      .lostFolders = 0.1,
+      .lostDirectories = 0.1,
       .restores = 0.1,
       .clients = StoreClients::Way::ToAllOwners},
      20s},
@@ -129,7 +129,7 @@ const Trouble kDisasters[] = {
       .losses = 0.3,
       .suspicions = 0.5,
       .moves = 1,
-      .lostFolders = 0.15,
+      .lostDirectories = 0.15,
       .restores = 0.05,
       .recoveries = 0.05,
       .newClusters = 0.03,
@@ -138,9 +138,43 @@ const Trouble kDisasters[] = {
      30s},
 };
 
+const Trouble kTroublesOfCounters[] = {
+    {"Moves", {.nodes = 4, .replicas = 3, .moves = 4, .counters = 2}},
+    {"IsolatedPrimaries", {.partitions = 1, .replicas = 3, .isolations = 0.5, .counters = 1}, 20s},
+    {"OneWayCuts", {.nodes = 4, .replicas = 3, .moves = 1, .oneWayCuts = 0.2, .counters = 2}, 16s},
+    {"CleanStops", {.replicas = 3, .moves = 1, .cleanStops = 0.5, .counters = 2}},
+    {"Everything",
+     {.nodes = 4,
+      .replicas = 3,
+      .crashes = 0.1,
+      .losses = 0.1,
+      .suspicions = 0.5,
+      .moves = 2,
+      .storesAlone = 0.1,
+      .cuts = 0.05,
+      .messageLoss = 0.03,
+      .oneWayCuts = 0.1,
+      .cleanStops = 0.1,
+      .counters = 2},
+     16s},
+};
+
 const auto kName = [](const auto& kind) { return std::string(kind.param.name); };
 INSTANTIATE_TEST_SUITE_P(Under, StoreHistory, ::testing::ValuesIn(kEverydayTroubles), kName);
 INSTANTIATE_TEST_SUITE_P(After, StoreHistory, ::testing::ValuesIn(kDisasters), kName);
+INSTANTIATE_TEST_SUITE_P(Counting, StoreHistory, ::testing::ValuesIn(kTroublesOfCounters), kName);
+
+// A caller cannot repeat an update whose outcome is unknown. That takes two moves during one update.
+TEST(StoreMoves, LeaveHardlyAnyUpdateInDoubt) {
+  std::size_t done = 0, unknown = 0;
+  for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
+    StoreWorld world(seed, {.nodes = 4, .moves = 2, .counters = 2, .hastyUpdates = 0});
+    ASSERT_EQ(world.run(8s), "") << "seed " << seed;
+    done += world.counters().countOf(StoreResult::Code::Done);
+    unknown += world.counters().countOf(StoreResult::Code::Unknown);
+  }
+  EXPECT_LT(unknown * 300, done);
+}
 
 // The stores' marks say who has everything: the operator is needed only when a disaster meets another one.
 TEST(StoreRestores, GoOnByThemselvesWhenNoStoreHasLostAnything) {
@@ -155,7 +189,7 @@ TEST(StoreRestores, GoOnByThemselvesWhenNoStoreHasLostAnything) {
 }
 
 // A primary forwards a write, gets it back, and forwards it to a store that missed the epoch in between.
-TEST(StoreMoves, AWriteThatIsHandedOnTwiceIsAnsweredWithAVersionThatAllOwnersHave) {
+TEST(StoreMoves, AWriteThatIsHandedOnTwiceIsAcknowledgedWithAVersionThatAllOwnersHave) {
   StoreWorld world(
       1225, {.nodes = 4, .partitions = 1, .keys = 300, .moves = 4, .removals = 0.3, .slowCopies = 0.02});
   EXPECT_EQ(world.run(16s), "");

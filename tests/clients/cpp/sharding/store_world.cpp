@@ -212,20 +212,21 @@ void StoreWorld::propose(MemberId from, StoreReport report, StorePorts::Told tol
         },
         report);
   };
-  auto answer = std::make_shared<StorePorts::Told>(std::move(told));
-  scheduler_.after(delay(), [this, from, command = command, answer]() mutable {
+  auto response = std::make_shared<StorePorts::Told>(std::move(told));
+  scheduler_.after(delay(), [this, from, command = command, response]() mutable {
     const Outcome outcome = command();
-    if (outcome.applied() && arrives(from, from)) return waitFor(at(from), outcome.index, std::move(*answer));
-    scheduler_.after(delay(), [answer] { (*answer)(false); });
+    if (outcome.applied() && arrives(from, from))
+      return waitFor(at(from), outcome.index, std::move(*response));
+    scheduler_.after(delay(), [response] { (*response)(false); });
   });
   if (plan_.level >= kStoreLevel && !peace_ && chance(plan_.messageLoss))
     scheduler_.after(upTo(4s), [command = command]() mutable { command(); });
 }
 
 void StoreWorld::catchUp(MemberId from, StorePorts::Told told) {
-  auto answer = std::make_shared<StorePorts::Told>(std::move(told));
+  auto response = std::make_shared<StorePorts::Told>(std::move(told));
   scheduler_.after(delay(),
-                   [this, from, answer] { waitFor(at(from), state().appliedIndex, std::move(*answer)); });
+                   [this, from, response] { waitFor(at(from), state().appliedIndex, std::move(*response)); });
 }
 
 void StoreWorld::heartbeat(MemberId from, std::uint64_t run) {
@@ -276,21 +277,23 @@ void StoreWorld::setStatus(const Node& node, NodeStatus status) {
 void StoreWorld::watchStore(Node& node) {
   const StoreRecord* known = state().findStore(node.member);
   const bool isSilent = scheduler_.now() - node.beatAt > kStoreTimeoutTicks * kStoreTick;
-  if (isSilent && storeAnswers(state(), node.member))
+  if (isSilent && applicationResponds(state(), node.member))
     commit(ReportStoreFailure{node.member, known->run, StoreState::Silent});
+  if (state().findNode(node.member)->unverified && node.store.runs())
+    commit(VerifyStore{node.member, node.boot});
 }
 
 void StoreWorld::leader() {
   for (auto& node : nodes_) {
     const NodeRecord* known = state().findNode(specOf(*node).id);
-    const bool live = known != nullptr && isLive(known->status), answers = node->runs && isMember(*node);
-    if (live && !answers && scheduler_.now() - node->diedAt > 1s)
+    const bool live = known != nullptr && isLive(known->status), responds = node->runs && isMember(*node);
+    if (live && !responds && scheduler_.now() - node->diedAt > 1s)
       setStatus(*node, NodeStatus::Down);
-    else if (answers && known->status == NodeStatus::Joining)
+    else if (responds && known->status == NodeStatus::Joining)
       setStatus(*node, NodeStatus::Active);
     else if (!live && node->runs)
       commit(AddNode{specOf(*node), {}});
-    else if (answers)
+    else if (responds)
       watchStore(*node);
   }
   operate();
@@ -312,7 +315,7 @@ void StoreWorld::operate() {
   if (!all(std::not_fn(isForeign)) && all([this](const Node& node) { return isMember(node); }))
     if (commit(AdoptStores{}).applied()) awaitsAdoption_ = false;
   const bool allHeard = all([this](const Node& node) {
-    return node.runs && node.store.runs() && storeAnswers(state(), node.member) &&
+    return node.runs && node.store.runs() && applicationResponds(state(), node.member) &&
            scheduler_.now() - state().lastStamp.time_since_epoch() > MonotonicTime(1s);
   });
   for (std::uint32_t p = 0; allHeard && p < plan_.partitions; ++p) {
@@ -354,10 +357,12 @@ std::string StoreWorld::run(Duration faults) {
   if (!std::exchange(leads_, true)) leader();
   beginMove();
   clientTurn();
+  counterTurn();
   nemesis();
   scheduler_.runFor(faults);
   std::string wrong = comeToRest();
   for (std::uint32_t turn = 0; wrong.empty() && turn < plan_.replicas; ++turn) wrong = readAllAt(turn);
+  if (!wrongIsolation_.empty()) return wrongIsolation_;
   return ledger_.broken().empty() ? wrong : ledger_.broken();
 }
 
@@ -374,12 +379,12 @@ std::string StoreWorld::readAllAt(std::uint32_t turn) {
   commit(PromoteReplicas{state().mapEpoch(), std::move(turns)});
   scheduler_.runFor(1s);
   for (const auto& [key, history] : clients_.histories()) {
-    const std::uint64_t before = clients_.readsAnswered();
+    const std::uint64_t before = clients_.readsServed();
     clients_.read(key);
     scheduler_.runFor(2s);
-    if (clients_.readsAnswered() == before) return "nobody can read " + key;
+    if (clients_.readsServed() == before) return "nobody can read " + key;
   }
-  return {};
+  return checkCounters();
 }
 
 }  // namespace clusterkit

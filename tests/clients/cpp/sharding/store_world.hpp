@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "clients/cpp/sharding/store_clients.hpp"
+#include "clients/cpp/sharding/store_counters.hpp"
 #include "clients/cpp/sharding/store_ledger.hpp"
 #include "cluster/apply/apply.hpp"
 
@@ -22,7 +23,7 @@ struct StorePlan {
   int keys = 2;
   // These are the rates of the faults, per second.
   double crashes = 0, losses = 0, suspicions = 0, moves = 0, storesAlone = 0;
-  double brokenDisks = 0, cuts = 0, lostFolders = 0, removals = 0, restores = 0, recoveries = 0,
+  double brokenDisks = 0, cuts = 0, lostDirectories = 0, removals = 0, restores = 0, recoveries = 0,
          newClusters = 0;
   double messageLoss = 0;
   double slowCopies = 0;  // This fraction of the keys is copied slowly.
@@ -30,6 +31,13 @@ struct StorePlan {
   bool losesAll = false;
   FeatureLevel level = kNewestLevel;
   StoreClients::Way clients = StoreClients::Way::ByPrimary;
+  // These are further rates: a store cannot connect to one or all others, or it restarts cleanly.
+  double oneWayCuts = 0, cleanStops = 0;
+  // In a healthy cluster, one store cannot connect to any other, and must not acknowledge writes alone. This
+  // needs three copies, and no other faults.
+  double isolations = 0;
+  std::uint32_t counters = 0;
+  double hastyUpdates = 0.2;  // This fraction of the updates has a short timeout.
 };
 
 // Stores, their clients and their maps know node N as MemberId(N), even after it has lost its data directory.
@@ -43,6 +51,7 @@ class StoreWorld final : private StoreSurroundings {
   std::string run(Duration faults);
   const StoreClients& clients() const { return clients_; }
   StoreClients& clients() { return clients_; }
+  const StoreCounters& counters() const { return counters_; }
   int promotions() const { return promotions_; }  // Counts the promotions that the operator had to make.
 
   // --- For stories ---
@@ -53,7 +62,12 @@ class StoreWorld final : private StoreSurroundings {
   const ClusterState& state() const { return builder_.state(); }
   SimulatedStore& store(MemberId name) { return at(name).store; }
   void cut(MemberId from, MemberId to) { cuts_.emplace(from, to); }
-  void heal() { cuts_.clear(); }
+  // The store cannot connect to the others, but still responds to their requests.
+  void blockConnectionsOf(MemberId name);
+  void heal() {
+    cuts_.clear();
+    blocked_.clear();
+  }
   void stopLog(MemberId name, bool stops);  // While `stops` is true, the store's node applies no new entries.
 
  private:
@@ -77,6 +91,7 @@ class StoreWorld final : private StoreSurroundings {
   Duration delay() override { return std::chrono::microseconds(100 + below(chance(0.1) ? 300'000 : 3'000)); }
   Duration copyDelay() override { return chance(plan_.slowCopies) ? upTo(std::chrono::seconds(4)) : delay(); }
   bool arrives(MemberId from, MemberId to) override;
+  bool connects(MemberId from, MemberId to) override { return !blocked_.contains({from, to}); }
   SimulatedStore* storeOf(MemberId name) override;
   void propose(MemberId from, StoreReport report, StorePorts::Told told) override;
   void catchUp(MemberId from, StorePorts::Told told) override;
@@ -104,12 +119,20 @@ class StoreWorld final : private StoreSurroundings {
   std::string whatIsWrong() const;
   std::string readAllAt(std::uint32_t turn);
 
+  // store_counting.cpp
+  void counterTurn();
+  std::string checkCounters();
+
   // store_faults.cpp
   void nemesis();
   void crashStore(Node& node, bool withData);
-  void stopNode(Node& node, bool withFolder);
+  void stopNode(Node& node, bool withDirectory);
   void stopAll(const Node* survivor);
   void breakForAWhile(Node& node, bool disk);
+  void cutOneWay(MemberId name);
+  void isolate(MemberId name);
+  void checkIsolation(MemberId name, MonotonicTime until);
+  void exitAfterHandover(Node& node, MonotonicTime deadline);
   void restore(const ClusterState& copy, Node& survivor);
   void foundAnew(Node& founder);
   bool mayLoseData(const Node& node) const;
@@ -128,7 +151,9 @@ class StoreWorld final : private StoreSurroundings {
   std::vector<std::unique_ptr<Node>> nodes_;
   StoreClients clients_;
   StoreLedger ledger_;
-  std::set<std::pair<MemberId, MemberId>> cuts_;
+  std::set<std::pair<MemberId, MemberId>> cuts_, blocked_;
+  StoreCounters counters_{*this};
+  std::string wrongIsolation_;
   std::vector<ClusterState> backups_;
   bool leads_ = false, peace_ = false, awaitsAdoption_ = false;
   int promotions_ = 0;

@@ -85,8 +85,8 @@ class Connections:
             connection = self._take_idle(address) or await self._connect(address, context)
             progress.sent = True
             body = bytes(request.body or b"")
-            answer, is_reusable = await exchange(connection.reader, connection.writer, head, body)
-            return answer
+            response, is_reusable = await exchange(connection.reader, connection.writer, head, body)
+            return response
         except FAILURES as error:
             return NoAnswer(address, progress.sent, error)
         finally:

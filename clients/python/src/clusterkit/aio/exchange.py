@@ -48,8 +48,8 @@ async def exchange(
     status = 100
     while status < 200:
         status, headers, keeps_alive = await _read_head(reader)
-    answer = Answer(status, headers, await _read_body(reader, status, headers))
-    return answer, keeps_alive and not reader.at_eof() and writer.transport.get_write_buffer_size() == 0
+    response = Answer(status, headers, await _read_body(reader, status, headers))
+    return response, keeps_alive and not reader.at_eof() and writer.transport.get_write_buffer_size() == 0
 
 
 async def _read_head(reader: asyncio.StreamReader) -> tuple[int, dict[str, str], bool]:

@@ -36,13 +36,13 @@ class FollowedGroup:
 
     def read(self) -> Plan[None]:
         try:
-            answer = yield from self.nodes.read(f"{self.path}/map")
+            response = yield from self.nodes.read(f"{self.path}/map")
         except ClusterKitError as error:
             if error.code != "not_found":
                 raise
-            answer = yield from self.nodes.read(self.path)
+            response = yield from self.nodes.read(self.path)
         try:
-            self._take(answer)
+            self._take(response)
         except Refused as refusal:
             raise refusal.error from None
         self.problem, self._is_deleted = None, False
@@ -71,24 +71,24 @@ class FollowedGroup:
         cursor, etag = self._map.cursor, self._map.etag
         try:
             request = Request("GET", f"{self.path}/map" + (cursor and f"?since={cursor}&wait={_WAIT}s"))
-            answer = yield from self.nodes.ask(place, request, _WAIT + _GRACE)
+            response = yield from self.nodes.ask(place, request, _WAIT + _GRACE)
         except Refused as refusal:
             if refusal.error.code != "not_found":
                 raise
             # The node is older, or the group is missing. The request for the whole map tells which.
             known = {"If-None-Match": etag} if etag else {}
             request = Request("GET", self.path + (etag and f"?wait={_WAIT}s"), headers=known)
-            answer = yield from self.nodes.ask(place, request, _WAIT + _GRACE)
-        if answer.status != 304 and not self._take(answer):
+            response = yield from self.nodes.ask(place, request, _WAIT + _GRACE)
+        if response.status != 304 and not self._take(response):
             return False
         self.problem, self._is_deleted = None, False
         return True
 
-    def _take(self, answer: Answer) -> bool:
+    def _take(self, response: Answer) -> bool:
         try:
-            told = GroupMap(answer.json(), answer.headers.get("etag", ""), self._map)
+            told = GroupMap(response.json(), response.headers.get("etag", ""), self._map)
         except (ValueError, KeyError, TypeError, AttributeError):
-            raise not_from_a_node(answer, False) from None
+            raise not_from_a_node(response, False) from None
         if self._map is not None and not told.may_replace(self._map):
             return False
         self._map = told

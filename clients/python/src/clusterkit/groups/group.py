@@ -24,8 +24,8 @@ def set_group(
         if names is not None:
             body[name] = [names] if isinstance(names, str) else list(names)
     body |= {name: duration_text(name, time) for name, time in times.items() if time is not None}
-    answer = yield from group.nodes.change("PUT", group.path, json.dumps(body).encode(), JSON)
-    return bool(answer.json()["created"])
+    response = yield from group.nodes.change("PUT", group.path, json.dumps(body).encode(), JSON)
+    return bool(response.json()["created"])
 
 
 def delete_group(group: FollowedGroup, force: bool) -> Plan[bool]:

@@ -83,22 +83,33 @@ class Copies:
 
     async def _ask(self, source: str, kind: Kind, partition: int) -> int | None:
         """The source's `run`. In a merge nobody is whole."""
-        reply = await self._ports.send(source, self._shards.request(kind, partition))
+        shard = self._shards.shards[partition]
+        # The requests to a source that hangs time out a few at a time, which would take minutes.
+        sending = asyncio.create_task(self._ports.send(source, self._shards.request(kind, partition)))
+        try:
+            while not sending.done():
+                if not self._shards.ownership(partition).is_source(source):
+                    return None
+                await shard.unless_changed(asyncio.wait([sending]))
+        finally:
+            sending.cancel()
+        reply = sending.result()
         allowed = (Code.DONE,) if self._shards.ownership(partition).whole else (Code.DONE, Code.NOT_WHOLE)
         return reply.run if reply is not None and reply.code in allowed else None
 
     async def _call(self, partition: int, source: str) -> bool:
-        cluster, copied, raised = self._shards.map.cluster, False, None
+        cluster, raised = self._shards.map.cluster, None
+        copied: bool | None = False
         try:
             copied = await self._ports.copy(partition, source)
         except Exception as error:
             raised = error
-        if not copied:
+        if copied is not None and not copied:
             self._data.log_raised("copy", partition, raised, f" from node {source}")
         if self._shards.started and self._shards.map.cluster == cluster:
             self._marks.doubt(partition)
             self.add_chore(partition)
-        return copied
+        return bool(copied)
 
     def add_chore(self, partition: int) -> None:
         """One in each turn of the loop, so that thousands hold up neither writes nor heartbeats."""

@@ -73,6 +73,24 @@ class Home:
     def catch_up(self) -> None:
         self._refresh(self._read("/v1/kv?limit=1").index)  # linearizable
 
+    def confirms_in_sync(self) -> bool:
+        """Unlike the store, the node knows of partitions that are about to arrive."""
+        try:
+            self._calls.run(self._node.ask(0, Request("GET", "/readyz?store=true"), _HEARTBEAT_TIMEOUT))
+        except Refused as refusal:
+            return refusal.error.code == "invalid"  # A node before version 0.7 refuses the parameter.
+        except (NoAnswer, ClusterKitError):
+            return False
+        return True
+
+    def source_of_copy(self, partition: int, source: str) -> Node | None:
+        """Returns None if, by the newest map, the source has failed or the order to copy has ended."""
+        node, partitions = self.nodes.get(source), self._map.partitions
+        if node is None or node.status == "down" or partition >= len(partitions):
+            return None
+        now = partitions[partition]
+        return node if now.is_source(source) and self.node in now.filling else None
+
     def close(self) -> None:
         self._calls.close()
         if self._watcher:
@@ -84,16 +102,16 @@ class Home:
     def _post(self, target: str, body: bytes | None, headers: Mapping[str, str]) -> Answer:
         return self._calls.run(self._node.change("POST", target, body, headers))
 
-    def _take_in_plan(self, since: Position, answer: Answer) -> Plan[bool]:
-        yield Call(lambda: self._take_polled(since, answer))
+    def _take_in_plan(self, since: Position, response: Answer) -> Plan[bool]:
+        yield Call(lambda: self._take_polled(since, response))
         yield Pause(_POLL_PAUSE)
         return True
 
-    def _take_polled(self, since: Position, answer: Answer) -> None:
+    def _take_polled(self, since: Position, response: Answer) -> None:
         """A poll waits without the lock, so another request may have updated the map meanwhile."""
         with self._refreshing:
             if self._position == since:
-                return self._take(answer)
+                return self._take(response)
         if not self._position.cursor:  # With a cursor, the next poll gets the rest.
             self._refresh(0)
 
@@ -111,14 +129,14 @@ class Home:
         with self._refreshing:
             self._take(self._calls.run(read_map(self._node, self._position, at_least)))
 
-    def _take(self, answer: Answer) -> None:
-        if answer.status == 304:
+    def _take(self, response: Answer) -> None:
+        if response.status == 304:
             return
-        told = answer.json()
+        told = response.json()
         if told.get("cursor") == self._position.cursor:
             return
-        self._map = ownership_of(told, answer.number("x-clusterkit-epoch"), answer.index, self._map)
+        self._map = ownership_of(told, response.number("x-clusterkit-epoch"), response.index, self._map)
         if "nodes" in told["cluster"]:
             self.nodes = {record["id"]: node_of(record) for record in told["cluster"]["nodes"]}
-        self._position = Position(told.get("cursor", ""), answer.headers.get("etag", ""))
+        self._position = Position(told.get("cursor", ""), response.headers.get("etag", ""))
         self._follow(self._map)

@@ -50,11 +50,17 @@ class InSyncWatch:
             owner.idle_ticks = 0 if node in waits else owner.idle_ticks + 1
             if owner.idle_ticks >= PATIENCE:
                 owner.silent_ticks = 0
+        late = []
         for node, ticks in waits.items():
             owner = self._owners[node]
             owner.silent_ticks += 1
-            if max(owner.silent_ticks, ticks) >= PATIENCE and not owner.is_busy:
-                owner.work = asyncio.create_task(self._report_lag(node))
+            if max(owner.silent_ticks, ticks) >= PATIENCE:
+                late.append(node)
+        # Owners that are catching up go first. At the report of the last in-sync replica, the cluster then
+        # knows that this primary reaches nobody.
+        for node in [*filter(self._is_catching_up, late)] or late:
+            if not self._owners[node].is_busy:
+                self._owners[node].work = asyncio.create_task(self._report_lag(node))
         for partition in sorted(self._shards.out_of_sync):
             ownership = self._shards.ownership(partition)
             for node in ownership.out_of_sync if ownership.primary == self._shards.node else ():
@@ -63,11 +69,16 @@ class InSyncWatch:
                     request = self._shards.request(Kind.READ, partition, mark_key(partition))
                     owner.work = asyncio.create_task(self._probe(node, request))
 
+    def _is_catching_up(self, node: str) -> bool:
+        shards = self._shards
+        return any(now.primary == shards.node and node in now.filling for now in shards.map.partitions)
+
     async def _report_lag(self, node: str) -> None:
         if await self._ports.report(OwnerSync(node, in_sync=False)):
             self.answered(node)
             self._owners[node].backoff.failed()
-            _log.warning("the store of node %s is out of sync: writes continue without it", node)
+            effect = "writes continue without it, or with another primary"
+            _log.warning("the store of node %s is out of sync: %s", node, effect)
 
     async def _probe(self, node: str, request: StoreRequest) -> None:
         reply = await self._ports.send(node, request)

@@ -14,7 +14,7 @@ class WriteVersion:
 
     epoch: int = 0  # of the partition
     number: int = 0  # used once in it
-    writer: bytes = b""  # of clients that write to all owners themselves; empty: a primary
+    writer: bytes = b""  # the library's own text, often empty; store it unchanged
 
 
 @dataclass(frozen=True)
@@ -29,6 +29,7 @@ class Kind(IntEnum):
     BEGIN_COPY = 3  # may I copy from you?
     END_COPY = 4  # have you been whole all the time?
     FINISH = 5  # to the primary: this write had begun when you took over, see to it that it is done
+    SETTLE = 6  # to the primary: store your value of this key at all owners, and name its version
 
 
 class Code(IntEnum):

@@ -24,6 +24,10 @@ class PartitionOwnership:
     merge_from: tuple[str, ...] = ()  # while nobody is whole: what the filling owner copies
     waits_for: tuple[str, ...] = ()  # without a primary
 
+    def is_source(self, node: str) -> bool:
+        """Returns whether a copy or a merge may read from the node now."""
+        return self.primary is not None and node in self.whole if self.whole else node in self.merge_from
+
 
 @dataclass(frozen=True)
 class StoreStanding:

@@ -31,8 +31,8 @@ class Application(StoreData, Protocol):
     def copy(self, partition: int, source: Node) -> bool:
         """Brings everything that the store beside `source` has of the partition, each value by `keep`.
 
-        Called on up to four threads, beside the other functions, for as long as it takes. After False or an
-        exception, which are logged, it is called again.
+        Called on up to four threads, beside the other functions, and needs a timeout for a source that
+        hangs. After False or an exception, which are logged, it is called again.
         """
 
 
@@ -59,10 +59,10 @@ class HttpPorts:
     async def send(self, to: str, request: StoreRequest) -> StoreReply | None:
         return await self._run(f"to {to}", lambda: self._post(to, request))
 
-    async def copy(self, partition: int, source: str) -> bool:
-        def copy() -> bool:
-            node = self._home.nodes.get(source)
-            return node is not None and self._application.copy(partition, node)
+    async def copy(self, partition: int, source: str) -> bool | None:
+        def copy() -> bool | None:
+            node = self._home.source_of_copy(partition, source)
+            return bool(self._application.copy(partition, node)) if node else None
 
         return await self._run("copies", copy)
 
@@ -72,20 +72,23 @@ class HttpPorts:
     async def refresh(self) -> bool:
         return await self._ask_home(self._home.refresh)
 
+    async def confirm_in_sync(self) -> bool:
+        return await self._run("home", self._home.confirms_in_sync)
+
     def heartbeat(self, run: int) -> None:
         if self._beating is None or self._beating.done():
             self._beating = asyncio.create_task(self._beat(run))
 
     async def _beat(self, run: int) -> None:
         """On a thread of its own, for other requests may wait long."""
-        answer = await self._run("heartbeats", lambda: self._home.heartbeat(run))
-        is_news = answer not in (None, self._refreshed_for)
+        response = await self._run("heartbeats", lambda: self._home.heartbeat(run))
+        is_news = response not in (None, self._refreshed_for)
         if is_news and (self._refreshing is None or self._refreshing.done()):
-            self._refreshing = asyncio.create_task(self._refresh_for(answer))
+            self._refreshing = asyncio.create_task(self._refresh_for(response))
 
-    async def _refresh_for(self, answer: bytes | None) -> None:
+    async def _refresh_for(self, response: bytes | None) -> None:
         if await self.refresh():
-            self._refreshed_for = answer
+            self._refreshed_for = response
 
     async def catch_up(self) -> bool:
         """All who wait when a request begins share its answer."""
@@ -123,7 +126,7 @@ class HttpPorts:
         question = Request("POST", self._path, request.encode(), headers)
         try:
             address = checked_address(self._scheme + (node.services.get(self._service, "") if node else ""))
-            answer = self._connections.ask(address, question, SEND_TIMEOUT)
-            return StoreReply.decode(answer.body) if answer.status == 200 else None
+            response = self._connections.ask(address, question, SEND_TIMEOUT)
+            return StoreReply.decode(response.body) if response.status == 200 else None
         except (NoAnswer, ValueError):
             return None  # the rules ask again

@@ -56,11 +56,12 @@ class Registration:
         self._sent: tuple[int, int] | None = None  # in which cluster, after which start
         self._serves_in: int | None = None
         self._refused_in: int | None = None
-        self._has_failed = self._was_accepted = False
+        self._has_failed = self._was_accepted = self._is_stopping = False
         self._backoff = Backoff()
 
     def start(self, claim: Claim, started: Started) -> None:
         """Tries until it is accepted; after a refusal again when the cluster has adopted the data."""
+        self._is_stopping = False
         if self._serves_in is not None:  # the caller has given up waiting, and tries again
             return started(None)
         self.cancel()
@@ -72,6 +73,17 @@ class Registration:
         if self._attempts:
             self._attempts.cancel()
         self._attempts = self._started = self._refused_in = None
+
+    def stop(self) -> None:
+        """Reports the store as failing, so that the other owners take over until the next start()."""
+        self._is_stopping = True
+        if self.is_running:
+            self.report_failure("it was stopped")
+
+    @property
+    def is_running(self) -> bool:
+        """The cluster regards this run of the store as working."""
+        return self._own.state == "running" and self._own.run == self._shards.run
 
     def is_forgotten_in(self, ownership: OwnershipMap) -> bool:
         """The cluster of this map does not know the store's start."""
@@ -101,6 +113,8 @@ class Registration:
     def tick(self) -> None:
         if self._serves_in is not None or self._attempts or self._refused_in is not None:
             self._ports.heartbeat(self._shards.run)
+        if self._is_stopping:
+            return self.stop()
         if self._serves_in is None or self._attempts:
             return
         if self._own.has_failed:
@@ -125,6 +139,8 @@ class Registration:
         return self._own.state == "foreign" and self._own.run == self._shards.run
 
     def _attempt(self) -> None:
+        if self._is_stopping:
+            return
         self._refused_in = None
         self._attempts = self._attempts or asyncio.create_task(self._register())
 

@@ -11,14 +11,15 @@ from collections.abc import Iterable
 
 from clusterkit.sharding.copies import Copies
 from clusterkit.sharding.marks import Marks, mark_key
-from clusterkit.sharding.messages import Code, Kind, StoreReply, StoreRequest
-from clusterkit.sharding.ownership import OwnershipMap
+from clusterkit.sharding.messages import Code, Kind, StoreReply, StoreRequest, VersionedValue
+from clusterkit.sharding.ownership import OwnershipMap, PartitionOwnership
 from clusterkit.sharding.registration import Claim, Registration, Started
 from clusterkit.sharding.shards import PATIENCE, TICK, End, Result, Shard, Shards, StoreData, StorePorts
 from clusterkit.sharding.watched_data import WatchedData
-from clusterkit.sharding.writes import Write, Writes
+from clusterkit.sharding.writes import Update, UpdateFunction, Write, Writes
 
 CATCH_UP_LIMIT = 2.0  # seconds that a request waits for this node to hear of its epoch
+_STOP_POLL = 0.01  # seconds
 
 
 class StoreRules:
@@ -43,6 +44,33 @@ class StoreRules:
         if not self._shards.started:
             self._registration.cancel()
 
+    def is_in_sync(self) -> bool:
+        """The store serves, and is in sync for every partition that it owns."""
+        known, node = self._shards.map, self._shards.node
+        if not self._shards.started or (known.tracks_stores and not self._registration.is_running):
+            return False
+        return all(node in now.whole for now in known.partitions if node in now.owners)
+
+    async def stop(self) -> bool:
+        """Hands the partitions over, and returns whether none depends on this store any more."""
+        shards, loop = self._shards, asyncio.get_running_loop()
+        self._registration.stop()
+        report_deadline = loop.time() + PATIENCE * TICK  # Failure detection would not have taken longer.
+        while shards.started and shards.map.tracks_stores:
+            if self._registration.is_running:
+                if loop.time() >= report_deadline:
+                    break
+            elif self._writes.is_idle:
+                needed = [now for now in shards.map.partitions if shards.node in now.whole + now.merge_from]
+                if not any(map(self._gets_successor, needed)):
+                    return not needed
+            await asyncio.sleep(_STOP_POLL)
+        return False
+
+    def _gets_successor(self, now: PartitionOwnership) -> bool:
+        """Another owner is copying, or is the primary and has yet to confirm that it works."""
+        return bool(now.filling) or self._shards.map.store_of(now.primary or "").state == "running"
+
     def follow(self, ownership: OwnershipMap) -> None:
         """The newest that this node knows, as often as it likes."""
         if not ownership.is_newer_than(self._shards.map):  # it was told twice, or comes too late
@@ -61,12 +89,19 @@ class StoreRules:
 
     async def write(self, key: str, data: bytes | None, deadline: float) -> Result:
         """As the primary. Ends once every owner has it, or at `deadline`, a time of the event loop."""
+        return await self._submit(key, data, None, deadline)
+
+    async def update(self, key: str, function: UpdateFunction, deadline: float) -> Result:
+        """Atomically writes what `function` makes of the value. It runs at most once, and must not raise."""
+        return await self._submit(key, None, Update(function), deadline)
+
+    async def _submit(self, key: str, data: bytes | None, update: Update | None, deadline: float) -> Result:
         if not self._shards.started:
             return Result(End.NOT_PRIMARY)
         partition = self._shards.partition_of(key)
         if key == mark_key(partition):
             return Result(End.REFUSED, reason=f"the key {key} is the library's own")
-        return await self._writes.carry_out(Write(partition, key, data), deadline)
+        return await self._writes.carry_out(Write(partition, key, data, update=update), deadline)
 
     async def read(self, key: str, deadline: float) -> Result:
         """As the primary. Linearizable."""
@@ -93,6 +128,8 @@ class StoreRules:
         try:
             if request.kind == Kind.FINISH:
                 return StoreReply(await self._finish(request), epoch, self._shards.run)
+            if request.kind == Kind.SETTLE:
+                return await self._settle(request, epoch)
             return self._answer(request) if request.epoch == epoch else StoreReply(Code.OLD_EPOCH, epoch)
         except Exception:  # of the application, and logged
             return StoreReply(Code.NOT_READY, epoch)
@@ -112,6 +149,15 @@ class StoreRules:
         if result.end == End.DONE:
             return Code.DONE
         return Code.REPLACED if result.end == End.UNKNOWN and result.value is not None else Code.NOT_READY
+
+    async def _settle(self, request: StoreRequest, epoch: int) -> StoreReply:
+        if self._shards.why_not_primary(request.partition):
+            return StoreReply(Code.OLD_EPOCH, epoch)
+        write = Write(request.partition, request.key, None, settles=True)
+        result = await self._writes.carry_out(write, asyncio.get_running_loop().time() + CATCH_UP_LIMIT)
+        if result.end != End.DONE or result.value is None:
+            return StoreReply(Code.NOT_READY, epoch)
+        return StoreReply(Code.DONE, epoch, self._shards.run, VersionedValue(result.value.version, None))
 
     def _answer(self, request: StoreRequest) -> StoreReply:
         partition, run = request.partition, self._shards.run

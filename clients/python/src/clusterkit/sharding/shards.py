@@ -45,8 +45,11 @@ class StorePorts(Protocol):
     async def send(self, to: str, request: StoreRequest) -> StoreReply | None:
         ...
 
-    async def copy(self, partition: int, source: str) -> bool:
-        """Brings everything that the store beside `source` has of the partition. May raise."""
+    async def copy(self, partition: int, source: str) -> bool | None:
+        """Brings everything that the store beside `source` has of the partition. May raise.
+
+        None means that the copy did not begin, because its source or its order was gone by then.
+        """
 
     async def report(self, report: Report) -> bool:
         """To the cluster. True: it was accepted, and StoreRules.follow was called with what came of it."""

@@ -7,11 +7,13 @@ who copies what from whom, and when a copy may be dropped. The cluster needs `re
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import logging
 import random
 import selectors
 import ssl
 import threading
+import time
 from collections.abc import Callable, Coroutine
 from concurrent.futures import CancelledError, Future
 from typing import Any, TypeVar
@@ -20,6 +22,7 @@ from clusterkit.access import Access, File
 from clusterkit.cluster_map import Node
 from clusterkit.errors import Closed, ClusterKitError, Forked, Outcome
 from clusterkit.forks import Process
+from clusterkit.sharding.guarded_function import GuardedFunction
 from clusterkit.sharding.history_file import HistoryFile
 from clusterkit.sharding.home import Home
 from clusterkit.sharding.messages import Code, StoreReply, StoreRequest
@@ -28,6 +31,9 @@ from clusterkit.sharding.ports import Application, HttpPorts
 from clusterkit.sharding.registration import Claim
 from clusterkit.sharding.rules import StoreRules
 from clusterkit.sharding.shards import End, Result
+
+_IN_SYNC_POLL = 0.05  # seconds
+_MIN_WAIT = 1.0  # A caller without time still gets the present state, if that takes fewer seconds than this.
 
 T = TypeVar("T")
 
@@ -91,7 +97,7 @@ class ShardedStore:
         self._loop = asyncio.SelectorEventLoop(selectors.PollSelector())
         self._end = asyncio.Event()
         self._ending = threading.Lock()  # held while something is given to the loop
-        self._closed = False
+        self._closed = self._hands_over_at_close = False
         self._ports = HttpPorts(
             self._home, application, service, path, access.without_token() if https else None
         )
@@ -113,6 +119,8 @@ class ShardedStore:
         """
         self._require_process()
         claim = self._claim(complete)
+        # A store on disk hands over only in stop(), because it could otherwise restart without copying.
+        self._hands_over_at_close = claim == Claim.INCOMPLETE and self._history is None
         started = self._begin(lambda: self._start(claim))
         try:
             self._wait(started, timeout)
@@ -120,6 +128,28 @@ class ShardedStore:
             started.cancel()
             message = f"the cluster has not accepted the store's start: {self._ports.problem}"
             raise ClusterKitError("not_started", message, Outcome.UNKNOWN) from None
+
+    def wait_in_sync(self, timeout: float) -> bool:
+        """Waits until this store has started and has copied all its partitions, or returns False.
+
+        In a rolling restart, wait for this before you stop the next store.
+        """
+        deadline = time.monotonic() + timeout
+        while not self._holds(self._is_in_sync, deadline - time.monotonic()):
+            if time.monotonic() >= deadline:
+                return False
+            time.sleep(_IN_SYNC_POLL)
+        return True
+
+    def stop(self, timeout: float = 30.0) -> bool:
+        """Hands this store's partitions over to their other owners, so that writes continue without a pause.
+
+        Where it is the last in-sync owner, it waits for running copies. Returns False if a partition still
+        depends on this store, if the cluster does not respond within 3 seconds, or at the timeout. Keep
+        serving other stores until it returns. After its next start, the store copies what it has handed over.
+        """
+        self._hands_over_at_close = False
+        return self._holds(self._rules.stop, timeout)
 
     def primary_of(self, key: str) -> Node | None:
         """The one to ask for the key now. None: nobody serves it, and the partition waits for an owner."""
@@ -140,6 +170,26 @@ class ShardedStore:
     def delete(self, key: str) -> None:
         self._result(lambda deadline: self._rules.write(key, None, deadline))
 
+    def update(self, key: str, function: Callable[[bytes | None], bytes | None]) -> bytes | None:
+        """Atomically replaces the key's value by the result of `function`, and returns that result.
+
+        None stands for a missing key. `function` runs at most once, on the thread of `keep`, and must not
+        call this store. If it raises, the value stays, and the exception reaches the caller. Every other
+        failure is a ClusterKitError: repeat the call only if its outcome is NOT_APPLIED, as for NotPrimary.
+        """
+        guarded = GuardedFunction(function)
+        try:
+            value = self._result(lambda deadline: self._rules.update(key, guarded, deadline)).value
+        except (NotPrimary, Closed, Forked):
+            raise
+        except ClusterKitError as error:
+            raise ClusterKitError(error.code, error.message, guarded.outcome) from None
+        except Exception as error:  # It comes from `keep` or `read`.
+            raise ClusterKitError("store_failed", str(error), guarded.outcome) from error
+        if guarded.raised is not None:
+            raise guarded.raised
+        return value.data if value else None
+
     def answer(self, request: bytes) -> bytes:
         """To another store: the body of its POST becomes the body of the answer."""
         self._require_process()
@@ -150,9 +200,15 @@ class ShardedStore:
         return self._wait(self._begin(lambda: self._rules.receive(question))).encode()
 
     def close(self) -> None:
-        """Calls that are under way in other threads end, too. Raises nothing."""
+        """Calls that are under way in other threads end, too. Raises nothing.
+
+        A store that started as incomplete without a history file first hands over, for up to one second.
+        """
         if not self._process.is_current:
             return
+        if self._hands_over_at_close:
+            with contextlib.suppress(Closed):  # Another thread was faster.
+                self.stop(1.0)
         with self._ending:
             if self._closed:
                 return
@@ -202,6 +258,17 @@ class ShardedStore:
         except BaseException:
             self._rules.cancel_start()
             raise
+
+    async def _is_in_sync(self) -> bool:
+        return self._rules.is_in_sync() and await self._ports.confirm_in_sync()
+
+    def _holds(self, condition: Callable[[], Coroutine[Any, Any, bool]], timeout: float) -> bool:
+        work = self._begin(condition)
+        try:
+            return self._wait(work, min(max(timeout, _MIN_WAIT), threading.TIMEOUT_MAX))
+        except TimeoutError:
+            work.cancel()
+            return False
 
     def _follow(self, ownership: OwnershipMap) -> None:
         with self._ending:

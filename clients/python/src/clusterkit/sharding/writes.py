@@ -4,32 +4,16 @@ from __future__ import annotations
 
 import asyncio
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, replace
 
+from clusterkit.sharding import lineage
 from clusterkit.sharding.in_sync import InSyncWatch
 from clusterkit.sharding.marks import Marks
-from clusterkit.sharding.messages import Code, Kind, StoreRequest, VersionedValue, WriteVersion
+from clusterkit.sharding.messages import Code, Kind, StoreReply, StoreRequest, VersionedValue, WriteVersion
 from clusterkit.sharding.shards import RETRY, End, Result, Shard, Shards, StoreData, StorePorts
 
-
-def _name_of(version: WriteVersion) -> bytes:
-    """What is written a second time names the version that it had."""
-    return b"@%d.%d.%s" % (version.epoch, version.number, version.writer)
-
-
-def _before(version: WriteVersion) -> WriteVersion:
-    if not version.writer.startswith(b"@"):
-        return version
-    epoch, number, writer = version.writer[1:].split(b".", 2)
-    return WriteVersion(int(epoch), int(number), writer)
-
-
-def _written_as(value: VersionedValue | None) -> WriteVersion:
-    """Without the repetitions for reads, which have the number 0: they do not make a value newer."""
-    if value is None:
-        return WriteVersion()
-    return _before(value.version) if value.version.number == 0 else value.version
+UpdateFunction = Callable[[bytes | None], bytes | None]
 
 
 def _foreign_value(write: Write, present: VersionedValue) -> Result:
@@ -42,6 +26,15 @@ def _foreign_value(write: Write, present: VersionedValue) -> Result:
     )
 
 
+@dataclass
+class Update:
+    """An update is never written over another value than the one that its function has seen."""
+
+    function: UpdateFunction
+    base: lineage.Attempt = (0, 0)
+    attempts: set[lineage.Attempt] = field(default_factory=set)
+
+
 @dataclass(eq=False)
 class Write:
     partition: int
@@ -49,6 +42,9 @@ class Write:
     data: bytes | None
     again: bool = False  # a value from before this primary's time
     earlier: WriteVersion | None = None  # the version that it had when another primary took over
+    update: Update | None = None
+    settles: bool = False  # It stores the present value at all owners, to decide on an interrupted update.
+    first_epoch: int = 0
     value: VersionedValue | None = None  # as it was sent last
     missing: set[str] = field(default_factory=set)  # owners that have not stored it
     waited: Counter[str] = field(default_factory=Counter)  # ticks, for each of them
@@ -63,6 +59,10 @@ class Writes:
         self._data = data
         self._ports = ports
         self._begun: dict[tuple[int, str], Write] = {}  # by partition and key
+
+    @property
+    def is_idle(self) -> bool:
+        return not self._begun
 
     def tick(self) -> None:
         longest: Counter[str] = Counter()
@@ -108,21 +108,14 @@ class Writes:
         present = self._data.read(write.partition, write.key)
         if present is not None and present.version.epoch > shard.epoch:
             return _foreign_value(write, present)
-        written = _written_as(present)
-        is_present = write.earlier is not None and _before(written) == write.earlier
-        if write.earlier and not is_present and written > write.earlier:
-            # It may have been replaced, and does not come back. Or it began after the other was done, and no
-            # store has it.
-            return Result(End.UNKNOWN, self._shards.node, present)
-        if write.again or is_present:
-            if present is None or present.version.epoch >= shard.office:
-                return Result(End.DONE, value=present)  # the write before in this line has settled it
-            value = replace(present, version=WriteVersion(shard.epoch, 0, _name_of(written)))
-        else:
-            # Clients that write to all owners themselves have numbers of their own.
-            shard.last_number = max(shard.last_number, present.version.number if present else 0) + 1
-            name = _name_of(write.earlier) if write.earlier else b""
-            value = VersionedValue(WriteVersion(shard.epoch, shard.last_number, name), write.data)
+        if write.update:
+            if not write.update.attempts:
+                write.update.base = lineage.attempt_of(present)
+                write.data = write.update.function(present.data if present else None)
+            write.settles = lineage.attempt_of(present) != write.update.base
+        value = self._choose_value(write, shard, present)
+        if isinstance(value, Result):
+            return value
         write.value = value
         owners = self._shards.ownership(write.partition)
         write.missing = {*owners.whole, *owners.filling} - {self._shards.node}
@@ -130,7 +123,48 @@ class Writes:
         if not await shard.unless_changed(self._store_at(write, sorted(write.missing), request)):
             return None
         self._data.keep(write.partition, write.key, value)
-        return Result(End.DONE, value=value)
+        return self._result_of(write, value)
+
+    def _choose_value(
+        self, write: Write, shard: Shard, present: VersionedValue | None
+    ) -> VersionedValue | Result:
+        """Returns the value of the next attempt, or the result if nothing has to be sent."""
+        written = lineage.written_as(present)
+        is_present = write.earlier is not None and lineage.before_rewrite(written) == write.earlier
+        if write.earlier and not is_present and lineage.may_have_replaced(written, write.earlier):
+            # It may have been replaced, and does not come back. Or it began after the other was done, and no
+            # store has it.
+            return Result(End.UNKNOWN, self._shards.node, present)
+        if write.settles or write.again or is_present:
+            if present and present.version.epoch >= (shard.epoch if write.settles else shard.office):
+                return self._result_of(write, present)  # the write before in this line has settled it
+            if present is None and not write.settles:
+                return Result(End.DONE)
+            version = WriteVersion(shard.epoch, 0, lineage.rewrite_of(written))
+            return VersionedValue(version, present.data if present else None)
+        # Clients that write to all owners themselves have numbers of their own.
+        shard.last_number = max(shard.last_number, present.version.number if present else 0) + 1
+        write.first_epoch = write.first_epoch or shard.epoch
+        if write.update:
+            writer = lineage.update_of(present, shard.office)
+            write.update.attempts.add((shard.epoch, shard.last_number))
+        elif write.earlier:
+            writer = lineage.rewrite_of(write.earlier)
+        else:
+            writer = b"" if write.first_epoch == shard.epoch else lineage.retry_since(write.first_epoch)
+        return VersionedValue(WriteVersion(shard.epoch, shard.last_number, writer), write.data)
+
+    def _result_of(self, write: Write, stored: VersionedValue) -> Result:
+        """Returns the result of a write, given that all owners have `stored`."""
+        if not write.update:
+            return Result(End.DONE, value=stored)
+        applied = lineage.was_applied(write.update.attempts, stored)
+        if applied is None:
+            reason = "the primary changed during the update, and the key has been overwritten since"
+            return Result(End.UNKNOWN, reason=reason)
+        if applied:
+            return Result(End.DONE, value=replace(stored, data=write.data))
+        return Result(End.NOT_PRIMARY, self._shards.ownership(write.partition).primary)
 
     async def _store_at(self, write: Write, owners: Iterable[str], request: StoreRequest) -> bool:
         """Asks silent owners again, until the cluster takes them out: then there is a new epoch."""
@@ -153,22 +187,26 @@ class Writes:
         return True
 
     async def _hand_over(self, write: Write, shard: Shard) -> Result | None:
-        """Some owners may have this write already. The new primary sees to it that all have it."""
+        """Some owners may have this write already. The new primary finishes a set, and settles an update."""
         primary = self._shards.ownership(write.partition).primary
-        if write.again or write.value is None:
+        write.missing = set()
+        if write.update:
+            request = self._shards.request(Kind.SETTLE, write.partition, write.key)
+            reply = await shard.unless_changed(self._ask_primary(primary, request))
+            if reply is None:
+                return None
+            return self._result_of(write, reply.value) if reply.value else Result(End.UNKNOWN)
+        if write.again or write.settles or write.value is None:
             return Result(End.NOT_PRIMARY, primary)
         write.earlier = write.earlier or write.value.version
-        write.missing = set()
         value = VersionedValue(write.earlier, write.data)
         request = replace(self._shards.request(Kind.FINISH, write.partition, write.key), value=value)
-        end = await shard.unless_changed(self._finish_at(primary, request))
-        return Result(end, value=value) if end else None
+        reply = await shard.unless_changed(self._ask_primary(primary, request))
+        return Result(End.DONE if reply.code == Code.DONE else End.UNKNOWN, value=value) if reply else None
 
-    async def _finish_at(self, primary: str | None, request: StoreRequest) -> End:
+    async def _ask_primary(self, primary: str | None, request: StoreRequest) -> StoreReply:
         while True:
             reply = await self._ports.send(primary, request) if primary else None
-            if reply is not None and reply.code == Code.DONE:
-                return End.DONE
-            if reply is not None and reply.code == Code.REPLACED:
-                return End.UNKNOWN
+            if reply is not None and reply.code in (Code.DONE, Code.REPLACED):
+                return reply
             await asyncio.sleep(RETRY)

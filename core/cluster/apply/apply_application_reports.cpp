@@ -1,0 +1,215 @@
+// Handles application stores that fail, fall behind or are given up, and the replacement and removal of their
+// nodes.
+#include <algorithm>
+
+#include "cluster/apply/apply_copies.hpp"
+#include "cluster/codec/collections.hpp"
+
+namespace clusterkit {
+namespace {
+
+void await(ApplyStep& step, const NodeId& node) {
+  put(step.state.stores, step.seed(), StoreRecord{node, StoreState::Awaited});
+  step.nodesChanged = true;
+}
+
+bool mayHaveData(const ClusterState& state, const NodeRecord& node) {
+  return node.spec.weight > 0 || node.storeStart || state.partitions->ownsAny(node.spec.member);
+}
+
+// Returns whether the primary, which cannot reach `owner`, has thereby lost the last of several live
+// replicas. If `owner` was replaced for the same reason, the primary is no worse, and stays.
+bool isPrimaryIsolated(const ClusterState& state, PartitionId partition, MemberId owner) {
+  const auto sendsHeartbeats = [&state](MemberId member) {
+    const StoreRecord* application = state.findStore(member);
+    return application != nullptr && application->run != 0 && isKnownToWork(state, member);
+  };
+  const PartitionCopies copies = state.copiesOf(partition);
+  return state.level >= kIsolatedPrimaryLevel && copies.whole().size() == 2 && copies.isWhole(owner) &&
+         copies.isolated() != owner && sendsHeartbeats(owner) &&
+         std::ranges::any_of(outOfSync(state, partition), sendsHeartbeats);
+}
+
+}  // namespace
+
+void beginToTrackApplications(ApplyStep& step) {
+  ClusterState& state = step.state;
+  for (const auto& node : state.nodes)
+    if (node.value->storeStart) put(state.stores, step.seed(), StoreRecord{node.key});
+  state.topologyIndex = step.index;
+  if (!state.stores.empty()) return;
+  step.spend(state.partitions->partitionCount());
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
+    PartitionCopies copies = state.copiesOf(PartitionId(p));
+    if (copies.whole().size() != 1 || state.unproven.find(BigEndianKey(PartitionId(p)))) continue;
+    copies.setUnwritten(true);
+    put(state.copies, step.seed(), *copies.record(PartitionId(p)));
+  }
+}
+
+void storeChangesMember(ApplyStep& step, MemberId old, const NodeSpec& node) {
+  if (step.state.stores.find(node.id) != nullptr) await(step, node.id);
+  CopyChanges changes(step, ChangeReason::Rejoin);
+  changes.name(old, node.id);
+  for (const PartitionId partition : ownedBy(step.state, old).all()) {
+    changes.of(partition).replace(old, node.member, step.index);
+    changes.gatheringOf(partition).replace(old, node.member);
+  }
+  step.spend(step.state.gatherings.size() / 4);
+  for (const auto& entry : step.state.gatherings)
+    if (std::ranges::count(entry.value.leftBehind, old) > 0)
+      changes.gatheringOf(entry.value.newest.partition).replace(old, node.member);
+  changes.commit();
+}
+
+void storeIsRemoved(ApplyStep& step, const NodeRecord& node) {
+  StoreRecord application{node.spec.id, StoreState::Removed};
+  application.lastCopies = lastCopiesAt(step.state, node.spec.member);
+  if (application.lastCopies.empty())
+    step.state.stores.erase(node.spec.id);
+  else
+    put(step.state.stores, step.seed(), application);
+}
+
+// The node becomes an owner again, because a running store without marks drops what its node does not own.
+void storeMayReturn(ApplyStep& step, const NodeSpec& node, const std::vector<PartitionId>& owned) {
+  CopyChanges changes(step, ChangeReason::Gathering);
+  for (const PartitionId partition : owned) {
+    const GatheringRecord* gathering = step.state.gatherings.find(BigEndianKey(partition));
+    if (gathering != nullptr && gathering->phase == GatheringRecord::Phase::Open)
+      changes.of(partition).add({node.member}, step.index);
+  }
+  changes.commit();
+}
+
+// A sole survivor owns every partition, so that each has a node to name.
+void doubtAllStores(ApplyStep& step, ClusterId before, MemberId survivor) {
+  ClusterState& state = step.state;
+  for (const auto& entry : state.nodes)
+    if (mayHaveData(state, *entry.value)) await(step, entry.key);
+  const auto nodes = state.nodes;
+  for (const auto& entry : nodes) {
+    if (survivor && entry.value->spec.member != survivor) continue;
+    NodeRecord node = *entry.value;
+    node.storeStart = {};
+    node.serverData = ServerData::Unset;
+    putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
+  }
+  CopyChanges changes(step, ChangeReason::Gathering);
+  for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
+    changes.gatheringOf(PartitionId(p)).reopen(before, state.partitions->epochOf(PartitionId(p)));
+    if (survivor) changes.of(PartitionId(p)).add({survivor}, step.index);
+  }
+  changes.commit();
+}
+
+void awaitAdoptedApplications(ApplyStep& step) {
+  for (const auto& entry : step.state.nodes) {
+    const bool isKnown = step.state.stores.find(entry.key) != nullptr;
+    if (!hasReported(step.state, entry.key) && (isKnown || mayHaveData(step.state, *entry.value)))
+      await(step, entry.key);
+  }
+}
+
+void storeFailed(ApplyStep& step, MemberId member, const StoreRecord& application) {
+  put(step.state.stores, step.seed(), application);
+  step.state.topologyIndex = step.index;
+  step.nodesChanged = true;
+  trackedApplicationWentAway(step, member);
+}
+
+void trackedApplicationWentAway(ApplyStep& step, MemberId member) {
+  CopyChanges changes(step, ChangeReason::StoreFailure);
+  for (const PartitionId partition : ownedBy(step.state, member).all()) changes.of(partition).away(member);
+  changes.commit();
+}
+
+void promoteWhatWaits(ApplyStep& step) {
+  step.spend(step.state.copies.size() / 4);
+  CopyChanges changes(step, ChangeReason::Failover);
+  for (const auto& entry : step.state.copies) {
+    const Owners& whole = entry.value.whole;
+    const bool waits =
+        std::none_of(whole.begin(), whole.end(), [&](MemberId m) { return step.state.isLiveMember(m); });
+    if (waits) changes.of(entry.value.partition);  // commit() does the rest.
+  }
+  changes.commit();
+}
+
+Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command) {
+  const ClusterState& state = step.state;
+  if (!state.partitions->contains(command.partition))
+    return refused(OutcomeCode::NotFound, toString(command.partition) + " does not exist");
+  // With copy hooks, no plan gives an offline partition a further owner that could take over. An empty server
+  // does, but only if no other partition can be meant, because the missing owner may just be rebooting.
+  bool needsNewOwners = false;
+  Owners servers = usesHooks(state) ? readableServers(state) : Owners();
+  std::erase_if(servers, [&state](MemberId server) {
+    const NodeRecord& node = *state.findNode(server);
+    return !storeWorks(state, server) || node.drainRequested || node.spec.weight == 0;
+  });
+  const auto giveUp = [&](CopyChanges& changes, PartitionId partition) {
+    if (changes.giveUp(partition)) return true;
+    if (!needsNewOwners || servers.empty() || changes.gatheringOf(partition).isServed()) return false;
+    changes.of(partition).add({servers[partition.value % servers.size()]}, step.index);
+    return changes.giveUp(partition);
+  };
+  std::vector<PartitionId> waiting;
+  const std::uint32_t end = command.all ? state.partitions->partitionCount() : command.partition.value + 1;
+  const auto findWaiting = [&] {
+    for (std::uint32_t p = command.all ? 0 : command.partition.value; isSafe(state) && p < end; ++p) {
+      const PartitionId partition(p);
+      if (CopyChanges trial(step, ChangeReason::Failover); giveUp(trial, partition))
+        waiting.push_back(partition);
+    }
+  };
+  findWaiting();
+  needsNewOwners = waiting.empty() && !servers.empty();
+  if (needsNewOwners) findWaiting();
+  if (waiting.empty()) {
+    return refused(OutcomeCode::NotWaiting, (command.all ? "each partition" : toString(command.partition)) +
+                                                " has a primary, or no live owner that could become it");
+  }
+  CopyChanges changes(step, ChangeReason::Failover);
+  for (const PartitionId partition : waiting) giveUp(changes, partition);
+  for (const MemberId server : readableServers(state))
+    if (waiting.size() == state.partitions->partitionCount() &&
+        state.partitions->countOwnedBy(server) == waiting.size())
+      setServerData(step, server, ServerData::Known);  // All of its data is being merged.
+  changes.commit();
+  return {};
+}
+
+Outcome applyBody(ApplyStep& step, const ReportStoreFailure& command) {
+  const bool isFailure = command.state == StoreState::Silent || command.state == StoreState::Failing;
+  if (!isFailure || command.problem.size() > kMaxApplicationProblemBytes || !isUtf8(command.problem))
+    return refused(OutcomeCode::InvalidArgument, "the problem of a store may have 512 bytes of UTF-8");
+  const StoreRecord* application = step.state.findStore(command.member);
+  if (application == nullptr || application->byHooks || application->run != command.run ||
+      !applicationResponds(step.state, command.member))
+    return refused(OutcomeCode::StaleNode, "no store runs at this node under this run");
+  if (application->state != command.state)
+    storeFailed(step, command.member, {application->node, command.state, command.run, command.problem});
+  return {};
+}
+
+Outcome applyBody(ApplyStep& step, const ReportOwnerSync& command) {
+  const ClusterState& state = step.state;
+  if (!tracksStores(state) || command.primary == command.owner)
+    return refused(OutcomeCode::InvalidArgument, "with handoff = safe, a primary reports another owner");
+  step.spendOnPartitionsOf(command.primary);
+  CopyChanges changes(step, command.inSync ? ChangeReason::StoreReturn : ChangeReason::StoreFailure);
+  for (const PartitionId partition : ownedBy(state, command.primary).asPrimary) {
+    if (!state.holdsLiveCopy(command.primary, partition)) continue;
+    if (!command.inSync && isPrimaryIsolated(state, partition, command.owner))
+      changes.of(partition).replaceIsolatedPrimary(command.owner);  // rule IsolatedPrimaryLeaves
+    else if (!command.inSync && state.copiesOf(partition).takesWrites(command.owner))
+      changes.of(partition).fallBehind(command.owner);  // rule OutOfSyncOwnerDoesNotCount
+    if (command.inSync && std::ranges::count(outOfSync(state, partition), command.owner) > 0)
+      changes.of(partition).returned(command.owner, StoredData::Complete, step.index);
+  }
+  changes.commit();
+  return {};
+}
+
+}  // namespace clusterkit

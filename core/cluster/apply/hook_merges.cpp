@@ -1,0 +1,101 @@
+// Decides which servers a merge by copy hooks reads, and which must keep their data. Such servers have no
+// marks, so any of them may have writes that the others lack.
+#include <algorithm>
+
+#include "cluster/apply/apply_gathering.hpp"
+#include "cluster/apply/apply_moves.hpp"
+
+namespace clusterkit {
+
+bool Gathering::isDeferred(MemberId member) const { return contains(deferred_, member); }
+
+// Clients have never written to an owner without a store.
+void Gathering::deferAllBut(const Owners& merged) {
+  deferred_ = difference(copies_.owners(), merged);
+  std::erase_if(deferred_, [this](MemberId owner) { return state_.findStore(owner) == nullptr; });
+}
+
+void Gathering::admitDeferred() {
+  if (deferred_.empty() || !(isMerging() ? copies_.whole().empty() : isServed())) return;
+  for (const MemberId owner : Owners(deferred_)) {
+    if (!copies_.owns(owner) || !applicationResponds(state_, owner)) continue;
+    std::erase(deferred_, owner);
+    if (!hooks_ && state_.level >= kServerGuardsLevel) continue;  // Other stores report their own data.
+    put({owner, MergeRole::Extra});                               // rule MergeLateOwners
+  }
+}
+
+void Gathering::mergeOwners(MemberId awaited) {
+  if (copies_.whole().empty() && !isMerging()) return;
+  if (const Owners whole = copies_.trustNobody(); !whole.empty()) {
+    record_ = {{record_.newest.partition, {}, {}}, Phase::Merging};
+    for (const MemberId owner : whole)
+      put({owner, owner == whole.front() ? MergeRole::Base : MergeRole::Extra});
+  }
+  if (awaited) put({awaited, MergeRole::Extra});
+  deferAllBut(sources());
+}
+
+void Gathering::copiedFrom(const Owners& sources) {
+  copied_ = sources;
+  kept_ = difference(kept_, sources);
+}
+
+void Gathering::released(MemberId member) {
+  const bool mayHaveMore = hasUnknownData(state_, member) || isDeferred(member);
+  if (mayHaveMore && !contains(copied_, member) && !contains(kept_, member))
+    kept_.push_back(member);  // rule DropOnlyWhatWasCopied
+  if (isDeferred(member) && state_.level >= kServerGuardsLevel) leaveBehind(member);
+}
+
+void Gathering::keepAtFormerOwners() {
+  const OwnerHistory* history = state_.ownerHistory.find(BigEndianKey(record_.newest.partition));
+  if (history == nullptr) return;
+  for (const PastOwners& past : changesIn(*history)) {
+    for (const NodeId& id : past.owners) {
+      const NodeRecord* node = state_.findNode(id);
+      if (node != nullptr && !copies_.owns(node->spec.member) && !contains(kept_, node->spec.member))
+        kept_.push_back(node->spec.member);  // rule NoDropAfterALoss
+    }
+  }
+}
+
+void Gathering::leaveBehind(MemberId member) {
+  if (!contains(leftBehind_, member)) leftBehind_.push_back(member);
+}
+
+// All other owners copy the data of the only in-sync one. A ShardedStore has its marks instead of this list.
+Owners Gathering::stillLeftBehind() const {
+  const StoreRecord* source = state_.findStore(copies_.source());
+  if (!hooks_ && source != nullptr && source->run != 0) return {};
+  Owners servers = leftBehind_;
+  std::erase_if(servers, [this](MemberId server) {
+    return state_.findNode(server) == nullptr || copies_.whole() == Owners{server};
+  });
+  return servers;
+}
+
+bool Gathering::hasOnlyEmptySuccessors() const {
+  const auto hasData = [this](MemberId owner) {
+    return copies_.wasInSync(owner) && storeWorks(state_, owner);
+  };
+  return hooks_ && state_.level >= kServerGuardsLevel && std::ranges::none_of(copies_.owners(), hasData);
+}
+
+void Gathering::recallLeftBehind() {
+  if (!hasOnlyEmptySuccessors()) return;
+  for (const MemberId server : leftBehind_)
+    if (applicationResponds(state_, server) && storeWorks(state_, server)) copies_.add({server}, order_);
+}
+
+bool Gathering::awaitsFullServer() const {
+  // After a start without --complete, nobody is in sync, but the target of a move is certainly empty.
+  const bool wasMoving = copies_.whole().empty() && copies_.owners().size() > state_.facts->replicationFactor;
+  const auto isStarting = [&](MemberId owner) {
+    return (wasMoving || copies_.wasInSync(owner)) && state_.isLiveMember(owner) &&
+           state_.findStore(owner) != nullptr && !applicationResponds(state_, owner);
+  };
+  return hasOnlyEmptySuccessors() && std::ranges::any_of(copies_.owners(), isStarting);
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,60 @@
+#include "cluster/model/service_moves.hpp"
+
+#include <algorithm>
+
+#include "cluster/model/services.hpp"
+#include "services/spec/check_target.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr std::size_t kMaxFormerNodes = 4;
+
+// Returns whether another node would check something else. Nodes with loopback addresses share one machine.
+bool needsItsNode(const NodeRecord& node, const ServiceRecord& service, const CheckSpec& check) {
+  std::optional<Address> server;
+  if (const auto http = parseHttpTarget(check.target))
+    server = http->url.server;
+  else if (const auto other = parseGrpcTarget(check.target))
+    server = other->server;
+  const bool isOneMachine = parseAddress(node.spec.httpAddress).value_or(Address()).isLoopback();
+  return check.kind == CheckKind::Script ||
+         (server && server->isLoopback() && (!isOneMachine || server->host != service.spec.address));
+}
+
+}  // namespace
+
+// An instance of the followed service has the data of its node's partitions.
+bool isMovable(const ClusterState& state, const NodeRecord& node, const ServiceRecord& service) {
+  return service.clusterWide && service.spec.service != followed(state) &&
+         std::ranges::none_of(service.checks, [&](const ServiceCheck& check) {
+           return needsItsNode(node, service, check.spec);
+         });
+}
+
+bool hasTakenIds(const ClusterState& state, const NodeId& node, const ServiceRecord& service) {
+  const auto isTaken = [&](const ServiceCheck& check) {
+    return findCheck(state, node, check.spec.id) != nullptr;
+  };
+  return findService(state, node, service.spec.id) != nullptr || std::ranges::any_of(service.checks, isTaken);
+}
+
+void rememberNode(const ClusterState& state, ServiceRecord& service) {
+  if (state.level < kServiceReturnsLevel) return;
+  std::vector<NodeId>& former = service.formerNodes;
+  std::erase_if(former, [&state](const NodeId& node) { return state.findNode(node) == nullptr; });
+  if (former.size() >= kMaxFormerNodes) former.pop_back();
+  former.push_back(service.node);
+}
+
+void assignToNode(ServiceRecord& service, const NodeId& node) {
+  service.node = node;
+  service.formerNodes.erase(std::ranges::find(service.formerNodes, node), service.formerNodes.end());
+}
+
+bool awaitsFormerNode(const ClusterState& state, const ServiceRecord& service) {
+  return std::ranges::any_of(service.formerNodes,
+                             [&state](const NodeId& node) { return state.findNode(node) != nullptr; });
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,27 @@
+// The rules for moving cluster-wide instances between nodes. Apply moves an instance off a node that goes
+// away. Other nodes may be unable to check it, so the node takes it back when it is ready again. The
+// functions are pure.
+#pragma once
+
+#include "cluster/model/state.hpp"
+
+namespace clusterkit {
+
+// From this feature level on, an instance remembers its former nodes, and a move is a single event.
+inline constexpr FeatureLevel kServiceReturnsLevel = 6;
+
+// Returns whether the instance may leave `node`, which has it now.
+bool isMovable(const ClusterState& state, const NodeRecord& node, const ServiceRecord& service);
+// Returns whether `node` already uses the ID of the instance, or of one of its checks.
+bool hasTakenIds(const ClusterState& state, const NodeId& node, const ServiceRecord& service);
+
+// Adds the instance's node to its former nodes, if the feature level allows that. It forgets removed nodes,
+// and keeps the list short.
+void rememberNode(const ClusterState& state, ServiceRecord& service);
+// Sets the instance's node. If that is a former node, it and all later ones are forgotten.
+void assignToNode(ServiceRecord& service, const NodeId& node);
+
+// Returns whether one of the instance's former nodes is still a member.
+bool awaitsFormerNode(const ClusterState& state, const ServiceRecord& service);
+
+}  // namespace clusterkit

@@ -1,0 +1,15 @@
+#include "diagnosis/rollback_check.hpp"
+
+#include "diagnosis/evenness.hpp"
+
+namespace clusterkit::diagnosis {
+
+std::string rollbackWarning(const ClusterResponse& cluster) {
+  if (cluster.rolledBack.empty()) return {};
+  return firstOf(cluster.rolledBack) +
+         " continued without the data of the last in-sync owner, most recently at " + cluster.lastRollback +
+         ", so acknowledged writes may be lost: verify the application's data; " +
+         "clusterkit stores --json lists such partitions for 24 hours";
+}
+
+}  // namespace clusterkit::diagnosis

@@ -1,0 +1,117 @@
+// The key-value store of the Go library's README on an embedded node, for growth_test.py. It takes the
+// daemon's --set flags. script_kv.py is the same store as a hook, and describes the routes.
+#include <Poco/Net/HTTPClientSession.h>
+#include <Poco/Net/HTTPRequestHandler.h>
+#include <Poco/Net/HTTPRequestHandlerFactory.h>
+#include <Poco/Net/HTTPServer.h>
+#include <Poco/Net/HTTPServerRequest.h>
+#include <Poco/Net/HTTPServerResponse.h>
+#include <Poco/Net/ServerSocket.h>
+#include <unistd.h>
+
+#include <clusterkit/node.hpp>
+#include <filesystem>
+#include <mutex>
+#include <set>
+#include <thread>
+#include <utility>
+
+namespace {
+
+namespace net = Poco::Net;
+
+class Store {
+ public:
+  explicit Store(const clusterkit::NodeOptions& options) : id_(options.nodeId), node_(withHooks(options)) {}
+
+  void start() { node_.start(); }
+  void set(const std::string& key) {
+    const std::lock_guard lock(mutex_);
+    keys_.insert(key);
+  }
+  // An empty `partition` selects all keys.
+  std::string list(const std::string& partition) {
+    const std::lock_guard lock(mutex_);
+    std::string lines;
+    for (const std::string& key : keys_)
+      if (partition.empty() || node_.getPartition(key).id == partition) lines += key + "\n";
+    return lines;
+  }
+
+ private:
+  clusterkit::NodeOptions withHooks(clusterkit::NodeOptions options) {
+    options.hooks.onPartitionChange = [this](const clusterkit::PartitionChangedEvent& event) {
+      if (event.copyToNode == id_ && !event.copyFrom.empty()) fetch(event.copyFrom.front(), event.partition);
+    };
+    options.hooks.onNodeRejoin = [this](const clusterkit::NodeRejoinedEvent& event) {
+      const std::lock_guard lock(mutex_);
+      if (event.node == id_) keys_.clear();
+    };
+    return options;
+  }
+
+  // The node logs an exception and continues, so a failed copy is not repeated.
+  void fetch(const clusterkit::ClusterNode& source, const std::string& partition) {
+    net::HTTPClientSession session{net::SocketAddress(source.services.at("kv"))};
+    net::HTTPRequest request("GET", "/" + partition);
+    session.sendRequest(request);
+    net::HTTPResponse response;
+    std::istream& body = session.receiveResponse(response);
+    for (std::string key; body >> key;) set(key);
+  }
+
+  const std::string id_;
+  std::mutex mutex_;
+  std::set<std::string> keys_;
+  clusterkit::Node node_;
+};
+
+class Handler final : public net::HTTPRequestHandler {
+ public:
+  explicit Handler(Store& store) : store_(store) {}
+
+  void handleRequest(net::HTTPServerRequest& request, net::HTTPServerResponse& response) override {
+    const std::string name = request.getURI().substr(1);
+    std::string body;
+    if (request.getMethod() == "PUT") {
+      store_.set(name);
+    } else {
+      body = store_.list(name);
+      for (bool waits = !name.empty() && !body.empty(); waits; waits = std::filesystem::exists("blocked"))
+        std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    }
+    response.sendBuffer(body.data(), body.size());
+  }
+
+ private:
+  Store& store_;
+};
+
+class Handlers final : public net::HTTPRequestHandlerFactory {
+ public:
+  explicit Handlers(Store& store) : store_(store) {}
+  net::HTTPRequestHandler* createRequestHandler(const net::HTTPServerRequest&) override {
+    return new Handler(store_);
+  }
+
+ private:
+  Store& store_;
+};
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  clusterkit::NodeOptions options;
+  for (int i = 2; i < argc; i += 2) {
+    const std::string setting = argv[i];
+    options.settings[setting.substr(0, setting.find('='))] = setting.substr(setting.find('=') + 1);
+  }
+  options.nodeId = options.settings.extract("node.id").mapped();
+  options.httpListen = options.settings.extract("http.listen").mapped();
+  const net::ServerSocket socket{net::SocketAddress(options.settings.at("service.kv.address"))};
+  Store store(options);
+  store.start();
+  net::HTTPServer server(new Handlers(store), socket, new net::HTTPServerParams);
+  server.start();
+  for (;;) ::pause();
+}
