@@ -4,6 +4,8 @@
 # A call can be repeated, and can run long after its node has given up on it. Each step is therefore one Lua script,
 # which compares the call's epoch with the server's and changes the data atomically.
 set -euo pipefail
+LC_ALL=C  # Substitutions are slow in multibyte locales.
+step_timeout=20  # Seconds.
 
 # Every step begins with these definitions.
 common='
@@ -95,33 +97,65 @@ drop='
   raise_fence()
   redis.call("HSET", "dropped", partition, epoch)'
 
-# run [-x] ADDRESS STEP [ARGUMENT...] prints "OK " and the step's result, or else an error.
-# With -x, standard input is the last argument.
-run() {
-  local options=(--raw) cluster=${CLUSTERKIT_CLUSTER_ID:-}
-  if [ "$1" = -x ]; then options+=(-x) && shift; fi
-  local host=${1%:*} port=${1##*:}  # The URIs of redis-cli 7.0 cannot hold an IPv6 address.
-  options+=(-h "${host//[][]/}" -p "$port")
-  local script="$common
-    local succeeded, result = pcall(function() $2 end)
-    return succeeded and 'OK ' .. (result or '') or result"
-  # A restore keeps the first eight digits of the cluster's ID.
-  timeout --verbose 20 redis-cli "${options[@]}" EVAL "$script" 1 "$CLUSTERKIT_PARTITION" \
-    "$CLUSTERKIT_EVENT_EPOCH" "${cluster:0:8}" "${CLUSTERKIT_PARTITION_COUNT:-}" "${@:3}" 2>&1
+fail() {
+  echo "$1" >&2
+  exit 1
 }
 
-# redis-cli exits with 0 after an error reply, so the reply decides.
-require_ok() {
-  [[ $1 == "OK "* ]] || { echo "$1" >&2; exit 1; }
+# prepare ADDRESS STEP [ARGUMENT...] sets host, port and request. The reply is "OK " and the step's result, or an error.
+prepare() {
+  local cluster=${CLUSTERKIT_CLUSTER_ID:-} script="$common
+    local succeeded, result = pcall(function() $2 end)
+    return succeeded and 'OK ' .. (result or '') or result"
+  host=${1%:*} port=${1##*:}
+  host=${host//[][]/}
+  # A restore keeps the first eight digits of the cluster's ID.
+  request=(EVAL "$script" 1 "$CLUSTERKIT_PARTITION" "$CLUSTERKIT_EVENT_EPOCH" "${cluster:0:8}"
+    "${CLUSTERKIT_PARTITION_COUNT:-}" "${@:3}")
+}
+
+# transfer [-x] ADDRESS STEP [ARGUMENT...] replaces its subshell with redis-cli, which prints the reply and exits with 0
+# even after an error reply. With -x, standard input is the last argument.
+transfer() {
+  local options=(--raw)
+  if [ "$1" = -x ]; then options+=(-x) && shift; fi
+  prepare "$@"
+  exec timeout --verbose "$step_timeout" redis-cli "${options[@]}" -h "$host" -p "$port" "${request[@]}" 2>&1
+}
+
+# send WORD... sends an inline command on descriptor 3, and fails unless the reply begins with OK.
+send() {
+  local words=("${@//\\/\\\\}") line reply
+  words=("${words[@]//\"/\\\"}")
+  printf -v line '"%s" ' "${words[@]//$'\n'/\\n}"
+  echo "$line" >&3
+  while read -r -t "$step_timeout" reply <&3; do
+    case $reply in
+      \$*) ;;  # This is the length of the string that follows.
+      OK* | +OK*) return ;;
+      *) fail "${reply%$'\r'}" ;;
+    esac
+  done
+  fail "$CLUSTERKIT_TARGET did not respond"
+}
+
+# at_target STEP [ARGUMENT...] runs a step that transfers no keys. Bash connects by itself, because a third start of
+# redis-cli would make the copy of a small partition about 40 % slower.
+at_target() {
+  prepare "$CLUSTERKIT_TARGET" "$@"
+  exec 3<>"/dev/tcp/$host/$port"
+  [ -z "${REDISCLI_AUTH:-}" ] || send AUTH "$REDISCLI_AUTH"
+  send "${request[@]}"
+  exec 3>&-
 }
 
 copy() {
   local cursor=0 process='' reply
-  require_ok "$(run "$CLUSTERKIT_TARGET" "$fence_target" "${CLUSTERKIT_REASON:-move}")"
+  at_target "$fence_target" "${CLUSTERKIT_REASON:-move}"
   while true; do
-    reply=$(run "$CLUSTERKIT_SOURCE" "$read_batch" "$cursor" "$process" | run -x "$CLUSTERKIT_TARGET" "$merge_batch") ||
-      reply="the transfer failed: $reply"
-    require_ok "$reply"
+    reply=$(transfer "$CLUSTERKIT_SOURCE" "$read_batch" "$cursor" "$process" |
+      transfer -x "$CLUSTERKIT_TARGET" "$merge_batch") || fail "the transfer failed: $reply"
+    [[ $reply == "OK "* ]] || fail "$reply"
     read -r _ cursor process <<<"$reply"
     [ "$cursor" != 0 ] || break
   done
@@ -129,7 +163,7 @@ copy() {
 
 case $CLUSTERKIT_EVENT_TYPE in
   partition_copy) copy ;;
-  partition_drop) require_ok "$(run "$CLUSTERKIT_TARGET" "$drop")" ;;
+  partition_drop) at_target "$drop" ;;
   # A single server gets no copy, so this call adopts it.
-  partition_open) require_ok "$(run "$CLUSTERKIT_TARGET" "$fence_target" open)" ;;
+  partition_open) at_target "$fence_target" open ;;
 esac

@@ -4,6 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 if [ $# -eq 0 ]; then
   scripts/install-deps --redis
-  scripts/build dev clusterkitd clusterkit_cli consensus-raft transport-zmq store-sqlite hooks-script
+  source scripts/existing_build.bash
+  update_build hooks-script
 fi
-exec /usr/bin/python3 -B -u examples/redis/demo.py "${1:-build/dev}"
+exec /usr/bin/python3 -B -u examples/redis/demo.py "${1:-build/$preset}"
