@@ -62,8 +62,14 @@ TEST_F(ForeignChildren, LosesAtMostOneExitStatusWhenTheApplicationReapsChildren)
     errno = error;
   });
   const auto sink = ScriptUnderTest::shell("echo ran\n");
-  sink->deliver();  // the first may be lost
-  for (int i = 0; i < 5; ++i) EXPECT_EQ(sink->deliver().status, CK_OK);
+  // The handler and the sink race for each status until the handler wins once, which can be in any run.
+  int lost = 0;
+  for (int i = 0; i < 20; ++i) {
+    const auto status = sink->deliver().status;
+    EXPECT_THAT(status, testing::AnyOf(CK_OK, CK_RETRY));
+    if (status != CK_OK) ++lost;
+  }
+  EXPECT_LE(lost, 1);
 }
 
 }  // namespace
