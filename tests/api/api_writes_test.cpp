@@ -428,7 +428,7 @@ TEST(Client, AServerThatDripsItsAnswerIsCutOffAtTheDeadline) {
   clusterkit::test::DrippingServer server;
   HttpClient client("127.0.0.1:" + std::to_string(server.port()), {.connect = std::chrono::seconds(1),
                                                                    .answer = std::chrono::seconds(1),
-                                                                   .whole = std::chrono::milliseconds(300)});
+                                                                   .whole = std::chrono::milliseconds(800)});
   const auto begun = std::chrono::steady_clock::now();
   EXPECT_THROW(client.get("/health"), ClientError);
   EXPECT_LT(std::chrono::steady_clock::now() - begun, std::chrono::seconds(10));

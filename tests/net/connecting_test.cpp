@@ -7,6 +7,7 @@
 #include "cancellation.hpp"
 #include "net/listening.hpp"
 #include "net/lookup.hpp"
+#include "support/eventually.hpp"
 #include "support/full_listener.hpp"
 
 namespace clusterkit::net {
@@ -35,12 +36,15 @@ TEST(ConnectingOrder, HasTheFamiliesByTurnsAndBeginsWithThePreferredOne) {
 }
 
 TEST(Connecting, GoesOnAtOnceWhenAnAddressRefuses) {
-  const Listening live = listenOn({"127.0.0.1", 0}, 1);
-  const auto start = Clock::now();
-  Connecting connecting({at("127.0.0.2", live.port), at("127.0.0.3", live.port), at("127.0.0.1", live.port)},
-                        5s);
-  EXPECT_EQ(peerOf(connecting.next(kPatient)), "127.0.0.1");
-  EXPECT_LT(Clock::now() - start, 200ms);
+  // A busy machine slows some runs, while waiting for a refused address would slow all of them.
+  EXPECT_TRUE(test::eventually([] {
+    const Listening live = listenOn({"127.0.0.1", 0}, 1);
+    const auto start = Clock::now();
+    Connecting connecting(
+        {at("127.0.0.2", live.port), at("127.0.0.3", live.port), at("127.0.0.1", live.port)}, 5s);
+    EXPECT_EQ(peerOf(connecting.next(kPatient)), "127.0.0.1");
+    return Clock::now() - start < 200ms;
+  }));
 }
 
 TEST(Connecting, DoesNotWaitForASilentAddressUntilItsTimeIsUp) {

@@ -80,7 +80,7 @@ TEST(Resources, S118_ALeaderWithoutDescriptorsRefusesClientsAndKeepsItsPeers) {
   GTEST_SKIP()
       << "the sanitizer opens a pipe to check a type, and takes an object for a wrong one without it";
 #endif
-  TestCluster cluster(Settings{{"consensus.snapshot_entries", "50"}});
+  TestCluster cluster(Settings{{"consensus.snapshot_entries", "50"}, {"consensus.election_timeout", "1s"}});
   cluster.startThree();
   TestNode& leader = cluster.leader();
   TestNode& follower = followerOf(cluster, leader);

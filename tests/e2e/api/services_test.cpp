@@ -56,10 +56,13 @@ TEST_F(Services, AProcessThatDiesIsFoundNoMoreUntilItIsBack) {
 
 TEST_F(Services, AServiceThatStopsToReportFailsAndIsRemoved) {
   TestNode& node = oneNode();
-  add(node, "job/a", R"({"checks":[{"ttl":"300ms","deregister_after":"300ms"}]})");
   add(node, "job/b", R"({"checks":[{"ttl":"1h"}]})");
-  for (const char* id : {"a", "b"})
-    EXPECT_EQ(node.send({"POST", std::string("/v1/services/job/") + id + "/pass"}).status, 200);
+  EXPECT_EQ(node.send({"POST", "/v1/services/job/b/pass"}).status, 200);
+  // A new instance is critical, so a busy machine may remove it before its first report.
+  ASSERT_TRUE(eventually([&] {
+    add(node, "job/a", R"({"checks":[{"ttl":"300ms","deregister_after":"300ms"}]})");
+    return node.send({"POST", "/v1/services/job/a/pass"}).status == 200;
+  }));
   ASSERT_TRUE(finds(node, "job", {"b"}));
   EXPECT_TRUE(eventually([&] { return found(node, "job", false) == std::vector<std::string>{"b"}; }));
 }

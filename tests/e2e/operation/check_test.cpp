@@ -15,7 +15,7 @@ Finished command(const std::string& address, std::vector<std::string> words) {
 }
 
 TEST(Check, SaysWhatIsWrongAndWhatHelps) {
-  TestCluster cluster;
+  TestCluster cluster(Settings{{"consensus.election_timeout", "1s"}});  // The leader must stay.
   cluster.startThree();
   TestNode& leader = cluster.leader();
   Finished well{};

@@ -47,7 +47,7 @@ TEST(Health, AFullDiskOfOneNodeHoldsNoClientUpAndIsNamedByTheOthers) {
   };
   for (int i = 0; i < 400 && !named(); ++i)
     ASSERT_EQ(full.put("k/" + std::to_string(i), "v").status, 200) << i;
-  ASSERT_TRUE(named());
+  ASSERT_TRUE(eventually(named));
   EXPECT_EQ(full.put("meanwhile", "v").status, 200);
   EXPECT_EQ(cluster.node(1).value("meanwhile"), "v");
   EXPECT_THAT(

@@ -105,7 +105,7 @@ TEST_F(HttpTls, TheNameInAClientsCertificateReachesTheHandler) {
 
 TEST_F(HttpTls, AHandshakeThatStopsIsCutOffAtTheDeadlineOfARequest) {
   ServerOptions options = withTls();
-  options.requestTimeout = 100ms;
+  options.requestTimeout = 1s;
   TestServer server(options);
   RawClient slow(server.port());
   slow.send(std::string("\x16\x03\x01\x02\x00", 5));

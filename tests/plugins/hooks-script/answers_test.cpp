@@ -86,7 +86,7 @@ TEST(Answers, AFailedStartLeavesNothingBehind) {
   sink.create({{"command", sink.writeScript("odd", "#!/no/such/interpreter\n")}});
   const Holdings before = Holdings::now();
   for (int i = 0; i < 50; ++i) EXPECT_EQ(sink.deliver().status, CK_RETRY);
-  EXPECT_EQ(Holdings::now(), before);
+  EXPECT_TRUE(before.areRestored());
 }
 
 TEST(Answers, ForWantOfDescriptorsAnEventIsNeverBuried) {
@@ -101,7 +101,7 @@ TEST(Answers, ForWantOfDescriptorsAnEventIsNeverBuried) {
     const ck_status status = sink->deliver().status;
     ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &usual), 0);
     EXPECT_THAT(status, testing::AnyOf(CK_RETRY, CK_OK)) << free << " free descriptors";
-    EXPECT_EQ(Holdings::now(), before);
+    EXPECT_TRUE(before.areRestored());
   }
   EXPECT_EQ(sink->deliver().status, CK_OK);
 }
@@ -110,7 +110,7 @@ TEST(Answers, TwoHundredDeliveriesLeaveNoDescriptorNoChildAndNoThread) {
   const auto sink = ScriptUnderTest::shell("echo hello; exit 0\n");
   const Holdings before = Holdings::now();
   for (int i = 0; i < 200; ++i) ASSERT_EQ(sink->deliver().status, CK_OK);
-  EXPECT_EQ(Holdings::now(), before);
+  EXPECT_TRUE(before.areRestored());
 }
 
 TEST(Answers, DeliveriesRunBesideEachOther) {

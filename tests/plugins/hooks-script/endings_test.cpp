@@ -35,7 +35,7 @@ TEST(Endings, AHangingScriptIsStoppedAtItsDeadlineWithAllItsChildren) {
   EXPECT_GE(answer.took, kTimeToBegin);
   EXPECT_LT(answer.took, 15s);
   EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
-  EXPECT_EQ(Holdings::now(), before);
+  EXPECT_TRUE(before.areRestored());
 }
 
 TEST(Endings, OneThatIgnoresSigtermIsKilledAfterTheConfiguredTime) {
@@ -108,7 +108,7 @@ TEST(Endings, AChildThatKeepsThePipesOpenDoesNotHoldTheDelivery) {
   EXPECT_LT(answer.took, 15s);
   EXPECT_THAT(sink->lines(), testing::ElementsAre("done"));
   EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
-  EXPECT_EQ(Holdings::now(), before);
+  EXPECT_TRUE(before.areRestored());
 }
 
 TEST(Endings, WhatIsLeftBehindAndIgnoresSigtermIsKilled) {
@@ -136,7 +136,7 @@ TEST(Endings, OneThatLeavesTheGroupBySetsidLivesOnAndHoldsNothing) {
   EXPECT_EQ(sink->deliver().status, CK_OK);
   const int daemon = pidIn(*sink, "child");
   EXPECT_TRUE(processExists(daemon));
-  EXPECT_EQ(Holdings::now(), before);
+  EXPECT_TRUE(before.areRestored());
   ::kill(daemon, SIGKILL);
 }
 
@@ -171,7 +171,7 @@ TEST(Endings, CancelEndsADeliveryUnderWayAndRefusesLaterOnes) {
   EXPECT_EQ(answer.status, CK_RETRY);
   EXPECT_EQ(answer.text, "the sink is stopping");
   EXPECT_EQ(sink->deliver().text, "the sink is stopping");
-  EXPECT_EQ(Holdings::now(), before);
+  EXPECT_TRUE(before.areRestored());
 }
 
 TEST(Endings, CancelShortensTheTimeThatADeadlineHadLeft) {

@@ -42,7 +42,7 @@ TEST_F(ForeignChildren, ReportsTheExitStatusWhenSigchldIsIgnored) {
     std::filesystem::remove(gone->folder() / "hook.sh");
     EXPECT_THAT(gone->deliver().text, HasSubstr("cannot run"));
   }
-  EXPECT_EQ(Holdings::now(), before);
+  EXPECT_TRUE(before.areRestored());
   EXPECT_EQ(::signal(SIGCHLD, SIG_IGN), SIG_IGN) << "it is the application's";
 }
 

@@ -42,7 +42,7 @@ TEST(Output, AFloodIsReadAndThrownAwayWithOneLineThatSaysSo) {
   EXPECT_THAT(sink->lines(), SizeIs(2)) << "two pieces of 4 KiB; the third would be too much";
   EXPECT_GT(droppedBytes(*sink), std::uint64_t{1} << 25);
   EXPECT_THAT(sink->log(), SizeIs(3));
-  EXPECT_EQ(Holdings::now(), before);
+  EXPECT_TRUE(before.areRestored());
   RecordProperty("ms", static_cast<int>(answer.took.count()));
 }
 

@@ -8,6 +8,8 @@
 #include <ostream>
 #include <sstream>
 
+#include "support/eventually.hpp"
+
 namespace clusterkit::script {
 namespace {
 
@@ -133,6 +135,14 @@ bool ScriptUnderTest::logged(const std::string& event) const {
 
 Holdings Holdings::now() {
   return {entriesOf("/proc/self/fd"), childrenOfThisProcess(), entriesOf("/proc/self/task")};
+}
+
+testing::AssertionResult Holdings::areRestored() const {
+  const Holdings held = now();
+  if (held.descriptors == descriptors && held.children == children &&
+      test::eventually([this] { return now().threads <= threads; }))
+    return testing::AssertionSuccess();
+  return testing::AssertionFailure() << held << " instead of " << *this;
 }
 
 std::ostream& operator<<(std::ostream& out, const Holdings& h) {

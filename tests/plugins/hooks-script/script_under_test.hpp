@@ -1,6 +1,8 @@
 // The sink "script", entered through its plugin file, with a folder for scripts and all that it logs.
 #pragma once
 
+#include <gtest/gtest.h>
+
 #include <chrono>
 #include <clusterkit/sink.hpp>
 #include <filesystem>
@@ -78,7 +80,9 @@ class ScriptUnderTest {
 struct Holdings {
   std::size_t descriptors, children, threads;
   static Holdings now();
-  auto operator<=>(const Holdings&) const = default;
+  // Returns success if the process holds nothing more than this. It waits only for threads, because the
+  // kernel may still list one that has been joined.
+  testing::AssertionResult areRestored() const;
 };
 std::ostream& operator<<(std::ostream& out, const Holdings& h);
 

@@ -48,7 +48,7 @@ TEST(Stream, OneScriptAnswersManyEvents) {
   for (std::uint64_t seq = 1; seq <= 200; ++seq) ASSERT_EQ(sink->deliver(event(seq)).status, CK_OK);
   EXPECT_EQ(sink->read("life"), "1\n");
   sink->destroy();
-  EXPECT_EQ(Holdings::now(), before);
+  EXPECT_TRUE(before.areRestored());
 }
 
 TEST(Stream, AnswersSayDoneRetryOrReject) {
@@ -202,7 +202,7 @@ TEST(Stream, CancelEndsScriptAndDeliveriesAndRefusesLaterOnes) {
   EXPECT_EQ(sink->deliver(event(2)).text, "the sink is stopping");
   sink->destroy();
   EXPECT_LT(std::chrono::steady_clock::now() - start, 15s);
-  EXPECT_EQ(Holdings::now(), before);
+  EXPECT_TRUE(before.areRestored());
 }
 
 TEST(Stream, AScriptThatCannotStartIsAFailureAsConfiguredAndIsNotTriedAtOnceAgain) {
@@ -211,8 +211,8 @@ TEST(Stream, AScriptThatCannotStartIsAFailureAsConfiguredAndIsNotTriedAtOnceAgai
                {"command", sink.writeScript("odd", "#!/no/such/interpreter\n")},
                {"on_failure", "dead_letter"}});
   EXPECT_EQ(sink.deliver().status, CK_INVALID);
-  const Answer again = sink.deliver();
-  EXPECT_EQ(again.status, CK_RETRY);
+  Answer again;  // The first pause may be over before the next delivery.
+  ASSERT_TRUE(eventually([&] { return (again = sink.deliver()).status == CK_RETRY; }));
   EXPECT_GT(again.retryAfterMs, 0u);
 }
 

@@ -8,10 +8,9 @@ namespace clusterkit::webhook {
 namespace {
 
 TEST(WebhookConflicts, AReceiverThatStillWorksOnTheFirstRequestIsAskedAgain) {
-  std::atomic<int> requests = 0;
-  Receiver receiver([&](Visitor& visitor) {
-    while (visitor.read()) {
-      const int number = ++requests;
+  Receiver receiver([](Visitor& visitor) {
+    while (const auto request = visitor.read()) {
+      const int number = std::stoi(request->headers.at("x-clusterkit-attempt"));
       if (number == 1) return visitor.waitForEnd();  // works for longer than it has
       visitor.send(number == 2 ? answer(409, "Retry-After: 3\r\n") : answer(200));
     }
