@@ -3289,7 +3289,7 @@ components:
         status: {$ref: '#/components/schemas/CheckStatus'}
         output: {type: string, description: 'What the check said when its status changed, up to 4 KiB'}
         notes: {type: string}
-        target: {type: string, description: 'URL with `***` for user, password and query, host:port, host:port/service or program. A check that is registered again with this text keeps its URL.'}
+        target: {type: string, description: 'URL with `***` for user, password and query, host:port, host:port/service or program. An existing check that is updated with this text keeps its URL. A new check needs the real URL.'}
         ttl: {$ref: '#/components/schemas/Duration'}
         interval: {$ref: '#/components/schemas/Duration'}
         timeout: {$ref: '#/components/schemas/Duration'}

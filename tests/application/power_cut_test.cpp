@@ -59,6 +59,19 @@ TEST_F(PowerCut, NeverFavorsAServerThatStartsEmpty) {
   EXPECT_THAT(cluster.data[1][PartitionId(0)], testing::ElementsAre(1));
 }
 
+TEST_F(PowerCut, NeverFavorsAServerThatAppearsAtAnotherAddress) {
+  cluster.data[1].clear();
+  cluster.publish(1, "kv", "", 6380);
+  cluster.fail(2);
+  cluster.fail(3);
+  verify(1);
+  expectWritesTo({});
+  startServer(2);
+  cluster.work(1s);
+  expectWritesTo({1, 2});
+  EXPECT_THAT(cluster.data[1][PartitionId(0)], testing::ElementsAre(1));
+}
+
 TEST_F(PowerCut, OnlyPostponesTheCatchUpOfARestartedServerIfAnotherWasUp) {
   cluster.fail(1);
   expectWritesTo({});

@@ -117,7 +117,7 @@ void updateChangedApplications(ApplyStep& step) {
       setApplication(step, *node, isGone ? ApplicationStatus::Failed : status);
     else if (applicationAddress(step.state, member) != oldAddress &&
              !reportsForItself(step.state.findStore(member)))
-      applicationCatchesUp(step, member);  // Another address may be another server.
+      applicationCatchesUp(step, member, ServerIdentity::MayDiffer);
   }
 }
 
@@ -154,14 +154,14 @@ void followAnotherService(ApplyStep& step) {
   }
 }
 
-void applicationCatchesUp(ApplyStep& step, MemberId member) {
+void applicationCatchesUp(ApplyStep& step, MemberId member, ServerIdentity server) {
   if (!storeWorks(step.state, member)) return;
   if (!isSafe(step.state)) return serveAfterOthers(step, member);
   CopyChanges changes(step, ChangeReason::StoreReturn);
   for (const PartitionId partition : ownedBy(step.state, member).all()) {
     PartitionCopies& copies = changes.of(partition);
     const auto isAnother = [&](MemberId owner) { return owner != member && storeWorks(step.state, owner); };
-    if (step.state.level >= kVerifiedApplicationsLevel)
+    if (step.state.level >= kVerifiedApplicationsLevel && server == ServerIdentity::Same)
       copies.markOutgoing(member);
     else if (std::ranges::any_of(copies.whole(), isAnother))
       copies.fallBehind(member);

@@ -125,8 +125,10 @@ void noteServiceChange(ApplyStep& step, const ServiceRecord& service);
 void followApplications(ApplyStep& step);
 // Does the same for all nodes, and forgets which of them have had the service.
 void followAnotherService(ApplyStep& step);
-// Orders a node's application to copy what it may have missed, unless it cannot serve.
-void applicationCatchesUp(ApplyStep& step, MemberId member);
+// Orders a node's application to copy what it may have missed, unless it cannot serve. A server that may be
+// another one may be empty, so it leaves the in-sync set without waiting for an owner that is known to work.
+enum class ServerIdentity : std::uint8_t { Same, MayDiffer };
+void applicationCatchesUp(ApplyStep& step, MemberId member, ServerIdentity server = ServerIdentity::Same);
 
 // --- Values (apply_values.cpp) ---
 
