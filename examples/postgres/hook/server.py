@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 from typing import NamedTuple
 
-from session import DatabaseError, Failure, NotReady, Session, connection_string, wait_until
+from session import DatabaseError, Failure, NotReady, Session, connection_string, errors, wait_until
 from standbys import Standbys
 
 # This names a move's schema, publication and subscription, and is the prefix of its replication slot.
@@ -185,12 +185,20 @@ class Server:
                 self.control.run(f'DROP DATABASE "{name}" (FORCE)')
                 self.control.run("DELETE FROM clusterkit.histories WHERE database NOT IN (SELECT oid FROM pg_database)")
 
+    def _drop_slots(self, name: str) -> bool:
+        """Returns False if a slot is still in use. Its subscriber can reconnect at any moment."""
+        slots = "FROM pg_replication_slots WHERE database = %s AND starts_with(slot_name, %s)"
+        if self.control.run(f"SELECT pg_terminate_backend(active_pid) {slots} AND active", name, MOVE):
+            return False
+        try:
+            self.control.run(f"SELECT pg_drop_replication_slot(slot_name) {slots}", name, MOVE)
+        except errors.ObjectInUse:
+            return False
+        return True
+
     def _remove_replication(self, name: str) -> None:
         """Removes either end of a move's replication. It does not need the other server, which may be down."""
-        slots = "FROM pg_replication_slots WHERE database = %s AND starts_with(slot_name, %s)"
-        wait_until(f"the slot at {self.address} is unused", lambda: not self.control.run(
-            f"SELECT pg_terminate_backend(active_pid) {slots} AND active", name, MOVE))
-        self.control.run(f"SELECT pg_drop_replication_slot(slot_name) {slots}", name, MOVE)
+        wait_until(f"the slot at {self.address} is unused", lambda: self._drop_slots(name))
         with self.connect(name) as session:
             if session.run("""
                     SELECT subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid
