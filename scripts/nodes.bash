@@ -74,6 +74,7 @@ spread() {
     | [$p, $r | keys[]] | unique | map("\(.): \($p[.] // 0) primaries, \($r[.] // 0) replicas") | join("; ")'
 }
 leader_of() { get "$1" /consensus/leader | jq -r '.leader_id // empty'; }
+find_leader() { leader=$(leader_of "$1") && [ -n "$leader" ]; }  # Sets `leader`, or fails during an election.
 # node_is ASKED NODE "status status ...": one of these.
 node_is() {
   local status

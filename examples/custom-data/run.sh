@@ -75,7 +75,7 @@ change 2 /flags/beta_feature true feature_flags
 change 3 /config/timeout_seconds 45 app_config
 await_clients
 
-leader=$(leader_of 1)
+until_true 15 "a node leads" find_leader 1
 number=${leader#node-}
 other=$((number % 3 + 1))
 start_clients "$each"

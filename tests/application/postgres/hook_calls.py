@@ -18,7 +18,11 @@ BY_DUMP = "SELECT lo_create(0)"
 
 
 def is_awaited(cursor, table):
-    cursor.execute("SELECT FROM pg_locks WHERE relation = %s::regclass AND NOT granted", [table])
+    """Autovacuum also waits for locks, so only the hook's sessions count."""
+    cursor.execute("""
+        SELECT pg_stat_clear_snapshot();
+        SELECT FROM pg_locks l, pg_stat_get_activity(l.pid) a
+        WHERE relation = %s::regclass AND NOT granted AND starts_with(a.application_name, 'clusterkit ')""", [table])
     return cursor.rowcount
 
 

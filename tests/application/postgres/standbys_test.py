@@ -130,6 +130,8 @@ class Standbys(HookCalls):
     def test_does_not_subscribe_when_that_would_confirm_commits(self):
         self.client(self.a, "CREATE TABLE large AS SELECT repeat('x', 1000) FROM generate_series(1, 10000)")
         with synchronous(self.a, "ANY 1 (*)"):
+            wait_for("the standby is synchronous",
+                     lambda: self.a.sql("SELECT 1 FROM pg_stat_replication WHERE sync_priority > 0"))
             self.assertIn("by dump: the * in synchronous_standby_names", self.call("copy", 2, self.b, self.a))
         self.assert_equal_copies()
 
