@@ -125,8 +125,8 @@ void noteServiceChange(ApplyStep& step, const ServiceRecord& service);
 void followApplications(ApplyStep& step);
 // Does the same for all nodes, and forgets which of them have had the service.
 void followAnotherService(ApplyStep& step);
-// Orders a node's application to copy what it may have missed, unless it cannot serve. A server that may be
-// another one may be empty, so it leaves the in-sync set without waiting for an owner that is known to work.
+// Orders a node's application to copy what it may have missed, unless it cannot serve. A server at a new
+// address (MayDiffer) may be empty, so it leaves the in-sync set even if no other owner is known to work.
 enum class ServerIdentity : std::uint8_t { Same, MayDiffer };
 void applicationCatchesUp(ApplyStep& step, MemberId member, ServerIdentity server = ServerIdentity::Same);
 
