@@ -140,7 +140,7 @@ class ClosedLoop {
   void runOnce(const Request& request, const std::function<void()>& whenAsked) {
     for (const auto& client : clients_) client->ask(request);
     whenAsked();
-    for (std::size_t left = clients_.size(); left > 0;) hear(kLongestWatch, [&left](Client&) { --left; });
+    for (std::size_t left = clients_.size(); left > 0;) hear(kMaxWatch, [&left](Client&) { --left; });
   }
 
  private:

@@ -39,7 +39,7 @@ struct Leader {
 };
 
 test::HttpAnswer send(const Leader& leader, const test::HttpRequest& request) {
-  test::HttpAnswer response = test::http(leader.port, request, kLongestWatch);
+  test::HttpAnswer response = test::http(leader.port, request, kMaxWatch);
   if (response.status != 200)
     throw WireError(leader.name + " answered " + request.target + " with " + std::to_string(response.status) +
                     ": " + response.body);
@@ -65,7 +65,7 @@ std::string indexOf(const Leader& leader) {
 
 // No server says when it has read all requests, or has finished those of clients that have left.
 void awaitRest(const Leader& leader) {
-  for (const auto end = Clock::now() + kLongestWatch; Clock::now() < end;) {
+  for (const auto end = Clock::now() + kMaxWatch; Clock::now() < end;) {
     const double before = cpuSeconds(leader.pids);
     std::this_thread::sleep_for(milliseconds(500));
     if (cpuSeconds(leader.pids) - before < 0.05) return;
@@ -84,7 +84,7 @@ double longestOtherRequest(const Leader& leader, const std::future<void>& done) 
   std::optional<Clock::time_point> asked;
   do {
     const Clock::time_point since = asked.value_or(Clock::now());
-    const bool read = test::httpGet(leader.port, "/v1/kv/other?consistent", kLongestWatch).status == 200;
+    const bool read = test::httpGet(leader.port, "/v1/kv/other?consistent", kMaxWatch).status == 200;
     longest = std::max(longest, millisSince(since));
     asked = read ? std::nullopt : std::optional(since);
   } while (done.wait_for(milliseconds(1)) == std::future_status::timeout);

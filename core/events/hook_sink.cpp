@@ -231,7 +231,7 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
 bool HookSink::isLethal(EventSeq seq, SinkAnswer& answer) {
   if (answer.death != SinkAnswer::Death::Alone) return false;
   const std::uint32_t deaths = suspects_.blame(seq);
-  if (deaths < Suspects::kMostDeaths) return false;
+  if (deaths < Suspects::kMaxDeaths) return false;
   answer.text += "; " + std::to_string(deaths) + " times at this event";
   return true;
 }

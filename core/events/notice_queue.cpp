@@ -32,7 +32,7 @@ bool NoticeQueue::fail(const SinkAnswer& response, const DeliveryRules& rules, M
   Notice& notice = queue_.front();
   notice.notBefore =
       now + std::max(response.retryAfter, backoffPause(notice.failures, rules.backoff, rules.maxBackoff));
-  const bool lethal = response.death == SinkAnswer::Death::Alone && ++notice.deaths >= Suspects::kMostDeaths;
+  const bool lethal = response.death == SinkAnswer::Death::Alone && ++notice.deaths >= Suspects::kMaxDeaths;
   return ++notice.failures != rules.maxAttempts && !lethal && response.mayRetry() && !notice.skipped;
 }
 

@@ -14,7 +14,7 @@ namespace clusterkit {
 class Suspects {
  public:
   // An event is given up when it has been blamed for this many deaths.
-  static constexpr std::uint32_t kMostDeaths = 3;
+  static constexpr std::uint32_t kMaxDeaths = 3;
 
   // Marks the event as a suspect without blaming it.
   void add(EventSeq seq) { events_[seq].open = true; }
