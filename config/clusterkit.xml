@@ -16,7 +16,7 @@
     <!-- <weight>1</weight> -->
     <!-- A clean stop moves the partitions to other nodes and takes this node out of the cluster. Can be reloaded. -->
     <!-- <leave_on_stop>false</leave_on_stop> -->
-    <!-- Timeout for leave_on_stop; after it the node stops and stays a member. With rebalance.handoff = acknowledged or safe, other nodes must copy the data within this time (100ms to 1h). Can be reloaded. -->
+    <!-- Timeout for leave_on_stop. Other nodes must copy the data within this time. After it the node stops, and stays a member if it still has partitions or a vote (100ms to 1h). Can be reloaded. -->
     <!-- <leave_timeout>5s</leave_timeout> -->
     <!-- Disk space for each sink's undelivered events; 0: none (0B to 64GiB). -->
     <!-- <sink_backlog>1GiB</sink_backlog> -->

@@ -1588,7 +1588,72 @@ paths:
               schema:
                 type: object
                 required: [sinks]
-                properties: {sinks: {type: array, items: {$ref: '#/components/schemas/Sink'}}}
+                properties:
+                  sinks: {type: array, items: {$ref: '#/components/schemas/Sink'}}
+                  programs:
+                    description: The programs that report their hooks to this node. Absent if empty.
+                    type: array
+                    items: {$ref: '#/components/schemas/Program'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/programs/{name}:
+    parameters:
+      - name: name
+        in: path
+        required: true
+        description: 'It stays the same when the program restarts: 1 to 64 letters, digits, `.`, `_` and `-`.'
+        schema: {type: string}
+        example: store
+    put:
+      tags: [events]
+      operationId: reportProgram
+      summary: Tells this node how far a program has handled `partition_change`
+      description: >-
+        Moves, drains and `can-stop` then wait for the program as for a hook sink. Send it whenever a value changes, and at least once a
+        second. A run is down after 5 seconds without a report. The report is not replicated.
+      parameters:
+        - $ref: '#/components/parameters/ProgramRun'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [handled]
+              additionalProperties: false
+              properties:
+                handled: {$ref: '#/components/schemas/EventSeq', description: The program has finished with every `partition_change` up to this event}
+                pending_calls: {$ref: '#/components/schemas/Count', description: 'Partitions that it still has to copy without an event, as after its start'}
+                failed_partitions: {$ref: '#/components/schemas/FailedPartitions'}
+                failed_count: {$ref: '#/components/schemas/Count', description: 'The number of all failed partitions; by default, of those that are named'}
+            example: {handled: 1, pending_calls: 12}
+      responses:
+        '200':
+          description: The node has the report.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+          content: {application/json: {schema: {type: object}}}
+        '409': {$ref: '#/components/responses/Conflict', description: '`quota_exceeded`: a node accepts 64 runs at a time.'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+    delete:
+      tags: [events]
+      operationId: endProgram
+      summary: Tells this node that a run of a program has ended
+      parameters:
+        - $ref: '#/components/parameters/ProgramRun'
+      responses:
+        '200':
+          description: The run is down, or was not known.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+          content: {application/json: {schema: {type: object}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/sinks/{name}:
@@ -2546,6 +2611,7 @@ components:
       schema: {$ref: '#/components/schemas/SessionId'}
       example: 0a7c4e15-20b1-8d3f-8a66-5e0d9c72b4f1
     GroupName: {name: group, in: path, required: true, description: The name of a group, schema: {type: string, pattern: '^[a-z0-9_-]{1,63}$'}, example: mail}
+    ProgramRun: {name: run, in: query, description: 'It tells the processes of one program apart, and has the form of its name', schema: {type: string}}
     SinkName: {name: name, in: path, required: true, description: The name of a hook sink, schema: {type: string}, example: log}
     TokenName:
       name: name
@@ -3895,6 +3961,7 @@ components:
             node: {$ref: '#/components/schemas/NodeId'}
             sink: {type: string, description: Empty if the node has not reported its sinks yet}
             backlog: {$ref: '#/components/schemas/Count', description: Partition events that the sink is behind}
+            unfiltered: {const: true, description: 'Only if the sink has no `events`, so that a filter may end the wait'}
         rebalance:
           oneOf:
             - type: 'null'
@@ -3947,7 +4014,7 @@ components:
         partitions_to_move: {$ref: '#/components/schemas/Count'}
         partitions_moved: {$ref: '#/components/schemas/Count'}
         partitions_dropped: {$ref: '#/components/schemas/Count', description: Moves that were abandoned}
-        partitions_deferred: {$ref: '#/components/schemas/Count', description: 'Only if the plan was too large for one log entry: moves that are left to the next rebalance'}
+        partitions_deferred: {$ref: '#/components/schemas/Count', description: 'Only if the plan was too large for one log entry, or the leader has replaced it: moves that are left to the next rebalance'}
         nodes_affected: {$ref: '#/components/schemas/NodeIds'}
     RebalancePreview:
       type: object
@@ -4266,6 +4333,24 @@ components:
         before: {type: [string, 'null'], description: '`null`: not set, or secret'}
         after: {type: [string, 'null']}
         secret: {type: boolean, description: The values are not shown. Free text of plugins counts as secret.}
+    FailedPartitions:
+      description: Up to 16 partitions for which the hook has thrown or panicked, and has not succeeded since
+      type: array
+      maxItems: 16
+      items: {$ref: '#/components/schemas/PartitionId'}
+    Program:
+      type: object
+      required: [name, state, runs, lag, pending_calls]
+      properties:
+        name: {type: string}
+        state:
+          description: '`stuck`: it has work, but has finished none for a minute. `down`: it has no run, and is listed for one more minute.'
+          enum: [running, stuck, down]
+        runs: {$ref: '#/components/schemas/Count', description: The processes that report under this name}
+        lag: {$ref: '#/components/schemas/Count', description: The events from the first unhandled `partition_change` on}
+        pending_calls: {$ref: '#/components/schemas/Count'}
+        failed_partitions: {$ref: '#/components/schemas/FailedPartitions'}
+        failed_count: {$ref: '#/components/schemas/Count', description: Absent if 0}
     Sink:
       type: object
       required:
@@ -4311,6 +4396,8 @@ components:
         backlog_bytes: {type: integer, format: int64, description: Absent if 0}
         backlog_error: {type: string, description: Why the backlog drops or cannot save events}
         cannot_start: {type: boolean, description: The plugin's start is being retried}
+        failed_partitions: {$ref: '#/components/schemas/FailedPartitions'}
+        failed_count: {$ref: '#/components/schemas/Count', description: 'Only for the hooks of an embedding program, and absent if 0'}
         restarts_total: {type: integer, format: int64, description: Of the sink's own process}
         pid: {type: integer, description: Of the sink's own process while it runs}
         last_exit: {type: string, description: Why the sink's own process has ended last}

@@ -3,7 +3,7 @@ clusterkit_test_library(simulated_loop SOURCES support/event_order.cpp support/s
 clusterkit_test_library(runtime_fakes SOURCES host/ports/runtime_fakes.cpp LINK clusterkit_host simulated_loop GTest::gtest)
 clusterkit_test_library(scripted_cluster SOURCES cluster/replication/scripted_cluster.cpp LINK runtime_fakes clusterkit_replication)
 clusterkit_test_library(http_test_server FOLDERS http/support LINK clusterkit_http_server test_authority)
-clusterkit_test_library(clusterkit_http_test_support FOLDERS api/support LINK http_test_server clusterkit_api)
+clusterkit_test_library(clusterkit_http_test_support FOLDERS api/support LINK http_test_server clusterkit_api clusterkit_events)
 
 clusterkit_test(base_test LABEL unit FOLDERS base os options runtime
   LINK scripted_cluster clusterkit_test_support OpenSSL::Crypto Poco::Foundation Poco::JSON)

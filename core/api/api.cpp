@@ -58,6 +58,7 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
   addUpgradeRoutes(router_, backends);
   addAccessRoutes(router_, backends);
   addSinksRoutes(router_, backends);
+  addProgramsRoutes(router_, backends);
   addReloadRoutes(router_, backends);
   addServicesRoutes(router_, backends);
   addInstancesRoutes(router_, backends);

@@ -33,6 +33,18 @@ constexpr std::string_view toString(SinkState value) {
   return {};
 }
 
+// A program that reports its hooks is Stuck when it has work, but has finished none for a minute.
+enum class ProgramState : std::uint8_t { Running, Stuck, Down };
+
+constexpr std::string_view toString(ProgramState value) {
+  switch (value) {
+    case ProgramState::Running: return "running";
+    case ProgramState::Stuck: return "stuck";
+    case ProgramState::Down: return "down";
+  }
+  return {};
+}
+
 // Preparing and Prepared describe the plugin that is to replace the running one.
 enum class PluginState : std::uint8_t { Running, Paused, Failed, Preparing, Prepared, Switching };
 

@@ -4,6 +4,19 @@
 #include <algorithm>
 
 namespace clusterkit {
+namespace {
+
+// Orders name the primary first unless it is leaving, so the other cases need no entry.
+void nameKnownSources(const ClusterState& state, const CopyOrders& orders, BeginMoves& begin) {
+  if (state.level < kSourceOrderLevel) return;
+  for (const PartitionId partition : begin.partitions) {
+    const MemberId source = orders.knownSource(state, partition);
+    if (source && (source != state.partitions->primaryOf(partition) || state.findNode(source)->leaving))
+      begin.firstSources.push_back({partition, source});
+  }
+}
+
+}  // namespace
 
 // A move that drops a live node's copy without creating another begins only when a remaining owner has
 // responded to a probe since the plan was made. Otherwise an owner that had just died could be left with the
@@ -13,13 +26,15 @@ std::optional<CommandBody> Controller::nextOfRebalance(Now now) {
   if (detector_.awaitsVerdict()) return rebalancer_.nextUrgent(state_, damping_, now.steady);
   auto command = rebalancer_.next(state_, damping_, now.steady);
   auto* begin = command ? std::get_if<BeginMoves>(&*command) : nullptr;
-  if (begin == nullptr || healthChecks_ == HealthChecks::Disabled) return command;
+  if (begin == nullptr) return command;
   if (begin->plan != plan_) {
     plan_ = begin->plan;
     planSeenAt_ = now.steady;
   }
-  std::erase_if(begin->partitions, [this](PartitionId p) { return restsWithTheSilent(p); });
+  if (healthChecks_ == HealthChecks::Enabled)
+    std::erase_if(begin->partitions, [this](PartitionId p) { return restsWithTheSilent(p); });
   if (begin->partitions.empty()) return std::nullopt;  // the next answer to a probe asks again
+  if (const auto& orders = rebalancer_.pace().orders) nameKnownSources(state_, *orders, *begin);
   return command;
 }
 

@@ -64,9 +64,12 @@ bool Controller::awaitsRestart(const NodeRecord& node, Now now) const {
          now.steady - detector_.lastSeen(node.spec.member).value_or(ledSince_) < kRestartTimeout;
 }
 
-// New owners may still be copying from a drained node. A node that stops or is gone cannot wait for them.
+// New owners may still be copying from a drained node. A node that is gone cannot wait for them. One that is
+// stopping has little time, so it waits only for copies, and only if its version can end that wait itself.
 bool Controller::awaitsHooks(const NodeRecord& node) const {
-  return rebalancer_.pace().behind && !node.leaving && seen(node) != Verdict::Down;
+  if (seen(node) == Verdict::Down) return false;
+  if (node.leaving) return rebalancer_.pace().copying && levelOf(node.spec.version) >= kSourceOrderLevel;
+  return rebalancer_.pace().behind.has_value();
 }
 
 bool Controller::awaitsDown() const { return !downLanes_.empty(); }
@@ -155,7 +158,8 @@ StopVerdict Controller::judgeStop(const NodeRecord& node) const {
   const auto responds = [this](const NodeRecord& other) {
     return seen(other) == Verdict::Alive && isSameRun(other);
   };
-  return clusterkit::judgeStop(node, consensus_, state_, {responds, rebalancer_.pace().behind});
+  const SinkPace& pace = rebalancer_.pace();
+  return clusterkit::judgeStop(node, consensus_, state_, {responds, pace.behind, pace.downPrograms});
 }
 
 bool Controller::isSameRun(const NodeRecord& node) const {

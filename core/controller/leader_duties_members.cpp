@@ -124,7 +124,10 @@ void LeaderDuties::transferAfterRollCall(const TransferDuty& duty, DutyAnswer re
 // Only a permission needs a roll call. So a caller that waits for one causes no writes meanwhile.
 void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer respond) {
   const auto evaluate = [this, id = duty.node](bool writesComplete) -> Result<DutyResult> {
-    if (!controller_.leads() || !lookAtConsensus()) return Failure{Status::NotLeader, "leadership changed"};
+    if (sinks_) sinks_->update();
+    if (!sinks_ || !controller_.leads() || !lookAtConsensus())
+      return Failure{Status::NotLeader, "leadership changed"};
+    controller_.onSinkPace(sinks_->pace());
     const NodeRecord* node = parts_.coordinator.current().findNode(id);
     if (node == nullptr) return Failure{Status::NotFound, "no node '" + id + "'"};
     DutyResult result;
@@ -135,6 +138,8 @@ void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer respond) {
   Result<DutyResult> first = evaluate(true);
   if (!permitsStop(first)) return respond(std::move(first));
   const MemberId member = parts_.coordinator.current().findNode(duty.node)->spec.member;
+  // A program that has just restarted begins to copy without any event, so only a new report shows that.
+  if (sinks_) sinks_->refresh();
   rollCall_.afterTestWrite(
       membersOtherThan(members_, member),
       [this, evaluate, member, a = std::move(respond)](bool completed) mutable {

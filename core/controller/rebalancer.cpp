@@ -330,7 +330,8 @@ std::optional<CommandBody> Rebalancer::advance(const ClusterState& state, Monoto
              : awaitsCopies && needsRepairPlan(state, running, outdatedAt_.has_value(), isLost));
   if (choice.obsolete || isInTheWay) {
     abandonedPlan_ = running.plan;
-    return ControlRebalance{running.plan, ControlRebalance::Action::Cancel, hooks};
+    return ControlRebalance{running.plan, ControlRebalance::Action::Cancel,
+                            hooks || state.level >= kReplacedPlanLevel};
   }
   if (!choice.moves.empty()) return BeginMoves{running.plan, std::move(choice.moves)};
   if (pace_.maxMoves > 0 && selection_.hasUnseen()) selectAt_ = now + kSelectionPause;

@@ -92,6 +92,10 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeRes
         DiskResponse{disk->requiredNumber("free"), disk->requiredNumber("size"), disk->flag("full") == true};
 }
 
+FailedPartitions parseFailures(const JsonBody& hooks) {
+  return {hooks.texts("failed_partitions"), hooks.number("failed_count").value_or(0)};
+}
+
 void askNode(NodeResponse& node, const Connect& connect) {
   try {
     const auto client = connect(node);
@@ -101,6 +105,8 @@ void askNode(NodeResponse& node, const Connect& connect) {
     readStatus(parseResponse(checked(response)), before, after, node);
     const JsonBody sinks = askIfThere(*client, "/v1/sinks");
     node.sinksKnown = sinks.has("sinks");
+    for (const JsonBody& one : sinks.objects("programs"))
+      node.programs.push_back({textIn(one, "name"), stateIn<ProgramState>(one, "state"), parseFailures(one)});
     for (const JsonBody& sink : sinks.objects("sinks")) {
       node.sinks.push_back(
           {textIn(sink, "name"), stateIn<SinkState>(sink, "state"), textIn(sink, "last_error"),
@@ -111,6 +117,7 @@ void askNode(NodeResponse& node, const Connect& connect) {
            sink.number("recent_gap_events").value_or(0), sink.text("backlog_error").value_or(""),
            sink.flag("cannot_start") == true});
       node.sinks.back().hasDelivered = sink.number("delivered_total") != 0U;
+      node.sinks.back().failed = parseFailures(sink);
       if (sink.flag("copies") != true) continue;
       node.sinks.back().kept = sink.number("kept").value_or(0);
       node.copyHook = node.sinks.back();

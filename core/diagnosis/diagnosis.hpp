@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/api_states.hpp"
+#include "base/hook_reports.hpp"
 #include "base/reported_state.hpp"
 #include "cluster/model/node.hpp"
 #include "cluster/serving/serving_status.hpp"
@@ -36,6 +37,13 @@ struct SinkAnswer {
   bool cannotStart = false;
   std::uint64_t kept = 0;    // partitions that a copy hook does not drop, because nobody has copied them
   bool hasDelivered = true;  // at least one event since the sink started
+  FailedPartitions failed = {};
+};
+// A program that calls its hooks itself, and reports them to its node.
+struct ProgramResponse {
+  std::string name;
+  ReportedState<ProgramState> state;
+  FailedPartitions failed = {};
 };
 
 struct ExpiryResponse {
@@ -97,6 +105,7 @@ struct NodeResponse {
   std::optional<SinkAnswer> copyHook = {};  // It is not among `sinks`.
   bool staleSeeds = false;                  // None of its seeds leads to a live member.
   bool unknownData = false;                 // Its server may have had data before it joined.
+  std::vector<ProgramResponse> programs = {};
 };
 
 struct QuotaResponse {

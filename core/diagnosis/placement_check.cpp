@@ -30,7 +30,10 @@ std::string describeAwaitedSink(const JsonBody& rebalance) {
   const std::string sink = textIn(*awaited, "sink"), node = textIn(*awaited, "node");
   if (sink.empty()) return "waits for " + node + " to report its sinks";
   return "waits for sink " + sink + " of " + node + ", which is " +
-         std::to_string(awaited->requiredNumber("backlog")) + " partition events behind";
+         std::to_string(awaited->requiredNumber("backlog")) + " partition events behind" +
+         (awaited->flag("unfiltered") == true
+              ? "; if it copies no data, an events filter without partition events ends the wait"
+              : "");
 }
 
 void noteZoneRisk(ClusterResponse& cluster, const std::map<std::string, std::string>& zones,

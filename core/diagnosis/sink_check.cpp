@@ -68,20 +68,49 @@ std::string absenceOf(const SinkAnswer& sink, const ClusterResponse& cluster) {
          cluster.leader + " and all other nodes, and run clusterkit reload";
 }
 
+// Returns a whole warning, or nothing. `hook` names the hook and its node.
+std::string failuresOf(const std::string& hook, const FailedPartitions& failed) {
+  constexpr std::size_t kMaxListedFailures = 5;
+  if (failed.count == 0) return {};
+  const std::size_t named = std::min(failed.named.size(), kMaxListedFailures);
+  std::string text = hook + " has failed for ";
+  for (std::size_t i = 0; i < named; ++i) text += (i == 0 ? "" : ", ") + failed.named[i];
+  if (failed.count > named) text += " and " + std::to_string(failed.count - named) + " more";
+  return text + ", so the node may lack data: see the program's log, and restart it to copy again";
+}
+
+// Programs only cause warnings, because their supervisors restart them. Returns true if this one is healthy.
+bool checkProgram(const ProgramResponse& program, const NodeResponse& node, Subject& subject) {
+  const std::string name = "program " + program.name + " of " + node.id;
+  if (program.state == ProgramState::Down)
+    subject.addWarning(name + " is down: start it; can-stop waits for it for up to a minute");
+  if (program.state == ProgramState::Stuck)
+    subject.addWarning(name +
+                       " has finished no hook for a minute, so moves and can-stop no longer wait for it");
+  subject.addWarning(failuresOf("the hook in " + name, program.failed));
+  return program.state == ProgramState::Running && program.failed.count == 0;
+}
+
 }  // namespace
 
 Subject sinksOf(const ClusterResponse& cluster) {
   Subject subject{"sinks", "", {}};
   std::size_t sinks = 0, healthy = 0, restarts = 0, unknown = 0;
   std::vector<std::string> brokenHooks;
+  std::set<std::string> programs;
   for (const NodeResponse& node : cluster.nodes) {
     unknown += node.sinksKnown ? 0 : 1;
     const std::size_t copyHooks = node.copyHook ? 1 : 0;  // The subject "service" has its findings.
-    sinks += node.sinks.size() + copyHooks;
+    sinks += node.sinks.size() + node.programs.size() + copyHooks;
     healthy += node.copyHook && copyHookWorks(node) ? 1 : 0;
     if (!copyHookWorks(node)) brokenHooks.push_back(node.id);
+    for (const ProgramResponse& program : node.programs) {
+      programs.insert(program.name);
+      healthy += checkProgram(program, node, subject) ? 1 : 0;
+    }
     for (const SinkAnswer& sink : node.sinks) {
       restarts += sink.restarts;
+      subject.addWarning(failuresOf("the hook in the program that embeds " + node.id, sink.failed));
       const std::size_t before = subject.findings.size();
       for (const std::string& problem : {deliveryProblemOf(sink), lossOf(sink), absenceOf(sink, cluster)})
         if (!problem.empty()) subject.findings.push_back("sink " + sink.name + " of " + node.id + problem);
@@ -90,13 +119,15 @@ Subject sinksOf(const ClusterResponse& cluster) {
       if (sink.state == SinkState::Running && !sink.hasDelivered && !sink.lastError.empty())
         subject.addWarning("sink " + sink.name + " of " + node.id + " has only failed so far (" +
                            sink.lastError + ")");
-      else
+      else if (sink.failed.count == 0)
         ++healthy;
     }
   }
   subject.summary =
       sinks == 0 ? "none" : std::to_string(healthy) + " of " + std::to_string(sinks) + " healthy";
   if (!brokenHooks.empty()) subject.addWarning("the copy hook is not working on " + firstOf(brokenHooks));
+  if (!programs.empty())
+    subject.summary += ", including the hooks in " + firstOf({programs.begin(), programs.end()});
   if (restarts != 0) subject.summary += ", " + amount(restarts, "restart");
   if (unknown != 0) subject.summary += ", not known at " + amount(unknown, "node");
   return subject;

@@ -1,4 +1,4 @@
-// Reports hook sinks that fail, lag, have lost events, or run nowhere. It is pure.
+// Reports hook sinks that fail, lag, have lost events, or run nowhere, and the hooks in programs. It is pure.
 #pragma once
 
 #include "diagnosis/diagnosis.hpp"

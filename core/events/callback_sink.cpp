@@ -145,14 +145,18 @@ struct CallbackSink::Calls {
   std::recursive_mutex inNode;
   const void* destroyedNode = nullptr;  // `inNode` guards it.
   static inline thread_local Calls* ofThisThread = nullptr;
+  std::uint64_t throws = 0;  // Only the delivery thread uses it.
 
-  void call(const OutgoingEvent& event, bool outdated) {
+  // Returns true if a hook has thrown.
+  bool call(const OutgoingEvent& event, bool outdated) {
+    const std::uint64_t throwsBefore = throws;
     if (hooks.onEvent) guarded(event, [&] { hooks.onEvent(common<NodeEvent>(event)); });
     if (!outdated) callHookOfType(event);
-    const auto* change = std::get_if<ValueChange>(&event.event->body);
-    if (change == nullptr || dataHooks.empty()) return;
-    const DataChangedEvent told = dataChanged(event, *change);
-    for (const DataHook& hook : dataHooks) guarded(event, [&] { hook(told); });
+    if (const auto* change = std::get_if<ValueChange>(&event.event->body); change && !dataHooks.empty()) {
+      const DataChangedEvent told = dataChanged(event, *change);
+      for (const DataHook& hook : dataHooks) guarded(event, [&] { hook(told); });
+    }
+    return throws != throwsBefore;
   }
 
   void callHookOfType(const OutgoingEvent& event) {
@@ -179,6 +183,7 @@ struct CallbackSink::Calls {
     hookEnded.notify_all();
   }
   void report(const OutgoingEvent& event, const char* what) {
+    ++throws;
     const std::lock_guard lock(mutex);
     if (over) return;
     exceptions.add(1);
@@ -187,14 +192,16 @@ struct CallbackSink::Calls {
   }
 };
 
-CallbackSink::CallbackSink(Hooks hooks, std::vector<DataHook> dataHooks, QuorumHealth::StateSource state,
-                           EventLoop& loop, Log& log, MetricsSink& metrics)
+CallbackSink::CallbackSink(Hooks hooks, std::vector<DataHook> dataHooks, NodeId self,
+                           QuorumHealth::StateSource state, EventLoop& loop, Log& log, MetricsSink& metrics)
     : loop_(loop),
       calls_(
           std::make_shared<Calls>(std::move(hooks), std::move(dataHooks), log,
                                   metrics.counter("clusterkit_callback_exceptions_total",
                                                   "Hooks of the embedding program that have thrown.", {}))),
-      health_(std::move(state)),
+      state_(std::move(state)),
+      health_(state_),
+      failures_(std::move(self)),
       threads_(loop, 1) {}
 
 CallbackSink::~CallbackSink() {
@@ -205,13 +212,22 @@ CallbackSink::~CallbackSink() {
 void CallbackSink::deliver(OutgoingEvent event, Answered answered) {
   const bool outdated = health_.isOutdated(event);
   std::optional<OutgoingEvent> health = health_.after(event, loop_.wall());
+  const auto threw = std::make_shared<bool>(false);
+  auto noteResult = lifetime_.guard([this, threw, delivered = event.event] {
+    const auto* change = delivered ? std::get_if<PartitionChange>(&delivered->body) : nullptr;
+    if (change != nullptr) *threw ? failures_.onThrow(*change) : failures_.onSuccess(*change, state_());
+  });
   threads_.run(
-      [calls = calls_, event = std::move(event), outdated, health = std::move(health)]() -> SinkAnswer {
-        if (!event.local) calls->call(event, outdated);
+      [calls = calls_, event = std::move(event), outdated, health = std::move(health),
+       threw]() -> SinkAnswer {
+        if (!event.local) *threw = calls->call(event, outdated);
         if (health) calls->callHookOfType(*health);
         return {};
       },
-      std::move(answered));
+      [noteResult = std::move(noteResult), answered = std::move(answered)](SinkAnswer answer) mutable {
+        if (answer.status == Status::Ok) noteResult();
+        answered(std::move(answer));
+      });
 }
 
 void CallbackSink::awaitHooks(const void* node) {

@@ -237,4 +237,9 @@ std::uint32_t DeliverySchedule::headAttempts() const {
   return pending_.empty() ? 0 : pending_.begin()->second.attempts;
 }
 
+std::uint32_t DeliverySchedule::headFailures() const {
+  const bool isRunning = !pending_.empty() && pending_.begin()->second.step == Step::Running;
+  return headAttempts() - (isRunning ? 1 : 0);
+}
+
 }  // namespace clusterkit

@@ -69,6 +69,8 @@ class DeliverySchedule {
   MonotonicTime nextWake() const;
   // Attempts that the event at the head has had; 0 when none is pending.
   std::uint32_t headAttempts() const;
+  // Returns the number of those attempts that have failed.
+  std::uint32_t headFailures() const;
   // Returns true if events of this type pass the filter.
   bool wants(std::string_view type) const;
 

@@ -127,6 +127,8 @@ void HookSink::changeElsewhere(const Edit& edit, const std::string& by, Answered
 bool HookSink::mayBeCopying() const {
   constexpr std::uint64_t kMaxFailuresInARow = 2;
   if (statistics_.failuresInARow() > kMaxFailuresInARow) return false;
+  // With concurrency, other lanes succeed while one event keeps the cursor from advancing.
+  if (schedule_.headFailures() > kMaxFailuresInARow) return false;
   if (port_ && !port_->startError().empty()) return false;
   return rules_.scope == SinkScope::Every && schedule_.wants("partition_change") &&
          !rules_.ignoresPartitionChanges;
@@ -145,9 +147,14 @@ std::optional<SinkProgress> HookSink::progress() const {
   // The backlog may have partition events that the state has dropped.
   const bool inBacklog = parts_.backlog && schedule_.delivered().value + 1 < state_->oldestEvent().value;
   const bool idle = next >= end && !inBacklog;
-  return SinkProgress{rules_.name,    idle ? EventSeq(end - 1) : schedule_.delivered(),
-                      idle,           statistics_.delivered(),
-                      rules_.timeout, !mayBeCopying()};
+  return SinkProgress{.name = rules_.name,
+                      .delivered = idle ? EventSeq(end - 1) : schedule_.delivered(),
+                      .idle = idle,
+                      .acknowledged = statistics_.delivered(),
+                      .timeout = rules_.timeout,
+                      .copiesNothing = !mayBeCopying(),
+                      .unfiltered = rules_.delivery.types.empty() && !rules_.embedded,
+                      .hasFailedCopies = port_ && port_->failedPartitions().count > 0};
 }
 
 SinkStatus HookSink::status() const {
@@ -176,6 +183,7 @@ SinkStatus HookSink::status() const {
   out.cannotStart = port_ && !port_->startError().empty();
   if (out.cannotStart) out.lastError = port_->startError();
   if (port_) out.process = port_->process();
+  if (port_) out.failed = port_->failedPartitions();
   if (out.process && phase_ != Phase::Failed && isRestarting()) {
     out.state = toString(SinkState::Restarting);
     out.lastError = out.process->lastEnd;

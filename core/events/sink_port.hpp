@@ -73,6 +73,8 @@ class SinkPort {
   virtual std::optional<SinkProcessStatus> process() const { return std::nullopt; }
   virtual std::string startError() const { return {}; }  // Returns why the plugin has not started yet.
   virtual void onChange(std::function<void()> /*changed*/) {}
+  // Only the hooks of an embedding program have any, because their exceptions count as deliveries.
+  virtual FailedPartitions failedPartitions() const { return {}; }
 };
 
 }  // namespace clusterkit

@@ -39,6 +39,7 @@ struct SinkRules {
   SinkScope scope = SinkScope::Every;
   SinkStart start = SinkStart::New;  // of a sink without a cursor
   bool deadLetter = true;            // keep what was given up; false: only log it
+  bool embedded = false;             // These are the hooks of an embedding program, which have no section.
   // It is set for the hooks of an embedding program if none of them receives partition_change.
   bool ignoresPartitionChanges = false;
 

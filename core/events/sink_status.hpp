@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "base/hook_reports.hpp"
 #include "clusterkit/types.hpp"
 
 namespace clusterkit {
@@ -36,6 +37,7 @@ struct SinkStatus {
   std::string backlogError;  // see SinkBacklog::problem()
   bool cannotStart = false;
   std::uint64_t kept = 0;  // The drop hook is not called for this many released partitions.
+  FailedPartitions failed;
 };
 
 }  // namespace clusterkit

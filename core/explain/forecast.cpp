@@ -230,7 +230,10 @@ std::optional<Wait> Forecast::waitForSink(const std::string& subject, std::optio
   return Wait{subject + " waits for " +
                   (awaited->sink.empty() ? "the hook sinks" : "the hook sink " + awaited->sink) + " on " +
                   state_.findNode(awaited->node)->spec.id + " to catch up.",
-              since};
+              since,
+              awaited->unfiltered
+                  ? "If the sink copies no data, an events filter without partition events ends the wait."
+                  : ""};
 }
 
 // This mirrors how the leader selects the moves to begin.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "facade/cluster.hpp"
+#include "facade/program_api.hpp"
 #include "facade/reload_api.hpp"
 #include "facade/service_api.hpp"
 #include "facade/sink_api.hpp"
@@ -13,6 +14,7 @@ struct Backends {
   ServiceApi& services;
   SinkApi& sinks;
   ReloadApi& reload;
+  ProgramApi& programs;
 };
 
 }  // namespace clusterkit::facade

@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "base/hook_reports.hpp"
 #include "facade/answer.hpp"
 
 namespace clusterkit::facade {
@@ -34,6 +35,7 @@ struct SinkView {
   std::string backlogError = {};  // It says why the backlog has dropped events recently, or cannot be saved.
   bool cannotStart = false;       // The plugin has failed to start, and is being retried.
   std::uint64_t kept = 0;         // The drop hook is not called for this many released partitions.
+  FailedPartitions failed = {};   // Only the hooks of an embedding program have any.
 };
 
 struct PauseSink {};

@@ -83,8 +83,34 @@ void Departure::await() {
   if (hasLeft()) return end({});
   if (coordinator_.membership()->leader) ledAt_ = loop_.now();
   const Duration leaderless = kLeaderless + coordinator_.consensus().failover();
-  if (loop_.now() >= std::min(deadline_, ledAt_ + leaderless) || !anybodyStays()) return stay();
+  if (loop_.now() >= std::min(deadline_, ledAt_ + leaderless) || !anybodyStays())
+    return awaitsOnlyCopies() ? leaveWithoutCopies() : stay();
   loop_.timerAfter(kPoll, lifetime_.guard([this] { await(); }));
+}
+
+// Returns true if the node has given everything away, so that only the hooks of the new owners keep it.
+bool Departure::awaitsOnlyCopies() const {
+  const MemberId self = coordinator_.self();
+  const ClusterState& state = coordinator_.current();
+  const auto membership = coordinator_.membership();
+  const bool votes =
+      !membership->quorumOutside && std::ranges::count(membership->all(MemberKind::Voter), self) > 0;
+  return state.findNode(self)->leaving && !state.partitions->ownsAny(self) && !votes &&
+         !coordinator_.leading();
+}
+
+// Only this node knows its deadline, so it ends the wait itself. If that fails, the leader does the same once
+// the node is silent.
+void Departure::leaveWithoutCopies() {
+  log_.warn("copies_not_awaited",
+            {{"effect", "hooks that are still copying must use another source; raise node.leave_timeout"}});
+  const NodeRecord& self = *coordinator_.current().findNode(coordinator_.self());
+  coordinator_.propose(
+      SetNodeStatus{self.spec.member, self.incarnation, NodeStatus::Left, {}, {}, {}}, {},
+      loop_.now() + kUndrainLimit, lifetime_.guard([this](const WriteResult& result) {
+        const bool left = result.fate == WriteResult::Fate::Applied && result.outcome.applied();
+        end(left ? "" : "the cluster has not confirmed it: " + result.outcome.message + result.text);
+      }));
 }
 
 // The node stops like any other now, and the others need not take over what it has. A drain that an operator asked

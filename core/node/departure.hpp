@@ -15,7 +15,7 @@ class Departure {
   Departure& operator=(const Departure&) = delete;
 
   // Done: the node has left, cannot (nobody could take over, no leader), or the time is over. Not inside this
-  // call.
+  // call. The node leaves when hooks have copied its partitions, or at `deadline` if only those are missing.
   void leave(MonotonicTime deadline, Task done);
   // For a node that stays a member: tells the cluster that the stop is clean, and waits until the leader has
   // moved the node's primaries, if it will. `done` runs within a second.
@@ -25,6 +25,8 @@ class Departure {
   bool hasLeft() const;
   bool anybodyStays() const;
   void await();
+  bool awaitsOnlyCopies() const;
+  void leaveWithoutCopies();
   void stay();
   bool hasPrimaryToHandOver() const;
   void awaitHandOver();

@@ -1,6 +1,7 @@
 #include "node/running_node.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "base/exit_code.hpp"
@@ -45,7 +46,7 @@ void RunningNode::addObserver(std::shared_ptr<ClusterObserver> observer) {
 
 void RunningNode::start() {
   open([this] { assemble(); });
-  frontends_.start({{member_->cluster(), member_->services(), sinks_.api(), *reload_},
+  frontends_.start({{member_->cluster(), member_->services(), sinks_.api(), *reload_, *programs_},
                     base_.coordinator,
                     base_.metrics,
                     peers_.filter,
@@ -90,8 +91,13 @@ void RunningNode::assemble() {
   } catch (const PluginError& error) {
     return base_.fail(kExitPlugin, error.what());
   }
-  member_->duties().readSinksFrom([this] { return sinks_.progress(); });
-  member_->loadMarks([this] { base_.started(); });
+  programs_ = std::make_unique<Programs>(base_, startup_.stack().store());
+  member_->duties().readSinksFrom([this] {
+    std::vector<SinkProgress> all = sinks_.progress();
+    std::ranges::move(programs_->progress(), std::back_inserter(all));
+    return all;
+  });
+  programs_->load([this] { member_->loadMarks([this] { base_.started(); }); });
 }
 
 void RunningNode::announceStart(const char* manner) {

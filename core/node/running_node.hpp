@@ -18,6 +18,7 @@
 #include "node/departure.hpp"
 #include "node/frontends/frontends.hpp"
 #include "node/local_member.hpp"
+#include "node/programs.hpp"
 #include "node/sinks.hpp"
 
 namespace clusterkit {
@@ -104,6 +105,7 @@ class RunningNode {
   bool announced_ = false;
   // Made on the loop, once the node knows who it is:
   std::unique_ptr<LocalMember> member_;
+  std::unique_ptr<Programs> programs_;
   std::unique_ptr<Reload> reload_;
   std::unique_ptr<ClusterEntry> entry_;
   std::unique_ptr<Departure> departure_;

@@ -162,13 +162,14 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
   SinkRules rules;
   rules.ignoresPartitionChanges = !hooks.onPartitionChange && !hooks.onEvent;
   rules.name = kCallbacks;
+  rules.embedded = true;
   if (hooks.onClusterHealthChange) {
     rules.delivery.types = {kQuorumLost, kQuorumRegained};
     for (const std::string_view type : eventTypes()) rules.delivery.types.emplace(type);
   }
   const auto state = [this]() -> const ClusterState& { return base_.coordinator.current(); };
-  auto port = std::make_unique<CallbackSink>(std::move(hooks), std::move(dataHooks), state, base_.loop,
-                                             base_.log, base_.metrics);
+  auto port = std::make_unique<CallbackSink>(std::move(hooks), std::move(dataHooks), settings_.node.id, state,
+                                             base_.loop, base_.log, base_.metrics);
   callbacks_ = port.get();
   journal_->add({std::move(rules), {}, std::move(port), std::make_unique<ForgottenCursor>()});
 }

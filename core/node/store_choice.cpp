@@ -14,6 +14,7 @@
 #include "host/ports/restore_mark.hpp"
 #include "node/access_memory.hpp"
 #include "node/cursor_names.hpp"
+#include "node/programs.hpp"
 #include "node/settings_view.hpp"
 #include "node/startup.hpp"
 #include "node/swap/grace_keeper.hpp"
@@ -32,8 +33,8 @@ CheckedOptions storeOptionsIn(const std::filesystem::path& home, Settings settin
 // Lists the named values that the host may have stored. Raft stores none of its own.
 std::vector<std::string> namesOfTheCore(BlockingStore& store, const Settings& settings) {
   std::set<std::string> names{
-      std::string(kIdentityName), std::string(kLocalSinks), kAccessName,    kRestoreMarkName,
-      kOldCopyMarkName,           kLogRecordName,           kSinkRosterName};
+      std::string(kIdentityName), std::string(kLocalSinks), kAccessName,     kRestoreMarkName,
+      kOldCopyMarkName,           kLogRecordName,           kSinkRosterName, kProgramListName};
   std::istringstream listed(store.value(std::string(kLocalSinks)).value_or(""));
   for (std::string sink; std::getline(listed, sink);) names.insert(nameOfLocalCursor(sink));
   for (const SinkSettings& sink : settings.sinks)

@@ -109,7 +109,7 @@ TEST_P(FollowedService, ChangesNoHealthUntilTheUpgradeIsFinished) {
 
 TEST(PlannedStop, KeepsANodeDrainingWhileAWorkingHookIsBehind) {
   FollowedCluster cluster(HandoffMode::Immediate, 1);
-  cluster.controller.onSinkPace({.behind = true});
+  cluster.controller.onSinkPace({.behind = AwaitedSink()});
   cluster.must(DrainNode{cluster.member(3)});
   cluster.run(20s);
   EXPECT_EQ(cluster.copiesOf(3), 0u);

@@ -97,8 +97,9 @@ TEST(StopCheck, RefusesTheLastInSyncOwnerAndWaitsForHooks) {
   EXPECT_THAT(judgeStop(sim.node(2), sim.consensus, state, evidence).reason,
               testing::EndsWith("owner of partition-7"));
   EXPECT_TRUE(judgeStop(sim.node(3), sim.consensus, state, evidence).canStop);
-  evidence.hooksAreBehind = true;
-  EXPECT_THAT(judgeStop(sim.node(3), sim.consensus, state, evidence).reason, HasSubstr("hook sinks"));
+  evidence.behind = AwaitedSink{MemberId(2), "copy"};
+  EXPECT_THAT(judgeStop(sim.node(3), sim.consensus, state, evidence).reason,
+              HasSubstr("partition changes: copy on node-2"));
 }
 
 TEST(WriteFailures, AreFoundByLagOrByADiskUnlessAllDisksAreSlow) {

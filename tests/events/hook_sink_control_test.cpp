@@ -61,6 +61,39 @@ TEST_F(HookSinkTest, CopiesNothingFromTheThirdFailureUntilTheNextSuccess) {
   EXPECT_FALSE(sink_->progress().value().copiesNothing);
 }
 
+TEST_F(HookSinkTest, CopiesNothingAfterThreeFailuresOfOneEventWhileOtherLanesSucceed) {
+  history_.partition(0);
+  initial_ = SinkCursor{};
+  rules_.delivery.concurrency = 8;
+  start();
+  for (std::uint32_t failures = 0; failures < 3; ++failures) {
+    EXPECT_FALSE(sink_->progress().value().copiesNothing);
+    history_.partition(failures + 1);
+    sink_->onState(history_.state);
+    port_->answer({Status::Retry, "not now", {}});
+    ASSERT_EQ(port_->open.size(), 1U);
+    port_->answer();
+    scheduler_.runFor(std::chrono::seconds(5));
+  }
+  EXPECT_TRUE(sink_->progress().value().copiesNothing);
+  port_->answer();
+  EXPECT_FALSE(sink_->progress().value().copiesNothing);
+}
+
+TEST_F(HookSinkTest, IsUnfilteredOnlyIfItsSectionCouldHaveAFilter) {
+  history_.partition(0);
+  initial_ = SinkCursor{};
+  start();
+  EXPECT_TRUE(sink_->progress().value().unfiltered);
+  rules_.embedded = true;
+  start();
+  EXPECT_FALSE(sink_->progress().value().unfiltered);
+  rules_.embedded = false;
+  rules_.delivery.types = {"partition_change"};
+  start();
+  EXPECT_FALSE(sink_->progress().value().unfiltered);
+}
+
 TEST_F(HookSinkTest, CopiesNothingUnlessItHandlesThePartitionChangesOfItsNode) {
   history_.partition(0);
   initial_ = SinkCursor{};

@@ -53,6 +53,9 @@ std::vector<std::string> everyNewPeerMessage() {
                               CommitWait{LogIndex(70000), true, {leader}},
                               MassFailure{{leader}, time},
                               AwaitedSink{leader, "copy", 5000}};
+  const SinkProgress program{"(program store)", {}, false, 0, {}, false, true, true, 319, true};
+  NodeConditions unfiltered;
+  unfiltered.awaitedSink = AwaitedSink{leader, "audit", 320, true};
   return {full(Probe{305, time, news}),
           full(ProbeAnswer{306, 1700000000006, time, true}),
           full(Probe{305, time, stalls}),
@@ -71,7 +74,9 @@ std::vector<std::string> everyNewPeerMessage() {
           full(TransportPeers{"tls", 317, {{MemberId(315), 316, "host:1", text, true}}}),
           full(ForwardedReport{1700000000007, 318, "service:a", 2, text}),
           full(ForwardedReportAnswer{1700000000007, 318, 3, text}),
-          full(ProbeAnswer{306, 1700000000006, time, false, {}, false, {{"audit", {}, false, 0, {}, true}}})};
+          full(ProbeAnswer{306, 1700000000006, time, false, {}, false, {{"audit", {}, false, 0, {}, true}}}),
+          full(ProbeAnswer{306, 1700000000006, time, false, {}, false, {program}}),
+          full(Probe{305, time, unfiltered})};
 }
 
 std::vector<std::string> everyDuty() {

@@ -19,6 +19,7 @@ class LaterCommands : public CommandScript {
     moveAClusterWideInstance();
     keepTheDataOfServers();
     verifyAnApplication();
+    nameFirstSources();
   }
 
  private:
@@ -205,6 +206,18 @@ class LaterCommands : public CommandScript {
     ++spec.boot;
     run(RejoinNode{spec, now_ - 1s});
     runThrice(VerifyStore{spec.member, spec.boot});
+  }
+
+  void nameFirstSources() {
+    const auto nodes = state().nodes;
+    for (const auto& entry : nodes) {
+      NodeSpec spec = entry.value->spec;
+      spec.version = "0.8.0+level.7";
+      run(UpdateNode{spec});
+    }
+    run(RaiseLevel{7});
+    const MemberId source = nodes.first()->value->spec.member;
+    history_.add(commandOf(BeginMoves{LogIndex(7), {PartitionId(1)}, {{PartitionId(1), source}}}, "sources"));
   }
 
   void splitAndReportInBatches() {

@@ -52,7 +52,7 @@ class NotedApi : public http::RequestHandler {
 
  private:
   facade::Backends withTwoSinks(const facade::Backends& all) {
-    return {all.cluster, all.services, sinks_, all.reload};
+    return {all.cluster, all.services, sinks_, all.reload, all.programs};
   }
 
   http::test::FakeBackends fakes_;

@@ -232,6 +232,10 @@ class RealNodes(unittest.TestCase):
         self.ask("POST /v1/sinks/{name}/skip", 409)
         self.ask("POST /v1/sinks/{name}/dead-letters/{seq}/send", 404)
         self.ask("POST /v1/node/reload")
+        report = {"handled": 1, "pending_calls": 2, "failed_partitions": ["partition-3"], "failed_count": 20}
+        self.ask("PUT /v1/programs/{name}", query={"run": "1"}, body=report)
+        self.assertIn("programs", self.ask("GET /v1/sinks").json())
+        self.ask("DELETE /v1/programs/{name}", query={"run": "1"})
 
     def change_the_leader(self):
         def roles():

@@ -52,7 +52,9 @@ void writeRebalanceWaits(JsonText& json, const ClusterState& state, const NodeCo
   }
   if (news.awaitedSink && !state.pendingMoves.empty()) {
     json.key("awaited_sink").beginObject().field("node", state.nodeIdOf(news.awaitedSink->node));
-    json.field("sink", news.awaitedSink->sink).field("backlog", news.awaitedSink->backlog).endObject();
+    json.field("sink", news.awaitedSink->sink).field("backlog", news.awaitedSink->backlog);
+    if (news.awaitedSink->unfiltered) json.flag("unfiltered", true);
+    json.endObject();
   }
 }
 

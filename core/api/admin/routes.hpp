@@ -33,6 +33,7 @@ void addNodesRoutes(Router& router, const Backends& backends);
 void addCanStopRoute(Router& router, const Backends& backends);
 void addOpenApiRoutes(Router& router);
 void addProbeRoutes(Router& router, const Backends& backends);
+void addProgramsRoutes(Router& router, const Backends& backends);
 void addRebalanceRoutes(Router& router, const Backends& backends);
 void addReloadRoutes(Router& router, const Backends& backends);
 void addSettingsRoutes(Router& router, const Backends& backends);

@@ -10,6 +10,20 @@
 namespace clusterkit::http {
 namespace {
 
+void writeFailures(JsonText& json, const FailedPartitions& failed) {
+  if (failed.count == 0) return;
+  json.field("failed_count", failed.count).key("failed_partitions").beginArray();
+  for (const std::string& partition : failed.named) json.string(partition);
+  json.endArray();
+}
+
+void writeProgram(JsonText& json, const ProgramStatus& program) {
+  json.beginObject().field("name", program.name).field("state", toString(program.state));
+  json.field("runs", program.runs).field("lag", program.lag).field("pending_calls", program.pendingCalls);
+  writeFailures(json, program.failed);
+  json.endObject();
+}
+
 void writeSink(JsonText& json, const SinkView& sink) {
   json.beginObject().field("name", sink.name).field("plugin", sink.plugin).field("scope", sink.scope);
   json.field("state", sink.state).field("delivered", sink.delivered.value);
@@ -32,6 +46,7 @@ void writeSink(JsonText& json, const SinkView& sink) {
   if (sink.pid != 0) json.field("pid", sink.pid);
   if (!sink.lastExit.empty()) json.field("last_exit", sink.lastExit);
   if (sink.crashedAt) json.field("crashed_at", sink.crashedAt.value);
+  writeFailures(json, sink.failed);
   json.endObject();
 }
 
@@ -41,12 +56,19 @@ Response sinkResponse(const SinkView& sink) {
   return jsonResponse(json.take());
 }
 
-Response sinksResponse(const std::vector<SinkView>& sinks) {
+// Programs are not among the sinks, because released clients would offer to pause them, and fail a check for
+// their lag.
+Response sinksResponse(const std::vector<SinkView>& sinks, const std::vector<ProgramStatus>& programs) {
   JsonText json;
   json.beginObject().key("sinks").beginArray();
   for (const SinkView& sink : sinks) writeSink(json, sink);
-  json.endArray().endObject();
-  return jsonResponse(json.take());
+  json.endArray();
+  if (!programs.empty()) {
+    json.key("programs").beginArray();
+    for (const ProgramStatus& program : programs) writeProgram(json, program);
+    json.endArray();
+  }
+  return jsonResponse(json.endObject().take());
 }
 
 Response deadLettersResponse(const DeadLetterPage& page) {
@@ -60,7 +82,8 @@ Response deadLettersResponse(const DeadLetterPage& page) {
 
 class SinksHandler {
  public:
-  SinksHandler(const Cluster& cluster, SinkApi& sinks) : cluster_(cluster), sinks_(sinks) {}
+  explicit SinksHandler(const Backends& backends)
+      : cluster_(backends.cluster), sinks_(backends.sinks), programs_(backends.programs) {}
   void addTo(Router& router);
 
  private:
@@ -73,6 +96,7 @@ class SinksHandler {
 
   const Cluster& cluster_;
   SinkApi& sinks_;
+  ProgramApi& programs_;
 };
 
 void SinksHandler::addTo(Router& router) {
@@ -107,11 +131,15 @@ void SinksHandler::list(Call& call) const {
   // Without a secret anybody can claim to be a node, and errors may name receivers.
   const bool unproved = call.request.headers.find(kAskerHeader) != nullptr && call.by != kByNode &&
                         cluster_.reader.state()->accessClosed;
-  sinks_.listSinks(answerTo<std::vector<SinkView>>(call.responder, [unproved](std::vector<SinkView> sinks) {
+  using ProgramList = std::vector<ProgramStatus>;
+  const auto addPrograms = [&api = programs_, unproved](Responder& responder, std::vector<SinkView> sinks) {
     if (unproved)
       for (SinkView& sink : sinks) sink.lastError = sink.lastExit = {};
-    return sinksResponse(sinks);
-  }));
+    api.listPrograms(answerTo<ProgramList>(
+        responder,
+        [sinks = std::move(sinks)](const ProgramList& programs) { return sinksResponse(sinks, programs); }));
+  };
+  sinks_.listSinks(withAnswer<std::vector<SinkView>>(call.responder, addPrograms));
 }
 
 void SinksHandler::show(Call& call) const {
@@ -165,8 +193,6 @@ void SinksHandler::control(Call& call, SinkControl control) const {
 
 }  // namespace
 
-void addSinksRoutes(Router& router, const Backends& backends) {
-  router.mount<SinksHandler>(backends.cluster, backends.sinks);
-}
+void addSinksRoutes(Router& router, const Backends& backends) { router.mount<SinksHandler>(backends); }
 
 }  // namespace clusterkit::http

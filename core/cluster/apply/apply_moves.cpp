@@ -2,6 +2,7 @@
 #include "cluster/apply/apply_moves.hpp"
 
 #include <algorithm>
+#include <map>
 
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/codec/collections.hpp"
@@ -30,15 +31,19 @@ struct Announcement {
   MemberId oldPrimary, newPrimary;
   ChangeReason reason;
   Owners lacking = {};  // new owners that have not reported the data
+  MemberId firstSource = {};
 };
 
 void announce(ApplyStep& step, const Announcement& a) {
   const ClusterState& state = step.state;
   if (a.copiers.empty()) return emitOwners(step, a.partition, NodeId(state.nodeIdOf(a.oldPrimary)), a.reason);
   for (const MemberId copier : a.copiers) {
-    step.emit(PartitionChange{a.partition, copySources(state, a.holders, copier),
-                              NodeId(state.nodeIdOf(copier)), a.reason, NodeId(state.nodeIdOf(a.oldPrimary)),
-                              NodeId(state.nodeIdOf(a.newPrimary)), state.partitions->epochOf(a.partition)});
+    std::vector<NodeId> sources = copySources(state, a.holders, copier);
+    if (const auto first = std::ranges::find(sources, state.nodeIdOf(a.firstSource)); first != sources.end())
+      std::rotate(sources.begin(), first, std::next(first));
+    step.emit(PartitionChange{a.partition, std::move(sources), NodeId(state.nodeIdOf(copier)), a.reason,
+                              NodeId(state.nodeIdOf(a.oldPrimary)), NodeId(state.nodeIdOf(a.newPrimary)),
+                              state.partitions->epochOf(a.partition)});
   }
 }
 
@@ -206,8 +211,11 @@ void finishRebalance(ApplyStep& step, RebalanceOutcome outcome) {
   state.rebalance.reset();
 }
 
-void runMoves(ApplyStep& step, const std::vector<OwnerChange>& moves) {
+void runMoves(ApplyStep& step, const std::vector<OwnerChange>& moves,
+              const std::vector<BeginMoves::FirstSource>& firstSources) {
   if (isSafe(step.state)) return runSafeMoves(step, moves);
+  std::map<PartitionId, MemberId> firstSourceOf;
+  for (const auto& [partition, owner] : firstSources) firstSourceOf.emplace(partition, owner);
   std::vector<OwnerChange> atOnce;
   std::vector<Announcement> news;
   for (const auto& move : moves) {
@@ -221,6 +229,7 @@ void runMoves(ApplyStep& step, const std::vector<OwnerChange>& moves) {
       beginHandoff(step, move, before, std::move(added));
     } else {
       news.push_back(announcementOfMove(move, before));
+      news.back().firstSource = firstSourceOf[move.partition];
       atOnce.push_back(move);
     }
   }

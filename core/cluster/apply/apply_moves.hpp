@@ -20,7 +20,8 @@ Owners difference(const Owners& a, const Owners& b);
 RebalanceStart startEvent(const Rebalance& rebalance);
 
 // Takes the moves from the pending ones and makes them final, or begins their hand-overs.
-void runMoves(ApplyStep& step, const std::vector<OwnerChange>& moves);
+void runMoves(ApplyStep& step, const std::vector<OwnerChange>& moves,
+              const std::vector<BeginMoves::FirstSource>& firstSources);
 void putHandoff(ApplyStep& step, const Handoff& handoff);
 // The new owners count from now on.
 void flip(ApplyStep& step, const std::vector<Handoff>& handoffs);

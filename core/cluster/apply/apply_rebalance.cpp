@@ -155,7 +155,7 @@ Outcome applyBody(ApplyStep& step, const BeginMoves& command) {
     std::string unavailable = checkTargets(state, moves.back());
     if (!unavailable.empty()) return refused(OutcomeCode::NodeUnavailable, std::move(unavailable));
   }
-  runMoves(step, moves);
+  runMoves(step, moves, command.firstSources);
   completeIfDone(step);
   return {};
 }
@@ -218,7 +218,10 @@ Outcome applyBody(ApplyStep& step, const ControlRebalance& command) {
   for (const Handoff& handoff : handoffs) abandon(step, handoff);
   while (const auto* entry = state.pendingMoves.first()) state.pendingMoves.erase(std::string(entry->key));
   state.rebalance->partitionsDropped += left;
-  finishRebalance(step, RebalanceOutcome::Cancelled);
+  // Clients take Cancelled for a failure, but wait for the next plan after one with deferred moves.
+  const bool isReplaced = command.replans && state.level >= kReplacedPlanLevel;
+  if (isReplaced) state.rebalance->partitionsDeferred += left;
+  finishRebalance(step, isReplaced ? RebalanceOutcome::Completed : RebalanceOutcome::Cancelled);
   abandonHookMoves(step, handoffs, !command.replans);
   return {};
 }

@@ -59,7 +59,10 @@ auto tableOf(Type<StartRebalance>)
     -> Table<Varint<1, &StartRebalance::mapEpoch>, Word<2, &StartRebalance::trigger>,
              Data<3, &StartRebalance::triggerNode>, Word<4, &StartRebalance::handoff>,
              Message<5, &StartRebalance::moves>, Since<3, Varint<6, &StartRebalance::deferred>>>;
-auto tableOf(Type<BeginMoves>) -> Table<Varint<1, &BeginMoves::plan>, Varints<2, &BeginMoves::partitions>>;
+auto tableOf(Type<BeginMoves::FirstSource>)
+    -> Table<Varint<1, &BeginMoves::FirstSource::partition>, Fixed64<2, &BeginMoves::FirstSource::owner>>;
+auto tableOf(Type<BeginMoves>) -> Table<Varint<1, &BeginMoves::plan>, Varints<2, &BeginMoves::partitions>,
+                                        Since<7, Message<3, &BeginMoves::firstSources>>>;
 auto tableOf(Type<FinishHandoffs>)
     -> Table<Varint<1, &FinishHandoffs::plan>, Varints<2, &FinishHandoffs::partitions>>;
 auto tableOf(Type<ReportPartitionReady>)

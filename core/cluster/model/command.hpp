@@ -176,9 +176,15 @@ struct StartRebalance {
 // Runs these pending moves of the plan. Immediate mode: done with this entry. Acknowledged: hand-overs begin.
 // When nothing is left pending or in hand-over, the rebalance completes by itself in the same entry.
 struct BeginMoves {
+  // The orders of this partition's move name `owner` first, unless it has stopped being a source meanwhile.
+  struct FirstSource {
+    PartitionId partition;
+    MemberId owner;
+  };
   static constexpr std::string_view name = "begin_moves";
   LogIndex plan;
   std::vector<PartitionId> partitions;
+  std::vector<FirstSource> firstSources = {};  // It is empty below kSourceOrderLevel.
 };
 
 // The time for these hand-overs is up: the new owners count although some have not reported.

@@ -95,7 +95,7 @@ struct NodeAddress {
 struct PartitionChange {
   PartitionId partition;
   std::vector<NodeId>
-      copyFromNodes;  // live holders, old primary first; without copyToNode unless only it is left
+      copyFromNodes;  // live holders, the best source first; without copyToNode unless only it is left
   NodeId copyToNode;  // empty: only the owners have changed, and nobody has anything to copy
   ChangeReason reason = ChangeReason::Rebalance;
   NodeId oldPrimary;  // empty: there was none

@@ -33,6 +33,11 @@ std::string_view toString(RebalancePhase phase);
 enum class RebalanceOutcome : std::uint8_t { Completed = 1, Cancelled = 2 };
 std::string_view toString(RebalanceOutcome outcome);
 
+// From this feature level on, a leaving node is the last source of a copy, and the leader can name the first.
+inline constexpr FeatureLevel kSourceOrderLevel = 7;
+// From this feature level on, a plan that the leader replaces ends as Completed, with its other moves deferred.
+inline constexpr FeatureLevel kReplacedPlanLevel = 7;
+
 // The plan's name is the log index of the StartRebalance that brought it.
 struct Rebalance {
   LogIndex plan;
@@ -45,8 +50,8 @@ struct Rebalance {
   std::uint32_t partitionsMoved = 0;    // done so far
   std::uint32_t partitionsDropped = 0;  // no longer possible: a target went away
   std::vector<NodeId> nodesAffected;    // ascending
-  // This many moves did not fit into the log entry, and are left to the next rebalance. It is 0 below feature
-  // level 3.
+  // This many moves are left to the next rebalance, because they did not fit into the log entry, or because
+  // the leader has replaced the plan. It is 0 below feature level 3.
   std::uint32_t partitionsDeferred = 0;
 
   friend bool operator==(const Rebalance&, const Rebalance&) = default;

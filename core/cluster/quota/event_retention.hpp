@@ -2,6 +2,7 @@
 // sink still needs, because a missed order to copy loses data. The functions are pure.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -19,7 +20,12 @@ inline constexpr FeatureLevel kSinkRetentionLevel = 3;
 // At most this many events are kept in addition to `events.retain`.
 inline constexpr std::size_t kMaxExtraEvents = 262'144;
 
-// SinkProgress is what a node tells the leader about one of its sinks that takes partition events.
+// A sink that is behind stops counting as working when it has delivered nothing for this long, or for two of
+// its delivery timeouts if that is longer.
+inline constexpr Duration kSinkStallTimeout = std::chrono::minutes(1);
+
+// SinkProgress is what a node tells the leader about one of its sinks that takes partition events, or about
+// a program that calls its hooks itself (events/programs).
 struct SinkProgress {
   std::string name;
   EventSeq delivered;              // The sink needs no partition event up to this one.
@@ -28,6 +34,12 @@ struct SinkProgress {
   Duration timeout{};              // One delivery may take this long.
   // The sink is failing, or does not handle its node's partition_change events. Older nodes never set this.
   bool copiesNothing = false;
+  // The fields below are not set by nodes up to 0.7.0.
+  bool unfiltered = false;       // The sink's section has no `events`.
+  bool hasFailedCopies = false;  // Its hook has thrown or panicked for some partition.
+  // The program has this many calls left for partitions that its node already owns, as after its start.
+  std::uint64_t pendingCalls = 0;
+  bool down = false;  // The program is not running, but may be about to return.
 };
 
 // Returns true for partition_change, partition_ready and partition_released. `type` is an index into

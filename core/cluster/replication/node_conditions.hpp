@@ -43,6 +43,7 @@ struct AwaitedSink {
   MemberId node;
   std::string sink;           // It is empty if the node has not reported its sinks yet.
   std::uint64_t backlog = 0;  // The sink is behind by this many partition events.
+  bool unfiltered = false;    // Its section has no `events`, so it may be a sink that only listens.
   friend bool operator==(const AwaitedSink&, const AwaitedSink&) = default;
 };
 

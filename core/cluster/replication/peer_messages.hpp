@@ -156,11 +156,14 @@ auto tableOf(Type<CommitWait>) -> Table<Varint<1, &CommitWait::commitIndex>, Var
                                         Fixed64s<3, &CommitWait::awaited>>;
 auto tableOf(Type<MassFailure>) -> Table<Fixed64s<1, &MassFailure::nodes>, Varint<2, &MassFailure::until>>;
 auto tableOf(Type<AwaitedSink>)
-    -> Table<Fixed64<1, &AwaitedSink::node>, Data<2, &AwaitedSink::sink>, Varint<3, &AwaitedSink::backlog>>;
+    -> Table<Fixed64<1, &AwaitedSink::node>, Data<2, &AwaitedSink::sink>, Varint<3, &AwaitedSink::backlog>,
+             Varint<4, &AwaitedSink::unfiltered>>;
 auto tableOf(Type<SinkProgress>)
     -> Table<Data<1, &SinkProgress::name>, Varint<2, &SinkProgress::delivered>,
              Varint<3, &SinkProgress::idle>, Varint<4, &SinkProgress::acknowledged>,
-             Varint<5, &SinkProgress::timeout>, Varint<6, &SinkProgress::copiesNothing>>;
+             Varint<5, &SinkProgress::timeout>, Varint<6, &SinkProgress::copiesNothing>,
+             Varint<7, &SinkProgress::unfiltered>, Varint<8, &SinkProgress::hasFailedCopies>,
+             Varint<9, &SinkProgress::pendingCalls>, Varint<10, &SinkProgress::down>>;
 auto tableOf(Type<NodeConditions>)
     -> Table<Fixed64s<1, &NodeConditions::fullDisks>, Message<2, &NodeConditions::heldBack>,
              Message<3, &NodeConditions::wrongClocks>, Message<4, &NodeConditions::slowDisks>,

@@ -23,11 +23,11 @@ constexpr SectionKey<NodeSettings> kNodeKeys[] = {
     into<&NodeSettings::leaveOnStop>(reloadable(
         option("leave_on_stop", CK_TYPE_BOOL, "false",
                "A clean stop moves the partitions to other nodes and takes this node out of the cluster"))),
-    into<&NodeSettings::leaveTimeout>(reloadable(
-        option("leave_timeout", CK_TYPE_DURATION, "5s",
-               "Timeout for leave_on_stop; after it the node stops and stays a member. With "
-               "rebalance.handoff = acknowledged or safe, other nodes must copy the data within this time",
-               100 * kMillisecond, kHour))),
+    into<&NodeSettings::leaveTimeout>(reloadable(option(
+        "leave_timeout", CK_TYPE_DURATION, "5s",
+        "Timeout for leave_on_stop. Other nodes must copy the data within this time. After it the node "
+        "stops, and stays a member if it still has partitions or a vote",
+        100 * kMillisecond, kHour))),
     into<&NodeSettings::sinkBacklog>(option("sink_backlog", CK_TYPE_SIZE, "1GiB",
                                             "Disk space for each sink's undelivered events; 0: none", 0,
                                             64 * kGiB)),

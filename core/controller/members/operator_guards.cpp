@@ -127,6 +127,20 @@ std::optional<StopVerdict> partitionObjection(const NodeRecord& node, OtherNodes
   return notNow(std::string("it is the last ") + (isSafe(state) ? "in-sync" : "live") + " owner of " + which);
 }
 
+// Without handoffs, only the hooks know whether the other owners have their copies yet.
+std::optional<StopVerdict> hookObjection(const NodeRecord& node, const StopEvidence& evidence,
+                                         const ClusterState& state) {
+  if (isSafe(state) || !isLive(node.status)) return std::nullopt;
+  const auto describe = [&state](const AwaitedSink& sink) {
+    return (sink.sink.empty() ? "the sinks" : sink.sink) + " on " + std::string(state.nodeIdOf(sink.node));
+  };
+  for (const AwaitedSink& program : evidence.downPrograms)
+    if (program.node != node.spec.member)
+      return notNow(describe(program) + " is down, and has up to a minute to connect again");
+  if (!evidence.behind) return std::nullopt;
+  return notNow("hook sinks are still handling partition changes: " + describe(*evidence.behind));
+}
+
 }  // namespace
 
 std::string whyNotRemove(MemberId member, RemoveNode::Consent consent, const ConsensusView& consensus,
@@ -190,9 +204,7 @@ StopVerdict judgeStop(const NodeRecord& node, const ConsensusView& consensus, co
   // The next configuration may need this node.
   if (nextVoterChange(consensus, state, state.facts->maxVoters)) return notNow("the membership is changing");
   if (auto objection = partitionObjection(node, std::move(others), state)) return *std::move(objection);
-  // Without handoffs, only the hooks know whether the other owners have their copies yet.
-  if (evidence.hooksAreBehind && !isSafe(state) && isLive(node.status))
-    return notNow("hook sinks are still handling partition changes");
+  if (auto objection = hookObjection(node, evidence, state)) return *std::move(objection);
   return {true, false, "the other nodes can write, and no partition depends on it"};
 }
 

@@ -4,8 +4,11 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
+#include <vector>
 
+#include "cluster/replication/node_conditions.hpp"
 #include "controller/members/voter_balance.hpp"
 
 namespace clusterkit {
@@ -31,7 +34,8 @@ struct StopVerdict {
 struct StopEvidence {
   // Returns whether the run of this node that the state describes responds to probes.
   std::function<bool(const NodeRecord&)> responds;
-  bool hooksAreBehind = false;  // Hook sinks may still be copying partitions.
+  std::optional<AwaitedSink> behind = {};      // This sink may still be copying partitions.
+  std::vector<AwaitedSink> downPrograms = {};  // These programs may have to copy when they return.
 };
 // Takes time in proportion to the partitions of the node.
 StopVerdict judgeStop(const NodeRecord& node, const ConsensusView& consensus, const ClusterState& state,

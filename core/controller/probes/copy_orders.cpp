@@ -17,6 +17,31 @@ bool ordersCopy(const PartitionMap& map, const OwnerChange& move) {
          !std::ranges::all_of(move.owners, [&](MemberId owner) { return map.owns(owner, move.partition); });
 }
 
+// A move from an earlier plan may keep the owner that has failed, and only exchange a live one.
+bool restoresCopy(const ClusterState& state, const OwnerChange& move) {
+  const auto serves = [&state](MemberId owner) { return state.canServe(owner); };
+  const auto before = std::ranges::count_if(state.partitions->ownersOf(move.partition), serves);
+  return std::cmp_less(before, state.facts->replicationFactor) &&
+         std::ranges::count_if(move.owners, serves) > before;
+}
+
+// Returns true if the order in log entry `index` goes to an owner that has only become the primary.
+bool isPromotion(const ClusterState& state, const PartitionChange& order, LogIndex index) {
+  if (order.reason == ChangeReason::Failover || order.reason == ChangeReason::NodeRemoved) return true;
+  if (order.reason != ChangeReason::Rebalance || order.copyToNode != order.newPrimary) return false;
+  // The event does not tell whether the new primary is also a new owner.
+  const OwnerHistory* history = state.ownerHistory.find(BigEndianKey(order.partition));
+  if (history == nullptr) return false;
+  for (const PastOwners& past : changesIn(*history))
+    if (past.index < index) return std::ranges::count(past.owners, order.copyToNode) > 0;
+  return false;
+}
+
+void eraseIfNewest(std::map<PartitionId, EventSeq>& newest, PartitionId partition, EventSeq order) {
+  if (const auto found = newest.find(partition); found != newest.end() && found->second == order)
+    newest.erase(found);
+}
+
 }  // namespace
 
 bool CopyOrders::follow(const ClusterState& state) {
@@ -39,6 +64,7 @@ void CopyOrders::read(const ClusterState& state, EventSeq seq) {
   Node& node = nodes_[target->spec.member];
   node.orders.push_back({seq, change.partition});
   node.newest[change.partition] = seq;
+  if (!isPromotion(state, change, event.index)) node.newestFill[change.partition] = seq;
 }
 
 void CopyOrders::forgetOld(const ClusterState& state) {
@@ -47,7 +73,8 @@ void CopyOrders::forgetOld(const ClusterState& state) {
     for (; !node.orders.empty(); node.orders.pop_front()) {
       const Order& order = node.orders.front();
       if (order.seq >= state.oldestEvent() || node.isOpen(order.seq)) break;
-      if (node.newest.at(order.partition) == order.seq) node.newest.erase(order.partition);
+      eraseIfNewest(node.newest, order.partition, order.seq);
+      eraseIfNewest(node.newestFill, order.partition, order.seq);
     }
   }
 }
@@ -61,16 +88,44 @@ EventSeq CopyOrders::firstAfter(MemberId node, EventSeq seq) const {
   return first != orders.end() ? first->seq : EventSeq();
 }
 
-bool CopyOrders::setFirstOpen(MemberId node, EventSeq first) {
-  const auto found = nodes_.find(node);
-  return found != nodes_.end() && std::exchange(found->second.firstOpen, first) != first;
+bool CopyOrders::setStatus(MemberId node, const HookStatus& status) {
+  return std::exchange(nodes_[node].status, status) != status;
 }
 
 bool CopyOrders::isCopying(MemberId node, PartitionId partition) const {
   const auto found = nodes_.find(node);
   if (found == nodes_.end()) return false;
+  if (found->second.status.copiesAll) return true;
   const auto order = found->second.newest.find(partition);
   return order != found->second.newest.end() && found->second.isOpen(order->second);
+}
+
+bool CopyOrders::hasData(const ClusterState& state, MemberId owner, PartitionId partition) const {
+  const auto found = nodes_.find(owner);
+  if (found == nodes_.end() || !state.canServe(owner)) return false;
+  // A stopping node is no source, and one that is held back has not been told to copy after its return.
+  const NodeRecord& record = *state.findNode(owner);
+  const Node& node = found->second;
+  if (record.stopping || record.heldBack || node.status.mayLackData) return false;
+  const auto fill = node.newestFill.find(partition);
+  return fill == node.newestFill.end() || !node.status.firstUnhandled ||
+         fill->second < node.status.firstUnhandled;
+}
+
+MemberId CopyOrders::knownSource(const ClusterState& state, PartitionId partition) const {
+  MemberId leaving;
+  for (const MemberId owner : state.partitions->ownersOf(partition)) {
+    if (!hasData(state, owner, partition)) continue;
+    if (!state.findNode(owner)->leaving) return owner;
+    if (!leaving) leaving = owner;
+  }
+  return leaving;
+}
+
+// Below kSourceOrderLevel, the orders name the primary first.
+bool CopyOrders::namesKnownSourceFirst(const ClusterState& state, PartitionId partition) const {
+  const MemberId source = knownSource(state, partition);
+  return source && (state.level >= kSourceOrderLevel || source == state.partitions->primaryOf(partition));
 }
 
 MemberId CopyOrders::copyingSource(const ClusterState& state, const OwnerChange& move) const {
@@ -78,6 +133,7 @@ MemberId CopyOrders::copyingSource(const ClusterState& state, const OwnerChange&
   const auto source =
       std::ranges::find_if(owners, [&](MemberId owner) { return isCopying(owner, move.partition); });
   if (source == owners.end() || !ordersCopy(*state.partitions, move)) return {};
+  if (restoresCopy(state, move) && namesKnownSourceFirst(state, move.partition)) return {};
   // With leave_on_stop, an owner exits within seconds whether or not its partitions have moved.
   const bool ownerExits = std::ranges::any_of(owners, [&state](MemberId owner) {
     return state.isLiveMember(owner) && state.findNode(owner)->leaving;

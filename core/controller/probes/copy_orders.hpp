@@ -1,4 +1,4 @@
-// Finds the nodes whose hooks are still copying a partition.
+// Finds the nodes whose hooks are still copying a partition, and those that are known to have its data.
 #pragma once
 
 #include <deque>
@@ -15,16 +15,30 @@ namespace clusterkit {
 // predecessor. It is pure, and not thread-safe.
 class CopyOrders {
  public:
+  // HookStatus is what the reports of a node say about its orders.
+  struct HookStatus {
+    EventSeq firstOpen;  // Moves wait for the orders from this one on, or for none if it is 0.
+    // Some sink has not handled the orders from this one on, even if moves have stopped waiting for it.
+    EventSeq firstUnhandled = {};
+    bool copiesAll = false;    // Moves wait for a program that is copying all partitions of the node.
+    bool mayLackData = false;  // Any partition may be incomplete on the node.
+    friend bool operator==(const HookStatus&, const HookStatus&) = default;
+  };
+
   // Reads a bounded number of new events, and returns false if more are left. It forgets the orders that are
   // not open once the state has dropped their events.
   bool follow(const ClusterState& state);
   // Returns the event of the node's first order after `seq`, or 0 if there is none.
   EventSeq firstAfter(MemberId node, EventSeq seq) const;
-  // Makes the node's orders from `first` on the open ones; 0 closes all. Returns whether that is a change.
-  bool setFirstOpen(MemberId node, EventSeq first);
+  // Returns whether that is a change.
+  bool setStatus(MemberId node, const HookStatus& status);
 
+  // Returns the first owner that is known to have the partition's data, or 0 if there is none. It returns a
+  // leaving node only if no other owner qualifies.
+  MemberId knownSource(const ClusterState& state, PartitionId partition) const;
   // Returns an owner that the move would name as a source although it has an open order for that partition,
-  // or 0 if the move may begin.
+  // or 0 if the move may begin. A move that restores a missing copy needs only a knownSource() that its
+  // orders name first. The moves of a leaving node never wait.
   MemberId copyingSource(const ClusterState& state, const OwnerChange& move) const;
 
  private:
@@ -35,14 +49,18 @@ class CopyOrders {
   struct Node {
     std::deque<Order> orders;  // They are in ascending order.
     std::map<PartitionId, EventSeq> newest;
-    EventSeq firstOpen;
+    // This omits the orders to a new primary that was an owner before, and so has the data already.
+    std::map<PartitionId, EventSeq> newestFill;
+    HookStatus status;
 
-    bool isOpen(EventSeq order) const { return firstOpen && order >= firstOpen; }
+    bool isOpen(EventSeq order) const { return status.firstOpen && order >= status.firstOpen; }
   };
 
   void forgetOld(const ClusterState& state);
   void read(const ClusterState& state, EventSeq seq);
   bool isCopying(MemberId node, PartitionId partition) const;
+  bool hasData(const ClusterState& state, MemberId owner, PartitionId partition) const;
+  bool namesKnownSourceFirst(const ClusterState& state, PartitionId partition) const;
 
   std::map<MemberId, Node> nodes_;
   EventSeq next_;  // This is the first event that has not been read.

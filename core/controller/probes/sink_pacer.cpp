@@ -22,15 +22,26 @@ bool isAnyNodeDraining(const ClusterState& state) {
   return false;
 }
 
-SinkPace paceFor(const ClusterState& state, const AwaitedSink& slowest) {
+bool isAnyNodeLeaving(const ClusterState& state) {
+  for (const auto& entry : state.nodes)
+    if (entry.value->leaving && isLive(entry.value->status)) return true;
+  return false;
+}
+
+// Lets as many moves begin as the sink with the most waiting events has room for.
+void limitMoves(const ClusterState& state, const AwaitedSink& slowest, SinkPace& pace) {
   const std::uint64_t window = (state.facts->eventsRetain + 1) / 2;
   const std::uint64_t spare = window - std::min(window, slowest.backlog);
   const std::uint64_t perMove = kEventsPerCopy * state.facts->replicationFactor;
-  SinkPace pace{(spare + perMove - 1) / perMove, slowest.backlog > 0};
+  pace.maxMoves = (spare + perMove - 1) / perMove;
   // The backlog hovers just below the window while the sink sets the pace.
   if (!state.pendingMoves.empty() && spare <= window / 4) pace.awaited = slowest;
-  if (!state.rebalance && pace.behind && isAnyNodeDraining(state)) pace.awaited = slowest;
-  return pace;
+}
+
+void keepSlower(std::optional<AwaitedSink>& slowest, MemberId node, const SinkProgress& sink,
+                std::uint64_t backlog) {
+  if (!slowest || backlog > slowest->backlog)
+    slowest = AwaitedSink{node, sink.name, backlog, sink.unfiltered};
 }
 
 }  // namespace
@@ -57,62 +68,94 @@ void SinkPacer::onReport(MemberId node, const std::vector<SinkProgress>& sinks, 
 void SinkPacer::update(const ClusterState& state, MonotonicTime now) {
   followEvents(state);
   followNodes(state, now);
+  followSinks(state, now);
+  awaitsCopies_ = false;
+  const bool hasSinks = hasSeenSink_ || state.sinkCursors.find(kSlowestSinkCursor) != nullptr;
+  if (hasSinks && movesAtOnce(state)) awaitCopies(state, state.rebalancePolicy->handoffTimeout, now);
+}
+
+void SinkPacer::followSinks(const ClusterState& state, MonotonicTime now) {
   slowest_ = newest_;
   awaitsDrainedNode_ = false;
+  pace_ = {};
   std::optional<AwaitedSink> slowestLive;
   for (auto& [member, node] : nodes_) {
     for (Sink& sink : node.sinks) {
-      const std::uint64_t backlog = backlogAfter(sink.progress.delivered);
-      if (backlog == 0 && node.live) sink.workedAt = now;
+      const SinkProgress& progress = sink.progress;
+      if (progress.down) {
+        sink.workedAt = now;
+        if (node.live) pace_.downPrograms.push_back({member, progress.name});
+        continue;
+      }
+      const std::uint64_t events = backlogAfter(progress.delivered), work = events + progress.pendingCalls;
+      if (work == 0 && node.live) sink.workedAt = now;
       if (sink.isStalled(now)) continue;
-      slowest_ = std::min(slowest_, sink.progress.delivered);
-      if (node.live && (!slowestLive || backlog > slowestLive->backlog))
-        slowestLive = AwaitedSink{member, sink.progress.name, backlog};
-      if (node.drained && backlog > 0) awaitsDrainedNode_ = true;
+      slowest_ = std::min(slowest_, progress.delivered);
+      if (node.live) keepSlower(slowestLive, member, progress, events);
+      if (node.live && work > 0) keepSlower(pace_.behind, member, progress, work);
+      if (node.drained && events > 0) awaitsDrainedNode_ = true;
     }
   }
-  pace_ = slowestLive ? paceFor(state, *slowestLive) : SinkPace();
-  awaitsCopies_ = false;
-  const bool hasSinks = hasSeenSink_ || state.sinkCursors.find(kSlowestSinkCursor) != nullptr;
-  if (const auto& policy = state.rebalancePolicy;
-      hasSinks && policy && policy->handoff == HandoffMode::Immediate)
-    awaitCopies(state, policy->handoffTimeout, now);
+  if (slowestLive) limitMoves(state, *slowestLive, pace_);
+  if (!state.rebalance && isAnyNodeDraining(state)) pace_.awaited = pace_.behind;
 }
 
 void SinkPacer::awaitCopies(const ClusterState& state, Duration timeout, MonotonicTime now) {
   const bool knowsAll = orders_->follow(state);
-  for (auto& [member, node] : nodes_) findCopier(member, node, timeout, now);
+  pace_.copying = !knowsAll;
+  for (auto& [member, node] : nodes_) {
+    findCopier(member, node, timeout, now);
+    if (node.copier) pace_.copying = true;
+  }
   pace_.orders = orders_;
   pace_.ordersVersion = ordersVersion_;
   if (!knowsAll) pace_.maxMoves = 0;
+  awaitsCopies_ = pace_.copying && isAnyNodeLeaving(state);
   if (!state.rebalance || state.rebalance->phase == RebalancePhase::Paused) return;
   MemberId source;
   auto move = state.pendingMoves.begin();
   for (std::size_t i = 0; move && !source && i < kMaxMovesSearched; ++i, ++move)
     source = orders_->copyingSource(state, move->value);
-  awaitsCopies_ = source || !knowsAll;
+  if (source || !knowsAll) awaitsCopies_ = true;
   if (source && !pace_.awaited) pace_.awaited = nodes_.at(source).copier;
 }
 
+// Restarts the time for the sink's present copy when it has finished the previous one.
+void SinkPacer::Sink::followCopies(EventSeq handled, EventSeq nextOrder, MonotonicTime now) {
+  const std::uint64_t calls = progress.pendingCalls;
+  // A program that keeps crashing repeats its calls, so only a new minimum counts as progress.
+  const bool isNextCall = fewestCalls == 0 ? calls > 0 : calls < fewestCalls;
+  // An overdue order that the state drops has not been handled, so the time does not start again.
+  const bool isNextOrder = !nextOrder || order <= handled || nextOrder < order;
+  if (!isNextCall && (calls > 0 || !isNextOrder)) return;
+  fewestCalls = calls;
+  order = nextOrder;
+  orderSince = now;
+}
+
 void SinkPacer::findCopier(MemberId member, Node& node, Duration timeout, MonotonicTime now) {
-  EventSeq firstOpen;
+  CopyOrders::HookStatus status;
   node.copier.reset();
   for (Sink& sink : node.sinks) {
     const SinkProgress& progress = sink.progress;
     // A node that has not reported yet may have any of its copies left.
     const EventSeq handled = progress.name.empty() ? EventSeq() : progress.delivered;
     const EventSeq order = node.live ? orders_->firstAfter(member, handled) : EventSeq();
-    // An overdue order that the state drops has not been handled, so the time does not start again.
-    if (!order || sink.order <= handled || order < sink.order) {
-      sink.order = order;
-      sink.orderSince = now;
-    }
-    if (!order || progress.copiesNothing || sink.isStalled(now) || now - sink.orderSince >= timeout) continue;
-    if (firstOpen && firstOpen <= order) continue;
-    firstOpen = order;
-    node.copier = AwaitedSink{member, progress.name, backlogAfter(handled)};
+    const bool hasCalls = node.live && progress.pendingCalls > 0;
+    sink.followCopies(handled, order, now);
+    if (hasCalls || progress.down || progress.hasFailedCopies) status.mayLackData = true;
+    if (order && (!status.firstUnhandled || order < status.firstUnhandled)) status.firstUnhandled = order;
+
+    const bool works = !progress.copiesNothing && !sink.isStalled(now) && now - sink.orderSince < timeout;
+    const bool hasFirstOrder = order && (!status.firstOpen || order < status.firstOpen);
+    if (!works || !(hasCalls || hasFirstOrder)) continue;
+    if (hasFirstOrder) status.firstOpen = order;
+    if (!status.copiesAll)
+      node.copier = AwaitedSink{member, progress.name, backlogAfter(handled) + progress.pendingCalls,
+                                progress.unfiltered};
+    if (hasCalls) status.copiesAll = true;
   }
-  if (orders_->setFirstOpen(member, firstOpen)) ++ordersVersion_;
+  if (orders_->setStatus(member, status)) ++ordersVersion_;
 }
 
 std::vector<MemberId> SinkPacer::copyingNodes() const {

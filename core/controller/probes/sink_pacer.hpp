@@ -1,7 +1,6 @@
 // Keeps rebalances from outrunning the hook sinks.
 #pragma once
 
-#include <chrono>
 #include <deque>
 #include <limits>
 #include <map>
@@ -16,13 +15,12 @@
 
 namespace clusterkit {
 
-// A sink that is behind stops counting as working when it has delivered nothing for this long, or for two of
-// its delivery timeouts if that is longer.
-inline constexpr Duration kSinkStallTimeout = std::chrono::minutes(1);
-
 struct SinkPace {
   std::size_t maxMoves = std::numeric_limits<std::size_t>::max();  // This many moves may begin now.
-  bool behind = false;  // A working sink on a live node has partition events to deliver.
+  // This is the working sink on a live node that has the most partition events or pending calls, if any has.
+  std::optional<AwaitedSink> behind = {};
+  bool copying = false;  // A working sink on a live node has yet to handle a copy to that node.
+  std::vector<AwaitedSink> downPrograms = {};  // These programs of live nodes may be about to return.
   std::optional<AwaitedSink> awaited = {};
   // If `orders` is set, a move waits for its copyingSource(). The pacer's update() changes the object, and
   // raises `ordersVersion` when that may let a move begin.
@@ -37,6 +35,9 @@ struct SinkPace {
 // With handoff = immediate, a move also waits until the working sinks of its sources have handled their own
 // copies of the partition (copy_orders.hpp). A sink has `handoff_timeout` for each copy, counted from the end
 // of its previous one.
+//
+// A program that calls its hooks itself counts as a sink of its node. While it has pending calls, it counts
+// as copying every partition of that node. While it is down, it delays no move.
 //
 // Only partition events count as backlog, so that client writes cannot starve a rebalance. A node that has
 // not reported yet counts as a sink that makes no progress. A node that is down delays no move, but its
@@ -54,7 +55,8 @@ class SinkPacer {
   // Returns true while a working sink on a drained node is behind. The failure detector does not probe such a
   // node, so the caller must, or the sink would count as stalled.
   bool awaitsDrainedNode() const { return awaitsDrainedNode_; }
-  // Returns true while moves wait for copies, or for events that the next update() will read.
+  // Returns true while moves or a leaving node wait for copies, or for events that the next update() will
+  // read.
   bool awaitsCopies() const { return awaitsCopies_; }
   // Returns the nodes that have open orders, whose next reports may end that wait.
   std::vector<MemberId> copyingNodes() const;
@@ -69,8 +71,10 @@ class SinkPacer {
     MonotonicTime workedAt;  // It last made progress, or had nothing to do, at this time.
     EventSeq order = {};     // This is the first order of its node that it has not handled, or 0.
     MonotonicTime orderSince = {};
+    std::uint64_t fewestCalls = 0;  // This is the lowest number of pending calls since there were none.
 
     bool isStalled(MonotonicTime now) const;
+    void followCopies(EventSeq handled, EventSeq nextOrder, MonotonicTime now);
   };
   struct Node {
     std::vector<Sink> sinks;
@@ -81,6 +85,7 @@ class SinkPacer {
 
   void followNodes(const ClusterState& state, MonotonicTime now);
   void followEvents(const ClusterState& state);
+  void followSinks(const ClusterState& state, MonotonicTime now);
   void awaitCopies(const ClusterState& state, Duration timeout, MonotonicTime now);
   void findCopier(MemberId member, Node& node, Duration timeout, MonotonicTime now);
   std::uint64_t backlogAfter(EventSeq delivered) const;

@@ -17,6 +17,12 @@ void SinkWatch::poll(bool probesRarely) {
   probes_.probeAll(kInterval);
 }
 
+void SinkWatch::refresh() {
+  if (coordinator_.now() < refreshAt_) return;
+  refreshAt_ = coordinator_.now() + kMinCopierPoll;
+  probes_.probeAll(kInterval);
+}
+
 // The pauses grow with the wait, so slow hooks cause little traffic.
 std::optional<MonotonicTime> SinkWatch::pollCopiers() {
   const MonotonicTime now = coordinator_.now();

@@ -24,6 +24,9 @@ class SinkWatch {
   // Probes all nodes, at most once per kInterval, if the failure detector's probes do not bring the reports.
   // `probesRarely` means that it probes less often than that, or never.
   void poll(bool probesRarely);
+  // Probes all nodes for a decision that must not rest on older reports. Calls in quick succession share the
+  // probes.
+  void refresh();
   // Updates the pace, and saves the position of the slowest sink if that is due.
   void update();
   // Probes the nodes that are copying if moves wait for them, so that a fast sink does not cost a whole
@@ -36,7 +39,7 @@ class SinkWatch {
   Coordinator& coordinator_;
   ProbePayload& probes_;
   SinkPacer pacer_;
-  MonotonicTime pollAt_{}, saveAt_{};
+  MonotonicTime pollAt_{}, refreshAt_{}, saveAt_{};
   MonotonicTime pollCopiersAt_{};
   std::optional<MonotonicTime> waitingSince_;
   Lifetime lifetime_;

@@ -38,7 +38,8 @@ facade::SinkView viewOf(const SinkStatus& status) {
           status.backlogBytes,
           status.backlogError,
           status.cannotStart,
-          status.kept};
+          status.kept,
+          status.failed};
 }
 
 facade::Failure failureOf(const Failure& failure) {

@@ -108,6 +108,8 @@ const std::map<std::string, std::string> kRules = {
     {"POST /v1/sessions", "services=write"},
     {"POST /v1/sessions/{id}/renew", "services=write"},
     {"DELETE /v1/sessions/{id}", "services=write"},
+    {"PUT /v1/programs/{name}", "services=write"},
+    {"DELETE /v1/programs/{name}", "services=write"},
     {"GET /v1/events", "events=read"},
     {"GET /v1/snapshot", "snapshots=read"},
 
@@ -201,10 +203,11 @@ TEST_F(RouteRules, OnlyProbesAndRenewalsAreUrgent) {
   std::vector<std::string> urgent;
   for (const Route* route : all_)
     if (route->urgent) urgent.push_back(route->pattern);
-  EXPECT_THAT(urgent, testing::UnorderedElementsAre(
-                          "/health", "/ready", "/livez", "/readyz", "/v1/sessions/{id}/renew",
-                          "/v1/groups/{group}/workers/{worker}", "/v1/services/{name}/{id}/pass",
-                          "/v1/services/{name}/{id}/warn", "/v1/services/{name}/{id}/fail"));
+  EXPECT_THAT(urgent,
+              testing::UnorderedElementsAre("/health", "/ready", "/livez", "/readyz",
+                                            "/v1/sessions/{id}/renew", "/v1/groups/{group}/workers/{worker}",
+                                            "/v1/services/{name}/{id}/pass", "/v1/services/{name}/{id}/warn",
+                                            "/v1/services/{name}/{id}/fail", "/v1/programs/{name}"));
 }
 
 TEST_F(RouteRules, CountForNobodyUntilAccessIsClosed) {

@@ -1,6 +1,7 @@
 // The backends of the API: a FakeCluster, and a node without running checks, sinks or a configuration.
 #pragma once
 
+#include "api/support/fake_programs.hpp"
 #include "api/support/fake_services.hpp"
 
 namespace clusterkit::http::test {
@@ -8,10 +9,11 @@ namespace clusterkit::http::test {
 class FakeBackends {
  public:
   explicit FakeBackends(FakeCluster& cluster)
-      : services(cluster), all_{cluster, services, noSinks_, noReload_} {}
+      : services(cluster), programs(cluster), all_{cluster, services, noSinks_, noReload_, programs} {}
   operator const Backends&() const { return all_; }
 
   FakeServices services;
+  FakePrograms programs;
 
  private:
   struct NoSinks : SinkApi {

@@ -41,6 +41,25 @@ class Heard {
   std::vector<std::string> heard_;
 };
 
+TEST_F(LibraryNode, CheckWarnsOfAPartitionHookThatHasThrown) {
+  std::atomic<int> throws = 0;
+  NodeOptions hooked = options();
+  hooked.hooks.onPartitionChange = [&](const PartitionChangedEvent& event) {
+    if (event.partition != "partition-2") return;
+    ++throws;
+    throw std::runtime_error("no source responds");
+  };
+  Node node(hooked);
+  node.start();
+  std::string report;
+  ASSERT_TRUE(eventually([&] {
+    report = httpGet(httpPortOf(node), "/v1/check").body;
+    return report.find("embeds inside has failed for partition-2, so") != std::string::npos;
+  })) << report;
+  EXPECT_THAT(report, testing::HasSubstr(R"("subject":"sinks","well":true)"));
+  EXPECT_EQ(throws, 1);
+}
+
 TEST_F(LibraryNode, HooksAreToldInOrderFromTheNodesOwnJoinOn) {
   Heard heard;
   EventSeq last;

@@ -1,0 +1,83 @@
+// PUT and DELETE /v1/programs/{name}: a program tells this node how far its own hooks have come.
+// GET /v1/sinks lists these programs.
+#include <algorithm>
+
+#include "api/admin/routes.hpp"
+#include "api/common/api_answers.hpp"
+#include "api/common/request_fields.hpp"
+#include "placement/partition_id.hpp"
+
+namespace clusterkit::http {
+namespace {
+
+constexpr std::size_t kMaxProgramName = 64, kMaxProgramReport = 4096;
+
+// The name appears in messages and in a list of lines, so its characters are restricted.
+std::string requireName(const std::string& what, std::string name) {
+  const auto isAllowed = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
+           c == '_' || c == '-';
+  };
+  if (name.size() > kMaxProgramName || !std::ranges::all_of(name, isAllowed))
+    refuseRequest(what + " '" + name.substr(0, 2 * kMaxProgramName) + "': expected up to " +
+                  std::to_string(kMaxProgramName) + " letters, digits, '.', '_' or '-'");
+  return name;
+}
+
+FailedPartitions parseFailures(const JsonBody& body) {
+  FailedPartitions failed{body.texts("failed_partitions")};
+  if (failed.named.size() > kMaxNamedFailures)
+    refuseRequest("failed_partitions has " + std::to_string(failed.named.size()) + " entries: name up to " +
+                  std::to_string(kMaxNamedFailures) + ", and give the total as failed_count");
+  for (const std::string& partition : failed.named)
+    if (!parsePartitionId(partition))
+      refuseRequest("failed_partitions has '" + partition + "': expected an ID such as partition-7");
+  failed.count = parseCount(body, "failed_count").value_or(failed.named.size());
+  if (failed.count < failed.named.size() || (failed.count > 0 && failed.named.empty()))
+    refuseRequest(
+        "failed_count = " + std::to_string(failed.count) +
+        ": expected the number of all failed partitions, of which failed_partitions names at least one");
+  return failed;
+}
+
+Response emptyObject() { return jsonResponse("{}"); }
+
+void reportProgram(ProgramApi& programs, Call& call) {
+  const Query query(call.request.query, {"run"});
+  const JsonBody body(call.request.body);
+  body.allowOnly({"handled", "pending_calls", "failed_partitions", "failed_count"});
+  ProgramReport report{requireName("program", call.path[0]),
+                       requireName("run", query.text("run").value_or("")),
+                       EventSeq(body.requiredNumber("handled")),
+                       parseCount(body, "pending_calls").value_or(0), parseFailures(body)};
+  programs.reportProgram(std::move(report), answerTo<bool>(call.responder, [](bool accepted) {
+                           if (accepted) return emptyObject();
+                           throw RequestError(ErrorCode::quotaExceeded,
+                                              std::to_string(kMaxPrograms) +
+                                                  " programs already report to this node, which is the limit",
+                                              Applied::no);
+                         }));
+}
+
+void endProgram(ProgramApi& programs, Call& call) {
+  const Query query(call.request.query, {"run"});
+  std::string name = requireName("program", call.path[0]);
+  std::string run = requireName("run", query.text("run").value_or(""));
+  programs.endProgram(std::move(name), std::move(run),
+                      answerTo<bool>(call.responder, [](bool) { return emptyObject(); }));
+}
+
+}  // namespace
+
+// A report can delay moves, so a token that may only read cannot send one. It renews a lease, so it is served
+// under overload.
+void addProgramsRoutes(Router& router, const Backends& backends) {
+  const RequiredAccess access = RequiredAccess::write(AccessArea::Services).withoutRateLimit();
+  ProgramApi& programs = backends.programs;
+  router.addUrgent({Method::put, "/v1/programs/{name}", access, kMaxProgramReport,
+                    [&programs](Call& call) { reportProgram(programs, call); }});
+  router.add({Method::del, "/v1/programs/{name}", access, 0,
+              [&programs](Call& call) { endProgram(programs, call); }});
+}
+
+}  // namespace clusterkit::http

@@ -1,0 +1,45 @@
+// What a program tells its node about the hooks that it calls itself, and what the node shows of that. These
+// are plain values, which any thread may use. None of them is replicated.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/api_states.hpp"
+#include "clusterkit/types.hpp"
+
+namespace clusterkit {
+
+// A node accepts reports from this many runs of programs at a time, and remembers as many names.
+inline constexpr std::size_t kMaxPrograms = 64;
+inline constexpr std::size_t kMaxNamedFailures = 16;
+
+// FailedPartitions are the partitions for which a hook has thrown or panicked, and has not succeeded since.
+struct FailedPartitions {
+  std::vector<std::string> named;  // These are up to kMaxNamedFailures of them.
+  std::uint64_t count = 0;
+};
+
+struct ProgramReport {
+  std::string program;
+  std::string run = {};   // It tells the processes of one program apart, and may be empty.
+  EventSeq handled = {};  // The hooks have returned from every partition_change up to this event.
+  // This many calls are left for partitions that the node already owns, as after the program's start.
+  std::uint64_t pendingCalls = 0;
+  FailedPartitions failed = {};
+};
+
+// ProgramStatus combines the runs of one program. The position is that of the slowest, and the counts are
+// sums.
+struct ProgramStatus {
+  std::string name;
+  ProgramState state = ProgramState::Running;
+  std::uint64_t runs = 0;
+  std::uint64_t lag = 0;  // This counts the events of all types from the first unhandled partition_change on.
+  std::uint64_t pendingCalls = 0;
+  FailedPartitions failed = {};
+};
+
+}  // namespace clusterkit
