@@ -16,13 +16,10 @@ type hookCaller struct {
 	last    Event  // up to here the hooks have run; only Seq and Index count
 
 	partitionHooks []*partitionHook
+	failures       hookFailures
+	reporter       *hookReporter
 	health         healthCaller
 	calling        sync.Mutex // Hooks run one at a time, although health has a goroutine of its own.
-}
-
-type partitionHook struct {
-	call func(*PartitionChangeEvent)
-	owed string // the reason with which it has to get all own partitions, or empty
 }
 
 // beginNow skips all events so far.
@@ -34,6 +31,25 @@ func (h *hookCaller) beginNow(ctx context.Context) error {
 		h.cluster, h.last = cluster, Event{Seq: page.LastSeq, Index: in.index()}
 	}
 	return err
+}
+
+// start sends the first report itself, so that the node already waits for the hooks when Start returns.
+func (h *hookCaller) start(caller context.Context) error {
+	life := h.client.calls.life
+	ctx, leave, ok := life.enter(caller)
+	if !ok {
+		return closedError(NoChange)
+	}
+	h.adoptNewHooks()
+	pause := h.reporter.send(ctx)
+	leave()
+	report := func(ctx context.Context) { h.reporter.run(ctx, pause) }
+	for _, job := range []func(context.Context){report, h.run, h.health.run} {
+		if !life.spawn(context.Background(), job) {
+			return closedError(NoChange)
+		}
+	}
+	return nil
 }
 
 func (h *hookCaller) run(ctx context.Context) {
@@ -98,22 +114,43 @@ func (h *hookCaller) deliver(ctx context.Context, event Event) error {
 	case Gap:
 		h.noteGap()
 	case partitionChange:
+		var change wireChange
+		if err := event.Decode(&change); err != nil {
+			h.logFailure(event.Type, err)
+			break
+		}
 		for _, hook := range h.partitionHooks {
-			h.call(ctx, event.Type, func() error {
-				var told wireChange
-				err := event.Decode(&told)
-				if err == nil {
-					hook.call(told.event(known))
-				}
-				return err
-			})
+			h.callPartitionHook(ctx, hook, change.event(known), known)
 		}
 	case healthChange:
 		h.health.deliver(ctx, event)
 	default:
 		h.callAll(ctx, event)
 	}
+	h.report()
 	return nil
+}
+
+// callPartitionHook reads the event first, because the hook may change it.
+func (h *hookCaller) callPartitionHook(ctx context.Context, hook *partitionHook, event *PartitionChangeEvent, known *clusterMap) {
+	id, isOwnCopy := event.PartitionID, event.CopyToNode.ID == h.me
+	if h.call(ctx, partitionChange, func() error { hook.call(event); return nil }) != nil {
+		h.failures.add(hook, id, isOwnCopy)
+	} else if partition := known.partitionByID(id); partition != nil {
+		h.failures.noteSuccess(hook, id, isOwnCopy, contains(partition.ownerIDs(), h.me))
+	}
+}
+
+// report must not run while the hooks of h.last are still being called.
+func (h *hookCaller) report() {
+	if len(h.partitionHooks) == 0 {
+		return
+	}
+	report := hookReport{Handled: h.last.Seq, FailedPartitions: h.failures.some(), FailedCount: len(h.failures)}
+	for _, hook := range h.partitionHooks {
+		report.PendingCalls += hook.callsLeft
+	}
+	h.reporter.update(report)
 }
 
 func (h *hookCaller) callAll(ctx context.Context, event Event) {
@@ -123,104 +160,21 @@ func (h *hookCaller) callAll(ctx context.Context, event Event) {
 }
 
 // call begins no hook after Stop.
-func (h *hookCaller) call(ctx context.Context, eventType string, hook func() error) {
+func (h *hookCaller) call(ctx context.Context, eventType string, hook func() error) error {
 	h.calling.Lock()
 	defer h.calling.Unlock()
 	if ctx.Err() != nil {
-		return
+		return nil
 	}
-	if err := guarded(hook); err != nil {
-		h.client.log.Printf("clusterkit: a hook for %s has failed: %v", eventType, err)
+	err := guarded(hook)
+	if err != nil {
+		h.logFailure(eventType, err)
 	}
+	return err
 }
 
-func (h *hookCaller) noteGap() {
-	h.client.log.Printf("clusterkit: the hooks have missed events up to number %d", h.last.Seq)
-	for _, hook := range h.partitionHooks {
-		hook.owed = or(hook.owed, ReasonGap)
-	}
-}
-
-// catchUp tells each partition hook that is new, or has missed events, of all partitions of the own node.
-func (h *hookCaller) catchUp(ctx context.Context) error {
-	for _, call := range h.hooks.takeBeginning() {
-		h.partitionHooks = append(h.partitionHooks, &partitionHook{call, ReasonStart})
-	}
-	for _, hook := range h.partitionHooks {
-		if hook.owed == "" {
-			continue
-		}
-		known, err := h.client.owners.atLeast(ctx, h.last.Index)
-		if err != nil {
-			return err
-		}
-		orders, err := h.lastOrders(ctx, known.version)
-		if err != nil {
-			return err
-		}
-		for _, event := range ownPartitions(known, h.me, orders, time.Now()) {
-			event.ChangeReason = hook.owed
-			h.call(ctx, partitionChange, func() error { hook.call(event); return nil })
-		}
-		hook.owed = ""
-	}
-	return nil
-}
-
-// lastOrders returns from whom the own node was last told to copy each partition, as far as events are kept.
-func (h *hookCaller) lastOrders(ctx context.Context, upToIndex uint64) (map[string][]string, error) {
-	orders := map[string][]string{}
-	for history := (eventSource{types: partitionChange}); ; {
-		events, err := history.read(ctx, h.client.calls)
-		if err != nil || len(events) == 0 {
-			return orders, err
-		}
-		for _, event := range events {
-			var told wireChange
-			if event.Type == Gap {
-				continue
-			} else if event.Index > upToIndex {
-				return orders, nil
-			} else if event.Decode(&told) == nil && told.CopyToNode == h.me {
-				orders[told.PartitionID] = told.CopyFromNodes
-			}
-		}
-	}
-}
-
-// ownPartitions returns an order to copy for each partition that a node owns, without a reason.
-func ownPartitions(known *clusterMap, me string, orders map[string][]string, now time.Time) []*PartitionChangeEvent {
-	var events []*PartitionChangeEvent
-	for number := 0; number < known.cluster.Config.PartitionCount; number++ {
-		partition := known.partition(number)
-		if owners := partition.ownerIDs(); contains(owners, me) {
-			events = append(events, wireChange{
-				PartitionID: partition.ID, Epoch: partition.Epoch, Timestamp: now,
-				OldPrimary: partition.PrimaryNode, NewPrimary: partition.PrimaryNode,
-				CopyToNode: me, CopyFromNodes: holders(known, me, owners, orders[partition.ID]),
-			}.event(known))
-		}
-	}
-	return events
-}
-
-// holders returns the live nodes to copy from. Owners that the last order named come first, because the other
-// owners may be copying, too. Former owners count only if no such owner is left: their data ages.
-func holders(known *clusterMap, me string, owners, ordered []string) []string {
-	pick := func(ids []string, wanted func(id string) bool) (picked []string) {
-		for _, id := range ids {
-			if node := known.cluster.NodeMap[id]; node != nil && node.Status != "down" && id != me && wanted(id) {
-				picked = append(picked, id)
-			}
-		}
-		return picked
-	}
-	proven := pick(owners, func(id string) bool { return contains(ordered, id) })
-	others := pick(owners, func(id string) bool { return !contains(ordered, id) })
-	if len(proven) > 0 {
-		return append(proven, others...)
-	}
-	return append(others, pick(ordered, func(string) bool { return true })...)
+func (h *hookCaller) logFailure(eventType string, err error) {
+	h.client.log.Printf("clusterkit: a hook for %s has failed: %v", eventType, err)
 }
 
 // wireChange is the event partition_change.

@@ -76,8 +76,13 @@ type ClusterHealthEvent struct {
 // The daemon may have got partitions before this program ran. So the hook first gets an event with [ReasonStart]
 // for each partition that the own node owns. When events were lost, it gets these again with [ReasonGap].
 //
+// The client reports to its own node how far these hooks have come, so that moves, drains and "clusterkit can-stop"
+// wait for them. Therefore finish a copy before the hook returns. With authentication, the reports need the
+// permission services=write. If the node refuses them, the client logs that once, and nothing waits.
+//
 // All hooks may be added before or after Start. They run one at a time, in the order of the cluster's events, and
-// see a map that is at least as new as their event. A panic is logged.
+// see a map that is at least as new as their event. A panic is logged, and the call is not repeated. After a panic
+// of this hook, "clusterkit check" names the partition until the hook has succeeded for it.
 func (ck *ClusterKit) OnPartitionChange(hook func(*PartitionChangeEvent)) {
 	ck.hooks.mutex.Lock()
 	defer ck.hooks.mutex.Unlock()

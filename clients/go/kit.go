@@ -98,16 +98,12 @@ func (ck *ClusterKit) StartContext(ctx context.Context) error {
 		return err
 	}
 	caller := &hookCaller{client: ck.client, hooks: &ck.hooks, me: health.NodeID}
-	caller.health.caller = caller
+	caller.health.caller, caller.failures, caller.reporter = caller, hookFailures{}, newHookReporter(ck.client)
 	if err := caller.beginNow(ctx); err != nil {
 		return err
 	}
 	ck.isStarted.Store(true)
-	life := ck.client.calls.life
-	if !life.spawn(context.Background(), caller.run) || !life.spawn(context.Background(), caller.health.run) {
-		return closedError(NoChange)
-	}
-	return nil
+	return caller.start(ctx)
 }
 
 // Stop is [Client.Close]. It waits for a hook that runs, so a hook must not wait for Stop.

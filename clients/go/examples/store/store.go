@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"clusterkit"
+	"clusterkit/examples/handler"
 )
 
 const (
@@ -48,18 +49,17 @@ func newStore(ctx context.Context, ck *clusterkit.ClusterKit) *store {
 	return s
 }
 
-// copyPartition merges what all sources have: one of them may be copying, too.
 func (s *store) copyPartition(event *clusterkit.PartitionChangeEvent) {
-	if event.CopyToNode.ID != s.ck.GetMyNodeID() {
-		return
-	}
-	for _, source := range event.CopyFromNodes {
+	handler.CopyPartition(s.ck.GetMyNodeID(), event, func(source *clusterkit.Node) error {
 		copied, err := s.ask(*source, event.PartitionID, "", nil)
-		if err != nil {
+		if s.ctx.Err() != nil {
+			return nil // The store is stopping, and Stop waits for this hook.
+		} else if err != nil {
 			log.Printf("%s was not copied from %s: %v", event.PartitionID, source.ID, err)
 		}
 		s.table.merge(event.PartitionID, copied)
-	}
+		return err
+	})
 }
 
 // dropReleased does not use IsPrimary and IsReplica, which are false for all partitions while the map is stale.

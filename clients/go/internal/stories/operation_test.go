@@ -5,6 +5,8 @@ package stories
 import (
 	"context"
 	"errors"
+	"io"
+	"log"
 	"os"
 	"path/filepath"
 	"strings"
@@ -104,6 +106,21 @@ func TestLocksWorkersAndHooksNeedOnlyTheirRulesInAClosedCluster(t *testing.T) {
 	diary.await(t, "start node-1 []")
 	expect.NoError(t, ck.HealthCheck().Err)
 	expect.NoError(t, ck.GetMetrics().Err)
+	expect.Equal(t, strings.Contains(cluster.operate("--json", "sink", "list"), `"programs"`), false)
+
+	reporter := cluster.newToken("reporter", "nodes=read events=read services=write")
+	reporter.ErrorLog = log.New(io.Discard, "", 0)
+	failing := expect.Must(clusterkit.New(clusterkit.Options{Config: reporter}))
+	defer failing.Stop()
+	failing.OnPartitionChange(func(event *clusterkit.PartitionChangeEvent) {
+		if event.PartitionID == "partition-1" {
+			panic("no source responds")
+		}
+	})
+	expect.NoError(t, failing.Start())
+	expect.Eventually(t, "the node knows of the panic", func() bool {
+		return strings.Contains(cluster.operate("--json", "sink", "list"), "partition-1")
+	})
 }
 
 func TestARevokedTokenEndsALockAndAGrantAndTheWorkerGoesOnWithANewOne(t *testing.T) {
