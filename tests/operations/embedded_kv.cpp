@@ -1,5 +1,5 @@
-// The key-value store of the Go library's README on an embedded node, for growth_test.py. It takes the
-// daemon's --set flags. script_kv.py is the same store as a hook, and describes the routes.
+// The key-value store of the Go library's README on an embedded node, for store_cluster.py. It takes the
+// daemon's --set flags. script_kv.py is the same store as a hook, and describes the routes and files.
 #include <Poco/Net/HTTPClientSession.h>
 #include <Poco/Net/HTTPRequestHandler.h>
 #include <Poco/Net/HTTPRequestHandlerFactory.h>
@@ -7,10 +7,13 @@
 #include <Poco/Net/HTTPServerRequest.h>
 #include <Poco/Net/HTTPServerResponse.h>
 #include <Poco/Net/ServerSocket.h>
-#include <unistd.h>
 
 #include <clusterkit/node.hpp>
+#include <csignal>
+#include <cstdlib>
 #include <filesystem>
+#include <fstream>
+#include <iostream>
 #include <mutex>
 #include <set>
 #include <thread>
@@ -25,6 +28,7 @@ class Store {
   explicit Store(const clusterkit::NodeOptions& options) : id_(options.nodeId), node_(withHooks(options)) {}
 
   void start() { node_.start(); }
+  void stop() { node_.stop(); }
   void set(const std::string& key) {
     const std::lock_guard lock(mutex_);
     keys_.insert(key);
@@ -40,6 +44,12 @@ class Store {
 
  private:
   clusterkit::NodeOptions withHooks(clusterkit::NodeOptions options) {
+    if (std::filesystem::exists("manual")) {
+      options.hooks.onPartitionChange = [this](const clusterkit::PartitionChangedEvent& event) {
+        if (event.copyToNode == id_ && !event.copyFrom.empty()) mergeAll(event);
+      };
+      return options;
+    }
     options.hooks.onPartitionChange = [this](const clusterkit::PartitionChangedEvent& event) {
       if (event.copyToNode == id_ && !event.copyFrom.empty()) fetch(event.copyFrom.front(), event.partition);
     };
@@ -48,6 +58,24 @@ class Store {
       if (event.node == id_) keys_.clear();
     };
     return options;
+  }
+
+  void mergeAll(const clusterkit::PartitionChangedEvent& event) {
+    for (int attempt = 0; attempt < 30; ++attempt) {
+      bool copied = false;
+      for (const clusterkit::ClusterNode& source : event.copyFrom) {
+        try {
+          fetch(source, event.partition + (copied ? "?more" : ""));
+          copied = true;
+        } catch (const Poco::Exception& error) {
+          std::cerr << event.partition << " was not copied from " << source.id << ": " << error.what()
+                    << '\n';
+        }
+      }
+      if (copied) return;
+      std::this_thread::sleep_for(std::chrono::seconds(1));
+    }
+    throw std::runtime_error(event.partition + " was not copied");
   }
 
   // The node logs an exception and continues, so a failed copy is not repeated.
@@ -76,9 +104,11 @@ class Handler final : public net::HTTPRequestHandler {
     if (request.getMethod() == "PUT") {
       store_.set(name);
     } else {
-      body = store_.list(name);
-      for (bool waits = !name.empty() && !body.empty(); waits; waits = std::filesystem::exists("blocked"))
-        std::this_thread::sleep_for(std::chrono::milliseconds(50));
+      body = store_.list(name.substr(0, name.find('?')));
+      if (int ms = 0; !name.empty() && !name.ends_with("?more") && std::ifstream("copy-ms") >> ms) {
+        std::this_thread::sleep_for(std::chrono::milliseconds(ms));
+        while (std::filesystem::exists("blocked")) std::this_thread::sleep_for(std::chrono::milliseconds(50));
+      }
     }
     response.sendBuffer(body.data(), body.size());
   }
@@ -101,6 +131,10 @@ class Handlers final : public net::HTTPRequestHandlerFactory {
 }  // namespace
 
 int main(int argc, char** argv) {
+  sigset_t stops;
+  sigemptyset(&stops);
+  sigaddset(&stops, SIGTERM);
+  pthread_sigmask(SIG_BLOCK, &stops, nullptr);
   clusterkit::NodeOptions options;
   for (int i = 2; i < argc; i += 2) {
     const std::string setting = argv[i];
@@ -113,5 +147,8 @@ int main(int argc, char** argv) {
   store.start();
   net::HTTPServer server(new Handlers(store), socket, new net::HTTPServerParams);
   server.start();
-  for (;;) ::pause();
+  int signal = 0;
+  sigwait(&stops, &signal);
+  store.stop();
+  std::_Exit(0);  // Transfers may still be in progress.
 }

@@ -100,6 +100,9 @@ class OperatedCluster(SwapCluster):
             return True
         eventually(look, timeout=90, what=f"check says {parts}", ignoring=AssertionError)
 
+    def await_output(self, text: str, *words: str) -> None:
+        eventually(lambda: text in self.cli("--json", *words).stdout, what=f"{words} says '{text}'")
+
     def snapshot_machine(self, node: Node) -> Path:
         node.process.send_signal(signal.SIGSTOP)
         tasks = Path(f"/proc/{node.process.pid}/task")

@@ -21,8 +21,8 @@ PORTS = range(15000, 32000)
 
 
 def eventually(condition: Callable[[], T], timeout: float = TIMEOUT, what: str = "a condition",
-               ignoring: type[Exception] | tuple[type[Exception], ...] = ()) -> T:
-    """Calls `condition` every 20 ms, and returns its first true result.
+               ignoring: type[Exception] | tuple[type[Exception], ...] = (), pause: float = 0.02) -> T:
+    """Calls `condition` every `pause` seconds, and returns its first true result.
 
     Raises AssertionError after `timeout` seconds. An exception of a type in `ignoring` counts as a false result.
     """
@@ -38,7 +38,7 @@ def eventually(condition: Callable[[], T], timeout: float = TIMEOUT, what: str =
                 error.close()  # it holds the connection
         if time.monotonic() >= deadline:
             raise AssertionError(f"not within {timeout} s: {what}{reason}")
-        time.sleep(0.02)
+        time.sleep(pause)
 
 
 def _claim(port: int) -> bool:

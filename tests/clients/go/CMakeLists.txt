@@ -19,7 +19,18 @@ target_compile_definitions(clients_stories PRIVATE CLUSTERKIT_GO_DRIVER="${drive
 add_test(NAME clients_stories_go COMMAND clients_stories)
 set_tests_properties(clients_stories_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/go")
 
-add_test(NAME clients_go COMMAND ${go} test -count=1 . ./internal/known ./internal/lease WORKING_DIRECTORY ${module})
+# The Go column of tests/operations/handlers_test.py
+set(kv ${CMAKE_BINARY_DIR}/tests/go_kv)
+add_custom_command(OUTPUT ${kv} DEPENDS ${sources} ${module}/internal/kvstore/main.go ${module}/examples/handler/handler.go
+  WORKING_DIRECTORY ${module}
+  COMMAND ${go} build -o ${kv} ./internal/kvstore
+  COMMAND ${CMAKE_COMMAND} -E touch ${kv})
+add_custom_target(go_kv_store ALL DEPENDS ${kv})
+add_test(NAME operations_handlers_go
+  COMMAND python3 -B ${CMAKE_SOURCE_DIR}/tests/operations/handlers_test.py ${CMAKE_BINARY_DIR} --busy-machine go)
+set_tests_properties(operations_handlers_go PROPERTIES LABELS e2e TIMEOUT 1200 COST 300)
+
+add_test(NAME clients_go COMMAND ${go} test -count=1 . ./examples/handler ./internal/known ./internal/lease WORKING_DIRECTORY ${module})
 set_tests_properties(clients_go PROPERTIES LABELS unit TIMEOUT 480)
 
 add_test(NAME clients_go_nodes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${CMAKE_BINARY_DIR} ./internal/stories)

@@ -1,0 +1,142 @@
+"""Checks on real nodes what waits for a program that reports over HTTP, and for a slow sink."""
+import json
+import subprocess
+import threading
+import unittest
+
+from operated_cluster import OperatedCluster, name
+from nodes import eventually
+
+PATIENT = {"health.timeout": "2s", "consensus.election_timeout": "3s", "cluster.partition_count": "16"}
+
+
+class Reporter:
+    """Sends heartbeats as a program in any language would. It has handled all events, until hold() is called."""
+
+    def __init__(self, cluster, node, **fields):
+        self.cluster, self.node, self.fields, self.done = cluster, node, fields, threading.Event()
+        self.lock = threading.Lock()
+        eventually(lambda: self.send() == 200)
+        self.thread = threading.Thread(target=self.beat, daemon=True)
+        self.thread.start()
+
+    def newest(self):
+        return self.cluster.get(self.node, "/v1/events").get("last_seq", 0)
+
+    def send(self, **changes):
+        with self.lock:
+            self.fields = {key: value for key, value in (self.fields | changes).items() if value is not None}
+            body = json.dumps({"handled": self.newest()} | self.fields).encode()
+            return self.cluster.ask(self.node, "PUT", "/v1/programs/store?run=1", body)[0]
+
+    def beat(self):
+        while not self.done.wait(0.2):
+            self.send()
+
+    def hold(self):
+        assert self.send(handled=self.newest()) == 200
+
+    def stop(self):
+        self.done.set()
+        self.thread.join()
+        self.cluster.ask(self.node, "DELETE", "/v1/programs/store?run=1")
+
+
+class Programs(unittest.TestCase):
+    def report(self, cluster, node, **fields):
+        reporter = Reporter(cluster, node, **fields)
+        self.addCleanup(reporter.stop)
+        return reporter
+
+    def status_of(self, cluster, node):
+        return cluster.get(cluster.nodes[0], f"/v1/nodes/{name(node)}").get("status")
+
+    def test_a_program_holds_can_stop_and_moves_while_it_copies_and_can_stop_while_it_restarts(self):
+        with OperatedCluster(PATIENT) as cluster:
+            first, second, third = cluster.grow(3)
+            self.assertTrue(cluster.can_stop(first, "--wait", "1m")["can_stop"])
+            program = self.report(cluster, second, pending_calls=16)
+            self.assertIn("(program store) on n2", cluster.can_stop(first)["reason"])
+
+            cluster.add()
+            cluster.await_advice("waits for sink (program store) of n2")
+            cluster.await_output("waits for the hook sink (program store) on n2", "explain", "n4")
+            program.stop()
+            eventually(cluster.is_settled, what="a program that is down holds no move", ignoring=KeyError)
+
+            cluster.restart(second, {})
+            cluster.await_output("(program store) on n2 is down", "can-stop", "n1")
+            cluster.await_advice("program store of n2 is down")
+            self.report(cluster, second)
+            self.assertTrue(cluster.can_stop(first, "--wait", "50s")["can_stop"])
+
+    def test_leave_on_stop_waits_for_the_copies_and_leaves_at_its_timeout(self):
+        with OperatedCluster(PATIENT | {"node.leave_on_stop": "true", "node.leave_timeout": "10m"}) as cluster:
+            cluster.grow(6)
+            cluster.run("rebalance", "--wait")
+            without_hooks = cluster.nodes.pop()
+            without_hooks.stop()
+            self.assertEqual(without_hooks.process.returncode, 0)
+
+            programs = [self.report(cluster, node) for node in cluster.nodes]
+            for program in programs:
+                program.hold()
+            cluster.await_output("the hooks in store", "check")
+            self.assertTrue(cluster.can_stop(cluster.nodes[-1], "--wait", "1m")["can_stop"])
+            waiting = cluster.nodes.pop()
+            waiting.process.terminate()
+            cluster.await_output("The drain waits for the hook sink (program store)", "explain", name(waiting))
+            self.assertIsNone(waiting.process.poll())
+            for program in programs:
+                program.send(handled=None)
+            self.assertEqual(waiting.process.wait(60), 0)
+
+            hurried = cluster.nodes.pop()
+            cluster.restart(hurried, {"node.leave_timeout": "8s"})
+            cluster.nodes.append(hurried)
+            eventually(cluster.is_settled, ignoring=KeyError)
+            self.assertTrue(cluster.can_stop(hurried, "--wait", "1m")["can_stop"])
+            for program in programs[:3]:
+                program.hold()
+            cluster.nodes.pop().stop()
+            self.assertIn("copies_not_awaited", hurried.log.read_text())
+            for node in (without_hooks, waiting, hurried):
+                eventually(lambda: self.status_of(cluster, node) == "left", what=f"{name(node)} has left")
+            self.assertNotIn("copies_not_awaited", without_hooks.log.read_text() + waiting.log.read_text())
+
+    def test_a_listening_sink_delays_no_repair_and_the_wait_for_a_replaced_plan_succeeds(self):
+        sink = {"sink.audit.plugin": "script", "sink.audit.mode": "stream", "sink.audit.command": "listen.sh",
+                "sink.audit.timeout": "10m"}
+        with OperatedCluster(PATIENT | sink | {"rebalance.grace": "1s"}) as cluster:
+            script, blocked = cluster.folder / "listen.sh", cluster.folder / "blocked"
+            script.write_text(f"""#!/bin/sh
+while read -r event; do
+  while [ -e {blocked} ]; do sleep 0.1; done
+  seq=${{event#*\\"seq\\":}}
+  echo "${{seq%%,*}}" >&3
+done
+""")
+            script.chmod(0o755)
+            nodes = cluster.grow(4)
+            self.assertTrue(cluster.can_stop(nodes[0], "--wait", "1m")["can_stop"])
+            blocked.touch()
+            fifth = cluster.add()
+            eventually(lambda: cluster.get(fifth, "/partitions/stats")["partitions_per_node"].get("n5"), ignoring=KeyError)
+            cluster.add()
+            cluster.await_advice("waits for sink audit", "an events filter without partition events ends the wait")
+
+            words = [*cluster.cli_words(), "rebalance", "show", "--wait", "5m"]
+            with subprocess.Popen(words, cwd=cluster.folder, stdout=subprocess.PIPE, text=True) as command:
+                try:
+                    cluster.lose(nodes[3])
+                    eventually(lambda: "n4" not in json.dumps(cluster.get(nodes[0], "/partitions")["partitions"]),
+                               what="all copies of n4 are replaced", ignoring=KeyError)
+                finally:
+                    blocked.unlink()
+                self.assertEqual(command.wait(), 0, command.stdout.read())
+            ended = cluster.get(nodes[0], "/v1/events?since=0&types=rebalance_complete&limit=1000")["events"]
+            self.assertEqual({event["outcome"] for event in ended}, {"completed"})
+
+
+if __name__ == "__main__":
+    unittest.main()
