@@ -12,11 +12,14 @@ import signal
 import statistics
 import sys
 import time
+from collections.abc import Callable
 
 from rebalance import Cluster
 
 
 def seconds_until_even(build: str, options: argparse.Namespace) -> float:
+    if not 3 <= options.nodes <= options.partitions:
+        raise SystemExit("--nodes must be between 3 and the number of partitions")
     cluster = Cluster(argparse.Namespace(build=build, timeout=options.timeout, python=False), options.partitions)
     cluster.nodes.settings |= {"sink.audit.plugin": "file", "sink.audit.path": f"{cluster.nodes.folder}/{{node}}.jsonl"}
     try:
@@ -32,30 +35,35 @@ def seconds_until_even(build: str, options: argparse.Namespace) -> float:
         cluster.stop(False)
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+def compare(parser: argparse.ArgumentParser, rounds: int, measure: Callable[[str, argparse.Namespace], float]) -> None:
+    """Adds the common arguments to `parser`, and prints the seconds that `measure` returns for both builds."""
     parser.add_argument("baseline", help="a build or an installation, with bin/clusterkitd")
     parser.add_argument("build", help="the one to compare with it")
-    parser.add_argument("--nodes", type=int, default=60, help="the final number of nodes")
-    parser.add_argument("--partitions", type=int, default=64, help="the number of partitions")
-    parser.add_argument("--rounds", type=int, default=5, help="the number of runs of each build")
-    parser.add_argument("--timeout", type=float, default=900, help="the limit for one run, in seconds")
+    parser.add_argument("--rounds", type=int, default=rounds, help="the number of runs of each build")
     options = parser.parse_args()
     builds = (options.baseline, options.build)
     for build in builds:
         if not os.access(f"{build}/bin/clusterkitd", os.X_OK):
             parser.error(f"{build}: there is no bin/clusterkitd")
-    if options.rounds < 1 or not 3 <= options.nodes <= options.partitions:
-        parser.error("--rounds must be at least 1, and --nodes between 3 and the number of partitions")
+    if options.rounds < 1:
+        parser.error("--rounds must be at least 1")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # unwinds, so that the nodes are stopped
     times: list[list[float]] = [[], []]
     print(f"| round | {builds[0]} | {builds[1]} |\n| --- | --- | --- |", flush=True)
     for number in range(options.rounds):
         for side in (number % 2, 1 - number % 2):
-            times[side].append(seconds_until_even(builds[side], options))
+            times[side].append(measure(builds[side], options))
         print(f"| {number + 1} | {times[0][-1]:.2f} s | {times[1][-1]:.2f} s |", flush=True)
     before, after = (statistics.median(each) for each in times)
     print(f"| median | {before:.2f} s | {after:.2f} s, {after / before:.2f} times as long |")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--nodes", type=int, default=60, help="the final number of nodes")
+    parser.add_argument("--partitions", type=int, default=64, help="the number of partitions")
+    parser.add_argument("--timeout", type=float, default=900, help="the limit for one run, in seconds")
+    compare(parser, 5, seconds_until_even)
 
 
 if __name__ == "__main__":
