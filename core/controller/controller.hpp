@@ -102,7 +102,7 @@ class Controller {
     return clusterkit::whyNotRemove(node, consent, consensus_, state_);
   }
   std::string whyNotTransfer(MemberId to) const { return clusterkit::whyNotTransfer(to, consensus_, state_); }
-  StopVerdict judgeStop(const NodeRecord& node) const;
+  StopVerdict judgeStop(const NodeRecord& node, HookEvidence hooks = {}) const;
   VoterChange wantedVoterChange() const {
     return nextVoterChange(consensus_, state_, state_.facts->maxVoters);
   }

@@ -65,11 +65,14 @@ bool Controller::awaitsRestart(const NodeRecord& node, Now now) const {
 }
 
 // New owners may still be copying from a drained node. A node that is gone cannot wait for them. One that is
-// stopping has little time, so it waits only for copies, and only if its version can end that wait itself.
+// stopping has little time, so it waits only for the copies of its own partitions, and only if its version
+// can end that wait itself.
 bool Controller::awaitsHooks(const NodeRecord& node) const {
+  const SinkPace& pace = rebalancer_.pace();
   if (seen(node) == Verdict::Down) return false;
-  if (node.leaving) return rebalancer_.pace().copying && levelOf(node.spec.version) >= kSourceOrderLevel;
-  return rebalancer_.pace().behind.has_value();
+  if (!node.leaving) return pace.behind.has_value();
+  return pace.orders && levelOf(node.spec.version) >= kSourceOrderLevel &&
+         pace.orders->isCopyingAny(state_, node.partitionsBeforeLeave);
 }
 
 bool Controller::awaitsDown() const { return !downLanes_.empty(); }
@@ -154,12 +157,11 @@ bool Controller::hasLeft(const NodeRecord& node) const {
   return !rebalancer_.ownsAny(id);
 }
 
-StopVerdict Controller::judgeStop(const NodeRecord& node) const {
+StopVerdict Controller::judgeStop(const NodeRecord& node, HookEvidence hooks) const {
   const auto responds = [this](const NodeRecord& other) {
     return seen(other) == Verdict::Alive && isSameRun(other);
   };
-  const SinkPace& pace = rebalancer_.pace();
-  return clusterkit::judgeStop(node, consensus_, state_, {responds, pace.behind, pace.downPrograms});
+  return clusterkit::judgeStop(node, consensus_, state_, {responds, std::move(hooks)});
 }
 
 bool Controller::isSameRun(const NodeRecord& node) const {

@@ -94,6 +94,10 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void transferAfterRollCall(const TransferDuty& duty, DutyAnswer answer);
   void confirmOwnStop(DutyResult permission, DutyAnswer answer);
   void checkStop(const StopCheckDuty& duty, DutyAnswer answer);
+  void awaitProgramReports(const NodeId& id, MonotonicTime since, DutyAnswer answer);
+  void callRollForStop(const NodeRecord& node, MonotonicTime since, DutyAnswer answer);
+  Result<DutyResult> judgeStop(const NodeId& id, MonotonicTime since);
+  std::vector<MemberId> membersOtherThan(MemberId excluded) const;
   void logVoterReason(bool changes);
   void addDecisions(NodeConditions& news);
   void logLink(const LinkChange& link);

@@ -1,4 +1,4 @@
-// The leader observes the members of the consensus, changes them, and tells whether it can spare one.
+// The leader observes the members of the consensus, and changes them.
 #include "controller/leader_duties.hpp"
 
 #include <algorithm>
@@ -27,17 +27,6 @@ std::string whyNoVoterChange(const CallOutcome& outcome) {
     case Status::Unknown: return "nobody knows yet whether it was done";
     default: return "the consensus names no reason";
   }
-}
-
-bool permitsStop(const Result<DutyResult>& result) {
-  return result && result.value().stop.value_or(StopVerdict()).canStop;
-}
-
-std::vector<MemberId> membersOtherThan(const std::vector<Member>& members, MemberId excluded) {
-  std::vector<MemberId> others;
-  for (const Member& member : members)
-    if (member.peer.member != excluded) others.push_back(member.peer.member);
-  return others;
 }
 
 }  // namespace
@@ -92,6 +81,13 @@ std::optional<ConsensusView> LeaderDuties::lookAtConsensus() {
   return view;
 }
 
+std::vector<MemberId> LeaderDuties::membersOtherThan(MemberId excluded) const {
+  std::vector<MemberId> others;
+  for (const Member& member : members_)
+    if (member.peer.member != excluded) others.push_back(member.peer.member);
+  return others;
+}
+
 MemberId LeaderDuties::successor() {
   const auto view = controller_.leads() ? lookAtConsensus() : std::nullopt;
   return view ? preferredSuccessor(*view, parts_.coordinator.current()) : MemberId();
@@ -102,7 +98,7 @@ void LeaderDuties::removeAfterRollCall(const RemoveDuty& duty, MonotonicTime dea
   const std::vector<MemberId> voters = parts_.coordinator.membership()->all(MemberKind::Voter);
   if (node == nullptr || std::ranges::count(voters, node->spec.member) == 0)
     return admission_.remove(duty, deadline, std::move(respond));
-  rollCall_.afterTestWrite(membersOtherThan(members_, node->spec.member),
+  rollCall_.afterTestWrite(membersOtherThan(node->spec.member),
                            [this, duty, deadline, a = std::move(respond)](bool) mutable {
                              if (!controller_.leads())
                                return a(Failure{Status::NotLeader, "leadership changed"});
@@ -119,52 +115,6 @@ void LeaderDuties::transferAfterRollCall(const TransferDuty& duty, DutyAnswer re
     if (!controller_.leads()) return a(Failure{Status::NotLeader, "leadership changed"});
     admission_.transfer(duty, std::move(a));
   });
-}
-
-// Only a permission needs a roll call. So a caller that waits for one causes no writes meanwhile.
-void LeaderDuties::checkStop(const StopCheckDuty& duty, DutyAnswer respond) {
-  const auto evaluate = [this, id = duty.node](bool writesComplete) -> Result<DutyResult> {
-    if (sinks_) sinks_->update();
-    if (!sinks_ || !controller_.leads() || !lookAtConsensus())
-      return Failure{Status::NotLeader, "leadership changed"};
-    controller_.onSinkPace(sinks_->pace());
-    const NodeRecord* node = parts_.coordinator.current().findNode(id);
-    if (node == nullptr) return Failure{Status::NotFound, "no node '" + id + "'"};
-    DutyResult result;
-    result.stop = writesComplete ? controller_.judgeStop(*node)
-                                 : StopVerdict{false, false, "the cluster does not complete writes"};
-    return result;
-  };
-  Result<DutyResult> first = evaluate(true);
-  if (!permitsStop(first)) return respond(std::move(first));
-  const MemberId member = parts_.coordinator.current().findNode(duty.node)->spec.member;
-  // A program that has just restarted begins to copy without any event, so only a new report shows that.
-  if (sinks_) sinks_->refresh();
-  rollCall_.afterTestWrite(
-      membersOtherThan(members_, member),
-      [this, evaluate, member, a = std::move(respond)](bool completed) mutable {
-        Result<DutyResult> second = evaluate(completed);
-        if (permitsStop(second) && member == parts_.coordinator.self() && !parts_.consensus.quorumOutside())
-          confirmOwnStop(std::move(second.value()), std::move(a));
-        else
-          a(std::move(second));
-      });
-}
-
-// The other voters must elect a leader over links that carry nothing now.
-void LeaderDuties::confirmOwnStop(DutyResult permission, DutyAnswer respond) {
-  std::vector<MemberId> voters = parts_.coordinator.membership()->all(MemberKind::Voter);
-  const std::size_t others = voters.size() / 2;
-  std::erase_if(voters, [this](MemberId voter) {
-    return voter == parts_.coordinator.self() || writeWatch_.fails(voter);
-  });
-  linkSurvey_.run(voters, others, std::min(2 * probeTimeout_, kProposalLimit / 2),
-                  [result = std::move(permission), a = std::move(respond)](bool connected) mutable {
-                    if (!connected)
-                      result.stop = StopVerdict{
-                          false, false, "the other voters do not reach each other; check the network"};
-                    a(std::move(result));
-                  });
 }
 
 // If the roll call leads to another decision, the controller makes that one in its next tick.

@@ -101,6 +101,8 @@ void LeaderDuties::startRebalance(const RebalanceDuty& duty, DutyAnswer respond)
   if (auto known = answerWithoutPlan(request.idempotency))
     return parts_.loop.post([a = std::move(respond), r = *std::move(known)]() mutable { a(std::move(r)); });
   if (manual_) return manual_->waiting.push_back(std::move(respond));
+  // A rolling restart asks right after a node's start, when its program may just have connected.
+  if (sinks_) sinks_->refresh();
   dryRun(std::move(respond),
          [this, request = std::move(request)](const SharedPlan& plan, DutyAnswer a) mutable {
            beginManual(std::move(request), *plan, std::move(a));

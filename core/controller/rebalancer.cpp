@@ -226,8 +226,9 @@ void Rebalancer::noteCancellation(const ClusterState& state) {
   lastFinished_ = last->rebalance.plan;
   cancelledPlan_.reset();
   const bool byOperator = last->outcome == RebalanceOutcome::Cancelled && lastFinished_ != abandonedPlan_;
-  // PrimaryReturn finds the rest of its own plans again.
-  continues_ = last->outcome == RebalanceOutcome::Completed && last->rebalance.partitionsDeferred > 0 &&
+  // PrimaryReturn finds the rest of its own plans again. A replaced plan's successor waits like any other.
+  continues_ = lastFinished_ != abandonedPlan_ && last->outcome == RebalanceOutcome::Completed &&
+               last->rebalance.partitionsDeferred > 0 &&
                last->rebalance.trigger != RebalanceTrigger::Uneven &&
                last->rebalance.trigger != RebalanceTrigger::Pin;
   if (byOperator && (basis_ || !hasChangedSince(state, *last))) cancelledPlan_ = lastFinished_;
@@ -244,6 +245,11 @@ std::optional<CommandBody> Rebalancer::next(const ClusterState& state, const Fla
   if (awaitsFailover_) return std::nullopt;
   if (state.rebalance) return advance(state, now);
   std::optional<StartRebalance> command = start(state, now);
+  // Clients wait for deferred moves, so they must learn that the next plan has turned out empty.
+  if (const auto& last = state.lastRebalance; std::exchange(planWasEmpty_, false) && last &&
+                                              last->rebalance.partitionsDeferred > 0 &&
+                                              state.level >= kReplacedPlanLevel)
+    return ControlRebalance{last->rebalance.plan, ControlRebalance::Action::Cancel, true};
   if (!command) return std::nullopt;
   // The next plan makes the moves that do not fit.
   command->deferred += entryLimit_.trim(command->moves);
@@ -360,6 +366,7 @@ std::optional<StartRebalance> Rebalancer::start(const ClusterState& state, Monot
   if (brakedOnlyOffline_)
     computed = std::make_shared<const RebalancePlan>(withoutOwnedOnlyBy(brake_.held(), *computed));
   const RebalancePlan& plan = *computed;
+  planWasEmpty_ = plan.empty();
   if (plan.empty()) continues_ = false;
   const bool waits = !manual && !continues_ && !movesCopies(plan);
   primaries_.want(waits ? computed : nullptr);

@@ -117,6 +117,7 @@ class Rebalancer {
   SinkPace pace_;
   EntryLimit entryLimit_;
   bool continues_ = false;                   // The last rebalance has left moves to the next one.
+  bool planWasEmpty_ = false;                // The last call of start() has found nothing to move.
   std::optional<MonotonicTime> outdatedAt_;  // The basis first changed after the last plan at this time.
   bool manualRequested_ = false;
   MonotonicTime notBefore_{};

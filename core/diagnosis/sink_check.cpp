@@ -76,17 +76,19 @@ std::string failuresOf(const std::string& hook, const FailedPartitions& failed) 
   std::string text = hook + " has failed for ";
   for (std::size_t i = 0; i < named; ++i) text += (i == 0 ? "" : ", ") + failed.named[i];
   if (failed.count > named) text += " and " + std::to_string(failed.count - named) + " more";
-  return text + ", so the node may lack data: see the program's log, and restart it to copy again";
+  return text +
+         ", so the node may lack data: see the program's log; if other owners have the data, restart it to "
+         "copy again";
 }
 
 // Programs only cause warnings, because their supervisors restart them. Returns true if this one is healthy.
 bool checkProgram(const ProgramResponse& program, const NodeResponse& node, Subject& subject) {
   const std::string name = "program " + program.name + " of " + node.id;
   if (program.state == ProgramState::Down)
-    subject.addWarning(name + " is down: start it; can-stop waits for it for up to a minute");
+    subject.addWarning(
+        name + " does not report: start it, or see its log; can-stop waits for it for up to a minute");
   if (program.state == ProgramState::Stuck)
-    subject.addWarning(name +
-                       " has finished no hook for a minute, so moves and can-stop no longer wait for it");
+    subject.addWarning(name + " has finished no hook for a minute, so nothing waits for it: see its log");
   subject.addWarning(failuresOf("the hook in " + name, program.failed));
   return program.state == ProgramState::Running && program.failed.count == 0;
 }
@@ -127,7 +129,8 @@ Subject sinksOf(const ClusterResponse& cluster) {
       sinks == 0 ? "none" : std::to_string(healthy) + " of " + std::to_string(sinks) + " healthy";
   if (!brokenHooks.empty()) subject.addWarning("the copy hook is not working on " + firstOf(brokenHooks));
   if (!programs.empty())
-    subject.summary += ", including the hooks in " + firstOf({programs.begin(), programs.end()});
+    subject.summary += (programs.size() == 1 ? ", including the program " : ", including the programs ") +
+                       firstOf({programs.begin(), programs.end()});
   if (restarts != 0) subject.summary += ", " + amount(restarts, "restart");
   if (unknown != 0) subject.summary += ", not known at " + amount(unknown, "node");
   return subject;

@@ -247,9 +247,14 @@ SinkStatus EventJournal::statusOf(const Entry& entry) const {
 
 std::vector<SinkProgress> EventJournal::progress() const {
   std::vector<SinkProgress> out;
-  for (const Entry& entry : sinks_)
-    if (const HookSink* sink = entry.sink->ofEvents())
-      if (auto one = sink->progress()) out.push_back(*std::move(one));
+  for (const Entry& entry : sinks_) {
+    const HookSink* sink = entry.sink->ofEvents();
+    if (sink == nullptr) continue;
+    if (auto one = sink->progress())
+      out.push_back(*std::move(one));
+    else if (sink->takesOwnOrders())
+      out.push_back(inactiveSink(sink->name(), parts_.coordinator.current()));
+  }
   return out;
 }
 

@@ -54,7 +54,7 @@ class EventJournal final : public ClusterObserver {
   void stop(MonotonicTime deadline, Task done);
 
   std::vector<SinkStatus> statuses() const;
-  // Returns the progress of the sinks that a rebalance waits for.
+  // Returns the progress of the sinks that a rebalance waits for, or whose copies it must not rely on.
   std::vector<SinkProgress> progress() const;
   // Each answers, once it is saved, with the sink's new status; NotFound for an unknown name. `by`: who asks.
   void pause(std::string_view sink, HookSink::Answered answered, const std::string& by = {});

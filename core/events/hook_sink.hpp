@@ -86,6 +86,8 @@ class HookSink final : public RunningSink {
   // Returns nothing if a rebalance need not wait for this sink: it takes no partition events, is paused, has
   // failed, or is served by another node.
   std::optional<SinkProgress> progress() const;
+  // Returns true if the sink gets the partition_change events that tell its own node to copy.
+  bool takesOwnOrders() const;
   // Returns the cursor with which the sink will begin if it has none of its own.
   std::optional<SinkCursor> inheritedCursor() const { return cursors_->inherited(); }
   // Answers with the status once the cursor is known.

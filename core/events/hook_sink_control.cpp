@@ -130,6 +130,10 @@ bool HookSink::mayBeCopying() const {
   // With concurrency, other lanes succeed while one event keeps the cursor from advancing.
   if (schedule_.headFailures() > kMaxFailuresInARow) return false;
   if (port_ && !port_->startError().empty()) return false;
+  return takesOwnOrders();
+}
+
+bool HookSink::takesOwnOrders() const {
   return rules_.scope == SinkScope::Every && schedule_.wants("partition_change") &&
          !rules_.ignoresPartitionChanges;
 }

@@ -103,7 +103,9 @@ bool Departure::awaitsOnlyCopies() const {
 // the node is silent.
 void Departure::leaveWithoutCopies() {
   log_.warn("copies_not_awaited",
-            {{"effect", "hooks that are still copying must use another source; raise node.leave_timeout"}});
+            {{"effect",
+              "hooks that are still copying lose this source; raise node.leave_timeout, "
+              "or give a sink that copies nothing an events filter"}});
   const NodeRecord& self = *coordinator_.current().findNode(coordinator_.self());
   coordinator_.propose(
       SetNodeStatus{self.spec.member, self.incarnation, NodeStatus::Left, {}, {}, {}}, {},

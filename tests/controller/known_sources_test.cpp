@@ -59,8 +59,10 @@ class LaggingSinks : public testing::Test {
     run(2s);
   }
   StopVerdict mayStop(std::uint64_t n) {
+    const MonotonicTime asked = sim_.nowPair().steady;
     run(8ms);
-    return sim_.controller.judgeStop(sim_.node(n));
+    return sim_.controller.judgeStop(
+        sim_.node(n), {pacer_.pace().behind, pacer_.silentPrograms(asked), pacer_.failedHooks()});
   }
 
   test::ClusterSim sim_;
@@ -116,9 +118,9 @@ TEST_F(LaggingSinks, RepairWaitsWhileNoOwnerIsKnownToHaveTheData) {
     }
 }
 
-TEST_F(LaggingSinks, NodeWithAFailedHookOrAProgramThatIsDownIsNotTheFirstSource) {
+TEST_F(LaggingSinks, NodeWithAFailedHookOrAnInactiveSinkIsNotTheFirstSource) {
   sinks_[1].hasFailedCopies = true;
-  sinks_[3].down = true;
+  sinks_[3].inactive = true;
   sim_.join(6);
   run();
   ASSERT_FALSE(state().rebalance) << "neither delays a move";
@@ -144,6 +146,32 @@ TEST_F(LaggingSinks, ReplacedPlanCompletesWithDeferredMoves) {
 
   ASSERT_TRUE(sim_.apply(ControlRebalance{{}, ControlRebalance::Action::Cancel}).applied());
   EXPECT_EQ(state().lastRebalance->outcome, RebalanceOutcome::Cancelled);
+}
+
+TEST_F(LaggingSinks, SuccessorOfAReplacedPlanWaitsForTheDelayAndEndsTheDeferralIfItIsEmpty) {
+  ASSERT_TRUE(sim_.apply(SetRebalancePolicy{{.delay = 2s, .handoff = HandoffMode::Acknowledged}}).applied());
+  sim_.join(6);
+  run(3s);
+  ASSERT_TRUE(state().rebalance);
+  ASSERT_TRUE(sim_.apply(DrainNode{MemberId(6)}).applied());
+  run();
+  EXPECT_FALSE(state().rebalance);
+  EXPECT_GT(state().lastRebalance->rebalance.partitionsDeferred, 0U);
+  run(3s);
+  EXPECT_EQ(state().lastRebalance->outcome, RebalanceOutcome::Completed);
+  EXPECT_EQ(state().lastRebalance->rebalance.partitionsDeferred, 0U);
+}
+
+TEST_F(LaggingSinks, LeavingNodeDoesNotWaitForTheCopiesOfOtherPartitions) {
+  NodeSpec spec = test::ClusterSim::spec(7);
+  spec.version = versionWithLevel("0.8.0", kNewestLevel);
+  spec.weight = 0;
+  ASSERT_TRUE(sim_.apply(AddNode{spec, {}}).applied());
+  sim_.join(6);
+  run();
+  ASSERT_FALSE(orders().empty());
+  leave(7);
+  EXPECT_EQ(sim_.node(7).status, NodeStatus::Left);
 }
 
 TEST_F(LaggingSinks, LeavingNodeIsTheLastSourceAndStaysUntilTheCopiesAreMade) {
@@ -195,9 +223,23 @@ TEST_F(LaggingSinks, ProgramThatKeepsRestartingHoldsMovesOnlyForTheHandoffTimeou
 
 TEST_F(LaggingSinks, ProgramThatIsDownHoldsOnlyTheStopOfOtherNodes) {
   ASSERT_TRUE(mayStop(3).canStop);
-  sinks_[2].down = true;
-  EXPECT_THAT(mayStop(3).reason, testing::HasSubstr("audit on node-2 is down"));
+  sinks_[2].inactive = sinks_[2].awaited = true;
+  EXPECT_THAT(mayStop(3).reason, testing::HasSubstr("audit on node-2 does not report"));
   EXPECT_TRUE(mayStop(2).canStop);
+}
+
+TEST_F(LaggingSinks, StopNeedsAReportFromAfterTheRequest) {
+  sinks_[2].reportAge = 1s;
+  EXPECT_THAT(mayStop(3).reason, testing::HasSubstr("on node-2 does not report"));
+  sinks_[2].reportAge = 1ms;
+  EXPECT_TRUE(mayStop(3).canStop);
+}
+
+TEST_F(LaggingSinks, PermissionToStopNamesAFailedHookOfAnotherNode) {
+  sinks_[2].hasFailedCopies = true;
+  EXPECT_TRUE(mayStop(3).canStop);
+  EXPECT_THAT(mayStop(3).reason, testing::HasSubstr("on node-2 has failed"));
+  EXPECT_THAT(mayStop(2).reason, testing::Not(testing::HasSubstr("has failed")));
 }
 
 class LaggingSinksWithTwoCopies : public LaggingSinks {

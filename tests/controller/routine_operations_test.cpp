@@ -97,7 +97,7 @@ TEST(StopCheck, RefusesTheLastInSyncOwnerAndWaitsForHooks) {
   EXPECT_THAT(judgeStop(sim.node(2), sim.consensus, state, evidence).reason,
               testing::EndsWith("owner of partition-7"));
   EXPECT_TRUE(judgeStop(sim.node(3), sim.consensus, state, evidence).canStop);
-  evidence.behind = AwaitedSink{MemberId(2), "copy"};
+  evidence.hooks.behind = AwaitedSink{MemberId(2), "copy"};
   EXPECT_THAT(judgeStop(sim.node(3), sim.consensus, state, evidence).reason,
               HasSubstr("partition changes: copy on node-2"));
 }

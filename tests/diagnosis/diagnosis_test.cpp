@@ -228,13 +228,13 @@ TEST_F(Diagnosis, HooksInProgramsOnlyCauseWarnings) {
   node(1).sinks[0].failed = {{"partition-3"}, 1};
   node(2).programs = {{"cache", "down"}, {"index", "stuck"}, {"store", "running"}};
   node(3).programs = {{"store", "running", {{"partition-1", "partition-2"}, 40}}};
-  EXPECT_EQ(of("sinks").summary, "1 of 5 healthy, including the hooks in cache, index, store");
+  EXPECT_EQ(of("sinks").summary, "1 of 5 healthy, including the programs cache, index, store");
   EXPECT_THAT(of("sinks").findings, IsEmpty());
-  EXPECT_THAT(
-      of("sinks").warnings,
-      ElementsAre(HasSubstr("embeds n1 has failed for partition-3, so"),
-                  HasSubstr("program cache of n2 is down"), HasSubstr("program index of n2 has finished no"),
-                  HasSubstr("store of n3 has failed for partition-1, partition-2 and 38 more")));
+  EXPECT_THAT(of("sinks").warnings,
+              ElementsAre(HasSubstr("embeds n1 has failed for partition-3, so"),
+                          HasSubstr("program cache of n2 does not report"),
+                          HasSubstr("program index of n2 has finished no"),
+                          HasSubstr("store of n3 has failed for partition-1, partition-2 and 38 more")));
 }
 
 TEST_F(Diagnosis, NamesSinksThatHaveLostEventsOrThatNobodyRuns) {

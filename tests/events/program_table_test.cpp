@@ -24,9 +24,6 @@ class ReportingPrograms : public StateFixture {
   Admission report(ProgramReport report) { return table_.report(std::move(report), time_); }
   SinkProgress progress() { return table_.progress(state(), time_).at(0); }
   ProgramStatus status() { return table_.statuses(state(), time_).at(0); }
-  bool listsNothing() {
-    return table_.progress(state(), time_).empty() && table_.statuses(state(), time_).empty();
-  }
 
   ProgramTable table_;
   MonotonicTime time_ = MonotonicTime() + 1h;
@@ -55,6 +52,7 @@ TEST_F(ReportingPrograms, SlowestRunSetsThePaceUntilItsLeaseEnds) {
   pass(kProgramLease - 1ms);
   report({"store", "new", newest(), 4, {{"partition-1", "partition-2"}, 20}});
   EXPECT_EQ(progress().pendingCalls, 7U);
+  EXPECT_EQ(progress().reportAge, kProgramLease - 1ms);
   EXPECT_EQ(status().failed.count, 20U);
   EXPECT_EQ(status().failed.named.size(), 2U);
   EXPECT_GT(status().lag, 0U);
@@ -81,11 +79,12 @@ TEST_F(ReportingPrograms, HeartbeatsAreNoProgress) {
 TEST_F(ReportingPrograms, ProgramThatGoesDownNeedsNothingAndIsAwaitedForABoundedTime) {
   report({"store", "1", {}, 2});
   EXPECT_EQ(pass(kProgramLease), Names{"store"});
-  EXPECT_TRUE(progress().down && progress().idle && progress().copiesNothing);
+  EXPECT_TRUE(progress().awaited && progress().inactive && progress().idle && progress().copiesNothing);
   EXPECT_EQ(progress().delivered, newest());
   EXPECT_EQ(progress().pendingCalls, 0U);
   pass(kProgramReturnTimeout);
-  EXPECT_TRUE(listsNothing());
+  EXPECT_TRUE(table_.statuses(state(), time_).empty());
+  EXPECT_TRUE(progress().inactive && !progress().awaited);
   EXPECT_EQ(table_.names(), Names{"store"}) << "it may have been stopped long before its machine";
 }
 

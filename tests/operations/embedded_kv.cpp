@@ -61,18 +61,19 @@ class Store {
   }
 
   void mergeAll(const clusterkit::PartitionChangedEvent& event) {
-    for (int attempt = 0; attempt < 30; ++attempt) {
-      bool copied = false;
+    bool copied = false, hasFirst = false;
+    for (int attempt = 1; attempt <= 30; ++attempt) {
       for (const clusterkit::ClusterNode& source : event.copyFrom) {
         try {
           fetch(source, event.partition + (copied ? "?more" : ""));
           copied = true;
+          if (source.id == event.copyFrom.front().id) hasFirst = true;
         } catch (const Poco::Exception& error) {
           std::cerr << event.partition << " was not copied from " << source.id << ": " << error.what()
                     << '\n';
         }
       }
-      if (copied) return;
+      if (hasFirst || (copied && attempt >= 3)) return;
       std::this_thread::sleep_for(std::chrono::seconds(1));
     }
     throw std::runtime_error(event.partition + " was not copied");

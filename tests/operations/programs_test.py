@@ -34,11 +34,15 @@ class Reporter:
             self.send()
 
     def hold(self):
-        assert self.send(handled=self.newest()) == 200
+        newest = max(self.cluster.get(node, "/v1/events")["last_seq"] for node in self.cluster.nodes)
+        assert self.send(handled=newest) == 200
 
-    def stop(self):
+    def crash(self):
         self.done.set()
         self.thread.join()
+
+    def stop(self):
+        self.crash()
         self.cluster.ask(self.node, "DELETE", "/v1/programs/store?run=1")
 
 
@@ -56,7 +60,7 @@ class Programs(unittest.TestCase):
             first, second, third = cluster.grow(3)
             self.assertTrue(cluster.can_stop(first, "--wait", "1m")["can_stop"])
             program = self.report(cluster, second, pending_calls=16)
-            self.assertIn("(program store) on n2", cluster.can_stop(first)["reason"])
+            cluster.await_output("(program store) on n2 has 16 left", "can-stop", "n1")
 
             cluster.add()
             cluster.await_advice("waits for sink (program store) of n2")
@@ -65,10 +69,12 @@ class Programs(unittest.TestCase):
             eventually(cluster.is_settled, what="a program that is down holds no move", ignoring=KeyError)
 
             cluster.restart(second, {})
-            cluster.await_output("(program store) on n2 is down", "can-stop", "n1")
-            cluster.await_advice("program store of n2 is down")
-            self.report(cluster, second)
+            cluster.await_output("(program store) on n2 does not report", "can-stop", "n1")
+            cluster.await_advice("program store of n2 does not report")
+            program = self.report(cluster, second)
             self.assertTrue(cluster.can_stop(first, "--wait", "50s")["can_stop"])
+            program.crash()
+            self.assertFalse(cluster.can_stop(first)["can_stop"])
 
     def test_leave_on_stop_waits_for_the_copies_and_leaves_at_its_timeout(self):
         with OperatedCluster(PATIENT | {"node.leave_on_stop": "true", "node.leave_timeout": "10m"}) as cluster:
@@ -79,10 +85,10 @@ class Programs(unittest.TestCase):
             self.assertEqual(without_hooks.process.returncode, 0)
 
             programs = [self.report(cluster, node) for node in cluster.nodes]
+            cluster.await_output("5 of 5 healthy, including the program store", "check")
+            self.assertTrue(cluster.can_stop(cluster.nodes[-1], "--wait", "1m")["can_stop"])
             for program in programs:
                 program.hold()
-            cluster.await_output("the hooks in store", "check")
-            self.assertTrue(cluster.can_stop(cluster.nodes[-1], "--wait", "1m")["can_stop"])
             waiting = cluster.nodes.pop()
             waiting.process.terminate()
             cluster.await_output("The drain waits for the hook sink (program store)", "explain", name(waiting))
@@ -104,6 +110,17 @@ class Programs(unittest.TestCase):
                 eventually(lambda: self.status_of(cluster, node) == "left", what=f"{name(node)} has left")
             self.assertNotIn("copies_not_awaited", without_hooks.log.read_text() + waiting.log.read_text())
 
+    def test_a_node_whose_sink_is_paused_is_not_the_first_source(self):
+        sink = {"sink.copy.plugin": "script", "sink.copy.command": "/bin/true", "sink.copy.events": "partition_change"}
+        with OperatedCluster(PATIENT | sink) as cluster:
+            first, paused, _ = cluster.grow(3)
+            self.assertEqual(cluster.ask(paused, "POST", "/v1/sinks/copy/pause", b"")[0], 200)
+            self.assertTrue(cluster.can_stop(first, "--wait", "1m")["can_stop"])
+            cluster.grow(1)
+            events = cluster.get(first, "/v1/events?since=0&types=partition_change&limit=1000")["events"]
+            sources = {event["copy_from_nodes"][0] for event in events if event["copy_to_node"] == "n4"}
+            self.assertTrue(sources and "n2" not in sources, sources)
+
     def test_a_listening_sink_delays_no_repair_and_the_wait_for_a_replaced_plan_succeeds(self):
         sink = {"sink.audit.plugin": "script", "sink.audit.mode": "stream", "sink.audit.command": "listen.sh",
                 "sink.audit.timeout": "10m"}
@@ -121,7 +138,7 @@ done
             self.assertTrue(cluster.can_stop(nodes[0], "--wait", "1m")["can_stop"])
             blocked.touch()
             fifth = cluster.add()
-            eventually(lambda: cluster.get(fifth, "/partitions/stats")["partitions_per_node"].get("n5"), ignoring=KeyError)
+            eventually(lambda: cluster.get(fifth, "/partitions/stats")["partitions_per_node"]["n5"], ignoring=KeyError)
             cluster.add()
             cluster.await_advice("waits for sink audit", "an events filter without partition events ends the wait")
 

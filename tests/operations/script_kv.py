@@ -55,11 +55,13 @@ def fetch(source, partition, query=""):
 
 
 def merge_all(sources, partition):
-    for _ in range(30):
-        copied = False
-        for source in sources:
+    copied = False
+    for attempt in range(1, 31):
+        has_first = fetch(sources[0], partition, "?more" if copied else "")
+        copied |= has_first
+        for source in sources[1:]:
             copied |= fetch(source, partition, "?more" if copied else "")
-        if copied:
+        if has_first or copied and attempt >= 3:
             return
         time.sleep(1)
 

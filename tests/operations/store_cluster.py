@@ -19,8 +19,9 @@ def ask_store(node, method, key=""):
 class GoMachine(Node):
     """A daemon with a Go program, which starts and stops together with it."""
 
-    def __init__(self, node):
+    def __init__(self, node, outlives_daemon):
         vars(self).update(vars(node))
+        self.outlives_daemon = outlives_daemon
         command = [BUILD / "tests/go_kv", node.address, node.settings["service.kv.address"]]
         self.program = Program(node.log, command, **node.options)
 
@@ -29,6 +30,8 @@ class GoMachine(Node):
         self.program.start()
 
     def stop(self):
+        if self.outlives_daemon:
+            super().stop()
         self.program.stop()
         super().stop()
 
@@ -56,7 +59,7 @@ class StoreCluster(OperatedCluster):
                     "args": f"{Path(__file__).resolve().with_name('script_kv.py')},{port}", "timeout": "2m"}
             node.settings |= {f"sink.kv.{key}": str(value) for key, value in sink.items()}
         else:
-            node = self.programs[-1] = GoMachine(node)
+            node = self.programs[-1] = GoMachine(node, outlives_daemon=len(self.programs) % 2 == 0)
         return node
 
     def fill(self, size, copy_ms):
@@ -98,7 +101,8 @@ class StoreCluster(OperatedCluster):
         """Returns each key with each of its owners."""
         nodes = {name(node): node for node in self.nodes}
         found = {key: self.get(self.nodes[0], f"/v1/lookup?key={key}")["keys"][0] for key in KEYS}
-        copies = [(nodes[owner["id"]], key) for key in KEYS for owner in (found[key]["primary"], *found[key]["replicas"])]
+        copies = [(nodes[owner["id"]], key) for key in KEYS
+                  for owner in (found[key]["primary"], *found[key]["replicas"])]
         assert len(copies) == 3 * len(KEYS)
         return copies
 

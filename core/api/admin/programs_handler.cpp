@@ -34,9 +34,9 @@ FailedPartitions parseFailures(const JsonBody& body) {
       refuseRequest("failed_partitions has '" + partition + "': expected an ID such as partition-7");
   failed.count = parseCount(body, "failed_count").value_or(failed.named.size());
   if (failed.count < failed.named.size() || (failed.count > 0 && failed.named.empty()))
-    refuseRequest(
-        "failed_count = " + std::to_string(failed.count) +
-        ": expected the number of all failed partitions, of which failed_partitions names at least one");
+    refuseRequest("failed_count = " + std::to_string(failed.count) + ", but failed_partitions names " +
+                  std::to_string(failed.named.size()) +
+                  ": count all failed partitions, and name at least one");
   return failed;
 }
 
@@ -50,13 +50,14 @@ void reportProgram(ProgramApi& programs, Call& call) {
                        requireName("run", query.text("run").value_or("")),
                        EventSeq(body.requiredNumber("handled")),
                        parseCount(body, "pending_calls").value_or(0), parseFailures(body)};
-  programs.reportProgram(std::move(report), answerTo<bool>(call.responder, [](bool accepted) {
-                           if (accepted) return emptyObject();
-                           throw RequestError(ErrorCode::quotaExceeded,
-                                              std::to_string(kMaxPrograms) +
-                                                  " programs already report to this node, which is the limit",
-                                              Applied::no);
-                         }));
+  programs.reportProgram(
+      std::move(report), answerTo<bool>(call.responder, [](bool accepted) {
+        if (accepted) return emptyObject();
+        throw RequestError(
+            ErrorCode::quotaExceeded,
+            std::to_string(kMaxPrograms) + " processes already report to this node, which is the limit",
+            Applied::no);
+      }));
 }
 
 void endProgram(ProgramApi& programs, Call& call) {

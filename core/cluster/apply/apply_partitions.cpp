@@ -275,8 +275,8 @@ std::vector<NodeId> copySources(const ClusterState& state, const Owners& owners,
   }
   // A node with leave_on_stop may have exited by the time that a hook asks it.
   if (state.level >= kSourceOrderLevel && movesAtOnce(state))
-    std::ranges::stable_partition(sources,
-                                  [&state](const NodeId& id) { return !state.findNode(id)->leaving; });
+    std::stable_partition(sources.begin(), sources.end(),
+                          [&state](const NodeId& id) { return !state.findNode(id)->leaving; });
   if (sources.empty() && itself) sources.emplace_back(state.nodeIdOf(copyTo));
   return sources;
 }

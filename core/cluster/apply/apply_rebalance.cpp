@@ -203,6 +203,11 @@ Outcome applyBody(ApplyStep& step, const ReportPartitionsReady& command) {
 
 Outcome applyBody(ApplyStep& step, const ControlRebalance& command) {
   ClusterState& state = step.state;
+  const bool isReplaced = command.replans && state.level >= kReplacedPlanLevel;
+  if (isReplaced && state.lastRebalance && state.lastRebalance->rebalance.plan == command.plan) {
+    state.lastRebalance->rebalance.partitionsDeferred = 0;
+    return {};
+  }
   if (!state.rebalance || (command.plan && command.plan != state.rebalance->plan)) {
     return stalePlan(state, command.plan);
   }
@@ -219,7 +224,6 @@ Outcome applyBody(ApplyStep& step, const ControlRebalance& command) {
   while (const auto* entry = state.pendingMoves.first()) state.pendingMoves.erase(std::string(entry->key));
   state.rebalance->partitionsDropped += left;
   // Clients take Cancelled for a failure, but wait for the next plan after one with deferred moves.
-  const bool isReplaced = command.replans && state.level >= kReplacedPlanLevel;
   if (isReplaced) state.rebalance->partitionsDeferred += left;
   finishRebalance(step, isReplaced ? RebalanceOutcome::Completed : RebalanceOutcome::Cancelled);
   abandonHookMoves(step, handoffs, !command.replans);

@@ -222,7 +222,9 @@ struct ControlRebalance {
   enum class Action : std::uint8_t { Pause = 1, Resume = 2, Cancel = 3 };
   LogIndex plan;  // guard; 0: whichever runs
   Action action = Action::Pause;
-  bool replans = false;  // The leader cancels in order to plan again, so running copy hooks continue.
+  // The leader cancels in order to plan again, so running copy hooks continue. From kReplacedPlanLevel on, it
+  // may also name the last finished plan, whose deferred moves are then not needed any more.
+  bool replans = false;
 };
 
 std::string_view toString(ControlRebalance::Action action);

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "cluster/model/state.hpp"
 
@@ -39,8 +40,21 @@ struct SinkProgress {
   bool hasFailedCopies = false;  // Its hook has thrown or panicked for some partition.
   // The program has this many calls left for partitions that its node already owns, as after its start.
   std::uint64_t pendingCalls = 0;
-  bool down = false;  // The program is not running, but may be about to return.
+  // The sink is paused or failed, or the program is down. It needs nothing, but may have missed copies.
+  bool inactive = false;
+  bool awaited = false;  // The program is down, but may be about to return.
+  // The program's most silent run reported this long ago. It is positive for a running program, and otherwise 0.
+  Duration reportAge{};
 };
+
+// Returns the progress of an inactive sink. A leader that does not know that field sees one that is idle.
+inline SinkProgress inactiveSink(std::string name, const ClusterState& state) {
+  return {.name = std::move(name),
+          .delivered = EventSeq(state.nextEvent.value - 1),
+          .idle = true,
+          .copiesNothing = true,
+          .inactive = true};
+}
 
 // Returns true for partition_change, partition_ready and partition_released. `type` is an index into
 // eventTypes().

@@ -163,7 +163,8 @@ auto tableOf(Type<SinkProgress>)
              Varint<3, &SinkProgress::idle>, Varint<4, &SinkProgress::acknowledged>,
              Varint<5, &SinkProgress::timeout>, Varint<6, &SinkProgress::copiesNothing>,
              Varint<7, &SinkProgress::unfiltered>, Varint<8, &SinkProgress::hasFailedCopies>,
-             Varint<9, &SinkProgress::pendingCalls>, Varint<10, &SinkProgress::down>>;
+             Varint<9, &SinkProgress::pendingCalls>, Varint<10, &SinkProgress::inactive>,
+             Varint<11, &SinkProgress::awaited>, Varint<12, &SinkProgress::reportAge>>;
 auto tableOf(Type<NodeConditions>)
     -> Table<Fixed64s<1, &NodeConditions::fullDisks>, Message<2, &NodeConditions::heldBack>,
              Message<3, &NodeConditions::wrongClocks>, Message<4, &NodeConditions::slowDisks>,

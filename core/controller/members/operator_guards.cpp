@@ -128,17 +128,25 @@ std::optional<StopVerdict> partitionObjection(const NodeRecord& node, OtherNodes
 }
 
 // Without handoffs, only the hooks know whether the other owners have their copies yet.
-std::optional<StopVerdict> hookObjection(const NodeRecord& node, const StopEvidence& evidence,
-                                         const ClusterState& state) {
-  if (isSafe(state) || !isLive(node.status)) return std::nullopt;
+StopVerdict judgeHooks(const NodeRecord& node, const HookEvidence& hooks, const ClusterState& state) {
+  StopVerdict permission{true, false, "the other nodes can write, and no partition depends on it"};
+  if (isSafe(state) || !isLive(node.status)) return permission;
   const auto describe = [&state](const AwaitedSink& sink) {
     return (sink.sink.empty() ? "the sinks" : sink.sink) + " on " + std::string(state.nodeIdOf(sink.node));
   };
-  for (const AwaitedSink& program : evidence.downPrograms)
-    if (program.node != node.spec.member)
-      return notNow(describe(program) + " is down, and has up to a minute to connect again");
-  if (!evidence.behind) return std::nullopt;
-  return notNow("hook sinks are still handling partition changes: " + describe(*evidence.behind));
+  const auto isElsewhere = [&node](const AwaitedSink& sink) { return sink.node != node.spec.member; };
+  if (const auto silent = std::ranges::find_if(hooks.silentPrograms, isElsewhere);
+      silent != hooks.silentPrograms.end())
+    return notNow(describe(*silent) + " does not report, and has up to a minute to connect again");
+  if (hooks.behind)
+    return notNow("hook sinks are still handling partition changes: " + describe(*hooks.behind) + " has " +
+                  std::to_string(hooks.behind->backlog) + " left");
+  // A refusal would last until a restart, and so forbid every restart if the hook fails on all nodes.
+  if (const auto failed = std::ranges::find_if(hooks.failedHooks, isElsewhere);
+      failed != hooks.failedHooks.end())
+    permission.reason += "; but a hook of " + describe(*failed) +
+                         " has failed, so that node may lack data: run clusterkit check first";
+  return permission;
 }
 
 }  // namespace
@@ -204,8 +212,7 @@ StopVerdict judgeStop(const NodeRecord& node, const ConsensusView& consensus, co
   // The next configuration may need this node.
   if (nextVoterChange(consensus, state, state.facts->maxVoters)) return notNow("the membership is changing");
   if (auto objection = partitionObjection(node, std::move(others), state)) return *std::move(objection);
-  if (auto objection = hookObjection(node, evidence, state)) return *std::move(objection);
-  return {true, false, "the other nodes can write, and no partition depends on it"};
+  return judgeHooks(node, evidence.hooks, state);
 }
 
 }  // namespace clusterkit

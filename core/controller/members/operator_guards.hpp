@@ -30,12 +30,17 @@ struct StopVerdict {
   bool permanent = false;  // Waiting does not change a refusal.
   std::string reason;
 };
+// HookEvidence is what the leader knows about the hooks on live nodes.
+struct HookEvidence {
+  std::optional<AwaitedSink> behind = {};        // This sink may still be copying partitions.
+  std::vector<AwaitedSink> silentPrograms = {};  // These may be restarting, and then have to copy.
+  std::vector<AwaitedSink> failedHooks = {};     // These may have missed a copy.
+};
 // StopEvidence is what the leader knows in addition to the state and the consensus.
 struct StopEvidence {
   // Returns whether the run of this node that the state describes responds to probes.
   std::function<bool(const NodeRecord&)> responds;
-  std::optional<AwaitedSink> behind = {};      // This sink may still be copying partitions.
-  std::vector<AwaitedSink> downPrograms = {};  // These programs may have to copy when they return.
+  HookEvidence hooks = {};
 };
 // Takes time in proportion to the partitions of the node.
 StopVerdict judgeStop(const NodeRecord& node, const ConsensusView& consensus, const ClusterState& state,

@@ -49,10 +49,11 @@ bool CopyOrders::follow(const ClusterState& state) {
   std::size_t decoded = 0;
   for (next_ = std::max(next_, state.oldestEvent()); next_ < state.nextEvent; ++next_.value) {
     if (eventTypes()[state.events.typeOf(next_)] != "partition_change") continue;
-    if (++decoded > kMaxEventsDecoded) return false;
+    if (++decoded > kMaxEventsDecoded) break;
     read(state, next_);
   }
-  return true;
+  knowsAll_ = next_ >= state.nextEvent;
+  return knowsAll_;
 }
 
 void CopyOrders::read(const ClusterState& state, EventSeq seq) {
@@ -98,6 +99,13 @@ bool CopyOrders::isCopying(MemberId node, PartitionId partition) const {
   if (found->second.status.copiesAll) return true;
   const auto order = found->second.newest.find(partition);
   return order != found->second.newest.end() && found->second.isOpen(order->second);
+}
+
+bool CopyOrders::isCopyingAny(const ClusterState& state, std::span<const PartitionId> partitions) const {
+  return !knowsAll_ || std::ranges::any_of(partitions, [&](PartitionId partition) {
+    return std::ranges::any_of(state.partitions->ownersOf(partition),
+                               [&](MemberId owner) { return isCopying(owner, partition); });
+  });
 }
 
 bool CopyOrders::hasData(const ClusterState& state, MemberId owner, PartitionId partition) const {

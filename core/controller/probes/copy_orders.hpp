@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <map>
+#include <span>
 
 #include "cluster/model/state.hpp"
 
@@ -33,6 +34,8 @@ class CopyOrders {
   // Returns whether that is a change.
   bool setStatus(MemberId node, const HookStatus& status);
 
+  // Returns true if an owner may still be copying one of these partitions.
+  bool isCopyingAny(const ClusterState& state, std::span<const PartitionId> partitions) const;
   // Returns the first owner that is known to have the partition's data, or 0 if there is none. It returns a
   // leaving node only if no other owner qualifies.
   MemberId knownSource(const ClusterState& state, PartitionId partition) const;
@@ -63,7 +66,8 @@ class CopyOrders {
   bool namesKnownSourceFirst(const ClusterState& state, PartitionId partition) const;
 
   std::map<MemberId, Node> nodes_;
-  EventSeq next_;  // This is the first event that has not been read.
+  EventSeq next_;         // This is the first event that has not been read.
+  bool knowsAll_ = true;  // The last follow() has read all events.
 };
 
 }  // namespace clusterkit

@@ -60,6 +60,7 @@ void SinkPacer::onReport(MemberId node, const std::vector<SinkProgress>& sinks, 
     Sink& updated = next.emplace_back(old != known.end() ? *old : Sink{progress, now});
     if (hasProgressed(updated.progress, progress)) updated.workedAt = now;
     updated.progress = progress;
+    updated.reportedAt = now - progress.reportAge;
     hasSeenSink_ = true;
   }
   known = std::move(next);
@@ -82,9 +83,8 @@ void SinkPacer::followSinks(const ClusterState& state, MonotonicTime now) {
   for (auto& [member, node] : nodes_) {
     for (Sink& sink : node.sinks) {
       const SinkProgress& progress = sink.progress;
-      if (progress.down) {
+      if (progress.inactive) {
         sink.workedAt = now;
-        if (node.live) pace_.downPrograms.push_back({member, progress.name});
         continue;
       }
       const std::uint64_t events = backlogAfter(progress.delivered), work = events + progress.pendingCalls;
@@ -102,15 +102,15 @@ void SinkPacer::followSinks(const ClusterState& state, MonotonicTime now) {
 
 void SinkPacer::awaitCopies(const ClusterState& state, Duration timeout, MonotonicTime now) {
   const bool knowsAll = orders_->follow(state);
-  pace_.copying = !knowsAll;
+  bool isAnyCopying = !knowsAll;
   for (auto& [member, node] : nodes_) {
     findCopier(member, node, timeout, now);
-    if (node.copier) pace_.copying = true;
+    if (node.copier) isAnyCopying = true;
   }
   pace_.orders = orders_;
   pace_.ordersVersion = ordersVersion_;
   if (!knowsAll) pace_.maxMoves = 0;
-  awaitsCopies_ = pace_.copying && isAnyNodeLeaving(state);
+  awaitsCopies_ = isAnyCopying && isAnyNodeLeaving(state);
   if (!state.rebalance || state.rebalance->phase == RebalancePhase::Paused) return;
   MemberId source;
   auto move = state.pendingMoves.begin();
@@ -143,10 +143,13 @@ void SinkPacer::findCopier(MemberId member, Node& node, Duration timeout, Monoto
     const EventSeq order = node.live ? orders_->firstAfter(member, handled) : EventSeq();
     const bool hasCalls = node.live && progress.pendingCalls > 0;
     sink.followCopies(handled, order, now);
-    if (hasCalls || progress.down || progress.hasFailedCopies) status.mayLackData = true;
     if (order && (!status.firstUnhandled || order < status.firstUnhandled)) status.firstUnhandled = order;
 
     const bool works = !progress.copiesNothing && !sink.isStalled(now) && now - sink.orderSince < timeout;
+    // The orders that nothing waits for are forgotten together with their events.
+    const bool hasUnknownOrders = !works && !progress.idle && handled.value + 1 < oldest_.value;
+    if (hasCalls || hasUnknownOrders || progress.inactive || progress.hasFailedCopies)
+      status.mayLackData = true;
     const bool hasFirstOrder = order && (!status.firstOpen || order < status.firstOpen);
     if (!works || !(hasCalls || hasFirstOrder)) continue;
     if (hasFirstOrder) status.firstOpen = order;
@@ -163,6 +166,24 @@ std::vector<MemberId> SinkPacer::copyingNodes() const {
   for (const auto& [member, node] : nodes_)
     if (node.copier) members.push_back(member);
   return members;
+}
+
+std::vector<AwaitedSink> SinkPacer::silentPrograms(MonotonicTime since) const {
+  std::vector<AwaitedSink> silent;
+  for (const auto& [member, node] : nodes_)
+    for (const Sink& sink : node.sinks) {
+      const bool isLate = sink.progress.reportAge > Duration() && sink.reportedAt < since;
+      if (node.live && (sink.progress.awaited || isLate)) silent.push_back({member, sink.progress.name});
+    }
+  return silent;
+}
+
+std::vector<AwaitedSink> SinkPacer::failedHooks() const {
+  std::vector<AwaitedSink> failed;
+  for (const auto& [member, node] : nodes_)
+    for (const Sink& sink : node.sinks)
+      if (node.live && sink.progress.hasFailedCopies) failed.push_back({member, sink.progress.name});
+  return failed;
 }
 
 std::optional<SetSinkCursor> SinkPacer::nextCursor(const ClusterState& state, MemberId leader) const {
@@ -189,9 +210,9 @@ void SinkPacer::followNodes(const ClusterState& state, MonotonicTime now) {
 }
 
 void SinkPacer::followEvents(const ClusterState& state) {
-  const EventSeq oldest = state.oldestEvent();
-  while (!partitionEvents_.empty() && partitionEvents_.front() < oldest) partitionEvents_.pop_front();
-  for (std::uint64_t seq = std::max(newest_.value + 1, oldest.value); seq < state.nextEvent.value; ++seq)
+  oldest_ = state.oldestEvent();
+  while (!partitionEvents_.empty() && partitionEvents_.front() < oldest_) partitionEvents_.pop_front();
+  for (std::uint64_t seq = std::max(newest_.value + 1, oldest_.value); seq < state.nextEvent.value; ++seq)
     if (isPartitionEvent(state.events.typeOf(EventSeq(seq)))) partitionEvents_.emplace_back(seq);
   newest_ = EventSeq(state.nextEvent.value - 1);
 }

@@ -19,8 +19,6 @@ struct SinkPace {
   std::size_t maxMoves = std::numeric_limits<std::size_t>::max();  // This many moves may begin now.
   // This is the working sink on a live node that has the most partition events or pending calls, if any has.
   std::optional<AwaitedSink> behind = {};
-  bool copying = false;  // A working sink on a live node has yet to handle a copy to that node.
-  std::vector<AwaitedSink> downPrograms = {};  // These programs of live nodes may be about to return.
   std::optional<AwaitedSink> awaited = {};
   // If `orders` is set, a move waits for its copyingSource(). The pacer's update() changes the object, and
   // raises `ordersVersion` when that may let a move begin.
@@ -60,6 +58,10 @@ class SinkPacer {
   bool awaitsCopies() const { return awaitsCopies_; }
   // Returns the nodes that have open orders, whose next reports may end that wait.
   std::vector<MemberId> copyingNodes() const;
+  // Returns the programs of live nodes that are down, or whose last report is not from after `since`.
+  std::vector<AwaitedSink> silentPrograms(MonotonicTime since) const;
+  // Returns the sinks and programs of live nodes whose hook has thrown or panicked for some partition.
+  std::vector<AwaitedSink> failedHooks() const;
   // Returns the command that starts keeping events or lets the state drop some, or nothing if neither is due.
   // `state` must be that of the last update(). A leader that was removed from the cluster gets nothing,
   // because the sinks with `scope = leader` are then missing from the reports.
@@ -71,6 +73,7 @@ class SinkPacer {
     MonotonicTime workedAt;  // It last made progress, or had nothing to do, at this time.
     EventSeq order = {};     // This is the first order of its node that it has not handled, or 0.
     MonotonicTime orderSince = {};
+    MonotonicTime reportedAt = {};  // A running program last reported to its node at this time.
     std::uint64_t fewestCalls = 0;  // This is the lowest number of pending calls since there were none.
 
     bool isStalled(MonotonicTime now) const;
@@ -93,7 +96,7 @@ class SinkPacer {
   std::map<MemberId, Node> nodes_;
   // These are the partition events up to `newest_` that the state keeps, in ascending order.
   std::deque<EventSeq> partitionEvents_;
-  EventSeq newest_;
+  EventSeq oldest_, newest_;
   EventSeq slowest_;  // No working sink needs a partition event up to this one.
   bool hasSeenSink_ = false;
   bool awaitsDrainedNode_ = false;

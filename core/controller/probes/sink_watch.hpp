@@ -33,6 +33,7 @@ class SinkWatch {
   // interval of the failure detector. Call it after update(). Returns when to call both again, if moves wait.
   std::optional<MonotonicTime> pollCopiers();
   const SinkPace& pace() const { return pacer_.pace(); }
+  const SinkPacer& pacer() const { return pacer_; }
 
  private:
   Log& log_;

@@ -102,18 +102,22 @@ std::vector<std::string> ProgramTable::expire(MonotonicTime now) {
 std::vector<SinkProgress> ProgramTable::progress(const ClusterState& state, MonotonicTime now) {
   std::vector<SinkProgress> all;
   for (auto& [name, program] : programs_) {
-    if (!program.isListed(now)) continue;
-    // A leader that does not know the field `down` must see a sink that needs nothing.
-    const bool down = program.runs.empty();
-    const std::uint64_t lag = down ? 0 : program.advance(state, now);
+    if (program.runs.empty()) {
+      all.push_back(inactiveSink(sinkNameOf(name), state));
+      all.back().awaited = program.isListed(now);
+      continue;
+    }
+    const std::uint64_t lag = program.advance(state, now);
+    Duration reportAge(1);
+    for (const auto& [id, run] : program.runs)
+      reportAge = std::max<Duration>(reportAge, now - run.reportedAt);
     all.push_back({.name = sinkNameOf(name),
                    .delivered = EventSeq(state.nextEvent.value - 1 - lag),
-                   .idle = lag == 0 && (down || program.pendingCalls == 0),
+                   .idle = lag == 0 && program.pendingCalls == 0,
                    .acknowledged = program.steps,
-                   .copiesNothing = down,
                    .hasFailedCopies = program.failed.count > 0,
-                   .pendingCalls = down ? 0 : program.pendingCalls,
-                   .down = down});
+                   .pendingCalls = program.pendingCalls,
+                   .reportAge = reportAge});
   }
   return all;
 }

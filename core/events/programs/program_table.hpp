@@ -17,9 +17,9 @@ inline constexpr Duration kProgramLease = std::chrono::seconds(5);
 inline constexpr Duration kProgramReturnTimeout = std::chrono::minutes(1);
 
 // ProgramTable keeps the last report of each run. A program is running while it has a run, and then awaited
-// for kProgramReturnTimeout. After that it is neither shown nor reported to the leader, but its name is kept,
-// because a machine's programs stop before its node does. The name is forgotten only when the program has not
-// returned after a start of the node, or to make room.
+// for kProgramReturnTimeout. After that it has no status, but its name is kept, because a machine's programs
+// stop before its node does. The name is forgotten only when the program has not returned after a start of
+// the node, or to make room.
 //
 // It is pure: the caller passes the time, and calls expire() before any other function. It is not thread-safe.
 class ProgramTable {

@@ -57,6 +57,8 @@ class Duties : public testing::Test {
     for (auto& [member, duties] : duties_) cluster_.node(member).coordinator.members(members, LogIndex(1));
     elect(1, 2);
   }
+  // The duties are destroyed before the cluster, so no probe may be on its way to them.
+  void TearDown() override { cluster_.runFor(10ms); }
   void elect(std::uint64_t leader, std::uint64_t epoch) {
     cluster_.lead(leader, epoch);
     cluster_.runFor(100ms);  // the announcement is committed

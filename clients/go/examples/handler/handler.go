@@ -8,29 +8,25 @@ import (
 	"clusterkit"
 )
 
-// CopyPartition merges the partition from every source, and retries until one has responded.
+// CopyPartition merges the partition from every source. The first source is the most likely to have all data, so it
+// gets 3 attempts, or 30 if no other one responds.
 func CopyPartition(me string, event *clusterkit.PartitionChangeEvent, mergeFrom func(*clusterkit.Node) error) {
-	if event.CopyToNode.ID != me {
+	sources := event.CopyFromNodes
+	if event.CopyToNode.ID != me || len(sources) == 0 || sources[0].ID == me {
 		return
 	}
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(time.Second) {
-		var failure error
-		copied := false
-		for _, source := range event.CopyFromNodes {
-			if source.ID == me {
-				continue
-			}
-			if err := mergeFrom(source); err != nil {
-				failure = err
-			} else {
-				copied = true
-			}
+	for attempt := 1; ; attempt++ {
+		err := mergeFrom(sources[0])
+		hasOther := false
+		for _, source := range sources[1:] {
+			hasOther = mergeFrom(source) == nil || hasOther
 		}
-		if copied || failure == nil {
+		if err == nil || hasOther && attempt >= 3 {
 			return
 		}
-		if time.Now().After(deadline) {
-			panic(fmt.Errorf("%s was not copied: %w", event.PartitionID, failure))
+		if attempt == 30 {
+			panic(fmt.Errorf("%s was not copied: %w", event.PartitionID, err))
 		}
+		time.Sleep(time.Second)
 	}
 }

@@ -18,10 +18,10 @@ func orderFor(target string, sources ...string) *clusterkit.PartitionChangeEvent
 	return event
 }
 
-// askedSources returns the sources that the handler has asked, of which the first few fail.
-func askedSources(event *clusterkit.PartitionChangeEvent, failures int) (asked string) {
+// askedSources returns the sources that the handler has asked. Each fails as often as failures names it.
+func askedSources(event *clusterkit.PartitionChangeEvent, failures string) (asked string) {
 	CopyPartition("me", event, func(source *clusterkit.Node) error {
-		if asked += source.ID; len(asked) <= failures {
+		if asked += source.ID; strings.Count(asked, source.ID) <= strings.Count(failures, source.ID) {
 			return errors.New("refused")
 		}
 		return nil
@@ -29,12 +29,13 @@ func askedSources(event *clusterkit.PartitionChangeEvent, failures int) (asked s
 	return asked
 }
 
-func TestTriesEverySourceAndRetriesUntilOneResponds(t *testing.T) {
-	expect.Equal(t, askedSources(orderFor("me", "a", "b"), 0), "ab")
-	expect.Equal(t, askedSources(orderFor("me", "a", "b"), 1), "ab")
-	expect.Equal(t, askedSources(orderFor("me", "a", "b"), 2), "abab")
-	expect.Equal(t, askedSources(orderFor("me", "me"), 9), "")
-	expect.Equal(t, askedSources(orderFor("other", "a"), 0), "")
+func TestTriesEverySourceAndRetriesForTheFirst(t *testing.T) {
+	expect.Equal(t, askedSources(orderFor("me", "a", "b"), "b"), "ab")
+	expect.Equal(t, askedSources(orderFor("me", "a", "b"), "a"), "abab")
+	expect.Equal(t, askedSources(orderFor("me", "a", "b"), "aaaaa"), "ababab")
+	expect.Equal(t, askedSources(orderFor("me", "a"), "aaa"), "aaaa")
+	expect.Equal(t, askedSources(orderFor("me", "me"), "")+askedSources(orderFor("me"), ""), "")
+	expect.Equal(t, askedSources(orderFor("other", "a"), ""), "")
 }
 
 func TestTheManualShowsThisHandler(t *testing.T) {
