@@ -162,6 +162,8 @@ class RoutineOperations(unittest.TestCase):
                 cluster.grow(2)
             eventually(lambda: health()["status"] == "degraded")
             cluster.await_advice("no copies and no votes", "clusterkit remove")
+            # A node tries seeds that are down every few seconds, but removed ones only once in a minute or two.
+            eventually(lambda: cluster.status(cluster.nodes[0]).get("stale_seeds"))
             cluster.run("remove", "n1")
             cluster.run("rebalance", "settings", "remove_after=1s")
             eventually(lambda: health()["status"] == "healthy")
