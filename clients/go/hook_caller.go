@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"clusterkit/internal/progress"
 )
 
 // A hookCaller is the goroutine that follows the events and calls the hooks.
@@ -16,10 +18,22 @@ type hookCaller struct {
 	last    Event  // up to here the hooks have run; only Seq and Index count
 
 	partitionHooks []*partitionHook
-	failures       hookFailures
-	reporter       *hookReporter
+	failures       progress.Failures
+	reporter       *progress.Reporter
 	health         healthCaller
 	calling        sync.Mutex // Hooks run one at a time, although health has a goroutine of its own.
+}
+
+type partitionHook struct {
+	number    int // its place in partitionHooks
+	call      func(*PartitionChangeEvent)
+	owed      string // the reason with which it has to get all own partitions, or empty
+	callsLeft int    // the number of those calls that have not returned
+}
+
+// owe keeps an earlier reason whose calls are still due.
+func (h *partitionHook) owe(reason string, ownPartitions int) {
+	h.owed, h.callsLeft = or(h.owed, reason), ownPartitions
 }
 
 // beginNow skips all events so far.
@@ -41,10 +55,9 @@ func (h *hookCaller) start(caller context.Context) error {
 		return closedError(NoChange)
 	}
 	h.adoptNewHooks()
-	pause := h.reporter.send(ctx)
+	h.reporter.Send(ctx)
 	leave()
-	report := func(ctx context.Context) { h.reporter.run(ctx, pause) }
-	for _, job := range []func(context.Context){report, h.run, h.health.run} {
+	for _, job := range []func(context.Context){h.reporter.Run, h.run, h.health.run} {
 		if !life.spawn(context.Background(), job) {
 			return closedError(NoChange)
 		}
@@ -135,9 +148,9 @@ func (h *hookCaller) deliver(ctx context.Context, event Event) error {
 func (h *hookCaller) callPartitionHook(ctx context.Context, hook *partitionHook, event *PartitionChangeEvent, known *clusterMap) {
 	id, isOwnCopy := event.PartitionID, event.CopyToNode.ID == h.me
 	if h.call(ctx, partitionChange, func() error { hook.call(event); return nil }) != nil {
-		h.failures.add(hook, id, isOwnCopy)
+		h.failures.Add(hook.number, id, isOwnCopy)
 	} else if partition := known.partitionByID(id); partition != nil {
-		h.failures.noteSuccess(hook, id, isOwnCopy, contains(partition.ownerIDs(), h.me))
+		h.failures.NoteSuccess(hook.number, id, isOwnCopy, contains(partition.ownerIDs(), h.me))
 	}
 }
 
@@ -146,11 +159,11 @@ func (h *hookCaller) report() {
 	if len(h.partitionHooks) == 0 {
 		return
 	}
-	report := hookReport{Handled: h.last.Seq, FailedPartitions: h.failures.some(), FailedCount: len(h.failures)}
+	report := progress.Report{Handled: h.last.Seq, FailedPartitions: h.failures.Some(), FailedCount: len(h.failures)}
 	for _, hook := range h.partitionHooks {
 		report.PendingCalls += hook.callsLeft
 	}
-	h.reporter.update(report)
+	h.reporter.Update(report)
 }
 
 func (h *hookCaller) callAll(ctx context.Context, event Event) {
@@ -177,36 +190,107 @@ func (h *hookCaller) logFailure(eventType string, err error) {
 	h.client.log.Printf("clusterkit: a hook for %s has failed: %v", eventType, err)
 }
 
-// wireChange is the event partition_change.
-type wireChange struct {
-	PartitionID   string   `json:"partition_id"`
-	CopyFromNodes []string `json:"copy_from_nodes"`
-	CopyToNode    string   `json:"copy_to_node"`
-	CopyFrom      []Node   `json:"copy_from"`
-	ChangeReason  string   `json:"change_reason"`
-	OldPrimary    string   `json:"old_primary"`
-	NewPrimary    string   `json:"new_primary"`
-	Epoch         uint64   `json:"partition_epoch"`
-	Timestamp     time.Time
+func (h *hookCaller) noteGap() {
+	h.client.log.Printf("clusterkit: the hooks have missed events up to number %d", h.last.Seq)
+	for _, hook := range h.partitionHooks {
+		hook.owe(ReasonGap, h.countOwnPartitions())
+	}
+	h.report()
 }
 
-// event gives each node as it is now, or as it was if it has been removed since.
-func (w wireChange) event(known *clusterMap) *PartitionChangeEvent {
-	node := func(id string) *Node {
-		found := &Node{ID: id}
-		for _, then := range w.CopyFrom {
-			if then.ID == id {
-				found = then.clone()
+func (h *hookCaller) adoptNewHooks() {
+	for _, call := range h.hooks.takeBeginning() {
+		hook := &partitionHook{number: len(h.partitionHooks), call: call}
+		hook.owe(ReasonStart, h.countOwnPartitions())
+		h.partitionHooks = append(h.partitionHooks, hook)
+		h.report()
+	}
+}
+
+func (h *hookCaller) countOwnPartitions() int {
+	return len(ownPartitions(h.client.owners.known.Load(), h.me, nil, time.Time{}))
+}
+
+// catchUp tells each partition hook that is new, or has missed events, of all partitions of the own node.
+func (h *hookCaller) catchUp(ctx context.Context) error {
+	h.adoptNewHooks()
+	for _, hook := range h.partitionHooks {
+		if hook.owed == "" {
+			continue
+		}
+		known, err := h.client.owners.atLeast(ctx, h.last.Index)
+		if err != nil {
+			return err
+		}
+		orders, err := h.lastOrders(ctx, known.version)
+		if err != nil {
+			return err
+		}
+		events := ownPartitions(known, h.me, orders, time.Now())
+		for done, event := range events {
+			hook.callsLeft = len(events) - done
+			h.report()
+			event.ChangeReason = hook.owed
+			h.callPartitionHook(ctx, hook, event, known)
+		}
+		hook.owed, hook.callsLeft = "", 0
+		h.report()
+	}
+	return nil
+}
+
+// lastOrders returns from whom the own node was last told to copy each partition, as far as events are kept.
+func (h *hookCaller) lastOrders(ctx context.Context, upToIndex uint64) (map[string][]string, error) {
+	orders := map[string][]string{}
+	for history := (eventSource{types: partitionChange}); ; {
+		events, err := history.read(ctx, h.client.calls)
+		if err != nil || len(events) == 0 {
+			return orders, err
+		}
+		for _, event := range events {
+			var told wireChange
+			if event.Type == Gap {
+				continue
+			} else if event.Index > upToIndex {
+				return orders, nil
+			} else if event.Decode(&told) == nil && told.CopyToNode == h.me {
+				orders[told.PartitionID] = told.CopyFromNodes
 			}
 		}
-		return or(known.node(id), found)
 	}
-	event := &PartitionChangeEvent{
-		PartitionID: w.PartitionID, CopyToNode: node(w.CopyToNode), ChangeReason: w.ChangeReason,
-		OldPrimary: w.OldPrimary, NewPrimary: w.NewPrimary, Epoch: w.Epoch, Timestamp: w.Timestamp,
+}
+
+// ownPartitions returns an order to copy for each partition that a node owns, without a reason.
+func ownPartitions(known *clusterMap, me string, orders map[string][]string, now time.Time) []*PartitionChangeEvent {
+	var events []*PartitionChangeEvent
+	for number := 0; number < known.cluster.Config.PartitionCount; number++ {
+		partition := known.partition(number)
+		if owners := partition.ownerIDs(); contains(owners, me) {
+			events = append(events, wireChange{
+				PartitionID: partition.ID, Epoch: partition.Epoch, Timestamp: now,
+				OldPrimary: partition.PrimaryNode, NewPrimary: partition.PrimaryNode,
+				CopyToNode: me, CopyFromNodes: holders(known, me, owners, orders[partition.ID]),
+			}.event(known))
+		}
 	}
-	for _, id := range w.CopyFromNodes {
-		event.CopyFromNodes = append(event.CopyFromNodes, node(id))
+	return events
+}
+
+// holders returns the live nodes to copy from. Owners that the last order named come first, because the other
+// owners may be copying, too. Former owners count only if no such owner is left: their data ages.
+func holders(known *clusterMap, me string, owners, ordered []string) []string {
+	pick := func(ids []string, wanted func(id string) bool) (picked []string) {
+		for _, id := range ids {
+			if node := known.cluster.NodeMap[id]; node != nil && node.Status != "down" && id != me && wanted(id) {
+				picked = append(picked, id)
+			}
+		}
+		return picked
 	}
-	return event
+	proven := pick(owners, func(id string) bool { return contains(ordered, id) })
+	others := pick(owners, func(id string) bool { return !contains(ordered, id) })
+	if len(proven) > 0 {
+		return append(proven, others...)
+	}
+	return append(others, pick(ordered, func(string) bool { return true })...)
 }

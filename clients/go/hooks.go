@@ -1,8 +1,13 @@
 package clusterkit
 
 import (
+	"context"
+	"net/http"
+	"os"
 	"sync"
 	"time"
+
+	"clusterkit/internal/progress"
 )
 
 // Reasons of a [PartitionChangeEvent] that the client makes itself.
@@ -184,4 +189,70 @@ func (h *hooks) takeBeginning() []func(*PartitionChangeEvent) {
 	taken := h.beginning
 	h.beginning = nil
 	return taken
+}
+
+// wireChange is the event partition_change.
+type wireChange struct {
+	PartitionID   string   `json:"partition_id"`
+	CopyFromNodes []string `json:"copy_from_nodes"`
+	CopyToNode    string   `json:"copy_to_node"`
+	CopyFrom      []Node   `json:"copy_from"`
+	ChangeReason  string   `json:"change_reason"`
+	OldPrimary    string   `json:"old_primary"`
+	NewPrimary    string   `json:"new_primary"`
+	Epoch         uint64   `json:"partition_epoch"`
+	Timestamp     time.Time
+}
+
+// event gives each node as it is now, or as it was if it has been removed since.
+func (w wireChange) event(known *clusterMap) *PartitionChangeEvent {
+	node := func(id string) *Node {
+		found := &Node{ID: id}
+		for _, then := range w.CopyFrom {
+			if then.ID == id {
+				found = then.clone()
+			}
+		}
+		return or(known.node(id), found)
+	}
+	event := &PartitionChangeEvent{
+		PartitionID: w.PartitionID, CopyToNode: node(w.CopyToNode), ChangeReason: w.ChangeReason,
+		OldPrimary: w.OldPrimary, NewPrimary: w.NewPrimary, Epoch: w.Epoch, Timestamp: w.Timestamp,
+	}
+	for _, id := range w.CopyFromNodes {
+		event.CopyFromNodes = append(event.CopyFromNodes, node(id))
+	}
+	return event
+}
+
+// A reportRoute sends the progress of the partition hooks to the own node.
+type reportRoute struct {
+	client *Client
+	target string
+}
+
+func newReporter(client *Client) *progress.Reporter {
+	target := "/v1/programs/" + progress.ProgramName(os.Args) + "?run=" + randomHex(8)
+	return progress.NewReporter(reportRoute{client, target}, client.log.Printf)
+}
+
+// Put leaves time for another attempt before the node counts the program as down.
+func (r reportRoute) Put(ctx context.Context, report *progress.Report) *progress.Failure {
+	put := request{method: http.MethodPut, target: r.target, json: report}
+	switch _, failure := r.client.home.ask(ctx, 0, put, shorter(connectTimeout, r.client.home.timeout)); {
+	case failure == nil:
+		return nil
+	case failure.Code == ErrNotFound:
+		return &progress.Failure{Reason: "the node's version takes no reports from programs"}
+	case failure.passing && failure.Code != ErrUnexpectedResponse:
+		return &progress.Failure{IsPassing: true}
+	default:
+		return &progress.Failure{Reason: failure.Message, IsPassing: failure.passing}
+	}
+}
+
+// SignOff ignores a failure, because the node then notices the silence.
+func (r reportRoute) SignOff() {
+	goodbye := request{method: http.MethodDelete, target: r.target}
+	_, _ = r.client.home.ask(context.Background(), 0, goodbye, r.client.goodbyeTimeout)
 }

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"clusterkit/internal/progress"
 )
 
 // Options say beside which node a program runs. How that node joins, checks and stores is set in the configuration
@@ -98,7 +100,7 @@ func (ck *ClusterKit) StartContext(ctx context.Context) error {
 		return err
 	}
 	caller := &hookCaller{client: ck.client, hooks: &ck.hooks, me: health.NodeID}
-	caller.health.caller, caller.failures, caller.reporter = caller, hookFailures{}, newHookReporter(ck.client)
+	caller.health.caller, caller.failures, caller.reporter = caller, progress.Failures{}, newReporter(ck.client)
 	if err := caller.beginNow(ctx); err != nil {
 		return err
 	}

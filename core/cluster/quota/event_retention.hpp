@@ -43,7 +43,7 @@ struct SinkProgress {
   // The sink is paused or failed, or the program is down. It needs nothing, but may have missed copies.
   bool inactive = false;
   bool awaited = false;  // The program is down, but may be about to return.
-  // The program's most silent run reported this long ago. It is positive for a running program, and otherwise 0.
+  // This is the age of the oldest last report among a program's runs. It is positive if there is a run.
   Duration reportAge{};
 };
 

@@ -21,7 +21,7 @@ inline constexpr Duration kProgramReturnTimeout = std::chrono::minutes(1);
 // stop before its node does. The name is forgotten only when the program has not returned after a start of
 // the node, or to make room.
 //
-// It is pure: the caller passes the time, and calls expire() before any other function. It is not thread-safe.
+// It is pure, and not thread-safe. The caller passes the time, and calls expire() before other functions.
 class ProgramTable {
  public:
   enum class Admission : std::uint8_t { Known, Connected, TooMany };
