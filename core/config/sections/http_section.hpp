@@ -14,7 +14,10 @@
 namespace clusterkit {
 
 struct HttpSettings {
+  // This is the entry of the key `listen` that the transport and the advertised address follow.
   Address listen;
+  // These are the other entries of that key. None of them has port 0.
+  std::vector<Address> alsoListen;
   // If this is unset, the node advertises the address that `listen` was bound to.
   std::optional<Address> advertise;
   http::IpFormat ipFormat = http::IpFormat::Address;
