@@ -67,12 +67,15 @@ int endByBrokenPipe() {
 }
 
 int guardedMain(int argc, const char* const* argv) {
-  const auto fail = [](const std::string& what, int code) {
+  Request request;
+  const auto fail = [&request](const std::string& what, int code) {
     say(what, Tone::Bad);
+    if (const std::string advice = adviceOnAddress(request, what); !advice.empty()) say(advice);
     return code;
   };
   try {
-    return act(requestOf({argv + 1, argv + argc}, variableOfProcess));
+    request = requestOf({argv + 1, argv + argc}, variableOfProcess);
+    return act(request);
   } catch (const UsageError& error) {
     return fail(error.what(), 2);
   } catch (const CommandFailed& error) {

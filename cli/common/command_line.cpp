@@ -74,7 +74,8 @@ void addVariables(Request& request, const Variables& variables) {
     request.address = variables(variables::kAddress);
     request.nodes = nodesFrom(request.address, variables(kWorkerNodes));
   }
-  if (request.address.empty()) request.address = kDefaultAddress;
+  request.usesDefaultAddress = request.address.empty();
+  if (request.usesDefaultAddress) request.address = kDefaultAddress;
   splitAddresses(request);
   if (request.clusterId.empty()) request.clusterId = variables(variables::kClusterId);
   if (request.clusterId.empty() &&
@@ -135,6 +136,15 @@ Request parseCommandLine(const std::vector<std::string>& words, const Variables&
   request.words.insert(request.words.end(), ofNode.begin(), ofNode.end());
   addVariables(request, variables);
   return request;
+}
+
+std::string adviceOnAddress(const Request& request, const std::string& failure) {
+  // Commands wrap the HTTP client's error in exceptions of their own, which keep only its text.
+  if (!request.usesDefaultAddress || failure.find(request.address + " does not respond") == std::string::npos)
+    return "";
+  return request.address +
+         " is the default address; if the node listens elsewhere, pass --address HOST:PORT " + "or set " +
+         variables::kAddress;
 }
 
 }  // namespace clusterkit::cli

@@ -17,7 +17,8 @@ struct Request {
   std::vector<std::string> words = {};  // The command and its arguments.
   // `address`, followed by the nodes to try in its place. It is empty if there are no others.
   std::vector<std::string> nodes = {};
-  std::string clusterId = {};  // This is empty unless an option or a variable names the cluster.
+  std::string clusterId = {};       // This is empty unless an option or a variable names the cluster.
+  bool usesDefaultAddress = false;  // Neither an option nor a variable names a node.
 };
 
 // Returns the value of an environment variable, or "" if it is not set.
@@ -26,6 +27,10 @@ std::string variableOfProcess(const char* name);
 
 // Separates the global options from the command's words. Throws UsageError.
 Request parseCommandLine(const std::vector<std::string>& words, const Variables& variables);
+
+// Returns how to name another node if `failure` reports that the default address does not respond, and ""
+// otherwise.
+std::string adviceOnAddress(const Request& request, const std::string& failure);
 
 inline constexpr const char* kDefaultAddress = "127.0.0.1:8080";
 // `clusterkit work` passes all its nodes to its commands in this variable, separated by commas.
