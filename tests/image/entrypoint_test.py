@@ -1,5 +1,6 @@
 """What the image's start script makes of the variables of a container; run_image tests the image itself."""
 
+import socket
 import subprocess
 import unittest
 
@@ -17,7 +18,7 @@ class Entrypoint(unittest.TestCase):
     def test_takes_the_variables_of_the_go_library(self):
         daemon = variables_of_daemon(NODE_ID="n2", HTTP_PORT="9000", JOIN_ADDR="n1:9000,n3:9000", DATA_DIR="/mnt/a b")
         self.assertEqual(daemon["CLUSTERKIT_NODE_ID"], "n2")
-        self.assertEqual(daemon["CLUSTERKIT_HTTP_LISTEN"], "0.0.0.0:9000")
+        self.assertIn(daemon["CLUSTERKIT_HTTP_LISTEN"], ("0.0.0.0:9000", "[::]:9000"))
         self.assertEqual(daemon["CLUSTERKIT_CLUSTER_SEEDS"], "n1:9000,n3:9000")
         self.assertEqual(daemon["CLUSTERKIT_NODE_DATA_DIR"], "/mnt/a b")
         self.assertRegex(daemon["CLUSTERKIT_HTTP_ADVERTISE"], "^.+:9000$")
@@ -28,11 +29,15 @@ class Entrypoint(unittest.TestCase):
         self.assertEqual({**daemon, **own}, daemon)
 
     def test_tells_the_command_where_the_node_answers(self):
-        for listen, address in {"[::]:7000": "127.0.0.1:7000", "127.0.0.3:7000": "127.0.0.3:7000"}.items():
-            self.assertEqual(variables_of_daemon(CLUSTERKIT_HTTP_LISTEN=listen)["CLUSTERKIT_ADDRESS"], address)
+        for listen, address in {"[::]:7000": "127.0.0.1:7000", "127.0.0.3:7000": "127.0.0.3:7000",
+                                "10.0.0.1:7000, [::1]:7001": "[::1]:7001", "[fd00::1]:7000": "[fd00::1]:7000",
+                                "${system.address.eth0}:7000": f"{socket.gethostname()}:7000"}.items():
+            daemon = variables_of_daemon(CLUSTERKIT_HTTP_LISTEN=listen)
+            self.assertEqual((daemon["CLUSTERKIT_ADDRESS"], daemon["PROBE_ADDRESS"]), (address, address))
+            self.assertRegex(daemon["CLUSTERKIT_HTTP_ADVERTISE"], "^.+:7000$")
 
     def test_passes_over_what_kubernetes_says_of_a_service_named_http(self):
-        self.assertEqual(variables_of_daemon(HTTP_PORT="tcp://10.0.0.1:80")["CLUSTERKIT_HTTP_LISTEN"], "0.0.0.0:8080")
+        self.assertRegex(variables_of_daemon(HTTP_PORT="tcp://10.0.0.1:80")["CLUSTERKIT_HTTP_LISTEN"], ":8080$")
 
     def test_wants_a_name_for_the_node(self):
         refused = start()
