@@ -42,6 +42,11 @@ bool DeliverySchedule::wants(std::string_view type) const {
   return rules_.types.empty() || rules_.types.count(type) != 0;
 }
 
+bool DeliverySchedule::wants(const ClusterState& state, EventSeq seq) const {
+  const std::string_view type = eventTypes()[state.events.typeOf(seq)];
+  return wants(type) && (!rules_.subjects.narrows(type) || rules_.subjects.passes(*findEvent(state, seq)));
+}
+
 std::string DeliverySchedule::laneOf(const ClusterEvent& event) const {
   if (rules_.concurrency == 1) return {};
   const auto& body = event.body;
@@ -58,7 +63,7 @@ void DeliverySchedule::scan(const ClusterState& state, std::size_t window) {
     if (seq >= state.nextEvent) break;
     if (seq < state.oldestEvent()) {
       if (!scanDropped(state)) break;
-    } else if (wants(eventTypes()[state.events.typeOf(seq)])) {
+    } else if (wants(state, seq)) {
       admitWanted(findEvent(state, seq));
     } else {
       scanned_ = seq;
@@ -74,7 +79,7 @@ bool DeliverySchedule::scanDropped(const ClusterState& state) {
   if (!step) return false;
   if (step->lost)
     admit(step->upTo, gapEvent(state, seq, step->upTo), seq);
-  else if (step->event && wants(eventType(step->event->body)))
+  else if (step->event && wants(eventType(step->event->body)) && rules_.subjects.passes(*step->event))
     admitWanted(step->event);
   else
     scanned_ = step->upTo;

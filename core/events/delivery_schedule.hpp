@@ -73,6 +73,8 @@ class DeliverySchedule {
   std::uint32_t headFailures() const;
   // Returns true if events of this type pass the filter.
   bool wants(std::string_view type) const;
+  // Returns true if this event, which the state must have, passes the filter by its type and its subject.
+  bool wants(const ClusterState& state, EventSeq seq) const;
 
  private:
   enum class Step : std::uint8_t { Waiting, Running, GivenUp, Done };

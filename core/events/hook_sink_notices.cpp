@@ -152,7 +152,7 @@ bool HookSink::hasWorkAfter(EventSeq delivered) const {
   if (state_->nextEvent.value > delivered.value + kSkippedPerSave) return true;
   for (std::uint64_t seq = std::max(delivered.value + 1, state_->oldestEvent().value);
        seq < state_->nextEvent.value; ++seq)
-    if (schedule_.wants(eventTypes()[state_->events.typeOf(EventSeq(seq))])) return true;
+    if (schedule_.wants(*state_, EventSeq(seq))) return true;
   return false;
 }
 

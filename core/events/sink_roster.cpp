@@ -4,6 +4,8 @@
 #include <sstream>
 #include <utility>
 
+#include "events/delivery_schedule.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -14,6 +16,7 @@ std::string rosterText(const std::vector<SinkRules>& sinks) {
   for (const SinkRules& sink : sinks) {
     text.append(sink.name).append(" ").append(toString(sink.scope));
     for (const std::string& type : sink.delivery.types) text.append(" ").append(type);
+    for (const std::string& item : sink.delivery.subjects.items()) text.append(" ").append(item);
     text += '\n';
   }
   return text;
@@ -27,7 +30,8 @@ std::vector<SinkRules> parseRoster(const std::string& text) {
     std::istringstream words(line);
     std::string word;
     if (words >> sink.name >> word && word == toString(SinkScope::Leader)) sink.scope = SinkScope::Leader;
-    while (words >> word) sink.delivery.types.insert(word);
+    while (words >> word)
+      if (!sink.delivery.subjects.add(word)) sink.delivery.types.insert(word);
   }
   return sinks;
 }
@@ -36,10 +40,10 @@ std::vector<SinkRules> parseRoster(const std::string& text) {
 std::uint64_t countWaiting(const ClusterState& state, const SinkRules& sink, EventSeq after, EventSeq upTo) {
   if (upTo <= after) return 0;
   std::uint64_t count = upTo.value - after.value;
-  const auto& types = sink.delivery.types;
-  if (types.empty()) return count;
+  if (sink.delivery.types.empty()) return count;
+  const DeliverySchedule filter(sink.delivery);
   for (EventSeq seq(upTo.value - std::min(count, kMaxInspectedEvents) + 1); seq <= upTo; ++seq.value)
-    if (state.events.contains(seq) && !types.contains(eventTypes()[state.events.typeOf(seq)])) --count;
+    if (state.events.contains(seq) && !filter.wants(state, seq)) --count;
   return count;
 }
 

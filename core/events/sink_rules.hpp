@@ -6,6 +6,7 @@
 #include <string>
 
 #include "clusterkit/types.hpp"
+#include "events/subject_filter.hpp"
 
 namespace clusterkit {
 
@@ -22,6 +23,7 @@ struct DeliveryRules {
   Duration backoff = std::chrono::seconds(1);  // before the second attempt; doubles with each further one
   Duration maxBackoff = std::chrono::minutes(1);
   std::set<std::string, std::less<>> types;  // of events; empty: all. A gap is told in any case
+  SubjectFilter subjects = {};               // An event of those types must pass this too.
 };
 
 enum class SinkScope : std::uint8_t { Every, Leader };  // who delivers: every node, or the leader only

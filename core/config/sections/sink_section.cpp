@@ -15,6 +15,10 @@ constexpr SectionKey<SinkSettings> kSinkKeys[] = {
         reloadable(withoutBlanks(requiredOption("plugin", CK_TYPE_STRING, "Id of the sink plugin")))),
     reloadable(withoutBlanks(
         option("events", CK_TYPE_LIST, "", "Event types to deliver, such as node_join; empty: all"))),
+    // This row takes any text, which may be meant for the plugin. See rulesWithSubjects().
+    reloadable(withoutBlanks(option(
+        "subjects", CK_TYPE_STRING, "",
+        "Services and key prefixes whose events to deliver, such as service:web, key:config/; empty: all"))),
     choiceOption("scope", "every|leader", "every", "Which nodes deliver: every node, or only the leader"),
     reloadable(choiceOption(
         "start", "new|oldest", "new",
@@ -87,6 +91,23 @@ void readCopyHook(const CheckedOptions& options, SinkSettings& sink) {
     rules.delivery.concurrency = 4;
 }
 
+SubjectFilter readSubjects(const CheckedOptions& options) {
+  SubjectFilter subjects;
+  for (const std::string& item : options.list("subjects")) {
+    const auto fault = [&](const std::string& what) {
+      return options.fault("subjects", "has the item " + inQuotes(item) + what);
+    };
+    if (item.find_first_of(" \t\n\r\v\f") != std::string::npos)
+      throw fault(" with a blank; allowed: service:NAME or key:PREFIX, with commas between the items");
+    if (item.find('*') != std::string::npos)
+      throw fault(
+          ", but * is no wildcard here; allowed: service:NAME with a full name, or key:PREFIX without *");
+    if (!subjects.add(item))
+      throw fault("; allowed: service:NAME or key:PREFIX, such as service:web, key:config/");
+  }
+  return subjects;
+}
+
 }  // namespace
 
 SectionSchema sinkSection() {
@@ -110,6 +131,27 @@ SinkSettings readSink(const CheckedOptions& options, const ConfigSection& sectio
   sink.section = section;
   if (countCalls(rules) > 0) readCopyHook(options, sink);
   return sink;
+}
+
+SinkRules rulesWithSubjects(const SinkSettings& sink) {
+  const CheckedOptions options(sink.section, {withoutBlanks(option("subjects", CK_TYPE_LIST, "", ""))},
+                               {{}, {}, {}, UnknownKeys::Ignore});
+  SinkRules rules = sink.rules;
+  if (options.list("subjects").empty()) return rules;
+  if (rules.copies())
+    throw options.fault("subjects", "does not apply to a sink with partition_copy; allowed: the default");
+  rules.delivery.subjects = readSubjects(options);
+  const auto& named = sink.rules.delivery.types;
+  for (const auto& types : {rules.delivery.subjects.serviceTypes(), rules.delivery.subjects.keyTypes()}) {
+    // Moves wait for a sink by its types, so these must not include partition_change by default.
+    if (named.empty())
+      rules.delivery.types.insert(types.begin(), types.end());
+    else if (!types.empty() &&
+             std::ranges::none_of(types, [&](const auto& type) { return named.contains(type); }))
+      throw options.fault("subjects", "selects events that 'events' leaves out; allowed: with " +
+                                          types.front() + " in 'events', or without 'events'");
+  }
+  return rules;
 }
 
 void checkCopyHooks(const std::vector<SinkSettings>& sinks) {

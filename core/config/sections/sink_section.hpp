@@ -24,6 +24,9 @@ struct SinkSettings {
 
 SectionSchema sinkSection();
 SinkSettings readSink(const CheckedOptions& options, const ConfigSection& section);
+// Returns `sink.rules` narrowed by the key `subjects`. readSink() leaves that key alone, because a plugin may
+// have an option of the same name. Throws ConfigError.
+SinkRules rulesWithSubjects(const SinkSettings& sink);
 // Throws ConfigError if several sinks have the copy hook.
 void checkCopyHooks(const std::vector<SinkSettings>& sinks);
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/codec/event_codec.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -37,9 +39,11 @@ SinkBacklog::SinkBacklog(const Parts& parts, std::string sink, std::unique_ptr<B
       wanted_(eventTypes().size(), true),
       upkeep_(parts.loop, [this] { startJob(); }) {}
 
-void SinkBacklog::attach(const std::set<std::string, std::less<>>& types, std::function<void()> readable) {
+void SinkBacklog::attach(const std::set<std::string, std::less<>>& types, EventTest passes,
+                         std::function<void()> readable) {
   for (std::size_t i = 0; i < wanted_.size(); ++i)
     wanted_[i] = types.empty() || types.contains(eventTypes()[i]);
+  passes_ = std::move(passes);
   readable_ = std::move(readable);
 }
 
@@ -81,11 +85,12 @@ void SinkBacklog::copyUpTo(EventSeq last, const EventWindow& current, Events eve
     copied_ = seq;
     if (window.contains(seq)) {
       NewChunk& chunk = chunkFor(seq, Form::Record);
-      if (wanted_[window.typeOf(seq)]) appendChunkRecord(chunk.records, window.recordOf(seq));
+      if (wanted_[window.typeOf(seq)] && (!passes_ || passes_(decodeEvent(window.recordOf(seq)))))
+        appendChunkRecord(chunk.records, window.recordOf(seq));
     } else if (!events.empty() && seq >= events.front()->seq && seq <= events.back()->seq) {
       const auto& event = events[seq.value - events.front()->seq.value];
       NewChunk& chunk = chunkFor(seq, Form::Unencoded);
-      if (wanted_[event->body.index()]) chunk.unencoded.push_back(event);
+      if (wanted_[event->body.index()] && (!passes_ || passes_(*event))) chunk.unencoded.push_back(event);
     } else {
       EventSeq available(dropped_.value + 1);
       if (!window_.empty() && window_.oldest() > seq) available = std::min(available, window_.oldest());

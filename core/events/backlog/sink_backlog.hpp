@@ -24,6 +24,7 @@ namespace clusterkit {
 class SinkBacklog {
  public:
   using Events = std::span<const std::shared_ptr<const ClusterEvent>>;
+  using EventTest = std::function<bool(const ClusterEvent&)>;
   struct Parts {
     EventLoop& loop;
     Workers& diskWorker;  // It must run its tasks one at a time, in order.
@@ -40,8 +41,10 @@ class SinkBacklog {
   SinkBacklog(const Parts& parts, std::string sink, std::unique_ptr<BacklogDisk> disk,
               std::uint64_t maxBytes);
 
-  // Sets the types to keep from now on; empty means all. `readable` is called when next() may have a result.
-  void attach(const std::set<std::string, std::less<>>& types, std::function<void()> readable);
+  // Sets the types to keep from now on; empty means all. Unless `passes` is empty, an event must also pass
+  // that test. `readable` is called when next() may have a result.
+  void attach(const std::set<std::string, std::less<>>& types, EventTest passes,
+              std::function<void()> readable);
   // Sets the sink's durable cursor, which may also move back. Until the first call, all events are kept. A
   // sink without a cursor keeps what it has, and gets nothing new.
   void setCursor(std::optional<EventSeq> delivered);
@@ -71,6 +74,7 @@ class SinkBacklog {
   Gauge& bytesGauge_;
   Counter& drops_;
   std::vector<bool> wanted_;  // It is indexed like eventTypes().
+  EventTest passes_;
   std::function<void()> readable_;
 
   // These are from the last state.
