@@ -78,7 +78,6 @@ isolation::Create IsolatedPlugin::createRequest() const {
   create.baseFolder = rules_.baseFolder;
   create.dataDir = rules_.dataDir;
   for (const std::string& key : rules_.hostKeys) create.hostKeys.push_back({key});
-  for (const auto& [key, text] : launch_.provided) create.provided.push_back({key, text, {}, {}});
   return create;
 }
 

@@ -26,9 +26,11 @@ class ToldPluginError final : public PluginError {
 
 }  // namespace
 
-ProcessSink::ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules rules, SinkUse use,
+ProcessSink::ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin,
+                         std::map<std::string, std::string> provided, SinkRules rules, SinkUse use,
                          HostParts parts, const std::atomic<bool>& nodeStops)
     : plugin_(std::move(plugin)),
+      provided_(std::move(provided)),
       nodeStops_(nodeStops),
       rules_(std::move(rules)),
       use_(use),

@@ -33,8 +33,9 @@ class ProcessSink final : public SinkPort {
   // Starts the process, and has it create the plugin instance. Throws PluginError or ConfigError if the
   // options are invalid. With SinkUse::Check it also throws for any other failure. With SinkUse::Run it
   // waits for at most 5 s. Once `nodeStops` is true, neither a check nor probe() waits any longer.
-  ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, SinkRules rules, SinkUse use, HostParts parts,
-              const std::atomic<bool>& nodeStops);
+  // The plugin reads the `provided` values as described at CheckedOptions::provide().
+  ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin, std::map<std::string, std::string> provided,
+              SinkRules rules, SinkUse use, HostParts parts, const std::atomic<bool>& nodeStops);
   ~ProcessSink() override;  // Blocks until the process has ended.
 
   void probe() override;
@@ -92,6 +93,7 @@ class ProcessSink final : public SinkPort {
 
   const std::shared_ptr<const IsolatedPlugin> plugin_;
   const Duration grace_ = plugin_->grace();
+  const std::map<std::string, std::string> provided_;
   const std::atomic<bool>& nodeStops_;
   const SinkRules rules_;
   const SinkUse use_;

@@ -69,6 +69,7 @@ std::optional<ProcessSink::End> ProcessSink::live() try {
   const std::uint64_t pid = ask(process, plugin_->loadRequest(), "load the plugin").pid;
   change([&] { status_.pid = pid; });
   isolation::Create create = plugin_->createRequest();
+  for (const auto& [key, text] : provided_) create.provided.push_back({key, text, {}, {}});
   create.concurrency = rules_.delivery.concurrency;
   create.logLevel = reports_.logLevel();
   maxBatch_ = std::clamp<std::size_t>(ask(process, create, "create the sink").maxBatch, 1, CK_SINK_MAX_BATCH);

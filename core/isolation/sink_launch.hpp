@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -24,7 +23,6 @@ struct SinkLaunch {
   OwnedDescriptor plugin;  // This is the verified copy of the plugin, so every restart maps the same bytes.
   std::string sink;
   SinkLimits limits;
-  std::map<std::string, std::string> provided = {};  // See CheckedOptions::provide().
 };
 
 // Looks for clusterkit-sink next to the built-in plugin directory, and then next to the directories of the

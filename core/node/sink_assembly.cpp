@@ -13,10 +13,14 @@
 #include "events/retried_sink.hpp"
 #include "isolation/isolated_plugin.hpp"
 #include "isolation/process_sink.hpp"
-#include "node/settings_view.hpp"
+#include "node/hook_access.hpp"
 
 namespace clusterkit {
 namespace {
+
+bool hasOption(const ChosenPlugin& plugin, std::string_view key) {
+  return std::ranges::any_of(plugin.options.rows(), [key](const ck_option& row) { return key == row.name; });
+}
 
 void checkSink(const SinkSettings& sink, const ChosenPlugin& plugin) {
   const ck_component& component = plugin.component;
@@ -26,12 +30,9 @@ void checkSink(const SinkSettings& sink, const ChosenPlugin& plugin) {
                       "] concurrency = " + std::to_string(sink.rules.delivery.concurrency) + ": the plugin " +
                       component.id + " takes one event at a time; allowed: 1");
   if (plugin.isolated) return;
-  const OptionRows& rows = plugin.options.rows();
   for (const std::string key : {"isolation_memory", "isolation_files"}) {
     const auto given = sink.section.values.find(key);
-    const bool ofPlugin =
-        std::any_of(rows.begin(), rows.end(), [&](const ck_option& row) { return key == row.name; });
-    if (given != sink.section.values.end() && !ofPlugin)
+    if (given != sink.section.values.end() && !hasOption(plugin, key))
       throw configFault(sink.section, key, given->second,
                         "limits the sink's own process; allowed: only with isolation = process");
   }
@@ -46,11 +47,13 @@ std::vector<std::string> valuesOfPlugins(const Settings& settings) {
   return values;
 }
 
-std::map<std::string, std::string> providedValues(const SinkSettings& sink, const Settings& settings) {
-  const char* scheme = settings.http.tls.certificate.empty() ? "" : "https://";
-  return {{CK_SINK_NODE_ID, settings.node.id},
-          {CK_SINK_NODE_ADDRESS, scheme + advertisedHttp(settings.http)},
-          {CK_SINK_SCOPE, std::string(toString(sink.rules.scope))}};
+std::map<std::string, std::string> providedValues(const ChosenPlugin& plugin) {
+  const ck_config config = plugin.options.config();
+  std::map<std::string, std::string> values;
+  for (const char* name : {CK_SINK_NODE_ID, CK_SINK_NODE_ADDRESS, CK_SINK_NODE_LOCAL_ADDRESS,
+                           CK_SINK_NODE_AUTHORITIES, CK_SINK_SCOPE})
+    if (const char* text = config.str(config.cx, name)) values.emplace(name, text);
+  return values;
 }
 
 // The plugin itself reports a file that cannot be read.
@@ -79,8 +82,7 @@ ChosenPlugin chooseIsolated(const SinkSettings& sink, const Settings& settings, 
                  .environment = sinkEnvironment(valuesOfPlugins(settings)),
                  .plugin = libraries.openUnmapped(*found.file),
                  .sink = sink.rules.name,
-                 .limits = {sink.isolationMemory, sink.isolationFiles},
-                 .provided = providedValues(sink, settings)});
+                 .limits = {sink.isolationMemory, sink.isolationFiles}});
   return {isolated->standIn(),      isolated->checkOptions(), found.file->path.string(),
           found.component->version, found.file->sha256,       isolated};
 }
@@ -101,16 +103,54 @@ ChosenPlugin chooseSinkPlugin(const SinkSettings& sink, const Settings& settings
                             ? chooseIsolated(sink, settings, catalog, libraries)
                             : chooseInline(sink, settings, catalog, libraries);
   checkSink(sink, chosen);
-  for (const auto& [key, text] : providedValues(sink, settings)) chosen.options.provide(key, text);
+  rulesOf(sink, chosen);  // This validates `subjects`.
+  provideValues(chosen, sink, settings);
   chosen.watchedFiles = hashWatchedFiles(chosen.options);
   return chosen;
+}
+
+void provideValues(ChosenPlugin& plugin, const SinkSettings& sink, const Settings& settings) {
+  const HookAccess access = hookAccessOf(settings.http);
+  plugin.options.provide(CK_SINK_NODE_ID, settings.node.id);
+  plugin.options.provide(CK_SINK_NODE_ADDRESS, access.address);
+  plugin.options.provide(CK_SINK_NODE_LOCAL_ADDRESS, access.localAddress);
+  plugin.options.provide(CK_SINK_NODE_AUTHORITIES, access.authorities);
+  plugin.options.provide(CK_SINK_SCOPE, std::string(toString(sink.rules.scope)));
+}
+
+bool hasStaleAccess(const ChosenPlugin& running, const ChosenPlugin& fresh, const HttpSettings& http) {
+  // These bundled plugins never call their node.
+  const std::string_view id = fresh.component.id;
+  if (id == "file" || id == "webhook") return false;
+  const auto before = providedValues(running);
+  // A plain address works as long as the node serves it, and the hook may not be ready for TLS yet.
+  if (http.alsoPlain && !http.tls.certificate.empty() &&
+      !before.at(CK_SINK_NODE_ADDRESS).starts_with("https://"))
+    return false;
+  return before != providedValues(fresh);
+}
+
+void keepProvidedValues(const ChosenPlugin& running, ChosenPlugin& fresh) {
+  for (const auto& [name, text] : providedValues(running)) fresh.options.provide(name, text);
+}
+
+SinkRules rulesOf(const SinkSettings& sink, const ChosenPlugin& plugin) {
+  if (hasOption(plugin, "subjects")) return sink.rules;
+  try {
+    return rulesWithSubjects(sink);
+  } catch (const ConfigError&) {
+    // A plugin that could not list its options may have this one, and must not keep the node from starting.
+    if (plugin.isolated && !plugin.isolated->knowsOptions()) return sink.rules;
+    throw;
+  }
 }
 
 std::unique_ptr<SinkPort> makeSinkPort(const SinkSettings& sink, const ChosenPlugin& plugin, SinkUse use,
                                        HostParts parts, const std::atomic<bool>& nodeStops,
                                        HostServices::FatalHandler onFatal) {
   if (plugin.isolated)
-    return std::make_unique<ProcessSink>(plugin.isolated, sink.rules, use, parts, nodeStops);
+    return std::make_unique<ProcessSink>(plugin.isolated, providedValues(plugin), sink.rules, use, parts,
+                                         nodeStops);
   const std::uint32_t concurrency = sink.rules.delivery.concurrency;
   if (use == SinkUse::Check)
     return makePluginSink(plugin.component, plugin.options.config(), parts, std::move(onFatal), concurrency);

@@ -1,6 +1,7 @@
 #include "node/sinks.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 #include <utility>
 
 #include "application/partition_sink.hpp"
@@ -26,9 +27,9 @@ bool hasSink(const Settings& settings, const std::string& name) {
                      [&](const SinkSettings& sink) { return sink.rules.name == name; });
 }
 
-std::vector<SinkRules> rulesOfSinks(const Settings& settings) {
+std::vector<SinkRules> rulesOfSinks(const Settings& settings, const std::vector<ChosenPlugin>& plugins) {
   std::vector<SinkRules> rules;
-  for (const SinkSettings& sink : settings.sinks) rules.push_back(sink.rules);
+  for (std::size_t i = 0; i < plugins.size(); ++i) rules.push_back(rulesOf(settings.sinks[i], plugins[i]));
   return rules;
 }
 
@@ -115,7 +116,7 @@ EventJournal::NewSink Sinks::placed(const SinkSettings& sink, const ChosenPlugin
   else
     cursors =
         std::make_unique<ScopedCursor>(base_.loop, base_.coordinator, stack_.store(), sink.rules, missing);
-  return {sink.rules,
+  return {rulesOf(sink, plugin),
           {sink.plugin, plugin.version, plugin.file},
           std::move(port),
           std::move(cursors),
@@ -134,7 +135,7 @@ EventJournal::NewSink Sinks::probedSink(const SinkSettings& sink, const ChosenPl
 void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
                   std::vector<DataHook> dataHooks) {
   roster_ = std::make_unique<SinkRoster>(stack_.store(), base_.coordinator, base_.log, run,
-                                         rulesOfSinks(settings_));
+                                         rulesOfSinks(settings_, plugins_));
   removeUnusedBacklogs();
   EventJournal::Parts parts{base_.loop,        base_.workers,    base_.log,    base_.metrics,
                             base_.coordinator, base_.eventLines, deadLetters_, run};
@@ -147,7 +148,7 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
     };
   journal_ = std::make_unique<EventJournal>(parts);
   reload_ = std::make_unique<SinkReload>(
-      base_.loop, base_.workers, *journal_, turns, std::move(source),
+      base_.loop, base_.workers, *journal_, turns, withRunningAccess(std::move(source)),
       [this](const SinkSettings& sink, const ChosenPlugin& plugin) { return probedSink(sink, plugin); },
       [this](ChosenSink sink) { sinkTaken(std::move(sink)); });
   control_ =
@@ -176,7 +177,7 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
 
 void Sinks::reconfigure() {
   listLocalSinks();
-  roster_->update(rulesOfSinks(settings_));
+  roster_->update(rulesOfSinks(settings_, plugins_));
 }
 
 void Sinks::awaitHooks(const void* node) {
@@ -255,12 +256,50 @@ void Sinks::noteReplacedPlugin(const std::string& sink, ChosenPlugin& plugin,
   }
 }
 
+// Prepares a new instance of an unchanged sink if the node's address or CA changes, and then returns true. A
+// sink that cannot be created does not keep the node from changing its TLS settings.
+bool Sinks::renewAccess(const SinkSettings& sink, ChosenPlugin& plugin, Reload::Prepared& prepared) {
+  const std::string& name = sink.rules.name;
+  for (std::size_t i = 0; i < settings_.sinks.size(); ++i) {
+    if (settings_.sinks[i].rules.name != name) continue;
+    if (hasStaleAccess(plugins_[i], plugin, prepared.settings.http)) {
+      try {
+        // A new instance would lift the hold on the event that has crashed the node.
+        if (const auto record = crashes_.find(name); record != crashes_.end() && record->second->hasCrashes())
+          throw std::runtime_error("the sink has crashed the node");
+        prepared.sinks.push_back(probedSink(sink, plugin));
+        prepared.view.notes.push_back("sink " + name + " was restarted with the node's new address or CA");
+        return true;
+      } catch (const std::runtime_error& error) {
+        const std::string remedy = "run clusterkit sink reload " + name;
+        prepared.view.notes.push_back(
+            "sink " + name + " keeps the node's former address and CA: " + error.what() + "; " + remedy);
+        base_.log.warn("sink_address_stale", {{"sink", name}, {"reason", error.what()}, {"remedy", remedy}});
+      }
+    }
+    keepProvidedValues(plugins_[i], plugin);
+  }
+  return false;
+}
+
+// The file may have HTTP settings that the node does not use yet.
+SinkSource Sinks::withRunningAccess(SinkSource source) const {
+  if (!source) return source;
+  return [this, read = std::move(source)](const std::string& name) {
+    ChosenSink chosen = read(name);
+    provideValues(chosen.plugin, chosen.settings, settings_);
+    return chosen;
+  };
+}
+
 void Sinks::prepare(Reload::Prepared& prepared, std::vector<ChosenPlugin>& plugins) {
   for (std::size_t i = 0; i < prepared.settings.sinks.size(); ++i) {
     SinkSettings sink = prepared.settings.sinks[i];
+    provideValues(plugins[i], sink, prepared.settings);
     noteChangedFiles(sink.rules.name, plugins[i], prepared.view);
     if (!touches(prepared.view, "sink." + sink.rules.name) && !needsNewInstance(sink, plugins[i])) {
-      noteReplacedPlugin(sink.rules.name, plugins[i], prepared.view);
+      if (!renewAccess(sink, plugins[i], prepared))
+        noteReplacedPlugin(sink.rules.name, plugins[i], prepared.view);
       continue;
     }
     const bool isNew = !hasSink(settings_, sink.rules.name);
@@ -273,10 +312,10 @@ void Sinks::exchange(Reload::Prepared& prepared, std::function<void(std::vector<
   auto exchange = std::make_shared<Exchange>();
   exchange->done = std::move(done);
   const MonotonicTime deadline = base_.loop.now() + kTimeToEndSink;
-  for (const SinkSettings& sink : settings_.sinks) {
-    if (hasSink(prepared.settings, sink.rules.name)) continue;
+  for (const SinkRules& rules : rulesOfSinks(settings_, plugins_)) {
+    if (hasSink(prepared.settings, rules.name)) continue;
     ++exchange->open;
-    journal_->remove(sink.rules.name, deadline, [this, exchange, &prepared, rules = sink.rules] {
+    journal_->remove(rules.name, deadline, [this, exchange, &prepared, rules] {
       roster_->reportRemoved(rules, [exchange, &prepared, name = rules.name](std::uint64_t events) {
         if (events != 0)
           prepared.view.notes.push_back("sink " + name + " was removed with up to " + std::to_string(events) +
@@ -316,7 +355,7 @@ void Sinks::sinkTaken(ChosenSink sink) {
     if (section.kind == "sink" && section.instance == name) section = sink.settings.section;
   for (SinkSettings& present : settings_.sinks)
     if (present.rules.name == name) present = std::move(sink.settings);
-  roster_->update(rulesOfSinks(settings_));
+  roster_->update(rulesOfSinks(settings_, plugins_));
 }
 
 void Sinks::stop(MonotonicTime deadline, Task done) {

@@ -65,6 +65,8 @@ class Sinks {
   void listLocalSinks();
   void removeUnusedBacklogs();
   void noteChangedFiles(const std::string& sink, const ChosenPlugin& plugin, facade::ReloadView& view) const;
+  bool renewAccess(const SinkSettings& sink, ChosenPlugin& plugin, Reload::Prepared& prepared);
+  SinkSource withRunningAccess(SinkSource source) const;
   void noteReplacedPlugin(const std::string& sink, ChosenPlugin& plugin, facade::ReloadView& view) const;
 
   NodeBase& base_;

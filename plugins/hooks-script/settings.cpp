@@ -106,6 +106,9 @@ Settings readSettings(const Config& config) {
   s.sink = config.instance();
   s.node = config.str(CK_SINK_NODE_ID);
   s.address = config.str(CK_SINK_NODE_ADDRESS);
+  s.localAddress =
+      config.has(CK_SINK_NODE_LOCAL_ADDRESS) ? config.str(CK_SINK_NODE_LOCAL_ADDRESS) : s.address;
+  s.authorities = config.str(CK_SINK_NODE_AUTHORITIES);
   s.onFailure = config.str("on_failure") == "dead_letter" ? CK_INVALID : CK_RETRY;
   s.batch = static_cast<std::uint32_t>(config.num("batch"));
   s.maxOutput = config.size("max_output");

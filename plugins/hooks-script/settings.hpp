@@ -21,6 +21,8 @@ struct Settings {
   std::string file;           // command or script, absolute
   std::string name;           // of the file without its folders, for the log
   std::string node, address;  // Both are empty if the host does not provide them.
+  std::string localAddress;   // It equals `address` if the host does not provide it.
+  std::string authorities;    // This is the path of the node's CA file, or empty.
   ck_status onFailure = CK_RETRY;
   std::uint64_t maxOutput = 0;
   std::uint32_t batch = 1;

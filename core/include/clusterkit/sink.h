@@ -25,6 +25,11 @@ extern "C" {
 #define CK_SINK_NODE_ID "node.id"
 #define CK_SINK_NODE_ADDRESS "node.address" /* the node's HTTP API: HOST:PORT, or https://HOST:PORT */
 #define CK_SINK_SCOPE "sink.scope"          /* "every" or "leader" */
+/* These two are also null in hosts up to 0.7. The first is an address of the HTTP API that works from the node's own
+ * machine, in the same form. The second is the path of the CA file that verifies the node; it is empty without TLS, and
+ * if the system's CAs apply. A reload that changes the addresses or the path creates the sink again. */
+#define CK_SINK_NODE_LOCAL_ADDRESS "node.local_address"
+#define CK_SINK_NODE_AUTHORITIES "node.authorities"
 
 /* A flag for an option of CK_TYPE_PATH: a reload creates the sink again if the content of this file has changed. */
 #define CK_OPTION_WATCHED_FILE 4u

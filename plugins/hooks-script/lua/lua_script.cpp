@@ -42,6 +42,12 @@ int loadSource(lua_State* lua) {
   lua_setglobal(lua, "CLUSTERKIT_NODE");
   lua_pushstring(lua, source.settings.address.c_str());
   lua_setglobal(lua, "CLUSTERKIT_ADDRESS");
+  lua_pushstring(lua, source.settings.localAddress.c_str());
+  lua_setglobal(lua, "CLUSTERKIT_LOCAL_ADDRESS");
+  if (!source.settings.authorities.empty()) {
+    lua_pushstring(lua, source.settings.authorities.c_str());
+    lua_setglobal(lua, "CLUSTERKIT_AUTHORITIES");
+  }
   if (luaL_loadbufferx(lua, source.text.data(), source.text.size(), source.chunk.c_str(), "t") != LUA_OK)
     return lua_error(lua);
   lua_call(lua, 0, 0);

@@ -23,6 +23,9 @@ static const ck_option options[] = {
     {"secret", CK_TYPE_SECRET, 0, NULL, 0, 0, NULL, "Is written to the file"},
     {"at", CK_TYPE_ENUM, 0, "ease", 0, 0, "ease|refuse|crash|probe|hang|outage",
      "What goes wrong before any event"},
+#ifdef ANSWERS_LATER
+    {"subjects", CK_TYPE_STRING, 0, NULL, 0, 0, NULL, "Has the name of a key of the host"},
+#endif
     {0}};
 
 static int is(const char* text, const char* word) { return text != NULL && strcmp(text, word) == 0; }
@@ -138,6 +141,8 @@ static ck_status create(const ck_host* host, const ck_config* config, void** sel
   while (is(at, "hang") && dprintf(sink->file, "hangs\n") > 0) pause();
   const char* secret = config->str(config->cx, "secret");
   if (secret != NULL) dprintf(sink->file, "secret=%s\n", secret);
+  const char* subjects = config->str(config->cx, "subjects");
+  if (subjects != NULL) dprintf(sink->file, "subjects=%s\n", subjects);
   return CK_OK;
 }
 

@@ -1,0 +1,84 @@
+#include "node/hook_access.hpp"
+
+#include <Poco/Exception.h>
+#include <Poco/Net/NetworkInterface.h>
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "base/text.hpp"
+#include "node/settings_view.hpp"
+#include "tls/own_certificate.hpp"
+
+namespace clusterkit {
+namespace {
+
+using HostTest = std::function<bool(const std::string&)>;
+
+// Returns the machine's addresses that have no scope. A sandbox may hide the interfaces.
+std::vector<std::string> machineAddresses(bool withIpv6) try {
+  std::vector<std::string> all;
+  for (const Poco::Net::NetworkInterface& device : Poco::Net::NetworkInterface::list())
+    for (const auto& entry : device.addressList()) {
+      const Poco::Net::IPAddress& ip = entry.get<Poco::Net::NetworkInterface::IP_ADDRESS>();
+      if (!ip.isLinkLocal() && (withIpv6 || ip.family() == Poco::Net::IPAddress::IPv4))
+        all.push_back(ip.toString());
+    }
+  return all;
+} catch (const Poco::Exception&) {
+  return {};
+}
+
+// Returns a host that passes the test, and at which this machine reaches the listener.
+std::optional<std::string> hostFor(const Address& listener, const HostTest& passes) {
+  std::vector<std::string> hosts = {listener.host};
+  // The IPv6 wildcard accepts IPv4 too, and many containers have no ::1.
+  if (listener.isWildcard()) hosts = {"127.0.0.1"};
+  if (hosts.front() == "127.0.0.1" || hosts.front() == "::1") hosts.emplace_back("localhost");
+  if (const auto found = std::ranges::find_if(hosts, passes); found != hosts.end()) return *found;
+  if (!listener.isWildcard()) return std::nullopt;
+  hosts = machineAddresses(listener.host.find(':') != std::string::npos);
+  if (const auto found = std::ranges::find_if(hosts, passes); found != hosts.end()) return *found;
+  return std::nullopt;
+}
+
+bool isAllowedHost(const HttpSettings& http, const std::string& host) {
+  const auto same = [&host](const std::string& name) { return equalsIgnoreCase(name, host); };
+  Poco::Net::IPAddress ip;
+  return http.allowedHosts.empty() || Poco::Net::IPAddress::tryParse(host, ip) || same("localhost") ||
+         same(http.advertise.value_or(http.listen).host) || std::ranges::any_of(http.allowedHosts, same);
+}
+
+std::string localAddressOf(const HttpSettings& http, const HostTest& isCertified) {
+  std::vector<Address> listeners = http.alsoListen;
+  listeners.insert(listeners.begin(), http.boundAddress());
+  std::ranges::stable_partition(listeners,
+                                [](const Address& at) { return at.isLoopback() || at.isWildcard(); });
+  const auto passes = [&](const std::string& host) { return isAllowedHost(http, host) && isCertified(host); };
+  for (const Address& listener : listeners)
+    if (const auto host = hostFor(listener, passes)) return toString(Address{*host, listener.port});
+  return advertisedHttp(http);
+}
+
+}  // namespace
+
+HookAccess hookAccessOf(const HttpSettings& http) {
+  if (http.tls.certificate.empty())
+    return {advertisedHttp(http), localAddressOf(http, [](const std::string&) { return true; }), ""};
+  const std::string scheme = "https://", address = scheme + advertisedHttp(http);
+  try {
+    const tls::OwnCertificate own(http.tls.certificate);
+    // The CLI trusts only the CAs that it is given, so a hook for which the system's CAs work gets no others.
+    const bool needsAuthorities =
+        !http.tls.authorities.empty() && own.isSignedBy(http.tls.authorities) && !own.isSignedBySystem();
+    return {address,
+            scheme + localAddressOf(http, [&own](const std::string& host) { return own.isValidFor(host); }),
+            needsAuthorities ? http.tls.authorities : ""};
+  } catch (const tls::FileError&) {
+    return {address, address, ""};
+  }
+}
+
+}  // namespace clusterkit
