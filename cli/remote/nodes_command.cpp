@@ -7,6 +7,7 @@
 #include "cli/common/answers.hpp"
 #include "cli/common/waiting.hpp"
 #include "cli/output/words.hpp"
+#include "cli/remote/drain_preview.hpp"
 #include "cli/remote/drop_wait.hpp"
 #include "cluster/model/node.hpp"
 #include "http/client/error_response.hpp"
@@ -43,20 +44,6 @@ std::string nodeTarget(const Arguments& arguments) {
 std::uint64_t copiesOf(const JsonBody& node) {
   const auto owned = node.object("partitions");
   return owned ? owned->texts("primary").size() + owned->texts("replica").size() : 0;
-}
-
-void printCostOfDrain(const Session& session, const std::string& body) {
-  const auto cost = shownUnlessForPeople(session, body);
-  if (!cost) return;
-  const std::uint64_t mayFail = cost->requiredNumber("nodes_that_may_fail");
-  session.out.line(cell(*cost, "node") + " would give away " +
-                   counted(cost->requiredNumber("partitions_to_move"), "partition") + ". Then:");
-  session.out.line("  " + counted(cost->requiredNumber("live_nodes"), "node") + " left, with " +
-                   counted(cost->requiredNumber("copies"), "copy", "copies") + " of each partition");
-  if (const auto disks = cost->number("disks_per_write"))
-    session.out.line("  a write is acknowledged on " + counted(*disks, "disk"));
-  session.out.line(mayFail == 0 ? Span("  no further node may fail", Tone::Warning)
-                                : Span("  " + counted(mayFail, "further node") + " may fail"));
 }
 
 void awaitDrain(const Session& session, const Arguments& arguments, const http::ClientAnswer& begun,
@@ -118,8 +105,8 @@ void drain(const Session& session, const Arguments& arguments) {
   const auto longest = parseWait(arguments);
   if (arguments.value("--dry-run")) {
     if (longest) arguments.refuse("only one of --dry-run and --wait is possible");
-    return printCostOfDrain(session,
-                            checked(session.client.post(nodeTarget(arguments) + "/drain?dry_run=true", "")));
+    return printDrainPreview(session,
+                             checked(session.client.post(nodeTarget(arguments) + "/drain?dry_run=true", "")));
   }
   const http::ClientAnswer response = session.client.post(nodeTarget(arguments) + "/drain", "");
   if (longest) return awaitDrain(session, arguments, response, *longest);
