@@ -48,15 +48,28 @@ void hideAll(std::string& text, const std::string& secret) {
     text.replace(at, secret.size(), kHidden);
 }
 
+// Returns the parts of a header that a response must not reveal. A short value would match ordinary text.
+std::vector<std::string> secretsOfHeader(const std::string& name, const std::string& value) {
+  constexpr std::size_t kMinSecretBytes = 8;
+  const std::string lower = lowered(name);
+  const bool isPublic = lower == "host" || lower == "user-agent" || lower.starts_with("accept") ||
+                        lower.starts_with("content-");
+  if (isPublic || isFraming(name) || value.size() < kMinSecretBytes) return {};
+  // A server may cite the token without its scheme, such as "Bearer".
+  const std::string token = value.substr(value.rfind(' ') + 1);
+  return token.size() < kMinSecretBytes ? std::vector{value} : std::vector{value, token};
+}
+
 }  // namespace
 
 HttpDialog::HttpDialog(CheckSpec check, const HttpTarget& target, bool keepsToServer)
     : check_(std::move(check)), url_(target.url), keepsToServer_(keepsToServer) {
   if (check_.method.empty()) check_.method = "GET";
-  if (target.login) {
+  if (target.login)
     secrets_ = {toBase64(target.login->user + ":" + target.login->password), target.login->password};
-    check_.headers["Authorization"] = "Basic " + secrets_.front();
-  }
+  for (const auto& [name, value] : check_.headers)
+    for (const std::string& secret : secretsOfHeader(name, value)) secrets_.push_back(secret);
+  if (target.login) check_.headers["Authorization"] = "Basic " + secrets_.front();
   // Error pages often repeat the URL.
   if (const std::size_t query = url_.target.find('?'); query != std::string::npos)
     secrets_.push_back(url_.target.substr(query));

@@ -144,6 +144,12 @@ TEST_F(HttpCheck, KeepsToItsServerWhileOlderNodesDo) {
   EXPECT_THAT(redirect(302, "http://login/"), HasSubstr("follows no redirect to another server"));
 }
 
+TEST_F(HttpCheck, ShowsNoHeaderThatTheServiceRepeats) {
+  check_.headers = {{"Authorization", "Bearer a-long-token"}, {"Host", "web.example"}, {"X-Version", "1"}};
+  EXPECT_EQ(judged("HTTP/1.1 401 No\r\n\r\nweb.example refuses a-long-token", "http://web/").output,
+            "HTTP 401 No: web.example refuses ***");
+}
+
 TEST_F(HttpCheck, ShowsNoPasswordThatTheServiceRepeats) {
   EXPECT_EQ(judged("HTTP/1.1 401 No\r\n\r\nbWU6cEBzcw== is me:p@ss", "http://me:p%40ss@web/").output,
             "HTTP 401 No: *** is me:***");
