@@ -12,7 +12,9 @@ std::string givenValue(const std::string& kind, const std::string& key) {
   if (kind == "http" && key == "listen") return "127.0.0.1:8080";
   if (kind == "cluster" && key == "replication_factor") return "1";  // one node is healthy with one copy
   if (kind == "sink" && key == "plugin") return "script";
-  if (kind == "service" && key == "address") return "127.0.0.1:7000";
+  if (kind == "service" && key == "address") return ":7000";
+  if (kind == "check" && key == "service") return "example";
+  if (kind == "check" && key == "check") return "tcp";
   return "";
 }
 

@@ -86,20 +86,24 @@ class ConfigHandler : public Poco::XML::DefaultHandler, public Poco::XML::Lexica
 
   void start(const std::string& name, const Poco::XML::Attributes& attributes) {
     if (depth_ > kMaxDepth) builder_.fail(line(), "elements are nested deeper than 8");
-    if (depth_ > 3) builder_.fail(line(), "element " + inQuotes(name) + " inside of a key; allowed: text");
+    if (depth_ > 3)
+      builder_.fail(line(), "element " + inQuotes(name) + " inside of a key; allowed: text" +
+                                builder_.nestingHint(key_));
     if (depth_ == 1 && name != "clusterkit")
       builder_.fail(line(), "the root element is " + inQuotes(name) + "; allowed: 'clusterkit'");
     std::string instance;
     for (int i = 0; i < attributes.getLength(); ++i) {
       if (depth_ != 2 || attributes.getQName(i) != "name") {
         builder_.fail(line(), "attribute " + inQuotes(attributes.getQName(i)) + " of element " +
-                                  inQuotes(name) + "; allowed: 'name' on a section such as sink");
+                                  inQuotes(name) + "; allowed: 'name' on a section such as sink" +
+                                  (depth_ == 3 ? builder_.nestingHint(name) : ""));
       }
       instance = attributes.getValue(i);
       if (instance.empty()) builder_.fail(line(), "element " + inQuotes(name) + " has an empty name");
     }
     if (depth_ == 2) builder_.open(name, instance, line());
     if (depth_ == 3) {
+      key_ = name;
       text_.clear();
       keyLine_ = line();
     }
@@ -109,7 +113,7 @@ class ConfigHandler : public Poco::XML::DefaultHandler, public Poco::XML::Lexica
   std::optional<ConfigError> error_;
   const Poco::XML::Locator* locator_ = nullptr;
   int depth_ = 0;
-  std::string text_;
+  std::string key_, text_;
   std::size_t keyLine_ = 0;
 };
 

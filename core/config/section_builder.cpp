@@ -34,15 +34,25 @@ ConfigValue& SectionBuilder::add(const std::string& key, std::string value, std:
   ConfigSection& section = sections_.back();
   if (!isKey(key)) {
     const bool caseOnly = isKey(lowered(key));
-    fail(line,
-         sectionTitle(section) + " " + citedKey(key) + " is not a key" +
-             (caseOnly ? ", keys are lower-case: " + citedKey(lowered(key)) : "; allowed: a-z, 0-9 and _"));
+    fail(line, sectionTitle(section) + " " + citedKey(key) + " is not a key" +
+                   (caseOnly ? ", keys are lower-case: " + citedKey(lowered(key))
+                             : "; allowed: a-z, 0-9 and _" + nestingHint(key)));
   }
   const auto [there, isNew] = section.values.try_emplace(key, ConfigValue{std::move(value), at(line)});
   if (!isNew)
-    fail(line,
-         sectionTitle(section) + " " + key + ": this key is given twice, first at " + there->second.origin);
+    fail(line, sectionTitle(section) + " " + key + ": this key is given twice, first at " +
+                   there->second.origin + nestingHint(key));
   return there->second;
+}
+
+std::string SectionBuilder::nestingHint(std::string_view key) const {
+  if (sections_.empty() || (sections_.back().kind != "service" && sections_.back().kind != "check"))
+    return {};
+  if (key.starts_with("meta")) return "; 'meta' is one list, such as: key=value, other=value";
+  if (key.starts_with("header")) return "; 'headers' is one list, such as: Name: value, Other: value";
+  if (key.starts_with("weight")) return "; the keys for weights are 'weight' and 'warning_weight'";
+  if (key.starts_with("check")) return "; a further check is a section 'check' with a name and a 'service'";
+  return {};
 }
 
 std::vector<ConfigSection> SectionBuilder::finish() {

@@ -20,6 +20,10 @@ class SectionBuilder {
   // The sections in their order. Throws ConfigError if there are none.
   std::vector<ConfigSection> finish();
 
+  // Returns advice such as "; write meta = …" if `key` of the open section looks like an attempt to nest a
+  // service's metadata, headers or checks, and otherwise an empty string.
+  std::string nestingHint(std::string_view key) const;
+
   std::string at(std::size_t line) const { return file_ + ":" + std::to_string(line); }
   [[noreturn]] void fail(std::size_t line, const std::string& what) const;
 

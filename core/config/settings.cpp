@@ -3,11 +3,43 @@
 #include <set>
 
 #include "base/text.hpp"
+#include "config/config_overrides.hpp"
 #include "config/sections/keys.hpp"
 #include "config/settings_schema.hpp"
+#include "services/spec/check_limits.hpp"
 
 namespace clusterkit {
 namespace {
+
+bool isServiceOrCheck(const ConfigSection& section) {
+  return section.kind == "service" || section.kind == "check";
+}
+
+// `at` is the start of the error.
+void checkServiceTitle(const ConfigSection& section, const std::string& at) {
+  const std::string& name = section.instance;
+  if (isCheckWord(name)) return;
+  const bool isService = section.kind == "service";
+  const char* hint = isService ? "; the keys 'name' and 'id' take any text" : "; the key 'id' takes any text";
+  if (name.empty()) hint = isService ? "" : "; did you mean [checks]?";
+  if (isService && name.find(".check") != name.npos) hint = "; a further check is a [check.NAME] section";
+  if (name.ends_with(".meta")) hint = "; write meta = key=value, other=value";
+  if (name.ends_with(".headers")) hint = "; write headers = Name: value, Other: value";
+  throw ConfigError(at + (name.empty() ? "this section needs a name" : "invalid name") + "; allowed: " +
+                    section.kind + ".NAME with a NAME of 1 to 128 letters, digits, '-' and '_'" + hint);
+}
+
+// A variable does not tell [service.a-b] from [service.a_b] or [service.A-B].
+void checkVariablesAreUnambiguous(const ConfigSection& section, const std::vector<ConfigSection>& sections) {
+  for (const auto& [key, value] : section.values) {
+    const std::string variable = environmentName(section.kind, section.instance, key);
+    if (value.origin != "environment " + variable) continue;
+    for (const ConfigSection& other : sections)
+      if (&other != &section && environmentName(other.kind, other.instance, key) == variable)
+        throw ConfigError(value.origin + ": this variable may mean " + sectionTitle(section) + " or " +
+                          sectionTitle(other) + "; allowed: --set, or section names that differ more");
+  }
+}
 
 // A section's place in the configuration: kind known, named where it must be and only there.
 const SectionSchema& schemaOf(const ConfigSection& section) {
@@ -21,7 +53,9 @@ const SectionSchema& schemaOf(const ConfigSection& section) {
                       (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") +
                       "; allowed: " + joined(sectionKinds()));
   }
-  if (schema->named && !isInstanceName(section.instance)) {
+  if (isServiceOrCheck(section)) {
+    checkServiceTitle(section, at);
+  } else if (schema->named && !isInstanceName(section.instance)) {
     throw ConfigError(at + (section.instance.empty() ? "this section needs a name" : "invalid name") +
                       "; allowed: " + section.kind + "." +
                       "NAME with a NAME of 1 to 32 lower-case letters, digits and '-'");
@@ -88,10 +122,9 @@ class SettingsReader {
     const std::string host = settings_.http.advertise.value_or(settings_.http.listen).host;
     for (const auto& s : sections_) {
       if (s.kind == "sink") settings_.sinks.push_back(readSink(check(s), s));
-      if (s.kind == "service")
-        settings_.services.push_back(
-            readService(check(s), s, settings_.checks, host, settings_.folders.base));
+      if (isServiceOrCheck(s)) settings_.serviceSections.push_back({s, check(s)});
     }
+    settings_.services = readServices(settings_.serviceSections, settings_.checks, host, folders_.base);
     checkCopyHooks(settings_.sinks);
     return std::move(settings_);
   }
@@ -115,6 +148,7 @@ class SettingsReader {
       schemaOf(section);
       if (!seen.emplace(section.kind, section.instance).second)
         throw ConfigError(section.origin + ": " + sectionTitle(section) + ": this section is given twice");
+      if (isServiceOrCheck(section)) checkVariablesAreUnambiguous(section, sections_);
     }
   }
 
@@ -152,6 +186,8 @@ PluginSettings readPluginSettings(const std::vector<ConfigSection>& sections,
 }
 
 CheckedOptions coreOptions(const Settings& settings, const ConfigSection& section) {
+  for (const CheckedSection& read : settings.serviceSections)
+    if (read.section.kind == section.kind && read.section.instance == section.instance) return read.options;
   return checked(section, settings.folders.base);
 }
 

@@ -18,7 +18,7 @@
 #include "config/sections/node_section.hpp"
 #include "config/sections/plugins_section.hpp"
 #include "config/sections/rebalance_section.hpp"
-#include "config/sections/service_section.hpp"
+#include "config/sections/service_list.hpp"
 #include "config/sections/sink_section.hpp"
 
 namespace clusterkit {
@@ -37,6 +37,8 @@ struct Settings {
   ConfigSection consensus, transport, store;  // raw; empty where the configuration has none
   std::vector<SinkSettings> sinks;            // in the order of the configuration
   std::vector<ServiceSettings> services;
+  // These are the [service.NAME] and [check.NAME] sections as they were read. Their files may change later.
+  std::vector<CheckedSection> serviceSections;
   CheckRules checks;
   ConsulSettings consul;
   DnsSettings dns;

@@ -1,5 +1,6 @@
 #include "config/settings_schema.hpp"
 
+#include "config/sections/check_section.hpp"
 #include "config/settings.hpp"
 
 namespace clusterkit {
@@ -28,6 +29,7 @@ const std::vector<SectionSchema>& settingsSchema() {
                                                     pluginSection("store"),
                                                     sinkSection(),
                                                     serviceSection(),
+                                                    checkSection(),
                                                     checksSection(),
                                                     consulSection(),
                                                     dnsSection(),

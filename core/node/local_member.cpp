@@ -74,7 +74,7 @@ NodeSpec LocalMember::describe(const Settings& settings) const {
   spec.version = versionWithLevel(kVersion, kNewestLevel);
   for (const ServiceSettings& service : settings.services) {
     spec.services.push_back(serviceSpec(service));
-    if (service.check) spec.checkedServices.push_back(idOnNode(spec.services.back()));
+    if (!service.record.checks.empty()) spec.checkedServices.push_back(idOnNode(spec.services.back()));
   }
   return spec;
 }

@@ -29,11 +29,8 @@ ClusterFacts clusterFacts(const Settings& settings) {
 }
 
 ServiceSpec serviceSpec(const ServiceSettings& settings) {
-  ServiceSpec spec;
-  spec.service = settings.name;
-  spec.address = settings.address.host;
-  spec.port = settings.address.port;
-  spec.tags = settings.tags;
+  ServiceSpec spec = settings.record.spec;
+  if (spec.id == spec.service) spec.id.clear();  // The node's record omits the default ID.
   return spec;
 }
 
@@ -46,11 +43,8 @@ std::uint64_t filesBesideChecks(const HttpSettings& http) {
 ConfiguredServices configuredServices(const Settings& settings) {
   ConfiguredServices configured{{}, settings.checks, filesBesideChecks(settings.http)};
   for (const ServiceSettings& one : settings.services) {
-    ServiceRecord service = fixedService(settings.node.id, serviceSpec(one));
-    if (one.check) service.checks.push_back({*one.check});
-    if (one.check && one.onNodeHost && one.check->kind != CheckKind::Http)
-      configured.rules.ownHostChecks.push_back(one.check->id);
-    configured.services.push_back(std::move(service));
+    configured.services.emplace_back(one.record).node = settings.node.id;
+    for (const std::string& check : one.ownHostChecks) configured.rules.ownHostChecks.push_back(check);
   }
   return configured;
 }

@@ -23,7 +23,9 @@ bool isPluginText(std::string_view kind, const ck_option& row) {
 std::optional<std::string> visibleValue(std::string_view kind, const ck_option& row,
                                         const std::string& text) {
   const bool isDefault = text.empty() || (row.fallback != nullptr && text == row.fallback);
-  if (row.type == CK_TYPE_SECRET || (isPluginText(kind, row) && !isDefault)) return std::nullopt;
+  const bool isArguments = std::string_view(row.name) == "check_args";
+  if (row.type == CK_TYPE_SECRET || ((isArguments || isPluginText(kind, row)) && !isDefault))
+    return std::nullopt;
   return withoutCredentials(row.name, text);
 }
 

@@ -157,8 +157,8 @@ std::string doubtAbout(const ck_option& row, const ConfigValue& value) {
   if (value.directory.empty() && hasBetween(bare, "${env:", "}"))
     return "${env:NAME} is expanded only in a configuration file";
   if (!takesAnyText(row) || isQuotedUrl(row, value)) return {};
-  const bool keepsQuotes =
-      row.type == CK_TYPE_LIST ? opensQuote(bare) && !bare.starts_with('"') : unquoted(bare) != bare;
+  const bool isList = row.type == CK_TYPE_LIST || (row.flags & kOptionListSyntax) != 0;
+  const bool keepsQuotes = isList ? opensQuote(bare) && !bare.starts_with('"') : unquoted(bare) != bare;
   if (!keepsQuotes && value.comment.empty()) return {};
   return "quotes and what looks like a comment are part of this text; remove them if they are not meant";
 }

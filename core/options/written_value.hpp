@@ -25,6 +25,14 @@ constexpr ck_option withoutBlanks(ck_option row) {
   return row;
 }
 
+// This flag marks a secret that its reader parses as a list, so that quotes around an item are no mistake. It
+// is private to the host too.
+constexpr std::uint32_t kOptionListSyntax = 1u << 30;
+constexpr ck_option withListSyntax(ck_option row) {
+  row.flags |= kOptionListSyntax;
+  return row;
+}
+
 // Returns the text that the user meant, according to the table above. For an ambiguous path, throws
 // std::invalid_argument with "what is wrong; allowed: what is allowed".
 std::string meantText(const ck_option& row, const ConfigValue& value,

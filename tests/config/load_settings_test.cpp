@@ -65,7 +65,7 @@ TEST_F(LoadSettings, FindsARelativeCheckCommandBesideItsFileAndNotInPath) {
   const Settings settings =
       load({"checks.scripts=true"}, {},
            kIni + "[service.a]\naddress = :1\ncheck = script\ncheck_command = ./up.sh -q\n");
-  EXPECT_EQ(settings.services.at(0).check.value().target, folder_.path() / "up.sh");
+  EXPECT_EQ(settings.services.at(0).record.checks.at(0).spec.target, folder_.path() / "up.sh");
   EXPECT_THAT(errorOf({"checks.scripts=true", "service.a.address=:1", "service.a.check=script",
                        "service.a.check_command=true"}),
               HasSubstr("PATH is not searched"));

@@ -93,9 +93,8 @@ TEST(Settings, EverySectionIsRead) {
   EXPECT_EQ(s.sinks[0].isolation, SinkIsolation::Process);
   EXPECT_EQ(s.sinks[0].section.values.at("command").text, "/x");
   ASSERT_EQ(s.services.size(), 1u);
-  ASSERT_TRUE(s.services[0].check);
-  EXPECT_EQ(s.services[0].check->kind, CheckKind::Http);
-  EXPECT_THAT(s.services[0].tags, ElementsAre("a", "b"));
+  EXPECT_EQ(s.services[0].record.checks.at(0).spec.kind, CheckKind::Http);
+  EXPECT_THAT(s.services[0].record.spec.tags, ElementsAre("a", "b"));
   EXPECT_EQ(s.log.level, LogLevel::Warn);
   EXPECT_EQ(s.log.file, "/etc/clusterkit/log/x.log");
 }
@@ -212,9 +211,9 @@ TEST(Settings, ScriptsOfChecksHaveToBeAllowed) {
       kBase + "[service.a]\naddress = a:80\ncheck = script\ncheck_command = /bin/check-a --fast\n";
   EXPECT_THAT(errorOf(script), HasSubstr("[checks] scripts = true allows them"));
   const Settings allowed = settingsOf(script + "[checks]\nscripts = true\n");
-  ASSERT_TRUE(allowed.services.at(0).check);
-  EXPECT_EQ(allowed.services[0].check->target, "/bin/check-a");
-  EXPECT_THAT(allowed.services[0].check->arguments, ElementsAre("--fast"));
+  const CheckSpec& check = allowed.services.at(0).record.checks.at(0).spec;
+  EXPECT_EQ(check.target, "/bin/check-a");
+  EXPECT_THAT(check.arguments, ElementsAre("--fast"));
   EXPECT_THAT(errorOf(kBase + "[checks]\nregistered_scripts = true\n"), HasSubstr("needs 'scripts = true'"));
   EXPECT_THAT(errorOf(kBase + "[checks]\ntargets = 10.0.0.0/33\n"),
               HasSubstr("'10.0.0.0/33' is no host, IP address or network"));
@@ -222,9 +221,7 @@ TEST(Settings, ScriptsOfChecksHaveToBeAllowed) {
 
 TEST(Settings, WhatWouldLeaveAServiceUnknownOrUncheckedIsRefused) {
   const std::string service = kBase + "[service.a]\naddress = a:80\n";
-  std::string tags = "tags = 0";
-  for (int i = 1; i <= 64; ++i) tags += "," + std::to_string(i);
-  EXPECT_THAT(errorOf(service + tags + "\n"), HasSubstr("allowed: 64 tags"));
+  EXPECT_THAT(errorOf(service + "tags = " + std::string(65536, 'a')), HasSubstr("allowed: tags of 64KiB"));
   EXPECT_THAT(errorOf(service + "check_command = /bin/true\n"), HasSubstr("needs 'check = script'"));
   EXPECT_THAT(errorOf(kBase + "[checks]\nauthorities = /no/such.pem\n"),
               HasSubstr("authorities = '/no/such.pem': cannot be used"));
@@ -233,7 +230,7 @@ TEST(Settings, WhatWouldLeaveAServiceUnknownOrUncheckedIsRefused) {
 TEST(Settings, OptionsOfACheckTakeEffectOrAreRefused) {
   const std::string service = kBase + "[service.a]\naddress = a:80\n";
   const auto checkOf = [&service](const std::string& keys) {
-    return settingsOf(service + keys).services.at(0).check.value_or(CheckSpec{});
+    return settingsOf(service + keys).services.at(0).record.checks.at(0).spec;
   };
   const CheckSpec grpc = checkOf("check = grpc/orders\ntls = true\nfailures_before_critical = 3\n");
   EXPECT_EQ(grpc.kind, CheckKind::Grpc);

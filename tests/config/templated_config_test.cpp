@@ -54,7 +54,9 @@ TEST_F(TemplatedConfig, TakesAnEmptyValueForTheDefaultUnlessTheKeyProtectsAccess
       if (!key.value.empty()) all.push_back(key.name + "=" + key.value);
     return all;
   };
-  write("conf.d/10.ini", "[sink.a]\nplugin = file\n[service.a]\naddress = a:1\n");
+  write("conf.d/10.ini",
+        "[sink.a]\nplugin = file\n[service.a]\naddress = a:1\n"
+        "[check.a]\nservice = a\ncheck = tcp\n");
   const auto defaults = values("");
   std::vector<std::string> refused;
   for (const SectionSchema& schema : settingsSchema()) {
@@ -72,7 +74,9 @@ TEST_F(TemplatedConfig, TakesAnEmptyValueForTheDefaultUnlessTheKeyProtectsAccess
       ElementsAre("node.id", "node.data_dir", "http.listen", "http.tls_certificate", "http.tls_key",
                   "http.tls_authorities", "http.tls_clients", "cluster.secret_file", "plugins.consensus",
                   "plugins.transport", "plugins.store", "sink.plugin", "sink.isolation", "service.address",
-                  "service.tls", "service.any_certificate", "checks.authorities", "consul.tls"));
+                  "service.headers", "service.body", "service.tls", "service.any_certificate",
+                  "check.service", "check.check", "check.headers", "check.body", "check.tls",
+                  "check.any_certificate", "checks.authorities", "consul.tls"));
   EXPECT_TRUE(load("[cluster]\npartition_count = \"\" ; unset\n").given.empty());
   EXPECT_THAT(refusal("[http]\nallowed_hosts = ,\n"), HasSubstr("empty list item"));
 }
@@ -107,7 +111,7 @@ TEST_F(TemplatedConfig, WarnsOfQuotesInACheckCommandAndKeepsThem) {
       "[checks]\nscripts = true\n[service.a]\naddress = a:1\ncheck = script\ncheck_command = /bin/sh ";
   for (const std::string arguments : {"-c \"exit 0\"", "-c 'exit 0'", "--name='a b'"})
     EXPECT_THAT(warnings(head + arguments), HasSubstr("split at every space")) << arguments;
-  EXPECT_THAT(load(head + "'a b'").services.at(0).check.value_or(CheckSpec()).arguments,
+  EXPECT_THAT(load(head + "'a b'").services.at(0).record.checks.at(0).spec.arguments,
               ElementsAre("'a", "b'"));
   EXPECT_EQ(warnings(head + "-c true"), "");
 }

@@ -50,6 +50,12 @@ void storeFixed(ApplyStep& step, const NodeSpec& owner, const ServiceSpec& spec)
   if (present != nullptr && present->fixed) {
     if (present->spec == service.spec) return;
     service.checks = present->checks;
+    // The node's record does not carry these fields. The node registers the service again if they change.
+    if (step.state.level >= 7) {
+      service.passingWeight = present->passingWeight;
+      service.warningWeight = present->warningWeight;
+      service.enableTagOverride = present->enableTagOverride;
+    }
   } else {
     service.checks = unparkChecks(step, service);
     if (std::ranges::count(owner.checkedServices, service.spec.id) > 0) addPendingCheck(step.state, service);

@@ -1,53 +1,33 @@
 #include "config/sections/service_section.hpp"
 
-#include <algorithm>
-#include <sstream>
+#include <map>
 
 #include "base/text.hpp"
+#include "base/utf8.hpp"
+#include "config/sections/check_section.hpp"
 #include "config/sections/keys.hpp"
-#include "services/spec/check_target.hpp"
 #include "services/spec/target_rules.hpp"
 #include "tls/context.hpp"
 
 namespace clusterkit {
 namespace {
 
-constexpr std::int64_t kMaxResults = 1'000'000;
-
-constexpr SectionKey<ServiceSettings> kServiceKeys[] = {
+constexpr SectionKey<ServiceRecord> kServiceKeys[] = {
+    reloadable(withoutBlanks(requiredOption("address", CK_TYPE_STRING,
+                                            "host:port where this node offers the service; :port uses the "
+                                            "node's host, and host:none has no port"))),
     reloadable(withoutBlanks(
-        requiredOption("address", CK_TYPE_STRING, "host:port where this node offers the service"))),
-    into<&ServiceSettings::tags>(reloadable(
-        option("tags", CK_TYPE_LIST, "", "Tags by which clients select instances in DNS and HTTP"))),
-    reloadable(withoutBlanks(option("check", CK_TYPE_STRING, "none",
-                                    "Health check: none, ttl (the service reports its own status), tcp "
-                                    "(connects to address), grpc or grpc/SERVICE (gRPC health protocol at "
-                                    "address), script, or a URL such as http://127.0.0.1:8080/health"))),
-    reloadable(option("check_command", CK_TYPE_STRING, "",
-                      "For script: the path of a program and its arguments, separated by spaces; exit code 0 "
-                      "is passing, 1 warning")),
-    reloadable(option("interval", CK_TYPE_DURATION, "10s",
-                      "Interval between checks; for ttl: the time to live", 100 * kMillisecond, 24 * kHour)),
-    reloadable(option("timeout", CK_TYPE_DURATION, "10s", "Timeout of one check", 10 * kMillisecond, kHour)),
-    reloadable(option("deregister_after", CK_TYPE_DURATION, "0s",
-                      "A service that is critical for this long is deregistered until the node restarts or "
-                      "reloads its configuration; 0s: never",
-                      0, 8760 * kHour)),
-    reloadable(option("successes_before_passing", CK_TYPE_INT, "1",
-                      "Consecutive successes before the status improves", 1, kMaxResults)),
-    reloadable(option("failures_before_warning", CK_TYPE_INT, "0",
-                      "Consecutive failures before the status is warning; 0: failures cause no warning", 0,
-                      kMaxResults)),
-    reloadable(option("failures_before_critical", CK_TYPE_INT, "1",
-                      "Consecutive failures before the status is critical", 1, kMaxResults)),
-    reloadable(option("output_bytes", CK_TYPE_INT, "4096", "Bytes of the check's output to keep", 1,
-                      kMaxCheckOutput)),
-    reloadable(option("no_redirects", CK_TYPE_BOOL, "false",
-                      "For a URL: a redirect is critical, and is not followed")),
-    reloadable(option("tls", CK_TYPE_BOOL, "false", "For tcp and grpc: connect with TLS")),
-    reloadable(withoutBlanks(option("server_name", CK_TYPE_STRING, "",
-                                    "With TLS: the name that the certificate must have, if not the host"))),
-    reloadable(option("any_certificate", CK_TYPE_BOOL, "false", "With TLS: skip certificate verification")),
+        option("name", CK_TYPE_STRING, "", "Service name, which several instances may share; empty: NAME"))),
+    reloadable(withoutBlanks(
+        option("id", CK_TYPE_STRING, "", "Instance ID, which is unique on this node; empty: NAME"))),
+    reloadable(option("tags", CK_TYPE_LIST, "", "Tags by which clients select instances in DNS and HTTP")),
+    reloadable(option("meta", CK_TYPE_LIST, "", "Metadata, each entry as key=value")),
+    into<&ServiceRecord::passingWeight>(reloadable(option(
+        "weight", CK_TYPE_INT, "1", "Weight of the instance while it is passing", 0, kMaxServiceWeight))),
+    into<&ServiceRecord::warningWeight>(reloadable(option(
+        "warning_weight", CK_TYPE_INT, "1", "Weight while its status is warning", 0, kMaxServiceWeight))),
+    into<&ServiceRecord::enableTagOverride>(reloadable(option(
+        "enable_tag_override", CK_TYPE_BOOL, "false", "Value of EnableTagOverride that Consul clients see"))),
 };
 
 constexpr SectionKey<CheckRules> kChecksKeys[] = {
@@ -66,113 +46,84 @@ constexpr SectionKey<CheckRules> kChecksKeys[] = {
                           "PEM file with the CAs of services that use TLS; the system's CAs if not set"))),
 };
 
-void readCheckTarget(CheckSpec& check, const CheckedOptions& options, const Address& address) {
-  const std::string& text = options.text("check");
-  if (text == "tcp") {
-    check.kind = CheckKind::Tcp;
-    check.target = toString(address);
-  } else if (text == "grpc" || text.starts_with("grpc/")) {
-    check.kind = CheckKind::Grpc;
-    check.target = toString(address) + text.substr(std::string_view("grpc").size());
-  } else if (text == "script") {
-    check.kind = CheckKind::Script;
-    std::istringstream words(options.text("check_command"));
-    words >> check.target;
-    for (std::string word; words >> word;) check.arguments.push_back(word);
-  } else if (parseHttpTarget(text)) {
-    check.kind = CheckKind::Http;
-    check.target = text;
-  } else {
-    throw options.fault(
-        "check",
-        "is not a check; allowed: none, ttl, tcp, grpc, grpc/SERVICE, script or http[s]://host:port/path");
+Address readServiceAddress(const CheckedOptions& options) {
+  constexpr std::string_view kNoPort = ":none";
+  const std::string& text = options.text("address");
+  if (!text.ends_with(kNoPort)) return readReachable(options, "address");
+  const auto address = parseAddress(text.substr(0, text.size() - kNoPort.size()) + ":0");
+  if (!address || address->isWildcard())
+    throw options.fault("address", "has no host that others can reach; allowed: host:none or :none");
+  return *address;
+}
+
+std::string readName(const CheckedOptions& options, const char* key, const std::string& fallback) {
+  const std::string& text = options.text(key);
+  if (text.empty()) return fallback;
+  if (!isServiceName(text) || !isUtf8(text))
+    throw options.fault(key, "is not a name; allowed: 1 to 128 bytes of UTF-8 without control characters");
+  return text;
+}
+
+bool isQuote(char c) { return c == '"' || c == '\''; }
+
+std::map<std::string, std::string> readMeta(const CheckedOptions& options) {
+  std::map<std::string, std::string> meta;
+  for (const std::string_view item : options.list("meta")) {
+    const auto refuse = [&](const std::string& what) {
+      return options.fault("meta", "entry " + std::to_string(meta.size() + 1) + " " + what +
+                                       "; allowed: key=value, \"other=a value, with a comma\"");
+    };
+    const std::size_t equals = item.find('=');
+    if (equals == item.npos) throw refuse("has no =");
+    const std::string key(trimmed(item.substr(0, equals)));
+    std::string_view value = trimmed(item.substr(equals + 1));
+    if (key.empty()) throw refuse("has no key");
+    if (isQuote(key.front())) throw refuse("has a quote in its key");
+    if (!value.empty() && isQuote(value.front())) {
+      if (value.size() < 2 || value.back() != value.front()) throw refuse("has a quote that does not end it");
+      value = value.substr(1, value.size() - 2);
+    }
+    if (!isServiceName(key) || !isServiceText(value) || !isUtf8(item))
+      throw options.fault("meta",
+                          "has an invalid entry; allowed: keys of up to 128 bytes and values of up to 1024, "
+                          "in UTF-8 without control characters, separated by commas");
+    if (!meta.try_emplace(key, value).second) throw refuse("repeats the key " + inQuotes(key));
   }
-}
-
-// An option with its default value stays 0 in the check, so that the check does not need feature level 2.
-// Returns a key that has another value, or null if there is none.
-const char* readCheckOptions(CheckSpec& check, const CheckedOptions& options) {
-  const char* changed = nullptr;
-  const auto number = [&](const char* key, std::int64_t fallback) {
-    if (options.number(key) == fallback) return std::uint32_t{0};
-    changed = key;
-    return static_cast<std::uint32_t>(options.number(key));
-  };
-  const auto flag = [&](const char* key) {
-    if (options.flag(key)) changed = key;
-    return options.flag(key);
-  };
-  check.successesBeforePassing = number("successes_before_passing", 1);
-  check.failuresBeforeWarning = number("failures_before_warning", 0);
-  check.failuresBeforeCritical = number("failures_before_critical", 1);
-  check.outputBytes = number("output_bytes", kMaxCheckOutput);
-  check.noRedirects = flag("no_redirects");
-  check.tls = flag("tls");
-  check.anyCertificate = flag("any_certificate");
-  check.serverName = options.text("server_name");
-  return check.serverName.empty() ? changed : "server_name";
-}
-
-// A relative path must exist, because the user may have meant a program in PATH.
-std::string resolveProgram(const std::string& program, const CheckedOptions& options,
-                           const std::filesystem::path& directory) {
-  if (program.empty() || program.starts_with('/')) return program;
-  const std::filesystem::path path = (directory / program).lexically_normal();
-  std::error_code error;
-  if (!std::filesystem::is_regular_file(path, error))
-    throw options.fault(
-        "check_command",
-        "names no file in " + oneLine(directory.string()) +
-            ", and PATH is not searched; allowed: a path, absolute or relative to that directory");
-  return path.string();
-}
-
-std::optional<CheckSpec> readCheck(const CheckedOptions& options, const ServiceSettings& service,
-                                   const CheckRules& rules, const std::filesystem::path& directory) {
-  const std::string& text = options.text("check");
-  if (text != "script" && !options.text("check_command").empty())
-    throw options.fault("check_command", "needs 'check = script'");
-  CheckSpec check;
-  const char* const changed = readCheckOptions(check, options);
-  if (text == "none" && changed != nullptr) throw options.fault(changed, "needs a 'check'");
-  if (text == "none") return std::nullopt;
-  check.id = defaultCheckId(service.name, 0, 1);
-  check.interval = options.duration("interval");
-  check.deregisterAfter = options.duration("deregister_after");
-  if (text != "ttl") {
-    check.timeout = options.duration("timeout");
-    readCheckTarget(check, options, service.address);
-  }
-  if (text == "script") check.target = resolveProgram(check.target, options, directory);
-  if (const std::string refusal = refusalOf(check, true, rules); !refusal.empty())
-    throw options.fault(text == "script" ? "check_command" : "check", "cannot run: " + refusal);
-  if (const std::string fault = checkCheckSpec(check); !fault.empty())
-    throw options.fault("check", "is wrong: " + fault);
-  return check;
+  if (meta.size() > kMaxServiceMeta) throw options.fault("meta", "is too long; allowed: 64 entries");
+  return meta;
 }
 
 }  // namespace
 
 SectionSchema serviceSection() {
+  OptionRows rows = rowsOf(kServiceKeys);
+  for (const ck_option& row : ownCheckRows()) rows.push_back(row);
   return {"service", true, SectionOwner::Core,
-          "A service that this node offers. Add one named section per service.", rowsOf(kServiceKeys)};
+          "A service that this node offers. Add one named section per instance.", std::move(rows)};
 }
 
 ServiceSettings readService(const CheckedOptions& options, const ConfigSection& section,
-                            const CheckRules& rules, const std::string& nodeHost,
-                            const std::filesystem::path& base) {
-  auto service = readKeys(kServiceKeys, options);
+                            const std::string& nodeHost) {
+  ServiceSettings service;
   service.name = section.instance;
-  service.address = readReachable(options, "address");
-  if (service.tags.size() > kMaxServiceTags ||
-      !std::all_of(service.tags.begin(), service.tags.end(), isServiceText))
-    throw options.fault("tags",
-                        "is too much; allowed: 64 tags of 1024 bytes each, without control characters");
+  service.address = readServiceAddress(options);
   service.onNodeHost = options.text("address").starts_with(':');
   if (service.onNodeHost) service.address.host = nodeHost;
-  const auto command = section.values.find("check_command");
-  service.check = readCheck(options, service, rules,
-                            command != section.values.end() ? base / command->second.directory : base);
+  service.record = readKeys(kServiceKeys, options);
+  service.record.fixed = true;
+  ServiceSpec& spec = service.record.spec;
+  if (options.text("name") == "consul")
+    throw options.fault("name", "is the name of the nodes themselves; allowed: any other name");
+  spec.service = readName(options, "name", section.instance);
+  spec.id = readName(options, "id", section.instance);
+  spec.tags = options.list("tags");
+  if (!checkServiceSpec(spec).empty())
+    throw options.fault("tags",
+                        "is too long or has control characters; allowed: tags of 64KiB in all, separated by "
+                        "commas");
+  spec.address = service.address.host;
+  spec.port = service.address.port;
+  spec.meta = readMeta(options);
   return service;
 }
 

@@ -140,10 +140,14 @@ void CheckReporter::follow() {
 // missing.
 void CheckReporter::registerConfigured(const ClusterState& state) {
   if (std::exchange(registeredAt_, state.level) == state.level) return;
-  for (const ServiceRecord& service : configured_.services) {
+  awaitsCheckIds_ = false;
+  for (const ServiceRecord& wanted : configured_.services) {
+    const ServiceRecord service = withoutHeldChecks(state, configured_, wanted);
+    awaitsCheckIds_ = awaitsCheckIds_ || service.checks != wanted.checks;
     const ServiceRecord* present = findService(state, self_.node, service.spec.id);
+    if (present != nullptr) reportInitialStatuses(*present, service);
     if (present != nullptr && sameDefinition(*present, service)) continue;
-    if (state.level == 0 && service.checks.empty()) continue;
+    if (state.level == 0 && service.checks.empty() && !differsInWeightsOrFlags(service, {})) continue;
     const std::string reason = whyNotYet(state, service);
     if (reason.empty()) {
       registerOne(service);
@@ -156,15 +160,29 @@ void CheckReporter::registerConfigured(const ClusterState& state) {
   }
 }
 
-// A redefined check keeps its status until it has a result.
+// A registration cannot set the status of a check that is defined exactly like the pending one.
+void CheckReporter::reportInitialStatuses(const ServiceRecord& present, const ServiceRecord& service) {
+  for (const ServiceCheck& check : service.checks)
+    for (const ServiceCheck& stored : present.checks)
+      if (check.status != CheckStatus::Critical && stored.spec == check.spec && isPendingCheck(stored)) {
+        runner_.report(check.spec.id, {check.status, {}});
+        tryAgain();
+      }
+}
+
+// A redefined check keeps its status until it has a result. A new one has its configured status.
 void CheckReporter::registerOne(ServiceRecord service) {
+  const auto state = coordinator_.state();
   for (ServiceCheck& check : service.checks)
-    check.status = runner_.schedule().statusOf(check.spec.id).value_or(CheckStatus::Critical);
+    if (const ServiceCheck* stored = findCheck(*state, self_.node, check.spec.id);
+        stored != nullptr && !isPendingCheck(*stored))
+      check.status = runner_.schedule().statusOf(check.spec.id).value_or(CheckStatus::Critical);
   const std::string id = service.spec.id;
   propose(RegisterService{std::move(service)}, loop_.now() + kChangeLimit, [this, id](const auto& response) {
-    if (response && response.value().applied()) return;
-    log_.warn("service_not_registered", {{"service", id}, {"reason", problemOf(response)}});
-    if (response) return;  // it would be refused again
+    const bool applied = response && response.value().applied();
+    if (applied && !awaitsCheckIds_) return;
+    if (!applied) log_.warn("service_not_registered", {{"service", id}, {"reason", problemOf(response)}});
+    if (response && !applied) return;  // it would be refused again
     registeredAt_.reset();
     tryAgain();
   });

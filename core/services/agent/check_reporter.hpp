@@ -53,6 +53,7 @@ class CheckReporter {
 
   void follow();
   void registerConfigured(const ClusterState& state);
+  void reportInitialStatuses(const ServiceRecord& present, const ServiceRecord& service);
   void registerOne(ServiceRecord service);
   void act();
   void verifyFollowedService();
@@ -75,6 +76,7 @@ class CheckReporter {
   bool behind_ = false;                     // The cluster has a newer version.
   bool begun_ = false;                      // A state has included this run of the node.
   bool verified_ = false;                   // The followed service has passed a check in this run.
+  bool awaitsCheckIds_ = false;  // A check moves between two services, and needs another registration.
   // The configured services have been proposed, as far as this feature level allows. Unset means that they
   // must be proposed.
   std::optional<FeatureLevel> registeredAt_;

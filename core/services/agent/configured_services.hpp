@@ -17,6 +17,18 @@ struct ConfiguredServices {
   std::uint64_t otherFiles = 0;  // The rest of the node needs this many descriptors.
 };
 
+// Returns whether the records differ in a field that the node's own record does not carry, apart from checks.
+bool differsInWeightsOrFlags(const ServiceRecord& a, const ServiceRecord& b);
+
+// Returns the configured service as it can be registered now. A check whose ID another configured service
+// has yet to give up is replaced by a critical one with a temporary ID.
+ServiceRecord withoutHeldChecks(const ClusterState& state, const ConfiguredServices& configured,
+                                ServiceRecord service);
+
+// Returns whether the stored check only stands for one that its node has yet to register, or that has never
+// had a report and never expires.
+bool isPendingCheck(const ServiceCheck& check);
+
 // Returns a refusal if a check's URL has credentials and the feature level is below 2, where nodes would show
 // the password. Otherwise returns an empty string.
 std::string whyNoLoginYet(const ClusterState& state, const ServiceRecord& service);

@@ -143,7 +143,7 @@ void ServiceAgent::follow(const ClusterState& state) {
       if (!findCheck(state, self_.node, check.spec.id)) forgetReport(check.spec.id);
   }
   const auto earlier = std::exchange(services_, state.services);
-  if (!thread_ && !hasChecks && !hasConfiguredChecks() &&
+  if (!thread_ && !hasChecks && !needsRegistration(state) &&
       instancesMovedFrom(earlier, services_, self_.node).empty())
     return;
   if (!thread_) begin();
@@ -152,10 +152,14 @@ void ServiceAgent::follow(const ClusterState& state) {
   });
 }
 
-bool ServiceAgent::hasConfiguredChecks() const {
+// Returns true if a configured service has more than the node's own record can tell the cluster.
+bool ServiceAgent::needsRegistration(const ClusterState& state) const {
   const auto configured = configured_.read();
-  return std::ranges::any_of(configured->services,
-                             [](const ServiceRecord& service) { return !service.checks.empty(); });
+  return std::ranges::any_of(configured->services, [&state](const ServiceRecord& service) {
+    const ServiceRecord* present = findService(state, service.node, service.spec.id);
+    return !service.checks.empty() || differsInWeightsOrFlags(service, {}) ||
+           (present != nullptr && differsInWeightsOrFlags(service, *present));
+  });
 }
 
 // Returns true if a configured service has been deregistered. A reload registers it again.

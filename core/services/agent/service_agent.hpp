@@ -50,7 +50,7 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
 
  private:
   void follow(const ClusterState& state);
-  bool hasConfiguredChecks() const;
+  bool needsRegistration(const ClusterState& state) const;
   bool lacksConfigured(const ClusterState& state) const;
   void begin();
   // These two need reportsMutex_.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "services/spec/check_limits.hpp"
 #include "services/spec/service.hpp"
 
 namespace clusterkit {
@@ -10,22 +11,12 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::size_t kMaxCheckIdBytes = 256;  // room for the id of its service, and a prefix
-constexpr std::size_t kMaxParts = 64;          // arguments, headers
-constexpr std::size_t kMaxBodyBytes = 16 * 1024;
 constexpr std::uint32_t kMaxInARow = 1'000'000;
 constexpr Duration kMinCheckDuration = 10ms, kMaxCheckDuration = 24h * 365;
 constexpr const char* kNodeMaintenance = "_node_maintenance";
 constexpr const char* kServiceMaintenance = "_service_maintenance:";
 
 bool isDuration(Duration duration) { return duration >= kMinCheckDuration && duration <= kMaxCheckDuration; }
-
-bool isWord(std::string_view text) {
-  const auto allowed = [](char c) {
-    return (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || c == '-' || c == '_';
-  };
-  return !text.empty() && text.size() <= kMaxServiceNameBytes &&
-         std::all_of(text.begin(), text.end(), allowed);
-}
 
 std::string faultOfTimes(const CheckSpec& spec) {
   const bool forEver = spec.kind == CheckKind::Ttl && spec.interval == Duration{};
@@ -58,16 +49,16 @@ std::string faultOf(const CheckSpec& spec) {
     return "name and notes are one line of up to 1024 bytes";
   if (spec.kind != CheckKind::Ttl && (spec.target.empty() || !isServiceText(spec.target)))
     return "the target is one line of 1 to 1024 bytes";
-  if (spec.arguments.size() > kMaxParts || spec.headers.size() > kMaxParts)
+  if (spec.arguments.size() > kMaxCheckParts || spec.headers.size() > kMaxCheckParts)
     return "more than 64 arguments or headers";
   if (!std::all_of(spec.arguments.begin(), spec.arguments.end(), isServiceText))
     return "an argument is one line of up to 1024 bytes";
   for (const auto& [name, value] : spec.headers)
-    if (!isWord(name) || !isServiceText(value))
+    if (!isCheckWord(name) || !isServiceText(value))
       return "a header has letters, digits and '-' as its name, and one line";
-  if (!spec.method.empty() && !isWord(spec.method)) return "the method is one word";
+  if (!spec.method.empty() && !isCheckWord(spec.method)) return "the method is one word";
   if (!isServiceText(spec.serverName)) return "the server name is one line of up to 1024 bytes";
-  if (spec.body.size() > kMaxBodyBytes) return "the body has more than 16 KiB";
+  if (spec.body.size() > kMaxCheckBodyBytes) return "the body has more than 16 KiB";
   const std::string fault = faultOfTimes(spec);
   return fault.empty() ? faultOfOptions(spec) : fault;
 }

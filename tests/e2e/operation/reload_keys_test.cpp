@@ -38,10 +38,27 @@ const std::map<std::string, std::string> kValues = {
     {"sink.audit.events", "node_join"},
     {"sink.audit.backoff", "2s"},
     {"service.orders.address", "127.0.0.1:7001"},
+    {"service.orders.name", "shop"},
+    {"service.orders.id", "shop-1"},
     {"service.orders.tags", "blue"},
+    {"service.orders.meta", "version=2"},
     {"service.orders.check", "script"},
     {"service.orders.check_command", "/bin/true"},
+    {"service.orders.check_args", "--fast"},
+    {"service.orders.check_id", "alive"},
+    {"service.orders.check_name", "Alive"},
+    {"service.orders.check_notes", "A note"},
     {"service.orders.output_bytes", "100"},
+    {"check.ready.service", "orders"},
+    {"check.ready.check", "https://127.0.0.1:1/"},
+    {"check.ready.id", "is-ready"},
+    {"check.ready.name", "Ready"},
+    {"check.ready.notes", "A note"},
+    {"check.ready.method", "POST"},
+    {"check.ready.headers", "Accept: text/plain"},
+    {"check.ready.body", "ping"},
+    {"check.ready.output_bytes", "100"},
+    {"check.ready.server_name", "orders.example"},
     {"http.max_body_size", "8MiB"},
     {"checks.targets", "127.0.0.0/8"},
     {"consul.listen", "127.0.0.1:1"},
@@ -53,9 +70,14 @@ const std::map<std::string, std::string> kValues = {
 // There is no other value with which this node would start.
 const std::set<std::string> kWithoutChoice = {"plugins.consensus", "plugins.allow", "sink.audit.plugin",
                                               "consul.tls"};
-// They do not go with a script, which is the check here.
+// They do not go with the checks here: a script in the service's section, and a URL in the other.
 const std::set<std::string> kOfOtherChecks = {"service.orders.no_redirects", "service.orders.tls",
-                                              "service.orders.server_name", "service.orders.any_certificate"};
+                                              "service.orders.server_name",  "service.orders.any_certificate",
+                                              "service.orders.method",       "service.orders.headers",
+                                              "service.orders.body",         "check.ready.check_command",
+                                              "check.ready.check_args",      "check.ready.tls"};
+const std::map<std::string, std::string> kSectionNames = {
+    {"sink", ".audit"}, {"service", ".orders"}, {"check", ".ready"}};
 
 // Returns a suitable file for a key that names a file with specific content, and "" for any other key.
 std::string fileFor(const std::string& key) {
@@ -114,7 +136,7 @@ TEST_F(ReloadKeys, EachIsTakenOrNamedAsTheTableOfKeysSays) {
   TestNode& node = addHooked(before);
   ASSERT_TRUE(eventually([&] { return node.ready() && isDone(node); }));
   for (const SectionSchema& section : settingsSchema()) {
-    const std::string name = section.kind == "sink" ? ".audit" : section.kind == "service" ? ".orders" : "";
+    const std::string name = section.named ? kSectionNames.at(section.kind) : "";
     std::map<std::string, std::string> listed;  // where the answer has to have each key
     std::map<std::string, std::optional<std::string>> old;
     for (const ck_option& row : section.rows) {
