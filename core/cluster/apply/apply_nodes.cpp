@@ -1,5 +1,6 @@
 // Storing and forgetting node records, with the services that hang on them.
 #include <algorithm>
+#include <optional>
 #include <set>
 
 #include "base/utf8.hpp"
@@ -9,6 +10,14 @@
 
 namespace clusterkit {
 namespace {
+
+// From this level on, a node's new host emits an event for each instance that follows it.
+constexpr FeatureLevel kAddressEventLevel = 7;
+
+bool hasSameHost(const NodeSpec& a, const NodeSpec& b) {
+  const auto hostIn = [](std::string_view address) { return address.substr(0, address.rfind(':')); };
+  return hostIn(a.httpAddress) == hostIn(b.httpAddress);
+}
 
 bool isPlainText(std::string_view text, std::size_t limit) {
   const auto control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
@@ -50,7 +59,11 @@ void putNode(ApplyStep& step, std::shared_ptr<const NodeRecord> node) {
   put(state.nodes, step.seed(), node);
   state.nodesByMember.set(BigEndianKey(node->spec.member), node, 0);
   if (before) nodeConditionChanged(step, node->spec.id, conditionBefore);
+  std::optional<PersistentMap<ServicePointer>> atOldAddress;
+  if (before && state.level >= kAddressEventLevel && !hasSameHost(before->spec, node->spec))
+    atOldAddress = state.services;
   takeFixedServices(step, before.get(), *node);
+  if (atOldAddress) emitNewAddressOf(step, node->spec.id, *atOldAddress);
   if (before && (before->spec.httpAddress != node->spec.httpAddress || before->spec.zone != node->spec.zone))
     markServicesOf(step, node->spec.id);
   state.topologyIndex = step.index;

@@ -235,6 +235,16 @@ void markServicesOf(ApplyStep& step, const NodeId& node) {
     markChanged(step, at->value->spec.service);
 }
 
+void emitNewAddressOf(ApplyStep& step, const NodeId& node, const PersistentMap<ServicePointer>& before) {
+  const std::string prefix = keyOnNode(node, "");
+  for (auto at = step.state.services.after(prefix); at && at->key.starts_with(prefix); ++at) {
+    const ServiceRecord& service = *at->value;
+    const ServicePointer* earlier = before.find(at->key);
+    if (service.spec.address.empty() && earlier != nullptr && !looksOther(**earlier, service))
+      emitServiceChange(step, service, ServiceChange::Kind::Updated, statusOf(step, service));
+  }
+}
+
 void storeService(ApplyStep& step, ServiceRecord service) {
   const auto* known = step.state.services.find(keyOnNode(service.node, service.spec.id));
   const ServicePointer before = known != nullptr ? *known : nullptr;

@@ -99,6 +99,9 @@ void dropServices(ApplyStep& step, const NodeRecord& node);
 void nodeConditionChanged(ApplyStep& step, const NodeId& node, CheckStatus before);
 // Readers of the services of a node are to look again: it has another address, say.
 void markServicesOf(ApplyStep& step, const NodeId& node);
+// Emits `updated` for the instances that take their address from `node`, whose host has changed. It skips those
+// that are new or differ from `before`, the services at the start of the change, because they have had an event.
+void emitNewAddressOf(ApplyStep& step, const NodeId& node, const PersistentMap<ServicePointer>& before);
 // Stores the record and tells of what has changed; removes it, and tells of that.
 void storeService(ApplyStep& step, ServiceRecord service);
 void removeService(ApplyStep& step, ServicePointer service);
