@@ -3216,6 +3216,7 @@ components:
         zone: {type: string}
         weight: {$ref: '#/components/schemas/Count'}
         role: {enum: [leader, voter, learner, follower], description: '`follower` where nodes do not vote'}
+        voter: {type: boolean, description: 'Present, and false, if the node has `node.voter = false` and the cluster is at feature level 7. `role` says whether it still votes.'}
         incarnation: {type: integer, format: int64, description: Rises with every life of the node}
         last_seen_at: {$ref: '#/components/schemas/Time', description: 'Of a live node, its last change of status'}
         application: {enum: [passing, maintenance, failed], description: 'The followed service, if the node has ever had it'}
@@ -3284,6 +3285,7 @@ components:
             name: {type: string, description: Default is `id`}
             zone: {type: string}
             weight: {type: integer, minimum: 0, maximum: 4294967295, default: 1}
+            voter: {type: boolean, default: true, description: 'With false, the node gets no vote from feature level 7 on'}
             version: {type: string, description: 'Version and feature level: `0.7.0+level.6`. A level below that of the cluster is refused.'}
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             boot: {$ref: '#/components/schemas/Hex64', description: The start of the node. Required of a member that is there.}
@@ -4177,6 +4179,7 @@ components:
             name: {type: string}
             member: {$ref: '#/components/schemas/Hex64'}
             ip: {type: string}
+            voter: {type: boolean, description: 'Present, and false, if this node has `node.voter = false`'}
         peer:
           type: object
           description: For other nodes
@@ -4209,7 +4212,7 @@ components:
           description: Only while this node waits for its first cluster
           required: [founder, waits_for]
           properties:
-            founder: {type: string, description: The seed that is to bootstrap the cluster}
+            founder: {type: string, description: The seed that is to bootstrap the cluster. Empty if all seeds are non-voters}
             waits_for: {type: string}
         role: {enum: [leader, follower, candidate, learner, removed, not_started]}
         term: {$ref: '#/components/schemas/Term'}

@@ -24,7 +24,16 @@ Announcer::Announcer(EventLoop& loop, Coordinator& coordinator, LeaderGate& gate
   coordinator_.addObserver(*this);
 }
 
-void Announcer::onState(const ClusterState&, Events) { look(); }
+void Announcer::describe(NodeSpec self) {
+  self_ = std::move(self);
+  warnedOfVoterKey_ = warnedOfVoterKey_ && self_.declinesVote;
+  watchVoterKey();
+}
+
+void Announcer::onState(const ClusterState&, Events) {
+  look();
+  watchVoterKey();
+}
 
 void Announcer::onRole(Role, Term, MemberId) { look(); }
 
@@ -51,6 +60,46 @@ void Announcer::answered(const Result<DutyResult>& result) {
   taken_ = taken_ || bool(result);
   if (!result) log_.debug("announcement_not_taken", {{"reason", result.failure().text}});
   retry_.startAfter(kAnnounceRetry);
+}
+
+// A state without this run is an old one that the node passes while it catches up.
+const NodeRecord* Announcer::recordOfThisRun() const {
+  const NodeRecord* record = coordinator_.current().findNode(self_.member);
+  return record != nullptr && record->spec.boot == self_.boot ? record : nullptr;
+}
+
+bool Announcer::isVoterKeyUnrecorded() const {
+  const NodeRecord* record = recordOfThisRun();
+  return record != nullptr && coordinator_.current().level >= kNonVoterLevel &&
+         record->nonVoter != self_.declinesVote;
+}
+
+void Announcer::watchVoterKey() {
+  // A reload changes the record a moment before it calls describe(), so a difference has to last.
+  if (!recordingVoterKey_ && !voterKeyTimer_.pending() && isVoterKeyUnrecorded())
+    voterKeyTimer_.startAfter(kAnnounceRetry);
+  if (!self_.declinesVote || warnedOfVoterKey_ || recordOfThisRun() == nullptr) return;
+  const bool nobodyVotes = coordinator_.membership()->quorumOutside;
+  if (!nobodyVotes && coordinator_.current().level >= kNonVoterLevel) return;
+  warnedOfVoterKey_ = true;
+  const char* reason = nobodyVotes
+                           ? "the consensus has its quorum outside of the nodes"
+                           : "this node may vote until the cluster is at feature level 7: upgrade all "
+                             "nodes, and run clusterkit upgrade finish";
+  log_.warn("setting_has_no_effect", {{"key", "node.voter"}, {"reason", reason}});
+}
+
+void Announcer::recordVoterKey() {
+  if (!isVoterKeyUnrecorded()) return;
+  recordingVoterKey_ = true;
+  coordinator_.propose(
+      SetNonVoter{self_.member, self_.boot, self_.declinesVote}, {}, loop_.now() + kAskFor,
+      lifetime_.guard([this](const WriteResult& result) {
+        recordingVoterKey_ = false;
+        if (result.fate != WriteResult::Fate::Applied || !result.outcome.applied())
+          log_.debug("announcement_not_taken", {{"reason", result.outcome.message + result.text}});
+        watchVoterKey();
+      }));
 }
 
 }  // namespace clusterkit

@@ -1,5 +1,6 @@
 // Tells the leader that this node runs again, or has new addresses: until the cluster's record of the node
-// carries this run's boot number. Everything [loop].
+// carries this run's boot number. It also has node.voter recorded once the feature level allows that, and warns
+// while the key has no effect. Everything [loop].
 #pragma once
 
 #include "controller/leader_gate.hpp"
@@ -14,7 +15,7 @@ class Announcer final : public ClusterObserver {
   Announcer(const Announcer&) = delete;
   Announcer& operator=(const Announcer&) = delete;
 
-  void describe(NodeSpec self) { self_ = std::move(self); }  // for announcements to come
+  void describe(NodeSpec self);  // for announcements to come
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role role, Term term, MemberId leader) override;
@@ -23,6 +24,10 @@ class Announcer final : public ClusterObserver {
  private:
   void look();
   void answered(const Result<DutyResult>& result);
+  const NodeRecord* recordOfThisRun() const;
+  bool isVoterKeyUnrecorded() const;
+  void watchVoterKey();
+  void recordVoterKey();
 
   EventLoop& loop_;
   Coordinator& coordinator_;
@@ -32,6 +37,8 @@ class Announcer final : public ClusterObserver {
   bool asking_ = false;
   bool taken_ = false;  // an announcement of this run, at some time
   LoopTimer retry_;
+  bool recordingVoterKey_ = false, warnedOfVoterKey_ = false;
+  LoopTimer voterKeyTimer_{loop_, [this] { recordVoterKey(); }};
   Lifetime lifetime_;
 };
 

@@ -73,6 +73,7 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeRes
   node.problem = textIn(status, "problem");
   node.warnings = status.texts("warnings");
   node.staleSeeds = status.flag("stale_seeds") == true;
+  if (const auto self = status.object("node"); self && self->flag("voter") == false) node.declinesVote = true;
   node.appliedIndex = status.number("applied_index").value_or(0);
   node.engine = parseEngine(status);
   node.serving = parseServing(status);
@@ -291,6 +292,7 @@ ClusterResponse askCluster(Source& client, const Connect& connect, Topology topo
     listed.weight = node.number("weight").value_or(1);
     listed.application = stateIn<ApplicationStatus>(node, "application");
     listed.announcedService = textIn(node, "announced_service");
+    listed.declinesVote = node.flag("voter") == false;
     listed.unknownData = node.flag("unknown_data") == true;
   }
   if (cluster.nodes.empty()) {

@@ -107,6 +107,8 @@ Subject votersOf(const ClusterResponse& cluster) {
   Subject subject{"voters", std::to_string(live) + " of " + std::to_string(all) + " answer, ", {}};
   subject.summary += spare == 0 ? "tolerates no failure" : std::to_string(spare) + " may fail";
   subject.addWarning(voterZoneWarning(cluster));
+  subject.addWarning(nonVoterWarning(cluster));
+  subject.addWarning(lastVoterWarning(cluster));
   if (silent.empty()) return subject;
   const std::string who = allOf(silent) + (silent.size() == 1 ? " does not respond: " : " do not respond: ");
   if (live < majority)

@@ -106,6 +106,7 @@ struct NodeResponse {
   bool staleSeeds = false;                  // None of its seeds leads to a live member.
   bool unknownData = false;                 // Its server may have had data before it joined.
   std::vector<ProgramResponse> programs = {};
+  bool declinesVote = false;  // The cluster or the node itself reports node.voter = false.
 };
 
 struct QuotaResponse {

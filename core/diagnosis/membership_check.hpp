@@ -13,8 +13,12 @@ namespace clusterkit::diagnosis {
 // cluster has a leader and all its partitions without it.
 std::vector<std::string> downNodeFindings(const ClusterResponse& cluster);
 
-// These two return a warning, or an empty string. A warning does not fail the check.
+// These return a warning, or an empty string. A warning does not fail the check.
 std::string seedWarning(const ClusterResponse& cluster);
 std::string voterZoneWarning(const ClusterResponse& cluster);
+// This one is about nodes with node.voter = false that still vote, or that the feature level does not protect.
+std::string nonVoterWarning(const ClusterResponse& cluster);
+// This one is about a drain that cannot finish, because only nodes with node.voter = false would be left.
+std::string lastVoterWarning(const ClusterResponse& cluster);
 
 }  // namespace clusterkit::diagnosis

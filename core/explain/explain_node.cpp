@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "cluster/model/command.hpp"
+#include "controller/members/voter_balance.hpp"
 #include "explain/copy_hooks.hpp"
 #include "explain/explanation.hpp"
 #include "explain/forecast.hpp"
@@ -69,6 +70,7 @@ class NodeExplainer {
   static bool stays(const NodeRecord& node) {
     return !node.drainRequested && node.status != NodeStatus::Left;
   }
+  static bool mayVote(const NodeRecord& node) { return stays(node) && !node.nonVoter; }
 
   void addSummary() {
     const PartitionMap& map = *state_.partitions;
@@ -100,13 +102,18 @@ class NodeExplainer {
     if (votes(member_)) {
       out_.reasons.push_back(voters == 1 ? id_ + " is the only voter: without it nothing can be written."
                                          : id_ + " is one of " + countOf(voters, "voter") + ".");
+      if (node_.nonVoter)
+        out_.reasons.push_back(id_ +
+                               " has node.voter = false, and keeps its vote until the cluster can spare it.");
       return;
     }
     std::size_t staying = 0;
-    for (const auto& entry : state_.nodes) staying += stays(*entry.value) ? 1 : 0;
+    for (const auto& entry : state_.nodes) staying += mayVote(*entry.value) ? 1 : 0;
     const std::size_t wanted = votersAmong(staying, state_.facts->maxVoters);
     const std::string learner = id_ + " is a learner, which receives the log and has no vote";
-    if (!stays(node_))
+    if (node_.nonVoter)
+      out_.reasons.push_back(learner + ": it has node.voter = false.");
+    else if (!stays(node_))
       out_.reasons.push_back(learner + ": a drained node gives up its vote.");
     else if (voters < wanted)
       out_.reasons.push_back(learner + ": learners become voters when they have caught up, until there are " +
@@ -231,9 +238,13 @@ class NodeExplainer {
     if (copies_ > 0 || !votes(member_)) return;
     std::vector<NodeId> successors;
     for (const auto& entry : state_.nodes)
-      if (stays(*entry.value) && !votes(entry.value->spec.member) && !isPlaceable(entry.value->status))
+      if (mayVote(*entry.value) && !votes(entry.value->spec.member) && !isPlaceable(entry.value->status))
         successors.push_back(entry.key);
-    if (successors.empty())
+    if (hasOnlyNonVotersBeside(state_, member_))
+      out_.waiting.push_back(
+          {id_ + " is empty, and keeps its vote because the other nodes have node.voter = false.", out_.since,
+           "Add a node that may vote."});
+    else if (successors.empty())
       out_.waiting.push_back({id_ + " is empty. It leaves when the other voters have a majority without it.",
                               out_.since, "clusterkit check shows the voters."});
     else

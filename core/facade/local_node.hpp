@@ -46,6 +46,8 @@ struct NodeView {
   std::vector<std::string> warnings;
   // `staleSeeds` is true if none of the node's seeds leads to a live member.
   bool staleSeeds = false;
+  // `declinesVote` is true if the node's configuration has node.voter = false, whatever its role is.
+  bool declinesVote = false;
   // `exposure` says what unauthenticated clients on the network can do with this node, and which settings
   // prevent it. It is empty if they can do nothing.
   std::string exposure;

@@ -10,6 +10,10 @@ bool isSelf(const SeedResponse& response, const Asker& self) {
          (response.seen && response.seen->peer.member == self.member && response.seen->boot == self.boot);
 }
 
+bool isNonVoter(const SeedResponse& response, const Asker& self) {
+  return isSelf(response, self) ? self.nonVoter : response.seen && response.seen->nonVoter;
+}
+
 }  // namespace
 
 std::string bootstrapSeedAmong(const std::vector<std::string>& seeds) {
@@ -17,10 +21,20 @@ std::string bootstrapSeedAmong(const std::vector<std::string>& seeds) {
   return first != seeds.end() ? *first : std::string();
 }
 
-std::optional<std::string> whyNotBootstrap(std::span<const SeedResponse> responses, const Asker& self) {
+std::string bootstrapSeedAmong(std::span<const SeedResponse> responses, const Asker& self) {
   std::vector<std::string> seeds;
-  for (const SeedResponse& response : responses) seeds.push_back(response.seed);
-  const std::string founder = bootstrapSeedAmong(seeds);
+  for (const SeedResponse& response : responses)
+    if (!isNonVoter(response, self)) seeds.push_back(response.seed);
+  return bootstrapSeedAmong(seeds);
+}
+
+std::optional<std::string> whyNotBootstrap(std::span<const SeedResponse> responses, const Asker& self) {
+  const std::string founder = bootstrapSeedAmong(responses, self);
+  if (self.nonVoter && founder.empty()) return kNonVoterNeedsSeeds;
+  if (self.nonVoter)
+    return "this node has node.voter = false, so it does not bootstrap a cluster: it waits for a seed that "
+           "is "
+           "part of one";
   const auto own = std::find_if(responses.begin(), responses.end(),
                                 [&](const SeedResponse& each) { return isSelf(each, self); });
   if (own == responses.end())
@@ -32,7 +46,7 @@ std::optional<std::string> whyNotBootstrap(std::span<const SeedResponse> respons
   const auto first = std::find_if(responses.begin(), responses.end(),
                                   [&](const SeedResponse& each) { return each.seed == founder; });
   if (!isSelf(*first, self)) return founder + ", the first of the seeds, has to bootstrap the cluster";
-  std::size_t present = 0;
+  std::size_t present = 0, nonVoters = 0;
   for (const SeedResponse& response : responses) {
     if (isSelf(response, self)) {
       ++present;
@@ -41,13 +55,18 @@ std::optional<std::string> whyNotBootstrap(std::span<const SeedResponse> respons
     if (!response.seen) continue;
     if (!response.seen->founder)
       return response.seed + " is part of a cluster, so this node does not bootstrap one";
+    if (response.seen->nonVoter) {
+      ++nonVoters;
+      continue;
+    }
     if (*response.seen->founder == response.seed)
       return response.seed + " has other seeds and would bootstrap a cluster, too: give all nodes the same";
     ++present;
   }
-  if (present * 2 > responses.size()) return std::nullopt;
+  const std::size_t counted = responses.size() - nonVoters;
+  if (present * 2 > counted) return std::nullopt;
   return "a majority of the seeds must respond before this node bootstraps a cluster: " +
-         std::to_string(present) + " of " + std::to_string(responses.size()) + " do";
+         std::to_string(present) + " of " + std::to_string(counted) + " do";
 }
 
 }  // namespace clusterkit

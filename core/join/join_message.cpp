@@ -95,6 +95,7 @@ std::string joinRequestBody(const facade::JoinRequest& request, const PluginName
   json.beginObject().key("node").beginObject();
   json.field("id", node.id).field("ip", node.httpAddress).field("name", node.name).field("zone", node.zone);
   json.field("weight", node.weight).field("version", node.version);
+  if (node.declinesVote) json.flag("voter", false);
   json.field("member", hex64(node.member.value)).field("boot", hex64(node.boot));
   json.key("services").beginArray();
   for (const ServiceSpec& service : node.services) writeService(json, service);
@@ -130,6 +131,7 @@ facade::JoinRequest parseJoinRequest(const JsonBody& body) {
   if (spec.name.empty()) spec.name = spec.id;
   spec.zone = node->text("zone").value_or("");
   spec.weight = small(node->number("weight").value_or(1), "weight");
+  spec.declinesVote = node->flag("voter") == false;
   spec.version = node->text("version").value_or("");
   spec.member = MemberId(hexNumber(*node, "member"));
   spec.boot = hexNumber(*node, "boot");

@@ -116,6 +116,7 @@ bool Joiner::tryAll() {
     }
   }
   if (abort_->aborted()) return true;
+  if (request_.mayFound && answers_.expects) answers_.expects(bootstrapSeedAmong(answers, request_.self));
   auto why = request_.mayFound ? whyNotBootstrap(answers, request_.self)
                                : std::optional<std::string>(
                                      "this node was a member, so it does not bootstrap a cluster: it waits "

@@ -35,6 +35,8 @@ class Joiner {
     std::function<void(JoinAcceptance)> joined;
     std::function<void()> founds;
     std::function<void(const std::string& why)> waits;  // each time that the reason has changed
+    // This gets the seed that is to bootstrap the cluster, after each round of requests. It may be empty.
+    std::function<void(const std::string& seed)> expects = {};
   };
 
   // `questions` and `log` outlive it.

@@ -34,6 +34,8 @@ std::optional<ScannedPeer> parsePeerStatus(const std::string& address, std::stri
     seen.hasLeader = body.isObject("leader");
     seen.commitIndex = LogIndex(body.number("commit_index").value_or(0));
     seen.leadsAlone = role == "leader" && body.texts("voters").size() == 1;
+    const auto engine = body.object("engine");
+    seen.nonVoter = node->flag("voter") == false && !(engine && engine->flag("quorum_outside") == true);
     if (const auto peer = body.object("peer")) {
       seen.peer.endpoint = peer->text("transport_address").value_or("");
       seen.peer.publicKey = bytesOfHex(peer->text("transport_key").value_or("")).value_or("");

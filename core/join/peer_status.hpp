@@ -27,6 +27,7 @@ struct ScannedPeer {
   PluginNames plugins = {};
   LogIndex commitIndex = {};
   bool leadsAlone = false;  // It is the leader, and the only voter.
+  bool nonVoter = false;    // It has node.voter = false, and its consensus has voters.
 };
 
 // Parses the body of GET /v1/status. Returns nothing if it is not the status of a node.
@@ -41,6 +42,7 @@ struct Asker {
   // The asker expects this node of its cluster at the address. Empty means any node.
   NodeId expected = {};
   PluginNames plugins = {};  // These are not sent. The asker compares them with those in the status.
+  bool nonVoter = false;     // This is not sent either. It means the same as in ScannedPeer.
 
   friend bool operator==(const Asker&, const Asker&) = default;
 };

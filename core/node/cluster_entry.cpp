@@ -69,6 +69,7 @@ void ClusterEntry::enter() {
 // The cluster always gets a new id. An id in a data directory without a log may belong to a cluster that the
 // node was about to join, and a bootstrapped cluster is a different one.
 void ClusterEntry::foundCluster() {
+  if (isNonVoter()) return base_.fail(kExitConfiguration, kNonVoterNeedsSeeds);
   identity_.cluster = foundingId(base_.loop.random64());
   announce_("new cluster");
   member_.duties().setFoundingId(identity_.cluster);
@@ -106,6 +107,12 @@ void ClusterEntry::joinCluster() {
               [this, onLoop](const std::string& why) {
                 onLoop([this, why] {
                   status_.notice([&](StatusTracker::Notices& notices) { notices.waitsFor = why; });
+                });
+              },
+          .expects =
+              [this, onLoop](const std::string& seed) {
+                onLoop([this, seed] {
+                  status_.notice([&](StatusTracker::Notices& notices) { notices.founder = seed; });
                 });
               }});
 }
@@ -296,7 +303,11 @@ std::vector<std::string> ClusterEntry::otherSeeds() const {
 
 Asker ClusterEntry::asker() const {
   return {member_.self().httpAddress, identity_.member, identity_.boot, identity_.cluster, {},
-          startup_.plugins().names()};
+          startup_.plugins().names(), isNonVoter()};
+}
+
+bool ClusterEntry::isNonVoter() const {
+  return !settings_.node.voter && !startup_.stack().consensus().quorumOutside();
 }
 
 std::string ClusterEntry::joinQuestion() const {

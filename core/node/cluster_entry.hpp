@@ -59,6 +59,8 @@ class ClusterEntry {
   std::string joinQuestion() const;
   std::vector<std::string> otherSeeds() const;
   Asker asker() const;
+  // Returns true if the node has node.voter = false, and its consensus has voters.
+  bool isNonVoter() const;
 
   NodeBase& base_;
   Startup& startup_;

@@ -34,6 +34,7 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
                      {clusterFacts(settings), settings.given, settings.rebalance, exposure()}),
       accessMemory_(base.coordinator, startup.stack().store(), base.log) {
   status_.expose(exposure());
+  status_.setDeclinesVote(self_.declinesVote);
   status_.onOldCopy([this] { markOldCopy(); });
   duties_.onNews([this](const NodeConditions& news) {
     status_.notice([&](StatusTracker::Notices& notices) { notices.news = news; });
@@ -71,6 +72,7 @@ NodeSpec LocalMember::describe(const Settings& settings) const {
   spec.transportKey = startup_.transport().publicKey;
   spec.zone = settings.node.zone;
   spec.weight = settings.node.weight;
+  spec.declinesVote = !settings.node.voter;
   spec.version = versionWithLevel(kVersion, kNewestLevel);
   for (const ServiceSettings& service : settings.services) {
     spec.services.push_back(serviceSpec(service));
@@ -103,6 +105,7 @@ Exposure LocalMember::exposure() const {
 
 void LocalMember::described(const NodeSpec& self) {
   self_ = self;
+  status_.setDeclinesVote(self.declinesVote);
   announcer_.describe(self);
 }
 

@@ -62,14 +62,16 @@ bool RunningNode::isAbsorbingJoins() const {
   const auto state = base_.coordinator.state();
   const auto membership = base_.coordinator.membership();
   if (!state->exists() || !membership->leader) return false;
-  std::size_t candidates = 0;
+  std::size_t candidates = 0, willing = 0;
   for (const auto& entry : state->nodes) {
     const NodeRecord& node = *entry.value;
     const bool isUp = node.status == NodeStatus::Joining || node.status == NodeStatus::Active;
-    if (isUp && !node.drainRequested && !node.stopping) ++candidates;
+    if (!isUp || node.drainRequested || node.stopping) continue;
+    ++candidates;
+    willing += node.nonVoter ? 0 : 1;
   }
   const std::size_t voters = membership->all(MemberKind::Voter).size();
-  if (!membership->quorumOutside && voters < votersAmong(candidates, state->facts->maxVoters)) return true;
+  if (!membership->quorumOutside && voters < votersAmong(willing, state->facts->maxVoters)) return true;
   return getsReplicasSoon(*state, candidates);
 }
 

@@ -141,6 +141,7 @@ facade::NodeView StatusTracker::node() const {
   view.warnings = notices->warnings;
   if (oldCopy_ != 0) view.warnings.emplace_back(facade::kOldCopyAdvice);
   view.staleSeeds = notices->staleSeeds;
+  view.declinesVote = declinesVote_;
   view.founder = notices->founder;
   view.waitsFor = notices->waitsFor;
   view.news = notices->news;

@@ -57,6 +57,8 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   void notice(const std::function<void(Notices&)>& change);
   // Publishes `exposure`. Its field `closed` is ignored, and taken from the replicated state.
   void expose(const Exposure& exposure) { exposure_.publish(std::make_unique<const Exposure>(exposure)); }
+  // Publishes whether the configuration has node.voter = false.
+  void setDeclinesVote(bool declines) { declinesVote_ = declines; }
   // Replaces Self::peer and Self::plugins, while the node changes its plugins.
   void setPlugins(Peer peer, std::vector<facade::PluginView> plugins);
   // Sets a callback that runs on the loop whenever another node asks for this node's status.
@@ -111,6 +113,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   Published<ConsensusStatus> status_;
   std::atomic<bool> consensusRuns_{false};
   std::atomic<bool> storeFull_{false};
+  std::atomic<bool> declinesVote_{false};
   std::atomic<Duration> clockAhead_{Duration()};
   Published<Exposure> exposure_;
   Published<Notices> notices_;

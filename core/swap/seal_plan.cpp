@@ -1,19 +1,24 @@
 #include "swap/seal_plan.hpp"
 
 #include <algorithm>
+#include <span>
 
 namespace clusterkit {
 
 namespace {
 
-// The new leader spreads the votes over the zones later.
+// The new leader spreads the votes over the zones later. The present leader stays first in the list. If it is a
+// non-voter, it votes only if nobody else can.
 void chooseFirstVoters(const ClusterState& state, std::vector<SwapMember>& members) {
-  const auto others = std::stable_partition(
-      members.begin() + 1, members.end(),
-      [&](const SwapMember& member) { return isPlaceable(state.findNode(member.member)->status); });
-  const std::size_t voters =
-      votersAmong(static_cast<std::size_t>(others - members.begin()), state.facts->maxVoters);
-  for (std::size_t i = 0; i < voters; ++i) members[i].votes = true;
+  const auto others =
+      std::stable_partition(members.begin() + 1, members.end(), [&](const SwapMember& member) {
+        const NodeRecord& node = *state.findNode(member.member);
+        return isPlaceable(node.status) && !node.nonVoter;
+      });
+  const bool skipsLeader = state.findNode(members.front().member)->nonVoter && others != members.begin() + 1;
+  const std::span willing(members.begin() + (skipsLeader ? 1 : 0), others);
+  for (SwapMember& member : willing.first(votersAmong(willing.size(), state.facts->maxVoters)))
+    member.votes = true;
 }
 
 }  // namespace

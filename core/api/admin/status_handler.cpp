@@ -51,7 +51,9 @@ void writeConsensus(JsonText& json, const ClusterState& state, const Membership&
 
 void writeNode(JsonText& json, const NodeView& node) {
   json.key("node").beginObject().field("id", node.id).field("name", node.name);
-  json.field("member", hex64(node.member.value)).field("ip", node.httpAddress).endObject();
+  json.field("member", hex64(node.member.value)).field("ip", node.httpAddress);
+  if (node.declinesVote) json.flag("voter", false);
+  json.endObject();
   json.key("peer").beginObject().field("transport_address", node.transportAddress);
   json.field("transport_key", hexOfBytes(node.transportKey)).field("boot", hex64(node.boot));
   json.field("previous_boot", hex64(node.previousBoot)).endObject();

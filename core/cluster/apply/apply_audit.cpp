@@ -40,7 +40,8 @@ std::optional<AuditView> auditOf(const ClusterState& state, const UpdateNode& co
     return {{"name", spec.name},
             {"ip", spec.httpAddress},
             {"zone", spec.zone},
-            {"weight", std::to_string(spec.weight)}};
+            {"weight", std::to_string(spec.weight)},
+            {"voter", node.nonVoter ? "false" : "true"}};
   });
 }
 

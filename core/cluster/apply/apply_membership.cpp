@@ -44,16 +44,22 @@ struct EarlierLife {
   bool stoppedCleanly = false;
 };
 
-// Older nodes skip the field, so it must have no effect while one of them may be a member.
+// Older nodes skip these fields, so they must have no effect while one of them may be a member.
 NodeSpec specAtLevel(FeatureLevel level, NodeSpec spec) {
   if (level < 3) spec.checkedServices.clear();
+  spec.declinesVote = false;
   return spec;
+}
+
+bool isNonVoter(const ClusterState& state, const NodeSpec& announced) {
+  return state.level >= kNonVoterLevel && announced.declinesVote;
 }
 
 std::shared_ptr<const NodeRecord> newLife(const ApplyStep& step, const NodeSpec& spec, NodeStatus status,
                                           const EarlierLife& before) {
   NodeRecord node;
   node.spec = specAtLevel(step.state.level, spec);
+  node.nonVoter = isNonVoter(step.state, spec);
   node.status = status;
   node.incarnation = before.incarnation + 1;
   node.joinedAt = before.incarnation > 0 ? before.joinedAt : step.now;
@@ -152,6 +158,8 @@ Outcome returnOf(ApplyStep& step, const NodeRecord& old, const RejoinNode& comma
     if (!node.drainRequested) node.primariesBeforeDrain.clear();
   }
   node.spec = specAtLevel(step.state.level, spec);
+  // The leader announces the return of the same run with the stored record, which lacks declinesVote.
+  if (!sameRun) node.nonVoter = isNonVoter(step.state, spec);
   if (!sameRun && node.leaving) node.drainRequested = node.leaving = false;
   node.status = statusAfterReturn(step.state, node);
   node.incarnation = old.incarnation + 1;
@@ -254,7 +262,20 @@ Outcome applyBody(ApplyStep& step, const UpdateNode& command) {
     return refused(OutcomeCode::NotFound, "node " + command.node.id + " is not known with this data folder");
   NodeRecord node = *known;
   node.spec = specAtLevel(step.state.level, command.node);
-  if (known->spec == node.spec) return {};
+  node.nonVoter = isNonVoter(step.state, command.node);
+  if (*known == node) return {};
+  putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
+  return {};
+}
+
+Outcome applyBody(ApplyStep& step, const SetNonVoter& command) {
+  const NodeRecord* known = step.state.findNode(command.member);
+  if (!known) return refused(OutcomeCode::NotFound, "no such member in the cluster");
+  if (known->spec.boot != command.boot)
+    return refused(OutcomeCode::StaleNode, "node " + known->spec.id + " has restarted");
+  if (known->nonVoter == command.nonVoter) return {};
+  NodeRecord node = *known;
+  node.nonVoter = command.nonVoter;
   putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
   return {};
 }

@@ -216,6 +216,7 @@ Outcome applyBody(ApplyStep& step, const AddNode& command);
 Outcome applyBody(ApplyStep& step, const RejoinNode& command);
 Outcome applyBody(ApplyStep& step, const ReadmitNode& command);
 Outcome applyBody(ApplyStep& step, const UpdateNode& command);
+Outcome applyBody(ApplyStep& step, const SetNonVoter& command);
 Outcome applyBody(ApplyStep& step, const SetNodeStatus& command);
 Outcome applyBody(ApplyStep& step, const DrainNode& command);
 Outcome applyBody(ApplyStep& step, const UndrainNode& command);

@@ -44,6 +44,8 @@ auto tableOf(Type<ReadmitNode>)
 auto tableOf(Type<AdjustClock>) -> Table<Varint<1, &AdjustClock::from>, Varint<2, &AdjustClock::to>,
                                          Varint<3, &AdjustClock::steadySince>>;
 auto tableOf(Type<UpdateNode>) -> Table<Message<1, &UpdateNode::node>>;
+auto tableOf(Type<SetNonVoter>) -> Table<Fixed64<1, &SetNonVoter::member>, Fixed64<2, &SetNonVoter::boot>,
+                                         Varint<3, &SetNonVoter::nonVoter>>;
 auto tableOf(Type<SetNodeStatus>)
     -> Table<Fixed64<1, &SetNodeStatus::member>, Varint<2, &SetNodeStatus::incarnation>,
              Word<3, &SetNodeStatus::status>, Varint<4, &SetNodeStatus::lastSeenAt>,

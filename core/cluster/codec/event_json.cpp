@@ -187,6 +187,7 @@ void writeNode(JsonText& out, const NodeRecord& node, std::string_view role) {
   }
   out.field("zone", spec.zone).field("weight", spec.weight);
   if (!role.empty()) out.field("role", role);
+  if (node.nonVoter) out.flag("voter", false);
   out.field("incarnation", node.incarnation).field("last_seen_at", rfc3339(node.lastSeenAt));
   if (node.application != ApplicationStatus::None) out.field("application", toString(node.application));
   if (!node.announcedService.empty()) out.field("announced_service", node.announcedService);

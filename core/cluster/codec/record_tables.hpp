@@ -17,7 +17,7 @@ auto tableOf(Type<NodeSpec>)
              Data<4, &NodeSpec::name>, Data<5, &NodeSpec::httpAddress>, Data<6, &NodeSpec::transportAddress>,
              Data<7, &NodeSpec::transportKey>, Data<8, &NodeSpec::zone>, Varint<9, &NodeSpec::weight>,
              Data<10, &NodeSpec::version>, Message<11, &NodeSpec::services>,
-             Message<12, &NodeSpec::checkedServices>>;
+             Message<12, &NodeSpec::checkedServices>, Varint<13, &NodeSpec::declinesVote>>;
 
 auto tableOf(Type<EarlierGeneration>)
     -> Table<Fixed64<1, &EarlierGeneration::id>, Varint<2, &EarlierGeneration::end>>;
@@ -30,15 +30,17 @@ auto tableOf(Type<ClusterFacts>) -> decltype(kClusterSettingRows)::TableWith<
 auto tableOf(Type<OwnerChange>)
     -> Table<Varint<1, &OwnerChange::partition>, Fixed64s<2, &OwnerChange::owners>>;
 
-auto tableOf(Type<NodeRecord>) -> Table<
-    Message<1, &NodeRecord::spec>, Word<2, &NodeRecord::status>, Varint<3, &NodeRecord::drainRequested>,
-    Varint<4, &NodeRecord::incarnation>, Varint<5, &NodeRecord::joinedAt>, Varint<6, &NodeRecord::lastSeenAt>,
-    Varint<7, &NodeRecord::absentSince>, Varints<8, &NodeRecord::partitionsBeforeLeave>,
-    Varint<9, &NodeRecord::leaving>, Since<1, Varint<10, &NodeRecord::storeStart>>,
-    Since<1, Varints<11, &NodeRecord::primariesBeforeDrain>>, Since<3, Varint<12, &NodeRecord::heldBack>>,
-    Since<4, Word<13, &NodeRecord::application>>, Since<4, Data<14, &NodeRecord::announcedService>>,
-    Since<4, Varint<15, &NodeRecord::stopping>>, Since<5, Word<16, &NodeRecord::serverData>>,
-    Since<6, Varint<17, &NodeRecord::unverified>>, Since<6, Data<18, &NodeRecord::sharesServerWith>>>;
+auto tableOf(Type<NodeRecord>)
+    -> Table<Message<1, &NodeRecord::spec>, Word<2, &NodeRecord::status>,
+             Varint<3, &NodeRecord::drainRequested>, Varint<4, &NodeRecord::incarnation>,
+             Varint<5, &NodeRecord::joinedAt>, Varint<6, &NodeRecord::lastSeenAt>,
+             Varint<7, &NodeRecord::absentSince>, Varints<8, &NodeRecord::partitionsBeforeLeave>,
+             Varint<9, &NodeRecord::leaving>, Since<1, Varint<10, &NodeRecord::storeStart>>,
+             Since<1, Varints<11, &NodeRecord::primariesBeforeDrain>>,
+             Since<3, Varint<12, &NodeRecord::heldBack>>, Since<4, Word<13, &NodeRecord::application>>,
+             Since<4, Data<14, &NodeRecord::announcedService>>, Since<4, Varint<15, &NodeRecord::stopping>>,
+             Since<5, Word<16, &NodeRecord::serverData>>, Since<6, Varint<17, &NodeRecord::unverified>>,
+             Since<6, Data<18, &NodeRecord::sharesServerWith>>, Since<7, Varint<19, &NodeRecord::nonVoter>>>;
 
 auto tableOf(Type<DepartedNode>)
     -> Table<Data<1, &DepartedNode::id>, Fixed64<2, &DepartedNode::member>,

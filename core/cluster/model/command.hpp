@@ -95,6 +95,15 @@ struct UpdateNode {
   NodeSpec node;
 };
 
+// Sets NodeRecord::nonVoter for a running node that announced itself below kNonVoterLevel.
+struct SetNonVoter {
+  static constexpr std::string_view name = "set_non_voter";
+  static constexpr std::uint32_t since = kNonVoterLevel;
+  MemberId member;
+  std::uint64_t boot = 0;  // The command is refused unless the state knows this run of the node.
+  bool nonVoter = false;
+};
+
 // What the failure detector or the learner's progress says. Active: from Joining (caught up) or Suspect
 // (answers again; a node with drainRequested becomes Draining). Suspect: from Active or Draining. Down: from
 // any live status. Left: from any live status, refused when it takes the last live copy of a partition.
@@ -333,16 +342,18 @@ struct SetSinkCursor {
   CursorChange change = CursorChange::Progress;
 };
 
-using CommandKinds = std::variant<
-    CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode, RemoveNode,
-    AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady, ControlRebalance,
-    PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster, RaiseLevel, SetRebalancePolicy,
-    StartStore, GiveUpWaiting, SetClusterSettings, CreateToken, RevokeToken, SetAccess, TransferLeadership,
-    RegisterService, DeregisterService, SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock,
-    ChangeConsulValues, ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
-    ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions, PinPrimary,
-    SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues, ReadmitNode, AdjustClock,
-    ReportPartitionsReady, SealLog, SwitchTransport, ExtendGrace, AnnounceStart, AnnounceStop, VerifyStore>;
+using CommandKinds =
+    std::variant<CreateCluster, AddNode, RejoinNode, UpdateNode, SetNodeStatus, DrainNode, UndrainNode,
+                 RemoveNode, AnnounceLeader, StartRebalance, BeginMoves, FinishHandoffs, ReportPartitionReady,
+                 ControlRebalance, PromoteReplicas, SetValue, DeleteValue, SetSinkCursor, RecoverCluster,
+                 RaiseLevel, SetRebalancePolicy, StartStore, GiveUpWaiting, SetClusterSettings, CreateToken,
+                 RevokeToken, SetAccess, TransferLeadership, RegisterService, DeregisterService,
+                 SetCheckStatuses, CreateSession, EndSession, AcquireLock, ReleaseLock, ChangeConsulValues,
+                 ReportStoreFailure, ReportOwnerSync, AdoptStores, ResumeLocks, SetGroup, DeleteGroup,
+                 ControlWorker, PinPartition, ResumeGrants, ReportWorker, EndWorker, AssignPartitions,
+                 PinPrimary, SetQuery, DeleteQuery, FireUserEvent, ChangeValues, ExpireValues, ReadmitNode,
+                 AdjustClock, ReportPartitionsReady, SealLog, SwitchTransport, ExtendGrace, AnnounceStart,
+                 AnnounceStop, VerifyStore, SetNonVoter>;
 extern template struct CompiledOnce<CommandKinds>;
 using CommandBody = CompiledOnce<CommandKinds>;
 

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cluster/fields/feature_level.hpp"
 #include "clusterkit/types.hpp"
 #include "placement/fair_shares.hpp"
 #include "placement/partition_id.hpp"
@@ -21,6 +22,8 @@ inline constexpr std::size_t kMaxAddressBytes = 256;
 inline constexpr std::size_t kMaxTransportKeyBytes = 1024;
 inline constexpr std::size_t kMaxNodeSpecBytes = 64 * 1024;  // encoded, services included
 inline constexpr std::size_t kMaxNodes = 10'000;
+// From this level on, the state records which nodes have node.voter = false.
+inline constexpr FeatureLevel kNonVoterLevel = 7;
 
 enum class NodeStatus : std::uint8_t {
   Joining = 1,   // in the cluster, its log still catching up; owns nothing yet
@@ -56,6 +59,10 @@ struct NodeSpec {
   // These are the ids of the services that have a check. A node announces them before it knows the feature
   // level, so apply ignores them below level 3, as older nodes do.
   std::vector<std::string> checkedServices = {};
+  // The node has node.voter = false. It announces that before it knows the feature level, and older nodes skip
+  // the field. It is always false in a stored record, which has NodeRecord::nonVoter instead, because a backup
+  // can have newer fields only directly in a record.
+  bool declinesVote = false;
 
   friend bool operator==(const NodeSpec&, const NodeSpec&) = default;
 };
@@ -117,6 +124,9 @@ struct NodeRecord {
   // from before the last election or the node's last start, and so perhaps from before a power cut.
   bool unverified = false;
   NodeId sharesServerWith = {};  // The followed service has taken the address of this other node's server.
+  // This field exists from kNonVoterLevel on. The node gets no vote, and gives up one that it still has when
+  // the cluster can spare it.
+  bool nonVoter = false;
 
   friend bool operator==(const NodeRecord&, const NodeRecord&) = default;
 };

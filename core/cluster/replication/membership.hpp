@@ -41,6 +41,13 @@ constexpr std::size_t votersAmong(std::size_t nodes, std::size_t maxVoters) {
   return most % 2 == 1 ? most : most - 1;
 }
 
+// Returns the same for `willing` nodes and `declining` voters with node.voter = false. The latter count only as far as
+// three voters need them, because a single voter tolerates no failure.
+constexpr std::size_t votersAmong(std::size_t willing, std::size_t declining, std::size_t maxVoters) {
+  return std::max(votersAmong(willing, maxVoters),
+                  votersAmong(willing + declining, std::min<std::size_t>(3, maxVoters)));
+}
+
 // How many disks have a write when it is answered: those of a majority. Beside a single voter, a learner that keeps up
 // counts, too.
 constexpr std::size_t disksPerWrite(std::size_t voters, std::size_t liveNodes) {

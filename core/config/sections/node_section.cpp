@@ -20,6 +20,11 @@ constexpr SectionKey<NodeSettings> kNodeKeys[] = {
     into<&NodeSettings::weight>(
         reloadable(option("weight", CK_TYPE_INT, "1",
                           "Share of the partitions relative to other nodes; 0 owns nothing", 0, 1'000'000))),
+    into<&NodeSettings::voter>(reloadable(
+        option("voter", CK_TYPE_BOOL, "true",
+               "Whether this node may vote. With false, as for an application host, it gets no vote and does "
+               "not bootstrap a cluster; a voter keeps its vote until the cluster can spare it. No effect "
+               "with etcd"))),
     into<&NodeSettings::leaveOnStop>(reloadable(
         option("leave_on_stop", CK_TYPE_BOOL, "false",
                "A clean stop moves the partitions to other nodes and takes this node out of the cluster"))),

@@ -18,6 +18,8 @@ struct NodeSettings {
   std::string zone;
   // A node with weight 0 owns no partitions.
   std::uint32_t weight = 1;
+  // A node without this flag gets no vote, and does not bootstrap a cluster.
+  bool voter = true;
   bool leaveOnStop = false;
   Duration leaveTimeout{};
   // This limits the backlog of each sink, in bytes. 0 means that sinks have none.

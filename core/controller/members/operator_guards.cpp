@@ -90,8 +90,12 @@ std::optional<StopVerdict> quorumObjection(const NodeRecord& node, const OtherNo
       unfit.push_back(describeUnfit(state, m));
   }
   if (remaining > voters / 2) return std::nullopt;
-  if (voters == 1 && unfit.empty() && staysInCluster(node) &&
-      votersAtRest(state, state.facts->maxVoters) == 1)
+  const bool isOnlyVoter = voters == 1 && unfit.empty();
+  if (isOnlyVoter && hasOnlyNonVotersBeside(state, member))
+    return notEver(
+        "it is the only voter, so writes stop until it is back; the other nodes have node.voter = false, so "
+        "add nodes that may vote");
+  if (isOnlyVoter && staysInCluster(node) && votersAtRest(consensus, state, state.facts->maxVoters) == 1)
     return notEver(
         "it is the only voter, so writes stop until it is back; drain it first, or run three voters");
   return notNow("only " + std::to_string(remaining) + " of " + std::to_string(voters) +
@@ -169,13 +173,16 @@ std::string whyNotRemove(MemberId member, RemoveNode::Consent consent, const Con
     if (m.member == member) continue;
     const NodeRecord* other = state.findNode(m.member);
     const bool writes = other != nullptr && canWrite(consensus, state, m);
-    if (m.vote == Vote::Learner && writes && staysInCluster(*other)) promotable = 1;
+    if (m.vote == Vote::Learner && writes && mayGetVote(*other)) promotable = 1;
     if (m.vote == Vote::Learner || other == nullptr)
       continue;  // An earlier removal is about to take that vote.
     ++voters;
     live += writes ? 1 : 0;
   }
   if (live + promotable > (voters + promotable) / 2) return {};
+  if (voters == 0 && hasOnlyNonVotersBeside(state, member))
+    return "node " + node->spec.id +
+           " is the only voter, and the other nodes have node.voter = false; add a node that may vote first";
   return "without node " + node->spec.id + " only " + std::to_string(live + promotable) + " of " +
          std::to_string(voters + promotable) + " voters would be live, and no quorum remains";
 }
@@ -187,7 +194,10 @@ std::string whyNotTransfer(MemberId to, const ConsensusView& consensus, const Cl
   if (consensus.quorumOutside) return whyNotTransferWithoutVotes(to, consensus, state);
   const auto votes = [&](const ConsensusMember& m) { return mayLeadNext(consensus, m); };
   if (!to) return std::ranges::any_of(consensus.members, votes) ? "" : "no other node has a vote";
-  return member != nullptr && votes(*member) ? "" : describeMember(state, to) + " has no vote";
+  if (member != nullptr && votes(*member)) return {};
+  const NodeRecord* node = state.findNode(to);
+  return describeMember(state, to) + " has no vote" +
+         (node != nullptr && node->nonVoter ? ", because it has node.voter = false" : "");
 }
 
 MemberId preferredSuccessor(const ConsensusView& consensus, const ClusterState& state) {

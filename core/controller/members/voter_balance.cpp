@@ -61,14 +61,14 @@ std::vector<Candidate> candidatesOf(const ConsensusView& consensus, const Cluste
     const Liveness liveness = isLeader || isLive(node.status) ? Liveness::Live : Liveness::Gone;
     const bool promotable =
         member->catchUp == CatchUp::CaughtUp && !member->failsWrites && node.status == NodeStatus::Active;
-    if (member->vote == Vote::Learner && !promotable) continue;
+    if (member->vote == Vote::Learner && (!promotable || node.nonVoter)) continue;
     candidates.push_back({member, &node, liveness});
   }
   return candidates;
 }
 
 // A living voter in a zone that has none yet is worth more than one that votes already. One that cannot write
-// is worth less, and a dead one least.
+// is worth less, and a dead one least. A non-voter ranks just above those that cannot write.
 std::vector<MemberId> chooseVoters(std::vector<Candidate> candidates, MemberId leader, std::size_t count) {
   std::vector<MemberId> chosen;
   std::map<std::string, int> inZone;
@@ -76,8 +76,8 @@ std::vector<MemberId> chooseVoters(std::vector<Candidate> candidates, MemberId l
     const auto key = [&](const Candidate& c) {
       const auto zone = inZone.find(c.node->spec.zone);
       const int crowd = zone == inZone.end() ? 0 : zone->second;
-      return std::tuple(c.liveness != Liveness::Live, c.member->failsWrites, c.member->member != leader,
-                        crowd, rank(c));
+      return std::tuple(c.liveness != Liveness::Live, c.member->failsWrites, c.node->nonVoter,
+                        c.member->member != leader, crowd, rank(c));
     };
     const auto best =
         std::min_element(candidates.begin(), candidates.end(),
@@ -98,7 +98,7 @@ bool moreToCome(const ConsensusView& consensus, const ClusterState& state) {
   return std::any_of(consensus.members.begin(), consensus.members.end(), [&](const ConsensusMember& m) {
     const NodeRecord* node = state.findNode(m.member);
     const bool catchingUp = m.catchUp == CatchUp::Behind || (node && node->status == NodeStatus::Joining);
-    return m.vote == Vote::Learner && node && isLive(node->status) && catchingUp;
+    return m.vote == Vote::Learner && node && !node->nonVoter && isLive(node->status) && catchingUp;
   });
 }
 
@@ -108,7 +108,7 @@ std::string heirsOf(const ConsensusView& consensus, const ClusterState& state) {
   for (const auto& entry : state.nodes) {
     const MemberId member = entry.value->spec.member;
     const ConsensusMember* known = consensus.find(member);
-    if (!staysInCluster(*entry.value) || (known && known->vote == Vote::Voter)) continue;
+    if (!mayGetVote(*entry.value) || (known && known->vote == Vote::Voter)) continue;
     names += (names.empty() ? "" : " or ") + describeMember(state, member);
   }
   return names.empty() ? "another" : names;
@@ -164,6 +164,13 @@ VoterChange promote(const ConsensusView& consensus, const ClusterState& state, M
   return {VoterChange::Kind::Promote, member, std::move(reason)};
 }
 
+std::string whySurplus(const ClusterState& state, MemberId member) {
+  const NodeRecord* node = state.findNode(member);
+  if (node == nullptr) return describeMember(state, member) + " was removed from the cluster";
+  if (node->nonVoter) return describeMember(state, member) + " has node.voter = false";
+  return "the cluster needs fewer voters, or others";
+}
+
 VoterChange nextChangeWithoutVotes(const ConsensusView& consensus, const ClusterState& state) {
   for (const ConsensusMember& m : consensus.members)
     if (m.member != consensus.leader && state.findNode(m.member) == nullptr)
@@ -183,6 +190,19 @@ bool staysInCluster(const NodeRecord& node) {
   return !node.drainRequested && node.status != NodeStatus::Draining && node.status != NodeStatus::Left;
 }
 
+bool mayGetVote(const NodeRecord& node) { return staysInCluster(node) && !node.nonVoter; }
+
+bool hasOnlyNonVotersBeside(const ClusterState& state, MemberId member) {
+  bool hasNonVoter = false;
+  for (const auto& entry : state.nodes) {
+    const NodeRecord& node = *entry.value;
+    if (node.spec.member == member || !staysInCluster(node)) continue;
+    if (!node.nonVoter) return false;
+    hasNonVoter = true;
+  }
+  return hasNonVoter;
+}
+
 std::string describeMember(const ClusterState& state, MemberId member) {
   const std::string_view id = state.nodeIdOf(member);
   return id.empty() ? "member " + hex64(member.value) : "node " + std::string(id);
@@ -191,10 +211,14 @@ std::string describeMember(const ClusterState& state, MemberId member) {
 // With everybody back who stays: nodes that are down count, so a failure alone never shrinks the cluster.
 // Until then a live voter too many, also one that is drained, keeps its vote: fewer would bear fewer losses,
 // and of a single voter's disk hangs all that was acknowledged.
-std::size_t votersAtRest(const ClusterState& state, std::uint32_t maxVoters) {
-  std::size_t staying = 0;
-  for (const auto& entry : state.nodes) staying += staysInCluster(*entry.value) ? 1 : 0;
-  return votersAmong(staying, maxVoters);
+std::size_t votersAtRest(const ConsensusView& consensus, const ClusterState& state, std::uint32_t maxVoters) {
+  std::size_t willing = 0, declining = 0;
+  for (const auto& entry : state.nodes) willing += mayGetVote(*entry.value) ? 1 : 0;
+  for (const ConsensusMember& m : consensus.members) {
+    const NodeRecord* node = m.vote == Vote::Voter ? state.findNode(m.member) : nullptr;
+    declining += node != nullptr && node->nonVoter && staysInCluster(*node) ? 1 : 0;
+  }
+  return votersAmong(willing, declining, maxVoters);
 }
 
 // One that is far behind, or repairs its log, would not acknowledge. The leader is up, whatever the state
@@ -217,6 +241,8 @@ std::vector<MemberId> successorsOf(const ConsensusView& consensus, const Cluster
         node != nullptr && staysInCluster(*node) && canWrite(consensus, state, m))
       able.push_back(m.member);
   }
+  const auto declines = [&state](MemberId member) { return state.findNode(member)->nonVoter; };
+  if (!consensus.quorumOutside && !std::ranges::all_of(able, declines)) std::erase_if(able, declines);
   return able;
 }
 
@@ -244,7 +270,9 @@ VoterChange nextVoterChange(const ConsensusView& consensus, const ClusterState& 
   if (consensus.quorumOutside) return nextChangeWithoutVotes(consensus, state);
 
   const std::vector<Candidate> candidates = candidatesOf(consensus, state);
-  const std::size_t wanted = votersAmong(candidates.size(), maxVoters);
+  const auto declining = static_cast<std::size_t>(
+      std::ranges::count_if(candidates, [](const Candidate& c) { return c.node->nonVoter; }));
+  const std::size_t wanted = votersAmong(candidates.size() - declining, declining, maxVoters);
   const std::vector<MemberId> target = chooseVoters(candidates, consensus.leader, wanted);
   VoterChange refused = none(kVotersAtRest);
   const auto consider = [&](VoterChange change) {
@@ -263,16 +291,21 @@ VoterChange nextVoterChange(const ConsensusView& consensus, const ClusterState& 
     heirsWait = true;
   }
   std::vector<const ConsensusMember*> surplus;
-  const bool noneTooMany = votersOf(consensus, state).voters <= votersAtRest(state, maxVoters);
+  const bool noneTooMany = votersOf(consensus, state).voters <= votersAtRest(consensus, state, maxVoters);
   const bool deadCost = quorumShrinksWithoutTheDead(consensus, state, target);
+  // A voter that has just failed still counts as live, and a non-voter may have to stand in for it.
+  const bool targetWrites = std::ranges::all_of(
+      target, [&](MemberId member) { return canWrite(consensus, state, *consensus.find(member)); });
   for (const ConsensusMember& m : consensus.members) {
     const NodeRecord* node = state.findNode(m.member);
     const bool voterTooMany = m.vote == Vote::Voter && !contains(target, m.member);
-    const bool needed = noneTooMany || (node && staysInCluster(*node) && moreToCome(consensus, state));
+    const bool standsIn = node && node->nonVoter && !targetWrites && canWrite(consensus, state, m);
+    const bool needed =
+        noneTooMany || (node && staysInCluster(*node) && (standsIn || moreToCome(consensus, state)));
     const bool spared =
         node && ((isLive(node->status) && needed) || (noneTooMany && (heirsWait || !deadCost)));
     if (!node || (voterTooMany && !spared)) surplus.push_back(&m);
-    if (voterTooMany && spared && !staysInCluster(*node))
+    if (voterTooMany && spared && !mayGetVote(*node))
       consider(none(describeMember(state, m.member) + " keeps its vote until " + heirsOf(consensus, state) +
                     " can take it, or is removed"));
   }
@@ -286,9 +319,7 @@ VoterChange nextVoterChange(const ConsensusView& consensus, const ClusterState& 
   for (const ConsensusMember* m : surplus) {
     const bool removed = !state.findNode(m->member);
     const auto kind = removed ? VoterChange::Kind::Remove : VoterChange::Kind::Demote;
-    const std::string reason = removed ? describeMember(state, m->member) + " was removed from the cluster"
-                                       : "the cluster needs fewer voters, or others";
-    VoterChange change = takeAway(consensus, state, *m, kind, reason);
+    VoterChange change = takeAway(consensus, state, *m, kind, whySurplus(state, m->member));
     if (consider(change)) return change;
   }
   return refused;

@@ -10,6 +10,10 @@
 // there are as many voters without it as the nodes that stay could be: while one of those is down, the vote
 // of the live one is worth more than an end of the drain.
 //
+// A non-voter (node.voter = false) is never promoted, and does not count for the number of voters. One that still
+// votes keeps its vote while it stands in for a voter that cannot write, and while the cluster would otherwise
+// fall from three voters to one, or have none.
+//
 // Where an engine has the quorum, nobody votes: members are only added and removed, and a leader that leaves
 // hands over.
 #pragma once
@@ -67,8 +71,12 @@ struct ConsensusView {
 bool canWrite(const ConsensusView& consensus, const ClusterState& state, const ConsensusMember& member);
 // Returns whether the node is neither drained nor being drained.
 bool staysInCluster(const NodeRecord& node);
+// Returns whether the node stays in the cluster and may be given a vote.
+bool mayGetVote(const NodeRecord& node);
+// Returns whether non-voters are the only nodes beside `member` that stay, so that nobody can take its vote.
+bool hasOnlyNonVotersBeside(const ClusterState& state, MemberId member);
 // Returns the number of voters once all nodes that stay are up.
-std::size_t votersAtRest(const ClusterState& state, std::uint32_t maxVoters);
+std::size_t votersAtRest(const ConsensusView& consensus, const ClusterState& state, std::uint32_t maxVoters);
 
 struct VoterChange {
   enum class Kind : std::uint8_t { None, AddLearner, Promote, Demote, Remove, TransferLeadership };
@@ -85,7 +93,8 @@ inline constexpr const char* kVotersAtRest = "the voters are as they should be";
 VoterChange nextVoterChange(const ConsensusView& consensus, const ClusterState& state,
                             std::uint32_t maxVoters);
 
-// Returns the other members that could lead now, and would not hand over in turn.
+// Returns the other members that could lead now, and would not hand over in turn. Non-voters that still vote
+// are among them only if there is nobody else.
 std::vector<MemberId> successorsOf(const ConsensusView& consensus, const ClusterState& state);
 // Returns "node ID", or the member's number if it has no node.
 std::string describeMember(const ClusterState& state, MemberId member);
