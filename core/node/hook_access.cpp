@@ -17,14 +17,16 @@ namespace {
 
 using HostTest = std::function<bool(const std::string&)>;
 
-// Returns the machine's addresses that have no scope. A sandbox may hide the interfaces.
+// Returns the machine's addresses that are not link-local. A sandbox may hide the interfaces.
 std::vector<std::string> machineAddresses(bool withIpv6) try {
   std::vector<std::string> all;
   for (const Poco::Net::NetworkInterface& device : Poco::Net::NetworkInterface::list())
     for (const auto& entry : device.addressList()) {
       const Poco::Net::IPAddress& ip = entry.get<Poco::Net::NetworkInterface::IP_ADDRESS>();
-      if (!ip.isLinkLocal() && (withIpv6 || ip.family() == Poco::Net::IPAddress::IPv4))
-        all.push_back(ip.toString());
+      if (ip.isLinkLocal() || (!withIpv6 && ip.family() != Poco::Net::IPAddress::IPv4)) continue;
+      // Poco appends the interface to every IPv6 address.
+      const std::string text = ip.toString();
+      all.push_back(text.substr(0, text.find('%')));
     }
   return all;
 } catch (const Poco::Exception&) {

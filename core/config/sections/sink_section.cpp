@@ -98,7 +98,7 @@ SubjectFilter readSubjects(const CheckedOptions& options) {
       return options.fault("subjects", "has the item " + inQuotes(item) + what);
     };
     if (item.find_first_of(" \t\n\r\v\f") != std::string::npos)
-      throw fault(" with a blank; allowed: service:NAME or key:PREFIX, with commas between the items");
+      throw fault(" with a space; allowed: service:NAME or key:PREFIX, with commas between the items");
     if (item.find('*') != std::string::npos)
       throw fault(
           ", but * is no wildcard here; allowed: service:NAME with a full name, or key:PREFIX without *");
