@@ -19,12 +19,17 @@ std::string gone(const NodeId& id, LogIndex index) {
 }
 
 // What is left of the cluster once the node has left.
-std::string costOfDrain(const ClusterState& state, const NodeId& id, const SharedEngineStatus& engine) {
+std::string costOfDrain(const ClusterState& state, const Membership& membership, const NodeId& id,
+                        const SharedEngineStatus& engine) {
   const NodeRecord* leaves = &requireNode(state, id);
-  std::size_t staying = 0;
+  const std::vector<MemberId> voting = membership.all(MemberKind::Voter);
+  std::size_t staying = 0, willing = 0, declining = 0;
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
-    staying += &node != leaves && isLive(node.status) && !node.drainRequested ? 1 : 0;
+    if (&node == leaves || !isLive(node.status) || node.drainRequested) continue;
+    ++staying;
+    willing += node.nonVoter ? 0 : 1;
+    declining += node.nonVoter && std::ranges::count(voting, node.spec.member) > 0 ? 1 : 0;
   }
   const std::size_t partitions = state.partitions->countOwnedBy(leaves->spec.member);
   JsonText json;
@@ -35,7 +40,7 @@ std::string costOfDrain(const ClusterState& state, const NodeId& id, const Share
     if (engine->copies != 0) json.field("disks_per_write", engine->copies);
     json.field("nodes_that_may_fail", std::max<std::size_t>(staying, 1) - 1);
   } else {
-    const std::size_t voters = votersAmong(staying, state.facts->maxVoters);
+    const std::size_t voters = votersAmong(willing, declining, state.facts->maxVoters);
     json.field("disks_per_write", disksPerWrite(voters, staying))
         .field("nodes_that_may_fail", (voters - 1) / 2);
   }
@@ -141,7 +146,8 @@ void NodesHandler::drain(Call& call) const {
   if (!query.flag("dry_run")) return change<DrainNode>(call, "drain");
   const auto state = api_.reader.state();
   requireCluster(*state);
-  call.responder.respond(jsonResponse(costOfDrain(*state, call.path[0], api_.local.node().engine)));
+  call.responder.respond(
+      jsonResponse(costOfDrain(*state, *api_.reader.membership(), call.path[0], api_.local.node().engine)));
 }
 void NodesHandler::undrain(Call& call) const {
   const Query none(call.request.query, {});
