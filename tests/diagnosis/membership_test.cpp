@@ -42,6 +42,29 @@ TEST(DownNodeAdvice, KeepsTheDataWhenItMayBeTheLastCopy) {
   }
 }
 
+TEST(NonVoterAdvice, NamesWhatLetsTheClusterSpareTheVote) {
+  ClusterResponse cluster = clusterInZones("aaaa");
+  cluster.level = 6;
+  cluster.nodes[3].declinesVote = true;
+  EXPECT_THAT(nonVoterWarning(cluster), HasSubstr("n4 has node.voter = false, but may vote until"));
+  cluster.level = 7;
+  EXPECT_EQ(nonVoterWarning(cluster), "");
+  cluster.nodes[2].declinesVote = true;
+  EXPECT_THAT(nonVoterWarning(cluster), HasSubstr("add a node that may vote, or accept a single voter"));
+  cluster.nodes[3].declinesVote = false;
+  cluster.nodes[3].status = "down";
+  EXPECT_THAT(nonVoterWarning(cluster), HasSubstr("bring back or replace n4"));
+}
+
+TEST(NonVoterAdvice, SaysThatTheDrainOfTheLastVoterCannotFinish) {
+  ClusterResponse cluster = clusterInZones("aa");
+  cluster.voters = {"n1"};
+  cluster.nodes[0].status = "draining";
+  EXPECT_EQ(lastVoterWarning(cluster), "");
+  cluster.nodes[1].declinesVote = true;
+  EXPECT_THAT(lastVoterWarning(cluster), HasSubstr("the drain of n1 cannot finish"));
+}
+
 TEST(LeaderAdvice, NamesTheSeedsFirstForANodeThatHasNotJoined) {
   ClusterResponse cluster;
   cluster.nodes.emplace_back().id = "n1";

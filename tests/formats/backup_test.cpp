@@ -140,6 +140,7 @@ TEST_F(Backups, AreReadableAtLevel4WithNewerFieldsInRecordsAndEvents) {
   const HashSeed seed = state.facts->seed;
   const auto node = std::make_shared<NodeRecord>(*state.nodes.first()->value);
   node->serverData = ServerData::Unknown;
+  node->nonVoter = true;
   put(state.nodes, seed, node);
   const auto moved =
       std::make_shared<const ServiceRecord>(ServiceRecord{.node = node->spec.id,

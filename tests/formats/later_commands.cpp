@@ -20,6 +20,7 @@ class LaterCommands : public CommandScript {
     keepTheDataOfServers();
     verifyAnApplication();
     nameFirstSources();
+    declineAVote();
   }
 
  private:
@@ -218,6 +219,14 @@ class LaterCommands : public CommandScript {
     run(RaiseLevel{7});
     const MemberId source = nodes.first()->value->spec.member;
     history_.add(commandOf(BeginMoves{LogIndex(7), {PartitionId(1)}, {{PartitionId(1), source}}}, "sources"));
+  }
+
+  void declineAVote() {
+    NodeSpec spec = state().nodes.first()->value->spec;
+    runThrice(SetNonVoter{spec.member, spec.boot, true});
+    ++spec.boot;
+    spec.declinesVote = true;
+    run(RejoinNode{spec, now_ - 1s});
   }
 
   void splitAndReportInBatches() {

@@ -58,6 +58,34 @@ TEST(Founding, DoesNotHappenTwiceWhenSeedsDiffer) {
               HasSubstr("b:1 has other seeds"));
 }
 
+SeedResponse nonVoterAt(const std::string& address) {
+  SeedResponse response = emptyAt(address, address);
+  response.seen->nonVoter = true;
+  return response;
+}
+
+TEST(Founding, LeavesNonVotersOutOfTheOrderAndTheMajority) {
+  const std::vector<SeedResponse> all = {nonVoterAt("a:1"), emptyAt("b:1"), emptyAt("c:1")};
+  EXPECT_EQ(waitsFor("b:1", all), "nothing");
+  EXPECT_THAT(waitsFor("c:1", all), HasSubstr("b:1, the first of the seeds"));
+  EXPECT_THAT(waitsFor("b:1", {nonVoterAt("a:1"), emptyAt("b:1"), {"c:1", {}}}), HasSubstr("1 of 2"));
+  EXPECT_THAT(waitsFor("b:1", {{"a:1", {}}, emptyAt("b:1"), emptyAt("c:1")}), HasSubstr("a:1, the first"));
+}
+
+TEST(Founding, DoesNotHappenBesideANonVoterWithData) {
+  SeedResponse member = nonVoterAt("a:1");
+  member.seen->founder.reset();
+  EXPECT_THAT(waitsFor("b:1", {member, emptyAt("b:1")}), HasSubstr("a:1 is part of a cluster"));
+}
+
+TEST(Founding, IsNeverTheTaskOfANonVoter) {
+  Asker self = nodeAt("a:1");
+  self.nonVoter = true;
+  EXPECT_EQ(whyNotBootstrap(std::vector<SeedResponse>{{"a:1", {}}}, self), kNonVoterNeedsSeeds);
+  EXPECT_THAT(whyNotBootstrap(std::vector<SeedResponse>{{"a:1", {}}, emptyAt("b:1")}, self).value(),
+              HasSubstr("waits for a seed"));
+}
+
 // As in a template for one node; but a name may stand for many nodes, of which it has reached itself.
 TEST(Founding, OfOneSeedIsForTheNodeThatHasThisAddress) {
   EXPECT_EQ(waitsFor("a:1", {{"a:1", {}}}), "nothing");
