@@ -6,6 +6,7 @@
 #include "config/former_section.hpp"
 #include "config/load_settings.hpp"
 #include "config/plugin_lookup.hpp"
+#include "config/plugin_variables.hpp"
 #include "datadir/folder_traces.hpp"
 #include "datadir/recorded_options.hpp"
 #include "datadir/store_places.hpp"
@@ -61,7 +62,13 @@ StoppedNode::StoppedNode(const Arguments& arguments, std::size_t directoryAt)
       plugins_(settings_ ? settings_->plugins : pluginsOfEnvironment(arguments)),
       dataDir_(dataDirOf(arguments, directoryAt, settings_)),
       catalog_(findPlugins(pluginPathOf(arguments), plugins_)),
-      libraries_({}, PluginTrust::ofThisProcess(plugins_.allow)) {}
+      libraries_({}, PluginTrust::ofThisProcess(plugins_.allow)) {
+  if (!settings_) return;
+  assignPluginVariables(*settings_,
+                        [this](const std::string& role, const std::string& id) -> const ck_component& {
+                          return libraries_.component(catalog_, role, id);
+                        });
+}
 
 std::optional<std::string> StoppedNode::configuredId() const {
   return settings_ ? std::optional(settings_->node.id) : std::nullopt;

@@ -68,7 +68,7 @@ class StoppedNode {
   CheckedOptions optionsIn(const std::filesystem::path& home, const ConfigSection& section,
                            const ck_component& component) const;
 
-  const std::optional<Settings> settings_;
+  std::optional<Settings> settings_;
   const PluginSettings plugins_;
   const std::filesystem::path dataDir_;
   const PluginCatalog catalog_;

@@ -6,6 +6,7 @@
 #include "base/json_text.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
+#include "config/config_warnings.hpp"
 #include "config/settings_schema.hpp"
 #include "options/secrecy.hpp"
 #include "options/written_value.hpp"
@@ -132,6 +133,8 @@ void logDoubts(const Settings& settings, const ChosenPlugins* plugins, Log& log)
   for (const std::string& file : settings.emptyFiles) log.warn("config_file_empty", {{"file", file}});
   for (const EffectiveKey& key : effectiveConfig(settings, plugins))
     if (!key.doubt.empty()) log.warn("taken_as_written", {{"value", key.quoted}, {"reason", key.doubt}});
+  for (const ConfigWarning& warning : configWarnings(settings))
+    log.warn("config_warning", {{"setting", warning.setting}, {"reason", warning.reason}});
 }
 
 std::string effectiveConfigText(const std::vector<EffectiveKey>& keys) {

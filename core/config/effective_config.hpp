@@ -1,5 +1,6 @@
 // Describes a valid configuration: the value and origin of every key, and what may be a mistake. The results
-// contain no secrets. Any thread may call the functions. They may block on the file system.
+// contain no secrets. Any thread may call the functions. They may block on the file system, and
+// logDoubts() briefly on the name service.
 #pragma once
 
 #include <string>

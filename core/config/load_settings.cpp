@@ -1,5 +1,6 @@
 #include "config/load_settings.hpp"
 
+#include <cstdint>
 #include <utility>
 
 #include "base/text.hpp"
@@ -16,10 +17,10 @@ struct Gathered : ConfigFiles {
   std::vector<KeyOverride> assignments = {};
 };
 
-Gathered gather(const ConfigSources& sources) {
+Gathered gather(const ConfigSources& sources, Variables& variables) {
   Gathered out{{}, {sources.workingFolder, sources.workingFolder, "no configuration file"}, {}};
   if (!sources.files.empty()) {
-    static_cast<ConfigFiles&>(out) = readConfigFiles(sources.files, sources.environment);
+    static_cast<ConfigFiles&>(out) = readConfigFiles(sources.files, variables);
     const std::filesystem::path first = (sources.workingFolder / sources.files.front()).lexically_normal();
     out.folders.base = std::filesystem::is_directory(first) ? first : first.parent_path();
     out.folders.origin = oneLine(sources.files.front().string());
@@ -37,16 +38,27 @@ Gathered merged(Gathered given, const Environment& environment) {
   return given;
 }
 
+// Scope says which sections are needed. The plugins can be listed on a machine that lacks a selected address.
+enum class Scope : std::uint8_t { Plugins, All };
+
+Gathered expanded(Gathered given, const Variables& variables, Scope scope) {
+  for (ConfigSection& section : given.sections)
+    if (scope == Scope::All || section.kind == "plugins") variables.finish(section, given.folders.base);
+  return given;
+}
+
 // Titles are converted before the merge, so that precedence does not depend on their spelling.
-Gathered mergedWithPluginIds(const Gathered& written, const ConfigSources& sources) {
+Gathered mergedWithPluginIds(const ConfigSources& sources, Scope scope) {
+  Variables variables(sources.environment, sources.machine);
+  const Gathered written = gather(sources, variables);
   PluginIds ids([&] {
-    return findPlugins(sources.pluginPath,
-                       readPluginSettings(merged(written, sources.environment).sections, written.folders));
+    const Gathered plugins = expanded(merged(written, sources.environment), variables, Scope::Plugins);
+    return findPlugins(sources.pluginPath, readPluginSettings(plugins.sections, written.folders));
   });
   Gathered given = written;
   for (ConfigSection& section : given.sections) ids.convertTitle(section.kind, section.instance);
   for (KeyOverride& assignment : given.assignments) ids.convertTitle(assignment.kind, assignment.instance);
-  given = merged(std::move(given), sources.environment);
+  given = expanded(merged(std::move(given), sources.environment), variables, scope);
   for (ConfigSection& section : given.sections) ids.convertValues(section);
   return given;
 }
@@ -54,7 +66,7 @@ Gathered mergedWithPluginIds(const Gathered& written, const ConfigSources& sourc
 }  // namespace
 
 LoadedSettings loadSettings(const ConfigSources& sources) {
-  Gathered given = mergedWithPluginIds(gather(sources), sources);
+  Gathered given = mergedWithPluginIds(sources, Scope::All);
   if (given.sections.empty() && !sources.files.empty())
     throw ConfigError(given.folders.origin +
                       ": no section was found; a directory needs files named *.ini, *.xml or *.conf");
@@ -69,7 +81,7 @@ LoadedSettings loadSettings(const ConfigSources& sources) {
 }
 
 PluginSettings loadPluginSettings(const ConfigSources& sources) {
-  const Gathered given = mergedWithPluginIds(gather(sources), sources);
+  const Gathered given = mergedWithPluginIds(sources, Scope::Plugins);
   return readPluginSettings(given.sections, given.folders);
 }
 

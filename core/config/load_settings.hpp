@@ -18,6 +18,7 @@ struct ConfigSources {
   std::filesystem::path workingFolder;                 // absolute
   std::string assignmentOrigin = "--set";              // Messages name this as the source of the assignments.
   std::vector<std::filesystem::path> pluginPath = {};  // This is searched before [plugins] path.
+  Machine machine = {};
 };
 
 struct LoadedSettings {
@@ -25,8 +26,8 @@ struct LoadedSettings {
   std::vector<std::string> ignoredVariables;  // CLUSTERKIT_… that name no section of ours; worth a log line
 };
 
-// Throws ConfigError: one line for the first thing that is wrong. The result names plugins only by
-// their IDs. Finding the ID for another spelling may throw PluginRefused.
+// Throws ConfigError, which may be AddressMissing: one line for the first thing that is wrong. The result
+// names plugins only by their IDs. Finding the ID for another spelling may throw PluginRefused.
 LoadedSettings loadSettings(const ConfigSources& sources);
 
 // Of [plugins] alone: other sections may lack what a node needs.

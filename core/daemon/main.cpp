@@ -11,6 +11,7 @@
 #include "base/exit_code.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
+#include "config/config_warnings.hpp"
 #include "config/effective_config.hpp"
 #include "config/load_settings.hpp"
 #include "daemon/allocator.hpp"
@@ -58,30 +59,37 @@ Settings reloadSettings(const CommandLine& line, const Settings& running) {
 
 constexpr const char* kNamesNoSection = "names no section of the configuration";
 
-void printWarnings(const LoadedSettings& loaded, const std::vector<EffectiveKey>& keys) {
+// Choosing the plugins completes the settings, so both results come from one copy of them.
+struct Described {
+  std::vector<EffectiveKey> keys;
+  std::vector<ConfigWarning> warnings;
+};
+
+Described describe(Settings settings, const PluginCatalog& catalog, PluginLibraries& libraries) {
+  const ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::LeaveAlone);
+  return {effectiveConfig(settings, &plugins), configWarnings(settings)};
+}
+
+void printWarnings(const LoadedSettings& loaded, const Described& described) {
   for (const std::string& variable : loaded.ignoredVariables)
     std::cerr << "clusterkitd: environment " << oneLine(variable) << ": is ignored, because it "
               << kNamesNoSection << "\n";
   for (const std::string& file : loaded.settings.emptyFiles)
     std::cerr << "clusterkitd: " << oneLine(file)
               << ": is empty; if that is intended, delete it or put a comment in it\n";
-  for (const EffectiveKey& key : keys)
+  for (const EffectiveKey& key : described.keys)
     if (!key.doubt.empty()) std::cerr << "clusterkitd: " << key.quoted << ": " << key.doubt << "\n";
-}
-
-std::vector<EffectiveKey> allKeysOf(Settings settings, const PluginCatalog& catalog,
-                                    PluginLibraries& libraries) {
-  const ChosenPlugins plugins = choosePlugins(settings, catalog, libraries, DataFolder::LeaveAlone);
-  return effectiveConfig(settings, &plugins);
+  for (const ConfigWarning& warning : described.warnings)
+    std::cerr << "clusterkitd: " << warning.setting << ": " << warning.reason << "\n";
 }
 
 int printConfig(const CommandLine& line) {
   const LoadedSettings loaded = loadSettings(sourcesOf(line));
   const PluginCatalog catalog = findPlugins(line.pluginPath, loaded.settings.plugins);
   PluginLibraries libraries({}, PluginTrust::ofThisProcess(loaded.settings.plugins.allow));
-  const std::vector<EffectiveKey> keys = allKeysOf(loaded.settings, catalog, libraries);
-  std::cout << (line.json ? effectiveConfigJson(keys) : effectiveConfigText(keys));
-  printWarnings(loaded, keys);
+  const Described described = describe(loaded.settings, catalog, libraries);
+  std::cout << (line.json ? effectiveConfigJson(described.keys) : effectiveConfigText(described.keys));
+  printWarnings(loaded, described);
   return 0;
 }
 
@@ -90,7 +98,7 @@ int checkConfig(const CommandLine& line) {
   const PluginCatalog catalog = findPlugins(line.pluginPath, loaded.settings.plugins);
   PluginLibraries libraries({}, PluginTrust::ofThisProcess(loaded.settings.plugins.allow));
   // The warnings come first, because they may explain why a plugin refuses its options.
-  printWarnings(loaded, allKeysOf(loaded.settings, catalog, libraries));
+  printWarnings(loaded, describe(loaded.settings, catalog, libraries));
   const std::vector<std::string> notes = checkStart(loaded.settings, catalog, libraries);
   std::cout << "configuration ok: node " << loaded.settings.node.id << ", consensus "
             << loaded.settings.plugins.consensus << ", transport " << loaded.settings.plugins.transport
@@ -293,6 +301,8 @@ int guardedMain(int argc, const char* const* argv) {
   };
   try {
     return act(parseCommandLine(argc, argv));
+  } catch (const AddressMissing& error) {
+    return say(error, kExitAddressInUse);
   } catch (const ConfigError& error) {
     return say(error, kExitConfiguration);
   } catch (const PluginRefused& error) {

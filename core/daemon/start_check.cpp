@@ -69,6 +69,7 @@ void checkListen(const std::string& key, const Address& address, std::vector<std
 std::vector<std::string> checkAddresses(const Settings& settings) {
   std::vector<std::string> taken;
   checkListen("http.listen", settings.http.listen, taken);
+  for (const Address& address : settings.http.alsoListen) checkListen("http.listen", address, taken);
   const auto listen = settings.transport.values.find("listen");
   if (listen == settings.transport.values.end()) return taken;
   // Other transports may listen on something that is not a network address.

@@ -74,6 +74,7 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeRes
   node.warnings = status.texts("warnings");
   node.staleSeeds = status.flag("stale_seeds") == true;
   if (const auto self = status.object("node"); self && self->flag("voter") == false) node.declinesVote = true;
+  node.addressWarnings = status.texts("address_warnings");
   node.appliedIndex = status.number("applied_index").value_or(0);
   node.engine = parseEngine(status);
   node.serving = parseServing(status);

@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "diagnosis/address_check.hpp"
 #include "diagnosis/application_check.hpp"
 #include "diagnosis/cluster_queries.hpp"
 #include "diagnosis/expiry.hpp"
@@ -70,6 +71,7 @@ Subject nodesOf(const ClusterResponse& cluster) {
   if (const std::size_t left = withStatus(cluster, NodeStatus::Left); left > 0)
     subject.summary += ", " + std::to_string(left) + " left the cluster";
   subject.addWarning(seedWarning(cluster));
+  for (const std::string& warning : addressWarnings(cluster)) subject.addWarning(warning);
   return subject;
 }
 

@@ -107,6 +107,7 @@ struct NodeResponse {
   bool unknownData = false;                 // Its server may have had data before it joined.
   std::vector<ProgramResponse> programs = {};
   bool declinesVote = false;  // The cluster or the node itself reports node.voter = false.
+  std::vector<std::string> addressWarnings = {};
 };
 
 struct QuotaResponse {

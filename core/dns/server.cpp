@@ -69,6 +69,9 @@ Server::Server(ServerOptions options, Ask ask, ChangedAt changedAt)
       changedAt_(std::move(changedAt)),
       tcp_(net::listenOn(options_.listen, kBacklog)),
       buffer_(kMaxDatagramBytes, '\0') {
+  for (const Address& address : options_.alsoListen)
+    for (net::Socket& socket : net::listenOn(address, kBacklog).sockets)
+      tcp_.sockets.push_back(std::move(socket));
   for (const net::Socket& socket : tcp_.sockets) udp_.push_back(udpBeside(socket));
 }
 

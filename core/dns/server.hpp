@@ -24,6 +24,7 @@ struct ServerOptions {
   std::function<void(const std::string& host, const std::string& problem)> onLookupFailure = {};
   // This limits one attempt. A query waits for at most three timeouts, and glibc gives up after 5 s.
   Duration recursorTimeout = std::chrono::seconds(1);
+  std::vector<Address> alsoListen = {};  // The server listens on these addresses too.
 };
 
 // Server runs one thread that no client can block. It drops a response that the kernel does not accept at

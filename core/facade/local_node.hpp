@@ -48,6 +48,8 @@ struct NodeView {
   bool staleSeeds = false;
   // `declinesVote` is true if the node's configuration has node.voter = false, whatever its role is.
   bool declinesVote = false;
+  // `addressWarnings` name addresses that clients cannot use. They do not fail `clusterkit check`.
+  std::vector<std::string> addressWarnings;
   // `exposure` says what unauthenticated clients on the network can do with this node, and which settings
   // prevent it. It is empty if they can do nothing.
   std::string exposure;

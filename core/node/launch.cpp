@@ -8,6 +8,7 @@
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
 #include "base/text.hpp"
+#include "config/plugin_variables.hpp"
 #include "datadir/folder_lock.hpp"
 #include "datadir/rejoin_mark.hpp"
 #include "host/loader/plugin_kinds.hpp"
@@ -75,6 +76,9 @@ ChosenPlugins choosePlugins(Settings& settings, const PluginCatalog& catalog, Pl
                       {{"to", aside->string()},
                        {"then", "the node joins as a new member, and its sinks begin with a gap"}});
   const FolderRecord record = prepared ? recordOfStart(settings, catalog) : FolderRecord();
+  assignPluginVariables(settings, [&](const std::string& role, const std::string& id) -> const ck_component& {
+    return libraries.component(catalog, role, id);
+  });
   addTransportDefaults(settings, libraries.component(catalog, "transport", wanted.transport));
   ChosenPlugins chosen{choosePlugin(settings, settings.store, catalog, libraries, wanted.store),
                        choosePlugin(settings, settings.transport, catalog, libraries, wanted.transport),

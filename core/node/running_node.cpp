@@ -76,6 +76,8 @@ void RunningNode::assemble() {
   member_ = std::make_unique<LocalMember>(base_, startup_, settings_);
   member_->status().readFrom(
       {[this] { return frontends_.certificates(); }, watchPulseOf(base_.loop), diskSpace});
+  addressWatch_ =
+      std::make_unique<AddressWatch>(base_.loop, base_.coordinator, member_->status(), base_.log, settings_);
   entry_ = std::make_unique<ClusterEntry>(base_, startup_, *member_, peers_.client, settings_,
                                           [this](const char* manner) { announceStart(manner); });
   Reload::Steps steps;

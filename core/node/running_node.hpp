@@ -14,6 +14,7 @@
 #include "clusterkit/hooks.hpp"
 #include "host/loader/plugin_library.hpp"
 #include "join/peer_access.hpp"
+#include "node/address_watch.hpp"
 #include "node/cluster_entry.hpp"
 #include "node/departure.hpp"
 #include "node/frontends/frontends.hpp"
@@ -105,6 +106,7 @@ class RunningNode {
   bool announced_ = false;
   // Made on the loop, once the node knows who it is:
   std::unique_ptr<LocalMember> member_;
+  std::unique_ptr<AddressWatch> addressWatch_;
   std::unique_ptr<Programs> programs_;
   std::unique_ptr<Reload> reload_;
   std::unique_ptr<ClusterEntry> entry_;

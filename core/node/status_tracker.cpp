@@ -142,6 +142,7 @@ facade::NodeView StatusTracker::node() const {
   if (oldCopy_ != 0) view.warnings.emplace_back(facade::kOldCopyAdvice);
   view.staleSeeds = notices->staleSeeds;
   view.declinesVote = declinesVote_;
+  view.addressWarnings = notices->addressWarnings;
   view.founder = notices->founder;
   view.waitsFor = notices->waitsFor;
   view.news = notices->news;

@@ -52,6 +52,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
     std::string waitsFor;
     NodeConditions news;
     bool staleSeeds = false;
+    std::vector<std::string> addressWarnings;
   };
   // Lets `change` edit the notices, and publishes the result.
   void notice(const std::function<void(Notices&)>& change);

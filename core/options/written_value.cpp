@@ -143,7 +143,11 @@ bool mayBeEmpty(const ConfigSection& section, const ck_option& row) {
 std::string syntaxHint(std::string_view text) {
   text = unquoted(text);
   if (hasBetween(text, "${system.env.", "}"))
-    return "the variable was not expanded; set it, and write ${env:NAME} in a configuration file";
+    return "the variable was not expanded; set it, and write ${env:NAME} in a configuration file, or give it "
+           "a default with ${system.env.NAME:-TEXT}";
+  if (hasBetween(lowered(text), "${system.", "}"))
+    return "this variable is not expanded; known are ${system.nodeName}, ${system.address.INTERFACE}, "
+           "${system.address.SUBNET} and ${system.env.NAME}";
   if (hasForeignVariable(text))
     return "this variable is not expanded; write ${env:NAME} in a configuration file";
   if (hasBetween(text, "{{", "}}") || text == "<no value>" || text == "<nil>")

@@ -35,6 +35,12 @@ std::string xmlError(const std::string& text) {
   return errorOf([&] { parseXml(text, "c.xml"); });
 }
 
+std::vector<ConfigSection> readFile(const std::filesystem::path& path, const Environment& environment) {
+  const Machine machine;
+  Variables variables(environment, machine);
+  return readConfigFile(path, variables);
+}
+
 class ConfigFile : public testing::Test {
  protected:
   ConfigFile() : folder_(fs::temp_directory_path() / ("clusterkit-config-" + std::to_string(::getpid()))) {
@@ -47,7 +53,7 @@ class ConfigFile : public testing::Test {
     return folder_ / name;
   }
   std::string fileError(const std::string& name, const std::string& text) const {
-    return errorOf([&] { readConfigFile(write(name, text), {}); });
+    return errorOf([&] { readFile(write(name, text), {}); });
   }
 
   fs::path folder_;
@@ -197,7 +203,7 @@ TEST_F(ConfigFile, WhatWindowsSavesIsRead) {
            {"c.XML", utf16("<?xml version=\"1.0\" encoding=\"utf-16\"?>" + xml)},
            {"d.xml", utf16(xml).substr(2)},
            {"e.xml", "<?xml version=\"1.0\" encoding=\"utf-16\"?>" + xml}}) {
-    const auto sections = readConfigFile(write(name, text), {});
+    const auto sections = readFile(write(name, text), {});
     EXPECT_EQ(sections.at(0).values.at("id").text, "n1") << name;
   }
   EXPECT_THAT(fileError("cut.ini", utf16(ini) + "x"),
@@ -208,7 +214,7 @@ TEST_F(ConfigFile, XmlIsReadInTheEncodingThatItDeclares) {
   const auto nameIn = [&](const std::string& encoding, const std::string& name) {
     const std::string text = "<?xml version='1.0' encoding='" + encoding + "'?>\n<clusterkit><node><name>" +
                              name + "</name></node></clusterkit>";
-    return readConfigFile(write("a.xml", text), {}).at(0).values.at("name").text;
+    return readFile(write("a.xml", text), {}).at(0).values.at("name").text;
   };
   EXPECT_EQ(nameIn("ISO-8859-1", "K\xF6ln"), "K\xC3\xB6ln");
   EXPECT_EQ(nameIn("windows-1252", "5 \x80"), "5 \xE2\x82\xAC");
@@ -223,35 +229,35 @@ TEST_F(ConfigFile, FilesThatAreNoneAreRefused) {
   EXPECT_THAT(fileError("a.yaml", "node:\n"), HasSubstr("a.yaml:1: this line is not valid INI"));
   EXPECT_THAT(fileError("a.ini", std::string(1024 * 1024 + 1, '#')),
               HasSubstr("is too large; allowed: at most 1MiB"));
-  EXPECT_THAT(errorOf([&] { readConfigFile(folder_ / "none.ini", {}); }),
+  EXPECT_THAT(errorOf([&] { readFile(folder_ / "none.ini", {}); }),
               HasSubstr("none.ini: cannot be opened: No such file"));
   fs::create_directory(folder_ / "folder.ini");
-  EXPECT_THAT(errorOf([&] { readConfigFile(folder_ / "folder.ini", {}); }), HasSubstr("is a directory"));
+  EXPECT_THAT(errorOf([&] { readFile(folder_ / "folder.ini", {}); }), HasSubstr("is a directory"));
   ASSERT_EQ(::mkfifo((folder_ / "pipe.ini").c_str(), 0600), 0);
-  EXPECT_THAT(errorOf([&] { readConfigFile(folder_ / "pipe.ini", {}); }), HasSubstr("is not a regular file"));
+  EXPECT_THAT(errorOf([&] { readFile(folder_ / "pipe.ini", {}); }), HasSubstr("is not a regular file"));
 }
 
 TEST_F(ConfigFile, ByteOrderMarkAndLargestFileAreTaken) {
-  EXPECT_EQ(readConfigFile(write("a.ini", "\xEF\xBB\xBF[node]\n"), {}).size(), 1u);
+  EXPECT_EQ(readFile(write("a.ini", "\xEF\xBB\xBF[node]\n"), {}).size(), 1u);
   std::string large = "[node]\n";
   large.resize(1024 * 1024, '#');
-  EXPECT_EQ(readConfigFile(write("b.ini", large), {}).size(), 1u);
+  EXPECT_EQ(readFile(write("b.ini", large), {}).size(), 1u);
 }
 
 TEST_F(ConfigFile, EnvironmentIsSubstitutedInValues) {
   const auto path = write("a.ini", "[store]\nkey = <${env:A}-${env:B}>\nplain = $${env:A} $A ${A}\n");
-  const auto sections = readConfigFile(path, {{"A", "1"}, {"B", ""}});
+  const auto sections = readFile(path, {{"A", "1"}, {"B", ""}});
   EXPECT_EQ(sections[0].values.at("key").text, "<1->");
   EXPECT_EQ(sections[0].values.at("plain").text, "${env:A} $A ${A}");
   EXPECT_THAT(errorOf([&] {
-                readConfigFile(path, {{"A", "1"}});
+                readFile(path, {{"A", "1"}});
               }),
               HasSubstr("a.ini:2: [store] key: environment variable 'B' is not set"));
   EXPECT_THAT(fileError("b.ini", "[store]\nkey = ${env:A\n"), HasSubstr("${env: without its closing }"));
 }
 
 TEST_F(ConfigFile, ASubstitutedValueIsNotSubstitutedAgain) {
-  const auto sections = readConfigFile(write("a.ini", "[store]\nkey = ${env:A}\n"), {{"A", "${env:A}"}});
+  const auto sections = readFile(write("a.ini", "[store]\nkey = ${env:A}\n"), {{"A", "${env:A}"}});
   EXPECT_EQ(sections[0].values.at("key").text, "${env:A}");
 }
 

@@ -31,6 +31,10 @@ Settings settingsOf(const NodeOptions& options) {
   ConfigSources sources;
   sources.workingFolder = std::filesystem::current_path();
   sources.assignmentOrigin = "NodeOptions";
+  // Values may refer to the environment, but the daemon's own variables do not configure an embedded node.
+  sources.environment = processEnvironment();
+  std::erase_if(sources.environment,
+                [](const auto& entry) { return entry.first.starts_with("CLUSTERKIT_"); });
   sources.pluginPath = absolute(options.pluginPath);
   sources.assignments = {"node.id=" + options.nodeId, "http.listen=" + options.httpListen};
   for (const auto& [key, value] : options.settings) sources.assignments.push_back(key + "=" + value);
@@ -50,6 +54,8 @@ auto translated(F&& call) {
     return call();
   } catch (const NodeFailure& error) {
     throw NodeError(error.what(), error.exitCode);
+  } catch (const AddressMissing& error) {
+    throw NodeError(error.what(), kExitAddressInUse);
   } catch (const ConfigError& error) {
     throw NodeError(error.what(), kExitConfiguration);
   } catch (const PluginRefused& error) {
@@ -85,6 +91,10 @@ std::vector<CloseOnFork::Port> listeningPorts(const Settings& settings, const st
   add(SOCK_STREAM, settings.consul.listen);
   add(SOCK_STREAM, settings.dns.listen);
   add(SOCK_DGRAM, settings.dns.listen);
+  for (const auto* others :
+       {&settings.http.alsoListen, &settings.consul.alsoListen, &settings.dns.alsoListen})
+    for (const Address& address : *others) add(SOCK_STREAM, address);
+  for (const Address& address : settings.dns.alsoListen) add(SOCK_DGRAM, address);
   return ports;
 }
 

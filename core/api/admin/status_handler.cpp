@@ -61,6 +61,11 @@ void writeNode(JsonText& json, const NodeView& node) {
   writeWarnings(json, node);
   if (!node.exposure.empty()) json.field("exposure", node.exposure);
   if (node.staleSeeds) json.flag("stale_seeds", true);
+  if (!node.addressWarnings.empty()) {
+    json.key("address_warnings").beginArray();
+    for (const std::string& warning : node.addressWarnings) json.string(warning);
+    json.endArray();
+  }
   if (node.founder)
     json.key("forming")
         .beginObject()

@@ -1,14 +1,15 @@
 #include "config/sections/consul_section.hpp"
 
 #include "config/sections/keys.hpp"
+#include "config/sections/listen_list.hpp"
 
 namespace clusterkit {
 namespace {
 
 constexpr SectionKey<ConsulSettings> kConsulKeys[] = {
-    withoutBlanks(option(
-        "listen", CK_TYPE_STRING, nullptr,
-        "host:port of the Consul-compatible HTTP API (clients expect 127.0.0.1:8500); disabled if not set")),
+    withoutBlanks(option("listen", CK_TYPE_LIST, nullptr,
+                         "host:port of the Consul-compatible HTTP API (clients expect 127.0.0.1:8500), or "
+                         "several; disabled if not set")),
     into<&ConsulSettings::datacenter>(withoutBlanks(
         option("datacenter", CK_TYPE_STRING, "dc1", "Datacenter name that Consul clients see"))),
     into<&ConsulSettings::tls>(
@@ -24,7 +25,10 @@ SectionSchema consulSection() {
 
 ConsulSettings readConsul(const CheckedOptions& options, const HttpSettings& http) {
   auto consul = readKeys(kConsulKeys, options);
-  if (options.has("listen")) consul.listen = readAddress(options, "listen");
+  if (const std::vector<Address> entries = readListenList(options); !entries.empty()) {
+    consul.listen = entries.front();
+    consul.alsoListen.assign(entries.begin() + 1, entries.end());
+  }
   if (!isInstanceName(consul.datacenter))
     throw options.fault("datacenter",
                         "is not a datacenter name; allowed: 1 to 32 lower-case letters, digits and '-'");

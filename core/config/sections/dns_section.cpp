@@ -2,14 +2,15 @@
 
 #include "base/text.hpp"
 #include "config/sections/keys.hpp"
+#include "config/sections/listen_list.hpp"
 #include "net/lookup.hpp"
 
 namespace clusterkit {
 namespace {
 
 constexpr SectionKey<DnsSettings> kDnsKeys[] = {
-    withoutBlanks(option("listen", CK_TYPE_STRING, nullptr,
-                         "host:port of the DNS server (UDP and TCP); disabled if not set")),
+    withoutBlanks(option("listen", CK_TYPE_LIST, nullptr,
+                         "host:port of the DNS server (UDP and TCP), or several; disabled if not set")),
     into<&DnsSettings::domain>(
         withoutBlanks(option("domain", CK_TYPE_STRING, "consul", "The domain that all names end with"))),
     into<&DnsSettings::ttl>(option("ttl", CK_TYPE_DURATION, "0s", "TTL of DNS records", 0, 24 * kHour)),
@@ -36,7 +37,10 @@ SectionSchema dnsSection() {
 
 DnsSettings readDns(const CheckedOptions& options) {
   auto dns = readKeys(kDnsKeys, options);
-  if (options.has("listen")) dns.listen = readAddress(options, "listen");
+  if (const std::vector<Address> entries = readListenList(options); !entries.empty()) {
+    dns.listen = entries.front();
+    dns.alsoListen.assign(entries.begin() + 1, entries.end());
+  }
   for (const std::string& text : options.list("recursors"))
     dns.recursors.push_back(readRecursor(options, text));
   const bool hasEmptyPart = ("." + dns.domain + ".").find("..") != std::string::npos;

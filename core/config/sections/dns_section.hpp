@@ -13,6 +13,8 @@ namespace clusterkit {
 struct DnsSettings {
   // Without an address, DNS is off.
   std::optional<Address> listen;
+  // These are the other entries of the key `listen`. If the first is loopback, all are.
+  std::vector<Address> alsoListen;
   std::string domain;
   Duration ttl{};
   std::vector<Address> recursors;

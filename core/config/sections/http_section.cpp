@@ -1,16 +1,20 @@
 #include "config/sections/http_section.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include "config/sections/keys.hpp"
+#include "config/sections/listen_list.hpp"
 
 namespace clusterkit {
 namespace {
 
 constexpr SectionKey<HttpSettings> kHttpKeys[] = {
-    withoutBlanks(requiredOption("listen", CK_TYPE_STRING,
-                                 "host:port of the HTTP API; a bare :8080 means 127.0.0.1:8080")),
+    withoutBlanks(requiredOption("listen", CK_TYPE_LIST,
+                                 "host:port of the HTTP API, or several; a bare :8080 means 127.0.0.1:8080")),
     withoutBlanks(option("advertise", CK_TYPE_STRING, nullptr,
-                         "host:port at which others reach this node; defaults to listen, and is required if "
-                         "listen is a wildcard")),
+                         "host:port at which others reach this node; defaults to the entry of listen that is "
+                         "not loopback, and is required if there are several, or a wildcard")),
     choiceOption("ip_format", "address|port", "address",
                  "Format of a node's ip in GET /cluster: host:port, or only :port for clients of the Go "
                  "library (see docs/develop/from-go.md)"),
@@ -77,6 +81,29 @@ constexpr SectionKey<HttpSettings> kHttpKeys[] = {
         "idle_timeout", CK_TYPE_DURATION, "60s", "Timeout for an idle connection", kMillisecond, kHour))),
 };
 
+void readAddresses(const CheckedOptions& options, HttpSettings& http) {
+  std::vector<Address> entries = readListenList(options);
+  if (entries.empty())
+    throw options.fault("listen", "is not an address; allowed: host:port, [IPv6]:port or :port");
+  auto main = entries.begin();
+  if (options.has("advertise")) {
+    const Address advertised = readReachable(options, "advertise");
+    const auto same = std::ranges::find(entries, advertised.host, &Address::host);
+    if (same != entries.end() && !same->isLoopback()) main = same;
+    http.advertise = advertised;
+  } else if (main->isWildcard()) {
+    throw options.fault(
+        "listen", "is every address of this machine, so 'advertise' must say which one others connect to");
+  } else if (entries.size() > 1 && !entries[1].isLoopback()) {
+    throw options.fault(
+        "listen",
+        "has several addresses that are not loopback, so 'advertise' must say which one others connect to");
+  }
+  http.listen = *main;
+  entries.erase(main);
+  http.alsoListen = std::move(entries);
+}
+
 void readTls(const CheckedOptions& options, HttpSettings& http) {
   using tls::ClientCertificates;
   const std::string& clients = options.text("tls_clients");
@@ -101,13 +128,7 @@ SectionSchema httpSection() {
 
 HttpSettings readHttp(const CheckedOptions& options) {
   auto http = readKeys(kHttpKeys, options);
-  http.listen = readAddress(options, "listen");
-  if (options.has("advertise")) {
-    http.advertise = readReachable(options, "advertise");
-  } else if (http.listen.isWildcard()) {
-    throw options.fault(
-        "listen", "is every address of this machine, so 'advertise' must say which one others connect to");
-  }
+  readAddresses(options, http);
   http.ipFormat = options.text("ip_format") == "port" ? http::IpFormat::Port : http::IpFormat::Address;
   readTls(options, http);
   return http;

@@ -70,6 +70,8 @@ std::vector<std::unique_ptr<HttpLoop>> loopsOf(const ServerOptions& options,
 HttpServer::HttpServer(ServerOptions options, const std::vector<RequestHandler*>& handlers) {
   std::vector<Poco::Net::ServerSocket> listening = listenOn(options.listen);
   port_ = listening.front().address().port();
+  for (const std::string& address : options.alsoListen)
+    for (const Poco::Net::ServerSocket& socket : listenOn(address)) listening.push_back(socket);
   loops_ = loopsOf(options, handlers, stats_, load_, std::move(listening));
 }
 

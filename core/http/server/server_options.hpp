@@ -17,6 +17,8 @@ struct ServerOptions {
   // "127.0.0.1:8080", "[::1]:8080", "localhost:8080" (all its addresses), "[::]:8080" (IPv4, too); ":8080"
   // means loopback; port 0 takes a free one.
   std::string listen = "127.0.0.1:8080";
+  // The server also listens on these addresses, which have the same form.
+  std::vector<std::string> alsoListen;
   std::shared_ptr<tls::ServerContext> tls;  // null: without TLS
   bool alsoPlain = false;                   // with TLS: whether clients without it are served, too
   std::vector<std::string> plainPaths;      // with TLS: a GET of these is served without it, too

@@ -43,8 +43,11 @@ void Frontends::start(const Parts& parts) {
   }
   if (settings_.dns.listen) dns_ = dnsServer(settings_, parts.coordinator, log_);
   for (http::Api& api : apis_) api.attach(*server_);
-  if (consul_) log_.info("consul_listening", {{"address", toString(*settings_.consul.listen)}});
-  if (dns_) log_.info("dns_listening", {{"address", toString(*settings_.dns.listen)}});
+  if (consul_)
+    log_.info("consul_listening",
+              {{"address", listenText(*settings_.consul.listen, settings_.consul.alsoListen)}});
+  if (dns_)
+    log_.info("dns_listening", {{"address", listenText(*settings_.dns.listen, settings_.dns.alsoListen)}});
   if (consul_) consul_->start();
   if (dns_) dns_->start();
   server_->start();  // This server starts last, because a request to it can reload the settings.

@@ -2,6 +2,7 @@
 
 #include "base/exit_code.hpp"
 #include "base/node_failure.hpp"
+#include "base/text.hpp"
 #include "net/lookup.hpp"
 
 namespace clusterkit {
@@ -9,22 +10,36 @@ namespace {
 
 std::chrono::milliseconds ms(Duration d) { return std::chrono::duration_cast<std::chrono::milliseconds>(d); }
 
+std::vector<std::string> textsOf(const std::vector<Address>& addresses) {
+  std::vector<std::string> texts;
+  texts.reserve(addresses.size());
+  for (const Address& address : addresses) texts.push_back(toString(address));
+  return texts;
+}
+
 dns::ServerOptions dnsServerOptions(const Settings& settings, Log& log) {
   const auto ttl = std::chrono::duration_cast<std::chrono::seconds>(settings.dns.ttl).count();
-  return {settings.dns.listen.value_or(Address{"localhost"}),
-          {dns::labelsOf(settings.dns.domain), settings.consul.datacenter, settings.node.id,
-           static_cast<std::uint32_t>(ttl)},
-          settings.dns.recursors,
-          [&log](const std::string& host, const std::string& problem) {
-            log.warn("dns_lookup_failed", {{"host", host}, {"reason", problem}});
-          }};
+  dns::ServerOptions options{settings.dns.listen.value_or(Address{"localhost"}),
+                             {dns::labelsOf(settings.dns.domain), settings.consul.datacenter,
+                              settings.node.id, static_cast<std::uint32_t>(ttl)},
+                             settings.dns.recursors,
+                             [&log](const std::string& host, const std::string& problem) {
+                               log.warn("dns_lookup_failed", {{"host", host}, {"reason", problem}});
+                             }};
+  options.alsoListen = settings.dns.alsoListen;
+  return options;
 }
 
 }  // namespace
 
+std::string listenText(const Address& first, const std::vector<Address>& others) {
+  return toString(first) + (others.empty() ? "" : ", " + joined(textsOf(others)));
+}
+
 http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<tls::ServerContext> tls) {
   http::ServerOptions out;
   out.listen = toString(settings.boundAddress());
+  out.alsoListen = textsOf(settings.alsoListen);
   out.tls = std::move(tls);
   out.alsoPlain = settings.alsoPlain;
   // The probes of an orchestrator have no client certificate.
@@ -49,6 +64,7 @@ http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<
 http::ServerOptions consulServerOptions(const Settings& settings, std::shared_ptr<tls::ServerContext> tls) {
   http::ServerOptions out = serverOptions(settings.http, settings.consul.tls ? std::move(tls) : nullptr);
   out.listen = toString(settings.consul.listen.value_or(Address{"localhost"}));
+  out.alsoListen = textsOf(settings.consul.alsoListen);
   out.alsoPlain = false;
   out.plainPaths.clear();
   out.maxConnectionsPerSource = out.maxConnections;
@@ -68,7 +84,8 @@ std::unique_ptr<http::HttpServer> listenFor(const http::ServerOptions& options,
 }
 
 std::unique_ptr<dns::Server> dnsServer(const Settings& settings, const Coordinator& coordinator, Log& log) {
-  const std::string where = "[dns] listen = " + toString(*settings.dns.listen) + ": ";
+  const std::string where =
+      "[dns] listen = " + listenText(*settings.dns.listen, settings.dns.alsoListen) + ": ";
   try {
     return std::make_unique<dns::Server>(
         dnsServerOptions(settings, log),

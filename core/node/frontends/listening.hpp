@@ -12,6 +12,9 @@
 
 namespace clusterkit {
 
+// Returns the entries of a key `listen` for messages.
+std::string listenText(const Address& first, const std::vector<Address>& others);
+
 // Returns the options of the API's server. `tls` is null without TLS.
 http::ServerOptions serverOptions(const HttpSettings& settings, std::shared_ptr<tls::ServerContext> tls);
 // Returns the options of the server for Consul's API. One source may use all connections there, because
