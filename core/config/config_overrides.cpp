@@ -102,6 +102,9 @@ std::optional<Target> targetOf(const std::string& name, const std::string& value
     const auto keys = keysOf(schema);
     const bool known = target && std::find(keys.begin(), keys.end(), target->key) != keys.end();
     if (!known && isServiceLink(name, value)) return std::nullopt;
+    // A configuration without [check.NAME] sections may have unrelated variables with this prefix.
+    if (!target && schema.kind == "check" && std::ranges::count(sections, "check", &ConfigSection::kind) == 0)
+      return std::nullopt;
     if (!target) refuseUndeclared(name, schema, sections);
     return target;
   }

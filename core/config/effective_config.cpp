@@ -42,7 +42,8 @@ std::string doubtAboutKey(const std::string& name, const ck_option& row, const C
       isEmptyValue(row, value))
     return "this empty list replaces the one from " + value.overrides +
            ", so a node without data bootstraps a new cluster";
-  if (name.starts_with("service.") && name.ends_with(".check_command") && hasQuotedArgument(value.text))
+  if ((name.starts_with("service.") || name.starts_with("check.")) && name.ends_with(".check_command") &&
+      hasQuotedArgument(value.text))
     return "the command is split at every space, and the program receives the quotes; put a command that "
            "needs quoting into a script";
   return value.origin.starts_with("default from ") ? "" : doubtAbout(row, value);

@@ -163,5 +163,12 @@ TEST_F(DeclaredServices, GivesAVariableToTheDeclaredSectionAndOtherwiseDeclaresO
               HasSubstr("may mean [service.node_exporter] or [service.node-exporter]"));
 }
 
+TEST_F(DeclaredServices, IgnoresAStrayCheckVariableUnlessACheckIsDeclared) {
+  environment_ = {{"CLUSTERKIT_CHECK_INTERVAL", "1s"}};
+  EXPECT_EQ(refusal(kWeb), "accepted");
+  EXPECT_THAT(refusal(kWeb + std::string("[check.b]\nservice = web\ncheck = tcp")),
+              HasSubstr("no such [check.NAME]"));
+}
+
 }  // namespace
 }  // namespace clusterkit
