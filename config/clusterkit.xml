@@ -14,6 +14,8 @@
     <!-- <zone></zone> -->
     <!-- Share of the partitions relative to other nodes; 0 owns nothing (0 to 1000000). Can be reloaded. -->
     <!-- <weight>1</weight> -->
+    <!-- Whether this node may vote. With false, as for an application host, it gets no vote and does not bootstrap a cluster; a voter keeps its vote until the cluster can spare it. No effect with etcd. Can be reloaded. -->
+    <!-- <voter>true</voter> -->
     <!-- A clean stop moves the partitions to other nodes and takes this node out of the cluster. Can be reloaded. -->
     <!-- <leave_on_stop>false</leave_on_stop> -->
     <!-- Timeout for leave_on_stop. Other nodes must copy the data within this time. After it the node stops, and stays a member if it still has partitions or a vote (100ms to 1h). Can be reloaded. -->
@@ -24,9 +26,9 @@
 
   <!-- The HTTP API and its limits. -->
   <http>
-    <!-- host:port of the HTTP API; a bare :8080 means 127.0.0.1:8080. Required. -->
+    <!-- host:port of the HTTP API, or several; a bare :8080 means 127.0.0.1:8080 (comma-separated). Required. -->
     <listen>127.0.0.1:8080</listen>
-    <!-- host:port at which others reach this node; defaults to listen, and is required if listen is a wildcard. -->
+    <!-- host:port at which others reach this node; defaults to the entry of listen that is not loopback, and is required if there are several, or a wildcard. -->
     <!-- <advertise></advertise> -->
     <!-- Format of a node's ip in GET /cluster: host:port, or only :port for clients of the Go library (see docs/develop/from-go.md) (address, port). -->
     <!-- <ip_format>address</ip_format> -->
@@ -132,6 +134,8 @@
     <!-- <plugin>script</plugin> -->
     <!-- Event types to deliver, such as node_join; empty: all (comma-separated). Can be reloaded. -->
     <!-- <events></events> -->
+    <!-- Services and key prefixes whose events to deliver, such as service:web, key:config/; empty: all. Can be reloaded. -->
+    <!-- <subjects></subjects> -->
     <!-- Which nodes deliver: every node, or only the leader (every, leader). -->
     <!-- <scope>every</scope> -->
     <!-- Where a sink starts unless its name has a cursor: with new events, or at the oldest retained one (new, oldest). Can be reloaded. -->
@@ -156,19 +160,47 @@
     <!-- <isolation_files>1024</isolation_files> -->
   <!-- </sink> -->
 
-  <!-- A service that this node offers. Add one named section per service. -->
+  <!-- A service that this node offers. Add one named section per instance. -->
   <!-- <service name="example"> -->
-    <!-- host:port where this node offers the service. Required. Can be reloaded. -->
-    <!-- <address>127.0.0.1:7000</address> -->
+    <!-- host:port where this node offers the service; :port uses the node's host, and host:none has no port. Required. Can be reloaded. -->
+    <!-- <address>:7000</address> -->
+    <!-- Service name, which several instances may share; empty: NAME. Can be reloaded. -->
+    <!-- <name></name> -->
+    <!-- Instance ID, which is unique on this node; empty: NAME. Can be reloaded. -->
+    <!-- <id></id> -->
     <!-- Tags by which clients select instances in DNS and HTTP (comma-separated). Can be reloaded. -->
     <!-- <tags></tags> -->
-    <!-- Health check: none, ttl (the service reports its own status), tcp (connects to address), grpc or grpc/SERVICE (gRPC health protocol at address), script, or a URL such as http://127.0.0.1:8080/health. Can be reloaded. -->
+    <!-- Metadata, each entry as key=value (comma-separated). Can be reloaded. -->
+    <!-- <meta></meta> -->
+    <!-- Weight of the instance while it is passing (0 to 65535). Can be reloaded. -->
+    <!-- <weight>1</weight> -->
+    <!-- Weight while its status is warning (0 to 65535). Can be reloaded. -->
+    <!-- <warning_weight>1</warning_weight> -->
+    <!-- Value of EnableTagOverride that Consul clients see. Can be reloaded. -->
+    <!-- <enable_tag_override>false</enable_tag_override> -->
+    <!-- Health check: none, ttl (the service reports its own status), tcp (connects to address), grpc or grpc/SERVICE (gRPC health protocol at address), tcp://host:port, grpc://host:port/SERVICE, script, or a URL such as http://127.0.0.1:8080/health. Can be reloaded. -->
     <!-- <check>none</check> -->
+    <!-- ID of the check, which is unique on this node; empty: service:ID. Can be reloaded. -->
+    <!-- <check_id></check_id> -->
+    <!-- Name of the check, for display. Can be reloaded. -->
+    <!-- <check_name></check_name> -->
+    <!-- Notes on the check, for display. Can be reloaded. -->
+    <!-- <check_notes></check_notes> -->
+    <!-- Status of a new check until its first result (passing, warning, critical). Can be reloaded. -->
+    <!-- <check_status>critical</check_status> -->
     <!-- For script: the path of a program and its arguments, separated by spaces; exit code 0 is passing, 1 warning. Can be reloaded. -->
     <!-- <check_command></check_command> -->
-    <!-- Interval between checks; for ttl: the time to live (100ms to 24h). Can be reloaded. -->
+    <!-- For script: arguments that may contain spaces; check_command is then only the path (comma-separated). Can be reloaded. -->
+    <!-- <check_args></check_args> -->
+    <!-- For a URL: the request's method. Can be reloaded. -->
+    <!-- <method>GET</method> -->
+    <!-- For a URL: request headers, each "Name: value", separated by commas; a file has one per line (secret; or headers_file). Can be reloaded. -->
+    <!-- <headers></headers> -->
+    <!-- For a URL: the request's body (secret; or body_file). Can be reloaded. -->
+    <!-- <body></body> -->
+    <!-- Interval between checks; for ttl: the time to live, where 0s never expires (0s to 8760h). Can be reloaded. -->
     <!-- <interval>10s</interval> -->
-    <!-- Timeout of one check (10ms to 1h). Can be reloaded. -->
+    <!-- Timeout of one check (10ms to 8760h). Can be reloaded. -->
     <!-- <timeout>10s</timeout> -->
     <!-- A service that is critical for this long is deregistered until the node restarts or reloads its configuration; 0s: never (0s to 8760h). Can be reloaded. -->
     <!-- <deregister_after>0s</deregister_after> -->
@@ -190,6 +222,54 @@
     <!-- <any_certificate>false</any_certificate> -->
   <!-- </service> -->
 
+  <!-- A further health check of a service. Add one named section per check. -->
+  <!-- <check name="example"> -->
+    <!-- NAME of the [service.NAME] section that gets this check. Required. Can be reloaded. -->
+    <!-- <service>example</service> -->
+    <!-- Health check, as in [service.NAME], but not none. Required. Can be reloaded. -->
+    <!-- <check>tcp</check> -->
+    <!-- ID of the check, which is unique on this node; empty: NAME. Can be reloaded. -->
+    <!-- <id></id> -->
+    <!-- Name of the check, for display. Can be reloaded. -->
+    <!-- <name></name> -->
+    <!-- Notes on the check, for display. Can be reloaded. -->
+    <!-- <notes></notes> -->
+    <!-- Status of a new check until its first result (passing, warning, critical). Can be reloaded. -->
+    <!-- <status>critical</status> -->
+    <!-- For script: the path of a program and its arguments, separated by spaces; exit code 0 is passing, 1 warning. Can be reloaded. -->
+    <!-- <check_command></check_command> -->
+    <!-- For script: arguments that may contain spaces; check_command is then only the path (comma-separated). Can be reloaded. -->
+    <!-- <check_args></check_args> -->
+    <!-- For a URL: the request's method. Can be reloaded. -->
+    <!-- <method>GET</method> -->
+    <!-- For a URL: request headers, each "Name: value", separated by commas; a file has one per line (secret; or headers_file). Can be reloaded. -->
+    <!-- <headers></headers> -->
+    <!-- For a URL: the request's body (secret; or body_file). Can be reloaded. -->
+    <!-- <body></body> -->
+    <!-- Interval between checks; for ttl: the time to live, where 0s never expires (0s to 8760h). Can be reloaded. -->
+    <!-- <interval>10s</interval> -->
+    <!-- Timeout of one check (10ms to 8760h). Can be reloaded. -->
+    <!-- <timeout>10s</timeout> -->
+    <!-- A service that is critical for this long is deregistered until the node restarts or reloads its configuration; 0s: never (0s to 8760h). Can be reloaded. -->
+    <!-- <deregister_after>0s</deregister_after> -->
+    <!-- Consecutive successes before the status improves (1 to 1000000). Can be reloaded. -->
+    <!-- <successes_before_passing>1</successes_before_passing> -->
+    <!-- Consecutive failures before the status is warning; 0: failures cause no warning (0 to 1000000). Can be reloaded. -->
+    <!-- <failures_before_warning>0</failures_before_warning> -->
+    <!-- Consecutive failures before the status is critical (1 to 1000000). Can be reloaded. -->
+    <!-- <failures_before_critical>1</failures_before_critical> -->
+    <!-- Bytes of the check's output to keep (1 to 4096). Can be reloaded. -->
+    <!-- <output_bytes>4096</output_bytes> -->
+    <!-- For a URL: a redirect is critical, and is not followed. Can be reloaded. -->
+    <!-- <no_redirects>false</no_redirects> -->
+    <!-- For tcp and grpc: connect with TLS. Can be reloaded. -->
+    <!-- <tls>false</tls> -->
+    <!-- With TLS: the name that the certificate must have, if not the host. Can be reloaded. -->
+    <!-- <server_name></server_name> -->
+    <!-- With TLS: skip certificate verification. Can be reloaded. -->
+    <!-- <any_certificate>false</any_certificate> -->
+  <!-- </check> -->
+
   <!-- Restrictions on the health checks of services. -->
   <checks>
     <!-- Whether checks of [service.NAME] may run programs. Can be reloaded. -->
@@ -204,7 +284,7 @@
 
   <!-- The Consul-compatible HTTP API. -->
   <consul>
-    <!-- host:port of the Consul-compatible HTTP API (clients expect 127.0.0.1:8500); disabled if not set. -->
+    <!-- host:port of the Consul-compatible HTTP API (clients expect 127.0.0.1:8500), or several; disabled if not set (comma-separated). -->
     <!-- <listen></listen> -->
     <!-- Datacenter name that Consul clients see. -->
     <!-- <datacenter>dc1</datacenter> -->
@@ -214,7 +294,7 @@
 
   <!-- Discovery of nodes, services and partition owners through DNS. -->
   <dns>
-    <!-- host:port of the DNS server (UDP and TCP); disabled if not set. -->
+    <!-- host:port of the DNS server (UDP and TCP), or several; disabled if not set (comma-separated). -->
     <!-- <listen></listen> -->
     <!-- The domain that all names end with. -->
     <!-- <domain>consul</domain> -->

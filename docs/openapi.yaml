@@ -4207,6 +4207,10 @@ components:
               soon: {type: boolean, description: It is time to renew it}
               renewal_refused: {type: boolean, description: 'The files have changed, but the node cannot use them'}
         stale_seeds: {type: boolean, description: Present if none of the node's seeds leads to a live member}
+        address_warnings:
+          type: array
+          items: {type: string}
+          description: Present if this node publishes services on loopback, or if its DNS cannot resolve members' host names
         forming:
           type: object
           description: Only while this node waits for its first cluster

@@ -8,7 +8,7 @@ shift 2
 node=${CLUSTERKIT_LOCAL_ADDRESS:-$CLUSTERKIT_ADDRESS}
 
 render() {
-  instances=$(curl --silent --show-error --fail ${CLUSTERKIT_AUTHORITIES:+--cacert "$CLUSTERKIT_AUTHORITIES"} \
+  instances=$(curl --silent --show-error --fail ${CLUSTERKIT_LOCAL_AUTHORITIES:+--cacert "$CLUSTERKIT_LOCAL_AUTHORITIES"} \
     "$node/v1/services/$service?passing=true") || exit
   # nginx refuses an upstream without a server.
   printf '%s' "$instances" | jq -r --arg name "$service" '

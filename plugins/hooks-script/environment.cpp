@@ -15,10 +15,8 @@ std::vector<std::string> environmentOf(const Settings& settings, const Event* ev
   if (!settings.node.empty()) all.emplace("CLUSTERKIT_NODE", settings.node);
   if (!settings.address.empty()) all.emplace("CLUSTERKIT_ADDRESS", settings.address);
   if (!settings.localAddress.empty()) all.emplace("CLUSTERKIT_LOCAL_ADDRESS", settings.localAddress);
-  // CLUSTERKIT_AUTHORITIES would replace the CAs that `env` has chosen.
-  const bool hasOwnAuthorities = all.contains("SSL_CERT_FILE") || all.contains("SSL_CERT_DIR");
-  if (!settings.authorities.empty() && !hasOwnAuthorities)
-    all.emplace("CLUSTERKIT_AUTHORITIES", settings.authorities);
+  // The name differs from the CLI's CLUSTERKIT_AUTHORITIES, which would also apply to other clusters.
+  if (!settings.authorities.empty()) all.emplace("CLUSTERKIT_LOCAL_AUTHORITIES", settings.authorities);
   if (event != nullptr) {
     if (isPartitionCall(*event)) all.merge(variablesOfCall(*event));
     all.emplace("CLUSTERKIT_EVENT_TYPE", event->type());

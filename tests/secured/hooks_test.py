@@ -7,9 +7,9 @@ from nodes import eventually
 # It records its variables for each key, but only once it has reached the node with them.
 HOOK = """#!/bin/sh
 set -e
-curl -sSf -o /dev/null ${CLUSTERKIT_AUTHORITIES:+--cacert "$CLUSTERKIT_AUTHORITIES"} \\
+curl -sSf -o /dev/null ${CLUSTERKIT_LOCAL_AUTHORITIES:+--cacert "$CLUSTERKIT_LOCAL_AUTHORITIES"} \\
   "$CLUSTERKIT_LOCAL_ADDRESS/v1/status"
-echo "$CLUSTERKIT_ADDRESS $CLUSTERKIT_LOCAL_ADDRESS ${CLUSTERKIT_AUTHORITIES-none}" >"$CLUSTERKIT_SINK.new"
+echo "$CLUSTERKIT_ADDRESS $CLUSTERKIT_LOCAL_ADDRESS ${CLUSTERKIT_LOCAL_AUTHORITIES-none}" >"$CLUSTERKIT_SINK.new"
 mv "$CLUSTERKIT_SINK.new" "$CLUSTERKIT_SINK.$CLUSTERKIT_EVENT_SUBJECT"
 """
 SINK = "[sink.{}]\nplugin = script\ncommand = hook\ndirectory = .\nevents = value_change\nbackoff = 50ms\n"
@@ -95,11 +95,11 @@ class HooksTest(NodeTest):
         self.reload(tls)
         self.expect(secure, secure, self.authority.file)
 
-    def test_a_hook_keeps_its_own_choice_of_cas(self):
+    def test_a_hook_with_its_own_cas_gets_the_path_too(self):
         secure = f"https://{self.own.address}"
         trust = f"env = SSL_CERT_FILE={self.authority.file}, CURL_CA_BUNDLE={self.authority.file}\n"
         self.start_with(self.tls_keys(), SINK.format("inline") + trust)
-        self.expect(secure, secure, sinks=["inline"])
+        self.expect(secure, secure, self.authority.file, sinks=["inline"])
 
     def test_a_hook_gets_no_ca_that_signs_only_clients(self):
         secure, clients = f"https://{self.own.address}", Authority(self.folder, "clients")

@@ -46,7 +46,7 @@ int loadSource(lua_State* lua) {
   lua_setglobal(lua, "CLUSTERKIT_LOCAL_ADDRESS");
   if (!source.settings.authorities.empty()) {
     lua_pushstring(lua, source.settings.authorities.c_str());
-    lua_setglobal(lua, "CLUSTERKIT_AUTHORITIES");
+    lua_setglobal(lua, "CLUSTERKIT_LOCAL_AUTHORITIES");
   }
   if (luaL_loadbufferx(lua, source.text.data(), source.text.size(), source.chunk.c_str(), "t") != LUA_OK)
     return lua_error(lua);
