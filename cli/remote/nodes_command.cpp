@@ -33,7 +33,8 @@ Table nodesTable(const JsonBody& response) {
                cell(node, "ip"),
                {cell(node, "zone"), Tone::Plain, cell(node, "zone", "-")},
                cell(node, "weight"),
-               {noteOf(node), Tone::Warning}});
+               noteOf(node).empty() && node.flag("voter") == false ? Span("node.voter = false")
+                                                                   : Span(noteOf(node), Tone::Warning)});
   return table;
 }
 
