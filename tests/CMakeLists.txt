@@ -75,7 +75,7 @@ add_subdirectory(schema)
 add_subdirectory(host/loader/bad_plugins)
 include(Core.cmake)
 foreach(folder application examples consensus-raft contract cli/kit plugins simulation formats fuzz e2e clients clients/go clients/python torture package debian
-               docs openapi operations page image monitoring planted real-clients secured swap tidy)
+               docs openapi operations page image machines monitoring planted real-clients secured swap tidy)
   add_subdirectory(${folder})
 endforeach()
 

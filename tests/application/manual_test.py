@@ -45,8 +45,10 @@ def responds(machine):
 class ManualCluster(Cluster):
     def new_machine(self, number):
         machine = super().new_machine(number)
-        text = SETUP.split("```ini\n")[1].split("```")[0].replace("node-1", machine.name)
-        text = re.sub("seeds = .*", "seeds = " + ", ".join(self.seeds), text.replace("10.0.0.1", machine.host))
+        text = SETUP.split("```ini\n")[1].split("```")[0].replace("${system.nodeName}", machine.name)
+        # These machines share one loopback interface. tests/machines runs the file unchanged.
+        text = text.replace("127.0.0.1:8080, ", "").replace("${system.address.10.0.0.0/24}", machine.host)
+        text = re.sub("seeds = .*", "seeds = " + ", ".join(self.seeds), text)
         (machine.directory / "node.ini").write_text(text)
         return machine
 
