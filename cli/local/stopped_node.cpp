@@ -31,6 +31,8 @@ std::optional<Settings> configurationOf(const Arguments& arguments) try {
       {files.begin(), files.end()}, arguments.values("--set"), processEnvironment(), fs::current_path()};
   sources.pluginPath = pluginPathOf(arguments);
   return loadSettings(sources).settings;
+} catch (const AddressMissing& error) {
+  throw UsageError(std::string(error.what()) + "; to work without that address, override the key with --set");
 } catch (const ConfigError& error) {
   throw UsageError(error.what());
 }

@@ -62,6 +62,11 @@ std::vector<Address> addressesAt(const Settings& settings, const ConfigSection& 
   return all;
 }
 
+std::string onlyLoopback(const Address& named, const std::string& loopback) {
+  return inQuotes(named.host) + " resolves only to the loopback address " + loopback +
+         " on this machine, so ";
+}
+
 void warnOfLoopbackNames(const Settings& settings, const ConfigSection& section, LoopbackNames& names,
                          std::vector<ConfigWarning>& warnings) {
   for (const std::string key : {"listen", "advertise"}) {
@@ -72,11 +77,28 @@ void warnOfLoopbackNames(const Settings& settings, const ConfigSection& section,
           key == "listen" ? "other machines cannot connect"
                           : "whatever uses this name here, such as a health check, connects to loopback";
       warnings.push_back({placeOf(section, key),
-                          inQuotes(address.host) + " resolves only to the loopback address " + loopback +
-                              " on this machine, so " + effect +
+                          onlyLoopback(address, loopback) + effect +
                               "; write ${system.address.INTERFACE} instead, or give the name the machine's "
                               "address in /etc/hosts"});
     }
+  }
+}
+
+// A node that does not reach itself at its own seed never takes part in bootstrapping the cluster.
+void warnOfLoopbackSeeds(const Settings& settings, const ConfigSection& section, LoopbackNames& names,
+                         std::vector<ConfigWarning>& warnings) {
+  const HttpSettings& http = settings.http;
+  if (http.listen.isLoopback() || http.listen.isWildcard() || !section.values.contains("seeds")) return;
+  for (const Address& seed : settings.cluster.seeds) {
+    const std::string& loopback = names.addressOf(seed.host);
+    if (loopback.empty() || seed.host == http.listen.host ||
+        std::ranges::count(http.alsoListen, Address{loopback, seed.port}) != 0)
+      continue;
+    warnings.push_back(
+        {placeOf(section, "seeds"),
+         onlyLoopback(seed, loopback) +
+             "this node does not find itself among the seeds, and cannot bootstrap the cluster; "
+             "list IP addresses, or give the name the machine's address in /etc/hosts"});
   }
 }
 
@@ -116,6 +138,8 @@ std::vector<ConfigWarning> configWarnings(const Settings& settings, net::Resolve
     if (section.kind == "http" || section.kind == "consul" || section.kind == "dns")
       warnOfLoopbackNames(settings, section, names, warnings);
   warnOfLoopbackNames(settings, settings.transport, names, warnings);
+  for (const ConfigSection& section : settings.sections)
+    if (section.kind == "cluster") warnOfLoopbackSeeds(settings, section, names, warnings);
   warnOfOverruledKeys(settings, "consensus", settings.plugins.consensus, warnings);
   warnOfOverruledKeys(settings, "transport", settings.plugins.transport, warnings);
   warnOfOverruledKeys(settings, "store", settings.plugins.store, warnings);

@@ -21,7 +21,8 @@ std::map<std::string, std::string> derivedValues(const Settings& settings) {
       {"node.data_dir", settings.node.dataDir.string()},
       {"http.advertise", toString(settings.http.advertise.value_or(settings.http.listen))}};
   for (const ServiceSettings& service : settings.services)
-    values["service." + service.name + ".address"] = toString(service.address);
+    values["service." + service.name + ".address"] =
+        service.address.port != 0 ? toString(service.address) : hostOf(service.address) + ":none";
   for (const SinkSettings& sink : settings.sinks) {
     values["sink." + sink.rules.name + ".timeout"] = formatDuration(sink.rules.timeout);
     values["sink." + sink.rules.name + ".concurrency"] = std::to_string(sink.rules.delivery.concurrency);
@@ -118,8 +119,12 @@ std::vector<EffectiveKey> effectiveConfig(const Settings& settings, const Chosen
   for (const SectionSchema& schema : settingsSchema()) {
     for (const ConfigSection& section : sectionsOfKind(settings, schema)) {
       all.add(section, coreOptions(settings, section));
-      if (plugins != nullptr && schema.kind == "sink")
-        all.add(section, plugins->sinks.at(nextSink++).options);
+      if (plugins == nullptr || schema.kind != "sink") continue;
+      const CheckedOptions& options = plugins->sinks.at(nextSink++).options;
+      const std::string subjects = "sink." + section.instance + ".subjects";
+      if (pluginOwnsSubjects(options.rows()))
+        std::erase_if(all.keys, [&subjects](const EffectiveKey& key) { return key.name == subjects; });
+      all.add(section, options);
     }
     if (plugins == nullptr || schema.kind != "plugins") continue;
     all.add(settings.consensus, plugins->consensus.options);

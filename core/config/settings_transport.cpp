@@ -4,7 +4,6 @@
 
 #include "base/text.hpp"
 #include "config/settings.hpp"
-#include "net/lookup.hpp"
 #include "options/written_value.hpp"
 
 namespace clusterkit {
@@ -94,8 +93,6 @@ void addTransportDefaults(Settings& settings, const ck_component& transport) {
     const auto written = settings.transport.values.find(key);
     if (written == settings.transport.values.end()) continue;
     written->second = {meantText(address, written->second, settings.folders.base), written->second.origin};
-    // An IPv6 address without a port, as ${system.address.…} gives it, needs brackets.
-    if (std::string& text = written->second.text; net::isIpAddress(text)) text = hostOf({text});
     if (written->second.text.empty()) settings.transport.values.erase(written);
   }
   if (settings.http.advertise && given.lacks("advertise"))

@@ -32,16 +32,18 @@ std::size_t closingBrace(std::string_view text) {
   return std::string_view::npos;
 }
 
-// Writes an address as its place requires: only IPv6 has brackets, before a port and in a URL.
-void appendAddress(std::string& out, const std::string& address, std::string_view& following) {
+// Writes an address as its place requires: only IPv6 has brackets, before a port, in a URL and in an endpoint.
+void appendAddress(std::string& out, const std::string& address, std::string_view& following,
+                   bool isEndpoint) {
   const bool isIpv6 = address.find(':') != std::string::npos;
   const bool inBrackets = out.ends_with('[') && following.starts_with(']');
-  if (inBrackets && !isIpv6 && (following.starts_with("]:") || out.ends_with("//["))) {
+  if (inBrackets && !isIpv6 && (isEndpoint || following.starts_with("]:") || out.ends_with("//["))) {
     out.pop_back();
     following.remove_prefix(1);
   }
   const bool needsBrackets =
-      isIpv6 && (following.starts_with(':') || out.ends_with("//") || out.ends_with('@'));
+      isIpv6 && !inBrackets &&
+      (isEndpoint || following.starts_with(':') || out.ends_with("//") || out.ends_with('@'));
   out += needsBrackets ? "[" + address + "]" : address;
 }
 
@@ -52,6 +54,7 @@ struct Expansion {
   std::string where;  // Errors start with this text.
   bool inFile = true;
   bool requiresPoco = false;  // An unset variable in Poco's form is an error too.
+  bool isEndpoint = false;    // The value is a host with an optional port.
   Syntax syntax = Syntax::All;
   bool lenient = false;  // A variable that has no value stays, and is never an error.
   // If this is set, it receives the error of an address, and the variable stays.
@@ -105,7 +108,7 @@ struct Expansion {
                prefix == kAddress) {
       const std::optional<std::string> address = addressOf(of(inside));
       if (!address) return false;
-      appendAddress(out, *address, following);
+      appendAddress(out, *address, following, isEndpoint);
     } else if (!appendEnvironment(out, inside, following)) {
       if (!required) return false;
       throw ConfigError(where + ": environment variable " + inQuotes(inside) + " is not set");
@@ -153,6 +156,7 @@ Syntax syntaxOf(const std::string& bare, Expansion expansion, const fs::path& di
 void expand(const std::string& key, ConfigValue& value, Expansion expansion, const fs::path& directory) {
   if (value.text.find("${") == std::string::npos) return;
   expansion.requiresPoco = key == "data_dir";  // The node would start empty in a directory of that name.
+  expansion.isEndpoint = key == "advertise";
   const std::string bare = value.text.substr(0, value.text.size() - value.comment.size());
   expansion.syntax = syntaxOf(bare, expansion, directory);
   value.text = expansion.of(bare);

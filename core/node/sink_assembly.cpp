@@ -38,12 +38,14 @@ void checkSink(const SinkSettings& sink, const ChosenPlugin& plugin) {
   }
 }
 
-// Any value of a plugin may be a secret that has come from the environment.
-std::vector<std::string> valuesOfPlugins(const Settings& settings) {
+// Any value of a plugin, and these keys of a check, may be a secret that has come from the environment.
+std::vector<std::string> possibleSecrets(const Settings& settings) {
   std::vector<std::string> values;
-  for (const ConfigSection& section : settings.sections)
-    if (findSection(section.kind)->owner != SectionOwner::Core)
-      for (const auto& [key, value] : section.values) values.push_back(value.text);
+  for (const ConfigSection& section : settings.sections) {
+    const bool ofPlugin = findSection(section.kind)->owner != SectionOwner::Core;
+    for (const auto& [key, value] : section.values)
+      if (ofPlugin || key == "headers" || key == "body" || key == "check_args") values.push_back(value.text);
+  }
   return values;
 }
 
@@ -79,7 +81,7 @@ ChosenPlugin chooseIsolated(const SinkSettings& sink, const Settings& settings, 
       found, sink.section,
       OptionRules{settings.folders.base, settings.node.dataDir.string(), keysOf(*findSection("sink"))},
       SinkLaunch{.program = findSinkProgram(catalog, "isolation = process"),
-                 .environment = sinkEnvironment(valuesOfPlugins(settings)),
+                 .environment = sinkEnvironment(possibleSecrets(settings)),
                  .plugin = libraries.openUnmapped(*found.file),
                  .sink = sink.rules.name,
                  .limits = {sink.isolationMemory, sink.isolationFiles}});
@@ -135,7 +137,7 @@ void keepProvidedValues(const ChosenPlugin& running, ChosenPlugin& fresh) {
 }
 
 SinkRules rulesOf(const SinkSettings& sink, const ChosenPlugin& plugin) {
-  if (hasOption(plugin, "subjects")) return sink.rules;
+  if (pluginOwnsSubjects(plugin.options.rows())) return sink.rules;
   try {
     return rulesWithSubjects(sink);
   } catch (const ConfigError&) {

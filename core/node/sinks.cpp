@@ -267,6 +267,7 @@ bool Sinks::renewAccess(const SinkSettings& sink, ChosenPlugin& plugin, Reload::
         // A new instance would lift the hold on the event that has crashed the node.
         if (const auto record = crashes_.find(name); record != crashes_.end() && record->second->hasCrashes())
           throw std::runtime_error("the sink has crashed the node");
+        if (plugins_[i].sha256 != plugin.sha256) throw std::runtime_error("its plugin file was replaced");
         prepared.sinks.push_back(probedSink(sink, plugin));
         prepared.view.notes.push_back("sink " + name + " was restarted with the node's new address or CA");
         return true;

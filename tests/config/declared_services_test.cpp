@@ -96,6 +96,20 @@ TEST_F(DeclaredServices, ReadsWhatOnlyHttpCouldRegister) {
       checkOf(web + "check = script\ncheck_command = my check\ncheck_args = -c, exit 0\n");
   EXPECT_EQ(script.target, program);
   EXPECT_THAT(script.arguments, ElementsAre("-c", "exit 0"));
+  EXPECT_EQ(checkOf(web + "check = script\ncheck_command = my check\ncheck_args =\n").target, program);
+  EXPECT_THAT(checkOf(web + "check = script\ncheck_command = /bin/sh -e\ncheck_args =\n").arguments,
+              ElementsAre("-e"));
+}
+
+TEST_F(DeclaredServices, RefusesMoreThanTheRecordOfANodeCanHold) {
+  const auto services = [](int count, const std::string& keys) {
+    std::string text;
+    for (int i = 0; i < count; ++i) text += "[service.s" + std::to_string(i) + "]\naddress = :1\n" + keys;
+    return text;
+  };
+  EXPECT_EQ(refusal(services(256, "")), "accepted");
+  EXPECT_THAT(refusal(services(257, "")), HasSubstr("allowed: 256"));
+  EXPECT_THAT(refusal(services(200, "meta = a=" + std::string(400, 'x') + "\n")), HasSubstr("64KiB for all"));
 }
 
 TEST_F(DeclaredServices, FallsBackToLoopbackOnlyForChecksOfTheServicesOwnAddress) {

@@ -116,6 +116,10 @@ TEST_F(Machines, WritesBracketsOnlyWhereIpv6NeedsThem) {
             "10.0.0.7:80 10.0.0.7:80 http://10.0.0.7/ [10.0.0.7]");
   EXPECT_EQ(expanded("${system.env.IP:-" + v6 + "}:80"), "[fd00::7]:80");
   EXPECT_EQ(expanded("[${system.env.IP:-" + v4 + "}]:80"), "10.0.0.7:80");
+  for (const std::string& host : {v6, "[" + v6 + "]"})
+    EXPECT_EQ(
+        load(listening(":80") + "[transport]\nadvertise = " + host).transport.values.at("advertise").text,
+        "[fd00::7]");
 }
 
 TEST_F(Machines, TakesTheDefaultOfAVariableThatIsUnsetOrEmpty) {
@@ -223,6 +227,14 @@ TEST_F(Machines, WarnsOfANameThatResolvesOnlyToLoopback) {
     EXPECT_THAT(warnings(load(listening(":80") + other)), trap) << other;
   for (const std::string host : {"localhost", "127.0.1.1", "both", "unknown"})
     EXPECT_EQ(warnings(load(listening(host + ":80"))), "") << host;
+}
+
+TEST_F(Machines, WarnsOfASeedThatLeadsToLoopbackWhereTheNodeDoesNotListen) {
+  const std::string seeds = "[cluster]\nseeds = both:80, db-1:80, unknown:80";
+  EXPECT_THAT(warnings(load(listening(":80, 10.0.0.7:80") + seeds)),
+              AllOf(HasSubstr("c.ini:6: [cluster] seeds: 'db-1'"), HasSubstr("list IP addresses")));
+  for (const std::string listen : {":80", "127.0.1.1:80, 10.0.0.7:80", "0.0.0.0:80\nadvertise = both:80"})
+    EXPECT_EQ(warnings(load(listening(listen) + seeds)), "") << listen;
 }
 
 TEST_F(Machines, DoesNotWaitForANameServerThatHangs) {

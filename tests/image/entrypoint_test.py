@@ -31,6 +31,7 @@ class Entrypoint(unittest.TestCase):
     def test_tells_the_command_where_the_node_answers(self):
         for listen, address in {"[::]:7000": "127.0.0.1:7000", "127.0.0.3:7000": "127.0.0.3:7000",
                                 "10.0.0.1:7000, [::1]:7001": "[::1]:7001", "[fd00::1]:7000": "[fd00::1]:7000",
+                                "[${system.address.eth0}]:7000": f"{socket.gethostname()}:7000",
                                 "${system.address.eth0}:7000": f"{socket.gethostname()}:7000"}.items():
             daemon = variables_of_daemon(CLUSTERKIT_HTTP_LISTEN=listen)
             self.assertEqual((daemon["CLUSTERKIT_ADDRESS"], daemon["PROBE_ADDRESS"]), (address, address))
@@ -38,6 +39,11 @@ class Entrypoint(unittest.TestCase):
 
     def test_passes_over_what_kubernetes_says_of_a_service_named_http(self):
         self.assertRegex(variables_of_daemon(HTTP_PORT="tcp://10.0.0.1:80")["CLUSTERKIT_HTTP_LISTEN"], ":8080$")
+
+    def test_refuses_a_port_that_only_the_daemon_could_expand(self):
+        refused = start("env", CLUSTERKIT_HTTP_LISTEN="0.0.0.0:${system.env.PORT:-8080}")
+        self.assertEqual(refused.returncode, 2)
+        self.assertIn("with a number as PORT", refused.stderr)
 
     def test_wants_a_name_for_the_node(self):
         refused = start()

@@ -110,7 +110,7 @@ class Guides(NetworkTest):
             machine.run("systemctl start clusterkit")
         for machine in machines:
             self.succeeds(machine, "clusterkit wait")
-            self.assertEqual([node["id"] for node in self.nodes(machine)], [machine.name])
+            self.assertEqual([node["id"] for node in self.nodes(machine)], ["node-1"])
         [stop], [start, check] = commands_of_step(CLUSTER, 1), commands_of_step(CLUSTER, 3)
         for machine in machines:
             machine.run(stop)
@@ -193,8 +193,8 @@ class Guides(NetworkTest):
             self.succeeds(machine, check)
 
     def test_the_starter_file_forms_a_cluster_after_the_edits_that_it_names(self) -> None:
-        config = re.sub(r"^listen = .*\n", "", STARTER, flags=re.M).replace("_factor = 1", "_factor = 3")
-        config = re.sub(r"^; ?(listen =|seeds =)", r"\1", config, flags=re.M)
+        config = re.sub(r"^(id|listen) = .*\n", "", STARTER, flags=re.M).replace("_factor = 1", "_factor = 3")
+        config = re.sub(r"^; ?(id =|listen =|seeds =)", r"\1", config, flags=re.M)
         machines = self.machines_named(SERVERS)
         for machine in machines:
             machine.write(CONFIG, self.adapted(config))

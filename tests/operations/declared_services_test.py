@@ -79,6 +79,15 @@ class DeclaredServices(unittest.TestCase):
             cluster.reload(third | removed)
             eventually(lambda: checks(cluster) == {"web_1": {}, "c": {"service:c": "warning"}})
 
+    def test_a_check_is_registered_once_its_id_is_free(self):
+        with DeclaringCluster() as cluster:
+            body = json.dumps({"checks": [{"id": "a", "ttl": "1h"}]})
+            self.assertEqual(cluster.ask(cluster.node, "PUT", "/v1/services/old/old", body)[0], 200)
+            cluster.reload({"check.a.service": "web_1", "check.a.check": "ttl", "check.a.interval": "1h"})
+            eventually(lambda: "service_not_registered" in cluster.node.log.read_text())
+            self.assertLess(cluster.ask(cluster.node, "DELETE", "/v1/services/old/old")[0], 300)
+            eventually(lambda: checks(cluster)["web_1"] == {"a": "critical"})
+
     def test_a_check_sends_the_headers_of_a_changed_file_and_nothing_shows_them(self):
         with socket.create_server(("127.0.0.1", 0)) as server, DeclaringCluster() as cluster:
             server.settimeout(60)

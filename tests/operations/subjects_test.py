@@ -90,6 +90,12 @@ class Subjects(SinkTest):
         node.cli("kv", "put", "a", "v")
         for name, value in values.items():
             eventually(lambda: (self.folder / name).read_text().endswith(f"subjects={value}\na 1\n"), ignoring=OSError)
+        file = self.folder / "n1.ini"
+        file.write_text(file.read_text().replace("orders.", "changed."))
+        printed = subprocess.run([BUILD / "bin/clusterkitd", "--config", file, "--print-config"], capture_output=True,
+                                 text=True, check=True).stdout
+        self.assertEqual(printed.count("sink.inline.subjects"), 1)
+        self.assertNotIn("changed.", printed + node.cli("reload"))
 
 
 if __name__ == "__main__":

@@ -156,7 +156,13 @@ void readScript(CheckSpec& check, const CheckedOptions& options, const ConfigSec
                 const std::filesystem::path& base) {
   check.kind = CheckKind::Script;
   const std::string& command = options.text("check_command");
-  const bool hasList = section.values.contains("check_args");
+  const auto given = section.values.find("check_command");
+  const auto directory = given != section.values.end() ? base / given->second.directory : base;
+  std::error_code error;
+  // An empty list is the default, unless it serves to keep a path with spaces whole.
+  const bool hasList =
+      !options.list("check_args").empty() ||
+      (section.values.contains("check_args") && std::filesystem::is_regular_file(directory / command, error));
   if (hasList) {
     check.target = command;
     check.arguments = options.list("check_args");
@@ -165,9 +171,6 @@ void readScript(CheckSpec& check, const CheckedOptions& options, const ConfigSec
     words >> check.target;
     for (std::string word; words >> word;) check.arguments.push_back(word);
   }
-  const auto given = section.values.find("check_command");
-  const auto directory = given != section.values.end() ? base / given->second.directory : base;
-  std::error_code error;
   if (hasList && command.find_first_of(" \t") != command.npos &&
       !std::filesystem::is_regular_file(directory / command, error))
     throw options.fault("check_command", "names no file; allowed with check_args: only the program's path");

@@ -33,10 +33,20 @@ ServiceSettings& serviceOfCheck(std::vector<ServiceSettings>& services, const Ch
   throw options.fault("service", "names no [service.NAME] section; allowed: " + joined(names));
 }
 
+// The node's record in the cluster has all instances, without their checks.
+void checkNodeLimits(std::size_t instances, std::size_t bytes, const ConfigSection& section) {
+  if (instances > kMaxServicesPerNode)
+    throw sectionFault(section, "the node has too many services; allowed: 256 [service.NAME] sections");
+  if (bytes > kMaxNodeSpecBytes)
+    throw sectionFault(
+        section,
+        "the node's services are too large; allowed: 64KiB for all of them, with their tags and meta");
+}
+
 void checkLimits(const ServiceRecord& service, const ConfigSection& section) {
   if (service.checks.size() > kMaxChecks)
     throw sectionFault(section, "its service has too many checks; allowed: 32 checks per instance");
-  // An instance that needs no registration of its own is a part of the node's record, without this limit.
+  // Only an instance that needs a registration of its own has this limit.
   const bool isRegistered = !service.checks.empty() || service.passingWeight != 1 ||
                             service.warningWeight != 1 || service.enableTagOverride;
   if (isRegistered && fields::TableOf<ServiceRecord>::size(service) > kMaxServiceBytes)
@@ -50,6 +60,7 @@ std::vector<ServiceSettings> readServices(const std::vector<CheckedSection>& sec
                                           const std::filesystem::path& base) {
   std::vector<ServiceSettings> services;
   IdOwners instanceIds, checkIds;
+  std::size_t bytes = 0;
   const auto complete = [&](ServiceSettings& service, const CheckedSection& from) {
     const std::vector<ServiceCheck>& checks = service.record.checks;
     addCheck(service, from.options, from.section, rules, base);
@@ -61,6 +72,8 @@ std::vector<ServiceSettings> readServices(const std::vector<CheckedSection>& sec
     ServiceSettings& service = services.emplace_back(readService(one.options, one.section, nodeHost));
     claimId(instanceIds, service.record.spec.id, one.section, "instance");
     complete(service, one);
+    bytes += fields::TableOf<ServiceSpec>::size(service.record.spec);
+    checkNodeLimits(services.size(), bytes, one.section);
   }
   for (const CheckedSection& one : sections)
     if (one.section.kind == "check") complete(serviceOfCheck(services, one.options), one);

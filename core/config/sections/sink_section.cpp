@@ -110,6 +110,11 @@ SubjectFilter readSubjects(const CheckedOptions& options) {
 
 }  // namespace
 
+bool pluginOwnsSubjects(const OptionRows& pluginRows) {
+  return std::ranges::any_of(pluginRows,
+                             [](const ck_option& row) { return std::string_view(row.name) == "subjects"; });
+}
+
 SectionSchema sinkSection() {
   return {"sink", true, SectionOwner::CorePlugin,
           "A hook sink, which receives cluster events. Add one named section per sink.", rowsOf(kSinkKeys)};

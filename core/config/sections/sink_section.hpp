@@ -23,6 +23,9 @@ struct SinkSettings {
 };
 
 SectionSchema sinkSection();
+// Returns whether a plugin has its own option named `subjects`. The key then belongs to the plugin, and may
+// be a secret.
+bool pluginOwnsSubjects(const OptionRows& pluginRows);
 SinkSettings readSink(const CheckedOptions& options, const ConfigSection& section);
 // Returns `sink.rules` narrowed by the key `subjects`. readSink() leaves that key alone, because a plugin may
 // have an option of the same name. Throws ConfigError.

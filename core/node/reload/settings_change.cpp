@@ -38,6 +38,15 @@ const CheckedOptions* configuredOptionsOf(const ChosenPlugin* plugin, const Chos
   return plugin != nullptr ? &plugin->options : nullptr;
 }
 
+// Returns the rows of the schema, except one that belongs to the section's former or new plugin.
+OptionRows coreRowsBeside(const SectionSchema& schema, const ChosenPlugin* old, const ChosenPlugin* now) {
+  OptionRows rows = schema.rows;
+  for (const ChosenPlugin* plugin : {old, now})
+    if (plugin != nullptr && pluginOwnsSubjects(plugin->options.rows()))
+      std::erase_if(rows, [](const ck_option& row) { return std::string_view(row.name) == "subjects"; });
+  return rows;
+}
+
 bool isNumber(const ck_option& row) {
   return row.type == CK_TYPE_INT || row.type == CK_TYPE_BOOL || row.type == CK_TYPE_DURATION ||
          row.type == CK_TYPE_SIZE;
@@ -139,9 +148,10 @@ facade::ReloadView changedKeys(const Settings& running, const ChosenPlugins& plu
       const auto takenBy = [&](const ck_option& row) {
         return before && after ? schema.takenBy(row) : TakenBy::Reload;
       };
-      comparison.compare(title, schema.rows, before ? &*before : nullptr, after ? &*after : nullptr, takenBy);
       const ChosenPlugin* old = pluginOf(running, plugins, schema.kind, name);
       const ChosenPlugin* now = pluginOf(fresh.settings, fresh.plugins, schema.kind, name);
+      comparison.compare(title, coreRowsBeside(schema, old, now), before ? &*before : nullptr,
+                         after ? &*after : nullptr, takenBy);
       const ChosenPlugin* known = now != nullptr ? now : old;
       if (known == nullptr) continue;  // The section has no plugin.
       // The options of two different plugins cannot be compared.

@@ -113,6 +113,12 @@ void CheckReporter::follow() {
   // Removals come first, because a check may have moved to another service.
   for (const auto& [before, after] : changes) {
     if (!before) continue;
+    // A removal may free the ID of a check, or the quota, that a configured service needs.
+    const auto stays = [&service = after](const ServiceCheck& check) {
+      return hasCheck(*service, check.spec.id);
+    };
+    if ((!after || !std::ranges::all_of(before->checks, stays)) && std::exchange(wasRefused_, false))
+      registeredAt_.reset();
     for (const ServiceCheck& check : before->checks)
       if (!after || !hasCheck(*after, check.spec.id) || (present && !begins && wasReset(check, *after)))
         runner_.remove(check.spec.id);
@@ -182,7 +188,10 @@ void CheckReporter::registerOne(ServiceRecord service) {
     const bool applied = response && response.value().applied();
     if (applied && !awaitsCheckIds_) return;
     if (!applied) log_.warn("service_not_registered", {{"service", id}, {"reason", problemOf(response)}});
-    if (response && !applied) return;  // it would be refused again
+    if (response && !applied) {
+      wasRefused_ = true;  // It would be refused again until something is removed.
+      return;
+    }
     registeredAt_.reset();
     tryAgain();
   });

@@ -77,6 +77,7 @@ class CheckReporter {
   bool begun_ = false;                      // A state has included this run of the node.
   bool verified_ = false;                   // The followed service has passed a check in this run.
   bool awaitsCheckIds_ = false;  // A check moves between two services, and needs another registration.
+  bool wasRefused_ = false;      // The cluster has refused the registration of a configured service.
   // The configured services have been proposed, as far as this feature level allows. Unset means that they
   // must be proposed.
   std::optional<FeatureLevel> registeredAt_;
