@@ -98,7 +98,7 @@ clusterkit_folder(consul USES consul/filter consul/wire)
 # A node, and the daemon
 clusterkit_folder(datadir USES host/loader host/ports)
 clusterkit_folder(config/sections IN config USES tls http/common events)
-clusterkit_folder(config USES host/loader datadir config/sections LINK Poco::XML Poco::Net Poco::Foundation)
+clusterkit_folder(config USES host/loader datadir config/sections LINK Poco::XML Poco::Foundation)
 clusterkit_folder(node/reload IN node USES facade config)
 clusterkit_folder(node/frontends IN node USES dns api consul config)
 clusterkit_folder(node/swap IN node USES swap isolation join config)

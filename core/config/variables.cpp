@@ -32,7 +32,7 @@ std::size_t closingBrace(std::string_view text) {
   return std::string_view::npos;
 }
 
-// Writes an address as its place requires: only IPv6 has brackets, before a port, in a URL and in an endpoint.
+// Only IPv6 gets brackets, and only before a port, in a URL or in an endpoint.
 void appendAddress(std::string& out, const std::string& address, std::string_view& following,
                    bool isEndpoint) {
   const bool isIpv6 = address.find(':') != std::string::npos;

@@ -5,8 +5,8 @@
 // seeds. It waits until a majority of the seeds responds and none of those has data, so that a lost data
 // directory does not start a second cluster.
 //
-// A seed that responds as a non-voter (node.voter = false) is left out of both the order and the majority. One that
-// does not respond may be a voter, and counts.
+// A seed that responds as a non-voter (node.voter = false) is left out of both the order and the majority.
+// One that does not respond may be a voter, and counts.
 #pragma once
 
 #include <optional>
@@ -26,8 +26,8 @@ struct SeedResponse {
   std::optional<ScannedPeer> seen;  // This is unset if no node responded there.
 };
 
-// Returns the seed that bootstraps the cluster once the non-voters are left out, or an empty string if none is
-// left.
+// Returns the seed that bootstraps the cluster once the non-voters are left out, or an empty string if none
+// is left.
 std::string bootstrapSeedAmong(std::span<const SeedResponse> responses, const Asker& self);
 
 inline constexpr const char* kNonVoterNeedsSeeds =

@@ -1,14 +1,14 @@
 #include "node/hook_access.hpp"
 
-#include <Poco/Exception.h>
-#include <Poco/Net/NetworkInterface.h>
-
 #include <algorithm>
 #include <functional>
 #include <optional>
+#include <stdexcept>
 #include <vector>
 
 #include "base/text.hpp"
+#include "net/interfaces.hpp"
+#include "net/lookup.hpp"
 #include "node/settings_view.hpp"
 #include "tls/own_certificate.hpp"
 
@@ -20,16 +20,12 @@ using HostTest = std::function<bool(const std::string&)>;
 // Returns the machine's addresses that are not link-local. A sandbox may hide the interfaces.
 std::vector<std::string> machineAddresses(bool withIpv6) try {
   std::vector<std::string> all;
-  for (const Poco::Net::NetworkInterface& device : Poco::Net::NetworkInterface::list())
-    for (const auto& entry : device.addressList()) {
-      const Poco::Net::IPAddress& ip = entry.get<Poco::Net::NetworkInterface::IP_ADDRESS>();
-      if (ip.isLinkLocal() || (!withIpv6 && ip.family() != Poco::Net::IPAddress::IPv4)) continue;
-      // Poco appends the interface to every IPv6 address.
-      const std::string text = ip.toString();
-      all.push_back(text.substr(0, text.find('%')));
-    }
+  for (const net::Interface& device : net::listInterfaces())
+    for (const std::string& address : device.addresses)
+      if (device.up && !net::isLinkLocal(address) && (withIpv6 || !net::isIpv6Address(address)))
+        all.push_back(address);
   return all;
-} catch (const Poco::Exception&) {
+} catch (const std::runtime_error&) {
   return {};
 }
 
@@ -48,16 +44,15 @@ std::optional<std::string> hostFor(const Address& listener, const HostTest& pass
 
 bool isAllowedHost(const HttpSettings& http, const std::string& host) {
   const auto same = [&host](const std::string& name) { return equalsIgnoreCase(name, host); };
-  Poco::Net::IPAddress ip;
-  return http.allowedHosts.empty() || Poco::Net::IPAddress::tryParse(host, ip) || same("localhost") ||
+  return http.allowedHosts.empty() || net::isIpAddress(host) || same("localhost") ||
          same(http.advertise.value_or(http.listen).host) || std::ranges::any_of(http.allowedHosts, same);
 }
 
 std::string localAddressOf(const HttpSettings& http, const HostTest& isCertified) {
   std::vector<Address> listeners = http.alsoListen;
   listeners.insert(listeners.begin(), http.boundAddress());
-  std::ranges::stable_partition(listeners,
-                                [](const Address& at) { return at.isLoopback() || at.isWildcard(); });
+  std::stable_partition(listeners.begin(), listeners.end(),
+                        [](const Address& at) { return at.isLoopback() || at.isWildcard(); });
   const auto passes = [&](const std::string& host) { return isAllowedHost(http, host) && isCertified(host); };
   for (const Address& listener : listeners)
     if (const auto host = hostFor(listener, passes)) return toString(Address{*host, listener.port});

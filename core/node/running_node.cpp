@@ -8,7 +8,9 @@
 #include "base/text.hpp"
 #include "base/version.hpp"
 #include "datadir/disk_space.hpp"
+#include "datadir/rejoin_mark.hpp"
 #include "facade/cluster_health.hpp"
+#include "join/formation.hpp"
 #include "node/frontends/loop_pulse.hpp"
 #include "node/machine_metrics.hpp"
 #include "node/settings_view.hpp"
@@ -56,7 +58,14 @@ void RunningNode::start() {
 }
 
 void RunningNode::rehearse() {
-  open([this] { startup_.rehearse(); });
+  open([this] {
+    const bool bootstraps = !startup_.restarted() && !startup_.identity().supersededBy &&
+                            settings_.cluster.seeds.empty() && settings_.cluster.rejoin.empty() &&
+                            !pendingRejoin(settings_.node.dataDir);
+    if (bootstraps && !settings_.node.voter && !startup_.stack().consensus().quorumOutside())
+      return base_.fail(kExitConfiguration, kNonVoterNeedsSeeds);
+    startup_.rehearse();
+  });
 }
 
 // Returns when `then`, on the loop, has said that the node has started.

@@ -7,8 +7,8 @@ namespace clusterkit {
 
 namespace {
 
-// The new leader spreads the votes over the zones later. The present leader stays first in the list. If it is a
-// non-voter, it votes only if nobody else can.
+// The new leader spreads the votes over the zones later. The present leader stays first in the list. If it is
+// a non-voter, it votes only if nobody else can.
 void chooseFirstVoters(const ClusterState& state, std::vector<SwapMember>& members) {
   const auto others =
       std::stable_partition(members.begin() + 1, members.end(), [&](const SwapMember& member) {

@@ -68,7 +68,7 @@ class Machines : public testing::Test {
   test::TempDir directory_;
   Environment environment_;
   std::vector<std::string> flags_;
-  std::vector<NetworkInterface> interfaces_{
+  std::vector<net::Interface> interfaces_{
       {"lo", {"127.0.0.1", "::1"}},         {"eth0", {"10.0.0.7", "fe80::7", "fd00::7"}},
       {"eth0.100", {"fe80::8", "fd01::8"}}, {"eth1", {"192.168.1.7", "192.168.2.7"}},
       {"eth2", {"169.254.3.4", "fe80::9"}}, {"br0", {"10.0.0.99"}, false}};
@@ -89,6 +89,12 @@ TEST_F(Machines, SelectsAnAddressByInterfaceOrSubnet) {
                                                  {"169.254.0.0/16", "169.254.3.4"}};
   for (const auto& [selector, address] : cases)
     EXPECT_EQ(expanded("${system.address." + selector + "}"), address) << selector;
+}
+
+TEST_F(Machines, SelectsATransientAddressOnlyIfNoOtherMatches) {
+  interfaces_ = {{"eth0", {"10.0.0.99", "10.0.0.7"}, true, {"10.0.0.99"}}};
+  EXPECT_EQ(expanded("${system.address.eth0} ${system.address.10.0.0.0/24} ${system.address.10.0.0.96/28}"),
+            "10.0.0.7 10.0.0.7 10.0.0.99");
 }
 
 TEST_F(Machines, ListsTheInterfacesUnlessExactlyOneAddressMatches) {

@@ -201,6 +201,19 @@ class Guides(NetworkTest):
             machine.run("systemctl start clusterkit")
         self.await_members(machines)
 
+    def test_a_floating_address_does_not_change_the_selected_one(self) -> None:
+        [machine] = self.machines_named(["server-1"])
+        machine.write(CONFIG, self.adapted(block(CLUSTER, "ini")))
+        show = f"clusterkitd --config {CONFIG} --print-config"
+        machine.run(f"ip address add {self.address(99)} dev eth0")
+        if ":" in self.address(1):
+            machine.run(f"ip address add {self.address(98)}/64 dev eth0 preferred_lft 0")
+        self.assertIn(f"http.advertise = {self.endpoint(1, 8080)} ", machine.run(show))
+        machine.add_address(self.address(2))
+        self.assertEqual(machine.attempt(show).returncode, 2)
+        machine.run("ip address flush dev eth0")
+        self.assertEqual(machine.attempt(show).returncode, 6)
+
     def test_the_cli_names_its_option_only_when_the_default_address_fails(self) -> None:
         [machine] = self.machines_named(["server-1"])
         failure = "clusterkit: 127.0.0.1:8080 does not respond: connection refused\n"

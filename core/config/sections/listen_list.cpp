@@ -36,7 +36,7 @@ std::vector<Address> readListenList(const CheckedOptions& options) {
     std::erase_if(entries, [&](const Address& one) { return includes(*entry, one); });
     entries.push_back(*entry);
   }
-  std::ranges::stable_partition(entries, [](const Address& one) { return !one.isLoopback(); });
+  std::stable_partition(entries.begin(), entries.end(), [](const Address& one) { return !one.isLoopback(); });
   return entries;
 }
 

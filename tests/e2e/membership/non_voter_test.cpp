@@ -63,12 +63,14 @@ TEST_F(ApplicationHost, RefusesToBootstrapButRestartsAsTheOnlyVoter) {
   TestNode& node = cluster_.addStarted(host_);
   ASSERT_EQ(node.process().waitExit(std::chrono::seconds(20)), 2);
   EXPECT_THAT(node.log(), HasSubstr("put a node that may vote into cluster.seeds"));
+  EXPECT_EQ(node.checkConfig().exitCode, 2);
 
   node.set("node.voter", "true");
   node.start();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
   EXPECT_EQ(node.stop(), 0);
   node.set("node.voter", "false");
+  EXPECT_EQ(node.checkConfig().exitCode, 0);
   node.start();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
   EXPECT_THAT(cli(node, {"check"}).output, HasSubstr("can spare it: add a node that may vote"));
