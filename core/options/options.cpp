@@ -119,9 +119,12 @@ void CheckedOptions::Values::checkNames(const ConfigSection& from, const OptionR
     ck_option meant{};
     meant.name = "command";
     meant.type = CK_TYPE_STRING;
-    if (const ck_option* similar = row(nearest)) meant = *similar;
-    const std::string cited =
-        hasSecrets() || concernsSecurity(key) ? "" : citedValue(section, meant, value.text);
+    const ck_option* similar = row(nearest);
+    if (similar != nullptr) meant = *similar;
+    // A service has few secrets, and their keys resemble no others. A key such as check_body is no typo.
+    const bool isTypoInService = from.kind == "service" && similar != nullptr && !key.starts_with(nearest);
+    const bool mayBeSecret = (hasSecrets() && !isTypoInService) || concernsSecurity(key);
+    const std::string cited = mayBeSecret ? "" : citedValue(section, meant, value.text);
     throw ConfigError(
         faultText(section, value.origin, oneLine(key) + cited + ": " + withSyntaxHint(what, value.text)));
   }

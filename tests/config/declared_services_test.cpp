@@ -148,7 +148,8 @@ TEST_F(DeclaredServices, CitesNoHeaderOrBodyInAnError) {
        {"headers = s3cret", "headers = A: b, s3cret", "headers = 'A: s3cret'", "headers = \"A: s3cret",
         "headers = A: b, s3cret://c", "headers = s3cret: a, S3CRET: b", "header = A: s3cret",
         "bodyy = s3cret", "headers = \"A: s3cret\" ; comment", "headers: A: s3cret=", "headers.A = s3cret",
-        "check_args = s3cret", "[check.b]\nservice = web\ncheck = tcp\nbody = s3cret"})
+        "check_args = s3cret", "check_arg = s3cret", "check_body = s3cret", "bod = s3cret",
+        "[check.b]\nservice = web\ncheck = tcp\nbody = s3cret"})
     EXPECT_THAT(refusal(kCheckedWeb + line), AllOf(HasSubstr("c.conf:"), Not(HasSubstr("s3cret")))) << line;
 }
 
