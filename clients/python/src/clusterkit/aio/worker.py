@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+import inspect
+import logging
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 
 from clusterkit.access import Access
 from clusterkit.aio.calls import Calls, wait_for
@@ -16,6 +19,8 @@ from clusterkit.groups.worker import WorkerView
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Plan
 
+_log = logging.getLogger("clusterkit")
+
 
 class Grant(GrantWith[asyncio.Event]):
     """As clusterkit.Grant. `await grant.stopping.wait()` ends when the work has to end."""
@@ -25,6 +30,12 @@ class Grant(GrantWith[asyncio.Event]):
 
 
 class RenewalTasks(Renewals[Grant]):
+    """Runs the worker, its requests and its callbacks as tasks of one event loop.
+
+    `asyncio.run()` cancels all tasks when it ends, for example after `sys.exit()` in a signal handler. The
+    worker takes that as a request to leave. If it is already leaving, it ends at once.
+    """
+
     decided: asyncio.Event
     left: asyncio.Event
 
@@ -51,17 +62,52 @@ class RenewalTasks(Renewals[Grant]):
         self._has_mail.set()
 
     async def _do_posted(self, timeout: float) -> None:
-        await asyncio.sleep(0)  # the requests and callbacks get their turn also when mail is there
-        await wait_for(self._has_mail, timeout)
+        try:
+            await asyncio.sleep(0)  # Requests and callbacks get their turn even if jobs are waiting.
+            await wait_for(self._has_mail, timeout)
+        except asyncio.CancelledError:
+            if self._state.is_leaving or not self.process.is_current:
+                raise
+            self._leave_after_cancellation()
         self._has_mail.clear()
         for _ in range(len(self._inbox)):
             self._inbox.popleft()()
 
+    def _leave_after_cancellation(self) -> None:
+        """Begins a leave that is limited to one TTL, because `lost` may depend on a cancelled task."""
+        task = asyncio.current_task()
+        assert task is not None
+        task.uncancel()
+        self.leave()
+        timer = task.get_loop().call_later(self.run.ttl, self._give_up, task)
+        task.add_done_callback(lambda _: timer.cancel())
+
+    def _give_up(self, task: asyncio.Task[None]) -> None:
+        message = "worker %s of group %s was cancelled and has not left within %gs; its lease will expire"
+        _log.error(message, self.run.id, self.run.group, self.run.ttl)
+        task.cancel()
+
     def _start_request(self, lane: Lane, plan: Plan[None]) -> None:
-        self.calls.start(self.calls.run(plan), "clusterkit-renewal")
+        self._start_task(plan, "clusterkit-renewal", partial(self._post, partial(self._abandoned, lane)))
+
+    def _abandoned(self, lane: Lane) -> None:
+        """Frees the lane of a cancelled request, which the node may or may not have received."""
+        lane.free_at, self._repeats_news, self._may_have_joined = 0.0, True, True
 
     def _start_callback(self, plan: Plan[None]) -> None:
-        self.calls.start(self.calls.run(plan), "clusterkit-callback")
+        def start_unless_begun() -> None:
+            # A plan that has begun reports its own cancellation. The leave would wait forever for any other.
+            if inspect.getgeneratorstate(plan) == inspect.GEN_CREATED:
+                self._start_callback(plan)
+
+        self._start_task(plan, "clusterkit-callback", start_unless_begun)
+
+    def _start_task(self, plan: Plan[None], name: str, on_cancelled: Callable[[], None]) -> None:
+        def done(task: asyncio.Task[None]) -> None:
+            if task.cancelled() and self.process.is_current and not self.calls.closed:
+                on_cancelled()
+
+        self.calls.start(self.calls.run(plan), name).add_done_callback(done)
 
 
 class Worker(WorkerView[Grant]):

@@ -186,6 +186,10 @@ class WorkerState:
         self._leaving = True
 
     @property
+    def is_leaving(self) -> bool:
+        return self._leaving
+
+    @property
     def is_done(self) -> bool:
         """It leaves, and all work has ended."""
         return self._leaving and not self._work
