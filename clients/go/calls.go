@@ -12,7 +12,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"clusterkit/internal/address"
 	"clusterkit/internal/known"
+	"clusterkit/internal/lifetime"
 )
 
 const (
@@ -27,10 +29,10 @@ const (
 
 // calls sends requests to the cluster: to whichever address responds, until the time is over.
 type calls struct {
-	bases       []string // the configured addresses; see baseURL
+	bases       []string // the configured addresses; see address.BaseURL
 	timeout     time.Duration
 	connections *connections
-	life        *lifetime
+	life        *lifetime.Lifetime
 
 	identity     *known.Identity
 	endpoints    *known.Endpoints
@@ -56,7 +58,7 @@ func (c *calls) first() *calls {
 
 // apart returns calls to the same nodes that have a lifetime of their own.
 func (c *calls) apart() *calls {
-	other := &calls{bases: c.bases, timeout: c.timeout, connections: c.connections, life: new(lifetime)}
+	other := &calls{bases: c.bases, timeout: c.timeout, connections: c.connections, life: new(lifetime.Lifetime)}
 	other.identity, other.endpoints, other.memberScheme = c.identity, c.endpoints, c.memberScheme
 	other.preferred.Store(int64(c.choose()))
 	return other
@@ -69,7 +71,7 @@ func (c *calls) get(ctx context.Context, target string, into any) (*response, er
 // send repeats a request until it is decided. A change is applied once, however often it has to be sent.
 func (c *calls) send(caller context.Context, r request) (*response, error) {
 	failed := failures{request: r}
-	ctx, leave, ok := c.life.enter(caller)
+	ctx, leave, ok := c.life.Enter(caller)
 	if !ok {
 		return nil, closedError(failed.outcome())
 	}
@@ -91,7 +93,7 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 	index := writeIndex{probesLeft: count, renewalsLeft: 3}
 
 	for attempt, place := 0, c.choose(); ; attempt++ {
-		pause := longer(pauseBefore(attempt, count, chance()), failed.leastPause())
+		pause := longer(backoff(r.urgent, attempt, count, chance()), failed.leastPause())
 		if ctx.Err() == nil && time.Until(deadline) <= pause {
 			return nil, failed.timeIsOver()
 		}
@@ -164,7 +166,7 @@ func (c *calls) askWithNewIndex(ctx context.Context, place int, r request, limit
 
 // interrupted says why a context from c.life has ended.
 func (c *calls) interrupted(caller context.Context, failed *failures) *Error {
-	if c.life.hasEnded() {
+	if c.life.HasEnded() {
 		return closedError(failed.outcome())
 	}
 	return failed.canceled(caller.Err())
@@ -175,7 +177,7 @@ func (c *calls) ask(ctx context.Context, place int, r request, limit time.Durati
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	base := c.endpoints.Base(place)
-	if leavesPrefix(base, r.target) {
+	if address.LeavesPrefix(base, r.target) {
 		return nil, newError(ErrInvalid, r.outcome(false), "a name has too many .. segments; a proxy would send it elsewhere")
 	}
 	r.header = c.headersOf(r)
@@ -196,9 +198,7 @@ func (c *calls) ask(ctx context.Context, place int, r request, limit time.Durati
 	case in.header.Get(indexHeader) == "":
 		return nil, notFromANode(in, r)
 	case in.index() < r.atLeast:
-		behind := newError("not_ready", r.outcome(false), "the node is behind the others")
-		behind.passing = true
-		return nil, behind
+		return nil, nodeIsBehind(r.outcome(false))
 	case r.into != nil && in.status != http.StatusNotModified && json.Unmarshal(in.body, r.into) != nil:
 		return nil, notFromANode(in, r)
 	}
@@ -241,9 +241,9 @@ func (c *calls) learn(place int, in *response) {
 		return
 	}
 	var members []string
-	for _, address := range strings.Split(list, ",") {
-		base, err := baseURL(c.memberScheme+address, false)
-		if err == nil && !strings.Contains(address, "/") && len(members) < maxMembers {
+	for _, given := range strings.Split(list, ",") {
+		base, err := address.BaseURL(c.memberScheme+given, false)
+		if err == nil && !strings.Contains(given, "/") && len(members) < maxMembers {
 			members = append(members, base)
 		}
 	}
@@ -265,3 +265,16 @@ func randomHex(bytes int) string { return hex.EncodeToString(randomBytes(bytes))
 
 // chance is a number from 0 to 1.
 func chance() float64 { return float64(randomBytes(1)[0]) / 255 }
+
+// sleep returns false if ctx has ended.
+func sleep(ctx context.Context, d time.Duration) bool {
+	if d > 0 {
+		timer := time.NewTimer(d)
+		defer timer.Stop()
+		select {
+		case <-timer.C:
+		case <-ctx.Done():
+		}
+	}
+	return ctx.Err() == nil
+}

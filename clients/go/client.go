@@ -9,11 +9,17 @@ import (
 	"sync"
 	"time"
 
+	"clusterkit/internal/address"
 	"clusterkit/internal/known"
 	"clusterkit/internal/lease"
+	"clusterkit/internal/lifetime"
 )
 
-const defaultTimeout = 10 * time.Second
+const (
+	defaultTimeout = 10 * time.Second
+	// A client remembers this many cluster-wide instances. The requests of a forgotten one go to the first address.
+	maxClusterWide = 10000
+)
 
 // A Client talks to a cluster through the HTTP API of its nodes.
 type Client struct {
@@ -23,12 +29,15 @@ type Client struct {
 	clock  lease.Clock
 	owners followedMap
 
+	clusterWide *known.RecentSet // It has the paths of the instances that were registered as cluster-wide.
+
 	goodbyeTimeout time.Duration // for the release of what would expire by itself
 
-	mutex   sync.Mutex // guards the rest
-	closing bool
-	groups  map[string]*Group
-	workers map[*Worker]struct{}
+	mutex         sync.Mutex // guards the rest
+	closing       bool
+	groups        map[string]*Group
+	workers       map[*Worker]struct{}
+	registrations map[*Registration]struct{}
 }
 
 // NewClient checks the configuration and its files. It sends no request.
@@ -44,6 +53,9 @@ func NewClient(config Config) (*Client, error) {
 		clock:   lease.Now,
 		groups:  map[string]*Group{},
 		workers: map[*Worker]struct{}{},
+
+		registrations: map[*Registration]struct{}{},
+		clusterWide:   known.NewRecentSet(maxClusterWide),
 	}
 	c.owners.client, c.goodbyeTimeout = c, time.Second
 	c.owners.age.limit, c.owners.age.onStale = config.MaxAge, config.OnStale
@@ -60,9 +72,9 @@ func newCalls(config Config) (*calls, error) {
 	if err := checkMaxAge(config); err != nil {
 		return nil, err
 	}
-	made := &calls{timeout: or(config.Timeout, defaultTimeout), life: new(lifetime)}
-	for _, address := range config.Addresses {
-		base, err := baseURL(address, config.usesTLS())
+	made := &calls{timeout: or(config.Timeout, defaultTimeout), life: new(lifetime.Lifetime)}
+	for _, given := range config.Addresses {
+		base, err := address.BaseURL(given, config.usesTLS())
 		if err != nil {
 			return nil, err
 		}
@@ -103,6 +115,11 @@ func (c *Client) Close() error {
 		worker.beginLeave()
 		workers = append(workers, worker)
 	}
+	registrations := make([]*Registration, 0, len(c.registrations))
+	for registration := range c.registrations {
+		registration.stop()
+		registrations = append(registrations, registration)
+	}
 	c.mutex.Unlock()
 
 	patience, cancel := context.WithTimeout(context.Background(), c.calls.timeout)
@@ -113,11 +130,22 @@ func (c *Client) Close() error {
 		case <-patience.Done():
 		}
 	}
-	c.calls.life.end() // it owns the workers' goroutines, too
+	for _, registration := range registrations {
+		select {
+		case <-registration.done:
+		case <-patience.Done():
+		}
+	}
+	c.calls.life.End() // it owns the workers' goroutines, too
 	c.calls.connections.transport.CloseIdleConnections()
 	for _, worker := range workers {
 		if worker.goodbye != nil {
 			return worker.goodbye
+		}
+	}
+	for _, registration := range registrations {
+		if err := registration.Close(); err != nil {
+			return err
 		}
 	}
 	return nil

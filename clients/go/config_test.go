@@ -8,11 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"clusterkit/internal/address"
 	"clusterkit/internal/expect"
 )
 
 func TestTakesAddressesAsPeopleTypeThem(t *testing.T) {
-	for address, base := range map[string]string{
+	for given, base := range map[string]string{
 		"node:8080":               "http://node:8080",
 		"node:8080/":              "http://node:8080",
 		":8080":                   "http://127.0.0.1:8080",
@@ -23,14 +24,14 @@ func TestTakesAddressesAsPeopleTypeThem(t *testing.T) {
 		"HTTPS://node":            "https://node",
 		"http://[::1]/a/b%20c@//": "http://[::1]/a/b%20c@",
 	} {
-		expect.Equal(t, expect.Must(baseURL(address, false)), base)
+		expect.Equal(t, expect.Must(address.BaseURL(given, false)), base)
 	}
-	expect.Equal(t, expect.Must(baseURL("node:1", true)), "https://node:1")
-	expect.Equal(t, expect.Must(baseURL("http://node:1", true)), "http://node:1")
+	expect.Equal(t, expect.Must(address.BaseURL("node:1", true)), "https://node:1")
+	expect.Equal(t, expect.Must(address.BaseURL("http://node:1", true)), "http://node:1")
 }
 
 func TestSaysWhatIsWrongWithAnAddressAndShowsNoSecret(t *testing.T) {
-	for address, why := range map[string]string{
+	for given, why := range map[string]string{
 		"": ";", "node": ";", "node:0": ";", "node:65536": ";", "::1": ";", "a:1,b:2": ";", "http://": ";",
 		"node:1/path":              ": a path needs",
 		"ftp://node:1":             ": its scheme",
@@ -40,7 +41,7 @@ func TestSaysWhatIsWrongWithAnAddressAndShowsNoSecret(t *testing.T) {
 		"https://node/?t=secret":   ": it has a query",
 		"https://node:8080#secret": ": it has a fragment",
 	} {
-		_, err := NewClient(Config{Addresses: []string{address}})
+		_, err := NewClient(Config{Addresses: []string{given}})
 		expect.Error(t, err, ErrInvalid)
 		expectText(t, err.Error(), "is not an address"+why)
 		expect.Equal(t, strings.Contains(err.Error(), "secret"), false)

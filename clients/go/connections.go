@@ -10,6 +10,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"net/url"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -34,6 +35,7 @@ type request struct {
 
 	atLeast uint64        // the node must have applied the log so far
 	timeout time.Duration // in place of the client's
+	urgent  bool          // The pauses between its attempts stay short; see maxUrgentPause.
 }
 
 // outcome is that of a failure of this request.
@@ -60,6 +62,12 @@ func (r *response) number(header string) uint64 {
 		return 0
 	}
 	return number
+}
+
+// stamp orders the responses of one cluster, also across a restore.
+func (r *response) stamp() stamp {
+	position, _ := stampOf(r.header.Get(clusterHeader), r.index()) // An older node names no cluster.
+	return position
 }
 
 // index says how far the node had applied the log.
@@ -161,3 +169,27 @@ func (c *connections) prepare(ctx context.Context, base string, r request) (*htt
 	}
 	return out, nil
 }
+
+// segment encodes a name for its place in a path.
+func segment(name string) string { return strings.ReplaceAll(url.QueryEscape(name), "+", "%20") }
+
+func withQuery(path string, query url.Values) string {
+	if len(query) == 0 {
+		return path
+	}
+	return path + "?" + query.Encode()
+}
+
+func decimal(number uint64) string { return strconv.FormatUint(number, 10) }
+
+// durationText rounds up, so that nothing ends earlier than the caller has asked.
+func durationText(d time.Duration) string {
+	milliseconds := d.Milliseconds()
+	if d%time.Millisecond > 0 {
+		milliseconds++
+	}
+	return strconv.FormatInt(milliseconds, 10) + "ms"
+}
+
+// durationIn reads a duration as nodes write it. No text is 0.
+func durationIn(text string) (time.Duration, error) { return time.ParseDuration(or(text, "0")) }

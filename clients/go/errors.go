@@ -66,7 +66,7 @@ type Error struct {
 	status     int           // of the response, or 0
 	passing    bool          // another node, or this one a moment later, may respond otherwise
 	retryAfter time.Duration // from the header Retry-After
-	index      uint64        // how far the node had applied the log
+	position   stamp         // how far the node had applied the log
 	oldestSeq  uint64        // with history_cut: the first event that is kept
 }
 

@@ -27,7 +27,7 @@ func (e Event) Decode(into any) error { return json.Unmarshal(e.JSON, into) }
 
 // Events gives the events of these types from now on, until ctx ends. Without types it gives all.
 func (c *Client) Events(ctx context.Context, types ...string) (*Stream[Event], error) {
-	stream, _, err := c.eventsFromNow(ctx, types)
+	stream, _, err := c.eventsFromNow(ctx, types, false)
 	return stream, err
 }
 
@@ -42,10 +42,11 @@ func (c *Client) EventsSince(ctx context.Context, seq uint64, types ...string) (
 }
 
 // eventsFromNow also returns the index of the log at which the stream begins.
-func (c *Client) eventsFromNow(ctx context.Context, types []string) (*Stream[Event], uint64, error) {
-	from := &eventSource{types: strings.Join(types, ",")}
+func (c *Client) eventsFromNow(ctx context.Context, types []string, urgent bool) (*Stream[Event], uint64, error) {
+	from := &eventSource{types: strings.Join(types, ","), urgent: urgent}
 	var page eventPage
-	in, err := c.calls.get(ctx, withQuery("/v1/events", from.filter()), &page)
+	target := withQuery("/v1/events", from.filter())
+	in, err := c.calls.send(ctx, request{method: http.MethodGet, target: target, into: &page, urgent: urgent})
 	if err != nil {
 		return nil, 0, err
 	}
@@ -71,9 +72,12 @@ type eventPage struct {
 }
 
 type eventSource struct {
-	types string
-	last  uint64 // the seq up to which nodes have told
+	types  string
+	last   uint64 // the seq up to which nodes have told
+	urgent bool
 }
+
+func (s *eventSource) isUrgent() bool { return s.urgent }
 
 func (s *eventSource) filter() url.Values {
 	if s.types == "" {
@@ -133,5 +137,5 @@ func (s *eventSource) skip(failure *Error) []Event {
 	from, to := s.last+1, failure.oldestSeq-1
 	s.last = to
 	text := fmt.Sprintf(`{"seq":%d,"type":%q,"from_seq":%d,"to_seq":%d}`, to, Gap, from, to)
-	return []Event{{to, Gap, failure.index, []byte(text)}}
+	return []Event{{to, Gap, failure.position.version, []byte(text)}}
 }

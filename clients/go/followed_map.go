@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 	"sync"
@@ -67,7 +68,7 @@ type followedMap struct {
 func (f *followedMap) isStale() bool { return f.age.isStale(f.client.clock) }
 
 func (f *followedMap) get(ctx context.Context) (*clusterMap, error) {
-	if f.client.calls.life.hasEnded() {
+	if f.client.calls.life.HasEnded() {
 		return nil, closedError(NoChange)
 	}
 	known, err := f.atLeast(ctx, 0)
@@ -82,9 +83,9 @@ func (f *followedMap) begin(ctx context.Context) (err error) {
 	if f.isStale() {
 		err = f.refresh(ctx, 0)
 	}
-	f.client.calls.life.spawn(context.Background(), f.keepUp)
+	f.client.calls.life.Spawn(context.Background(), f.keepUp)
 	if f.age.onStale != nil {
-		f.client.calls.life.spawn(context.Background(), f.notify)
+		f.client.calls.life.Spawn(context.Background(), f.notify)
 	}
 	return err
 }
@@ -209,7 +210,7 @@ func (f *followedMap) poll(ctx context.Context, turn *rotation, known *clusterMa
 
 // pollOlderNode reads the map, and waits for an event. The stream begins first, so that no change is missed.
 func (f *followedMap) pollOlderNode(ctx context.Context) error {
-	events, start, err := f.client.eventsFromNow(ctx, ownersChange)
+	events, start, err := f.client.eventsFromNow(ctx, ownersChange, false)
 	if err != nil {
 		_ = f.refresh(ctx, 0) // A token may lack the permission for events. The caller logs that failure.
 		return err
@@ -228,4 +229,40 @@ func (f *followedMap) pollOlderNode(ctx context.Context) error {
 	case <-silence.C:
 	}
 	return nil
+}
+
+// A KeyOwner is a node whose server takes the writes of a key.
+type KeyOwner struct {
+	Node    string `json:"node"`
+	Address string `json:"address"` // This is the followed service's host:port, or empty if the node has none.
+	InSync  bool   `json:"in_sync"`
+}
+
+// KeyOwners is the result of [Client.Lookup]. A write must reach all Owners. The first is the primary, and an offline
+// partition has none.
+type KeyOwners struct {
+	Partition string     `json:"partition"`
+	Epoch     uint64     `json:"epoch"`     // This rises with each change of the partition.
+	MapEpoch  uint64     `json:"map_epoch"` // This rises with each change of any partition. Hook calls carry it too.
+	ClusterID string     `json:"cluster_id"`
+	Owners    []KeyOwner `json:"owners"`
+}
+
+// Lookup returns the current owners of a key. Unlike [Client.Owners], it is linearizable, so each call sends a request
+// and needs a quorum.
+func (c *Client) Lookup(ctx context.Context, key string) (KeyOwners, error) {
+	var body struct {
+		Keys     []KeyOwners
+		MapEpoch uint64 `json:"map_epoch"`
+	}
+	in, err := c.calls.get(ctx, "/v1/lookup?consistency=linearizable&key="+url.QueryEscape(key), &body)
+	if err != nil {
+		return KeyOwners{}, err
+	}
+	if len(body.Keys) != 1 {
+		return KeyOwners{}, notFromANode(in, request{method: http.MethodGet})
+	}
+	found := body.Keys[0]
+	found.MapEpoch, found.ClusterID = body.MapEpoch, in.header.Get(clusterHeader)
+	return found, nil
 }

@@ -50,7 +50,7 @@ func (h *hookCaller) beginNow(ctx context.Context) error {
 // start sends the first report itself, so that the node already waits for the hooks when Start returns.
 func (h *hookCaller) start(caller context.Context) error {
 	life := h.client.calls.life
-	ctx, leave, ok := life.enter(caller)
+	ctx, leave, ok := life.Enter(caller)
 	if !ok {
 		return closedError(NoChange)
 	}
@@ -58,7 +58,7 @@ func (h *hookCaller) start(caller context.Context) error {
 	h.reporter.Send(ctx)
 	leave()
 	for _, job := range []func(context.Context){h.reporter.Run, h.run, h.health.run} {
-		if !life.spawn(context.Background(), job) {
+		if !life.Spawn(context.Background(), job) {
 			return closedError(NoChange)
 		}
 	}

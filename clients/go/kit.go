@@ -125,7 +125,7 @@ func (ck *ClusterKit) known() *clusterMap {
 
 // GetPartition returns the partition of a key with its present owners. It fails only before Start and after Stop.
 func (ck *ClusterKit) GetPartition(key string) (*Partition, error) {
-	if ck.client.calls.life.hasEnded() {
+	if ck.client.calls.life.HasEnded() {
 		return nil, closedError(NoChange)
 	}
 	if !ck.isStarted.Load() {

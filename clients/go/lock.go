@@ -9,7 +9,11 @@ import (
 	"time"
 )
 
-const defaultLockTTL = 15 * time.Second
+const (
+	defaultLockTTL    = 15 * time.Second
+	lockIndexHeader   = "X-ClusterKit-Lock-Index"
+	lockSessionHeader = "X-ClusterKit-Lock-Session"
+)
 
 // LockOptions may be left empty.
 type LockOptions struct {
@@ -38,31 +42,7 @@ type Lock struct {
 // The lock outlives ctx.
 func (c *Client) Lock(ctx context.Context, key string, options LockOptions) (*Lock, error) {
 	taker := lockTaker{client: c, key: key, options: options}
-	defer taker.giveUp()
-	var refusal *Error // the last one that says who is in the way
-	for {
-		lock, err := taker.try(ctx)
-		failure := details(err)
-		switch {
-		case err == nil:
-			return lock, nil
-		case failure.Code == ErrLocked || failure.Code == ErrLockDelayed:
-			refusal = failure
-			if err := taker.awaitRelease(ctx, failure); err != nil && ctx.Err() == nil {
-				return nil, err
-			}
-		case failure.passing:
-			refusal = nil
-			sleep(ctx, longer(firstPause, failure.retryAfter))
-		case failure.Code != ErrCanceled:
-			return nil, err
-		}
-		if ctx.Err() != nil && refusal != nil {
-			return nil, newError(ErrLocked, NotApplied, "%s", refusal.Message).with(ctx.Err())
-		} else if ctx.Err() != nil {
-			return nil, newError(ErrCanceled, NotApplied, "%s", failure.Message).with(ctx.Err())
-		}
-	}
+	return taker.await(ctx)
 }
 
 // TryLock is [Client.Lock] without the wait. It fails with [ErrLocked] if the lock is not free.
@@ -98,11 +78,14 @@ func (l *Lock) Err() error { return l.session.err() }
 func (l *Lock) Unlock(ctx context.Context) error {
 	l.unlock.Do(func() {
 		l.unlockErr = l.Err()
-		l.session.stop(errors.New("it was unlocked"))
+		l.session.stop(errors.New("it was released"))
+		pending := l.key
 		if l.unlockErr == nil {
-			l.unlockErr = l.release(ctx)
+			if l.unlockErr = l.release(ctx); isDefinite(l.unlockErr) {
+				pending = ""
+			}
 		}
-		l.session.end("")
+		l.session.end(pending)
 	})
 	return l.unlockErr
 }
@@ -113,7 +96,7 @@ func (l *Lock) release(ctx context.Context) error {
 		ctx, cancel = context.WithTimeout(context.Background(), l.session.client.goodbyeTimeout)
 		defer cancel()
 	}
-	_, err := l.session.put(ctx, l.key, "release")
+	err := l.session.release(ctx, l.key, l.index, 0)
 	if failure := details(err); failure.status == http.StatusConflict && failure.Outcome == NotApplied {
 		return newError(ErrLockLost, NotApplied, "%s", failure.Message)
 	}
@@ -125,10 +108,42 @@ type lockTaker struct {
 	client  *Client
 	key     string
 	options LockOptions
+	kind    sessionKind
+	value   []byte // An empty value keeps what the key has.
 
 	session  *session
 	mayHold  bool // an attempt has had no response
 	releases *Stream[Event]
+	cluster  string // This is the cluster ID under which releases began.
+}
+
+// await tries until it has the lock, ctx ends, or the cluster refuses for a reason that waiting cannot fix.
+func (t *lockTaker) await(ctx context.Context) (*Lock, error) {
+	defer t.giveUp()
+	var refusal *Error // the last one that says who is in the way
+	for {
+		lock, err := t.try(ctx)
+		failure := details(err)
+		switch {
+		case err == nil:
+			return lock, nil
+		case failure.Code == ErrLocked || failure.Code == ErrLockDelayed:
+			refusal = failure
+			if err := t.awaitRelease(ctx, failure); err != nil && ctx.Err() == nil {
+				return nil, err
+			}
+		case failure.passing:
+			refusal = nil
+			sleep(ctx, longer(firstPause, failure.retryAfter))
+		case failure.Code != ErrCanceled:
+			return nil, err
+		}
+		if ctx.Err() != nil && refusal != nil {
+			return nil, newError(ErrLocked, NotApplied, "%s", refusal.Message).with(ctx.Err())
+		} else if ctx.Err() != nil {
+			return nil, newError(ErrCanceled, NotApplied, "%s", failure.Message).with(ctx.Err())
+		}
+	}
 }
 
 func (t *lockTaker) try(ctx context.Context) (*Lock, error) {
@@ -140,34 +155,48 @@ func (t *lockTaker) try(ctx context.Context) (*Lock, error) {
 	}
 	if t.session == nil {
 		var err error
-		if t.session, err = t.client.newSession(ctx, t.options, false); err != nil {
+		if t.session, err = t.client.newSession(ctx, t.options, t.kind); err != nil {
 			return nil, err
 		}
 	}
-	in, err := t.session.put(ctx, t.key, "acquire")
+	if t.session.err() != nil { // Its creation took too long. Observers would see a leader that never leads.
+		return nil, t.sessionLost()
+	}
+	r := request{method: http.MethodPut, body: t.value, urgent: true}
+	in, err := t.client.sendForKey(ctx, r, t.key, url.Values{"acquire": {t.session.id}})
 	if failure := details(err); failure.Code == "no_session" {
 		t.session.stop(err)
 	} else if err != nil {
 		t.mayHold = t.mayHold || failure.Outcome == Unknown
 		return nil, err
 	}
-	if lost := t.session.err(); lost != nil {
+	if t.session.err() != nil {
 		t.mayHold = true
-		failure := details(lost)
-		failure.passing = true // with a new session
-		return nil, failure
+		return nil, t.sessionLost()
 	}
-	lock := &Lock{key: t.key, index: in.number("X-ClusterKit-Lock-Index"), session: t.session}
+	lock := &Lock{key: t.key, index: in.number(lockIndexHeader), session: t.session}
 	t.session.lock.Store(lock.index)
 	t.session = nil
 	return lock, nil
 }
 
+// sessionLost returns a failure that the next attempt overcomes with a new session.
+func (t *lockTaker) sessionLost() *Error {
+	failure := details(t.session.err())
+	failure.passing = true
+	return failure
+}
+
 // awaitRelease returns when another attempt makes sense. Its errors are those that waiting cannot mend.
 func (t *lockTaker) awaitRelease(ctx context.Context, refusal *Error) error {
+	if t.releases != nil && t.cluster != t.client.ClusterID() { // A restored cluster reuses event numbers.
+		t.releases.Close()
+		t.releases = nil
+	}
 	if t.releases == nil { // before the next attempt, so that no release is missed
 		var err error
-		if t.releases, err = t.client.Events(ctx, "session_change"); details(err).passing {
+		t.cluster = t.client.ClusterID()
+		if t.releases, _, err = t.client.eventsFromNow(ctx, []string{"session_change"}, true); details(err).passing {
 			return nil
 		}
 		return err
@@ -211,8 +240,4 @@ func (t *lockTaker) giveUp() {
 	if t.session != nil {
 		t.endSession()
 	}
-}
-
-func (s *session) put(ctx context.Context, key, action string) (*response, error) {
-	return s.client.sendForKey(ctx, request{method: http.MethodPut}, key, url.Values{action: {s.id}})
 }

@@ -38,7 +38,14 @@ func TestALockCountsFromWhenItsRenewalWasSentAndKnowsOfASuspendAtOnce(t *testing
 	c.pass(1)
 	expect.Error(t, lock.Context().Err(), context.Canceled)
 	expect.Error(t, lock.Err(), ErrLockLost)
-	expect.Error(t, lock.Unlock(background), ErrLockLost)
+	result := inBackground(func() error { return lock.Unlock(background) })
+	for release := expect.Receive(t, calls); ; release = expect.Receive(t, calls) { // A renewal may come first.
+		if release.URL.Query().Has("release") {
+			release.respond(200, "{}")
+			break
+		}
+	}
+	expect.Error(t, expect.Receive(t, result), ErrLockLost)
 }
 
 func TestALockWakesThoseThatWaitWhenASuspendComesDuringARenewal(t *testing.T) {

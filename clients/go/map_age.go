@@ -44,15 +44,20 @@ func (a *mapAge) confirm(sentAt time.Duration, in *response) bool {
 	if a.limit == 0 {
 		return true
 	}
-	millis, err := strconv.ParseUint(or(in.header.Get(ageHeader), "0"), 10, 32)
-	if err != nil { // The age is "unknown".
+	age, isKnown := in.age()
+	if !isKnown {
 		return false
 	}
-	age := time.Duration(millis) * time.Millisecond
 	a.confirming.Lock()
 	defer a.confirming.Unlock()
 	a.staleAt.Store(longer(a.staleAt.Load(), sentAt-age+a.limit))
 	return age <= a.limit/2
+}
+
+// age returns how long ago a quorum confirmed the node's state, unless the node does not know that.
+func (r *response) age() (_ time.Duration, isKnown bool) {
+	millis, err := strconv.ParseUint(or(r.header.Get(ageHeader), "0"), 10, 32)
+	return time.Duration(millis) * time.Millisecond, err == nil
 }
 
 func (a *mapAge) isStale(now lease.Clock) bool { return a.limit > 0 && now() >= a.staleAt.Load() }

@@ -61,7 +61,7 @@ func newRenewals(w *Worker) *renewals {
 
 // run returns after the leave.
 func (r *renewals) run() error {
-	defer r.calls.life.end()
+	defer r.calls.life.End()
 	for leave := r.leave.Done(); r.advance(); {
 		r.sendWhatIsDue()
 		timer := time.NewTimer(r.sleepTime())
@@ -145,7 +145,7 @@ func (r *renewals) start(granted lease.Grant) {
 	r.mutex.Lock()
 	r.grants[granted.Partition] = grant
 	r.mutex.Unlock()
-	r.calls.life.spawn(context.Background(), func(context.Context) {
+	r.calls.life.Spawn(context.Background(), func(context.Context) {
 		defer func() { r.ended <- granted.Partition }() // also after runtime.Goexit
 		defer grant.work.Cancel()
 		r.serve(grant)
@@ -204,7 +204,7 @@ func (r *renewals) send(on *lane, now time.Duration) {
 	out := request{method: http.MethodPost, target: r.path() + "?wait=" + durationText(wait), into: &told}
 	out.json = r.body(done.report)
 	on.freeAt, r.repeatsNews = lease.Never, false
-	r.calls.life.spawn(context.Background(), func(ctx context.Context) {
+	r.calls.life.Spawn(context.Background(), func(ctx context.Context) {
 		var in *response
 		if in, done.failure = r.calls.ask(ctx, done.place, out, wait+r.patience()); in != nil && told.LeaseMs <= 0 {
 			done.failure = notFromANode(in, out)

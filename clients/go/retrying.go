@@ -12,6 +12,8 @@ import (
 const (
 	firstPause   = 50 * time.Millisecond
 	longestPause = time.Second
+	// This limits the pauses on the way from one holder of a lock to the next, because nobody leads meanwhile.
+	maxUrgentPause = 250 * time.Millisecond
 )
 
 // pauseBefore lets every address be asked once without a pause. A chance from 0 to 1 keeps clients apart.
@@ -25,6 +27,15 @@ func pauseBefore(attempt, addresses int, chance float64) time.Duration {
 		pause = shorter(pause, firstPause<<(rounds-1))
 	}
 	return time.Duration(float64(pause) * (0.5 + chance/2))
+}
+
+// backoff is pauseBefore, with a lower limit for an urgent request.
+func backoff(urgent bool, attempt, addresses int, chance float64) time.Duration {
+	pause := pauseBefore(attempt, addresses, chance)
+	if urgent {
+		return shorter(pause, time.Duration(float64(maxUrgentPause)*(0.5+chance/2)))
+	}
+	return pause
 }
 
 // refusalIn reads a response with a status of 400 or more.
@@ -42,7 +53,7 @@ func refusalIn(in *response, r request) *Error {
 		return notFromANode(in, r)
 	}
 	refusal := newError(told.Error.Code, r.outcome(told.Error.Outcome == Unknown), "%s", told.Error.Message)
-	refusal.Version, refusal.status, refusal.index = told.Error.Version, in.status, in.index()
+	refusal.Version, refusal.status, refusal.position = told.Error.Version, in.status, in.stamp()
 	refusal.oldestSeq = in.number("X-ClusterKit-Oldest-Seq")
 	if told.Error.Condition != nil {
 		refusal.Condition = *told.Error.Condition
@@ -64,6 +75,12 @@ func notFromANode(in *response, r request) *Error {
 	failure := newError(ErrUnexpectedResponse, r.outcome(true), "this is not how a node responds: status %d", in.status)
 	failure.passing = true // another address may lead to a node
 	return failure
+}
+
+func nodeIsBehind(outcome Outcome) *Error {
+	behind := newError("not_ready", outcome, "the node is behind the others")
+	behind.passing = true
+	return behind
 }
 
 // failures are the failed attempts at one request.
@@ -132,3 +149,12 @@ func contains(texts []string, wanted string) bool {
 	}
 	return false
 }
+
+func shorter(a, b time.Duration) time.Duration {
+	if a < b {
+		return a
+	}
+	return b
+}
+
+func longer(a, b time.Duration) time.Duration { return -shorter(-a, -b) }

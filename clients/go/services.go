@@ -90,32 +90,27 @@ type Instance struct {
 // Register adds a service, or replaces the one with its id. The service belongs to the node at the client's first
 // address, which checks it. So Register, Deregister and Report ask no other node.
 func (c *Client) Register(ctx context.Context, service Service) error {
-	body := struct {
-		Service
-		Checks []wireCheck `json:"checks,omitempty"`
-	}{Service: service}
-	for _, check := range service.Checks {
-		body.Checks = append(body.Checks, wireCheck{
-			check, wireDuration(check.TTL), wireDuration(check.Interval), wireDuration(check.Timeout),
-			wireDuration(check.DeregisterAfter),
-		})
-	}
-	return c.sendForService(ctx, request{method: http.MethodPut, json: body}, service.Name, service.ID)
+	_, err := c.register(ctx, service.instance(), request{json: service.wire()})
+	return err
 }
 
 // Deregister removes a service, and reports whether it was there. An empty id stands for the name.
 func (c *Client) Deregister(ctx context.Context, name, id string) (bool, error) {
-	return wasThere(c.sendForService(ctx, request{method: http.MethodDelete}, name, id))
+	_, err := c.sendForInstance(ctx, c.knownInstance(name, id), request{method: http.MethodDelete}, url.Values{})
+	return wasThere(err)
 }
+
+var reportRoutes = map[Status]string{Passing: "/pass", Warning: "/warn", Critical: "/fail"}
 
 // Report tells the status of a service that has one check with a TTL. An empty id stands for the name.
 func (c *Client) Report(ctx context.Context, name, id string, status Status, note string) error {
-	route, ok := map[Status]string{Passing: "/pass", Warning: "/warn", Critical: "/fail"}[status]
+	route, ok := reportRoutes[status]
 	if !ok {
 		return newError(ErrInvalid, NotApplied, "status %q: expected passing, warning or critical", status)
 	}
-	r := request{method: http.MethodPost, target: withQuery(route, url.Values{"note": {note}})}
-	return c.sendForService(ctx, r, name, id)
+	r := request{method: http.MethodPost, target: route}
+	_, err := c.sendForInstance(ctx, c.knownInstance(name, id), r, url.Values{"note": {note}})
+	return err
 }
 
 // Find returns the instances of a service that are well and have all these tags, by node and then by id.
@@ -138,12 +133,58 @@ func (c *Client) find(ctx context.Context, name string, tags []string, passing b
 	return told.Instances, err
 }
 
-// sendForService puts the path of the instance before the request's target.
-func (c *Client) sendForService(ctx context.Context, r request, name, id string) error {
-	if name == "" {
-		return newError(ErrInvalid, NotApplied, "a service needs a name")
+// An instanceRef names an instance, and says which addresses take its requests.
+type instanceRef struct {
+	name, id    string
+	clusterWide bool
+}
+
+func (i instanceRef) path() string { return "/v1/services/" + segment(i.name) + "/" + segment(i.id) }
+
+func (s Service) instance() instanceRef { return instanceRef{s.Name, or(s.ID, s.Name), s.ClusterWide} }
+
+// wire returns the body of a registration.
+func (s Service) wire() any {
+	body := struct {
+		Service
+		Checks []wireCheck `json:"checks,omitempty"`
+	}{Service: s}
+	for _, check := range s.Checks {
+		body.Checks = append(body.Checks, wireCheck{
+			check, wireDuration(check.TTL), wireDuration(check.Interval), wireDuration(check.Timeout),
+			wireDuration(check.DeregisterAfter),
+		})
 	}
-	r.target = "/v1/services/" + segment(name) + "/" + segment(or(id, name)) + r.target
-	_, err := c.home.send(ctx, r)
-	return err
+	return body
+}
+
+// knownInstance is cluster-wide if this client has registered it so.
+func (c *Client) knownInstance(name, id string) instanceRef {
+	instance := instanceRef{name: name, id: or(id, name)}
+	instance.clusterWide = c.clusterWide.Has(instance.path())
+	return instance
+}
+
+// register sends a registration, and remembers which addresses take the later requests of the instance.
+func (c *Client) register(ctx context.Context, instance instanceRef, r request) (*response, error) {
+	r.method = http.MethodPut
+	in, err := c.sendForInstance(ctx, instance, r, url.Values{})
+	if instance.clusterWide && (err == nil || details(err).Outcome == Unknown) {
+		c.clusterWide.Add(instance.path())
+	} else if err == nil {
+		c.clusterWide.Remove(instance.path())
+	}
+	return in, err
+}
+
+// sendForInstance puts the path of the instance before the request's target.
+func (c *Client) sendForInstance(ctx context.Context, to instanceRef, r request, query url.Values) (*response, error) {
+	if to.name == "" {
+		return nil, newError(ErrInvalid, NotApplied, "a service needs a name")
+	}
+	r.target = withQuery(to.path()+r.target, query)
+	if to.clusterWide {
+		return c.calls.send(ctx, r)
+	}
+	return c.home.send(ctx, r)
 }

@@ -4,16 +4,28 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"clusterkit/internal/lease"
 )
 
+// A sessionKind decides what happens to the keys of a session that ends.
+type sessionKind int
+
+const (
+	lockSession      sessionKind = iota // The key stays, and the lock delay applies.
+	electionSession                     // The key is deleted, and the lock delay applies.
+	ephemeralSession                    // The keys are deleted, and others can acquire them at once.
+)
+
 // A session holds one lock, or ephemeral keys.
 // It is renewed after a third of its time, and given up after two thirds.
 type session struct {
 	client *Client
+	kind   sessionKind
 	id     string
 	ttl    time.Duration
 	term   *lease.Context
@@ -23,23 +35,27 @@ type session struct {
 	reason  atomic.Pointer[error]
 }
 
-func (c *Client) newSession(ctx context.Context, options LockOptions, deletesKeys bool) (*session, error) {
-	s := &session{client: c, ttl: or(options.TTL, defaultLockTTL)}
+func (c *Client) newSession(ctx context.Context, options LockOptions, kind sessionKind) (*session, error) {
+	s := &session{client: c, kind: kind, ttl: or(options.TTL, defaultLockTTL)}
 	var told struct{ ID string }
 	ttl := durationText(s.ttl)
 	body := map[string]string{"name": options.Name, "ttl": ttl, "lock_delay": ttl}
-	if deletesKeys {
-		body["lock_delay"], body["behavior"] = "0s", "delete"
+	if kind != lockSession {
+		body["behavior"] = "delete"
+	}
+	if kind == ephemeralSession {
+		body["lock_delay"] = "0s"
 	}
 	s.renewed.Store(c.clock())
-	_, err := c.calls.send(ctx, request{method: http.MethodPost, target: "/v1/sessions", json: body, into: &told})
-	if err != nil {
+	r := request{method: http.MethodPost, target: "/v1/sessions", json: body, into: &told}
+	r.urgent = kind != ephemeralSession
+	if _, err := c.calls.send(ctx, r); err != nil {
 		return nil, err
 	}
 	s.id = told.ID
 	s.term = lease.NewContext(c.clock, s.endsAt)
 	// Two goroutines, because a renewal that is under way sleeps through a suspend.
-	if !c.calls.life.spawn(context.Background(), s.watch) || !c.calls.life.spawn(s.term, s.keep) {
+	if !c.calls.life.Spawn(context.Background(), s.watch) || !c.calls.life.Spawn(s.term, s.keep) {
 		return nil, closedError(NotApplied)
 	}
 	return s, nil
@@ -110,14 +126,46 @@ func (s *session) err() error {
 	return newError(ErrLockLost, NotApplied, "the lock was not renewed in time")
 }
 
-// end deletes the session. If it may hold the lock on a key, a release first spares others the lock's delay.
-// Errors do not count: the session also ends when its time is over.
-func (s *session) end(key string) {
-	s.term.Cancel()
-	ctx, cancel := context.WithTimeout(context.Background(), s.client.goodbyeTimeout)
-	defer cancel()
-	if key != "" {
-		_, _ = s.put(ctx, key, "release")
-	}
-	_, _ = s.client.calls.send(ctx, request{method: http.MethodDelete, target: s.path()})
+// SessionOptions may be left empty.
+type SessionOptions struct {
+	// TTL is how long the keys outlive a crash of the program. The default is 15 s.
+	TTL time.Duration
+	// Name tells people who owns the session.
+	Name string
 }
+
+// An EphemeralSession has keys that exist only while this program runs, like the keys of an etcd lease.
+// A goroutine renews it until Close.
+type EphemeralSession struct {
+	session *session
+	closing sync.Once
+}
+
+// NewEphemeralSession creates a session, which outlives ctx.
+func (c *Client) NewEphemeralSession(ctx context.Context, options SessionOptions) (*EphemeralSession, error) {
+	created, err := c.newSession(ctx, LockOptions(options), ephemeralSession)
+	if err != nil {
+		return nil, err
+	}
+	return &EphemeralSession{session: created}, nil
+}
+
+// Set writes a key, binds it to the session, and returns its version. Empty data keeps an existing value.
+// It fails with [ErrLocked] if another session has the key, and with [ErrNoSession] if this one has ended.
+func (s *EphemeralSession) Set(ctx context.Context, key string, data []byte) (uint64, error) {
+	if s.Context().Err() != nil {
+		return 0, newError(ErrNoSession, NotApplied, "the session has ended: create a new one")
+	}
+	r := request{method: http.MethodPut, body: data}
+	in, err := s.session.client.sendForKey(ctx, r, key, url.Values{"acquire": {s.session.id}})
+	if err != nil {
+		return 0, err
+	}
+	return in.number(versionHeader), nil
+}
+
+// Context ends as soon as the session cannot be kept, and at Close. Create a new session to set the keys again.
+func (s *EphemeralSession) Context() context.Context { return s.session.term }
+
+// Close deletes the keys at once if a node responds promptly. Otherwise they expire.
+func (s *EphemeralSession) Close() { s.closing.Do(func() { s.session.end("") }) }

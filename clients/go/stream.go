@@ -50,6 +50,8 @@ func loadError(from *atomic.Pointer[Error]) error {
 type source[Item any] interface {
 	// poll waits at one node for longestPoll at most. It reports whether that node had news, also without items.
 	poll(ctx context.Context, c *calls, place int) (items []Item, news bool, failure *Error)
+	// isUrgent reports whether the pauses after failures must stay short.
+	isUrgent() bool
 }
 
 // newStream delivers first, and then what the source finds.
@@ -57,7 +59,7 @@ func newStream[Item any](caller context.Context, c *calls, first []Item, from so
 	out := make(chan Item)
 	caller, cancel := context.WithCancel(caller)
 	s := &Stream[Item]{C: out, cancel: cancel, done: make(chan struct{})}
-	started := c.life.spawn(caller, func(ctx context.Context) {
+	started := c.life.Spawn(caller, func(ctx context.Context) {
 		defer close(s.done)
 		defer close(out)
 		defer cancel()
@@ -76,7 +78,9 @@ func newStream[Item any](caller context.Context, c *calls, first []Item, from so
 
 // run returns nil when ctx has ended.
 func (s *Stream[Item]) run(ctx context.Context, c *calls, out chan<- Item, items []Item, from source[Item]) *Error {
-	for turn := c.rotation(); ; {
+	turn := c.rotation()
+	turn.urgent = from.isUrgent()
+	for {
 		for _, item := range items {
 			select {
 			case out <- item:
@@ -111,6 +115,7 @@ func (s *Stream[Item]) run(ctx context.Context, c *calls, out chan<- Item, items
 type rotation struct {
 	endpoints       *known.Endpoints
 	place, failures int
+	urgent          bool
 }
 
 func (c *calls) rotation() *rotation { return &rotation{endpoints: c.endpoints, place: c.choose()} }
@@ -129,5 +134,5 @@ func (r *rotation) wasQuiet() {
 // failed moves on to the next node, and pauses after each round.
 func (r *rotation) failed(ctx context.Context, leastPause time.Duration) {
 	r.place, r.failures = r.endpoints.Failed(r.place, time.Now()), r.failures+1
-	sleep(ctx, longer(pauseBefore(r.failures, r.endpoints.Count(), chance()), leastPause))
+	sleep(ctx, longer(backoff(r.urgent, r.failures, r.endpoints.Count(), chance()), leastPause))
 }

@@ -162,9 +162,11 @@ func (c *Client) sendForKey(ctx context.Context, r request, key string, query ur
 	if key == "" { // the path would be that of all values
 		return nil, newError(ErrInvalid, r.outcome(false), "a key must have 1 to 512 bytes, this one has 0")
 	}
-	r.target = withQuery("/v1/kv/"+segment(key), query)
+	r.target = withQuery(keyPath(key), query)
 	return c.calls.send(ctx, r)
 }
+
+func keyPath(key string) string { return "/v1/kv/" + segment(key) }
 
 // wireValue is a value in the JSON of a node.
 type wireValue struct {

@@ -98,6 +98,8 @@ func (w *watchSource) take(page watchPage) []Change {
 	return changes
 }
 
+func (w *watchSource) isUrgent() bool { return false }
+
 func (w *watchSource) poll(ctx context.Context, c *calls, place int) ([]Change, bool, *Error) {
 	var page watchPage
 	if _, failure := c.ask(ctx, place, w.request(longestPoll, &page), longestPoll+pollGrace); failure != nil {

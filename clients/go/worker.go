@@ -130,8 +130,8 @@ func (c *Client) adopt(w *Worker) bool {
 		return false
 	}
 	c.workers[w] = struct{}{}
-	c.calls.life.spawn(context.Background(), func(context.Context) { w.tellErrors() })
-	c.calls.life.spawn(context.Background(), func(context.Context) {
+	c.calls.life.Spawn(context.Background(), func(context.Context) { w.tellErrors() })
+	c.calls.life.Spawn(context.Background(), func(context.Context) {
 		w.goodbye = newRenewals(w).run()
 		close(w.untold)
 		c.mutex.Lock()

@@ -192,7 +192,7 @@ func TestAWorkerRenewsWhileLostHoldsUpTheLeaveThatCloseHasBegun(t *testing.T) {
 	grantTo(waiting, 1, grantA)
 	expectText(t, s.next().body, `"leaving":true`)
 	expect.Equal(t, len(s.goodbyes), 0)
-	expect.Equal(t, s.Client.calls.life.hasEnded(), false) // Lost can still write
+	expect.Equal(t, s.Client.calls.life.HasEnded(), false) // Lost can still write
 	ended, cancel := context.WithCancel(background)
 	cancel()
 	expect.Error(t, s.worker.Leave(ended), context.Canceled)

@@ -46,6 +46,10 @@ type request struct {
 	TTLs    int `json:"ttl_s"`
 	Well    bool
 
+	Address           string
+	ClusterWide       bool `json:"cluster_wide"`
+	DeregisterAfterMs int  `json:"deregister_after_ms"`
+
 	Group, ID string
 }
 
@@ -57,6 +61,9 @@ type driver struct {
 	worker  *clusterkit.Worker
 	session *clusterkit.EphemeralSession
 	last    clusterkit.Change
+
+	discovery
+	elections
 
 	mutex      sync.Mutex // It guards staleCalls.
 	staleCalls []bool
@@ -77,6 +84,9 @@ func main() {
 		"offer": d.offer, "report": d.report, "find": d.find, "withdraw": d.withdraw,
 		"work": d.work, "grants": d.grants, "route": d.route,
 		"cursor": d.cursor, "keep": d.keep, "end_session": d.endSession, "stale": d.stale,
+		"register": d.register, "health": d.health, "deregister": d.deregister, "track": d.track, "tracked": d.tracked,
+		"held": d.isHeld, "campaign": d.campaign, "leads": d.leads, "resign": d.resign, "fenced": d.fenced,
+		"leader": d.leader, "observe": d.observe, "observed": d.observed,
 	}
 	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	in.DisallowUnknownFields()
@@ -226,12 +236,13 @@ func (d *driver) next(r request) (words, error) {
 }
 
 func (d *driver) lock(r request) (_ words, err error) {
+	options := clusterkit.LockOptions{TTL: milliseconds(r.TTLMs)}
 	if r.WaitMs == 0 {
-		d.held, err = d.client.TryLock(ctx, r.Key, clusterkit.LockOptions{})
+		d.held, err = d.client.TryLock(ctx, r.Key, options)
 	} else {
 		limited, cancel := context.WithTimeout(ctx, milliseconds(r.WaitMs))
 		defer cancel()
-		d.held, err = d.client.Lock(limited, r.Key, clusterkit.LockOptions{})
+		d.held, err = d.client.Lock(limited, r.Key, options)
 	}
 	if errors.Is(err, clusterkit.ErrLocked) {
 		return words{"lock": nil}, nil
@@ -243,29 +254,6 @@ func (d *driver) lock(r request) (_ words, err error) {
 
 func (d *driver) release(request) (words, error) { return ok, d.held.Unlock(ctx) }
 
-func (d *driver) offer(r request) (words, error) {
-	checks := []clusterkit.Check{{TTL: time.Duration(r.TTLs) * time.Second}}
-	return ok, d.client.Register(ctx, clusterkit.Service{Name: r.Service, Port: r.Port, Tags: r.Tags, Checks: checks})
-}
-
-func (d *driver) report(r request) (words, error) {
-	status := clusterkit.Critical
-	if r.Well {
-		status = clusterkit.Passing
-	}
-	return ok, d.client.Report(ctx, r.Service, "", status, "")
-}
-
-func (d *driver) find(r request) (words, error) {
-	instances, err := d.client.Find(ctx, r.Service, r.Tags...)
-	found := []string{}
-	for _, one := range instances {
-		found = append(found, fmt.Sprintf("%s %s:%d", one.Node, one.Address, one.Port))
-	}
-	return words{"found": found}, err
-}
-
-func (d *driver) withdraw(r request) (words, error) {
-	removed, err := d.client.Deregister(ctx, r.Service, "")
-	return words{"removed": removed}, err
+func (d *driver) isHeld(request) (words, error) {
+	return words{"held": d.held != nil && d.held.Err() == nil}, nil
 }

@@ -61,3 +61,13 @@ func TestRetriesOnlyAGatewayBetweenFailedNodes(t *testing.T) {
 	expect.Equal(t, attempts("G", false), "GabGcdG")
 	expect.Equal(t, attempts("a", true), "abcdeab")
 }
+
+func TestARecentSetForgetsTheKeyThatWasUsedLeastRecently(t *testing.T) {
+	set := NewRecentSet(2)
+	set.Add("a")
+	set.Add("b")
+	set.Has("a")
+	set.Add("c")
+	set.Add("c")
+	expect.Equal(t, []bool{set.Has("a"), set.Has("b"), set.Has("c")}, []bool{true, false, true})
+}

@@ -1,4 +1,5 @@
-package clusterkit
+// Package address validates the addresses of nodes and turns them into URLs. Its functions are pure.
+package address
 
 import (
 	"fmt"
@@ -7,12 +8,11 @@ import (
 	"path"
 	"strconv"
 	"strings"
-	"time"
 )
 
-// baseURL turns the address of a node into what goes before each route, such as "https://host:8080/path".
+// BaseURL turns the address of a node into what goes before each route, such as "https://host:8080/path".
 // Its errors show neither a password nor a query.
-func baseURL(address string, usesTLS bool) (string, error) {
+func BaseURL(address string, usesTLS bool) (string, error) {
 	scheme, rest, hasScheme := strings.Cut(address, "://")
 	if !hasScheme {
 		scheme, rest = "http", address
@@ -38,7 +38,7 @@ func baseURL(address string, usesTLS bool) (string, error) {
 		return "", noAddress(shown, ": it has a query")
 	case query >= 0:
 		return "", noAddress(shown, ": it has a fragment")
-	case !isVisibleASCII(address):
+	case !IsVisibleASCII(address):
 		return "", noAddress(shown, ": it has a space, or a character that is not printable ASCII")
 	case scheme != "http" && scheme != "https":
 		return "", noAddress(shown, ": its scheme is neither http nor https")
@@ -83,38 +83,15 @@ func noAddress(shown, why string) error {
 	return fmt.Errorf("%q is not an address%s; it should look like 127.0.0.1:8080 or https://host/path", shown, why)
 }
 
-func isVisibleASCII(text string) bool {
+// IsVisibleASCII reports whether text has only printable ASCII characters other than the space.
+func IsVisibleASCII(text string) bool {
 	return strings.IndexFunc(text, func(r rune) bool { return r <= ' ' || r > '~' }) < 0
 }
 
-// segment encodes a name for its place in a path.
-func segment(name string) string { return strings.ReplaceAll(url.QueryEscape(name), "+", "%20") }
-
-// leavesPrefix reports whether a proxy that normalizes the target would choose another backend, which would then
+// LeavesPrefix reports whether a proxy that normalizes the target would choose another backend, which would then
 // get the token.
-func leavesPrefix(base, target string) bool {
+func LeavesPrefix(base, target string) bool {
 	encoded, _, _ := strings.Cut(target, "?")
 	decoded, err := url.PathUnescape(encoded)
 	return strings.Count(base, "/") > 2 && err == nil && strings.HasPrefix(path.Clean("."+decoded)+"/", "../")
 }
-
-func withQuery(path string, query url.Values) string {
-	if len(query) == 0 {
-		return path
-	}
-	return path + "?" + query.Encode()
-}
-
-func decimal(number uint64) string { return strconv.FormatUint(number, 10) }
-
-// durationText rounds up, so that nothing ends earlier than the caller has asked.
-func durationText(d time.Duration) string {
-	milliseconds := d.Milliseconds()
-	if d%time.Millisecond > 0 {
-		milliseconds++
-	}
-	return strconv.FormatInt(milliseconds, 10) + "ms"
-}
-
-// durationIn reads a duration as nodes write it. No text is 0.
-func durationIn(text string) (time.Duration, error) { return time.ParseDuration(or(text, "0")) }

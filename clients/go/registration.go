@@ -1,0 +1,294 @@
+package clusterkit
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"clusterkit/internal/lease"
+)
+
+const (
+	defaultRegistrationTTL = 15 * time.Second
+	maxReportPause         = 500 * time.Millisecond // This pause follows a failure.
+	maxNoteBytes           = 2048                   // A note is sent in the URL, whose length proxies limit.
+)
+
+// RegistrationOptions are the settings of [Client.NewRegistration]. The zero value is valid.
+type RegistrationOptions struct {
+	// TTL is how long the instance keeps its status without a report. Reports are sent three times per TTL. The
+	// default is 15 s.
+	TTL time.Duration
+	// DeregisterAfter makes the cluster remove the instance when it has been critical for this long, for example after
+	// a crash. By default, the instance stays.
+	DeregisterAfter time.Duration
+	// Health returns the status for the next report, and a note for operators, which is cut to 2 KiB. Without it, the
+	// status is always [Passing]. Its calls never overlap, and ctx ends after one TTL and at Close. A panic is reported
+	// as [Critical]. While a call hangs, nothing is reported, so the TTL expires.
+	Health func(ctx context.Context) (status Status, note string)
+}
+
+// A Registration keeps a service instance registered until it is closed. A goroutine reports the program's health,
+// and registers the instance again if the node has lost it or the cluster was restored. It retries every failure.
+type Registration struct {
+	client   *Client
+	instance instanceRef
+	options  RegistrationOptions
+	bodies   map[Status]json.RawMessage // They differ in the initial status of the heartbeat check.
+
+	stop     context.CancelFunc
+	done     chan struct{} // It is closed after the deregistration, and guards closeErr.
+	closeErr error
+	problem  atomic.Pointer[Error]
+
+	// Only the goroutine that reports uses the rest.
+	node, cluster string // The last registration has returned them.
+	isLost        bool
+	trouble       complaint
+}
+
+type health struct {
+	status Status
+	note   string
+}
+
+// NewRegistration registers an instance with its current health, and keeps it registered until [Registration.Close]
+// or [Client.Close]. The registration outlives ctx. It adds a TTL check with the ID "heartbeat:" plus the instance's
+// ID to the service's checks. A cluster-wide instance uses all of the client's addresses, and any other instance
+// only the first.
+//
+// NewRegistration fails like [Client.Register], with [ErrInvalid] for a negative duration, and with [ErrCanceled] if
+// the first call of Health outlasts ctx or Config.Timeout. [Registration.Problem] returns later failures.
+func (c *Client) NewRegistration(ctx context.Context, service Service, options RegistrationOptions) (*Registration, error) {
+	r, err := c.prepareRegistration(service, options)
+	if err != nil {
+		return nil, err
+	}
+	began := c.clock()
+	now, err := r.firstHealth(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := r.register(ctx, now.status, 0); err != nil {
+		return nil, err
+	}
+	due := r.record(began, r.report(ctx, now)) // An unchanged check has kept its former status.
+
+	open, stop := context.WithCancel(context.Background())
+	r.stop = stop
+	c.mutex.Lock()
+	started := !c.closing && c.calls.life.Spawn(context.Background(), func(life context.Context) {
+		r.run(life, open, due)
+	})
+	if started {
+		c.registrations[r] = struct{}{}
+	}
+	c.mutex.Unlock()
+	if !started {
+		stop()
+		if r.deregister(ctx) != nil {
+			return nil, closedError(Unknown)
+		}
+		return nil, closedError(NotApplied)
+	}
+	return r, nil
+}
+
+// prepareRegistration encodes the service, so that the caller may change its slices and maps afterwards.
+func (c *Client) prepareRegistration(service Service, options RegistrationOptions) (*Registration, error) {
+	if options.TTL < 0 || options.DeregisterAfter < 0 {
+		const format = "RegistrationOptions has TTL %v and DeregisterAfter %v: expected positive durations, or 0"
+		return nil, newError(ErrInvalid, NotApplied, format, options.TTL, options.DeregisterAfter)
+	}
+	options.TTL = or(options.TTL, defaultRegistrationTTL)
+	r := &Registration{client: c, instance: service.instance(), options: options, done: make(chan struct{})}
+	r.trouble = complaint{log: c.log, what: "the registration of " + r.instance.id + " is not up to date"}
+	r.bodies = map[Status]json.RawMessage{}
+	own := service.Checks
+	for status := range reportRoutes {
+		heartbeat := Check{ID: r.checkID(), TTL: options.TTL, DeregisterAfter: options.DeregisterAfter, Status: status}
+		service.Checks = append(append([]Check{}, own...), heartbeat)
+		body, err := json.Marshal(service.wire())
+		if err != nil {
+			return nil, newError(ErrInvalid, NotApplied, "%v", err).with(err)
+		}
+		r.bodies[status] = body
+	}
+	return r, nil
+}
+
+// Problem returns why the last report or registration has failed, or nil if it has succeeded. The failure is also
+// written to Config.ErrorLog, once for each cause in a row.
+func (r *Registration) Problem() error { return loadError(&r.problem) }
+
+// Close stops the reports, and then deregisters the instance. It does not wait for a call of Health. It fails if the
+// cluster does not confirm the deregistration within half a TTL or Config.Timeout, whichever is shorter. The instance
+// then becomes critical when its TTL expires. Further calls return the result of the first.
+func (r *Registration) Close() error {
+	r.stop()
+	<-r.done
+	return r.closeErr
+}
+
+// run reports until open ends, and then deregisters. The context life ends with the client.
+func (r *Registration) run(life, open context.Context, due time.Duration) {
+	defer close(r.done)
+	for open.Err() == nil {
+		began := r.client.clock()
+		if began < due {
+			sleep(open, shorter(due-began, lease.LongestSleep)) // Timers do not count a suspend.
+		} else if now, ok := r.nextHealth(open); ok {
+			if err := r.update(life, open, now); open.Err() == nil {
+				due = r.record(began, err)
+			}
+		}
+	}
+	r.closeErr = r.deregister(life)
+	r.client.mutex.Lock()
+	defer r.client.mutex.Unlock()
+	delete(r.client.registrations, r)
+}
+
+// record publishes the result of an attempt, and returns when the next one is due.
+func (r *Registration) record(began time.Duration, err error) time.Duration {
+	r.trouble.note(err)
+	if err == nil {
+		r.problem.Store(nil)
+		if r.isLost {
+			return began
+		}
+		return began + r.options.TTL/3
+	}
+	r.problem.Store(details(err))
+	return r.client.clock() + shorter(r.options.TTL/3, maxReportPause)
+}
+
+// update reports, and registers first if that is needed.
+func (r *Registration) update(life, open context.Context, now health) error {
+	if !r.isLost {
+		if err := r.report(open, now); !r.isLost || open.Err() != nil {
+			return err
+		}
+	}
+	// Close does not interrupt this request, because the node could then apply it after the deregistration.
+	if err := r.register(life, now.status, r.timeout()); err != nil {
+		return err
+	}
+	return r.report(open, now)
+}
+
+func (r *Registration) register(ctx context.Context, status Status, timeout time.Duration) error {
+	var told struct{ Node string }
+	in, err := r.client.register(ctx, r.instance, request{json: r.bodies[status], into: &told, timeout: timeout})
+	if err == nil {
+		r.node, r.cluster, r.isLost = told.Node, in.header.Get(clusterHeader), false
+	}
+	return err
+}
+
+// report also finds out whether the instance must be registered again. A restore may bring back an older definition.
+func (r *Registration) report(ctx context.Context, now health) error {
+	post := request{method: http.MethodPost, target: reportRoutes[now.status]}
+	in, err := r.send(ctx, post, url.Values{"check": {r.checkID()}, "note": {now.note}})
+	r.isLost = errors.Is(err, ErrNotFound) || err == nil && in.header.Get(clusterHeader) != r.cluster
+	return err
+}
+
+func (r *Registration) deregister(ctx context.Context) error {
+	_, err := r.send(ctx, request{method: http.MethodDelete}, url.Values{})
+	_, err = wasThere(err)
+	return err
+}
+
+// send names the node of a local instance. Otherwise a node that has lost the instance could forward the request to
+// another machine's instance with the same ID.
+func (r *Registration) send(ctx context.Context, out request, query url.Values) (*response, error) {
+	if !r.instance.clusterWide {
+		query.Set("node", r.node)
+	}
+	out.timeout = r.timeout()
+	return r.client.sendForInstance(ctx, r.instance, out, query)
+}
+
+// timeout is shared by the addresses, so a frozen node leaves time to report at another one within the TTL.
+func (r *Registration) timeout() time.Duration {
+	return shorter(r.client.calls.timeout, r.options.TTL/2)
+}
+
+func (r *Registration) checkID() string { return "heartbeat:" + r.instance.id }
+
+func (r *Registration) firstHealth(caller context.Context) (health, error) {
+	ctx, leave, ok := r.client.calls.life.Enter(caller)
+	if !ok {
+		return health{}, closedError(NotApplied)
+	}
+	defer leave()
+	if r.options.Health == nil {
+		return health{status: Passing}, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, r.client.calls.timeout)
+	defer cancel()
+	select {
+	case now := <-r.askHealth(ctx):
+		return now, nil
+	case <-ctx.Done():
+	}
+	if r.client.calls.life.HasEnded() {
+		return health{}, closedError(NotApplied)
+	}
+	return health{}, newError(ErrCanceled, NotApplied, "Health has not returned: %v", ctx.Err()).with(ctx.Err())
+}
+
+// nextHealth returns false if the registration is closed first.
+func (r *Registration) nextHealth(open context.Context) (health, bool) {
+	if r.options.Health == nil {
+		return health{status: Passing}, true
+	}
+	result, overdue := r.askHealth(open), time.NewTimer(r.options.TTL)
+	defer overdue.Stop()
+	for {
+		select {
+		case now := <-result:
+			return now, open.Err() == nil
+		case <-open.Done():
+			return health{}, false
+		case <-overdue.C:
+			r.record(0, newError(ErrCanceled, NotApplied, "Health has not returned within the TTL of %v", r.options.TTL))
+		}
+	}
+}
+
+// askHealth calls Health on a goroutine for which nobody has to wait, because the call may hang.
+func (r *Registration) askHealth(ctx context.Context) <-chan health {
+	result := make(chan health, 1)
+	go func() {
+		ctx, cancel := context.WithTimeout(ctx, r.options.TTL)
+		defer cancel()
+		now := health{Critical, "Health has ended its goroutine"}
+		defer func() {
+			if reason := recover(); reason != nil {
+				now = health{Critical, fmt.Sprint("panic: ", reason)}
+			}
+			result <- now.valid()
+		}()
+		now.status, now.note = r.options.Health(ctx)
+	}()
+	return result
+}
+
+// valid returns a result that a node accepts.
+func (h health) valid() health {
+	if reportRoutes[h.status] == "" {
+		h = health{Critical, fmt.Sprintf("Health returned %q: expected passing, warning or critical", h.status)}
+	}
+	if len(h.note) > maxNoteBytes {
+		h.note = h.note[:maxNoteBytes]
+	}
+	return health{h.status, strings.ToValidUTF8(h.note, "")}
+}

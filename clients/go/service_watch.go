@@ -1,0 +1,225 @@
+package clusterkit
+
+import (
+	"context"
+	"math"
+	"net/http"
+	"net/url"
+	"reflect"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// A node whose state is older than this is cut off, or its cluster has no quorum. Another node may be current.
+const maxServiceLag = 2 * time.Second
+
+// A ServiceWatch has the passing instances of a service, which a goroutine keeps up to date. The list never goes back
+// to an older state, except that it follows a restore of the cluster. In an outage, the watch keeps the last list
+// and retries; [ServiceWatch.Age] and [ServiceWatch.Problem] show that.
+type ServiceWatch struct {
+	client *Client
+	name   string
+	tags   []string
+
+	cancel  context.CancelFunc
+	done    chan struct{} // It is closed after problem has been set to the reason.
+	problem atomic.Pointer[Error]
+
+	// Only the polling goroutine uses these two.
+	position stamp
+	cursor   string
+
+	mutex       sync.Mutex    // It guards the rest.
+	instances   []Instance    // The list is replaced as a whole, and never changed.
+	changed     chan struct{} // It is closed when instances is replaced.
+	isConfirmed bool
+	confirmedAt time.Duration // This is a time of the client's clock.
+}
+
+type servicePage struct {
+	Instances []Instance
+	Cursor    string
+}
+
+// WatchService reads the passing instances of a service that have all of these tags, and follows them at any of the
+// client's addresses until ctx ends or the watch is closed. An unknown service has an empty list. WatchService fails
+// like [Client.Find] if it cannot read the first list.
+func (c *Client) WatchService(ctx context.Context, name string, tags ...string) (*ServiceWatch, error) {
+	if name == "" {
+		return nil, newError(ErrInvalid, NoChange, "a service needs a name")
+	}
+	w := &ServiceWatch{client: c, name: name, tags: append([]string{}, tags...)}
+	w.done, w.changed = make(chan struct{}), make(chan struct{})
+	var page servicePage
+	sentAt := c.clock()
+	in, err := c.calls.send(ctx, w.request(0, &page))
+	if err != nil {
+		return nil, err
+	}
+	w.position = in.stamp()
+	w.problem.Store(w.take(in, page, sentAt))
+
+	ctx, w.cancel = context.WithCancel(ctx)
+	started := c.calls.life.Spawn(ctx, func(running context.Context) {
+		defer close(w.done)
+		defer w.cancel()
+		w.follow(running)
+		w.problem.Store(c.calls.interrupted(ctx, &failures{request: request{method: http.MethodGet}}))
+	})
+	if !started {
+		w.cancel()
+		return nil, closedError(NoChange)
+	}
+	return w, nil
+}
+
+// Instances returns a copy of the list, ordered by node and then by ID. It sends no request, and returns the last
+// list after the watch has ended.
+func (w *ServiceWatch) Instances() []Instance {
+	instances, _ := w.current()
+	return cloneInstances(instances)
+}
+
+// Wait returns a copy of the list as soon as it differs from known, which is usually the previous result of Wait or
+// Instances. The order of known does not matter. Wait keeps waiting through outages. It fails with [ErrCanceled] when
+// ctx or the watch ends, and with [ErrClosed] when the client is closed.
+func (w *ServiceWatch) Wait(ctx context.Context, known []Instance) ([]Instance, error) {
+	for {
+		instances, changed := w.current()
+		if !sameInstances(instances, known) {
+			return cloneInstances(instances), nil
+		}
+		select {
+		case <-changed:
+		case <-w.done:
+			return nil, w.Problem()
+		case <-ctx.Done():
+			return nil, newError(ErrCanceled, NoChange, "%v", ctx.Err()).with(ctx.Err())
+		}
+	}
+}
+
+// Age returns the time since a quorum last confirmed the list. In a healthy cluster it reaches a little over 5 s,
+// because that is how long one poll waits for a change. If no quorum has confirmed the list yet, Age returns the
+// largest Duration.
+func (w *ServiceWatch) Age() time.Duration {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	if !w.isConfirmed {
+		return math.MaxInt64
+	}
+	return w.client.clock() - w.confirmedAt
+}
+
+// Problem returns why the last request has not brought a current list, or nil if it has. The watch retries every
+// error. After the watch has ended, Problem returns [ErrCanceled] or [ErrClosed].
+func (w *ServiceWatch) Problem() error { return loadError(&w.problem) }
+
+// Close ends the watch and waits for its goroutine. Ending its context also frees it.
+func (w *ServiceWatch) Close() {
+	w.cancel()
+	<-w.done
+}
+
+func (w *ServiceWatch) current() ([]Instance, <-chan struct{}) {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	return w.instances, w.changed
+}
+
+func (w *ServiceWatch) request(wait time.Duration, page *servicePage) request {
+	query := url.Values{"passing": {"true"}, "tag": w.tags}
+	if w.cursor != "" {
+		query.Set("since", w.cursor)
+		query.Set("wait", durationText(wait))
+	}
+	return request{method: http.MethodGet, target: withQuery("/v1/services/"+segment(w.name), query), into: page}
+}
+
+func (w *ServiceWatch) follow(ctx context.Context) {
+	for turn := w.client.calls.rotation(); ; {
+		wait := mapWait
+		if w.Problem() != nil { // A poll that waits would hide the end of the outage.
+			wait = 0
+		}
+		var page servicePage
+		cursor, sentAt := w.cursor, w.client.clock()
+		in, failure := w.client.calls.ask(ctx, turn.choose(), w.request(wait, &page), wait+mapGrace)
+		if ctx.Err() != nil {
+			return
+		}
+		now := w.client.clock()
+		if failure == nil { // A later response has been delayed, for example because this program was paused.
+			failure = w.take(in, page, shorter(now, sentAt+wait))
+		}
+		w.problem.Store(failure)
+		switch {
+		case failure != nil && !failure.passing:
+			turn.failed(ctx, pauseAfterFail)
+		case failure != nil:
+			turn.failed(ctx, failure.retryAfter)
+		case wait == 0: // The backoff continues until a node also serves a poll that waits.
+		case w.cursor != cursor:
+			turn.failures = 0
+		case now-sentAt < shortestPoll: // The node does not wait, because it is stopping.
+			turn.failed(ctx, 0)
+		default:
+			turn.wasQuiet()
+		}
+	}
+}
+
+// take applies a response that the node has made at the time madeAt. It fails if another node should be asked.
+func (w *ServiceWatch) take(in *response, page servicePage, madeAt time.Duration) *Error {
+	if !in.stamp().mayReplace(w.position) {
+		return nodeIsBehind(NoChange)
+	}
+	w.position, w.cursor = in.stamp(), page.Cursor
+	age, isKnown := in.age()
+
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	if !sameInstances(w.instances, page.Instances) {
+		close(w.changed)
+		w.instances, w.changed = page.Instances, make(chan struct{})
+	}
+	if isKnown && (!w.isConfirmed || madeAt-age > w.confirmedAt) {
+		w.isConfirmed, w.confirmedAt = true, madeAt-age
+	}
+	if !isKnown || age > maxServiceLag {
+		stale := newError(ErrNoLeader, NoChange, "no quorum has confirmed the node's list of %s recently", w.name)
+		stale.passing = true
+		return stale
+	}
+	return nil
+}
+
+func (i Instance) clone() Instance {
+	meta := make(map[string]string, len(i.Meta))
+	for name, value := range i.Meta {
+		meta[name] = value
+	}
+	i.Tags, i.Meta = append([]string{}, i.Tags...), meta
+	return i
+}
+
+func cloneInstances(instances []Instance) []Instance {
+	copies := make([]Instance, len(instances))
+	for i, instance := range instances {
+		copies[i] = instance.clone()
+	}
+	return copies
+}
+
+// sameInstances ignores the order, and the difference between nil and empty.
+func sameInstances(a, b []Instance) bool {
+	byKey := func(instances []Instance) map[[2]string]Instance {
+		all := make(map[[2]string]Instance, len(instances))
+		for _, instance := range instances {
+			all[[2]string{instance.Node, instance.ID}] = instance.clone()
+		}
+		return all
+	}
+	return len(a) == len(b) && reflect.DeepEqual(byKey(a), byKey(b))
+}
