@@ -1,4 +1,4 @@
-"""Who owns which key, computed from responses to GET /v1/map or GET /cluster. Pure."""
+"""Computes the owners of a key from responses to GET /v1/map or GET /cluster. It does no I/O."""
 
 from __future__ import annotations
 
@@ -9,20 +9,41 @@ from typing import Any, TypeVar
 
 from clusterkit.shared_array import SharedArray
 
+__all__ = ["Node", "Owners"]
+
 T = TypeVar("T")
 
 
 @dataclass(frozen=True)
 class Node:
+    """A member of the cluster, as it was when the client read it.
+
+    Attributes:
+        id: The node's unique name.
+        address: The HOST:PORT of the node's HTTP API.
+        status: One of `joining`, `active`, `suspect`, `draining`, `down` and `left`. The first four count as
+            live.
+        services: The addresses of the applications that run beside the node, by service name.
+    """
+
     id: str
-    address: str  # HOST:PORT of its HTTP API
+    address: str
     status: str
-    services: Mapping[str, str]  # the addresses of the applications beside it, by name
+    services: Mapping[str, str]
 
 
 @dataclass(frozen=True)
 class Owners:
-    """`epoch` is the fencing token: a store refuses a smaller one than it has seen."""
+    """The nodes that own a key's partition, according to the client's cached partition map.
+
+    Attributes:
+        partition: The partition's name, such as `partition-7`.
+        epoch: The fencing token, which increases with every change of the partition's owners. A store should
+            refuse a lower epoch than it has seen.
+        state: One of `active`, `moving`, `under_replicated`, `offline` and `unassigned`.
+        primary: The node that serves the partition, or None if it has no primary.
+        replicas: The other owners.
+    """
 
     partition: str
     epoch: int
@@ -41,7 +62,7 @@ def partition_number(key: str, partitions: int) -> int:
 
 
 def may_follow(cluster: int, known: int) -> bool:
-    """False: the id `cluster` is an earlier generation of `known`."""
+    """Returns False if the ID `cluster` is an earlier generation of `known`."""
     is_recovered = cluster >> 32 == known >> 32  # the lower half begins with the generation
     return not is_recovered or cluster >> 16 >= known >> 16
 
@@ -76,7 +97,7 @@ class ClusterMap:
         self._nodes: Mapping[str, Node] = base._nodes if base and not nodes else {n.id: n for n in nodes}
 
     def is_newer_than(self, known: ClusterMap) -> bool:
-        """A node may lag behind, or be left behind by a recovery of the cluster."""
+        """Returns False for the map of a node that lags, or that a recovery has left behind."""
         if self.cluster == known.cluster:
             return self.index > known.index
         return may_follow(self.cluster, known.cluster)

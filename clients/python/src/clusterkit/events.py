@@ -1,4 +1,4 @@
-"""The cluster's events, in order, from whichever node answers."""
+"""Reads the cluster's events in order, from whichever node responds."""
 
 from __future__ import annotations
 
@@ -13,10 +13,19 @@ from clusterkit.feed import Feed, Reader
 from clusterkit.messages import Answer
 from clusterkit.nodes import Nodes
 
+__all__ = ["Event", "Events"]
+
 
 @dataclass(frozen=True)
 class Event:
-    """`data` is the whole event, with the fields of its type."""
+    """Something that has happened in the cluster, such as the join of a node.
+
+    Attributes:
+        seq: The event's sequence number. Pass it as `since` to resume after this event.
+        type: The event's type, such as `node_join`. The type `gap` stands for events up to `seq` that are no
+            longer retained.
+        data: The whole event as parsed JSON, with the fields of its type. A gap has `from_seq` and `to_seq`.
+    """
 
     seq: int
     type: str
@@ -50,17 +59,21 @@ class EventFeed(Feed[Event]):
 
 
 class Events(Reader[Event]):
-    """Follows from the event after `since`, or from now on. For one thread at a time.
+    """A reader of the cluster's events, which a client's `events` returns.
 
-    An Event of the type `gap` stands for events that are not kept any more, up to its `seq`: read anew what
-    you have derived from events.
+    Iterate over it, or call `next` to wait with a timeout. When a node fails, the reader continues on another
+    one without loss or duplicates. An event of the type `gap` stands for events up to its `seq` that are no
+    longer retained. After a gap, read again whatever you have derived from events.
+
+    Only one thread at a time may use a reader.
     """
 
     def __init__(self, calls: Calls, feed: EventFeed) -> None:
+        """Sends the first request, or raises ClusterKitError. Programs call a client's `events` instead."""
         self._events = feed
         super().__init__(calls, feed)
 
     @property
     def index(self) -> int:
-        """The node that answered last had applied the log up to here."""
+        """The log index that the node had applied when it sent the most recent response."""
         return self._events.index

@@ -12,12 +12,16 @@ from clusterkit.identity import Identity
 from clusterkit.map_age import MapAge
 from clusterkit.nodes import Nodes
 
+__all__ = ["WithOptions"]
+
 
 def listed(texts: str | Sequence[str]) -> list[str]:
     return [texts] if isinstance(texts, str) else list(texts)
 
 
 class WithOptions(ABC):
+    """The constructor and the properties that all clients share."""
+
     def __init__(
         self,
         addresses: str | Sequence[str],
@@ -34,20 +38,35 @@ class WithOptions(ABC):
         max_age: float | None = None,
         on_stale: Callable[[bool], object] | None = None,
     ) -> None:
-        """`addresses` are HOST:PORT or http(s)://HOST[:PORT][/PATH] of one or more nodes.
+        """Creates a client without sending a request.
 
-        The first one is asked until it fails, then the next. `token`, or the one in `token_file`, says who
-        asks. The other files are PEM: `authorities` may sign the nodes' certificates (else the system's may),
-        `certificate` and `key` are the client's own. A `context` stands in place of these three.
+        Args:
+            addresses: One or more nodes, each as HOST:PORT or http(s)://HOST[:PORT][/PATH]. The client uses
+                the first one until it fails, and then the next.
+            timeout: The time limit of a call in seconds, including its retries.
+            token: The token that authenticates the client.
+            token_file: A file with the token, in place of `token`. It is read for each request, so you can
+                rotate the token.
+            authorities: A PEM file with the CAs that may sign the nodes' certificates. The default is the
+                system's CAs.
+            certificate: A PEM file with the client's own certificate, for mutual TLS.
+            key: A PEM file with the private key of `certificate`.
+            context: A TLS context, in place of `authorities`, `certificate` and `key`.
+            cluster_id: The only cluster that the client may use. Nodes of other clusters refuse it with
+                `wrong_cluster`. The default is the first cluster that responds, and "any" accepts whichever
+                cluster is at the addresses.
+            follow_members: Whether the client also uses the addresses that the members advertise. It then
+                keeps working when all nodes of `addresses` have been replaced.
+            max_age: The maximum age of the cached partition map, from 1 to 86400 seconds; 2 is recommended.
+                While the map may be older, `owners` raises `stale_map`. That happens when the client or all
+                its nodes are cut off, and when the cluster has no quorum.
+            on_stale: A function that gets True when the map becomes too old, and False when it is current
+                again. It needs `max_age`, and runs on another thread or task after the first call of
+                `owners`.
 
-        The client keeps to the cluster `cluster_id`, by default the first one that responds; nodes of others
-        refuse it with `wrong_cluster`. With "any" it uses whichever cluster is at its addresses. With
-        `follow_members` it also uses the addresses that the members advertise, and so outlives its nodes.
-
-        `max_age` limits the age of a Client's partition map; 2 seconds are recommended. While the map may lag
-        behind the cluster by more, owners() raises `stale_map`. That happens when the client or all its nodes
-        are cut off, and when the cluster has no quorum. From the first owners() on, another thread or task
-        calls `on_stale(True)` when that begins, and `on_stale(False)` when it ends.
+        Raises:
+            ValueError: An address or an option is invalid, or two options contradict each other.
+            OSError: A file cannot be read, or a PEM file is invalid.
         """
         checked = [checked_address(address) for address in listed(addresses)]
         if not checked:
@@ -67,9 +86,12 @@ class WithOptions(ABC):
 
     @property
     def cluster_id(self) -> str | None:
-        """The id of the client's cluster. Unless it was given, it is None before the first response."""
+        """The ID of the client's cluster, or "any" if the client accepts every cluster.
+
+        Unless an ID was given to the constructor, it is None before the first response.
+        """
         return self._nodes.identity.id
 
     @abstractmethod
     def _prepare(self, access: Access) -> None:
-        """Asks nobody."""
+        """Creates the state of a subclass, without sending a request."""

@@ -1,4 +1,4 @@
-"""Plans for replicated values. Client describes the calls."""
+"""The values of the key-value store, and the plans that read and write them."""
 
 from __future__ import annotations
 
@@ -13,9 +13,19 @@ from clusterkit.nodes import Nodes
 from clusterkit.plans import Plan
 from clusterkit.transaction import Committed, Fence, Transaction, committed_in, data_in
 
+__all__ = ["Value"]
+
 
 @dataclass(frozen=True)
 class Value:
+    """The data that is stored under a key, with its version.
+
+    Attributes:
+        data: The stored bytes. Text was encoded as UTF-8.
+        version: The log index of the last write to the key. Pass it as `cas` to write only if the key has not
+            changed since.
+    """
+
     data: bytes
     version: int
 

@@ -1,4 +1,4 @@
-"""The values of a key or a prefix, and then each change, from whichever node answers."""
+"""Reads the values of a key or a prefix, and then each change, from whichever node responds."""
 
 from __future__ import annotations
 
@@ -12,22 +12,33 @@ from clusterkit.messages import Answer
 from clusterkit.nodes import Nodes
 from clusterkit.transaction import data_in
 
+__all__ = ["Change", "Watch"]
+
 
 @dataclass(frozen=True)
 class Change:
-    """reset: forget all values. present: a value that is there. synced: you have all. Then set and deleted.
+    """One item of a watch.
 
-    A reset comes first, and again whenever the cluster cannot tell each change.
+    A new watch first gives `reset`, then `present` for each existing key, and then `synced`. After that, it
+    gives `set` or `deleted` for each change. It starts again with `reset` whenever the cluster cannot report
+    every change. At a `reset`, forget all keys that you have seen.
 
-    `cursor` is set on synced and on the last change of each transaction. When it is set, the changes so far
-    add up to a state that the cluster has had, and a new watch can resume from there.
+    Attributes:
+        kind: One of `reset`, `present`, `synced`, `set` and `deleted`.
+        key: The affected key. It is empty for `reset` and `synced`.
+        data: The key's value for `present` and `set`, and otherwise None.
+        version: The key's version for `present` and `set`, and the log index of the deletion for `deleted`.
+        expired: True if the key was deleted because its TTL expired.
+        cursor: A position from which a new watch can resume. It is set on `synced` and on the last change of
+            each transaction, where the items so far add up to a state that the cluster has had. Otherwise it
+            is empty.
     """
 
     kind: Literal["reset", "present", "synced", "set", "deleted"]
     key: str = ""
-    data: bytes | None = None  # of present and set
+    data: bytes | None = None
     version: int = 0
-    expired: bool = False  # deleted because its ttl was over
+    expired: bool = False
     cursor: str = field(default="", compare=False, repr=False)
 
 
@@ -63,4 +74,12 @@ class WatchFeed(Feed[Change]):
 
 
 class Watch(Reader[Change]):
-    """When a node fails, it goes on at another one: no change is missing or comes twice."""
+    """A reader of the changes to a key or a prefix, which a client's `watch` returns.
+
+    Iterate over it, or call `next` to wait with a timeout. Unless it resumes from a cursor, it first gives
+    `reset`, each existing key as `present`, and `synced`. Then it gives `set` and `deleted`. When a node
+    fails, the watch continues on another one without loss or duplicates. If the cluster no longer has the
+    changes, the watch starts again with `reset`.
+
+    Only one thread at a time may use a watch.
+    """

@@ -19,11 +19,25 @@ from clusterkit.groups.worker import WorkerView
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Plan
 
+__all__ = ["Grant", "Worker"]
+
 _log = logging.getLogger("clusterkit")
 
 
 class Grant(GrantWith[asyncio.Event]):
-    """As clusterkit.Grant. `await grant.stopping.wait()` ends when the work has to end."""
+    """A worker's right to work on one partition, which the callbacks `gained` and `lost` receive.
+
+    Work until the `asyncio.Event` in `stopping` is set, and check `held` before each step. Pass the grant as
+    `fence` to a write, so that the cluster refuses the write once the partition has moved. Use a grant only
+    on the worker's event loop.
+
+    Attributes:
+        group: The group's name.
+        partition: The partition's name, such as `partition-7`, or the task's name.
+        epoch: The fencing token. Every later grant of the partition has a higher one.
+        partition_count: The number of partitions to hash keys with. It is 0 in a group of tasks, and if the
+            node is too old to report it.
+    """
 
     def _new_flag(self) -> asyncio.Event:
         return asyncio.Event()
@@ -111,13 +125,50 @@ class RenewalTasks(Renewals[Grant]):
 
 
 class Worker(WorkerView[Grant]):
-    """clusterkit.Worker describes the calls. A leave goes on when its caller is cancelled."""
+    """A member of a group that holds some of its partitions, which a client's `worker` returns.
+
+    Use it in an `async with` statement, or await `join` and `leave`. In between, background tasks renew its
+    lease and run its callbacks, so a program that blocks the event loop loses its partitions. A worker can
+    join only once.
+
+    To leave gracefully on SIGTERM, let a handler on the event loop end the block:
+
+        stop = asyncio.Event()
+        asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
+        async with cluster.worker("mail", partitions=16, gained=gained, lost=lost):
+            await stop.wait()
+
+    When `asyncio.run` ends earlier, for example after `sys.exit()`, it cancels the running callbacks. The
+    worker then still calls `lost` and leaves, but gives up after one `ttl`.
+
+    After a fork, the worker stays with the parent. In the child, `leave` does nothing, and the other methods
+    raise Forked.
+
+    Attributes:
+        group: The group's name.
+        id: The worker's ID in the group.
+    """
 
     def __init__(self, calls: Calls, renewals: RenewalTasks, on_join: Callable[[Worker], None]) -> None:
+        """Initializes a worker that has not joined yet. Programs call a client's `worker` instead."""
         super().__init__(renewals)
         self._calls, self._renewals, self._on_join = calls, renewals, on_join
 
     async def join(self) -> None:
+        """Joins the group, and returns once the cluster has accepted the worker.
+
+        The grants arrive later, through `gained`. Some refusals pass with time, for example while the cluster
+        has no leader or another process has this ID. If one lasts for the client's timeout, the call returns
+        anyway and the worker keeps trying. `problem` then has the reason. If the call is cancelled, the
+        worker leaves.
+
+        Raises:
+            Unreachable: No node responded within the client's timeout.
+            Closed: The client is closed.
+            ClusterKitError: The cluster has refused the worker for a reason that waiting does not fix, such
+                as `forbidden`, `not_found` or `partitions_differ`.
+            RuntimeError: This worker has already tried to join.
+        """
         self._begin(self._calls.closed)
         self._on_join(self)
         self._renewals.start()
@@ -129,20 +180,46 @@ class Worker(WorkerView[Grant]):
             raise
 
     async def wait(self, timeout: float | None = None) -> bool:
+        """Waits until the worker has left, and returns True, or returns False after `timeout` seconds.
+
+        Without `timeout`, it waits indefinitely. An outage or an expired lease does not end the wait, because
+        the worker keeps trying to join again. If an error has ended the worker, the call raises that error.
+
+        Cancelling the call does not affect the worker.
+        """
         self._process.require("this Worker")
         return self._conclude_wait(await wait_for(self._renewals.left, timeout))
 
     async def leave(self, timeout: float | None = None) -> bool:
+        """Stops all work and leaves the group gracefully.
+
+        The worker sets `stopping` on every grant, and releases each partition when its `lost` has returned.
+        If the cluster does not confirm the leave, the error goes to `on_error`, and the partitions move when
+        the lease expires.
+
+        Returns True once the worker has left, or if it never joined. Returns False after `timeout` seconds,
+        and at once if the caller is one of the worker's callbacks. The leave then continues in the
+        background. Without `timeout`, the call waits for all callbacks. The leave also continues if the call
+        is cancelled.
+        """
         if not self._has_begun_here or self.has_left:
             return True
         self._renewals.leave()
         return await wait_for(self._renewals.left, 0 if self._renewals.calls.is_in_task else timeout)
 
     async def __aenter__(self) -> Worker:
+        """Joins the group and returns the worker.
+
+        Raises ClusterKitError if no node responds, or if the cluster refuses the worker permanently.
+        """
         await self.join()
         return self
 
     async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        """Leaves the group gracefully, and waits until all callbacks have returned.
+
+        If an error has ended the worker and the block itself raised nothing, that error is raised.
+        """
         await self.leave()
         if kind is None and self._process.is_current:
             await self.wait(0)

@@ -1,1 +1,1 @@
-"""Groups: a worker that holds partitions, and a router that finds the worker of a key."""
+"""Worker groups, in which workers hold partitions and routers find the worker of a key."""

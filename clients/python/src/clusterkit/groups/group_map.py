@@ -1,4 +1,4 @@
-"""Which worker holds which key, computed from a group's map and its changes. Pure."""
+"""Computes which worker holds a key from a group's map and its changes. It does no I/O."""
 
 from __future__ import annotations
 
@@ -10,10 +10,18 @@ from clusterkit.cluster_map import is_full, may_follow, partition_number
 from clusterkit.errors import ClusterKitError
 from clusterkit.groups.shared_dict import SharedDict
 
+__all__ = ["Holder", "Owner"]
+
 
 @dataclass(frozen=True)
 class Holder:
-    """A worker as a router sees it."""
+    """The worker that holds a partition, as a router sees it.
+
+    Attributes:
+        id: The worker's ID.
+        address: The address that the worker has advertised, or an empty string.
+        zone: The zone that the worker has advertised, or an empty string.
+    """
 
     id: str
     address: str
@@ -22,7 +30,15 @@ class Holder:
 
 @dataclass(frozen=True)
 class Owner:
-    """`worker` is None while nobody holds the partition."""
+    """A partition of a group with its worker, according to the client's cached map.
+
+    Attributes:
+        partition: The partition's name, such as `partition-7`, or the task's name.
+        epoch: The fencing token, which increases with every grant of the partition.
+        state: One of `free`, `held`, `releasing` and `reserved`. A `releasing` partition is still held, but
+            its worker was told to release it. A `reserved` one waits for its worker to return.
+        worker: The worker that holds the partition, or None while it is `free` or `reserved`.
+    """
 
     partition: str
     epoch: int

@@ -21,9 +21,11 @@ from clusterkit.groups.threads import Threads
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Plan
 
+__all__ = ["Worker", "WorkerView"]
+
 
 class RenewalThreads(Renewals[Grant]):
-    """A thread for the worker itself, one for each lane, and those of the callbacks."""
+    """Runs the worker on one thread, each lane on another, and the callbacks on further threads."""
 
     decided: threading.Event
     left: threading.Event
@@ -84,13 +86,10 @@ class RenewalThreads(Renewals[Grant]):
 
 
 class WorkerView(Generic[G]):
-    """What a worker knows without a request.
-
-    After a fork the worker stays with the parent. In the child leave() does nothing, and other calls raise
-    Forked.
-    """
+    """The part of a worker that sends no request, which both clients share."""
 
     def __init__(self, renewals: Renewals[G]) -> None:
+        """Initializes the view of a worker that has not joined yet."""
         self.group, self.id = renewals.run.group, renewals.run.id
         self._known: Renewals[G] = renewals
         self._process = renewals.process
@@ -98,20 +97,34 @@ class WorkerView(Generic[G]):
 
     @property
     def problem(self) -> ClusterKitError | None:
-        """Why the last request has failed. None after a success."""
+        """The error of the worker's last request, or None if that request succeeded.
+
+        The worker keeps retrying by itself. In the child of a fork, the value is a Forked error.
+        """
         return self._known.problem if self._process.is_current else Forked("this Worker")
 
     @property
     def has_left(self) -> bool:
+        """Whether the worker has ended, after a leave or a failed join.
+
+        Raises Forked in the child of a fork.
+        """
         self._process.require("this Worker")
         return self._known.left.is_set()
 
     def grants(self) -> dict[str, G]:
-        """Those that are held now, by partition."""
+        """Returns the grants whose work may continue now, by partition name.
+
+        It sends no request. Raises Forked in the child of a fork.
+        """
         self._process.require("this Worker")
         return {grant.partition: grant for grant in self._known.callbacks.grants() if grant.held}
 
     def holds(self, partition: str) -> bool:
+        """Returns whether the worker holds `partition`, and its work may continue now.
+
+        It sends no request. Raises Forked in the child of a fork.
+        """
         self._process.require("this Worker")
         grant = self._known.callbacks.grant(partition)
         return grant is not None and grant.held
@@ -138,16 +151,37 @@ class WorkerView(Generic[G]):
 
 
 class Worker(WorkerView[Grant]):
-    """One run of a worker, from join() to leave(). Thread-safe. Client.worker() makes one."""
+    """A member of a group that holds some of its partitions, which a client's `worker` returns.
+
+    Use it in a `with` statement, or call `join` and `leave`. In between, background threads renew its lease
+    and run its callbacks. A worker can join only once. It is thread-safe.
+
+    After a fork, the worker stays with the parent. In the child, `leave` does nothing, and the other methods
+    raise Forked.
+
+    Attributes:
+        group: The group's name.
+        id: The worker's ID in the group.
+    """
 
     def __init__(self, calls: Calls, renewals: RenewalThreads, on_join: Callable[[Worker], None]) -> None:
+        """Initializes a worker that has not joined yet. Programs call a client's `worker` instead."""
         super().__init__(renewals)
         self._calls, self._renewals, self._on_join = calls, renewals, on_join
 
     def join(self) -> None:
-        """Raises what waiting cannot mend, and Unreachable when no node answers within the client's timeout.
+        """Joins the group, and returns once the cluster has accepted the worker.
 
-        After any other refusal it returns at that timeout, and the worker goes on asking: see `problem`.
+        The grants arrive later, through `gained`. Some refusals pass with time, for example while the cluster
+        has no leader or another process has this ID. If one lasts for the client's timeout, the call returns
+        anyway and the worker keeps trying. `problem` then has the reason.
+
+        Raises:
+            Unreachable: No node responded within the client's timeout.
+            Closed: The client is closed.
+            ClusterKitError: The cluster has refused the worker for a reason that waiting does not fix, such
+                as `forbidden`, `not_found` or `partitions_differ`.
+            RuntimeError: This worker has already tried to join.
         """
         self._begin(self._calls.closed)
         self._renewals.start()
@@ -160,14 +194,24 @@ class Worker(WorkerView[Grant]):
             raise
 
     def wait(self, timeout: float | None = None) -> bool:
-        """Until the worker has left. False: it still works after `timeout` seconds."""
+        """Waits until the worker has left, and returns True, or returns False after `timeout` seconds.
+
+        Without `timeout`, it waits indefinitely. An outage or an expired lease does not end the wait, because
+        the worker keeps trying to join again. If an error has ended the worker, the call raises that error.
+        """
         self._process.require("this Worker")
         return self._conclude_wait(self._renewals.left.wait(timeout))
 
     def leave(self, timeout: float | None = None) -> bool:
-        """Stops all work, hands each partition over when its `lost` has returned, and leaves the group.
+        """Stops all work and leaves the group gracefully.
 
-        False: the leave goes on, because `timeout` seconds are over or because a callback is the caller.
+        The worker sets `stopping` on every grant, and releases each partition when its `lost` has returned.
+        If the cluster does not confirm the leave, the error goes to `on_error`, and the partitions move when
+        the lease expires.
+
+        Returns True once the worker has left, or if it never joined. Returns False after `timeout` seconds,
+        and at once if the caller is one of the worker's callbacks. The leave then continues in the
+        background. Without `timeout`, the call waits for all callbacks.
         """
         if not self._has_begun_here:
             return True
@@ -175,12 +219,20 @@ class Worker(WorkerView[Grant]):
         return self._renewals.left.wait(0 if self._renewals.threads.is_current else timeout)
 
     def __enter__(self) -> Worker:
+        """Joins the group and returns the worker.
+
+        Raises ClusterKitError if no node responds, or if the cluster refuses the worker permanently.
+        """
         self.join()
         return self
 
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
+        """Leaves the group gracefully, and waits until all callbacks have returned.
+
+        If an error has ended the worker and the block itself raised nothing, that error is raised.
+        """
         self.leave()
         if error is None and self._process.is_current:
             self.wait(0)

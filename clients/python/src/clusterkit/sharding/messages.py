@@ -1,4 +1,4 @@
-"""What stores say to each other, as clients/cpp/sharding/proto/store.proto has it."""
+"""The messages that stores exchange, as clients/cpp/sharding/proto/store.proto defines them."""
 
 from __future__ import annotations
 
@@ -7,20 +7,39 @@ from enum import IntEnum
 
 from clusterkit.sharding.protobuf import Fields, bytes_in, fields_of, number, number_in, record, text
 
+__all__ = ["VersionedValue", "WriteVersion"]
+
 
 @dataclass(frozen=True, order=True)
 class WriteVersion:
-    """Orders the writes of one key."""
+    """The version that orders the writes of one key in a sharded store.
 
-    epoch: int = 0  # of the partition
-    number: int = 0  # used once in it
-    writer: bytes = b""  # the library's own text, often empty; store it unchanged
+    Versions compare by their fields in the order below, and the higher one is the later write. Store all
+    three fields unchanged.
+
+    Attributes:
+        epoch: The partition's epoch at the time of the write.
+        number: A number that is used only once within that epoch.
+        writer: Bytes that only the library interprets. They are often empty.
+    """
+
+    epoch: int = 0
+    number: int = 0
+    writer: bytes = b""
 
 
 @dataclass(frozen=True)
 class VersionedValue:
+    """A value of a sharded store, with the version of the write that produced it.
+
+    Attributes:
+        version: The version that decides which of two values is the later one.
+        data: The value's bytes, or None if the key was deleted. Keep and copy a deletion like any other
+            value, so that an older write cannot bring the key back.
+    """
+
     version: WriteVersion
-    data: bytes | None  # None: deleted. Keep that like any other value
+    data: bytes | None
 
 
 class Kind(IntEnum):

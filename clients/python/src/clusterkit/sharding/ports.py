@@ -1,4 +1,4 @@
-"""From the rules of a store to the other stores, the node and the application, on threads."""
+"""Connects the rules of a store to the other stores, the node and the application, on threads."""
 
 from __future__ import annotations
 
@@ -19,6 +19,8 @@ from clusterkit.sharding.messages import StoreReply, StoreRequest
 from clusterkit.sharding.reports import Report
 from clusterkit.sharding.shards import StoreData
 
+__all__ = ["Application"]
+
 SEND_TIMEOUT = 3.0  # seconds; an owner that answers later is asked again
 THREADS = 4  # for each other node, for copies, and for the node beside
 
@@ -26,13 +28,23 @@ T = TypeVar("T")
 
 
 class Application(StoreData, Protocol):
-    """The four functions that the application gives."""
+    """The four functions with which a ShardedStore accesses your data.
+
+    Implement `keep`, `read`, `drop` and `copy` in any class; it need not inherit from this one. The library
+    calls the first three one at a time on its own thread. A call that takes three seconds makes the store
+    count as failed. Exceptions go to the logger `clusterkit`.
+
+    Each partition has one deleted key that belongs to the library, "clusterkit.mark.N". Keep and copy it like
+    any other key.
+    """
 
     def copy(self, partition: int, source: Node) -> bool:
-        """Brings everything that the store beside `source` has of the partition, each value by `keep`.
+        """Copies a partition from the store beside the node `source`, and returns whether it succeeded.
 
-        Called on up to four threads, beside the other functions, and needs a timeout for a source that
-        hangs. After False or an exception, which are logged, it is called again.
+        Fetch every value that the source has, including deletions, and store each with `keep`. The library
+        calls this function on up to four threads, concurrently with the other functions. Use a timeout,
+        because the source may hang. If the function returns False or raises an exception, the library logs
+        that and calls it again.
         """
 
 

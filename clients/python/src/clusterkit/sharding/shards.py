@@ -1,4 +1,4 @@
-"""What a store knows of its partitions, and what its rules ask of everybody else."""
+"""The state of a store's partitions, and the interfaces that the store's rules call."""
 
 from __future__ import annotations
 
@@ -15,6 +15,8 @@ from clusterkit.sharding.messages import Kind, StoreReply, StoreRequest, Version
 from clusterkit.sharding.ownership import NO_MAP, PartitionOwnership
 from clusterkit.sharding.reports import Report
 
+__all__ = ["StoreData"]
+
 RETRY = 0.1  # seconds; of a request that nobody answered, or that came too early
 TICK = 0.5  # seconds between two heartbeats
 PATIENCE = 6  # ticks without a sign of life, after which a store counts as failed
@@ -23,24 +25,34 @@ T = TypeVar("T")
 
 
 class StoreData(Protocol):
-    """Called one at a time, on a thread of the library's own. What they raise is logged.
+    """The functions of an application that access its local data.
 
-    A call that takes three seconds makes the store count as dead. Each partition has one deleted key of the
-    library's own, "clusterkit.mark.N": keep it like any other.
+    The library calls them one at a time on its own thread, and logs their exceptions.
     """
 
     def keep(self, partition: int, key: str, value: VersionedValue) -> None:
-        """Keeps the value if its version is higher than that of the value that is there."""
+        """Stores `value` under `key`, unless the stored value has the same or a higher version.
+
+        Store a deletion, whose `data` is None, like any other value. Raise an exception if the value cannot
+        be stored. If such failures persist, the store counts as failed.
+        """
 
     def read(self, partition: int, key: str) -> VersionedValue | None:
-        ...
+        """Returns the stored value of `key`, or None if the partition has none.
+
+        Return a stored deletion as it was kept, and not as None. Raise an exception if the data cannot be
+        read. If such failures persist, the store counts as failed.
+        """
 
     def drop(self, partition: int) -> None:
-        """The partition belongs to others now, and they have everything."""
+        """Deletes all local data of a partition that this store no longer needs.
+
+        The library calls it once the partition's new owners have all data. An exception is logged.
+        """
 
 
 class StorePorts(Protocol):
-    """What is lost on the way is answered with None or False."""
+    """The requests of a store. A request that gets no response returns None or False."""
 
     async def send(self, to: str, request: StoreRequest) -> StoreReply | None:
         ...

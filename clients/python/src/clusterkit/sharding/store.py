@@ -1,7 +1,8 @@
-"""A store of your own, spread over the nodes of the cluster, that loses nothing it has acknowledged.
+"""Shards and replicates an application's store, without losing an acknowledged write.
 
-You give four functions and keep the data; this follows clients/cpp/sharding/protocol.md: who writes where,
-who copies what from whom, and when a copy may be dropped. The cluster needs `rebalance.handoff = safe`.
+The application keeps the data and provides four functions. The library follows
+clients/cpp/sharding/protocol.md, which decides where writes go, who copies from whom, and when a copy may be
+dropped. The cluster needs `rebalance.handoff = safe`.
 """
 
 from __future__ import annotations
@@ -39,9 +40,17 @@ T = TypeVar("T")
 
 
 class NotPrimary(ClusterKitError):
-    """This node does not serve the key: ask `primary`, or a moment later when there is none."""
+    """This store cannot serve the key now, and nothing was written.
+
+    The code is `not_primary`. Send the request to the store beside `primary`. If that is None, retry a moment
+    later.
+
+    Attributes:
+        primary: The node that serves the key, or None if no node is known to serve it now.
+    """
 
     def __init__(self, primary: Node | None, reason: str = "") -> None:
+        """Creates the error. A `reason` is appended to the message."""
         where = (
             f"the key is served by node {primary.id}" if primary else "nobody serves the key at this moment"
         )
@@ -50,10 +59,14 @@ class NotPrimary(ClusterKitError):
 
 
 class ShardedStore:
-    """Thread-safe. What other stores ask comes to your server as POST `path`; give the body to answer().
+    """Replicates your application's data to all owners of a key, and moves it when the owners change.
 
-    After a fork the store stays with the parent. In the child close() does nothing, and other calls raise
-    Forked.
+    Run one store beside each node. Other stores send their requests to your HTTP server as a POST to `path`,
+    and your server passes each body to `answer`. Call `start` once that server is listening, and `stop` and
+    `close` before it ends. Only the primary of a key serves `get`, `set`, `delete` and `update`.
+
+    A store is thread-safe. After `close`, its calls raise Closed, except for `primary_of`. In the child of a
+    fork, `close` does nothing, and the other calls raise Forked.
     """
 
     def __init__(
@@ -74,13 +87,33 @@ class ShardedStore:
         context: ssl.SSLContext | None = None,
         cluster_id: str | None = "any",
     ) -> None:
-        """`service`: the node's service with the address where others reach this store.
+        """Connects to the node and follows its partition map. The store serves nothing before `start`.
 
-        `timeout` in seconds, of a read or write: longer than it takes to notice a dead node. `https`: the
-        other stores speak TLS, too. The rest is as in Client; only the node is shown the token.
-        `history_file`: a file of the library's own, on the disk that has the data and not in its backups.
-        With the `cluster_id` "any", a store that has data still serves only that data's cluster, but reports
-        to a new one, so that it can be adopted.
+        Args:
+            node_address: The node beside this store, as HOST:PORT or http(s)://HOST[:PORT][/PATH].
+            application: The object whose functions access your data.
+            service: The name of the nodes' service that has the address of each store's HTTP server.
+            path: The path at which those servers accept the requests of other stores.
+            timeout: The time limit of a read or write in seconds. It should be longer than the cluster takes
+                to detect a failed node.
+            history_file: A file in which the library records that the data on disk is complete. Put it on the
+                disk that has the data, and leave it out of backups.
+            https: Whether the other stores use TLS.
+            token: The token that authenticates the store. It is sent only to the node.
+            token_file: A file with the token, in place of `token`. It is read for each request.
+            authorities: A PEM file with the CAs that may sign the servers' certificates. The default is the
+                system's CAs.
+            certificate: A PEM file with the store's own client certificate, for mutual TLS.
+            key: A PEM file with the private key of `certificate`.
+            context: A TLS context, in place of `authorities`, `certificate` and `key`.
+            cluster_id: The only cluster that the store may use, or None for the first one that responds. With
+                "any", a store that has data still serves only that data's cluster. It reports to a new
+                cluster, however, so that an operator can adopt the data.
+
+        Raises:
+            ClusterKitError: The node has refused the request, or has not responded within `timeout`.
+            ValueError: The address or an option is invalid, or two options contradict each other.
+            OSError: The token file or a PEM file cannot be read.
         """
         self._timeout, self._process = timeout, Process()
         self._history = HistoryFile(history_file) if history_file is not None else None
@@ -111,11 +144,20 @@ class ShardedStore:
             raise
 
     def start(self, *, complete: bool | None = None, timeout: float = 30.0) -> None:
-        """Returns once the cluster has accepted this start; nothing is read or written before.
+        """Announces the store to the cluster, and returns once the cluster has accepted it.
 
-        `complete`: the store has every write that it ever took. A store in memory has not after a restart,
-        and neither has one whose disk was wiped or comes from a backup. None: `history_file` tells.
-        A store whose data is of another cluster raises an error with the code `foreign_data`.
+        The store then copies the partitions that it lacks in the background.
+
+        Args:
+            complete: Whether the data has every write that this store ever accepted. Pass False for a store
+                in memory, and for a disk that was wiped or restored from a backup. With None, the
+                `history_file` decides.
+            timeout: The longest wait in seconds.
+
+        Raises:
+            ClusterKitError: The code is `not_started` after the timeout, `foreign_data` if the data belongs
+                to another cluster, and `invalid` if the history file cannot be used.
+            TypeError: `complete` is None, and the store has no history file.
         """
         self._require_process()
         claim = self._claim(complete)
@@ -130,9 +172,10 @@ class ShardedStore:
             raise ClusterKitError("not_started", message, Outcome.UNKNOWN) from None
 
     def wait_in_sync(self, timeout: float) -> bool:
-        """Waits until this store has started and has copied all its partitions, or returns False.
+        """Waits until this store has started and has copied all its partitions.
 
-        In a rolling restart, wait for this before you stop the next store.
+        Returns True once it is in sync, or False after `timeout` seconds. In a rolling restart, wait for True
+        before you stop the next store. Raises Closed if the store is closed.
         """
         deadline = time.monotonic() + timeout
         while not self._holds(self._is_in_sync, deadline - time.monotonic()):
@@ -144,38 +187,74 @@ class ShardedStore:
     def stop(self, timeout: float = 30.0) -> bool:
         """Hands this store's partitions over to their other owners, so that writes continue without a pause.
 
-        Where it is the last in-sync owner, it waits for running copies. Returns False if a partition still
-        depends on this store, if the cluster does not respond within 3 seconds, or at the timeout. Keep
-        serving other stores until it returns. After its next start, the store copies what it has handed over.
+        Where this store is the last in-sync owner, it waits for running copies. Keep serving other stores
+        until the call returns. After its next start, the store copies what it has handed over.
+
+        Returns True if no partition depends on this store any more. Returns False if one still does, if the
+        store is not started, if the cluster does not respond within 3 seconds, or after `timeout` seconds.
+        Raises Closed if the store is closed.
         """
         self._hands_over_at_close = False
         return self._holds(self._rules.stop, timeout)
 
     def primary_of(self, key: str) -> Node | None:
-        """The one to ask for the key now. None: nobody serves it, and the partition waits for an owner."""
+        """Returns the node whose store serves `key`, or None while the partition has no primary.
+
+        It uses the cached partition map and sends no request, so the result may be out of date.
+        """
         self._require_process()
         return self._home.nodes.get(self._rules.primary_of(key) or "")
 
-    # Only at the primary of the key; elsewhere they raise NotPrimary.
-
     def get(self, key: str) -> bytes | None:
-        """Linearizable."""
+        """Returns the value of `key`, or None if the key does not exist.
+
+        The read is linearizable, so it needs the cluster's quorum. An exception of the application's `read`
+        or `keep` reaches the caller.
+
+        Raises:
+            NotPrimary: This store is not the key's primary, is not started, or cannot confirm that it is the
+                primary.
+            ClusterKitError: The code is `timeout` if another owner did not respond in time.
+        """
         value = self._result(lambda deadline: self._rules.read(key, deadline), Outcome.NONE_ASKED).value
         return value.data if value else None
 
     def set(self, key: str, data: bytes) -> None:
-        """Returns once every owner of the key has it."""
+        """Writes `data` to `key`, and returns once every owner of the key has stored it.
+
+        An exception of the application's `keep` or `read` reaches the caller.
+
+        Raises:
+            NotPrimary: This store cannot serve the key now, and nothing was written.
+            ClusterKitError: The code is `timeout` if the write was not confirmed in time and may still take
+                effect. It is `invalid` if the store refuses the key, such as the library's own.
+        """
         self._result(lambda deadline: self._rules.write(key, data, deadline))
 
     def delete(self, key: str) -> None:
+        """Deletes `key`, and returns once every owner of the key has stored the deletion.
+
+        A missing key is not an error. An exception of the application's `keep` or `read` reaches the caller.
+
+        Raises:
+            NotPrimary: This store cannot serve the key now, and nothing was written.
+            ClusterKitError: The code is `timeout` if the write was not confirmed in time and may still take
+                effect. It is `invalid` if the store refuses the key, such as the library's own.
+        """
         self._result(lambda deadline: self._rules.write(key, None, deadline))
 
     def update(self, key: str, function: Callable[[bytes | None], bytes | None]) -> bytes | None:
-        """Atomically replaces the key's value by the result of `function`, and returns that result.
+        """Atomically replaces the value of `key` by the result of `function`, and returns that result.
 
-        None stands for a missing key. `function` runs at most once, on the thread of `keep`, and must not
-        call this store. If it raises, the value stays, and the exception reaches the caller. Every other
-        failure is a ClusterKitError: repeat the call only if its outcome is NOT_APPLIED, as for NotPrimary.
+        `function` gets the current value and returns the new one, where None stands for a missing key. It
+        runs at most once, on the thread that calls `keep`, and must not call this store. If it raises an
+        exception, the value stays unchanged, and the exception reaches the caller.
+
+        Raises:
+            NotPrimary: This store cannot serve the key now, and nothing was written.
+            ClusterKitError: The update has failed. Repeat it only if the error's `outcome` is NOT_APPLIED.
+                The code is `store_failed` if the application's `keep` or `read` raised an exception.
+            TypeError: `function` returned neither bytes nor None.
         """
         guarded = GuardedFunction(function)
         try:
@@ -191,7 +270,12 @@ class ShardedStore:
         return value.data if value else None
 
     def answer(self, request: bytes) -> bytes:
-        """To another store: the body of its POST becomes the body of the answer."""
+        """Handles a request from another store, and returns the body of the response.
+
+        Call it with the body of each POST that your server receives at `path`, and send the result with
+        status 200. A malformed request and a failure of the application raise nothing, because the response
+        tells the other store to retry. Raises Closed if the store is closed.
+        """
         self._require_process()
         try:
             question = StoreRequest.decode(request)
@@ -200,9 +284,11 @@ class ShardedStore:
         return self._wait(self._begin(lambda: self._rules.receive(question))).encode()
 
     def close(self) -> None:
-        """Calls that are under way in other threads end, too. Raises nothing.
+        """Ends the store's threads and connections.
 
-        A store that started as incomplete without a history file first hands over, for up to one second.
+        Calls in progress on other threads raise Closed. A store that started as incomplete without a history
+        file first hands its partitions over, for up to one second. The call raises nothing, and may be
+        repeated.
         """
         if not self._process.is_current:
             return
