@@ -11,11 +11,14 @@ import clusterkit.sharding
 
 
 def members_of(kind: type) -> Iterator[tuple[str, str | None]]:
-    """Yields the public methods and properties that this package defines, including inherited ones."""
+    """Yields the public methods and properties that this package defines, including inherited ones.
+
+    Constructors are left to ruff, whose configuration says which of them users call.
+    """
     for name in dir(kind):
         member = inspect.getattr_static(kind, name, None)
         function = getattr(member, "fget", getattr(member, "__func__", member))
-        is_public = not name.startswith("_") or name.endswith("__")
+        is_public = not name.startswith("_") or (name.endswith("__") and name != "__init__")
         # The methods that dataclasses and protocols generate have no source file in the package.
         if is_public and inspect.isfunction(function):
             if inspect.unwrap(function).__code__.co_filename.startswith(clusterkit.__path__[0]):
