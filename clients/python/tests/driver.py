@@ -17,6 +17,14 @@ def ttl_in(asked: Words) -> float | None:
     return asked["ttl_ms"] / 1000 if "ttl_ms" in asked else None
 
 
+def instance_in(asked: Words) -> Words:
+    return {name: asked[name] for name in ("id", "address", "port", "cluster_wide") if name in asked}
+
+
+def state_of(leader: clusterkit.Leader | None) -> Words:
+    return {"lock": leader.index, "value": leader.value.decode()} if leader else {"lock": None, "value": None}
+
+
 def transaction_in(asked: Words) -> clusterkit.Transaction:
     transaction = clusterkit.Transaction()
     for one in asked.get("if", ()):
@@ -49,9 +57,12 @@ class Driver:
         self.client: clusterkit.Client
         self.services: clusterkit.Services
         self.events: clusterkit.Events
-        self.held: clusterkit.Lock
+        self.last_lock: clusterkit.Lock
         self.session: clusterkit.EphemeralSession | None = None
         self.stale_calls: list[bool] = []
+        self.registrations: dict[str, clusterkit.Registration] = {}
+        self.is_well = True
+        self.elections: dict[str, clusterkit.Election] = {}
 
     def connect(self, asked: Words) -> Words:
         known = ("do", "addresses", "timeout_ms", "max_age_ms")
@@ -147,11 +158,11 @@ class Driver:
 
     def offer(self, asked: Words) -> Words:
         checks = [{"ttl": f"{asked['ttl_s']}s"}]
-        self.services.add(asked["service"], port=asked["port"], tags=asked["tags"], checks=checks)
+        self.services.add(asked["service"], tags=asked.get("tags", ()), checks=checks, **instance_in(asked))
         return {"ok": True}
 
     def report(self, asked: Words) -> Words:
-        self.services.report(asked["service"], "passing" if asked["well"] else "critical")
+        self.services.report(asked["service"], "passing" if asked["well"] else "critical", id=asked.get("id"))
         return {"ok": True}
 
     def find(self, asked: Words) -> Words:
@@ -159,15 +170,79 @@ class Driver:
         return {"found": [f"{service.node} {service.address}:{service.port}" for service in found]}
 
     def withdraw(self, asked: Words) -> Words:
-        return {"removed": self.services.remove(asked["service"])}
+        return {"removed": self.services.remove(asked["service"], id=asked.get("id"))}
+
+    def register(self, asked: Words) -> Words:
+        after = asked["deregister_after_ms"] / 1000 if "deregister_after_ms" in asked else None
+        options = {"ttl": ttl_in(asked) or 15, "deregister_after": after, "health": lambda: self.is_well}
+        registration = self.services.register(asked["service"], **instance_in(asked), **options)
+        self.registrations[asked.get("id", asked["service"])] = registration
+        return {"ok": True}
+
+    def health(self, asked: Words) -> Words:
+        self.is_well = asked["well"]
+        return {"ok": True}
+
+    def deregister(self, asked: Words) -> Words:
+        self.registrations[asked["id"]].close()
+        return {"ok": True}
+
+    def track(self, asked: Words) -> Words:
+        self.peers = self.services.watch(asked["service"])
+        self.known = self.peers.instances
+        return {"ok": True}
+
+    def tracked(self, asked: Words) -> Words:
+        self.known = self.peers.wait(self.known, asked.get("wait_ms", 0) / 1000)
+        found = sorted(f"{instance.id}:{instance.port}" for instance in self.known)
+        return {"found": found, "age_ms": int(min(self.peers.age * 1000, 1e9))}
 
     def lock(self, asked: Words) -> Words:
-        self.held = self.client.lock(asked["key"])
-        return {"lock": self.held.index if self.held.acquire(asked["wait_ms"] / 1000) else None}
+        self.last_lock = self.client.lock(asked["key"], ttl_in(asked) or 15)
+        return {"lock": self.last_lock.index if self.last_lock.acquire(asked["wait_ms"] / 1000) else None}
+
+    def held(self, _: Words) -> Words:
+        return {"held": self.last_lock.held}
 
     def release(self, _: Words) -> Words:
-        self.held.release()
+        self.last_lock.release()
         return {"ok": True}
+
+    def campaign(self, asked: Words) -> Words:
+        key = asked["key"]
+        self.election = self.elections.get(key) or self.client.election(key, ttl_in(asked) or 15)
+        self.elections[key] = self.election
+        try:
+            if not self.election.campaign(asked["value"], asked["wait_ms"] / 1000):
+                return {"lock": None}
+        except (ValueError, RuntimeError) as error:
+            raise clusterkit.ClusterKitError("invalid", str(error), clusterkit.Outcome.NOT_APPLIED) from None
+        self.last_fence = self.election.fence()
+        return {"lock": self.election.index}
+
+    def leads(self, _: Words) -> Words:
+        return {"leads": self.election.leads}
+
+    def resign(self, _: Words) -> Words:
+        self.election.resign()
+        return {"ok": True}
+
+    def fenced(self, asked: Words) -> Words:
+        fence = SimpleNamespace(fence=lambda: self.last_fence)
+        return {"version": self.client.set(asked["key"], asked["value"], fence=fence)}
+
+    def leader(self, asked: Words) -> Words:
+        return state_of(self.client.election(asked["key"]).leader())
+
+    def observe(self, asked: Words) -> Words:
+        self.observer = self.client.election(asked["key"]).observe()
+        return {"ok": True}
+
+    def observed(self, asked: Words) -> Words:
+        try:
+            return state_of(self.observer.next(asked["wait_ms"] / 1000))
+        except TimeoutError:
+            return {"timeout": True}
 
     def work(self, asked: Words) -> Words:
         self.worker = self.client.worker(asked["group"], id=asked["id"])

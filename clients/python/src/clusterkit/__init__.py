@@ -2,6 +2,9 @@
 
 from clusterkit.client import Client
 from clusterkit.cluster_map import Node, Owners
+from clusterkit.discovery.registration import Registration
+from clusterkit.discovery.service_watch import ServiceWatch
+from clusterkit.election import Election
 from clusterkit.ephemeral import EphemeralSession
 from clusterkit.errors import Closed, ClusterKitError, Fenced, Forked, Outcome, Unreachable, VersionConflict
 from clusterkit.events import Event, Events
@@ -11,6 +14,7 @@ from clusterkit.groups.group_map import Holder, Owner
 from clusterkit.groups.worker import Worker
 from clusterkit.lock import Lock
 from clusterkit.lookup import KeyOwner, KeyOwners
+from clusterkit.observer import Leader, Observer
 from clusterkit.services import Service, Services
 from clusterkit.transaction import Committed, Result, Transaction
 from clusterkit.values import Value
@@ -22,6 +26,7 @@ __all__ = [
     "Closed",
     "ClusterKitError",
     "Committed",
+    "Election",
     "EphemeralSession",
     "Event",
     "Events",
@@ -32,13 +37,17 @@ __all__ = [
     "Holder",
     "KeyOwner",
     "KeyOwners",
+    "Leader",
     "Lock",
     "Node",
+    "Observer",
     "Outcome",
     "Owner",
     "Owners",
+    "Registration",
     "Result",
     "Service",
+    "ServiceWatch",
     "Services",
     "Transaction",
     "Unreachable",

@@ -9,7 +9,7 @@ from clusterkit.access import Access
 from clusterkit.connections import Connections
 from clusterkit.errors import Closed
 from clusterkit.forks import PerProcess, Process
-from clusterkit.plans import Ask, Call, Followed, Pause, Plan, Sleep, Start, Step
+from clusterkit.plans import Ask, Background, Call, Followed, Pause, Plan, Sleep, Start, Step, Until
 
 T = TypeVar("T")
 
@@ -46,6 +46,11 @@ class Calls:
             returned: T = end.value
             return returned
 
+    def spawn(self, plan: Plan[None], name: str) -> Background:
+        """Runs a plan on a daemon thread, which does not keep the process from exiting."""
+        alarm = threading.Event()
+        return Background(alarm.set, alarm.set, self._start(plan, name, alarm).is_alive)
+
     def follow(self, followed: Followed) -> None:
         """The first call in a process reads the map, and starts the thread that keeps it fresh."""
         followers = self._followers.get()
@@ -79,9 +84,15 @@ class Calls:
                 assert woken is not None
                 woken.wait(seconds)
             case Start(plan, name):
-                alarm = threading.Event()
-                self._start(plan, name, alarm)
-                return alarm.set
+                return self.spawn(plan, name).wake
+            case Until(signal, is_met, limit):
+                notified, listeners = threading.Event(), signal.listeners.get()
+                listeners.add(notified.set)
+                try:
+                    if not is_met():
+                        notified.wait(limit)
+                finally:
+                    listeners.discard(notified.set)
             case Call(function):
                 return function()
         return None

@@ -11,6 +11,7 @@ from clusterkit.access import Access
 from clusterkit.calls import Calls
 from clusterkit.client_base import ClientBase
 from clusterkit.cluster_map import Node, Owners
+from clusterkit.election import Election
 from clusterkit.ephemeral import EphemeralPlans, EphemeralSession
 from clusterkit.errors import Closed
 from clusterkit.events import EventFeed, Events
@@ -117,6 +118,17 @@ class Client(ClientBase[Worker]):
     ) -> Lock:
         """`name` tells people who has it."""
         return Lock(self._calls, self._nodes, key, ttl, name, on_lost)
+
+    def election(
+        self, key: str, ttl: float = 15.0, name: str = "", on_lost: Callable[[], None] | None = None
+    ) -> Election:
+        """Returns an Election on `key`, to campaign in it or to find its leader. It sends no request.
+
+        A leadership expires after `ttl` seconds without a renewal. `name` identifies the candidate to people.
+        `on_lost` is called on another thread when the leadership can no longer be kept.
+        It raises ValueError for an empty key, and TypeError if `ttl` is not a number.
+        """
+        return Election(self._calls, self._nodes, key, ttl, name, on_lost)
 
     def worker(
         self,

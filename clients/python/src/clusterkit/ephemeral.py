@@ -21,7 +21,7 @@ class EphemeralPlans:
 
     def __init__(self, nodes: Nodes, ttl: float, on_lost: Callable[[], object] | None) -> None:
         duration_text("ttl", ttl)  # This refuses a wrong type or range.
-        self._nodes, self._session = nodes, Session(nodes, ttl, on_lost, deletes_keys=True)
+        self._nodes, self._session = nodes, Session(nodes, ttl, on_lost, "keys")
         self._is_closed = False
 
     @property

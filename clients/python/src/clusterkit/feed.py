@@ -15,7 +15,7 @@ from clusterkit.errors import Closed, ClusterKitError, Unreachable
 from clusterkit.messages import NO_HEADERS, Answer, NoAnswer, Request
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Pause, Plan
-from clusterkit.retrying import Refused, pause_before
+from clusterkit.retrying import MAX_PAUSE, Refused, pause_before
 
 LONGEST_POLL = 10.0  # seconds
 GRACE = 3.0  # for the answer to a poll that is over
@@ -27,6 +27,7 @@ class Feed(ABC, Generic[T]):
     """Plans, one at a time. A plan that is given up at any step has lost no item."""
 
     _headers = NO_HEADERS  # These go with every request.
+    max_pause = MAX_PAUSE  # This limits the seconds between two attempts.
 
     def __init__(self, nodes: Nodes) -> None:
         self.problem: ClusterKitError | None = None  # why the last poll had no answer
@@ -37,8 +38,9 @@ class Feed(ABC, Generic[T]):
         self._last_news = time.monotonic()
 
     def begin(self, timeout: float | None = None) -> Plan[None]:
+        read = self._nodes.read(self._target(0.0), 0, self._headers, timeout, self.max_pause)
         try:
-            self._take((yield from self._nodes.read(self._target(0.0), 0, self._headers, timeout)))
+            self._take((yield from read))
         except ClusterKitError as error:
             if not self._mend(error):
                 raise
@@ -102,8 +104,8 @@ class Feed(ABC, Generic[T]):
         self.problem = problem
         self._failures += 1
         self._place = self._nodes.after(self._place)
-        pause = max(pause_before(self._failures, len(self._nodes.addresses), random.random()), least)
-        yield Pause(min(pause, longest))
+        pause = pause_before(self._failures, len(self._nodes.addresses), random.random(), self.max_pause)
+        yield Pause(min(max(pause, least), longest))
 
 
 class Reader(Generic[T]):

@@ -10,7 +10,7 @@ from clusterkit.forks import PerProcess
 ANY = "any"
 
 
-def _parse_id(text: str) -> int:
+def parse_cluster_id(text: str) -> int:
     """Returns 0 for a malformed id. The upper 32 bits name the cluster, and the next 16 its generation."""
     return int(text, 16) if re.fullmatch("[0-9a-fA-F]{16}", text) else 0
 
@@ -21,7 +21,8 @@ class Identity:
     def __init__(self, cluster_id: str | None) -> None:
         """None stands for the first cluster that responds, and ANY for a client that names no cluster."""
         self._accepts_any = cluster_id == ANY
-        self._known = _parse_id(cluster_id or ""), 0  # The id and the highest index are replaced together.
+        # The ID and the highest index are replaced together.
+        self._known = parse_cluster_id(cluster_id or ""), 0
         self._mutex = PerProcess(threading.RLock)  # A signal handler may use the client.
         if cluster_id and not self._accepts_any and not self._known[0]:
             expected = "the 16 hex digits that clusterkit status shows, or 'any'"
@@ -41,7 +42,7 @@ class Identity:
         """Returns False for another cluster, and for a late response of an earlier generation."""
         if self._accepts_any:
             return True
-        cluster = _parse_id(cluster_id)
+        cluster = parse_cluster_id(cluster_id)
         with self._mutex.get():
             known, highest = self._known
             is_foreign = known != 0 and cluster >> 32 != known >> 32

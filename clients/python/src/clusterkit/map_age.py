@@ -17,6 +17,12 @@ _MAX_SLEEP = 0.1  # Seconds. The clock of a sleep stops while the machine is sus
 _log = logging.getLogger("clusterkit")
 
 
+def reported_age(response: Answer) -> float:
+    """Returns the seconds since a quorum confirmed the node's state, or infinity if that is unknown."""
+    text = response.headers.get("x-clusterkit-age-ms", "0")
+    return float(text) / 1000 if text.isdecimal() else math.inf
+
+
 class MapAge:
     """One plan at a time confirms, and any thread may read. With a limit, an unconfirmed map is stale."""
 
@@ -40,8 +46,7 @@ class MapAge:
         The age counts from the start of the request, because the response may have been delayed. An older
         node reports no age, so only its silence counts.
         """
-        text = answer.headers.get("x-clusterkit-age-ms", "0")
-        age = float(text) / 1000 if text.isdecimal() else math.inf
+        age = reported_age(answer)
         if age < self._limit:
             self._stale_at = max(self._stale_at, sent_at - age + self._limit)
         self.node_lags = age > self._limit / 2

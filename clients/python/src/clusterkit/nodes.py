@@ -19,7 +19,15 @@ from clusterkit.errors import Closed, ClusterKitError, Outcome
 from clusterkit.identity import ANY, Identity
 from clusterkit.messages import NO_HEADERS, Answer, NoAnswer, Request
 from clusterkit.plans import Ask, Pause, Plan
-from clusterkit.retrying import Failures, Refused, WriteIndex, not_from_a_node, pause_before, refusal_of
+from clusterkit.retrying import (
+    MAX_PAUSE,
+    Failures,
+    Refused,
+    WriteIndex,
+    not_from_a_node,
+    pause_before,
+    refusal_of,
+)
 
 _MAX_INDEX_AGE = 5.0  # Seconds. With an older index, a busy cluster would refuse a retry that is new to it.
 
@@ -76,9 +84,10 @@ class Nodes:
         at_least: int = 0,
         headers: Mapping[str, str] = NO_HEADERS,
         timeout: float | None = None,
+        max_pause: float = MAX_PAUSE,
     ) -> Plan[Answer]:
         """From a node that has applied the log up to `at_least`."""
-        return self._send(Request("GET", target, headers=headers), at_least, timeout)
+        return self._send(Request("GET", target, headers=headers), at_least, timeout, max_pause)
 
     def change(
         self,
@@ -87,15 +96,16 @@ class Nodes:
         body: bytes | None = None,
         headers: Mapping[str, str] = NO_HEADERS,
         timeout: float | None = None,
+        max_pause: float = MAX_PAUSE,
     ) -> Plan[Answer]:
         """Applied once, however often it has to be sent."""
         request = Request(method, target, body, {"Idempotency-Key": str(uuid.uuid4()), **headers})
-        return self._send(request, 0, timeout)
+        return self._send(request, 0, timeout, max_pause)
 
-    def remove(self, target: str) -> Plan[bool]:
+    def remove(self, target: str, timeout: float | None = None) -> Plan[bool]:
         """False: it was not there."""
         try:
-            yield from self.change("DELETE", target)
+            yield from self.change("DELETE", target, timeout=timeout)
         except ClusterKitError as error:
             if error.code == "not_found":
                 return False
@@ -159,14 +169,14 @@ class Nodes:
                 index.probe_refused()
                 raise
 
-    def _send(self, request: Request, at_least: int, timeout: float | None) -> Plan[Answer]:
+    def _send(self, request: Request, at_least: int, timeout: float | None, max_pause: float) -> Plan[Answer]:
         timeout = self.timeout if timeout is None else timeout
         failures, deadline = Failures(request.changes), time.monotonic() + timeout
         place, count = self.preferred, len(self.endpoints.all)
         share = timeout / min(count, max(self.endpoints.given, 3))  # A frozen node leaves time for others.
         index = WriteIndex(failures, count)
         for attempt in itertools.count():
-            pause = max(pause_before(attempt, count, random.random()), failures.retry_after)
+            pause = max(pause_before(attempt, count, random.random(), max_pause), failures.retry_after)
             left = deadline - time.monotonic() - pause
             if left <= 0:
                 break

@@ -1,7 +1,7 @@
-"""What the blocking client and the asyncio client share: plans.
+"""Plans, which hold the protocol logic that the blocking client and the asyncio client share.
 
-A plan is a generator that does no input or output itself. It yields steps, and is sent the result of each, or
-has its exception raised. calls.py takes the steps on threads, and aio/calls.py on an event loop.
+A plan is a generator that does no I/O itself. It yields steps, and receives the result or the exception of
+each. calls.py runs the steps on threads, and aio/calls.py runs them on an event loop.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Any, Protocol, TypeAlias, TypeVar
 
 from clusterkit.addresses import Address
+from clusterkit.forks import PerProcess
 from clusterkit.messages import Request
 
 T = TypeVar("T")
@@ -18,7 +19,10 @@ T = TypeVar("T")
 
 @dataclass(frozen=True)
 class Ask:
-    """One request. Gives the Answer. Raises NoAnswer, and Closed if nothing was sent for that reason."""
+    """A step that sends one request, and results in its Answer.
+
+    It raises NoAnswer if no response arrives, and Closed if the client was closed before anything was sent.
+    """
 
     address: Address
     request: Request
@@ -27,14 +31,17 @@ class Ask:
 
 @dataclass(frozen=True)
 class Pause:
-    """Ends early when the client is closed."""
+    """A step that waits, and returns early when the client is closed."""
 
     seconds: float
 
 
 @dataclass(frozen=True)
 class Start:
-    """Runs another plan beside this one. Gives a function that ends each Sleep of that plan from then on."""
+    """A step that runs another plan in the background.
+
+    It results in a function that ends the current and all later Sleep steps of that plan.
+    """
 
     plan: Plan[None]
     name: str
@@ -42,27 +49,67 @@ class Start:
 
 @dataclass(frozen=True)
 class Sleep:
-    """For a plan that was started. May raise Closed."""
+    """A step that makes a background plan wait until it is woken. It may raise Closed."""
 
     seconds: float
 
 
 @dataclass(frozen=True)
 class Call:
-    """Gives what a function returns. On an event loop the result is awaited if it can be."""
+    """A step that calls a function, and results in its return value, which an event loop awaits if it can."""
 
     function: Callable[[], object]
 
 
-Step: TypeAlias = Ask | Pause | Start | Sleep | Call
+class Signal:
+    """Wakes the plans that wait in an Until step. It is thread-safe."""
+
+    def __init__(self) -> None:
+        self.listeners: PerProcess[set[Callable[[], object]]] = PerProcess(set)
+
+    def notify(self) -> None:
+        """Wakes all waiting plans of this process."""
+        for wake in self.listeners.get().copy():
+            wake()
+
+
+@dataclass(frozen=True)
+class Until:
+    """A step that waits for a signal, unless `is_met` returns True.
+
+    The step listens before it tests the condition, so it misses no signal. None waits without a limit.
+    """
+
+    signal: Signal
+    is_met: Callable[[], bool]
+    seconds: float | None
+
+
+Step: TypeAlias = Ask | Pause | Start | Sleep | Call | Until
 Plan: TypeAlias = Generator[Step, Any, T]
 
 
+@dataclass(frozen=True)
+class Background:
+    """Controls a plan that runs on a thread or task of its own.
+
+    `wake` ends its Sleep steps. `stop` does the same, and also cancels a task. A thread cannot be cancelled,
+    so the plan must check for itself whether it is still needed.
+    """
+
+    wake: Callable[[], object]
+    stop: Callable[[], object]
+    is_running: Callable[[], bool]
+
+
+Spawn: TypeAlias = Callable[[Plan[None], str], Background]
+
+
 class Followed(Protocol):
-    """A map that is read once in each process, and then kept fresh."""
+    """A map that each process reads once, and then keeps up to date."""
 
     def read(self) -> Plan[None]:
-        """Raises ClusterKitError."""
+        """Reads the map, or raises ClusterKitError."""
 
     def keep_up(self) -> Plan[None]:
-        """Until the client is closed."""
+        """Applies the map's changes until the client is closed."""

@@ -18,17 +18,18 @@ from clusterkit.errors import (
 from clusterkit.messages import Answer, NoAnswer, Request
 
 FIRST_PAUSE = 0.05
-LONGEST_PAUSE = 1.0
+MAX_PAUSE = 1.0
+SHORT_PAUSE = 0.25  # This replaces MAX_PAUSE where others wait for a request, as for the release of a lock.
 # A slower refusal may answer a proxy's retry of a write that was applied, and whose key is forgotten by now.
 MAX_REFUSAL_DELAY = 1.0
 
 
-def pause_before(attempt: int, addresses: int, chance: float) -> float:
+def pause_before(attempt: int, addresses: int, chance: float, max_pause: float = MAX_PAUSE) -> float:
     """Seconds. Every address is asked once without a pause; `chance` from 0 to 1 keeps clients apart."""
     rounds, place = divmod(attempt, addresses)
     if rounds == 0 or place > 0:
         return 0.0
-    return min(LONGEST_PAUSE, FIRST_PAUSE * 2.0 ** min(rounds - 1, 10)) * (0.5 + chance / 2)
+    return min(max_pause, FIRST_PAUSE * 2.0 ** min(rounds - 1, 10)) * (0.5 + chance / 2)
 
 
 class Refused(Exception):

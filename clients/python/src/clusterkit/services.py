@@ -2,88 +2,77 @@
 
 from __future__ import annotations
 
-import json
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
 from types import TracebackType
-from typing import Any, Literal
-from urllib.parse import quote, urlencode
 
 from clusterkit.access import Access
 from clusterkit.calls import Calls
-from clusterkit.nodes import Nodes
-from clusterkit.options import WithOptions, listed
-from clusterkit.plans import Plan
+from clusterkit.discovery.registration import Health, Registration, RegistrationPlans
+from clusterkit.discovery.requests import Checks, Definition, Service, ServicePlans, Status
+from clusterkit.discovery.service_watch import ServiceWatch, ServiceWatchPlans
+from clusterkit.discovery.services_base import ServicesBase
 
-Status = Literal["passing", "warning", "critical"]
-Checks = Mapping[str, object] | Sequence[Mapping[str, object]]
-_REPORTS = {"passing": "pass", "warning": "warn", "critical": "fail"}
-
-
-@dataclass(frozen=True)
-class Service:
-    name: str
-    id: str
-    node: str
-    address: str  # host
-    port: int
-    tags: tuple[str, ...]
-    meta: Mapping[str, str]
-    status: Status
+__all__ = ["Checks", "Health", "Service", "ServicePlans", "Services", "Status"]
 
 
-class ServicePlans:
-    """Services describes the calls."""
+class Services(ServicesBase):
+    """Registers instances of services, and finds those of other programs.
 
-    def __init__(self, nodes: Nodes) -> None:
-        self._home, self._all = Nodes(nodes.addresses[:1], nodes.timeout, identity=nodes.identity), nodes
+    The first of `addresses` is the node next to this program. It owns the instances and runs their checks.
+    The other addresses are used to find services, and for cluster-wide instances.
 
-    def add(
-        self,
-        name: str,
-        id: str | None,
-        address: str,
-        port: int,
-        tags: str | Sequence[str],
-        meta: Mapping[str, str] | None,
-        checks: Checks,
-        cluster_wide: bool = False,
-    ) -> Plan[object]:
-        body = {
-            "address": address,
-            "port": port,
-            "tags": listed(tags),
-            "meta": dict(meta or {}),
-            "checks": [dict(check) for check in ([checks] if isinstance(checks, Mapping) else checks)],
-        }
-        if cluster_wide:  # Older nodes refuse the field.
-            body["cluster_wide"] = True
-        return self._home.change("PUT", _target(name, id), json.dumps(body).encode())
-
-    def remove(self, name: str, id: str | None) -> Plan[bool]:
-        return self._home.remove(_target(name, id))
-
-    def report(self, name: str, status: Status, note: str, id: str | None) -> Plan[object]:
-        if status not in _REPORTS:
-            raise ValueError(f"status {status!r}: expected 'passing', 'warning' or 'critical'")
-        query = urlencode({"note": note})
-        return self._home.change("POST", f"{_target(name, id)}/{_REPORTS[status]}?{query}")
-
-    def find(self, name: str, tags: str | Sequence[str], passing: bool) -> Plan[list[Service]]:
-        query = [("passing", "true" if passing else "false"), *(("tag", tag) for tag in listed(tags))]
-        response = yield from self._all.read(f"/v1/services/{quote(name, safe='')}?{urlencode(query)}")
-        return [_service(instance) for instance in response.json()["instances"]]
-
-
-class Services(WithOptions):
-    """Thread-safe. Every call raises ClusterKitError, after `timeout` seconds at the latest.
-
-    The first of `addresses` is the node beside this program: services belong to it, and it checks them. The
-    others are asked only for services of the cluster, when it does not answer.
+    It is thread-safe. A request that fails raises ClusterKitError, after `timeout` seconds at the latest.
     """
 
     def _prepare(self, access: Access) -> None:
-        self._calls, self._plans = Calls(access), ServicePlans(self._nodes)
+        super()._prepare(access)
+        self._calls = Calls(access)
+
+    def register(
+        self,
+        name: str,
+        *,
+        id: str | None = None,
+        address: str = "",
+        port: int = 0,
+        tags: str | Sequence[str] = (),
+        meta: Mapping[str, str] | None = None,
+        checks: Checks = (),
+        cluster_wide: bool = False,
+        ttl: float = 15.0,
+        deregister_after: float | None = None,
+        health: Callable[[], Health] | None = None,
+    ) -> Registration:
+        """Registers an instance, and returns a Registration that keeps it alive until it is closed.
+
+        `id` defaults to the name, and `address` to the node's host. With `cluster_wide`, the instance needs
+        an `address`, uses all of the client's addresses, and outlives its node.
+
+        Besides any `checks`, the instance gets the TTL check `heartbeat:ID`. It turns critical after `ttl`
+        seconds without a report, and is removed once it has been critical for `deregister_after` seconds.
+
+        `health` is called before each report, first on the caller's thread and then on another one.
+        It returns a bool, a status ("passing", "warning" or "critical"), or a status and a note, of which
+        2 KiB are sent. An exception is reported as critical. Without `health`, the instance is passing.
+
+        It raises ClusterKitError if the first registration fails, and ValueError or TypeError for an invalid
+        `ttl`, `deregister_after` or `health`.
+        """
+        definition = Definition(name, id, address, port, tags, meta, checks, cluster_wide)
+        plans = RegistrationPlans(self._plans, definition, ttl, deregister_after, health)
+        self._calls.run(plans.open(self._calls.spawn))
+        self._adopt(plans)
+        return Registration(self._calls, plans)
+
+    def watch(self, name: str, *, tags: str | Sequence[str] = ()) -> ServiceWatch:
+        """Returns a list of a service's passing instances that stays up to date until it is closed.
+
+        The list has only instances with all of the `tags`. It raises ClusterKitError if the first read fails.
+        """
+        plans = ServiceWatchPlans(self._nodes, name, tags, self._calls.spawn)
+        self._calls.run(plans.open())
+        self._adopt(plans)
+        return ServiceWatch(self._calls, plans)
 
     def add(
         self,
@@ -97,54 +86,58 @@ class Services(WithOptions):
         checks: Checks = (),
         cluster_wide: bool = False,
     ) -> None:
-        """Registers a service, or replaces the one with this id, which is the name if not given.
+        """Registers an instance once, or replaces the one with this `id`, which defaults to the name.
 
         `checks` are those of the HTTP API: `{"http": "http://127.0.0.1:9000/health", "interval": "5s"}`,
         `{"tcp": "127.0.0.1:9000"}`, `{"grpc": "127.0.0.1:9000/orders", "failures_before_critical": 3}`, or
-        `{"ttl": "30s"}` for a service that calls `report` at least so often.
+        `{"ttl": "30s"}` for an instance that calls report() at least this often.
 
-        With `cluster_wide`, the id is unique in the cluster, so the first of `addresses` may be a load
-        balancer. The service then needs an `address`.
+        With `cluster_wide`, the ID is unique in the cluster, and the instance needs an `address`. This call,
+        and later reports and removals of that ID, then use all of the client's addresses.
+
+        It raises ClusterKitError, for example with the code `conflict` if another service has the ID.
         """
-        self._calls.run(self._plans.add(name, id, address, port, tags, meta, checks, cluster_wide))
+        definition = Definition(name, id, address, port, tags, meta, checks, cluster_wide)
+        self._calls.run(self._plans.add(definition))
 
     def remove(self, name: str, *, id: str | None = None) -> bool:
-        """False: it was not there."""
+        """Deregisters an instance, and returns False if it did not exist.
+
+        It raises ClusterKitError if the request fails. An open Registration registers its instance again.
+        """
         return self._calls.run(self._plans.remove(name, id))
 
     def report(self, name: str, status: Status = "passing", note: str = "", *, id: str | None = None) -> None:
-        """How a service is whose only check with a time to live is meant."""
+        """Reports a status to the only TTL check of an instance, with `note` as the check's output.
+
+        It raises ValueError for an unknown status, and ClusterKitError if the request fails. The code
+        `not_found` means that the instance must be registered again.
+        """
         self._calls.run(self._plans.report(name, status, note, id))
 
     def find(self, name: str, *, tags: str | Sequence[str] = (), passing: bool = True) -> list[Service]:
-        """By node, then by id. With `passing=False` also those that are not well."""
+        """Returns the passing instances of a service that have all of the `tags`, ordered by node and ID.
+
+        With `passing=False`, it also returns unhealthy ones. It raises ClusterKitError if the request fails.
+        """
         return self._calls.run(self._plans.find(name, tags, passing))
 
     def close(self) -> None:
-        """Ends calls that are under way in other threads, too."""
-        self._calls.close()
+        """Closes the client with its registrations and watches. Calls that are in progress then fail.
+
+        It raises no ClusterKitError. A deregistration that fails is logged to the logger `clusterkit`.
+        """
+        try:
+            self._calls.run(self._close_owned())
+        finally:
+            self._calls.close()
 
     def __enter__(self) -> Services:
+        """Returns the client."""
         return self
 
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
+        """Closes the client with its registrations and watches."""
         self.close()
-
-
-def _target(name: str, id: str | None) -> str:
-    return f"/v1/services/{quote(name, safe='')}/{quote(id or name, safe='')}"
-
-
-def _service(instance: Mapping[str, Any]) -> Service:
-    return Service(
-        instance["service"],
-        instance["id"],
-        instance["node"],
-        instance["address"],
-        instance["port"],
-        tuple(instance["tags"]),
-        instance["meta"],
-        instance["status"],
-    )

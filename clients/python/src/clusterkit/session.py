@@ -1,80 +1,97 @@
-"""Plans for a session at the cluster, with the lock that it may hold."""
+"""Plans that create, renew and delete a session."""
 
 from __future__ import annotations
 
 import json
 import threading
 from collections.abc import Callable
+from typing import Literal
 
 from clusterkit.clock import LONGEST_SLEEP, lease_clock
 from clusterkit.errors import ClusterKitError
 from clusterkit.forks import Process
-from clusterkit.messages import JSON
+from clusterkit.messages import JSON, Answer
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Call, Plan, Sleep, Start
+from clusterkit.retrying import SHORT_PAUSE
 
-GOODBYE = 1.0  # seconds, for what would end by itself
+GOODBYE = 1.0  # A call waits this many seconds for a cleanup.
+
+Purpose = Literal["lock", "election", "keys"]
 
 
 class Session:
-    """Renewed by a plan of its own after a third of its time; given up after two thirds."""
+    """A session that a background plan renews after a third of its TTL.
+
+    It is lost if no renewal has succeeded after two thirds of the TTL.
+    """
 
     def __init__(
-        self, nodes: Nodes, ttl: float, on_lost: Callable[[], object] | None, deletes_keys: bool = False
+        self, nodes: Nodes, ttl: float, on_lost: Callable[[], object] | None, purpose: Purpose
     ) -> None:
         self.id, self.process = "", Process()
-        self.may_hold = False  # a request for the lock has had no answer
-        self._nodes, self._ttl, self._on_lost, self._deletes_keys = nodes, ttl, on_lost, deletes_keys
-        self._mutex = threading.Lock()  # guards the next two
-        self._lock = 0  # the fencing number of the lock that it holds
+        self.may_hold = False  # A request for the lock has succeeded, or has had no response.
+        self._nodes, self._ttl, self._on_lost, self._purpose = nodes, ttl, on_lost, purpose
+        self._mutex = threading.Lock()  # It guards the next two.
+        self.lock_index = 0  # This is the fencing token of the lock that the program was given.
         self._lost = False
         self._is_ending = False
         self._wake: Callable[[], object] = lambda: None
         self._renewed = lease_clock()
 
     def create(self, name: str, timeout: float) -> Plan[None]:
-        time_text = f"{round(self._ttl * 1000)}ms"
-        end = {"lock_delay": "0s", "behavior": "delete"} if self._deletes_keys else {"lock_delay": time_text}
-        body = json.dumps({"name": name, "ttl": time_text} | end).encode()
-        response = yield from self._nodes.change("POST", "/v1/sessions", body, JSON, timeout)
+        """Creates the session and starts its renewals, or raises ClusterKitError."""
+        ttl = f"{round(self._ttl * 1000)}ms"
+        fields = {"name": name, "ttl": ttl, "lock_delay": "0s" if self._purpose == "keys" else ttl}
+        body = json.dumps(fields | ({} if self._purpose == "lock" else {"behavior": "delete"})).encode()
+        response = yield from self._nodes.change("POST", "/v1/sessions", body, JSON, timeout, SHORT_PAUSE)
         self.id = str(response.json()["id"])
         self._wake = yield Start(self._keep(), "clusterkit-lock")
 
-    def hold(self, lock: int) -> bool:
-        """False: it was lost before."""
+    def hold(self, lock_index: int) -> bool:
+        """Records an acquisition for the program. Returns False instead if the session is lost."""
         with self._mutex:
-            self._lock = lock
-            return not self._lost
-
-    @property
-    def holds(self) -> bool:
-        return self._lock != 0
+            if lives := self.lives:
+                self.lock_index = lock_index
+            return lives
 
     @property
     def lives(self) -> bool:
-        return not self._lost and lease_clock() < self._renewed + self._ttl
+        """Whether the cluster must still have the session, judging by the last renewal."""
+        return not (self._lost or self._is_ending) and lease_clock() < self._renewed + self._ttl
+
+    @property
+    def is_renewal_due(self) -> bool:
+        """Whether a third of the TTL has passed since the last renewal, or since the creation began."""
+        return lease_clock() >= self._renewed + self._ttl / 3
 
     def stop_renewing(self) -> None:
+        """Ends the renewals without a call of `on_lost`."""
         self._is_ending = True
         self._wake()
 
+    def delete(self, timeout: float) -> Plan[Answer]:
+        """Deletes the session, or raises ClusterKitError."""
+        return self._nodes.change("DELETE", f"/v1/sessions/{self.id}", timeout=timeout, max_pause=SHORT_PAUSE)
+
     def end(self) -> Plan[None]:
+        """Ends the renewals, and tries briefly to delete the session."""
         self.stop_renewing()
         try:
-            yield from self._nodes.change("DELETE", f"/v1/sessions/{self.id}", timeout=GOODBYE)
+            yield from self.delete(GOODBYE)
         except ClusterKitError:
-            pass  # it ends when its time is over
+            pass  # The session expires by itself.
 
     def _keep(self) -> Plan[None]:
         try:
             while (yield from self._renew_in_time()):
                 pass
         except ClusterKitError:
-            pass  # on_lost tells
+            pass  # on_lost reports the failure.
         finally:
             if self.process.is_current:
                 with self._mutex:
-                    self._lost, held = True, self.holds or self._deletes_keys
+                    self._lost, held = True, self.lock_index != 0 or self._purpose == "keys"
         if self.process.is_current and held and self._on_lost is not None and not self._is_ending:
             yield Call(self._on_lost)
 
@@ -83,9 +100,9 @@ class Session:
             yield Sleep(min(left, LONGEST_SLEEP))
         if self._is_ending:
             return False
-        began, lock = lease_clock(), self._lock
+        began, lock, target = lease_clock(), self.lock_index, f"/v1/sessions/{self.id}/renew"
         timeout = self._renewed + self._ttl * 2 / 3 - began
-        response = yield from self._nodes.change("POST", f"/v1/sessions/{self.id}/renew", timeout=timeout)
+        response = yield from self._nodes.change("POST", target, timeout=timeout, max_pause=SHORT_PAUSE)
         if lock != 0 and all(held["index"] != lock for held in response.json()["locks"]):
             return False
         self._renewed = began

@@ -1,6 +1,8 @@
 """The client for asyncio. Its calls are those of `clusterkit`, and so are its results and errors."""
 
 from clusterkit.aio.client import Client
+from clusterkit.aio.discovery import Registration, ServiceWatch
+from clusterkit.aio.election import Election, Observer
 from clusterkit.aio.ephemeral import EphemeralSession
 from clusterkit.aio.group import Group
 from clusterkit.aio.lock import Lock
@@ -8,4 +10,18 @@ from clusterkit.aio.readers import Events, Watch
 from clusterkit.aio.services import Services
 from clusterkit.aio.worker import Grant, Worker
 
-__all__ = ["Client", "EphemeralSession", "Events", "Grant", "Group", "Lock", "Services", "Watch", "Worker"]
+__all__ = [
+    "Client",
+    "Election",
+    "EphemeralSession",
+    "Events",
+    "Grant",
+    "Group",
+    "Lock",
+    "Observer",
+    "Registration",
+    "ServiceWatch",
+    "Services",
+    "Watch",
+    "Worker",
+]

@@ -13,7 +13,7 @@ from clusterkit.access import Access
 from clusterkit.aio.connections import Connections
 from clusterkit.errors import Closed
 from clusterkit.forks import Process
-from clusterkit.plans import Ask, Call, Followed, Pause, Plan, Sleep, Start, Step
+from clusterkit.plans import Ask, Background, Call, Followed, Pause, Plan, Sleep, Start, Step, Until
 
 T = TypeVar("T")
 
@@ -84,6 +84,22 @@ class Calls:
         task.add_done_callback(_log_failure)
         return task
 
+    def spawn(self, plan: Plan[None], name: str) -> Background:
+        """Runs a plan in a task of the running event loop."""
+        alarm = asyncio.Event()
+        task = self.start(self.run(plan, alarm), name)
+
+        def is_running() -> bool:
+            return not task.done() and not task.get_loop().is_closed()
+
+        def stop() -> None:
+            if is_running():
+                alarm.set()
+                if task is not asyncio.current_task():  # A callback may stop its own plan.
+                    task.cancel()
+
+        return Background(alarm.set, stop, is_running)
+
     async def follow(self, followed: Followed) -> None:
         """The first call on a loop reads the map, and starts the task that keeps it fresh."""
         here = self._here()
@@ -126,9 +142,15 @@ class Calls:
                 assert woken is not None
                 await wait_for(woken, seconds)
             case Start(plan, name):
-                alarm = asyncio.Event()
-                self.start(self.run(plan, alarm), name)
-                return alarm.set
+                return self.spawn(plan, name).wake
+            case Until(signal, is_met, limit):
+                notified, listeners = asyncio.Event(), signal.listeners.get()
+                listeners.add(notified.set)
+                try:
+                    if not is_met():
+                        await wait_for(notified, limit)
+                finally:
+                    listeners.discard(notified.set)
             case Call(function):
                 result = function()
                 return await result if inspect.isawaitable(result) else result

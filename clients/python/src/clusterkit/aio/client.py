@@ -6,6 +6,7 @@ from collections.abc import AsyncIterator, Callable, Sequence
 
 from clusterkit.access import Access
 from clusterkit.aio.calls import Calls
+from clusterkit.aio.election import Election
 from clusterkit.aio.ephemeral import EphemeralSession
 from clusterkit.aio.group import Group
 from clusterkit.aio.lock import Lock
@@ -102,6 +103,17 @@ class Client(ClientBase[Worker]):
         self, key: str, ttl: float = 15.0, name: str = "", on_lost: Callable[[], object] | None = None
     ) -> Lock:
         return Lock(self._calls, self._nodes, key, ttl, name, on_lost)
+
+    def election(
+        self, key: str, ttl: float = 15.0, name: str = "", on_lost: Callable[[], object] | None = None
+    ) -> Election:
+        """Returns an Election on `key`, to campaign in it or to find its leader. It sends no request.
+
+        A leadership expires after `ttl` seconds without a renewal. `name` identifies the candidate to people.
+        `on_lost` is called in a task, which awaits its result, when the leadership can no longer be kept.
+        It raises ValueError for an empty key, and TypeError if `ttl` is not a number.
+        """
+        return Election(self._calls, self._nodes, key, ttl, name, on_lost)
 
     def worker(
         self,

@@ -8,10 +8,18 @@ from clusterkit.aio.calls import Calls
 from clusterkit.aio.one_task import OneTask
 from clusterkit.lock import LockPlans
 from clusterkit.nodes import Nodes
+from clusterkit.term import Term, deadline_after
 
 
 class Lock(LockPlans):
-    """Each task needs a Lock of its own. A task renews the session, and awaits what `on_lost` returns."""
+    """A lock on a key, which at most one program holds. Client.lock() creates it.
+
+    The lock expires after `ttl` seconds without a renewal, and others can acquire it one `ttl` later. If the
+    renewals fail, a task calls `on_lost` and awaits its result while a third of `ttl` is left. A paused
+    program may not notice a loss, so fence your writes. Waiters have no order.
+
+    Each task needs a Lock of its own. After a fork, the parent keeps the lock, and the child holds nothing.
+    """
 
     def __init__(
         self,
@@ -22,24 +30,45 @@ class Lock(LockPlans):
         name: str,
         on_lost: Callable[[], object] | None,
     ) -> None:
-        super().__init__(nodes, key, ttl, name, on_lost)
-        self._calls, self._changing = calls, OneTask("a Lock")
+        super().__init__(nodes, key, ttl, name)
+        self._calls, self._on_lost, self._changing = calls, on_lost, OneTask("a Lock")
+        self._latest = Term(self._options)
 
     async def acquire(self, timeout: float | None = None) -> bool:
-        """As clusterkit.Lock.acquire(). After a cancellation nothing is held."""
+        """Waits for the lock, and returns False if others hold it for `timeout` seconds.
+
+        Without a timeout, it waits indefinitely. It also waits through an outage, and raises that
+        ClusterKitError only when the timeout is over. Other errors, such as `forbidden`, are raised at once.
+        It raises RuntimeError if this Lock is held or in use already. After a cancellation, nothing is held.
+        """
         with self._changing:
-            if self.held:  # a second task would believe that it has the lock for itself
+            if self.held:  # A second task would believe that it has the lock for itself.
                 raise RuntimeError("this Lock is held already: make one for each task")
-            return await self._calls.run(self._acquire(timeout))
+            deadline, term = deadline_after(timeout), Term(self._options, self._on_lost)
+            await self._calls.run(self._latest.make_way())
+            if is_acquired := await self._calls.run(term.acquire(deadline)):
+                self._latest = term
+            return is_acquired
 
     async def release(self) -> None:
-        """Another program can have it at once. Raises ClusterKitError if the lock was lost unnoticed."""
+        """Releases the lock, so that others can acquire it at once.
+
+        It does nothing if the lock was released already. It raises ClusterKitError if the lock was lost
+        unnoticed, or if the cluster does not respond in time. After an outage or a known loss, the client
+        retries in the background until it is closed, so call this only when the protected work has stopped.
+        """
         with self._changing:
-            await self._calls.run(self._release())
+            await self._calls.run(self._latest.release())
+
+    @property
+    def _term(self) -> Term:
+        return self._latest
 
     async def __aenter__(self) -> Lock:
+        """Waits for the lock without a timeout, and returns it."""
         await self.acquire()
         return self
 
     async def __aexit__(self, *_: object) -> None:
+        """Releases the lock, or raises ClusterKitError."""
         await self.release()

@@ -1,4 +1,4 @@
-"""Services that programs find by name."""
+"""Services that programs find by name, for asyncio."""
 
 from __future__ import annotations
 
@@ -6,15 +6,72 @@ from collections.abc import Mapping, Sequence
 
 from clusterkit.access import Access
 from clusterkit.aio.calls import Calls
-from clusterkit.options import WithOptions
-from clusterkit.services import Checks, Service, ServicePlans, Status
+from clusterkit.aio.discovery import Registration, ServiceWatch
+from clusterkit.discovery.registration import HealthFunction, RegistrationPlans
+from clusterkit.discovery.requests import Checks, Definition, Service, Status
+from clusterkit.discovery.service_watch import ServiceWatchPlans
+from clusterkit.discovery.services_base import ServicesBase
 
 
-class Services(WithOptions):
-    """clusterkit.Services describes the calls."""
+class Services(ServicesBase):
+    """Registers instances of services, and finds those of other programs.
+
+    The first of `addresses` is the node next to this program. It owns the instances and runs their checks.
+    The other addresses are used to find services, and for cluster-wide instances.
+
+    Any number of tasks of one event loop may use it. A request that fails raises ClusterKitError, after
+    `timeout` seconds at the latest.
+    """
 
     def _prepare(self, access: Access) -> None:
-        self._calls, self._plans = Calls(access), ServicePlans(self._nodes)
+        super()._prepare(access)
+        self._calls = Calls(access)
+
+    async def register(
+        self,
+        name: str,
+        *,
+        id: str | None = None,
+        address: str = "",
+        port: int = 0,
+        tags: str | Sequence[str] = (),
+        meta: Mapping[str, str] | None = None,
+        checks: Checks = (),
+        cluster_wide: bool = False,
+        ttl: float = 15.0,
+        deregister_after: float | None = None,
+        health: HealthFunction | None = None,
+    ) -> Registration:
+        """Registers an instance, and returns a Registration that keeps it alive until it is closed.
+
+        `id` defaults to the name, and `address` to the node's host. With `cluster_wide`, the instance needs
+        an `address`, uses all of the client's addresses, and outlives its node.
+
+        Besides any `checks`, the instance gets the TTL check `heartbeat:ID`. It turns critical after `ttl`
+        seconds without a report, and is removed once it has been critical for `deregister_after` seconds.
+
+        `health` is called before each report, and may be a coroutine function.
+        It returns a bool, a status ("passing", "warning" or "critical"), or a status and a note, of which
+        2 KiB are sent. An exception is reported as critical. Without `health`, the instance is passing.
+
+        It raises ClusterKitError if the first registration fails, and ValueError or TypeError for an invalid
+        `ttl`, `deregister_after` or `health`.
+        """
+        definition = Definition(name, id, address, port, tags, meta, checks, cluster_wide)
+        plans = RegistrationPlans(self._plans, definition, ttl, deregister_after, health)
+        await self._calls.run(plans.open(self._calls.spawn))
+        self._adopt(plans)
+        return Registration(self._calls, plans)
+
+    async def watch(self, name: str, *, tags: str | Sequence[str] = ()) -> ServiceWatch:
+        """Returns a list of a service's passing instances that stays up to date until it is closed.
+
+        The list has only instances with all of the `tags`. It raises ClusterKitError if the first read fails.
+        """
+        plans = ServiceWatchPlans(self._nodes, name, tags, self._calls.spawn)
+        await self._calls.run(plans.open())
+        self._adopt(plans)
+        return ServiceWatch(self._calls, plans)
 
     async def add(
         self,
@@ -28,24 +85,58 @@ class Services(WithOptions):
         checks: Checks = (),
         cluster_wide: bool = False,
     ) -> None:
-        await self._calls.run(self._plans.add(name, id, address, port, tags, meta, checks, cluster_wide))
+        """Registers an instance once, or replaces the one with this `id`, which defaults to the name.
+
+        `checks` are those of the HTTP API: `{"http": "http://127.0.0.1:9000/health", "interval": "5s"}`,
+        `{"tcp": "127.0.0.1:9000"}`, `{"grpc": "127.0.0.1:9000/orders", "failures_before_critical": 3}`, or
+        `{"ttl": "30s"}` for an instance that calls report() at least this often.
+
+        With `cluster_wide`, the ID is unique in the cluster, and the instance needs an `address`. This call,
+        and later reports and removals of that ID, then use all of the client's addresses.
+
+        It raises ClusterKitError, for example with the code `conflict` if another service has the ID.
+        """
+        definition = Definition(name, id, address, port, tags, meta, checks, cluster_wide)
+        await self._calls.run(self._plans.add(definition))
 
     async def remove(self, name: str, *, id: str | None = None) -> bool:
+        """Deregisters an instance, and returns False if it did not exist.
+
+        It raises ClusterKitError if the request fails. An open Registration registers its instance again.
+        """
         return await self._calls.run(self._plans.remove(name, id))
 
     async def report(
         self, name: str, status: Status = "passing", note: str = "", *, id: str | None = None
     ) -> None:
+        """Reports a status to the only TTL check of an instance, with `note` as the check's output.
+
+        It raises ValueError for an unknown status, and ClusterKitError if the request fails. The code
+        `not_found` means that the instance must be registered again.
+        """
         await self._calls.run(self._plans.report(name, status, note, id))
 
     async def find(self, name: str, *, tags: str | Sequence[str] = (), passing: bool = True) -> list[Service]:
+        """Returns the passing instances of a service that have all of the `tags`, ordered by node and ID.
+
+        With `passing=False`, it also returns unhealthy ones. It raises ClusterKitError if the request fails.
+        """
         return await self._calls.run(self._plans.find(name, tags, passing))
 
     async def close(self) -> None:
-        await self._calls.close(self._nodes.timeout)
+        """Closes the client with its registrations and watches. Calls that are in progress then fail.
+
+        It raises no ClusterKitError. A deregistration that fails is logged to the logger `clusterkit`.
+        """
+        try:
+            await self._calls.run(self._close_owned())
+        finally:
+            await self._calls.close(self._nodes.timeout)
 
     async def __aenter__(self) -> Services:
+        """Returns the client."""
         return self
 
     async def __aexit__(self, *_: object) -> None:
+        """Closes the client with its registrations and watches."""
         await self.close()

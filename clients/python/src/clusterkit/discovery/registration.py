@@ -1,0 +1,242 @@
+"""A registration that reports its instance's health, and registers the instance again when it is lost."""
+
+from __future__ import annotations
+
+import logging
+import threading
+import uuid
+from collections.abc import Awaitable, Callable
+from typing import Generic, TypeVar
+from urllib.parse import urlencode
+
+from clusterkit.calls import Calls
+from clusterkit.clock import LONGEST_SLEEP, lease_clock
+from clusterkit.discovery.requests import REPORTS, Definition, ServicePlans, Status
+from clusterkit.errors import Closed, ClusterKitError, Forked, Outcome
+from clusterkit.forks import Process
+from clusterkit.messages import duration_text
+from clusterkit.plans import Background, Call, Plan, Signal, Sleep, Spawn, Until
+from clusterkit.retrying import SHORT_PAUSE
+
+Health = bool | Status | tuple[Status, str]
+HealthFunction = Callable[[], Health | Awaitable[Health]]
+CallsT = TypeVar("CallsT")
+
+_RETRY_PAUSE = 0.5  # The next attempt follows a failure after at most this many seconds.
+_MAX_ATTEMPT = 3.0  # A request in the background takes at most this many seconds, with its retries.
+_MAX_NOTE_BYTES = 2048  # The note is a part of the URL, whose length is limited.
+
+_log = logging.getLogger("clusterkit")
+
+
+def _parse_health(result: object) -> tuple[str, str]:
+    match result:
+        case bool():
+            return "passing" if result else "critical", ""
+        case str() if result in REPORTS:
+            return result, ""
+        case (str() as status, str() as note) if status in REPORTS:
+            return status, note
+    expected = "a bool, 'passing', 'warning', 'critical', or such a status and a note"
+    return "critical", f"the health function returned {result!r}: expected {expected}"
+
+
+class RegistrationPlans:
+    """The plans that both clients share. One background plan reports, and any thread may close."""
+
+    def __init__(
+        self,
+        services: ServicePlans,
+        definition: Definition,
+        ttl: float,
+        deregister_after: float | None,
+        health: HealthFunction | None,
+    ) -> None:
+        self._check = {"id": f"heartbeat:{definition.id}", "ttl": duration_text("ttl", ttl)}
+        if ttl < 0.01:  # The node would take 0 for a check that never expires.
+            raise ValueError(f"ttl {ttl!r}: expected at least 0.01 seconds")
+        if deregister_after is not None:
+            self._check["deregister_after"] = duration_text("deregister_after", deregister_after)
+        if health is not None and not callable(health):
+            raise TypeError(f"health {health!r}: expected a function")
+        self.id, self.is_closed = definition.id, False
+        self.problem: ClusterKitError | None = None
+        self._services, self._definition, self._ttl, self._health = services, definition, ttl, health
+        self._nodes, self._process = services.nodes_for(definition), Process()
+        # All addresses share this time, so that a node that hangs does not use up the TTL.
+        limit = ttl / 2 if definition.cluster_wide else _MAX_ATTEMPT
+        self._timeout = min(self._nodes.timeout, limit, _MAX_ATTEMPT)
+        self._node_query: dict[str, str] = {}
+        self._cluster: str | None = None
+        self._is_registered = False
+        self._unanswered: tuple[str, bytes] | None = None  # The idempotency key and body of a registration.
+        self._mutex, self._registration_ended = threading.RLock(), Signal()  # The mutex guards the next two.
+        self._is_stopped = self._is_registering = False
+        self._reporter: Background | None = None
+
+    def open(self, spawn: Spawn) -> Plan[None]:
+        """Registers the instance, reports once, and starts the further reports. Raises ClusterKitError."""
+        began, (status, note) = lease_clock(), (yield from self._read_health())
+        yield from self._register(status, self._nodes.timeout)
+        due = yield from self._beat(began, status, note)
+        self._reporter = spawn(self._keep_alive(due), "clusterkit-registration")
+
+    def stop(self) -> None:
+        """Ends the reports, and prevents any further registration."""
+        if self._process.is_current:
+            with self._mutex:
+                self._is_stopped = True
+            if self._reporter is not None:
+                self._reporter.stop()
+
+    def close(self, timeout: float | None = None) -> Plan[None]:
+        """Ends the reports and deregisters the instance. Only the first complete call raises an error."""
+        if self.is_closed or not self._process.is_current:
+            return
+        self.stop()
+        try:
+            yield from self._deregister(self._nodes.timeout if timeout is None else timeout)
+        except ClusterKitError as error:
+            self.is_closed, self.problem = True, error
+            raise
+        self.is_closed, self.problem = True, None
+
+    def _deregister(self, timeout: float) -> Plan[None]:
+        yield Until(self._registration_ended, lambda: not self._is_registering, 2 * _MAX_ATTEMPT)
+        try:
+            # A paused node may still deliver that request. Once its key is known, the cluster ignores it.
+            yield from self._send_registration(timeout)
+        except ClusterKitError as error:
+            if error.is_outage:
+                raise
+        query = "?" + urlencode(self._node_query) if self._node_query else ""
+        yield from self._nodes.remove(self._definition.target + query, timeout)
+
+    def _keep_alive(self, due: float) -> Plan[None]:
+        try:
+            while not self._is_stopped:
+                if (left := due - lease_clock()) > 0:
+                    yield Sleep(min(left, LONGEST_SLEEP))
+                else:
+                    began, (status, note) = lease_clock(), (yield from self._read_health())
+                    due = yield from self._beat(began, status, note)
+        except (Closed, Forked):
+            return
+
+    def _read_health(self) -> Plan[tuple[str, str]]:
+        if self._health is None:
+            return "passing", ""
+        try:
+            status, note = _parse_health((yield Call(self._health)))
+        except (GeneratorExit, KeyboardInterrupt, SystemExit):
+            raise
+        except BaseException as error:  # It may have awaited a task that was cancelled.
+            status, note = "critical", f"{type(error).__name__}: {error}"
+        return status, note.encode(errors="replace")[:_MAX_NOTE_BYTES].decode(errors="ignore")
+
+    def _beat(self, began: float, status: str, note: str) -> Plan[float]:
+        """Reports, after a new registration if necessary. Returns the time of the next report."""
+        try:
+            if self._is_registered:
+                yield from self._report(status, note)
+            if not self._is_registered:
+                yield from self._register(status, self._timeout)
+                yield from self._report(status, note, may_be_lost=False)
+        except (Closed, Forked):
+            raise
+        except ClusterKitError as error:
+            if not self._is_stopped:
+                if self.problem is None:
+                    _log.warning("the instance %r cannot report its health: %s", self.id, error)
+                self.problem = error
+            return lease_clock() + min(_RETRY_PAUSE, self._ttl / 10)
+        if not self._is_stopped:
+            self.problem = None
+        return began + self._ttl / 3
+
+    def _report(self, status: str, note: str, may_be_lost: bool = True) -> Plan[None]:
+        if self._is_stopped:
+            return
+        query = urlencode({"check": self._check["id"], "note": note} | self._node_query)
+        target = f"{self._definition.target}/{REPORTS[status]}?{query}"
+        try:
+            response = yield from self._nodes.change(
+                "POST", target, timeout=self._timeout, max_pause=SHORT_PAUSE
+            )
+        except ClusterKitError as error:
+            if error.code == "not_found":
+                self._is_registered = False
+            if error.code != "not_found" or not may_be_lost:
+                raise
+            return
+        # A restore may have brought back an older definition of the instance.
+        self._is_registered = response.headers.get("x-clusterkit-cluster") == self._cluster
+
+    def _register(self, status: str, timeout: float) -> Plan[None]:
+        with self._mutex:
+            if self._is_stopped:
+                return
+            self._is_registering = True
+        try:
+            if self._unanswered is None:
+                self._unanswered = str(uuid.uuid4()), self._definition.body(self._check | {"status": status})
+            yield from self._send_registration(timeout)
+        finally:
+            self._is_registering = False
+            self._registration_ended.notify()
+
+    def _send_registration(self, timeout: float) -> Plan[None]:
+        """Sends the registration that has had no response yet, if there is one."""
+        if self._unanswered is None:
+            return
+        key, body = self._unanswered
+        try:
+            response = yield from self._nodes.change(
+                "PUT", self._definition.target, body, {"Idempotency-Key": key}, timeout, SHORT_PAUSE
+            )
+        except ClusterKitError as error:
+            if not error.is_outage and error.outcome != Outcome.UNKNOWN:
+                self._unanswered = None
+            raise
+        self._unanswered, self._is_registered = None, True
+        self._cluster = response.headers.get("x-clusterkit-cluster")
+        if not self._definition.cluster_wide:  # Otherwise a request could reach another machine's instance.
+            self._node_query = {"node": response.json()["node"]}
+        self._services.remember(self._definition)
+
+
+class RegistrationBase(Generic[CallsT]):
+    """The part of a registration that is the same with and without asyncio."""
+
+    def __init__(self, calls: CallsT, plans: RegistrationPlans) -> None:
+        self._calls, self._plans = calls, plans
+
+    @property
+    def problem(self) -> ClusterKitError | None:
+        """The error of the last report or registration, or None if it succeeded."""
+        return self._plans.problem
+
+
+class Registration(RegistrationBase[Calls]):
+    """Keeps an instance registered until it is closed. Services.register() creates it.
+
+    A thread reports the instance's health three times per TTL, and registers the instance again if the
+    cluster has lost it or was restored. It retries after every failure, and logs the first one of an outage
+    to the logger `clusterkit`. The object is thread-safe. The child of a fork neither reports nor
+    deregisters.
+    """
+
+    def close(self) -> None:
+        """Stops the reports and deregisters the instance. A second call does nothing.
+
+        It raises ClusterKitError if the deregistration fails. The instance then turns critical after its TTL.
+        """
+        self._calls.run(self._plans.close())
+
+    def __enter__(self) -> Registration:
+        """Returns the registration, which is active already."""
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        """Deregisters the instance, or raises ClusterKitError."""
+        self.close()

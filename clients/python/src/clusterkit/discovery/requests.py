@@ -1,0 +1,147 @@
+"""Plans for the single requests of service discovery, and the choice of the nodes that receive them."""
+
+from __future__ import annotations
+
+import json
+import threading
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Literal
+from urllib.parse import quote, urlencode
+
+from clusterkit.errors import ClusterKitError, Outcome
+from clusterkit.forks import PerProcess
+from clusterkit.nodes import Nodes
+from clusterkit.options import listed
+from clusterkit.plans import Plan
+
+Status = Literal["passing", "warning", "critical"]
+Checks = Mapping[str, object] | Sequence[Mapping[str, object]]
+REPORTS = {"passing": "pass", "warning": "warn", "critical": "fail"}
+
+_MAX_CLUSTER_WIDE = 10_000  # A client remembers this many instances, and forgets the least recently used.
+
+
+@dataclass(frozen=True)
+class Service:
+    """One instance of the service `name`, which is registered at `node`.
+
+    Clients reach it at the host `address` and `port`. `status` is the worst status of its checks.
+    """
+
+    name: str
+    id: str
+    node: str
+    address: str
+    port: int
+    tags: tuple[str, ...]
+    meta: Mapping[str, str]
+    status: Status
+
+
+def parse_service(instance: Mapping[str, Any]) -> Service:
+    """Converts an instance of the HTTP API."""
+    return Service(
+        instance["service"],
+        instance["id"],
+        instance["node"],
+        instance["address"],
+        instance["port"],
+        tuple(instance["tags"]),
+        instance["meta"],
+        instance["status"],
+    )
+
+
+def list_target(name: str, tags: str | Sequence[str], passing: bool) -> str:
+    """Returns the path and query that list the instances of a service."""
+    query = [("passing", "true" if passing else "false"), *(("tag", tag) for tag in listed(tags))]
+    return f"/v1/services/{quote(name, safe='')}?{urlencode(query)}"
+
+
+def _instance_target(name: str, id: str | None) -> str:
+    return f"/v1/services/{quote(name, safe='')}/{quote(id or name, safe='')}"
+
+
+class Definition:
+    """What a program registers. It keeps copies of the caller's lists and mappings."""
+
+    def __init__(
+        self,
+        name: str,
+        id: str | None,
+        address: str,
+        port: int,
+        tags: str | Sequence[str],
+        meta: Mapping[str, str] | None,
+        checks: Checks,
+        cluster_wide: bool,
+    ) -> None:
+        self.id, self.target, self.cluster_wide = id or name, _instance_target(name, id), cluster_wide
+        self._fields = {"address": address, "port": port, "tags": listed(tags), "meta": dict(meta or {})}
+        self._checks = [dict(check) for check in ([checks] if isinstance(checks, Mapping) else checks)]
+        if cluster_wide:  # Older nodes refuse the field.
+            self._fields["cluster_wide"] = True
+
+    def body(self, *more_checks: Mapping[str, object]) -> bytes:
+        """Returns the body of the registration."""
+        return json.dumps(self._fields | {"checks": [*self._checks, *more_checks]}).encode()
+
+
+class ServicePlans:
+    """The plans behind the calls of Services. It is thread-safe.
+
+    Requests for an instance go to the first address, unless this client has registered it as cluster-wide.
+    """
+
+    def __init__(self, nodes: Nodes) -> None:
+        self._home, self._all = Nodes(nodes.addresses[:1], nodes.timeout, identity=nodes.identity), nodes
+        self._cluster_wide: dict[str, None] = {}  # The keys are targets, in the order of their last use.
+        self._mutex = PerProcess(threading.RLock)
+
+    def nodes_for(self, definition: Definition) -> Nodes:
+        """Returns the nodes that may receive the requests for an instance."""
+        return self._all if definition.cluster_wide else self._home
+
+    def remember(self, definition: Definition) -> None:
+        """Records whether later reports and deregistrations of an instance may use all addresses."""
+        with self._mutex.get():
+            self._cluster_wide.pop(definition.target, None)
+            if definition.cluster_wide:
+                self._cluster_wide[definition.target] = None
+            if len(self._cluster_wide) > _MAX_CLUSTER_WIDE:
+                del self._cluster_wide[next(iter(self._cluster_wide))]
+
+    def add(self, definition: Definition) -> Plan[None]:
+        """Registers an instance, or raises ClusterKitError."""
+        try:
+            yield from self.nodes_for(definition).change("PUT", definition.target, definition.body())
+        except ClusterKitError as error:
+            if definition.cluster_wide and error.outcome == Outcome.UNKNOWN:
+                self.remember(definition)
+            raise
+        self.remember(definition)
+
+    def remove(self, name: str, id: str | None) -> Plan[bool]:
+        """Deregisters an instance, and returns whether it existed."""
+        target = _instance_target(name, id)
+        return self._nodes_of(target).remove(target)
+
+    def report(self, name: str, status: Status, note: str, id: str | None) -> Plan[object]:
+        """Reports to the only TTL check of an instance. Raises ValueError for an unknown status."""
+        if status not in REPORTS:
+            raise ValueError(f"status {status!r}: expected 'passing', 'warning' or 'critical'")
+        target, query = _instance_target(name, id), urlencode({"note": note})
+        return self._nodes_of(target).change("POST", f"{target}/{REPORTS[status]}?{query}")
+
+    def find(self, name: str, tags: str | Sequence[str], passing: bool) -> Plan[list[Service]]:
+        """Returns the instances of a service that have all of the tags."""
+        response = yield from self._all.read(list_target(name, tags, passing))
+        return [parse_service(instance) for instance in response.json()["instances"]]
+
+    def _nodes_of(self, target: str) -> Nodes:
+        with self._mutex.get():
+            if target not in self._cluster_wide:
+                return self._home
+            self._cluster_wide[target] = self._cluster_wide.pop(target)
+            return self._all

@@ -1,0 +1,142 @@
+"""Leader election, built on the lock of a key whose value names the leader."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from functools import partial
+from urllib.parse import urlencode
+
+from clusterkit.calls import Calls
+from clusterkit.errors import ClusterKitError
+from clusterkit.lock import LockBase
+from clusterkit.nodes import Nodes
+from clusterkit.observer import Leader, Observer, ObserverPlans, read_leader, read_locked_key
+from clusterkit.plans import Plan
+from clusterkit.retrying import SHORT_PAUSE
+from clusterkit.session import Session
+from clusterkit.term import LockOptions, Term, deadline_after
+from clusterkit.turns import Turns
+
+
+class LeaderTerm(Term):
+    """A term whose key exists only while it lasts, so that a watch sees its end."""
+
+    _purpose = "election"
+
+    def __init__(
+        self, options: LockOptions, value: bytes | str, on_lost: Callable[[], object] | None
+    ) -> None:
+        super().__init__(options, on_lost)
+        if not isinstance(value, bytes | str):
+            raise TypeError(f"value {value!r}: expected str or bytes")
+        if not value:  # The cluster would keep the key's former value.
+            raise ValueError(f"value {value!r}: expected at least one byte, such as the own address")
+        self._value = value.encode() if isinstance(value, str) else value
+
+    def make_way(self) -> Plan[None]:
+        """Resigns from a lost term before the next campaign."""
+        return self.release()
+
+    def _free(self, session: Session, timeout: float) -> Plan[object]:
+        index = session.lock_index
+        if index == 0:  # The acquisition may have succeeded unnoticed.
+            response = yield from read_locked_key(self._options, timeout)
+            if response is None or response.headers.get("x-clusterkit-lock-session") != session.id:
+                return None
+            index = response.number("x-clusterkit-lock-index")
+        target = self._options.target + "?" + urlencode({"lock": self._options.key, "lock_index": index})
+        try:
+            yield from self._nodes.change("DELETE", target, timeout=timeout, max_pause=SHORT_PAUSE)
+        except ClusterKitError as error:
+            if error.code not in ("fenced", "not_found"):  # These mean that the term is over already.
+                raise
+        return None
+
+
+class ElectionBase(LockBase):
+    """The part of an election that is the same with and without asyncio."""
+
+    @property
+    def leads(self) -> bool:
+        """Whether this candidate leads. It turns False as soon as the leadership can no longer be kept."""
+        return self._term.held
+
+    def _require_over(self, term: Term) -> None:
+        if term.held:
+            raise RuntimeError(f"this Election leads '{self._options.key}' already: resign before a campaign")
+
+
+class Election(ElectionBase):
+    """Elects one leader among the programs that campaign on a key. Client.election() creates it.
+
+    The leader holds the key's lock, and the key has the leader's value. After `ttl` seconds without a
+    renewal, the key is deleted, and another candidate can lead one `ttl` later. If the renewals fail,
+    `on_lost` is called on another thread while a third of `ttl` is left. A paused leader may not notice a
+    loss, so pass the election as the `fence` of your writes. Candidates have no order.
+
+    Threads can share an Election, and each one that campaigns is a candidate of its own. A thread that has
+    lost the leadership keeps seeing its own `leads`, `index` and fence until it resigns. After a fork, the
+    parent keeps the leadership, and the child may campaign like any other program.
+    """
+
+    def __init__(
+        self, calls: Calls, nodes: Nodes, key: str, ttl: float, name: str, on_lost: Callable[[], None] | None
+    ) -> None:
+        super().__init__(nodes, key, ttl, name)
+        self._calls, self._turns = calls, Turns(calls, self._options, on_lost)
+
+    def campaign(self, value: bytes | str, timeout: float | None = None) -> bool:
+        """Waits to become the leader with `value`, and returns False if others lead for `timeout` seconds.
+
+        Without a timeout, it waits indefinitely. It also waits through an outage, and raises that
+        ClusterKitError only when the timeout is over. Other errors, such as `forbidden`, are raised at once.
+        It raises ValueError for an empty value, and RuntimeError if this thread leads already.
+
+        After a loss it resigns first, so call it only when the former leader's work has stopped. Called
+        from `on_lost`, it campaigns for the thread that has lost the leadership.
+        """
+        self._require_over(self._turns.own_term)
+        return self._turns.acquire(partial(LeaderTerm, self._options, value), deadline_after(timeout))
+
+    def resign(self) -> None:
+        """Gives up the leadership and deletes the key, so that another candidate can lead at once.
+
+        Any thread may call it. It is no error if this candidate does not lead, and it does not end a campaign
+        that is still waiting. It raises ClusterKitError if the cluster does not respond to a leader in time.
+        After an outage or a loss, the client retries in the background until it is closed.
+        """
+        self._turns.release()
+
+    @contextmanager
+    def leading(self, value: bytes | str) -> Iterator[Election]:
+        """Returns a context manager that campaigns without a timeout, and resigns at the end of its block.
+
+        Check `leads` in the block, because a loss does not interrupt it. Entering raises ValueError for an
+        empty value, and RuntimeError if this thread leads already. Both ends may raise ClusterKitError.
+        """
+        self._turns.enter(lambda: self.campaign(value))
+        try:
+            yield self
+        finally:
+            self._turns.exit()
+
+    def leader(self) -> Leader | None:
+        """Returns the current leader, or None if nobody leads.
+
+        The read is linearizable, so it raises ClusterKitError if the cluster has no quorum.
+        """
+        return self._calls.run(read_leader(self._options))
+
+    def observe(self) -> Observer:
+        """Returns an iterable of the current leader and each later one, with None while nobody leads.
+
+        It raises ClusterKitError if the key cannot be watched. An observer need not be a candidate.
+        """
+        plans = ObserverPlans(self._options)
+        self._calls.run(plans.begin())
+        return Observer(self._calls, plans)
+
+    @property
+    def _term(self) -> Term:
+        return self._turns.term

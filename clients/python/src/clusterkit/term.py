@@ -1,0 +1,211 @@
+"""Plans for one term of a lock: the wait, the time of holding, and the release. They do no I/O."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+from urllib.parse import quote
+
+from clusterkit.errors import ClusterKitError, LockDelayed
+from clusterkit.events import Event, EventFeed
+from clusterkit.feed import GRACE, LONGEST_POLL
+from clusterkit.nodes import Nodes
+from clusterkit.plans import Pause, Plan
+from clusterkit.releases import Release
+from clusterkit.retrying import SHORT_PAUSE
+from clusterkit.session import GOODBYE, Purpose, Session
+
+_REFUSALS = ("locked", "lock_delayed", "no_session")
+
+
+@dataclass(frozen=True)
+class LockOptions:
+    """What all terms of one Lock or Election share. `on_outage` is called once for each delayed wait."""
+
+    nodes: Nodes
+    key: str
+    ttl: float
+    name: str
+    on_outage: Callable[[ClusterKitError], object]
+
+    def __post_init__(self) -> None:
+        if not self.key:
+            raise ValueError("a lock needs a key")
+        if not isinstance(self.ttl, int | float):
+            raise TypeError(f"ttl {self.ttl!r}: expected a number of seconds")
+
+    @property
+    def target(self) -> str:
+        """The path of the key in the HTTP API."""
+        return f"/v1/kv/{quote(self.key, safe='')}"
+
+
+def deadline_after(timeout: float | None) -> float:
+    """Returns the monotonic time at which a wait ends. It is infinite for None."""
+    return math.inf if timeout is None else time.monotonic() + timeout
+
+
+class Term:
+    """One acquisition of a lock. The next acquisition uses another Term, and with it another session.
+
+    Any thread may read the properties, and release the lock once acquire() has returned. In the child of a
+    fork, the term is not held and releases nothing.
+    """
+
+    _purpose: Purpose = "lock"
+
+    def __init__(self, options: LockOptions, on_lost: Callable[[], object] | None = None) -> None:
+        self._options, self._nodes, self._on_lost = options, options.nodes, on_lost
+        self._value: bytes | None = None
+        self._session: Session | None = None
+        self._unreleased: list[Session] = []  # Of two threads that release, only one pops the session.
+
+    @property
+    def index(self) -> int:
+        """The fencing token, or 0 if the lock was not acquired."""
+        session = self._session
+        return session.lock_index if session else 0
+
+    @property
+    def held(self) -> bool:
+        """Whether the lock was acquired, and has been neither released nor lost."""
+        session = self._session
+        return session is not None and session.process.is_current and self.index != 0 and session.lives
+
+    def fence(self) -> dict[str, str]:
+        """Returns the parameters of a fenced write. Raises ValueError if the lock was not acquired."""
+        if self.index == 0:
+            raise ValueError(f"the lock '{self._options.key}' was never acquired, so it cannot fence a write")
+        return {"lock": self._options.key, "lock_index": str(self.index)}
+
+    def acquire(self, deadline: float) -> Plan[bool]:
+        """Waits for the lock, also through outages. Returns False if others hold it until the deadline."""
+        try:
+            if (yield from self._outlast_outages(deadline)):
+                return True
+        except GeneratorExit:
+            raise
+        except BaseException:  # This includes a cancellation.
+            yield from self._give_up()
+            raise
+        yield from self._give_up()
+        return False
+
+    def confirm(self, deadline: float) -> Plan[bool]:
+        """Asks the cluster whether the lock is still held. In an outage, the last renewal decides."""
+        session = self._session
+        if session is None or not self.held:
+            return False
+        try:
+            return session.hold((yield from self._request(session, self._timeout_until(deadline))))
+        except ClusterKitError as error:
+            if not error.is_outage and error.code not in _REFUSALS:
+                raise
+            return error.is_outage and self.held
+
+    def release(self) -> Plan[None]:
+        """Releases the lock. It raises ClusterKitError only if the lock was not known to be lost."""
+        was_held = self.held
+        if release := self._take_release():
+            yield from release.confirmed(self._nodes.timeout) if was_held else release.briefly()
+
+    def make_way(self) -> Plan[None]:
+        """Ends a lost term before the next one. The lock delay applies, because the work may still run."""
+        if self._unreleased and self._session is not None and self._session.process.is_current:
+            yield from self._session.end()
+
+    def _take_release(self) -> Release | None:
+        try:
+            session = self._unreleased.pop()
+        except IndexError:
+            return None
+        return Release(session, self._free) if session.process.is_current else None
+
+    def _give_up(self) -> Plan[None]:
+        if release := self._take_release():
+            yield from release.briefly()
+
+    def _free(self, session: Session, timeout: float) -> Plan[object]:
+        target = f"{self._options.target}?release={session.id}"
+        return self._nodes.change("PUT", target, timeout=timeout, max_pause=SHORT_PAUSE)
+
+    def _request(self, session: Session, timeout: float) -> Plan[int]:
+        target = f"{self._options.target}?acquire={session.id}"
+        response = yield from self._nodes.change(
+            "PUT", target, self._value, timeout=timeout, max_pause=SHORT_PAUSE
+        )
+        return response.number("x-clusterkit-lock-index")
+
+    def _timeout_until(self, last: float) -> float:
+        return min(self._nodes.timeout, max(last - time.monotonic(), GOODBYE))
+
+    def _outlast_outages(self, deadline: float) -> Plan[bool]:
+        last = math.inf if deadline <= time.monotonic() else deadline + GRACE
+        is_reported = False
+        while True:
+            try:
+                return (yield from self._contend(deadline, last))
+            except ClusterKitError as error:
+                if not error.is_outage or time.monotonic() >= deadline:
+                    raise
+                if not is_reported:
+                    self._options.on_outage(error)
+                is_reported = True
+            yield Pause(min(SHORT_PAUSE, max(deadline - time.monotonic(), 0.0)))
+
+    def _contend(self, deadline: float, last: float) -> Plan[bool]:
+        """No request continues beyond `last`."""
+        events: EventFeed | None = None
+        while True:
+            former, session = self._session, (yield from self._living_session(last))
+            if session is not former:
+                events = None  # A cluster that was bootstrapped again numbers its events from the start.
+            try:
+                session.may_hold = True
+                if session.hold((yield from self._request(session, self._timeout_until(last)))):
+                    return True
+                continue
+            except ClusterKitError as refusal:
+                if refusal.code not in _REFUSALS:
+                    raise
+                session.may_hold = False
+                if refusal.code == "no_session":
+                    self._take_release()  # This ends the renewals, and there is nothing to delete.
+                    continue
+                delay = refusal.seconds if isinstance(refusal, LockDelayed) else math.inf
+            if time.monotonic() >= deadline:
+                return False
+            if events is None:  # The feed begins before the next attempt, so that no release is missed.
+                events = EventFeed(self._nodes, types="session_change")
+                events.max_pause = SHORT_PAUSE
+                yield from events.begin(self._timeout_until(last))
+            else:
+                until = min(deadline, time.monotonic() + delay)
+                yield from self._wait(events, session, until, delay == math.inf)
+
+    def _living_session(self, last: float) -> Plan[Session]:
+        """A session whose creation spanned an outage would be lost at once, so it is replaced."""
+        if self._session is not None and self._session.lives:
+            return self._session
+        for _ in range(2):
+            if release := self._take_release():
+                yield from release.in_background()
+            session = Session(self._nodes, self._options.ttl, self._on_lost, self._purpose)
+            yield from session.create(self._options.name, self._timeout_until(last))
+            self._session, self._unreleased = session, [session]
+            if not session.is_renewal_due:
+                break
+        return session
+
+    def _wait(self, events: EventFeed, session: Session, until: float, for_release: bool) -> Plan[None]:
+        while session.lives and (left := until - time.monotonic()) > 0:
+            event = yield from events.next(min(left, self._options.ttl, LONGEST_POLL))
+            if event is not None and for_release and self._is_release(event):
+                return
+
+    def _is_release(self, event: Event) -> bool:
+        if event.type == "gap":  # The release may be among the lost events.
+            return True
+        return bool(event.data["change"] == "released" and event.data["key"] == self._options.key)
