@@ -50,3 +50,15 @@ set_tests_properties(examples_workers PROPERTIES LABELS e2e TIMEOUT 480)
 add_test(NAME examples_c_headers COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/c_headers)
 add_test(NAME examples_rust_sink COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/rust_sink ${CMAKE_BINARY_DIR}/bin)
 set_tests_properties(examples_c_headers examples_rust_sink PROPERTIES LABELS e2e TIMEOUT 240 SKIP_RETURN_CODE 77)
+
+# `java File.java` needs the compiler, so a Java runtime alone is not enough.
+find_program(NODEJS node)
+find_program(JAVA java)
+find_program(JAVAC javac)
+if(NODEJS AND JAVA AND JAVAC)
+  add_test(NAME examples_nodejs_java
+    COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/services_test.py ${CMAKE_BINARY_DIR} ${NODEJS} ${JAVA})
+  set_tests_properties(examples_nodejs_java PROPERTIES LABELS e2e TIMEOUT 480)
+else()
+  clusterkit_leave_out("the test of examples/nodejs and examples/java" "Node.js and a JDK")
+endif()

@@ -1,4 +1,4 @@
-// The linter's rules for ui/ and these tests. scripts/check --new runs it.
+// The linter's rules for ui/, examples/nodejs and these tests. scripts/check --new runs it.
 import { tool } from './support/tools.js';
 
 const globals = tool('globals');
@@ -24,5 +24,6 @@ export default [
     languageOptions: { globals: globals.browser },
     rules: { 'no-restricted-properties': ['error', ...parsesMarkup.map((property) => ({ property, message: 'Text stays text: use h().' }))] },
   },
+  { files: ['examples/**'], languageOptions: { globals: globals.nodeBuiltin } },
   { files: ['tests/**'], languageOptions: { globals: { ...globals.node, ...globals.browser } } },
 ];
