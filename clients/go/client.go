@@ -17,11 +17,13 @@ import (
 
 const (
 	defaultTimeout = 10 * time.Second
-	// A client remembers this many cluster-wide instances. The requests of a forgotten one go to the first address.
+	// A client remembers this many cluster-wide instances. The requests of a forgotten one go to the first
+	// address.
 	maxClusterWide = 10000
 )
 
-// A Client talks to a cluster through the HTTP API of its nodes.
+// A Client calls the HTTP API of a cluster's nodes. It is safe for concurrent use, so one Client is enough
+// for a program. The package documentation lists the errors that every request can have.
 type Client struct {
 	calls  *calls
 	home   *calls // to the first address only
@@ -40,7 +42,8 @@ type Client struct {
 	registrations map[*Registration]struct{}
 }
 
-// NewClient checks the configuration and its files. It sends no request.
+// NewClient returns a client for the configured nodes. It sends no request. It fails with [ErrInvalid] if the
+// configuration is invalid, or if a file that it names cannot be used.
 func NewClient(config Config) (*Client, error) {
 	calls, err := newCalls(config)
 	if err != nil {
@@ -95,18 +98,23 @@ func newCalls(config Config) (*calls, error) {
 	return made, err
 }
 
-// ClusterID returns the id of the client's cluster. Unless it was configured, it is empty before the first response.
+// ClusterID returns the ID of the client's cluster, which changes with a restore. Unless the ID was
+// configured, it is empty before the first response.
 func (c *Client) ClusterID() string {
 	id, _ := c.calls.identity.Get()
 	return id
 }
 
-// Close makes the client's workers leave, and gives their callbacks Config.Timeout for their last calls. Then it
-// ends all calls and streams with [ErrClosed], and waits for all callbacks; so no callback may wait for Close.
+// Close makes the client's workers leave their groups and closes its registrations, and gives them
+// Config.Timeout to finish. It then ends all calls and streams with [ErrClosed], and waits for all callbacks
+// and hooks, so none of those may wait for Close.
 //
-// The context of a [Lock] ends, too. The lock itself expires: call [Lock.Unlock] first to pass it on at once.
+// Close cancels the context of each [Lock] and [Term], but does not release them, and it stops the releases
+// that continue in the background. Call [Lock.Unlock] or [Election.Resign] first, or others have to wait for
+// the expiry.
 //
-// The error is that of a worker whose leave was not confirmed.
+// Close returns an error if the cluster has not confirmed a worker's leave or a deregistration. The client is
+// closed in any case.
 func (c *Client) Close() error {
 	c.mutex.Lock()
 	c.closing = true

@@ -11,16 +11,20 @@ import (
 
 // A Node is a member of the cluster.
 type Node struct {
-	ID     string `json:"id"`
-	IP     string `json:"ip"` // host:port of the daemon's HTTP API
-	Name   string `json:"name"`
-	Status string `json:"status"` // joining, active, suspect, draining, left or down
-	Zone   string `json:"zone"`
-	// Services has the addresses of the applications beside the node, by the names in its configuration.
+	ID string `json:"id"`
+	// IP is the host:port of the node's HTTP API.
+	IP   string `json:"ip"`
+	Name string `json:"name"`
+	// Status is "joining", "active", "suspect", "draining", "left" or "down".
+	Status string `json:"status"`
+	// Zone is the node's failure domain, or empty if it has none.
+	Zone string `json:"zone"`
+	// Services has the addresses of the services in the node's configuration, by name.
 	Services map[string]string `json:"services,omitempty"`
 }
 
-// Alive reports whether the cluster expects the node to respond.
+// Alive reports whether the cluster expects the node to respond, which means that it is not down and has not
+// left.
 func (n Node) Alive() bool { return n.Status != "down" && n.Status != "left" }
 
 func (n Node) clone() *Node {
@@ -32,14 +36,19 @@ func (n Node) clone() *Node {
 	return &n
 }
 
-// A Partition is a share of the keys, with the ids of its owners.
+// A Partition is a share of the key space, with the IDs of the nodes that own it.
 type Partition struct {
-	ID           string   `json:"id"` // such as "partition-7"
-	PrimaryNode  string   `json:"primary_node"`
+	// ID is a name such as "partition-7".
+	ID string `json:"id"`
+	// PrimaryNode is the ID of the primary, or empty if the partition has none.
+	PrimaryNode string `json:"primary_node"`
+	// ReplicaNodes has the IDs of the other owners.
 	ReplicaNodes []string `json:"replica_nodes"`
-	// Epoch rises with each change of the owners. Let your store refuse a lower one than it has seen.
+	// Epoch rises with each change of the owners. To fence a former primary, make your application store
+	// refuse a lower epoch than it has seen.
 	Epoch uint64 `json:"epoch"`
-	State string `json:"state"` // active, moving, under_replicated, offline or unassigned
+	// State is "active", "moving", "under_replicated", "offline" or "unassigned".
+	State string `json:"state"`
 }
 
 func (p Partition) clone() *Partition {
@@ -49,26 +58,28 @@ func (p Partition) clone() *Partition {
 
 func (p Partition) ownerIDs() []string { return append([]string{p.PrimaryNode}, p.ReplicaNodes...) }
 
-// A Cluster is the nodes and the partitions at one moment.
+// A Cluster is a snapshot of the cluster's nodes and partitions.
 type Cluster struct {
-	ID           string           `json:"id"`
-	Name         string           `json:"name"`
-	Nodes        []Node           `json:"nodes"`
-	NodeMap      map[string]*Node `json:"-"` // Nodes by id
+	ID    string `json:"id"`
+	Name  string `json:"name"`
+	Nodes []Node `json:"nodes"`
+	// NodeMap has the entries of Nodes by ID.
+	NodeMap      map[string]*Node `json:"-"`
 	PartitionMap *PartitionMap    `json:"partition_map"`
 	Config       *ClusterConfig   `json:"config"`
 }
 
-// A PartitionMap has the partitions by id.
+// A PartitionMap has all partitions by ID.
 type PartitionMap struct {
 	Partitions map[string]*Partition `json:"partitions"`
 }
 
 // A ClusterConfig has the settings that all nodes share.
 type ClusterConfig struct {
-	ClusterName       string `json:"cluster_name"`
-	PartitionCount    int    `json:"partition_count"`
-	ReplicationFactor int    `json:"replication_factor"`
+	ClusterName    string `json:"cluster_name"`
+	PartitionCount int    `json:"partition_count"`
+	// ReplicationFactor is the number of owners that each partition should have, including the primary.
+	ReplicationFactor int `json:"replication_factor"`
 }
 
 // clone leaves out the partitions.
@@ -85,15 +96,16 @@ func (c Cluster) clone() *Cluster {
 	return other
 }
 
-// Owners are the nodes that have a key.
+// Owners is the result of [Client.Owners]: a key's partition, and the nodes that own it.
 type Owners struct {
 	Partition *Partition
-	Primary   *Node // nil while the partition has none
-	Replicas  []Node
+	// Primary is nil while the partition has no primary.
+	Primary  *Node
+	Replicas []Node
 }
 
-// PartitionOf returns the id of a key's partition among count partitions, by the rule of the nodes and of groups.
-// It panics unless count is positive.
+// PartitionOf returns the ID of a key's partition among count partitions, as nodes and groups compute it. It
+// panics unless count is positive.
 func PartitionOf(key string, count int) string {
 	if count <= 0 {
 		panic("clusterkit: PartitionOf needs a positive count")

@@ -29,7 +29,7 @@ func expectCall(t *testing.T, calls <-chan call, wanted string) call {
 
 func (c call) confirm(cluster string) { c.respond(200, `{"node":"n1"}`, clusterHeader, cluster) }
 
-// registeredClient has a registration that reports every minute. The test gets all requests after the first report.
+// registeredClient has a registration that reports every minute. The test gets its later requests.
 func registeredClient(t *testing.T, health func(context.Context) (Status, string)) (*testClient, *Registration, <-chan call) {
 	node, calls := scriptedNode(t)
 	c := newTestClient(t, time.Hour, node)

@@ -8,9 +8,9 @@ import (
 	"sync"
 )
 
-// An Election chooses one leader among the programs that campaign on the same key, and publishes the leader's value,
-// such as its address. It is a [Lock] whose key exists only while somebody leads, so use the key for nothing else.
-// Waiting candidates have no order.
+// An Election chooses one leader among the programs that campaign on the same key, and publishes the leader's
+// value, such as its address. It is a [Lock] whose key exists only while somebody leads, so use the key for
+// nothing else. Waiting candidates have no order.
 //
 // One Election is one candidate, and may campaign again after each term. A program that only calls
 // [Election.Leader] or [Election.Observe] is not a candidate.
@@ -31,25 +31,28 @@ type Term struct{ lock *Lock }
 
 // A Leader is the state of an [Election]. The zero value means that nobody leads.
 type Leader struct {
-	Value string // This is the value with which the leader has campaigned.
-	Index uint64 // This is the leader's fencing number, as in [Term.Index].
+	// Value is the value with which the leader has campaigned.
+	Value string
+	// Index is the leader's fencing number, as in [Term.Index].
+	Index uint64
 }
 
 // Exists reports whether somebody leads.
 func (l Leader) Exists() bool { return l.Index != 0 }
 
-// NewElection returns the election on a key. It sends no request, so an invalid key or option fails the first call
-// that uses it. After a leader crashes, its key is deleted within one TTL, and a successor leads one TTL later.
+// NewElection returns the election on a key. It sends no request, so an invalid key or option fails the first
+// call that uses it. After a leader crashes, its key is deleted within one TTL, and a successor leads one TTL
+// later.
 func (c *Client) NewElection(key string, options LockOptions) *Election {
 	return &Election{client: c, key: key, options: options}
 }
 
-// Campaign waits until this candidate leads, publishes value, and returns the term, which outlives ctx. It keeps
-// waiting while the cluster is unavailable. If the previous term was lost, Campaign first gives it up as
-// [Election.Resign] does, so stop that term's work before you campaign again.
+// Campaign waits until this candidate leads, publishes value, and returns the term, which outlives ctx. It
+// keeps waiting while the cluster is unavailable. If the previous term was lost, Campaign first gives it up
+// as [Election.Resign] does, so stop that term's work before you campaign again.
 //
-// When ctx ends, Campaign fails as [Client.Lock] does. It fails with [ErrInvalid] if value is empty, or if this
-// Election is already leading or campaigning.
+// When ctx ends, Campaign fails as [Client.Lock] does. It fails with [ErrInvalid] if value is empty, or if
+// this Election is already leading or campaigning.
 func (e *Election) Campaign(ctx context.Context, value string) (*Term, error) {
 	if value == "" {
 		return nil, newError(ErrInvalid, NotApplied, "a campaign needs a value that is not empty, such as an address")
@@ -88,12 +91,12 @@ func (e *Election) beginCampaign() (*Lock, error) {
 	return lost, nil
 }
 
-// Resign ends the term and deletes the key, so that another candidate can lead at once. It tries for a second even if
-// ctx has ended, so it can be deferred. It returns nil if this candidate does not lead, or has lost the term. It does
-// not stop a waiting [Election.Campaign]; cancel that call's context instead.
+// Resign ends the term and deletes the key, so that another candidate can lead at once. It tries for a second
+// even if ctx has ended, so it can be deferred. It returns nil if this candidate does not lead, or has lost
+// the term. It does not stop a waiting [Election.Campaign]; cancel that call's context instead.
 //
-// If the cluster is unavailable, Resign returns that error, and the client keeps trying in the background until it is
-// closed. The term is over in any case.
+// If the cluster is unavailable, Resign returns that error, and the client keeps trying in the background
+// until it is closed. The term is over in any case.
 func (e *Election) Resign(ctx context.Context) error {
 	e.mutex.Lock()
 	term := e.term
@@ -108,8 +111,8 @@ func (e *Election) Resign(ctx context.Context) error {
 	return nil
 }
 
-// Leader returns the current leader, or the zero [Leader] if nobody leads. The read is linearizable, so it fails
-// while the cluster has no quorum.
+// Leader returns the current leader, or the zero [Leader] if nobody leads. The read is linearizable, so it
+// fails while the cluster has no quorum.
 func (e *Election) Leader(ctx context.Context) (Leader, error) {
 	leader, _, err := e.read(ctx)
 	return leader, err
@@ -132,16 +135,18 @@ func leaderIn(in *response, err error) (Leader, stamp, error) {
 	return Leader{string(in.body), in.number(lockIndexHeader)}, in.stamp(), nil
 }
 
-// Observe returns a stream of the current state of the election, and then of each different state, until ctx ends.
-// After a resignation or an expiry, the state is the zero [Leader]. The stream may skip a state that lasts only
-// briefly, but it never delivers a former leader after a later one. It continues after outages and restores.
+// Observe returns a stream of the current state of the election, and then of each different state, until ctx
+// ends. After a resignation or an expiry, the state is the zero [Leader]. The stream may skip a state that
+// lasts only briefly, but it never delivers a former leader after a later one. It continues after outages and
+// restores.
 //
-// Observe fails if it cannot read the first state. A later permanent error, such as [ErrForbidden], closes the
-// stream, and [Stream.Err] returns it.
+// Observe fails if it cannot read the first state. A later permanent error, such as [ErrForbidden], closes
+// the stream, and [Stream.Err] returns it.
 func (e *Election) Observe(ctx context.Context) (*Stream[Leader], error) {
 	from := &leaderSource{key: e.key, watch: watchSource{query: url.Values{"key": {e.key}}}}
 	var page watchPage
-	_, err := e.client.calls.send(ctx, from.watch.request(0, &page)) // It comes first, so no change is missed.
+	// The watch begins before the read, so that no change is missed.
+	_, err := e.client.calls.send(ctx, from.watch.request(0, &page))
 	if err != nil {
 		return nil, err
 	}
@@ -195,7 +200,8 @@ func (s *leaderSource) poll(ctx context.Context, c *calls, place int) ([]Leader,
 // Index returns the fencing number of the term. Every later term has a higher one.
 func (t *Term) Index() uint64 { return t.lock.Index() }
 
-// Fence returns the fence for [FencedBy] and [Held]. The cluster refuses it once the term is over.
+// Fence returns the fence for [FencedBy] and [Held]. The cluster refuses it once the key has been
+// deleted, which a resignation or the expiry of the term does.
 func (t *Term) Fence() Fence { return t.lock.Fence() }
 
 // Context returns a context that is canceled when the term is lost or given up. See [Lock.Context].

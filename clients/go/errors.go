@@ -6,60 +6,89 @@ import (
 	"time"
 )
 
-// A Code names a kind of failure. Every code of the HTTP API is one, also without a constant here:
+// A Code identifies a kind of failure, and can be the target of [errors.Is]. Every error code of the HTTP API
+// is a Code, even if it has no constant here:
 //
 //	errors.Is(err, clusterkit.Code("quota_exceeded"))
 type Code string
 
+// Error returns the code as text.
 func (c Code) Error() string { return string(c) }
 
-// Codes that nodes respond with.
+// Nodes respond with these codes. The client also uses ErrInvalid for an argument that it refuses itself.
 const (
-	ErrInvalid         Code = "invalid"          // the message says what is wrong with the request
-	ErrUnauthorized    Code = "unauthorized"     // the token is missing, wrong or revoked
-	ErrForbidden       Code = "forbidden"        // the message names the rule that the token lacks
-	ErrNotFound        Code = "not_found"        // there is no such value, service, group or task
-	ErrVersionConflict Code = "version_conflict" // the value has another version: see Error.Version
-	ErrFenced          Code = "fenced"           // the lock or grant of a fenced write is not held any more
-	ErrLocked          Code = "locked"           // another program holds the lock
-	ErrLockDelayed     Code = "lock_delayed"     // the last holder has failed, and nobody gets the lock yet
-	ErrNoLeader        Code = "no_leader"        // the cluster has no majority
-	ErrUpgradeNeeded   Code = "upgrade_needed"   // the cluster's feature level is too low
-	ErrWrongCluster    Code = "wrong_cluster"    // the nodes belong to another cluster than the client
-	ErrNoSession       Code = "no_session"       // the session has ended
+	// ErrInvalid means that the request is invalid. The message says why.
+	ErrInvalid Code = "invalid"
+	// ErrUnauthorized means that the token is missing, wrong or revoked.
+	ErrUnauthorized Code = "unauthorized"
+	// ErrForbidden means that the token lacks a permission, which the message names.
+	ErrForbidden Code = "forbidden"
+	// ErrNotFound means that the key, service, group or task does not exist.
+	ErrNotFound Code = "not_found"
+	// ErrVersionConflict means that the key has another version, which is in Error.Version.
+	ErrVersionConflict Code = "version_conflict"
+	// ErrFenced means that the lock or grant of a fenced write is no longer held.
+	ErrFenced Code = "fenced"
+	// ErrLocked means that the lock is not free.
+	ErrLocked Code = "locked"
+	// ErrLockDelayed means that the last holder has failed, and that its lock delay is still running.
+	ErrLockDelayed Code = "lock_delayed"
+	// ErrNoLeader means that the cluster has no quorum, or that the node is cut off from it.
+	ErrNoLeader Code = "no_leader"
+	// ErrUpgradeNeeded means that the cluster's feature level is too low for the request.
+	ErrUpgradeNeeded Code = "upgrade_needed"
+	// ErrWrongCluster means that the nodes belong to another cluster than the client.
+	ErrWrongCluster Code = "wrong_cluster"
+	// ErrNoSession means that the session has expired or was closed.
+	ErrNoSession Code = "no_session"
 )
 
-// Codes of the client itself.
+// The client itself produces these codes.
 const (
-	ErrUnreachable        Code = "unreachable"       // no address responded in time
-	ErrUnexpectedResponse Code = "unexpected_answer" // something responded that is not a node
-	ErrCanceled           Code = "canceled"          // the context has ended; errors.Is also finds its error
-	ErrClosed             Code = "closed"            // the client was closed before or during the call
-	ErrStaleMap           Code = "stale_map"         // the partition map is older than Config.MaxAge
-	ErrLockLost           Code = "lock_lost"         // a lock could not be kept
-	ErrLeaseLost          Code = "lease_lost"        // a worker's lease was not renewed in time
-	ErrLeaseOverrun       Code = "lease_overrun"     // a worker's callback still runs, and the lease is over
+	// ErrUnreachable means that no address has responded in time.
+	ErrUnreachable Code = "unreachable"
+	// ErrUnexpectedResponse means that the response did not come from a node, but for example from a proxy.
+	ErrUnexpectedResponse Code = "unexpected_answer"
+	// ErrCanceled means that the context has ended. The error also matches that of the context.
+	ErrCanceled Code = "canceled"
+	// ErrClosed means that the client was closed before or during the call.
+	ErrClosed Code = "closed"
+	// ErrStaleMap means that the partition map is older than Config.MaxAge.
+	ErrStaleMap Code = "stale_map"
+	// ErrLockLost means that a lock or a leader's term is no longer held.
+	ErrLockLost Code = "lock_lost"
+	// ErrLeaseLost means that a worker's lease was not renewed in time.
+	ErrLeaseLost Code = "lease_lost"
+	// ErrLeaseOverrun means that a worker's callback is still running although the lease has expired.
+	ErrLeaseOverrun Code = "lease_overrun"
 )
 
-// An Outcome says what became of the change that a failed call asked for.
+// An Outcome says whether the change that a failed call requested was applied.
 type Outcome string
 
-// The outcomes.
+// A failed call has one of these outcomes.
 const (
-	NotApplied Outcome = "not_applied" // nothing was changed
-	Unknown    Outcome = "unknown"     // the change may have been made, or may still be made
-	NoChange   Outcome = "n/a"         // the call only reads
+	// NotApplied means that nothing was changed.
+	NotApplied Outcome = "not_applied"
+	// Unknown means that the change may have been applied, or may still be applied.
+	Unknown Outcome = "unknown"
+	// NoChange means that the call only reads.
+	NoChange Outcome = "n/a"
 )
 
-// An Error is the failure of a call.
+// An Error describes why a call has failed. Use [errors.As] to get it from an error.
 type Error struct {
-	Code    Code   // for programs
-	Message string // for people
+	// Code is the kind of failure. Programs should branch on it.
+	Code Code
+	// Message explains the failure to people. Its wording may change.
+	Message string
+	// Outcome says whether the requested change was applied.
 	Outcome Outcome
 
-	// Version comes with ErrVersionConflict: the version that the value has now, or 0 if there is no value.
+	// Version is set with [ErrVersionConflict]. It is the key's current version, or 0 if the key does not
+	// exist.
 	Version uint64
-	// Condition is the place in Transaction.If of the condition that has failed, or -1.
+	// Condition is the index in Transaction.If of the condition that has failed, or -1.
 	Condition int
 
 	cause      error
@@ -70,6 +99,7 @@ type Error struct {
 	oldestSeq  uint64        // with history_cut: the first event that is kept
 }
 
+// Error returns the code and the message, and a warning if the outcome is [Unknown].
 func (e *Error) Error() string {
 	if e.Outcome == Unknown {
 		return fmt.Sprintf("clusterkit: %s: %s (the change may have been applied)", e.Code, e.Message)
@@ -80,7 +110,7 @@ func (e *Error) Error() string {
 // Is reports whether target is the error's [Code].
 func (e *Error) Is(target error) bool { return target == error(e.Code) }
 
-// Unwrap returns the error of the context or of the network that has ended the call, or nil.
+// Unwrap returns the underlying error, such as that of the context or the network, or nil.
 func (e *Error) Unwrap() error { return e.cause }
 
 func newError(code Code, outcome Outcome, format string, arguments ...any) *Error {

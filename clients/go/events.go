@@ -10,28 +10,35 @@ import (
 	"time"
 )
 
-// Gap is the type of an [Event] that stands for events which are not kept any more, up to its Seq.
-// Read anew what you have derived from events.
+// Gap is the type of an [Event] that replaces events which the cluster no longer retains, up to and including
+// its Seq. After a gap, read again whatever you have derived from events.
 const Gap = "gap"
 
-// An Event tells of a change of the cluster. Every node has the same events in the same order.
+// An Event describes a change in the cluster. Every node has the same events in the same order.
 type Event struct {
-	Seq   uint64 // 1, 2, 3 … without a hole
-	Type  string // such as "node_join"; docs/reference/events.md has all types and their fields
-	Index uint64 // the entry of the log that it comes from
-	JSON  []byte // the whole event
+	// Seq numbers all events of the cluster consecutively, starting at 1.
+	Seq uint64
+	// Type is a name such as "node_join". docs/reference/events.md lists all types and their fields.
+	Type string
+	// Index is that of the log entry which produced the event.
+	Index uint64
+	// JSON is the whole event as the node has sent it.
+	JSON []byte
 }
 
-// Decode reads the fields of the event as [json.Unmarshal] does.
+// Decode unmarshals the event into a value, and returns the error of [json.Unmarshal].
 func (e Event) Decode(into any) error { return json.Unmarshal(e.JSON, into) }
 
-// Events gives the events of these types from now on, until ctx ends. Without types it gives all.
+// Events returns a stream of the future events of these types, or of all types if none is given. The stream
+// runs until ctx ends. Events fails if its first request does, for example with [ErrInvalid] for an unknown
+// type. [Stream.Err] returns a later failure.
 func (c *Client) Events(ctx context.Context, types ...string) (*Stream[Event], error) {
 	stream, _, err := c.eventsFromNow(ctx, types, false)
 	return stream, err
 }
 
-// EventsSince is [Client.Events] from the event after seq on. With 0 it gives all that are kept.
+// EventsSince is like [Client.Events], but begins with the event after seq. With 0, it begins with the oldest
+// retained event. If events after seq are no longer retained, the stream begins with a [Gap].
 func (c *Client) EventsSince(ctx context.Context, seq uint64, types ...string) (*Stream[Event], error) {
 	from := &eventSource{types: strings.Join(types, ","), last: seq}
 	first, err := from.read(ctx, c.calls)

@@ -4,10 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log"
+	"os"
+	"sync/atomic"
+	"testing"
 	"time"
 
 	"clusterkit"
+	"clusterkit/internal/expect"
 )
 
 var (
@@ -131,6 +136,73 @@ func ExampleClient_Register() {
 	fmt.Println(client.Find(ctx, "web", "eu"))
 }
 
+func ExampleClient_NewRegistration() {
+	var draining atomic.Bool
+	web := clusterkit.Service{Name: "web", ID: "web-1", Port: 9000}
+	registration, err := client.NewRegistration(ctx, web, clusterkit.RegistrationOptions{
+		DeregisterAfter: time.Hour,
+		Health: func(context.Context) (clusterkit.Status, string) {
+			if draining.Load() {
+				return clusterkit.Critical, "draining"
+			}
+			return clusterkit.Passing, ""
+		},
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer registration.Close()
+
+	instances, err := client.Find(ctx, "web")
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, instance := range instances {
+		fmt.Println(instance.ID, "is", instance.Status)
+	}
+}
+
+func ExampleClient_WatchService() {
+	watch, err := client.WatchService(ctx, "db")
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer watch.Close()
+
+	instances := watch.Instances()
+	for len(instances) == 0 {
+		if instances, err = watch.Wait(ctx, instances); err != nil {
+			log.Fatal(err)
+		}
+	}
+	fmt.Println("connect to", instances[0].Address, "on port", instances[0].Port)
+}
+
+func ExampleElection() {
+	election := client.NewElection("leaders/scheduler", clusterkit.LockOptions{})
+	leaders, err := election.Observe(ctx) // Any program can do this, without being a candidate.
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer leaders.Close()
+	fmt.Println("has a leader:", (<-leaders.C).Exists())
+
+	term, err := election.Campaign(ctx, "10.0.0.7:9000")
+	if err != nil {
+		log.Fatal(err)
+	}
+	fmt.Println("the leader is", (<-leaders.C).Value)
+	// The context ends when the term is lost. The fence stops a write that is already on its way.
+	if _, err := client.Set(term.Context(), "plan", []byte("v1"), clusterkit.FencedBy(term.Fence())); err != nil {
+		log.Print(err)
+	}
+
+	if err := election.Resign(ctx); err != nil {
+		log.Print(err)
+	}
+	fmt.Println("has a leader:", (<-leaders.C).Exists())
+}
+
 func ExampleClient_Join() {
 	worker, err := client.Join(ctx, "mail", clusterkit.WorkerOptions{
 		Partitions: 16,
@@ -158,4 +230,32 @@ func ExampleGroup_Owner() {
 	if err == nil && owner.Worker != nil {
 		fmt.Println("send it to", owner.Worker.Address)
 	}
+}
+
+// These examples have no output comment, because "go test" must also pass without a cluster.
+func TestExamplesRunAgainstANode(t *testing.T) {
+	node := os.Getenv("EXAMPLE_NODE")
+	if node == "" {
+		t.Skip("needs a real node: run it with tests/clients/go/run_readme")
+	}
+	client = expect.Must(clusterkit.NewClient(clusterkit.Config{Addresses: []string{node}, Timeout: expect.Patience}))
+	defer client.Close()
+	expect.NoError(t, client.Register(ctx, clusterkit.Service{Name: "db", Address: "127.0.0.1", Port: 5432}))
+
+	output, capture, err := os.Pipe()
+	expect.NoError(t, err)
+	stdout := os.Stdout
+	os.Stdout = capture
+	ExampleClient_NewRegistration()
+	ExampleClient_WatchService()
+	ExampleElection()
+	os.Stdout = stdout
+	capture.Close()
+	expect.Equal(t, string(expect.Must(io.ReadAll(output))), `web-1 is passing
+connect to 127.0.0.1 on port 5432
+has a leader: false
+the leader is 10.0.0.7:9000
+has a leader: false
+`)
+	expect.Equal(t, len(expect.Must(client.FindAll(ctx, "web"))), 0)
 }

@@ -24,8 +24,9 @@ var ownersChange = []string{
 	"node_join", "node_rejoin", "node_leave", "service_change",
 }
 
-// Owners returns the nodes that have a key. Only the first call costs a request: from then on a goroutine follows
-// the changes. While no node responds, Owners goes by the last map, up to Config.MaxAge.
+// Owners returns the partition of a key and the nodes that own it. Only the first call sends a request, and
+// fails if that request does. From then on, a goroutine keeps the partition map up to date. While no node
+// responds, Owners uses the last map, and fails with [ErrStaleMap] once that is older than Config.MaxAge.
 func (c *Client) Owners(ctx context.Context, key string) (Owners, error) {
 	if _, err := c.owners.get(ctx); err != nil {
 		return Owners{}, err
@@ -39,7 +40,8 @@ func (c *Client) Owners(ctx context.Context, key string) (Owners, error) {
 	return Owners{partition, known.node(partition.PrimaryNode), known.nodes(partition.ReplicaNodes)}, nil
 }
 
-// Nodes returns all nodes, as the responding node knows them.
+// Nodes returns all members of the cluster, as the responding node knows them. It sends a request each time,
+// and needs no quorum.
 func (c *Client) Nodes(ctx context.Context) ([]Node, error) {
 	var nodes []Node
 	for {
@@ -233,23 +235,29 @@ func (f *followedMap) pollOlderNode(ctx context.Context) error {
 
 // A KeyOwner is a node whose server takes the writes of a key.
 type KeyOwner struct {
-	Node    string `json:"node"`
-	Address string `json:"address"` // This is the followed service's host:port, or empty if the node has none.
-	InSync  bool   `json:"in_sync"`
+	// Node is the node's ID.
+	Node string `json:"node"`
+	// Address is the host:port of the followed service, or empty if the node has none.
+	Address string `json:"address"`
+	// InSync is false while the owner is still catching up.
+	InSync bool `json:"in_sync"`
 }
 
-// KeyOwners is the result of [Client.Lookup]. A write must reach all Owners. The first is the primary, and an offline
-// partition has none.
+// KeyOwners is the result of [Client.Lookup]. A write must reach all Owners. The first is the primary, and an
+// offline partition has none.
 type KeyOwners struct {
-	Partition string     `json:"partition"`
-	Epoch     uint64     `json:"epoch"`     // This rises with each change of the partition.
-	MapEpoch  uint64     `json:"map_epoch"` // This rises with each change of any partition. Hook calls carry it too.
+	Partition string `json:"partition"`
+	// Epoch rises with each change of the partition.
+	Epoch uint64 `json:"epoch"`
+	// MapEpoch rises with each change of any partition. Hook calls carry it too.
+	MapEpoch uint64 `json:"map_epoch"`
+	// ClusterID changes with a restore.
 	ClusterID string     `json:"cluster_id"`
 	Owners    []KeyOwner `json:"owners"`
 }
 
-// Lookup returns the current owners of a key. Unlike [Client.Owners], it is linearizable, so each call sends a request
-// and needs a quorum.
+// Lookup returns the current owners of a key. Unlike [Client.Owners], it is linearizable, so each call sends
+// a request and needs a quorum.
 func (c *Client) Lookup(ctx context.Context, key string) (KeyOwners, error) {
 	var body struct {
 		Keys     []KeyOwners

@@ -11,13 +11,15 @@ import (
 
 const highestLoad = 1e18
 
-// A Grant is a partition that a [Worker] holds.
+// A Grant is a partition that a [Worker] holds. Do not change its fields.
 type Grant struct {
-	Group     string
-	Partition string // such as "partition-7", or the name of a task
-	Epoch     uint64 // the fencing number: each later grant of the partition has a higher one
-	// PartitionCount is the count for [PartitionOf]. When the group's count changes, all grants are lost and gained
-	// again. It is 0 in a group of tasks, and if the node is too old to report it.
+	Group string
+	// Partition is a name such as "partition-7", or the name of a task.
+	Partition string
+	// Epoch is the fencing number. Each later grant of the partition has a higher one.
+	Epoch uint64
+	// PartitionCount is the count for [PartitionOf]. When the group's count changes, all grants are lost and
+	// gained again. It is 0 in a group of tasks, and if the node is too old to report it.
 	PartitionCount int
 
 	work    *lease.Context // ends when the work has to stop
@@ -34,18 +36,20 @@ type Grant struct {
 	isLate   bool // its callbacks have outlasted the lease; only for the goroutine of the renewals
 }
 
-// Context ends when the work has to stop. Its Done and Err read a clock that counts a suspend of the machine, so
-// they are right also just after a standstill.
+// Context returns a context that is canceled when the work must stop. Its Done and Err methods read a clock
+// that includes suspended time, so they are correct immediately after a pause of the program or the machine.
 func (g *Grant) Context() context.Context { return g.work }
 
-// Held reports whether the work may go on. It asks no node.
+// Held reports whether the work may continue. It sends no request.
 func (g *Grant) Held() bool { return g.work.Err() == nil }
 
-// Fence is for [FencedBy] and [Held]. The cluster counts the grant until Lost has returned, while the lease lasts.
+// Fence returns the fence for [FencedBy] and [Held]. The cluster accepts it until Lost has returned or the
+// lease has expired.
 func (g *Grant) Fence() Fence { return Fence{Group: g.Group, Partition: g.Partition, Epoch: g.Epoch} }
 
-// SetLoad sets what each renewal tells the cluster, in any unit that all workers of the group use.
-// The leader spreads the partitions by these numbers.
+// SetLoad sets the load that each renewal reports for the partition, in any unit that all workers of the
+// group share. The cluster balances the partitions by these numbers. SetLoad sends no request. It fails with
+// [ErrInvalid] unless load is between 0 and 1e18.
 func (g *Grant) SetLoad(load float64) error {
 	if !(load >= 0 && load <= highestLoad) { // a refused renewal would cost the lease
 		return newError(ErrInvalid, NotApplied, "load %v: expected a number from 0 to 1e18", load)
@@ -54,8 +58,8 @@ func (g *Grant) SetLoad(load float64) error {
 	return nil
 }
 
-// Fail gives the partition back as failed. Lost follows, and then another worker gets the partition.
-// Operators see the reason. Fail does nothing unless the grant is held.
+// Fail gives the partition back as failed, with a reason for operators. Lost is called, and then another
+// worker gets the partition. Fail does nothing unless the grant is held.
 func (g *Grant) Fail(reason string) {
 	if g.Held() {
 		g.failure.CompareAndSwap(nil, shortReason(reason))
@@ -63,7 +67,8 @@ func (g *Grant) Fail(reason string) {
 	}
 }
 
-// Progress restarts WorkerOptions.ProgressTimeout. It sends no request.
+// Progress records that the work is advancing, which restarts WorkerOptions.ProgressTimeout. It sends no
+// request.
 func (g *Grant) Progress() { g.progressAt.Store(g.clock()) }
 
 // shortReason drops what the cluster would not keep.
@@ -72,6 +77,7 @@ func shortReason(reason string) *string {
 	return &reason
 }
 
+// String returns the group, the partition and the epoch, for use in logs.
 func (g *Grant) String() string {
 	return fmt.Sprintf("%s/%s with epoch %d", g.Group, g.Partition, g.Epoch)
 }

@@ -16,7 +16,7 @@ const (
 	groupGrace = 2 * time.Second // for the response after the wait
 )
 
-// A Group is a group as routers and operators see it. Workers use [Client.Join].
+// A Group looks up the workers of a group, and changes its settings. To become a worker, use [Client.Join].
 type Group struct {
 	client *Client
 	name   string
@@ -30,28 +30,39 @@ type Group struct {
 // An Owner says which worker holds a partition of a group.
 type Owner struct {
 	Partition string
-	Epoch     uint64
-	State     string  // free, held, releasing or reserved
-	Worker    *Holder // nil while nobody holds the partition
+	// Epoch is the fencing number of the grant, as in Grant.Epoch.
+	Epoch uint64
+	// State is "free", "held", "releasing" or "reserved".
+	State string
+	// Worker is nil while nobody holds the partition.
+	Worker *Holder
 }
 
-// A Holder is a worker as a router sees it.
+// A Holder is the worker that holds a partition, with the ID, Address and Zone of its [WorkerOptions].
 type Holder struct{ ID, Address, Zone string }
 
-// GroupSettings has what [Group.Set] changes. Fields that are left out stay as they are.
-// docs/develop/workers.md explains them.
+// GroupSettings are the changes that [Group.Set] makes. A zero or nil field keeps its current value.
+// docs/develop/workers.md has the details and the defaults.
 type GroupSettings struct {
-	Partitions  int
-	Tasks       []string // replaces all tasks, unless it is nil
+	// Partitions is the number of partitions. Leave it 0 for a group of tasks.
+	Partitions int
+	// Tasks replaces all tasks, unless it is nil. AddTasks and RemoveTasks change single tasks.
+	Tasks       []string
 	AddTasks    []string
 	RemoveTasks []string
 
-	Grace, Delay           *time.Duration
+	// Grace is how long partitions stay reserved for an absent worker. Joins that are less than Delay apart
+	// are planned together.
+	Grace, Delay *time.Duration
+	// MaxTTL is the longest lease that a worker may have. A worker that takes longer than ReleaseTimeout to
+	// release a partition is evicted.
 	MaxTTL, ReleaseTimeout time.Duration
-	Tolerance              *int // percent
+	// Tolerance is the load imbalance that causes no move, in percent.
+	Tolerance *int
 }
 
-// Group costs no request, and returns the same Group for the same name.
+// Group returns the group with this name, which need not exist. It sends no request, and returns the same
+// Group for the same name.
 func (c *Client) Group(name string) *Group {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -61,11 +72,11 @@ func (c *Client) Group(name string) *Group {
 	return c.groups[name]
 }
 
-// Owner returns the worker of a key. In a group of tasks, the key is a task's name.
-// It fails with [ErrNotFound] without such a group or task.
+// Owner returns the partition of a key and the worker that holds it. In a group of tasks, the key is a task's
+// name. Owner fails with [ErrNotFound] if the group or the task does not exist.
 //
-// Only the first call costs a request: from then on a goroutine follows the group's map. The map can be a moment
-// old, and while no node responds Owner goes by the last one.
+// Only the first call sends a request. From then on, a goroutine keeps the group's map up to date. The map
+// can lag briefly, and while no node responds, Owner uses the last one.
 func (g *Group) Owner(ctx context.Context, key string) (Owner, error) {
 	known, err := g.get(ctx)
 	if err != nil {
@@ -78,7 +89,8 @@ func (g *Group) Owner(ctx context.Context, key string) (Owner, error) {
 	return owner, nil
 }
 
-// Owners is [Group.Owner] for all partitions, by their names.
+// Owners returns the owners of all partitions or tasks, by name. It uses the same map as [Group.Owner], and
+// fails with [ErrNotFound] if the group does not exist.
 func (g *Group) Owners(ctx context.Context) (map[string]Owner, error) {
 	known, err := g.get(ctx)
 	if err != nil {
@@ -87,10 +99,11 @@ func (g *Group) Owners(ctx context.Context) (map[string]Owner, error) {
 	return known.owners(), nil
 }
 
-// Problem says why the map may be old, or is nil.
+// Problem returns why the last update of the group's map has failed, or nil if it has succeeded.
 func (g *Group) Problem() error { return loadError(&g.problem) }
 
-// Set makes the group or changes it, and reports whether the group is new.
+// Set creates the group or changes its settings, and reports whether the group is new. It fails with
+// [ErrInvalid] for an invalid name or setting.
 func (g *Group) Set(ctx context.Context, settings GroupSettings) (bool, error) {
 	for _, names := range [][]string{settings.Tasks, settings.AddTasks, settings.RemoveTasks} {
 		if err := checkUTF8("task", names...); err != nil {
@@ -120,8 +133,8 @@ func (g *Group) Set(ctx context.Context, settings GroupSettings) (bool, error) {
 	return told.Created, err
 }
 
-// Delete removes the group, and reports whether there was one. While the group has workers it fails with the code
-// "group_in_use", unless force evicts them.
+// Delete removes the group, and reports whether it existed. While the group has workers, Delete fails with
+// the code "group_in_use", unless force is true, which evicts them.
 func (g *Group) Delete(ctx context.Context, force bool) (bool, error) {
 	_, err := g.send(ctx, request{method: http.MethodDelete, target: "?force=" + strconv.FormatBool(force)})
 	return wasThere(err)
@@ -248,7 +261,8 @@ type wireGrant struct {
 	Removed                  bool
 }
 
-// A groupMap has the owners of a group's partitions. One goroutine updates it in place, and any may look up owners.
+// A groupMap has the owners of a group's partitions. One goroutine updates it in place, and any may
+// look up owners.
 type groupMap struct {
 	stamp
 	cursor, etag string // A map from an older node has an ETag and no cursor.

@@ -10,84 +10,103 @@ import (
 	"clusterkit/internal/progress"
 )
 
-// Reasons of a [PartitionChangeEvent] that the client makes itself.
+// The client itself creates a [PartitionChangeEvent] for these reasons.
 const (
-	ReasonStart = "start" // the hook has begun, and the own node owns the partition already
-	ReasonGap   = "gap"   // events were lost, and the own node owns the partition
+	// ReasonStart means that the hook has just started, and the local node already owns the partition.
+	ReasonStart = "start"
+	// ReasonGap means that events were lost, and the local node owns the partition.
+	ReasonGap = "gap"
 )
 
-// A PartitionChangeEvent says that a partition has other owners, or that an owner has to copy it.
-// There is one for each node that has to copy.
+// A PartitionChangeEvent reports that a partition's owners have changed, or that an owner must copy the
+// partition. There is one event for each node that must copy.
 type PartitionChangeEvent struct {
-	PartitionID   string
-	CopyFromNodes []*Node // live nodes that have the data
-	CopyToNode    *Node   // never nil; its ID is empty if no node has to copy
-	ChangeReason  string  // rebalance, failover, rejoin and the others of docs/reference/events.md, ReasonStart or ReasonGap
-	OldPrimary    string
-	NewPrimary    string
-	Epoch         uint64 // of the partition
-	Timestamp     time.Time
+	PartitionID string
+	// CopyFromNodes are the nodes that are up and have the data.
+	CopyFromNodes []*Node
+	// CopyToNode is the node that must copy. It is never nil, but its ID is empty if no node must copy.
+	CopyToNode *Node
+	// ChangeReason is [ReasonStart], [ReasonGap], or a reason in docs/reference/events.md, such as
+	// "rebalance", "failover" or "rejoin".
+	ChangeReason string
+	// OldPrimary and NewPrimary are node IDs.
+	OldPrimary string
+	NewPrimary string
+	// Epoch is the partition's epoch after the change.
+	Epoch     uint64
+	Timestamp time.Time
 }
 
-// A NodeJoinEvent says that a node is part of the cluster for the first time.
+// A NodeJoinEvent reports that a node has joined the cluster for the first time.
 type NodeJoinEvent struct {
-	Node        *Node     `json:"node"`
-	ClusterSize int       `json:"cluster_size"`
+	Node        *Node `json:"node"`
+	ClusterSize int   `json:"cluster_size"`
+	// IsBootstrap is true for the node that has bootstrapped the cluster.
 	IsBootstrap bool      `json:"is_bootstrap"`
 	Timestamp   time.Time `json:"timestamp"`
 }
 
-// A NodeRejoinEvent says that a node is back, or has restarted.
+// A NodeRejoinEvent reports that a node has returned or restarted.
 type NodeRejoinEvent struct {
-	Node                  *Node         `json:"node"`
-	OfflineDuration       time.Duration `json:"-"`
-	LastSeenAt            time.Time     `json:"last_seen_at"`
-	PartitionsBeforeLeave []string      `json:"partitions_before_leave"`
-	Timestamp             time.Time     `json:"timestamp"`
-	CleanStop             bool          `json:"clean_stop"` // Its previous run announced its stop, as at SIGTERM.
+	Node            *Node         `json:"node"`
+	OfflineDuration time.Duration `json:"-"`
+	LastSeenAt      time.Time     `json:"last_seen_at"`
+	// PartitionsBeforeLeave has the IDs of the partitions that the node owned when it left.
+	PartitionsBeforeLeave []string  `json:"partitions_before_leave"`
+	Timestamp             time.Time `json:"timestamp"`
+	// CleanStop is true if the node's previous run announced its stop, as it does at SIGTERM.
+	CleanStop bool `json:"clean_stop"`
 }
 
-// A NodeLeaveEvent says that a node is down, drained or removed.
+// A NodeLeaveEvent reports that a node is down, drained or removed.
 type NodeLeaveEvent struct {
-	Node              *Node     `json:"node"`
-	Reason            string    `json:"reason"` // health_check_failure, graceful_shutdown or removed_by_admin
+	Node *Node `json:"node"`
+	// Reason is "health_check_failure", "graceful_shutdown" or "removed_by_admin".
+	Reason string `json:"reason"`
+	// PartitionsOwned has the IDs of the partitions whose primary the node was, and PartitionsReplica those
+	// of which it was a replica.
 	PartitionsOwned   []string  `json:"partitions_owned"`
 	PartitionsReplica []string  `json:"partitions_replica"`
 	Timestamp         time.Time `json:"timestamp"`
-	CleanStop         bool      `json:"clean_stop"` // It announced its stop, as at SIGTERM, and did not crash.
+	// CleanStop is true if the node announced its stop, as it does at SIGTERM.
+	CleanStop bool `json:"clean_stop"`
 }
 
-// A RebalanceEvent says that a rebalance begins or is over.
+// A RebalanceEvent reports that a rebalance has started or finished.
 type RebalanceEvent struct {
-	Trigger          string    `json:"trigger"` // node_join, node_leave, manual, uneven or pin
+	// Trigger is "node_join", "node_leave", "manual", "uneven" or "pin".
+	Trigger          string    `json:"trigger"`
 	TriggerNodeID    string    `json:"trigger_node_id"`
 	PartitionsToMove int       `json:"partitions_to_move"`
 	NodesAffected    []string  `json:"nodes_affected"`
 	Timestamp        time.Time `json:"timestamp"`
 }
 
-// A ClusterHealthEvent says that the health of the cluster has changed.
+// A ClusterHealthEvent reports that the health of the cluster has changed.
 type ClusterHealthEvent struct {
-	HealthyNodes     int       `json:"healthy_nodes"`
-	UnhealthyNodes   int       `json:"unhealthy_nodes"`
-	TotalNodes       int       `json:"total_nodes"`
-	Status           string    `json:"status"` // healthy, degraded or critical
+	HealthyNodes   int `json:"healthy_nodes"`
+	UnhealthyNodes int `json:"unhealthy_nodes"`
+	TotalNodes     int `json:"total_nodes"`
+	// Status is "healthy", "degraded" or "critical".
+	Status           string    `json:"status"`
 	UnhealthyNodeIDs []string  `json:"unhealthy_node_ids"`
 	Timestamp        time.Time `json:"timestamp"`
 }
 
 // OnPartitionChange adds a hook for the changes of all partitions.
 //
-// The daemon may have got partitions before this program ran. So the hook first gets an event with [ReasonStart]
-// for each partition that the own node owns. When events were lost, it gets these again with [ReasonGap].
+// The local node may have received partitions before this program started. The hook therefore first gets an
+// event with [ReasonStart] for each partition that the node owns. If events are lost, it gets those events
+// again with [ReasonGap].
 //
-// The client reports to its own node how far these hooks have come, so that moves, drains and "clusterkit can-stop"
-// wait for them. Therefore finish a copy before the hook returns. With authentication, the reports need the
-// permission services=write. If the node refuses them, the client logs that once, and nothing waits.
+// The client reports the progress of these hooks to the local node, so that moves, drains and "clusterkit
+// can-stop" wait for them. Therefore finish a copy before the hook returns. With authentication, the reports
+// need the permission services=write. If the node refuses them, the client logs that once, and nothing waits.
 //
-// All hooks may be added before or after Start. They run one at a time, in the order of the cluster's events, and
-// see a map that is at least as new as their event. A panic is logged, and the call is not repeated. After a panic
-// of this hook, "clusterkit check" names the partition until the hook has succeeded for it.
+// Hooks of all kinds may be added before or after Start. They run one at a time, in the order of the
+// cluster's events, and see a map that is at least as new as their event. A panic is logged, and the call is
+// not repeated. After a panic of this hook, "clusterkit check" names the partition until the hook has
+// succeeded for it.
 func (ck *ClusterKit) OnPartitionChange(hook func(*PartitionChangeEvent)) {
 	ck.hooks.mutex.Lock()
 	defer ck.hooks.mutex.Unlock()
@@ -98,11 +117,13 @@ func (ck *ClusterKit) OnPartitionChange(hook func(*PartitionChangeEvent)) {
 	}
 }
 
-// OnNodeJoin adds a hook for nodes that join after Start. The own node has mostly joined before.
+// OnNodeJoin adds a hook for nodes that join after Start. The local node has usually joined before that.
+// [ClusterKit.OnPartitionChange] describes how all hooks run.
 func (ck *ClusterKit) OnNodeJoin(hook func(*NodeJoinEvent)) { addHook(&ck.hooks, "node_join", hook) }
 
-// OnNodeRejoin adds a hook for nodes that are back. Do not drop all data when the own node is back: it may be the
-// only live owner of a partition. The partitions that it has to copy come to OnPartitionChange.
+// OnNodeRejoin adds a hook for nodes that return. Do not drop all data when the local node returns, because
+// it may be the only running owner of a partition. The hooks of [ClusterKit.OnPartitionChange] get the
+// partitions that it must copy.
 func (ck *ClusterKit) OnNodeRejoin(hook func(*NodeRejoinEvent)) {
 	type told struct {
 		NodeRejoinEvent
@@ -122,7 +143,8 @@ func (ck *ClusterKit) OnRebalanceStart(hook func(*RebalanceEvent)) {
 	addHook(&ck.hooks, "rebalance_start", hook)
 }
 
-// OnRebalanceComplete adds a hook for the end of each rebalance, which gets its duration, too.
+// OnRebalanceComplete adds a hook for the end of each rebalance. The hook also gets the duration of the
+// rebalance.
 func (ck *ClusterKit) OnRebalanceComplete(hook func(*RebalanceEvent, time.Duration)) {
 	type told struct {
 		RebalanceEvent
@@ -135,9 +157,10 @@ func (ck *ClusterKit) OnRebalanceComplete(hook func(*RebalanceEvent, time.Durati
 
 // OnClusterHealthChange adds a hook for each change of the cluster's health.
 //
-// The hook also gets "critical" when the own node has known no leader for 3 seconds, and the cluster's status when
-// that is over. The numbers in such an event are the last ones that the cluster agreed on. While the own daemon is
-// down, the other addresses are asked. If no node responds, the hook is not called.
+// The hook also gets "critical" when the local node has known no leader for 3 seconds, and the cluster's
+// status when a leader is back. The numbers in such an event are the last ones that the cluster agreed on.
+// While the local node is down, the client asks its other addresses. If no node responds, the hook is not
+// called.
 func (ck *ClusterKit) OnClusterHealthChange(hook func(*ClusterHealthEvent)) {
 	addHook(&ck.hooks, healthChange, hook)
 }

@@ -11,20 +11,21 @@ import (
 	"clusterkit/internal/progress"
 )
 
-// Options say beside which node a program runs. How that node joins, checks and stores is set in the configuration
-// of its daemon: docs/develop/from-go.md has the keys.
+// Options name the local node, which is the daemon next to this program. The daemon's own configuration
+// decides how it joins, detects failures and stores its state; docs/develop/from-go.md lists the keys.
 type Options struct {
-	// HTTPAddr is the address of the daemon beside this program. ":8080" means 127.0.0.1:8080.
+	// HTTPAddr is the address of the local node. ":8080" means 127.0.0.1:8080.
 	HTTPAddr string
-	// NodeID is optional. Start fails if the daemon has another id.
+	// NodeID is optional. If it is set, Start fails unless the local node has this ID.
 	NodeID string
-	// Config has tokens and TLS. Its Addresses are further nodes, which keep the map and the hooks going while the
-	// own daemon is down. Without HTTPAddr, the first of them is the own daemon.
+	// Config has the token, TLS and other settings. Its Addresses are further nodes, which keep the map and
+	// the hooks up to date while the local node is down. Without HTTPAddr, the first of them is the local
+	// node.
 	Config Config
 }
 
-// A ClusterKit is the cluster as seen by a program that keeps its own data beside one node.
-// The methods that take a key or a partition send no request, and return copies.
+// A ClusterKit is the view of the cluster for a program that keeps its own data next to one node, the local
+// node. The methods that look up partitions and their owners send no request, and return copies.
 type ClusterKit struct {
 	client *Client
 	nodeID atomic.Pointer[string]
@@ -34,7 +35,7 @@ type ClusterKit struct {
 	isStarted atomic.Bool
 }
 
-// Metrics are some numbers of the own node.
+// Metrics are the local node's counters and state, as [ClusterKit.GetMetrics] returns them.
 type Metrics struct {
 	NodeCount      int       `json:"node_count"`
 	PartitionCount int       `json:"partition_count"`
@@ -44,10 +45,11 @@ type Metrics struct {
 	IsLeader       bool      `json:"is_leader"`
 	RaftState      string    `json:"raft_state"`
 	UptimeSeconds  int64     `json:"uptime_seconds"`
-	Err            error     `json:"-"` // why the node has not told; then all else is zero
+	// Err is why the request has failed. If it is set, all other fields are zero.
+	Err error `json:"-"`
 }
 
-// HealthStatus is how the own node sees itself and the cluster.
+// HealthStatus is the local node's view of itself and of the cluster, as [ClusterKit.HealthCheck] returns it.
 type HealthStatus struct {
 	Healthy        bool      `json:"healthy"`
 	NodeID         string    `json:"node_id"`
@@ -58,10 +60,11 @@ type HealthStatus struct {
 	RaftState      string    `json:"raft_state"`
 	LastSync       time.Time `json:"last_sync"`
 	Uptime         string    `json:"uptime"`
-	Err            error     `json:"-"` // why the node has not told; then all else is zero
+	// Err is why the request has failed. If it is set, all other fields are zero.
+	Err error `json:"-"`
 }
 
-// New checks the options. It sends no request.
+// New returns a ClusterKit that is not started yet. It sends no request, and fails like [NewClient].
 func New(options Options) (*ClusterKit, error) {
 	config := options.Config
 	if options.HTTPAddr != "" {
@@ -76,11 +79,13 @@ func New(options Options) (*ClusterKit, error) {
 	return ck, nil
 }
 
-// Start asks the daemon who it is, reads the partition map, and begins to call hooks. It waits for a daemon that
-// is still starting or joining, for Config.Timeout in each step. After a failure it may be called again.
+// Start reads the local node's ID and the partition map, and begins to call hooks. It waits for a daemon that
+// is still starting or joining, for up to Config.Timeout in each step. After a failure, it may be called
+// again. It fails with [ErrInvalid] if it has already succeeded, or if the node's ID differs from
+// Options.NodeID.
 func (ck *ClusterKit) Start() error { return ck.StartContext(context.Background()) }
 
-// StartContext is [ClusterKit.Start] with a context, which limits only the start.
+// StartContext is like [ClusterKit.Start], but ctx can cancel the start. The hooks outlive ctx.
 func (ck *ClusterKit) StartContext(ctx context.Context) error {
 	ck.starting.Lock()
 	defer ck.starting.Unlock()
@@ -108,11 +113,11 @@ func (ck *ClusterKit) StartContext(ctx context.Context) error {
 	return caller.start(ctx)
 }
 
-// Stop is [Client.Close]. It waits for a hook that runs, so a hook must not wait for Stop.
-// The daemon goes on, and stays in the cluster.
+// Stop closes the client, and returns the error of [Client.Close]. It waits for a running hook, so a hook
+// must not wait for Stop. The daemon keeps running, and stays in the cluster.
 func (ck *ClusterKit) Stop() error { return ck.client.Close() }
 
-// Client returns the client of this ClusterKit, for values, locks, services and groups.
+// Client returns the underlying client, which provides keys, locks, services and groups. Stop closes it.
 func (ck *ClusterKit) Client() *Client { return ck.client }
 
 // known is empty before Start, and stays as it was after Stop.
@@ -123,7 +128,8 @@ func (ck *ClusterKit) known() *clusterMap {
 	return ck.client.owners.known.Load()
 }
 
-// GetPartition returns the partition of a key with its present owners. It fails only before Start and after Stop.
+// GetPartition returns the partition of a key with its current owners. It fails only with [ErrInvalid] before
+// Start, and with [ErrClosed] after Stop.
 func (ck *ClusterKit) GetPartition(key string) (*Partition, error) {
 	if ck.client.calls.life.HasEnded() {
 		return nil, closedError(NoChange)
@@ -142,7 +148,8 @@ func (ck *ClusterKit) GetPrimary(partition *Partition) *Node {
 	return ck.known().node(partition.PrimaryNode)
 }
 
-// GetReplicas returns the other owners of a partition. An owner that is down stays one for a while: see [Node.Alive].
+// GetReplicas returns the owners of a partition other than its primary. A node that is down remains an owner
+// for a while, so check [Node.Alive].
 func (ck *ClusterKit) GetReplicas(partition *Partition) []Node {
 	if partition == nil {
 		return nil
@@ -150,7 +157,7 @@ func (ck *ClusterKit) GetReplicas(partition *Partition) []Node {
 	return ck.known().nodes(partition.ReplicaNodes)
 }
 
-// GetNodes returns the primary and then the replicas.
+// GetNodes returns all owners of a partition, with the primary first. It returns nil for a nil partition.
 func (ck *ClusterKit) GetNodes(partition *Partition) []Node {
 	if partition == nil {
 		return nil
@@ -158,18 +165,20 @@ func (ck *ClusterKit) GetNodes(partition *Partition) []Node {
 	return ck.known().nodes(partition.ownerIDs())
 }
 
-// IsPrimary reports whether the own node is the primary of a partition. With Config.MaxAge, it also requires that
-// the present map agrees and is not stale. A false result is then no reason to delete data.
+// IsPrimary reports whether the local node is the primary of a partition. With Config.MaxAge, it also
+// requires that the current map agrees and is not stale. A false result is then no reason to delete data.
 func (ck *ClusterKit) IsPrimary(partition *Partition) bool {
 	return ck.mayAct(partition, func(p *Partition) bool { return p.PrimaryNode != "" && p.PrimaryNode == ck.GetMyNodeID() })
 }
 
-// IsReplica reports whether the own node is a replica of a partition. Config.MaxAge applies as in IsPrimary.
+// IsReplica reports whether the local node is a replica of a partition. Config.MaxAge applies as in
+// [ClusterKit.IsPrimary].
 func (ck *ClusterKit) IsReplica(partition *Partition) bool {
 	return ck.mayAct(partition, func(p *Partition) bool { return contains(p.ReplicaNodes, ck.GetMyNodeID()) })
 }
 
-// IsStale reports whether Config.MaxAge is set, and the partition map is older or has not been read yet.
+// IsStale reports whether the partition map is older than Config.MaxAge, or has not been read yet. Without
+// Config.MaxAge, it returns false.
 func (ck *ClusterKit) IsStale() bool { return ck.client.owners.isStale() }
 
 // mayAct checks the present map too, because the caller may have read the partition while the map was stale.
@@ -184,13 +193,13 @@ func (ck *ClusterKit) mayAct(partition *Partition, hasRole func(*Partition) bool
 	return present != nil && hasRole(present)
 }
 
-// GetMyNodeID returns the id of the own node. Before Start it is Options.NodeID.
+// GetMyNodeID returns the ID of the local node. Before Start, it returns Options.NodeID.
 func (ck *ClusterKit) GetMyNodeID() string { return *ck.nodeID.Load() }
 
-// GetCluster returns all nodes and partitions, without a request. Before Start it has none.
+// GetCluster returns a copy of all nodes and partitions, which is empty before Start. It sends no request.
 func (ck *ClusterKit) GetCluster() *Cluster { return ck.known().wholeCluster() }
 
-// ListPartitions returns all partitions in the order of their numbers, without a request.
+// ListPartitions returns all partitions in numerical order, or none before Start. It sends no request.
 func (ck *ClusterKit) ListPartitions() []*Partition {
 	known, all := ck.known(), []*Partition{}
 	for number := 0; known.cluster.Config != nil && number < known.cluster.Config.PartitionCount; number++ {
@@ -199,7 +208,8 @@ func (ck *ClusterKit) ListPartitions() []*Partition {
 	return all
 }
 
-// GetPartitionsForNode returns the partitions of which a node is the primary or a replica, without a request.
+// GetPartitionsForNode returns the partitions of which a node is the primary or a replica. It sends no
+// request.
 func (ck *ClusterKit) GetPartitionsForNode(nodeID string) []*Partition {
 	owned := []*Partition{}
 	for _, partition := range ck.ListPartitions() {
@@ -210,8 +220,8 @@ func (ck *ClusterKit) GetPartitionsForNode(nodeID string) []*Partition {
 	return owned
 }
 
-// RebalancePartitions starts a rebalance, if there is anything to move.
-// It fails with the code "conflict" while one is under way.
+// RebalancePartitions starts a rebalance if there is anything to move, and does not wait for it. It fails
+// with the code "conflict" while another rebalance is running.
 func (ck *ClusterKit) RebalancePartitions() error {
 	ctx, calls := context.Background(), ck.client.calls
 	_, err := calls.send(ctx, request{method: http.MethodPost, target: "/v1/rebalance"})
@@ -224,7 +234,8 @@ func (ck *ClusterKit) RebalancePartitions() error {
 	return err
 }
 
-// GetMetrics asks the own node. It never returns nil.
+// GetMetrics requests the metrics of the local node, and waits for at most 2 s. It never returns nil; a
+// failure is in Metrics.Err.
 func (ck *ClusterKit) GetMetrics() *Metrics {
 	metrics := new(Metrics)
 	if err := ck.askOwnNode("/metrics", metrics); err != nil {
@@ -233,7 +244,8 @@ func (ck *ClusterKit) GetMetrics() *Metrics {
 	return metrics
 }
 
-// HealthCheck asks the own node. It never returns nil.
+// HealthCheck requests the health of the local node, and waits for at most 2 s. It never returns nil; a
+// failure is in HealthStatus.Err.
 func (ck *ClusterKit) HealthCheck() *HealthStatus {
 	health := new(HealthStatus)
 	if err := ck.askOwnNode("/health/detailed", health); err != nil {
@@ -251,41 +263,43 @@ func (ck *ClusterKit) askOwnNode(target string, into any) error {
 	return err
 }
 
-// SetCustomData writes a value of up to 1 MiB.
+// SetCustomData writes a value of up to 1 MiB to the key-value store. It fails like [Client.Set].
 func (ck *ClusterKit) SetCustomData(key string, value []byte) error {
 	return ck.SetCustomDataContext(context.Background(), key, value)
 }
 
-// SetCustomDataContext is [ClusterKit.SetCustomData] with a context.
+// SetCustomDataContext is like [ClusterKit.SetCustomData], but ctx can cancel the call.
 func (ck *ClusterKit) SetCustomDataContext(ctx context.Context, key string, value []byte) error {
 	_, err := ck.client.Set(ctx, key, value)
 	return err
 }
 
-// GetCustomData returns a value, or [ErrNotFound]. As in the library, it reads one node's copy: see [Local].
+// GetCustomData returns the value of a key, and fails with [ErrNotFound] if the key does not exist. It reads
+// one node's copy, which may be stale; see [Local].
 func (ck *ClusterKit) GetCustomData(key string) ([]byte, error) {
 	return ck.GetCustomDataContext(context.Background(), key)
 }
 
-// GetCustomDataContext is [ClusterKit.GetCustomData] with a context.
+// GetCustomDataContext is like [ClusterKit.GetCustomData], but ctx can cancel the call.
 func (ck *ClusterKit) GetCustomDataContext(ctx context.Context, key string) ([]byte, error) {
 	value, err := ck.client.Get(ctx, key, Local())
 	return value.Data, err
 }
 
-// DeleteCustomData removes a value. A key that does not exist is no error.
+// DeleteCustomData removes a key. It fails like [Client.Delete], so a key that does not exist is not an
+// error.
 func (ck *ClusterKit) DeleteCustomData(key string) error {
 	return ck.DeleteCustomDataContext(context.Background(), key)
 }
 
-// DeleteCustomDataContext is [ClusterKit.DeleteCustomData] with a context.
+// DeleteCustomDataContext is like [ClusterKit.DeleteCustomData], but ctx can cancel the call.
 func (ck *ClusterKit) DeleteCustomDataContext(ctx context.Context, key string) error {
 	_, err := ck.client.Delete(ctx, key)
 	return err
 }
 
-// ListCustomDataKeys returns all keys of one node's copy. After a failure it returns nil and writes to
-// Config.ErrorLog; [Client.Keys] returns the error instead.
+// ListCustomDataKeys returns all keys in one node's copy of the key-value store. After a failure, it returns
+// nil and writes to Config.ErrorLog. [Client.Keys] returns the error instead.
 func (ck *ClusterKit) ListCustomDataKeys() []string {
 	keys, err := ck.client.Keys(context.Background(), "", Local())
 	if err != nil {

@@ -15,19 +15,19 @@ const (
 	lockSessionHeader = "X-ClusterKit-Lock-Session"
 )
 
-// LockOptions may be left empty.
+// LockOptions are the settings of a [Lock] or an [Election]. The zero value is valid.
 type LockOptions struct {
-	// TTL is how long a holder may be silent before it loses the lock. Others can have the lock after as long
-	// again. The default is 15 s. Below 2 s, a change of the leader can cost the lock.
+	// TTL is the time after which the lock expires without renewal. Others can acquire it one TTL later. The
+	// default is 15 s. Below 2 s, a change of the cluster's leader can cost the lock.
 	TTL time.Duration
-	// Name tells people who holds the lock.
+	// Name identifies the holder to operators, and in the errors of other programs.
 	Name string
 }
 
-// A Lock is held by at most one program. A goroutine renews it until Unlock.
+// A Lock is held by at most one program at a time. A goroutine renews it until [Lock.Unlock].
 //
-// A program that stands still can lose the lock in the middle of a step. So write with [FencedBy], or send Index
-// to whatever the lock protects, and have it refuse a lower number than it has seen.
+// A program that is paused can lose the lock in the middle of a step. Therefore write with [FencedBy], or
+// send [Lock.Index] to the protected resource, and make that refuse a lower number than it has seen.
 type Lock struct {
 	key     string
 	index   uint64
@@ -37,15 +37,19 @@ type Lock struct {
 	unlockErr error
 }
 
-// Lock waits until it has the lock on a key, or until ctx ends: also while the cluster has no majority or no node
-// responds. If others held the lock until then, the error is both [ErrLocked] and that of ctx.
-// The lock outlives ctx.
+// Lock waits until it has acquired the lock on a key, and returns it. The lock outlives ctx. Lock keeps
+// waiting while the cluster has no quorum or no node responds. Waiters have no order, so one can be overtaken
+// many times.
+//
+// When ctx ends, the error matches that of ctx, and also [ErrLocked] if the lock was not free, or else
+// [ErrCanceled]. A permanent error, such as [ErrForbidden], ends the wait at once.
 func (c *Client) Lock(ctx context.Context, key string, options LockOptions) (*Lock, error) {
 	taker := lockTaker{client: c, key: key, options: options}
 	return taker.await(ctx)
 }
 
-// TryLock is [Client.Lock] without the wait. It fails with [ErrLocked] if the lock is not free.
+// TryLock is like [Client.Lock], but does not wait for the lock. It fails with [ErrLocked] if the lock is not
+// free, and like any request if the cluster is unavailable.
 func (c *Client) TryLock(ctx context.Context, key string, options LockOptions) (*Lock, error) {
 	taker := lockTaker{client: c, key: key, options: options}
 	defer taker.giveUp()
@@ -59,22 +63,27 @@ func (c *Client) TryLock(ctx context.Context, key string, options LockOptions) (
 	return lock, err
 }
 
-// Index is the fencing number. Every later holder has a higher one.
+// Index returns the fencing number. Every later holder of the lock has a higher one.
 func (l *Lock) Index() uint64 { return l.index }
 
-// Fence is for [FencedBy] and [Held].
+// Fence returns the fence for [FencedBy] and [Held]. The cluster refuses it once the lock is released or has
+// expired.
 func (l *Lock) Fence() Fence { return Fence{Lock: l.key, LockIndex: l.index} }
 
-// Context ends as soon as the lock cannot be kept, with a third of the TTL left, and at Unlock. Its Done and Err
-// read a clock that counts a suspend of the machine, so they are right also just after a standstill.
+// Context returns a context that is canceled at Unlock, and when the lock is lost. If renewals fail, that
+// happens while a third of the TTL is left. Its Done and Err methods read a clock that includes suspended
+// time, so they are correct immediately after a pause of the program or the machine.
 func (l *Lock) Context() context.Context { return l.session.term }
 
-// Err is nil while the lock is held. Afterwards it is [ErrLockLost], with the reason.
+// Err returns nil while the lock is held. Afterwards it returns [ErrLockLost] with the reason.
 func (l *Lock) Err() error { return l.session.err() }
 
-// Unlock passes the lock on at once. It tries for a second even if ctx has ended, so it suits a defer.
-// It fails with [ErrLockLost] if the lock was lost before. After any other error the lock expires by itself.
-// Further calls return what the first one did.
+// Unlock releases the lock, so that others can acquire it at once. It tries for a second even if ctx has
+// ended, so it can be deferred. Also call it for a lost lock, once the work has stopped; it then returns
+// [ErrLockLost].
+//
+// If the cluster is unavailable, Unlock fails, and the client keeps trying in the background until it is
+// closed. Further calls return the result of the first.
 func (l *Lock) Unlock(ctx context.Context) error {
 	l.unlock.Do(func() {
 		l.unlockErr = l.Err()

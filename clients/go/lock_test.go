@@ -39,7 +39,8 @@ func TestALockCountsFromWhenItsRenewalWasSentAndKnowsOfASuspendAtOnce(t *testing
 	expect.Error(t, lock.Context().Err(), context.Canceled)
 	expect.Error(t, lock.Err(), ErrLockLost)
 	result := inBackground(func() error { return lock.Unlock(background) })
-	for release := expect.Receive(t, calls); ; release = expect.Receive(t, calls) { // A renewal may come first.
+	for { // A renewal may come first.
+		release := expect.Receive(t, calls)
 		if release.URL.Query().Has("release") {
 			release.respond(200, "{}")
 			break

@@ -22,20 +22,21 @@ const (
 
 // RegistrationOptions are the settings of [Client.NewRegistration]. The zero value is valid.
 type RegistrationOptions struct {
-	// TTL is how long the instance keeps its status without a report. Reports are sent three times per TTL. The
-	// default is 15 s.
+	// TTL is how long the instance keeps its status without a report. Reports are sent three times per TTL.
+	// The default is 15 s.
 	TTL time.Duration
-	// DeregisterAfter makes the cluster remove the instance when it has been critical for this long, for example after
-	// a crash. By default, the instance stays.
+	// DeregisterAfter makes the cluster remove the instance when it has been critical for this long, for
+	// example after a crash. By default, the instance stays.
 	DeregisterAfter time.Duration
-	// Health returns the status for the next report, and a note for operators, which is cut to 2 KiB. Without it, the
-	// status is always [Passing]. Its calls never overlap, and ctx ends after one TTL and at Close. A panic is reported
-	// as [Critical]. While a call hangs, nothing is reported, so the TTL expires.
+	// Health returns the status for the next report, and a note for operators, which is cut to 2 KiB. Without
+	// it, the status is always [Passing]. Its calls never overlap, and ctx ends after one TTL and at Close. A
+	// panic is reported as [Critical]. While a call hangs, nothing is reported, so the TTL expires.
 	Health func(ctx context.Context) (status Status, note string)
 }
 
-// A Registration keeps a service instance registered until it is closed. A goroutine reports the program's health,
-// and registers the instance again if the node has lost it or the cluster was restored. It retries every failure.
+// A Registration keeps a service instance registered until it is closed. A goroutine reports the program's
+// health, and registers the instance again if the node has lost it or the cluster was restored. It retries
+// every failure.
 type Registration struct {
 	client   *Client
 	instance instanceRef
@@ -58,13 +59,14 @@ type health struct {
 	note   string
 }
 
-// NewRegistration registers an instance with its current health, and keeps it registered until [Registration.Close]
-// or [Client.Close]. The registration outlives ctx. It adds a TTL check with the ID "heartbeat:" plus the instance's
-// ID to the service's checks. A cluster-wide instance uses all of the client's addresses, and any other instance
-// only the first.
+// NewRegistration registers an instance with its current health, and keeps it registered until
+// [Registration.Close] or [Client.Close]. The registration outlives ctx. It adds a TTL check with the ID
+// "heartbeat:" plus the instance's ID to the service's checks. A cluster-wide instance uses all of the
+// client's addresses, and any other instance only the first.
 //
-// NewRegistration fails like [Client.Register], with [ErrInvalid] for a negative duration, and with [ErrCanceled] if
-// the first call of Health outlasts ctx or Config.Timeout. [Registration.Problem] returns later failures.
+// NewRegistration fails like [Client.Register], with [ErrInvalid] for a negative duration, and with
+// [ErrCanceled] if the first call of Health outlasts ctx or Config.Timeout. [Registration.Problem] returns
+// later failures.
 func (c *Client) NewRegistration(ctx context.Context, service Service, options RegistrationOptions) (*Registration, error) {
 	r, err := c.prepareRegistration(service, options)
 	if err != nil {
@@ -123,13 +125,14 @@ func (c *Client) prepareRegistration(service Service, options RegistrationOption
 	return r, nil
 }
 
-// Problem returns why the last report or registration has failed, or nil if it has succeeded. The failure is also
-// written to Config.ErrorLog, once for each cause in a row.
+// Problem returns why the last report or registration has failed, or nil if it has succeeded. The failure is
+// also written to Config.ErrorLog, once for each cause in a row.
 func (r *Registration) Problem() error { return loadError(&r.problem) }
 
-// Close stops the reports, and then deregisters the instance. It does not wait for a call of Health. It fails if the
-// cluster does not confirm the deregistration within half a TTL or Config.Timeout, whichever is shorter. The instance
-// then becomes critical when its TTL expires. Further calls return the result of the first.
+// Close stops the reports, and then deregisters the instance. It does not wait for a call of Health. It fails
+// if the cluster does not confirm the deregistration within half a TTL or Config.Timeout, whichever is
+// shorter. The instance then becomes critical when its TTL expires. Further calls return the result of the
+// first.
 func (r *Registration) Close() error {
 	r.stop()
 	<-r.done
@@ -192,7 +195,8 @@ func (r *Registration) register(ctx context.Context, status Status, timeout time
 	return err
 }
 
-// report also finds out whether the instance must be registered again. A restore may bring back an older definition.
+// report also finds out whether the instance must be registered again. A restore may bring back an older
+// definition.
 func (r *Registration) report(ctx context.Context, now health) error {
 	post := request{method: http.MethodPost, target: reportRoutes[now.status]}
 	in, err := r.send(ctx, post, url.Values{"check": {r.checkID()}, "note": {now.note}})
@@ -206,8 +210,8 @@ func (r *Registration) deregister(ctx context.Context) error {
 	return err
 }
 
-// send names the node of a local instance. Otherwise a node that has lost the instance could forward the request to
-// another machine's instance with the same ID.
+// send names the node of a local instance. Otherwise a node that has lost the instance could forward the
+// request to another machine's instance with the same ID.
 func (r *Registration) send(ctx context.Context, out request, query url.Values) (*response, error) {
 	if !r.instance.clusterWide {
 		query.Set("node", r.node)

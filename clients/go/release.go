@@ -1,7 +1,8 @@
 package clusterkit
 
-// This file gives up a session and its lock. A goroutine of the client keeps trying through an outage, because a new
-// leader grants every session a full TTL, and nobody could acquire the lock during that TTL and the lock delay.
+// This file gives up a session and its lock. A goroutine of the client keeps trying through an outage,
+// because a new leader grants every session a full TTL, and nobody could acquire the lock during that TTL and
+// the lock delay.
 
 import (
 	"context"
@@ -11,15 +12,16 @@ import (
 	"time"
 )
 
-// end stops the renewals, releases the lock on key unless key is empty, and then deletes the session. It waits for
-// that only briefly. The attempts continue until the cluster has decided or the client is closed.
+// end stops the renewals, releases the lock on key unless key is empty, and then deletes the session. It
+// waits for that only briefly. The attempts continue until the cluster has decided or the client is closed.
 func (s *session) end(key string) {
 	s.term.Cancel()
 	done := make(chan struct{})
 	started := s.client.calls.life.Spawn(context.Background(), func(ctx context.Context) {
 		defer close(done)
-		timeout := 3 * s.client.goodbyeTimeout // Up to three addresses share it, so a frozen node costs little.
-		if key != "" {                         // The deletion of a session that still holds the lock would start the lock delay.
+		// Up to three addresses share this timeout, so a frozen node costs little.
+		timeout := 3 * s.client.goodbyeTimeout
+		if key != "" { // Deleting a session that still holds the lock would start the lock delay.
 			s.insist(ctx, "the lock on "+key+" was not released", func() error { return s.release(ctx, key, 0, timeout) })
 		}
 		s.insist(ctx, "the session "+s.id+" was not deleted", func() error {
@@ -39,8 +41,8 @@ func (s *session) end(key string) {
 	}
 }
 
-// insist repeats a step until its result is definite or ctx ends. It logs a refusal, except for one that says that
-// there was nothing left to do.
+// insist repeats a step until its result is definite or ctx ends. It logs a refusal, except for one that says
+// that there was nothing left to do.
 func (s *session) insist(ctx context.Context, what string, step func() error) {
 	for ctx.Err() == nil {
 		err := step()
@@ -64,8 +66,9 @@ func isDefinite(err error) bool {
 	return err == nil || !failure.passing && !interrupted && failure.Outcome != Unknown
 }
 
-// release frees the session's lock on key without a lock delay, and never touches the lock of another session. The
-// index is the fencing number, or 0 unless the session is known to hold the lock. A timeout of 0 is the client's.
+// release frees the session's lock on key without a lock delay, and never touches the lock of another
+// session. The index is the fencing number, or 0 unless the session is known to hold the lock. A timeout of 0
+// is the client's.
 func (s *session) release(ctx context.Context, key string, index uint64, timeout time.Duration) error {
 	send := func(method string, query url.Values) (*response, error) {
 		return s.client.sendForKey(ctx, request{method: method, timeout: timeout, urgent: true}, key, query)

@@ -12,7 +12,7 @@ import (
 const (
 	firstPause   = 50 * time.Millisecond
 	longestPause = time.Second
-	// This limits the pauses on the way from one holder of a lock to the next, because nobody leads meanwhile.
+	// This limits the pauses between one holder of a lock and the next, because nobody leads meanwhile.
 	maxUrgentPause = 250 * time.Millisecond
 )
 

@@ -11,12 +11,13 @@ import (
 	"time"
 )
 
-// A node whose state is older than this is cut off, or its cluster has no quorum. Another node may be current.
+// A node whose state is older than this is cut off, or its cluster has no quorum. Another node may be
+// current.
 const maxServiceLag = 2 * time.Second
 
-// A ServiceWatch has the passing instances of a service, which a goroutine keeps up to date. The list never goes back
-// to an older state, except that it follows a restore of the cluster. In an outage, the watch keeps the last list
-// and retries; [ServiceWatch.Age] and [ServiceWatch.Problem] show that.
+// A ServiceWatch has the passing instances of a service, which a goroutine keeps up to date. The list never
+// goes back to an older state, except that it follows a restore of the cluster. In an outage, the watch keeps
+// the last list and retries; [ServiceWatch.Age] and [ServiceWatch.Problem] show that.
 type ServiceWatch struct {
 	client *Client
 	name   string
@@ -42,9 +43,9 @@ type servicePage struct {
 	Cursor    string
 }
 
-// WatchService reads the passing instances of a service that have all of these tags, and follows them at any of the
-// client's addresses until ctx ends or the watch is closed. An unknown service has an empty list. WatchService fails
-// like [Client.Find] if it cannot read the first list.
+// WatchService reads the passing instances of a service that have all of these tags, and follows them at any
+// of the client's addresses until ctx ends or the watch is closed. An unknown service has an empty list.
+// WatchService fails like [Client.Find] if it cannot read the first list.
 func (c *Client) WatchService(ctx context.Context, name string, tags ...string) (*ServiceWatch, error) {
 	if name == "" {
 		return nil, newError(ErrInvalid, NoChange, "a service needs a name")
@@ -74,16 +75,16 @@ func (c *Client) WatchService(ctx context.Context, name string, tags ...string) 
 	return w, nil
 }
 
-// Instances returns a copy of the list, ordered by node and then by ID. It sends no request, and returns the last
-// list after the watch has ended.
+// Instances returns a copy of the list, ordered by node and then by ID. It sends no request, and returns the
+// last list after the watch has ended.
 func (w *ServiceWatch) Instances() []Instance {
 	instances, _ := w.current()
 	return cloneInstances(instances)
 }
 
-// Wait returns a copy of the list as soon as it differs from known, which is usually the previous result of Wait or
-// Instances. The order of known does not matter. Wait keeps waiting through outages. It fails with [ErrCanceled] when
-// ctx or the watch ends, and with [ErrClosed] when the client is closed.
+// Wait returns a copy of the list as soon as it differs from known, which is usually the previous result of
+// Wait or Instances. The order of known does not matter. Wait keeps waiting through outages. It fails with
+// [ErrCanceled] when ctx or the watch ends, and with [ErrClosed] when the client is closed.
 func (w *ServiceWatch) Wait(ctx context.Context, known []Instance) ([]Instance, error) {
 	for {
 		instances, changed := w.current()
@@ -100,9 +101,9 @@ func (w *ServiceWatch) Wait(ctx context.Context, known []Instance) ([]Instance, 
 	}
 }
 
-// Age returns the time since a quorum last confirmed the list. In a healthy cluster it reaches a little over 5 s,
-// because that is how long one poll waits for a change. If no quorum has confirmed the list yet, Age returns the
-// largest Duration.
+// Age returns the time since a quorum last confirmed the list. In a healthy cluster it reaches a little over
+// 5 s, because that is how long one poll waits for a change. If no quorum has confirmed the list yet, Age
+// returns the largest Duration.
 func (w *ServiceWatch) Age() time.Duration {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
@@ -112,8 +113,8 @@ func (w *ServiceWatch) Age() time.Duration {
 	return w.client.clock() - w.confirmedAt
 }
 
-// Problem returns why the last request has not brought a current list, or nil if it has. The watch retries every
-// error. After the watch has ended, Problem returns [ErrCanceled] or [ErrClosed].
+// Problem returns why the last request has not brought a current list, or nil if it has. The watch retries
+// every error. After the watch has ended, Problem returns [ErrCanceled] or [ErrClosed].
 func (w *ServiceWatch) Problem() error { return loadError(&w.problem) }
 
 // Close ends the watch and waits for its goroutine. Ending its context also frees it.
@@ -170,7 +171,8 @@ func (w *ServiceWatch) follow(ctx context.Context) {
 	}
 }
 
-// take applies a response that the node has made at the time madeAt. It fails if another node should be asked.
+// take applies a response that the node has made at the time madeAt. It fails if another node should be
+// asked.
 func (w *ServiceWatch) take(in *response, page servicePage, madeAt time.Duration) *Error {
 	if !in.stamp().mayReplace(w.position) {
 		return nodeIsBehind(NoChange)

@@ -8,62 +8,82 @@ import (
 	"time"
 )
 
-// A Status says how a service is.
+// A Status is the health of a service instance or of a check.
 type Status string
 
-// The statuses.
+// An instance has the worst status of its checks. [Client.Find] and [Client.WatchService] return only passing
+// instances.
 const (
 	Passing  Status = "passing"
 	Warning  Status = "warning"
 	Critical Status = "critical"
 )
 
-// A Service is what a program registers. Only Name is required.
+// A Service describes an instance that a program registers. Only Name is required.
 type Service struct {
-	Name    string            `json:"-"`
-	ID      string            `json:"-"`                 // unique on its node; the default is Name
-	Address string            `json:"address,omitempty"` // a host; the default is that of the node
+	Name string `json:"-"`
+	// ID identifies the instance, and must be unique on its node. The default is Name.
+	ID string `json:"-"`
+	// Address is a host without a port. The default is the node's host.
+	Address string            `json:"address,omitempty"`
 	Port    int               `json:"port,omitempty"`
 	Tags    []string          `json:"tags,omitempty"`
 	Meta    map[string]string `json:"meta,omitempty"`
-	Checks  []Check           `json:"-"`
+	// Checks decide the status of the instance. An instance without checks is passing.
+	Checks []Check `json:"-"`
 
-	// ClusterWide makes the ID unique in the cluster, so the client's first address may be a load balancer.
-	// It needs Address.
+	// ClusterWide makes the ID unique in the cluster, so that any node accepts the requests of the instance.
+	// The client then uses all of its addresses, which may be those of load balancers. It requires Address.
 	ClusterWide bool `json:"cluster_wide,omitempty"`
 }
 
-// A Check tells the node how a service is. It has one of TTL, HTTP, TCP, GRPC and Script.
-// docs/develop/discovery.md explains the fields and their defaults.
+// A Check is a health check of a service instance. Set exactly one of TTL, HTTP, TCP, GRPC and Script.
+// docs/develop/discovery.md has the details and the defaults.
 type Check struct {
-	TTL    time.Duration `json:"-"`                // the program calls Client.Report at least so often
-	HTTP   string        `json:"http,omitempty"`   // a URL
-	TCP    string        `json:"tcp,omitempty"`    // host:port
-	GRPC   string        `json:"grpc,omitempty"`   // host:port, or host:port/service
-	Script []string      `json:"script,omitempty"` // a program and its arguments
+	// TTL makes the check critical unless the program calls [Client.Report] at least this often.
+	TTL time.Duration `json:"-"`
+	// HTTP is a URL that must respond with a 2xx status.
+	HTTP string `json:"http,omitempty"`
+	// TCP is a host:port that must accept a connection.
+	TCP string `json:"tcp,omitempty"`
+	// GRPC is the host:port or host:port/service of a gRPC health service.
+	GRPC string `json:"grpc,omitempty"`
+	// Script has the absolute path of a program that must exit with 0, and its arguments.
+	Script []string `json:"script,omitempty"`
 
-	ID     string `json:"id,omitempty"`
-	Name   string `json:"name,omitempty"`
-	Notes  string `json:"notes,omitempty"`
-	Status Status `json:"status,omitempty"` // until the first result
+	// ID must be unique on the node, which derives a default from the instance's ID. Name and Notes are for
+	// operators.
+	ID    string `json:"id,omitempty"`
+	Name  string `json:"name,omitempty"`
+	Notes string `json:"notes,omitempty"`
+	// Status applies until the first result. The default is [Critical].
+	Status Status `json:"status,omitempty"`
 
-	Interval        time.Duration `json:"-"`
-	Timeout         time.Duration `json:"-"`
-	DeregisterAfter time.Duration `json:"-"` // removes a service that is critical for so long
+	// Interval is the time between two runs, and Timeout limits each run. Both default to 10 s.
+	Interval time.Duration `json:"-"`
+	Timeout  time.Duration `json:"-"`
+	// DeregisterAfter removes the instance when the check has been critical for this long.
+	DeregisterAfter time.Duration `json:"-"`
 
+	// Method, Headers, Body and NoRedirects describe the request of an HTTP check.
 	Method      string            `json:"method,omitempty"`
 	Headers     map[string]string `json:"headers,omitempty"`
 	Body        string            `json:"body,omitempty"`
 	NoRedirects bool              `json:"no_redirects,omitempty"`
 
-	TLS            bool   `json:"tls,omitempty"` // with TCP and GRPC
+	// TLS makes a TCP or GRPC check use TLS.
+	TLS bool `json:"tls,omitempty"`
+	// ServerName is the name that the server's certificate must have. AnyCertificate disables the
+	// verification.
 	ServerName     string `json:"server_name,omitempty"`
 	AnyCertificate bool   `json:"any_certificate,omitempty"`
 
+	// These three thresholds are the numbers of consecutive results that change the status.
 	SuccessesBeforePassing int `json:"successes_before_passing,omitempty"`
 	FailuresBeforeWarning  int `json:"failures_before_warning,omitempty"`
 	FailuresBeforeCritical int `json:"failures_before_critical,omitempty"`
-	OutputBytes            int `json:"output_bytes,omitempty"`
+	// OutputBytes limits how much of the check's output is kept.
+	OutputBytes int `json:"output_bytes,omitempty"`
 }
 
 type wireCheck struct {
@@ -74,27 +94,37 @@ type wireCheck struct {
 	DeregisterAfter wireDuration `json:"deregister_after,omitempty"`
 }
 
-// An Instance is a service that was found.
+// An Instance is a registered instance of a service, as [Client.Find] and [ServiceWatch] return it.
 type Instance struct {
-	Name    string            `json:"service"`
-	ID      string            `json:"id"`
-	Node    string            `json:"node"`
-	Address string            `json:"address"` // a host
+	// Name is the name of the service.
+	Name string `json:"service"`
+	ID   string `json:"id"`
+	// Node is the ID of the node that runs the instance's checks.
+	Node string `json:"node"`
+	// Address is a host without a port.
+	Address string            `json:"address"`
 	Port    int               `json:"port"`
 	Tags    []string          `json:"tags"`
 	Meta    map[string]string `json:"meta"`
 	Status  Status            `json:"status"`
-	Problem string            `json:"problem"` // why it is not passing
+	// Problem says why the instance is not passing, or is empty.
+	Problem string `json:"problem"`
 }
 
-// Register adds a service, or replaces the one with its id. The service belongs to the node at the client's first
-// address, which checks it. So Register, Deregister and Report ask no other node.
+// Register adds an instance, or replaces the one with the same ID. It does not keep the instance registered;
+// [Client.NewRegistration] does. Register fails with [ErrInvalid] for an invalid service or check, and with
+// the code "conflict" if the ID belongs to another service.
+//
+// The instance belongs to the node at the client's first address, which runs its checks. Register, Deregister
+// and Report therefore use only that address, unless this client has registered the instance as cluster-wide.
+// The client remembers the 10,000 cluster-wide instances that it has used most recently.
 func (c *Client) Register(ctx context.Context, service Service) error {
 	_, err := c.register(ctx, service.instance(), request{json: service.wire()})
 	return err
 }
 
-// Deregister removes a service, and reports whether it was there. An empty id stands for the name.
+// Deregister removes an instance, and reports whether it existed. An empty id means the service's name.
+// [Client.Register] describes which addresses it uses.
 func (c *Client) Deregister(ctx context.Context, name, id string) (bool, error) {
 	_, err := c.sendForInstance(ctx, c.knownInstance(name, id), request{method: http.MethodDelete}, url.Values{})
 	return wasThere(err)
@@ -102,7 +132,9 @@ func (c *Client) Deregister(ctx context.Context, name, id string) (bool, error) 
 
 var reportRoutes = map[Status]string{Passing: "/pass", Warning: "/warn", Critical: "/fail"}
 
-// Report tells the status of a service that has one check with a TTL. An empty id stands for the name.
+// Report sets the status of an instance's TTL check, with a note for operators, and restarts the TTL. An
+// empty id means the service's name. Report fails with [ErrNotFound] if the instance is not registered, and
+// with [ErrInvalid] for an unknown status, or unless the instance has exactly one TTL check.
 func (c *Client) Report(ctx context.Context, name, id string, status Status, note string) error {
 	route, ok := reportRoutes[status]
 	if !ok {
@@ -113,12 +145,14 @@ func (c *Client) Report(ctx context.Context, name, id string, status Status, not
 	return err
 }
 
-// Find returns the instances of a service that are well and have all these tags, by node and then by id.
+// Find returns the passing instances of a service that have all of these tags, ordered by node and then by
+// ID. An unknown service has none. Find reads one node's state, so it needs no quorum. It fails with
+// [ErrInvalid] if name is empty.
 func (c *Client) Find(ctx context.Context, name string, tags ...string) ([]Instance, error) {
 	return c.find(ctx, name, tags, true)
 }
 
-// FindAll is [Client.Find] with the instances that are not well, too.
+// FindAll is like [Client.Find], but also returns the instances that are not passing.
 func (c *Client) FindAll(ctx context.Context, name string, tags ...string) ([]Instance, error) {
 	return c.find(ctx, name, tags, false)
 }

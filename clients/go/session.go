@@ -126,11 +126,11 @@ func (s *session) err() error {
 	return newError(ErrLockLost, NotApplied, "the lock was not renewed in time")
 }
 
-// SessionOptions may be left empty.
+// SessionOptions are the settings of an [EphemeralSession]. The zero value is valid.
 type SessionOptions struct {
 	// TTL is how long the keys outlive a crash of the program. The default is 15 s.
 	TTL time.Duration
-	// Name tells people who owns the session.
+	// Name identifies the session's owner to operators.
 	Name string
 }
 
@@ -141,7 +141,8 @@ type EphemeralSession struct {
 	closing sync.Once
 }
 
-// NewEphemeralSession creates a session, which outlives ctx.
+// NewEphemeralSession creates a session and returns it. The session outlives ctx. The call needs a quorum,
+// and fails with [ErrInvalid] if the cluster does not allow the TTL.
 func (c *Client) NewEphemeralSession(ctx context.Context, options SessionOptions) (*EphemeralSession, error) {
 	created, err := c.newSession(ctx, LockOptions(options), ephemeralSession)
 	if err != nil {
@@ -150,8 +151,9 @@ func (c *Client) NewEphemeralSession(ctx context.Context, options SessionOptions
 	return &EphemeralSession{session: created}, nil
 }
 
-// Set writes a key, binds it to the session, and returns its version. Empty data keeps an existing value.
-// It fails with [ErrLocked] if another session has the key, and with [ErrNoSession] if this one has ended.
+// Set writes a key, binds it to the session, and returns its version. Empty data keeps an existing value. Set
+// fails with [ErrLocked] if another session has the key, and with [ErrNoSession] if this session has expired
+// or was closed.
 func (s *EphemeralSession) Set(ctx context.Context, key string, data []byte) (uint64, error) {
 	if s.Context().Err() != nil {
 		return 0, newError(ErrNoSession, NotApplied, "the session has ended: create a new one")
@@ -164,8 +166,10 @@ func (s *EphemeralSession) Set(ctx context.Context, key string, data []byte) (ui
 	return in.number(versionHeader), nil
 }
 
-// Context ends as soon as the session cannot be kept, and at Close. Create a new session to set the keys again.
+// Context returns a context that is canceled when the session is lost, and at Close. After a loss, create a
+// new session to set the keys again.
 func (s *EphemeralSession) Context() context.Context { return s.session.term }
 
-// Close deletes the keys at once if a node responds promptly. Otherwise they expire.
+// Close deletes the session and its keys, and waits for that for at most a second. If the cluster is
+// unavailable, the client keeps trying in the background until it is closed. Further calls do nothing.
 func (s *EphemeralSession) Close() { s.closing.Do(func() { s.session.end("") }) }

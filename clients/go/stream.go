@@ -15,10 +15,12 @@ const (
 	shortestPoll = 100 * time.Millisecond
 )
 
-// A Stream delivers events or changes in order. When a node fails it goes on at another one, and no item is missing
-// or comes twice. It asks for more only when the items so far were received.
+// A Stream delivers events, changes of keys or leaders in order. When a node fails, the stream continues at
+// another node, and loses or repeats no event or change. It requests more items only when the previous ones
+// have been received.
 type Stream[Item any] struct {
-	// C is closed when the stream's context ends, by Close, or by a refusal that waiting cannot mend.
+	// C delivers the items. It is closed when the stream's context ends, at Close, or after a permanent
+	// error.
 	C <-chan Item
 
 	cancel  context.CancelFunc
@@ -27,13 +29,15 @@ type Stream[Item any] struct {
 	problem atomic.Pointer[Error]
 }
 
-// Err says why C was closed. It is nil while the stream runs.
+// Err returns why C was closed, or nil while the stream runs. It is [ErrCanceled] after Close or the end of
+// the context, and [ErrClosed] after [Client.Close].
 func (s *Stream[Item]) Err() error { return loadError(&s.err) }
 
-// Problem says why the last request has failed, and is nil after a success. The stream goes on asking.
+// Problem returns why the last request has failed, or nil if it has succeeded. The stream keeps retrying
+// until C is closed.
 func (s *Stream[Item]) Problem() error { return loadError(&s.problem) }
 
-// Close ends the stream, and waits for its goroutine. Ending its context is enough to free it.
+// Close ends the stream and waits for its goroutine. Ending its context also frees it.
 func (s *Stream[Item]) Close() {
 	s.cancel()
 	<-s.done

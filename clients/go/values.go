@@ -11,20 +11,24 @@ import (
 
 const versionHeader = "X-ClusterKit-Version"
 
-// A Value is what the cluster keeps under a key.
+// A Value is an entry of the key-value store.
 type Value struct {
-	Key     string
-	Data    []byte
-	Version uint64        // every write gives a higher one
-	TTL     time.Duration // as it was set, or 0
+	Key  string
+	Data []byte
+	// Version rises with every write of the key.
+	Version uint64
+	// TTL is the time to live with which the key was written, or 0. It is not the remaining time.
+	TTL time.Duration
 }
 
 // A Fence names a lock or a grant. A write that carries it is applied only while that lock or grant is held.
-// [Lock.Fence] and [Grant.Fence] return one.
+// [Lock.Fence], [Term.Fence] and [Grant.Fence] return one. The cluster refuses the zero Fence.
 type Fence struct {
+	// Lock and LockIndex are the key and the fencing number of a lock.
 	Lock      string
 	LockIndex uint64
 
+	// Group, Partition and Epoch identify a grant. They apply only if Lock is empty.
 	Group, Partition string
 	Epoch            uint64
 }
@@ -37,24 +41,29 @@ func (f Fence) fields() map[string]any {
 	return map[string]any{"group": f.Group, "partition": f.Partition, "epoch": f.Epoch}
 }
 
-// A ReadOption changes how values are read.
+// A ReadOption changes how keys are read. [Local] returns one.
 type ReadOption struct{ query url.Values }
 
-// Local reads what one node has, without asking the leader. That may be old, and works without a majority.
+// Local returns an option that reads one node's copy without asking the leader. The result may be stale, but
+// the read needs no quorum.
 func Local() ReadOption { return ReadOption{url.Values{"consistency": {"local"}}} }
 
-// A WriteOption adds a condition or a time to live to a write.
+// A WriteOption adds a condition or a time to live to a write. [IfVersion], [WithTTL] and [FencedBy] return
+// one.
 type WriteOption struct{ query url.Values }
 
-// IfVersion lets a write fail with [ErrVersionConflict] unless the value has this version. 0 means no value.
+// IfVersion returns an option that makes a write fail with [ErrVersionConflict] unless the key has this
+// version. Version 0 means that the key must not exist.
 func IfVersion(version uint64) WriteOption { return WriteOption{url.Values{"cas": {decimal(version)}}} }
 
-// WithTTL has the cluster delete the value after this time, never earlier. A later write without it keeps the value.
+// WithTTL returns an option that makes the cluster delete the key after this time, and never earlier. A later
+// write without the option makes the key permanent.
 func WithTTL(ttl time.Duration) WriteOption {
 	return WriteOption{url.Values{"ttl": {durationText(ttl)}}}
 }
 
-// FencedBy lets a write fail with [ErrFenced] unless the cluster still counts the lock or grant as held.
+// FencedBy returns an option that makes a write fail with [ErrFenced] unless the fence's lock or grant is
+// still held.
 func FencedBy(fence Fence) WriteOption {
 	query := url.Values{}
 	for name, field := range fence.fields() {
@@ -77,7 +86,8 @@ func queryOf[Option ReadOption | WriteOption](options []Option) url.Values {
 	return query
 }
 
-// Get returns the newest value of a key, or [ErrNotFound].
+// Get returns the current value of a key, and fails with [ErrNotFound] if the key does not exist. The read is
+// linearizable and needs a quorum, unless it has the option [Local].
 func (c *Client) Get(ctx context.Context, key string, options ...ReadOption) (Value, error) {
 	r := request{method: http.MethodGet}
 	in, err := c.sendForKey(ctx, r, key, queryOf(options))
@@ -91,7 +101,9 @@ func (c *Client) Get(ctx context.Context, key string, options ...ReadOption) (Va
 	return Value{key, in.body, in.number(versionHeader), ttl}, nil
 }
 
-// Set writes a value, and returns its new version.
+// Set writes a value of up to 1 MiB, and returns the key's new version. It fails with [ErrVersionConflict] or
+// [ErrFenced] if the condition of an option does not hold, and with [ErrInvalid] unless the key has 1 to 512
+// bytes.
 func (c *Client) Set(ctx context.Context, key string, data []byte, options ...WriteOption) (uint64, error) {
 	in, err := c.sendForKey(ctx, request{method: http.MethodPut, body: data}, key, queryOf(options))
 	if err != nil {
@@ -100,14 +112,15 @@ func (c *Client) Set(ctx context.Context, key string, data []byte, options ...Wr
 	return in.number(versionHeader), nil
 }
 
-// Delete removes a value, and reports whether there was one.
+// Delete removes a key, and reports whether it existed. It fails with [ErrVersionConflict] or [ErrFenced] if
+// the condition of an option does not hold.
 func (c *Client) Delete(ctx context.Context, key string, options ...WriteOption) (bool, error) {
 	_, err := c.sendForKey(ctx, request{method: http.MethodDelete}, key, queryOf(options))
 	return wasThere(err)
 }
 
-// DeletePrefix removes all values whose keys begin with prefix, in one step, and returns their number.
-// With more than 5,000 values it fails with the code "too_large", and removes none.
+// DeletePrefix atomically removes all keys that begin with prefix, and returns their number. If there are
+// more than 5,000, it fails with the code "too_large" and removes none.
 func (c *Client) DeletePrefix(ctx context.Context, prefix string) (int, error) {
 	var told struct{ Deleted int }
 	target := withQuery("/v1/kv", url.Values{"prefix": {prefix}})
@@ -115,7 +128,8 @@ func (c *Client) DeletePrefix(ctx context.Context, prefix string) (int, error) {
 	return told.Deleted, err
 }
 
-// Keys returns the keys that begin with prefix, in the order of their bytes. Each thousand is read at another moment.
+// Keys returns the keys that begin with prefix, in byte order. It reads pages of up to 1,000 keys, so a
+// longer list is not a snapshot. If a page fails, Keys returns only the error.
 func (c *Client) Keys(ctx context.Context, prefix string, options ...ReadOption) ([]string, error) {
 	values, err := c.list(ctx, prefix, queryOf(options))
 	if err != nil {
@@ -128,7 +142,8 @@ func (c *Client) Keys(ctx context.Context, prefix string, options ...ReadOption)
 	return keys, nil
 }
 
-// Values is like [Client.Keys], with the data. [Client.Watch] gives all values as of one moment.
+// Values is like [Client.Keys], but returns the values too. For a snapshot of many values, use
+// [Client.Watch].
 func (c *Client) Values(ctx context.Context, prefix string, options ...ReadOption) ([]Value, error) {
 	query := queryOf(options)
 	query.Set("values", "true")

@@ -7,47 +7,57 @@ import (
 	"time"
 )
 
-// A ChangeKind says what a [Change] tells.
+// A ChangeKind is the type of a [Change].
 type ChangeKind string
 
-// A watch begins with Reset, a Present for each value, and Synced. It begins like this again whenever a node cannot
-// tell each change. Set and Deleted of keys that were given already may come before Synced.
+// A watch begins with Reset, one Present for each key, and Synced. It begins like this again whenever the
+// cluster no longer has the changes since its position. Set and Deleted may arrive before Synced, for keys
+// that were already delivered.
 const (
-	Reset   ChangeKind = "reset"   // forget all values that you know
-	Present ChangeKind = "present" // a value that is there
-	Synced  ChangeKind = "synced"  // now you have all values
-	Set     ChangeKind = "set"     // a value was written
-	Deleted ChangeKind = "deleted" // a value was removed; Version is that of the deletion
+	// Reset tells the receiver to forget all keys that it knows.
+	Reset ChangeKind = "reset"
+	// Present delivers a key that already exists.
+	Present ChangeKind = "present"
+	// Synced means that all existing keys have been delivered.
+	Synced ChangeKind = "synced"
+	// Set means that a key was written.
+	Set ChangeKind = "set"
+	// Deleted means that a key was removed. The Version is that of the deletion.
+	Deleted ChangeKind = "deleted"
 )
 
-// A Change is an item of a watch.
+// A Change is an item in the stream of [Client.Watch].
 type Change struct {
-	Kind    ChangeKind
-	Value        // empty with Reset and Synced
-	Expired bool // with Deleted: the time to live was over
-	// Cursor is set on Synced and on the last change of each transaction. When it is set, the changes so far add up
-	// to a state that the cluster has had, and [Client.WatchFrom] can resume from there.
+	Kind ChangeKind
+	// Value is empty for [Reset] and [Synced].
+	Value
+	// Expired is true for [Deleted] if the key's TTL has expired.
+	Expired bool
+	// Cursor is set on Synced and on the last change of each transaction. When it is set, the changes so far
+	// add up to a state that the cluster has had, and [Client.WatchFrom] can resume from there.
 	Cursor string
 }
 
-// Watch gives the values whose keys begin with prefix, and then each change of them, until ctx ends.
-// The values are at least as new as every write that was acknowledged before the call.
+// Watch returns a stream of the keys that begin with prefix, and then of each change to them, until ctx ends.
+// The first values include every write that was acknowledged before the call. Watch fails if its first
+// request does, which needs a quorum. [Stream.Err] returns a later failure.
 func (c *Client) Watch(ctx context.Context, prefix string) (*Stream[Change], error) {
 	return c.WatchFrom(ctx, prefix, "")
 }
 
-// WatchKey is [Client.Watch] for one key.
+// WatchKey is like [Client.Watch], but watches exactly one key.
 func (c *Client) WatchKey(ctx context.Context, key string) (*Stream[Change], error) {
 	return c.WatchKeyFrom(ctx, key, "")
 }
 
-// WatchFrom continues a watch of the same prefix after the change that had this cursor. It begins with [Reset] if
-// the cursor is empty, or if the cluster no longer has the changes since.
+// WatchFrom is like [Client.Watch], but continues an earlier watch of the same prefix after the change that
+// had this cursor. The stream begins with [Reset] if the cursor is empty, or if the cluster no longer has the
+// changes since.
 func (c *Client) WatchFrom(ctx context.Context, prefix, cursor string) (*Stream[Change], error) {
 	return c.watch(ctx, url.Values{"prefix": {prefix}}, cursor)
 }
 
-// WatchKeyFrom is [Client.WatchFrom] for one key.
+// WatchKeyFrom is like [Client.WatchFrom], but watches exactly one key.
 func (c *Client) WatchKeyFrom(ctx context.Context, key, cursor string) (*Stream[Change], error) {
 	return c.watch(ctx, url.Values{"key": {key}}, cursor)
 }

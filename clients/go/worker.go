@@ -16,37 +16,40 @@ const (
 	mostUntoldErrors = 256
 )
 
-// A Callback is called for one grant, on a goroutine of that grant. It holds up neither a renewal nor another grant.
-// An error or a panic goes to WorkerOptions.OnError.
+// A Callback is called for one grant, on that grant's own goroutine, so it delays neither the renewals nor
+// other grants. Its error or panic is passed to WorkerOptions.OnError.
 type Callback func(ctx context.Context, grant *Grant) error
 
-// WorkerOptions may be left empty.
+// WorkerOptions are the settings of [Client.Join]. The zero value is valid for a group that already exists.
 type WorkerOptions struct {
-	// Gained does the work of a partition until ctx ends, or starts the work and returns nil. If it fails, Lost
-	// follows, and a second later Gained is called again. The fourth failure in a row fails the grant.
+	// Gained does the work of a partition until ctx ends, or starts the work and returns nil. If it fails,
+	// Lost is called, and a second later Gained is called again. The fourth failure in a row fails the grant.
 	Gained Callback
-	// Lost follows when the context of Gained has ended and Gained has returned. The partition is released when
-	// Lost returns. Its ctx ends with the lease, so it may write a last checkpoint.
+	// Lost is called when the context of Gained has ended and Gained has returned. The partition is released
+	// when Lost returns. Its ctx lasts as long as the lease, so Lost can write a last checkpoint.
 	Lost Callback
-	// OnError gets what goes wrong while the worker goes on, one error at a time. The default is Config.ErrorLog.
+	// OnError receives the errors that do not stop the worker, one at a time. By default, they are written to
+	// Config.ErrorLog.
 	OnError func(error)
 
-	// Partitions makes the group if there is none. Leave it out for a group of tasks, and to follow when the
-	// partitions are multiplied; the work must then take the count from Grant.PartitionCount.
+	// Partitions creates the group with this many partitions if it does not exist. Leave it 0 for a group of
+	// tasks, or to follow the group when its partitions are multiplied. The work must then use
+	// Grant.PartitionCount.
 	Partitions int
-	// ID should outlive restarts, for the group's grace, pins and drains. The default is the host's name with a
-	// random part.
+	// ID identifies the worker. Grace periods, pins and drains need an ID that stays the same across
+	// restarts. The default is the host name with a random suffix.
 	ID string
-	// TTL is the length of the lease, from 1 s on. The default is 10 s.
+	// TTL is the lease duration, from 1 s to 24 h. The default is 10 s.
 	TTL time.Duration
-	// StopTime is how long before the end of a lease that was not renewed the work is told to stop. The default is
-	// a fifth of TTL, and a third is the most.
+	// StopTime is how long before an unrenewed lease expires the work is told to stop. The default is TTL/5,
+	// and the maximum is TTL/3.
 	StopTime time.Duration
-	// Weight is the worker's share; a worker with 2 gets twice as much. The default is 1.
+	// Weight is the worker's relative share of the partitions. The default is 1.
 	Weight int
-	// Address, as host:port, and Zone are for routers.
+	// Address, a host:port, and Zone are published to routers; see [Holder].
 	Address, Zone string
-	// MaxPartitions limits the partitions that the worker gets; 0 means no limit. A limit needs feature level 3.
+	// MaxPartitions limits the partitions that the worker gets; 0 means no limit. A limit needs
+	// feature level 3.
 	MaxPartitions int
 	// ProgressTimeout fails a grant when its Progress has not been called for this long; 0 means never.
 	ProgressTimeout time.Duration
@@ -72,8 +75,8 @@ func (o WorkerOptions) withDefaults() (WorkerOptions, error) {
 	return o, nil
 }
 
-// A Worker holds partitions of a group, from [Client.Join] to [Worker.Leave]. No other worker holds them meanwhile.
-// When it loses its lease it stops all work, and asks until it has joined again.
+// A Worker holds partitions of a group exclusively, from [Client.Join] to [Worker.Leave]. If it loses its
+// lease, it stops all work, and keeps trying to join again.
 type Worker struct {
 	client  *Client
 	group   string
@@ -92,12 +95,12 @@ type Worker struct {
 	grants map[string]*Grant // whose callbacks have not ended
 }
 
-// Join makes this program a worker of a group. It waits until the worker has joined or ctx ends, for example while
-// an earlier process with the same id still has its lease. It fails at a refusal that waiting cannot mend, and
-// if no node responds within Config.Timeout.
+// Join makes this program a worker of a group, and returns the worker once it has joined. It waits until ctx
+// ends, for example while an earlier process with the same ID still has its lease. It fails with [ErrInvalid]
+// for invalid options, with any other permanent error, and if no node responds within Config.Timeout.
 //
-// The worker outlives ctx. Gained may be called before Join returns. Before Join fails, it takes back a join that
-// may have happened.
+// The worker outlives ctx. Gained may be called before Join returns. Before Join fails, it undoes a join that
+// may have been applied.
 func (c *Client) Join(ctx context.Context, group string, options WorkerOptions) (*Worker, error) {
 	options, err := options.withDefaults()
 	if err != nil {
@@ -164,10 +167,10 @@ func (w *Worker) awaitJoin(ctx context.Context) error {
 	}
 }
 
-// ID returns the worker's id.
+// ID returns the worker's ID, which is WorkerOptions.ID or its generated default.
 func (w *Worker) ID() string { return w.options.ID }
 
-// Grants returns the grants that are held now, in the order of their partitions' names.
+// Grants returns the grants that the worker currently holds, ordered by partition name. It sends no request.
 func (w *Worker) Grants() []*Grant {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
@@ -181,7 +184,8 @@ func (w *Worker) Grants() []*Grant {
 	return held
 }
 
-// Grant returns the grant of a partition if it is held now, or nil. A worker refuses keys of other partitions.
+// Grant returns the grant of a partition, or nil unless the worker currently holds it. Use it to refuse
+// requests for the keys of other partitions. It sends no request.
 func (w *Worker) Grant(partition string) *Grant {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
@@ -191,16 +195,17 @@ func (w *Worker) Grant(partition string) *Grant {
 	return nil
 }
 
-// Problem says why the last request has failed, and is nil after a success.
+// Problem returns why the worker's last request has failed, or nil if it has succeeded.
 func (w *Worker) Problem() error { return loadError(&w.problem) }
 
-// Done is closed when the worker has left.
+// Done returns a channel that is closed when the worker has left its group.
 func (w *Worker) Done() <-chan struct{} { return w.done }
 
-// Leave stops all work, hands each partition over when its Lost has returned, and leaves the group.
-// If ctx ends first, the leave goes on. A callback must not wait for the leave, because the leave waits for it.
+// Leave stops all work, hands over each partition when its Lost has returned, and leaves the group. A
+// callback must not wait for Leave, because Leave waits for the callbacks.
 //
-// After another error than that of ctx, the partitions move when the lease is over.
+// If ctx ends first, Leave fails with [ErrCanceled], and the worker continues to leave. After any other
+// error, the partitions move when the lease expires.
 func (w *Worker) Leave(ctx context.Context) error {
 	w.beginLeave()
 	select {

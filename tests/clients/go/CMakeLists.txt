@@ -30,7 +30,7 @@ add_test(NAME operations_handlers_go
   COMMAND python3 -B ${CMAKE_SOURCE_DIR}/tests/operations/handlers_test.py ${CMAKE_BINARY_DIR} --busy-machine go)
 set_tests_properties(operations_handlers_go PROPERTIES LABELS e2e TIMEOUT 1200 COST 300)
 
-add_test(NAME clients_go COMMAND ${go} test -count=1 . ./examples/handler ./internal/known ./internal/lease ./internal/progress WORKING_DIRECTORY ${module})
+add_test(NAME clients_go COMMAND ${go} test -count=1 . ./examples/handler ./internal/doccheck ./internal/known ./internal/lease ./internal/progress WORKING_DIRECTORY ${module})
 set_tests_properties(clients_go PROPERTIES LABELS unit TIMEOUT 480)
 
 add_test(NAME clients_go_nodes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${CMAKE_BINARY_DIR} ./internal/stories)

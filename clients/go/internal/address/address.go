@@ -88,8 +88,8 @@ func IsVisibleASCII(text string) bool {
 	return strings.IndexFunc(text, func(r rune) bool { return r <= ' ' || r > '~' }) < 0
 }
 
-// LeavesPrefix reports whether a proxy that normalizes the target would choose another backend, which would then
-// get the token.
+// LeavesPrefix reports whether a proxy that normalizes the target would choose another backend, which
+// would then get the token.
 func LeavesPrefix(base, target string) bool {
 	encoded, _, _ := strings.Cut(target, "?")
 	decoded, err := url.PathUnescape(encoded)

@@ -1,5 +1,5 @@
-// Package lifetime tracks the calls and goroutines of a client, so that closing the client ends them all. It is safe
-// for concurrent use.
+// Package lifetime tracks the calls and goroutines of a client, so that closing the client ends them all. It
+// is safe for concurrent use.
 package lifetime
 
 import (
