@@ -1,4 +1,8 @@
-"""Client of a ClusterKit cluster: who owns which key, replicated values, and events."""
+"""The blocking client of a ClusterKit cluster.
+
+Client provides key ownership, the key-value store, locks, elections, workers and events. Services registers
+and finds services. The package clusterkit.aio has both for asyncio.
+"""
 
 from clusterkit.client import Client
 from clusterkit.cluster_map import Node, Owners

@@ -1,4 +1,4 @@
-"""Takes the steps of plans on the caller's thread. Thread-safe."""
+"""Runs the steps of plans on the caller's thread."""
 
 from __future__ import annotations
 
@@ -16,11 +16,13 @@ T = TypeVar("T")
 
 class _Follower:
     def __init__(self) -> None:
-        self.lock = threading.Lock()  # held while the first map is read
+        self.lock = threading.Lock()  # It is held while the first map is read.
         self.thread: threading.Thread | None = None
 
 
 class Calls:
+    """Runs the plans of one blocking client. It is thread-safe."""
+
     def __init__(self, access: Access) -> None:
         self.access = access
         self._connections = Connections(access)
@@ -28,15 +30,17 @@ class Calls:
 
     @property
     def closed(self) -> bool:
+        """Whether close() was called."""
         return self._connections.closed
 
     def run(self, plan: Plan[T], woken: threading.Event | None = None) -> T:
+        """Runs a plan to its end, and returns its result or raises its error. `woken` ends its sleeps."""
         process = Process()
         try:
             step = next(plan)
             while True:
                 try:
-                    process.require_for_step()  # a signal handler or a callback may have forked
+                    process.require_for_step()  # A signal handler or a callback may have forked.
                     result = self._take(step, woken)
                 except BaseException as error:
                     step = plan.throw(error)
@@ -52,7 +56,7 @@ class Calls:
         return Background(alarm.set, alarm.set, self._start(plan, name, alarm).is_alive)
 
     def follow(self, followed: Followed) -> None:
-        """The first call in a process reads the map, and starts the thread that keeps it fresh."""
+        """Reads a map and starts the thread that updates it, once in each process."""
         followers = self._followers.get()
         follower = followers.get(followed) or followers.setdefault(followed, _Follower())
         with follower.lock:
@@ -61,11 +65,11 @@ class Calls:
                 follower.thread = self._start(followed.keep_up(), "clusterkit-events", None)
 
     def close(self) -> None:
-        """Ends calls that are under way in other threads, too."""
+        """Closes the connections, which also ends the calls of other threads."""
         self._connections.close()
 
     def join(self) -> None:
-        """After close(): waits for the threads that follow maps."""
+        """Waits for the threads that follow maps. Call it after close()."""
         for follower in list(self._followers.get().values()):
             with follower.lock:
                 thread = follower.thread

@@ -1,4 +1,4 @@
-"""The cluster, for a program that does not embed a node."""
+"""The blocking client of a cluster."""
 
 from __future__ import annotations
 
@@ -29,18 +29,23 @@ from clusterkit.watch import Watch, WatchFeed
 
 
 class Client(ClientBase[Worker]):
-    """Thread-safe. Every call raises ClusterKitError, after `timeout` seconds at the latest.
+    """A client for key ownership, the key-value store, locks, elections, workers and events.
 
-    In the child of a fork it goes on with connections and threads of its own.
+    It is thread-safe. A request that fails raises ClusterKitError, after `timeout` seconds at the latest. In
+    the child of a fork, the client continues with connections and threads of its own.
     """
 
     def _prepare(self, access: Access) -> None:
         super()._prepare(access)
         self._calls = Calls(access)
-        self._mutex = PerProcess(threading.Lock)  # guards _workers
+        self._mutex = PerProcess(threading.Lock)  # It guards _workers.
 
     def get(self, key: str, *, local: bool = False) -> Value | None:
-        """The newest value. With `local` what one node has, maybe an older one, also without a majority."""
+        """Returns the value of a key with its version, or None if the key does not exist.
+
+        The read is linearizable. With `local`, one node responds from its own state, which may be older but
+        needs no quorum. It raises ClusterKitError if the request fails.
+        """
         return self._calls.run(self._values.get(key, local))
 
     def set(
@@ -52,62 +57,105 @@ class Client(ClientBase[Worker]):
         fence: Fence | None = None,
         ttl: float | None = None,
     ) -> int:
-        """Returns the new version. With `cas` only if the value has this version now, 0: if there is none.
+        """Writes a key, and returns its new version.
 
-        With `fence` only while the cluster counts that grant or lock as held; otherwise it raises Fenced.
-        With `ttl` the value is deleted after so many seconds, unless it is written again.
+        With `cas`, it raises VersionConflict unless the key has that version; 0 means that the key must not
+        exist. With `fence`, it raises Fenced unless that lock, leadership or grant is still held. With `ttl`,
+        the key is deleted after this many seconds, unless it is written again.
+
+        Any other failure raises ClusterKitError, whose `outcome` says whether the write may have been
+        applied.
         """
         return self._calls.run(self._values.set(key, data, cas, fence, ttl))
 
     def delete(self, key: str, *, cas: int | None = None, fence: Fence | None = None) -> bool:
-        """False: there was no value."""
+        """Deletes a key, and returns False if it did not exist.
+
+        With `cas`, it raises VersionConflict unless the key has that version. With `fence`, it raises Fenced
+        unless that lock, leadership or grant is still held. Any other failure raises ClusterKitError.
+        """
         return self._calls.run(self._values.delete(key, cas, fence))
 
     def delete_prefix(self, prefix: str) -> int:
-        """All at once. Returns how many values there were."""
+        """Deletes all keys with a prefix atomically, and returns their number.
+
+        An empty prefix deletes every key. It raises ClusterKitError if the request fails.
+        """
         return self._calls.run(self._values.delete_prefix(prefix))
 
     def transact(self, transaction: Transaction) -> Committed:
-        """When a condition fails, it raises VersionConflict or Fenced with the place in `condition`."""
+        """Applies a transaction atomically, and returns its log index and the results of its operations.
+
+        If a condition fails, nothing changes, and it raises VersionConflict or Fenced with the condition's
+        position in `condition`. Any other failure raises ClusterKitError.
+        """
         return self._calls.run(self._values.transact(transaction))
 
     def keys(self, prefix: str = "", *, local: bool = False) -> Iterator[str]:
-        """In the order of their bytes. Each thousand is read at another moment."""
+        """Returns an iterator of the keys with a prefix, in byte order.
+
+        It reads pages of 1000 keys, so the result is not a snapshot. With `local`, a node responds from its
+        own state, which may be older. The iteration raises ClusterKitError if a request fails.
+        """
         return (entry["key"] for entry in self._entries(Pages(self._nodes, prefix, local, False)))
 
     def items(self, prefix: str = "", *, local: bool = False) -> Iterator[tuple[str, Value]]:
-        """The same keys, each with its value."""
+        """Returns an iterator of the keys with a prefix and their values, in byte order.
+
+        It reads page by page, so the result is not a snapshot. With `local`, a node responds from its own
+        state, which may be older. The iteration raises ClusterKitError if a request fails.
+        """
         return map(item_in, self._entries(Pages(self._nodes, prefix, local, True)))
 
     def watch(self, key: str | None = None, *, prefix: str | None = None, cursor: str | None = None) -> Watch:
-        """The present values of a key or a prefix, and then each change.
+        """Returns a Watch that gives the current values of a key or a prefix, and then each change.
 
-        With the `cursor` of a change, it continues after that change, or begins with reset if it cannot.
+        With the `cursor` of a change, it resumes after that change, or begins with `reset` if it cannot. It
+        raises TypeError unless exactly one of `key` and `prefix` is given, and ClusterKitError if the first
+        request fails.
         """
         return Watch(self._calls, WatchFeed(self._nodes, key, prefix, cursor))
 
     def owners(self, key: str) -> Owners:
-        """Without a request, but for the first time: from then on a thread follows the map."""
+        """Returns the nodes that own a key, according to the client's copy of the partition map.
+
+        The first call reads the map, and raises ClusterKitError if that fails. A thread then keeps the map up
+        to date, so later calls send no request. With the option `max_age`, it raises the code `stale_map`
+        while the map is too old.
+        """
         self._calls.follow(self._map)
         return self._map.get().owners(key)
 
     def lookup(self, key: str) -> KeyOwners:
-        """Returns the current owners. It is linearizable, so each call sends a request and needs a quorum."""
+        """Asks the cluster for the current owners of a key, and returns them with their addresses.
+
+        The read is linearizable, so each call sends a request. It raises ClusterKitError if that fails, for
+        example without a quorum.
+        """
         return self._calls.run(look_up(self._nodes, key))
 
     def nodes(self) -> list[Node]:
+        """Returns the members of the cluster, as the responding node knows them.
+
+        It raises ClusterKitError if the request fails.
+        """
         return self._calls.run(nodes_of(self._nodes))
 
     def events(self, since: int | None = None, types: str | Sequence[str] = ()) -> Events:
-        """Those after the number `since`, 0: all that are kept. Without it from now on."""
+        """Returns a reader of the cluster's events, optionally only those of some `types`.
+
+        It begins after the sequence number `since`, or now if that is None. With 0, it begins at the oldest
+        retained event. It raises ClusterKitError if the first request fails.
+        """
         return Events(self._calls, EventFeed(self._nodes, since, types))
 
     def ephemeral_session(
         self, ttl: float = 15.0, name: str = "", on_lost: Callable[[], None] | None = None
     ) -> EphemeralSession:
-        """Creates a session whose keys are deleted when it is closed, or `ttl` seconds after a crash.
+        """Returns a new session whose keys are deleted when it is closed, or `ttl` seconds after a crash.
 
-        `on_lost` is called on another thread when the session cannot be kept.
+        `name` identifies the session to people. `on_lost` is called on another thread when the session can no
+        longer be kept. It raises ClusterKitError if the session cannot be created.
         """
         plans = EphemeralPlans(self._nodes, ttl, on_lost)
         self._calls.run(plans.create(name))
@@ -116,7 +164,12 @@ class Client(ClientBase[Worker]):
     def lock(
         self, key: str, ttl: float = 15.0, name: str = "", on_lost: Callable[[], None] | None = None
     ) -> Lock:
-        """`name` tells people who has it."""
+        """Returns a Lock on `key` that is not acquired yet. It sends no request.
+
+        The lock expires after `ttl` seconds without a renewal. `name` identifies the holder to people.
+        `on_lost` is called on another thread when the lock can no longer be kept. It raises ValueError for an
+        empty key, and TypeError if `ttl` is not a number.
+        """
         return Lock(self._calls, self._nodes, key, ttl, name, on_lost)
 
     def election(
@@ -125,8 +178,8 @@ class Client(ClientBase[Worker]):
         """Returns an Election on `key`, to campaign in it or to find its leader. It sends no request.
 
         A leadership expires after `ttl` seconds without a renewal. `name` identifies the candidate to people.
-        `on_lost` is called on another thread when the leadership can no longer be kept.
-        It raises ValueError for an empty key, and TypeError if `ttl` is not a number.
+        `on_lost` is called on another thread when the leadership can no longer be kept. It raises ValueError
+        for an empty key, and TypeError if `ttl` is not a number.
         """
         return Election(self._calls, self._nodes, key, ttl, name, on_lost)
 
@@ -147,14 +200,20 @@ class Client(ClientBase[Worker]):
         max_partitions: int | None = None,
         progress_timeout: float | None = None,
     ) -> Worker:
-        """A worker for `with`, or for join() and leave(). With `partitions` it makes a group that is missing.
+        """Returns a Worker of `group`, which joins in `with` or in join(). It sends no request.
 
-        `gained(grant)` starts the work of a partition, or does it until `grant.stopping` is set.
-        `lost(grant)` follows when that is set and `gained` has returned. The partition is released when
-        `lost` has returned. Callbacks of different partitions run at once, on other threads.
+        With `partitions`, the worker creates the group if that does not exist. `gained(grant)` starts the
+        work of a partition, or does it until `grant.stopping` is set. `lost(grant)` is called once that is
+        set and `gained` has returned. The partition is released when `lost` has returned. Callbacks of
+        different partitions run concurrently, on other threads.
 
-        Without a renewal, work is told to stop `stop_time` seconds before the lease ends, by default a fifth
-        of `ttl`. Errors go to `on_error`, or else to the logger `clusterkit`.
+        `ttl` is the lease in seconds. Without a renewal, work is told to stop `stop_time` seconds before the
+        lease expires, by default a fifth of `ttl`. Give an `id` that outlives restarts if you pin or drain
+        workers. Routers see `address`, and the cluster assigns partitions by `weight`, `zone` and
+        `max_partitions`. With `progress_timeout`, work must call `grant.progress()` at least this often.
+
+        It raises ValueError for an invalid option. Errors of the running worker go to `on_error`, or else to
+        the logger `clusterkit`.
         """
         id = new_id() if id is None else id
         run = Run(group, id, partitions, ttl, weight, address, zone, max_partitions, progress_timeout)
@@ -163,16 +222,24 @@ class Client(ClientBase[Worker]):
         return Worker(self._calls, renewals, self._adopt)
 
     def group(self, name: str) -> Group:
-        """Costs no request. All objects of one name share their map."""
+        """Returns a Group, to route keys to its workers or to change its settings.
+
+        It sends no request, and all objects for one name share their map. It raises ValueError for an empty
+        name.
+        """
         return Group(self._calls, self._followed_group(name))
 
     def close(self) -> None:
-        """Ends calls that are under way in other threads, too. Workers that have not left yet do so."""
+        """Closes the client, and makes its workers leave. It raises no ClusterKitError.
+
+        Calls that are in progress in other threads fail, and so do later calls. Release locks and resign
+        first: the client no longer renews or releases them, so they expire.
+        """
         self._calls.close()
         with self._mutex.get():
             workers = list(self._workers.get())
         for worker in workers:
-            worker.leave(timeout=0)  # all begin at once
+            worker.leave(timeout=0)  # All workers begin to leave at once.
         for worker in workers:
             worker.leave()
         self._calls.join()
@@ -188,9 +255,11 @@ class Client(ClientBase[Worker]):
             super()._adopt(worker)
 
     def __enter__(self) -> Client:
+        """Returns the client."""
         return self
 
     def __exit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
+        """Closes the client."""
         self.close()

@@ -21,7 +21,7 @@ class ClientBase(WithOptions, Generic[W]):
     def _prepare(self, access: Access) -> None:
         self._values, self._map = Values(self._nodes), FollowedMap(self._nodes, self._map_age)
         self._groups: dict[str, FollowedGroup] = {}
-        self._workers: PerProcess[list[W]] = PerProcess(list)  # that have joined
+        self._workers: PerProcess[list[W]] = PerProcess(list)  # These have joined.
 
     def _followed_group(self, name: str) -> FollowedGroup:
         """Returns the same object for each call with this name. Thread-safe."""

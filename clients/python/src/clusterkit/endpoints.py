@@ -17,6 +17,8 @@ _AVOIDED_FOR = 60.0  # For this many seconds after a failure, no quiet poll move
 
 @dataclass
 class Endpoint:
+    """One address, with the result of the last request to it."""
+
     address: Address
     failed_at: float = -math.inf  # A later response resets it.
     reports_stalls: bool = False  # The node ends its long polls when it is cut off from the cluster.
@@ -25,7 +27,10 @@ class Endpoint:
 
 
 class Endpoints:
-    """A place is an index into `all`. It stays valid, because the list never shrinks. Thread-safe."""
+    """The addresses of one client. It is thread-safe.
+
+    A place is an index into `all`. It stays valid, because the list never shrinks.
+    """
 
     def __init__(self, addresses: Sequence[Address]) -> None:
         self.all = [Endpoint(address) for address in addresses]
@@ -52,7 +57,7 @@ class Endpoints:
         return gateway.is_gateway and sum(one.failed_at > gateway.failed_at for one in self.all) >= needed
 
     def after_quiet_poll(self, place: int, now: float) -> int:
-        """Moves on only from an older node, whose silence may mean that it is cut off."""
+        """Returns the place for the next poll. It leaves only an older node, which may be cut off."""
         if self.all[place].reports_stalls:
             return place
         count = len(self.all)
@@ -63,7 +68,7 @@ class Endpoints:
         return place
 
     def learn(self, listed: str) -> None:
-        """Takes the header X-ClusterKit-Members. A new member replaces a former one."""
+        """Applies the header X-ClusterKit-Members. A new member replaces a former one."""
         with self._mutex.get():
             if listed == self._members:
                 return

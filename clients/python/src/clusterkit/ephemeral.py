@@ -26,18 +26,22 @@ class EphemeralPlans:
 
     @property
     def alive(self) -> bool:
+        """Whether this process still keeps the session."""
         return not self._is_closed and self._session.process.is_current and self._session.lives
 
     def create(self, name: str) -> Plan[None]:
+        """Creates the session, or raises ClusterKitError."""
         return self._session.create(name, self._nodes.timeout)
 
     def set(self, key: str, data: bytes | str) -> Plan[int]:
+        """Writes a key under the session and returns its version, or raises ClusterKitError."""
         self._session.process.require("this session")
         if not self.alive:
             raise ClusterKitError("no_session", "the session has ended: create another", Outcome.NOT_APPLIED)
         return Values(self._nodes).acquire(key, data, self._session.id)
 
     def close(self) -> Plan[None]:
+        """Tries briefly to delete the session, unless it is closed already."""
         if not self._is_closed and self._session.process.is_current:
             self._is_closed = True
             yield from self._session.end()
@@ -51,26 +55,36 @@ class EphemeralBase(Generic[CallsT]):
 
     @property
     def alive(self) -> bool:
-        """False as soon as the session can no longer be kept."""
+        """Whether the session exists. It turns False as soon as the session can no longer be kept."""
         return self._plans.alive
 
 
 class EphemeralSession(EphemeralBase[Calls]):
-    """A thread renews the session until close(). Thread-safe."""
+    """A session whose keys exist only while this program runs. Client.ephemeral_session() creates it.
+
+    A thread renews the session until it is closed. The object is thread-safe. After a fork, the session stays
+    with the parent.
+    """
 
     def set(self, key: str, data: bytes | str) -> int:
-        """Writes a key, binds it to the session, and returns its version. Empty data keeps an existing value.
+        """Writes a key, binds it to the session, and returns its version.
 
-        It raises the code `locked` if another session has the key, and `no_session` if this one has ended.
+        Empty data keeps an existing value. It raises ClusterKitError, with the code `locked` if another
+        session has the key, and `no_session` if this one has ended.
         """
         return self._calls.run(self._plans.set(key, data))
 
     def close(self) -> None:
-        """Deletes the keys at once if a node responds promptly. Otherwise they expire."""
+        """Ends the session, which deletes its keys. A second call does nothing.
+
+        It raises no ClusterKitError: if no node responds within a second, the keys expire after the TTL.
+        """
         self._calls.run(self._plans.close())
 
     def __enter__(self) -> EphemeralSession:
+        """Returns the session, which is active already."""
         return self
 
     def __exit__(self, *_: object) -> None:
+        """Ends the session, which deletes its keys."""
         self.close()

@@ -1,4 +1,4 @@
-"""Long polls that go on at another node when one fails: for events and for watches."""
+"""Long polls for events and watches, which continue at another node when one fails."""
 
 from __future__ import annotations
 
@@ -17,27 +17,28 @@ from clusterkit.nodes import Nodes
 from clusterkit.plans import Pause, Plan
 from clusterkit.retrying import MAX_PAUSE, Refused, pause_before
 
-LONGEST_POLL = 10.0  # seconds
-GRACE = 3.0  # for the answer to a poll that is over
+LONGEST_POLL = 10.0  # A poll waits for at most this many seconds.
+GRACE = 3.0  # The response may take this many seconds longer.
 
 T = TypeVar("T")
 
 
 class Feed(ABC, Generic[T]):
-    """Plans, one at a time. A plan that is given up at any step has lost no item."""
+    """A stream of items. Only one of its plans may run at a time, and a cancelled one loses no item."""
 
     _headers = NO_HEADERS  # These go with every request.
     max_pause = MAX_PAUSE  # This limits the seconds between two attempts.
 
     def __init__(self, nodes: Nodes) -> None:
-        self.problem: ClusterKitError | None = None  # why the last poll had no answer
+        self.problem: ClusterKitError | None = None  # This is why the last poll failed.
         self._nodes = nodes
-        self._told: deque[T] = deque()  # and not yet taken by next()
+        self._told: deque[T] = deque()  # next() has not returned these items yet.
         self._place = self._failures = 0
         self._was_interrupted = False
         self._last_news = time.monotonic()
 
     def begin(self, timeout: float | None = None) -> Plan[None]:
+        """Reads the starting position, or raises ClusterKitError."""
         read = self._nodes.read(self._target(0.0), 0, self._headers, timeout, self.max_pause)
         try:
             self._take((yield from read))
@@ -47,6 +48,7 @@ class Feed(ABC, Generic[T]):
         self._place = self._nodes.preferred
 
     def next(self, timeout: float | None) -> Plan[T | None]:
+        """Returns the next item, or None after the timeout. It raises only errors that no retry fixes."""
         deadline = math.inf if timeout is None else time.monotonic() + timeout
         while not self._told:
             left = max(deadline - time.monotonic(), 0.0)
@@ -57,19 +59,22 @@ class Feed(ABC, Generic[T]):
 
     @abstractmethod
     def _target(self, wait: float) -> str:
-        """Of the next poll."""
+        """Returns the path and query of the next poll."""
 
     @abstractmethod
     def _take(self, response: Answer) -> bool:
-        """Adds to `_told`. False: the node has no news."""
+        """Adds the response's items to `_told`. Returns False if the node had nothing new."""
 
     def _mend(self, refusal: ClusterKitError) -> bool:
-        """True: the feed goes on after this refusal."""
+        """Returns whether the feed continues after this refusal."""
         return False
 
     def _ask(self, wait: float) -> Plan[Answer]:
-        """A caller that cancels each poll never sees one time out. So the request after a cancellation does
-        not wait, and the node counts as silent if that one is cancelled, too."""
+        """Sends one poll.
+
+        A caller that cancels each poll never sees one time out. So the request after a cancellation does not
+        wait, and the node counts as silent if that one is cancelled, too.
+        """
         is_probe, self._was_interrupted = self._was_interrupted, False
         self._place, wait = self._nodes.endpoints.choose(self._place), 0.0 if is_probe else wait
         request = Request("GET", self._target(wait), headers=self._headers)
@@ -109,7 +114,10 @@ class Feed(ABC, Generic[T]):
 
 
 class Reader(Generic[T]):
-    """For one thread at a time. In the child of a fork it goes on where the parent was."""
+    """The part that the readers of events and of changes share. It is for one thread at a time.
+
+    In the child of a fork, it continues from the parent's position.
+    """
 
     def __init__(self, calls: Calls, feed: Feed[T]) -> None:
         self._calls, self._feed = calls, feed
@@ -117,15 +125,25 @@ class Reader(Generic[T]):
 
     @property
     def problem(self) -> ClusterKitError | None:
-        """Why the last request had no answer."""
+        """The error that made the reader try another node, or None if the last request succeeded."""
         return self._feed.problem
 
     def next(self, timeout: float | None = None) -> T | None:
-        """None when nothing came within `timeout` seconds, also while no node answers: see `problem`."""
+        """Waits for the next item and returns it, or returns None after `timeout` seconds.
+
+        Without `timeout`, it waits indefinitely. An outage raises nothing: the reader keeps trying the nodes,
+        and `problem` has the last error. A silent node can delay the return by 3 seconds.
+
+        It raises Closed if the client is closed, and ClusterKitError for a refusal that a retry does not fix,
+        such as `forbidden`.
+        """
         return self._calls.run(self._feed.next(timeout))
 
     def __iter__(self) -> Iterator[T]:
-        """Waits for each item. Ends when the client is closed."""
+        """Waits for each item and yields it, until the client is closed.
+
+        It keeps waiting during an outage, and raises ClusterKitError for a refusal that a retry does not fix.
+        """
         while True:
             try:
                 item = self.next()

@@ -1,4 +1,7 @@
-"""What the child of a fork may use. It has copies of all objects, but no other thread, and shares sockets."""
+"""Separates the state of a parent from that of its forked child.
+
+The child has copies of all objects and shares the sockets, but has none of the other threads.
+"""
 
 from __future__ import annotations
 
@@ -15,8 +18,10 @@ T = TypeVar("T")
 
 
 class HasSockets(Protocol):
+    """An object whose sockets a child must not use."""
+
     def disown(self) -> None:
-        """Called in the child, before anything else runs there. Takes no lock."""
+        """Closes the inherited sockets. It runs first in the child, and must take no lock."""
 
 
 _forks = 0
@@ -35,18 +40,19 @@ os.register_at_fork(after_in_child=_in_child)
 
 
 def _identity() -> tuple[int, int]:
-    """A process id may come again, and a server that forks in C may call no hook."""
+    """Counts forks because a process ID may be reused, and has the ID because C code may skip the hook."""
     return os.getpid(), _forks
 
 
 def disown_at_fork(holder: HasSockets) -> None:
+    """Has `holder.disown()` called in the child of the next fork."""
     _with_sockets.add(holder)
 
 
 def close_inherited(inherited: socket.socket | None) -> None:
-    """Closes the child's descriptor, and sends nothing: the connection goes on in the parent."""
+    """Closes the child's descriptor without sending anything, so the parent keeps the connection."""
     if inherited is not None and inherited.fileno() >= 0:
-        with contextlib.suppress(OSError):  # the program has closed it by its number
+        with contextlib.suppress(OSError):  # The program may have closed it by its number.
             os.close(inherited.detach())
 
 
@@ -58,9 +64,11 @@ class Process:
 
     @property
     def is_current(self) -> bool:
+        """Whether the caller runs in that process."""
         return self._identity == _identity()
 
     def require(self, what: str) -> None:
+        """Raises Forked, which names `what`, in any other process."""
         if not self.is_current:
             raise Forked(what)
 
@@ -71,13 +79,17 @@ class Process:
 
 
 class PerProcess(Generic[T]):
-    """Each process gets an object of its own. Thread-safe without a lock, which a fork could leave held."""
+    """Gives each process an object of its own.
+
+    It is thread-safe without a lock, which a fork could leave held.
+    """
 
     def __init__(self, make: Callable[[], T]) -> None:
         self._make = make
-        self._made: dict[tuple[int, int], T] = {}  # those of ancestors stay, so that no finalizer runs
+        self._made: dict[tuple[int, int], T] = {}  # Ancestors' objects stay, so that no finalizer runs.
 
     def get(self) -> T:
+        """Returns this process's object, and creates it at the first call."""
         identity = _identity()
         made = self._made.get(identity)
         return self._made.setdefault(identity, self._make()) if made is None else made

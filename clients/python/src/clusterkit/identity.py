@@ -11,12 +11,15 @@ ANY = "any"
 
 
 def parse_cluster_id(text: str) -> int:
-    """Returns 0 for a malformed id. The upper 32 bits name the cluster, and the next 16 its generation."""
+    """Returns a cluster ID as a number, or 0 if it is malformed.
+
+    The upper 32 bits name the cluster, and the next 16 its generation.
+    """
     return int(text, 16) if re.fullmatch("[0-9a-fA-F]{16}", text) else 0
 
 
 class Identity:
-    """Once it knows a cluster, it only follows that cluster's restores and recoveries. Thread-safe."""
+    """Keeps a client to one cluster, and to that cluster's restores and recoveries. It is thread-safe."""
 
     def __init__(self, cluster_id: str | None) -> None:
         """None stands for the first cluster that responds, and ANY for a client that names no cluster."""
@@ -30,16 +33,18 @@ class Identity:
 
     @property
     def id(self) -> str | None:
+        """The cluster's ID, ANY, or None before the first response."""
         return ANY if self._accepts_any else self.headers().get("X-ClusterKit-Cluster")
 
     def headers(self) -> dict[str, str]:
+        """Returns the request headers that name the cluster and the highest index seen."""
         cluster, index = self._known
         if not cluster:
             return {}
         return {"X-ClusterKit-Cluster": f"{cluster:016x}", "X-ClusterKit-Seen-Index": str(index)}
 
     def adopt(self, cluster_id: str, index: int) -> bool:
-        """Returns False for another cluster, and for a late response of an earlier generation."""
+        """Records a response. Returns False if it is from another cluster or an earlier generation."""
         if self._accepts_any:
             return True
         cluster = parse_cluster_id(cluster_id)

@@ -24,7 +24,10 @@ def reported_age(response: Answer) -> float:
 
 
 class MapAge:
-    """One plan at a time confirms, and any thread may read. With a limit, an unconfirmed map is stale."""
+    """The age of a map, which one plan at a time confirms and any thread may read.
+
+    With a limit, a map that was never confirmed is stale.
+    """
 
     def __init__(self, limit: float | None = None, on_stale: Callable[[bool], object] | None = None) -> None:
         if limit is None and on_stale is not None:
@@ -38,6 +41,7 @@ class MapAge:
 
     @property
     def is_stale(self) -> bool:
+        """Whether the map is older than the limit."""
         return lease_clock() >= self._stale_at
 
     def confirm(self, sent_at: float, answer: Answer) -> None:

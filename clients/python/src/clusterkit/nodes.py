@@ -1,4 +1,4 @@
-"""Plans for requests to the cluster: to whichever address answers, until the time is over. Thread-safe."""
+"""Plans for requests that try one address after another until their timeout."""
 
 from __future__ import annotations
 
@@ -45,6 +45,8 @@ def _was_refused(failure: Exception, took: float, timeout: float) -> bool:
 
 
 class Nodes:
+    """The nodes of one client. It is thread-safe. A place is the position of an address in the list."""
+
     def __init__(
         self,
         addresses: Sequence[Address],
@@ -62,6 +64,7 @@ class Nodes:
 
     @property
     def addresses(self) -> tuple[Address, ...]:
+        """The given addresses, followed by those that members have advertised."""
         return tuple(endpoint.address for endpoint in self.endpoints.all)
 
     @property
@@ -86,7 +89,10 @@ class Nodes:
         timeout: float | None = None,
         max_pause: float = MAX_PAUSE,
     ) -> Plan[Answer]:
-        """From a node that has applied the log up to `at_least`."""
+        """Returns the response of a node that has applied the log up to `at_least`.
+
+        It pauses for at most `max_pause` seconds between attempts, and raises ClusterKitError.
+        """
         return self._send(Request("GET", target, headers=headers), at_least, timeout, max_pause)
 
     def change(
@@ -98,12 +104,15 @@ class Nodes:
         timeout: float | None = None,
         max_pause: float = MAX_PAUSE,
     ) -> Plan[Answer]:
-        """Applied once, however often it has to be sent."""
+        """Sends a write that is applied once, however often it is retried, and returns the response.
+
+        It pauses for at most `max_pause` seconds between attempts, and raises ClusterKitError.
+        """
         request = Request(method, target, body, {"Idempotency-Key": str(uuid.uuid4()), **headers})
         return self._send(request, 0, timeout, max_pause)
 
     def remove(self, target: str, timeout: float | None = None) -> Plan[bool]:
-        """False: it was not there."""
+        """Sends a DELETE, and returns False if the target did not exist. Raises ClusterKitError."""
         try:
             yield from self.change("DELETE", target, timeout=timeout)
         except ClusterKitError as error:
@@ -113,7 +122,10 @@ class Nodes:
         return True
 
     def ask(self, place: int, request: Request, timeout: float, at_least: int = 0) -> Plan[Answer]:
-        """Once, and only this address. Raises NoAnswer, Refused and Closed."""
+        """Sends a request once to one address, and returns the response.
+
+        It raises NoAnswer, Refused or Closed.
+        """
         endpoint, request = self.endpoints.all[place], replace(request, headers=self._headers_of(request))
         if endpoint.address.path and _leaves_prefix(request.target):
             message = "a name has too many .. segments; a proxy would send it elsewhere"

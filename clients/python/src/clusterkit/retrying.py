@@ -1,4 +1,4 @@
-"""When a request is tried again, and what its failed attempts mean together. Pure."""
+"""Decides when a request is retried, and what its failed attempts mean together. It does no I/O."""
 
 from __future__ import annotations
 
@@ -25,7 +25,10 @@ MAX_REFUSAL_DELAY = 1.0
 
 
 def pause_before(attempt: int, addresses: int, chance: float, max_pause: float = MAX_PAUSE) -> float:
-    """Seconds. Every address is asked once without a pause; `chance` from 0 to 1 keeps clients apart."""
+    """Returns the seconds to wait before an attempt.
+
+    Each round tries every address without a pause. `chance`, from 0 to 1, adds jitter.
+    """
     rounds, place = divmod(attempt, addresses)
     if rounds == 0 or place > 0:
         return 0.0
@@ -33,19 +36,20 @@ def pause_before(attempt: int, addresses: int, chance: float, max_pause: float =
 
 
 class Refused(Exception):
-    """An answer that is no success."""
+    """A response that is not a success. `passing` says whether a retry may succeed."""
 
     def __init__(self, status: int, error: ClusterKitError, retry_after: float = 0.0) -> None:
         super().__init__(str(error))
         self.error = error
-        self.retry_after = retry_after  # seconds: the node limits what this client may do
-        # Another node, or the same one a moment later, may answer otherwise. `gone`: the node was removed.
+        self.retry_after = retry_after  # A rate limit asks the client to wait this many seconds.
+        # Another node, or the same one a moment later, may accept it. `gone` comes from a removed node.
         self.passing = status in (408, 429, 500, 502, 503, 504) or error.code == "gone"
-        # By the log, for this idempotency key: also an earlier attempt that had no answer was refused.
+        # The log has decided for this idempotency key, so an attempt without a response was refused too.
         self.decided = status in (404, 409) and error.outcome == Outcome.NOT_APPLIED
 
 
 def refusal_of(answer: Answer, changes: bool) -> Refused:
+    """Converts an error response. `changes` says whether the request was a write."""
     try:
         told: dict[str, Any] = json.loads(answer.body)["error"]
         code, message, outcome = str(told["code"]), str(told["message"]), Outcome(told["outcome"])
@@ -66,7 +70,7 @@ def refusal_of(answer: Answer, changes: bool) -> Refused:
 
 
 def not_from_a_node(answer: Answer, changes: bool) -> Refused:
-    """Another address may lead to one."""
+    """Returns the refusal for a server that is not a node. Another address may lead to one."""
     outcome = Outcome.UNKNOWN if changes else Outcome.NONE_ASKED
     message = f"this is not how a node responds: status {answer.status}"
     return Refused(502, ClusterKitError("unexpected_answer", message, outcome))
@@ -79,31 +83,35 @@ class Failures:
         self._changes = changes
         self._maybe_applied = False
         self._refusal: ClusterKitError | None = None
-        self._silence: dict[str, None] = {}  # what there was instead of answers, once each
-        self.retry_after = 0.0  # seconds, from the last attempt
+        self._silence: dict[str, None] = {}  # The keys are the distinct reasons for missing responses.
+        self.retry_after = 0.0  # The last attempt asked for a pause of this many seconds.
 
     def unanswered(self, failure: NoAnswer) -> None:
+        """Records an attempt that got no response."""
         self._maybe_applied |= failure.reached
         self._silence[str(failure)] = None
         self.retry_after = 0.0
 
     def refused(self, refusal: Refused) -> None:
+        """Records an attempt that was refused."""
         self._maybe_applied |= refusal.error.outcome == Outcome.UNKNOWN
         self._refusal = refusal.error
         self.retry_after = refusal.retry_after
 
     def outcome(self) -> Outcome:
+        """Returns whether any attempt may have been applied."""
         if not self._changes:
             return Outcome.NONE_ASKED
         return Outcome.UNKNOWN if self._maybe_applied else Outcome.NOT_APPLIED
 
     def time_is_over(self) -> ClusterKitError:
+        """Returns the error to raise when the timeout has expired."""
         error = self._refusal or Unreachable("no address responded: " + "; ".join(self._silence))
         error.outcome, error.is_outage = self.outcome(), True
         return error
 
     def ended_by(self, refusal: Refused) -> ClusterKitError:
-        """By an answer that no repetition changes."""
+        """Returns the error to raise for a refusal that no retry changes."""
         if self._maybe_applied and not refusal.decided:
             refusal.error.outcome = Outcome.UNKNOWN
         return refusal.error
@@ -130,17 +138,20 @@ class WriteIndex:
         return self._may_change and self._probes_left > 0
 
     def probe_refused(self) -> None:
-        """After one refusal per address, the write goes ahead anyway: a proxy may not forward that read."""
+        """Counts a refused probe.
+
+        After one refusal per address, the write is sent anyway, because a proxy may not forward that read.
+        """
         self._probes_left -= 1
 
     def added_to(self, request: Request, seen: int) -> Request:
-        """Takes the index `seen`, unless an attempt may have been applied. A read stays as it is."""
+        """Returns the write with the index `seen`, or the former one if it may have been applied."""
         if self._may_change:
             self._header = {"X-ClusterKit-Index": str(seen)}
         return replace(request, headers={**request.headers, **self._header})
 
     def renews_after(self, refusal: Refused, delay: float) -> bool:
-        """Whether the write was refused only for its old index, and may be sent again with a newer one."""
+        """Returns whether the write was refused only for its old index, and may be sent with a newer one."""
         if refusal.error.code != "idempotency_expired" or not self._may_change or delay > MAX_REFUSAL_DELAY:
             return False
         self._renewals_left -= 1

@@ -31,6 +31,7 @@ class LockOptions:
     on_outage: Callable[[ClusterKitError], object]
 
     def __post_init__(self) -> None:
+        """Raises ValueError for an empty key, and TypeError if `ttl` is not a number."""
         if not self.key:
             raise ValueError("a lock needs a key")
         if not isinstance(self.ttl, int | float):

@@ -1,4 +1,7 @@
-"""The client for asyncio. Its calls are those of `clusterkit`, and so are its results and errors."""
+"""The asyncio client of a ClusterKit cluster.
+
+It has the calls of the package clusterkit, and uses that package's results and errors.
+"""
 
 from clusterkit.aio.client import Client
 from clusterkit.aio.discovery import Registration, ServiceWatch

@@ -1,4 +1,4 @@
-"""Takes the steps of plans on the running event loop."""
+"""Runs the steps of plans on the running event loop."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ _log = logging.getLogger("clusterkit")
 
 
 async def wait_for(event: asyncio.Event, timeout: float | None) -> bool:
-    """False: the time is over. Unlike asyncio.timeout() of Python 3.11.2, it works after a cancellation."""
+    """Waits for an event, and returns False after the timeout.
+
+    Unlike asyncio.timeout() of Python 3.11.2, it works after a cancellation.
+    """
     if not event.is_set():
         waiting = asyncio.create_task(event.wait())
         try:
@@ -32,7 +35,7 @@ async def wait_for(event: asyncio.Event, timeout: float | None) -> bool:
 
 
 class _OnLoop:
-    """What belongs to one event loop of one process."""
+    """The state that belongs to one event loop of one process."""
 
     def __init__(self, access: Access) -> None:
         self.loop, self.process = asyncio.get_running_loop(), Process()
@@ -44,7 +47,10 @@ class _OnLoop:
 
 
 class Calls:
-    """For one event loop at a time. It goes on in another one when that has ended, and after a fork."""
+    """Runs the plans of one asyncio client.
+
+    It serves one event loop at a time, and continues on another when that is closed or after a fork.
+    """
 
     def __init__(self, access: Access) -> None:
         self.access, self.closed = access, False
@@ -56,7 +62,10 @@ class Calls:
         return asyncio.current_task() in self._here().tasks
 
     async def run(self, plan: Plan[T], woken: asyncio.Event | None = None) -> T:
-        """A plan is told of a cancellation, and may take more steps to clean up."""
+        """Runs a plan to its end, and returns its result or raises its error.
+
+        A cancellation is raised in the plan, which may run more steps to clean up.
+        """
         here = self._here()
         try:
             step = next(plan)
@@ -76,8 +85,10 @@ class Calls:
             return returned
 
     def start(self, work: Coroutine[Any, Any, None], name: str) -> asyncio.Task[None]:
-        """The work begins after this call has returned. create_task() may start it at once, if the loop has
-        asyncio.eager_task_factory."""
+        """Returns a task for `work`, which begins only after this call has returned.
+
+        create_task() would begin it at once on a loop with asyncio.eager_task_factory.
+        """
         tasks, task = self._here().tasks, asyncio.Task(work, name=name)
         tasks.add(task)
         task.add_done_callback(tasks.discard)
@@ -101,16 +112,16 @@ class Calls:
         return Background(alarm.set, stop, is_running)
 
     async def follow(self, followed: Followed) -> None:
-        """The first call on a loop reads the map, and starts the task that keeps it fresh."""
+        """Reads a map and starts the task that updates it, once on each event loop."""
         here = self._here()
         async with here.first_reads[followed]:
             follower = here.followers.get(followed)
-            if follower is None or (follower.done() and not self.closed):  # somebody has cancelled all tasks
+            if follower is None or (follower.done() and not self.closed):  # The program cancelled all tasks.
                 await self.run(followed.read())
                 here.followers[followed] = self.start(self.run(followed.keep_up()), "clusterkit-events")
 
     async def close(self, timeout: float) -> None:
-        """Ends calls that are under way, and waits for the tasks of start() for `timeout` seconds at most."""
+        """Ends the calls in progress, and waits up to `timeout` seconds for the tasks of start()."""
         self.closed = True
         here = self._here()
         here.closing.set()
@@ -158,7 +169,7 @@ class Calls:
 
 
 def _ends_task(error: BaseException) -> bool:
-    """False for a failure of the function that was called, which may have awaited a cancelled task."""
+    """Returns False for a failure of the called function, which may have awaited a cancelled task."""
     if isinstance(error, asyncio.CancelledError):
         task = asyncio.current_task()
         return task is None or task.cancelling() > 0

@@ -1,4 +1,4 @@
-"""The cluster, for a program on asyncio."""
+"""The asyncio client of a cluster."""
 
 from __future__ import annotations
 
@@ -26,9 +26,11 @@ from clusterkit.watch import WatchFeed
 
 
 class Client(ClientBase[Worker]):
-    """clusterkit.Client describes the calls. Any number of tasks of one event loop may use it.
+    """A client for key ownership, the key-value store, locks, elections, workers and events.
 
-    It can be made before the loop runs. A change that is cancelled may have been made, or may still be.
+    Any number of tasks of one event loop may use it, and it can be created before the loop runs. A request
+    that fails raises ClusterKitError, after `timeout` seconds at the latest. A write that is cancelled may
+    have been applied, or may still be.
     """
 
     def _prepare(self, access: Access) -> None:
@@ -36,6 +38,11 @@ class Client(ClientBase[Worker]):
         self._calls = Calls(access)
 
     async def get(self, key: str, *, local: bool = False) -> Value | None:
+        """Returns the value of a key with its version, or None if the key does not exist.
+
+        The read is linearizable. With `local`, one node responds from its own state, which may be older but
+        needs no quorum. It raises ClusterKitError if the request fails.
+        """
         return await self._calls.run(self._values.get(key, local))
 
     async def set(
@@ -47,24 +54,57 @@ class Client(ClientBase[Worker]):
         fence: Fence | None = None,
         ttl: float | None = None,
     ) -> int:
+        """Writes a key, and returns its new version.
+
+        With `cas`, it raises VersionConflict unless the key has that version; 0 means that the key must not
+        exist. With `fence`, it raises Fenced unless that lock, leadership or grant is still held. With `ttl`,
+        the key is deleted after this many seconds, unless it is written again.
+
+        Any other failure raises ClusterKitError, whose `outcome` says whether the write may have been
+        applied.
+        """
         return await self._calls.run(self._values.set(key, data, cas, fence, ttl))
 
     async def delete(self, key: str, *, cas: int | None = None, fence: Fence | None = None) -> bool:
+        """Deletes a key, and returns False if it did not exist.
+
+        With `cas`, it raises VersionConflict unless the key has that version. With `fence`, it raises Fenced
+        unless that lock, leadership or grant is still held. Any other failure raises ClusterKitError.
+        """
         return await self._calls.run(self._values.delete(key, cas, fence))
 
     async def delete_prefix(self, prefix: str) -> int:
+        """Deletes all keys with a prefix atomically, and returns their number.
+
+        An empty prefix deletes every key. It raises ClusterKitError if the request fails.
+        """
         return await self._calls.run(self._values.delete_prefix(prefix))
 
     async def transact(self, transaction: Transaction) -> Committed:
+        """Applies a transaction atomically, and returns its log index and the results of its operations.
+
+        If a condition fails, nothing changes, and it raises VersionConflict or Fenced with the condition's
+        position in `condition`. Any other failure raises ClusterKitError.
+        """
         return await self._calls.run(self._values.transact(transaction))
 
     async def keys(self, prefix: str = "", *, local: bool = False) -> AsyncIterator[str]:
+        """Returns an asynchronous iterator of the keys with a prefix, in byte order.
+
+        It reads pages of 1000 keys, so the result is not a snapshot. With `local`, a node responds from its
+        own state, which may be older. The iteration raises ClusterKitError if a request fails.
+        """
         pages = Pages(self._nodes, prefix, local, False)
         while pages.has_more:
             for entry in await self._calls.run(pages.next()):
                 yield entry["key"]
 
     async def items(self, prefix: str = "", *, local: bool = False) -> AsyncIterator[tuple[str, Value]]:
+        """Returns an asynchronous iterator of the keys with a prefix and their values, in byte order.
+
+        It reads page by page, so the result is not a snapshot. With `local`, a node responds from its own
+        state, which may be older. The iteration raises ClusterKitError if a request fails.
+        """
         pages = Pages(self._nodes, prefix, local, True)
         while pages.has_more:
             for entry in await self._calls.run(pages.next()):
@@ -73,21 +113,47 @@ class Client(ClientBase[Worker]):
     async def watch(
         self, key: str | None = None, *, prefix: str | None = None, cursor: str | None = None
     ) -> Watch:
+        """Returns a Watch that gives the current values of a key or a prefix, and then each change.
+
+        With the `cursor` of a change, it resumes after that change, or begins with `reset` if it cannot. It
+        raises TypeError unless exactly one of `key` and `prefix` is given, and ClusterKitError if the first
+        request fails.
+        """
         feed = WatchFeed(self._nodes, key, prefix, cursor)
         await self._calls.run(feed.begin())
         return Watch(self._calls, feed)
 
     async def owners(self, key: str) -> Owners:
+        """Returns the nodes that own a key, according to the client's copy of the partition map.
+
+        The first call reads the map, and raises ClusterKitError if that fails. A task then keeps the map up
+        to date, so later calls send no request. With the option `max_age`, it raises the code `stale_map`
+        while the map is too old.
+        """
         await self._calls.follow(self._map)
         return self._map.get().owners(key)
 
     async def lookup(self, key: str) -> KeyOwners:
+        """Asks the cluster for the current owners of a key, and returns them with their addresses.
+
+        The read is linearizable, so each call sends a request. It raises ClusterKitError if that fails, for
+        example without a quorum.
+        """
         return await self._calls.run(look_up(self._nodes, key))
 
     async def nodes(self) -> list[Node]:
+        """Returns the members of the cluster, as the responding node knows them.
+
+        It raises ClusterKitError if the request fails.
+        """
         return await self._calls.run(nodes_of(self._nodes))
 
     async def events(self, since: int | None = None, types: str | Sequence[str] = ()) -> Events:
+        """Returns a reader of the cluster's events, optionally only those of some `types`.
+
+        It begins after the sequence number `since`, or now if that is None. With 0, it begins at the oldest
+        retained event. It raises ClusterKitError if the first request fails.
+        """
         feed = EventFeed(self._nodes, since, types)
         await self._calls.run(feed.begin())
         return Events(self._calls, feed)
@@ -95,6 +161,11 @@ class Client(ClientBase[Worker]):
     async def ephemeral_session(
         self, ttl: float = 15.0, name: str = "", on_lost: Callable[[], object] | None = None
     ) -> EphemeralSession:
+        """Returns a new session whose keys are deleted when it is closed, or `ttl` seconds after a crash.
+
+        `name` identifies the session to people. `on_lost` is called in a task, which awaits its result, when
+        the session can no longer be kept. It raises ClusterKitError if the session cannot be created.
+        """
         plans = EphemeralPlans(self._nodes, ttl, on_lost)
         await self._calls.run(plans.create(name))
         return EphemeralSession(self._calls, plans)
@@ -102,6 +173,12 @@ class Client(ClientBase[Worker]):
     def lock(
         self, key: str, ttl: float = 15.0, name: str = "", on_lost: Callable[[], object] | None = None
     ) -> Lock:
+        """Returns a Lock on `key` that is not acquired yet. It sends no request.
+
+        The lock expires after `ttl` seconds without a renewal. `name` identifies the holder to people.
+        `on_lost` is called in a task, which awaits its result, when the lock can no longer be kept. It raises
+        ValueError for an empty key, and TypeError if `ttl` is not a number.
+        """
         return Lock(self._calls, self._nodes, key, ttl, name, on_lost)
 
     def election(
@@ -110,8 +187,8 @@ class Client(ClientBase[Worker]):
         """Returns an Election on `key`, to campaign in it or to find its leader. It sends no request.
 
         A leadership expires after `ttl` seconds without a renewal. `name` identifies the candidate to people.
-        `on_lost` is called in a task, which awaits its result, when the leadership can no longer be kept.
-        It raises ValueError for an empty key, and TypeError if `ttl` is not a number.
+        `on_lost` is called in a task, which awaits its result, when the leadership can no longer be kept. It
+        raises ValueError for an empty key, and TypeError if `ttl` is not a number.
         """
         return Election(self._calls, self._nodes, key, ttl, name, on_lost)
 
@@ -132,7 +209,21 @@ class Client(ClientBase[Worker]):
         max_partitions: int | None = None,
         progress_timeout: float | None = None,
     ) -> Worker:
-        """Each call of a callback is a task, which awaits what the callback returns."""
+        """Returns a Worker of `group`, which joins in `async with` or in join(). It sends no request.
+
+        With `partitions`, the worker creates the group if that does not exist. `gained(grant)` starts the
+        work of a partition, or does it until `grant.stopping` is set. `lost(grant)` is called once that is
+        set and `gained` has returned. The partition is released when `lost` has returned. Each call of a
+        callback is a task, which awaits the callback's result.
+
+        `ttl` is the lease in seconds. Without a renewal, work is told to stop `stop_time` seconds before the
+        lease expires, by default a fifth of `ttl`. Give an `id` that outlives restarts if you pin or drain
+        workers. Routers see `address`, and the cluster assigns partitions by `weight`, `zone` and
+        `max_partitions`. With `progress_timeout`, work must call `grant.progress()` at least this often.
+
+        It raises ValueError for an invalid option. Errors of the running worker go to `on_error`, or else to
+        the logger `clusterkit`.
+        """
         id = new_id() if id is None else id
         run = Run(group, id, partitions, ttl, weight, address, zone, max_partitions, progress_timeout)
         functions = UserFunctions(gained, lost, on_error)
@@ -140,20 +231,31 @@ class Client(ClientBase[Worker]):
         return Worker(self._calls, renewals, self._adopt)
 
     def group(self, name: str) -> Group:
+        """Returns a Group, to route keys to its workers or to change its settings.
+
+        It sends no request, and all objects for one name share their map. It raises ValueError for an empty
+        name.
+        """
         return Group(self._calls, self._followed_group(name))
 
     async def close(self) -> None:
-        """Ends calls that are under way in other tasks, too. Workers that have not left yet do so."""
+        """Closes the client, and makes its workers leave. It raises no ClusterKitError.
+
+        Calls that are in progress in other tasks fail, and so do later calls. Release locks and resign first:
+        the client no longer renews or releases them, so they expire.
+        """
         self._calls.closed = True
         workers = list(self._workers.get())
         for worker in workers:
-            await worker.leave(timeout=0)  # all begin at once
+            await worker.leave(timeout=0)  # All workers begin to leave at once.
         await self._calls.close(self._nodes.timeout)
         for worker in workers:
             await worker.leave()
 
     async def __aenter__(self) -> Client:
+        """Returns the client."""
         return self
 
     async def __aexit__(self, *_: object) -> None:
+        """Closes the client."""
         await self.close()
