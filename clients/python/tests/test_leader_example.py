@@ -1,70 +1,44 @@
-"""examples/leader.py: one program leads at a time, and a silent one is replaced."""
+"""examples/leader.py waits for the leadership, fences its writes, and resigns on SIGTERM."""
 
-from __future__ import annotations
-
+import subprocess
 import sys
+import threading
 import unittest
 from pathlib import Path
-from typing import cast
 
-import clusterkit
-from clusterkit.errors import Outcome
+from fake_locks import Locks
+from story import PATIENCE, Story
 
-sys.path.append(str(Path(__file__).parent.parent / "examples"))
-from leader import LEASE, Leadership  # noqa: E402
+EXAMPLE = Path(__file__).resolve().parent.parent / "examples/leader.py"
 
 
-class OneValue:
-    """The part of a Client that Leadership needs."""
+class LeaderExample(Story):
+    def test_takes_over_from_an_expired_leader_and_resigns_on_sigterm(self) -> None:
+        locks = Locks()
+        node = self.node(locks)
+        self.client(node.address).election("leader").campaign("ann")
+        command = [sys.executable, "-B", str(EXAMPLE), "bob", node.address]
+        bob = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE, text=True))
+        watchdog = threading.Timer(3 * PATIENCE, bob.kill)
+        watchdog.start()
+        self.addCleanup(watchdog.cancel)
+        self.addCleanup(bob.kill)
 
-    def __init__(self) -> None:
-        self.value: clusterkit.Value | None = None
+        self.assertEqual(bob.stdout.readline(), "the leader is ann\n")
+        locks.expire()
+        expected = {"bob leads\n", "the leader is bob\n"}
+        for line in bob.stdout:
+            expected.discard(line)
+            if not expected:
+                break
+        self.assertFalse(expected)
+        self.eventually(lambda: "/v1/kv/report" in node.paths())
+        report = next(asked for asked in node.asked if asked.path == "/v1/kv/report")
+        self.assertEqual(report.query, {"lock": "leader", "lock_index": "2"})
 
-    def get(self, key: str) -> clusterkit.Value | None:
-        return self.value
-
-    def set(self, key: str, data: str, *, cas: int) -> int:
-        version = self.value.version if self.value else 0
-        if cas != version:
-            raise clusterkit.VersionConflict("", Outcome.NOT_APPLIED, version)
-        self.value = clusterkit.Value(data.encode(), version + 1)
-        return version + 1
-
-
-class LeaderExample(unittest.TestCase):
-    def setUp(self) -> None:
-        self.now = 0.0
-        self.cluster = OneValue()
-        self.ann, self.bob = self.candidate("ann"), self.candidate("bob")
-        self.ann.renew()
-        self.bob.renew()
-
-    def candidate(self, name: str) -> Leadership:
-        return Leadership(cast(clusterkit.Client, self.cluster), name, clock=lambda: self.now)
-
-    def leaders(self) -> list[bool]:
-        return [self.ann.holds(), self.bob.holds()]
-
-    def test_one_leads_for_as_long_as_it_renews(self) -> None:
-        for _ in range(20):
-            self.now += 1
-            self.ann.renew()
-            self.bob.renew()
-            self.assertEqual(self.leaders(), [True, False])
-
-    def test_a_silent_leader_gives_up_before_another_one_leads(self) -> None:
-        self.now += LEASE
-        self.assertEqual(self.leaders(), [False, False])
-        self.bob.renew()
-        self.assertEqual(self.leaders(), [False, True])
-        self.ann.renew()
-        self.assertEqual(self.leaders(), [False, True])
-
-    def test_each_leader_has_a_higher_version_than_the_one_before(self) -> None:
-        before = self.ann.version
-        self.now += LEASE
-        self.bob.renew()
-        self.assertGreater(self.bob.version, before)
+        bob.terminate()
+        self.assertEqual(bob.wait(PATIENCE), 0)
+        self.assertEqual(locks.applied, ["release s2", "delete s2"])
 
 
 if __name__ == "__main__":

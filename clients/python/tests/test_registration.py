@@ -1,0 +1,166 @@
+"""A registration that keeps itself alive, and the addresses that a cluster-wide instance uses."""
+
+import asyncio
+import json
+import os
+import unittest
+import warnings
+from typing import Any
+from unittest import mock
+
+import clusterkit
+import clusterkit.aio
+from fake_node import HANG_UP, Asked, Reply, refusal
+from story import PATIENCE, Gate, Story
+
+CLUSTER, RESTORED = "000000aa00000001", "000000aa00010002"
+
+
+class RegistrationStory(Story):
+    def setUp(self) -> None:
+        self.has_instance, self.is_down, self.cluster = False, False, CLUSTER
+        self.before_put = lambda: True  # False drops the response.
+        self.fake = self.node(self.respond)
+
+    def respond(self, asked: Asked) -> Reply | None:
+        if self.is_down:
+            return refusal(503, "no_leader")
+        if asked.method == "PUT" and not self.before_put():
+            return HANG_UP
+        if asked.method != "PUT" and not self.has_instance:
+            return refusal(404, "not_found")
+        if asked.method != "POST":
+            self.has_instance = asked.method == "PUT"
+        return Reply({"node": "n1"}, headers={"X-ClusterKit-Cluster": self.cluster})
+
+    def sent(self, method: str) -> list[Asked]:
+        return [asked for asked in self.fake.asked if asked.method == method]
+
+    def services(self, *addresses: str, timeout: float = PATIENCE) -> clusterkit.Services:
+        return self.enterContext(clusterkit.Services(addresses or self.fake.address, timeout))
+
+    def register(self, **options: Any) -> clusterkit.Registration:
+        return self.services().register("web", id="a", **{"ttl": 0.06} | options)
+
+
+class RegistrationTest(RegistrationStory):
+    def test_registers_with_its_health_reports_at_once_and_names_its_node(self) -> None:
+        other = {"tcp": "127.0.0.1:1"}
+        options = {"ttl": 60, "deregister_after": 90, "checks": other, "health": lambda: ("warning", "slow")}
+        with self.register(**options) as registration:
+            pass
+        registration.close()
+        put, report, delete = self.fake.asked
+        check = {"id": "heartbeat:a", "ttl": "60000ms", "deregister_after": "90000ms", "status": "warning"}
+        self.assertEqual(json.loads(put.body)["checks"], [other, check])
+        self.assertEqual(report.path, "/v1/services/web/a/warn")
+        self.assertEqual(report.query, {"check": "heartbeat:a", "note": "slow", "node": "n1"})
+        self.assertEqual((delete.method, delete.query), ("DELETE", {"node": "n1"}))
+
+    def test_reports_a_faulty_health_function_as_critical(self) -> None:
+        for health, note in ((lambda: 1 / 0, "ZeroDivisionError: "), (lambda: "ok", "returned 'ok'")):
+            self.register(ttl=60, health=health)
+            self.assertEqual(self.fake.asked[-1].path, "/v1/services/web/a/fail")
+            self.assertIn(note, self.fake.asked[-1].query["note"])
+
+    def test_refuses_invalid_options_before_any_request(self) -> None:
+        self.assertRaisesRegex(ValueError, "ttl 0: expected", self.register, ttl=0)
+        self.assertRaisesRegex(TypeError, "health True: expected", self.register, health=True)
+        self.assertEqual(self.fake.asked, [])
+
+    def test_registers_again_when_the_instance_is_lost_or_the_cluster_is_restored(self) -> None:
+        self.register()
+        self.has_instance = False
+        self.eventually(lambda: self.has_instance)
+        reports = len(self.sent("POST"))
+        self.eventually(lambda: len(self.sent("POST")) > reports)
+        self.cluster = RESTORED
+        self.eventually(lambda: len(self.sent("PUT")) == 3)
+
+    def test_shows_an_outage_and_logs_it_once(self) -> None:
+        self.enterContext(mock.patch("clusterkit.discovery.registration._MAX_ATTEMPT", 0.1))
+        registration = self.register()
+        with self.assertLogs("clusterkit") as log:
+            self.is_down = True
+            self.eventually(lambda: registration.problem)
+            first = registration.problem
+            self.eventually(lambda: registration.problem is not first)
+            self.is_down = False
+            self.eventually(lambda: registration.problem is None)
+            self.assertEqual(len(log.output), 1)
+
+    def test_closing_waits_for_a_registration_in_progress(self) -> None:
+        registration, arrived, stopped = self.register(), Gate(), Gate()
+        self.before_put = lambda: (arrived.open(), stopped.wait(), True)
+        self.has_instance = False
+        arrived.wait()
+        stop = registration._plans.stop
+        with mock.patch.object(registration._plans, "stop", lambda: (stop(), stopped.open())):
+            registration.close()
+        self.assertEqual((self.has_instance, self.fake.asked[-1].method), (False, "DELETE"))
+
+    def test_closing_repeats_an_unanswered_registration_so_that_it_cannot_arrive_later(self) -> None:
+        self.enterContext(mock.patch("clusterkit.discovery.registration._MAX_ATTEMPT", 0.1))
+        self.enterContext(self.assertLogs("clusterkit"))
+        registration = self.register()
+        self.before_put, self.has_instance = lambda: registration._plans._is_stopped, False
+        self.eventually(lambda: registration.problem and len(self.sent("PUT")) > 1)
+        registration.close()
+        self.assertEqual(len({put.headers["Idempotency-Key"] for put in self.sent("PUT")[1:]}), 1)
+        self.assertEqual([asked.method for asked in self.fake.asked[-2:]], ["PUT", "DELETE"])
+
+    def test_a_health_function_that_hangs_does_not_block_closing_the_client(self) -> None:
+        hangs, never, services = Gate(), Gate(), self.services()
+        self.addCleanup(never.open)
+        services.register("web", ttl=0.06, health=lambda: self.has_instance and (hangs.open(), never.wait()))
+        hangs.wait()
+        services.close()
+        self.assertFalse(self.has_instance)
+
+    def test_the_child_of_a_fork_does_not_deregister(self) -> None:
+        services = self.services()
+        registration = services.register("web")
+        with warnings.catch_warnings(action="ignore", category=DeprecationWarning):
+            child = os.fork()
+        if child == 0:
+            try:
+                registration.close()
+                services.close()
+            finally:
+                os._exit(0)
+        os.waitpid(child, 0)
+        self.assertEqual(self.sent("DELETE"), [])
+
+    def test_only_a_cluster_wide_instance_uses_the_other_addresses(self) -> None:
+        services = self.services(self.nobody(), self.fake.address, timeout=0.3)
+        self.assertEqual(self.refused(lambda: services.register("web")).code, "unreachable")
+        services.register("web", address="10.0.0.7", cluster_wide=True).close()
+        self.assertEqual([asked.query.get("node") for asked in self.fake.asked], [None] * 3)
+
+    def test_single_calls_use_all_addresses_until_the_id_is_registered_as_local(self) -> None:
+        first = self.node(lambda asked: Reply({}) if asked.method == "PUT" else HANG_UP)
+        services, self.has_instance = self.services(first.address, self.fake.address, timeout=0.3), True
+        services.add("web", address="10.0.0.7", cluster_wide=True)
+        services.report("web")
+        self.assertTrue(services.remove("web"))
+        services.add("web")
+        self.assertEqual(self.refused(lambda: services.report("web")).code, "unreachable")
+
+
+class AsyncioRegistrationTest(RegistrationStory, unittest.IsolatedAsyncioTestCase):
+    async def test_closing_the_client_cancels_a_health_function_that_hangs(self) -> None:
+        async def health() -> bool:
+            if self.has_instance:
+                hangs.set()
+                await asyncio.Future()
+            return True
+
+        hangs = asyncio.Event()
+        async with asyncio.timeout(PATIENCE), clusterkit.aio.Services(self.fake.address, 3600) as services:
+            await services.register("web", ttl=0.06, health=health)
+            await hangs.wait()
+        self.assertEqual([asked.method for asked in self.fake.asked], ["PUT", "POST", "DELETE"])
+
+
+if __name__ == "__main__":
+    unittest.main()
