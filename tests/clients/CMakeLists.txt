@@ -1,4 +1,4 @@
-add_executable(client_driver driver.cpp)
+add_executable(client_driver driver.cpp driver_recipes.cpp)
 target_link_libraries(client_driver PRIVATE ClusterKit::client clusterkit_warnings Poco::JSON)
 set_target_properties(client_driver PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 

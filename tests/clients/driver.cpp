@@ -18,6 +18,8 @@
 #include <optional>
 #include <set>
 
+#include "driver_recipes.hpp"
+
 namespace {
 
 using clusterkit::ClientError;
@@ -79,14 +81,15 @@ Object resultOf(const Object& operation, const clusterkit::TransactionResult::Op
   return told;
 }
 
-const std::set<std::string> kChanges = {"set",   "delete", "delete_prefix", "transact",
-                                        "offer", "report", "keep"};
+const std::set<std::string> kChanges = {"set",    "delete", "delete_prefix", "transact", "offer",
+                                        "report", "keep",   "register",      "fenced"};
 
 class Driver {
  public:
   Object answerTo(const Object& request) {
     const auto what = request.getValue<std::string>("do");
     try {
+      if (!calls().contains(what)) return recipes_->answerTo(request);
       return (this->*calls().at(what))(request);
     } catch (const ClientError& error) {
       const bool changes = kChanges.contains(what);
@@ -116,6 +119,7 @@ class Driver {
                                                     {"find", &Driver::find},
                                                     {"withdraw", &Driver::withdraw},
                                                     {"lock", &Driver::lock},
+                                                    {"held", &Driver::held},
                                                     {"release", &Driver::release},
                                                     {"values", &Driver::values},
                                                     {"delete_prefix", &Driver::deletePrefix},
@@ -167,6 +171,7 @@ class Driver {
       };
     client_ = std::make_unique<clusterkit::Client>(addresses_, options_);
     services_ = std::make_unique<clusterkit::Services>(addresses_, options_);
+    recipes_ = std::make_unique<DriverRecipes>(addresses_, options_);
     return with("ok", true);
   }
   Object set(const Object& request) {
@@ -307,26 +312,31 @@ class Driver {
   }
   Object lock(const Object& request) {
     const auto key = request.getValue<std::string>("key");
-    lock_ = std::make_unique<clusterkit::Lock>(addresses_, key, clusterkit::LockOptions(), options_);
+    clusterkit::LockOptions options;
+    options.ttl = parseTtl(request).value_or(options.ttl);
+    // The former object may still be retrying its release, which would end with it.
+    if (lock_ && !lock_->held()) formerLocks_.push_back(std::move(lock_));
+    lock_ = std::make_unique<clusterkit::Lock>(addresses_, key, options, options_);
     const std::chrono::milliseconds wait(request.getValue<std::int64_t>("wait_ms"));
     return lock_->acquire(wait) ? with("lock", lock_->index().value) : with("lock", {});
   }
+  Object held(const Object&) { return with("held", lock_ && lock_->held()); }
   Object release(const Object&) {
     lock_->release();
     return with("ok", true);
   }
   Object offer(const Object& request) {
-    clusterkit::NewService service{.name = request.getValue<std::string>("service")};
-    service.port = request.getValue<std::uint16_t>("port");
+    clusterkit::NewService service = parseNewService(request);
     service.tags = texts(request, "tags");
     service.checks = {{.ttl = std::chrono::seconds(request.getValue<int>("ttl_s"))}};
-    services_->add(service);
+    request.optValue("cluster_wide", false) ? services_->addClusterWide(service) : services_->add(service);
     return with("ok", true);
   }
   Object report(const Object& request) {
     const bool well = request.getValue<bool>("well");
     services_->report(request.getValue<std::string>("service"),
-                      well ? clusterkit::ServiceStatus::Passing : clusterkit::ServiceStatus::Critical);
+                      well ? clusterkit::ServiceStatus::Passing : clusterkit::ServiceStatus::Critical, "",
+                      request.optValue<std::string>("id", ""));
     return with("ok", true);
   }
   Object find(const Object& request) {
@@ -336,7 +346,8 @@ class Driver {
                 }));
   }
   Object withdraw(const Object& request) {
-    return with("removed", services_->remove(request.getValue<std::string>("service")));
+    return with("removed", services_->remove(request.getValue<std::string>("service"),
+                                             request.optValue<std::string>("id", "")));
   }
 
   Object work(const Object& request) {
@@ -368,6 +379,8 @@ class Driver {
   std::unique_ptr<clusterkit::Services> services_;
   std::unique_ptr<clusterkit::EventReader> events_;
   std::unique_ptr<clusterkit::Lock> lock_;
+  std::vector<std::unique_ptr<clusterkit::Lock>> formerLocks_;
+  std::unique_ptr<DriverRecipes> recipes_;
   std::unique_ptr<clusterkit::Watch> watch_;
   std::string cursor_;
   std::unique_ptr<clusterkit::EphemeralSession> session_;

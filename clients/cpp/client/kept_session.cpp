@@ -27,8 +27,9 @@ std::string bodyFor(const LockOptions& options, KeptSession::Purpose purpose) {
   // With this lock delay, a holder whose session is deleted manually has as long to stop as after a lost
   // connection.
   json.beginObject().field("name", options.name).field("ttl", ttl);
-  if (purpose == KeptSession::Purpose::OneLock) return json.field("lock_delay", ttl).endObject().take();
-  return json.field("lock_delay", "0s").field("behavior", "delete").endObject().take();
+  json.field("lock_delay", purpose == KeptSession::Purpose::EphemeralKeys ? "0s" : ttl);
+  if (purpose != KeptSession::Purpose::OneLock) json.field("behavior", "delete");
+  return json.endObject().take();
 }
 
 bool hasLock(const http::ClientAnswer& session, LogIndex lock) {
@@ -42,13 +43,13 @@ bool hasLock(const http::ClientAnswer& session, LogIndex lock) {
 }  // namespace
 
 KeptSession::KeptSession(const std::vector<std::string>& addresses, const LockOptions& options, Access access,
-                         Duration timeout, Purpose purpose)
+                         Duration timeout, Purpose purpose, Connections* creator)
     : addresses_(addresses),
       options_(options),
       purpose_(purpose),
       access_(std::move(access)),
       renewals_(addresses, access_) {
-  create(endOf(timeout));
+  create(creator != nullptr ? *creator : renewals_, endOf(timeout));
   thread_ = threadWithoutSignals([this] { keep(); });
 }
 
@@ -60,6 +61,7 @@ KeptSession::~KeptSession() {
   changed_.notify_all();
   renewals_.abort();
   thread_.join();
+  if (!deletes_) return;
   try {
     Connections last(addresses_, access_);
     ask(last, {.method = http::Method::del, .target = "/v1/sessions/" + id_, .silence = kGoodbye},
@@ -69,14 +71,17 @@ KeptSession::~KeptSession() {
   }
 }
 
-void KeptSession::create(MonotonicTime until) {
+void KeptSession::create(Connections& connections, MonotonicTime until) {
   renewedAt_ = bootNow();
   const NodeRequest request{.method = http::Method::post,
                             .target = "/v1/sessions",
                             .body = bodyFor(options_, purpose_),
                             .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
-  const http::ClientAnswer response = ask(renewals_, request, until);
+  const http::ClientAnswer response = ask(connections, request, until);
   id_ = read([&] { return JsonBody(response.body).requiredText("id"); });
+  // A creation that has waited for the end of an outage would otherwise count as lost from the start.
+  const MonotonicTime now = bootNow();
+  if (now - renewedAt_ > options_.ttl / 3 && renew({}, endOf(kGoodbye))) renewedAt_ = now;
 }
 
 bool KeptSession::hold(LogIndex lock) {

@@ -1,4 +1,4 @@
-// The session behind a Lock or an EphemeralSession.
+// The session behind a Lock, an Election or an EphemeralSession.
 #pragma once
 
 #include <clusterkit/lock.hpp>
@@ -20,18 +20,21 @@ inline constexpr Duration kGoodbye = std::chrono::seconds(1);
 // session still holds its lock. Any thread may use it.
 class KeptSession {
  public:
-  enum class Purpose : std::uint8_t { OneLock, EphemeralKeys };
+  enum class Purpose : std::uint8_t { OneLock, Election, EphemeralKeys };
 
   // Creates the session within `timeout`, or throws ClientError. If the session is lost while it holds a
-  // lock or is for ephemeral keys, `options.onLost` is called on the renewing thread.
+  // lock or is for ephemeral keys, `options.onLost` is called on the renewing thread. The creation uses
+  // `creator` if that is not null, so that the caller can abort it.
   KeptSession(const std::vector<std::string>& addresses, const LockOptions& options, Access access,
-              Duration timeout, Purpose purpose = Purpose::OneLock);
+              Duration timeout, Purpose purpose = Purpose::OneLock, Connections* creator = nullptr);
   // Deletes the session in the cluster, if a node responds within kGoodbye.
   ~KeptSession();
   KeptSession(const KeptSession&) = delete;
   KeptSession& operator=(const KeptSession&) = delete;
 
   const std::string& id() const { return id_; }
+  // Leaves the deletion of the session to the caller. Only the thread that destroys the object may call it.
+  void skipDeletion() { deletes_ = false; }
   // Records that the session has acquired the lock with this index. Returns false if the session is already
   // lost.
   bool hold(LogIndex lock);
@@ -43,7 +46,7 @@ class KeptSession {
   MonotonicTime livesUntil() const;
 
  private:
-  void create(MonotonicTime until);
+  void create(Connections& connections, MonotonicTime until);
   void keep();
   bool renew(LogIndex lock, MonotonicTime until);
 
@@ -54,6 +57,7 @@ class KeptSession {
   // The destructor aborts these connections.
   Connections renewals_;
   std::string id_;
+  bool deletes_ = true;
   // The mutex guards the members below.
   mutable std::mutex mutex_;
   std::condition_variable changed_;

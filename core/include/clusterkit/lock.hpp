@@ -39,17 +39,21 @@ class Lock {
   // Sends no request. Throws ClientError if an address is invalid.
   Lock(std::vector<std::string> addresses, std::string key, LockOptions options = {},
        ClientOptions client = {});
-  ~Lock();  // releases the lock if a node responds promptly
+  // Releases the lock. A release that is still being retried gets one last attempt of a second, and then ends
+  // with the object.
+  ~Lock();
   Lock(const Lock&) = delete;
   Lock& operator=(const Lock&) = delete;
 
   // Acquires the lock, waiting up to `wait`, also while the cluster does not respond. Returns false if
   // another client held the lock for the whole time. Throws ClientError if the request is refused, or if the
   // cluster has still not responded a few seconds after `wait`. If `wait` is zero, makes one attempt, which
-  // ClientOptions::timeout limits.
+  // ClientOptions::timeout limits. Waiting clients do not get the lock in the order of their arrival.
   bool acquire(Duration wait);
   // Releases the lock, so that others can acquire it immediately. Returns false if it was no longer held.
-  // Throws ClientError on failure; others can then acquire the lock after twice the TTL.
+  // Throws ClientError on failure. If the cluster has not responded, the object keeps trying in the
+  // background for as long as it exists, also for a lost lock. If the release never arrives, others can
+  // acquire the lock after twice the TTL.
   bool release();
 
   bool held() const;         // Returns false as soon as the lock can no longer be kept. [any]

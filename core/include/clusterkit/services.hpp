@@ -5,7 +5,8 @@
 //   for (const clusterkit::Service& mail : services.find("mail"))
 //     std::cout << mail.address << ":" << mail.port << "\n";
 //
-// Services is thread-safe. A failed call throws ClientError.
+// Services is thread-safe. A failed call throws ClientError. For an instance that keeps itself registered,
+// see registration.hpp. For a list that keeps itself current, see service_watch.hpp.
 #pragma once
 
 #include <clusterkit/client.hpp>
@@ -60,8 +61,8 @@ struct Service {
 class Services {
  public:
   // Takes the "host:port" addresses of nodes. The first must be the local node, which owns this program's
-  // services and runs their checks. The others are used only to find services when the first does not
-  // respond.
+  // services and runs their checks. The others are used only to find services and for cluster-wide
+  // instances, when the first does not respond.
   explicit Services(std::vector<std::string> addresses, ClientOptions options = {});
   ~Services();
   Services(const Services&) = delete;
@@ -69,7 +70,8 @@ class Services {
 
   // Registers the service, or replaces the one with the same id.
   void add(const NewService& service);
-  // Acts as add(), but the id is unique in the cluster, so the first address may be a load balancer. The
+  // Acts as add(), but the id is unique in the cluster, so any node can serve the instance. This call uses all
+  // addresses, and so do this object's report() and remove() for the instance, until add() replaces it. The
   // service needs an address, and the cluster feature level 4.
   void addClusterWide(const NewService& service);
   // Deregisters the service. Returns false if it was not registered.

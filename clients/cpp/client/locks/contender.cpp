@@ -1,0 +1,241 @@
+#include "clients/cpp/client/locks/contender.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/json_body.hpp"
+#include "clients/cpp/client/attempts.hpp"
+#include "clients/cpp/client/requests.hpp"
+#include "http/client/error_response.hpp"
+#include "http/common/query.hpp"
+#include "os/random.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+using Clock = std::chrono::steady_clock;
+
+// A request that begins at the end of the wait has this long.
+constexpr Duration kLastRequest = 3s;
+constexpr Duration kOutagePause = 200ms;
+
+bool tellsOfRelease(const NodeEvent& event, const std::string& key) {
+  if (event.type == "gap") return true;  // The release may be among the lost events.
+  const JsonBody told(event.json);
+  return told.text("change") == "released" && told.text("key") == key && !told.has("space");
+}
+
+}  // namespace
+
+Contender::Contender(std::vector<std::string> addresses, std::string key, LockOptions options, Access access,
+                     Duration timeout, KeptSession::Purpose purpose)
+    : addresses_(std::move(addresses)),
+      key_(std::move(key)),
+      options_(std::move(options)),
+      access_(std::move(access)),
+      timeout_(timeout),
+      purpose_(purpose),
+      connections_(addresses_, access_),
+      own_([this] { return std::make_unique<Own>(addresses_, access_); }) {
+  if (key_.empty()) throw ClientError("invalid", "a key must have 1 to 512 bytes, this one has 0");
+}
+
+// Returns the timeout for one request of acquire().
+Duration Contender::limit() const {
+  return std::min(timeout_, std::max<Duration>(last_ - Clock::now(), kGoodbye));
+}
+
+Claim::Step Contender::freeingStep() const {
+  return purpose_ == KeptSession::Purpose::Election ? Claim::Step::DeleteKey : Claim::Step::ReleaseLock;
+}
+
+void Contender::beginSession() {
+  auto begun = std::make_unique<KeptSession>(addresses_, options_, access_, limit(), purpose_, &connections_);
+  own_->claim = {.key = key_, .session = begun->id()};
+  const std::lock_guard guard(own_->mutex);
+  own_->session = std::move(begun);
+}
+
+// Gives up the lock locally. The session is renewed until the caller destroys it, and is not deleted then.
+std::unique_ptr<KeptSession> Contender::takeSession() {
+  const std::lock_guard guard(own_->mutex);
+  if (own_->session) own_->session->skipDeletion();
+  return std::move(own_->session);
+}
+
+void Contender::abandonSession(Settle how) {
+  if (takeSession()) finish(own_->claim, how);
+}
+
+void Contender::finish(Claim claim, Settle how) {
+  if (how == Settle::InBackground || !settle(connections_, claim, endOf(kGoodbye)))
+    own_->releases.add(std::move(claim));
+}
+
+void Contender::beginFeed() {
+  {
+    const std::lock_guard guard(own_->mutex);
+    own_->feed.emplace(addresses_, std::vector<std::string>{"session_change"}, access_);
+    if (stopped()) own_->feed->connections().abort();
+  }
+  own_->feed->beginNow(endOf(limit()));
+}
+
+void Contender::endFeed() {
+  const std::lock_guard guard(own_->mutex);
+  own_->feed.reset();
+}
+
+// A lock that the program has not been told of is freed when its session is abandoned. Once the program knows
+// of it, only release() frees it, because the lock delay protects work that may still be running.
+Contender::Attempt Contender::attempt(const std::string& value) {
+  KeptSession& session = *own_->session;
+  Claim& claim = own_->claim;
+  const Claim::Step before = claim.next;
+  if (!session.holds()) claim.next = freeingStep();
+  const NodeRequest request{.method = http::Method::put,
+                            .target = "/v1/kv/" + http::percentEncode(key_) + "?acquire=" + session.id(),
+                            .body = value,
+                            .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
+  const http::ClientAnswer response = ask(connections_, request, endOf(limit()), {409});
+  if (response.status != 409) {
+    claim.index = LogIndex(response.number(http::kLockIndexHeader).value_or(0));
+    if (session.lost()) return Attempt::SessionEnded;
+    index_ = claim.index;
+    if (!session.hold(claim.index)) return Attempt::SessionEnded;
+    claim.next = Claim::Step::DeleteSession;
+    return Attempt::Acquired;
+  }
+  const auto refusal = http::parseErrorResponse(response);
+  const std::string code = refusal ? refusal->code : "";
+  if (code != "no_session" && code != "locked" && code != "lock_delayed")
+    throw Attempts(true).refused(response);
+  claim.next = before;
+  if (code == "no_session") return Attempt::SessionEnded;
+  delayed_.reset();
+  if (code == "lock_delayed")
+    delayed_ = endOf(std::chrono::seconds(response.number("Retry-After").value_or(1)));
+  return Attempt::Refused;
+}
+
+// Waits until another attempt may succeed, or until `until`.
+void Contender::awaitRelease(MonotonicTime until) {
+  const MonotonicTime end = std::min(until, delayed_.value_or(until));
+  const auto isFree = [this](const NodeEvent& event) { return tellsOfRelease(event, key_); };
+  while (Clock::now() < end && !own_->session->lost()) {
+    const std::vector<NodeEvent> events = own_->feed->next(std::min(end, endOf(options_.ttl)));
+    if (!delayed_ && std::any_of(events.begin(), events.end(), isFree)) return;
+  }
+}
+
+// Events are requested only if the lock is taken. The feed then begins before the next attempt, so that no
+// release is missed.
+bool Contender::contend(const std::string& value, MonotonicTime until) {
+  endFeed();
+  for (;;) {
+    if (!own_->session || own_->session->lost()) {
+      abandonSession(Settle::InBackground);
+      endFeed();  // A cluster that was bootstrapped again numbers its events from the start.
+      beginSession();
+    }
+    const Attempt made = attempt(value);
+    if (made == Attempt::Acquired) return true;
+    if (made == Attempt::SessionEnded) {
+      abandonSession(Settle::TryNow);
+      continue;
+    }
+    if (Clock::now() >= until) return false;
+    if (own_->feed)
+      awaitRelease(until);
+    else
+      beginFeed();
+  }
+}
+
+bool Contender::contendThroughOutages(const std::string& value, Duration wait) {
+  const MonotonicTime until = endOf(wait);
+  last_ = wait > 0s ? until + kLastRequest : MonotonicTime::max();
+  for (bool told = false; !stopped();) {
+    try {
+      return contend(value, until);
+    } catch (const OutageError& error) {
+      if (stopped()) break;
+      if (Clock::now() >= until) throw;
+      if (!std::exchange(told, true) && options_.onOutage) options_.onOutage(error);
+    }
+    connections_.pause(std::clamp<Duration>(until - Clock::now(), 0s, kOutagePause));
+  }
+  return false;
+}
+
+bool Contender::acquire(const std::string& value, Duration wait) {
+  const auto giveUp = [this](Settle how) {
+    endFeed();
+    abandonSession(how);
+  };
+  try {
+    if (contendThroughOutages(value, wait)) {
+      endFeed();
+      return true;
+    }
+  } catch (const OutageError&) {
+    giveUp(Settle::InBackground);
+    throw;
+  } catch (...) {
+    giveUp(Settle::TryNow);
+    throw;
+  }
+  giveUp(stopped() ? Settle::InBackground : Settle::TryNow);
+  return false;
+}
+
+bool Contender::release() {
+  std::unique_ptr<KeptSession> session = takeSession();
+  if (!session) return false;
+  const bool lost = session->lost();
+  Claim claim = own_->claim;
+  claim.next = freeingStep();
+  std::optional<Connections> unstopped;
+  Connections& connections = stopped() ? unstopped.emplace(addresses_, access_) : connections_;
+  const auto end = [&] {
+    session.reset();
+    if (claim.next != Claim::Step::DeleteSession || !settle(connections, claim, endOf(kGoodbye)))
+      own_->releases.add(claim);
+  };
+  try {
+    const bool held = freeLock(connections, claim, endOf(lost ? kGoodbye : timeout_), NodeRequest().silence);
+    end();
+    return held;
+  } catch (const ClientError&) {
+    end();
+    if (!lost) throw;
+    return false;
+  }
+}
+
+void Contender::releaseQuietly() {
+  try {
+    release();
+  } catch (const std::runtime_error&) {
+    // Others can acquire the lock once the session has expired.
+  }
+}
+
+void Contender::stop() {
+  connections_.abort();
+  const std::lock_guard guard(own_->mutex);
+  if (own_->feed) own_->feed->connections().abort();
+}
+
+bool Contender::held() const {
+  const std::lock_guard guard(own_->mutex);
+  return own_->session && own_->session->holds() && !own_->session->lost();
+}
+
+MonotonicTime Contender::heldUntil() const {
+  const std::lock_guard guard(own_->mutex);
+  return own_->session ? own_->session->livesUntil() : MonotonicTime{};
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,65 @@
+// A service instance that stays registered for as long as an object exists.
+//
+//   clusterkit::Registration web({"127.0.0.1:8080"}, {.name = "web", .port = 9000});
+//
+// The object adds the TTL check "heartbeat:ID" to the instance, and reports the program's health on a thread
+// of its own. It registers the instance again if the cluster has lost it or was restored. After a failure it
+// tries again within a second, until it is closed.
+#pragma once
+
+#include <chrono>
+#include <clusterkit/services.hpp>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace clusterkit {
+
+struct ServiceHealth {
+  ServiceStatus status = ServiceStatus::Passing;
+  std::string note{};  // The first 4096 bytes become the check's output.
+};
+
+struct RegistrationOptions {
+  // The instance becomes critical after this long without a report. A report is sent every third of it.
+  Duration ttl = std::chrono::seconds(15);
+  // The cluster removes an instance whose TTL check is critical for this long. Zero means never.
+  Duration deregisterAfter{};
+  // A cluster-wide instance uses all addresses, and survives the failure of any node; see
+  // Services::addClusterWide. Any other instance belongs to the node at the first address.
+  bool clusterWide = false;
+  // Returns the program's health. If it is empty, the instance always passes. The constructor makes the first
+  // call, and the object's thread makes one before each later report. An exception is reported as critical,
+  // with its message. While a call hangs, nothing is reported, so the TTL expires.
+  std::function<ServiceHealth()> health = {};
+};
+
+// Registration is thread-safe. After a fork(), the instance belongs to the parent, and the child's object
+// neither reports nor deregisters.
+class Registration {
+ public:
+  // Registers the instance with its current health, or replaces the one with the same id. Throws ClientError
+  // if that fails, or if an address or option is invalid.
+  Registration(const std::vector<std::string>& addresses, NewService service,
+               RegistrationOptions options = {}, const ClientOptions& client = {});
+  // Acts as close(), but gives the cluster at most 3 seconds, and does not throw.
+  ~Registration();
+  Registration(const Registration&) = delete;
+  Registration& operator=(const Registration&) = delete;
+
+  // Stops the reports and deregisters the instance. Throws ClientError if that fails; the instance then
+  // becomes critical when its TTL expires. Later calls do nothing. It waits up to ClientOptions::timeout for
+  // a running call of `health`, and then abandons it, so a function that may hang must own what it uses.
+  void close();
+  // Returns the error of the latest report or registration, or nullopt if that has succeeded. In the child
+  // of a fork(), the error has the code "forked".
+  std::optional<ClientError> lastError() const;
+
+ private:
+  struct Parts;
+  std::unique_ptr<Parts> parts_;
+};
+
+}  // namespace clusterkit

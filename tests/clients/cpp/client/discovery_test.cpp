@@ -1,0 +1,172 @@
+// Registration, ServiceWatch and cluster-wide instances in front of scripted nodes.
+#include <gmock/gmock.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <atomic>
+#include <clusterkit/registration.hpp>
+#include <clusterkit/service_watch.hpp>
+#include <future>
+
+#include "clients/cpp/client/scripted_node.hpp"
+
+namespace clusterkit::test {
+namespace {
+
+class Registering : public testing::Test {
+ protected:
+  Registering() {
+    node.on("PUT", R"({"node":"n1"})");
+    other.on("PUT", R"({"node":"n2"})");
+  }
+
+  ScriptedNode node, other;
+  const std::vector<std::string> nodes{node.address(), other.address()};
+  const NewService web{.name = "web", .id = "a", .address = "host"};
+};
+
+TEST_F(Registering, ReportsAtOnceToItsOwnNodeAndDeregistersOnce) {
+  Registration registration(nodes, web);
+  EXPECT_THAT(node.requests("PUT").at(0).body,
+              testing::HasSubstr(R"("id":"heartbeat:a","ttl":"15000000000ns","status":"passing")"));
+  EXPECT_EQ(node.last(), "POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa&node=n1 ");
+  registration.close();
+  registration.close();
+  EXPECT_EQ(node.last(), "DELETE /v1/services/web/a?node=n1 ");
+  EXPECT_EQ(node.count("DELETE"), 1u);
+  EXPECT_EQ(other.count(""), 0u);
+  EXPECT_EQ(errorCodeOf([&] { Registration(nodes, web, {.ttl = 0s}); }), "invalid");
+}
+
+TEST_F(Registering, ReportsAnExceptionAsCritical) {
+  const Registration registration(nodes, web,
+                                  {.health = []() -> ServiceHealth { throw std::runtime_error("broken"); }});
+  EXPECT_THAT(node.requests("PUT").at(0).body, testing::HasSubstr(R"("status":"critical")"));
+  EXPECT_EQ(node.count("POST /v1/services/web/a/fail?note=broken&"), 1u);
+}
+
+TEST_F(Registering, RegistersAgainAfterARestoreAndWhenTheInstanceIsLost) {
+  const Registration registration(nodes, web, {.ttl = 60ms});
+  node.setCluster(kSecondGeneration);
+  ASSERT_TRUE(node.hears("PUT", 2));
+  node.on("POST", http::test::refusal(404, "not_found"));
+  ASSERT_TRUE(node.hears("PUT", 4));
+  EXPECT_EQ(registration.lastError().value().code(), "not_found");
+  node.on("POST", "{}");
+  EXPECT_TRUE(eventually([&] { return !registration.lastError(); }));
+}
+
+TEST_F(Registering, SettlesAnUnansweredRegistrationBeforeItDeregisters) {
+  Registration registration(nodes, web, {.ttl = 60ms});
+  http::Response unknown =
+      http::jsonResponse(R"({"error":{"code":"timeout","message":"x","outcome":"unknown"}})");
+  unknown.status = 504;
+  node.on("PUT", unknown);
+  node.on("POST", http::test::refusal(404, "not_found"));
+  ASSERT_TRUE(node.hears("PUT", 3));
+  auto closed = std::async(std::launch::async, [&] { registration.close(); });
+  EXPECT_TRUE(node.hearsMore("PUT", 4));
+  EXPECT_EQ(node.count("DELETE"), 0u);
+  node.on("PUT", R"({"node":"n1"})");
+  closed.get();
+  const std::vector<http::Request> sent = node.requests("PUT");
+  EXPECT_EQ(*sent.at(1).headers.find("Idempotency-Key"), *sent.back().headers.find("Idempotency-Key"));
+  EXPECT_THAT(node.last(), testing::StartsWith("DELETE"));
+}
+
+TEST_F(Registering, ClosesWhileTheHealthFunctionHangs) {
+  std::promise<void> end;
+  const auto calls = std::make_shared<std::atomic<int>>(0);
+  const auto health = [calls, ended = end.get_future().share()] {
+    if (++*calls > 1) ended.wait();
+    return ServiceHealth();
+  };
+  Registration registration(nodes, web, {.ttl = 60ms, .health = health}, {.timeout = 1s});
+  ASSERT_TRUE(eventually([&] { return *calls == 2; }));
+  registration.close();
+  EXPECT_THAT(node.last(), testing::StartsWith("DELETE"));
+}
+
+TEST_F(Registering, LeavesTheInstanceAloneInTheChildOfAFork) {
+  auto registration = std::make_unique<Registration>(nodes, web);
+  const pid_t child = ::fork();
+  if (child == 0) {
+    const bool refused = registration->lastError().has_value();
+    registration.reset();
+    ::_exit(refused ? 0 : 1);
+  }
+  int status = -1;
+  ASSERT_EQ(::waitpid(child, &status, 0), child);
+  EXPECT_EQ(status, 0);
+  EXPECT_EQ(node.count("DELETE"), 0u);
+}
+
+TEST_F(Registering, UsesAllAddressesForAClusterWideInstance) {
+  Registration registration(nodes, web, {.ttl = 60ms, .clusterWide = true});
+  node.on("POST", noLeader());
+  EXPECT_TRUE(other.hears("POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa "));
+}
+
+TEST_F(Registering, ServicesUsesAllAddressesUntilTheInstanceIsLocalAgain) {
+  Services services(nodes);
+  node.on("PUT", noLeader());
+  services.addClusterWide(web);
+  services.report("web", ServiceStatus::Passing, "", "a");
+  services.remove("web", "a");
+  EXPECT_EQ(other.count("POST") + other.count("DELETE"), 2u);
+  node.on("PUT", "{}");
+  services.add(web);
+  services.report("web", ServiceStatus::Passing, "", "a");
+  EXPECT_EQ(node.count("POST"), 1u);
+}
+
+http::Response listWith(const std::string& id, std::uint64_t index, const std::string& age = "0") {
+  http::Response response = http::jsonResponse(R"({"instances":[{"service":"web","id":")" + id +
+                                               R"(","node":"n1","status":"passing"}],"cursor":"c"})");
+  response.position = http::Position{LogIndex(index), Epoch(1)};
+  return response.with(http::kAgeHeader, age);
+}
+
+TEST(WatchedList, ChangesOnlyWithItsContentAndNeverGoesBack) {
+  ScriptedNode node;
+  node.on("GET", listWith("a", 10));
+  const ServiceWatch watch({node.address()}, "web", {"eu"});
+  const ServiceWatch::List first = watch.instances();
+  ASSERT_TRUE(node.hears("GET /v1/services/web?passing=true&tag=eu&since=c&wait=5000ms"));
+  for (const http::Response& response : {listWith("a", 11), listWith("old", 9)}) {
+    node.on("GET", response);
+    ASSERT_TRUE(node.hearsMore("GET", 2));
+    EXPECT_EQ(watch.waitForChange(first, 0s), nullptr);
+  }
+
+  node.setCluster(kSecondGeneration);
+  const ServiceWatch::List restored = watch.waitForChange(first, 1min);
+  ASSERT_NE(restored, nullptr);
+  EXPECT_EQ(restored->at(0).id, "old");
+  node.setCluster(kFirstGeneration);
+  node.on("GET", listWith("left behind", 99));
+  ASSERT_TRUE(node.hearsMore("GET", 2));
+  EXPECT_EQ(watch.instances(), restored);
+}
+
+TEST(WatchedList, KeepsItsListAndTellsItsAgeInAnOutage) {
+  ScriptedNode node;
+  node.on("GET", listWith("a", 10, "unknown"));
+  ServiceWatch watch({node.address()}, "web");
+  EXPECT_EQ(watch.age(), Duration::max());
+  node.on("GET", listWith("a", 10, "3600000"));
+  ASSERT_TRUE(eventually([&] { return watch.age() < 2h; }));
+  node.on("GET", noLeader());
+  ASSERT_TRUE(eventually([&] { return watch.lastError().has_value(); }));
+  EXPECT_GE(watch.age(), 1h);
+  EXPECT_EQ(watch.instances()->size(), 1u);
+  node.on("GET", listWith("a", 10));
+  EXPECT_TRUE(eventually([&] { return !watch.lastError() && watch.age() < 1h; }));
+
+  auto changed = std::async(std::launch::async, [&] { return watch.waitForChange(watch.instances(), 1h); });
+  watch.stop();
+  EXPECT_EQ(changed.get(), nullptr);
+}
+
+}  // namespace
+}  // namespace clusterkit::test

@@ -1,0 +1,137 @@
+// Election, and the release of a Lock in the background, in front of a scripted node.
+#include <clusterkit/election.hpp>
+
+#include <gmock/gmock.h>
+
+#include <future>
+
+#include "clients/cpp/client/scripted_node.hpp"
+
+namespace clusterkit::test {
+namespace {
+
+class Contending : public testing::Test {
+ protected:
+  Contending() {
+    node.on("POST /v1/sessions?", R"({"id":"s1"})");
+    node.on("POST /v1/sessions/", R"({"locks":[{"index":7}]})");
+    node.on("PUT /v1/kv/k?acquire", lockedKey("{}", 7));
+    node.on("GET /v1/events", R"({"events":[],"last_seq":1,"oldest_seq":1})");
+    node.on("GET /v1/watch", R"({"changes":[{"change":"set"}],"cursor":"c"})");
+  }
+  static http::Response lockedKey(const std::string& value, int index, const std::string& session = "s1") {
+    return http::jsonResponse(value)
+        .with(http::kLockIndexHeader, std::to_string(index))
+        .with(http::kLockSessionHeader, session);
+  }
+  // The node refuses renewals until `holds` is false.
+  template <class Holds>
+  void lose(const Holds& holds) {
+    node.on("POST /v1/sessions/s1", http::test::refusal(404, "not_found"));
+    ASSERT_TRUE(eventually([&] { return !holds(); }));
+  }
+
+  ScriptedNode node;
+  const std::vector<std::string> nodes{node.address()};
+  const ClientOptions impatient{.timeout = 300ms};
+  const std::string fencedDelete = "DELETE /v1/kv/k?lock=k&lock_index=7";
+};
+
+TEST_F(Contending, LockRetriesItsReleaseAndDeletesTheSessionOnlyAfterwards) {
+  Lock lock(nodes, "k", {}, impatient);
+  ASSERT_TRUE(lock.acquire(1min));
+  node.on("PUT /v1/kv/k?release=s1", noLeader());
+  EXPECT_EQ(errorCodeOf([&] { lock.release(); }), "no_leader");
+  ASSERT_TRUE(node.hearsMore("PUT /v1/kv/k?release=s1", 2));
+  EXPECT_EQ(node.count("DELETE"), 0u);
+
+  node.on("POST /v1/sessions?", R"({"id":"s2"})");
+  ASSERT_TRUE(lock.acquire(1min));
+  node.on("PUT /v1/kv/k?release=s1", "{}");
+  EXPECT_TRUE(node.hears("DELETE /v1/sessions/s1"));
+  EXPECT_TRUE(lock.held());
+  EXPECT_EQ(node.count("PUT /v1/kv/k?release=s2"), 0u);
+}
+
+TEST_F(Contending, LockDoesNotReleaseALostLockThatTheProgramHasNotReleased) {
+  Lock lock(nodes, "k", {.ttl = 1s});
+  ASSERT_TRUE(lock.acquire(1min));
+  lose([&] { return lock.held(); });
+  node.on("POST /v1/sessions?", R"({"id":"s2"})");
+  ASSERT_TRUE(lock.acquire(1min));
+  ASSERT_TRUE(node.hears("DELETE /v1/sessions/s1"));
+  EXPECT_EQ(node.count("PUT /v1/kv/k?release=s1"), 0u);
+}
+
+TEST_F(Contending, ElectionCampaignsWithItsValueAndResignsWithAFencedDelete) {
+  Election election(nodes, "k");
+  election.resign();
+  EXPECT_EQ(errorCodeOf([&] { election.campaign("", 0s); }), "invalid");
+  ASSERT_TRUE(election.campaign("ann", 0s));
+  EXPECT_THAT(node.requests("POST /v1/sessions?").at(0).body,
+              testing::HasSubstr(R"("lock_delay":"15s","behavior":"delete")"));
+  EXPECT_TRUE(election.campaign("ann", 0s));
+  EXPECT_EQ(errorCodeOf([&] { election.campaign("bob", 0s); }), "invalid");
+  EXPECT_EQ(node.count("PUT /v1/kv/k?acquire=s1 ann"), 1u);
+  EXPECT_TRUE(election.leads());
+
+  election.resign();
+  EXPECT_FALSE(election.leads());
+  EXPECT_EQ(election.fence().number, 7u);
+  EXPECT_EQ(node.count(fencedDelete), 1u);
+  EXPECT_EQ(node.last(), "DELETE /v1/sessions/s1? ");
+}
+
+TEST_F(Contending, ElectionResignsALostTermBeforeItCampaignsAgain) {
+  Election election(nodes, "k", {.ttl = 1s});
+  ASSERT_TRUE(election.campaign("ann", 1min));
+  lose([&] { return election.leads(); });
+  node.on("POST /v1/sessions?", R"({"id":"s2"})");
+  ASSERT_TRUE(election.campaign("bob", 1min));
+  EXPECT_TRUE(node.hears(fencedDelete));
+  EXPECT_EQ(node.count("PUT /v1/kv/k?acquire=s2 bob"), 1u);
+}
+
+TEST_F(Contending, ElectionDeletesTheKeyAfterAnUnansweredCampaignOnlyIfItHoldsIt) {
+  node.on("PUT /v1/kv/k?acquire", noLeader());
+  for (const std::string holder : {"other", "s1"}) {
+    node.on("GET /v1/kv/k", lockedKey("ann", 7, holder));
+    const std::size_t deletions = node.count("DELETE /v1/sessions/s1");
+    Election election(nodes, "k", {}, impatient);
+    EXPECT_EQ(errorCodeOf([&] { election.campaign("ann", 0s); }), "no_leader");
+    ASSERT_TRUE(node.hears("DELETE /v1/sessions/s1", deletions + 1));
+    EXPECT_EQ(node.count(fencedDelete), holder == "s1" ? 1u : 0u);
+  }
+}
+
+TEST_F(Contending, DestroyingAnElectionEndsACampaignOnAnotherThread) {
+  node.on("PUT /v1/kv/k?acquire", http::test::refusal(409, "locked"));
+  auto election = std::make_unique<Election>(nodes, "k");
+  auto won = std::async(std::launch::async, [&same = *election] { return same.campaign("ann", 1h); });
+  EXPECT_TRUE(node.hears("GET /v1/events", 2));
+  election.reset();
+  EXPECT_FALSE(won.get());
+  EXPECT_GE(node.count("DELETE /v1/sessions/s1"), 1u);
+}
+
+TEST_F(Contending, ObserverReturnsEachDifferentStateAndPermanentErrors) {
+  LeaderObserver observer = Election(nodes, "k").observe();
+  node.on("GET /v1/kv/k", "the value of a former leader");
+  EXPECT_FALSE(observer.next(1min).value().leader);
+  EXPECT_FALSE(observer.next(0s));
+  node.on("GET /v1/kv/k", lockedKey("ann", 7));
+  EXPECT_EQ(observer.next(1min).value().leader, (Leader{"ann", LogIndex(7)}));
+  node.on("GET /v1/kv/k", http::test::refusal(403, "forbidden"));
+  EXPECT_EQ(errorCodeOf([&] { observer.next(1min); }), "forbidden");
+
+  node.on("GET /v1/kv/k", noLeader());
+  auto state = std::async(std::launch::async, [&] { return observer.next(1min); });
+  EXPECT_TRUE(node.hearsMore("GET /v1/kv/k", 2));
+  node.on("GET /v1/kv/k", lockedKey("ann", 9));
+  EXPECT_EQ(state.get().value().leader, (Leader{"ann", LogIndex(9)}));
+  observer.stop();
+  EXPECT_FALSE(observer.next(1h));
+}
+
+}  // namespace
+}  // namespace clusterkit::test
