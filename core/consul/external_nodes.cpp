@@ -52,8 +52,6 @@ std::optional<ServiceRecord> parseExternalNode(const RequestFields& fields, cons
   node.spec.address = fields.text("Address");
   if (node.spec.address.empty() && !fields.flag("SkipNodeUpdate"))
     http::refuseRequest("Must provide address if SkipNodeUpdate is not set");
-  if (node.spec.address.empty())
-    http::refuseRequest("Must provide address: there is no node " + name + " yet");
   node.spec.meta = fields.map("NodeMeta").textMap();
   if (ignored.takes(fields, "TaggedAddresses"))
     for (const auto& [tag, address] : fields.map("TaggedAddresses").textMap())
@@ -145,6 +143,10 @@ void ExternalNodes::add(http::Call& call) const {
     http::requireCurrentState(call);  // even a 400 may depend on what is registered
     throw;
   }
+  // A node that only this member does not know yet must not be described again.
+  if (fields.flag("SkipNodeUpdate") && command.service.external &&
+      findService(*state, command.service.node, "") == nullptr)
+    http::requireCurrentState(call);
   log_.logOnce("node " + inQuotes(command.service.node), ignored);
   propose(api_, call, std::move(command), [](const Outcome& outcome) {
     requireApplied(outcome);

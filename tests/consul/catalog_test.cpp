@@ -121,6 +121,27 @@ TEST_F(ConsulCatalog, AMonitorReportsChecksWithoutDescribingTheService) {
   EXPECT_THAT(bodyOf("health/service/db?passing"), testing::AllOf(HasSubstr("10.1.10.9"), HasSubstr("5432")));
 }
 
+TEST_F(ConsulCatalog, AServiceIsRegisteredBeforeItsNodeWithSkipNodeUpdate) {
+  EXPECT_EQ(put("catalog/register", R"({"Node":"n9","Service":{"Service":"db"}})").status, 400);
+  EXPECT_EQ(put("catalog/register", R"({"Node":"n9","SkipNodeUpdate":true,"Service":{"Service":"db"}})").body,
+            "true");
+  EXPECT_THAT(bodyOf("catalog/service/db"), HasSubstr(R"("Node":"n9","Address":"","TaggedAddresses":{})"));
+  put("catalog/register", R"({"Node":"n9","Address":"10.1.10.9"})");
+  EXPECT_THAT(bodyOf("catalog/service/db"), HasSubstr(R"("Node":"n9","Address":"10.1.10.9")"));
+}
+
+TEST_F(ConsulCatalog, SkipNodeUpdateKeepsANodeThatWasRegisteredMeanwhile) {
+  ServiceRecord node;
+  node.node = "n9";
+  node.external = true;
+  ServiceRecord service = node;
+  service.spec.service = service.spec.id = "db";
+  put("catalog/register", R"({"Node":"n9","Address":"10.1.10.9"})");
+  cluster_.apply(RegisterService{service, std::nullopt, node});
+  cluster_.apply(RegisterService{node});
+  EXPECT_THAT(bodyOf("catalog/service/db"), HasSubstr(R"("Node":"n9","Address":"10.1.10.9")"));
+}
+
 TEST_F(ConsulCatalog, ReadersOfAServiceHearOfEveryCheckOfItsNode) {
   put("agent/service/register", R"({"Name":"web"})");
   const std::uint64_t before = indexOf(get("health/service/web"));

@@ -14,6 +14,8 @@
 namespace clusterkit {
 namespace {
 
+constexpr FeatureLevel kSkipNodeUpdateLevel = 7;
+
 ServiceChange::Kind kindOf(CheckStatus status) {
   switch (status) {
     case CheckStatus::Passing: return ServiceChange::Kind::Passing;
@@ -210,6 +212,19 @@ bool tellsNothingNew(const ServiceRecord& present, const ServiceRecord& service)
                                           service.checks.begin(), service.checks.end(), sameStatus));
 }
 
+// Only SkipNodeUpdate registers an external node without an address. If another request has registered the
+// node meanwhile, that description stays.
+ServiceRecord withKnownNode(const ClusterState& state, ServiceRecord record) {
+  if (state.level < kSkipNodeUpdateLevel || !record.external || !record.ofNode() ||
+      !record.spec.address.empty())
+    return record;
+  const ServiceRecord* present = findService(state, record.node, "");
+  if (present == nullptr || !present->external) return record;
+  ServiceRecord node = *present;
+  node.checks = std::move(record.checks);
+  return node;
+}
+
 // Stores the service unless it is unchanged. Returns the index of its last change.
 LogIndex take(ApplyStep& step, ServiceRecord service) {
   const ServiceRecord* present = findService(step.state, service.node, service.spec.id);
@@ -314,9 +329,11 @@ void returnService(ApplyStep& step, ServiceRecord parked) {
 
 Outcome applyBody(ApplyStep& step, const RegisterService& command) {
   const ServiceRecord service =
-      command.expected ? command.service : withAttachedChecks(step.state, command.service);
+      command.expected ? command.service
+                       : withAttachedChecks(step.state, withKnownNode(step.state, command.service));
   std::optional<ServiceRecord> externalNode;
-  if (command.externalNode) externalNode = withAttachedChecks(step.state, *command.externalNode);
+  if (command.externalNode)
+    externalNode = withAttachedChecks(step.state, withKnownNode(step.state, *command.externalNode));
   const ServiceRecord* node = externalNode ? &*externalNode : nullptr;
   if (node != nullptr)
     if (auto refusal = whyNotApplication(step.state, *node, nullptr)) return *std::move(refusal);

@@ -53,7 +53,7 @@ LogIndex nodesChangedAt(const ClusterState& state) {
 
 void writeTaggedAddresses(JsonText& json, const CatalogNode& node) {
   json.beginObject();
-  if (node.taggedAddresses.empty()) json.field("lan", node.address);
+  if (node.taggedAddresses.empty() && !node.address.empty()) json.field("lan", node.address);
   for (const TaggedAddress& one : node.taggedAddresses) json.field(one.tag, one.address);
   json.endObject();
 }
