@@ -54,7 +54,7 @@ http::Response listResponse(std::string list, bool mayBeEmpty) {
 }
 
 Subject oneKey(const std::string& key, http::Response (*answer)(const ClusterState&, const std::string&)) {
-  return {[key](const ClusterState& state) { return changedAt(state, state.consulValues.find(key)); },
+  return {[key](const ClusterState& state) { return keyIndex(state, key); },
           [key, answer](const ClusterState& state) { return answer(state, key); }};
 }
 

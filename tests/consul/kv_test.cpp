@@ -80,6 +80,18 @@ TEST_F(ConsulKv, ABlockingQueryWaitsForAChangeOfWhatItReads) {
   EXPECT_GT(indexOf(*response), std::stoull(index));
 }
 
+TEST_F(ConsulKv, ABlockingQueryForAMissingKeyWaitsUntilItIsCreated) {
+  for (const std::string target : {"kv/one/key?raw", "kv/tree/?recurse"}) {
+    const std::string index = get(target).header("X-Consul-Index");
+    RawClient watcher(server_.port());
+    watcher.send(textOf("GET", target + "&wait=60s&index=" + index));
+    put("kv/other", target);
+    EXPECT_EQ(get(target).header("X-Consul-Index"), index);
+    put(target.ends_with("raw") ? "kv/one/key" : "kv/tree/key", "1");
+    EXPECT_EQ(watcher.receive().value_or(RawResponse()).status, 200) << target;
+  }
+}
+
 TEST_F(ConsulKv, ABlockingQueryEndsWhenTheNodeStalls) {
   put("kv/a", "1");
   RawClient watcher(server_.port());

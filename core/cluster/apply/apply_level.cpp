@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cluster/apply/apply_copies.hpp"
+#include "cluster/model/consul_values.hpp"
 #include "cluster/quota/watch_mark.hpp"
 
 namespace clusterkit {
@@ -16,6 +17,8 @@ Outcome applyBody(ApplyStep& step, const RaiseLevel& command) {
   if (before < kWatchMarkLevel && step.state.level >= kWatchMarkLevel) applyBody(step, renewWatchMark());
   if (before < kApplicationLevel) followAnotherService(step);
   if (before < kReplacedNodesLevel && step.state.level >= kReplacedNodesLevel) step.nodesChanged = true;
+  // Until now, each node has known only the deletions since the snapshot that it last loaded.
+  if (before < kConsulIndexLevel && step.state.level >= kConsulIndexLevel) countConsulAsChanged(step.state);
   return {};
 }
 

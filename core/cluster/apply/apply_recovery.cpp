@@ -6,6 +6,7 @@
 #include "cluster/apply/apply_locks.hpp"
 #include "cluster/apply/apply_moves.hpp"
 #include "cluster/apply/apply_old_results.hpp"
+#include "cluster/model/consul_values.hpp"
 
 namespace clusterkit {
 
@@ -35,6 +36,7 @@ Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
   for (auto& node : others) takeOut(step, std::move(node), LeaveReason::RemovedByAdmin);
   for (const auto& node : state.nodes) forgetCheckResults(step, node.key);
   markOwnerHistory(step, HistoryMark::Restore);
+  countConsulAsChanged(state);  // Watchers may have seen keys that the recovery has lost.
   return {};
 }
 

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "cluster/codec/collections.hpp"
 
@@ -16,11 +18,19 @@ inline constexpr std::size_t kMaxSnapshotRecordBytes = 5 * 1024 * 1024;  // abov
 inline constexpr int kHeaderField = 1;
 inline constexpr int kTrailerField = 15;
 
+struct ConsulDeletion {
+  std::string key;
+  LogIndex index;
+};
 struct SnapshotHeader : StateHeader {
   std::uint32_t format = 1;
   std::optional<ClusterFacts> founded;  // the facts, once there is a cluster
   Epoch mapEpoch;
   FeatureLevel furtherLevels = 0;  // In a backup, this is added to `level` (backup_hash.hpp).
+  // These hold the ConsulIndex from kConsulIndexLevel on. The CLI of 0.5 skips them in a backup, whereas it
+  // would refuse a new collection.
+  LogIndex consulChangedAt, consulForgottenAt;
+  std::vector<ConsulDeletion> consulDeletions;
 };
 struct SnapshotTrailer {
   std::uint64_t records = 0;  // before this one
@@ -35,6 +45,7 @@ struct PartitionRecord {
 
 namespace fields {
 
+auto tableOf(Type<ConsulDeletion>) -> Table<Data<1, &ConsulDeletion::key>, Varint<2, &ConsulDeletion::index>>;
 auto tableOf(Type<SnapshotHeader>)
     -> Table<Varint<1, &SnapshotHeader::format>, Varint<2, &StateHeader::appliedIndex>,
              Varint<3, &StateHeader::appliedTerm>, Varint<4, &StateHeader::lastStamp>,
@@ -45,7 +56,9 @@ auto tableOf(Type<SnapshotHeader>)
              Varint<13, &StateHeader::nextEvent>, Varint<14, &StateHeader::level>,
              Message<15, &StateHeader::rebalancePolicy>, Varint<16, &StateHeader::accessClosed>,
              Varint<17, &StateHeader::longestLease>, Varint<18, &StateHeader::lockWait>,
-             Varint<19, &StateHeader::restoredAt>, Varint<20, &SnapshotHeader::furtherLevels>>;
+             Varint<19, &StateHeader::restoredAt>, Varint<20, &SnapshotHeader::furtherLevels>,
+             Varint<21, &SnapshotHeader::consulChangedAt>, Varint<22, &SnapshotHeader::consulForgottenAt>,
+             Message<23, &SnapshotHeader::consulDeletions>>;
 auto tableOf(Type<SnapshotTrailer>)
     -> Table<Varint<1, &SnapshotTrailer::records>, Fixed64<2, &SnapshotTrailer::stateHash>,
              Fixed64<3, &SnapshotTrailer::furtherHash>>;

@@ -96,7 +96,18 @@ class SnapshotReader::Parser {
     mapEpoch_ = header.mapEpoch;
     static_cast<StateHeader&>(state_) = header;
     state_.seedMaps(state_.facts->seed);
+    takeConsulIndex(header);
     return true;
+  }
+
+  void takeConsulIndex(const SnapshotHeader& header) {
+    if (state_.level < kConsulIndexLevel) return countConsulAsChanged(state_);
+    ConsulIndex& index = state_.consulIndex;
+    index.changedAt = header.consulChangedAt;
+    index.forgottenAt = header.consulForgottenAt;
+    index.recentSince = state_.appliedIndex;
+    for (const ConsulDeletion& deletion : header.consulDeletions)
+      addDeletion(index, deletion.key, deletion.index);
   }
 
   bool takeTrailer(std::string_view record) {
@@ -262,7 +273,6 @@ class SnapshotReader::Parser {
     for (auto lock = state_.locks.from(lockName(LockSpace::Consul, "")); lock; ++lock)
       if (!state_.consulValues.find(lock->value.key)) return "a lock has no value";
     countAsChanged(state_);
-    countConsulAsChanged(state_);
     state_.sessionsChangedAt = state_.groupsChangedAt = state_.queryIndex.changedAt = state_.appliedIndex;
     // A change of the handoff mode changes the map without raising the topology index.
     const LogIndex policyIndex(state_.rebalancePolicy ? state_.rebalancePolicy->version : 0);

@@ -1,6 +1,7 @@
 #include "cluster/codec/backup_hash.hpp"
 #include "cluster/codec/snapshot.hpp"
 #include "cluster/codec/snapshot_format.hpp"
+#include "cluster/model/consul_values.hpp"
 
 namespace clusterkit {
 namespace {
@@ -55,6 +56,12 @@ SnapshotHeader headerOf(const ClusterState& state, FeatureLevel statedLevel) {
   header.mapEpoch = state.mapEpoch();
   header.level = statedLevel;
   header.furtherLevels = state.level - statedLevel;
+  if (state.level >= kConsulIndexLevel) {
+    header.consulChangedAt = state.consulIndex.changedAt;
+    header.consulForgottenAt = state.consulIndex.forgottenAt;
+    for (const auto& entry : state.consulIndex.deletedAt)
+      header.consulDeletions.push_back({entry.key, entry.value});
+  }
   return header;
 }
 

@@ -4,6 +4,7 @@
 #include <concepts>
 
 #include "cluster/codec/collections.hpp"
+#include "cluster/model/consul_values.hpp"
 
 namespace clusterkit {
 namespace {
@@ -101,6 +102,8 @@ std::uint64_t headerHash(const ClusterState& state) {
   if (state.longestLease + state.lockWait > Duration{}) chain.add(state.longestLease, state.lockWait);
   if (state.restoredAt != WallTime{}) chain.add(state.restoredAt);
   if (state.level >= kMapHashLevel) chain.add(state.partitions->hash());
+  if (const ConsulIndex& index = state.consulIndex; state.level >= kConsulIndexLevel && index.changedAt)
+    chain.add(index.changedAt, index.forgottenAt, index.deletedAt.hash());
   return chain.value();
 }
 

@@ -61,9 +61,9 @@ Outcome applyBody(ApplyStep& step, const ChangeConsulValues& command);
 // Applies one change to a private copy of the state, as apply would at `index`. The events are discarded.
 Outcome applyToCopy(ClusterState& copy, LogIndex index, const ConsulChange& change);
 
-// ConsulIndex records when values were changed or deleted. It is derived from the changes, and is not part of
-// a snapshot. Everything before the snapshot that this node last loaded counts as changed at that snapshot's
-// index.
+// ConsulIndex records when values were changed or deleted. From feature level 7 on, snapshots and the state
+// hash include it, except for the recent changes. Below that level, everything before the snapshot that this
+// node last loaded counts as changed at that snapshot's index.
 struct ConsulIndex {
   // `deletedAt` maps a deleted key to the index of its deletion. Deletions before `forgottenAt` may be
   // missing.

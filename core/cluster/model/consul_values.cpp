@@ -8,6 +8,9 @@ namespace clusterkit {
 namespace {
 
 constexpr std::size_t kMaxDeleted = 10'000, kMaxRecent = 1000;
+// All deleted keys are in one record of a snapshot. The state hash depends on this limit and on kMaxDeleted,
+// so changing either needs a new feature level.
+constexpr std::uint64_t kMaxDeletedKeyBytes = 1024 * 1024;
 
 std::string changeKey(LogIndex at, std::string_view key) { return std::string(BigEndianKey(at)).append(key); }
 LogIndex indexOf(std::string_view changeKey) { return LogIndex(BigEndianKey::read(changeKey.substr(0, 8))); }
@@ -18,14 +21,24 @@ LogIndex lastChangeBelow(const ClusterState& state, std::string_view prefix) {
   const ConsulIndex& index = state.consulIndex;
   for (auto at = index.deletedAt.from(prefix); at && at->key.starts_with(prefix); ++at)
     last = std::max(last, at->value);
-  if (!last) return index.changedAt;  // An empty tree is treated like a missing key.
-  return std::max(last, index.forgottenAt);
+  if (!last && state.level < kConsulIndexLevel) return index.changedAt;
+  return last;
+}
+
+void forgetDeletions(ClusterState& state) {
+  ConsulIndex& index = state.consulIndex;
+  index.forgottenAt = index.changedAt;
+  index.deletedAt = PersistentMap<LogIndex>(state.facts->seed);
 }
 
 }  // namespace
 
-LogIndex changedAt(const ClusterState& state, const ConsulValue* value) {
-  return value != nullptr ? value->changedAt : state.consulIndex.changedAt;
+LogIndex keyIndex(const ClusterState& state, std::string_view key) {
+  if (const ConsulValue* value = state.consulValues.find(key)) return value->changedAt;
+  const ConsulIndex& index = state.consulIndex;
+  if (state.level < kConsulIndexLevel) return index.changedAt;
+  const LogIndex* deleted = index.deletedAt.find(key);
+  return deleted != nullptr ? *deleted : index.forgottenAt;
 }
 
 TreeStamp treeStamp(const ClusterState& state, std::string_view prefix) {
@@ -51,20 +64,19 @@ LogIndex TreeIndex::at(const ClusterState& state) {
   }
   looked_ = true;
   seen_ = state.appliedIndex;
-  return found_;
+  return std::max(found_, index.forgottenAt);
 }
 
-// Old deletions are forgotten all at once. Each time that happens, every blocking query wakes once without a
-// change.
-void noteChange(ConsulIndex& index, std::string_view key, LogIndex at, Touch touch) {
+// Old deletions are forgotten all at once. Each time that happens, every blocking query for a prefix or a
+// missing key wakes once without a change.
+void noteChange(ClusterState& state, std::string_view key, LogIndex at, Touch touch) {
+  ConsulIndex& index = state.consulIndex;
   if (touch == Touch::Changed) {
     index.deletedAt.erase(key);
   } else {
-    if (index.deletedAt.size() >= kMaxDeleted) {
-      index.forgottenAt = index.changedAt;
-      index.deletedAt = PersistentMap<LogIndex>();
-    }
-    index.deletedAt.set(key, at, 0);
+    if (index.deletedAt.size() >= kMaxDeleted || index.deletedAt.weight() + key.size() > kMaxDeletedKeyBytes)
+      forgetDeletions(state);
+    addDeletion(index, key, at);
   }
   index.recent.set(changeKey(at, key), std::string(key), 0);
   while (index.recent.size() > kMaxRecent) {
@@ -75,9 +87,14 @@ void noteChange(ConsulIndex& index, std::string_view key, LogIndex at, Touch tou
   index.changedAt = at;
 }
 
+void addDeletion(ConsulIndex& index, std::string_view key, LogIndex at) {
+  index.deletedAt.set(key, at, at.value, key.size());
+}
+
 void countConsulAsChanged(ClusterState& state) {
   ConsulIndex& index = state.consulIndex;
-  index.forgottenAt = index.recentSince = index.changedAt = state.appliedIndex;
+  index.recentSince = index.changedAt = state.appliedIndex;
+  forgetDeletions(state);
 }
 
 }  // namespace clusterkit

@@ -8,9 +8,13 @@
 
 namespace clusterkit {
 
-// Returns the index of the last change of `value`. If `value` is null, returns that of the last change of any
-// key.
-LogIndex changedAt(const ClusterState& state, const ConsulValue* value);
+// From this level on, the indexes of deletions are replicated: snapshots have them, and the state hash covers
+// them. All nodes then report the same index for a key or a prefix, also after a restart.
+inline constexpr FeatureLevel kConsulIndexLevel = 7;
+
+// Returns the index of the last change of `key`, which may be its deletion. Below kConsulIndexLevel, a missing
+// key has the index of the last change of any key.
+LogIndex keyIndex(const ClusterState& state, std::string_view key);
 
 // TreeIndex tracks the last change of any key that begins with a prefix. Pass it successive states: each call
 // then costs time in proportion to the changes since the previous call. It is not thread-safe.
@@ -38,9 +42,11 @@ struct TreeStamp {
 TreeStamp treeStamp(const ClusterState& state, std::string_view prefix);
 
 enum class Touch : std::uint8_t { Changed, Deleted };
-// Records in `index` that `key` was changed or deleted at `at`.
-void noteChange(ConsulIndex& index, std::string_view key, LogIndex at, Touch touch);
-// Makes every value count as changed at the applied index. Call it after reading the values from a snapshot.
+// Records that `key` was changed or deleted at `at`.
+void noteChange(ClusterState& state, std::string_view key, LogIndex at, Touch touch);
+// Adds a deletion without enforcing the limits. The snapshot reader uses it.
+void addDeletion(ConsulIndex& index, std::string_view key, LogIndex at);
+// Gives every prefix and every missing key the applied index. Call it when deletions may be unknown.
 void countConsulAsChanged(ClusterState& state);
 
 }  // namespace clusterkit

@@ -23,6 +23,7 @@ void ClusterState::seedMaps(HashSeed seed) {
   Collections::forEach([&]<class Each>() {
     if constexpr (requires { std::decay_t<decltype(this->*Each::member)>(seed); }) renew(this->*Each::member);
   });
+  consulIndex = ConsulIndex();
   // These follow from the others.
   renew(nodesByMember, serviceIndex.byName, serviceIndex.byCheck, serviceIndex.changedAt, idempotencyOrder,
         retiredOrder, sessionsByCheck, heldLocks, consulIndex.deletedAt, consulIndex.recent,

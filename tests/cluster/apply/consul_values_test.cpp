@@ -1,6 +1,8 @@
 // The values of Consul's clients: transactions, locks, and the indexes that watchers wait behind.
 #include <gtest/gtest.h>
 
+#include "base/cluster_generation.hpp"
+#include "cluster/apply/restored_state.hpp"
 #include "cluster/apply/state_fixture.hpp"
 #include "cluster/model/consul_values.hpp"
 
@@ -126,6 +128,123 @@ TEST_F(ConsulValues, ShareTheQuotaWithAllOtherValues) {
     if (!set("k" + std::to_string(i), std::string(kMaxConsulValueBytes, 'x')).applied()) break;
   EXPECT_EQ(run(SetValue{"one more", std::string(kMaxConsulValueBytes, 'x'), {}}).code,
             OutcomeCode::QuotaExceeded);
+}
+
+class ConsulIndexes : public StateFixture {
+ protected:
+  void createAt(FeatureLevel level) {
+    NodeSpec spec = nodeSpec(1);
+    spec.version = versionWithLevel("0.8.0", kNewestLevel);
+    ASSERT_TRUE(run(CreateCluster{clusterFacts(), spec, level}).applied());
+  }
+  LogIndex change(Verb verb, const std::string& key) {
+    return run(ChangeConsulValues{{{verb, key, std::to_string(index_)}}}).index;
+  }
+  LogIndex setAndDelete(const std::string& key) {
+    change(Verb::Set, key);
+    return change(Verb::Delete, key);
+  }
+  // Runs `body` here and on another node.
+  void runOnBoth(StateBuilder& other, const CommandBody& body) {
+    const Outcome outcome = run(body);
+    ASSERT_TRUE(outcome.applied()) << outcome.message;
+    other.apply(outcome.index, term_, {{MemberId(1), 1, sequence_}, now_, {}, body, by_});
+  }
+  void writeSamples() {
+    change(Verb::Set, "kept/a");
+    change(Verb::Set, "shrunk/a");
+    setAndDelete("shrunk/b");
+    setAndDelete("emptied/a");
+    change(Verb::Set, "other");
+    run(SetValue{"native", "1", {}});
+  }
+  ClusterState restarted() const { return std::get<ClusterState>(readSnapshot(writeSnapshot(state()))); }
+  static std::vector<std::uint64_t> indexesIn(const ClusterState& state) {
+    std::vector<std::uint64_t> indexes;
+    for (const char* prefix : {"kept/", "shrunk/", "emptied/", "absent/"}) {
+      indexes.push_back(TreeIndex(prefix).at(state).value);
+      indexes.push_back(keyIndex(state, std::string(prefix) + "a").value);
+    }
+    return indexes;
+  }
+};
+
+TEST_F(ConsulIndexes, StayTheSameAfterASnapshotAndAfterWritesToOtherKeys) {
+  createAt(kNewestLevel);
+  writeSamples();
+  const auto before = indexesIn(state());
+  EXPECT_EQ(indexesIn(restarted()), before);
+  setAndDelete("elsewhere");
+  EXPECT_EQ(indexesIn(state()), before);
+  EXPECT_EQ(indexesIn(restarted()), before);
+}
+
+TEST_F(ConsulIndexes, ShowAWaitingQueryADeletionThatArrivedInASnapshot) {
+  createAt(kNewestLevel);
+  writeSamples();
+  TreeIndex watcher("kept/");
+  watcher.at(state());
+  const LogIndex deleted = change(Verb::Delete, "kept/a");
+  change(Verb::Set, "other");
+  EXPECT_EQ(watcher.at(restarted()), deleted);
+  EXPECT_EQ(keyIndex(restarted(), "kept/a"), deleted);
+}
+
+TEST_F(ConsulIndexes, AgreeAfterTheUpgradeBetweenNodesWithDifferentSnapshots) {
+  createAt(kConsulIndexLevel - 1);
+  writeSamples();
+  StateBuilder other(restarted());
+  EXPECT_TRUE(other.state().consulIndex.deletedAt.empty()) << "the snapshot has the format of 0.7";
+  EXPECT_EQ(stateHash(other.state()), stateHash(state()));
+  const auto before = indexesIn(other.state());
+  runOnBoth(other, RaiseLevel{kConsulIndexLevel});
+  runOnBoth(other, ChangeConsulValues{{{Verb::Delete, "other"}}});
+  EXPECT_EQ(stateHash(other.state()), stateHash(state()));
+  const auto after = indexesIn(state());
+  EXPECT_EQ(indexesIn(other.state()), after);
+  for (std::size_t i = 0; i < after.size(); ++i) EXPECT_GE(after[i], before[i]) << i;
+}
+
+TEST_F(ConsulIndexes, IgnoreASnapshotFromBeforeTheClusterWasCreated) {
+  change(Verb::Set, "refused");
+  StateBuilder other(restarted());
+  runOnBoth(other, CreateCluster{clusterFacts(), upgraded(1), kNewestLevel});
+  EXPECT_EQ(stateHash(other.state()), stateHash(state()));
+}
+
+TEST_F(ConsulIndexes, NeverFallWhenOldDeletionsAreForgotten) {
+  createAt(kNewestLevel);
+  writeSamples();
+  const auto before = indexesIn(state());
+  TreeIndex watcher("shrunk/");
+  const auto longKey = [](int number) {
+    return std::to_string(10'000 + number).append(kMaxKeyBytes - 5, 'k');
+  };
+  for (int i = 0; i < 2047; ++i) setAndDelete(longKey(i));
+  EXPECT_EQ(indexesIn(state()), before);
+  StateBuilder other(restarted());
+  watcher.at(state());
+  runOnBoth(other, ChangeConsulValues{{{Verb::Set, longKey(2047)}, {Verb::Delete, longKey(2047)}}});
+  EXPECT_EQ(state().consulIndex.deletedAt.size(), 1U) << "the deleted keys exceeded 1 MiB";
+  EXPECT_EQ(watcher.at(state()), TreeIndex("shrunk/").at(state()));
+  EXPECT_EQ(stateHash(other.state()), stateHash(state()));
+  const auto after = indexesIn(state());
+  EXPECT_EQ(indexesIn(restarted()), after);
+  for (std::size_t i = 0; i < after.size(); ++i) EXPECT_GE(after[i], before[i]) << i;
+}
+
+TEST_F(ConsulIndexes, RiseAtARestoreAboveWhatWatchersHaveSeenSinceTheBackup) {
+  createAt(kNewestLevel);
+  writeSamples();
+  const ClusterState backup = restarted();
+  const LogIndex lost = change(Verb::Set, "absent/a");
+  NewLife life{};
+  life.cluster = nextGeneration(backup.facts->id, 1).value();
+  life.survivor = MemberId(1);
+  life.now = now_ + 1min;
+  const ClusterState restored = restoredState(backup, life);
+  EXPECT_GT(TreeIndex("absent/").at(restored), lost);
+  EXPECT_GT(keyIndex(restored, "absent/a"), lost);
 }
 
 }  // namespace

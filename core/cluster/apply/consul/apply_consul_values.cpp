@@ -45,7 +45,7 @@ Refusal write(ApplyStep& step, const ConsulChange& change) {
   if (change.kind == Kind::Lock && !state.findLock(LockSpace::Consul, change.key)) ++value.timesLocked;
   value.changedAt = step.index;
   put(state.consulValues, step.seed(), change.key, std::move(value));
-  noteChange(state.consulIndex, change.key, step.index, Touch::Changed);
+  noteChange(state, change.key, step.index, Touch::Changed);
   return std::nullopt;
 }
 
@@ -121,7 +121,7 @@ Refusal makeChange(ApplyStep& step, const ConsulChange& change) {
 
 void eraseConsulValue(ApplyStep& step, const std::string& key) {
   step.state.consulValues.erase(key);
-  noteChange(step.state.consulIndex, key, step.index, Touch::Deleted);
+  noteChange(step.state, key, step.index, Touch::Deleted);
   release(step, LockSpace::Consul, key);
 }
 
@@ -131,7 +131,7 @@ void touchConsulValue(ApplyStep& step, const std::string& key) {
   ConsulValue value = *present;
   value.changedAt = step.index;
   put(step.state.consulValues, step.seed(), key, std::move(value));
-  noteChange(step.state.consulIndex, key, step.index, Touch::Changed);
+  noteChange(step.state, key, step.index, Touch::Changed);
 }
 
 Outcome applyToCopy(ClusterState& copy, LogIndex index, const ConsulChange& change) {
