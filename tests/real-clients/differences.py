@@ -7,7 +7,7 @@ OF_SINGLE_REQUESTS = [
     "bad input", "other words", "unknown IDs", "old clients", "limits", "wider limits", "not served", "Connect",
     "kinds of checks", "newer fields", "unknown fields", "namespaces", "filters", "slashes", "count of locks",
     "sessions", "first failure", "same value", "registering again", "defaults", "any case", "members in the catalog",
-    "IDs of nodes", "coordinates", "a service and its check",
+    "IDs of nodes", "coordinates", "a service and its check", "cache",
 ]
 
 

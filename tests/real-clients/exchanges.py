@@ -9,7 +9,7 @@ import urllib.parse
 LINE = re.compile(r"(?:(?P<keeps>\w+) = )?(?P<method>[A-Z]+) (?P<target>.*?)(?: \| (?P<body>.*?))?"
                   r"(?: ~ (?P<status>\d+) (?P<difference>[\w ]+))?")
 UUID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}")
-HEADERS = ["X-Consul-Index", "X-Consul-KnownLeader", "X-Consul-LastContact", "X-Consul-ContentHash",
+HEADERS = ["X-Cache", "X-Consul-Index", "X-Consul-KnownLeader", "X-Consul-LastContact", "X-Consul-ContentHash",
            "X-Content-Type-Options", "Allow"]
 CHOSEN = ["CreateIndex", "ModifyIndex", "Index", "ContentHash"]
 
