@@ -138,7 +138,13 @@ std::shared_ptr<const FailoverPlan> Controller::planFailover(Now now) const {
     const NodeStanding standing = !lives   ? NodeStanding::Absent
                                   : leaves ? NodeStanding::Leaving
                                            : NodeStanding::Available;
-    nodes.push_back({other.spec.member, other.spec.id, other.spec.zone, other.spec.weight, standing});
+    nodes.push_back({other.spec.member,
+                     other.spec.id,
+                     other.spec.zone,
+                     other.spec.weight,
+                     standing,
+                     {},
+                     lacksService(state_, other)});
   }
   return rebalancer_.planFailover(state_, std::move(nodes), now.steady);
 }

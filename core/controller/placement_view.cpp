@@ -125,7 +125,9 @@ std::vector<PlacementNode> placementNodes(const ClusterState& state, const Absen
     const auto standing = braked.contains(spec.member)
                               ? NodeStanding::Absent
                               : standingOf(*entry.value, absences, damping, grace, now);
-    if (standing) nodes.push_back({spec.member, spec.id, spec.zone, spec.weight, *standing, pins[spec.id]});
+    if (standing)
+      nodes.push_back({spec.member, spec.id, spec.zone, spec.weight, *standing, pins[spec.id],
+                       lacksService(state, *entry.value)});
   }
   const auto isWell = [](const PlacementNode& node) {
     return node.standing == NodeStanding::Available && node.weight > 0;

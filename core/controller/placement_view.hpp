@@ -37,6 +37,11 @@ class Absences {
 // Live nodes whose store has failed, whose instance of this service is critical or gone, or that hand over to stop.
 std::vector<MemberId> nodesFailing(const ClusterState& state, std::string_view service);
 
+// Returns whether ownership follows a service that the node has never had.
+inline bool lacksService(const ClusterState& state, const NodeRecord& node) {
+  return !followed(state).empty() && node.application == ApplicationStatus::None;
+}
+
 // Active: may own. Draining, or with an application that fails for longer than `grace`: gives away. Joining, held back for
 // flapping, or failing or away but not for long: keeps what it has. Away for longer than `grace`: not listed. A suspect
 // counts as what it was before. The nodes in `braked` are down, and keep what they have even after `grace`.

@@ -270,7 +270,8 @@ void Rebalancer::failed(MonotonicTime now) {
   promotedAtEpoch_.reset();
 }
 
-// The safety net under SetNodeStatus, which promotes in the same step whenever its guard holds.
+// The safety net under SetNodeStatus, which promotes in the same step whenever its guard holds. It also
+// replaces the primaries whose followed service fails or is missing.
 std::optional<CommandBody> Rebalancer::promote(const ClusterState& state, MonotonicTime now) {
   awaitsFailover_ = ownership_.needsPromotion() && promotedAtEpoch_ != state.mapEpoch();
   const auto plan = awaitsFailover_ ? planFailover(state, heirs_.nodes, now) : nullptr;
@@ -278,17 +279,13 @@ std::optional<CommandBody> Rebalancer::promote(const ClusterState& state, Monoto
   awaitsFailover_ = false;
   promotedAtEpoch_ = plan->mapEpoch;
   PromoteReplicas command{state.mapEpoch(), {}};
-  std::set<MemberId> present;
-  for (const PlacementNode& node : heirs_.nodes)
-    if (node.standing != NodeStanding::Absent) present.insert(node.member);
   for (const Move& move : plan->moves) {
     // The map may have changed since the plan. With handoff = safe, a live owner may still be copying.
     if (!std::ranges::equal(move.from, state.partitions->ownersOf(move.partition))) continue;
+    const MemberId successor = ownership_.successorAmong(state, move.partition, move.to);
+    if (!successor) continue;
     Owners owners = move.to;
-    const auto primary = std::ranges::find_if(owners, [&](MemberId owner) {
-      return present.contains(owner) && state.holdsLiveCopy(owner, move.partition);
-    });
-    if (primary == owners.end() || *primary == move.from.front()) continue;
+    const auto primary = std::ranges::find(owners, successor);
     std::rotate(owners.begin(), primary, std::next(primary));
     command.changes.push_back({move.partition, std::move(owners)});
     if (command.changes.size() == kMaxPromotions) break;

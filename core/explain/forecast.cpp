@@ -104,12 +104,25 @@ std::string Forecast::shareOf(const NodeRecord& node) const {
   if (node.spec.weight == 0) return id + " has weight 0, so it is assigned no partitions.";
   if (state_.facts->strategy != "balanced")
     return "The strategy " + state_.facts->strategy +
-           " orders the nodes for each partition by a hash of their ids, so shares are not even.";
+           " orders the nodes for each partition by a hash of their ids, so shares are not even." +
+           preferenceFor(node);
   std::uint64_t total = node.spec.weight;
   for (const PlacementNode& other : nodes_) total += mayOwn(other) && other.id != id ? other.weight : 0;
   return "Each node gets its share by weight, with as few moves as possible: " + id + " has weight " +
          std::to_string(node.spec.weight) + " of " + std::to_string(total) + "." +
-         (zonesOutrankShares() ? " Keeping each partition in two zones comes before the shares." : "");
+         (zonesOutrankShares() ? " Keeping each partition in two zones comes before the shares." : "") +
+         preferenceFor(node);
+}
+
+// Returns a sentence with a leading space if only some of the nodes have the followed service.
+std::string Forecast::preferenceFor(const NodeRecord& node) const {
+  const auto without = static_cast<std::size_t>(std::ranges::count_if(
+      nodes_, [](const PlacementNode& other) { return mayOwn(other) && other.lacksService; }));
+  if (without == 0 || without == nodesThatMayOwn()) return "";
+  if (lacksService(state_, node))
+    return " But " + node.spec.id + " does not have the service " + policy_.follow +
+           ", so it is primary only where no owner with that service can be.";
+  return " Owners with the service " + policy_.follow + " are primary in preference to those without it.";
 }
 
 Wait Forecast::waitForAbsent(const NodeRecord& node) const {

@@ -43,6 +43,7 @@ class Forecast {
  private:
   bool graceIsOver(const NodeRecord& node) const;
   bool isCancelled() const;
+  std::string preferenceFor(const NodeRecord& node) const;
   Wait waitForAbsent(const NodeRecord& node) const;
   Wait waitForPrimary(const Move& move, const std::string& what) const;
 

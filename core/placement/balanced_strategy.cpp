@@ -45,8 +45,9 @@ Assignment BalancedStrategy::assign(const PlacementRequest& request) const {
   }
   const bool isEven = choosePrimaries(problem, unpinned, owners);
   chooseFirstReplicas(problem, owners);
-  // Otherwise an exchange could allow a better balance, and the next plan would not be empty.
-  if (isEven) relieveFirstReplicas(problem, owners);
+  // Otherwise an exchange could allow a better balance, and the next plan would not be empty. It could
+  // also give a partition an owner with the service behind a primary without it.
+  if (isEven && !problem.hasPartialService) relieveFirstReplicas(problem, owners);
   return problem.withMembers(owners);
 }
 

@@ -16,11 +16,14 @@ PlacementProblem::PlacementProblem(const PlacementRequest& request)
   });
   std::map<std::string, std::uint32_t> zones;
   std::unordered_map<MemberId, NodeNumber> numberOf;
+  std::size_t withService = 0;
   for (NodeNumber n = 0; n < nodes.size(); ++n) {
     zones.emplace(nodes[n].zone, 0);
     if (available(n) || absent(n)) numberOf.emplace(nodes[n].member, n);
     availableCount += available(n) ? 1 : 0;
+    withService += availableWithService(n) ? 1 : 0;
   }
+  hasPartialService = withService > 0 && withService < availableCount;
   for (auto& [name, number] : zones) number = zoneCount++;
   zoneOf.reserve(nodes.size());
   for (const PlacementNode& node : nodes) zoneOf.push_back(zones.at(node.zone));
@@ -41,6 +44,13 @@ PlacementProblem::PlacementProblem(const PlacementRequest& request)
       if (p < present.size() && (available(n) || present.contains(p, n))) pinOf[p] = n;
     }
   }
+}
+
+NodeNumber PlacementProblem::firstCandidate(std::span<const NodeNumber> owners) const {
+  auto found = std::ranges::find_if(owners, [this](NodeNumber n) { return availableWithService(n); });
+  if (found == owners.end())
+    found = std::ranges::find_if(owners, [this](NodeNumber n) { return available(n); });
+  return found != owners.end() ? *found : kNobody;
 }
 
 Assignment PlacementProblem::withMembers(const OwnerTable& numbered) const {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "placement/owner_table.hpp"
@@ -19,6 +20,11 @@ struct PlacementProblem {
   bool available(NodeNumber n) const {
     return nodes[n].standing == NodeStanding::Available && nodes[n].weight > 0;
   }
+  bool lacksService(NodeNumber n) const { return nodes[n].lacksService; }
+  bool availableWithService(NodeNumber n) const { return available(n) && !lacksService(n); }
+  // Returns the owner that is primary if balance does not matter: the first available one with the service,
+  // or else the first available one, or else kNobody.
+  NodeNumber firstCandidate(std::span<const NodeNumber> owners) const;
   bool absent(NodeNumber n) const { return nodes[n].standing == NodeStanding::Absent; }
   // The node that has to be the primary; kNobody: any.
   NodeNumber pinnedPrimary(std::size_t p) const {
@@ -30,6 +36,7 @@ struct PlacementProblem {
   std::vector<std::uint32_t> zoneOf;  // zones by number, in the order of their names
   std::uint32_t zoneCount = 0;
   std::size_t availableCount = 0;
+  bool hasPartialService = false;  // Some available nodes have the followed service, and others lack it.
   std::size_t replicationFactor = 1;
   ZonePriority zonePriority = ZonePriority::Balance;
   OwnerTable present;             // owners that may keep what they have; all others are left out

@@ -29,6 +29,9 @@ struct PlacementNode {
   NodeStanding standing = NodeStanding::Available;
   // It is the primary of these while it may own partitions, and keeps their copies while it is absent.
   std::vector<PartitionId> pinned = {};
+  // Ownership follows a service that this node does not have. The node gets its share of the copies, but is
+  // primary only by a pin, or where no owner with the service is available.
+  bool lacksService = false;
 
   friend bool operator==(const PlacementNode&, const PlacementNode&) = default;
 };

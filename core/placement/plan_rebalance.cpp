@@ -54,6 +54,30 @@ std::vector<PartitionId> awaitingAnOwner(const Assignment& present, std::span<co
   return partitions;
 }
 
+// Returns, in ascending order, the partitions for which promoteReplicas() finds a better primary.
+std::vector<std::uint32_t> needingPromotion(const PartitionMap& present, std::span<const PlacementNode> nodes,
+                                            const std::unordered_set<MemberId>& live) {
+  std::unordered_set<MemberId> withService, withoutService;
+  for (const PlacementNode& node : nodes) {
+    if (node.lacksService)
+      withoutService.insert(node.member);
+    else if (node.standing == NodeStanding::Available && node.weight > 0)
+      withService.insert(node.member);
+  }
+  std::vector<std::uint32_t> partitions;
+  for (std::uint32_t p = 0; p < present.partitionCount(); ++p) {
+    const auto owners = present.ownersOf(PartitionId(p));
+    if (owners.empty()) continue;
+    const auto anyIn = [owners](const std::unordered_set<MemberId>& members) {
+      return std::ranges::any_of(owners, [&members](MemberId m) { return members.contains(m); });
+    };
+    if (live.contains(owners.front()) ? withoutService.contains(owners.front()) && anyIn(withService)
+                                      : anyIn(live))
+      partitions.push_back(p);
+  }
+  return partitions;
+}
+
 }  // namespace
 
 Owners Move::added() const { return without(to, from); }
@@ -118,12 +142,7 @@ RebalancePlan planRebalance(const PartitionMap& present, std::span<const Placeme
 
 RebalancePlan promoteReplicas(const PartitionMap& present, std::span<const PlacementNode> nodes, Heir heir) {
   const std::unordered_set<MemberId> live = liveMembers(nodes);
-  std::vector<std::uint32_t> headless;
-  for (std::uint32_t p = 0; p < present.partitionCount(); ++p) {
-    const auto owners = present.ownersOf(PartitionId(p));
-    if (!owners.empty() && !live.contains(owners.front()) && !liveOf(owners, live).empty())
-      headless.push_back(p);
-  }
+  const std::vector<std::uint32_t> headless = needingPromotion(present, nodes, live);
   if (headless.empty()) return {};  // the leader asks after every change of the map
   Assignment now = present.assignment();
   const PlacementProblem problem({nodes, static_cast<std::uint32_t>(nodes.size()), now});
@@ -135,14 +154,13 @@ RebalancePlan promoteReplicas(const PartitionMap& present, std::span<const Place
   for (const std::uint32_t p : headless) {
     Owners owners = now[p];
     Owners holders = liveOf(owners, live);
-    const auto found = std::find_if(heirs[p].begin(), heirs[p].end(),
-                                    [&problem](NodeNumber n) { return problem.available(n); });
+    const NodeNumber found = problem.firstCandidate(heirs[p]);
     // Only nodes that are about to leave live: one of them has to serve until the next plan.
-    const MemberId primary = found != heirs[p].end() ? problem.nodes[*found].member : holders.front();
-    const MemberId dead = owners.front();
-    std::erase_if(owners, [&](MemberId m) { return m == primary || m == dead; });
+    const MemberId primary = found != kNobody ? problem.nodes[found].member : holders.front();
+    const MemberId former = owners.front();
+    std::erase_if(owners, [&](MemberId m) { return m == primary || m == former; });
     owners.insert(owners.begin(), primary);
-    owners.push_back(dead);
+    owners.push_back(former);
     plan.moves.push_back({PartitionId(p), std::move(now[p]), std::move(owners), std::move(holders)});
   }
   return plan;

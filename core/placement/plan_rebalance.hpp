@@ -55,6 +55,9 @@ enum class Heir : std::uint8_t { Even, First };
 // old primary becomes the last replica and keeps its copy. Primaries end up spread over the candidates by
 // weight as evenly as the copies allow, or go to the first live owner of each (`heir`). Partitions without a live owner are
 // left as they are. Moves no data.
+//
+// Available owners with the followed service come before the others, and also replace a live primary that
+// lacks the service.
 RebalancePlan promoteReplicas(const PartitionMap& present, std::span<const PlacementNode> nodes,
                               Heir heir = Heir::Even);
 

@@ -14,36 +14,73 @@ namespace {
 constexpr TransferCost kNewcomer = 1;
 constexpr TransferCost kChanged = kNewcomer * kCostRank;
 
+// Candidates tells which owners may be the primary of a partition. Those with the followed service exclude
+// those without it, so the two kinds never compete for a partition.
+class Candidates {
+ public:
+  Candidates(const PlacementProblem& problem, const OwnerTable& owners)
+      : problem_(problem), lacksService_(owners.size()) {
+    for (std::uint32_t p = 0; p < owners.size(); ++p)
+      lacksService_[p] =
+          std::ranges::none_of(owners[p], [&](NodeNumber n) { return problem.availableWithService(n); });
+  }
+
+  bool lackService(std::uint32_t p) const { return lacksService_[p] != 0; }
+  bool include(std::uint32_t p, NodeNumber owner) const {
+    return problem_.available(owner) && problem_.lacksService(owner) == lackService(p);
+  }
+
+ private:
+  const PlacementProblem& problem_;
+  std::vector<char> lacksService_;
+};
+
 // Returns each node's share of the primaries, and counts those that are not open to choice as fixed.
 std::vector<NodeLoad> primaryLoads(const PlacementProblem& problem, std::span<const std::uint32_t> partitions,
-                                   const OwnerTable& owners) {
+                                   const OwnerTable& owners, const Candidates& candidates) {
   std::vector<char> isOpen(owners.size(), 0);
   for (const std::uint32_t p : partitions) isOpen[p] = 1;
-  std::vector<ShareRequest> requests;
+  struct Pool {
+    std::vector<ShareRequest> requests;
+    std::int64_t total = 0;
+  };
+  const std::vector<ShareRequest> nothing(problem.nodeCount(), {0, 0, 0});
+  Pool withService{nothing}, withoutService{nothing};
+  const auto poolOf = [&](NodeNumber n) -> Pool& {
+    return problem.lacksService(n) ? withoutService : withService;
+  };
   for (NodeNumber n = 0; n < problem.nodeCount(); ++n)
-    requests.push_back({problem.available(n) ? problem.nodes[n].weight : 0, 0, 0});
-  std::int64_t total = 0;
+    if (problem.available(n)) poolOf(n).requests[n].weight = problem.nodes[n].weight;
   for (std::uint32_t p = 0; p < owners.size(); ++p) {
     if (std::ranges::none_of(owners[p], [&](NodeNumber n) { return problem.available(n); })) continue;
-    ++total;
+    Pool& pool = !isOpen[p]                  ? poolOf(owners[p].front())
+                 : candidates.lackService(p) ? withoutService
+                                             : withService;
+    ++pool.total;
     if (isOpen[p]) {
-      for (const NodeNumber n : owners[p]) requests[n].cap += problem.available(n) ? 1 : 0;
+      for (const NodeNumber n : owners[p]) pool.requests[n].cap += candidates.include(p, n) ? 1 : 0;
     } else {
-      ++requests[owners[p].front()].floor;
-      ++requests[owners[p].front()].cap;
+      ++pool.requests[owners[p].front()].floor;
+      ++pool.requests[owners[p].front()].cap;
     }
   }
-  const std::vector<Share> shares = fairShares(total, requests);
+  const std::vector<Share> with = fairShares(withService.total, withService.requests);
+  const std::vector<Share> without = fairShares(withoutService.total, withoutService.requests);
   std::vector<NodeLoad> loads;
-  for (NodeNumber n = 0; n < problem.nodeCount(); ++n) loads.push_back({shares[n], requests[n].floor, {}});
+  for (NodeNumber n = 0; n < problem.nodeCount(); ++n)
+    loads.push_back({problem.lacksService(n) ? without[n] : with[n], poolOf(n).requests[n].floor, {}});
   return loads;
 }
 
-// The available owners of a partition transfer the role of the primary to each other.
+// The candidates of a partition transfer the role of the primary to each other.
 class PrimaryModel final : public ExchangeModel {
  public:
-  PrimaryModel(const PlacementProblem& problem, const OwnerTable& owners)
-      : problem_(problem), owners_(owners), primaries_(owners.size(), kNobody), spread_(problem) {}
+  PrimaryModel(const PlacementProblem& problem, const OwnerTable& owners, const Candidates& candidates)
+      : problem_(problem),
+        owners_(owners),
+        candidates_(candidates),
+        primaries_(owners.size(), kNobody),
+        spread_(problem) {}
 
   // Returns the primary of each partition, or kNobody if it is not named or has no available owner.
   std::vector<NodeNumber> solve(std::span<const std::uint32_t> partitions, std::vector<NodeLoad> loads) && {
@@ -63,7 +100,8 @@ class PrimaryModel final : public ExchangeModel {
   }
 
   TransferCost cost(std::uint32_t p, NodeNumber from, NodeNumber to) const override {
-    return problem_.available(to) && owners_.contains(p, to) ? costOf(p, to) - costOf(p, from) : kNoTransfer;
+    return candidates_.include(p, to) && owners_.contains(p, to) ? costOf(p, to) - costOf(p, from)
+                                                                 : kNoTransfer;
   }
 
   std::int64_t tieRank(std::uint32_t p, NodeNumber from, NodeNumber to) override {
@@ -79,7 +117,7 @@ class PrimaryModel final : public ExchangeModel {
                       NodePrices& prices) override {
     for (const std::uint32_t p : partitions)
       for (const NodeNumber to : owners_[p])
-        if (prices.level(to) == kNobody && problem_.available(to))
+        if (prices.level(to) == kNobody && candidates_.include(p, to))
           prices.offer(to, prices.extend(costOf(p, to) - costOf(p, from)));
   }
 
@@ -95,7 +133,7 @@ class PrimaryModel final : public ExchangeModel {
 
  private:
   TransferCost costOf(std::uint32_t p, NodeNumber n) const {
-    if (!problem_.available(n)) return kNoTransfer;
+    if (!candidates_.include(p, n)) return kNoTransfer;
     const std::uint32_t position = problem_.present.position(p, n);
     return (position != 0) * kChanged + (position == kNobody) * kNewcomer;
   }
@@ -107,12 +145,13 @@ class PrimaryModel final : public ExchangeModel {
     };
     NodeNumber best = kNobody;
     for (const NodeNumber n : owners_[p])
-      if (problem_.available(n) && (best == kNobody || rank(n, best) < rank(best, n))) best = n;
+      if (candidates_.include(p, n) && (best == kNobody || rank(n, best) < rank(best, n))) best = n;
     return best;
   }
 
   const PlacementProblem& problem_;
   const OwnerTable& owners_;
+  const Candidates& candidates_;
   std::vector<NodeNumber> primaries_;
   FailoverSpread spread_;
 };
@@ -121,8 +160,10 @@ class PrimaryModel final : public ExchangeModel {
 
 bool choosePrimaries(const PlacementProblem& problem, std::span<const std::uint32_t> partitions,
                      OwnerTable& owners) {
-  std::vector<NodeLoad> loads = primaryLoads(problem, partitions, owners);
-  const std::vector<NodeNumber> primaries = PrimaryModel(problem, owners).solve(partitions, loads);
+  const Candidates candidates(problem, owners);
+  std::vector<NodeLoad> loads = primaryLoads(problem, partitions, owners, candidates);
+  const std::vector<NodeNumber> primaries =
+      PrimaryModel(problem, owners, candidates).solve(partitions, loads);
   for (const std::uint32_t p : partitions) {
     if (primaries[p] == kNobody) continue;
     owners.moveForward(p, primaries[p], 0);

@@ -50,6 +50,9 @@ Assignment RendezvousStrategy::assign(const PlacementRequest& request) const {
       chosen.back() = problem.pinOf[p];  // it is absent, and keeps its copy
     }
     for (const NodeNumber n : chosen) owners.append(p, n);
+    if (!problem.hasPartialService || problem.pinnedPrimary(p) != kNobody) continue;
+    if (const NodeNumber primary = problem.firstCandidate(owners[p]); primary != kNobody)
+      owners.moveForward(p, primary, 0);
   }
   return problem.withMembers(owners);
 }

@@ -181,10 +181,13 @@ TEST(EvenPrimaries, ANewLeaderCountsAnew) {
 TEST(EvenPrimaries, TheMinuteBeginsWhenTheFollowedServiceIsWellAgain) {
   EvenSim sim;
   ServiceRecord service;
-  service.node = "node-2";
   service.spec.service = service.spec.id = "kv";
   service.checks.emplace_back().spec.id = "kv";
-  ASSERT_TRUE(sim.apply(RegisterService{service}).applied());
+  service.checks.back().status = CheckStatus::Passing;
+  for (const char* node : {"node-1", "node-2", "node-3"}) {
+    service.node = node;
+    ASSERT_TRUE(sim.apply(RegisterService{service}).applied());
+  }
   ASSERT_TRUE(sim.apply(SetRebalancePolicy{{.follow = "kv", .evenAfter = minutes(1)}}).applied());
   sim.apply(SetCheckStatuses{"node-2", {{"kv", CheckStatus::Critical, ""}}});
   sim.run(seconds(5));

@@ -37,6 +37,20 @@ TEST(Explain, AClusterAtRestWaitsForNothing) {
                                      Not(HasSubstr("waits"))));
 }
 
+TEST(Explain, TellsThatOwnersWithTheFollowedServiceArePreferred) {
+  ClusterSim sim(newestOptions(), 3);
+  ASSERT_TRUE(sim.apply(SetRebalancePolicy{{.follow = "kv"}}).applied());
+  EXPECT_THAT(whyNode(sim, 3), Not(HasSubstr("service kv")));
+  ServiceRecord service;
+  service.node = "node-2";
+  service.spec.service = service.spec.id = "kv";
+  ASSERT_TRUE(sim.apply(RegisterService{service}).applied());
+  sim.run(seconds(1));
+  EXPECT_THAT(why(sim, firstLedBy(sim, 2)),
+              AllOf(HasSubstr("Owners with the service kv are primary"), Not(HasSubstr("waits"))));
+  EXPECT_THAT(whyNode(sim, 3), HasSubstr("node-3 does not have the service kv"));
+}
+
 TEST(Explain, TellsTheFailoverAndWhenTheGraceEnds) {
   ClusterSim sim(newestOptions(), 3);
   const PartitionId partition = firstLedBy(sim, 2);

@@ -13,6 +13,8 @@
 namespace clusterkit {
 namespace {
 
+constexpr FeatureLevel kServicePreferenceLevel = 7;
+
 ApplicationStatus statusByChecks(const ServiceRecord& service) {
   ApplicationStatus status = ApplicationStatus::Passing;
   for (const ServiceCheck& check : service.checks)
@@ -55,6 +57,7 @@ void promoteOtherOwners(ApplyStep& step, MemberId member) {
         std::ranges::find_if(owners, [&](MemberId owner) { return step.state.canServe(owner); });
     if (successor == owners.end()) continue;
     std::rotate(owners.begin(), successor, owners.end());
+    preferService(step.state, partition, owners);
     changes.push_back({partition, std::move(owners)});
   }
   promote(step, changes);
@@ -122,6 +125,19 @@ void updateChangedApplications(ApplyStep& step) {
 }
 
 }  // namespace
+
+void preferService(const ClusterState& state, PartitionId partition, std::span<MemberId> successors) {
+  if (state.level < kServicePreferenceLevel ||
+      state.findNode(successors.front())->application != ApplicationStatus::None)
+    return;
+  const OwnerChange* unproven = state.unproven.find(BigEndianKey(partition));
+  const auto preferred = std::ranges::find_if(successors, [&](MemberId owner) {
+    const NodeRecord& node = *state.findNode(owner);
+    return node.application == ApplicationStatus::Passing && isPlaceable(node.status) && !node.heldBack &&
+           (unproven == nullptr || !contains(unproven->owners, owner));
+  });
+  if (preferred != successors.end()) std::rotate(successors.begin(), preferred, std::next(preferred));
+}
 
 void noteServiceChange(ApplyStep& step, const ServiceRecord& service) {
   const std::string_view name = followed(step.state);

@@ -165,6 +165,7 @@ void serveAfterOthers(ApplyStep& step, MemberId member) {
     });
     if (rest == owners.begin()) continue;  // nobody has more than it
     std::stable_partition(rest, owners.end(), [member](MemberId owner) { return owner == member; });
+    if (owners.front() != present.front()) preferService(state, partition, {owners.begin(), rest});
     if (heldBack && std::ranges::equal(owners, present)) continue;
     changes.push_back({partition, std::move(owners)});
     oldPrimaries.emplace_back(state.nodeIdOf(present.front()));

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -122,6 +123,10 @@ void moveClusterWideServices(ApplyStep& step, const NodeRecord& node, NodeStatus
 
 // --- The followed service (apply_application.cpp) ---
 
+// Without handoff = safe: if the first of `successors` lacks the followed service, moves an owner whose
+// service passes to the front. The leader would promote that owner a moment later, and requests would fail
+// until then. `successors` must not be empty.
+void preferService(const ClusterState& state, PartitionId partition, std::span<MemberId> successors);
 // Records that a service has changed or is gone, in case it is the followed one.
 void noteServiceChange(ApplyStep& step, const ServiceRecord& service);
 // Updates NodeRecord::application after those changes, and the partitions of the nodes. Every command ends with it.

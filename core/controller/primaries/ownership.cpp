@@ -13,6 +13,15 @@ void recount(CopyCounts& counts, std::span<const MemberId> before, std::span<con
     if (--counts[owner] == 0) counts.erase(owner);
 }
 
+// An outgoing owner is still listed as in sync, but has just been replaced or has restarted. With
+// handoff = acknowledged, an owner may never have reported its copy.
+bool isKnownInSync(const ClusterState& state, MemberId owner, PartitionId partition) {
+  if (!state.holdsLiveCopy(owner, partition)) return false;
+  if (isSafe(state)) return !state.copiesOf(partition).hasOutgoing();
+  const OwnerChange* unproven = state.unproven.find(BigEndianKey(partition));
+  return movesAtOnce(state) || unproven == nullptr || std::ranges::count(unproven->owners, owner) == 0;
+}
+
 }  // namespace
 
 void Ownership::count(const ClusterState& state) {
@@ -28,24 +37,47 @@ void Ownership::count(const ClusterState& state) {
     enqueue(partition);
   }
   map_ = state.partitions;
+  const auto enqueueChanged = [this](const auto* before, const auto* after) {
+    enqueue((after != nullptr ? after : before)->value.partition);
+  };
+  state.pins.forEachChangeSince(std::exchange(pins_, state.pins), enqueueChanged);
+  state.unproven.forEachChangeSince(std::exchange(unproven_, state.unproven), enqueueChanged);
   if (std::exchange(safe_, isSafe(state)) != isSafe(state))
     for (std::uint32_t p = 0; p < map.partitionCount(); ++p) enqueue(PartitionId(p));
 }
 
+Ownership::Roles Ownership::rolesOf(std::span<const PlacementNode> candidates) {
+  const bool anyLacks = std::ranges::any_of(candidates, [](const PlacementNode& node) {
+    return node.standing != NodeStanding::Absent && node.lacksService;
+  });
+  Roles roles;
+  for (const PlacementNode& node : candidates) {
+    if (node.standing == NodeStanding::Absent) continue;
+    const bool isPreferred = anyLacks && node.standing == NodeStanding::Available && node.weight > 0;
+    roles[node.member] = node.lacksService ? Role::LacksService
+                         : isPreferred     ? Role::Preferred
+                                           : Role::Candidate;
+  }
+  return roles;
+}
+
+Ownership::Role Ownership::roleIn(const Roles& roles, MemberId member) {
+  const auto found = roles.find(member);
+  return found != roles.end() ? found->second : Role::None;
+}
+
 void Ownership::examine(const ClusterState& state, std::span<const PlacementNode> candidates) {
-  std::unordered_set<MemberId> serving;
-  for (const PlacementNode& node : candidates)
-    if (node.standing != NodeStanding::Absent) serving.insert(node.member);
+  Roles roles = rolesOf(candidates);
   for (const auto& [member, owned] : copies_)
-    if (queue_.size() < isQueued_.size() && serving.contains(member) != serving_.contains(member))
+    if (queue_.size() < isQueued_.size() && roleIn(roles, member) != roleIn(roles_, member))
       for (const PartitionId partition : map_->ownedBy(member)) enqueue(partition);
-  serving_ = std::move(serving);
+  roles_ = std::move(roles);
   for (std::size_t left = kBatchSize; left > 0 && !queue_.empty(); --left) {
     const PartitionId partition = queue_.front();
     queue_.pop_front();
     isQueued_[partition.value] = false;
     countLacking(state, partition);
-    if (isHeadless(state, partition))
+    if (successorAmong(state, partition, map_->ownersOf(partition)))
       headless_.insert(partition.value);
     else
       headless_.erase(partition.value);
@@ -57,12 +89,19 @@ void Ownership::enqueue(PartitionId partition) {
   isQueued_[partition.value] = true;
 }
 
-bool Ownership::isHeadless(const ClusterState& state, PartitionId partition) const {
-  const auto canTakeOver = [&](MemberId owner) {
-    return serving_.contains(owner) && state.holdsLiveCopy(owner, partition);
-  };
-  return !serving_.contains(map_->primaryOf(partition)) &&
-         std::ranges::any_of(map_->ownersOf(partition), canTakeOver);
+MemberId Ownership::successorAmong(const ClusterState& state, PartitionId partition,
+                                   std::span<const MemberId> owners) const {
+  const MemberId primary = state.partitions->primaryOf(partition);
+  const Role role = roleIn(roles_, primary);
+  if (role == Role::Candidate || role == Role::Preferred) return {};
+  const PrimaryPin* pin = state.findPin(partition);
+  if (role == Role::LacksService && pin != nullptr && pin->node == state.nodeIdOf(primary)) return {};
+  for (const MemberId owner : owners)
+    if (roleIn(roles_, owner) == Role::Preferred && isKnownInSync(state, owner, partition)) return owner;
+  if (role == Role::LacksService) return {};
+  for (const MemberId owner : owners)
+    if (roleIn(roles_, owner) != Role::None && state.holdsLiveCopy(owner, partition)) return owner;
+  return {};
 }
 
 void Ownership::countLacking(const ClusterState& state, PartitionId partition) {

@@ -36,19 +36,37 @@ class Ownership {
   const CopyCounts& copies() const { return copies_; }
   // Counts the copies that are not in sync, although their partition has an in-sync copy to catch up from.
   const CopyCounts& lacking() const { return lacking_; }
-  // Returns true if the primary of some partition is not a candidate, but an in-sync owner is.
+  // Returns true if successorAmong() finds a new primary for some partition.
   bool needsPromotion() const { return !headless_.empty(); }
+  // Returns the first of `owners` that should replace the partition's primary now, or no member if the
+  // primary stays. A primary that is not a candidate yields to any in-sync candidate, preferably to one with
+  // the followed service. A primary that only lacks the service yields to none but those, unless it is
+  // pinned.
+  MemberId successorAmong(const ClusterState& state, PartitionId partition,
+                          std::span<const MemberId> owners) const;
 
  private:
+  enum class Role : std::uint8_t {
+    None,          // The node cannot be a primary.
+    LacksService,  // It lacks the followed service.
+    Candidate,
+    Preferred,  // It is available and has the followed service, which another candidate lacks.
+  };
+  using Roles = std::unordered_map<MemberId, Role>;
+
+  static Roles rolesOf(std::span<const PlacementNode> candidates);
+  static Role roleIn(const Roles& roles, MemberId member);
   void enqueue(PartitionId partition);
-  bool isHeadless(const ClusterState& state, PartitionId partition) const;
   void countLacking(const ClusterState& state, PartitionId partition);
 
   std::shared_ptr<const PartitionMap> map_;
   CopyCounts copies_, lacking_;
   std::deque<PartitionId> queue_;
   std::vector<bool> isQueued_;
-  std::unordered_set<MemberId> serving_;
+  Roles roles_;
+  // These are from the last count(). They affect promotions, but change without the map.
+  PersistentMap<PrimaryPin> pins_;
+  PersistentMap<OwnerChange> unproven_;
   bool safe_ = false;  // The handoff mode decides which copies count as in sync.
   // The keys of these two are partition numbers.
   std::unordered_set<std::uint32_t> headless_;

@@ -44,12 +44,28 @@ void PrimaryReturn::observe(const ClusterState& state, std::span<const Placement
   someoneMayReturn_ = std::ranges::any_of(nodes, [&state](const PlacementNode& node) {
     return node.standing == NodeStanding::Absent && !state.isLiveMember(node.member);
   });
+  std::set<MemberId> withoutService, newcomers;
+  for (const PlacementNode& node : nodes) {
+    if (node.lacksService)
+      withoutService.insert(node.member);
+    else if (withoutService_.contains(node.member) || newcomers_.contains(node.member))
+      newcomers.insert(node.member);
+  }
+  withoutService_ = std::move(withoutService);
+  newcomers_ = std::move(newcomers);
   if (wanted_) lookAt_ = now;
 }
 
 void PrimaryReturn::want(std::shared_ptr<const RebalancePlan> plan) {
   wanted_ = std::move(plan);
   lookAt_ = wanted_ ? MonotonicTime::min() : MonotonicTime::max();
+  if (!wanted_) return;
+  std::erase_if(newcomers_, [this](MemberId member) {
+    const auto promotes = [member](const Move& move) {
+      return move.changesPrimary() && move.to.front() == member;
+    };
+    return steady_.since(member) && std::ranges::none_of(wanted_->moves, promotes);
+  });
 }
 
 bool PrimaryReturn::trustsAll(const ClusterState& state, std::span<const PlacementNode> nodes,
@@ -70,6 +86,7 @@ MonotonicTime PrimaryReturn::dueAt(const ClusterState& state, const Move& move) 
   Duration wait = state.rebalancePolicy->evenAfter;
   if (wait == Duration{} && pinFulfilledBy(state, move) != nullptr) wait = kDefaultEvenAfter;
   const std::optional<MonotonicTime> since = steady_.since(move.to.front());
+  if (since && movesAtOnce(state) && newcomers_.contains(move.to.front())) return *since;
   return since && wait > Duration{} ? *since + wait : MonotonicTime::max();
 }
 

@@ -3,6 +3,7 @@
 
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 
 #include "cluster/model/command.hpp"
@@ -17,7 +18,10 @@ bool isForNewPin(const ClusterState& state, const Move& move);
 
 // PrimaryReturn holds back moves that copy no data: those to a pinned node, and those that even out the
 // primaries. A move is due once its new primary has been steady (see SteadyNodes) for `even_after`. A move
-// for a new pin does not wait for that. It is pure: the caller passes the time. It is not thread-safe.
+// for a new pin does not wait for that. With handoff = immediate, neither do the moves to a node whose
+// followed service passes for the first time: like a node that joins, it gets its share at once.
+//
+// The class is pure: the caller passes the time. It is not thread-safe.
 class PrimaryReturn {
  public:
   // Updates what is known about the nodes. Call it for every new state, with the nodes as placement sees
@@ -39,6 +43,9 @@ class PrimaryReturn {
   MonotonicTime dueAt(const ClusterState& state, const Move& move) const;
 
   SteadyNodes steady_;
+  // The first set has the nodes that lack the followed service. They move to the second one when the service
+  // is registered, and stay there until they have their share.
+  std::set<MemberId> withoutService_, newcomers_;
   // A node is down and within its grace time. Only moves to pinned nodes are made meanwhile.
   bool someoneMayReturn_ = false;
   std::shared_ptr<const RebalancePlan> wanted_;
