@@ -60,6 +60,21 @@ void DriverProcess::send(const std::string& request) {
     throw std::runtime_error("the driver has ended before: " + request);
 }
 
+bool DriverProcess::hasAnswer() const {
+  pollfd wait{socket_, POLLIN, 0};
+  return !received_.empty() || ::poll(&wait, 1, 0) > 0;
+}
+
+void DriverProcess::freeze() const {
+  int status = 0;
+  if (::kill(pid_, SIGSTOP) != 0 || ::waitpid(pid_, &status, WUNTRACED) != pid_)
+    throw std::system_error(errno, std::generic_category(), "SIGSTOP");
+}
+
+void DriverProcess::thaw() const { ::kill(pid_, SIGCONT); }
+
+void DriverProcess::kill() const { ::kill(pid_, SIGKILL); }
+
 Poco::JSON::Object::Ptr DriverProcess::answer(std::chrono::milliseconds limit) {
   const auto deadline = std::chrono::steady_clock::now() + limit;
   std::size_t end = 0;

@@ -27,6 +27,11 @@ class DriverProcess {
     send(request);
     return answer();
   }
+  bool hasAnswer() const;  // Returns whether a response has begun to arrive, without waiting.
+
+  void freeze() const;  // Returns when the process has stopped.
+  void thaw() const;
+  void kill() const;  // Ends a driver that waits, and therefore would not read the request to quit.
 
  private:
   pid_t pid_ = 0;

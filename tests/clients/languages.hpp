@@ -39,6 +39,10 @@ inline std::string text(const Poco::JSON::Object::Ptr& response) {
   return out.str();
 }
 
+inline const std::string kOk = R"({"ok":true})";
+
+#define EXPECT_RESPONSE(client, request, expected) EXPECT_EQ(text((client)->ask(request)), expected)
+
 inline std::string quoted(const std::vector<std::string>& texts) {
   std::string list;
   for (const std::string& one : texts) list += (list.empty() ? "\"" : ",\"") + one + "\"";

@@ -45,8 +45,6 @@ class Clients : public testing::TestWithParam<Language> {
 
 inline const std::string kNextChange = R"({"do":"change","wait_ms":50000})";
 
-#define EXPECT_RESPONSE(client, request, expected) EXPECT_EQ(text((client)->ask(request)), expected)
-
 // Returns "12" for {"version":12}.
 inline std::string versionOf(const Poco::JSON::Object::Ptr& response) {
   EXPECT_TRUE(response->has("version")) << text(response);

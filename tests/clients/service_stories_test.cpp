@@ -1,0 +1,65 @@
+// The stories about registrations, watched lists and elections in a healthy cluster.
+#include <gmock/gmock.h>
+
+#include "clients/shared_cluster.hpp"
+
+namespace clusterkit::test {
+namespace {
+
+const std::string kNoLeader = R"({"lock":null,"value":null})";
+
+TEST_P(Clients, WaitsForItsOwnInstanceAndRegistersItAgain) {
+  const auto client = clientOfAll();
+  const std::string changed = R"({"do":"tracked","wait_ms":50000})";
+  EXPECT_RESPONSE(client, R"({"do":"track","service":"kept"})", kOk);
+  EXPECT_THAT(text(client->ask(R"({"do":"tracked"})")), testing::HasSubstr(R"("found":[])"));
+  EXPECT_RESPONSE(client, R"({"do":"register","service":"kept","id":"a","port":80,"ttl_ms":3000})", kOk);
+  EXPECT_THAT(text(client->ask(changed)), testing::HasSubstr(R"("found":["a:80"])"));
+
+  TestNode& own = cluster().node(1);
+  ASSERT_EQ(own.send({"DELETE", "/v1/services/kept/a"}).status, 200);
+  EXPECT_TRUE(
+      eventually([&] { return own.json("/v1/services/kept?passing")->getArray("instances")->size() == 1; }));
+
+  EXPECT_RESPONSE(client, R"({"do":"deregister","id":"a"})", kOk);
+  EXPECT_THAT(own.get("/v1/services/kept").body, testing::HasSubstr(R"("instances":[])"));
+}
+
+TEST_P(Clients, PassesTheLeadershipOnWithoutShowingAFormerValue) {
+  const std::string key = R"("key":"office/)" + GetParam().name + "\"";
+  const auto campaign = [&](const std::string& value, int wait) {
+    return R"({"do":"campaign","ttl_ms":3600000,)" + key + R"(,"value":")" + value + R"(","wait_ms":)" +
+           std::to_string(wait) + "}";
+  };
+  const auto leading = [](const Poco::JSON::Object::Ptr& victory, const std::string& value) {
+    return R"({"lock":)" + victory->optValue<std::string>("lock", "none") + R"(,"value":")" + value + "\"}";
+  };
+  const std::string leader = R"({"do":"leader",)" + key + "}",
+                    observed = R"({"do":"observed","wait_ms":50000})";
+  const auto ann = clientOfAll(), bob = clientBeginningWith(cluster().node(2));
+  ASSERT_EQ(cluster().node(1).put("office/" + GetParam().name, "no leader").status, 200);
+  EXPECT_RESPONSE(ann, leader, kNoLeader);
+  EXPECT_RESPONSE(ann, R"({"do":"observe",)" + key + "}", kOk);
+  EXPECT_RESPONSE(ann, observed, kNoLeader);
+
+  const std::string first = leading(ann->ask(campaign("ann", 50000)), "ann");
+  EXPECT_RESPONSE(ann, observed, first);
+  EXPECT_RESPONSE(bob, campaign("bob", 100), R"({"lock":null})");
+  EXPECT_RESPONSE(bob, leader, first);
+
+  bob->send(campaign("bob", 50000));
+  EXPECT_RESPONSE(ann, R"({"do":"resign"})", kOk);
+  const std::string second = leading(bob->answer(), "bob");
+  std::string state = text(ann->ask(observed));
+  if (state == kNoLeader) state = text(ann->ask(observed));
+  EXPECT_EQ(state, second);
+  EXPECT_RESPONSE(ann, R"({"do":"leads"})", R"({"leads":false})");
+  EXPECT_EQ(refusal(ann->ask(R"({"do":"fenced","key":"work","value":"x"})")), "fenced, not_applied");
+
+  EXPECT_RESPONSE(bob, R"({"do":"resign"})", kOk);
+  EXPECT_RESPONSE(ann, observed, kNoLeader);
+  EXPECT_EQ(cluster().node(1).value("office/" + GetParam().name), std::nullopt);
+}
+
+}  // namespace
+}  // namespace clusterkit::test
