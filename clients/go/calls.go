@@ -174,6 +174,11 @@ func (c *calls) interrupted(caller context.Context, failed *failures) *Error {
 
 // ask sends a request once, to one address.
 func (c *calls) ask(ctx context.Context, place int, r request, limit time.Duration) (*response, *Error) {
+	if r.grace > 0 {
+		var stop context.CancelFunc
+		ctx, stop = outlast(ctx, r.grace)
+		defer stop()
+	}
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	base := c.endpoints.Base(place)
@@ -265,6 +270,20 @@ func randomHex(bytes int) string { return hex.EncodeToString(randomBytes(bytes))
 
 // chance is a number from 0 to 1.
 func chance() float64 { return float64(randomBytes(1)[0]) / 255 }
+
+// outlast returns a context that ends this long after ctx.
+func outlast(ctx context.Context, d time.Duration) (context.Context, context.CancelFunc) {
+	later, cancel := context.WithCancel(context.Background())
+	go func() {
+		defer cancel()
+		select {
+		case <-ctx.Done():
+			sleep(later, d)
+		case <-later.Done():
+		}
+	}()
+	return later, cancel
+}
 
 // sleep returns false if ctx has ended.
 func sleep(ctx context.Context, d time.Duration) bool {

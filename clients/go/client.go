@@ -34,6 +34,7 @@ type Client struct {
 	clusterWide *known.RecentSet // It has the paths of the instances that were registered as cluster-wide.
 
 	goodbyeTimeout time.Duration // for the release of what would expire by itself
+	acquireGrace   time.Duration // An acquisition that is under way outlasts its context by this long.
 
 	mutex         sync.Mutex // guards the rest
 	closing       bool
@@ -60,7 +61,7 @@ func NewClient(config Config) (*Client, error) {
 		registrations: map[*Registration]struct{}{},
 		clusterWide:   known.NewRecentSet(maxClusterWide),
 	}
-	c.owners.client, c.goodbyeTimeout = c, time.Second
+	c.owners.client, c.goodbyeTimeout, c.acquireGrace = c, time.Second, maxUrgentPause
 	c.owners.age.limit, c.owners.age.onStale = config.MaxAge, config.OnStale
 	return c, nil
 }

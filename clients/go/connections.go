@@ -36,6 +36,7 @@ type request struct {
 	atLeast uint64        // the node must have applied the log so far
 	timeout time.Duration // in place of the client's
 	urgent  bool          // The pauses between its attempts stay short; see maxUrgentPause.
+	grace   time.Duration // An attempt that is under way outlasts the context by this long.
 }
 
 // outcome is that of a failure of this request.

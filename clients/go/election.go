@@ -93,22 +93,29 @@ func (e *Election) beginCampaign() (*Lock, error) {
 
 // Resign ends the term and deletes the key, so that another candidate can lead at once. It tries for a second
 // even if ctx has ended, so it can be deferred. It returns nil if this candidate does not lead, or has lost
-// the term. It does not stop a waiting [Election.Campaign]; cancel that call's context instead.
+// the term. It waits for a resignation that is under way. It does not stop a waiting [Election.Campaign];
+// cancel that call's context instead.
 //
 // If the cluster is unavailable, Resign returns that error, and the client keeps trying in the background
 // until it is closed. The term is over in any case.
 func (e *Election) Resign(ctx context.Context) error {
 	e.mutex.Lock()
 	term := e.term
-	e.term = nil
 	e.mutex.Unlock()
 	if term == nil {
 		return nil
 	}
-	if err := term.Unlock(ctx); !errors.Is(err, ErrLockLost) {
-		return err
+	err := term.Unlock(ctx) // The term stays set meanwhile, so that a concurrent call waits here too.
+
+	e.mutex.Lock()
+	defer e.mutex.Unlock()
+	if e.term == term {
+		e.term = nil
 	}
-	return nil
+	if errors.Is(err, ErrLockLost) {
+		return nil
+	}
+	return err
 }
 
 // Leader returns the current leader, or the zero [Leader] if nobody leads. The read is linearizable, so it

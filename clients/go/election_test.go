@@ -83,6 +83,44 @@ func TestAnAbandonedCampaignLeavesTheKeyOfAnotherLeader(t *testing.T) {
 	expect.Error(t, expect.Receive(t, result), ErrCanceled)
 }
 
+func TestAnAbandonedCampaignAwaitsTheResponseToItsAcquisition(t *testing.T) {
+	c, e, calls := candidate(t)
+	c.acquireGrace = time.Hour
+	ctx, cancel := context.WithCancel(background)
+	result := inBackground(func() error { return expect.ErrorOf(e.Campaign(ctx, "me")) })
+	acquire := campaign(t, calls, "s")
+	cancel()
+	expectNothing(t, calls) // A read could overtake the acquisition, and find no key.
+	acquire.respond(200, "{}", lockIndexHeader, "52")
+	expectCall(t, calls, "GET /v1/kv/job").heldBy("s", "52", firstGeneration)
+	expectCall(t, calls, "DELETE /v1/kv/job?lock=job&lock_index=52").respond(200, "{}")
+	expectCall(t, calls, "DELETE /v1/sessions/s").respond(200, "{}")
+	expect.Error(t, expect.Receive(t, result), ErrCanceled, context.Canceled)
+}
+
+func TestResignAwaitsAResignationThatIsUnderWay(t *testing.T) {
+	_, e, calls := candidate(t)
+	win(t, e, calls)
+	first := inBackground(func() error { return e.Resign(background) })
+	remove := expectCall(t, calls, "DELETE /v1/kv/job?lock=job&lock_index=52")
+	second := inBackground(func() error { return e.Resign(background) })
+	expectNothing(t, second) // Its caller would close the client, which ends the first call.
+	remove.respond(200, "{}")
+	expectCall(t, calls, "DELETE /v1/sessions/s").respond(200, "{}")
+	expect.NoError(t, expect.Receive(t, first))
+	expect.NoError(t, expect.Receive(t, second))
+}
+
+// expectNothing fails if an item arrives soon. A slow machine can only make it pass.
+func expectNothing[T any](t *testing.T, from <-chan T) {
+	t.Helper()
+	select {
+	case item := <-from:
+		t.Fatalf("got %v too early", item)
+	case <-time.After(50 * time.Millisecond):
+	}
+}
+
 func TestUnlockKeepsTryingInTheBackgroundAndDeletesTheSessionLast(t *testing.T) {
 	isUp, requests := make(chan struct{}), make(chan string, 1000)
 	c := newTestClient(t, time.Hour, fakeNode(t, func(one call) {

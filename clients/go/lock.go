@@ -121,7 +121,7 @@ type lockTaker struct {
 	value   []byte // An empty value keeps what the key has.
 
 	session  *session
-	mayHold  bool // an attempt has had no response
+	mayHold  bool // An attempt may have acquired the lock.
 	releases *Stream[Event]
 	cluster  string // This is the cluster ID under which releases began.
 }
@@ -171,7 +171,9 @@ func (t *lockTaker) try(ctx context.Context) (*Lock, error) {
 	if t.session.err() != nil { // Its creation took too long. Observers would see a leader that never leads.
 		return nil, t.sessionLost()
 	}
-	r := request{method: http.MethodPut, body: t.value, urgent: true}
+	// Without the grace, the release could overtake an abandoned acquisition. Deleting the session would
+	// then start the lock delay.
+	r := request{method: http.MethodPut, body: t.value, urgent: true, grace: t.client.acquireGrace}
 	in, err := t.client.sendForKey(ctx, r, t.key, url.Values{"acquire": {t.session.id}})
 	if failure := details(err); failure.Code == "no_session" {
 		t.session.stop(err)
@@ -182,6 +184,10 @@ func (t *lockTaker) try(ctx context.Context) (*Lock, error) {
 	if t.session.err() != nil {
 		t.mayHold = true
 		return nil, t.sessionLost()
+	}
+	if ctx.Err() != nil {
+		t.mayHold = true
+		return nil, newError(ErrCanceled, Unknown, "%v", ctx.Err()).with(ctx.Err())
 	}
 	lock := &Lock{key: t.key, index: in.number(lockIndexHeader), session: t.session}
 	t.session.lock.Store(lock.index)
@@ -196,7 +202,7 @@ func (t *lockTaker) sessionLost() *Error {
 	return failure
 }
 
-// awaitRelease returns when another attempt makes sense. Its errors are those that waiting cannot mend.
+// awaitRelease returns when another attempt makes sense. Its errors are those that waiting cannot fix.
 func (t *lockTaker) awaitRelease(ctx context.Context, refusal *Error) error {
 	if t.releases != nil && t.cluster != t.client.ClusterID() { // A restored cluster reuses event numbers.
 		t.releases.Close()
@@ -210,7 +216,7 @@ func (t *lockTaker) awaitRelease(ctx context.Context, refusal *Error) error {
 		}
 		return err
 	}
-	patience := longestSilence // a cluster that was founded anew tells of no release
+	patience := longestSilence // A cluster that was bootstrapped again has no event for the release.
 	if refusal.Code == ErrLockDelayed {
 		patience = longer(refusal.retryAfter, firstPause)
 	}
