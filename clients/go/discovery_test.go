@@ -70,6 +70,27 @@ func TestARegistrationRegistersAgainAfterALossAndAfterARestore(t *testing.T) {
 	expect.NoError(t, r.Close())
 }
 
+func TestARegistrationMovesToTheNodeThatHasReplacedItsOwn(t *testing.T) {
+	var own atomic.Value
+	own.Store("n1")
+	reports := make(chan string, 1000)
+	c := newTestClient(t, time.Hour, fakeNode(t, func(one call) {
+		node, named := own.Load().(string), one.URL.Query().Get("node")
+		if named != "" && named != node {
+			one.refuse(503, "unavailable")
+			return
+		}
+		reports <- named
+		one.respond(200, `{"node":"`+node+`"}`)
+	}))
+	expect.Must(c.NewRegistration(background, webInstance, RegistrationOptions{TTL: 300 * time.Millisecond}))
+	own.Store("n2")
+	expect.Eventually(t, "it reports to the new node", func() bool {
+		c.pass(time.Second)
+		return len(reports) > 0 && <-reports == "n2"
+	})
+}
+
 func TestARegistrationReportsAPanicAndClosesWhileHealthHangs(t *testing.T) {
 	var count atomic.Int32
 	hangs, resume := make(chan struct{}), make(chan struct{})

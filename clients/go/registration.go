@@ -35,8 +35,8 @@ type RegistrationOptions struct {
 }
 
 // A Registration keeps a service instance registered until it is closed. A goroutine reports the program's
-// health, and registers the instance again if the node has lost it or the cluster was restored. It retries
-// every failure.
+// health, and registers the instance again if the node has lost it, the node was replaced, or the cluster was
+// restored. It retries every failure.
 type Registration struct {
 	client   *Client
 	instance instanceRef
@@ -196,11 +196,13 @@ func (r *Registration) register(ctx context.Context, status Status, timeout time
 }
 
 // report also finds out whether the instance must be registered again. A restore may bring back an older
-// definition.
+// definition. The code "unavailable" means that the instance's node is down, so a node with another ID may
+// have replaced it at the first address.
 func (r *Registration) report(ctx context.Context, now health) error {
 	post := request{method: http.MethodPost, target: reportRoutes[now.status]}
 	in, err := r.send(ctx, post, url.Values{"check": {r.checkID()}, "note": {now.note}})
-	r.isLost = errors.Is(err, ErrNotFound) || err == nil && in.header.Get(clusterHeader) != r.cluster
+	isOrphan := !r.instance.clusterWide && errors.Is(err, Code("unavailable"))
+	r.isLost = isOrphan || errors.Is(err, ErrNotFound) || err == nil && in.header.Get(clusterHeader) != r.cluster
 	return err
 }
 

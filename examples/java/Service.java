@@ -77,17 +77,18 @@ public class Service {
     var response = call("PUT", instanceUrl, """
         {"address": "%s", "port": %s,
          "checks": [{"ttl": "10s", "status": "passing", "deregister_after": "1m"}]}
-        """.formatted(host, port), false);
+        """.formatted(host, port));
     ownNode = Json.parse(response.text()).get("node").text();
     registeredCluster = response.cluster();
-    call("POST", ownUrl("/pass"), "", false); // A check that existed before keeps its status until a report.
+    call("POST", ownUrl("/pass"), ""); // A check that existed before keeps its status until a report.
   }
 
-  // Registers again if the node has lost the instance, or if a restore may have brought back an older one.
+  // Registers again if the node has lost the instance (404), if another node may have replaced it (503), or
+  // if a restore may have brought back an older instance.
   static void report() {
     try {
-      var response = call("POST", ownUrl("/pass"), "", true);
-      if (response.status() == 404 || !response.cluster().equals(registeredCluster)) register();
+      var response = call("POST", ownUrl("/pass"), "", 404, 503);
+      if (response.status() != 200 || !response.cluster().equals(registeredCluster)) register();
     } catch (Exception error) {
       warn("cannot report", error);
     }
@@ -96,7 +97,7 @@ public class Service {
   static synchronized void deregister() {
     stopping = true;
     try {
-      if (!ownNode.isEmpty()) call("DELETE", ownUrl(""), "", true);
+      if (!ownNode.isEmpty()) call("DELETE", ownUrl(""), "", 404);
     } catch (Exception error) {
       warn("cannot deregister", error);
     }
@@ -193,10 +194,10 @@ public class Service {
     }
   }
 
-  // Sends a request to a node. It throws unless the status is 200, or 404 with `allow404`.
-  static Response call(String method, String url, String body, boolean allow404) throws Exception {
+  // Sends a request to a node. It throws unless the status is 200 or is listed in `allow`.
+  static Response call(String method, String url, String body, Integer... allow) throws Exception {
     var response = send(toNode(url).method(method, HttpRequest.BodyPublishers.ofString(body)), 3);
-    if (response.status() == 200 || allow404 && response.status() == 404) return response;
+    if (response.status() == 200 || List.of(allow).contains(response.status())) return response;
     throw new IOException(response.status() + " " + response.text());
   }
 

@@ -34,11 +34,11 @@ function warn(what, error) {
 }
 
 /**
- * Sends a request to a node. It throws unless the status is 200, or 404 with `allow404`.
+ * Sends a request to a node. It throws unless the status is 200 or is listed in `allow`.
  * @param {string} method @param {string} url
- * @param {{body?: object, headers?: Record<string, string>, timeout?: number, allow404?: boolean}} options
+ * @param {{body?: object, headers?: Record<string, string>, timeout?: number, allow?: number[]}} options
  */
-async function call(method, url, { body, headers, timeout = 3000, allow404 = false } = {}) {
+async function call(method, url, { body, headers, timeout = 3000, allow = [] } = {}) {
   const response = await fetch(url, {
     method,
     body: body && JSON.stringify(body),
@@ -46,7 +46,7 @@ async function call(method, url, { body, headers, timeout = 3000, allow404 = fal
     signal: AbortSignal.timeout(timeout),
   });
   const text = await response.text();
-  if (!response.ok && !(allow404 && response.status === 404)) throw new Error(`${response.status} ${text}`);
+  if (!response.ok && !allow.includes(response.status)) throw new Error(`${response.status} ${text}`);
   return {
     found: response.ok,
     body: JSON.parse(text),
@@ -67,9 +67,10 @@ async function register() {
   await call('POST', `${NODES[0]}${instancePath}/pass${ownNode()}`);
 }
 
-// Registers again if the node has lost the instance, or if a restore may have brought back an older one.
+// Registers again if the node has lost the instance (404), if another node may have replaced it (503), or
+// if a restore may have brought back an older instance.
 async function report() {
-  const response = await call('POST', `${NODES[0]}${instancePath}/pass${ownNode()}`, { allow404: true });
+  const response = await call('POST', `${NODES[0]}${instancePath}/pass${ownNode()}`, { allow: [404, 503] });
   if (!response.found || response.cluster !== registration.cluster) await register();
 }
 
@@ -156,7 +157,7 @@ while (!stopping) {
   await report().catch((error) => warn('cannot report', error));
   await sleep(1000);
 }
-await call('DELETE', NODES[0] + instancePath + ownNode(), { allow404: true })
+await call('DELETE', NODES[0] + instancePath + ownNode(), { allow: [404] })
   .catch((error) => warn('cannot deregister', error));
 server.close();
 await sleep(1000); // Requests in progress get this long to finish.

@@ -123,6 +123,27 @@ func TestLocksWorkersAndHooksNeedOnlyTheirRulesInAClosedCluster(t *testing.T) {
 	})
 }
 
+func TestElectionsAndServicesNeedOnlyThePermissionsInTheReadme(t *testing.T) {
+	t.Parallel()
+	cluster := startClosed(t)
+	writer := connectWith(t, cluster.newToken("writer", "values:job=write services=write"))
+	reader := connectWith(t, cluster.newToken("reader", "values:job=read services=read"))
+	leaders := expect.Must(reader.NewElection("job", clusterkit.LockOptions{}).Observe(ctx))
+	expect.Equal(t, expect.Receive(t, leaders.C).Exists(), false)
+	election := writer.NewElection("job", clusterkit.LockOptions{})
+	term := expect.Must(election.Campaign(ctx, "me"))
+	expect.Equal(t, expect.Receive(t, leaders.C), clusterkit.Leader{Value: "me", Index: term.Index()})
+	expect.NoError(t, election.Resign(ctx))
+	expect.Equal(t, expect.Receive(t, leaders.C).Exists(), false)
+
+	web, options := clusterkit.Service{Name: "web", Port: 80}, clusterkit.RegistrationOptions{}
+	expect.Error(t, expect.ErrorOf(reader.NewRegistration(ctx, web, options)), clusterkit.ErrForbidden)
+	watch := expect.Must(reader.WatchService(ctx, "web"))
+	registration := expect.Must(writer.NewRegistration(ctx, web, options))
+	expect.Equal(t, len(expect.Must(watch.Wait(ctx, nil))), 1)
+	expect.NoError(t, registration.Close())
+}
+
 func TestARevokedTokenEndsALockAndAGrantAndTheWorkerGoesOnWithANewOne(t *testing.T) {
 	t.Parallel()
 	const rules = "groups:mail=write values:job=write services=write events=read"
