@@ -43,13 +43,13 @@ bool hasLock(const http::ClientAnswer& session, LogIndex lock) {
 }  // namespace
 
 KeptSession::KeptSession(const std::vector<std::string>& addresses, const LockOptions& options, Access access,
-                         Duration timeout, Purpose purpose, Connections* creator)
+                         Duration timeout, Purpose purpose, std::shared_ptr<Connections> connections)
     : addresses_(addresses),
       options_(options),
       purpose_(purpose),
       access_(std::move(access)),
-      renewals_(addresses, access_) {
-  create(creator != nullptr ? *creator : renewals_, endOf(timeout));
+      renewals_(connections ? std::move(connections) : std::make_shared<Connections>(addresses, access_)) {
+  create(endOf(timeout));
   thread_ = threadWithoutSignals([this] { keep(); });
 }
 
@@ -59,7 +59,7 @@ KeptSession::~KeptSession() {
     ending_ = true;
   }
   changed_.notify_all();
-  renewals_.abort();
+  renewals_->abort();
   thread_.join();
   if (!deletes_) return;
   try {
@@ -71,13 +71,13 @@ KeptSession::~KeptSession() {
   }
 }
 
-void KeptSession::create(Connections& connections, MonotonicTime until) {
+void KeptSession::create(MonotonicTime until) {
   renewedAt_ = bootNow();
   const NodeRequest request{.method = http::Method::post,
                             .target = "/v1/sessions",
                             .body = bodyFor(options_, purpose_),
                             .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
-  const http::ClientAnswer response = ask(connections, request, until);
+  const http::ClientAnswer response = ask(*renewals_, request, until);
   id_ = read([&] { return JsonBody(response.body).requiredText("id"); });
   // A creation that has waited for the end of an outage would otherwise count as lost from the start.
   const MonotonicTime now = bootNow();
@@ -138,7 +138,7 @@ bool KeptSession::renew(LogIndex lock, MonotonicTime until) {
     const NodeRequest request{.method = http::Method::post,
                               .target = "/v1/sessions/" + id_ + "/renew",
                               .silence = std::max<Duration>(options_.ttl / 9, 100ms)};
-    const http::ClientAnswer session = ask(renewals_, request, until);
+    const http::ClientAnswer session = ask(*renewals_, request, until);
     return !lock || hasLock(session, lock);
   } catch (const ClientError&) {
     return false;

@@ -4,6 +4,7 @@
 #include <clusterkit/lock.hpp>
 #include <condition_variable>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <string>
 #include <thread>
@@ -23,10 +24,11 @@ class KeptSession {
   enum class Purpose : std::uint8_t { OneLock, Election, EphemeralKeys };
 
   // Creates the session within `timeout`, or throws ClientError. If the session is lost while it holds a
-  // lock or is for ephemeral keys, `options.onLost` is called on the renewing thread. The creation uses
-  // `creator` if that is not null, so that the caller can abort it.
+  // lock or is for ephemeral keys, `options.onLost` is called on the renewing thread. A caller that may
+  // have to abort the creation passes unused `connections`, which the session takes over.
   KeptSession(const std::vector<std::string>& addresses, const LockOptions& options, Access access,
-              Duration timeout, Purpose purpose = Purpose::OneLock, Connections* creator = nullptr);
+              Duration timeout, Purpose purpose = Purpose::OneLock,
+              std::shared_ptr<Connections> connections = nullptr);
   // Deletes the session in the cluster, if a node responds within kGoodbye.
   ~KeptSession();
   KeptSession(const KeptSession&) = delete;
@@ -46,7 +48,7 @@ class KeptSession {
   MonotonicTime livesUntil() const;
 
  private:
-  void create(Connections& connections, MonotonicTime until);
+  void create(MonotonicTime until);
   void keep();
   bool renew(LogIndex lock, MonotonicTime until);
 
@@ -54,8 +56,9 @@ class KeptSession {
   const LockOptions options_;
   const Purpose purpose_;
   const Access access_;
-  // The destructor aborts these connections.
-  Connections renewals_;
+  // The creation uses these connections too, so that the first renewal knows which address works. The
+  // destructor aborts them.
+  const std::shared_ptr<Connections> renewals_;
   std::string id_;
   bool deletes_ = true;
   // The mutex guards the members below.

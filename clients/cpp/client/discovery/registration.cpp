@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <exception>
 #include <mutex>
 #include <utility>
 
@@ -83,10 +84,7 @@ class Instance {
   // Reports, and registers the instance again if that is necessary. A report follows each registration,
   // because a check that the node already has keeps its status.
   void refresh(const ServiceHealth& health, Duration timeout) {
-    if (registered_) {
-      const http::ClientAnswer response = report(health, endOf(timeout), {404});
-      if (response.status != 404 && clusterOf(response) == cluster_) return;
-    }
+    if (registered_ && reportIfKnown(health, endOf(timeout))) return;
     add(health.status, endOf(timeout));
     report(health, endOf(timeout), {});
   }
@@ -124,6 +122,18 @@ class Instance {
     return ask(connections_, request, until, also);
   }
 
+  // Returns false if the instance has to be registered again.
+  bool reportIfKnown(const ServiceHealth& health, MonotonicTime until) {
+    try {
+      const http::ClientAnswer response = report(health, until, {404});
+      return response.status != 404 && clusterOf(response) == cluster_;
+    } catch (const OutageError& error) {
+      // A node that has replaced the instance's node at its address responds so to every report.
+      if (!clusterWide_ && error.code() == "unavailable") registered_ = false;
+      throw;
+    }
+  }
+
   const NewService service_;
   const std::string target_;
   const bool clusterWide_;
@@ -143,6 +153,12 @@ class Reporter : public std::enable_shared_from_this<Reporter> {
       : options_(std::move(options)),
         timeout_(client.timeout),
         instance_(addresses, std::move(service), options_, client) {}
+  // The thread is still joinable if the health function has destroyed the Registration.
+  ~Reporter() {
+    if (thread_.joinable()) thread_.detach();
+  }
+  Reporter(const Reporter&) = delete;
+  Reporter& operator=(const Reporter&) = delete;
 
   void start() {
     const ServiceHealth health = askHealth();
@@ -154,21 +170,25 @@ class Reporter : public std::enable_shared_from_this<Reporter> {
 
   // The cluster gets the client's timeout, but no more than `limit`.
   void close(Duration limit) {
-    {
-      std::unique_lock guard(mutex_);
-      if (std::exchange(closed_, true)) return;
+    std::exception_ptr failure;
+    std::unique_lock guard(mutex_);
+    if (!std::exchange(closed_, true)) {
       instance_.connections().abort();
       changed_.notify_all();
       changed_.wait(guard, [this] { return phase_ != Phase::Sending; });
+      guard.unlock();
+      try {
+        instance_.connections().resume();
+        instance_.remove(endOf(std::min(limit, timeout_)));
+      } catch (...) {
+        failure = std::current_exception();
+      }
+      guard.lock();
+      removalEnded_ = true;
+      changed_.notify_all();
     }
-    try {
-      instance_.connections().resume();
-      instance_.remove(endOf(std::min(limit, timeout_)));
-    } catch (...) {
-      endThread();
-      throw;
-    }
-    endThread();
+    if (thread_.get_id() != std::this_thread::get_id()) endThread(std::move(guard));
+    if (failure) std::rethrow_exception(failure);
   }
 
   std::optional<ClientError> lastError() const {
@@ -221,13 +241,16 @@ class Reporter : public std::enable_shared_from_this<Reporter> {
     }
   }
 
-  void endThread() {
-    std::unique_lock guard(mutex_);
-    const bool ends =
-        thread_.get_id() != std::this_thread::get_id() &&
-        changed_.wait_until(guard, endOf(timeout_), [this] { return phase_ == Phase::Waiting; });
+  // Each call of close() waits here, because its caller may then exit, or destroy what the health function
+  // uses.
+  void endThread(std::unique_lock<std::mutex> guard) {
+    changed_.wait(guard, [this] { return removalEnded_; });
+    const bool ends = changed_.wait_until(guard, endOf(timeout_),
+                                          [this] { return phase_ == Phase::Waiting || !thread_.joinable(); });
+    std::thread thread = std::move(thread_);
+    changed_.notify_all();
     guard.unlock();
-    ends ? thread_.join() : thread_.detach();
+    if (thread.joinable()) ends ? thread.join() : thread.detach();
   }
 
   const RegistrationOptions options_;
@@ -237,7 +260,7 @@ class Reporter : public std::enable_shared_from_this<Reporter> {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   Phase phase_ = Phase::Waiting;
-  bool closed_ = false;
+  bool closed_ = false, removalEnded_ = false;
   std::optional<ClientError> error_;
   std::thread thread_;
 };

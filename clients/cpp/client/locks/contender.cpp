@@ -51,9 +51,16 @@ Claim::Step Contender::freeingStep() const {
 }
 
 void Contender::beginSession() {
-  auto begun = std::make_unique<KeptSession>(addresses_, options_, access_, limit(), purpose_, &connections_);
+  const auto connections = std::make_shared<Connections>(addresses_, access_);
+  {
+    const std::lock_guard guard(own_->mutex);
+    own_->creation = connections;
+    if (stopped()) connections->abort();
+  }
+  auto begun = std::make_unique<KeptSession>(addresses_, options_, access_, limit(), purpose_, connections);
   own_->claim = {.key = key_, .session = begun->id()};
   const std::lock_guard guard(own_->mutex);
+  own_->creation.reset();
   own_->session = std::move(begun);
 }
 
@@ -71,6 +78,17 @@ void Contender::abandonSession(Settle how) {
 void Contender::finish(Claim claim, Settle how) {
   if (how == Settle::InBackground || !settle(connections_, claim, endOf(kGoodbye)))
     own_->releases.add(std::move(claim));
+}
+
+void Contender::beginAcquisition() {
+  const std::lock_guard guard(own_->mutex);
+  own_->acquiring = true;
+}
+
+void Contender::endAcquisition() {
+  endFeed();
+  const std::lock_guard guard(own_->mutex);
+  own_->acquiring = false;
 }
 
 void Contender::beginFeed() {
@@ -100,10 +118,9 @@ Contender::Attempt Contender::attempt(const std::string& value) {
                             .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
   const http::ClientAnswer response = ask(connections_, request, endOf(limit()), {409});
   if (response.status != 409) {
-    claim.index = LogIndex(response.number(http::kLockIndexHeader).value_or(0));
     if (session.lost()) return Attempt::SessionEnded;
-    index_ = claim.index;
-    if (!session.hold(claim.index)) return Attempt::SessionEnded;
+    index_ = LogIndex(response.number(http::kLockIndexHeader).value_or(0));
+    if (!session.hold(index_)) return Attempt::SessionEnded;
     claim.next = Claim::Step::DeleteSession;
     return Attempt::Acquired;
   }
@@ -171,12 +188,13 @@ bool Contender::contendThroughOutages(const std::string& value, Duration wait) {
 
 bool Contender::acquire(const std::string& value, Duration wait) {
   const auto giveUp = [this](Settle how) {
-    endFeed();
+    endAcquisition();
     abandonSession(how);
   };
+  beginAcquisition();
   try {
     if (contendThroughOutages(value, wait)) {
-      endFeed();
+      endAcquisition();
       return true;
     }
   } catch (const OutageError&) {
@@ -196,15 +214,14 @@ bool Contender::release() {
   const bool lost = session->lost();
   Claim claim = own_->claim;
   claim.next = freeingStep();
-  std::optional<Connections> unstopped;
-  Connections& connections = stopped() ? unstopped.emplace(addresses_, access_) : connections_;
+  connections_.resume();  // stop() may have come just as the acquisition succeeded.
   const auto end = [&] {
     session.reset();
-    if (claim.next != Claim::Step::DeleteSession || !settle(connections, claim, endOf(kGoodbye)))
+    if (claim.next != Claim::Step::DeleteSession || !settle(connections_, claim, endOf(kGoodbye)))
       own_->releases.add(claim);
   };
   try {
-    const bool held = freeLock(connections, claim, endOf(lost ? kGoodbye : timeout_), NodeRequest().silence);
+    const bool held = freeLock(connections_, claim, endOf(lost ? kGoodbye : timeout_), NodeRequest().silence);
     end();
     return held;
   } catch (const ClientError&) {
@@ -223,8 +240,11 @@ void Contender::releaseQuietly() {
 }
 
 void Contender::stop() {
-  connections_.abort();
   const std::lock_guard guard(own_->mutex);
+  stopped_ = true;
+  if (!own_->acquiring) return;
+  connections_.abort();
+  if (const auto creation = own_->creation.lock()) creation->abort();
   if (own_->feed) own_->feed->connections().abort();
 }
 

@@ -29,9 +29,10 @@ class Contender {
   bool release();
   // Acts as release(), but ignores a failure. The owner calls it before it destroys the object.
   void releaseQuietly();
-  // Makes the current and all later calls of acquire() return false. Any thread may call it.
+  // Makes the current and all later calls of acquire() return false. It does not disturb a release. Any
+  // thread may call it.
   void stop();
-  bool stopped() const { return connections_.aborted(); }
+  bool stopped() const { return stopped_; }
 
   bool held() const;
   LogIndex index() const { return index_; }
@@ -53,6 +54,8 @@ class Contender {
     std::mutex mutex;
     std::unique_ptr<KeptSession> session;
     std::optional<EventFeed> feed;
+    std::weak_ptr<Connections> creation;  // These connections are creating a session.
+    bool acquiring = false;
   };
 
   Duration limit() const;
@@ -61,6 +64,8 @@ class Contender {
   std::unique_ptr<KeptSession> takeSession();
   void abandonSession(Settle how);
   void finish(Claim claim, Settle how);
+  void beginAcquisition();
+  void endAcquisition();
   void beginFeed();
   void endFeed();
   Attempt attempt(const std::string& value);
@@ -74,10 +79,11 @@ class Contender {
   const Access access_;
   const Duration timeout_;
   const KeptSession::Purpose purpose_;
-  Connections connections_;               // stop() aborts these connections.
+  Connections connections_;               // stop() aborts these connections during acquire().
   std::optional<MonotonicTime> delayed_;  // Nobody can acquire the lock before this time.
   MonotonicTime last_;                    // No request of acquire() runs much beyond this time.
   std::atomic<LogIndex> index_ = LogIndex();
+  std::atomic<bool> stopped_ = false;
   PerProcess<Own> own_;
 };
 

@@ -20,7 +20,8 @@ using namespace std::chrono_literals;
 // The thread repeats its requests for this long, and pauses briefly before it starts again.
 constexpr Duration kRound = 10s, kRoundPause = 100ms;
 
-// Returns the fencing token with which the session holds the key, or 0.
+// Returns the fencing token with which the session holds the key, or 0. The token of the acquisition would
+// not do: it may be unknown, and a cluster that was bootstrapped again may have given it to another leader.
 LogIndex findIndex(Connections& connections, const Claim& claim, MonotonicTime until, Duration silence) {
   const http::ClientAnswer response = ask(
       connections, {.target = "/v1/kv/" + http::percentEncode(claim.key), .silence = silence}, until, {404});
@@ -29,17 +30,17 @@ LogIndex findIndex(Connections& connections, const Claim& claim, MonotonicTime u
   return LogIndex(response.number(http::kLockIndexHeader).value_or(0));
 }
 
-bool sendRelease(Connections& connections, Claim& claim, MonotonicTime until, Duration silence) {
+bool sendRelease(Connections& connections, const Claim& claim, MonotonicTime until, Duration silence) {
   const std::string key = http::percentEncode(claim.key);
   NodeRequest request{.method = http::Method::put,
                       .target = "/v1/kv/" + key + "?release=" + claim.session,
                       .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}},
                       .silence = silence};
   if (claim.next == Claim::Step::DeleteKey) {
-    if (!claim.index) claim.index = findIndex(connections, claim, until, silence);
-    if (!claim.index) return false;
+    const LogIndex index = findIndex(connections, claim, until, silence);
+    if (!index) return false;
     request.method = http::Method::del;
-    request.target = "/v1/kv/" + key + "?lock=" + key + "&lock_index=" + std::to_string(claim.index.value);
+    request.target = "/v1/kv/" + key + "?lock=" + key + "&lock_index=" + std::to_string(index.value);
   }
   const http::ClientAnswer response = ask(connections, request, until, {404, 409});
   if (response.status / 100 == 2) return true;

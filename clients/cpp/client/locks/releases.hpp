@@ -14,15 +14,13 @@
 namespace clusterkit {
 
 // A Claim is what the cluster may still have of one session that is no longer renewed. Its requests name the
-// session or its fencing token, so they cannot affect a later acquisition.
+// session, or the fencing token that it holds now, so they cannot affect a later acquisition.
 struct Claim {
   enum class Step : std::uint8_t { ReleaseLock, DeleteKey, DeleteSession };
 
   std::string key, session;
   // The lock is freed first, because deleting a session that holds it starts the lock delay.
   Step next = Step::DeleteSession;
-  // This is the fencing token, or 0 if the acquisition got no response.
-  LogIndex index = {};
 };
 
 // Frees the claim's lock, and advances the claim. Returns false if the session did not hold the lock. Throws

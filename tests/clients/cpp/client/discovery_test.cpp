@@ -56,6 +56,38 @@ TEST_F(Registering, RegistersAgainAfterARestoreAndWhenTheInstanceIsLost) {
   EXPECT_TRUE(eventually([&] { return !registration.lastError(); }));
 }
 
+TEST_F(Registering, RegistersAgainWhenAnotherNodeHasTakenTheAddress) {
+  const Registration registration(nodes, web, {.ttl = 60ms}, {.timeout = 500ms});
+  node.on("PUT", R"({"node":"n3"})");
+  node.on("POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa&node=n1",
+          http::test::refusal(503, "unavailable"));
+  EXPECT_TRUE(node.hears("POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa&node=n3"));
+}
+
+TEST_F(Registering, WaitsInTheDestructorForAHealthFunctionThatCloses) {
+  std::atomic<Registration*> toClose = nullptr;
+  std::atomic<bool> returned = false;
+  const auto health = [&] {
+    if (Registration* const own = toClose.exchange(nullptr)) {
+      own->close();
+      returned = true;
+    }
+    return ServiceHealth();
+  };
+  std::optional<Registration> registration;
+  registration.emplace(nodes, web, RegistrationOptions{.ttl = 60ms, .health = health});
+  node.on("DELETE", noLeader());
+  toClose = &*registration;
+  ASSERT_TRUE(node.hears("DELETE"));
+  auto destroyed = std::async(std::launch::async, [&] {
+    registration.reset();
+    return returned.load();
+  });
+  EXPECT_TRUE(node.hearsMore("DELETE", 3));
+  node.on("DELETE", "{}");
+  EXPECT_TRUE(destroyed.get());
+}
+
 TEST_F(Registering, SettlesAnUnansweredRegistrationBeforeItDeregisters) {
   Registration registration(nodes, web, {.ttl = 60ms});
   http::Response unknown =

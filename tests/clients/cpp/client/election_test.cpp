@@ -16,6 +16,7 @@ class Contending : public testing::Test {
     node.on("POST /v1/sessions?", R"({"id":"s1"})");
     node.on("POST /v1/sessions/", R"({"locks":[{"index":7}]})");
     node.on("PUT /v1/kv/k?acquire", lockedKey("{}", 7));
+    node.on("GET /v1/kv/k", lockedKey("ann", 7));
     node.on("GET /v1/events", R"({"events":[],"last_seq":1,"oldest_seq":1})");
     node.on("GET /v1/watch", R"({"changes":[{"change":"set"}],"cursor":"c"})");
   }
@@ -63,6 +64,15 @@ TEST_F(Contending, LockDoesNotReleaseALostLockThatTheProgramHasNotReleased) {
   EXPECT_EQ(node.count("PUT /v1/kv/k?release=s1"), 0u);
 }
 
+TEST_F(Contending, LockFirstRenewsAtTheAddressThatCreatedItsSession) {
+  ScriptedNode cutOff;
+  cutOff.on("", noLeader());
+  Lock lock({cutOff.address(), node.address()}, "k", {.ttl = 3s});
+  ASSERT_TRUE(lock.acquire(1min));
+  ASSERT_TRUE(node.hears("POST /v1/sessions/s1/renew"));
+  EXPECT_EQ(cutOff.count("POST /v1/sessions/s1/renew"), 0u);
+}
+
 TEST_F(Contending, ElectionCampaignsWithItsValueAndResignsWithAFencedDelete) {
   Election election(nodes, "k");
   election.resign();
@@ -90,6 +100,34 @@ TEST_F(Contending, ElectionResignsALostTermBeforeItCampaignsAgain) {
   ASSERT_TRUE(election.campaign("bob", 1min));
   EXPECT_TRUE(node.hears(fencedDelete));
   EXPECT_EQ(node.count("PUT /v1/kv/k?acquire=s2 bob"), 1u);
+}
+
+TEST_F(Contending, ElectionKeepsTheKeyOfAnotherLeaderWithTheSameFencingToken) {
+  Election election(nodes, "k", {}, {.clusterId = "any"});
+  ASSERT_TRUE(election.campaign("ann", 1min));
+  node.on("GET /v1/kv/k", lockedKey("bob", 7, "other"));
+  election.resign();
+  EXPECT_EQ(node.count(fencedDelete), 0u);
+}
+
+TEST_F(Contending, StoppingAnElectionDoesNotFailAResignation) {
+  Election election(nodes, "k");
+  ASSERT_TRUE(election.campaign("ann", 1min));
+  node.on(fencedDelete, noLeader());
+  auto resigned = std::async(std::launch::async, [&] { return errorCodeOf([&] { election.resign(); }); });
+  EXPECT_TRUE(node.hears(fencedDelete));
+  election.stop();
+  node.on(fencedDelete, "{}");
+  EXPECT_EQ(resigned.get(), "no error");
+}
+
+TEST_F(Contending, StoppingAnElectionEndsTheCreationOfItsSession) {
+  node.on("POST /v1/sessions?", noLeader());
+  Election election(nodes, "k", {}, {.timeout = 1h});
+  auto won = std::async(std::launch::async, [&] { return election.campaign("ann", 1h); });
+  EXPECT_TRUE(node.hears("POST /v1/sessions?"));
+  election.stop();
+  EXPECT_FALSE(won.get());
 }
 
 TEST_F(Contending, ElectionDeletesTheKeyAfterAnUnansweredCampaignOnlyIfItHoldsIt) {
