@@ -2,13 +2,14 @@
 
 import asyncio
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 import clusterkit.aio
 from clusterkit import Leader
 from fake_locks import Locks
 from fake_node import Reply, refusal
-from story import PATIENCE, Story
+from story import PATIENCE, Gate, Story
 from test_lock_sharing import LockStory
 
 
@@ -51,6 +52,14 @@ class ElectionTest(LockStory):
         self.assertTrue(waiting.result(PATIENCE))
         self.assertEqual(self.election.leader(), Leader(b"bob", 2))
 
+    def test_a_leader_that_a_third_thread_has_resigned_does_not_lead_with_the_next_one(self) -> None:
+        self.election.campaign("ann")
+        self.assertFalse(self.on_other_thread(self.election.campaign, "bob", 0))
+        with ThreadPoolExecutor(1) as supervisor:
+            supervisor.submit(self.election.resign).result(PATIENCE)
+        self.assertTrue(self.on_other_thread(self.election.campaign, "bob", 0))
+        self.assertEqual((self.election.leads, self.election.index), (False, 1))
+
     def test_a_campaign_after_a_loss_resigns_first(self) -> None:
         self.election.campaign("ann")
         self.lose()
@@ -69,6 +78,14 @@ class ElectionTest(LockStory):
             self.refused(lambda: election.campaign("ann", 0))
         self.locks.is_down = False
         self.eventually(lambda: self.locks.applied == ["release s1", "delete s1"])
+
+    def test_a_forbidden_campaign_only_deletes_its_session(self) -> None:
+        forbidden = refusal(403, "forbidden")
+        node = self.node(lambda asked: forbidden if asked.path == "/v1/kv/job" else self.locks(asked))
+        election = self.client(node.address).election("job")
+        with self.assertNoLogs("clusterkit"):
+            self.assertEqual(self.refused(lambda: election.campaign("ann")).code, "forbidden")
+        self.assertEqual(self.locks.applied, ["delete s1"])
 
     def test_an_observer_gets_each_different_state_across_an_outage(self) -> None:
         observer = self.election.observe()
@@ -111,6 +128,22 @@ class AsyncioElectionTest(Story, unittest.IsolatedAsyncioTestCase):
             self.assertIsNone(await observer.next(PATIENCE))
             await asyncio.wait([leader])
         self.assertEqual(locks.applied, ["release s1", "delete s1"])
+
+    async def test_a_cancelled_campaign_settles_its_request_before_it_resigns(self) -> None:
+        def responses(asked):
+            if "acquire" in asked.query:
+                keys.append(asked.headers["Idempotency-Key"])
+                if len(keys) == 1:  # This request is still on its way when the campaign is cancelled.
+                    loop.call_soon_threadsafe(campaign.cancel)
+                    return ended.wait()
+            return locks(asked)
+
+        locks, keys, ended, loop = Locks(), [], Gate(), asyncio.get_running_loop()
+        async with clusterkit.aio.Client(self.node(responses).address) as cluster:
+            campaign = asyncio.create_task(cluster.election("job").campaign("ann"))
+            await asyncio.wait([campaign])
+            ended.open()
+        self.assertEqual((keys[1:], locks.applied), (keys[:1], ["release s1", "delete s1"]))
 
 
 if __name__ == "__main__":

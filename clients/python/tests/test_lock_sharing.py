@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import threading
 import unittest
 import warnings
 from collections.abc import Callable
@@ -92,6 +93,63 @@ class SharedLockTest(LockStory):
             self.lose()
             self.assertEqual((lock.held, lock.index), (True, 2))
         self.assertEqual(self.locks.applied, ["delete s1", "release s2", "delete s2"])
+
+    def test_a_thread_that_has_competed_neither_sees_nor_releases_the_next_hold(self) -> None:
+        self.lock.acquire()
+        self.assertFalse(self.on_other_thread(self.lock.acquire, 0))
+        self.lock.release()
+        self.assertTrue(self.on_other_thread(self.lock.acquire, 0))
+        self.lock.release()
+        self.assertEqual((self.lock.held, self.lock.index, self.locks.holder), (False, 1, "s2"))
+
+    def test_an_interrupted_waiter_releases_nothing(self) -> None:
+        self.on_other_thread(self.lock.acquire)
+        with mock.patch("threading.Condition.wait", side_effect=KeyboardInterrupt):
+            self.assertRaises(KeyboardInterrupt, self.lock.acquire)
+        self.lock.release()
+        self.assertEqual(self.locks.holder, "s1")
+
+    def test_an_exit_stack_with_a_lost_lock_does_not_close_the_block_of_another_thread(self) -> None:
+        with contextlib.ExitStack() as stack:
+            self.lock.acquire()
+            stack.push(self.lock)
+            self.lose()
+            self.locks.expire()
+            self.on_other_thread(self.lock.__enter__)
+        self.assertEqual(self.locks.holder, "s2")
+
+    def test_the_threads_of_a_pool_still_act_for_each_other_after_a_loss(self) -> None:
+        self.lock.acquire()
+        self.lose()
+        self.on_other_thread(self.lock.release)
+        self.assertTrue(self.on_other_thread(self.lock.acquire, 0))
+        self.lock.release()
+        self.assertEqual(self.locks.holder, "")
+
+    def test_a_release_in_on_lost_does_not_give_the_holder_the_next_hold(self) -> None:
+        lock = self.cluster.lock("job", on_lost=lambda: (lock.release(), self.lost.open()))
+        lock.acquire()
+        self.lose()
+        self.assertTrue(self.on_other_thread(lock.acquire, 0))
+        lock.release()
+        self.assertEqual(self.locks.holder, "s2")
+
+    def test_a_timer_acquires_it_again_for_the_holder(self) -> None:
+        with self.lock:
+            self.lose()
+            self.locks.expire()
+            timer = threading.Timer(0, self.lock.acquire)
+            timer.start()
+            timer.join()
+            self.assertEqual((self.lock.held, self.lock.index), (True, 2))
+        self.assertEqual(self.locks.holder, "")
+
+    def test_a_program_may_set_the_index_and_wrap_release(self) -> None:
+        self.lock.index = 7
+        self.assertEqual((self.lock.fence()["lock_index"], self.lock.held), ("7", False))
+        with mock.patch.object(self.lock, "release", wraps=self.lock.release) as release, self.lock:
+            self.assertEqual(self.lock.index, 1)
+        release.assert_called_once()
 
     def test_closing_the_client_ends_the_wait_for_another_thread(self) -> None:
         self.lock.acquire()

@@ -89,15 +89,46 @@ class RegistrationTest(RegistrationStory):
             self.eventually(lambda: registration.problem is None)
             self.assertEqual(len(log.output), 1)
 
-    def test_closing_waits_for_a_registration_in_progress(self) -> None:
-        registration, arrived, stopped = self.register(), Gate(), Gate()
-        self.before_put = lambda: (arrived.open(), stopped.wait(), True)
+    def test_closing_settles_a_registration_in_progress_before_it_deregisters(self) -> None:
+        registration, arrived, closed = self.register(), Gate(), Gate()
+        self.addCleanup(closed.open)
+        self.before_put = lambda: registration._plans._is_stopped or (arrived.open(), closed.wait())
         self.has_instance = False
         arrived.wait()
-        stop = registration._plans.stop
-        with mock.patch.object(registration._plans, "stop", lambda: (stop(), stopped.open())):
-            registration.close()
+        registration.close()
+        _, delayed, repeated = self.sent("PUT")
+        self.assertEqual(delayed.headers["Idempotency-Key"], repeated.headers["Idempotency-Key"])
         self.assertEqual((self.has_instance, self.fake.asked[-1].method), (False, "DELETE"))
+
+    def test_closing_the_client_undoes_a_first_registration_in_progress(self) -> None:
+        def close_once() -> bool:
+            self.before_put = lambda: True
+            services.close()
+            closed.open()
+            return False
+
+        services, closed, self.before_put = self.services(), Gate(), close_once
+        self.assertRaises(clusterkit.Closed, services.register, "web")
+        closed.wait()
+        with self.assertNoLogs("clusterkit"):
+            services.close()
+        self.assertEqual([asked.method for asked in self.fake.asked], ["PUT", "PUT", "DELETE"])
+
+    def test_closing_the_client_does_not_deregister_what_it_has_not_registered(self) -> None:
+        services = self.services()
+        self.assertRaises(clusterkit.Closed, services.register, "web", health=services.close)
+        self.assertEqual(self.fake.asked, [])
+
+    def test_closing_the_client_waits_only_once_for_a_node_that_is_down(self) -> None:
+        self.enterContext(mock.patch("clusterkit.discovery.services_base._CLOSE_TIMEOUT", 0))
+        self.enterContext(mock.patch("clusterkit.discovery.services_base.GOODBYE", 0.1))
+        services = self.services()
+        first, second = (services.register("web", id=id, ttl=60) for id in "ab")
+        self.is_down = True
+        with self.assertLogs("clusterkit") as log:
+            services.close()
+        self.assertEqual({asked.path for asked in self.sent("DELETE")} - {"/v1/services/web/a"}, set())
+        self.assertEqual((len(log.output), second.problem), (2, first.problem))
 
     def test_closing_repeats_an_unanswered_registration_so_that_it_cannot_arrive_later(self) -> None:
         self.enterContext(mock.patch("clusterkit.discovery.registration._MAX_ATTEMPT", 0.1))
@@ -160,6 +191,18 @@ class AsyncioRegistrationTest(RegistrationStory, unittest.IsolatedAsyncioTestCas
             await services.register("web", ttl=0.06, health=health)
             await hangs.wait()
         self.assertEqual([asked.method for asked in self.fake.asked], ["PUT", "POST", "DELETE"])
+
+    async def test_a_cancelled_call_leaves_no_instance(self) -> None:
+        def cancel_once() -> bool:
+            self.before_put = lambda: True
+            loop.call_soon_threadsafe(call.cancel)
+            return True
+
+        self.before_put, loop = cancel_once, asyncio.get_running_loop()
+        async with clusterkit.aio.Services(self.fake.address) as services:
+            call = asyncio.create_task(services.register("web"))
+            await asyncio.wait([call])
+            self.assertEqual((call.cancelled(), len(self.sent("DELETE"))), (True, 1))
 
 
 if __name__ == "__main__":

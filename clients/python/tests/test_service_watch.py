@@ -32,7 +32,7 @@ class WatchStory(Story):
         self.replies: queue.Queue[Reply | None] = queue.Queue()
         self.fake = self.node(lambda _: self.replies.get())
         self.addCleanup(self.replies.put, HANG_UP)
-        self.enterContext(mock.patch("clusterkit.discovery.service_watch.SHORT_PAUSE", 0.001))
+        self.enterContext(mock.patch("clusterkit.discovery.service_watch._RETRY_PAUSE", 0.001))
         self.enterContext(mock.patch("clusterkit.discovery.service_watch.MAX_PAUSE", 0.001))
         self.enterContext(mock.patch("clusterkit.discovery.service_watch._GRACE", PATIENCE))
 

@@ -2,19 +2,21 @@
 
 from __future__ import annotations
 
+import uuid
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from functools import partial
 from urllib.parse import urlencode
 
 from clusterkit.calls import Calls
 from clusterkit.errors import ClusterKitError
 from clusterkit.lock import LockBase
+from clusterkit.messages import Answer
 from clusterkit.nodes import Nodes
 from clusterkit.observer import Leader, Observer, ObserverPlans, read_leader, read_locked_key
 from clusterkit.plans import Plan
 from clusterkit.retrying import SHORT_PAUSE
-from clusterkit.session import Session
+from clusterkit.session import GOODBYE, Session
 from clusterkit.term import LockOptions, Term, deadline_after
 from clusterkit.turns import Turns
 
@@ -37,6 +39,20 @@ class LeaderTerm(Term):
     def make_way(self) -> Plan[None]:
         """Resigns from a lost term before the next campaign."""
         return self.release()
+
+    def _request(self, target: str, timeout: float) -> Plan[Answer]:
+        headers = {"Idempotency-Key": str(uuid.uuid4())}
+        send = partial(self._nodes.change, "PUT", target, self._value, headers, max_pause=SHORT_PAUSE)
+        try:
+            return (yield from send(timeout))
+        except (GeneratorExit, Exception):
+            raise
+        except BaseException:
+            # The caller was cancelled. If _free() read the key before this request is applied, the deletion
+            # of the session would start the lock delay. A response to the same idempotency key prevents that.
+            with suppress(ClusterKitError):
+                yield from send(GOODBYE)
+            raise
 
     def _free(self, session: Session, timeout: float) -> Plan[object]:
         index = session.lock_index
@@ -76,8 +92,11 @@ class Election(ElectionBase):
     loss, so pass the election as the `fence` of your writes. Candidates have no order.
 
     Threads can share an Election, and each one that campaigns is a candidate of its own. A thread that has
-    lost the leadership keeps seeing its own `leads`, `index` and fence until it resigns. After a fork, the
-    parent keeps the leadership, and the child may campaign like any other program.
+    lost the leadership keeps seeing its own `leads`, `index` and fence until it resigns. Once two threads
+    have competed, that also holds after a resignation. A thread that never campaigns sees the latest
+    leadership, and may resign it.
+
+    After a fork, the parent keeps the leadership, and the child may campaign like any other program.
     """
 
     def __init__(
@@ -102,9 +121,9 @@ class Election(ElectionBase):
     def resign(self) -> None:
         """Gives up the leadership and deletes the key, so that another candidate can lead at once.
 
-        Any thread may call it. It is no error if this candidate does not lead, and it does not end a campaign
-        that is still waiting. It raises ClusterKitError if the cluster does not respond to a leader in time.
-        After an outage or a loss, the client retries in the background until it is closed.
+        It is no error if this candidate does not lead, and it does not end a campaign that is still waiting.
+        It raises ClusterKitError if the cluster refuses or does not respond to a leader in time. After an
+        outage or a loss, the client retries in the background until it is closed.
         """
         self._turns.release()
 
@@ -119,7 +138,7 @@ class Election(ElectionBase):
         try:
             yield self
         finally:
-            self._turns.exit()
+            self._turns.exit(self.resign)
 
     def leader(self) -> Leader | None:
         """Returns the current leader, or None if nobody leads.

@@ -34,6 +34,10 @@ class LockBase(ABC):
         """
         return self._term.index
 
+    @index.setter
+    def index(self, index: int) -> None:
+        self._term.index = index
+
     def fence(self) -> dict[str, str]:
         """Returns the parameters of a fenced write, which `set(..., fence=this)` sends for you.
 
@@ -68,6 +72,9 @@ class Lock(LockPlans):
     one thread are allowed, and the outermost one releases the lock. A thread that has lost the lock keeps
     seeing its own `held`, `index` and fence until it releases, even if another thread has the lock by then.
 
+    One thread may acquire the lock and another may release it. But once two threads have competed for this
+    Lock, each thread that has ever tried to acquire it sees and releases only its own acquisitions.
+
     After a fork, the parent keeps the lock. The child holds nothing and releases nothing, and it may acquire
     the lock like any other program.
     """
@@ -93,7 +100,7 @@ class Lock(LockPlans):
         return self._turns.acquire(partial(Term, self._options), deadline)
 
     def release(self) -> None:
-        """Releases the lock, so that others can acquire it at once. Any thread may call it.
+        """Releases the lock, so that others can acquire it at once.
 
         It does nothing if the lock was released already. It raises ClusterKitError if the lock was lost
         unnoticed, or if the cluster does not respond in time. After an outage or a known loss, the client
@@ -114,4 +121,4 @@ class Lock(LockPlans):
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         """Releases the lock at the end of the outermost block, or raises ClusterKitError."""
-        self._turns.exit()
+        self._turns.exit(self.release)

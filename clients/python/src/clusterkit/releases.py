@@ -92,4 +92,4 @@ class Release:
             if _is_undecided(error) or isinstance(error, Closed | Forked):
                 raise
             if error.code not in ("locked", "not_locked", "no_session", "not_found"):
-                _log.warning("the session %s is left to expire: %s", self._session.id, error)
+                _log.warning("the session %s was not given up cleanly: %s", self._session.id, error)

@@ -60,8 +60,8 @@ class Services(ServicesBase):
         """
         definition = Definition(name, id, address, port, tags, meta, checks, cluster_wide)
         plans = RegistrationPlans(self._plans, definition, ttl, deregister_after, health)
-        self._calls.run(plans.open(self._calls.spawn))
         self._adopt(plans)
+        self._calls.run(plans.open(self._calls.spawn))
         return Registration(self._calls, plans)
 
     def watch(self, name: str, *, tags: str | Sequence[str] = ()) -> ServiceWatch:

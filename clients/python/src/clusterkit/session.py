@@ -61,6 +61,11 @@ class Session:
         return not (self._lost or self._is_ending) and lease_clock() < self._renewed + self._ttl
 
     @property
+    def holds(self) -> bool:
+        """Whether the program was given the lock, and the session has not ended since."""
+        return self.lock_index != 0 and self.lives
+
+    @property
     def is_renewal_due(self) -> bool:
         """Whether a third of the TTL has passed since the last renewal, or since the creation began."""
         return lease_clock() >= self._renewed + self._ttl / 3

@@ -8,9 +8,10 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from urllib.parse import quote
 
-from clusterkit.errors import ClusterKitError, LockDelayed
+from clusterkit.errors import ClusterKitError, LockDelayed, Outcome
 from clusterkit.events import Event, EventFeed
 from clusterkit.feed import GRACE, LONGEST_POLL
+from clusterkit.messages import Answer
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Pause, Plan
 from clusterkit.releases import Release
@@ -59,21 +60,15 @@ class Term:
 
     def __init__(self, options: LockOptions, on_lost: Callable[[], object] | None = None) -> None:
         self._options, self._nodes, self._on_lost = options, options.nodes, on_lost
-        self._value: bytes | None = None
+        self.index = 0  # This is the fencing token, or 0 if the lock was not acquired.
         self._session: Session | None = None
         self._unreleased: list[Session] = []  # Of two threads that release, only one pops the session.
-
-    @property
-    def index(self) -> int:
-        """The fencing token, or 0 if the lock was not acquired."""
-        session = self._session
-        return session.lock_index if session else 0
 
     @property
     def held(self) -> bool:
         """Whether the lock was acquired, and has been neither released nor lost."""
         session = self._session
-        return session is not None and session.process.is_current and self.index != 0 and session.lives
+        return session is not None and session.process.is_current and session.holds
 
     def fence(self) -> dict[str, str]:
         """Returns the parameters of a fenced write. Raises ValueError if the lock was not acquired."""
@@ -100,7 +95,7 @@ class Term:
         if session is None or not self.held:
             return False
         try:
-            return session.hold((yield from self._request(session, self._timeout_until(deadline))))
+            return (yield from self._take(session, self._timeout_until(deadline)))
         except ClusterKitError as error:
             if not error.is_outage and error.code not in _REFUSALS:
                 raise
@@ -132,12 +127,16 @@ class Term:
         target = f"{self._options.target}?release={session.id}"
         return self._nodes.change("PUT", target, timeout=timeout, max_pause=SHORT_PAUSE)
 
-    def _request(self, session: Session, timeout: float) -> Plan[int]:
-        target = f"{self._options.target}?acquire={session.id}"
-        response = yield from self._nodes.change(
-            "PUT", target, self._value, timeout=timeout, max_pause=SHORT_PAUSE
-        )
-        return response.number("x-clusterkit-lock-index")
+    def _request(self, target: str, timeout: float) -> Plan[Answer]:
+        return self._nodes.change("PUT", target, timeout=timeout, max_pause=SHORT_PAUSE)
+
+    def _take(self, session: Session, timeout: float) -> Plan[bool]:
+        """Requests the lock. Returns False if the session was lost meanwhile."""
+        response = yield from self._request(f"{self._options.target}?acquire={session.id}", timeout)
+        index = response.number("x-clusterkit-lock-index")
+        if is_held := session.hold(index):
+            self.index = index
+        return is_held
 
     def _timeout_until(self, last: float) -> float:
         return min(self._nodes.timeout, max(last - time.monotonic(), GOODBYE))
@@ -163,13 +162,14 @@ class Term:
             former, session = self._session, (yield from self._living_session(last))
             if session is not former:
                 events = None  # A cluster that was bootstrapped again numbers its events from the start.
+            was_in_doubt, session.may_hold = session.may_hold, True
             try:
-                session.may_hold = True
-                if session.hold((yield from self._request(session, self._timeout_until(last)))):
+                if (yield from self._take(session, self._timeout_until(last))):
                     return True
                 continue
             except ClusterKitError as refusal:
                 if refusal.code not in _REFUSALS:
+                    session.may_hold = was_in_doubt or refusal.is_outage or refusal.outcome == Outcome.UNKNOWN
                     raise
                 session.may_hold = False
                 if refusal.code == "no_session":

@@ -1,9 +1,13 @@
 """Lets the threads of a process take turns with one blocking Lock or Election.
 
-Each acquisition is a Term that belongs to the acquiring thread. A thread that has a term sees and releases
-only that one, even after it was lost and another thread has acquired the lock. A thread without a term sees
-and releases the latest one, so that one thread can acquire and another can release. A thread that has
-given up waiting for another thread has an empty term, which is not held and releases nothing.
+Each acquisition is a Term that belongs to the acquiring thread. A program may pass the object from thread to
+thread, as a thread pool does, or let threads compete for it. These rules choose the term that a thread sees
+and releases:
+
+* A thread whose term has not been released sees that term, even if it was lost and another one has begun.
+* Once a thread has had to wait for another, each thread that has ever tried to acquire sees only its own last
+  term. So a late fence or a second release cannot affect the next holder.
+* Any other thread sees the latest term, so that one thread can acquire and another can release.
 """
 
 from __future__ import annotations
@@ -28,6 +32,7 @@ class _Thread:
 
     def __init__(self) -> None:
         self.hold: _Hold | None = None
+        self.is_alive = threading.current_thread().is_alive
         self.blocks: list[Process] = []  # These are the open `with` blocks, by the process that entered them.
         self.reports_loss = False  # The thread runs `on_lost`.
 
@@ -43,6 +48,7 @@ class _Hold:
 
     def __init__(self, owner: _Thread) -> None:
         self.owner = owner
+        self.is_in_use = False  # The term was acquired, and the owner may still be working under it.
 
 
 class _Gate:
@@ -51,6 +57,7 @@ class _Gate:
     def __init__(self) -> None:
         self.changed = threading.Condition()
         self.calls = 0  # This many acquisitions and releases are in progress.
+        self.is_contended = False  # A thread has had to wait for another.
 
 
 class Turns:
@@ -63,12 +70,13 @@ class Turns:
 
     @property
     def term(self) -> Term:
-        """The calling thread's term, or the latest one if it has none."""
-        return (self._thread.hold or self._latest).term
+        """The term that the calling thread sees."""
+        return self._visible_hold().term
 
     @property
     def own_term(self) -> Term:
-        """The calling thread's term, or one that was never acquired."""
+        """The calling thread's last term, or one that was never acquired."""
+        self._visible_hold()  # This takes over the term of a thread that has ended.
         thread = self._thread
         return (thread.hold or self._empty_hold(thread)).term
 
@@ -78,26 +86,37 @@ class Turns:
         In `on_lost`, it acquires the lock for the thread that has lost it, unless that has released it.
         """
         thread, gate = self._thread, self._gate.get()
-        former, hold = thread.hold, _Hold(thread)
+        former = thread.hold = thread.hold or self._empty_hold(thread)
+        hold = _Hold(thread)
         hold.term = new_term(lambda: self._report_loss(hold))
-        if former is not None:
-            self._calls.run(former.term.make_way())
+        self._calls.run(former.term.make_way())
         with self._turn(gate, deadline) as is_admitted:
-            if not is_admitted:  # A release() in this thread's `finally` must not affect the holder.
-                thread.hold = former or hold
-                return False
-            if not self._calls.run(hold.term.acquire(deadline)):
+            if not is_admitted or not self._calls.run(hold.term.acquire(deadline)):
                 return False
             with gate.changed:
-                if former and thread.reports_loss and not thread.blocks and former.owner.hold is former:
+                if thread.reports_loss and not thread.blocks and former.is_in_use:
                     hold.owner = former.owner
+                if hold.owner is former.owner:
+                    former.is_in_use = False
+                hold.is_in_use = True
                 self._latest = thread.hold = hold.owner.hold = hold
             return True
 
     def release(self) -> None:
-        """Releases the calling thread's term, or the latest one if it has none."""
-        thread = self._thread
-        self._release(thread, thread.hold or self._latest)
+        """Releases the term that the calling thread sees."""
+        thread, gate = self._thread, self._gate.get()
+        with gate.changed:
+            hold = self._visible_hold()
+            was_held = hold.term.held
+            gate.calls += was_held
+            # A release in `on_lost` or within a block does not show that the owner has stopped working.
+            if not hold.owner.is_in_block and (hold.owner is thread or not thread.reports_loss):
+                hold.is_in_use = False
+        try:
+            self._calls.run(hold.term.release())
+        finally:
+            if was_held:
+                self._end_call(gate)
 
     def enter(self, acquire: Callable[[], object]) -> None:
         """Opens a `with` block once `acquire` has returned."""
@@ -109,20 +128,34 @@ class Turns:
             thread.blocks.pop()
             raise
 
-    def exit(self) -> None:
-        """Closes a `with` block. The outermost block releases the term of the thread that entered it."""
-        thread = self._thread
-        if not thread.blocks:  # An ExitStack or a generator may leave a block on another thread.
-            thread = self._latest.owner
-        if thread.blocks:
-            thread.blocks.pop()
-        if not thread.is_in_block and (hold := thread.hold) is not None:
-            self._release(thread, hold)
+    def exit(self, release: Callable[[], object]) -> None:
+        """Closes a `with` block, and calls `release` if it was the outermost one."""
+        thread = owner = self._thread
+        if not thread.blocks and not (thread.hold and thread.hold.is_in_use):
+            # An ExitStack or a generator may leave a block on another thread than the one that entered it.
+            thread.hold, owner = self._latest, self._latest.owner
+        if owner.blocks:
+            owner.blocks.pop()
+        if not owner.is_in_block:
+            release()
 
     @property
     def _thread(self) -> _Thread:
         state: dict[str, _Thread] = vars(self._local)
         return state.get("thread") or state.setdefault("thread", _Thread())
+
+    def _visible_hold(self) -> _Hold:
+        thread, gate = self._thread, self._gate.get()
+        with gate.changed:
+            own, latest = thread.hold, self._latest
+            if own is None or not (own.is_in_use or gate.is_contended):
+                return latest
+            if gate.is_contended or not latest.term.held or latest.owner.is_alive():
+                return own
+            # A thread that has ended, such as a Timer, has acquired the lost lock again for this one.
+            own.is_in_use, latest.owner, thread.hold = False, own.owner, latest
+            own.owner.hold = latest
+            return latest
 
     def _empty_hold(self, owner: _Thread) -> _Hold:
         hold = _Hold(owner)
@@ -138,7 +171,10 @@ class Turns:
     @contextmanager
     def _turn(self, gate: _Gate, deadline: float) -> Iterator[bool]:
         with gate.changed:
-            while (is_taken := gate.calls > 0 or self._latest.term.held) and time.monotonic() < deadline:
+            while is_taken := gate.calls > 0 or self._latest.term.held:
+                gate.is_contended = True
+                if time.monotonic() >= deadline:
+                    break
                 if self._calls.closed:
                     raise Closed(Outcome.NOT_APPLIED)
                 gate.changed.wait(min(_POLL, deadline - time.monotonic()))
@@ -147,20 +183,6 @@ class Turns:
             yield not is_taken
         finally:
             if not is_taken:
-                self._end_call(gate)
-
-    def _release(self, thread: _Thread, hold: _Hold) -> None:
-        gate, owner = self._gate.get(), hold.owner
-        with gate.changed:
-            was_held = hold.term.held
-            gate.calls += was_held
-            # An owner that may still be working keeps its term, so that it cannot mistake a later one for it.
-            if owner.hold is hold and not owner.is_in_block and (owner is thread or was_held):
-                owner.hold = None
-        try:
-            self._calls.run(hold.term.release())
-        finally:
-            if was_held:
                 self._end_call(gate)
 
     def _end_call(self, gate: _Gate) -> None:

@@ -88,8 +88,8 @@ class Election(ElectionBase):
         """Gives up the leadership and deletes the key, so that another candidate can lead at once.
 
         Any task may call it. It is no error if this candidate does not lead, and it does not end a campaign
-        that is still waiting. It raises ClusterKitError if the cluster does not respond to a leader in time.
-        After an outage or a loss, the client retries in the background until it is closed.
+        that is still waiting. It raises ClusterKitError if the cluster refuses or does not respond to a
+        leader in time. After an outage or a loss, the client retries in the background until it is closed.
         """
         await self._calls.run(self._latest.release())
 

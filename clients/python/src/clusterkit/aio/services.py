@@ -55,12 +55,12 @@ class Services(ServicesBase):
         2 KiB are sent. An exception is reported as critical. Without `health`, the instance is passing.
 
         It raises ClusterKitError if the first registration fails, and ValueError or TypeError for an invalid
-        `ttl`, `deregister_after` or `health`.
+        `ttl`, `deregister_after` or `health`. If the call is cancelled, it tries briefly to deregister.
         """
         definition = Definition(name, id, address, port, tags, meta, checks, cluster_wide)
         plans = RegistrationPlans(self._plans, definition, ttl, deregister_after, health)
-        await self._calls.run(plans.open(self._calls.spawn))
         self._adopt(plans)
+        await self._calls.run(plans.open(self._calls.spawn))
         return Registration(self._calls, plans)
 
     async def watch(self, name: str, *, tags: str | Sequence[str] = ()) -> ServiceWatch:

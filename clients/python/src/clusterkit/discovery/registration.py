@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import logging
 import threading
 import uuid
@@ -15,8 +16,9 @@ from clusterkit.discovery.requests import REPORTS, Definition, ServicePlans, Sta
 from clusterkit.errors import Closed, ClusterKitError, Forked, Outcome
 from clusterkit.forks import Process
 from clusterkit.messages import duration_text
-from clusterkit.plans import Background, Call, Plan, Signal, Sleep, Spawn, Until
+from clusterkit.plans import Background, Call, Plan, Sleep, Spawn
 from clusterkit.retrying import SHORT_PAUSE
+from clusterkit.session import GOODBYE
 
 Health = bool | Status | tuple[Status, str]
 HealthFunction = Callable[[], Health | Awaitable[Health]]
@@ -62,23 +64,34 @@ class RegistrationPlans:
         self.id, self.is_closed = definition.id, False
         self.problem: ClusterKitError | None = None
         self._services, self._definition, self._ttl, self._health = services, definition, ttl, health
-        self._nodes, self._process = services.nodes_for(definition), Process()
+        self.nodes, self._process = services.nodes_for(definition), Process()
         # All addresses share this time, so that a node that hangs does not use up the TTL.
         limit = ttl / 2 if definition.cluster_wide else _MAX_ATTEMPT
-        self._timeout = min(self._nodes.timeout, limit, _MAX_ATTEMPT)
+        self._timeout = min(self.nodes.timeout, limit, _MAX_ATTEMPT)
         self._node_query: dict[str, str] = {}
         self._cluster: str | None = None
         self._is_registered = False
         self._unanswered: tuple[str, bytes] | None = None  # The idempotency key and body of a registration.
-        self._mutex, self._registration_ended = threading.RLock(), Signal()  # The mutex guards the next two.
-        self._is_stopped = self._is_registering = False
+        self._mutex = threading.RLock()  # It keeps a registration from beginning after stop().
+        self._is_stopped = self._may_exist = False
         self._reporter: Background | None = None
 
     def open(self, spawn: Spawn) -> Plan[None]:
         """Registers the instance, reports once, and starts the further reports. Raises ClusterKitError."""
-        began, (status, note) = lease_clock(), (yield from self._read_health())
-        yield from self._register(status, self._nodes.timeout)
-        due = yield from self._beat(began, status, note)
+        try:
+            began, (status, note) = lease_clock(), (yield from self._read_health())
+            yield from self._register(status, self.nodes.timeout)
+            due = yield from self._beat(began, status, note)
+        except (GeneratorExit, ClusterKitError):
+            if not self._is_stopped:  # Otherwise the closing client deregisters the instance.
+                self.is_closed = True
+            raise
+        except BaseException:  # The caller was cancelled, and gets no object that it could close.
+            with contextlib.suppress(ClusterKitError):
+                yield from self.close(GOODBYE)
+            raise
+        if self._is_stopped:
+            raise Closed(Outcome.UNKNOWN)
         self._reporter = spawn(self._keep_alive(due), "clusterkit-registration")
 
     def stop(self) -> None:
@@ -95,22 +108,23 @@ class RegistrationPlans:
             return
         self.stop()
         try:
-            yield from self._deregister(self._nodes.timeout if timeout is None else timeout)
+            yield from self._deregister(self.nodes.timeout if timeout is None else timeout)
         except ClusterKitError as error:
             self.is_closed, self.problem = True, error
             raise
         self.is_closed, self.problem = True, None
 
     def _deregister(self, timeout: float) -> Plan[None]:
-        yield Until(self._registration_ended, lambda: not self._is_registering, 2 * _MAX_ATTEMPT)
+        if not self._may_exist:
+            return
         try:
-            # A paused node may still deliver that request. Once its key is known, the cluster ignores it.
+            # An unanswered registration may still arrive. Once its key is known, the cluster ignores it.
             yield from self._send_registration(timeout)
         except ClusterKitError as error:
             if error.is_outage:
                 raise
         query = "?" + urlencode(self._node_query) if self._node_query else ""
-        yield from self._nodes.remove(self._definition.target + query, timeout)
+        yield from self.nodes.remove(self._definition.target + query, timeout)
 
     def _keep_alive(self, due: float) -> Plan[None]:
         try:
@@ -160,7 +174,7 @@ class RegistrationPlans:
         query = urlencode({"check": self._check["id"], "note": note} | self._node_query)
         target = f"{self._definition.target}/{REPORTS[status]}?{query}"
         try:
-            response = yield from self._nodes.change(
+            response = yield from self.nodes.change(
                 "POST", target, timeout=self._timeout, max_pause=SHORT_PAUSE
             )
         except ClusterKitError as error:
@@ -176,33 +190,29 @@ class RegistrationPlans:
         with self._mutex:
             if self._is_stopped:
                 return
-            self._is_registering = True
-        try:
             if self._unanswered is None:
                 self._unanswered = str(uuid.uuid4()), self._definition.body(self._check | {"status": status})
-            yield from self._send_registration(timeout)
-        finally:
-            self._is_registering = False
-            self._registration_ended.notify()
+            self._may_exist = True
+        yield from self._send_registration(timeout)
 
     def _send_registration(self, timeout: float) -> Plan[None]:
         """Sends the registration that has had no response yet, if there is one."""
-        if self._unanswered is None:
+        if (unanswered := self._unanswered) is None:
             return
-        key, body = self._unanswered
+        key, body = unanswered
         try:
-            response = yield from self._nodes.change(
+            response = yield from self.nodes.change(
                 "PUT", self._definition.target, body, {"Idempotency-Key": key}, timeout, SHORT_PAUSE
             )
         except ClusterKitError as error:
             if not error.is_outage and error.outcome != Outcome.UNKNOWN:
                 self._unanswered = None
             raise
-        self._unanswered, self._is_registered = None, True
         self._cluster = response.headers.get("x-clusterkit-cluster")
         if not self._definition.cluster_wide:  # Otherwise a request could reach another machine's instance.
             self._node_query = {"node": response.json()["node"]}
         self._services.remember(self._definition)
+        self._unanswered, self._is_registered = None, True
 
 
 class RegistrationBase(Generic[CallsT]):

@@ -22,12 +22,13 @@ from clusterkit.map_age import reported_age
 from clusterkit.messages import Answer, NoAnswer, Request
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Background, Pause, Plan, Signal, Spawn, Until
-from clusterkit.retrying import MAX_PAUSE, SHORT_PAUSE, Refused
+from clusterkit.retrying import MAX_PAUSE, Refused
 
 CallsT = TypeVar("CallsT")
 
 _WAIT = 5  # One poll waits for this many seconds.
 _GRACE = 2.0  # The response may take this many seconds longer.
+_RETRY_PAUSE = 0.5  # After all addresses have failed, the next round begins this many seconds later.
 
 _log = logging.getLogger("clusterkit")
 
@@ -129,7 +130,7 @@ class ServiceWatchPlans:
                 self._fail(error)
             place, failures = self._nodes.after(place), failures + 1
             is_round_over = failures % len(self._nodes.addresses) == 0
-            yield Pause(max(pause, SHORT_PAUSE if is_round_over else 0.0))
+            yield Pause(max(pause, _RETRY_PAUSE if is_round_over else 0.0))
 
     def _poll(self, place: int) -> Plan[bool]:
         """Returns False while no quorum has confirmed the list since the last problem began.

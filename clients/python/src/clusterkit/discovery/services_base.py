@@ -10,13 +10,14 @@ from clusterkit.access import Access
 from clusterkit.discovery.registration import RegistrationPlans
 from clusterkit.discovery.requests import ServicePlans
 from clusterkit.discovery.service_watch import ServiceWatchPlans
-from clusterkit.errors import ClusterKitError
+from clusterkit.errors import Closed, ClusterKitError, Outcome
 from clusterkit.forks import PerProcess
+from clusterkit.nodes import Nodes
 from clusterkit.options import WithOptions
 from clusterkit.plans import Plan
+from clusterkit.session import GOODBYE
 
-_CLOSE_TIMEOUT = 3.0  # The deregistrations of a closing client share this many seconds.
-_MIN_CLOSE_TIMEOUT = 0.3  # Each of them still gets this many.
+_CLOSE_TIMEOUT = 3.0  # After this many seconds, a closing client waits only briefly for each response.
 
 _log = logging.getLogger("clusterkit")
 
@@ -27,22 +28,35 @@ class ServicesBase(WithOptions):
     def _prepare(self, access: Access) -> None:
         self._plans = ServicePlans(self._nodes)
         self._owned: list[RegistrationPlans | ServiceWatchPlans] = []
-        self._mutex = PerProcess(threading.RLock)  # It guards _owned.
+        self._mutex = PerProcess(threading.RLock)  # It guards _owned and _is_closing.
+        self._is_closing = False
 
     def _adopt(self, plans: RegistrationPlans | ServiceWatchPlans) -> None:
+        """Keeps the plans for close(), or raises Closed. A registration must not have begun yet."""
         with self._mutex.get():
+            if self._is_closing:
+                raise Closed(Outcome.NOT_APPLIED) if isinstance(plans, RegistrationPlans) else Closed()
             self._owned = [one for one in self._owned if not one.is_closed] + [plans]
 
     def _close_owned(self) -> Plan[None]:
-        owned, deadline = self._owned, time.monotonic() + min(self._nodes.timeout, _CLOSE_TIMEOUT)
+        with self._mutex.get():
+            owned, self._is_closing = self._owned, True
+        deadline = time.monotonic() + min(self._nodes.timeout, _CLOSE_TIMEOUT)
         registrations = [one for one in owned if isinstance(one, RegistrationPlans)]
         for one in owned:
             if isinstance(one, RegistrationPlans):
                 one.stop()
             else:
                 one.close()
+        outages: dict[Nodes, ClusterKitError] = {}  # A further request there would only add its timeout.
         for registration in registrations:
-            try:
-                yield from registration.close(max(deadline - time.monotonic(), _MIN_CLOSE_TIMEOUT))
-            except ClusterKitError as error:
+            if (error := outages.get(registration.nodes)) is None:
+                try:
+                    yield from registration.close(max(deadline - time.monotonic(), GOODBYE))
+                except ClusterKitError as failure:
+                    error = failure
+                    if error.is_outage:
+                        outages[registration.nodes] = error
+            if error is not None:
+                registration.is_closed, registration.problem = True, error
                 _log.warning("the instance %r was not deregistered: %s", registration.id, error)
