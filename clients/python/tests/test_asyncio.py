@@ -140,13 +140,15 @@ class WatchTest(AsyncStory):
 class LockTest(AsyncStory):
     async def test_that_may_have_been_acquired_is_released_after_a_cancellation(self) -> None:
         cluster, never = Cluster(), self.gate()
-        node = self.node(lambda asked: never.wait() if "acquire" in asked.query else cluster(asked))
+        node = self.node(lambda asked: never.wait() if node.asked[1:] == [asked] else cluster(asked))
         lock = self.async_client(node.address).lock("job")
         acquiring = asyncio.create_task(lock.acquire())
         await self.soon(lambda: len(node.asked) == 2)
         await self.cancel(acquiring)
         await self.soon(lambda: node.asked[-1].method == "DELETE")
-        self.assertEqual((node.asked[2].query, lock.held), ({"release": "s1"}, False))
+        _, delayed, repeated, release, _ = node.asked
+        self.assertEqual(delayed.headers["Idempotency-Key"], repeated.headers["Idempotency-Key"])
+        self.assertEqual((release.query, lock.held), ({"release": "s1"}, False))
 
     async def test_is_released_when_its_holder_is_cancelled(self) -> None:
         cluster = Cluster()

@@ -43,6 +43,20 @@ class ElectionTest(LockStory):
         self.election.resign()
         self.assertEqual(self.election.leader(), Leader(b"bob", 2))
 
+    def test_resigning_spares_another_leader_with_the_same_fencing_token(self) -> None:
+        self.election.campaign("ann")
+        self.locks.expire()
+        self.locks.index = 0  # The cluster was bootstrapped again.
+        self.cluster.election("job").campaign("bob")
+        self.election.resign()
+        self.assertEqual(self.election.leader(), Leader(b"bob", 1))
+
+    def test_refuses_a_ttl_of_zero_before_any_request(self) -> None:
+        for create in (self.cluster.election, self.cluster.lock):
+            self.assertRaisesRegex(ValueError, "ttl 0: expected 1 to", create, "job", ttl=0)
+        self.assertRaisesRegex(ValueError, "ttl 0: expected 1 to", self.cluster.ephemeral_session, ttl=0)
+        self.assertEqual(self.fake.asked, [])
+
     def test_another_thread_is_another_candidate(self) -> None:
         with self.election.leading("ann"):
             self.assertFalse(self.on_other_thread(self.election.campaign, "bob", 0))
@@ -128,6 +142,16 @@ class AsyncioElectionTest(Story, unittest.IsolatedAsyncioTestCase):
             self.assertIsNone(await observer.next(PATIENCE))
             await asyncio.wait([leader])
         self.assertEqual(locks.applied, ["release s1", "delete s1"])
+
+    async def test_a_second_resignation_waits_for_the_first(self) -> None:
+        locks = Locks()
+        async with clusterkit.aio.Client(self.node(locks).address) as cluster:
+            election = cluster.election("job")
+            await election.campaign("ann")
+            both = [asyncio.create_task(election.resign()) for _ in range(2)]
+            await asyncio.wait(both, return_when=asyncio.FIRST_COMPLETED)
+            self.assertEqual(locks.applied, ["release s1", "delete s1"])
+            await asyncio.gather(*both)
 
     async def test_a_cancelled_campaign_settles_its_request_before_it_resigns(self) -> None:
         def responses(asked):

@@ -51,27 +51,73 @@ class RegistrationTest(RegistrationStory):
             pass
         registration.close()
         put, report, delete = self.fake.asked
-        check = {"id": "heartbeat:a", "ttl": "60000ms", "deregister_after": "90000ms", "status": "warning"}
-        self.assertEqual(json.loads(put.body)["checks"], [other, check])
+        check = {"ttl": "60000ms", "deregister_after": "90000ms", "status": "warning"}
+        self.assertEqual(json.loads(put.body)["checks"], [other, check | {"id": "heartbeat:a@:0"}])
         self.assertEqual(report.path, "/v1/services/web/a/warn")
-        self.assertEqual(report.query, {"check": "heartbeat:a", "note": "slow", "node": "n1"})
+        self.assertEqual(report.query, {"check": "heartbeat:a@:0", "note": "slow", "node": "n1"})
         self.assertEqual((delete.method, delete.query), ("DELETE", {"node": "n1"}))
 
-    def test_reports_a_faulty_health_function_as_critical(self) -> None:
-        for health, note in ((lambda: 1 / 0, "ZeroDivisionError: "), (lambda: "ok", "returned 'ok'")):
-            self.register(ttl=60, health=health)
+    def test_the_check_names_the_address_and_the_port(self) -> None:
+        self.register(ttl=60, address="x" + "é" * 60, port=80)
+        self.assertEqual(self.fake.asked[-1].query["check"], f"heartbeat:a@x{'é' * 49}:80")
+
+    def test_reports_a_bool_with_a_note(self) -> None:
+        for result, route, note in (
+            ((True, "fine"), "pass", "fine"),
+            ((False, "full"), "fail", "full"),
+            (False, "fail", "the health function returned False"),
+        ):
+            with self.assertNoLogs("clusterkit"):
+                self.register(ttl=60, health=lambda: result)
+            report = self.fake.asked[-1]
+            self.assertEqual((report.path, report.query["note"]), (f"/v1/services/web/a/{route}", note))
+
+    def test_reports_and_logs_a_faulty_health_function_as_critical(self) -> None:
+        for health, note in (
+            (lambda: 1 / 0, "raised ZeroDivisionError: "),
+            (lambda: "ok", "returned 'ok'"),
+            (lambda: 1, "returned 1"),
+            (lambda: asyncio.sleep(0), "returned a coroutine"),
+        ):
+            with self.assertLogs("clusterkit") as log:
+                self.register(ttl=60, health=health)
             self.assertEqual(self.fake.asked[-1].path, "/v1/services/web/a/fail")
             self.assertIn(note, self.fake.asked[-1].query["note"])
+            self.assertIn(note, log.output[0])
+
+    def test_logs_a_faulty_health_function_once_per_change(self) -> None:
+        results = [None, None, object(), object(), True, object(), True, True]
+        with self.assertLogs("clusterkit") as log:
+            self.register(health=lambda: results.pop(0) if results else True)
+            self.eventually(lambda: not results)
+        self.assertEqual(sum("is critical" in line for line in log.output), 3)
+
+    def test_registers_again_when_another_node_has_replaced_its_own(self) -> None:
+        def respond(asked: Asked) -> Reply:
+            is_own = asked.query.get("node", own) == own
+            return Reply({"node": own}) if is_own else refusal(503, "unavailable")
+
+        own, self.fake = "n1", self.node(respond)
+        self.enterContext(mock.patch("clusterkit.discovery.registration._MAX_ATTEMPT", 0.1))
+        self.enterContext(self.assertLogs("clusterkit"))
+        self.register()
+        own = "n2"
+        self.eventually(lambda: self.fake.asked[-1].query.get("node") == "n2")
 
     def test_refuses_invalid_options_before_any_request(self) -> None:
         self.assertRaisesRegex(ValueError, "ttl 0: expected", self.register, ttl=0)
         self.assertRaisesRegex(TypeError, "health True: expected", self.register, health=True)
+        register = self.services().register
+        for id in (7, 0):
+            self.assertRaisesRegex(TypeError, f"id {id}: expected a str", register, "web", id=id)
         self.assertEqual(self.fake.asked, [])
 
     def test_registers_again_when_the_instance_is_lost_or_the_cluster_is_restored(self) -> None:
         self.register()
-        self.has_instance = False
-        self.eventually(lambda: self.has_instance)
+        with self.assertLogs("clusterkit") as log:
+            self.has_instance = False
+            self.eventually(lambda: self.has_instance)
+        self.assertIn("another program uses the same ID", log.output[0])
         reports = len(self.sent("POST"))
         self.eventually(lambda: len(self.sent("POST")) > reports)
         self.cluster = RESTORED
@@ -90,6 +136,7 @@ class RegistrationTest(RegistrationStory):
             self.assertEqual(len(log.output), 1)
 
     def test_closing_settles_a_registration_in_progress_before_it_deregisters(self) -> None:
+        self.enterContext(self.assertLogs("clusterkit"))
         registration, arrived, closed = self.register(), Gate(), Gate()
         self.addCleanup(closed.open)
         self.before_put = lambda: registration._plans._is_stopped or (arrived.open(), closed.wait())
@@ -116,7 +163,7 @@ class RegistrationTest(RegistrationStory):
 
     def test_closing_the_client_does_not_deregister_what_it_has_not_registered(self) -> None:
         services = self.services()
-        self.assertRaises(clusterkit.Closed, services.register, "web", health=services.close)
+        self.assertRaises(clusterkit.Closed, services.register, "web", health=lambda: not services.close())
         self.assertEqual(self.fake.asked, [])
 
     def test_closing_the_client_waits_only_once_for_a_node_that_is_down(self) -> None:
@@ -141,9 +188,13 @@ class RegistrationTest(RegistrationStory):
         self.assertEqual([asked.method for asked in self.fake.asked[-2:]], ["PUT", "DELETE"])
 
     def test_a_health_function_that_hangs_does_not_block_closing_the_client(self) -> None:
+        def hang() -> None:
+            hangs.open()
+            never.wait()
+
         hangs, never, services = Gate(), Gate(), self.services()
         self.addCleanup(never.open)
-        services.register("web", ttl=0.06, health=lambda: self.has_instance and (hangs.open(), never.wait()))
+        services.register("web", ttl=0.06, health=lambda: self.has_instance and bool(hang()))
         hangs.wait()
         services.close()
         self.assertFalse(self.has_instance)
@@ -164,7 +215,8 @@ class RegistrationTest(RegistrationStory):
 
     def test_only_a_cluster_wide_instance_uses_the_other_addresses(self) -> None:
         services = self.services(self.nobody(), self.fake.address, timeout=0.3)
-        self.assertEqual(self.refused(lambda: services.register("web")).code, "unreachable")
+        error = self.refused(lambda: services.register("web"))
+        self.assertEqual((error.code, "only the first address" in error.message), ("unreachable", True))
         services.register("web", address="10.0.0.7", cluster_wide=True).close()
         self.assertEqual([asked.query.get("node") for asked in self.fake.asked], [None] * 3)
 

@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
-import uuid
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from functools import partial
 from urllib.parse import urlencode
 
+from clusterkit.blocks import cleanup_timeout, preserving
 from clusterkit.calls import Calls
-from clusterkit.errors import ClusterKitError
+from clusterkit.errors import ClusterKitError, Outcome
 from clusterkit.lock import LockBase
-from clusterkit.messages import Answer
 from clusterkit.nodes import Nodes
 from clusterkit.observer import Leader, Observer, ObserverPlans, read_leader, read_locked_key
 from clusterkit.plans import Plan
 from clusterkit.retrying import SHORT_PAUSE
-from clusterkit.session import GOODBYE, Session
+from clusterkit.session import Session
 from clusterkit.term import LockOptions, Term, deadline_after
 from clusterkit.turns import Turns
 
@@ -40,30 +39,21 @@ class LeaderTerm(Term):
         """Resigns from a lost term before the next campaign."""
         return self.release()
 
-    def _request(self, target: str, timeout: float) -> Plan[Answer]:
-        headers = {"Idempotency-Key": str(uuid.uuid4())}
-        send = partial(self._nodes.change, "PUT", target, self._value, headers, max_pause=SHORT_PAUSE)
-        try:
-            return (yield from send(timeout))
-        except (GeneratorExit, Exception):
-            raise
-        except BaseException:
-            # The caller was cancelled. If _free() read the key before this request is applied, the deletion
-            # of the session would start the lock delay. A response to the same idempotency key prevents that.
-            with suppress(ClusterKitError):
-                yield from send(GOODBYE)
-            raise
-
     def _free(self, session: Session, timeout: float) -> Plan[object]:
-        index = session.lock_index
-        if index == 0:  # The acquisition may have succeeded unnoticed.
-            response = yield from read_locked_key(self._options, timeout)
-            if response is None or response.headers.get("x-clusterkit-lock-session") != session.id:
-                return None
-            index = response.number("x-clusterkit-lock-index")
-        target = self._options.target + "?" + urlencode({"lock": self._options.key, "lock_index": index})
+        # The key is read first, because an acquisition may have succeeded unnoticed, and because a cluster
+        # that was bootstrapped again may have given the same fencing token to another leader.
+        deadline = deadline_after(timeout)
         try:
-            yield from self._nodes.change("DELETE", target, timeout=timeout, max_pause=SHORT_PAUSE)
+            response = yield from read_locked_key(self._options, timeout)
+        except ClusterKitError as error:
+            error.outcome = Outcome.NOT_APPLIED
+            raise
+        if response is None or response.headers.get("x-clusterkit-lock-session") != session.id:
+            return None
+        fence = {"lock": self._options.key, "lock_index": response.number("x-clusterkit-lock-index")}
+        target, left = f"{self._options.target}?{urlencode(fence)}", self._timeout_until(deadline)
+        try:
+            yield from self._nodes.change("DELETE", target, timeout=left, max_pause=SHORT_PAUSE)
         except ClusterKitError as error:
             if error.code not in ("fenced", "not_found"):  # These mean that the term is over already.
                 raise
@@ -123,7 +113,8 @@ class Election(ElectionBase):
 
         It is no error if this candidate does not lead, and it does not end a campaign that is still waiting.
         It raises ClusterKitError if the cluster refuses or does not respond to a leader in time. After an
-        outage or a loss, the client retries in the background until it is closed.
+        outage or a loss, the client retries in the background until it is closed. A second call waits for
+        the first.
         """
         self._turns.release()
 
@@ -133,12 +124,19 @@ class Election(ElectionBase):
 
         Check `leads` in the block, because a loss does not interrupt it. Entering raises ValueError for an
         empty value, and RuntimeError if this thread leads already. Both ends may raise ClusterKitError.
+
+        If the block raises an exception, that one propagates, and a failed resignation is only logged. After
+        SystemExit or KeyboardInterrupt, the resignation waits about 2 seconds at most.
         """
         self._turns.enter(lambda: self.campaign(value))
         try:
             yield self
-        finally:
-            self._turns.exit(self.resign)
+        except BaseException as error:
+            with preserving(error, f"the resignation from {self._options.key!r}"):
+                timeout = cleanup_timeout(error, self._options.nodes.timeout)
+                self._turns.exit(partial(self._turns.release, timeout))
+            raise
+        self._turns.exit(self.resign)
 
     def leader(self) -> Leader | None:
         """Returns the current leader, or None if nobody leads.

@@ -10,7 +10,7 @@ from clusterkit.errors import ClusterKitError, Outcome
 from clusterkit.messages import duration_text
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Plan
-from clusterkit.session import Session
+from clusterkit.session import Session, refuse_zero_ttl
 from clusterkit.values import Values
 
 CallsT = TypeVar("CallsT")
@@ -21,6 +21,7 @@ class EphemeralPlans:
 
     def __init__(self, nodes: Nodes, ttl: float, on_lost: Callable[[], object] | None) -> None:
         duration_text("ttl", ttl)  # This refuses a wrong type or range.
+        refuse_zero_ttl(ttl, "1 to 172800 seconds")
         self._nodes, self._session = nodes, Session(nodes, ttl, on_lost, "keys")
         self._is_closed = False
 

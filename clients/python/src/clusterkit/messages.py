@@ -21,6 +21,11 @@ def duration_text(name: str, seconds: float) -> str:
     return f"{round(seconds * 1000)}ms"
 
 
+def cut_to_bytes(text: str, size: int) -> str:
+    """Returns the whole characters that fit into `size` bytes of UTF-8."""
+    return text.encode(errors="replace")[:size].decode(errors="ignore")
+
+
 @dataclass(frozen=True)
 class Request:
     method: str

@@ -55,10 +55,11 @@ class Nodes:
         *,
         identity: Identity | None = None,
         follow_members: bool = False,
+        silence_hint: str = "",
     ) -> None:
-        """Without `identity`, the requests name no cluster."""
+        """Without `identity`, the requests name no cluster. `silence_hint` is added to each Unreachable."""
         self.endpoints, self.identity = Endpoints(addresses), identity or Identity(ANY)
-        self.timeout = timeout
+        self.timeout, self._silence_hint = timeout, silence_hint
         self._preferred, self._follows_members = preferred, follow_members
         self._seen = 1, -math.inf  # The log index of the last response, and its time.
 
@@ -218,4 +219,4 @@ class Nodes:
                 self.preferred = place
                 return response
             place = self.after(place)
-        raise failures.time_is_over()
+        raise failures.time_is_over(self._silence_hint)

@@ -104,9 +104,10 @@ class Failures:
             return Outcome.NONE_ASKED
         return Outcome.UNKNOWN if self._maybe_applied else Outcome.NOT_APPLIED
 
-    def time_is_over(self) -> ClusterKitError:
-        """Returns the error to raise when the timeout has expired."""
-        error = self._refusal or Unreachable("no address responded: " + "; ".join(self._silence))
+    def time_is_over(self, silence_hint: str = "") -> ClusterKitError:
+        """Returns the error for an expired timeout. It has `silence_hint` if no node has responded."""
+        reasons = "; ".join(self._silence) + (f" ({silence_hint})" if silence_hint else "")
+        error = self._refusal or Unreachable("no address responded: " + reasons)
         error.outcome, error.is_outage = self.outcome(), True
         return error
 

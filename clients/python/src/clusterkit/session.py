@@ -20,6 +20,12 @@ GOODBYE = 1.0  # A call waits this many seconds for a cleanup.
 Purpose = Literal["lock", "election", "keys"]
 
 
+def refuse_zero_ttl(ttl: float, allowed: str) -> None:
+    """Raises ValueError for a TTL of 0 ms. The cluster would never expire it, but checks all others."""
+    if abs(ttl) <= 0.0005:
+        raise ValueError(f"ttl {ttl!r}: expected {allowed}")
+
+
 class Session:
     """A session that a background plan renews after a third of its TTL.
 

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import math
 import time
+import uuid
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
+from functools import partial
 from urllib.parse import quote
 
 from clusterkit.errors import ClusterKitError, LockDelayed, Outcome
@@ -13,10 +16,10 @@ from clusterkit.events import Event, EventFeed
 from clusterkit.feed import GRACE, LONGEST_POLL
 from clusterkit.messages import Answer
 from clusterkit.nodes import Nodes
-from clusterkit.plans import Pause, Plan
+from clusterkit.plans import Pause, Plan, Signal, Until
 from clusterkit.releases import Release
 from clusterkit.retrying import SHORT_PAUSE
-from clusterkit.session import GOODBYE, Purpose, Session
+from clusterkit.session import GOODBYE, Purpose, Session, refuse_zero_ttl
 
 _REFUSALS = ("locked", "lock_delayed", "no_session")
 
@@ -32,11 +35,12 @@ class LockOptions:
     on_outage: Callable[[ClusterKitError], object]
 
     def __post_init__(self) -> None:
-        """Raises ValueError for an empty key, and TypeError if `ttl` is not a number."""
+        """Raises ValueError for an empty key or a `ttl` of 0, and TypeError if `ttl` is not a number."""
         if not self.key:
             raise ValueError("a lock needs a key")
         if not isinstance(self.ttl, int | float):
             raise TypeError(f"ttl {self.ttl!r}: expected a number of seconds")
+        refuse_zero_ttl(self.ttl, "1 to 172800 seconds")
 
     @property
     def target(self) -> str:
@@ -57,12 +61,14 @@ class Term:
     """
 
     _purpose: Purpose = "lock"
+    _value: bytes | None = None  # An acquisition writes this to the key.
 
     def __init__(self, options: LockOptions, on_lost: Callable[[], object] | None = None) -> None:
         self._options, self._nodes, self._on_lost = options, options.nodes, on_lost
         self.index = 0  # This is the fencing token, or 0 if the lock was not acquired.
         self._session: Session | None = None
         self._unreleased: list[Session] = []  # Of two threads that release, only one pops the session.
+        self._has_released, self._released = False, Signal()
 
     @property
     def held(self) -> bool:
@@ -101,11 +107,20 @@ class Term:
                 raise
             return error.is_outage and self.held
 
-    def release(self) -> Plan[None]:
-        """Releases the lock. It raises ClusterKitError only if the lock was not known to be lost."""
-        was_held = self.held
+    def release(self, timeout: float | None = None) -> Plan[None]:
+        """Releases the lock, or waits for a release that is in progress.
+
+        It raises ClusterKitError only in the first call, and only if the lock was not known to be lost.
+        """
+        was_held, timeout = self.held, self._nodes.timeout if timeout is None else timeout
         if release := self._take_release():
-            yield from release.confirmed(self._nodes.timeout) if was_held else release.briefly()
+            try:
+                yield from release.confirmed(timeout) if was_held else release.briefly()
+            finally:
+                self._has_released = True
+                self._released.notify()
+        elif self._session is not None and self._session.process.is_current:
+            yield Until(self._released, lambda: self._has_released, timeout + GOODBYE)
 
     def make_way(self) -> Plan[None]:
         """Ends a lost term before the next one. The lock delay applies, because the work may still run."""
@@ -128,7 +143,18 @@ class Term:
         return self._nodes.change("PUT", target, timeout=timeout, max_pause=SHORT_PAUSE)
 
     def _request(self, target: str, timeout: float) -> Plan[Answer]:
-        return self._nodes.change("PUT", target, timeout=timeout, max_pause=SHORT_PAUSE)
+        headers = {"Idempotency-Key": str(uuid.uuid4())}
+        send = partial(self._nodes.change, "PUT", target, self._value, headers, max_pause=SHORT_PAUSE)
+        try:
+            return (yield from send(timeout))
+        except (GeneratorExit, Exception):
+            raise
+        except BaseException:
+            # The caller was cancelled. If _free() overtook this request, the deletion of the session would
+            # start the lock delay. A response to the same idempotency key prevents that.
+            with suppress(ClusterKitError):
+                yield from send(GOODBYE)
+            raise
 
     def _take(self, session: Session, timeout: float) -> Plan[bool]:
         """Requests the lock. Returns False if the session was lost meanwhile."""

@@ -35,6 +35,7 @@ class _Thread:
         self.is_alive = threading.current_thread().is_alive
         self.blocks: list[Process] = []  # These are the open `with` blocks, by the process that entered them.
         self.reports_loss = False  # The thread runs `on_lost`.
+        self.is_releasing = False
 
     @property
     def is_in_block(self) -> bool:
@@ -102,9 +103,11 @@ class Turns:
                 self._latest = thread.hold = hold.owner.hold = hold
             return True
 
-    def release(self) -> None:
-        """Releases the term that the calling thread sees."""
+    def release(self, timeout: float | None = None) -> None:
+        """Releases the term that the calling thread sees. `timeout` replaces that of the client."""
         thread, gate = self._thread, self._gate.get()
+        if thread.is_releasing:  # A signal handler must not wait for the call that it has interrupted.
+            return
         with gate.changed:
             hold = self._visible_hold()
             was_held = hold.term.held
@@ -113,8 +116,10 @@ class Turns:
             if not hold.owner.is_in_block and (hold.owner is thread or not thread.reports_loss):
                 hold.is_in_use = False
         try:
-            self._calls.run(hold.term.release())
+            thread.is_releasing = True
+            self._calls.run(hold.term.release(timeout))
         finally:
+            thread.is_releasing = False
             if was_held:
                 self._end_call(gate)
 

@@ -165,6 +165,7 @@ class Client(ClientBase[Worker]):
 
         `name` identifies the session to people. `on_lost` is called in a task, which awaits its result, when
         the session can no longer be kept. It raises ClusterKitError if the session cannot be created.
+        It raises ValueError for a `ttl` of 0.
         """
         plans = EphemeralPlans(self._nodes, ttl, on_lost)
         await self._calls.run(plans.create(name))
@@ -177,7 +178,7 @@ class Client(ClientBase[Worker]):
 
         The lock expires after `ttl` seconds without a renewal. `name` identifies the holder to people.
         `on_lost` is called in a task, which awaits its result, when the lock can no longer be kept. It raises
-        ValueError for an empty key, and TypeError if `ttl` is not a number.
+        ValueError for an empty key or a `ttl` of 0, and TypeError if `ttl` is not a number.
         """
         return Lock(self._calls, self._nodes, key, ttl, name, on_lost)
 
@@ -188,7 +189,7 @@ class Client(ClientBase[Worker]):
 
         A leadership expires after `ttl` seconds without a renewal. `name` identifies the candidate to people.
         `on_lost` is called in a task, which awaits its result, when the leadership can no longer be kept. It
-        raises ValueError for an empty key, and TypeError if `ttl` is not a number.
+        raises ValueError for an empty key or a `ttl` of 0, and TypeError if `ttl` is not a number.
         """
         return Election(self._calls, self._nodes, key, ttl, name, on_lost)
 

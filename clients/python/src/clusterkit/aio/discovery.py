@@ -15,8 +15,9 @@ class Registration(RegistrationBase[Calls]):
     """Keeps an instance registered until it is closed. Services.register() creates it.
 
     A task reports the instance's health three times per TTL, and registers the instance again if the cluster
-    has lost it or was restored. It retries after every failure, and logs the first one of an outage to the
-    logger `clusterkit`. The child of a fork neither reports nor deregisters.
+    has lost it, was restored, or has another node at the first address. It retries after every failure, and
+    logs the first one of an outage to the logger `clusterkit`. The child of a fork neither reports nor
+    deregisters.
     """
 
     async def close(self) -> None:
@@ -30,9 +31,9 @@ class Registration(RegistrationBase[Calls]):
         """Returns the registration, which is active already."""
         return self
 
-    async def __aexit__(self, *_: object) -> None:
-        """Deregisters the instance, or raises ClusterKitError."""
-        await self.close()
+    async def __aexit__(self, kind: object, error: BaseException | None, trace: object) -> None:
+        """Deregisters the instance. A failure raises ClusterKitError, or is logged if the block raised."""
+        await self._calls.run(self._plans.end_block(error))
 
 
 class ServiceWatch(ServiceWatchBase[Calls]):

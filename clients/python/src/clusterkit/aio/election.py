@@ -7,6 +7,7 @@ from contextlib import asynccontextmanager
 
 from clusterkit.aio.calls import Calls
 from clusterkit.aio.one_task import OneTask
+from clusterkit.blocks import cleanup_timeout, preserving
 from clusterkit.election import ElectionBase, LeaderTerm
 from clusterkit.errors import Closed
 from clusterkit.nodes import Nodes
@@ -90,6 +91,7 @@ class Election(ElectionBase):
         Any task may call it. It is no error if this candidate does not lead, and it does not end a campaign
         that is still waiting. It raises ClusterKitError if the cluster refuses or does not respond to a
         leader in time. After an outage or a loss, the client retries in the background until it is closed.
+        A second call waits for the first.
         """
         await self._calls.run(self._latest.release())
 
@@ -100,13 +102,20 @@ class Election(ElectionBase):
         Check `leads` in the block, because a loss does not interrupt it. Entering raises ValueError for an
         empty value, and both ends may raise ClusterKitError. While the block is open, any other campaign of
         this Election raises RuntimeError.
+
+        If the block raises an exception, that one propagates, and a failed resignation is only logged. After
+        a cancellation, SystemExit or KeyboardInterrupt, the resignation waits about 2 seconds at most.
         """
         with self._campaigning:
             await self._campaign(value, None)
             try:
                 yield self
-            finally:
-                await self.resign()
+            except BaseException as error:
+                with preserving(error, f"the resignation from {self._options.key!r}"):
+                    timeout = cleanup_timeout(error, self._options.nodes.timeout)
+                    await self._calls.run(self._latest.release(timeout))
+                raise
+            await self.resign()
 
     async def leader(self) -> Leader | None:
         """Returns the current leader, or None if nobody leads.

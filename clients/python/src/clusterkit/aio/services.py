@@ -7,7 +7,8 @@ from collections.abc import Mapping, Sequence
 from clusterkit.access import Access
 from clusterkit.aio.calls import Calls
 from clusterkit.aio.discovery import Registration, ServiceWatch
-from clusterkit.discovery.registration import HealthFunction, RegistrationPlans
+from clusterkit.discovery.health import HealthFunction
+from clusterkit.discovery.registration import RegistrationPlans
 from clusterkit.discovery.requests import Checks, Definition, Service, Status
 from clusterkit.discovery.service_watch import ServiceWatchPlans
 from clusterkit.discovery.services_base import ServicesBase
@@ -47,15 +48,17 @@ class Services(ServicesBase):
         `id` defaults to the name, and `address` to the node's host. With `cluster_wide`, the instance needs
         an `address`, uses all of the client's addresses, and outlives its node.
 
-        Besides any `checks`, the instance gets the TTL check `heartbeat:ID`. It turns critical after `ttl`
-        seconds without a report, and is removed once it has been critical for `deregister_after` seconds.
+        Besides any `checks`, the instance gets the TTL check `heartbeat:ID@ADDRESS:PORT`. It turns critical
+        after `ttl` seconds without a report, and is removed once it has been critical for `deregister_after`
+        seconds.
 
         `health` is called before each report, and may be a coroutine function.
-        It returns a bool, a status ("passing", "warning" or "critical"), or a status and a note, of which
-        2 KiB are sent. An exception is reported as critical. Without `health`, the instance is passing.
+        It returns True, False, "passing", "warning" or "critical", alone or in a tuple with a note, of which
+        2 KiB are sent. Any other result or an exception is reported as critical, and is logged to the logger
+        `clusterkit` once per change. Without `health`, the instance is passing.
 
         It raises ClusterKitError if the first registration fails, and ValueError or TypeError for an invalid
-        `ttl`, `deregister_after` or `health`. If the call is cancelled, it tries briefly to deregister.
+        `id`, `ttl`, `deregister_after` or `health`. A cancelled call tries briefly to deregister.
         """
         definition = Definition(name, id, address, port, tags, meta, checks, cluster_wide)
         plans = RegistrationPlans(self._plans, definition, ttl, deregister_after, health)

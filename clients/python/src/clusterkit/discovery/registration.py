@@ -4,43 +4,30 @@ from __future__ import annotations
 
 import contextlib
 import logging
+import math
 import threading
 import uuid
-from collections.abc import Awaitable, Callable
 from typing import Generic, TypeVar
 from urllib.parse import urlencode
 
+from clusterkit.blocks import cleanup_timeout, preserving
 from clusterkit.calls import Calls
 from clusterkit.clock import LONGEST_SLEEP, lease_clock
-from clusterkit.discovery.requests import REPORTS, Definition, ServicePlans, Status
+from clusterkit.discovery.health import HealthFunction, HealthReader
+from clusterkit.discovery.requests import REPORTS, Definition, ServicePlans, require_text
 from clusterkit.errors import Closed, ClusterKitError, Forked, Outcome
 from clusterkit.forks import Process
 from clusterkit.messages import duration_text
-from clusterkit.plans import Background, Call, Plan, Sleep, Spawn
+from clusterkit.plans import Background, Plan, Sleep, Spawn
 from clusterkit.retrying import SHORT_PAUSE
 from clusterkit.session import GOODBYE
 
-Health = bool | Status | tuple[Status, str]
-HealthFunction = Callable[[], Health | Awaitable[Health]]
 CallsT = TypeVar("CallsT")
 
 _RETRY_PAUSE = 0.5  # The next attempt follows a failure after at most this many seconds.
 _MAX_ATTEMPT = 3.0  # A request in the background takes at most this many seconds, with its retries.
-_MAX_NOTE_BYTES = 2048  # The note is a part of the URL, whose length is limited.
 
 _log = logging.getLogger("clusterkit")
-
-
-def _parse_health(result: object) -> tuple[str, str]:
-    match result:
-        case bool():
-            return "passing" if result else "critical", ""
-        case str() if result in REPORTS:
-            return result, ""
-        case (str() as status, str() as note) if status in REPORTS:
-            return status, note
-    expected = "a bool, 'passing', 'warning', 'critical', or such a status and a note"
-    return "critical", f"the health function returned {result!r}: expected {expected}"
 
 
 class RegistrationPlans:
@@ -54,16 +41,17 @@ class RegistrationPlans:
         deregister_after: float | None,
         health: HealthFunction | None,
     ) -> None:
-        self._check = {"id": f"heartbeat:{definition.id}", "ttl": duration_text("ttl", ttl)}
-        if ttl < 0.01:  # The node would take 0 for a check that never expires.
-            raise ValueError(f"ttl {ttl!r}: expected at least 0.01 seconds")
+        require_text("id", definition.id)
+        # The node would take 0 for a check that never expires.
+        if isinstance(ttl, int | float) and not 0.01 <= ttl < math.inf:
+            raise ValueError(f"ttl {ttl!r}: expected a finite number of seconds, at least 0.01")
+        self._check = {"id": definition.heartbeat_id, "ttl": duration_text("ttl", ttl)}
         if deregister_after is not None:
             self._check["deregister_after"] = duration_text("deregister_after", deregister_after)
-        if health is not None and not callable(health):
-            raise TypeError(f"health {health!r}: expected a function")
+        self._health = HealthReader(definition.id, health)
         self.id, self.is_closed = definition.id, False
         self.problem: ClusterKitError | None = None
-        self._services, self._definition, self._ttl, self._health = services, definition, ttl, health
+        self._services, self._definition, self._ttl = services, definition, ttl
         self.nodes, self._process = services.nodes_for(definition), Process()
         # All addresses share this time, so that a node that hangs does not use up the TTL.
         limit = ttl / 2 if definition.cluster_wide else _MAX_ATTEMPT
@@ -79,7 +67,7 @@ class RegistrationPlans:
     def open(self, spawn: Spawn) -> Plan[None]:
         """Registers the instance, reports once, and starts the further reports. Raises ClusterKitError."""
         try:
-            began, (status, note) = lease_clock(), (yield from self._read_health())
+            began, (status, note) = lease_clock(), (yield from self._health.read())
             yield from self._register(status, self.nodes.timeout)
             due = yield from self._beat(began, status, note)
         except (GeneratorExit, ClusterKitError):
@@ -110,9 +98,16 @@ class RegistrationPlans:
         try:
             yield from self._deregister(self.nodes.timeout if timeout is None else timeout)
         except ClusterKitError as error:
+            if self.is_closed:  # A concurrent call has finished first, and may have closed the client.
+                return
             self.is_closed, self.problem = True, error
             raise
         self.is_closed, self.problem = True, None
+
+    def end_block(self, error: BaseException | None) -> Plan[None]:
+        """Closes at the end of a `with` block whose body has raised `error`, if any."""
+        with preserving(error, f"the deregistration of {self.id!r}"):
+            yield from self.close(cleanup_timeout(error, self.nodes.timeout))
 
     def _deregister(self, timeout: float) -> Plan[None]:
         if not self._may_exist:
@@ -132,21 +127,10 @@ class RegistrationPlans:
                 if (left := due - lease_clock()) > 0:
                     yield Sleep(min(left, LONGEST_SLEEP))
                 else:
-                    began, (status, note) = lease_clock(), (yield from self._read_health())
+                    began, (status, note) = lease_clock(), (yield from self._health.read())
                     due = yield from self._beat(began, status, note)
         except (Closed, Forked):
             return
-
-    def _read_health(self) -> Plan[tuple[str, str]]:
-        if self._health is None:
-            return "passing", ""
-        try:
-            status, note = _parse_health((yield Call(self._health)))
-        except (GeneratorExit, KeyboardInterrupt, SystemExit):
-            raise
-        except BaseException as error:  # It may have awaited a task that was cancelled.
-            status, note = "critical", f"{type(error).__name__}: {error}"
-        return status, note.encode(errors="replace")[:_MAX_NOTE_BYTES].decode(errors="ignore")
 
     def _beat(self, began: float, status: str, note: str) -> Plan[float]:
         """Reports, after a new registration if necessary. Returns the time of the next report."""
@@ -178,10 +162,14 @@ class RegistrationPlans:
                 "POST", target, timeout=self._timeout, max_pause=SHORT_PAUSE
             )
         except ClusterKitError as error:
-            if error.code == "not_found":
+            # After `unavailable`, a node with another ID may have replaced the one that the report names.
+            if error.code == "not_found" or (error.code == "unavailable" and self._node_query):
                 self._is_registered = False
             if error.code != "not_found" or not may_be_lost:
                 raise
+            if not self._is_stopped:
+                reason = "it was removed, or another program uses the same ID"
+                _log.warning("registering the instance %r again: %s", self.id, reason)
             return
         # A restore may have brought back an older definition of the instance.
         self._is_registered = response.headers.get("x-clusterkit-cluster") == self._cluster
@@ -231,9 +219,9 @@ class Registration(RegistrationBase[Calls]):
     """Keeps an instance registered until it is closed. Services.register() creates it.
 
     A thread reports the instance's health three times per TTL, and registers the instance again if the
-    cluster has lost it or was restored. It retries after every failure, and logs the first one of an outage
-    to the logger `clusterkit`. The object is thread-safe. The child of a fork neither reports nor
-    deregisters.
+    cluster has lost it, was restored, or has another node at the first address. It retries after every
+    failure, and logs the first one of an outage to the logger `clusterkit`. The object is thread-safe. The
+    child of a fork neither reports nor deregisters.
     """
 
     def close(self) -> None:
@@ -247,6 +235,6 @@ class Registration(RegistrationBase[Calls]):
         """Returns the registration, which is active already."""
         return self
 
-    def __exit__(self, *_: object) -> None:
-        """Deregisters the instance, or raises ClusterKitError."""
-        self.close()
+    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
+        """Deregisters the instance. A failure raises ClusterKitError, or is logged if the block raised."""
+        self._calls.run(self._plans.end_block(error))

@@ -11,6 +11,7 @@ from urllib.parse import quote, urlencode
 
 from clusterkit.errors import ClusterKitError, Outcome
 from clusterkit.forks import PerProcess
+from clusterkit.messages import cut_to_bytes
 from clusterkit.nodes import Nodes
 from clusterkit.options import listed
 from clusterkit.plans import Plan
@@ -19,6 +20,8 @@ Status = Literal["passing", "warning", "critical"]
 Checks = Mapping[str, object] | Sequence[Mapping[str, object]]
 REPORTS = {"passing": "pass", "warning": "warn", "critical": "fail"}
 
+_FIRST_ADDRESS_ONLY = "only the first address is used for an instance that is not cluster-wide"
+_MAX_CHECK_ADDRESS = 100  # The ID of a check has at most this many bytes of the instance's address.
 _MAX_CLUSTER_WIDE = 10_000  # A client remembers this many instances, and forgets the least recently used.
 
 
@@ -59,7 +62,16 @@ def list_target(name: str, tags: str | Sequence[str], passing: bool) -> str:
     return f"/v1/services/{quote(name, safe='')}?{urlencode(query)}"
 
 
+def require_text(what: str, value: object) -> None:
+    """Raises TypeError unless `value` is a str."""
+    if not isinstance(value, str):
+        raise TypeError(f"{what} {value!r}: expected a str")
+
+
 def _instance_target(name: str, id: str | None) -> str:
+    for what, value in (("name", name), ("id", id)):
+        if value and not isinstance(value, bytes):
+            require_text(what, value)
     return f"/v1/services/{quote(name, safe='')}/{quote(id or name, safe='')}"
 
 
@@ -77,11 +89,21 @@ class Definition:
         checks: Checks,
         cluster_wide: bool,
     ) -> None:
-        self.id, self.target, self.cluster_wide = id or name, _instance_target(name, id), cluster_wide
+        self.id = name if id is None or id == "" else id
+        self.target, self.cluster_wide = _instance_target(name, id), cluster_wide
         self._fields = {"address": address, "port": port, "tags": listed(tags), "meta": dict(meta or {})}
         self._checks = [dict(check) for check in ([checks] if isinstance(checks, Mapping) else checks)]
         if cluster_wide:  # Older nodes refuse the field.
             self._fields["cluster_wide"] = True
+
+    @property
+    def heartbeat_id(self) -> str:
+        """The ID of a registration's TTL check.
+
+        It names the endpoint, so that reports cannot keep another program's instance with the same ID alive.
+        """
+        address = cut_to_bytes(str(self._fields["address"] or ""), _MAX_CHECK_ADDRESS)
+        return f"heartbeat:{self.id}@{address}:{self._fields['port'] or 0}"
 
     def body(self, *more_checks: Mapping[str, object]) -> bytes:
         """Returns the body of the registration."""
@@ -95,7 +117,9 @@ class ServicePlans:
     """
 
     def __init__(self, nodes: Nodes) -> None:
-        self._home, self._all = Nodes(nodes.addresses[:1], nodes.timeout, identity=nodes.identity), nodes
+        hint = _FIRST_ADDRESS_ONLY if len(nodes.addresses) > 1 else ""
+        self._home = Nodes(nodes.addresses[:1], nodes.timeout, identity=nodes.identity, silence_hint=hint)
+        self._all = nodes
         self._cluster_wide: dict[str, None] = {}  # The keys are targets, in the order of their last use.
         self._mutex = PerProcess(threading.RLock)
 
