@@ -33,6 +33,7 @@ type calls struct {
 	timeout     time.Duration
 	connections *connections
 	life        *lifetime.Lifetime
+	isFirstOnly bool // The client has further addresses, which these calls do not use.
 
 	identity     *known.Identity
 	endpoints    *known.Endpoints
@@ -53,6 +54,7 @@ type sighting struct {
 func (c *calls) first() *calls {
 	other := &calls{bases: c.bases[:1], timeout: c.timeout, connections: c.connections, life: c.life}
 	other.identity, other.endpoints = c.identity, known.NewEndpoints(other.bases)
+	other.isFirstOnly = len(c.bases) > 1 || c.memberScheme != ""
 	return other
 }
 
@@ -70,7 +72,7 @@ func (c *calls) get(ctx context.Context, target string, into any) (*response, er
 
 // send repeats a request until it is decided. A change is applied once, however often it has to be sent.
 func (c *calls) send(caller context.Context, r request) (*response, error) {
-	failed := failures{request: r}
+	failed := failures{request: r, isFirstOnly: c.isFirstOnly}
 	ctx, leave, ok := c.life.Enter(caller)
 	if !ok {
 		return nil, closedError(failed.outcome())

@@ -189,3 +189,24 @@ func TestAStreamThatNobodyReadsEndsWithItsContextOrWithTheClient(t *testing.T) {
 	expect.Error(t, closed.Err(), ErrClosed)
 	expect.Equal(t, expect.Receive(t, closed.C), Event{})
 }
+
+func TestAnInvalidTTLIsRefusedWithItsValueAndWithoutARequest(t *testing.T) {
+	c := newTestClient(t, time.Hour, closedPort())
+	for text, err := range map[string]error{
+		"TTL is 15ns: expected 10ms": expect.ErrorOf(c.NewRegistration(background, webInstance, RegistrationOptions{TTL: 15})),
+		"After is -1ns: expected 10ms": expect.ErrorOf(
+			c.NewRegistration(background, webInstance, RegistrationOptions{DeregisterAfter: -1})),
+		"TTL is -1ns: expected 1s": expect.ErrorOf(c.Lock(background, "job", LockOptions{TTL: -1})),
+		"TTL is 15ns: expected 1s": expect.ErrorOf(c.NewElection("job", LockOptions{TTL: 15}).Campaign(background, "me")),
+	} {
+		expect.Error(t, err, ErrInvalid)
+		expectText(t, err.Error(), text)
+	}
+}
+
+func TestACallThatCanUseOnlyTheFirstAddressSaysSo(t *testing.T) {
+	c := newTestClient(t, 50*time.Millisecond, closedPort(), closedPort())
+	err := c.Register(background, webInstance)
+	expect.Error(t, err, ErrUnreachable)
+	expectText(t, err.Error(), "the first address did not respond")
+}

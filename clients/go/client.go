@@ -160,6 +160,22 @@ func (c *Client) Close() error {
 	return nil
 }
 
+// addRegistration makes Close wait for a registration. It returns false if Close has begun.
+func (c *Client) addRegistration(r *Registration) bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	if !c.closing {
+		c.registrations[r] = struct{}{}
+	}
+	return !c.closing
+}
+
+func (c *Client) removeRegistration(r *Registration) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	delete(c.registrations, r)
+}
+
 // guarded turns the panic of a user's function into an error.
 func guarded(function func() error) (err error) {
 	defer func() {

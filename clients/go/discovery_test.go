@@ -14,7 +14,7 @@ import (
 const (
 	firstGeneration    = "aaaaaaaa00000001"
 	restoredGeneration = "aaaaaaaa00010002"
-	passRequest        = "POST /v1/services/web/a/pass?check=heartbeat%3Aa&node=n1&note="
+	passRequest        = "POST /v1/services/web/a/pass?check=heartbeat%3Aa%40%3A80&node=n1&note="
 )
 
 var webInstance = Service{Name: "web", ID: "a", Port: 80}
@@ -39,7 +39,7 @@ func registeredClient(t *testing.T, health func(context.Context) (Status, string
 		return err
 	})
 	put := expectCall(t, calls, "PUT /v1/services/web/a")
-	expectText(t, put.body, `"id":"heartbeat:a"`, `"status":"passing"`, `"ttl":"180000ms"`)
+	expectText(t, put.body, `"id":"heartbeat:a@:80"`, `"status":"passing"`, `"ttl":"180000ms"`)
 	put.confirm(firstGeneration)
 	expectCall(t, calls, passRequest).confirm(firstGeneration)
 	expect.NoError(t, expect.Receive(t, result))
@@ -57,6 +57,7 @@ func TestARegistrationRegistersAgainAfterALossAndAfterARestore(t *testing.T) {
 	c.pass(time.Minute)
 	expectCall(t, calls, passRequest).refuse(404, ErrNotFound)
 	expectCall(t, calls, "PUT /v1/services/web/a").refuse(403, ErrForbidden)
+	expectText(t, expect.Receive(t, c.logged), "registering a again", "another program uses the same ID")
 	expect.Eventually(t, "the failure is visible", func() bool { return r.Problem() != nil })
 	expect.Error(t, r.Problem(), ErrForbidden)
 
@@ -129,6 +130,43 @@ func TestClosingARegistrationAwaitsARegistrationThatIsUnderWay(t *testing.T) {
 	expect.Equal(t, retry.Header.Get("Idempotency-Key"), put.Header.Get("Idempotency-Key"))
 	retry.confirm(firstGeneration)
 	expectDeregistration(t, calls, inBackground(r.Close))
+}
+
+func TestARegistrationThatIsCanceledOrClosedMeanwhileRemovesItsInstance(t *testing.T) {
+	for _, wanted := range []Code{ErrCanceled, ErrClosed} {
+		node, calls := scriptedNode(t)
+		c := newTestClient(t, time.Hour, node)
+		ctx, cancel := context.WithCancel(background)
+		defer cancel()
+		result := inBackground(func() error {
+			return expect.ErrorOf(c.NewRegistration(ctx, webInstance, RegistrationOptions{}))
+		})
+		put := expectCall(t, calls, "PUT /v1/services/web/a")
+		if wanted == ErrCanceled {
+			cancel()
+			expectNothing(t, result)
+			put.confirm(firstGeneration)
+		} else {
+			expectNothing(t, inBackground(c.Close))
+			expect.Eventually(t, "Close has begun", func() bool {
+				c.mutex.Lock()
+				defer c.mutex.Unlock()
+				return c.closing
+			})
+			put.confirm(firstGeneration)
+			expectCall(t, calls, passRequest).confirm(firstGeneration)
+		}
+		expectCall(t, calls, "DELETE /v1/services/web/a?node=n1").confirm(firstGeneration)
+		err := expect.Receive(t, result)
+		expect.Error(t, err, wanted)
+		expect.Equal(t, details(err).Outcome, NotApplied)
+	}
+}
+
+func TestTheHeartbeatCheckNamesTheAddressAndThePort(t *testing.T) {
+	expect.Equal(t, Service{Name: "web"}.heartbeatID(), "heartbeat:web@:0")
+	long := Service{Name: "web", ID: "a", Address: strings.Repeat("h", 101), Port: 80}
+	expect.Equal(t, long.heartbeatID(), "heartbeat:a@"+long.Address[:100]+":80")
 }
 
 func TestOnlyAClusterWideInstanceUsesAllAddresses(t *testing.T) {

@@ -52,11 +52,27 @@ func TestALeaderResignsWithAFencedDeleteAndCannotCampaignTwice(t *testing.T) {
 	expect.Error(t, expect.ErrorOf(e.Campaign(background, "other")), ErrInvalid)
 
 	result := inBackground(func() error { return e.Resign(background) })
+	expectCall(t, calls, "GET /v1/kv/job").heldBy("s", "52", firstGeneration)
 	remove := expectCall(t, calls, "DELETE /v1/kv/job?lock=job&lock_index=52")
 	expect.Error(t, term.Context().Err(), context.Canceled)
 	remove.refuse(409, ErrFenced)
 	expectCall(t, calls, "DELETE /v1/sessions/s").respond(200, "{}")
 	expect.NoError(t, expect.Receive(t, result))
+}
+
+func TestAResignationLeavesAKeyThatItsSessionDoesNotHold(t *testing.T) {
+	for _, respond := range []func(call){
+		func(read call) { read.heldBy("other", "52", firstGeneration) }, // A new cluster has reused the number.
+		func(read call) { read.refuse(404, ErrNotFound) },
+	} {
+		c, e, calls := candidate(t)
+		win(t, e, calls)
+		result := inBackground(func() error { return e.Resign(background) })
+		respond(expectCall(t, calls, "GET /v1/kv/job"))
+		expectCall(t, calls, "DELETE /v1/sessions/s").respond(200, "{}")
+		expect.NoError(t, expect.Receive(t, result))
+		c.Close()
+	}
 }
 
 func TestACampaignGivesUpALostTermAndUsesANewSession(t *testing.T) {
@@ -102,6 +118,7 @@ func TestResignAwaitsAResignationThatIsUnderWay(t *testing.T) {
 	_, e, calls := candidate(t)
 	win(t, e, calls)
 	first := inBackground(func() error { return e.Resign(background) })
+	expectCall(t, calls, "GET /v1/kv/job").heldBy("s", "52", firstGeneration)
 	remove := expectCall(t, calls, "DELETE /v1/kv/job?lock=job&lock_index=52")
 	second := inBackground(func() error { return e.Resign(background) })
 	expectNothing(t, second) // Its caller would close the client, which ends the first call.

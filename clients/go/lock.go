@@ -17,8 +17,8 @@ const (
 
 // LockOptions are the settings of a [Lock] or an [Election]. The zero value is valid.
 type LockOptions struct {
-	// TTL is the time after which the lock expires without renewal. Others can acquire it one TTL later. The
-	// default is 15 s. Below 2 s, a change of the cluster's leader can cost the lock.
+	// TTL is the time after which the lock expires without renewal. Others can acquire it one TTL later. It is
+	// from 1 s to 48 h, and the default is 15 s. Below 2 s, a change of the cluster's leader can cost the lock.
 	TTL time.Duration
 	// Name identifies the holder to operators, and in the errors of other programs.
 	Name string
@@ -105,7 +105,7 @@ func (l *Lock) release(ctx context.Context) error {
 		ctx, cancel = context.WithTimeout(context.Background(), l.session.client.goodbyeTimeout)
 		defer cancel()
 	}
-	err := l.session.release(ctx, l.key, l.index, 0)
+	err := l.session.release(ctx, l.key, 0)
 	if failure := details(err); failure.status == http.StatusConflict && failure.Outcome == NotApplied {
 		return newError(ErrLockLost, NotApplied, "%s", failure.Message)
 	}

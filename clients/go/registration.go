@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -23,7 +22,7 @@ const (
 // RegistrationOptions are the settings of [Client.NewRegistration]. The zero value is valid.
 type RegistrationOptions struct {
 	// TTL is how long the instance keeps its status without a report. Reports are sent three times per TTL.
-	// The default is 15 s.
+	// It is from 10 ms to a year, and the default is 15 s.
 	TTL time.Duration
 	// DeregisterAfter makes the cluster remove the instance when it has been critical for this long, for
 	// example after a crash. By default, the instance stays.
@@ -40,6 +39,7 @@ type RegistrationOptions struct {
 type Registration struct {
 	client   *Client
 	instance instanceRef
+	checkID  string
 	options  RegistrationOptions
 	bodies   map[Status]json.RawMessage // They differ in the initial status of the heartbeat check.
 
@@ -60,12 +60,17 @@ type health struct {
 }
 
 // NewRegistration registers an instance with its current health, and keeps it registered until
-// [Registration.Close] or [Client.Close]. The registration outlives ctx. It adds a TTL check with the ID
-// "heartbeat:" plus the instance's ID to the service's checks. A cluster-wide instance uses all of the
-// client's addresses, and any other instance only the first.
+// [Registration.Close] or [Client.Close]. The registration outlives ctx. A cluster-wide instance uses all of
+// the client's addresses, and any other instance only the first.
 //
-// NewRegistration fails like [Client.Register], with [ErrInvalid] for a negative duration, and with
-// [ErrCanceled] if the first call of Health outlasts ctx or Config.Timeout. [Registration.Problem] returns
+// It adds a TTL check with the ID "heartbeat:ID@ADDRESS:PORT" to the service's checks. If another program
+// registers the same ID with another address or port, the registration therefore logs a warning and replaces
+// that instance, instead of reporting for it.
+//
+// NewRegistration fails like [Client.Register], with [ErrInvalid] for a duration that is out of range, and
+// with [ErrCanceled] if the first call of Health outlasts ctx or Config.Timeout. If ctx ends or the client is
+// closed meanwhile, it takes up to two more seconds to remove the instance. After an error with the outcome
+// [Unknown], the instance may remain, and becomes critical after the TTL. [Registration.Problem] returns
 // later failures.
 func (c *Client) NewRegistration(ctx context.Context, service Service, options RegistrationOptions) (*Registration, error) {
 	r, err := c.prepareRegistration(service, options)
@@ -77,44 +82,54 @@ func (c *Client) NewRegistration(ctx context.Context, service Service, options R
 	if err != nil {
 		return nil, err
 	}
-	if err := r.register(ctx, now.status, 0); err != nil {
-		return nil, err
-	}
-	due := r.record(began, r.report(ctx, now)) // An unchanged check has kept its former status.
-
 	open, stop := context.WithCancel(context.Background())
 	r.stop = stop
-	c.mutex.Lock()
-	started := !c.closing && c.calls.life.Spawn(context.Background(), func(life context.Context) {
-		r.run(life, open, due)
-	})
-	if started {
-		c.registrations[r] = struct{}{}
-	}
-	c.mutex.Unlock()
-	if !started {
+	if !c.addRegistration(r) {
 		stop()
-		if r.deregister(ctx) != nil {
-			return nil, closedError(Unknown)
-		}
 		return nil, closedError(NotApplied)
 	}
-	return r, nil
+	// The grace lets the response arrive, without which the instance cannot be removed safely.
+	if err := r.register(ctx, now.status, request{grace: c.goodbyeTimeout}); err != nil {
+		r.finish(nil)
+		return nil, err
+	}
+	err = r.report(ctx, now) // An unchanged check has kept its former status.
+	if ctx.Err() == nil && open.Err() == nil {
+		due := r.record(began, err)
+		if c.calls.life.Spawn(context.Background(), func(life context.Context) { r.run(life, open, due) }) {
+			return r, nil
+		}
+	}
+	return nil, r.abandon(ctx.Err())
+}
+
+// abandon removes an instance that the program never gets. Without a cause, the client is closing.
+func (r *Registration) abandon(cause error) error {
+	ctx, cancel := context.WithTimeout(context.Background(), r.client.goodbyeTimeout)
+	defer cancel()
+	r.finish(r.deregister(ctx))
+	outcome := request{}.outcome(r.closeErr != nil)
+	if cause == nil {
+		return closedError(outcome)
+	}
+	return newError(ErrCanceled, outcome, "%v", cause).with(cause)
 }
 
 // prepareRegistration encodes the service, so that the caller may change its slices and maps afterwards.
 func (c *Client) prepareRegistration(service Service, options RegistrationOptions) (*Registration, error) {
-	if options.TTL < 0 || options.DeregisterAfter < 0 {
-		const format = "RegistrationOptions has TTL %v and DeregisterAfter %v: expected positive durations, or 0"
-		return nil, newError(ErrInvalid, NotApplied, format, options.TTL, options.DeregisterAfter)
+	if err := checkDuration("RegistrationOptions.TTL", options.TTL); err != nil {
+		return nil, err
+	}
+	if err := checkDuration("RegistrationOptions.DeregisterAfter", options.DeregisterAfter); err != nil {
+		return nil, err
 	}
 	options.TTL = or(options.TTL, defaultRegistrationTTL)
 	r := &Registration{client: c, instance: service.instance(), options: options, done: make(chan struct{})}
 	r.trouble = complaint{log: c.log, what: "the registration of " + r.instance.id + " is not up to date"}
-	r.bodies = map[Status]json.RawMessage{}
+	r.checkID, r.bodies = service.heartbeatID(), map[Status]json.RawMessage{}
 	own := service.Checks
 	for status := range reportRoutes {
-		heartbeat := Check{ID: r.checkID(), TTL: options.TTL, DeregisterAfter: options.DeregisterAfter, Status: status}
+		heartbeat := Check{ID: r.checkID, TTL: options.TTL, DeregisterAfter: options.DeregisterAfter, Status: status}
 		service.Checks = append(append([]Check{}, own...), heartbeat)
 		body, err := json.Marshal(service.wire())
 		if err != nil {
@@ -141,7 +156,6 @@ func (r *Registration) Close() error {
 
 // run reports until open ends, and then deregisters. The context life ends with the client.
 func (r *Registration) run(life, open context.Context, due time.Duration) {
-	defer close(r.done)
 	for open.Err() == nil {
 		began := r.client.clock()
 		if began < due {
@@ -152,10 +166,15 @@ func (r *Registration) run(life, open context.Context, due time.Duration) {
 			}
 		}
 	}
-	r.closeErr = r.deregister(life)
-	r.client.mutex.Lock()
-	defer r.client.mutex.Unlock()
-	delete(r.client.registrations, r)
+	r.finish(r.deregister(life))
+}
+
+// finish publishes the result of the deregistration.
+func (r *Registration) finish(err error) {
+	r.stop()
+	r.closeErr = err
+	r.client.removeRegistration(r)
+	close(r.done)
 }
 
 // record publishes the result of an attempt, and returns when the next one is due.
@@ -177,18 +196,22 @@ func (r *Registration) update(life, open context.Context, now health) error {
 	if !r.isLost {
 		if err := r.report(open, now); !r.isLost || open.Err() != nil {
 			return err
+		} else if errors.Is(err, ErrNotFound) {
+			const format = "clusterkit: registering %s again: it was removed, or another program uses the same ID"
+			r.client.log.Printf(format, r.instance.id)
 		}
 	}
 	// Close does not interrupt this request, because the node could then apply it after the deregistration.
-	if err := r.register(life, now.status, r.timeout()); err != nil {
+	if err := r.register(life, now.status, request{timeout: r.timeout()}); err != nil {
 		return err
 	}
 	return r.report(open, now)
 }
 
-func (r *Registration) register(ctx context.Context, status Status, timeout time.Duration) error {
+func (r *Registration) register(ctx context.Context, status Status, put request) error {
 	var told struct{ Node string }
-	in, err := r.client.register(ctx, r.instance, request{json: r.bodies[status], into: &told, timeout: timeout})
+	put.json, put.into = r.bodies[status], &told
+	in, err := r.client.register(ctx, r.instance, put)
 	if err == nil {
 		r.node, r.cluster, r.isLost = told.Node, in.header.Get(clusterHeader), false
 	}
@@ -200,7 +223,7 @@ func (r *Registration) register(ctx context.Context, status Status, timeout time
 // have replaced it at the first address.
 func (r *Registration) report(ctx context.Context, now health) error {
 	post := request{method: http.MethodPost, target: reportRoutes[now.status]}
-	in, err := r.send(ctx, post, url.Values{"check": {r.checkID()}, "note": {now.note}})
+	in, err := r.send(ctx, post, url.Values{"check": {r.checkID}, "note": {now.note}})
 	isOrphan := !r.instance.clusterWide && errors.Is(err, Code("unavailable"))
 	r.isLost = isOrphan || errors.Is(err, ErrNotFound) || err == nil && in.header.Get(clusterHeader) != r.cluster
 	return err
@@ -226,8 +249,6 @@ func (r *Registration) send(ctx context.Context, out request, query url.Values) 
 func (r *Registration) timeout() time.Duration {
 	return shorter(r.client.calls.timeout, r.options.TTL/2)
 }
-
-func (r *Registration) checkID() string { return "heartbeat:" + r.instance.id }
 
 func (r *Registration) firstHealth(caller context.Context) (health, error) {
 	ctx, leave, ok := r.client.calls.life.Enter(caller)
@@ -293,8 +314,5 @@ func (h health) valid() health {
 	if reportRoutes[h.status] == "" {
 		h = health{Critical, fmt.Sprintf("Health returned %q: expected passing, warning or critical", h.status)}
 	}
-	if len(h.note) > maxNoteBytes {
-		h.note = h.note[:maxNoteBytes]
-	}
-	return health{h.status, strings.ToValidUTF8(h.note, "")}
+	return health{h.status, cutText(h.note, maxNoteBytes)}
 }

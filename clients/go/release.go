@@ -6,7 +6,6 @@ package clusterkit
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
 	"time"
@@ -22,7 +21,7 @@ func (s *session) end(key string) {
 		// Up to three addresses share this timeout, so a frozen node costs little.
 		timeout := 3 * s.client.goodbyeTimeout
 		if key != "" { // Deleting a session that still holds the lock would start the lock delay.
-			s.insist(ctx, "the lock on "+key+" was not released", func() error { return s.release(ctx, key, 0, timeout) })
+			s.insist(ctx, "the lock on "+key+" was not released", func() error { return s.release(ctx, key, timeout) })
 		}
 		s.insist(ctx, "the session "+s.id+" was not deleted", func() error {
 			r := request{method: http.MethodDelete, target: s.path(), timeout: timeout, urgent: true}
@@ -67,9 +66,8 @@ func isDefinite(err error) bool {
 }
 
 // release frees the session's lock on key without a lock delay, and never touches the lock of another
-// session. The index is the fencing number, or 0 unless the session is known to hold the lock. A timeout of 0
-// is the client's.
-func (s *session) release(ctx context.Context, key string, index uint64, timeout time.Duration) error {
+// session. The timeout applies to each request, and 0 is the client's.
+func (s *session) release(ctx context.Context, key string, timeout time.Duration) error {
 	send := func(method string, query url.Values) (*response, error) {
 		return s.client.sendForKey(ctx, request{method: method, timeout: timeout, urgent: true}, key, query)
 	}
@@ -77,16 +75,14 @@ func (s *session) release(ctx context.Context, key string, index uint64, timeout
 		_, err := send(http.MethodPut, url.Values{"release": {s.id}})
 		return err
 	}
-	if index == 0 { // A remembered number would not do, because a restored cluster may have used it again.
-		in, err := send(http.MethodGet, nil)
-		if err != nil || in.header.Get(lockSessionHeader) != s.id {
-			return err
-		}
-		index = in.number(lockIndexHeader)
+	// A remembered fencing number would not do, because a cluster that was restored or bootstrapped again may
+	// have given it to another leader.
+	in, err := send(http.MethodGet, nil)
+	if err != nil {
+		details(err).Outcome = NotApplied // The caller has asked for a change.
+	} else if in.header.Get(lockSessionHeader) == s.id {
+		_, err = send(http.MethodDelete, FencedBy(Fence{Lock: key, LockIndex: in.number(lockIndexHeader)}).query)
 	}
-	_, err := send(http.MethodDelete, FencedBy(Fence{Lock: key, LockIndex: index}).query)
-	if errors.Is(err, ErrNotFound) {
-		return nil
-	}
+	_, err = wasThere(err)
 	return err
 }

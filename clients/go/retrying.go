@@ -86,6 +86,7 @@ func nodeIsBehind(outcome Outcome) *Error {
 // failures are the failed attempts at one request.
 type failures struct {
 	request      request
+	isFirstOnly  bool
 	maybeApplied bool
 	last         *Error
 	refusal      *Error   // the last failure that was a response
@@ -117,7 +118,11 @@ func (f *failures) timeIsOver() *Error {
 		f.refusal.Outcome = f.outcome()
 		return f.refusal
 	}
-	over := newError(ErrUnreachable, f.outcome(), "no address responded: %s", strings.Join(f.silences, "; "))
+	what := "no address responded"
+	if f.isFirstOnly {
+		what = "the first address did not respond, and this call can use no other"
+	}
+	over := newError(ErrUnreachable, f.outcome(), "%s: %s", what, strings.Join(f.silences, "; "))
 	over.passing = true
 	if f.last != nil {
 		over.cause = f.last.cause

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -176,6 +177,29 @@ type instanceRef struct {
 func (i instanceRef) path() string { return "/v1/services/" + segment(i.name) + "/" + segment(i.id) }
 
 func (s Service) instance() instanceRef { return instanceRef{s.Name, or(s.ID, s.Name), s.ClusterWide} }
+
+// heartbeatID returns the ID of a registration's TTL check. It has the address and the port, so that the
+// reports of one program do not keep the instance of another one passing.
+func (s Service) heartbeatID() string {
+	const maxAddressBytes = 100 // The ID of a check has at most 256 bytes.
+	return "heartbeat:" + s.instance().id + "@" + cutText(s.Address, maxAddressBytes) + ":" + strconv.Itoa(s.Port)
+}
+
+// cutText returns valid UTF-8 of at most maxBytes.
+func cutText(text string, maxBytes int) string {
+	if len(text) > maxBytes {
+		text = text[:maxBytes]
+	}
+	return strings.ToValidUTF8(text, "")
+}
+
+// checkDuration refuses a duration that nodes do not allow in a check. Their error would not name the value.
+func checkDuration(name string, d time.Duration) error {
+	if d != 0 && (d < 10*time.Millisecond || d > 365*24*time.Hour) {
+		return newError(ErrInvalid, NotApplied, "%s is %v: expected 10ms to a year, or 0 for the default", name, d)
+	}
+	return nil
+}
 
 // wire returns the body of a registration.
 func (s Service) wire() any {

@@ -37,6 +37,10 @@ type session struct {
 
 func (c *Client) newSession(ctx context.Context, options LockOptions, kind sessionKind) (*session, error) {
 	s := &session{client: c, kind: kind, ttl: or(options.TTL, defaultLockTTL)}
+	// A node would see a rounded value, and would take a TTL just below 0 for one that never expires.
+	if s.ttl <= time.Second-time.Millisecond || s.ttl > 48*time.Hour {
+		return nil, newError(ErrInvalid, NotApplied, "the TTL is %v: expected 1s to 48h, or 0 for the default", s.ttl)
+	}
 	var told struct{ ID string }
 	ttl := durationText(s.ttl)
 	body := map[string]string{"name": options.Name, "ttl": ttl, "lock_delay": ttl}
@@ -128,7 +132,7 @@ func (s *session) err() error {
 
 // SessionOptions are the settings of an [EphemeralSession]. The zero value is valid.
 type SessionOptions struct {
-	// TTL is how long the keys outlive a crash of the program. The default is 15 s.
+	// TTL is how long the keys outlive a crash of the program, from 1 s to 48 h. The default is 15 s.
 	TTL time.Duration
 	// Name identifies the session's owner to operators.
 	Name string
@@ -142,7 +146,7 @@ type EphemeralSession struct {
 }
 
 // NewEphemeralSession creates a session and returns it. The session outlives ctx. The call needs a quorum,
-// and fails with [ErrInvalid] if the cluster does not allow the TTL.
+// and fails with [ErrInvalid] if the TTL is out of range.
 func (c *Client) NewEphemeralSession(ctx context.Context, options SessionOptions) (*EphemeralSession, error) {
 	created, err := c.newSession(ctx, LockOptions(options), ephemeralSession)
 	if err != nil {
