@@ -53,7 +53,7 @@ public class Service {
       }));
       register();
     } catch (Exception error) {
-      warn("cannot start", error);
+      warn("cannot start " + id + " with the node " + NODES.get(0), error);
       System.exit(1);
     }
     var followers = Executors.newCachedThreadPool();
@@ -90,7 +90,7 @@ public class Service {
       var response = call("POST", ownUrl("/pass"), "", 404, 503);
       if (response.status() != 200 || !response.cluster().equals(registeredCluster)) register();
     } catch (Exception error) {
-      warn("cannot report", error);
+      warn("cannot report to " + NODES.get(0), error);
     }
   }
 
@@ -99,7 +99,7 @@ public class Service {
     try {
       if (!ownNode.isEmpty()) call("DELETE", ownUrl(""), "", 404);
     } catch (Exception error) {
-      warn("cannot deregister", error);
+      warn("cannot deregister at " + NODES.get(0), error);
     }
   }
 

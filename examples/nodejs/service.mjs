@@ -142,7 +142,7 @@ try {
   await once(server.listen(Number(port), host), 'listening');
   await register();
 } catch (error) {
-  warn('cannot start', error);
+  warn(`cannot start ${id} with the node ${NODES[0]}`, error);
   process.exit(1);
 }
 follow(`/v1/services/${SERVICE}?passing=true&`, (body) => { instances = body.instances; });
@@ -154,11 +154,11 @@ follow('/v1/map?', (body) => {
 
 // The reports end before the deregistration, so that none of them registers the instance again.
 while (!stopping) {
-  await report().catch((error) => warn('cannot report', error));
+  await report().catch((error) => warn(`cannot report to ${NODES[0]}`, error));
   await sleep(1000);
 }
 await call('DELETE', NODES[0] + instancePath + ownNode(), { allow: [404] })
-  .catch((error) => warn('cannot deregister', error));
+  .catch((error) => warn(`cannot deregister at ${NODES[0]}`, error));
 server.close();
 await sleep(1000); // Requests in progress get this long to finish.
 process.exit(0);
