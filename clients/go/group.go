@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"clusterkit/internal/groupmap"
 )
 
 const (
@@ -82,11 +84,11 @@ func (g *Group) Owner(ctx context.Context, key string) (Owner, error) {
 	if err != nil {
 		return Owner{}, err
 	}
-	owner, ok := known.owner(key)
+	owner, ok := known.Owner(key, PartitionOf)
 	if !ok {
 		return Owner{}, newError(ErrNotFound, NoChange, "group %q has no task %q", g.name, key)
 	}
-	return owner, nil
+	return publicOwner(owner), nil
 }
 
 // Owners returns the owners of all partitions or tasks, by name. It uses the same map as [Group.Owner], and
@@ -96,7 +98,12 @@ func (g *Group) Owners(ctx context.Context) (map[string]Owner, error) {
 	if err != nil {
 		return nil, err
 	}
-	return known.owners(), nil
+	all := known.Owners()
+	owners := make(map[string]Owner, len(all))
+	for _, owner := range all {
+		owners[owner.Partition] = publicOwner(owner)
+	}
+	return owners, nil
 }
 
 // Problem returns why the last update of the group's map has failed, or nil if it has succeeded.
@@ -157,7 +164,7 @@ func (g *Group) get(ctx context.Context) (*groupMap, error) {
 		return nil, closedError(NoChange)
 	}
 	if g.known.Load() == nil {
-		var told wireGroup
+		var told groupmap.Update
 		r := request{method: http.MethodGet, target: "/map", into: &told}
 		in, err := g.send(ctx, r)
 		if errors.Is(err, ErrNotFound) {
@@ -173,7 +180,7 @@ func (g *Group) get(ctx context.Context) (*groupMap, error) {
 		}
 		g.follow.Do(func() {
 			first := new(groupMap)
-			first.apply(told, at, in.header.Get("ETag"))
+			first.advance(told, at, in.header.Get("ETag"))
 			g.known.Store(first)
 			life.Spawn(context.Background(), g.keepUp)
 		})
@@ -212,7 +219,7 @@ func (g *Group) keepUp(ctx context.Context) {
 
 // poll returns false without a failure if the node has an older map.
 func (g *Group) poll(ctx context.Context, place int) (bool, *Error) {
-	var body wireGroup
+	var body groupmap.Update
 	known := g.known.Load()
 	wait := "?wait=" + durationText(groupWait)
 	r := request{method: http.MethodGet, target: groupPath(g.name) + "/map", into: &body}
@@ -238,100 +245,28 @@ func (g *Group) poll(ctx context.Context, place int) (bool, *Error) {
 	if !at.mayReplace(known.stamp) {
 		return false, nil
 	}
-	known.apply(body, at, in.header.Get("ETag"))
+	known.advance(body, at, in.header.Get("ETag"))
 	return true, nil
 }
 
-// A wireGroup is a response with either a group's whole map or its changes.
-type wireGroup struct {
-	Kind, Cursor      string
-	ClusterID         string `json:"cluster_id"`
-	Full              bool
-	Version           uint64
-	PartitionCount    int `json:"partition_count"`
-	Workers           []Holder
-	Partitions        []wireGrant
-	RemovedWorkers    []string `json:"removed_workers"`
-	RemovedPartitions []string `json:"removed_partitions"`
-}
-
-type wireGrant struct {
-	Partition, State, Worker string
-	Epoch                    uint64
-	Removed                  bool
-}
-
-// A groupMap has the owners of a group's partitions. One goroutine updates it in place, and any may
-// look up owners.
+// A groupMap is a group's map with its position. Only one goroutine updates it and uses the position.
 type groupMap struct {
+	groupmap.Map
 	stamp
 	cursor, etag string // A map from an older node has an ETag and no cursor.
-
-	mutex    sync.RWMutex // It guards the fields below.
-	numbered int          // This is the partition count, or 0 in a group of tasks.
-	workers  map[string]Holder
-	grants   map[string]wireGrant
 }
 
 // groupStamp returns false for a malformed response. An older node names its cluster only in the ETag.
-func groupStamp(told wireGroup, etag string) (stamp, bool) {
+func groupStamp(told groupmap.Update, etag string) (stamp, bool) {
 	cluster, _, _ := strings.Cut(or(told.ClusterID, strings.Trim(strings.TrimPrefix(etag, "W/"), `"`)), "-")
 	return stampOf(cluster, told.Version)
 }
 
-func (m *groupMap) apply(told wireGroup, at stamp, etag string) {
-	m.mutex.Lock()
-	defer m.mutex.Unlock()
-	m.stamp, m.cursor, m.etag, m.numbered = at, told.Cursor, etag, told.PartitionCount
-	if told.Kind == "tasks" {
-		m.numbered = 0
-	}
-	if told.Full || told.Cursor == "" || m.grants == nil {
-		m.workers, m.grants = map[string]Holder{}, make(map[string]wireGrant, len(told.Partitions))
-	}
-	for _, id := range told.RemovedWorkers {
-		delete(m.workers, id)
-	}
-	for _, name := range told.RemovedPartitions {
-		delete(m.grants, name)
-	}
-	for _, worker := range told.Workers {
-		m.workers[worker.ID] = worker
-	}
-	for _, grant := range told.Partitions {
-		if grant.Removed {
-			delete(m.grants, grant.Partition)
-		} else {
-			m.grants[grant.Partition] = grant
-		}
-	}
+func (m *groupMap) advance(told groupmap.Update, at stamp, etag string) {
+	m.stamp, m.cursor, m.etag = at, told.Cursor, etag
+	m.Apply(told)
 }
 
-// owner returns false for an unknown task.
-func (m *groupMap) owner(key string) (Owner, bool) {
-	m.mutex.RLock()
-	defer m.mutex.RUnlock()
-	if m.numbered > 0 {
-		key = PartitionOf(key, m.numbered)
-	}
-	grant, ok := m.grants[key]
-	return m.ownerOf(grant), ok
-}
-
-func (m *groupMap) owners() map[string]Owner {
-	m.mutex.RLock()
-	defer m.mutex.RUnlock()
-	owners := make(map[string]Owner, len(m.grants))
-	for name, grant := range m.grants {
-		owners[name] = m.ownerOf(grant)
-	}
-	return owners
-}
-
-func (m *groupMap) ownerOf(grant wireGrant) Owner {
-	owner := Owner{Partition: grant.Partition, Epoch: grant.Epoch, State: grant.State}
-	if worker, ok := m.workers[grant.Worker]; ok && (grant.State == "held" || grant.State == "releasing") {
-		owner.Worker = &worker
-	}
-	return owner
+func publicOwner(owner groupmap.Owner) Owner {
+	return Owner{Partition: owner.Partition, Epoch: owner.Epoch, State: owner.State, Worker: (*Holder)(owner.Holder)}
 }

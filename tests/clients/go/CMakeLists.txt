@@ -9,7 +9,8 @@ set(go ${CMAKE_CURRENT_SOURCE_DIR}/go ${CMAKE_BINARY_DIR})
 # For the stories of tests/clients. Go leaves a program alone that is up to date.
 set(driver ${CMAKE_BINARY_DIR}/tests/client_driver_go)
 file(GLOB sources CONFIGURE_DEPENDS ${module}/go.mod ${module}/*.go ${module}/internal/driver/*.go ${module}/internal/lease/*.go
-  ${module}/internal/known/*.go ${module}/internal/progress/*.go ${module}/internal/address/*.go ${module}/internal/lifetime/*.go)
+  ${module}/internal/known/*.go ${module}/internal/progress/*.go ${module}/internal/address/*.go ${module}/internal/lifetime/*.go
+  ${module}/internal/groupmap/*.go)
 add_custom_command(OUTPUT ${driver} DEPENDS ${sources} WORKING_DIRECTORY ${module}
   COMMAND ${go} build -o ${driver} ./internal/driver
   COMMAND ${CMAKE_COMMAND} -E touch ${driver})
@@ -30,7 +31,8 @@ add_test(NAME operations_handlers_go
   COMMAND python3 -B ${CMAKE_SOURCE_DIR}/tests/operations/handlers_test.py ${CMAKE_BINARY_DIR} --busy-machine go)
 set_tests_properties(operations_handlers_go PROPERTIES LABELS e2e TIMEOUT 1200 COST 300)
 
-add_test(NAME clients_go COMMAND ${go} test -count=1 . ./examples/handler ./internal/doccheck ./internal/known ./internal/lease ./internal/progress WORKING_DIRECTORY ${module})
+add_test(NAME clients_go COMMAND ${go} test -count=1 . ./examples/handler ./internal/address ./internal/blackbox
+  ./internal/doccheck ./internal/known ./internal/lease ./internal/progress WORKING_DIRECTORY ${module})
 set_tests_properties(clients_go PROPERTIES LABELS unit TIMEOUT 480)
 
 add_test(NAME clients_go_nodes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${CMAKE_BINARY_DIR} ./internal/stories)

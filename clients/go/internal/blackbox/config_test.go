@@ -1,6 +1,9 @@
-package clusterkit
+// Package blackbox tests the client through its exported API alone, without a daemon.
+package blackbox
 
 import (
+	"context"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -8,26 +11,21 @@ import (
 	"strings"
 	"testing"
 
-	"clusterkit/internal/address"
+	"clusterkit"
 	"clusterkit/internal/expect"
 )
 
-func TestTakesAddressesAsPeopleTypeThem(t *testing.T) {
-	for given, base := range map[string]string{
-		"node:8080":               "http://node:8080",
-		"node:8080/":              "http://node:8080",
-		":8080":                   "http://127.0.0.1:8080",
-		"[::1]:8080":              "http://[::1]:8080",
-		"::1:8080":                "http://[::1]:8080",
-		"[fe80::1%lo]:8080":       "http://[fe80::1%25lo]:8080",
-		"http://node:":            "http://node",
-		"HTTPS://node":            "https://node",
-		"http://[::1]/a/b%20c@//": "http://[::1]/a/b%20c@",
-	} {
-		expect.Equal(t, expect.Must(address.BaseURL(given, false)), base)
+// echoToken responds to every request with its Authorization header.
+func echoToken(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("X-ClusterKit-Index", "1")
+	w.Write([]byte(r.Header.Get("Authorization")))
+}
+
+func expectMessage(t *testing.T, err error, part string) {
+	t.Helper()
+	if err == nil || !strings.Contains(err.Error(), part) {
+		t.Fatalf("got the error %v, wanted one with %q", err, part)
 	}
-	expect.Equal(t, expect.Must(address.BaseURL("node:1", true)), "https://node:1")
-	expect.Equal(t, expect.Must(address.BaseURL("http://node:1", true)), "http://node:1")
 }
 
 func TestSaysWhatIsWrongWithAnAddressAndShowsNoSecret(t *testing.T) {
@@ -41,26 +39,30 @@ func TestSaysWhatIsWrongWithAnAddressAndShowsNoSecret(t *testing.T) {
 		"https://node/?t=secret":   ": it has a query",
 		"https://node:8080#secret": ": it has a fragment",
 	} {
-		_, err := NewClient(Config{Addresses: []string{given}})
-		expect.Error(t, err, ErrInvalid)
-		expectText(t, err.Error(), "is not an address"+why)
+		_, err := clusterkit.NewClient(clusterkit.Config{Addresses: []string{given}})
+		expect.Error(t, err, clusterkit.ErrInvalid)
+		expectMessage(t, err, "is not an address"+why)
 		expect.Equal(t, strings.Contains(err.Error(), "secret"), false)
 	}
 }
 
 func TestTakesTokensAsPeopleSaveThem(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(echoToken))
+	defer server.Close()
 	file := filepath.Join(t.TempDir(), "token")
 	for text, isToken := range map[string]bool{
 		"ck.a.b": true, "\uFEFF ck.a.b\r\n": true,
 		"\n": false, "ck.a.b\nck.a.b": false, "ck.a.bü": false, "ck.a.b" + strings.Repeat(" ", 9000) + "x": false,
 	} {
 		expect.NoError(t, os.WriteFile(file, []byte(text), 0o600))
-		for place, config := range map[string]Config{file: {TokenFile: file}, "Config.Token": {Token: text}} {
-			if access, err := newAccess(config); isToken {
+		for place, config := range map[string]clusterkit.Config{file: {TokenFile: file}, "Config.Token": {Token: text}} {
+			config.Addresses = []string{server.URL}
+			if client, err := clusterkit.NewClient(config); isToken {
 				expect.NoError(t, err)
-				expect.Equal(t, expect.Must(access.token()), "ck.a.b")
+				expect.Equal(t, string(expect.Must(client.Get(context.Background(), "k")).Data), "Bearer ck.a.b")
+				client.Close()
 			} else {
-				expect.Equal(t, err.Error(), place+" holds no token: expected one word, as the node has told it")
+				expect.Equal(t, errors.Unwrap(err).Error(), place+" holds no token: expected one word, as the node has told it")
 			}
 		}
 	}
@@ -68,7 +70,7 @@ func TestTakesTokensAsPeopleSaveThem(t *testing.T) {
 
 func TestRefusesAConfigThatCannotWork(t *testing.T) {
 	node := []string{"node:1"}
-	for why, config := range map[string]Config{
+	for why, config := range map[string]clusterkit.Config{
 		"needs the address":    {},
 		"Timeout is -1ns":      {Addresses: node, Timeout: -1},
 		"give one of them":     {Addresses: node, Token: "a", TokenFile: "b"},
@@ -76,7 +78,7 @@ func TestRefusesAConfigThatCannotWork(t *testing.T) {
 		"missing.pem":          {Addresses: node, Authorities: "missing.pem"},
 		"holds no certificate": {Addresses: node, Authorities: os.DevNull},
 	} {
-		expectText(t, expect.ErrorOf(NewClient(config)).Error(), why)
+		expectMessage(t, expect.ErrorOf(clusterkit.NewClient(config)), why)
 	}
 }
 
@@ -86,22 +88,19 @@ func TestReadsTheVariablesOfTheCommand(t *testing.T) {
 	} {
 		t.Setenv("CLUSTERKIT_"+name, value)
 	}
-	expect.Equal(t, ConfigFromEnv(), Config{
+	expect.Equal(t, clusterkit.ConfigFromEnv(), clusterkit.Config{
 		Addresses: []string{"a:1", "b:2"}, Token: "t", Authorities: "a", Certificate: "c", Key: "k",
 	})
 	t.Setenv("CLUSTERKIT_TOKEN", "")
-	expect.Equal(t, ConfigFromEnv().TokenFile, "f")
+	expect.Equal(t, clusterkit.ConfigFromEnv().TokenFile, "f")
 }
 
 func TestSpeaksTLSAsAGivenConfigurationSays(t *testing.T) {
-	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		w.Header().Set(indexHeader, "1")
-		w.Write([]byte(r.Header.Get("Authorization")))
-	}))
+	server := httptest.NewTLSServer(http.HandlerFunc(echoToken))
 	defer server.Close()
 	trusting := server.Client().Transport.(*http.Transport).TLSClientConfig
-	client := expect.Must(NewClient(Config{Addresses: []string{server.Listener.Addr().String()}, TLS: trusting, Token: "t"}))
-	expect.Equal(t, string(expect.Must(client.Get(background, "k")).Data), "Bearer t")
+	client := expect.Must(clusterkit.NewClient(clusterkit.Config{Addresses: []string{server.Listener.Addr().String()}, TLS: trusting, Token: "t"}))
+	expect.Equal(t, string(expect.Must(client.Get(context.Background(), "k")).Data), "Bearer t")
 	client.Close()
 	expect.NoGoroutinesLeft(t)
 }
