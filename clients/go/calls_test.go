@@ -197,11 +197,14 @@ func TestAnInvalidTTLIsRefusedWithItsValueAndWithoutARequest(t *testing.T) {
 		"After is -1ns: expected 10ms": expect.ErrorOf(
 			c.NewRegistration(background, webInstance, RegistrationOptions{DeregisterAfter: -1})),
 		"TTL is -1ns: expected 1s": expect.ErrorOf(c.Lock(background, "job", LockOptions{TTL: -1})),
-		"TTL is 15ns: expected 1s": expect.ErrorOf(c.NewElection("job", LockOptions{TTL: 15}).Campaign(background, "me")),
+		"TTL is -1h0m0s: expected": expect.ErrorOf(c.NewElection("job", LockOptions{TTL: -time.Hour}).Campaign(background, "me")),
 	} {
 		expect.Error(t, err, ErrInvalid)
 		expectText(t, err.Error(), text)
 	}
+	err := expect.ErrorOf(c.Lock(background, "job", LockOptions{TTL: 15}))
+	expect.Error(t, err, Code("invalid_argument"))
+	expectText(t, err.Error(), "TTL is 15ns: expected 1s to 48h")
 }
 
 func TestACallThatCanUseOnlyTheFirstAddressSaysSo(t *testing.T) {

@@ -160,6 +160,7 @@ func TestARegistrationThatIsCanceledOrClosedMeanwhileRemovesItsInstance(t *testi
 		err := expect.Receive(t, result)
 		expect.Error(t, err, wanted)
 		expect.Equal(t, details(err).Outcome, NotApplied)
+		c.Close()
 	}
 }
 

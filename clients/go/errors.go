@@ -17,7 +17,8 @@ func (c Code) Error() string { return string(c) }
 
 // Nodes respond with these codes. The client also uses ErrInvalid for an argument that it refuses itself.
 const (
-	// ErrInvalid means that the request is invalid. The message says why.
+	// ErrInvalid means that the request is invalid. The message says why. For some values that are out of
+	// range, such as a lock's TTL or a group's settings, the code is "invalid_argument" instead.
 	ErrInvalid Code = "invalid"
 	// ErrUnauthorized means that the token is missing, wrong or revoked.
 	ErrUnauthorized Code = "unauthorized"

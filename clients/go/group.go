@@ -110,7 +110,7 @@ func (g *Group) Owners(ctx context.Context) (map[string]Owner, error) {
 func (g *Group) Problem() error { return loadError(&g.problem) }
 
 // Set creates the group or changes its settings, and reports whether the group is new. It fails with
-// [ErrInvalid] for an invalid name or setting.
+// [ErrInvalid] or the code "invalid_argument" for an invalid name or setting.
 func (g *Group) Set(ctx context.Context, settings GroupSettings) (bool, error) {
 	for _, names := range [][]string{settings.Tasks, settings.AddTasks, settings.RemoveTasks} {
 		if err := checkUTF8("task", names...); err != nil {

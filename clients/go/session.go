@@ -39,7 +39,11 @@ func (c *Client) newSession(ctx context.Context, options LockOptions, kind sessi
 	s := &session{client: c, kind: kind, ttl: or(options.TTL, defaultLockTTL)}
 	// A node would see a rounded value, and would take a TTL just below 0 for one that never expires.
 	if s.ttl <= time.Second-time.Millisecond || s.ttl > 48*time.Hour {
-		return nil, newError(ErrInvalid, NotApplied, "the TTL is %v: expected 1s to 48h, or 0 for the default", s.ttl)
+		code := Code("invalid_argument") // Nodes respond with these two codes.
+		if s.ttl < 0 {
+			code = ErrInvalid
+		}
+		return nil, newError(code, NotApplied, "the TTL is %v: expected 1s to 48h, or 0 for the default", s.ttl)
 	}
 	var told struct{ ID string }
 	ttl := durationText(s.ttl)
@@ -146,7 +150,8 @@ type EphemeralSession struct {
 }
 
 // NewEphemeralSession creates a session and returns it. The session outlives ctx. The call needs a quorum,
-// and fails with [ErrInvalid] if the TTL is out of range.
+// and fails with [ErrInvalid] for a negative TTL, and with the code "invalid_argument" for any other TTL that
+// is out of range.
 func (c *Client) NewEphemeralSession(ctx context.Context, options SessionOptions) (*EphemeralSession, error) {
 	created, err := c.newSession(ctx, LockOptions(options), ephemeralSession)
 	if err != nil {
