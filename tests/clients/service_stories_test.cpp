@@ -25,6 +25,19 @@ TEST_P(Clients, WaitsForItsOwnInstanceAndRegistersItAgain) {
   EXPECT_THAT(own.get("/v1/services/kept").body, testing::HasSubstr(R"("instances":[])"));
 }
 
+TEST_P(Clients, DoesNotKeepTheAddressOfACrashedNamesakePassing) {
+  const auto survivor = clientOfAll(), namesake = clientOfAll();
+  const std::string request = R"({"do":"register","service":"twin","id":"twin","ttl_ms":3000,"port":)";
+  EXPECT_RESPONSE(survivor, request + "7001}", kOk);
+  EXPECT_RESPONSE(namesake, request + "7002}", kOk);
+  namesake->kill();
+  EXPECT_TRUE(eventually([] {
+    return testing::Value(cluster().node(1).get("/v1/services/twin?passing").body,
+                          testing::HasSubstr(R"("port":7001)"));
+  }));
+  EXPECT_RESPONSE(survivor, R"({"do":"deregister","id":"twin"})", kOk);
+}
+
 TEST_P(Clients, PassesTheLeadershipOnWithoutShowingAFormerValue) {
   const std::string key = R"("key":"office/)" + GetParam().name + "\"";
   const auto campaign = [&](const std::string& value, int wait) {

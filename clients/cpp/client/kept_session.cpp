@@ -72,6 +72,8 @@ KeptSession::~KeptSession() {
 }
 
 void KeptSession::create(MonotonicTime until) {
+  // The cluster would never end such a session, and this object would regard it as lost at once.
+  if (options_.ttl == Duration()) throw ClientError("invalid", "a ttl must be from 1s to 48h, it is 0s");
   renewedAt_ = bootNow();
   const NodeRequest request{.method = http::Method::post,
                             .target = "/v1/sessions",

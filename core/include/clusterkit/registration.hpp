@@ -2,9 +2,9 @@
 //
 //   clusterkit::Registration web({"127.0.0.1:8080"}, {.name = "web", .port = 9000});
 //
-// The object adds the TTL check "heartbeat:ID" to the instance, and reports the program's health on a thread
-// of its own. It registers the instance again if the cluster has lost it or was restored. After a failure it
-// tries again within a second, until it is closed.
+// The object adds the TTL check "heartbeat:ID@ADDRESS:PORT" to the instance, and reports the program's health
+// on a thread of its own. It registers the instance again if it was removed or replaced, or if the cluster
+// was restored. After a failure it tries again within a second, until it is closed.
 #pragma once
 
 #include <chrono>

@@ -34,6 +34,13 @@ std::string clusterOf(const http::ClientAnswer& response) {
   return cluster != nullptr ? *cluster : "";
 }
 
+// If another program replaces the instance with its own address, this check is gone. Its reports then cannot
+// keep that address passing. The address is cut because a check's ID has at most 256 bytes.
+std::string heartbeatId(const NewService& service) {
+  return "heartbeat:" + (service.id.empty() ? service.name : service.id) + "@" +
+         cutUtf8(service.address, 100) + ":" + std::to_string(service.port);
+}
+
 Connections connectionsFor(const std::vector<std::string>& addresses, const ClientOptions& client,
                            bool clusterWide) {
   const Access access = accessOf(client, addresses);
@@ -51,8 +58,7 @@ class Instance {
       : service_(std::move(service)),
         target_(instanceTarget(service_.name, service_.id)),
         clusterWide_(options.clusterWide),
-        heartbeat_{"heartbeat:" + (service_.id.empty() ? service_.name : service_.id), options.ttl,
-                   options.deregisterAfter, ServiceStatus::Critical},
+        heartbeat_{heartbeatId(service_), options.ttl, options.deregisterAfter, ServiceStatus::Critical},
         connections_(connectionsFor(addresses, client, clusterWide_)) {}
 
   Connections& connections() { return connections_; }

@@ -28,8 +28,8 @@ class Registering : public testing::Test {
 TEST_F(Registering, ReportsAtOnceToItsOwnNodeAndDeregistersOnce) {
   Registration registration(nodes, web);
   EXPECT_THAT(node.requests("PUT").at(0).body,
-              testing::HasSubstr(R"("id":"heartbeat:a","ttl":"15000000000ns","status":"passing")"));
-  EXPECT_EQ(node.last(), "POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa&node=n1 ");
+              testing::HasSubstr(R"("id":"heartbeat:a@host:0","ttl":"15000000000ns","status":"passing")"));
+  EXPECT_EQ(node.last(), "POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa%40host%3A0&node=n1 ");
   registration.close();
   registration.close();
   EXPECT_EQ(node.last(), "DELETE /v1/services/web/a?node=n1 ");

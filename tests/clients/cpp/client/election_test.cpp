@@ -38,6 +38,12 @@ class Contending : public testing::Test {
   const std::string fencedDelete = "DELETE /v1/kv/k?lock=k&lock_index=7";
 };
 
+TEST_F(Contending, RefusesATtlOfZeroBeforeItCreatesASession) {
+  EXPECT_EQ(errorCodeOf([&] { Lock(nodes, "k", {.ttl = 0s}).acquire(1min); }), "invalid");
+  EXPECT_EQ(errorCodeOf([&] { Election(nodes, "k", {.ttl = 0s}).campaign("ann", 1min); }), "invalid");
+  EXPECT_EQ(node.count(""), 0u);
+}
+
 TEST_F(Contending, LockRetriesItsReleaseAndDeletesTheSessionOnlyAfterwards) {
   Lock lock(nodes, "k", {}, impatient);
   ASSERT_TRUE(lock.acquire(1min));
