@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
 #include <utility>
 
 #include "cluster/apply/apply.hpp"
@@ -132,6 +133,22 @@ void DryRun::noticeDeaths() {
   controller_->configure(options_, now_);
   while (turn()) {
   }
+}
+
+// The status is set directly, because a registration could exceed a quota or take another server's address.
+Outcome DryRun::addNode(const NodeSpec& spec) {
+  Outcome outcome = apply(AddNode{spec});
+  bool anyHasService = false;
+  for (const auto& entry : state_.nodes) anyHasService |= entry.value->application != ApplicationStatus::None;
+  if (!outcome.applied() || !anyHasService) return outcome;
+  const auto node = std::make_shared<NodeRecord>(*state_.findNode(spec.member));
+  node->application = ApplicationStatus::Passing;
+  std::vector<EventBody> untold;
+  state_.appliedIndex = LogIndex(state_.appliedIndex.value + 1);
+  ApplyStep step{state_, state_.appliedIndex, state_.appliedTerm, state_.lastStamp, untold};
+  putNode(step, node);
+  controller_->onState(state_, now_);
+  return outcome;
 }
 
 Outcome DryRun::apply(CommandBody command) {

@@ -26,8 +26,10 @@ class DryRun {
   // Returns false if no majority of the voters is up. None of the functions below may be called then.
   bool hasLeader() const { return controller_.has_value(); }
 
-  // These three functions move no copies. whyNotRemove() returns an empty string if the removal is allowed.
+  // These four functions move no copies. whyNotRemove() returns an empty string if the removal is allowed.
   void noticeDeaths();
+  // The new node runs the followed service, unless no other node has ever had it.
+  Outcome addNode(const NodeSpec& spec);
   Outcome apply(CommandBody command);
   std::string whyNotRemove(MemberId member, RemoveNode::Consent consent) const;
 

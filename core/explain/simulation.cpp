@@ -112,7 +112,7 @@ class Simulator {
     do spec.member = MemberId(++lastMember_);
     while (state.findNode(spec.member) != nullptr ||
            state.tombstones.find(BigEndianKey(spec.member)) != nullptr);
-    if (const Outcome outcome = dryRun_.apply(AddNode{spec}); !outcome.applied())
+    if (const Outcome outcome = dryRun_.addNode(spec); !outcome.applied())
       throw std::invalid_argument(outcome.message);
     nodes_[node.id] = {node.id, node.zone, node.weight, "added"};
   }

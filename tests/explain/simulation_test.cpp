@@ -52,6 +52,27 @@ TEST_P(SimulatedForReal, AddingAndRemovingGiveTheSameMoves) {
   });
 }
 
+TEST_P(SimulatedForReal, AnAddedNodeRunsTheFollowedServiceIfOthersDo) {
+  SetRebalancePolicy follow{*sim_.state().rebalancePolicy};
+  follow.policy.follow = "kv";
+  ASSERT_TRUE(sim_.apply(follow).applied());
+  const WhatIf changes{.add = {{"node-7", 1, "b"}}};
+  const auto primariesOfAdded = [&] {
+    runAndCopy(sim_, seconds(10));
+    return simulate(situationIn(sim_), changes).nodes.back().after.primaries;
+  };
+  const auto share = primariesOfAdded();
+  EXPECT_GT(share, 0U);
+  EXPECT_LE(share, sim_.map().partitionCount() / 7 + 1);
+  ServiceRecord service;
+  service.spec.service = service.spec.id = "kv";
+  for (std::uint64_t n = 1; n <= 6; ++n) {
+    service.node = ClusterSim::spec(n).id;
+    ASSERT_TRUE(sim_.apply(RegisterService{service}).applied());
+  }
+  EXPECT_EQ(primariesOfAdded(), share);
+}
+
 TEST_P(SimulatedForReal, AFailureGivesTheSameMoves) {
   expectSameMoves({.fail = {"node-2"}}, [this] { sim_.kill(2); });
 }
