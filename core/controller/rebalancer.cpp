@@ -150,7 +150,8 @@ Rebalancer::Basis Rebalancer::servingOf(const ClusterState& state, Basis basis) 
     const NodeRecord* known = state.findNode(node.member);
     const bool serves = known && isLive(known->status) && known->status != NodeStatus::Joining &&
                         !absences_.fails(node.member);
-    if (node.standing == NodeStanding::Absent && serves) node.standing = NodeStanding::Leaving;
+    node.heldBack = node.standing == NodeStanding::Absent && serves;
+    if (node.heldBack) node.standing = NodeStanding::Leaving;
   }
   return basis;
 }

@@ -66,6 +66,7 @@ Forecast::Forecast(const Situation& situation)
       if (nodes_[n].member != held.node || nodes_[n].standing != NodeStanding::Available) continue;
       nodes_[n].standing = NodeStanding::Absent;
       serving[n].standing = NodeStanding::Leaving;
+      serving[n].heldBack = true;
     }
   }
   const PlacementStrategy* strategy = findPlacementStrategy(state_.facts->strategy);

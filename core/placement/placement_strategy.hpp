@@ -32,6 +32,9 @@ struct PlacementNode {
   // Ownership follows a service that this node does not have. The node gets its share of the copies, but is
   // primary only by a pin, or where no owner with the service is available.
   bool lacksService = false;
+  // The node is up, but counts as leaving because it has failed too often. If it has the followed service,
+  // it is still a better primary than a node that lacks it. Strategies do not look at this.
+  bool heldBack = false;
 
   friend bool operator==(const PlacementNode&, const PlacementNode&) = default;
 };

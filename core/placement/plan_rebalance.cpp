@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
@@ -54,6 +55,43 @@ std::vector<PartitionId> awaitingAnOwner(const Assignment& present, std::span<co
   return partitions;
 }
 
+// HeldBackInstances finds the owners that have the followed service but are held back. Strategies give such
+// an owner nothing, although it can serve requests, which a node without the service cannot.
+class HeldBackInstances {
+ public:
+  explicit HeldBackInstances(std::span<const PlacementNode> nodes) {
+    for (const PlacementNode& node : nodes) {
+      if (node.lacksService)
+        withoutService_.emplace(node.member, &node);
+      else if (node.heldBack && node.weight > 0)
+        heldBack_.insert(node.member);
+    }
+  }
+
+  // Returns the first such owner if `primary` lacks the service, and otherwise `primary`.
+  MemberId insteadOf(MemberId primary, std::span<const MemberId> owners) const {
+    if (heldBack_.empty() || !withoutService_.contains(primary)) return primary;
+    const auto found = std::ranges::find_if(owners, [this](MemberId m) { return heldBack_.contains(m); });
+    return found != owners.end() ? *found : primary;
+  }
+
+  // Changes `target` so that such a primary does not yield to a node without the service, except for a pin.
+  void keepPrimary(PartitionId partition, const Owners& present, Owners& target) const {
+    if (present.empty() || target.empty() || !heldBack_.contains(present.front())) return;
+    const auto successor = withoutService_.find(target.front());
+    if (successor == withoutService_.end() || std::ranges::count(successor->second->pinned, partition) > 0)
+      return;
+    if (std::ranges::is_permutation(present, target))
+      target = present;
+    else if (const auto kept = std::ranges::find(target, present.front()); kept != target.end())
+      std::rotate(target.begin(), kept, kept + 1);
+  }
+
+ private:
+  std::unordered_map<MemberId, const PlacementNode*> withoutService_;
+  std::unordered_set<MemberId> heldBack_;
+};
+
 // Returns, in ascending order, the partitions for which promoteReplicas() finds a better primary.
 std::vector<std::uint32_t> needingPromotion(const PartitionMap& present, std::span<const PlacementNode> nodes,
                                             const std::unordered_set<MemberId>& live) {
@@ -61,7 +99,7 @@ std::vector<std::uint32_t> needingPromotion(const PartitionMap& present, std::sp
   for (const PlacementNode& node : nodes) {
     if (node.lacksService)
       withoutService.insert(node.member);
-    else if (node.standing == NodeStanding::Available && node.weight > 0)
+    else if ((node.standing == NodeStanding::Available || node.heldBack) && node.weight > 0)
       withService.insert(node.member);
   }
   std::vector<std::uint32_t> partitions;
@@ -123,6 +161,7 @@ RebalancePlan planRebalance(const PartitionMap& present, std::span<const Placeme
   // A new owner would have nothing to copy from, and would serve the partition without its data.
   const std::vector<PartitionId> frozen = awaitingAnOwner(now, nodes, live);
   Assignment target = strategy.assign({nodes, replicationFactor, now, zonePriority, frozen});
+  const HeldBackInstances heldBack(serving);
   RebalancePlan plan;
   for (std::uint32_t p = 0; p < now.size(); ++p) {
     if (std::ranges::binary_search(frozen, PartitionId(p))) continue;
@@ -134,6 +173,7 @@ RebalancePlan planRebalance(const PartitionMap& present, std::span<const Placeme
     const auto firstLive =
         std::find_if(target[p].begin(), target[p].end(), [&](MemberId m) { return live.contains(m); });
     if (firstLive != target[p].end()) std::rotate(target[p].begin(), firstLive, firstLive + 1);
+    heldBack.keepPrimary(PartitionId(p), now[p], target[p]);
     if (target[p] != now[p])
       plan.moves.push_back({PartitionId(p), std::move(now[p]), std::move(target[p]), std::move(holders)});
   }
@@ -148,6 +188,7 @@ RebalancePlan promoteReplicas(const PartitionMap& present, std::span<const Place
   const PlacementProblem problem({nodes, static_cast<std::uint32_t>(nodes.size()), now});
   OwnerTable heirs = problem.present;
   if (heir == Heir::Even) choosePrimaries(problem, headless, heirs);
+  const HeldBackInstances heldBack(nodes);
 
   RebalancePlan plan;
   plan.moves.reserve(headless.size());
@@ -156,7 +197,8 @@ RebalancePlan promoteReplicas(const PartitionMap& present, std::span<const Place
     Owners holders = liveOf(owners, live);
     const NodeNumber found = problem.firstCandidate(heirs[p]);
     // Only nodes that are about to leave live: one of them has to serve until the next plan.
-    const MemberId primary = found != kNobody ? problem.nodes[found].member : holders.front();
+    const MemberId primary =
+        heldBack.insteadOf(found != kNobody ? problem.nodes[found].member : holders.front(), holders);
     const MemberId former = owners.front();
     std::erase_if(owners, [&](MemberId m) { return m == primary || m == former; });
     owners.insert(owners.begin(), primary);

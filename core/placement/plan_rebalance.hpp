@@ -57,7 +57,7 @@ enum class Heir : std::uint8_t { Even, First };
 // left as they are. Moves no data.
 //
 // Available owners with the followed service come before the others, and also replace a live primary that
-// lacks the service.
+// lacks the service. So do held-back owners with the service, if no available owner has it.
 RebalancePlan promoteReplicas(const PartitionMap& present, std::span<const PlacementNode> nodes,
                               Heir heir = Heir::Even);
 

@@ -124,6 +124,27 @@ TEST(PartialService, GetsThePrimariesBackAtOnceWhenAllNodesHaveRestarted) {
   sim.expectRest();
 }
 
+TEST(PartialService, PrefersAnInstanceThatIsHeldBackOnlyToNodesWithoutTheService) {
+  PartialServiceSim sim;
+  ASSERT_TRUE(sim.apply(SetRebalancePolicy{{.follow = "kv", .evenAfter = seconds(1)}}).applied());
+  sim.startAt(2);
+  for (int failures = 0; failures < 5; ++failures) {
+    sim.kill(2);
+    sim.run(seconds(3));
+    sim.restart(2);
+    sim.run(milliseconds(100));
+    EXPECT_THAT(sim.primaries(), ElementsAre(0, 24, 0)) << failures;
+  }
+  const Epoch epoch = sim.map().epoch();
+  sim.run(seconds(5));
+  EXPECT_EQ(sim.map().epoch(), epoch) << "a plan must not undo the promotion";
+  ASSERT_TRUE(sim.apply(PinPrimary{PartitionId(5), "node-3"}).applied());
+  sim.run(seconds(1));
+  EXPECT_THAT(sim.primaries(), ElementsAre(0, 23, 1));
+  sim.startAt(1);
+  EXPECT_THAT(sim.primaries(), ElementsAre(23, 0, 1));
+}
+
 TEST(PartialService, WaitsUntilTheInstanceIsInSyncWithSafeHandoff) {
   PartialServiceSim sim(HandoffMode::Safe);
   sim.startAt(2);

@@ -53,10 +53,10 @@ Ownership::Roles Ownership::rolesOf(std::span<const PlacementNode> candidates) {
   Roles roles;
   for (const PlacementNode& node : candidates) {
     if (node.standing == NodeStanding::Absent) continue;
-    const bool isPreferred = anyLacks && node.standing == NodeStanding::Available && node.weight > 0;
-    roles[node.member] = node.lacksService ? Role::LacksService
-                         : isPreferred     ? Role::Preferred
-                                           : Role::Candidate;
+    Role& role = roles[node.member] = node.lacksService ? Role::LacksService : Role::Candidate;
+    if (node.lacksService || !anyLacks || node.weight == 0) continue;
+    if (node.standing == NodeStanding::Available) role = Role::Preferred;
+    if (node.heldBack) role = Role::HeldBack;
   }
   return roles;
 }
@@ -93,11 +93,12 @@ MemberId Ownership::successorAmong(const ClusterState& state, PartitionId partit
                                    std::span<const MemberId> owners) const {
   const MemberId primary = state.partitions->primaryOf(partition);
   const Role role = roleIn(roles_, primary);
-  if (role == Role::Candidate || role == Role::Preferred) return {};
+  if (role != Role::None && role != Role::LacksService) return {};
   const PrimaryPin* pin = state.findPin(partition);
   if (role == Role::LacksService && pin != nullptr && pin->node == state.nodeIdOf(primary)) return {};
-  for (const MemberId owner : owners)
-    if (roleIn(roles_, owner) == Role::Preferred && isKnownInSync(state, owner, partition)) return owner;
+  for (const Role wanted : {Role::Preferred, Role::HeldBack})
+    for (const MemberId owner : owners)
+      if (roleIn(roles_, owner) == wanted && isKnownInSync(state, owner, partition)) return owner;
   if (role == Role::LacksService) return {};
   for (const MemberId owner : owners)
     if (roleIn(roles_, owner) != Role::None && state.holdsLiveCopy(owner, partition)) return owner;

@@ -50,6 +50,7 @@ class Ownership {
     None,          // The node cannot be a primary.
     LacksService,  // It lacks the followed service.
     Candidate,
+    HeldBack,   // It would be preferred, but has failed too often.
     Preferred,  // It is available and has the followed service, which another candidate lacks.
   };
   using Roles = std::unordered_map<MemberId, Role>;
