@@ -59,9 +59,9 @@ TEST_F(Registering, RegistersAgainAfterARestoreAndWhenTheInstanceIsLost) {
 TEST_F(Registering, RegistersAgainWhenAnotherNodeHasTakenTheAddress) {
   const Registration registration(nodes, web, {.ttl = 60ms}, {.timeout = 500ms});
   node.on("PUT", R"({"node":"n3"})");
-  node.on("POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa&node=n1",
+  node.on("POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa%40host%3A0&node=n1",
           http::test::refusal(503, "unavailable"));
-  EXPECT_TRUE(node.hears("POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa&node=n3"));
+  EXPECT_TRUE(node.hears("POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa%40host%3A0&node=n3"));
 }
 
 TEST_F(Registering, WaitsInTheDestructorForAHealthFunctionThatCloses) {
@@ -136,7 +136,7 @@ TEST_F(Registering, LeavesTheInstanceAloneInTheChildOfAFork) {
 TEST_F(Registering, UsesAllAddressesForAClusterWideInstance) {
   Registration registration(nodes, web, {.ttl = 60ms, .clusterWide = true});
   node.on("POST", noLeader());
-  EXPECT_TRUE(other.hears("POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa "));
+  EXPECT_TRUE(other.hears("POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa%40host%3A0 "));
 }
 
 TEST_F(Registering, ServicesUsesAllAddressesUntilTheInstanceIsLocalAgain) {
