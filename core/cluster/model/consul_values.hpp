@@ -12,8 +12,8 @@ namespace clusterkit {
 // them. All nodes then report the same index for a key or a prefix, also after a restart.
 inline constexpr FeatureLevel kConsulIndexLevel = 7;
 
-// Returns the index of the last change of `key`, which may be its deletion. Below kConsulIndexLevel, a missing
-// key has the index of the last change of any key.
+// Returns the index of the last change of `key`, which may be its deletion. Below kConsulIndexLevel, a
+// missing key has the index of the last change of any key.
 LogIndex keyIndex(const ClusterState& state, std::string_view key);
 
 // TreeIndex tracks the last change of any key that begins with a prefix. Pass it successive states: each call
