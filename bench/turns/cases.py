@@ -8,7 +8,7 @@ from typing import Any
 
 from gray.systems import query, until
 from turns.cluster import Cluster, send, send_all
-from turns.large_map import large_map, large_stores
+from turns.large_map import large_map, large_service, large_stores
 from turns.recorder import Recorder
 
 KIB, MIB = 1024, 1024 * 1024
@@ -160,5 +160,6 @@ def bodies(cluster: Cluster, recorder: Recorder) -> None:
 
 
 CASES: dict[str, Callable[[Cluster, Recorder], None]] = {
-    case.__name__: case for case in (locks, keys, services, partitions, large_map, large_stores, groups, bodies)
+    case.__name__: case
+    for case in (locks, keys, services, partitions, large_map, large_service, large_stores, groups, bodies)
 }

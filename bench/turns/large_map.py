@@ -56,6 +56,33 @@ def large_map(cluster: Cluster, recorder: Recorder) -> None:
         cluster.settle()
 
 
+def await_primaries(port: int, nodes: set[str]) -> None:
+    """Waits until exactly these nodes are the primaries of a sample of keys."""
+    target = "/v1/lookup?" + "&".join(f"key=key-{number}" for number in range(100))
+    until(f"{sorted(nodes)} are the primaries",
+          lambda: {row["primary"]["id"] for row in query(port, target).get("keys", [])} == nodes)
+
+
+def large_service(cluster: Cluster, recorder: Recorder) -> None:
+    cluster.grow(3, {**SETTINGS, "rebalance.follow": "web", "rebalance.delay": "1s"})
+    port = cluster.http[0]
+    send(port, "POST", "/v1/rebalance", status=202)
+    until("the rebalance ends", lambda: has_moved_all(port))
+    cluster.settle()
+    with recorder.row("a followed service passes on one node, which gets all 65,536 primaries"):
+        send(cluster.http[1], "PUT", "/v1/services/web/web", {"port": 80})
+        await_primaries(port, {"node-2"})
+        cluster.settle()
+    with recorder.row("it passes on a second node"):
+        send(cluster.http[2], "PUT", "/v1/services/web/web", {"port": 80})
+        await_primaries(port, {"node-2", "node-3"})
+        cluster.settle()
+    with recorder.row("the first instance is deregistered"):
+        send(cluster.http[1], "DELETE", "/v1/services/web/web")
+        await_primaries(port, {"node-3"})
+        cluster.settle()
+
+
 def large_stores(cluster: Cluster, recorder: Recorder) -> None:
     with recorder.row("three nodes form a cluster with 65,536 partitions and handoff = safe"):
         cluster.grow(3, {**SETTINGS, "rebalance.handoff": "safe", "rebalance.max_moves": "4096"})
