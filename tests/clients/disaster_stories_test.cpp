@@ -134,6 +134,7 @@ TEST_F(Disasters, EverythingResumesAfterAllNodesRestart) {
 }
 
 TEST_F(Disasters, ReleasesAndReportsOutlastALostQuorum) {
+  if (consensusUnderTest() != "raft") GTEST_SKIP() << "an outside engine keeps its quorum without the nodes";
   Contest contest(addresses);
   registerAll();
   std::vector<Program> holders;  // Their sessions do not expire during the test.
