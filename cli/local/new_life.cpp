@@ -76,7 +76,17 @@ std::string ofOldStores(const ClusterState& copy) {
          " may be such: stop them before you start a node, and start them built with this version";
 }
 
+bool hadOnlyCopyHooks(const ClusterState& copy) {
+  for (const auto& entry : copy.stores)
+    if (reportsForItself(&entry.value)) return false;
+  return usesHooks(copy);
+}
+
 std::string ofPartitions(const ClusterState& copy, const ClusterState& restored) {
+  if (tracksStores(restored) && hadOnlyCopyHooks(copy))
+    return "all " + std::to_string(restored.partitions->partitionCount()) +
+           " are offline at first: start the nodes and servers of " + someOf(awaitedApplications(restored)) +
+           ", and of nodes that joined later. Then run clusterkit adopt";
   if (tracksStores(restored))
     return "all " + std::to_string(restored.partitions->partitionCount()) +
            " wait until the application stores that have their data offer it: start the nodes and stores "

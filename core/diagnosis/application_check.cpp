@@ -148,8 +148,9 @@ void addServiceRisks(const ClusterResponse& cluster, Subject& subject) {
   warnOf(service + " has no health check on ", isUnchecked,
          ", so its failure moves no partition: add a check");
   if (!usesHooks(cluster)) return;
-  warnOf("a quick restart can lose data, because clusterkit service starting has never run on ",
-         isUnannounced, ": announce every start (docs/develop/shard.md)");
+  // After a restore, the nodes join again, and the cluster knows nothing of their earlier announcements.
+  warnOf("a quick restart can lose data, because clusterkit service starting has not run on ", isUnannounced,
+         " since joining this cluster: announce every start (docs/develop/shard.md)");
 }
 
 std::string adoptAdvice(const NodeResponse& node) {

@@ -27,11 +27,19 @@ std::string applicationCause(const ClusterResponse& cluster) {
   return hooksBlockCopies(cluster) ? ", because a copy hook is missing or not working" : "";
 }
 
+// The commands for a lost machine must agree with the table in docs/operate/recovery.md.
+bool hasOnlyHooks(const ClusterResponse& cluster) {
+  return cluster.hasHookApplications && !cluster.hasOwnApplications;
+}
+
 std::string helpForAwaited(const ClusterResponse& cluster) {
   const bool isAnyAway = std::ranges::any_of(cluster.nodes, [&](const NodeResponse& node) {
     return isAway(node) && cluster.awaited.contains(node.id);
   });
   if (!isAnyAway && hasFailedService(cluster)) return becauseOfService(cluster);
+  if (isAnyAway && hasOnlyHooks(cluster))
+    return ": start it again; if the machine is lost, run clusterkit promote --all --lose-writes, and "
+           "clusterkit remove NODE once no partition waits";
   return ": start it again, or see clusterkit promote in docs/concepts/replication.md";
 }
 
@@ -41,10 +49,11 @@ std::string helpForCopies(const ClusterResponse& cluster) {
     return ": add nodes (docs/operate/manage.md), or lower the replication factor: clusterkit settings "
            "replication_factor=" +
            std::to_string(nodes);
-  if (withStatus(cluster, NodeStatus::Down) > 0)
-    return cluster.leader.empty() || cluster.offline > 0
-               ? ": start the nodes that are down"
-               : ": start the nodes that are down, or replace them (docs/operate/manage.md)";
+  if (withStatus(cluster, NodeStatus::Down) > 0) {
+    if (cluster.leader.empty() || cluster.offline > 0) return ": start the nodes that are down";
+    return std::string(": start the nodes that are down, or replace them (docs/operate/manage.md)") +
+           (hasOnlyHooks(cluster) ? "; if a machine is lost, run clusterkit remove NODE" : "");
+  }
   if ((cluster.hasOwnApplications || !cluster.hasHookApplications) && !cluster.applicationProblems.empty())
     return ": repair the application stores, see clusterkit stores";
   if (std::string cause = applicationCause(cluster); !cause.empty()) return cause;

@@ -2,15 +2,6 @@
 
 namespace clusterkit::explain {
 
-bool usesCopyHooks(const ClusterState& state) {
-  bool found = false;
-  for (const auto& entry : state.stores) {
-    if (reportsForItself(&entry.value)) return false;
-    found = found || entry.value.byHooks;
-  }
-  return found && isSafe(state);
-}
-
 std::optional<Wait> waitForFirstHook(const ClusterState& state) {
   if (!tracksStores(state) || !state.stores.empty()) return std::nullopt;
   return Wait{

@@ -6,9 +6,6 @@
 
 namespace clusterkit::explain {
 
-// Returns true if copy hooks move the cluster's data, and no application store reports for itself.
-bool usesCopyHooks(const ClusterState& state);
-
 // Returns a wait if handoff is safe, and neither a copy hook nor an application store has ever started.
 std::optional<Wait> waitForFirstHook(const ClusterState& state);
 

@@ -7,6 +7,7 @@
 #include "explain/forecast.hpp"
 #include "explain/past.hpp"
 #include "explain/sentences.hpp"
+#include "facade/application_health.hpp"
 
 namespace clusterkit::explain {
 namespace {
@@ -178,7 +179,7 @@ class NodeExplainer {
                              ": offline until it is back.");
     if (awaited.empty()) return;
     if (oldest) since = timeOfEntry(state_, *oldest);
-    if (usesCopyHooks(state_))
+    if (facade::usesCopyHooks(state_))
       return out_.waiting.push_back(waitForHook(state_, member_, "copy " + listOf(awaited), since));
     const auto missingHook = waitForFirstHook(state_);
     if (missingHook) out_.waiting.push_back(*missingHook);

@@ -6,6 +6,7 @@
 #include "explain/forecast.hpp"
 #include "explain/past.hpp"
 #include "explain/sentences.hpp"
+#include "facade/application_health.hpp"
 
 namespace clusterkit::explain {
 namespace {
@@ -158,7 +159,7 @@ class PartitionExplainer {
     if (!served && !owners_.empty()) addLackOfWholeOwner(copies);
     for (const FillingOwner& copier : copies.filling()) {
       const NodeId id(state_.nodeIdOf(copier.member));
-      if (usesCopyHooks(state_)) {
+      if (facade::usesCopyHooks(state_)) {
         out_.waiting.push_back(waitForHook(
             state_, copier.member,
             copies.whole().empty() ? "merge the data of the other servers"
@@ -187,18 +188,23 @@ class PartitionExplainer {
 
   void addLackOfWholeOwner(const PartitionCopies& copies) {
     const std::string promote = "clusterkit promote " + name_ + " --lose-writes";
-    const std::string application = usesCopyHooks(state_) ? "server" : "application store";
+    const std::string application = facade::usesCopyHooks(state_) ? "server" : "application store";
+    const bool adopts = copies.whole().empty() && facade::canAdoptServers(state_);
     if (const std::vector<NodeId> awaited = waitsFor(state_, partition_); !awaited.empty())
       out_.waiting.push_back(
           {"With handoff = safe only an owner with all writes may serve, so it waits for the " + application +
                " of " + listOf(awaited) + ".",
            std::nullopt,
-           "Start that " + application + " and its node; or continue without its writes with " + promote +
-               "."});
+           "Start that " + application + " and its node" +
+               (adopts ? " unless it is lost, and then run clusterkit adopt."
+                       : "; or continue without its writes with " + promote + ".")});
     else if (copies.filling().empty())
       out_.waiting.push_back(
           {"No " + application + " is known to have all its writes, so it waits for an operator.",
-           std::nullopt, promote + " continues with the data of the running " + application + "s."});
+           std::nullopt,
+           adopts
+               ? "clusterkit adopt merges the data of all servers, and all partitions are offline meanwhile."
+               : promote + " continues with the data of the running " + application + "s."});
   }
 
   std::string reportRemedy(const std::string& nodes) const {

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/text.hpp"
+#include "cluster/apply/apply_copies.hpp"
 
 namespace clusterkit::facade {
 namespace {
@@ -12,6 +13,7 @@ namespace {
 using Nodes = std::set<std::string>;
 
 constexpr const char* kPromoteAll = "'clusterkit promote --all --lose-writes'";
+constexpr const char* kAdopt = "'clusterkit adopt'";
 
 std::string listed(const Nodes& nodes) {
   return (nodes.size() == 1 ? "node " : "nodes ") + joined({nodes.begin(), nodes.end()});
@@ -61,6 +63,31 @@ bool expectsPartitions(const ClusterState& state, const NodeRecord& node) {
   return false;
 }
 
+// The advice of the next two functions must agree with the table in docs/operate/recovery.md.
+std::string waitForStores(const ClusterState& state, const Nodes& awaited) {
+  if (canAdoptServers(state))
+    return " for the servers of " + listed(awaited) +
+           ": start those nodes and servers unless they are lost, " + "and then run " + kAdopt;
+  return " for what the stores of " + listed(awaited) +
+         " have: start these stores, or continue without them by " + kPromoteAll;
+}
+
+// The cluster cannot tell restored servers from servers that have lost their latest writes. An adoption suits
+// both, because a backup may have a partition on a server that no longer owns it.
+std::string waitForOperator(const ClusterState& state, std::size_t waiting) {
+  if (!usesCopyHooks(state) || !usesHooks(state) || followed(state).empty())
+    return std::string(" because no store is known to have all writes: ") + kPromoteAll +
+           " continues with what the running stores have";
+  const std::string cause = " because no server is known to have all writes: ";
+  if (!canAdoptServers(state))
+    return cause + "start all nodes and servers, and then run " + kAdopt + "; if a machine is lost, " +
+           kPromoteAll + " continues without it";
+  const std::string advice =
+      cause + "run " + kAdopt + ", which merges the data of all servers while all partitions are offline";
+  if (waiting == state.partitions->partitionCount()) return advice;
+  return advice + "; if no server was restored, " + kPromoteAll + " suffices, and keeps the others online";
+}
+
 void addWaiting(const ClusterState& state, std::vector<std::string>& problems) {
   std::size_t forStores = 0, forMerges = 0, forOperator = 0;
   Nodes awaited, mergers;
@@ -72,15 +99,11 @@ void addWaiting(const ClusterState& state, std::vector<std::string>& problems) {
     if (!copies.filling.empty()) mergers.emplace(state.nodeIdOf(copies.filling.front().member));
     ++(!copies.filling.empty() ? forMerges : nodes.empty() ? forOperator : forStores);
   }
-  if (forStores > 0)
-    problems.push_back(partitionsWait(forStores) + " for what the stores of " + listed(awaited) +
-                       " have: start these stores, or continue without them by " + kPromoteAll);
+  if (forStores > 0) problems.push_back(partitionsWait(forStores) + waitForStores(state, awaited));
   if (forMerges > 0)
     problems.push_back(partitionsWait(forMerges) + " while the stores of " + listed(mergers) +
                        " merge what other stores have");
-  if (forOperator > 0)
-    problems.push_back(partitionsWait(forOperator) + " because no store is known to have all writes: " +
-                       kPromoteAll + " continues with what the running stores have");
+  if (forOperator > 0) problems.push_back(partitionsWait(forOperator) + waitForOperator(state, forOperator));
 }
 
 void addUnverified(const ClusterState& state, std::vector<std::string>& problems) {
@@ -96,6 +119,19 @@ void addUnverified(const ClusterState& state, std::vector<std::string>& problems
 }
 
 }  // namespace
+
+bool usesCopyHooks(const ClusterState& state) {
+  bool found = false;
+  for (const auto& entry : state.stores) {
+    if (reportsForItself(&entry.value)) return false;
+    found = found || entry.value.byHooks;
+  }
+  return found && isSafe(state);
+}
+
+bool canAdoptServers(const ClusterState& state) {
+  return usesCopyHooks(state) && usesHooks(state) && !whyNotAdoptServers(state);
+}
 
 std::vector<const StoreRecord*> failedApplications(const ClusterState& state) {
   std::vector<const StoreRecord*> failed;

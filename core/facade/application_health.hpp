@@ -9,6 +9,12 @@
 
 namespace clusterkit::facade {
 
+// Returns true if copy hooks move the cluster's data, and no application store reports for itself.
+bool usesCopyHooks(const ClusterState& state);
+// Returns true if the cluster has such hooks, and would accept `clusterkit adopt` now. That command then ends
+// every wait for an in-sync owner. Unlike a promotion, it also finds data on servers that are not owners.
+bool canAdoptServers(const ClusterState& state);
+
 // Returns the stores that have failed although their nodes are up and could own partitions. The pointers are
 // valid as long as `state`.
 std::vector<const StoreRecord*> failedApplications(const ClusterState& state);

@@ -117,7 +117,7 @@ def start_all_nodes(cluster):
 
 
 def restore(cluster, backup):
-    """Replaces all nodes from a file of `snapshot save`. The partitions then wait for `promote`."""
+    """Replaces all nodes from a file of `snapshot save`. The partitions then wait for `adopt` or `promote`."""
     lose_all_nodes(cluster)
     first = cluster.machines[0]
     first.cli("snapshot", "restore", str(backup), "--set", f"node.data_dir={first.directory}/data",

@@ -25,6 +25,8 @@ def section(page, heading):
 SETUP = section("develop/shard.md", "Set up the cluster")
 STEPS = re.findall(r"^\d+\. .*(?:\n .*)*", SETUP, re.MULTILINE)
 RECOVERY = section("operate/recovery.md", "Servers with copy hooks")
+# check names a second command for a situation that the cluster cannot tell from that of the row.
+ALTERNATIVE = re.compile(r"; if no server was restored, .*")
 
 
 def commands_in(text):
@@ -113,9 +115,24 @@ class Manual(unittest.TestCase):
         self.assertEqual(bool(only), self.copies == 1)
         return only, [key for key in KEYS if key not in only]
 
+    def advice(self):
+        """Returns the recovery commands in the findings of check, in their order and without repetitions."""
+        report = self.first.cli("check", check=False)
+        findings = "\n".join(line for line in re.split(r"\n(?=\S| *warning:)", report) if "warning:" not in line)
+        found = re.findall(r"clusterkit (adopt|promote(?: --[a-z-]+)*|remove \S+)", ALTERNATIVE.sub("", findings))
+        return [command.split() for command in dict.fromkeys(found)]
+
     def follow_row(self, event):
+        """Expects that check advises the commands of the row, and runs them."""
         [row] = [line.split("|") for line in RECOVERY.splitlines() if line.startswith(f"| {event}")]
-        for command in commands_in(row[3 if self.copies == 1 else 2].replace("NODE", self.last.name)):
+        cell = row[3 if self.copies == 1 else 2]
+        try:
+            wait_for("check agrees with the table", lambda: self.advice() == commands_in(cell))
+        except TimeoutError:
+            self.fail(f"the table says{cell}, but check says:\n" + self.first.cli("check", check=False))
+        for command in commands_in(cell.replace("NODE", self.last.name)):
+            if command[0] == "remove" and "once no partition waits" in cell:
+                wait_for("no partition waits", lambda: " wait" not in self.first.cli("check", check=False))
             self.first.cli(*command)
 
     def await_servers(self):
@@ -129,27 +146,36 @@ class Manual(unittest.TestCase):
         faults.cut_power(self.cluster)
         faults.boot(self.cluster.machines[:-1], *self.flags)
         if self.flags:
-            self.follow_row("A power cut, with durable servers")
             self.expect(b"before the cut", others)
         faults.boot([self.last], *self.flags)
-        if not self.flags:
-            self.await_servers()
-            self.follow_row("A power cut, with other servers")
+        self.await_servers()
+        self.follow_row("A power cut, with durable servers" if self.flags else "A power cut, with other servers")
         self.await_check()
         self.expect(b"before the cut")
 
-    def survive_restored_server(self):
-        log, backup = self.last.directory / "appendonlydir", self.last.directory / "backup"
+    def restore_servers(self, machines):
         self.write(b"in the backup")
-        shutil.copytree(log, backup)
+        for machine in machines:
+            shutil.copytree(machine.directory / "appendonlydir", machine.directory / "backup")
         self.write(b"after the backup")
-        only, others = self.keys_by_fate()
-        self.last.kill_server()
-        shutil.rmtree(log)
-        backup.rename(log)
-        self.last.cli(*commands_in(RECOVERY.split("Before you start a restored server")[1])[0])
-        self.last.start_server(*self.flags)
+        for machine in machines:
+            machine.kill_server()
+            shutil.rmtree(machine.directory / "appendonlydir")
+            (machine.directory / "backup").rename(machine.directory / "appendonlydir")
+        for machine in machines:
+            machine.cli(*commands_in(RECOVERY.split("Before you start a restored server")[1])[0])
+            machine.start_server(*self.flags)
         self.await_servers()
+
+    def survive_all_servers_restored(self):
+        self.restore_servers(self.cluster.machines)
+        self.follow_row("All servers restored")
+        self.await_check()
+        self.expect(b"in the backup")
+
+    def survive_restored_server(self):
+        only, others = self.keys_by_fate()
+        self.restore_servers([self.last])
         self.follow_row("A restored server")
         self.await_check()
         self.expect(b"after the backup", others)
@@ -173,29 +199,48 @@ class Manual(unittest.TestCase):
         only, others = self.keys_by_fate()
         self.cluster.machines.pop().kill()
         wait_for("the node is down", lambda: self.first.get(f"/v1/nodes/{self.last.name}")["status"] == "down")
-        self.follow_row("A lost machine")
+        self.follow_row("A lost machine |")
         self.expect(b"before the loss", others)
         if only:
             self.expect(None, only)
         self.write(b"after the loss")
 
-    def survive_everything(self):
+    def survive_lost_machine_that_stopped_last(self):
+        self.write(b"before the loss")
+        *others, _ = self.cluster.machines
+        for machine in others:
+            machine.cli("service", "maintenance", "kv")
+        wait_for("only the last machine is in sync", lambda: all(
+            self.first.get(f"/v1/nodes/{one.name}").get("partitions_not_in_sync") == PARTITIONS for one in others))
+        self.cluster.machines.pop().kill()
+        wait_for("the node is down", lambda: self.first.get(f"/v1/nodes/{self.last.name}")["status"] == "down")
+        for machine in others:
+            machine.cli("service", "resume", "kv")
+        wait_for("the others pass", lambda: all(
+            self.first.get(f"/v1/nodes/{one.name}")["application"] == "passing" for one in others))
+        self.follow_row("A lost machine that stopped last")
+        self.expect(b"before the loss")
+
+    def survive_outages_and_restores(self):
         self.survive_power_cut()
         self.survive_restored_server()
+        self.survive_all_servers_restored()
         self.survive_restored_cluster()
-        self.survive_lost_machine()
 
     def test_full_durable_servers_with_one_copy(self):
         self.set_up(1, ["--complete"], is_full=True)
-        self.survive_everything()
+        self.survive_outages_and_restores()
+        self.survive_lost_machine()
 
     def test_empty_durable_servers_with_three_copies(self):
         self.set_up(3, ["--complete"], is_full=False)
-        self.survive_everything()
+        self.survive_outages_and_restores()
+        self.survive_lost_machine_that_stopped_last()
 
     def test_full_servers_that_are_not_durable_with_two_copies(self):
         self.set_up(2, [], is_full=True)
         self.survive_power_cut()
+        self.survive_lost_machine()
 
     def test_empty_servers_that_are_not_durable_with_one_copy(self):
         self.set_up(1, [], is_full=False)

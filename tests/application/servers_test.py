@@ -107,8 +107,8 @@ class ShardedRedis(RedisTest):
         self.write(b"new")
 
         faults.restore(self.cluster, backup)
-        self.await_finding("promote --all")
-        self.first.cli("promote", "--all", "--lose-writes")
+        self.await_finding("no server is known to have all writes")
+        self.first.cli("promote", "--all", "--lose-writes")  # It also works, although the manual advises adopt.
         self.cluster.settle()
         self.expect(b"new")
 

@@ -38,7 +38,7 @@ TEST(ApplicationCheck, NamesANodeWithoutTheHookAndAServerThatNeverAnnouncedAStar
   cluster.registeredAt = {"n1", "n2"};
   cluster.nodes[0].copyHook.emplace().state = "running";
   const Subject subject = applicationOf(cluster).value_or(Subject());
-  EXPECT_THAT(subject.warnings, testing::ElementsAre(testing::HasSubstr("has never run on n1:")));
+  EXPECT_THAT(subject.warnings, testing::ElementsAre(testing::HasSubstr("has not run on n1 since joining")));
   EXPECT_THAT(subject.findings, testing::ElementsAre(testing::HasSubstr("no copy hook on n2:")));
   cluster.warningAt = {"n1"};
   EXPECT_THAT(applicationOf(cluster).value_or(Subject()).findings,
@@ -144,9 +144,9 @@ TEST_F(ShardedCheck, WarnsOfKeptPartitionsAndOfUnknownDataWithoutAnAnnouncedStar
   cluster_.nodes[0].announcedService.clear();
   secondHook().kept = 3;
   expectLines(&Subject::warnings,
-              {"n2 keeps 3 partitions.*adopt.*offline", "never run on n1", "on n1: .*adopt"});
+              {"n2 keeps 3 partitions.*adopt.*offline", "not run on n1", "on n1: .*adopt"});
   cluster_.nodes[1].status = "left";
-  expectLines(&Subject::warnings, {"undrain n2, clusterkit adopt", "never run", "adopt"});
+  expectLines(&Subject::warnings, {"undrain n2, clusterkit adopt", "not run", "adopt"});
   expectLines(&Subject::findings, {});
 }
 

@@ -1,0 +1,54 @@
+// The advice for partitions without an in-sync server. manual_test.py compares it with the manual's table.
+#include "application/hooked_servers.hpp"
+#include "facade/application_health.hpp"
+
+namespace clusterkit::test {
+namespace {
+
+using testing::ContainsRegex;
+using testing::ElementsAre;
+
+void startFromBackup(HookedServers& cluster, const std::vector<std::uint64_t>& servers) {
+  for (const std::uint64_t n : servers) cluster.starting(n, StoredData::Incomplete);
+  for (const std::uint64_t n : servers) cluster.pass(n);
+  cluster.work(1s);
+}
+
+TEST(RecoveryAdvice, NamesOnlyAdoptWhenAllPartitionsWait) {
+  HookedServers cluster(1);
+  startFromBackup(cluster, {1, 2, 3});
+  const std::vector<std::string> problems = facade::applicationProblems(cluster.state());
+  ASSERT_THAT(problems, ElementsAre(ContainsRegex("run 'clusterkit adopt'")));
+  EXPECT_THAT(problems.front(), testing::Not(ContainsRegex("promote")));
+}
+
+TEST(RecoveryAdvice, NamesPromoteSecondWhenAdoptWouldTakeOtherPartitionsOffline) {
+  HookedServers cluster(1);
+  startFromBackup(cluster, {1});
+  EXPECT_THAT(facade::applicationProblems(cluster.state()),
+              ElementsAre(ContainsRegex("run 'clusterkit adopt'.*if no server was restored, .*promote")));
+}
+
+TEST(RecoveryAdvice, AsksForTheMissingServerWhileAdoptIsRefused) {
+  HookedServers cluster(1);
+  startFromBackup(cluster, {1});
+  cluster.kill(3);
+  cluster.run(4s);
+  EXPECT_EQ(cluster.apply(AdoptStores{}).code, OutcomeCode::IllegalTransition);
+  EXPECT_THAT(
+      facade::applicationProblems(cluster.state()),
+      ElementsAre(ContainsRegex("start all nodes and servers.*adopt.*if a machine is lost.*promote")));
+}
+
+TEST(RecoveryAdvice, NamesAdoptWhenARestoredClusterWaitsForFormerMembers) {
+  HookedServers cluster;
+  cluster.restoreFrom(ClusterState(cluster.state()), false);
+  cluster.pass(1);
+  cluster.must(StartStore{.member = cluster.member(1), .data = StoredData::Complete, .byHooks = true});
+  EXPECT_THAT(facade::applicationProblems(cluster.state()),
+              ElementsAre(ContainsRegex("node-2, node-3: start those .*then run 'clusterkit adopt'$")));
+  EXPECT_TRUE(cluster.apply(AdoptStores{}).applied());
+}
+
+}  // namespace
+}  // namespace clusterkit::test
