@@ -7,6 +7,7 @@
 #include <stdexcept>
 
 #include "base/text.hpp"
+#include "http/common/query.hpp"
 #include "target.hpp"
 
 namespace clusterkit::webhook {
@@ -62,6 +63,18 @@ std::string readHeadersFile(const std::string& path) {
   return text;
 }
 
+std::set<int> readRetryStatuses(const Config& config) {
+  std::set<int> statuses;
+  for (const std::string& item : config.list("retry_statuses")) {
+    const std::uint64_t status = http::parseDecimal(item).value_or(0);
+    if (status < 300 || status > 599)
+      throw Error(CK_INVALID, "retry_statuses: has the item " + inQuotes(item) +
+                                  "; allowed: HTTP statuses from 300 to 599, separated by commas");
+    statuses.insert(static_cast<int>(status));
+  }
+  return statuses;
+}
+
 tls::Files readTls(const Config& config, const Url& target) {
   tls::Files tls{.certificate = config.str("cert_file"),
                  .key = config.str("key_file"),
@@ -108,6 +121,7 @@ Settings readSettings(const Config& config) {
   settings.headersFile = config.str("headers_file");
   currentHeaders(settings);  // refuses an invalid file
   settings.batch = static_cast<std::uint32_t>(config.num("batch"));
+  settings.retryStatuses = readRetryStatuses(config);
   settings.connectTimeout = config.duration("connect_timeout");
   settings.tls = readTls(config, settings.target);
   return settings;

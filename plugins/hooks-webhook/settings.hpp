@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <clusterkit/sink.hpp>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,7 @@ struct Settings {
   tls::Files tls;
   std::string headersFile = {};
   std::uint32_t batch = 1;
+  std::set<int> retryStatuses = {};
 };
 
 inline constexpr ck_option kOptions[] = {
@@ -33,6 +35,8 @@ inline constexpr ck_option kOptions[] = {
     option("batch", CK_TYPE_INT, "1",
            "Events per request, with concurrency = 1; above 1, the body is a JSON array", 1,
            CK_SINK_MAX_BATCH),
+    option("retry_statuses", CK_TYPE_LIST, "",
+           "Further HTTP statuses from 300 to 599 that are always retried like 503, such as 403, 404"),
     option("connect_timeout", CK_TYPE_DURATION, "5s",
            "Timeout for the DNS lookup, and for connecting including the TLS handshake", 1'000'000,
            600'000'000'000),

@@ -42,6 +42,10 @@ const std::string& formOf(const std::string& date) {
   return date.find('-') == std::string::npos ? DateTimeFormat::HTTP_FORMAT : DateTimeFormat::RFC850_FORMAT;
 }
 
+std::string describe(const Answer& answer, const std::string& who) {
+  return who + ": responded with " + named(answer.status) + (answer.body.empty() ? "" : ": " + answer.body);
+}
+
 bool isTemporary(int status) {
   return status == 401 || status == 408 || status == 425 || status == 429 || status / 100 == 5;
 }
@@ -82,15 +86,16 @@ std::string excerptOf(std::string body, const std::vector<std::string>& secrets)
   return oneLine(trimmed(line).substr(0, kShown));
 }
 
+Verdict retryVerdictOf(const Answer& answer, const std::string& who, std::int64_t wallSeconds) {
+  return retry(describe(answer, who), waitAskedFor(answer.retryAfter, wallSeconds));
+}
+
 Verdict verdictOf(const Answer& answer, const std::string& who, std::int64_t wallSeconds, Conflict conflict) {
-  const std::string text =
-      who + ": responded with " + named(answer.status) + (answer.body.empty() ? "" : ": " + answer.body);
-  const auto later = [&](const std::string& why) {
-    return retry(why, waitAskedFor(answer.retryAfter, wallSeconds));
-  };
-  if (isTemporary(answer.status)) return later(text);
+  if (isTemporary(answer.status)) return retryVerdictOf(answer, who, wallSeconds);
+  const std::string text = describe(answer, who);
   if (answer.status == 409 && conflict == Conflict::StillWorks)
-    return later(text + "; it may still work on an earlier request with this event");
+    return retry(text + "; it may still work on an earlier request with this event",
+                 waitAskedFor(answer.retryAfter, wallSeconds));
   switch (answer.status / 100) {
     case 2: return ack();
     case 3: return reject(text + "; redirects are not followed, set url to where it leads");

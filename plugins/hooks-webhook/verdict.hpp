@@ -30,4 +30,7 @@ std::string excerptOf(std::string body, const std::vector<std::string>& secrets)
 Verdict verdictOf(const Answer& answer, const std::string& who, std::int64_t wallSeconds,
                   Conflict conflict = Conflict::Refusal);
 
+// Returns the verdict that 503 gets, whatever the status is.
+Verdict retryVerdictOf(const Answer& answer, const std::string& who, std::int64_t wallSeconds);
+
 }  // namespace clusterkit::webhook

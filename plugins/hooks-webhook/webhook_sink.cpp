@@ -72,6 +72,10 @@ Verdict WebhookSink::deliverBatch(SinkBatch& batch) {
     for (const http::Header& header : headers) secrets.push_back(header.value);
     answer.body = excerptOf(std::move(answer.body), secrets);
     const Conflict conflict = conflicts_.meaningOf(answer, event.seq(), known || repeated, host_.now());
+    // Rejecting several events makes no dead letter, and teaches the host a batch size that fits.
+    const bool isTooLarge = answer.status == 413 && batch.events.size() > 1;
+    if (settings_.retryStatuses.contains(answer.status) && !isTooLarge)
+      return retryVerdictOf(answer, who, wallSeconds());
     Verdict verdict = verdictOf(answer, who, wallSeconds(), conflict);
     std::vector<std::string> types;
     types.reserve(batch.events.size());

@@ -31,6 +31,16 @@ TEST(WebhookAnswers, LastingRefusalGoesToTheDeadLetters) {
   }
 }
 
+TEST(WebhookAnswers, RetriesTheStatusesThatRetryStatusesNames) {
+  for (const int status : {302, 403, 404, 409, 413, 422}) {
+    Receiver receiver(Receiver::always(answer(status, "Retry-After: 12\r\n")));
+    Webhook webhook(receiver.url(), {{"retry_statuses", "302,403,404,409,413"}});
+    const Delivered delivered = webhook.deliver();
+    EXPECT_EQ(delivered.status, status == 422 ? CK_INVALID : CK_RETRY) << status;
+    EXPECT_EQ(delivered.retryAfterMs, status == 422 ? 0u : 12'000u) << status;
+  }
+}
+
 TEST(WebhookAnswers, RetryAfterIsHandedToTheHost) {
   EXPECT_EQ(deliveredTo(answer(503, "Retry-After: 12\r\n")).retryAfterMs, 12'000u);
   // The host of these tests lives at Tue, 14 Nov 2023 22:13:20 GMT.

@@ -51,6 +51,13 @@ TEST(WebhookOptions, TlsOptionsMustFitTheUrlAndEachOther) {
   EXPECT_THAT(refusalOf("https://a/", {{"ca_file", "/no/such.pem"}}), HasSubstr("/no/such.pem"));
 }
 
+TEST(WebhookOptions, RetryStatusesMustBeFrom300To599) {
+  EXPECT_EQ(refusalOf("http://127.0.0.1:1/", {{"retry_statuses", "300,599"}}), "");
+  for (const std::string item : {"200", "299", "600", "0", "-404", "4xx", "403 404", "4294967700"})
+    EXPECT_THAT(refusalOf("http://127.0.0.1:1/", {{"retry_statuses", "403," + item}}),
+                AllOf(StartsWith("retry_statuses: "), HasSubstr("'" + item + "'"), HasSubstr("300 to 599")));
+}
+
 TEST(WebhookOptions, VerifyNoneIsSaidInTheLog) {
   Webhook careless("https://127.0.0.1:1/", {{"verify", "none"}});
   EXPECT_THAT(careless.host().logged(), testing::Contains("webhook_unverified"));
