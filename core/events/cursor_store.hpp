@@ -22,8 +22,9 @@ class CursorStore {
   // What somebody else has set since this generation: another node, for a cursor that is replicated.
   virtual std::optional<SinkCursor> setByOthers(std::uint64_t /*generation*/) const { return std::nullopt; }
   // Returns true after a load() if the sink must begin with a gap, because the node has lost the former cursor.
-  // That ends when a cursor beyond 0 is saved.
   virtual bool owesGap() const { return false; }
+  // Ends owesGap(). The next save() makes that durable.
+  virtual void settleGap() {}
   // Returns the cursor with which the sink continues after a change of its scope, if any. It is not saved yet.
   virtual std::optional<SinkCursor> inherited() const { return std::nullopt; }
 };

@@ -110,6 +110,7 @@ std::vector<Delivery> DeliverySchedule::next(const ClusterState& state, Monotoni
   if (!orphans_.empty()) return out;
   scan(state, window());
   if (running_.size() >= rules_.concurrency || room == 0) return out;
+  if (postponed_ && !servePostponedGap(now, out)) return out;
   std::set<std::string_view> busy;
   for (auto& [seq, pending] : pending_) {
     if (pending.step == Step::Done || !busy.insert(pending.lane).second) continue;
@@ -118,6 +119,21 @@ std::vector<Delivery> DeliverySchedule::next(const ClusterState& state, Monotoni
     if (rules_.concurrency == 1) break;
   }
   return out;
+}
+
+// Starts the gap if it is due. Returns true if later events may start.
+bool DeliverySchedule::servePostponedGap(MonotonicTime now, std::vector<Delivery>& out) {
+  if (now < postponed_->quietUntil) return false;
+  Pending& gap = postponed_->gap;
+  if (pending_.empty()) postponed_->yields = false;
+  if (postponedGapDue() <= now) out.push_back(start(gap.event->seq, gap));
+  return postponed_->yields || postponed_->lastAttempt != 0;
+}
+
+MonotonicTime DeliverySchedule::postponedGapDue() const {
+  if (postponed_->gap.step != Step::Waiting) return MonotonicTime::max();
+  if (postponed_->lastAttempt != 0 || pending_.empty()) return postponed_->gap.notBefore;
+  return postponed_->yields ? MonotonicTime::max() : nextEventDue();
 }
 
 Delivery DeliverySchedule::start(EventSeq seq, Pending& pending) {
@@ -145,12 +161,15 @@ EventSeq DeliverySchedule::hurryFailed(MonotonicTime now) {
     pending.notBefore = {};
     return seq;
   }
-  return {};
+  if (!postponed_) return {};
+  postponed_->gap.notBefore = postponed_->quietUntil = {};
+  return postponed_->gap.event->seq;
 }
 
 DeliverySchedule::Pending* DeliverySchedule::underWay(DeliveryId id) {
   const auto at = running_.find(id);
-  return at == running_.end() ? nullptr : &pending_.at(at->second);
+  if (at == running_.end()) return nullptr;
+  return postponed_ && postponed_->gap.event->seq == at->second ? &postponed_->gap : &pending_.at(at->second);
 }
 
 bool DeliverySchedule::finish(DeliveryId id) {
@@ -159,6 +178,11 @@ bool DeliverySchedule::finish(DeliveryId id) {
   if (pending == nullptr) return false;
   pending->step = Step::Done;
   running_.erase(id);
+  if (postponed_ && postponed_->gap.step == Step::Done) postponed_.reset();
+  if (postponed_ && postponed_->lastAttempt == 0) {
+    postponed_->lastAttempt = postponed_->gap.attempts + kLastAttemptsOfGap;
+    postponed_->gap.notBefore = {};
+  }
   dropDone();
   return true;
 }
@@ -183,7 +207,27 @@ DeliverySchedule::Fate DeliverySchedule::fail(DeliveryId id, MonotonicTime now, 
     pending->step = Step::GivenUp;
     return Fate::GivenUp;
   }
+  // A pause keeps the turn of the later events. A script that the gap has ended asks for one until it is
+  // restarted, and another attempt of the gap would end it again.
+  if (postponed_ && retryAfter == Duration()) postponed_->yields = false;
   retry(id, now, retryAfter);
+  return Fate::Retried;
+}
+
+DeliverySchedule::Fate DeliverySchedule::postponeGap(DeliveryId id, MonotonicTime now, Duration retryAfter) {
+  Pending* gap = underWay(id);
+  if (gap == nullptr) return fail(id, now, retryAfter);
+  if (postponed_ && postponed_->lastAttempt != 0 && gap->attempts >= postponed_->lastAttempt) {
+    gap->step = Step::GivenUp;
+    return Fate::GivenUp;
+  }
+  if (fail(id, now, retryAfter) == Fate::GivenUp) return Fate::GivenUp;
+  if (!postponed_) {
+    postponed_ = PostponedGap{std::move(pending_.extract(gap->event->seq).mapped())};
+    dropDone();
+  }
+  postponed_->yields = true;
+  postponed_->quietUntil = now + retryAfter;
   return Fate::Retried;
 }
 
@@ -201,14 +245,17 @@ Duration DeliverySchedule::pauseAfter(std::uint32_t attempts) const {
 }
 
 void DeliverySchedule::addGapBefore(const ClusterState& state, EventSeq first) {
-  const EventSeq from = after(scanned_);
-  if (from < first) admit(before(first), gapEvent(state, from, before(first)), from);
+  const EventSeq from(1), to = scanned_ ? std::min(scanned_, before(first)) : before(first);
+  if (to < from) return;
+  if (!scanned_) return admit(to, gapEvent(state, from, to), from);
+  postponed_ = PostponedGap{{gapEvent(state, from, to), from, {}}};
 }
 
 void DeliverySchedule::moveTo(const SinkCursor& cursor) {
   for (const auto& [id, of] : running_) orphans_.insert(id);
   running_.clear();
   pending_.clear();
+  postponed_.reset();
   doneAbove_ = {cursor.above.begin(), cursor.above.end()};
   scanned_ = cursor.delivered;
 }
@@ -227,8 +274,13 @@ SinkCursor DeliverySchedule::cursor() const {
 }
 
 MonotonicTime DeliverySchedule::nextWake() const {
+  if (!orphans_.empty() || running_.size() >= rules_.concurrency) return MonotonicTime::max();
+  if (!postponed_) return nextEventDue();
+  return std::max(postponed_->quietUntil, std::min(postponedGapDue(), nextEventDue()));
+}
+
+MonotonicTime DeliverySchedule::nextEventDue() const {
   auto wake = MonotonicTime::max();
-  if (!orphans_.empty() || running_.size() >= rules_.concurrency) return wake;
   std::set<std::string_view> busy;
   for (const auto& [seq, pending] : pending_) {
     if (pending.step == Step::Done || !busy.insert(pending.lane).second) continue;

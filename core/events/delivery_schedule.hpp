@@ -7,10 +7,15 @@
 //
 // Memory is bounded by the window: events begun, or waiting behind one that is. Everything else stays where
 // it is, in the replicated state or the backlog. What neither has becomes one Gap event in its place.
+//
+// The gap of a rejoin can be postponed: the cursor passes it, and it is retried beside the later events.
+// Those show whether the receiver is down, or only cannot handle the gap. Until one of them is done, the gap
+// goes first whenever one is due. After that, the gap has kLastAttemptsOfGap more attempts.
 #pragma once
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -33,6 +38,7 @@ struct Delivery {
 class DeliverySchedule {
  public:
   enum class Fate : std::uint8_t { Retried, GivenUp };
+  static constexpr std::uint32_t kLastAttemptsOfGap = 5;
 
   // This reads events that the state has dropped, as SinkBacklog::next() does. Without it, they are lost.
   using OlderEvents = std::function<std::optional<SinkBacklog::Step>(EventSeq after)>;
@@ -52,14 +58,18 @@ class DeliverySchedule {
   // It failed. Retried: next() gives it again, not before `retryAfter`. GivenUp: its attempts are used up; it
   // stays where it is until finish() or retry().
   Fate fail(DeliveryId id, MonotonicTime now, Duration retryAfter);
+  // Works like fail() for a gap that begins at event 1, and postpones that gap if it is retried.
+  Fate postponeGap(DeliveryId id, MonotonicTime now, Duration retryAfter);
   void retry(DeliveryId id, MonotonicTime now, Duration retryAfter);
   // It was not begun after all: next() gives it again after this time, as the same attempt.
   void putBack(DeliveryId id, MonotonicTime now, Duration after);
 
   // Goes on from there, forwards or back. What is under way is waited for, its results count for nothing.
   void moveTo(const SinkCursor& cursor);
-  // Replaces the events before `first` that have not been scheduled yet with one gap.
+  // Replaces the events before `first` with one gap. A cursor beyond 0 means that an earlier run has
+  // postponed this gap, which then ends at the cursor at the latest. Call it before the first next().
   void addGapBefore(const ClusterState& state, EventSeq first);
+  bool hasPostponedGap() const { return postponed_.has_value(); }
 
   // Done: all up to `delivered`, and those that `above` names.
   SinkCursor cursor() const;
@@ -87,6 +97,12 @@ class DeliverySchedule {
     Step step = Step::Waiting;
   };
   using Queue = std::map<EventSeq, Pending>;
+  struct PostponedGap {
+    Pending gap;
+    bool yields = false;            // The gap has just failed, so it is the turn of the later events.
+    MonotonicTime quietUntil{};     // The receiver has asked for a pause, which applies to all events.
+    std::uint32_t lastAttempt = 0;  // It is 0 until a later event is done.
+  };
 
   void scan(const ClusterState& state, std::size_t window);
   bool scanDropped(const ClusterState& state);
@@ -98,12 +114,16 @@ class DeliverySchedule {
   Duration pauseAfter(std::uint32_t attempts) const;
   Pending* underWay(DeliveryId id);
   void dropDone();
+  MonotonicTime nextEventDue() const;
+  MonotonicTime postponedGapDue() const;
+  bool servePostponedGap(MonotonicTime now, std::vector<Delivery>& out);
 
   DeliveryRules rules_;
   OlderEvents older_;
   EventSeq scanned_;              // all up to here were looked at
   std::set<EventSeq> doneAbove_;  // of an earlier life, not yet reached by scanned_
   Queue pending_;
+  std::optional<PostponedGap> postponed_;
   std::map<DeliveryId, EventSeq> running_;
   std::set<DeliveryId> orphans_;  // begun before moveTo() and not answered yet
   DeliveryId lastId_;

@@ -94,8 +94,9 @@ void HookSink::tellLoaded() {
 void HookSink::loaded(Result<std::optional<SinkCursor>> cursor) {
   if (!cursor) return fail(cursor.failure().text);
   if (const std::optional<SinkCursor>& known = cursor.value()) {
+    const bool owedGap = cursors_->owesGap();
     begin(*known);
-    if (gapDue_ || inheritedCursor()) save();
+    if (owedGap || inheritedCursor()) save();
     return pump();
   }
   phase_ = Phase::WaitingForStart;
@@ -105,6 +106,7 @@ void HookSink::loaded(Result<std::optional<SinkCursor>> cursor) {
 
 void HookSink::begin(const SinkCursor& cursor) {
   phase_ = Phase::Running;
+  dropGapAfterCrash(cursor);
   forgetOldCrashes(cursor);
   adopt(cursor);
   parts_.log.info("sink_started",
@@ -164,7 +166,7 @@ void HookSink::deliverDue() {
   if (letter_ || deliverNotice() || !scheduleFirstGap()) return;
   if (phase_ != Phase::Running || paused_ || crashHold_.active() || state_ == nullptr || !port_->ready())
     return;
-  suspects_.forgetUpTo(schedule_.delivered());
+  if (!schedule_.hasPostponedGap()) suspects_.forgetUpTo(schedule_.delivered());
   const std::size_t limit = suspects_.any() ? 1 : rules_.delivery.concurrency;
   const std::size_t room = limit - std::min(limit, saves_.unsaved() + schedule_.running());
   for (Delivery& delivery : schedule_.next(*state_, parts_.loop.now(), room)) deliver(std::move(delivery));
@@ -220,11 +222,18 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
     schedule_.putBack(id, parts_.loop.now(), kBusyPause);
     return pump();
   }
-  const bool hopeless = isLethal(seq, answer) || !answer.mayRetry() || abandoned_ == seq;
+  const bool hopeless = isLethal(*was.event, answer) || !answer.mayRetry() || abandoned_ == seq;
   lastError_ = answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
-  if (hopeless || schedule_.fail(id, parts_.loop.now(), answer.retryAfter) == DeliverySchedule::Fate::GivenUp)
-    return giveUp(id, was, answer);
-  statistics_.addRetry();
+  if (hopeless) return giveUp(id, was, answer);
+  // A hook that has not asked for gaps may be unable to handle one, so that of a rejoin must not stall it.
+  const bool postpones = isFirstGap(*was.event) && !rules_.delivery.types.contains("gap");
+  const auto fate = postpones ? schedule_.postponeGap(id, parts_.loop.now(), answer.retryAfter)
+                              : schedule_.fail(id, parts_.loop.now(), answer.retryAfter);
+  if (fate == DeliverySchedule::Fate::GivenUp) return giveUp(id, was, answer);
+  if (postpones)
+    statistics_.addRetryOfPostponedGap();
+  else
+    statistics_.addRetry();
   if (isPowerOfTwo(was.attempt))
     parts_.log.warn("sink_retry", {{"sink", rules_.name},
                                    {"seq", was.event->seq},
@@ -234,10 +243,11 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
   pump();
 }
 
-bool HookSink::isLethal(EventSeq seq, SinkAnswer& answer) {
+bool HookSink::isLethal(const ClusterEvent& event, SinkAnswer& answer) {
   if (answer.death != SinkAnswer::Death::Alone) return false;
-  const std::uint32_t deaths = suspects_.blame(seq);
-  if (deaths < Suspects::kMaxDeaths) return false;
+  const std::uint32_t deaths = suspects_.blame(event.seq);
+  // `clusterkit check` fails at the third restart, which the gap of a rejoin must not cause.
+  if (deaths < (isFirstGap(event) ? 2 : Suspects::kMaxDeaths)) return false;
   answer.text += "; " + std::to_string(deaths) + " times at this event";
   return true;
 }

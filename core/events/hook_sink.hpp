@@ -116,6 +116,7 @@ class HookSink final : public RunningSink {
   bool knowsOwnRun() const;
   bool scheduleFirstGap();
   bool isFirstGap(const ClusterEvent& event) const;
+  void dropGapAfterCrash(const SinkCursor& cursor);
   void pump();
   void deliverDue();
   void measure();
@@ -139,7 +140,7 @@ class HookSink final : public RunningSink {
   std::optional<Failure> cannotSendAgain() const;
   void deliverLetter();
   void answered(DeliveryId id, SinkAnswer answer);
-  bool isLethal(EventSeq seq, SinkAnswer& answer);
+  bool isLethal(const ClusterEvent& event, SinkAnswer& answer);
   void giveUp(DeliveryId id, const UnderWay& was, const SinkAnswer& answer);
   enum class Ending : std::uint8_t { Taken, GivenUp };
   void done(DeliveryId id, Ending ending);

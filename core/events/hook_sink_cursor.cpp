@@ -50,6 +50,15 @@ bool HookSink::isFirstGap(const ClusterEvent& event) const {
   return gap != nullptr && gap->from == EventSeq(1) && cursors_->owesGap();
 }
 
+// The crash record holds the sink only at events that its cursor has not passed. A postponed gap could
+// therefore crash the node at every start.
+void HookSink::dropGapAfterCrash(const SinkCursor& cursor) {
+  if (!cursors_->owesGap() || !cursor.delivered || !parts_.crashes || parts_.crashes->history().empty())
+    return;
+  cursors_->settleGap();
+  parts_.log.error("sink_gap_dropped", {{"sink", rules_.name}, {"reason", "the sink has crashed the node"}});
+}
+
 void HookSink::moveSchedule(const SinkCursor& cursor) {
   if (phase_ == Phase::Running) replayEnd_ = std::max(replayEnd_, schedule_.delivered());
   abandoned_ = {};
@@ -68,6 +77,7 @@ SinkCursor HookSink::cursor() const {
 void HookSink::save() {
   saves_.markDirty();
   if (saves_.saving() || (phase_ != Phase::Running && phase_ != Phase::Stopped)) return;
+  if (!gapDue_ && schedule_.delivered() && !schedule_.hasPostponedGap()) cursors_->settleGap();
   CursorSaves::Request request = saves_.begin(cursor());
   cursors_->save(
       request.save.cursor, request.save.change, request.by,

@@ -39,7 +39,6 @@ Result<std::optional<SinkCursor>> LocalCursor::decode(const std::optional<std::s
 }
 
 void LocalCursor::save(const SinkCursor& cursor, CursorChange, const std::string&, CallHandler done) {
-  if (cursor.delivered) owesGap_ = false;
   store_.putMeta(owesGap_ ? name_ + kGapSuffix : name_, encodeCursor(cursor), std::move(done));
 }
 

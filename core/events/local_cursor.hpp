@@ -20,6 +20,7 @@ class LocalCursor final : public CursorStore {
   void load(Loaded loaded) override;
   void save(const SinkCursor& cursor, CursorChange change, const std::string& by, CallHandler done) override;
   bool owesGap() const override { return owesGap_; }
+  void settleGap() override { owesGap_ = false; }
 
  private:
   Result<std::optional<SinkCursor>> decode(const std::optional<std::string>& text);

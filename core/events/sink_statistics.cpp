@@ -19,6 +19,11 @@ std::uint64_t SinkStatistics::addRetry() {
   return ++retries_;
 }
 
+void SinkStatistics::addRetryOfPostponedGap() {
+  meters_.retries.add(1);
+  ++retries_;
+}
+
 void SinkStatistics::addGivenUp() {
   ++failuresInARow_;
   ++givenUp_;

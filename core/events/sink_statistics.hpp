@@ -26,6 +26,8 @@ class SinkStatistics {
   void addResentLetter();
   // Returns the number of retries so far.
   std::uint64_t addRetry();
+  // This failure says nothing about other events, so failuresInARow() does not count it.
+  void addRetryOfPostponedGap();
   void addGivenUp();
   void addKeptLetter(MonotonicTime now) { recentLetters_.add(now); }
   // Returns the event's gap, or null if the event is no gap or is the one that was counted last.

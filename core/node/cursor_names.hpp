@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "events/scoped_cursor.hpp"
 #include "events/sink_rules.hpp"
 
 namespace clusterkit {
@@ -13,7 +14,8 @@ inline std::string dropCursorOf(const SinkRules& sink) { return sink.name + ".dr
 
 // A change of the storage plugin and a recovery must keep all of these.
 inline std::vector<std::string> localCursorsOf(const SinkRules& sink) {
-  return {sink.name, sink.copies() ? dropCursorOf(sink) : sink.name + ".gap"};
+  if (sink.copies()) return {sink.name, dropCursorOf(sink)};
+  return {sink.name, sink.name + ".gap", baselineOf(sink.name)};
 }
 
 }  // namespace clusterkit

@@ -74,6 +74,8 @@ class FakeCursors final : public CursorStore {
   std::optional<SinkCursor> setByOthers(std::uint64_t generation) const override {
     return foreign && foreign->generation > generation ? foreign : std::nullopt;
   }
+  bool owesGap() const override { return gapOwed; }
+  void settleGap() override { gapOwed = false; }
   void finish(Status status = Status::Ok) {
     if (status == Status::Ok) stored = wanted;
     CallOutcome outcome;
@@ -85,7 +87,7 @@ class FakeCursors final : public CursorStore {
   SinkCursor wanted;
   CallHandler waiting;
   Loaded loading;
-  bool prompt = true, slowLoad = false;
+  bool prompt = true, slowLoad = false, gapOwed = false;
   int saves = 0;
   std::string savedBy;
   std::vector<CursorChange> changes;
@@ -135,6 +137,7 @@ class HookSinkTest : public ::testing::Test {
     cursors_->stored = initial_;
     cursors_->prompt = prompt_;
     cursors_->slowLoad = slowLoad_;
+    cursors_->gapOwed = gapOwed_;
     sink_ = std::make_unique<HookSink>(
         rules_,
         HookSink::Parts{
@@ -169,7 +172,7 @@ class HookSinkTest : public ::testing::Test {
   std::unique_ptr<LetterFiles> letters_;
   SinkRules rules_;
   std::optional<SinkCursor> initial_;
-  bool prompt_ = true, slowLoad_ = false;
+  bool prompt_ = true, slowLoad_ = false, gapOwed_ = false;
   bool knowsLeader_ = true;
   std::size_t batch_ = 1;
   std::shared_ptr<SinkBacklog> backlog_;

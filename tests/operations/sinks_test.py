@@ -182,6 +182,27 @@ class LaggingSinks(SinkTest):
         eventually(lambda: follower.sink()["state"] == "running")
         self.assertEqual(self.catch_up(follower), KEYS)
 
+    def test_a_pause_of_the_leaders_sink_prevails_over_earlier_resumes_of_a_follower(self):
+        leader = self.start(section("scope = leader"))
+        follower = self.start(section(), seed=leader)
+        for verb in "pause", "resume", "pause", "resume":
+            follower.control(verb)
+        leader.control("pause")
+        follower.restart(section("scope = leader"))
+        leader.cli("drain", "n1")
+        eventually(lambda: follower.sink()["state"] not in ("standby", "starting"))
+        self.assertEqual(follower.sink()["state"], "paused")
+
+    def test_a_resume_survives_a_change_of_the_scope_in_both_directions(self):
+        node = self.start(section("scope = leader"))
+        node.control("pause")
+        for scope, state, verbs in [("every", "paused", ["resume"]), ("leader", "running", ["pause", "resume"]),
+                                    ("every", "running", [])]:
+            node.restart(section(f"scope = {scope}"))
+            eventually(lambda: node.sink()["state"] == state)
+            for verb in verbs:
+                node.control(verb)
+
     def removed_node(self):
         leader = self.start("")
         node = self.start(section(), seed=leader)
@@ -200,6 +221,14 @@ class LaggingSinks(SinkTest):
         self.assertEqual(self.catch_up(node), ["gap"])
         eventually(lambda: "sink_gave_up" in node.log.read_text())
         self.assertEqual((node.sink().get("gaps_total", 0), node.sink()["dead_letters_total"]), (0, 0))
+        eventually(lambda: node.cli("check"), ignoring=subprocess.CalledProcessError)
+
+    def test_a_hook_that_dies_at_the_gap_of_a_rejoin_gets_the_later_events(self):
+        node = self.removed_node()
+        (self.folder / "stream").write_text(STREAM.replace('event.get("key", "gap")', 'event["key"]'))
+        node.restart(section("backoff = 10ms\nmax_backoff = 50ms"))
+        node.cli("kv", "put", "later", "v")
+        self.assertEqual(self.catch_up(node), ["later"])
         eventually(lambda: node.cli("check"), ignoring=subprocess.CalledProcessError)
 
     def test_a_copy_hook_stays_paused_after_a_recovery_and_a_change_of_the_storage_plugin(self):
