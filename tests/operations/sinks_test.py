@@ -188,6 +188,9 @@ class LaggingSinks(SinkTest):
         for verb in "pause", "resume", "pause", "resume":
             follower.control(verb)
         leader.control("pause")
+        # Only a cursor that is ahead of the leader's is inherited at a later election.
+        follower.cli("kv", "put", "ahead", "v")
+        eventually(lambda: follower.sink()["delivered_total"])
         follower.restart(section("scope = leader"))
         leader.cli("drain", "n1")
         eventually(lambda: follower.sink()["state"] not in ("standby", "starting"))
