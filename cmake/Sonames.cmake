@@ -1,0 +1,15 @@
+# clusterkit_sonames(VARIABLE target...): sets VARIABLE to the names by which the dynamic loader finds these imported libraries, separated
+# by spaces. A static library has no such name, and is left out.
+function(clusterkit_sonames variable)
+  set(sonames)
+  foreach(target ${ARGN})
+    get_target_property(file ${target} LOCATION)
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
+    execute_process(COMMAND ${CMAKE_OBJDUMP} -p ${file} OUTPUT_VARIABLE headers COMMAND_ERROR_IS_FATAL ANY)
+    if(headers MATCHES "SONAME +([^ \n]+)")
+      list(APPEND sonames ${CMAKE_MATCH_1})
+    endif()
+  endforeach()
+  list(JOIN sonames " " sonames)
+  set(${variable} "${sonames}" PARENT_SCOPE)
+endfunction()
