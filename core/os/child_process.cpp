@@ -10,10 +10,10 @@
 
 namespace clusterkit {
 
-ChildProcess::ChildProcess(const SpawnPlan& plan) {
+ChildProcess::ChildProcess(const SpawnPlan& plan, Daemons daemons) {
   if (const int error = start(plan); error != 0)
     throw std::system_error(error, std::generic_category(), "cannot run it");
-  session_ = ProcessSession(pid_);
+  session_ = ProcessSession(pid_, daemons);
 }
 
 int ChildProcess::start(const SpawnPlan& plan) {

@@ -20,7 +20,7 @@ class ChildProcess {
  public:
   // Starts the program. Throws std::system_error. Its code is ESRCH if another part of this process has
   // already taken the exit status, which the next run will avoid.
-  explicit ChildProcess(const SpawnPlan& plan);
+  explicit ChildProcess(const SpawnPlan& plan, Daemons daemons = Daemons::End);
   // If the program still runs, this kills all its processes, and waits up to two seconds for it.
   ~ChildProcess();
   ChildProcess(const ChildProcess&) = delete;
@@ -35,8 +35,6 @@ class ChildProcess {
 
   // Signals all processes, as ProcessSession defines them. Returns true if any was still running.
   bool signalAll(int number) { return session_.signal(number); }
-  // Exempts the daemons that the program has started so far from all signals.
-  void spareDaemons() { session_.spareDaemons(); }
 
   enum class Leftovers { ProcessGroup, All };
   // Call this when status() has a value. It sends SIGTERM, and SIGKILL after `grace`. It blocks for up to

@@ -7,7 +7,6 @@
 
 #include <atomic>
 #include <cerrno>
-#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -108,6 +107,13 @@ std::uint64_t startTimeOf(pid_t process) {
   return ticks;
 }
 
+// These programs wait for a command that they may run in a new session.
+bool switchesUser(pid_t process) {
+  std::string name;
+  std::getline(std::ifstream("/proc/" + std::to_string(process) + "/comm"), name);
+  return name == "su" || name == "runuser" || name == "sudo";
+}
+
 }  // namespace
 
 std::vector<pid_t> ProcessSession::members(pid_t session) const {
@@ -140,16 +146,17 @@ std::vector<pid_t> ProcessSession::runningMembers() {
 
 void ProcessSession::addDeparted(std::vector<pid_t>& running) {
   if (running.empty() || !procIsOurs()) return;
-  std::set<pid_t> spared;
+  std::set<pid_t> own(running.begin(), running.end());
   for (const pid_t process : withDescendants(running)) {
     const pid_t session = ::getsid(process);
-    if (session <= 1 || session == leader_) continue;
-    if (startTimeOf(process) < sparedBefore_ || spared.contains(parentOf(process))) {
-      spared.insert(process);
-    } else {
-      departed_.emplace(session, startTimeOf(session));
-      running.push_back(process);
+    if (session <= 1 || session == leader_ || own.contains(process)) continue;
+    if (daemons_ == Daemons::Spare && !departed_.contains(session)) {
+      const pid_t parent = parentOf(process);
+      if (!own.contains(parent) || !switchesUser(parent)) continue;
     }
+    departed_.emplace(session, startTimeOf(session));
+    own.insert(process);
+    running.push_back(process);
   }
 }
 
@@ -163,14 +170,6 @@ bool ProcessSession::signal(int number) {
     if (const pid_t group = ::getpgid(process); group > 1) groups.insert(group);
   for (const pid_t group : groups) signalGroup(group, number);
   return !running.empty();
-}
-
-void ProcessSession::spareDaemons() {
-  timespec now{};
-  ::clock_gettime(CLOCK_BOOTTIME, &now);
-  const auto sinceBoot = std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
-  const auto tick = std::chrono::nanoseconds(std::chrono::seconds(1)) / ::sysconf(_SC_CLK_TCK);
-  sparedBefore_ = static_cast<std::uint64_t>(sinceBoot / tick) + 1;
 }
 
 }  // namespace clusterkit

@@ -4,6 +4,8 @@
 #include <charconv>
 #include <string>
 
+#include "os/secret_mask.hpp"
+
 namespace clusterkit::script {
 namespace {
 
@@ -25,12 +27,12 @@ std::optional<std::uint64_t> number(std::string_view text) {
 
 }  // namespace
 
-std::optional<AckLine> parseAckLine(std::string_view line) {
+std::optional<AckLine> parseAckLine(std::string_view line, const std::vector<std::string>& secrets) {
   if (const auto alone = number(line)) return AckLine{*alone, ack()};
   const std::string_view word = nextWord(line);
   const auto seq = number(nextWord(line));
   if (!seq) return std::nullopt;
-  const std::string why(line.empty() ? "the script said so" : line);
+  const std::string why = line.empty() ? "the script said so" : maskSecrets(line, secrets);
   if (word == "ok" && line.empty()) return AckLine{*seq, ack()};
   if (word == "retry") return AckLine{*seq, retry(why)};
   if (word == "reject") return AckLine{*seq, reject(why)};

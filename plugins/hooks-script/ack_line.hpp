@@ -4,7 +4,9 @@
 #include <clusterkit/sink.hpp>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 namespace clusterkit::script {
 
@@ -14,6 +16,7 @@ struct AckLine {
 };
 
 // "SEQ" and "ok SEQ": done. "retry SEQ [text]", "reject SEQ [text]". Empty for anything else.
-std::optional<AckLine> parseAckLine(std::string_view line);
+// The `secrets` are masked in the text.
+std::optional<AckLine> parseAckLine(std::string_view line, const std::vector<std::string>& secrets = {});
 
 }  // namespace clusterkit::script

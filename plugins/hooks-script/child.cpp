@@ -46,7 +46,7 @@ Child::Child(const Launch& launch) {
   if (ack.write.open()) descriptors.push_back(ack.write.get());
   const SpawnPlan plan({launch.program, launch.arguments, launch.environment, descriptors, launch.directory});
   try {
-    process = std::make_unique<ChildProcess>(plan);
+    process = std::make_unique<ChildProcess>(plan, Daemons::Spare);
   } catch (const std::system_error& error) {
     throw LaunchFailure(launch, error.code().value());
   }

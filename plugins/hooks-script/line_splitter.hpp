@@ -15,6 +15,7 @@ class LineSplitter {
   struct Piece {
     std::string_view text;  // valid until the callback returns
     bool whole;
+    bool startsLine;
   };
 
   template <class OnPiece>
@@ -26,14 +27,14 @@ class LineSplitter {
       if (length > room) {
         pending_.append(bytes.substr(0, room));
         bytes.remove_prefix(room);
+        hand(onPiece, false);
         cut_ = true;
-        hand(onPiece);
       } else {
         pending_.append(bytes.substr(0, length));
         bytes.remove_prefix(length);
         if (bytes.empty()) return;
         bytes.remove_prefix(1);
-        if (!pending_.empty() || !cut_) hand(onPiece);
+        if (!pending_.empty() || !cut_) hand(onPiece, true);
         cut_ = false;
       }
     }
@@ -42,14 +43,14 @@ class LineSplitter {
   // What came after the last line's end.
   template <class OnPiece>
   void finish(OnPiece onPiece) {
-    if (!pending_.empty()) hand(onPiece);
+    if (!pending_.empty()) hand(onPiece, true);
     cut_ = false;
   }
 
  private:
   template <class OnPiece>
-  void hand(OnPiece& onPiece) {
-    onPiece(Piece{pending_, !cut_});
+  void hand(OnPiece& onPiece, bool endsLine) {
+    onPiece(Piece{pending_, !cut_ && endsLine, !cut_});
     pending_.clear();
   }
 

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "os/secret_mask.hpp"
+
 namespace clusterkit::script {
 
 OutputLog::OutputLog(Host host, std::string script, std::uint64_t limit, LogDamper* damper)
@@ -15,17 +17,22 @@ void OutputLog::begin(std::uint64_t seq) {
 
 void OutputLog::add(Stream stream, std::string_view bytes) {
   LineSplitter& splitter = stream == Stream::output ? output_ : errors_;
-  splitter.feed(bytes, [&](const LineSplitter::Piece& piece) { write(stream, piece.text); });
+  splitter.feed(bytes, [&](const LineSplitter::Piece& piece) { write(stream, piece); });
 }
 
 void OutputLog::finish() {
-  output_.finish([&](const LineSplitter::Piece& piece) { write(Stream::output, piece.text); });
-  errors_.finish([&](const LineSplitter::Piece& piece) { write(Stream::errors, piece.text); });
+  output_.finish([&](const LineSplitter::Piece& piece) { write(Stream::output, piece); });
+  errors_.finish([&](const LineSplitter::Piece& piece) { write(Stream::errors, piece); });
   reportDropped();
 }
 
-void OutputLog::write(Stream stream, std::string_view line) {
-  if (!line.empty()) (stream == Stream::output ? lastOutput_ : lastError_) = line;
+std::string OutputLog::lastLine(const std::vector<std::string>& secrets) const {
+  return maskSecrets(lastError_.empty() ? lastOutput_ : lastError_, secrets);
+}
+
+void OutputLog::write(Stream stream, const LineSplitter::Piece& piece) {
+  const std::string_view line = piece.text;
+  if (piece.startsLine && !line.empty()) (stream == Stream::output ? lastOutput_ : lastError_) = line;
   if (dropped_ > 0 || bytes_ + line.size() > limit_ || lines_ == kMostLines) {
     dropped_ += line.size() + 1;
     return;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "line_splitter.hpp"
 #include "log_damper.hpp"
@@ -27,11 +28,12 @@ class OutputLog {
   void begin(std::uint64_t seq);  // the event that output belongs to from now on
   void add(Stream stream, std::string_view bytes);
   void finish();  // lines without an end, and how much was dropped
-  // Returns the last line that was not empty, from standard error if that had one.
-  const std::string& lastLine() const { return lastError_.empty() ? lastOutput_ : lastError_; }
+  // Returns the last line that was not empty, from standard error if that had one, with `secrets` masked. Of
+  // a long line it returns the first piece, because a later one may begin within a secret.
+  std::string lastLine(const std::vector<std::string>& secrets) const;
 
  private:
-  void write(Stream stream, std::string_view line);
+  void write(Stream stream, const LineSplitter::Piece& piece);
   void reportDropped();
   bool admits(std::string_view line) { return damper_ == nullptr || damper_->admits(line, host_.now()); }
 

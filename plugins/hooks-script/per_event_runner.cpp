@@ -40,7 +40,8 @@ Verdict PerEventRunner::deliverBatch(SinkBatch& batch) try {
   const ExitStatus status = *exit;
   if (ended == Ended::byItself && status.kind == ExitStatus::Kind::code && status.number == 0) return ack();
   const bool showsOutput = settings_.maxOutput != 0 || isPartitionCall(event);
-  const std::string reason = describeFailure(status, settings_.file, showsOutput ? output.lastLine() : "");
+  const std::string lastLine = showsOutput ? output.lastLine(settings_.secrets) : "";
+  const std::string reason = describeFailure(status, settings_.file, lastLine);
   if (ended == Ended::byDeadline) return retry("deadline exceeded, " + reason);
   return verdictOf(status, reason);
 } catch (const LaunchFailure& failure) {

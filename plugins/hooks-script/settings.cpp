@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "file_check.hpp"
+#include "os/secret_mask.hpp"
 
 namespace clusterkit::script {
 namespace {
@@ -56,6 +57,17 @@ std::map<std::string, std::string> variables(const std::vector<std::string>& lis
   return out;
 }
 
+// An error cites one line of output, and a shell may escape line ends and tabs. So each line of a
+// value is a secret of its own.
+std::vector<std::string> secretsOf(const std::map<std::string, std::string>& environment) {
+  std::vector<std::string> values;
+  values.reserve(environment.size());
+  for (const auto& variable : environment) values.push_back(variable.second);
+  std::vector<std::string> secrets = splitSecrets(values, "\r\n\t");
+  for (std::string& word : wordsOfSecrets(secrets)) secrets.push_back(std::move(word));
+  return secrets;
+}
+
 std::string workingDirectory(const Config& config) {
   if (!config.has("directory")) return config.dataDir();
   const auto path = std::filesystem::absolute(config.str("directory"));
@@ -77,6 +89,7 @@ void readProcessOptions(const Config& config, const std::string& mode, Settings&
   checkExecutable("command", s.file);
   s.arguments = config.list("args");
   s.environment = variables(config.list("env"));
+  s.secrets = secretsOf(s.environment);
   s.directory = workingDirectory(config);
   s.killAfter = config.duration("kill_after");
 }

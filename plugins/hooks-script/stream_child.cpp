@@ -94,7 +94,7 @@ void StreamChild::serve() noexcept {
   try {
     run();
     const auto& status = process_.exit();
-    const std::string lastLine = settings_.maxOutput != 0 ? output_.lastLine() : "";
+    const std::string lastLine = settings_.maxOutput != 0 ? output_.lastLine(settings_.secrets) : "";
     reason_ = status ? "the script ended, " + describeFailure(*status, settings_.file, lastLine)
                      : "the script hangs";
   } catch (...) {
@@ -110,7 +110,6 @@ void StreamChild::run() {
     takeOutbox();
     readAcks();
     if (stop_) {
-      process_.spareDaemons();
       end(kStopGrace, "the sink is stopping");
     } else if (const auto seq = checkDeadlines()) {
       host_.log(CK_LOG_WARN, "script_hangs", {{"script", settings_.name}, {"seq", *seq}});
@@ -134,7 +133,7 @@ void StreamChild::readAcks() {
 }
 
 void StreamChild::onAckLine(const LineSplitter::Piece& piece) {
-  const auto answer = piece.whole ? parseAckLine(piece.text) : std::nullopt;
+  const auto answer = piece.whole ? parseAckLine(piece.text, settings_.secrets) : std::nullopt;
   std::unique_lock lock(mutex_);
   const auto position =
       answer && refusal_.empty() ? ledger_.respond(answer->seq, answer->verdict) : std::nullopt;
@@ -151,7 +150,6 @@ void StreamChild::onAckLine(const LineSplitter::Piece& piece) {
     waiter->released = waiter->open.empty();
     if (waiter->released) answered_.notify_all();
   }
-  process_.spareDaemons();
   useful_ = true;
   badInARow_ = 0;
 }

@@ -73,6 +73,29 @@ TEST(Answers, IncludeTheLastOutputUnlessOutputIsTurnedOff) {
   }
 }
 
+TEST(Answers, IncludeNoValueOfTheEnvironment) {
+  struct Case {
+    std::string value, script, shown;
+  };
+  const std::vector<Case> cases = {
+      {"s3cr3t", "echo \"token $V is wrong\"; false", "token *** is wrong"},
+      {"it's a \"b\" c", "set -x; false \"$V\"", "+ false '***'"},
+      {"one\ttwo-2\tthree", "printf %q \"$V\"; false", "$'one\\t***\\t***'"},
+      {"BEGIN KEY\na/b/c\nMIIE", "echo \"$V\" | sed -n 2p; false", "***"},
+      {"https://host/hook?key=s3cr3t", "echo no key s3cr3t; false", "no key ***"},
+      {"s3cr3t-s3cr3t", "echo \"cut ${V:0:5}\"; false", "cut ***"},
+      {"s3cr3t", "for i in {1..683}; do printf $V; done; false", "***"},  // The log splits the last one.
+      {"1", "echo line 1 of 12; false", "line 1 of 12"}};
+  for (const char* mode : {"per-event", "stream"})
+    for (const Case& one : cases)
+      EXPECT_THAT(
+          ScriptUnderTest::shell(one.script, {{"mode", mode}, {"env", "V=" + one.value}})->deliver().text,
+          testing::EndsWith("exit code 1: " + one.shown));
+  const auto stream = ScriptUnderTest::shell("read -r; echo \"reject 7 bad $V\" >&3; read -r",
+                                             {{"mode", "stream"}, {"env", "V=s3cr3t"}});
+  EXPECT_EQ(stream->deliver().text, "bad ***");
+}
+
 TEST(Answers, AFileThatIsNoProgramFailsWithAHint) {
   ScriptUnderTest sink;
   sink.create({{"command", sink.writeScript("odd", "just text\n")}, {"on_failure", "dead_letter"}});

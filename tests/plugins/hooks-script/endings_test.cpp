@@ -53,33 +53,55 @@ TEST(Endings, OneThatIgnoresSigtermIsKilledAfterTheConfiguredTime) {
   EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
 }
 
-// Like `su -c`, this runs its command in another session. The worker ignores SIGTERM, and has no parent there.
-constexpr const char* kHangsInAnotherSession =
-    "setsid -w bash -c '(trap \"\" TERM; sleep 1000 & echo $! > child); sleep 1000'\n";
+// Runs a script that hangs with two daemons, of which the second is started under `switcher`. Like `su -c`,
+// that program runs its command in another session, where a worker has no parent and ignores SIGTERM.
+class HangingWithDaemons {
+ public:
+  HangingWithDaemons(const std::string& switcher, const std::string& mode)
+      : sink(ScriptUnderTest::shell("setsid ./daemon own &\n./" + switcher + " ./command\n",
+                                    {{"mode", mode}})) {
+    sink->writeScript(switcher, "#!/bin/sh\nsetsid \"$@\"; exit\n");
+    sink->writeScript("daemon", "#!/bin/sh\nsetsid sleep 100 & echo $! > $1-worker; echo $$ > $1; wait\n");
+    sink->writeScript(
+        "command", "#!/bin/sh\n(trap '' TERM; sleep 100 & echo $! > child)\nsetsid ./daemon other & wait\n");
+  }
 
-TEST(Endings, ATimeoutEndsTheSessionsThatTheScriptHasStarted) {
-  const auto sink = ScriptUnderTest::shell(kHangsInAnotherSession);
-  TestEvent event;
-  event.within = kTimeToBegin;
-  EXPECT_THAT(sink->deliver(event).text, HasSubstr("deadline exceeded"));
-  EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
+  bool started() const { return pidIn(*sink, "own") > 0 && pidIn(*sink, "other") > 0; }
+
+  void expectOnlyDaemonsToRun() const {
+    EXPECT_TRUE(eventually([this] { return !processExists(pidIn(*sink, "child")); }));
+    for (const char* name : {"own", "other", "own-worker", "other-worker"}) {
+      const int daemon = pidIn(*sink, name);
+      EXPECT_TRUE(daemon > 0 && processExists(daemon) && ::kill(daemon, SIGKILL) == 0) << name;
+    }
+  }
+
+  const std::unique_ptr<ScriptUnderTest> sink;
+};
+
+TEST(Endings, ATimeoutEndsACommandUnderSuAndSparesDaemons) {
+  for (const char* mode : {"per-event", "stream"}) {
+    SCOPED_TRACE(mode);
+    const HangingWithDaemons script("su", mode);
+    TestEvent event;
+    event.within = kTimeToBegin;
+    EXPECT_THAT(script.sink->deliver(event).text, HasSubstr("exceeded"));
+    script.sink->destroy();
+    script.expectOnlyDaemonsToRun();
+  }
 }
 
-TEST(Endings, AHangingStreamEndsWholeExceptForTheDaemonsOfEarlierEvents) {
-  // The kernel records start times in steps of 10 ms.
-  const std::string first =
-      "read -r; setsid sleep 1000 & echo $! > daemon; echo 7 >&3; read -r; sleep 0.02\n";
-  const auto sink = ScriptUnderTest::shell(first + kHangsInAnotherSession, {{"mode", "stream"}});
-  ASSERT_EQ(sink->deliver().status, CK_OK);
-  TestEvent event;
-  event.seq = 8;
-  event.within = kTimeToBegin;
-  EXPECT_EQ(sink->deliver(event).status, CK_RETRY);
-  sink->destroy();
-  EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); }));
-  const int daemon = pidIn(*sink, "daemon");
-  ASSERT_TRUE(daemon > 0 && processExists(daemon));
-  ::kill(daemon, SIGKILL);
+TEST(Endings, AStopEndsACommandUnderSudoOrRunuserAndSparesDaemons) {
+  for (const auto& [switcher, mode] : Options{{"sudo", "per-event"}, {"runuser", "stream"}}) {
+    SCOPED_TRACE(mode);
+    const HangingWithDaemons script(switcher, mode);
+    std::jthread delivery([&] { script.sink->deliver(); });
+    ASSERT_TRUE(eventually([&] { return script.started(); }));
+    script.sink->cancel();
+    delivery.join();
+    script.sink->destroy();
+    script.expectOnlyDaemonsToRun();
+  }
 }
 
 TEST(Endings, AStoppedScriptIsEndedAsWell) {
