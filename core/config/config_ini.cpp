@@ -3,6 +3,7 @@
 #include "base/text.hpp"
 #include "config/config_file.hpp"
 #include "config/section_builder.hpp"
+#include "options/secrecy.hpp"
 
 namespace clusterkit {
 namespace {
@@ -27,17 +28,19 @@ std::string_view commentBehind(std::string_view value) {
 }
 
 void readSection(std::string_view line, std::size_t number, SectionBuilder& out) {
+  const auto refuse = [&](const std::string& what) {
+    out.fail(number,
+             "this section header " + what + "; allowed: [section] or [section.NAME] on a line of its own");
+  };
   const std::size_t end = line.find(']');
-  if (end == std::string_view::npos) out.fail(number, inQuotes(line) + " has no closing ]");
+  if (end == std::string_view::npos) refuse("has no closing ]");
   const std::string_view behind = line.substr(end + 1);
-  if (behind.size() != commentBehind(behind).size())
-    out.fail(number, inQuotes(line) + " has text after the ]");
+  if (behind.size() != commentBehind(behind).size()) refuse("has text after the ]");
   const std::string_view name = line.substr(1, end - 1);
   const std::size_t dot = name.find('.');
   const std::string kind(name.substr(0, dot));
   const std::string instance(dot == std::string_view::npos ? "" : name.substr(dot + 1));
-  if (dot != std::string_view::npos && instance.empty())
-    out.fail(number, inQuotes(line) + " has no name after the dot");
+  if (dot != std::string_view::npos && instance.empty()) refuse("has no name after the dot");
   out.open(kind, instance, number);
 }
 
@@ -50,8 +53,8 @@ void readLine(std::string_view raw, std::size_t number, SectionBuilder& out) {
     // Without the text: it may be half of a secret.
     out.fail(number, "this line is not valid INI; allowed: [section], key = value, a comment after ; or #");
   const std::string_view value = trimmed(line.substr(equals + 1));
-  out.add(std::string(trimmed(line.substr(0, equals))), std::string(value), number).comment =
-      commentBehind(value);
+  out.add(std::string(trimmed(line.substr(0, equals))), std::string(value), number, !evidentKey(line).empty())
+      .comment = commentBehind(value);
 }
 
 }  // namespace

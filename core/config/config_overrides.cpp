@@ -129,12 +129,20 @@ std::optional<ConfigSection> sectionMadeBy(const std::string& name, const std::s
   return std::nullopt;
 }
 
+// Returns what may be shown of a malformed assignment, which may be a secret or contain one.
+std::string citedName(std::string_view text) {
+  const std::string_view name = leadingName(text), rest = text.substr(name.size());
+  const bool hasValue = rest.starts_with('=') && !isPadding(rest);
+  const bool hasSection = findSection(std::string(name.substr(0, name.find('.')))) != nullptr;
+  return hasValue || hasSection ? inQuotes(name) : kHiddenValue;
+}
+
 KeyOverride parseAssignment(const std::string& text, const std::string& origin) {
   const std::size_t equals = text.find('=');
   const std::string name = text.substr(0, equals);
   const std::size_t first = name.find('.');
   const std::size_t last = name.rfind('.');
-  const std::string where = origin + " " + citedKey(name);
+  const std::string where = origin + " " + citedName(text);
   const std::string flag = origin.starts_with("--") ? origin + " " : "";
   if (equals == std::string::npos || first == std::string::npos || first == 0 || last + 1 == name.size() ||
       name.find_first_of(": \t", last) != std::string::npos)

@@ -49,8 +49,14 @@ bool isControl(char c) {
   return (u < 0x20 && c != '\t' && c != '\r' && c != '\n') || u == 0x7F;
 }
 
-std::string citedLine(std::string_view line) {
-  return concernsSecurity(lowered(line)) ? citedKey(trimmed(line)) : inQuotes(line);
+// Names the place of the first character that is invalid in UTF-8 or, if there is none, a control character.
+std::string placeOfBadCharacter(std::string_view line) {
+  const std::string_view key = evidentKey(line);
+  const bool isValid = isUtf8(line);
+  std::size_t column = 1;
+  for (; isValid ? !isControl(line.front()) : utf8SequenceLength(line) > 0; ++column)
+    line.remove_prefix(utf8SequenceLength(line));
+  return "at column " + std::to_string(column) + (key.empty() ? "" : ", in the value of " + inQuotes(key));
 }
 
 // Refuses bytes that no text editor would show, and names the line they are in.
@@ -62,9 +68,10 @@ void checkText(std::string_view text, const std::string& file) {
     const std::string where = file + ":" + std::to_string(number + 1);
     if (line.find('\0') != std::string_view::npos)
       fail(where, "holds a zero byte; allowed: text in UTF-8, or in UTF-16 with a byte-order mark");
-    if (!isUtf8(line)) fail(where, "is not UTF-8: " + citedLine(line) + "; save the file as UTF-8");
+    if (!isUtf8(line)) fail(where, "is not UTF-8 " + placeOfBadCharacter(line) + "; save the file as UTF-8");
     if (std::any_of(line.begin(), line.end(), isControl))
-      fail(where, "holds a control character: " + citedLine(line));
+      fail(where, "holds a control character " + placeOfBadCharacter(line) +
+                      "; allowed: printable characters and tabs");
     at += line.size() + 1;
   }
 }
@@ -77,7 +84,8 @@ std::string declaredEncoding(std::string_view bytes) {
   const std::size_t name = declaration.find("encoding");
   const std::size_t open = declaration.find_first_of("\"'", name);
   if (name == std::string_view::npos || open == std::string_view::npos) return {};
-  const std::size_t close = declaration.find(declaration[open], open + 1);
+  // Without its closing quote, the name would include the lines that follow, and an error would cite them.
+  const std::size_t close = declaration.find_first_of("\"'<>\r\n", open + 1);
   return std::string(declaration.substr(open + 1, close - open - 1));
 }
 

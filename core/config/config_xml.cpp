@@ -39,7 +39,7 @@ class ConfigHandler : public Poco::XML::DefaultHandler, public Poco::XML::Lexica
 
   void endElement(const Poco::XML::XMLString&, const Poco::XML::XMLString&,
                   const Poco::XML::XMLString& name) override {
-    if (depth_ == 3) guarded([&] { builder_.add(name, std::string(trimmed(text_)), keyLine_); });
+    if (depth_ == 3) guarded([&] { builder_.add(name, std::string(trimmed(text_)), keyLine_, true); });
     --depth_;
   }
 
@@ -48,7 +48,9 @@ class ConfigHandler : public Poco::XML::DefaultHandler, public Poco::XML::Lexica
     if (depth_ == 3 && !error_) {
       text_ += part;
     } else if (!trimmed(part).empty()) {
-      guarded([&] { builder_.fail(line(), inQuotes(trimmed(part)) + " stands outside of a key's element"); });
+      guarded([&] {
+        builder_.fail(line(), "text stands outside of a key's element; allowed: <key>value</key>");
+      });
     }
   }
 
@@ -56,11 +58,11 @@ class ConfigHandler : public Poco::XML::DefaultHandler, public Poco::XML::Lexica
                 const Poco::XML::XMLString&) override {
     guarded([&] { builder_.fail(line(), "a document type (DTD) is not allowed"); });
   }
-  void skippedEntity(const Poco::XML::XMLString& name) override {
-    guarded([&] { builder_.fail(line(), "entity " + inQuotes(name) + " is not allowed"); });
+  void skippedEntity(const Poco::XML::XMLString&) override {
+    guarded([&] { builder_.fail(line(), "this entity is not allowed; write & as &amp;"); });
   }
-  void processingInstruction(const Poco::XML::XMLString& target, const Poco::XML::XMLString&) override {
-    guarded([&] { builder_.fail(line(), "processing instruction " + inQuotes(target) + " is not allowed"); });
+  void processingInstruction(const Poco::XML::XMLString&, const Poco::XML::XMLString&) override {
+    guarded([&] { builder_.fail(line(), "a processing instruction is not allowed"); });
   }
   void endDTD() override {}
   void startEntity(const Poco::XML::XMLString&) override {}
@@ -86,8 +88,8 @@ class ConfigHandler : public Poco::XML::DefaultHandler, public Poco::XML::Lexica
 
   void start(const std::string& name, const Poco::XML::Attributes& attributes) {
     if (depth_ > kMaxDepth) builder_.fail(line(), "elements are nested deeper than 8");
-    if (depth_ > 3)
-      builder_.fail(line(), "element " + inQuotes(name) + " inside of a key; allowed: text" +
+    if (depth_ > 3)  // The element may be part of a secret that contains a <.
+      builder_.fail(line(), "an element inside of the key " + inQuotes(key_) + "; allowed: text" +
                                 builder_.nestingHint(key_));
     if (depth_ == 1 && name != "clusterkit")
       builder_.fail(line(), "the root element is " + inQuotes(name) + "; allowed: 'clusterkit'");

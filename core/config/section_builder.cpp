@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "config/settings_schema.hpp"
 #include "options/options.hpp"
 #include "options/secrecy.hpp"
 
@@ -12,6 +13,12 @@ namespace {
 bool isKey(std::string_view key) {
   const auto allowed = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_'; };
   return !key.empty() && std::all_of(key.begin(), key.end(), allowed);
+}
+
+// Returns the keys that the core knows in a section. Those of plugins are not known yet.
+std::vector<std::string> coreKeysOf(const ConfigSection& section) {
+  const SectionSchema* schema = findSection(section.kind);
+  return schema != nullptr ? keysOf(*schema) : std::vector<std::string>();
 }
 
 }  // namespace
@@ -29,20 +36,26 @@ void SectionBuilder::open(const std::string& kind, const std::string& instance, 
   sections_.push_back({kind, instance, at(line), {}});
 }
 
-ConfigValue& SectionBuilder::add(const std::string& key, std::string value, std::size_t line) {
-  if (sections_.empty()) fail(line, "key " + citedKey(key) + " comes before the first section");
+ConfigValue& SectionBuilder::add(const std::string& key, std::string value, std::size_t line,
+                                 bool isEvident) {
+  if (sections_.empty())
+    fail(line, (isEvident ? "key " + inQuotes(key) : "this line") + " comes before the first section");
   ConfigSection& section = sections_.back();
-  if (!isKey(key)) {
-    const bool caseOnly = isKey(lowered(key));
-    fail(line, sectionTitle(section) + " " + citedKey(key) + " is not a key" +
-                   (caseOnly ? ", keys are lower-case: " + citedKey(lowered(key))
-                             : "; allowed: a-z, 0-9 and _" + nestingHint(key)));
-  }
-  const auto [there, isNew] = section.values.try_emplace(key, ConfigValue{std::move(value), at(line)});
-  if (!isNew)
-    fail(line, sectionTitle(section) + " " + key + ": this key is given twice, first at " +
+  const auto there = section.values.find(key);
+  if (isKey(key) && there == section.values.end())
+    return section.values[key] = ConfigValue{std::move(value), at(line)};
+  const std::vector<std::string> known = coreKeysOf(section);
+  const bool isShown = isEvident || std::ranges::count(known, lowered(key)) > 0;
+  const std::string title = sectionTitle(section) + " ";
+  if (isKey(key))
+    fail(line, title + (isShown ? key : kHiddenValue) + ": this key is given twice, first at " +
                    there->second.origin + nestingHint(key));
-  return there->second;
+  if (isShown && isKey(lowered(key)))
+    fail(line, title + inQuotes(key) + " is not a key, keys are lower-case: " + inQuotes(lowered(key)));
+  const std::string nearest = key.empty() ? "" : nearestName(lowered(leadingName(key)), known);
+  fail(line, title + (isShown ? inQuotes(key) : "the text before the first =") + " is not a key" +
+                 (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") +
+                 "; allowed: a-z, 0-9 and _" + nestingHint(key));
 }
 
 std::string SectionBuilder::nestingHint(std::string_view key) const {

@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "options/options.hpp"
+#include "options/secrecy.hpp"
 
 namespace clusterkit {
 namespace {
@@ -111,7 +112,11 @@ struct Expansion {
       appendAddress(out, *address, following, isEndpoint);
     } else if (!appendEnvironment(out, inside, following)) {
       if (!required) return false;
-      throw ConfigError(where + ": environment variable " + inQuotes(inside) + " is not set");
+      // The text after the name may be a mistyped default, and so a secret.
+      const std::string_view name = leadingName(inside);
+      throw ConfigError(
+          where + ": environment variable " + inQuotes(name) +
+          (name == inside ? " is not set" : " is followed by other text; allowed: NAME or NAME:-DEFAULT"));
     }
     text = rest;
     return true;

@@ -60,6 +60,17 @@ std::string citedValue(const ConfigSection& section, const ck_option& row, const
   return row.type == CK_TYPE_SECRET ? " (secret)" : "";
 }
 
+// A secret in base64 on a line of its own reads as a key without a value. A slight typo is still shown.
+bool mayBeStraySecret(const std::string& key, const ConfigValue& value,
+                      const std::vector<std::string>& allowed) {
+  const std::string_view text =
+      std::string_view(value.text).substr(0, value.text.size() - value.comment.size());
+  const std::size_t colon = value.origin.find_last_not_of("0123456789");
+  if (colon == std::string::npos || value.origin[colon] != ':' || !isPadding(text)) return false;
+  const std::string nearest = nearestName(key, allowed);
+  return nearest.empty() || key.size() > nearest.size() + 2;
+}
+
 }  // namespace
 
 struct CheckedOptions::Values {
@@ -115,6 +126,8 @@ void CheckedOptions::Values::checkNames(const ConfigSection& from, const OptionR
     const std::string what = "unknown key" +
                              (nearest.empty() ? "" : ", did you mean " + inQuotes(nearest) + "?") +
                              "; allowed: " + joined(allowed);
+    if (mayBeStraySecret(key, value, allowed))
+      throw ConfigError(faultText(section, value.origin, kHiddenValue + (": " + what)));
     // A mistyped key is treated like the nearest one, or else like a command, unless it may be a secret's.
     ck_option meant{};
     meant.name = "command";

@@ -36,13 +36,18 @@ std::string withoutCredentials(std::string_view key, const std::string& text) {
   return end == std::string::npos ? shown : shown.substr(0, end + 1) + kHiddenValue;
 }
 
-std::string citedKey(std::string_view text) {
-  constexpr std::size_t kMaxWordBytes = 20;  // A secret of 128 bits is longer in base64.
-  const std::size_t end = text.find_first_of(":=> \t");
-  const std::string_view key = text.substr(0, end);
-  if (key.size() > kMaxWordBytes && key.find_first_of("._-") == key.npos) return kHiddenValue;
-  return inQuotes(end == text.npos ? std::string(key) : std::string(text.substr(0, end + 1)) + kHiddenValue);
+std::string_view leadingName(std::string_view text) {
+  return text.substr(
+      0, text.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-."));
 }
+
+std::string_view evidentKey(std::string_view line) {
+  line = trimmed(line);
+  const std::string_view name = leadingName(line), rest = line.substr(name.size());
+  return !rest.starts_with('=') && trimmed(rest).starts_with('=') ? name : std::string_view();
+}
+
+bool isPadding(std::string_view value) { return value.find_first_not_of('=') == value.npos; }
 
 bool concernsSecurity(std::string_view key) {
   constexpr std::string_view kStems[] = {"tls",    "ssl",   "cert",     "key",      "auth",

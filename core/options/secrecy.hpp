@@ -4,6 +4,7 @@
 // * Neither is a plugin's free text, which may be a webhook's URL or a script's arguments. Its default and
 //   the transport's addresses are exceptions.
 // * Any other value is shown without the user, password and query of a URL, or a command's arguments.
+// * Of a malformed line, only a text that is certainly a key is shown. Any other part may be a secret.
 //
 // The functions are pure.
 #pragma once
@@ -24,9 +25,16 @@ std::optional<std::string> visibleValue(std::string_view kind, const ck_option& 
 // Applies only the last part of the rule, for a key of the host that is not a secret.
 std::string withoutCredentials(std::string_view key, const std::string& text);
 
-// Returns what may be shown of a malformed key, in quotes. The text before the first `=` may contain a secret
-// in base64, as in "secret: c2VjcmV0cw==", or be one.
-std::string citedKey(std::string_view text);
+// Returns the letters, digits, `_`, `-` and `.` at the start of `text`.
+std::string_view leadingName(std::string_view text);
+
+// Returns the key of a line that begins with a name, a blank and `=`, and otherwise an empty text. Without
+// the blank, the line may be a secret that contains `=`, as base64 does.
+std::string_view evidentKey(std::string_view line);
+
+// Returns whether the text after the first `=` is empty or more padding, so that the text before it may be a
+// secret in base64.
+bool isPadding(std::string_view value);
 
 // Returns whether a key protects something, as far as its name tells. This is all that is known about a
 // misspelled key, and plugins do not declare it.

@@ -90,14 +90,18 @@ TEST(ConfigIni, AMarkBehindABlankAndOutsideOfQuotesMayBeginAComment) {
 TEST(ConfigIni, WhatIsNoIniIsRefusedWithItsLine) {
   EXPECT_EQ(iniError("[node]\nid\n"),
             "c.ini:2: this line is not valid INI; allowed: [section], key = value, a comment after ; or #");
-  EXPECT_EQ(iniError("[node\nid = 1\n"), "c.ini:1: '[node' has no closing ]");
-  EXPECT_EQ(iniError("[node] x\n"), "c.ini:1: '[node] x' has text after the ]");
+  const std::string allowed = "; allowed: [section] or [section.NAME] on a line of its own";
+  EXPECT_EQ(iniError("[node\nid = 1\n"), "c.ini:1: this section header has no closing ]" + allowed);
+  EXPECT_EQ(iniError("[node] x\n"), "c.ini:1: this section header has text after the ]" + allowed);
   EXPECT_EQ(iniError("[]\n"), "c.ini:1: a section without a name; allowed: [node], [sink.audit] and so on");
-  EXPECT_EQ(iniError("[sink.]\n"), "c.ini:1: '[sink.]' has no name after the dot");
+  EXPECT_EQ(iniError("[sink.]\n"), "c.ini:1: this section header has no name after the dot" + allowed);
   EXPECT_EQ(iniError("id = 1\n"), "c.ini:1: key 'id' comes before the first section");
-  EXPECT_EQ(iniError("[node]\n= 1\n"), "c.ini:2: [node] '' is not a key; allowed: a-z, 0-9 and _");
+  EXPECT_EQ(iniError("[node]\n= 1\n"),
+            "c.ini:2: [node] the text before the first = is not a key; allowed: a-z, 0-9 and _");
   EXPECT_EQ(iniError("[node]\na b = 1\n"),
-            "c.ini:2: [node] 'a (hidden)' is not a key; allowed: a-z, 0-9 and _");
+            "c.ini:2: [node] the text before the first = is not a key; allowed: a-z, 0-9 and _");
+  EXPECT_THAT(iniError("[node]\ndata-dir=d\n"), HasSubstr("is not a key, did you mean 'data_dir'?"));
+  EXPECT_THAT(iniError("[sink.a]\nca-file = d\n"), HasSubstr("'ca-file' is not a key"));
 }
 
 TEST(ConfigIni, KeysAreLowerCaseAndThereOnce) {
@@ -126,10 +130,10 @@ TEST(ConfigXml, GivesTheSameSectionsAsIni) {
 TEST(ConfigXml, OnlyTheShapeOfAConfigurationIsTaken) {
   EXPECT_EQ(xmlError("<config/>"), "c.xml:1: the root element is 'config'; allowed: 'clusterkit'");
   EXPECT_EQ(xmlError("<clusterkit>\n<node>\n<id><a/></id></node></clusterkit>"),
-            "c.xml:3: element 'a' inside of a key; allowed: text");
+            "c.xml:3: an element inside of the key 'id'; allowed: text");
   EXPECT_THAT(xmlError("<clusterkit><node>text</node></clusterkit>"),
-              HasSubstr("'text' stands outside of a key"));
-  EXPECT_THAT(xmlError("<clusterkit>text</clusterkit>"), HasSubstr("'text' stands outside of a key"));
+              HasSubstr("text stands outside of a key"));
+  EXPECT_THAT(xmlError("<clusterkit>text</clusterkit>"), HasSubstr("text stands outside of a key"));
   EXPECT_THAT(xmlError("<clusterkit><node><id unit=\"s\">1</id></node></clusterkit>"),
               HasSubstr("attribute 'unit'"));
   EXPECT_THAT(xmlError("<clusterkit a=\"1\"/>"), HasSubstr("attribute 'a'"));
@@ -141,7 +145,7 @@ TEST(ConfigXml, OnlyTheShapeOfAConfigurationIsTaken) {
   EXPECT_THAT(xmlError("<clusterkit><node><Id>1</Id></node></clusterkit>"), HasSubstr("keys are lower-case"));
   EXPECT_THAT(xmlError("<clusterkit/>"), HasSubstr("there is no section"));
   EXPECT_THAT(xmlError("<clusterkit><?php x?><node/></clusterkit>"),
-              HasSubstr("processing instruction 'php'"));
+              HasSubstr("a processing instruction is not allowed"));
 }
 
 TEST(ConfigXml, MalformedTextIsRefusedWithItsLine) {
@@ -171,15 +175,16 @@ TEST(ConfigXml, DocumentTypesAndEntitiesAreRefused) {
 TEST(ConfigXml, NestingOfTwoHundredThousandElementsIsAnErrorNotACrash) {
   std::string deep = "<clusterkit>";
   for (int i = 0; i < 200'000; ++i) deep += "<a>";
-  EXPECT_EQ(xmlError(deep), "c.xml:1: element 'a' inside of a key; allowed: text");
+  EXPECT_EQ(xmlError(deep), "c.xml:1: an element inside of the key 'a'; allowed: text");
   for (int i = 0; i < 200'000; ++i) deep += "</a>";
-  EXPECT_EQ(xmlError(deep + "</clusterkit>"), "c.xml:1: element 'a' inside of a key; allowed: text");
+  EXPECT_EQ(xmlError(deep + "</clusterkit>"), "c.xml:1: an element inside of the key 'a'; allowed: text");
 }
 
 TEST_F(ConfigFile, BytesThatAreNoTextAreRefusedWithTheirLine) {
   EXPECT_THAT(fileError("a.ini", std::string("[node]\nid = \0x\n", 14)),
               HasSubstr("a.ini:2: holds a zero byte"));
-  EXPECT_THAT(fileError("a.ini", "[node]\nid = \xff\n"), HasSubstr("a.ini:2: is not UTF-8: 'id = \\xff'"));
+  EXPECT_THAT(fileError("a.ini", "[node]\nid = \xff\n"),
+              HasSubstr("a.ini:2: is not UTF-8 at column 6, in the value of 'id'"));
   EXPECT_THAT(fileError("a.ini", "[node]\nid = \x1b[31m\n"), HasSubstr("a.ini:2: holds a control character"));
   EXPECT_THAT(fileError("a.xml", std::string("<c>\0</c>", 8)), HasSubstr("a.xml:1: holds a zero byte"));
   EXPECT_THAT(fileError("a.ini",

@@ -117,11 +117,26 @@ TEST_F(TemplatedConfig, WarnsOfQuotesInACheckCommandAndKeepsThem) {
 }
 
 TEST_F(TemplatedConfig, HidesASecretInAMalformedLine) {
-  for (const std::string start : {"[cluster]\nsecret: ", "[cluster]\nsecret ",
-                                  "secret:", "[cluster]\nsecret =\n", "[cluster]\nsecret = \xff"})
-    EXPECT_THAT(refusal(start + "1234567Zk1sLw7Yb2Nd5Rt9Xc4Jm6Pf0Ha3Ue8Go1="),
-                testing::AllOf(HasSubstr("(hidden)"), testing::Not(HasSubstr("1234567"))))
-        << start;
+  for (const std::string start : {"[cluster]\nsecret: ", "[cluster]\nsecret ", "secret:", "", "[cluster]\n",
+                                  "[cluster]\n[", "[cluster] ", "[cluster]\nsecret = \xff",
+                                  "[sink.a]\nurl = https://a:\xe9", "[sink.a]\nenv = DB_PASS=\x01"})
+    for (const std::string secret :
+         {"1234567Zk1sLw7Yb2Nd5Rt9Xc4Jm6Pf0Ha3Ue8Go1", "1234567-Zk_1s", "1234567abc"})
+      for (const std::string padding : {"", "=", "==", "= ; old"})
+        EXPECT_THAT(refusal(start + secret + padding),
+                    testing::AllOf(HasSubstr("50.ini:"), testing::Not(HasSubstr("1234567"))))
+            << start << secret << padding;
+}
+
+TEST_F(TemplatedConfig, HidesAMistypedDefaultOfAVariable) {
+  EXPECT_THAT(
+      refusal("[sink.a]\nenv = A=${env:PASS:1234567}"),
+      testing::AllOf(HasSubstr("'PASS' is followed by other text"), testing::Not(HasSubstr("1234567"))));
+}
+
+TEST_F(TemplatedConfig, NamesAMisspelledKeyAndItsValue) {
+  EXPECT_THAT(refusal("[cluster]\nseedz="), HasSubstr("seedz = '': unknown key, did you mean 'seeds'?"));
+  EXPECT_THAT(refusal("[node]\ncolour=red"), HasSubstr("colour = 'red': unknown key"));
 }
 
 TEST_F(TemplatedConfig, WarnsWhenAnEmptyVariableLiftsARestriction) {
