@@ -887,6 +887,11 @@ paths:
               properties:
                 run: {$ref: '#/components/schemas/StoreRun'}
                 problem: {type: string, description: For people; up to 512 bytes}
+                closing:
+                  type: boolean
+                  description: >-
+                    The store is being closed. It hands its primaries over, but stays in sync until a primary reports it or its heartbeats time out.
+                    This needs feature level 7, and gets 409 while another store is `failing`.
       responses:
         '200': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/NotFound'}

@@ -16,8 +16,8 @@ class SectionBuilder {
   // What follows belongs to this section. Throws ConfigError: a bad name, or the section is there already.
   void open(const std::string& kind, const std::string& instance, std::size_t line);
   // Throws ConfigError: no section is open, the key is no name, not lower-case, or there already. The
-  // error cites `key` only if `isEvident` says that the format shows it to be a key, or if the section has such
-  // a key. Any other text may be a secret.
+  // error cites `key` only if `isEvident` says that the format shows it to be a key, or if the section has
+  // such a key. Any other text may be a secret.
   ConfigValue& add(const std::string& key, std::string value, std::size_t line, bool isEvident);
   // The sections in their order. Throws ConfigError if there are none.
   std::vector<ConfigSection> finish();

@@ -196,10 +196,10 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   ThreadWorkers copies{{.threads = 4, .queued = kMaxPartitionCount}};
   StoreRules rules;
   const OwningProcess process;
-  // A store on disk hands over only in stop(), because it could otherwise restart without copying.
+  // A store that is known to be on disk hands over only in stop(), so that it can restart without copying.
   std::atomic<bool> handsOverAtEnd = false;
   const std::shared_ptr<StopHook> stopHook = std::make_shared<StopHook>([this] {
-    if (handsOverAtEnd) handStoreOver(loop.loop(), rules, std::chrono::seconds(1));
+    if (handsOverAtEnd) handStoreOver(loop.loop(), rules, StoreExit::Close, std::chrono::seconds(1));
   });
 };
 
@@ -241,7 +241,7 @@ bool ShardedStore::waitInSync(Node::WaitLimit limit) {
 bool ShardedStore::stop(Node::WaitLimit limit) {
   parts_->refuseAfterFork();
   parts_->handsOverAtEnd = false;
-  return handStoreOver(parts_->loop.loop(), parts_->rules, limit.value);
+  return handStoreOver(parts_->loop.loop(), parts_->rules, StoreExit::Stop, limit.value);
 }
 
 std::optional<ClusterNode> ShardedStore::primaryOf(const std::string& key) const {

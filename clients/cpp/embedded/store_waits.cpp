@@ -42,8 +42,8 @@ bool awaitStoreInSync(EventLoop& loop, const StoreRules& rules, NodeLink& node, 
   }
 }
 
-bool handStoreOver(EventLoop& loop, StoreRules& rules, Duration limit) {
-  loop.post([&rules] { rules.stop(); });
+bool handStoreOver(EventLoop& loop, StoreRules& rules, StoreExit exit, Duration limit) {
+  loop.post([&rules, exit] { rules.stop(exit); });
   const auto askRules = [&](auto done) { loop.post([&rules, done] { done(rules.stopProgress()); }); };
   for (const MonotonicTime begun = std::chrono::steady_clock::now();;) {
     const StopProgress progress = resultWithin(limit - elapsedSince(begun), StopProgress::Waiting, askRules);

@@ -7,9 +7,9 @@
 
 namespace clusterkit {
 
-// These implement ShardedStore::waitInSync() and ShardedStore::stop(). They may exceed `limit` by two
-// seconds.
+// These implement ShardedStore::waitInSync(), and ShardedStore::stop() or the destructor. They may exceed
+// `limit` by two seconds.
 bool awaitStoreInSync(EventLoop& loop, const StoreRules& rules, NodeLink& node, Duration limit);
-bool handStoreOver(EventLoop& loop, StoreRules& rules, Duration limit);
+bool handStoreOver(EventLoop& loop, StoreRules& rules, StoreExit exit, Duration limit);
 
 }  // namespace clusterkit

@@ -7,6 +7,17 @@
 
 namespace clusterkit {
 
+void InSyncWatch::needs(MemberId owner) {
+  if (isClosed(owner) && !owners_[owner].busy) report(owner, false);
+}
+
+// A primary that is failing itself must not become the only in-sync owner.
+bool InSyncWatch::isClosed(MemberId owner) const {
+  const StoreStanding *other = map_.storeOf(owner), *own = map_.storeOf(self_);
+  return other != nullptr && other->state == StoreState::Failing && own != nullptr &&
+         own->state == StoreState::Running;
+}
+
 void InSyncWatch::tick(const Ticks& waits) {
   if (!map_.tracksStores) return;
   for (auto& [member, owner] : owners_) {
@@ -15,6 +26,7 @@ void InSyncWatch::tick(const Ticks& waits) {
   }
   Owners late;
   for (const auto& [member, ticks] : waits) {
+    needs(member);
     Owner& owner = owners_[member];
     if (std::max(++owner.silentTicks, ticks) >= kStoreTimeoutTicks) late.push_back(member);
   }
@@ -41,12 +53,13 @@ bool InSyncWatch::isCatchingUp(MemberId owner) const {
 
 void InSyncWatch::report(MemberId owner, bool inSync) {
   owners_[owner].busy = true;
+  const bool isExpected = inSync || isClosed(owner);
   ports_.report(ReportOwnerSync{self_, owner, inSync}, lifetime_.guard([=, this](bool accepted) {
     Owner& known = owners_[owner];
     known.busy = false;
     if (!accepted) return;
     known.silentTicks = 0;
-    if (inSync) return;
+    if (isExpected) return;
     known.backoff.failed(loop_.now());
     ports_.log().warn(
         "store_out_of_sync",

@@ -24,6 +24,8 @@ class InSyncWatch {
 
   // Records that `owner` has responded to a write.
   void answered(MemberId owner) { owners_[owner].silentTicks = 0; }
+  // Records that a write needs `owner`. If its store was closed, it is reported without a wait.
+  void needs(MemberId owner);
   // Call this once per tick. `waits` has, for each owner that delays a write, the longest wait in ticks.
   void tick(const Ticks& waits);
 
@@ -38,6 +40,7 @@ class InSyncWatch {
     Backoff backoff;
   };
 
+  bool isClosed(MemberId owner) const;
   bool isCatchingUp(MemberId owner) const;
   void report(MemberId owner, bool inSync);
   void probe(MemberId owner, PartitionId partition);

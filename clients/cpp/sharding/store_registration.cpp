@@ -35,7 +35,7 @@ StoreRegistration::StoreRegistration(const Parts& parts, MemberId self, std::uin
       serves_(std::move(serves)) {}
 
 void StoreRegistration::start(StoreClaim claim, Started started) {
-  stopping_ = false;
+  exit_.reset();
   // The caller has timed out before, and is trying again.
   if (servesIn_) return started(std::nullopt);
   if (!wasAccepted_) claim_ = claim;
@@ -44,9 +44,14 @@ void StoreRegistration::start(StoreClaim claim, Started started) {
   attempt();
 }
 
-void StoreRegistration::stop() {
-  stopping_ = true;
-  if (isRunning()) reportFailure("it was stopped");
+void StoreRegistration::stop(StoreExit exit) {
+  exit_ = exit;
+  isCloseRefused_ = false;
+  if (!isRunning()) return;
+  if (exit == StoreExit::Stop) return reportFailure("it was stopped");
+  ports_.report(
+      ReportStoreFailure{self_, run_, StoreState::Running, "it was closed"},
+      lifetime_.guard([this](bool accepted) { isCloseRefused_ = !accepted && exit_ == StoreExit::Close; }));
 }
 
 bool StoreRegistration::isRunning() const {
@@ -81,8 +86,8 @@ void StoreRegistration::onMap() {
 
 void StoreRegistration::tick() {
   ports_.heartbeat(run_);
-  if (stopping_) return stop();
-  if (!servesIn_ || busy_) return;
+  if (exit_ == StoreExit::Stop) stop(StoreExit::Stop);
+  if (exit_ || !servesIn_ || busy_) return;
   if (marks_.seesAgain()) {
     stopServing();
     return attempt();
@@ -113,7 +118,7 @@ void StoreRegistration::reportFailure(const std::string& problem) {
 
 void StoreRegistration::attempt() {
   wanted_ = true;
-  if (stopping_ || std::exchange(busy_, true)) return;
+  if (exit_ || std::exchange(busy_, true)) return;
   ports_.refresh(lifetime_.guard([this](bool known) {
     // A joining node has the state before it appears in it, and marks need the node's id.
     known && !map_.idOf(self_).empty() ? announce() : attemptLater();

@@ -18,6 +18,12 @@ enum class StoreClaim : std::uint8_t {
   CompleteUnlessWiped,  // The store is complete if it has a mark of its own.
 };
 
+// StoreExit says how a store ends.
+enum class StoreExit : std::uint8_t {
+  Stop,   // The store leaves the in-sync set at once.
+  Close,  // The store hands its primaries over, and stays in sync until a write needs it.
+};
+
 // StoreRegistration reports the store's start with its marks, sends heartbeats, and reports when the store
 // cannot write. It reports the start again whenever the cluster has forgotten the store or considers it
 // failed. Use it on the store's loop.
@@ -42,8 +48,12 @@ class StoreRegistration {
   // adopted the data, and calls `started` again.
   void start(StoreClaim claim, Started started);
   // Reports the store as failing, so that the other owners take over. It reports no start until start() is
-  // called again.
-  void stop();
+  // called again. A Stop is reported until the cluster knows it, and a Close only once.
+  void stop(StoreExit exit);
+  // Returns how the store ends, or nullopt if stop() has not been called since start().
+  std::optional<StoreExit> exit() const { return exit_; }
+  // Returns true if the report of a Close has failed, as it does below feature level 7.
+  bool isCloseRefused() const { return isCloseRefused_; }
   // Returns true if the cluster regards this run of the store as working.
   bool isRunning() const;
   // Returns true if the store serves, but the cluster of `map` does not know its start.
@@ -83,7 +93,8 @@ class StoreRegistration {
   Started started_;
   // wanted_ means that a start has to be reported, and busy_ that an attempt is in progress.
   bool wanted_ = false, busy_ = false;
-  bool reporting_ = false, failed_ = false, wasAccepted_ = false, stopping_ = false;
+  bool reporting_ = false, failed_ = false, wasAccepted_ = false, isCloseRefused_ = false;
+  std::optional<StoreExit> exit_;
   // This is the latest start that the cluster knew when the pending one was sent.
   std::optional<LogIndex> sentAfter_;
   ClusterId sentIn_;

@@ -55,8 +55,9 @@ StoreReportRequest requestOf(const ReportPartitionsReady& batch, const IdOf& idO
 
 StoreReportRequest requestOf(const ReportStoreFailure& failure, const IdOf& idOf) {
   JsonText json;
-  json.beginObject().field("run", hex64(failure.run)).field("problem", failure.problem).endObject();
-  return {storePath(idOf(failure.member)) + "/failure", json.take()};
+  json.beginObject().field("run", hex64(failure.run)).field("problem", failure.problem);
+  if (failure.state == StoreState::Running) json.flag("closing", true);
+  return {storePath(idOf(failure.member)) + "/failure", json.endObject().take()};
 }
 
 StoreReportRequest requestOf(const ReportOwnerSync& sync, const IdOf& idOf) {

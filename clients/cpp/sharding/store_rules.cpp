@@ -38,12 +38,15 @@ void StoreRules::start(StoreClaim claim, StoreRegistration::Started started) {
 
 StopProgress StoreRules::stopProgress() const {
   if (!started_ || !map_.tracksStores) return StopProgress::Needed;
-  if (registration_.isRunning()) return StopProgress::Unreported;
+  if (registration_.isRunning())
+    return registration_.isCloseRefused() ? StopProgress::Needed : StopProgress::Unreported;
   if (!writes_.empty()) return StopProgress::Waiting;
   StopProgress progress = StopProgress::Done;
   for (std::size_t p = 0; p < map_.partitions.size(); ++p) {
     const PartitionOwnership& now = map_.partitions[p];
     if (!now.isWhole(self_) && !now.isSource(self_)) continue;
+    const bool isHandedOver = now.primary && now.primary != self_;
+    if (isHandedOver && registration_.exit() == StoreExit::Close) continue;
     // After an election, this store stays in sync until the new primary has confirmed that it works.
     const StoreStanding* primary = map_.storeOf(now.primary);
     if (!now.filling.empty() || (primary != nullptr && primary->state == StoreState::Running))

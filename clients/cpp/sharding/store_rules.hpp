@@ -55,7 +55,7 @@ class StoreRules {
   void start(StoreClaim claim, StoreRegistration::Started started);
   // Asks the cluster to continue without this store, until the next start(). The store keeps serving the
   // partitions whose last in-sync owner it is.
-  void stop() { registration_.stop(); }
+  void stop(StoreExit exit) { registration_.stop(exit); }
   StopProgress stopProgress() const;
   // Returns whether the store serves, and is in sync for every partition that it owns.
   bool isInSync() const;

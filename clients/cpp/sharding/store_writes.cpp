@@ -142,6 +142,7 @@ void StoreRules::handOver(WriteId id) {
 
 void StoreRules::sendTo(WriteId id, MemberId owner) {
   const Write& write = writes_.at(id);
+  inSync_.needs(owner);
   send(owner, {StoreRequest::Kind::Keep, write.partition, write.epoch, write.key, write.value},
        [this, id, epoch = write.epoch, owner](const std::optional<StoreReply>& reply) {
          onReply(id, epoch, owner, reply);

@@ -206,9 +206,15 @@ void ApplicationsHandler::heartbeat(Call& call) const {
 void ApplicationsHandler::failure(Call& call) const {
   const Query none(call.request.query, {});
   const JsonBody body(jsonIn(call.request));
-  body.allowOnly({"run", "problem"});
-  const MemberId member = requireNode(*api_.reader.state(), call.path[0]).spec.member;
-  report(call, ReportStoreFailure{member, parseHex(body, "run"), StoreState::Failing,
+  body.allowOnly({"run", "problem", "closing"});
+  const auto state = api_.reader.state();
+  const MemberId member = requireNode(*state, call.path[0]).spec.member;
+  const bool isClosing = body.flag("closing").value_or(false);
+  if (isClosing && state->level < kClosingStoreLevel)
+    throw RequestError(
+        errorOf(Outcome{OutcomeCode::UpgradeNeeded, {}, 0, "`closing` needs feature level 7"}));
+  report(call, ReportStoreFailure{member, parseHex(body, "run"),
+                                  isClosing ? StoreState::Running : StoreState::Failing,
                                   body.requiredText("problem")});
 }
 

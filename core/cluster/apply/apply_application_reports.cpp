@@ -30,6 +30,28 @@ bool isPrimaryIsolated(const ClusterState& state, PartitionId partition, MemberI
          std::ranges::any_of(outOfSync(state, partition), sendsHeartbeats);
 }
 
+// Hands over the primaries of a store that is being closed. Its data may be on disk, so it stays in sync
+// until a primary reports that a write needs it, or its heartbeats time out. Only one store at a time may do
+// so. If all stores were closed under load, the last one would otherwise accept writes alone.
+Outcome closeStore(ApplyStep& step, const ReportStoreFailure& command) {
+  const StoreRecord& closing = *step.state.findStore(command.member);
+  if (closing.state == StoreState::Failing) return {};
+  for (const auto& entry : step.state.stores)
+    if (entry.value.state == StoreState::Failing && !entry.value.byHooks)
+      return refused(OutcomeCode::IllegalTransition,
+                     "the store of node " + entry.key + " is stopping or failing too");
+  put(step.state.stores, step.seed(),
+      StoreRecord{closing.node, StoreState::Failing, command.run, command.problem});
+  step.state.topologyIndex = step.index;
+  step.nodesChanged = true;
+  CopyChanges changes(step, ChangeReason::StoreFailure);
+  changes.keepOutgoing();  // rule ClosedStoreStaysWhole
+  for (const PartitionId partition : ownedBy(step.state, command.member).all())
+    changes.of(partition).away(command.member);
+  changes.commit();
+  return {};
+}
+
 }  // namespace
 
 void beginToTrackApplications(ApplyStep& step) {
@@ -181,13 +203,16 @@ Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command) {
 }
 
 Outcome applyBody(ApplyStep& step, const ReportStoreFailure& command) {
-  const bool isFailure = command.state == StoreState::Silent || command.state == StoreState::Failing;
+  const bool isClosing = command.state == StoreState::Running && step.state.level >= kClosingStoreLevel;
+  const bool isFailure =
+      isClosing || command.state == StoreState::Silent || command.state == StoreState::Failing;
   if (!isFailure || command.problem.size() > kMaxApplicationProblemBytes || !isUtf8(command.problem))
     return refused(OutcomeCode::InvalidArgument, "the problem of a store may have 512 bytes of UTF-8");
   const StoreRecord* application = step.state.findStore(command.member);
   if (application == nullptr || application->byHooks || application->run != command.run ||
       !applicationResponds(step.state, command.member))
     return refused(OutcomeCode::StaleNode, "no store runs at this node under this run");
+  if (isClosing) return closeStore(step, command);
   if (application->state != command.state)
     storeFailed(step, command.member, {application->node, command.state, command.run, command.problem});
   return {};

@@ -88,7 +88,8 @@ void CopyChanges::settle(PartitionId partition, Change& change) {
 void CopyChanges::shrink(PartitionCopies& copies) const {
   if (step_.state.level < kVerifiedApplicationsLevel) return;
   copies.shrink([this](MemberId member) { return isUp(member); },
-                [this](MemberId member) { return isKnownToWork(step_.state, member); }, step_.index);
+                [this](MemberId member) { return !keepsOutgoing_ && isKnownToWork(step_.state, member); },
+                step_.index);
   // A store that only cannot write is still a better source than a dead one.
   const auto readable =
       std::ranges::find_if(copies.whole(), [this](MemberId member) { return step_.state.canServe(member); });

@@ -27,6 +27,8 @@ class CopyChanges {
   // Lets the partition continue without the writes that only missing owners have. Returns false if it has a
   // primary, or if no owner could become one.
   bool giveUp(PartitionId partition) { return giveUp(changeOf(partition)); }
+  // Makes commit() leave failed owners in sync, as outgoing ones. A later command takes that status away.
+  void keepOutgoing() { keepsOutgoing_ = true; }
   // Supplies the node id that events use for a member that is no longer in the state.
   void name(MemberId member, NodeId id) { gone_ = {member, std::move(id)}; }
   // Writes all changes to the state, and emits their events. Without this call nothing changes.
@@ -82,6 +84,7 @@ class CopyChanges {
   std::map<PartitionId, Change> changes_;
   std::pair<MemberId, NodeId> gone_;
   std::optional<bool> byHooks_;
+  bool keepsOutgoing_ = false;
 };
 
 // --- Changes of a node's status ---

@@ -5,7 +5,8 @@
 // ("filling") if it receives new writes and copies the old ones. An owner that is down or out of sync is
 // neither. The exception is the last in-sync owner, which keeps that status, so that the partition waits for
 // its return. From feature level 6 on, so do all owners that fail while no other is known to work. They are
-// "outgoing". No write is acknowledged without them, so any of them can continue after a power cut.
+// "outgoing". No write is acknowledged without them, so any of them can continue after a power cut. From
+// level 7 on, a store that is being closed is outgoing too, until the next change of the partition.
 #pragma once
 
 #include <functional>

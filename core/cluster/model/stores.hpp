@@ -30,6 +30,8 @@ inline constexpr FeatureLevel kIsolatedPrimaryLevel = 6;
 inline constexpr FeatureLevel kVerifiedApplicationsLevel = 6;
 // From this level on, the state records data that was left behind, and servers that two nodes publish.
 inline constexpr FeatureLevel kServerGuardsLevel = 6;
+// From this level on, a store that is being closed can hand its primaries over and stay in sync.
+inline constexpr FeatureLevel kClosingStoreLevel = 7;
 // A store sends a heartbeat every tick. It is considered failed after kStoreTimeoutTicks ticks without one.
 inline constexpr Duration kStoreTick = std::chrono::milliseconds(500);
 inline constexpr int kStoreTimeoutTicks = 6;
@@ -126,7 +128,8 @@ struct StoreRecord {
 inline std::string keyOf(const StoreRecord& application) { return application.node; }
 
 // ReportStoreFailure marks a store as Silent, which its node reports, or as Failing, which the store reports
-// itself. The store's next start clears that.
+// itself. The store's next start clears that. From kClosingStoreLevel on, the state Running reports a store
+// that still works, but is being closed. It becomes Failing too, but stays in sync for now.
 struct ReportStoreFailure {
   static constexpr std::string_view name = "report_store_failure";
   static constexpr std::uint32_t since = 2;

@@ -122,8 +122,9 @@ class ShardedStore {
   // this store, if the cluster does not respond within 3 s, or if `limit` elapses. Keep serving other stores
   // until it returns. After its next start, the store copies the partitions that it has handed over.
   //
-  // A store that started as Incomplete without a history file has to copy anyway. So its destructor and
-  // Node::stop() also hand over, for up to one second.
+  // Without this call, a store that started as Incomplete without a history file hands its primaries over in
+  // its destructor and in Node::stop(), for up to one second. It stays in sync until a write needs it or 3 s
+  // have passed.
   bool stop(Node::WaitLimit limit = std::chrono::seconds(30));
 
   // Returns the node that currently serves the key, or nullopt while its partition waits for an owner.

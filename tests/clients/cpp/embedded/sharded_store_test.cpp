@@ -103,6 +103,26 @@ TEST_F(ShardedStores, HandOverWhenTheirNodeStops) {
   EXPECT_FALSE(sites_["a"].store->stop()) << "it has the last copies";
 }
 
+// Without a history file, the library cannot know whether the data is on disk.
+TEST_F(ShardedStores, HandOverWhenDestroyedAndStayInSyncUntilAWriteNeedsThem) {
+  start("a");
+  for (const Home home : {Home::Inside, Home::Beside}) {
+    if (sites_["b"].node)
+      startStore(sites_["b"], home, ports_["b"]);
+    else
+      start("b", home);
+    ASSERT_TRUE(sites_["b"].store->waitInSync(60s));
+    awaitWhole();
+    endStore(sites_["b"]);
+    const std::string map = http({"127.0.0.1", ports_["b"]}, {.method = "GET", .target = "/partitions"}).body;
+    EXPECT_THAT(map, testing::Not(testing::HasSubstr(R"("primary_node":"b")")));
+    EXPECT_THAT(map, testing::Not(testing::HasSubstr(R"("whole":["a"])")));
+    writeAll("1");
+    EXPECT_THAT(ask("GET", "/v1/stores"), testing::HasSubstr(R"("node":"b","state":"failing")"))
+        << "the writes have not waited until it was silent";
+  }
+}
+
 TEST_F(ShardedStores, HandDataOnDiskOverOnlyWhenAsked) {
   isOnDisk_ = true;
   for (const char* id : {"a", "b"}) start(id);

@@ -130,7 +130,7 @@ TEST_F(StoreFailureStory, OneStoreServesIfNoneReachesAnother) {
 TEST_F(StoreFailureStory, AStoppedStoreHandsOverAndStaysOut) {
   StoreRules& rules = world_.store(primary_).rules();
   ASSERT_TRUE(rules.isInSync());
-  rules.stop();
+  rules.stop(StoreExit::Stop);
   EXPECT_EQ(rules.stopProgress(), StopProgress::Unreported);
   for (const Duration time : {1s, 60s}) {
     world_.pass(time);
@@ -140,9 +140,43 @@ TEST_F(StoreFailureStory, AStoppedStoreHandsOverAndStaysOut) {
   }
 }
 
+TEST_F(StoreFailureStory, AClosedStoreHandsOverAndStaysInSyncUntilAWriteNeedsIt) {
+  StoreRules& rules = world_.store(primary_).rules();
+  rules.stop(StoreExit::Close);
+  world_.pass(1s);
+  EXPECT_EQ(rules.stopProgress(), StopProgress::Done);
+  world_.store(primary_).die();
+  EXPECT_NE(world_.state().partitions->primaryOf(PartitionId(0)), primary_);
+  EXPECT_TRUE(isWhole(primary_));
+  EXPECT_LT(timeToWrite(), 1s);
+  EXPECT_FALSE(isWhole(primary_));
+}
+
+TEST_F(StoreFailureStory, AClosedStoreLeavesTheInSyncSetWhenItTimesOut) {
+  world_.store(replica_).rules().stop(StoreExit::Close);
+  world_.pass(1s);
+  world_.store(replica_).die();
+  world_.pass(4s);
+  EXPECT_FALSE(isWhole(replica_));
+}
+
+TEST_F(StoreFailureStory, StoresThatAreClosedUnderLoadLeaveNoOwnerAlone) {
+  world_.store(replica_).rules().stop(StoreExit::Close);
+  world_.pass(500ms);
+  ASSERT_LT(timeToWrite(), 1s);
+  StoreRules& second = world_.store(third_).rules();
+  second.stop(StoreExit::Close);
+  world_.pass(500ms);
+  EXPECT_EQ(second.stopProgress(), StopProgress::Needed);
+  world_.store(third_).die();
+  write(world_.store(primary_), 1s);
+  world_.pass(1s);
+  EXPECT_TRUE(isWhole(third_));
+}
+
 TEST_F(StoreFailureStory, TheLastStoreToStopWaitsForRunningCopies) {
   for (const MemberId member : {replica_, third_, primary_}) {
-    world_.store(member).rules().stop();
+    world_.store(member).rules().stop(StoreExit::Stop);
     world_.pass(1s);
   }
   const StoreRules& last = world_.store(primary_).rules();

@@ -48,7 +48,7 @@ void StoreWorld::nemesis() {
   } else if (plan_.isolations > 0 && now(plan_.isolations)) {
     isolate(node.store.member());
   } else if (plan_.cleanStops > 0 && now(plan_.cleanStops) && node.store.runs()) {
-    node.store.rules().stop();
+    node.store.rules().stop(chance(0.5) ? StoreExit::Stop : StoreExit::Close);
     exitAfterHandover(node, scheduler_.now() + 3s);
   }
 }

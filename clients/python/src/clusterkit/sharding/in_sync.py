@@ -42,6 +42,14 @@ class InSyncWatch:
     def answered(self, node: str) -> None:
         self._owners[node].silent_ticks = 0
 
+    def needs(self, node: str) -> None:
+        """Records that a write needs the owner. If its store was closed, it is reported without a wait."""
+        known = self._shards.map
+        # A primary that is failing itself must not become the only in-sync owner.
+        if known.store_of(node).state == "failing" and known.store_of(self._shards.node).state == "running":
+            if not self._owners[node].is_busy:
+                self._owners[node].work = asyncio.create_task(self._report_closed(node))
+
     def tick(self, waits: Mapping[str, int]) -> None:
         """`waits`: for each owner that holds a write up, the longest that one has waited for it."""
         if not self._shards.map.tracks_stores:
@@ -52,6 +60,7 @@ class InSyncWatch:
                 owner.silent_ticks = 0
         late = []
         for node, ticks in waits.items():
+            self.needs(node)
             owner = self._owners[node]
             owner.silent_ticks += 1
             if max(owner.silent_ticks, ticks) >= PATIENCE:
@@ -72,6 +81,10 @@ class InSyncWatch:
     def _is_catching_up(self, node: str) -> bool:
         shards = self._shards
         return any(now.primary == shards.node and node in now.filling for now in shards.map.partitions)
+
+    async def _report_closed(self, node: str) -> None:
+        if await self._ports.report(OwnerSync(node, in_sync=False)):
+            self.answered(node)
 
     async def _report_lag(self, node: str) -> None:
         if await self._ports.report(OwnerSync(node, in_sync=False)):

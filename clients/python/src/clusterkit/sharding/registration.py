@@ -56,7 +56,7 @@ class Registration:
         self._sent: tuple[int, int] | None = None  # in which cluster, after which start
         self._serves_in: int | None = None
         self._refused_in: int | None = None
-        self._has_failed = self._was_accepted = self._is_stopping = False
+        self._has_failed = self._was_accepted = self._is_stopping = self._is_closing = False
         self._backoff = Backoff()
 
     def start(self, claim: Claim, started: Started) -> None:
@@ -79,6 +79,12 @@ class Registration:
         self._is_stopping = True
         if self.is_running:
             self.report_failure("it was stopped")
+
+    async def close(self) -> bool:
+        """Reports once that the store is being closed. Returns False if the cluster has not accepted that."""
+        self._is_closing = True
+        report = Failure(self._shards.run, "it was closed", closing=True)
+        return not self.is_running or await self._ports.report(report)
 
     @property
     def is_running(self) -> bool:
@@ -115,7 +121,7 @@ class Registration:
             self._ports.heartbeat(self._shards.run)
         if self._is_stopping:
             return self.stop()
-        if self._serves_in is None or self._attempts:
+        if self._serves_in is None or self._attempts or self._is_closing:
             return
         if self._own.has_failed:
             if self._backoff.is_over() and self._marks.can_write():
@@ -139,7 +145,7 @@ class Registration:
         return self._own.state == "foreign" and self._own.run == self._shards.run
 
     def _attempt(self) -> None:
-        if self._is_stopping:
+        if self._is_stopping or self._is_closing:
             return
         self._refused_in = None
         self._attempts = self._attempts or asyncio.create_task(self._register())

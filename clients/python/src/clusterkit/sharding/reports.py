@@ -95,9 +95,11 @@ class CopiedBatch:
 class Failure:
     run: int
     problem: str
+    closing: bool = False  # The store stays in sync for now. Below feature level 7, the cluster refuses that.
 
     def post(self, node: str) -> Post:
-        return f"{store_path(node)}/failure", {"run": f"{self.run:x}", "problem": self.problem}
+        body: dict[str, Any] = {"run": f"{self.run:x}", "problem": self.problem}
+        return f"{store_path(node)}/failure", body | ({"closing": True} if self.closing else {})
 
 
 @dataclass(frozen=True)

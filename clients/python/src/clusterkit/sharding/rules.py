@@ -67,6 +67,20 @@ class StoreRules:
             await asyncio.sleep(_STOP_POLL)
         return False
 
+    async def close(self) -> bool:
+        """Hands the primaries over, but stays in sync. Returns whether the cluster has accepted that."""
+        shards = self._shards
+        if not (shards.started and shards.map.tracks_stores and await self._registration.close()):
+            return False
+        while not self._writes.is_idle or any(map(self._is_last_source, shards.map.partitions)):
+            await asyncio.sleep(_STOP_POLL)
+        return True
+
+    def _is_last_source(self, now: PartitionOwnership) -> bool:
+        """Another owner is copying, and no other store serves the partition."""
+        node = self._shards.node
+        return bool(now.filling) and now.primary in (node, None) and node in now.whole + now.merge_from
+
     def _gets_successor(self, now: PartitionOwnership) -> bool:
         """Another owner is copying, or is the primary and has yet to confirm that it works."""
         return bool(now.filling) or self._shards.map.store_of(now.primary or "").state == "running"

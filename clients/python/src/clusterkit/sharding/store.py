@@ -7,36 +7,23 @@ dropped. The cluster needs `rebalance.handoff = safe`.
 
 from __future__ import annotations
 
-import asyncio
-import contextlib
-import logging
 import random
-import selectors
 import ssl
-import threading
-import time
 from collections.abc import Callable, Coroutine
-from concurrent.futures import CancelledError, Future
-from typing import Any, TypeVar
+from typing import Any
 
 from clusterkit.access import Access, File
 from clusterkit.cluster_map import Node
 from clusterkit.errors import Closed, ClusterKitError, Forked, Outcome
-from clusterkit.forks import Process
 from clusterkit.sharding.guarded_function import GuardedFunction
 from clusterkit.sharding.history_file import HistoryFile
 from clusterkit.sharding.home import Home
+from clusterkit.sharding.lifecycle import Lifecycle
 from clusterkit.sharding.messages import Code, StoreReply, StoreRequest
-from clusterkit.sharding.ownership import OwnershipMap
 from clusterkit.sharding.ports import Application, HttpPorts
-from clusterkit.sharding.registration import Claim
 from clusterkit.sharding.rules import StoreRules
 from clusterkit.sharding.shards import End, Result
-
-_IN_SYNC_POLL = 0.05  # seconds
-_MIN_WAIT = 1.0  # A caller without time still gets the present state, if that takes fewer seconds than this.
-
-T = TypeVar("T")
+from clusterkit.sharding.store_loop import StoreLoop
 
 
 class NotPrimary(ClusterKitError):
@@ -115,8 +102,8 @@ class ShardedStore:
             ValueError: The address or an option is invalid, or two options contradict each other.
             OSError: The token file or a PEM file cannot be read.
         """
-        self._timeout, self._process = timeout, Process()
-        self._history = HistoryFile(history_file) if history_file is not None else None
+        self._timeout = timeout
+        history = HistoryFile(history_file) if history_file is not None else None
         access = Access(
             token=token,
             token_file=token_file,
@@ -126,21 +113,16 @@ class ShardedStore:
             context=context,
         )
         self._home = Home(node_address, timeout, access, cluster_id)
-        # A child of a fork shares an epoll with its parent, and would change it when it collects the loop.
-        self._loop = asyncio.SelectorEventLoop(selectors.PollSelector())
-        self._end = asyncio.Event()
-        self._ending = threading.Lock()  # held while something is given to the loop
-        self._closed = self._hands_over_at_close = False
         self._ports = HttpPorts(
             self._home, application, service, path, access.without_token() if https else None
         )
         self._rules = StoreRules(self._home.node, random.getrandbits(63) + 1, application, self._ports)
-        self._thread = threading.Thread(target=self._run, name="clusterkit-store", daemon=True)
-        self._thread.start()
+        self._loop = StoreLoop()
+        self.__lifecycle = Lifecycle(self._loop, self._home, self._ports, self._rules, history)
         try:
-            self._home.follow(self._follow)
+            self._home.follow(lambda ownership: self._loop.post(lambda: self._rules.follow(ownership)))
         except ClusterKitError:
-            self.close()
+            self.__lifecycle.close()
             raise
 
     def start(self, *, complete: bool | None = None, timeout: float = 30.0) -> None:
@@ -159,17 +141,7 @@ class ShardedStore:
                 to another cluster, and `invalid` if the history file cannot be used.
             TypeError: `complete` is None, and the store has no history file.
         """
-        self._require_process()
-        claim = self._claim(complete)
-        # A store on disk hands over only in stop(), because it could otherwise restart without copying.
-        self._hands_over_at_close = claim == Claim.INCOMPLETE and self._history is None
-        started = self._begin(lambda: self._start(claim))
-        try:
-            self._wait(started, timeout)
-        except TimeoutError:
-            started.cancel()
-            message = f"the cluster has not accepted the store's start: {self._ports.problem}"
-            raise ClusterKitError("not_started", message, Outcome.UNKNOWN) from None
+        self.__lifecycle.start(complete, timeout)
 
     def wait_in_sync(self, timeout: float) -> bool:
         """Waits until this store has started and has copied all its partitions.
@@ -177,12 +149,7 @@ class ShardedStore:
         Returns True once it is in sync, or False after `timeout` seconds. In a rolling restart, wait for True
         before you stop the next store. Raises Closed if the store is closed.
         """
-        deadline = time.monotonic() + timeout
-        while not self._holds(self._is_in_sync, deadline - time.monotonic()):
-            if time.monotonic() >= deadline:
-                return False
-            time.sleep(_IN_SYNC_POLL)
-        return True
+        return self.__lifecycle.wait_in_sync(timeout)
 
     def stop(self, timeout: float = 30.0) -> bool:
         """Hands this store's partitions over to their other owners, so that writes continue without a pause.
@@ -194,15 +161,14 @@ class ShardedStore:
         store is not started, if the cluster does not respond within 3 seconds, or after `timeout` seconds.
         Raises Closed if the store is closed.
         """
-        self._hands_over_at_close = False
-        return self._holds(self._rules.stop, timeout)
+        return self.__lifecycle.stop(timeout)
 
     def primary_of(self, key: str) -> Node | None:
         """Returns the node whose store serves `key`, or None while the partition has no primary.
 
         It uses the cached partition map and sends no request, so the result may be out of date.
         """
-        self._require_process()
+        self._loop.require_process()
         return self._home.nodes.get(self._rules.primary_of(key) or "")
 
     def get(self, key: str) -> bytes | None:
@@ -276,117 +242,26 @@ class ShardedStore:
         status 200. A malformed request and a failure of the application raise nothing, because the response
         tells the other store to retry. Raises Closed if the store is closed.
         """
-        self._require_process()
+        self._loop.require_process()
         try:
             question = StoreRequest.decode(request)
         except ValueError:
             return StoreReply(Code.NOT_READY).encode()
-        return self._wait(self._begin(lambda: self._rules.receive(question))).encode()
+        return self._loop.call(lambda: self._rules.receive(question)).encode()
 
     def close(self) -> None:
         """Ends the store's threads and connections.
 
         Calls in progress on other threads raise Closed. A store that started as incomplete without a history
-        file first hands its partitions over, for up to one second. The call raises nothing, and may be
-        repeated.
+        file first hands its primaries over, for up to one second. Unlike `stop`, it stays in sync until a
+        write needs it or 3 seconds have passed. The call raises nothing, and may be repeated.
         """
-        if not self._process.is_current:
-            return
-        if self._hands_over_at_close:
-            with contextlib.suppress(Closed):  # Another thread was faster.
-                self.stop(1.0)
-        with self._ending:
-            if self._closed:
-                return
-            self._closed = True
-            self._loop.call_soon_threadsafe(self._end.set)
-        self._home.close()
-        self._thread.join()
-        self._ports.close()
-
-    def _require_process(self) -> None:
-        if not self._process.is_current:
-            raise Forked("this ShardedStore", Outcome.NOT_APPLIED)
-
-    def _claim(self, complete: bool | None) -> Claim:
-        if complete is None and self._history is None:
-            raise TypeError("start() needs `complete`, or the store needs a `history_file`")
-        has_file = self._history is not None and self._history.exists()
-        if complete:
-            return Claim.COMPLETE
-        if self._history is None or not has_file:
-            return Claim.INCOMPLETE
-        if complete is None:
-            return Claim.COMPLETE_UNLESS_WIPED
-        self._history.remove()
-        return Claim.INCOMPLETE
-
-    async def _start(self, claim: Claim) -> None:
-        outcome: asyncio.Future[None] = self._loop.create_future()
-
-        def started(refusal: str | None) -> None:
-            try:
-                if refusal:
-                    raise ClusterKitError("foreign_data", refusal, Outcome.NOT_APPLIED)
-                if self._history:
-                    self._history.create()
-                if not outcome.done():
-                    outcome.set_result(None)
-            except ClusterKitError as error:
-                if not outcome.done():
-                    outcome.set_exception(error)
-                elif not refusal:
-                    logging.getLogger("clusterkit").error("the next start will copy: %s", error)
-
-        self._rules.start(claim, started)
-        try:
-            await outcome
-        except BaseException:
-            self._rules.cancel_start()
-            raise
-
-    async def _is_in_sync(self) -> bool:
-        return self._rules.is_in_sync() and await self._ports.confirm_in_sync()
-
-    def _holds(self, condition: Callable[[], Coroutine[Any, Any, bool]], timeout: float) -> bool:
-        work = self._begin(condition)
-        try:
-            return self._wait(work, min(max(timeout, _MIN_WAIT), threading.TIMEOUT_MAX))
-        except TimeoutError:
-            work.cancel()
-            return False
-
-    def _follow(self, ownership: OwnershipMap) -> None:
-        with self._ending:
-            if not self._closed:
-                self._loop.call_soon_threadsafe(self._rules.follow, ownership)
-
-    def _run(self) -> None:
-        with asyncio.Runner(
-            loop_factory=lambda: self._loop
-        ) as runner:  # cancels what is under way in the end
-            runner.run(self._until_closed())
-
-    async def _until_closed(self) -> None:
-        await self._end.wait()
-
-    def _begin(self, work: Callable[[], Coroutine[Any, Any, T]]) -> Future[T]:
-        self._require_process()
-        with self._ending:
-            if self._closed:
-                raise Closed(Outcome.NOT_APPLIED)
-            return asyncio.run_coroutine_threadsafe(work(), self._loop)
-
-    def _wait(self, work: Future[T], timeout: float | None = None) -> T:
-        try:
-            return work.result(timeout)
-        except CancelledError:
-            raise Closed(Outcome.UNKNOWN) from None
+        self.__lifecycle.close()
 
     def _result(
         self, ask: Callable[[float], Coroutine[Any, Any, Result]], unfinished: Outcome = Outcome.UNKNOWN
     ) -> Result:
-        result = self._wait(self._begin(lambda: ask(self._loop.time() + self._timeout)))
+        result = self._loop.call(lambda: ask(self._loop.time() + self._timeout))
         if result.end == End.NOT_PRIMARY:
             raise NotPrimary(self._home.nodes.get(result.primary or ""), result.reason)
         if result.end == End.UNKNOWN:

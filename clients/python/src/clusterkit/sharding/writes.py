@@ -172,6 +172,7 @@ class Writes:
 
         async def store_at(owner: str) -> None:
             while True:
+                self.in_sync.needs(owner)
                 reply = await self._ports.send(owner, request)
                 if reply is not None and reply.code != Code.NOT_READY:
                     self.in_sync.answered(owner)
