@@ -10,6 +10,7 @@
 #include <chrono>
 
 #include "base/text.hpp"
+#include "os/secret_mask.hpp"
 
 namespace clusterkit::webhook {
 namespace {
@@ -65,19 +66,8 @@ std::chrono::milliseconds waitAskedFor(const std::string& retryAfter, std::int64
 }
 
 std::string excerptOf(std::string body, const std::vector<std::string>& secrets) {
-  constexpr std::size_t kMinSecret = 4, kShown = 120;
-  const std::string original = body;
-  for (const std::string& secret : secrets)
-    for (const char* separators : {" /?&=", " /?&=\"',;:\\"})
-      for (std::size_t start = 0, end = 0; start < secret.size(); start = end + 1) {
-        end = std::min(secret.find_first_of(separators, start), secret.size());
-        if (end - start < kMinSecret) continue;
-        const std::string word = secret.substr(start, end - start);
-        // The body may end within the word.
-        for (std::size_t at = 0; at + kMinSecret <= original.size(); ++at)
-          if (const auto piece = std::string_view(original).substr(at, word.size()); word.starts_with(piece))
-            body.replace(at, piece.size(), piece.size(), '*');
-      }
+  constexpr std::size_t kShown = 120;
+  body = maskSecrets(body, wordsOfSecrets(secrets));
   std::string line;
   for (const char c : body) {
     const char shown = c == '\n' || c == '\r' || c == '\t' ? ' ' : c;

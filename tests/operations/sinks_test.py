@@ -117,6 +117,21 @@ class NewSinks(SinkTest):
         eventually(lambda: "Windows line ends" in node.cli("check", check=False))
         self.assertIn("0 of 1 healthy", node.cli("check", check=False))
 
+    def test_a_sink_that_does_not_link_openssl_gets_the_systems(self):
+        source = Path(__file__).resolve().parents[2]
+        (self.folder / "plugins").mkdir(0o755)
+        (self.folder / "use.c").write_text(
+            "long OpenSSL_version_num(void), TLS_method(void);"
+            "__attribute__((constructor)) static void use(void) { OpenSSL_version_num(); TLS_method(); }")
+        subprocess.run(["cc", "-shared", "-fPIC", "-Wl,-z,lazy", f"-I{source}/core/include",
+                        source / "examples/sink-file-c/sink-file-c.c", "use.c", "-o", "plugins/bare.so"],
+                       cwd=self.folder, check=True, umask=0o022)
+        node = self.start("[plugins]\npath = plugins\n[sink.s]\nplugin = sink-file-c\npath = events\n"
+                          "isolation = process\n")
+        eventually(lambda: node.sink()["delivered_total"])
+        subprocess.run([BUILD / "bin/clusterkit", "check-plugin", "plugins/bare.so", "--set", "path={file}",
+                        "--rule", "sink-delivers"], cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
+
     def test_a_sink_with_its_own_openssl_loads_when_it_is_isolated(self):
         source = Path(__file__).resolve().parents[2]
         (self.folder / "plugins").mkdir(0o755)
