@@ -58,13 +58,16 @@ std::map<std::string, std::string> variables(const std::vector<std::string>& lis
 }
 
 // An error cites one line of output, and a shell may escape line ends and tabs. So each line of a
-// value is a secret of its own.
+// value is a secret of its own. An absolute path is masked only as a whole, because its words, such as
+// "clusterkit" or "local", also occur in ordinary messages.
 std::vector<std::string> secretsOf(const std::map<std::string, std::string>& environment) {
-  std::vector<std::string> values;
-  values.reserve(environment.size());
-  for (const auto& variable : environment) values.push_back(variable.second);
-  std::vector<std::string> secrets = splitSecrets(values, "\r\n\t");
-  for (std::string& word : wordsOfSecrets(secrets)) secrets.push_back(std::move(word));
+  std::vector<std::string> secrets;
+  for (const auto& [name, value] : environment) {
+    const std::vector<std::string> lines = splitSecrets({value}, "\r\n\t");
+    secrets.insert(secrets.end(), lines.begin(), lines.end());
+    if (value.starts_with('/')) continue;
+    for (std::string& word : wordsOfSecrets(lines)) secrets.push_back(std::move(word));
+  }
   return secrets;
 }
 

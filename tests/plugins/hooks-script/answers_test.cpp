@@ -85,6 +85,7 @@ TEST(Answers, IncludeNoValueOfTheEnvironment) {
       {"https://host/hook?key=s3cr3t", "echo no key s3cr3t; false", "no key ***"},
       {"s3cr3t-s3cr3t", "echo \"cut ${V:0:5}\"; false", "cut ***"},
       {"s3cr3t", "for i in {1..683}; do printf $V; done; false", "***"},  // The log splits the last one.
+      {"/etc/clusterkit/key", "echo no $V, run clusterkit adopt; false", "no ***, run clusterkit adopt"},
       {"1", "echo line 1 of 12; false", "line 1 of 12"}};
   for (const char* mode : {"per-event", "stream"})
     for (const Case& one : cases)
