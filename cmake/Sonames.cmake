@@ -1,9 +1,16 @@
 # clusterkit_sonames(VARIABLE target...): sets VARIABLE to the names by which the dynamic loader finds these imported libraries, separated
-# by spaces. A static library has no such name, and is left out.
+# by spaces. A static library has no such name, and is left out. So is a target that a parent project builds itself, or that has no file.
 function(clusterkit_sonames variable)
   set(sonames)
   foreach(target ${ARGN})
+    get_target_property(imported ${target} IMPORTED)
+    if(NOT imported)
+      continue()
+    endif()
     get_target_property(file ${target} LOCATION)
+    if(NOT file)
+      continue()
+    endif()
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${file})
     execute_process(COMMAND ${CMAKE_OBJDUMP} -p ${file} OUTPUT_VARIABLE headers COMMAND_ERROR_IS_FATAL ANY)
     if(headers MATCHES "SONAME +([^ \n]+)")
