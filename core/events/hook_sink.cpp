@@ -13,6 +13,8 @@ using namespace std::chrono_literals;
 
 constexpr Duration kStuckAfter = 1s;    // past the deadline of a delivery
 constexpr Duration kBusyPause = 100ms;  // before a sink that takes no more is asked again
+// The gap of a rejoin keeps its place for this many attempts, so that a brief failure changes no order.
+constexpr std::uint32_t kAttemptsOfGapInOrder = 3;
 
 // Attempts that are worth a line: the first ones, then ever fewer.
 bool isPowerOfTwo(std::uint32_t n) { return (n & (n - 1)) == 0; }
@@ -226,11 +228,12 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
   lastError_ = answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
   if (hopeless) return giveUp(id, was, answer);
   // A hook that has not asked for gaps may be unable to handle one, so that of a rejoin must not stall it.
-  const bool postpones = isFirstGap(*was.event) && !rules_.delivery.types.contains("gap");
+  const bool mayPostpone = isFirstGap(*was.event) && !rules_.delivery.types.contains("gap");
+  const bool postpones = mayPostpone && (was.attempt >= kAttemptsOfGapInOrder || schedule_.hasPostponedGap());
   const auto fate = postpones ? schedule_.postponeGap(id, parts_.loop.now(), answer.retryAfter)
                               : schedule_.fail(id, parts_.loop.now(), answer.retryAfter);
   if (fate == DeliverySchedule::Fate::GivenUp) return giveUp(id, was, answer);
-  if (postpones)
+  if (mayPostpone)
     statistics_.addRetryOfPostponedGap();
   else
     statistics_.addRetry();

@@ -80,6 +80,18 @@ TEST_P(RejoinGap, ArrivesFirstAfterALongOutageWithARestart) {
   EXPECT_FALSE(cursors_->gapOwed);
 }
 
+TEST_P(RejoinGap, KeepsItsPlaceWhenItFailsTwice) {
+  rules_.delivery.concurrency = 1;  // With more, a gap is not ordered with the events of a partition.
+  start();
+  addEvent();
+  for (int turn = 0; turn < 100 && port_->gaps.size() < 2; ++turn) serveFor(100ms);
+  serveFor(100ms);
+  ASSERT_EQ(port_->gaps.size(), 2U);
+  toGap_ = {};
+  serveFor(1min);
+  EXPECT_THAT(accepted_, ElementsAre(kGap, 4));
+}
+
 TEST_P(RejoinGap, ArrivesAfterAnOutageWithoutLaterEvents) {
   start();
   serveFor(10min);
@@ -91,7 +103,7 @@ TEST_P(RejoinGap, ArrivesAfterAnOutageWithoutLaterEvents) {
 TEST_P(RejoinGap, DelaysLaterEventsOnlyForThePauseThatTheReceiverAsksFor) {
   toGap_.retryAfter = 10s;
   start();
-  serveFor(1s);
+  serveFor(21s);  // The third failure postpones the gap.
   addEvent();
   serveFor(8s);
   EXPECT_THAT(accepted_, ElementsAre());
