@@ -102,7 +102,8 @@ Span sentenceOf(const JsonBody& event) {
            ifThere(event, " ", "key") + ifThere(event, ": ", "reason");
   if (type == "group_change") return field("group") + " " + change + ifThere(event, ", worker ", "worker");
   if (type == "service_change")
-    return {field("service") + " (" + field("service_id") + " at " + field("node") + ") " + change,
+    return {field("service") + " (" + field("service_id") + " at " + field("node") + ") " + change +
+                ifThere(event, ", moved from ", "previous_node"),
             stateIn<ServiceChange::Kind>(event, "change") == ServiceChange::Kind::Failing
                 ? Tone::Bad
                 : stateSpan(change).tone};

@@ -146,7 +146,8 @@ TEST_F(Backups, AreReadableAtLevel4WithNewerFieldsInRecordsAndEvents) {
       std::make_shared<const ServiceRecord>(ServiceRecord{.node = node->spec.id,
                                                           .spec = {"moved", "moved", "pod", 80, {}, {}},
                                                           .clusterWide = true,
-                                                          .formerNodes = {"gone"}});
+                                                          .formerNodes = {"gone"},
+                                                          .wildcardAddress = true});
   put(state.services, seed, moved);
   put(state.parkedServices, seed, ParkedService{moved});
   DepartedNode departed;

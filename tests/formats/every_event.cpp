@@ -59,6 +59,8 @@ std::vector<EventBody> bodies() {
                   1,
                   {{"task \xc3\xbc", GrantState::Reserved, "pod-3", LogIndex(70'008)}}},
       ValueChange{"lease", 70'009, 0, ValueChange::Kind::Deleted, true},
+      ServiceChange{
+          {fullSpec(4).services[0], "node-4", Passing::Yes}, ServiceChange::Kind::Updated, false, "node-5"},
   };
 }
 

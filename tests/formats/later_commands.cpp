@@ -20,6 +20,7 @@ class LaterCommands : public CommandScript {
     keepTheDataOfServers();
     verifyAnApplication();
     nameFirstSources();
+    registerAWildcardAddress();
     declineAVote();
   }
 
@@ -219,6 +220,12 @@ class LaterCommands : public CommandScript {
     run(RaiseLevel{7});
     const MemberId source = nodes.first()->value->spec.member;
     history_.add(commandOf(BeginMoves{LogIndex(7), {PartitionId(1)}, {{PartitionId(1), source}}}, "sources"));
+  }
+
+  void registerAWildcardAddress() {
+    runThrice(RegisterService{{.node = state().nodes.first()->key,
+                               .spec = {"jobs", "job-1", "", 80, {}, {}},
+                               .wildcardAddress = true}});
   }
 
   void declineAVote() {

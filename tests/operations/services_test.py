@@ -29,7 +29,7 @@ class Services(unittest.TestCase):
         self.addCleanup(server.close)
         return server
 
-    def test_a_node_forwards_all_but_the_deregistration_of_an_id_that_it_has_held(self):
+    def test_a_node_forwards_all_but_the_deregistration_of_an_instance_that_it_has_held(self):
         path, body = "/v1/services/web/web-9000", b'{"address":"pod","checks":[{"ttl":"1h"}]}'
         with OperatedCluster({"consensus.snapshot_entries": "10"}) as cluster:
             neighbor, own = cluster.grow(2)
@@ -47,6 +47,41 @@ class Services(unittest.TestCase):
                     self.assertEqual(cluster.ask(own, method, path + action)[0], 200, (method, restarts))
             self.assertEqual(instances(cluster, "web"), [("n1", "passing")])
             self.assertEqual(cluster.ask(own, "DELETE", path + "?node=n1")[0], 200)
+
+    def test_a_node_forwards_no_report_to_another_machine_with_an_id_that_it_has_held(self):
+        addresses = {"host": [("a", 80), ("b", 80)], "port": [("a", 80), ("a", 81)],
+                     "wildcard": [("0.0.0.0", 80)] * 2}
+        with OperatedCluster({"consensus.snapshot_entries": "10"}) as cluster:
+            neighbor, own = cluster.grow(2)
+
+            def expect_statuses(ids, status):
+                for id in ids:
+                    for method, action in ("POST", "pass"), ("PUT", "maintenance"), ("DELETE", "maintenance"):
+                        self.assertEqual(cluster.ask(own, method, f"/v1/services/web/{id}/{action}")[0], status, id)
+
+            def register(node, id, host, port):
+                body = json.dumps({"address": host, "port": port, "checks": [{"ttl": "1h"}]}).encode()
+                self.assertEqual(cluster.ask(node, "PUT", f"/v1/services/web/{id}", body)[0], 200)
+
+            for id, (theirs, _) in addresses.items():
+                register(neighbor, id, *theirs)
+            expect_statuses(addresses, 200)
+            for id, (theirs, ours) in addresses.items():
+                for address in theirs, ours:  # Only the latest address applies.
+                    register(own, id, *address)
+                self.assertEqual(cluster.ask(own, "DELETE", f"/v1/services/web/{id}")[0], 200)
+            expect_statuses(addresses, 404)
+
+            register(neighbor, "older", "a", 80)
+            register(own, "older", "a", 80)
+            self.assertEqual(cluster.ask(own, "DELETE", "/v1/services/web/older")[0], 200)
+            expect_statuses(["older"], 200)
+            cluster.write(own, 30)
+            own.stop()
+            held = own.data / "service-ids"  # Version 0.7 writes no address after an ID.
+            held.write_text(held.read_text().rpartition(" ")[0] + "\n")
+            cluster.restart(own, {})
+            expect_statuses([*addresses, "older"], 404)
 
     def test_a_check_keeps_its_query_when_it_is_registered_again_as_it_was_read(self):
         server = self.listen("127.0.0.1")
@@ -98,7 +133,7 @@ class Services(unittest.TestCase):
             server.close()
             eventually(lambda: instances(cluster, "api") == [("n1", "critical")])
 
-    def test_cluster_wide_instances_return_to_their_node_and_expire_only_where_they_have_passed(self):
+    def test_cluster_wide_instances_survive_a_restart_of_their_node_and_expire_after_its_crash(self):
         private, shared = self.listen("127.0.0.9"), self.listen("127.0.0.8")
         with OperatedCluster({"checks.targets": "127.0.0.8"}) as cluster:
             first, _, home = cluster.grow(3)
@@ -114,10 +149,12 @@ class Services(unittest.TestCase):
                 register(service, host, {"tcp": f"{host}:{port}", "interval": "200ms", "deregister_after": limit})
             register("ttl", "pod", {"ttl": "1h", "status": "passing"})
             register("unchecked", "pod")
+            register("waiting", "pod", {"ttl": "1h", "status": "passing", "deregister_after": "100ms"})
 
             home.stop()
             eventually(lambda: "[checks] targets" in str(cluster.get(first, "/v1/services/private")))
             eventually(lambda: cluster.ask(first, "POST", "/v1/services/ttl/ttl/pass")[0] == 200)
+            self.assertEqual(cluster.ask(first, "POST", "/v1/services/waiting/waiting/fail")[0], 200)
             await_checks(shared)
             shared.close()
             eventually(lambda: cluster.get(first, "/v1/services/shared")["instances"] == [])
@@ -129,6 +166,22 @@ class Services(unittest.TestCase):
             self.assertEqual(instances(cluster, "ttl"), [("n3", "passing")])
             events = cluster.get(first, "/v1/events?since=0&types=service_change")["events"]
             self.assertEqual([each["service"] for each in events if each["change"] == "deregistered"], ["shared"])
+
+            dead = self.listen("127.0.0.8")
+            register("dead-tcp", "127.0.0.8", {"tcp": f"127.0.0.8:{dead.getsockname()[1]}", "interval": "200ms",
+                                               "deregister_after": "100ms"})
+            register("dead-ttl", "pod", {"ttl": "1s", "status": "passing", "deregister_after": "1s"})
+            home.kill()
+            dead.close()
+            for service in "dead-tcp", "dead-ttl":
+                eventually(lambda: instances(cluster, service) == [], what=service)
+            events = cluster.get(first, "/v1/events?since=0&types=service_change")["events"]
+            self.assertEqual([(each["change"], each["status"], each.get("previous_node"))
+                              for each in events if each["service"] == "ttl"][-2:],
+                             [("updated", "critical", "n3"), ("failing", "critical", None)])
+            home.start()
+            eventually(lambda: instances(cluster, "private") == [("n3", "passing")])
+            await_checks(private)
             private.close()
             eventually(lambda: instances(cluster, "private") == [])
 

@@ -36,7 +36,8 @@ const SENTENCES = {
     e.key ? ` ${e.change} ${e.key}` : e.change === 'created' ? ' was created' : ' ended', e.reason && faint(` (${spoken(e.reason)})`)],
   group_change: (e) => [e.change === 'worker_left' ? 'warn' : 'calm', link(['groups', e.group]), ': ', spoken(e.change).split('worker').join(e.worker)],
   service_change: (e) => [e.change === 'failing' ? 'bad' : e.change === 'warning' ? 'warn' : 'calm',
-    link(['services', e.service]), `: ${e.service_id} on `, nodeLink(e.node), e.change === 'warning' ? ' has a warning' : ` is ${e.change}`],
+    link(['services', e.service]), `: ${e.service_id} on `, nodeLink(e.node), e.change === 'warning' ? ' has a warning' : ` is ${e.change}`,
+    e.previous_node && faint(` (moved from ${e.previous_node})`)],
   admin_action: (e) => ['info', `Admin action "${spoken(e.action)}"`, e.subject && ` on ${e.subject}`],
 };
 

@@ -226,6 +226,13 @@ void checkRegistration(const ServiceSpec& service) {
 
 bool isWildcardHost(const std::string& host) { return host == "[::]" || Address{host, 0}.isWildcard(); }
 
+void clearWildcardAddress(ServiceRecord& service, FeatureLevel level) {
+  constexpr FeatureLevel kWildcardAddressLevel = 7;
+  if (!isWildcardHost(service.spec.address)) return;
+  service.spec.address.clear();
+  service.wildcardAddress = level >= kWildcardAddressLevel && !service.clusterWide;
+}
+
 void writeService(JsonText& json, const ClusterState& state, const ServiceView& instance) {
   const ServiceRecord& service = *instance.service;
   const ServiceSpec& spec = service.spec;

@@ -16,6 +16,8 @@ void checkRegistration(const ServiceSpec& service);
 
 // Returns true for 0.0.0.0 and ::. A program that registers its listening address means its node's host.
 bool isWildcardHost(const std::string& host);
+// Clears the service's address if it is a wildcard, and records that fact if the feature level allows it.
+void clearWildcardAddress(ServiceRecord& service, FeatureLevel level);
 
 void writeService(JsonText& json, const ClusterState& state, const ServiceView& instance);
 

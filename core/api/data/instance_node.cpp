@@ -1,6 +1,7 @@
 #include "api/data/instance_node.hpp"
 
 #include "api/common/endpoint_call.hpp"
+#include "api/common/service_message.hpp"
 #include "cluster/model/services.hpp"
 #include "http/common/errors.hpp"
 
@@ -9,12 +10,22 @@ namespace {
 
 // Programs that run next to each node may share an id. If one of them deregisters twice, it must not remove
 // the last instance of the others. So an instance with the default id, or on its node's host, is never meant.
+// A wildcard is a listening address, which does not say on which machine the program runs.
 bool isRemoteInstance(const ClusterState& state, const ServiceRecord& service) {
   const NodeRecord* node = state.findNode(service.node);
   if (node == nullptr || service.fixed || service.spec.id == service.spec.service) return false;
+  if (service.wildcardAddress) return true;
   const std::string &host = service.spec.address, &nodeAddress = node->spec.httpAddress;
   return !host.empty() && host != "localhost" && host != "127.0.0.1" && host != "::1" &&
          !nodeAddress.starts_with(host + ":") && !nodeAddress.starts_with("[" + host + "]:");
+}
+
+// A program that has lost its instance on this node must get 404, so that it registers again. Only the same
+// address and port show that the same program has registered at another node. All machines share a wildcard.
+bool mayMeanOwnInstance(const ServiceApi& services, const ServiceRecord& other, InstanceRequest request) {
+  if (!services.hasHeld(other)) return false;
+  return request == InstanceRequest::Deregistration || other.wildcardAddress ||
+         isWildcardHost(other.spec.address) || !services.hasHeldAtSameAddress(other);
 }
 
 }  // namespace
@@ -31,9 +42,7 @@ NodeId nodeOfInstance(const Cluster& api, const ClusterState& state, ServiceApi&
   if (others.size() != 1) return self;
   const ServiceRecord& other = *others.front();
   if (other.clusterWide) return other.node;
-  if (!isRemoteInstance(state, other) ||
-      (request == InstanceRequest::Deregistration && services.hasHeld(other)))
-    return self;
+  if (!isRemoteInstance(state, other) || mayMeanOwnInstance(services, other, request)) return self;
   services.warnOfForwarding(other);
   return other.node;
 }

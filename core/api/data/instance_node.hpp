@@ -14,8 +14,8 @@ namespace clusterkit::http {
 enum class InstanceRequest : std::uint8_t { StatusChange, Deregistration };
 
 // Returns the parameter `node` if there is one. Otherwise returns this node, unless it lacks the instance and
-// another node's instance is cluster-wide or unambiguous. For a deregistration, an ID that this node has held
-// is ambiguous. The caller checks that the instance exists.
+// another node's instance is cluster-wide or unambiguous. An ID that this node has held is ambiguous, except
+// for a status change of an instance with the same address and port. The caller checks that it exists.
 NodeId nodeOfInstance(const Cluster& api, const ClusterState& state, ServiceApi& services, const Call& call,
                       const Query& query, InstanceRequest request = InstanceRequest::StatusChange);
 

@@ -1,11 +1,11 @@
 // Changes service instances: PUT and DELETE /v1/services/{name}/{id}, and POST …/{id}/pass, warn and fail.
 #include "api/common/service_edit.hpp"
 #include "api/common/service_message.hpp"
+#include "api/data/hidden_targets.hpp"
 #include "api/data/instance_node.hpp"
 #include "api/data/routes.hpp"
 #include "base/utf8.hpp"
 #include "cluster/model/service_moves.hpp"
-#include "services/spec/check_target.hpp"
 #include "services/spec/no_result.hpp"
 
 namespace clusterkit::http {
@@ -56,16 +56,6 @@ void requireRegistrable(const ClusterState& state, const ServiceApi& services, c
     refuseRequest("service " + id + ": " + refusal);
 }
 
-// A client that reads an instance and registers it again sends the URLs with their secrets hidden.
-void restoreHiddenTargets(const ClusterState& state, ServiceRecord& service) {
-  const ServiceRecord* present = findService(state, service.node, service.spec.id);
-  if (present == nullptr) return;
-  for (ServiceCheck& check : service.checks)
-    for (const ServiceCheck& old : present->checks)
-      if (old.spec.id == check.spec.id && shownTarget(old.spec) == check.spec.target)
-        check.spec.target = old.spec.target;
-}
-
 void registerInstance(const Cluster& api, const ServiceApi& services, Call& call) {
   const Query query(call.request.query, {"node"});
   const std::string &name = call.path[0], &id = call.path[1];
@@ -74,13 +64,11 @@ void registerInstance(const Cluster& api, const ServiceApi& services, Call& call
   if (std::string fault = checkService(service); !fault.empty()) refuseRequest(std::move(fault));
   checkRegistration(service.spec);
   const auto state = api.reader.state();
-  if (isWildcardHost(service.spec.address)) {
-    service.spec.address.clear();
-    // The host must not change when the instance moves.
-    if (service.clusterWide) service.spec.address = hostOf(*state, service);
-  }
+  clearWildcardAddress(service, state->level);
+  // The host must not change when the instance moves.
+  if (service.clusterWide && service.spec.address.empty()) service.spec.address = hostOf(*state, service);
   if (!query.has("node")) placeRegistration(*state, call, service);
-  restoreHiddenTargets(*state, service);
+  restoreHiddenTargets(*state, call, service);
   requireRegistrable(*state, services, service);
   const auto respond = [&api, node = service.node, name, id](const Outcome&) {
     return jsonResponse(instanceJson(*api.reader.state(), node, name, id));

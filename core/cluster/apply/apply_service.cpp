@@ -15,6 +15,8 @@ namespace clusterkit {
 namespace {
 
 constexpr FeatureLevel kSkipNodeUpdateLevel = 7;
+// From this level on, the event of a move names the previous node, and a new status has its own event.
+constexpr FeatureLevel kMoveEventsLevel = 7;
 
 ServiceChange::Kind kindOf(CheckStatus status) {
   switch (status) {
@@ -26,7 +28,7 @@ ServiceChange::Kind kindOf(CheckStatus status) {
 }
 
 void emitServiceChange(ApplyStep& step, const ServiceRecord& service, ServiceChange::Kind kind,
-                       CheckStatus status) {
+                       CheckStatus status, const NodeId& previousNode = {}) {
   ServiceChange change;
   change.spec = service.spec;
   // Hooks know a service of the configuration by the id of its node.
@@ -35,6 +37,7 @@ void emitServiceChange(ApplyStep& step, const ServiceRecord& service, ServiceCha
   change.passing = status == CheckStatus::Passing ? Passing::Yes : Passing::No;
   change.warning = status == CheckStatus::Warning;
   change.kind = kind;
+  change.previousNode = previousNode;
   step.emit(std::move(change));
 }
 
@@ -297,11 +300,16 @@ void moveService(ApplyStep& step, ServicePointer before, ServiceRecord service) 
     removeService(step, std::move(before));
     return storeService(step, std::move(service));
   }
+  const CheckStatus statusBefore = statusOf(step, *before);
   eraseService(step, before);
   noteServiceChange(step, service);
   const ServicePointer record = putService(step, nullptr, std::move(service));
   markListed(step, record->spec.service);
-  emitServiceChange(step, *record, ServiceChange::Kind::Updated, statusOf(step, *record));
+  const CheckStatus status = statusOf(step, *record);
+  if (step.state.level < kMoveEventsLevel)
+    return emitServiceChange(step, *record, ServiceChange::Kind::Updated, status);
+  emitServiceChange(step, *record, ServiceChange::Kind::Updated, status, before->node);
+  if (status != statusBefore) emitServiceChange(step, *record, kindOf(status), status);
 }
 
 void removeServicesOf(ApplyStep& step, const NodeId& node) {

@@ -22,7 +22,7 @@ bool fitsOlderReader(const ClusterState& state, FeatureLevel level, int lastColl
 // The hash of a window is the sum of the hashes of its events.
 void BackupHash::noteEvent(EventSeq seq) {
   const std::size_t type = older_.events.typeOf(seq);
-  if (!eventTypes()[type].starts_with("node_")) return;
+  if (!eventTypes()[type].starts_with("node_") && eventTypes()[type] != "service_change") return;
   ClusterEvent event = decodeEvent(older_.events.recordOf(seq));
   const auto hashOfEvent = [&] {
     EventWindow window(older_.facts->seed);
@@ -33,6 +33,7 @@ void BackupHash::noteEvent(EventSeq seq) {
   if (auto* join = std::get_if<NodeJoin>(&event.body)) join->node = withoutNewerFields(join->node);
   if (auto* rejoin = std::get_if<NodeRejoin>(&event.body)) rejoin->node = withoutNewerFields(rejoin->node);
   if (auto* leave = std::get_if<NodeLeave>(&event.body)) leave->node = withoutNewerFields(leave->node);
+  if (auto* change = std::get_if<ServiceChange>(&event.body)) change->previousNode.clear();
   eventsHash_ += hashOfEvent();
 }
 

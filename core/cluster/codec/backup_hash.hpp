@@ -2,9 +2,9 @@
 // hash of the records as that version reads them, which is without newer fields. A backup therefore states
 // that level and that hash, and has the differences to the real ones in fields that the old CLI skips.
 //
-// This allows new fields directly in the records of a collection, in the node of an event, and in the header
-// if they are hashed only above level 4. A state with a newer collection or setting in use states its real
-// level, and needs the CLI of 0.6.0 or later.
+// This allows new fields directly in the records of a collection, in the events that noteEvent() handles,
+// and in the header if they are hashed only above level 4. A state with a newer collection or setting in use
+// states its real level, and needs the CLI of 0.6.0 or later.
 // tests/formats/backup_test.cpp checks that nothing else is new.
 #pragma once
 

@@ -98,6 +98,7 @@ class Fields {
     out_.endArray().key("meta").beginObject();
     for (const auto& [key, value] : spec.meta) out_.field(key, value);
     out_.endObject().field("status", toString(e.status()));
+    if (!e.previousNode.empty()) out_.field("previous_node", e.previousNode);
   }
 
   void operator()(const ValueChange& e) {

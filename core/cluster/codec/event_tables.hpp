@@ -47,9 +47,10 @@ auto tableOf(Type<ClusterHealthChange>)
              Varint<3, &ClusterHealthChange::totalNodes>, Message<4, &ClusterHealthChange::unhealthyNodeIds>,
              Varint<5, &ClusterHealthChange::partitionsOffline>,
              Varint<6, &ClusterHealthChange::partitionsUnderReplicated>>;
-auto tableOf(Type<ServiceChange>) -> Table<Message<1, &ServiceChange::spec>, Data<2, &ServiceChange::node>,
-                                           Varint<3, &ServiceChange::passing>, Word<4, &ServiceChange::kind>,
-                                           Since<1, Varint<5, &ServiceChange::warning>>>;
+auto tableOf(Type<ServiceChange>)
+    -> Table<Message<1, &ServiceChange::spec>, Data<2, &ServiceChange::node>,
+             Varint<3, &ServiceChange::passing>, Word<4, &ServiceChange::kind>,
+             Since<1, Varint<5, &ServiceChange::warning>>, Since<7, Data<6, &ServiceChange::previousNode>>>;
 auto tableOf(Type<ValueChange>)
     -> Table<Data<1, &ValueChange::key>, Varint<2, &ValueChange::version>, Varint<3, &ValueChange::size>,
              Word<4, &ValueChange::kind>, Since<2, Varint<5, &ValueChange::expired>>>;

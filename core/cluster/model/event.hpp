@@ -131,6 +131,8 @@ struct ServiceChange : ServiceInstance {
   };
   Kind kind = Kind::Registered;
   bool warning = false;  // neither passing nor critical; since feature level 1
+  // The instance has moved away from this node. It is set only with Updated, from feature level 7 on.
+  NodeId previousNode = {};
 
   CheckStatus status() const {
     if (passing == Passing::Yes) return CheckStatus::Passing;

@@ -57,4 +57,13 @@ bool awaitsFormerNode(const ClusterState& state, const ServiceRecord& service) {
                              [&state](const NodeId& node) { return state.findNode(node) != nullptr; });
 }
 
+bool expectsFormerNode(const ClusterState& state, const ServiceRecord& service, WallTime now) {
+  return std::ranges::any_of(service.formerNodes, [&state, now](const NodeId& id) {
+    const NodeRecord* node = state.findNode(id);
+    if (node == nullptr) return false;
+    const bool isPlanned = node->stopping || node->status == NodeStatus::Left;
+    return isLive(node->status) || (isPlanned && now - node->absentSince < kPlannedAbsenceTimeout);
+  });
+}
+
 }  // namespace clusterkit

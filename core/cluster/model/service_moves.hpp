@@ -24,4 +24,10 @@ void assignToNode(ServiceRecord& service, const NodeId& node);
 // Returns whether one of the instance's former nodes is still a member.
 bool awaitsFormerNode(const ClusterState& state, const ServiceRecord& service);
 
+// A node that was stopped or drained on purpose is expected back for this long.
+inline constexpr Duration kPlannedAbsenceTimeout = std::chrono::minutes(5);
+// Returns whether one of the instance's former nodes is up again, or is expected back. A node that has failed
+// is not expected back, because the instance may have failed with it.
+bool expectsFormerNode(const ClusterState& state, const ServiceRecord& service, WallTime now);
+
 }  // namespace clusterkit

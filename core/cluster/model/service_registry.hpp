@@ -62,6 +62,9 @@ struct ServiceRecord {
   bool clusterWide = false;
   // A cluster-wide instance had to leave these nodes, in this order, and returns to them (service_moves.hpp).
   std::vector<NodeId> formerNodes = {};
+  // The instance was registered with the address 0.0.0.0 or ::. `spec.address` is then empty, so the node's
+  // host is published, but other nodes forward the instance's requests. It exists from feature level 7 on.
+  bool wildcardAddress = false;
 
   // Returns whether this is the record of a node itself, and not of a service.
   bool ofNode() const { return spec.service.empty(); }
@@ -184,7 +187,8 @@ auto tableOf(Type<ServiceRecord>)
              Varint<9, &ServiceRecord::changedAt>, Varint<10, &ServiceRecord::external>,
              Since<2, Message<11, &ServiceRecord::taggedAddresses>>,
              Since<2, Data<12, &ServiceRecord::nodeUuid>>, Since<4, Varint<13, &ServiceRecord::clusterWide>>,
-             Since<6, Message<14, &ServiceRecord::formerNodes>>>;
+             Since<6, Message<14, &ServiceRecord::formerNodes>>,
+             Since<7, Varint<15, &ServiceRecord::wildcardAddress>>>;
 auto tableOf(Type<ParkedService>) -> Table<Message<1, &ParkedService::service>>;
 auto tableOf(Type<RegisterService>)
     -> Table<Message<1, &RegisterService::service>, OptionalVarint<2, &RegisterService::expected>,

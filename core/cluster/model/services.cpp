@@ -129,6 +129,7 @@ bool sameDefinition(const ServiceRecord& a, const ServiceRecord& b) {
   const auto sameCheck = [](const ServiceCheck& x, const ServiceCheck& y) { return x.spec == y.spec; };
   return !looksOther(a, b) && a.fixed == b.fixed && a.enableTagOverride == b.enableTagOverride &&
          a.external == b.external && a.clusterWide == b.clusterWide &&
+         a.wildcardAddress == b.wildcardAddress &&
          std::equal(a.checks.begin(), a.checks.end(), b.checks.begin(), b.checks.end(), sameCheck);
 }
 

@@ -20,7 +20,7 @@ namespace clusterkit::consul {
 // Collects the ignored fields of one request. It is not thread-safe.
 class IgnoredFields {
  public:
-  explicit IgnoredFields(FeatureLevel level) : upgraded_(level >= 2) {}
+  explicit IgnoredFields(FeatureLevel level) : level_(level), upgraded_(level >= 2) {}
 
   // Handles a field that no version supports. From feature level 2 on, it throws RequestError 400 with
   // `refusal`.
@@ -34,11 +34,13 @@ class IgnoredFields {
   // Throws RequestError 500 below feature level 2, because older nodes refuse `what`, too.
   void requireUpgrade(const std::string& what) const;
 
+  FeatureLevel level() const { return level_; }
   const std::vector<std::string>& names() const { return names_; }
 
  private:
   void add(std::string_view name);
 
+  const FeatureLevel level_;
   const bool upgraded_;
   std::vector<std::string> names_;  // only the first few
 };

@@ -47,14 +47,18 @@ bool wasReset(const ServiceCheck& before, const ServiceRecord& after) {
   });
 }
 
-// An instance that has moved here may be critical only because this node cannot check it. Its former node
-// decides that when it returns.
+// An instance that has moved here may be critical only because it and this node cannot reach each other. A
+// check that has never passed here therefore does not remove it while its former node is expected back. A
+// check that this node may not run says nothing about the instance, however long that node is away.
 bool isLeftToFormerNode(const ClusterState& state, const CheckSchedule& schedule,
-                        const ServiceRecord& service) {
-  return awaitsFormerNode(state, service) &&
-         std::ranges::any_of(service.checks, [&schedule](const ServiceCheck& check) {
-           return check.spec.deregisterAfter > Duration{} && !schedule.hasEverPassed(check.spec.id);
-         });
+                        const ServiceRecord& service, WallTime now) {
+  if (!awaitsFormerNode(state, service)) return false;
+  const bool isExpected = expectsFormerNode(state, service, now);
+  return std::ranges::all_of(service.checks, [&schedule, isExpected](const ServiceCheck& check) {
+    const std::string& id = check.spec.id;
+    return !schedule.hasExpired(id) || schedule.isForbidden(id) ||
+           (isExpected && !schedule.hasEverPassed(id));
+  });
 }
 
 }  // namespace
@@ -268,7 +272,7 @@ void CheckReporter::removeExpired() {
     if (service.empty()) continue;  // a check of the node itself, which stays
     const auto state = coordinator_.state();
     const ServiceRecord* record = findService(*state, self_.node, service);
-    if (record == nullptr || isLeftToFormerNode(*state, runner_.schedule(), *record)) continue;
+    if (record == nullptr || isLeftToFormerNode(*state, runner_.schedule(), *record, loop_.wall())) continue;
     propose(DeregisterService{self_.node, service}, loop_.now() + kChangeLimit,
             [this, service](const auto& response) {
               if (response && response.value().applied())

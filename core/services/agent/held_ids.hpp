@@ -1,12 +1,12 @@
-// Remembers the service instances that this node has held, also across restarts. A deregistration of such
-// an instance comes from this node's own program, and must not be forwarded to a neighbor with the same ID.
+// Remembers the service instances that this node has held, also across restarts. A request for such an
+// instance may come from this node's own program, and must not reach a neighbor's instance with the same ID.
 #pragma once
 
 #include <cstdint>
 #include <deque>
 #include <filesystem>
 #include <mutex>
-#include <unordered_set>
+#include <unordered_map>
 
 #include "runtime/log.hpp"
 #include "runtime/timer.hpp"
@@ -14,8 +14,9 @@
 
 namespace clusterkit {
 
-// HeldIds keeps hashes of the last kMaxIds names and IDs. Its file has one per line, and is written within a
-// second, without a sync. A failed write is logged, and is repeated with the next one.
+// HeldIds keeps hashes of the last kMaxIds names and IDs, each with a hash of its latest address and port.
+// Its file has one such pair per line, and is written within a second, without a sync. A failed write is
+// logged, and is repeated with the next one. Versions up to 0.7 write no address, and read it as another ID.
 class HeldIds {
  public:
   static constexpr std::size_t kMaxIds = 32'768;
@@ -27,11 +28,13 @@ class HeldIds {
   // Call this on the loop. Any thread may call the other functions.
   void add(const ServiceSpec& instance);
   bool contains(const ServiceSpec& instance) const;
+  // Returns false if the address with which the ID was held is unknown.
+  bool containsAtSameAddress(const ServiceSpec& instance) const;
   // Writes the file if anything has changed, and blocks for that.
   void save();
 
  private:
-  void insert(std::uint64_t hash);
+  void insert(std::uint64_t id, std::uint64_t address);
 
   Log& log_;
   const std::filesystem::path file_;
@@ -39,7 +42,7 @@ class HeldIds {
   std::mutex writing_;
   mutable std::mutex mutex_;  // It guards the remaining members, and is never held during I/O.
   std::deque<std::uint64_t> oldestFirst_;
-  std::unordered_set<std::uint64_t> hashes_;
+  std::unordered_map<std::uint64_t, std::uint64_t> addresses_;  // The key is the ID. 0 is an unknown address.
   bool changed_ = false;
 };
 

@@ -91,6 +91,10 @@ void ServiceAgent::forwardReport(NodeId node, SetCheckStatuses::Change report,
 
 bool ServiceAgent::hasHeld(const ServiceRecord& instance) const { return held_.contains(instance.spec); }
 
+bool ServiceAgent::hasHeldAtSameAddress(const ServiceRecord& instance) const {
+  return held_.containsAtSameAddress(instance.spec);
+}
+
 void ServiceAgent::warnOfForwarding(const ServiceRecord& instance) {
   const MonotonicTime now = std::chrono::steady_clock::now();
   if (now < nextForwardingWarning_.load()) return;

@@ -42,6 +42,7 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
                      facade::Callback<CheckStatus> done) override;
   std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const override;
   bool hasHeld(const ServiceRecord& instance) const override;
+  bool hasHeldAtSameAddress(const ServiceRecord& instance) const override;
   void warnOfForwarding(const ServiceRecord& instance) override;
 
   void onState(const ClusterState& state, Events events) override;

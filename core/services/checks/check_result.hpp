@@ -13,6 +13,8 @@ struct CheckResult {
   std::string output = {};  // The output is valid UTF-8 of at most kMaxCheckOutput bytes.
   // If this is true, the node could not run the check. `output` says why, and `status` is meaningless.
   bool missed = false;
+  // The check is critical because `checks.targets` forbids all addresses of its target.
+  bool forbidden = false;
 };
 
 // Truncates `said` to a valid output. Bytes that are not UTF-8 become U+FFFD.

@@ -189,6 +189,7 @@ void CheckSchedule::trackChange(const std::string& name, Check& check, Monotonic
     std::string(cutUtf8(check.found->output, kUntoldOutput - 3) + "...").swap(check.found->output);
   const Duration deregisterAfter = check.known.spec->deregisterAfter;
   const bool ends = status == CheckStatus::Critical && check.hadItsChance && deregisterAfter > Duration{};
+  check.expired = check.expired && ends;
   if (!ends)
     setTime(ends_, name, check.deregisterAt, std::nullopt);
   else if (!check.deregisterAt)
@@ -219,11 +220,22 @@ bool CheckSchedule::hasEverPassed(const std::string& name) const {
   return check != checks_.end() && check->second.everPassed;
 }
 
+bool CheckSchedule::isForbidden(const std::string& name) const {
+  const auto check = checks_.find(name);
+  return check != checks_.end() && check->second.found && check->second.found->forbidden;
+}
+
+bool CheckSchedule::hasExpired(const std::string& name) const {
+  const auto check = checks_.find(name);
+  return check != checks_.end() && check->second.expired;
+}
+
 std::vector<std::string> CheckSchedule::expired(MonotonicTime now) {
   std::set<std::string> services;
   while (!ends_.empty() && ends_.begin()->first <= now) {
     const std::string name(ends_.begin()->second);
     Check& check = checks_.at(name);
+    check.expired = true;
     services.insert(check.known.service);
     setTime(ends_, name, check.deregisterAt, now + kNameAgain);
   }

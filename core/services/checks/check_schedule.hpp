@@ -79,6 +79,10 @@ class CheckSchedule {
   std::optional<CheckStatus> statusOf(const std::string& check) const;
   // Returns whether the check has had a successful run or report on this node.
   bool hasEverPassed(const std::string& check) const;
+  // Returns whether the check's current result is that this node may not connect to its target.
+  bool isForbidden(const std::string& check) const;
+  // Returns whether expired() has returned the check's service for this check, which is still critical.
+  bool hasExpired(const std::string& check) const;
   // Returns whether the latest run or report since the check was added was a success.
   bool hasSucceeded(const std::string& check) const;
   // Returns the services that have been critical for longer than `deregister_after`. Each is returned again
@@ -98,6 +102,7 @@ class CheckSchedule {
     std::optional<CheckResult> found;
     bool hadItsChance = false;  // `deregister_after` applies only once this is true.
     bool everPassed = false;
+    bool expired = false;                       // It has been critical for longer than `deregister_after`.
     std::uint64_t successes = 0, failures = 0;  // These count consecutive results.
     CheckPace pace = CheckPace::Untried;
     std::optional<MonotonicTime> nextAt;        // This is the time of the next run, or the expiry of a TTL.

@@ -108,6 +108,10 @@ class SocketProbe final : public CheckProbe {
         published_ = host.addresses;
         addresses_.push_back(loopback);
       }
+      const auto isAllowed = [this](const net::SocketAddress& to) {
+        return tools_.targets->allow(peer_.server.host, to);
+      };
+      forbidden_ = !triesLoopback_ && !addresses_.empty() && std::ranges::none_of(addresses_, isAllowed);
       connectNext(host.problem);
     };
     tools_.names.find({peer_.server, tools_.pace, lifetime_.watch(), found});
@@ -247,7 +251,9 @@ class SocketProbe final : public CheckProbe {
 
   // A status that is already certain takes precedence over the problem.
   void fail(const std::string& problem) {
-    end((dialog_ ? dialog_->resultSoFar() : std::nullopt).value_or(failedRun(problem)));
+    CheckResult failure = failedRun(problem);
+    failure.forbidden = forbidden_;
+    end((dialog_ ? dialog_->resultSoFar() : std::nullopt).value_or(std::move(failure)));
   }
 
   void end(CheckResult result) {
@@ -267,6 +273,7 @@ class SocketProbe final : public CheckProbe {
   std::unique_ptr<CheckDialog> dialog_;
   CheckPeer peer_;
   bool looksUp_ = false;
+  bool forbidden_ = false;  // The node's configuration allows none of the peer's addresses.
   // The target is the node's own host, which is allowed wherever loopback is. Loopback is then the last
   // address. It only explains a failure, unless no published address belongs to this machine, as behind NAT.
   bool triesLoopback_ = false;

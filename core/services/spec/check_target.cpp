@@ -64,4 +64,11 @@ std::string shownTarget(const CheckSpec& check) {
   return check.kind == CheckKind::Script ? check.target : shownUrl(check.target);
 }
 
+bool hasHiddenParts(const CheckSpec& check) {
+  if (check.kind == CheckKind::Script) return false;
+  const std::string_view target = check.target,
+                         query = target.substr(std::min(target.find('?'), target.size()));
+  return query == "?***" || (hasLogin(check) && UrlParts(target).authority.starts_with("***@"));
+}
+
 }  // namespace clusterkit

@@ -34,5 +34,7 @@ bool hasLogin(const CheckSpec& check);
 // These hide the user, the password and the query of a URL, for responses and messages.
 std::string shownUrl(std::string_view url);
 std::string shownTarget(const CheckSpec& check);
+// Returns true if the target has the placeholder of shownTarget() in place of its credentials or its query.
+bool hasHiddenParts(const CheckSpec& check);
 
 }  // namespace clusterkit

@@ -3,6 +3,7 @@
 
 #include "api/support/api_fixture.hpp"
 #include "base/json_body.hpp"
+#include "cluster/model/services.hpp"
 
 namespace clusterkit::http::test {
 namespace {
@@ -118,6 +119,41 @@ TEST_F(ServicesOverHttp, PublishesTheHostOfTheNodeForAWildcardAddress) {
                 HasSubstr(R"("address":"127.0.0.1")"));
     EXPECT_THAT(get("/v1/prometheus-targets").body, HasSubstr("127.0.0.1:80"));
   }
+}
+
+TEST_F(ServicesOverHttp, ForwardsToAnInstanceThatHasRegisteredAWildcardAddress) {
+  const std::string target = "/v1/services/web/a";
+  for (const std::string address : {"0.0.0.0", "", "::"}) {
+    put(target + "?node=node-2", R"({"checks":[{"ttl":"30s"}],"address":")" + address + "\"}");
+    EXPECT_EQ(cluster_.state()->services.first()->value->spec.address, "");
+    EXPECT_EQ(post(target + "/pass").status, address.empty() ? 404 : 200) << address;
+  }
+  EXPECT_EQ(request("DELETE", target).status, 200);
+}
+
+TEST_F(ServicesOverHttp, RestoresAHiddenUrlOnlyForTheSameInstanceAndServer) {
+  NodeSpec remote = cluster_.state()->findNode("node-3")->spec;
+  remote.httpAddress = "192.0.2.3:8080";
+  ASSERT_TRUE(cluster_.apply(UpdateNode{remote}).applied());
+  const auto body = [](const std::string& url) { return R"({"checks":[{"http":")" + url + R"("}]})"; };
+  // Registers the URL on another node, and returns the URL that a copy on this node gets.
+  const auto copy = [&](const std::string& from, const std::string& url, const std::string& shown) {
+    EXPECT_EQ(put("/v1/services/web/" + from, body(url)).status, 200);
+    const RawResponse response = put("/v1/services/web/a", body(shown));
+    if (response.status != 200) return std::to_string(response.status);
+    const std::string stored = findCheck(*cluster_.state(), "node-1", "service:a")->spec.target;
+    request("DELETE", "/v1/services/web/a");
+    return stored;
+  };
+  EXPECT_EQ(copy("b?node=node-2", "http://pod/?k=1", "http://pod/?***"), "400");
+  EXPECT_EQ(copy("a?node=node-2", "http://pod/?k=1", "http://pod/?***"), "http://pod/?k=1");
+  EXPECT_EQ(copy("a?node=node-2", "http://u:p@pod/", "http://***@pod/"), "http://u:p@pod/");
+  EXPECT_EQ(copy("a?node=node-2", "http://u:p@pod/", "http://***@other/"), "400");
+  EXPECT_EQ(copy("a?node=node-3", "http://localhost/?k=1", "http://localhost/?***"), "400");
+  EXPECT_EQ(copy("a?node=node-2", "http://localhost/?k=2", "http://localhost/?***"), "http://localhost/?k=2");
+  EXPECT_EQ(copy("a?node=node-2", "http://pod/?k=1", "http://pod/other?***"), "400");
+  EXPECT_EQ(copy("a?node=node-3", "http://pod/?k=2", "http://pod/?***"), "400");
+  refuses(body("http://other/?***"), "'http://other/?***' has *** in place of its query or credentials");
 }
 
 TEST_F(ServicesOverHttp, KeepsTheFormerNodesUnlessARegistrationNamesANodeOrAnotherAddress) {

@@ -27,6 +27,7 @@ class FakeServices : public ServiceApi {
     return found == reports_.end() ? std::nullopt : std::optional(found->second);
   }
   bool hasHeld(const ServiceRecord&) const override { return false; }
+  bool hasHeldAtSameAddress(const ServiceRecord&) const override { return false; }
   void warnOfForwarding(const ServiceRecord&) override {}
 
  private:

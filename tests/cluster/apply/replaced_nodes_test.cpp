@@ -62,6 +62,43 @@ TEST_F(ReplacedNodes, AnnouncesAMoveAsOneUpdateFromLevel6) {
   }
 }
 
+TEST_F(ReplacedNodes, AnnouncesThePreviousNodeAndANewStatusFromLevel7) {
+  const auto changes = [this] {
+    std::string all;
+    for (const ServiceChange& one : eventsOf<ServiceChange>())
+      all += one.spec.id + " " + std::string(toString(one.kind)) + " (" + one.previousNode + ") ";
+    return all;
+  };
+  for (const FeatureLevel level : {6U, 7U}) {
+    found(1, level);
+    add("tcp", CheckKind::Tcp, "pod:80");
+    add("ttl", CheckKind::Ttl);
+    setStatus(2, NodeStatus::Down);
+    EXPECT_EQ(changes(), level == 6 ? "tcp updated () ttl updated () "
+                                    : "tcp updated (node-2) ttl updated (node-2) ttl failing () ");
+    ServiceRecord service = *findService(state(), "node-4", "ttl");
+    assignToNode(service, "node-1");
+    service.checks.at(0).status = CheckStatus::Passing;
+    must(RegisterService{service});
+    EXPECT_EQ(changes(), level == 6 ? "ttl updated () " : "ttl updated (node-4) ttl passing () ");
+  }
+}
+
+TEST_F(ReplacedNodes, ExpectsAFormerNodeOnlyForSomeTimeAfterAPlannedStop) {
+  for (const std::string cause : {"crash", "stop", "drain"}) {
+    SCOPED_TRACE(cause);
+    found(1);
+    add("tcp", CheckKind::Tcp, "pod:80");
+    if (cause == "stop") must(AnnounceStop{member(2), state().findNode("node-2")->spec.boot});
+    if (cause == "drain") must(DrainNode{member(2)});
+    setStatus(2, cause == "drain" ? NodeStatus::Left : NodeStatus::Down);
+    const ServiceRecord& service = *findService(state(), "node-4", "tcp");
+    const WallTime end = state().findNode("node-2")->absentSince + kPlannedAbsenceTimeout;
+    EXPECT_EQ(expectsFormerNode(state(), service, end - 1s), cause != "crash");
+    EXPECT_FALSE(expectsFormerNode(state(), service, end));
+  }
+}
+
 TEST_F(ReplacedNodes, RemembersEachFormerNodeUntilTheInstanceReturnsOrTheNodeIsRemoved) {
   found(1);
   add("tcp", CheckKind::Tcp, "pod:80");
