@@ -4640,6 +4640,9 @@ components:
             service: {type: string}
             service_id: {type: string, description: 'Of a service of the configuration: the id of its node'}
             node: {$ref: '#/components/schemas/NodeId'}
+            previous_node:
+              $ref: '#/components/schemas/NodeId'
+              description: Only with `updated`, when a cluster-wide instance has moved away from this node. From feature level 7.
             change: {enum: [registered, updated, deregistered, passing, warning, failing]}
             passing: {type: boolean}
             address: {type: string}
