@@ -1976,10 +1976,45 @@ paths:
       tags: [services]
       operationId: announceServiceStart
       summary: Announce that an instance is about to start
-      description: Call it after the old process has exited, and start the new one after the response. Its checks are critical until they pass again. Needs feature level 4.
+      description: Call it after the old process has exited, and start the new one after the response. Its checks are critical until they pass again. Needs feature level 4, and level 7 with `next_marker`.
       parameters:
         - {name: complete, in: query, description: The server still has every write that it acknowledged, schema: {type: boolean, default: false}}
-      responses: *lifecycle
+        - name: marker
+          in: query
+          description: The token that was found among the server's data. The start is complete if it is the `next_marker` of the service's previous start on this node. Needs a different `next_marker`
+          schema: {type: string, pattern: '^[0-9a-fA-F]{1,16}$'}
+        - name: next_marker
+          in: query
+          description: A new random token, not 0. Store it durably next to `marker` before the request, and delete `marker` after the response. After a failure, send the same two tokens again, which repeats the first verdict. A start without this parameter clears the record
+          schema: {type: string, pattern: '^[0-9a-fA-F]{1,16}$'}
+      responses:
+        '200':
+          description: The start is committed, and the server may start.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [service, id, node, followed, index, complete]
+                properties:
+                  service: {type: string}
+                  id: {type: string}
+                  node: {$ref: '#/components/schemas/NodeId'}
+                  followed: {type: boolean, description: Whether partitions follow this service}
+                  index: {type: integer, format: int64}
+                  complete: {type: boolean, description: Whether the server counts as having every write that it acknowledged}
+                  reason:
+                    type: string
+                    enum: [no_marker, other_marker, no_record]
+                    description: Why a start with `next_marker` is incomplete. The request has no `marker`, or not the recorded one, or none is recorded
+        '404': {$ref: '#/components/responses/NotFound'}
+        '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: the feature level is too low.'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
   /v1/prometheus-targets:
     get:
       tags: [services]

@@ -1,15 +1,16 @@
 // The commands of a deploy: `clusterkit service maintenance`, `resume` and `starting`.
-#include <random>
-
 #include "base/reported_state.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cli/common/answers.hpp"
 #include "cli/common/waiting.hpp"
 #include "cli/output/words.hpp"
+#include "cli/remote/marker_file.hpp"
 #include "cli/remote/service_instance.hpp"
 #include "cluster/model/node.hpp"
+#include "http/client/error_response.hpp"
 #include "http/common/query.hpp"
+#include "os/random.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -54,6 +55,62 @@ void finishChange(const Session& session, const http::ClientAnswer& change, std:
   printDone(session, change.body, instanceOf(instance) + result);
 }
 
+// The node may be starting at the same time, so the command waits for it. The key keeps a late attempt from
+// taking effect after the service has started.
+http::ClientAnswer postStart(const Session& session, const std::string& target, Duration timeout) {
+  const http::Header key{"Idempotency-Key", "starting-" + hex64(random64())};
+  http::ClientAnswer response;
+  const Waited waited = waitUntil(timeout, [&]() -> std::optional<Standing> {
+    try {
+      response = session.client.post(target, "", {key});
+      if (response.status == 429 || response.status >= 502) checked(response);
+      return std::nullopt;
+    } catch (const http::ClientError& error) {
+      return Standing{error.what()};
+    } catch (const RequestRefused& error) {
+      return Standing{error.what()};
+    }
+  });
+  if (!waited.done)
+    throw RequestRefused("the start is not announced after " + formatDuration(timeout) + ": " + waited.last);
+  return response;
+}
+
+// An older node refuses the parameters with 400, and a newer one in an older cluster responds with 409.
+std::string checkedWithMarker(const http::ClientAnswer& response) {
+  try {
+    return checked(response);
+  } catch (const RequestRefused& error) {
+    const auto refusal = http::parseErrorResponse(response);
+    if (response.status != 400 && (!refusal || refusal->code != "upgrade_needed")) throw;
+    throw RequestRefused(std::string(error.what()) + "; --marker needs a cluster of version 0.8 or newer");
+  }
+}
+
+std::string verdictIn(const JsonBody& response, const std::string& path) {
+  if (response.flag("complete") == true) return "complete";
+  const std::string reason = cell(response, "reason");
+  if (reason == toString(StartVerdict::NoMarker)) return "incomplete: " + path + " was missing or damaged";
+  if (reason == toString(StartVerdict::OtherMarker))
+    return "incomplete: " + path + " was not the marker that the previous start left";
+  if (reason == toString(StartVerdict::NoRecord)) return "incomplete: the cluster had no marker on record";
+  return "incomplete: " + reason;
+}
+
+void announceWithMarker(const Session& session, std::string target, Duration timeout,
+                        const std::string& path) {
+  const MarkerFile file(path);
+  const MarkerTokens tokens = file.beginStart();
+  target += (target.find('?') == std::string::npos ? "?next_marker=" : "&next_marker=") + hex64(tokens.next);
+  if (tokens.current != 0) target += "&marker=" + hex64(tokens.current);
+  const std::string body = checkedWithMarker(postStart(session, target, timeout));
+  const JsonBody response = answerIn(body);
+  const std::string sentence =
+      instanceOf(response) + " may start now, and counts as " + verdictIn(response, path);
+  file.finishStart(tokens);
+  printDone(session, body, sentence);
+}
+
 }  // namespace
 
 void beginMaintenance(const Session& session, const Arguments& arguments) {
@@ -68,28 +125,13 @@ void endMaintenance(const Session& session, const Arguments& arguments) {
                whileCatchingUp, " is out of maintenance");
 }
 
-// The node may be starting at the same time, so the command waits for it. The key keeps a late attempt from
-// taking effect after the service has started.
 void announceStart(const Session& session, const Arguments& arguments) {
   const Duration timeout = parseWait(arguments).value_or(kAnnounceTimeout);
-  std::random_device random;
-  const http::Header key{"Idempotency-Key",
-                         "starting-" + hex64(std::uniform_int_distribution<std::uint64_t>()(random))};
-  http::ClientAnswer response;
-  const Waited waited = waitUntil(timeout, [&]() -> std::optional<Standing> {
-    try {
-      response = session.client.post(targetOnOneNode(session, arguments, "/starting"), "", {key});
-      if (response.status == 429 || response.status >= 502) checked(response);
-      return std::nullopt;
-    } catch (const http::ClientError& error) {
-      return Standing{error.what()};
-    } catch (const RequestRefused& error) {
-      return Standing{error.what()};
-    }
-  });
-  if (!waited.done)
-    throw RequestRefused("the start is not announced after " + formatDuration(timeout) + ": " + waited.last);
-  printDone(session, response.body, instanceOf(answerIn(checked(response))) + " may start now");
+  const std::string target = targetOnOneNode(session, arguments, "/starting");
+  if (const auto path = arguments.value("--marker"))
+    return announceWithMarker(session, target, timeout, *path);
+  const std::string body = checked(postStart(session, target, timeout));
+  printDone(session, body, instanceOf(answerIn(body)) + " may start now");
 }
 
 }  // namespace clusterkit::cli

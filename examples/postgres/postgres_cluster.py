@@ -109,8 +109,13 @@ class Machine(local_cluster.Machine):
     def announce_start(self, *flags: str) -> None:
         self.cli("service", "starting", "db", *flags)
 
+    @property
+    def marker(self) -> Path:
+        """PostgreSQL's tools take this file for a temporary one, and leave it out of their copies."""
+        return self.data / "global/pgsql_tmp.clusterkit"
+
     def start_server(self, *flags: str) -> None:
-        self.announce_start("--complete", *flags)  # PostgreSQL keeps every commit on disk.
+        self.announce_start(f"--marker={self.marker}", *flags)  # PostgreSQL keeps every commit on disk.
         self.run_server()
 
     def signal_server(self, number: int) -> None:
@@ -184,7 +189,7 @@ class Cluster(local_cluster.Cluster):
     def bootstrap(self) -> None:
         """Starts a cluster beside the first server, which has all databases and keeps running."""
         self.machines[0].start_node()
-        self.machines[0].announce_start("--complete")
+        self.machines[0].announce_start("--complete", f"--marker={self.machines[0].marker}")
         self.adopt()
 
     def adopt(self) -> None:

@@ -13,8 +13,11 @@ add_test(NAME application_tools COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOUR
 set_tests_properties(application_tools PROPERTIES LABELS e2e TIMEOUT 900)
 add_test(NAME application_servers COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/servers_test.py ${CMAKE_BINARY_DIR})
 add_test(NAME application_manual COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.py ${CMAKE_BINARY_DIR})
+add_test(NAME application_marker COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/marker_test.py ${CMAKE_BINARY_DIR})
+add_test(NAME application_volumes COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/volumes_test.py ${CMAKE_BINARY_DIR})
 add_test(NAME application_torture COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/torture.py ${CMAKE_BINARY_DIR} 6 1)
 add_test(NAME examples_redis COMMAND ${CMAKE_SOURCE_DIR}/examples/redis/run.sh ${CMAKE_BINARY_DIR})
 add_test(NAME examples_rsync COMMAND ${CMAKE_SOURCE_DIR}/examples/rsync/run.sh ${CMAKE_BINARY_DIR})
-set_tests_properties(application_hooks application_manual application_servers application_torture examples_redis examples_rsync
+set_tests_properties(application_hooks application_manual application_marker application_servers application_torture
+  application_volumes examples_redis examples_rsync
   PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77)

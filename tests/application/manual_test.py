@@ -82,7 +82,8 @@ class Manual(unittest.TestCase):
         if is_full:
             cluster.settle()  # A person is slower than the first moves.
         for machine in cluster.machines:
-            machine.cli(*commands_in(STEPS[4])[0])
+            marker = str(machine.directory / "clusterkit.marker")
+            machine.cli(*[word.replace("FILE", marker) for word in commands_in(STEPS[4])[0]])
             if is_full:
                 machine.kill_server()
             machine.start_server(*flags)

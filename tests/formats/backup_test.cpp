@@ -141,6 +141,7 @@ TEST_F(Backups, AreReadableAtLevel4WithNewerFieldsInRecordsAndEvents) {
   const auto node = std::make_shared<NodeRecord>(*state.nodes.first()->value);
   node->serverData = ServerData::Unknown;
   node->nonVoter = true;
+  node->startMarkers = {{"kv", 1, StartVerdict::NoMarker}};
   put(state.nodes, seed, node);
   const auto moved =
       std::make_shared<const ServiceRecord>(ServiceRecord{.node = node->spec.id,
@@ -153,6 +154,7 @@ TEST_F(Backups, AreReadableAtLevel4WithNewerFieldsInRecordsAndEvents) {
   DepartedNode departed;
   departed.id = "gone";
   departed.automatic = true;
+  departed.startMarkers = node->startMarkers;
   put(state.departed, seed, departed);
   const Outcome refusal{OutcomeCode::NotFound, state.appliedIndex, 0, "any wording"};
   put(state.idempotency, seed, "unhashed", {1, state.nextIdempotencySequence++, refusal, true});

@@ -22,6 +22,7 @@ class LaterCommands : public CommandScript {
     nameFirstSources();
     registerAWildcardAddress();
     declineAVote();
+    leaveAMarker();
   }
 
  private:
@@ -234,6 +235,11 @@ class LaterCommands : public CommandScript {
     ++spec.boot;
     spec.declinesVote = true;
     run(RejoinNode{spec, now_ - 1s});
+  }
+
+  void leaveAMarker() {
+    const NodeId node = state().nodes.first()->key;
+    runThrice(AnnounceStart{node, "pods", "pods", StoredData::Incomplete, 1, 2});
   }
 
   void splitAndReportInBatches() {

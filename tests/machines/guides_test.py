@@ -178,11 +178,14 @@ class Guides(NetworkTest):
             machine.write(f"{DROP_INS}/partitions.conf", FEW_PARTITIONS)
             machine.run(*commands_of_step(SHARDING, 4))
         self.await_members(machines)
-        variables = dict(re.findall(r'^Environment="?(\w+)=([^"\n]*)', DROP_IN, re.M), SHARD_START_FLAGS="--complete")
+        marker = "/var/lib/clusterkit.marker"
+        variables = dict(re.findall(r'^Environment="?(\w+)=([^"\n]*)', DROP_IN, re.M),
+                         SHARD_START_FLAGS=f"--marker={marker}")
         before, after = re.findall(r"^ExecStart\w+=\+/usr/bin/(.*)", DROP_IN, re.M)
         for number, machine in enumerate(machines, 1):
-            self.succeeds(machine, *commands_of_step(SHARDING, 5))
-            self.succeeds(machine, before, **variables)
+            [announce] = commands_of_step(SHARDING, 5)
+            self.succeeds(machine, announce.replace("FILE", marker))
+            self.assertIn('"complete":true', self.succeeds(machine, before, **variables).replace(" ", ""))
             machine.start(f"redis-server --bind {self.address(number)} --protected-mode no --save ''", "redis")
             self.succeeds(machine, after, **variables)
         self.succeeds(machines[0], f"redis-cli -e -h {self.address(1)} HSET partition-1 greeting hello")

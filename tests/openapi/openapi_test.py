@@ -170,6 +170,7 @@ class RealNodes(unittest.TestCase):
         self.ask("PUT /v1/services/{name}/{id}", body=service)
         self.ask("PUT /v1/services/{name}/{id}/maintenance", query={"reason": "deploy"})
         self.ask("POST /v1/services/{name}/{id}/starting", query={"complete": "true"})
+        self.ask("POST /v1/services/{name}/{id}/starting", query={"marker": "1", "next_marker": "2"})
         self.ask("DELETE /v1/services/{name}/{id}/maintenance")
         self.ask("GET /v1/lookup", query={"key": "k", "consistency": "linearizable"})
         for name in ("warn", "fail", "pass"):

@@ -3,6 +3,7 @@
 #include "api/common/service_edit.hpp"
 #include "api/data/instance_node.hpp"
 #include "api/data/routes.hpp"
+#include "base/text.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
@@ -18,17 +19,46 @@ NamedInstance namedInstance(const Cluster& api, const Call& call, const Query& q
   return {query.text("node").value_or(api.local.node().id), call.path[0], call.path[1]};
 }
 
+// Writes the fields that all responses have, and leaves the object open.
+void describeChange(JsonText& json, const Cluster& api, const NamedInstance& instance,
+                    const Outcome& outcome) {
+  if (!outcome.applied()) throw RequestError(errorOf(outcome));
+  json.beginObject().field("service", instance.service).field("id", instance.id).field("node", instance.node);
+  json.flag("followed", followed(*api.reader.state()) == instance.service);
+  json.field("index", outcome.index.value);
+}
+
 std::function<Response(const Outcome&)> respondAbout(const Cluster& api, const NamedInstance& instance) {
   return [&api, instance](const Outcome& outcome) {
-    if (!outcome.applied()) throw RequestError(errorOf(outcome));
     JsonText json;
-    json.beginObject()
-        .field("service", instance.service)
-        .field("id", instance.id)
-        .field("node", instance.node);
-    json.flag("followed", followed(*api.reader.state()) == instance.service);
-    return jsonResponse(json.field("index", outcome.index.value).endObject().take());
+    describeChange(json, api, instance, outcome);
+    return jsonResponse(json.endObject().take());
   };
+}
+
+std::function<Response(const Outcome&)> respondAboutStart(const Cluster& api, const AnnounceStart& start) {
+  return [&api, start](const Outcome& outcome) {
+    JsonText json;
+    describeChange(json, api, {start.node, start.service, start.id}, outcome);
+    const bool hasMarker = start.nextMarker != 0;
+    const auto verdict = static_cast<StartVerdict>(outcome.version);
+    const bool isComplete =
+        hasMarker ? verdict == StartVerdict::Complete : start.data == StoredData::Complete;
+    json.flag("complete", isComplete);
+    if (hasMarker && !isComplete) json.field("reason", toString(verdict));
+    return jsonResponse(json.endObject().take());
+  };
+}
+
+// Returns 0 if the parameter is absent.
+std::uint64_t markerIn(const Query& query, const std::string& name) {
+  const auto text = query.text(name);
+  if (!text) return 0;
+  const std::uint64_t token = parseHex64(*text).value_or(0);
+  if (token == 0)
+    refuseRequest(name + " must have 1 to 16 hexadecimal digits that are not all 0, but is " +
+                  inQuotes(*text));
+  return token;
 }
 
 void changeMaintenance(const Cluster& api, ServiceApi& services, Call& call, const Query& query,
@@ -45,11 +75,14 @@ void changeMaintenance(const Cluster& api, ServiceApi& services, Call& call, con
 }
 
 void announceStart(const Cluster& api, Call& call) {
-  const Query query(call.request.query, {"node", "complete"});
+  const Query query(call.request.query, {"node", "complete", "marker", "next_marker"});
   const NamedInstance instance = namedInstance(api, call, query);
   const StoredData data = query.flag("complete") ? StoredData::Complete : StoredData::Incomplete;
-  proposeFor(api, call, AnnounceStart{instance.node, instance.service, instance.id, data},
-             respondAbout(api, instance));
+  const AnnounceStart start{instance.node, instance.service,          instance.id,
+                            data,          markerIn(query, "marker"), markerIn(query, "next_marker")};
+  if (start.marker != 0 && (start.nextMarker == 0 || start.nextMarker == start.marker))
+    refuseRequest("marker needs a next_marker that differs from it, because every start leaves a new one");
+  proposeFor(api, call, start, respondAboutStart(api, start));
 }
 
 }  // namespace

@@ -108,6 +108,50 @@ bool isTheApplication(const ClusterState& state, const NodeRecord& node, const s
   return node.announcedService.empty() || node.announcedService == service;
 }
 
+StartVerdict judgeStart(const NodeRecord& node, const AnnounceStart& start) {
+  if (start.data == StoredData::Complete) return StartVerdict::Complete;
+  const auto known = std::ranges::find(node.startMarkers, start.service, &StartMarker::service);
+  const bool hasRecord = known != node.startMarkers.end();
+  if (hasRecord && known->token == start.nextMarker) return known->verdict;  // rule RepeatedStartKeepsVerdict
+  if (start.marker == 0) return StartVerdict::NoMarker;
+  if (!hasRecord) return StartVerdict::NoRecord;
+  return known->token == start.marker ? StartVerdict::Complete : StartVerdict::OtherMarker;
+}
+
+// A start without a marker ends the record, because the server may then write to any volume.
+void recordMarker(ApplyStep& step, const AnnounceStart& start, StartVerdict verdict) {
+  const NodeRecord& known = *step.state.findNode(start.node);
+  const auto node = std::make_shared<NodeRecord>(known);
+  std::vector<StartMarker>& markers = node->startMarkers;
+  std::erase_if(markers, [&start](const StartMarker& marker) { return marker.service == start.service; });
+  if (start.nextMarker != 0) markers.push_back({start.service, start.nextMarker, verdict});
+  if (markers.size() > kMaxStartMarkers)
+    markers.erase(markers.begin() + (markers.front().service == followed(step.state) ? 1 : 0));
+  if (markers != known.startMarkers) putNode(step, node);
+}
+
+void startApplication(ApplyStep& step, const AnnounceStart& start, StoredData data) {
+  const ClusterState& state = step.state;
+  const auto node = std::make_shared<NodeRecord>(*state.findNode(start.node));
+  node->announcedService = start.service;
+  const MemberId member = node->spec.member;
+  putNode(step, node);
+  if (node->serverData == ServerData::Unset && !node->storeStart) {
+    const bool isRestored = state.restoredAt != WallTime() && state.findStore(member) != nullptr;
+    // A server whose marker is missing or wrong may still have data that no other server has.
+    const bool isEmpty = data == StoredData::Incomplete && !isRestored && start.nextMarker == 0;
+    if (isEmpty || isSafe(state))
+      setServerData(step, member, isEmpty ? ServerData::Known : ServerData::Unknown);
+  }
+  followApplications(step);
+  const StoreRecord* application = state.findStore(member);
+  if (reportsForItself(application) || (followed(state).empty() && application == nullptr)) return;
+  if (isSafe(state) && data == StoredData::Incomplete)
+    forgetData(step, member);
+  else
+    applicationCatchesUp(step, member);  // A service with a check does so only when that passes.
+}
+
 void updateChangedApplications(ApplyStep& step) {
   for (const auto& [id, oldAddress] : std::exchange(step.changedApplications, {})) {
     const NodeRecord* node = step.state.findNode(id);
@@ -195,26 +239,16 @@ Outcome applyBody(ApplyStep& step, const AnnounceStart& command) {
   if (command.service.empty() || (!isRegistered && command.service != followed(state)))
     return refused(OutcomeCode::NotFound, "service " + inQuotes(command.service) +
                                               " is neither followed nor registered on node " + command.node);
+  const StartVerdict verdict = judgeStart(*known, command);
+  const bool isApplication = isTheApplication(state, *known, command.service);
   if (isRegistered) forgetCheckResults(step, *instance);
-  if (!isTheApplication(state, *known, command.service)) return {};
-  const auto node = std::make_shared<NodeRecord>(*known);
-  node->announcedService = command.service;
-  const MemberId member = node->spec.member;
-  putNode(step, node);
-  if (node->serverData == ServerData::Unset && !node->storeStart) {
-    const bool isRestored = state.restoredAt != WallTime() && state.findStore(member) != nullptr;
-    const bool isEmpty = command.data == StoredData::Incomplete && !isRestored;
-    if (isEmpty || isSafe(state))
-      setServerData(step, member, isEmpty ? ServerData::Known : ServerData::Unknown);
-  }
-  followApplications(step);
-  const StoreRecord* application = state.findStore(member);
-  if (reportsForItself(application) || (followed(state).empty() && application == nullptr)) return {};
-  if (isSafe(state) && command.data == StoredData::Incomplete)
-    forgetData(step, member);
-  else
-    applicationCatchesUp(step, member);  // A service with a check does so only when that passes.
-  return {};
+  recordMarker(step, command, verdict);
+  if (isApplication)
+    startApplication(step, command,
+                     verdict == StartVerdict::Complete ? StoredData::Complete : StoredData::Incomplete);
+  Outcome outcome;
+  if (command.nextMarker != 0) outcome.version = static_cast<std::uint64_t>(verdict);
+  return outcome;
 }
 
 Outcome applyBody(ApplyStep& step, const AnnounceStop& command) {

@@ -56,7 +56,8 @@ bool isNonVoter(const ClusterState& state, const NodeSpec& announced) {
 }
 
 std::shared_ptr<const NodeRecord> newLife(const ApplyStep& step, const NodeSpec& spec, NodeStatus status,
-                                          const EarlierLife& before) {
+                                          const EarlierLife& before,
+                                          const std::vector<StartMarker>& startMarkers = {}) {
   NodeRecord node;
   node.spec = specAtLevel(step.state.level, spec);
   node.nonVoter = isNonVoter(step.state, spec);
@@ -64,6 +65,7 @@ std::shared_ptr<const NodeRecord> newLife(const ApplyStep& step, const NodeSpec&
   node.incarnation = before.incarnation + 1;
   node.joinedAt = before.incarnation > 0 ? before.joinedAt : step.now;
   node.lastSeenAt = step.now;
+  node.startMarkers = startMarkers;
   return std::make_shared<const NodeRecord>(std::move(node));
 }
 
@@ -79,7 +81,7 @@ void replaceMember(ApplyStep& step, const NodeRecord& old, const AddNode& comman
   const MemberId oldMember = old.spec.member;
   const EarlierLife before{old.incarnation, old.joinedAt, lastSign(step, old, command.lastSeenAt),
                            old.partitionsBeforeLeave};
-  const auto node = newLife(step, command.node, NodeStatus::Joining, before);
+  const auto node = newLife(step, command.node, NodeStatus::Joining, before, old.startMarkers);
   emitRejoin(step, node, before);
   put(step.state.tombstones, step.seed(), {oldMember, step.index});
   for (const ServiceSpec& offered : command.node.services)
@@ -111,7 +113,7 @@ Outcome addUnknownMember(ApplyStep& step, const AddNode& command) {
     const EarlierLife before{departed->incarnation, departed->joinedAt,
                              laterSeen(step, departed->lastSeenAt, command.lastSeenAt),
                              departed->partitionsBeforeLeave};
-    const auto node = newLife(step, spec, NodeStatus::Joining, before);
+    const auto node = newLife(step, spec, NodeStatus::Joining, before, departed->startMarkers);
     emitRejoin(step, node, before);
     // A node is removed automatically only after others have taken over all its copies.
     const bool isOutdated = departed->automatic;

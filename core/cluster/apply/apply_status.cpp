@@ -143,9 +143,15 @@ std::optional<Outcome> checkStatusChange(const ClusterState& state, const NodeRe
 
 void remember(ApplyStep& step, const NodeRecord& node, std::vector<PartitionId> partitions) {
   ClusterState& state = step.state;
-  const DepartedNode departed{node.spec.id,  node.spec.member,         node.incarnation,
-                              node.joinedAt, lastSign(step, node, {}), std::move(partitions),
-                              step.index};
+  const DepartedNode departed{node.spec.id,
+                              node.spec.member,
+                              node.incarnation,
+                              node.joinedAt,
+                              lastSign(step, node, {}),
+                              std::move(partitions),
+                              step.index,
+                              false,
+                              node.startMarkers};
   putDeparted(step, departed);
   if (state.departed.size() <= kMaxDeparted) return;
   const PersistentMap<DepartedNode>::Entry* oldest = nullptr;

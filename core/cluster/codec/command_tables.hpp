@@ -92,8 +92,10 @@ auto tableOf(Type<StartStore>)
              Since<2, Fixed64<3, &StartStore::run>>, Since<2, Fixed64<4, &StartStore::cluster>>,
              Since<2, OptionalVarint<5, &StartStore::after>>, Since<2, Message<6, &StartStore::marks>>,
              Since<4, Varint<7, &StartStore::byHooks>>>;
-auto tableOf(Type<AnnounceStart>) -> Table<Data<1, &AnnounceStart::node>, Data<2, &AnnounceStart::service>,
-                                           Data<3, &AnnounceStart::id>, Word<4, &AnnounceStart::data>>;
+auto tableOf(Type<AnnounceStart>)
+    -> Table<Data<1, &AnnounceStart::node>, Data<2, &AnnounceStart::service>, Data<3, &AnnounceStart::id>,
+             Word<4, &AnnounceStart::data>, Since<7, Fixed64<5, &AnnounceStart::marker>>,
+             Since<7, Fixed64<6, &AnnounceStart::nextMarker>>>;
 auto tableOf(Type<AnnounceStop>) -> Table<Fixed64<1, &AnnounceStop::member>, Varint<2, &AnnounceStop::boot>>;
 auto tableOf(Type<GiveUpWaiting>)
     -> Table<Varint<1, &GiveUpWaiting::partition>, Since<2, Varint<2, &GiveUpWaiting::all>>>;

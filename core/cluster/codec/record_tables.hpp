@@ -30,23 +30,25 @@ auto tableOf(Type<ClusterFacts>) -> decltype(kClusterSettingRows)::TableWith<
 auto tableOf(Type<OwnerChange>)
     -> Table<Varint<1, &OwnerChange::partition>, Fixed64s<2, &OwnerChange::owners>>;
 
-auto tableOf(Type<NodeRecord>)
-    -> Table<Message<1, &NodeRecord::spec>, Word<2, &NodeRecord::status>,
-             Varint<3, &NodeRecord::drainRequested>, Varint<4, &NodeRecord::incarnation>,
-             Varint<5, &NodeRecord::joinedAt>, Varint<6, &NodeRecord::lastSeenAt>,
-             Varint<7, &NodeRecord::absentSince>, Varints<8, &NodeRecord::partitionsBeforeLeave>,
-             Varint<9, &NodeRecord::leaving>, Since<1, Varint<10, &NodeRecord::storeStart>>,
-             Since<1, Varints<11, &NodeRecord::primariesBeforeDrain>>,
-             Since<3, Varint<12, &NodeRecord::heldBack>>, Since<4, Word<13, &NodeRecord::application>>,
-             Since<4, Data<14, &NodeRecord::announcedService>>, Since<4, Varint<15, &NodeRecord::stopping>>,
-             Since<5, Word<16, &NodeRecord::serverData>>, Since<6, Varint<17, &NodeRecord::unverified>>,
-             Since<6, Data<18, &NodeRecord::sharesServerWith>>, Since<7, Varint<19, &NodeRecord::nonVoter>>>;
+auto tableOf(Type<StartMarker>)
+    -> Table<Data<1, &StartMarker::service>, Fixed64<2, &StartMarker::token>, Word<3, &StartMarker::verdict>>;
+auto tableOf(Type<NodeRecord>) -> Table<
+    Message<1, &NodeRecord::spec>, Word<2, &NodeRecord::status>, Varint<3, &NodeRecord::drainRequested>,
+    Varint<4, &NodeRecord::incarnation>, Varint<5, &NodeRecord::joinedAt>, Varint<6, &NodeRecord::lastSeenAt>,
+    Varint<7, &NodeRecord::absentSince>, Varints<8, &NodeRecord::partitionsBeforeLeave>,
+    Varint<9, &NodeRecord::leaving>, Since<1, Varint<10, &NodeRecord::storeStart>>,
+    Since<1, Varints<11, &NodeRecord::primariesBeforeDrain>>, Since<3, Varint<12, &NodeRecord::heldBack>>,
+    Since<4, Word<13, &NodeRecord::application>>, Since<4, Data<14, &NodeRecord::announcedService>>,
+    Since<4, Varint<15, &NodeRecord::stopping>>, Since<5, Word<16, &NodeRecord::serverData>>,
+    Since<6, Varint<17, &NodeRecord::unverified>>, Since<6, Data<18, &NodeRecord::sharesServerWith>>,
+    Since<7, Varint<19, &NodeRecord::nonVoter>>, Since<7, Message<20, &NodeRecord::startMarkers>>>;
 
 auto tableOf(Type<DepartedNode>)
     -> Table<Data<1, &DepartedNode::id>, Fixed64<2, &DepartedNode::member>,
              Varint<3, &DepartedNode::incarnation>, Varint<4, &DepartedNode::joinedAt>,
              Varint<5, &DepartedNode::lastSeenAt>, Varints<6, &DepartedNode::partitionsBeforeLeave>,
-             Varint<7, &DepartedNode::removedAt>, Since<5, Varint<8, &DepartedNode::automatic>>>;
+             Varint<7, &DepartedNode::removedAt>, Since<5, Varint<8, &DepartedNode::automatic>>,
+             Since<7, Message<9, &DepartedNode::startMarkers>>>;
 
 auto tableOf(Type<Rebalance>)
     -> Table<Varint<1, &Rebalance::plan>, Word<2, &Rebalance::trigger>, Data<3, &Rebalance::triggerNode>,

@@ -269,6 +269,10 @@ struct AnnounceStart {
   NodeId node;
   std::string service, id;
   StoredData data = StoredData::Incomplete;
+  // The next two fields exist from feature level 7 on, and 0 means none. If `marker` is the `nextMarker` of
+  // the service's previous start on this node, the start is complete whatever `data` says.
+  std::uint64_t marker = 0;      // This token was found among the server's data.
+  std::uint64_t nextMarker = 0;  // This token replaces it. Outcome::version is then a StartVerdict.
 };
 
 // AnnounceStop says that this run of a node is about to stop cleanly.

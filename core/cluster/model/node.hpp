@@ -99,6 +99,26 @@ enum class ServerData : std::uint8_t {
 };
 std::string_view toString(ServerData data);
 
+// StartVerdict says whether an announced start with a marker counts as complete, or else why it does not.
+enum class StartVerdict : std::uint8_t {
+  Complete = 1,
+  NoMarker = 2,     // The server's data has no marker.
+  OtherMarker = 3,  // The marker is not the one that the previous start left.
+  NoRecord = 4,     // The cluster knows of no previous start that left a marker.
+};
+std::string_view toString(StartVerdict verdict);
+
+// A StartMarker is the random token that the latest announced start of a service has left among the server's
+// data. It belongs to the node's id, and so outlives the registration and the node's data directory.
+struct StartMarker {
+  std::string service;
+  std::uint64_t token = 0;
+  StartVerdict verdict = StartVerdict::Complete;  // A repeated announcement gets this verdict again.
+
+  friend bool operator==(const StartMarker&, const StartMarker&) = default;
+};
+inline constexpr std::size_t kMaxStartMarkers = 16;  // This limit applies to each node.
+
 // Not called Node: clusterkit::Node is the library's public class (include/clusterkit/node.hpp).
 struct NodeRecord {
   NodeSpec spec;
@@ -127,6 +147,8 @@ struct NodeRecord {
   // This field exists from kNonVoterLevel on. The node gets no vote, and gives up one that it still has when
   // the cluster can spare it.
   bool nonVoter = false;
+  // This field exists from feature level 7 on. The service that has started most recently comes last.
+  std::vector<StartMarker> startMarkers = {};
 
   friend bool operator==(const NodeRecord&, const NodeRecord&) = default;
 };
@@ -142,6 +164,7 @@ struct DepartedNode {
   LogIndex removedAt;
   // The leader removed the node after `rebalance.remove_after`. This is recorded from feature level 5 on.
   bool automatic = false;
+  std::vector<StartMarker> startMarkers = {};  // The node gets these back if it returns.
 
   friend bool operator==(const DepartedNode&, const DepartedNode&) = default;
 };

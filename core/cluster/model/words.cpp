@@ -131,6 +131,16 @@ std::string_view toString(StoredData data) {
   return {};
 }
 
+std::string_view toString(StartVerdict verdict) {
+  switch (verdict) {
+    case StartVerdict::Complete: return "complete";
+    case StartVerdict::NoMarker: return "no_marker";
+    case StartVerdict::OtherMarker: return "other_marker";
+    case StartVerdict::NoRecord: return "no_record";
+  }
+  return {};
+}
+
 std::string_view toString(NodeJoin::Kind kind) {
   switch (kind) {
     case NodeJoin::Kind::Join: return "join";
