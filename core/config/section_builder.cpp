@@ -47,8 +47,9 @@ ConfigValue& SectionBuilder::add(const std::string& key, std::string value, std:
   const std::vector<std::string> known = coreKeysOf(section);
   const bool isShown = isEvident || std::ranges::count(known, lowered(key)) > 0;
   const std::string title = sectionTitle(section) + " ";
+  const bool hasValue = !isPadding(value.substr(0, value.find_first_of(" \t;#")));
   if (isKey(key))
-    fail(line, title + (isShown ? key : kHiddenValue) + ": this key is given twice, first at " +
+    fail(line, title + (isShown || hasValue ? key : kHiddenValue) + ": this key is given twice, first at " +
                    there->second.origin + nestingHint(key));
   if (isShown && isKey(lowered(key)))
     fail(line, title + inQuotes(key) + " is not a key, keys are lower-case: " + inQuotes(lowered(key)));

@@ -105,6 +105,8 @@ TEST(ConfigIni, WhatIsNoIniIsRefusedWithItsLine) {
 }
 
 TEST(ConfigIni, KeysAreLowerCaseAndThereOnce) {
+  EXPECT_THAT(iniError("[sink.a]\nurl=a\nurl=b\n"), HasSubstr("url: this key is given twice"));
+  EXPECT_THAT(iniError("[sink.a]\nc2vj==\nc2vj= ; old\n"), HasSubstr("(hidden): this key is given twice"));
   EXPECT_EQ(iniError("[node]\nId = 1\n"), "c.ini:2: [node] 'Id' is not a key, keys are lower-case: 'id'");
   EXPECT_EQ(iniError("[node]\nid = 1\n\nid = 1\n"),
             "c.ini:4: [node] id: this key is given twice, first at c.ini:2");
