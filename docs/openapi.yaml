@@ -891,7 +891,7 @@ paths:
                   type: boolean
                   description: >-
                     The store is being closed. It hands its primaries over, but stays in sync until a primary reports it or its heartbeats time out.
-                    This needs feature level 7, and gets 409 while another store is `failing`.
+                    This needs feature level 7, and gets 409 while another store is `failing` on a node that is up.
       responses:
         '200': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/NotFound'}

@@ -268,6 +268,9 @@ StoreReply StoreRules::respondFromData(const StoreRequest& request, Epoch epoch)
       return {Code::Done, epoch, run_};
     case StoreRequest::Kind::Read:
       if (!isServed) break;
+      // A client that asks all owners itself begins with this request, and cannot report a closed one.
+      if (at(partition).primary == self_)
+        for (const MemberId owner : at(partition).whole) inSync_.needs(owner);
       return {Code::Done, epoch, run_, data_.read(partition, request.key)};
     case StoreRequest::Kind::BeginCopy:
     case StoreRequest::Kind::EndCopy:

@@ -32,14 +32,17 @@ bool isPrimaryIsolated(const ClusterState& state, PartitionId partition, MemberI
 
 // Hands over the primaries of a store that is being closed. Its data may be on disk, so it stays in sync
 // until a primary reports that a write needs it, or its heartbeats time out. Only one store at a time may do
-// so. If all stores were closed under load, the last one would otherwise accept writes alone.
+// so. If all stores were closed under load, the last one would otherwise accept writes alone. A store whose
+// node is not live does not count, because nobody reports it as silent, so it stays Failing until it returns.
 Outcome closeStore(ApplyStep& step, const ReportStoreFailure& command) {
   const StoreRecord& closing = *step.state.findStore(command.member);
   if (closing.state == StoreState::Failing) return {};
-  for (const auto& entry : step.state.stores)
-    if (entry.value.state == StoreState::Failing && !entry.value.byHooks)
+  for (const auto& entry : step.state.stores) {
+    if (entry.value.state != StoreState::Failing || entry.value.byHooks) continue;
+    if (const NodeRecord* node = step.state.findNode(entry.key); node != nullptr && isLive(node->status))
       return refused(OutcomeCode::IllegalTransition,
                      "the store of node " + entry.key + " is stopping or failing too");
+  }
   put(step.state.stores, step.seed(),
       StoreRecord{closing.node, StoreState::Failing, command.run, command.problem});
   step.state.topologyIndex = step.index;

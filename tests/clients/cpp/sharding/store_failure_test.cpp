@@ -174,6 +174,40 @@ TEST_F(StoreFailureStory, StoresThatAreClosedUnderLoadLeaveNoOwnerAlone) {
   EXPECT_TRUE(isWhole(third_));
 }
 
+TEST_F(StoreFailureStory, AClosedStoreDoesNotDelayAClientThatAsksAllOwners) {
+  world_.store(replica_).rules().stop(StoreExit::Close);
+  world_.pass(1s);
+  world_.store(replica_).die();
+  ASSERT_TRUE(isWhole(replica_));
+  SimulatedStore& primary = world_.store(primary_);
+  primary.rules().receive(
+      {StoreRequest::Kind::Read, PartitionId(0), primary.map().partitions[0].epoch, "key"},
+      [](const StoreReply&) {});
+  world_.pass(1s);
+  EXPECT_FALSE(isWhole(replica_));
+  EXPECT_EQ(stateOf(replica_), StoreState::Failing) << "it has not timed out";
+}
+
+// An embedded node stops right after its store, which then stays Failing for as long as the node is away.
+TEST_F(StoreFailureStory, AClosedStoreOnANodeThatIsDownLetsTheNextOneHandOver) {
+  StateBuilder builder(world_.state());
+  const ClusterState& state = builder.state();
+  std::uint64_t sequence = 0;
+  const auto applies = [&](CommandBody body) {
+    const Command command{{MemberId(1), 2, ++sequence}, {}, {}, std::move(body)};
+    return builder.apply(LogIndex(state.appliedIndex.value + 1), state.appliedTerm, command).applied();
+  };
+  const auto closes = [&](MemberId member) {
+    return applies(ReportStoreFailure{member, state.findStore(member)->run, StoreState::Running, "closed"});
+  };
+  ASSERT_TRUE(closes(replica_));
+  EXPECT_FALSE(closes(primary_));
+  ASSERT_TRUE(applies(SetNodeStatus{replica_, 0, NodeStatus::Down, {}, {}, {}}));
+  EXPECT_TRUE(closes(primary_));
+  EXPECT_EQ(state.partitions->primaryOf(PartitionId(0)), third_);
+  EXPECT_TRUE(state.copiesOf(PartitionId(0)).isWhole(primary_));
+}
+
 TEST_F(StoreFailureStory, TheLastStoreToStopWaitsForRunningCopies) {
   for (const MemberId member : {replica_, third_, primary_}) {
     world_.store(member).rules().stop(StoreExit::Stop);

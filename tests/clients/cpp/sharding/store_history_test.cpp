@@ -48,6 +48,12 @@ TEST_P(StoreHistory, IsLinearizableAndEveryOwnerHasEverythingInTheEnd) {
 const Trouble kEverydayTroubles[] = {
     {"Peace", {}},
     {"MovesOfPartitions", {.nodes = 4, .moves = 2}},
+    {"CleanStopsWithClientsThatWriteThemselves",
+     {.nodes = 4,
+      .suspicions = 0.2,
+      .moves = 1,
+      .clients = StoreClients::Way::ToAllOwners,
+      .cleanStops = 0.5}},
     {"CrashesOfNodes", {.crashes = 0.5}},
     {"CrashesOfStoresAlone", {.storesAlone = 0.7}},
     {"LossOfData", {.losses = 0.5, .moves = 0.5}},

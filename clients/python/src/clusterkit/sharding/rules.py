@@ -180,9 +180,14 @@ class StoreRules:
             if shard.whole or self._shards.ownership(partition).merge_from:
                 self._marks.try_to_mark(partition)  # a full disk must not keep the last copy here
             return StoreReply(Code.DONE if shard.whole else Code.NOT_WHOLE, shard.epoch, run + shard.life)
-        if not self._shards.ownership(partition).whole:
+        now = self._shards.ownership(partition)
+        if not now.whole:
             return StoreReply(Code.NOT_READY, shard.epoch)
         if request.kind == Kind.READ:
+            # A client that asks all owners itself begins with this request, and cannot report a closed one.
+            if now.primary == self._shards.node:
+                for owner in now.whole:
+                    self._writes.in_sync.needs(owner)
             return StoreReply(Code.DONE, shard.epoch, run, self._data.read(partition, request.key))
         if request.key == mark_key(partition):
             return StoreReply(Code.NOT_READY, shard.epoch)
