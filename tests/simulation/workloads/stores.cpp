@@ -13,6 +13,14 @@ constexpr std::uint64_t kKeys = 3;
 
 std::string keyOf(std::uint64_t number) { return "key-" + text(number); }
 
+// Ends a store while its node keeps running. Stores::look() then starts it again on its disk.
+void closeStore(Scheduler& scheduler, SimulatedStore& store, Duration exitAfter) {
+  store.rules().stop(StoreExit::Close);
+  scheduler.after(exitAfter, [&store] {
+    if (store.runs()) store.die();
+  });
+}
+
 }  // namespace
 
 Stores::Stores(Cluster& cluster)
@@ -104,6 +112,9 @@ void Stores::clientTurn() {
   if (!cluster_.plan().stores || stopped_) return;
   const std::string key = keyOf(dice_.below(kKeys));
   dice_.oneIn(2) ? clients_.write(key) : clients_.read(key);
+  for (auto& [member, beside] : stores_)
+    if (beside.store->runs() && dice_.oneIn(400))
+      closeStore(scheduler(), *beside.store, dice_.between(Duration(1ms), Duration(1s)));
   scheduler().after(dice_.between(Duration(1ms), Duration(60ms)), [this] { clientTurn(); });
 }
 
