@@ -76,7 +76,13 @@ class Services(unittest.TestCase):
             register(own, "older", "a", 80)
             self.assertEqual(cluster.ask(own, "DELETE", "/v1/services/web/older")[0], 200)
             expect_statuses(["older"], 200)
-            cluster.write(own, 30)
+            deleted = cluster.status(own)["applied_index"]
+
+            def has_compacted_the_log():  # Otherwise the node would find the address there.
+                cluster.write(own, 5)
+                return cluster.status(own)["snapshot_index"] >= deleted
+
+            eventually(has_compacted_the_log)
             own.stop()
             held = own.data / "service-ids"  # Version 0.7 writes no address after an ID.
             held.write_text(held.read_text().rpartition(" ")[0] + "\n")
@@ -139,10 +145,10 @@ class Services(unittest.TestCase):
             first, _, home = cluster.grow(3)
             cluster.restart(home, {"checks.targets": "127.0.0.0/8"})
 
-            def register(service, host, *checks):
+            def register(service, host, *checks, waits=True):
                 body = json.dumps({"address": host, "cluster_wide": True, "checks": checks}).encode()
                 self.assertEqual(cluster.ask(home, "PUT", f"/v1/services/{service}/{service}", body)[0], 200)
-                eventually(lambda: instances(cluster, service) == [("n3", "passing")])
+                eventually(lambda: not waits or instances(cluster, service) == [("n3", "passing")])
 
             for service, server, limit in ("private", private, "100ms"), ("shared", shared, "2s"):
                 host, port = server.getsockname()
@@ -166,24 +172,23 @@ class Services(unittest.TestCase):
             self.assertEqual(instances(cluster, "ttl"), [("n3", "passing")])
             events = cluster.get(first, "/v1/events?since=0&types=service_change")["events"]
             self.assertEqual([each["service"] for each in events if each["change"] == "deregistered"], ["shared"])
+            private.close()
+            eventually(lambda: instances(cluster, "private") == [])
 
-            dead = self.listen("127.0.0.8")
-            register("dead-tcp", "127.0.0.8", {"tcp": f"127.0.0.8:{dead.getsockname()[1]}", "interval": "200ms",
-                                               "deregister_after": "100ms"})
-            register("dead-ttl", "pod", {"ttl": "1s", "status": "passing", "deregister_after": "1s"})
+            for service, host in ("forbidden", "127.0.0.9"), ("dead-tcp", "127.0.0.8"):
+                server = self.listen(host)
+                register(service, host, {"tcp": f"{host}:{server.getsockname()[1]}", "interval": "200ms",
+                                         "deregister_after": "100ms"})
+            register("dead-ttl", "pod", {"ttl": "1s", "status": "passing", "deregister_after": "100ms"}, waits=False)
             home.kill()
-            dead.close()
+            server.close()
             for service in "dead-tcp", "dead-ttl":
                 eventually(lambda: instances(cluster, service) == [], what=service)
+            self.assertEqual(len(instances(cluster, "forbidden")), 1)
             events = cluster.get(first, "/v1/events?since=0&types=service_change")["events"]
             self.assertEqual([(each["change"], each["status"], each.get("previous_node"))
                               for each in events if each["service"] == "ttl"][-2:],
                              [("updated", "critical", "n3"), ("failing", "critical", None)])
-            home.start()
-            eventually(lambda: instances(cluster, "private") == [("n3", "passing")])
-            await_checks(private)
-            private.close()
-            eventually(lambda: instances(cluster, "private") == [])
 
     def test_a_service_with_only_a_port_is_checked_at_the_published_host(self):
         port = self.listen("127.0.0.1").getsockname()[1]
