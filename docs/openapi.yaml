@@ -2010,7 +2010,7 @@ paths:
                   reason:
                     type: string
                     enum: [no_marker, other_marker, no_record]
-                    description: Why a start with `next_marker` is incomplete. The request has no `marker`, or not the recorded one, or none is recorded
+                    description: Why a start with `next_marker` is incomplete. A token is recorded, but the request has no `marker` or another one; or none is recorded
         '404': {$ref: '#/components/responses/NotFound'}
         '409': {$ref: '#/components/responses/Conflict', description: '`upgrade_needed`: the feature level is too low.'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -3261,6 +3261,7 @@ components:
         last_seen_at: {$ref: '#/components/schemas/Time', description: 'Of a live node, its last change of status'}
         application: {enum: [passing, maintenance, failed], description: 'The followed service, if the node has ever had it'}
         unknown_data: {type: boolean, description: The followed service may have data from before the node joined}
+        marker_missing: {type: boolean, description: The latest start of `announced_service` found no marker although one was recorded}
         announced_service: {type: string, description: The service that announces its starts on this node}
         no_partitions:
           type: object

@@ -109,6 +109,9 @@ void announceWithMarker(const Session& session, std::string target, Duration tim
       instanceOf(response) + " may start now, and counts as " + verdictIn(response, path);
   file.finishStart(tokens);
   printDone(session, body, sentence);
+  if (response.flag("complete") == true) return;
+  say("the start is incomplete, so make sure that the server's volume is mounted; once the server runs, "
+      "clusterkit check says whether its partitions need a command");
 }
 
 }  // namespace

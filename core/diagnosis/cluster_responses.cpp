@@ -295,6 +295,7 @@ ClusterResponse askCluster(Source& client, const Connect& connect, Topology topo
     listed.announcedService = textIn(node, "announced_service");
     listed.declinesVote = node.flag("voter") == false;
     listed.unknownData = node.flag("unknown_data") == true;
+    listed.markerMissing = node.flag("marker_missing") == true;
   }
   if (cluster.nodes.empty()) {
     NodeResponse& alone = cluster.nodes.emplace_back();

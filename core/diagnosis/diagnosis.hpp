@@ -108,6 +108,7 @@ struct NodeResponse {
   std::vector<ProgramResponse> programs = {};
   bool declinesVote = false;  // The cluster or the node itself reports node.voter = false.
   std::vector<std::string> addressWarnings = {};
+  bool markerMissing = false;  // Its server's latest start did not find the marker of the previous one.
 };
 
 struct QuotaResponse {

@@ -190,21 +190,22 @@ class PartitionExplainer {
     const std::string promote = "clusterkit promote " + name_ + " --lose-writes";
     const std::string application = facade::usesCopyHooks(state_) ? "server" : "application store";
     const bool adopts = copies.whole().empty() && facade::canAdoptServers(state_);
+    const std::string choice =
+        "After a restore, run clusterkit adopt, which takes all partitions offline. Otherwise, ";
     if (const std::vector<NodeId> awaited = waitsFor(state_, partition_); !awaited.empty())
       out_.waiting.push_back(
           {"With handoff = safe only an owner with all writes may serve, so it waits for the " + application +
                " of " + listOf(awaited) + ".",
            std::nullopt,
            "Start that " + application + " and its node" +
-               (adopts ? " unless it is lost, and then run clusterkit adopt."
-                       : "; or continue without its writes with " + promote + ".")});
+               (adopts ? " unless it is lost. " + choice : "; or ") + "continue without its writes with " +
+               promote + "."});
     else if (copies.filling().empty())
       out_.waiting.push_back(
           {"No " + application + " is known to have all its writes, so it waits for an operator.",
            std::nullopt,
-           adopts
-               ? "clusterkit adopt merges the data of all servers, and all partitions are offline meanwhile."
-               : promote + " continues with the data of the running " + application + "s."});
+           (adopts ? "First make sure that its servers run on the right volumes. " + choice : "") + promote +
+               " continues with the data of the running " + application + "s."});
   }
 
   std::string reportRemedy(const std::string& nodes) const {

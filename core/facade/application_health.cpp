@@ -6,6 +6,7 @@
 
 #include "base/text.hpp"
 #include "cluster/apply/apply_copies.hpp"
+#include "cluster/apply/apply_moves.hpp"
 
 namespace clusterkit::facade {
 namespace {
@@ -63,34 +64,38 @@ bool expectsPartitions(const ClusterState& state, const NodeRecord& node) {
   return false;
 }
 
-// The advice of the next two functions must agree with the table in docs/operate/recovery.md.
+// This advice must agree with the table in docs/operate/recovery.md. Only the operator knows whether a server
+// was restored, in which case it may have partitions that it no longer owns. Otherwise an adoption would
+// needlessly take the other partitions offline, and could bring deleted keys back from outdated copies.
+std::string adoptOrPromote() {
+  return std::string("after a restore, run ") + kAdopt +
+         ", which merges all servers' data, even outdated copies, while all partitions are offline; "
+         "otherwise, run " +
+         kPromoteAll + ", which continues with the data of the running owners";
+}
+
 std::string waitForStores(const ClusterState& state, const Nodes& awaited) {
   if (canAdoptServers(state))
     return " for the servers of " + listed(awaited) +
-           ": start those nodes and servers unless they are lost, " + "and then run " + kAdopt;
+           ": start those nodes and servers unless they are lost; " + adoptOrPromote();
   return " for what the stores of " + listed(awaited) +
          " have: start these stores, or continue without them by " + kPromoteAll;
 }
 
-// The cluster cannot tell restored servers from servers that have lost their latest writes. An adoption suits
-// both, because a backup may have a partition on a server that no longer owns it.
-std::string waitForOperator(const ClusterState& state, std::size_t waiting) {
-  if (!usesCopyHooks(state) || !usesHooks(state) || followed(state).empty())
+// Either command would make a server on the wrong volume serve what that volume has.
+std::string waitForOperator(const ClusterState& state, const Nodes& owners) {
+  if (!usesCopyHooks(state) || !usesHooks(state) || followed(state).empty() || owners.empty())
     return std::string(" because no store is known to have all writes: ") + kPromoteAll +
            " continues with what the running stores have";
-  const std::string cause = " because no server is known to have all writes: ";
-  if (!canAdoptServers(state))
-    return cause + "start all nodes and servers, and then run " + kAdopt + "; if a machine is lost, " +
-           kPromoteAll + " continues without it";
-  const std::string advice =
-      cause + "run " + kAdopt + ", which merges the data of all servers while all partitions are offline";
-  if (waiting == state.partitions->partitionCount()) return advice;
-  return advice + "; if no server was restored, " + kPromoteAll + " suffices, and keeps the others online";
+  return std::string(" because no server is known to have all writes: first ") +
+         (canAdoptServers(state) ? "" : "start all nodes and servers that are not lost, and ") +
+         "make sure that the right volume is mounted on " + listed(owners) +
+         ", and restart a server that has started without it; " + adoptOrPromote();
 }
 
 void addWaiting(const ClusterState& state, std::vector<std::string>& problems) {
   std::size_t forStores = 0, forMerges = 0, forOperator = 0;
-  Nodes awaited, mergers;
+  Nodes awaited, mergers, owners;
   for (const auto& entry : state.copies) {
     const CopiesRecord& copies = entry.value;
     if (!copies.whole.empty()) continue;
@@ -98,12 +103,15 @@ void addWaiting(const ClusterState& state, std::vector<std::string>& problems) {
     awaited.insert(nodes.begin(), nodes.end());
     if (!copies.filling.empty()) mergers.emplace(state.nodeIdOf(copies.filling.front().member));
     ++(!copies.filling.empty() ? forMerges : nodes.empty() ? forOperator : forStores);
+    if (copies.filling.empty() && nodes.empty())
+      for (const MemberId owner : presentOwners(state, copies.partition))
+        owners.emplace(state.nodeIdOf(owner));
   }
   if (forStores > 0) problems.push_back(partitionsWait(forStores) + waitForStores(state, awaited));
   if (forMerges > 0)
     problems.push_back(partitionsWait(forMerges) + " while the stores of " + listed(mergers) +
                        " merge what other stores have");
-  if (forOperator > 0) problems.push_back(partitionsWait(forOperator) + waitForOperator(state, forOperator));
+  if (forOperator > 0) problems.push_back(partitionsWait(forOperator) + waitForOperator(state, owners));
 }
 
 void addUnverified(const ClusterState& state, std::vector<std::string>& problems) {

@@ -25,8 +25,8 @@ def section(page, heading):
 SETUP = section("develop/shard.md", "Set up the cluster")
 STEPS = re.findall(r"^\d+\. .*(?:\n .*)*", SETUP, re.MULTILINE)
 RECOVERY = section("operate/recovery.md", "Servers with copy hooks")
-# check names a second command for a situation that the cluster cannot tell from that of the row.
-ALTERNATIVE = re.compile(r"; if no server was restored, .*")
+# The cluster cannot tell whether a server was restored, so check names a command for each case.
+AFTER_A_RESTORE, OTHERWISE = "after a restore, .*; otherwise, ", "; otherwise, .*"
 
 
 def commands_in(text):
@@ -116,11 +116,12 @@ class Manual(unittest.TestCase):
         self.assertEqual(bool(only), self.copies == 1)
         return only, [key for key in KEYS if key not in only]
 
-    def advice(self):
+    def advice(self, is_restored):
         """Returns the recovery commands in the findings of check, in their order and without repetitions."""
         report = self.first.cli("check", check=False)
         findings = "\n".join(line for line in re.split(r"\n(?=\S| *warning:)", report) if "warning:" not in line)
-        found = re.findall(r"clusterkit (adopt|promote(?: --[a-z-]+)*|remove \S+)", ALTERNATIVE.sub("", findings))
+        findings = re.sub(OTHERWISE if is_restored else AFTER_A_RESTORE, "", findings)
+        found = re.findall(r"clusterkit (adopt|promote(?: --[a-z-]+)*|remove \S+)", findings)
         return [command.split() for command in dict.fromkeys(found)]
 
     def follow_row(self, event):
@@ -128,7 +129,7 @@ class Manual(unittest.TestCase):
         [row] = [line.split("|") for line in RECOVERY.splitlines() if line.startswith(f"| {event}")]
         cell = row[3 if self.copies == 1 else 2]
         try:
-            wait_for("check agrees with the table", lambda: self.advice() == commands_in(cell))
+            wait_for("check agrees with the table", lambda: self.advice("restored" in event) == commands_in(cell))
         except TimeoutError:
             self.fail(f"the table says{cell}, but check says:\n" + self.first.cli("check", check=False))
         for command in commands_in(cell.replace("NODE", self.last.name)):
@@ -153,6 +154,23 @@ class Manual(unittest.TestCase):
         self.follow_row("A power cut, with durable servers" if self.flags else "A power cut, with other servers")
         self.await_check()
         self.expect(b"before the cut")
+
+    def survive_wrong_volume(self):
+        self.write(b"before the wrong volume")
+        log, aside = self.last.directory / "appendonlydir", self.last.directory / "unmounted"
+        self.last.kill_server()
+        log.rename(aside)
+        self.last.start_server(f"--marker={self.last.directory}/marker-on-the-wrong-volume")
+        self.await_servers()
+        self.assertEqual("right volume" in self.first.cli("check", check=False), self.copies == 1)
+        self.last.kill_server()
+        shutil.rmtree(log, ignore_errors=True)
+        aside.rename(log)
+        self.last.start_server(f"--marker={self.last.directory}/clusterkit.marker")
+        self.await_servers()
+        self.follow_row("A start on the wrong volume")
+        self.await_check()
+        self.expect(b"before the wrong volume")
 
     def restore_servers(self, machines):
         self.write(b"in the backup")
@@ -224,6 +242,7 @@ class Manual(unittest.TestCase):
 
     def survive_outages_and_restores(self):
         self.survive_power_cut()
+        self.survive_wrong_volume()
         self.survive_restored_server()
         self.survive_all_servers_restored()
         self.survive_restored_cluster()

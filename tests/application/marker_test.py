@@ -65,6 +65,14 @@ class Marker(unittest.TestCase):
         interrupt(self.machine, self.file)()
         self.assertEqual(self.start(), "no_marker")
 
+    def test_says_what_to_do_only_when_the_start_is_incomplete(self):
+        command = [self.machine.cluster.programs / "clusterkit", "--address", self.machine.address,
+                   "service", "starting", "kv", "--marker", self.file]
+        self.assertEqual(subprocess.run(command, capture_output=True, text=True, check=True).stderr, "")
+        self.file.unlink()
+        self.assertRegex(subprocess.run(command, capture_output=True, text=True, check=True).stderr,
+                         "volume is mounted.*clusterkit check")
+
     def test_counts_as_missing_when_it_is_damaged(self):
         line = self.file.read_bytes()
         for content in b"", line[:5], line[:-1], line[:30] + bytes(28), bytes(4096):

@@ -14,19 +14,21 @@ void startFromBackup(HookedServers& cluster, const std::vector<std::uint64_t>& s
   cluster.work(1s);
 }
 
-TEST(RecoveryAdvice, NamesOnlyAdoptWhenAllPartitionsWait) {
-  HookedServers cluster(1);
-  startFromBackup(cluster, {1, 2, 3});
-  const std::vector<std::string> problems = facade::applicationProblems(cluster.state());
-  ASSERT_THAT(problems, ElementsAre(ContainsRegex("run 'clusterkit adopt'")));
-  EXPECT_THAT(problems.front(), testing::Not(ContainsRegex("promote")));
+// An adoption would take the other partitions offline, and could bring back keys from outdated copies.
+TEST(RecoveryAdvice, NamesAdoptOnlyForARestore) {
+  for (const auto& servers : {std::vector<std::uint64_t>{1}, std::vector<std::uint64_t>{1, 2, 3}}) {
+    HookedServers cluster(1);
+    startFromBackup(cluster, servers);
+    EXPECT_THAT(facade::applicationProblems(cluster.state()),
+                ElementsAre(ContainsRegex("after a restore, run 'clusterkit adopt'.*otherwise, .*promote")));
+  }
 }
 
-TEST(RecoveryAdvice, NamesPromoteSecondWhenAdoptWouldTakeOtherPartitionsOffline) {
+TEST(RecoveryAdvice, AsksForTheRightVolumeBeforeAnyCommand) {
   HookedServers cluster(1);
-  startFromBackup(cluster, {1});
+  startFromBackup(cluster, {2});
   EXPECT_THAT(facade::applicationProblems(cluster.state()),
-              ElementsAre(ContainsRegex("run 'clusterkit adopt'.*if no server was restored, .*promote")));
+              ElementsAre(ContainsRegex("^[^']*right volume is mounted on node node-2, ")));
 }
 
 TEST(RecoveryAdvice, AsksForTheMissingServerWhileAdoptIsRefused) {
@@ -35,9 +37,8 @@ TEST(RecoveryAdvice, AsksForTheMissingServerWhileAdoptIsRefused) {
   cluster.kill(3);
   cluster.run(4s);
   EXPECT_EQ(cluster.apply(AdoptStores{}).code, OutcomeCode::IllegalTransition);
-  EXPECT_THAT(
-      facade::applicationProblems(cluster.state()),
-      ElementsAre(ContainsRegex("start all nodes and servers.*adopt.*if a machine is lost.*promote")));
+  EXPECT_THAT(facade::applicationProblems(cluster.state()),
+              ElementsAre(ContainsRegex("start all nodes and servers that are not lost.*adopt.*promote")));
 }
 
 TEST(RecoveryAdvice, NamesAdoptWhenARestoredClusterWaitsForFormerMembers) {
@@ -46,7 +47,7 @@ TEST(RecoveryAdvice, NamesAdoptWhenARestoredClusterWaitsForFormerMembers) {
   cluster.pass(1);
   cluster.must(StartStore{.member = cluster.member(1), .data = StoredData::Complete, .byHooks = true});
   EXPECT_THAT(facade::applicationProblems(cluster.state()),
-              ElementsAre(ContainsRegex("node-2, node-3: start those .*then run 'clusterkit adopt'$")));
+              ElementsAre(ContainsRegex("node-2, node-3: start those .*restore, run 'clusterkit adopt'")));
   EXPECT_TRUE(cluster.apply(AdoptStores{}).applied());
 }
 

@@ -107,7 +107,7 @@ TEST_F(StartMarkers, OutliveARestoreThatRemovesTheNode) {
 
 TEST_F(StartMarkers, NeverSayThatANewServerIsEmpty) {
   cluster.add(4);
-  EXPECT_EQ(start(4, 0, 4), NoMarker);
+  EXPECT_EQ(start(4, 0, 4), NoRecord);
   EXPECT_EQ(cluster.node(4).serverData, ServerData::Unknown);
 }
 

@@ -87,7 +87,7 @@ class Volumes(unittest.TestCase):
             route = client.cluster.lookup(key)
             for owner in route.owners:
                 self.assertEqual(server(owner.address).hget(route.partition, key)[41:], value)
-        self.assertNotIn("rolled back", self.check().stdout)
+        self.assertNotRegex(self.check().stdout, "rolled back|without its marker")
 
     def cut_power(self):
         faults.cut_power(self.cluster)
@@ -103,6 +103,8 @@ class Volumes(unittest.TestCase):
         change_volume()
         interrupt(self.last, marker_of(self.last))()
         self.start(self.last, reason)
+        self.first.get("/v1/kv?limit=1")
+        self.assertEqual(f"without its marker on {self.last.name}:" in self.check().stdout, reason == "no_marker")
         self.last.kill_server()
         self.start(self.last, "complete")
         for machine in self.first, self.second:

@@ -111,10 +111,9 @@ bool isTheApplication(const ClusterState& state, const NodeRecord& node, const s
 StartVerdict judgeStart(const NodeRecord& node, const AnnounceStart& start) {
   if (start.data == StoredData::Complete) return StartVerdict::Complete;
   const auto known = std::ranges::find(node.startMarkers, start.service, &StartMarker::service);
-  const bool hasRecord = known != node.startMarkers.end();
-  if (hasRecord && known->token == start.nextMarker) return known->verdict;  // rule RepeatedStartKeepsVerdict
+  if (known == node.startMarkers.end()) return StartVerdict::NoRecord;
+  if (known->token == start.nextMarker) return known->verdict;  // rule RepeatedStartKeepsVerdict
   if (start.marker == 0) return StartVerdict::NoMarker;
-  if (!hasRecord) return StartVerdict::NoRecord;
   return known->token == start.marker ? StartVerdict::Complete : StartVerdict::OtherMarker;
 }
 

@@ -193,6 +193,9 @@ void writeNode(JsonText& out, const NodeRecord& node, std::string_view role) {
   if (node.application != ApplicationStatus::None) out.field("application", toString(node.application));
   if (!node.announcedService.empty()) out.field("announced_service", node.announcedService);
   if (node.serverData == ServerData::Unknown) out.flag("unknown_data", true);
+  for (const StartMarker& marker : node.startMarkers)
+    if (marker.service == node.announcedService && marker.verdict == StartVerdict::NoMarker)
+      out.flag("marker_missing", true);
   out.endObject();
 }
 
