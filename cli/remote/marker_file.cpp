@@ -58,11 +58,11 @@ bool resemblesMarker(std::string_view content) {
 }  // namespace
 
 MarkerFile::MarkerFile(fs::path path) : path_(std::move(path)) {
-  if (!path_.has_filename())
-    throw UsageError("--marker needs the path of a file among the server's data, not " +
+  // A relative path would put the marker in the caller's directory, where it outlives a missing volume.
+  if (!path_.is_absolute() || !path_.has_filename())
+    throw UsageError("--marker needs the absolute path of a file among the server's data, not " +
                      inQuotes(path_.string()));
-  const fs::path directory = path_.has_parent_path() ? path_.parent_path() : ".";
-  directory_ = OwnedDescriptor(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  directory_ = OwnedDescriptor(::open(path_.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!directory_.open()) refuseWithErrno(path_, "needs a directory that can be opened");
 }
 

@@ -21,7 +21,7 @@ struct MarkerTokens {
 
 class MarkerFile {
  public:
-  // Opens the file's directory, which must exist. Throws UsageError if `path` has no file name.
+  // Opens the file's directory, which must exist. Throws UsageError if `path` is relative or has no name.
   explicit MarkerFile(std::filesystem::path path);
 
   // Returns the tokens to announce, which are on disk by then. A file that is missing or damaged has no

@@ -148,8 +148,8 @@ void addServiceRisks(const ClusterResponse& cluster, Subject& subject) {
   warnOf(service + " has no health check on ", isUnchecked,
          ", so its failure moves no partition: add a check");
   warnOf(service + " has started without its marker on ", std::mem_fn(&NodeResponse::markerMissing),
-         ": if its volume is not mounted, stop the server, mount it, and start the server; if the disk is "
-         "new, the server's next start ends this warning");
+         ": if its volume is not mounted, stop the server, mount it, and start the server; otherwise, "
+         "the server's next start ends this warning");
   if (!usesHooks(cluster)) return;
   // After a restore, the nodes join again, and the cluster knows nothing of their earlier announcements.
   warnOf("a quick restart can lose data, because clusterkit service starting has not run on ", isUnannounced,

@@ -109,8 +109,9 @@ Subject partitionsOf(const ClusterResponse& cluster) {
   subject.findings = applicationFindings(cluster);
   if (!cluster.massFailure.empty()) subject.findings.push_back(cluster.massFailure);
   if (!cluster.awaited.empty())
-    subject.findings.push_back("some partitions wait for " + allOf(cluster.awaited) +
-                               ", which alone has all their writes" + helpForAwaited(cluster));
+    subject.findings.push_back("some partitions wait for " + allOf(cluster.awaited) + ", which alone " +
+                               (cluster.awaited.size() == 1 ? "has" : "have") + " all their writes" +
+                               helpForAwaited(cluster));
   else if (cluster.offline > cluster.withoutWhole)
     subject.findings.push_back(
         count(cluster.offline - cluster.withoutWhole, "partition") + " without a live owner" +

@@ -96,7 +96,8 @@ class Marker(unittest.TestCase):
 
     def test_needs_a_directory_and_a_name(self):
         self.expect_refusal(self.volume / "missing/marker", "No such file or directory")
-        self.expect_refusal(f"{self.volume}/", "--marker needs the path of a file", code=2)
+        for path in f"{self.volume}/", "clusterkit.marker":
+            self.expect_refusal(path, "--marker needs the absolute path of a file", code=2)
 
     def test_is_readable_whatever_the_umask(self):
         self.addCleanup(os.umask, os.umask(0o077))
