@@ -28,7 +28,8 @@ cleanup() {
 }
 trap cleanup EXIT
 
-now() { date +%s%3N; }
+# Prints the Unix time in milliseconds. Only GNU date can shorten %N, and Bash writes the locale's decimal separator.
+now() { echo $((${EPOCHREALTIME/[!0-9]/} / 1000)); }
 address() { echo "127.0.0.1:$((base + $1))"; }
 get() { curl -sS --max-time 2 "http://$(address "$1")$2"; }
 fail() { echo "NOT SO: $*" >&2; exit 1; }

@@ -14,9 +14,10 @@ refuse_if_late() {
     exit 1
   fi
   echo "$epoch" >"$partition.epoch.new"
-  sync "$partition.epoch.new"
+  # Without -d, the sync of uutils (Ubuntu 26.04) waits for every file system, and reports no write error.
+  sync -d "$partition.epoch.new"
   mv "$partition.epoch.new" "$partition.epoch"
-  sync .
+  sync -d .
 }
 
 # An upload without --temp-dir has a name like .photo.Ab12Cd until it is finished. Its client also sends it here.
@@ -55,7 +56,7 @@ copy() {
   [ $status = 0 ] || { printf '%s\n' "$output" >&2; exit 1; }
   [ $repair = --checksum ] || refuse_if_contents_differ
   # The source may be dropped next, and --fsync does not cover the files' names.
-  find "files/$partition" -type d -exec sync files {} +
+  find "files/$partition" -type d -exec sync -d files {} +
 }
 
 refuse_if_late

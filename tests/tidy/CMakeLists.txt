@@ -8,3 +8,6 @@ target_compile_definitions(tidy_test PRIVATE CLUSTERKIT_SOURCE_DIR="${CMAKE_SOUR
 
 add_test(NAME tidy_words COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/words_test.py)
 set_tests_properties(tidy_words PROPERTIES LABELS tidy TIMEOUT 300)
+
+add_test(NAME tidy_portability COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/portability_test.py)
+set_tests_properties(tidy_portability PROPERTIES LABELS tidy TIMEOUT 120)
