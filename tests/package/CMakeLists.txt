@@ -8,3 +8,6 @@ add_test(NAME package_parent COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/parent_project 
 add_test(NAME package_checked COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/checked_project ${CMAKE_BINARY_DIR} ${CMAKE_CURRENT_BINARY_DIR})
 add_test(NAME package_build_tree COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/build_tree ${CMAKE_BINARY_DIR})
 set_tests_properties(package package_build_tree package_parent package_checked PROPERTIES LABELS e2e TIMEOUT 900)
+
+add_test(NAME package_with_poco COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/project_with_poco ${CMAKE_BINARY_DIR})
+set_tests_properties(package_with_poco PROPERTIES LABELS e2e TIMEOUT 240 SKIP_RETURN_CODE 77)
