@@ -24,7 +24,7 @@ services:
     user: "0:10001"  # root reads the originals, and the nodes' group reads the copies
     cap_drop: [ALL]
     cap_add: [DAC_OVERRIDE]
-    security_opt: [no-new-privileges]
+    security_opt: [no-new-privileges, label=disable]  # SELinux would deny the bind mounts, and `z` would relabel the originals
     network_mode: none
     read_only: true
     tmpfs: [/data]

@@ -4,6 +4,8 @@ import socket
 import subprocess
 import unittest
 
+import manifests
+
 
 def start(*command, **variables):
     environment = {"PATH": "/usr/bin:/bin", **variables}
@@ -49,6 +51,14 @@ class Entrypoint(unittest.TestCase):
         refused = start()
         self.assertEqual(refused.returncode, 2)
         self.assertIn("NODE_ID is not set", refused.stderr)
+
+
+class Compose(unittest.TestCase):
+    def test_a_service_can_read_its_bind_mounts_with_selinux(self):
+        for file in "compose.yaml", "packaging/image/compose.tls.yaml":
+            for name, service in manifests.load(file)["services"].items():
+                if any(volume.startswith((".", "/")) for volume in service.get("volumes", [])):
+                    self.assertIn("label=disable", service.get("security_opt", []), name)
 
 
 if __name__ == "__main__":
