@@ -25,13 +25,7 @@ def enter_namespaces() -> None:
     os.environ.update(PATRONI_EXAMPLE_NAMESPACES="1", PATH=f"{os.environ['PATH']}:/usr/sbin")
     if missing := [program for program in ("patroni", "pgbouncer", "ip") if not shutil.which(program)]:
         sys.exit(f"{missing[0]} was not found: run scripts/install-deps --patroni")
-    # The shell stays as process 1, which reaps the servers that Patroni has detached.
-    unshare = ["unshare", "--map-root-user", "--net", "--ipc", "--pid", "--mount-proc", "--kill-child",
-               "sh", "-c", 'ip link set lo up && "$@"; exit', "sh"]
-    if subprocess.run([*unshare, "true"]).returncode:
-        print("skipped: this machine allows no user namespaces")
-        sys.exit(77)
-    os.execvp("unshare", [*unshare, *sys.orig_argv])
+    os.execv(HERE / "in_namespaces.sh", ["in_namespaces.sh", *sys.orig_argv])
 
 
 class Member(Machine):

@@ -3,6 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 if [ $# -eq 0 ]; then
+  examples/postgres/failover/in_namespaces.sh true
   scripts/install-deps --patroni
   source scripts/existing_build.bash
   update_build hooks-script
