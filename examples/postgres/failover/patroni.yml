@@ -21,6 +21,8 @@ bootstrap:
     synchronous_mode: true
     # Patroni would otherwise drop the slot of a move.
     ignore_slots: [{type: logical, plugin: pgoutput}]
+    # Patroni 4 would otherwise keep unused slots for cascading and removed members, and moves would wait for them.
+    member_slots_ttl: 0
     postgresql:
       use_pg_rewind: true
       # ../postgresql.conf explains these.

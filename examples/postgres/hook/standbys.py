@@ -36,8 +36,10 @@ class Standbys:
         if slot := self.control.value("""
                 SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'physical' AND wal_status IS NOT NULL
                 AND NOT EXISTS (SELECT FROM pg_stat_replication WHERE pid = active_pid)"""):
+            # The text is short, because `clusterkit check` shows only 226 characters of it.
             raise NotReady(f"the standby {slot} of {self.address} is disconnected: "
-                           "start it (or the archiver with that slot), or drop the slot if it is gone for good")
+                           "start it (or its archiver), or drop the slot if it is gone for good; "
+                           "for Patroni 4, set member_slots_ttl=0 (patronictl edit-config)")
         if gone := self.seen - set(positions):
             raise NotReady(f"the standby {min(gone)} of {self.address} has disconnected")
         if (names := self.synchronous_names()) and not self.control.run("""

@@ -118,6 +118,12 @@ class Standbys(HookCalls):
             self.assertIn("standby without_slot", self.refused("copy", 2, self.b, self.a))
         self.assert_states("open", None)
 
+    def test_names_the_remedy_for_a_slot_of_patroni_in_a_line_that_check_shows_whole(self):
+        self.a.sql("SELECT pg_create_physical_replication_slot('cascading_member_of_pair_1', true)")
+        self.addCleanup(self.a.sql, "SELECT pg_drop_replication_slot('cascading_member_of_pair_1')")
+        line = self.refused("copy", 2, self.b, self.a).replace(self.a.host, "primary.pair-1.service.consul")
+        self.assertIn("set member_slots_ttl=0 (patronictl edit-config)", f"exit code 1: {line}"[:239])
+
     def test_reopens_the_source_and_retries_when_a_standby_is_lost_during_the_pause(self):
         with self.held_pause(2) as copy:
             stop_standby(self.b)
