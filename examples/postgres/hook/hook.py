@@ -13,6 +13,7 @@ import sys
 
 from attempts import first_attempt, forget_outdated_failure, record_failed_switch, require_no_failed_switch
 from dump import copy_properties, create_like, dump_and_restore, require_ready, try_properties
+from programs import require_suitable_programs
 from replication import CannotReplicate, find_obstacle, replicate_and_close
 from server import Database, Server
 from session import DatabaseError, Failure, NotReady
@@ -44,6 +45,7 @@ def copy_partition(source: Server, target: Server, is_recovery: bool) -> None:
         original = original._replace(name=source.partition, is_open=True)
 
     source.clean_up()
+    require_suitable_programs(source, target)
     require_ready(source, original.name, target)
     try:
         if original.is_open:

@@ -12,6 +12,7 @@ from publication import USER_RELATIONS, publish, unpublished_tables
 from schema import Refreshes, schema_version
 from server import MOVE, Server, random_id
 from session import Session, errors
+from tls import tls_parameters
 
 # The clients are disconnected when the target is at most this many seconds behind.
 MAX_LAG = 0.25
@@ -118,7 +119,7 @@ def require_schema(old: Session, version: list[str]) -> None:
 def subscribe(new: Session, source: Server, slot: str) -> None:
     """Lets the target's server connect to the source, with the hook's credentials."""
     info = source.control.connection.info
-    tls = {name: value for name, value in info.dsn_parameters.items() if name.startswith("ssl")}
+    tls = tls_parameters(info.dsn_parameters)
     parameters = source.connection_string(source.partition, user=info.user, password=info.password, **tls)
     # This keeps the password out of the server's log.
     new.run("SET log_statement = none; SET log_min_error_statement = panic; SET log_min_duration_statement = -1")
@@ -148,16 +149,26 @@ def wait_for_earlier_commits(old: Session, new: Session) -> None:
     old.run(f"INSERT INTO {MOVE}.markers VALUES (%s)", marker)
     last_seen_working = time.monotonic()
     while not new.value(f"SELECT true FROM {MOVE}.markers WHERE id = %s", marker):
-        is_enabled, is_working = new.run("""
-            SELECT subenabled, received_lsn IS NOT NULL
-            FROM pg_subscription s JOIN pg_stat_subscription ON subid = s.oid JOIN pg_database d ON d.oid = subdbid
-            WHERE datname = current_database()""")[0]
+        is_enabled, is_working = subscription_state(new)
         require_named_standbys(old)  # This also fails when the source is lost, or the move is canceled.
         if is_working:
             last_seen_working = time.monotonic()
         if not is_enabled or time.monotonic() > last_seen_working + WORKER_TIMEOUT:
             raise CannotReplicate("the subscription has failed, and the log of the target's server says why")
         time.sleep(0.01)
+
+
+def subscription_state(new: Session) -> tuple[bool, bool]:
+    """Returns whether the subscription is enabled, and whether its main worker has heard from the source.
+
+    The view has a row for each worker, in any order. A parallel apply worker receives nothing from the source itself,
+    and a worker that synchronizes a table has a relid.
+    """
+    [(is_enabled, is_working)] = new.run("""
+        SELECT bool_and(subenabled), bool_or(relid IS NULL AND received_lsn IS NOT NULL)
+        FROM pg_subscription s JOIN pg_stat_subscription ON subid = s.oid JOIN pg_database d ON d.oid = subdbid
+        WHERE datname = current_database()""")
+    return bool(is_enabled), bool(is_working)
 
 
 def copy_unreplicated(old: Session, new: Session, tables: dict[str, str], refreshes: list[str]) -> None:

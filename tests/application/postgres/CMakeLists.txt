@@ -4,7 +4,7 @@ if(lacks_postgres)
   clusterkit_leave_out("the tests of examples/postgres" "PostgreSQL and psycopg2")
   return()
 endif()
-foreach(part hook schemas standbys)
+foreach(part hook schemas standbys programs subscription namespaces)
   add_test(NAME postgres_${part} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${part}_test.py)
 endforeach()
 add_test(NAME postgres_nodes COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/nodes_test.py ${CMAKE_BINARY_DIR})
@@ -13,7 +13,7 @@ add_test(NAME postgres_torture COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURC
 add_test(NAME examples_postgres COMMAND ${CMAKE_SOURCE_DIR}/examples/postgres/run.sh ${CMAKE_BINARY_DIR})
 set(properties PROPERTIES LABELS e2e TIMEOUT 900 SKIP_RETURN_CODE 77)
 set_tests_properties(postgres_hook postgres_schemas postgres_standbys postgres_nodes postgres_torture postgres_volumes
-  examples_postgres ${properties})
+  postgres_programs postgres_subscription postgres_namespaces examples_postgres ${properties})
 
 find_program(PATRONI patroni)
 find_program(PGBOUNCER pgbouncer)

@@ -1,6 +1,7 @@
 """Calls the PostgreSQL hook as a node would, on two real servers without nodes.
 
 The servers run the first PostgreSQL in PATH, or Debian's. TEST_TARGET_PGBIN names other programs for the second one.
+The hook uses the programs of its target, or those in TEST_HOOK_PGBIN. TEST_HOOK_PYTHON can give it another libpq.
 """
 import contextlib
 import itertools
@@ -15,6 +16,7 @@ from postgres_cluster import PGBIN, Cluster, wait_for
 
 NUMBERS = itertools.count()
 BY_DUMP = "SELECT lo_create(0)"
+PYTHON = [os.environ["TEST_HOOK_PYTHON"], "-B"] if "TEST_HOOK_PYTHON" in os.environ else []
 
 
 def is_awaited(cursor, table):
@@ -24,6 +26,10 @@ def is_awaited(cursor, table):
         SELECT FROM pg_locks l, pg_stat_get_activity(l.pid) a
         WHERE relation = %s::regclass AND NOT granted AND starts_with(a.application_name, 'clusterkit ')""", [table])
     return cursor.rowcount
+
+
+def major_version(machine):
+    return int(machine.sql("SHOW server_version_num")[0][0]) // 10000
 
 
 class HookCalls(unittest.TestCase):
@@ -45,21 +51,23 @@ class HookCalls(unittest.TestCase):
         self.create(self.a)
 
     def create(self, machine):
-        machine.sql(f'CREATE DATABASE "{self.name}" OWNER app ENCODING LATIN1 TEMPLATE template0')
+        machine.sql(f'CREATE DATABASE "{self.name}" OWNER app ENCODING LATIN1 LOCALE "C" TEMPLATE template0')
         self.client(machine, "CREATE TABLE items (id int PRIMARY KEY); INSERT INTO items VALUES (1)")
 
     def client(self, machine, statements="SELECT id FROM items ORDER BY id"):
         return [row[0] for row in machine.sql(statements, self.name, "app")]
 
-    def start(self, call, epoch, target, source=None, reason="move", hook=HOOK, **fields):
+    def start(self, call, epoch, target, source=None, reason="move", hook=HOOK, variables=None, **fields):
         fields |= {"EVENT_TYPE": f"partition_{call}", "EVENT_EPOCH": str(epoch), "PARTITION": self.name,
                    "TARGET": f"{target.host}:5432"}
         if source:
             fields.update(SOURCE=f"{source.host}:5432", REASON=reason)
-        environment = {"PATH": str(target.programs), "PGUSER": "postgres", "PGPASSFILE": os.environ["PGPASSFILE"],
+        environment = {"PATH": os.environ.get("TEST_HOOK_PGBIN", str(target.programs)), "PGUSER": "postgres",
+                       "PGPASSFILE": os.environ["PGPASSFILE"], **(variables or {}),
                        **{f"CLUSTERKIT_{name}": value for name, value in fields.items()}}
         process = self.enterContext(subprocess.Popen(
-            [hook], cwd=target.directory, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
+            [*PYTHON, hook], cwd=target.directory, env=environment,
+            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True))
         self.addCleanup(process.kill)
         return process
 
