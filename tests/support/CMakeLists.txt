@@ -15,3 +15,11 @@ target_link_libraries(test_authority PRIVATE clusterkit_warnings OpenSSL::Crypto
 add_library(etcd_servers STATIC etcd_servers.cpp)
 target_compile_definitions(etcd_servers PUBLIC CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_link_libraries(etcd_servers PUBLIC clusterkit_test_support PRIVATE clusterkit_warnings)
+
+# The test preset tsan has every process write its reports to this directory, and a report there fails the run.
+if(CLUSTERKIT_SANITIZE STREQUAL "thread")
+  file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/CTestCustom.cmake CONTENT [[
+set(CTEST_CUSTOM_PRE_TEST "\"@CMAKE_CURRENT_SOURCE_DIR@/tsan_reports\" clear \"@CMAKE_BINARY_DIR@/reports\"")
+set(CTEST_CUSTOM_POST_TEST "\"@CMAKE_CURRENT_SOURCE_DIR@/tsan_reports\" check \"@CMAKE_BINARY_DIR@/reports\"")
+]] @ONLY)
+endif()
