@@ -61,6 +61,13 @@ void addHosts(X509* certificate, const std::vector<std::string>& hosts) {
   must(X509_add1_ext_i2d(certificate, NID_subject_alt_name, names.get(), 0, 0) == 1);
 }
 
+void setCommonName(X509* certificate, const std::string& name) {
+  const std::unique_ptr<X509_NAME, Freed<X509_NAME_free>> subject(X509_NAME_new());
+  const auto* text = reinterpret_cast<const unsigned char*>(name.c_str());
+  must(subject && X509_NAME_add_entry_by_txt(subject.get(), "CN", MBSTRING_UTF8, text, -1, -1, 0) == 1);
+  must(X509_set_subject_name(certificate, subject.get()) == 1);
+}
+
 Certificate begin(const std::string& name, EVP_PKEY* key, long days) {
   Certificate certificate(X509_new());
   must(certificate && X509_set_version(certificate.get(), X509_VERSION_3) == 1);
@@ -69,8 +76,7 @@ Certificate begin(const std::string& name, EVP_PKEY* key, long days) {
   // The validity includes both its first and its last second.
   X509_gmtime_adj(X509_getm_notAfter(certificate.get()), days * kDay - kClockError - 1);
   must(X509_set_pubkey(certificate.get(), key) == 1);
-  must(X509_NAME_add_entry_by_txt(X509_get_subject_name(certificate.get()), "CN", MBSTRING_UTF8,
-                                  reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0) == 1);
+  setCommonName(certificate.get(), name);
   extend(certificate.get(), nullptr, NID_subject_key_identifier, "hash");
   return certificate;
 }

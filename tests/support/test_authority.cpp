@@ -33,9 +33,12 @@ Made newCertificate(const Key& key, const TestAuthority::Wish& wish) {
   X509_gmtime_adj(X509_getm_notAfter(made.get()), wish.endsIn);
   X509_set_pubkey(made.get(), key.get());
   const auto* name = reinterpret_cast<const unsigned char*>(wish.commonName.data());
+  const std::unique_ptr<X509_NAME, void (*)(X509_NAME*)> subject(X509_NAME_new(), X509_NAME_free);
+  must(subject != nullptr);
   if (!wish.commonName.empty())
-    must(X509_NAME_add_entry_by_txt(X509_get_subject_name(made.get()), "CN", MBSTRING_UTF8, name,
+    must(X509_NAME_add_entry_by_txt(subject.get(), "CN", MBSTRING_UTF8, name,
                                     static_cast<int>(wish.commonName.size()), -1, 0) == 1);
+  must(X509_set_subject_name(made.get(), subject.get()) == 1);
   return made;
 }
 

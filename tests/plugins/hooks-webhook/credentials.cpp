@@ -40,10 +40,12 @@ ReceiverTls makeCredentials(const std::filesystem::path& folder, const std::stri
   X509_gmtime_adj(X509_getm_notBefore(certificate.get()), -3600);
   X509_gmtime_adj(X509_getm_notAfter(certificate.get()), 3600);
   X509_set_pubkey(certificate.get(), key.get());
-  X509_NAME* subject = X509_get_subject_name(certificate.get());
-  must(X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC,
+  const std::unique_ptr<X509_NAME, void (*)(X509_NAME*)> subject(X509_NAME_new(), X509_NAME_free);
+  must(subject != nullptr);
+  must(X509_NAME_add_entry_by_txt(subject.get(), "CN", MBSTRING_ASC,
                                   reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0) == 1);
-  must(X509_set_issuer_name(certificate.get(), subject) == 1);
+  must(X509_set_subject_name(certificate.get(), subject.get()) == 1);
+  must(X509_set_issuer_name(certificate.get(), subject.get()) == 1);
   addExtension(certificate.get(), NID_basic_constraints, "critical,CA:TRUE");
   addExtension(certificate.get(), NID_subject_alt_name, san);
   must(X509_sign(certificate.get(), key.get(), EVP_sha256()) > 0);
