@@ -1,12 +1,14 @@
 #include "rocks_database.hpp"
 
 #include <rocksdb/listener.h>
+#include <rocksdb/version.h>
 #include <rocksdb/write_batch.h>
 
 #include <cerrno>
 #include <mutex>
 #include <string>
 #include <system_error>
+#include <utility>
 
 #include "environment.hpp"
 #include "info_log.hpp"
@@ -102,10 +104,14 @@ Status RocksDatabase::openFor(Access access) {
   settings.env = environment_.get();
   settings.info_log = infoLog_;
   settings.listeners.push_back(failure_);
+#if ROCKSDB_MAJOR < 11
   rocksdb::DB* db = nullptr;
+#else
+  std::unique_ptr<rocksdb::DB> db;
+#endif
   Status status = access != Access::readOnly ? rocksdb::DB::Open(settings, directory_, &db)
                                              : rocksdb::DB::OpenForReadOnly(settings, directory_, &db);
-  db_.reset(db);
+  db_ = std::unique_ptr<rocksdb::DB>(std::exchange(db, nullptr));
   return status;
 }
 

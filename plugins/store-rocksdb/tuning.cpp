@@ -2,6 +2,7 @@
 
 #include <rocksdb/cache.h>
 #include <rocksdb/table.h>
+#include <rocksdb/version.h>
 
 #include <algorithm>
 #include <clusterkit/key_value/records.hpp>
@@ -14,7 +15,9 @@ constexpr std::uint64_t mebibyte = 1024 * 1024;
 
 void setDurability(rocksdb::Options& options) {
   options.paranoid_checks = true;
+#if ROCKSDB_MAJOR < 9  // Later versions do this by default, and 10.2 removes the option.
   options.fail_if_options_file_error = true;
+#endif
   // A power loss may tear any sector of the last record, and the stricter modes would then refuse to open.
   // This mode also silently drops everything after real damage; the SDK's high-water mark detects that.
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
