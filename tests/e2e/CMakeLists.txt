@@ -14,7 +14,7 @@ target_link_libraries(faulty_disk_preload PRIVATE clusterkit_warnings ${CMAKE_DL
 set_target_properties(faulty_disk_preload PROPERTIES
   LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests POSITION_INDEPENDENT_CODE ON)
 
-find_package(SQLite3 REQUIRED)
+include(Sqlite)
 foreach(folder api groups hooks membership operation storage)
   clusterkit_test(e2e_${folder}_test LABEL e2e TIMEOUT 300 BY_FILE FOLDERS ${folder} LINK clusterkit_e2e_support)
   add_dependencies(e2e_${folder}_test clusterkitd clusterkit_cli plugins)
@@ -24,7 +24,7 @@ target_link_libraries(e2e_groups_test PRIVATE clusterkit_client test_authority)
 target_link_libraries(e2e_hooks_test PRIVATE webhook_receiver)
 target_link_libraries(e2e_membership_test PRIVATE clusterkit_base test_authority)
 target_link_libraries(e2e_operation_test PRIVATE clusterkit_config test_authority)
-target_link_libraries(e2e_storage_test PRIVATE clusterkit_state SQLite::SQLite3)
+target_link_libraries(e2e_storage_test PRIVATE clusterkit_state ${CLUSTERKIT_SQLITE_TARGET})
 target_compile_definitions(e2e_storage_test PRIVATE CLUSTERKIT_FAULTY_DISK="$<TARGET_FILE:faulty_disk_preload>")
 add_dependencies(e2e_hooks_test test_plugin_counter)
 foreach(name unruly unruly-async)
