@@ -68,12 +68,7 @@ class Instance {
   void add(ServiceStatus status, MonotonicTime until) {
     const bool repeats = unanswered_.has_value();
     heartbeat_.status = status;
-    const NodeRequest request =
-        repeats ? *unanswered_
-                : NodeRequest{.method = http::Method::put,
-                              .target = target_,
-                              .body = registrationBody(service_, clusterWide_, heartbeat_),
-                              .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
+    const NodeRequest request = repeats ? *unanswered_ : newRegistration();
     unanswered_.reset();
     registered_ = false;
     try {
@@ -111,6 +106,13 @@ class Instance {
   }
 
  private:
+  NodeRequest newRegistration() const {
+    return {.method = http::Method::put,
+            .target = target_,
+            .body = registrationBody(service_, clusterWide_, heartbeat_),
+            .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
+  }
+
   // Without this parameter, a node that has lost the instance may forward the request to another machine's
   // instance with the same id.
   std::string atNode(const std::string& separator) const {
