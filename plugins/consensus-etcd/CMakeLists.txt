@@ -1,17 +1,16 @@
 add_subdirectory(log)
 
 include(Grpc)
-# gRPC 1.65 has dropped the call by which its log is kept off stderr.
 # The thread sanitizer does not see the atomics inside the library, and would report races.
-if(NOT TARGET Grpc::Grpc OR CLUSTERKIT_GRPC_VERSION VERSION_LESS 1.46 OR CLUSTERKIT_GRPC_VERSION VERSION_GREATER_EQUAL 1.65
-   OR CLUSTERKIT_SANITIZE STREQUAL thread)
-  clusterkit_leave_out("the plugin consensus-etcd" "gRPC 1.46 to 1.64, and no thread sanitizer")
+if(NOT TARGET Grpc::Grpc OR CLUSTERKIT_GRPC_VERSION VERSION_LESS 1.46 OR CLUSTERKIT_SANITIZE STREQUAL thread)
+  clusterkit_leave_out("the plugin consensus-etcd" "gRPC 1.46 or newer, and no thread sanitizer")
   return()
 endif()
 
 file(GLOB sources CONFIGURE_DEPENDS etcd/*.cpp)
 add_library(etcd_engine STATIC ${sources})
 set_source_files_properties(etcd/rpc.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # it alone reads gRPC's headers
+target_compile_definitions(etcd_engine PRIVATE CLUSTERKIT_GRPC_LOGS_TO_ABSEIL=$<VERSION_GREATER_EQUAL:${CLUSTERKIT_GRPC_VERSION},1.65>)
 target_include_directories(etcd_engine PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(etcd_engine PUBLIC clusterkit_net clusterkit_tls PRIVATE Grpc::Grpc Threads::Threads clusterkit_warnings)
 target_compile_options(etcd_engine PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-gnu-unique>)

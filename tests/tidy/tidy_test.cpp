@@ -34,7 +34,7 @@ const std::vector<Home>& homes() {
       {std::regex(R"(^zmq)"), {"plugins/transport-zmq"}},
       {std::regex(R"(^sqlite3)"), {"plugins/store-sqlite"}},
       {std::regex(R"(^rocksdb/)"), {"plugins/store-rocksdb"}},
-      {std::regex(R"(^grpc(pp)?/)"), {"plugins/consensus-etcd/etcd/rpc.cpp"}},
+      {std::regex(R"(^(grpc(pp)?|absl)/)"), {"plugins/consensus-etcd/etcd/rpc.cpp"}},
       {std::regex(R"(^(lua|lauxlib))"), {"plugins/hooks-script"}},
       {std::regex(R"(^Poco/(JSON|Dynamic)/)"), {"core/base/", "plugins/hooks-script"}},
       {std::regex(R"(^Poco/Net/)"), {"core/net/", "core/http/server/", "plugins/hooks-webhook"}},

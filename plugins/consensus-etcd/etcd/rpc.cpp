@@ -7,9 +7,16 @@
 #include <grpcpp/security/credentials.h>
 #include <pthread.h>
 
+#if CLUSTERKIT_GRPC_LOGS_TO_ABSEIL
+#include <absl/log/globals.h>
+#include <absl/log/internal/globals.h>
+#include <absl/log/log_sink_registry.h>
+#endif
+
 #include <atomic>
 #include <mutex>
 #include <set>
+#include <string_view>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -26,7 +33,7 @@ class LibraryUse {
   explicit LibraryUse(const Host& host) : host_(host) {
     static std::once_flag once;
     std::call_once(once, [] {
-      gpr_set_log_function(forward);
+      captureLog();
       grpc_init();  // never undone: gRPC shuts down on a thread of its own, which races with exit()
     });
     const std::lock_guard lock(users().mutex);
@@ -48,12 +55,35 @@ class LibraryUse {
     static auto* const all = new Users;  // gRPC's threads outlive the destructors of statics
     return *all;
   }
-  static void forward(gpr_log_func_args* line) {
+  static void forward(std::string_view error) {
     const std::lock_guard lock(users().mutex);
-    if (line->severity != GPR_LOG_SEVERITY_ERROR || users().hosts.empty()) return;
+    if (users().hosts.empty()) return;
     const Host& host = **users().hosts.begin();
-    host.log(CK_LOG_DEBUG, "etcd_grpc_message", {{"text", line->message}});
+    host.log(CK_LOG_DEBUG, "etcd_grpc_message", {{"text", error}});
   }
+
+#if CLUSTERKIT_GRPC_LOGS_TO_ABSEIL
+  struct AbseilSink : absl::LogSink {
+    void Send(const absl::LogEntry& line) override {
+      const auto text = line.text_message();
+      if (line.log_severity() >= absl::LogSeverity::kError) forward({text.data(), text.size()});
+    }
+  };
+  static void captureLog() {
+    absl::AddLogSink(new AbseilSink);  // It stays registered until the process ends.
+    // An embedding program that has set up Abseil's log keeps its settings.
+    if (absl::log_internal::IsInitialized()) return;
+    absl::SetStderrThreshold(absl::LogSeverityAtLeast::kFatal);
+    // The threshold needs this. absl::InitializeLog() would abort a program that calls it again later.
+    absl::log_internal::SetInitialized();
+  }
+#else
+  static void captureLog() {
+    gpr_set_log_function([](gpr_log_func_args* line) {
+      if (line->severity == GPR_LOG_SEVERITY_ERROR) forward(line->message);
+    });
+  }
+#endif
 
   Host host_;
 };
