@@ -1,6 +1,7 @@
 #include "tls/context.hpp"
 
 #include <algorithm>
+#include <ctime>
 #include <filesystem>
 #include <string_view>
 
@@ -34,8 +35,11 @@ int chooseProtocol(SSL*, const unsigned char** chosen, unsigned char* chosenSize
 std::string warningAbout(const std::string& file, const X509* certificate) {
   const ASN1_TIME* end = X509_get0_notAfter(certificate);
   const ASN1_TIME* begin = X509_get0_notBefore(certificate);
-  if (X509_cmp_current_time(end) < 0) return file + ": the certificate has expired on " + toText(end);
-  if (X509_cmp_current_time(begin) > 0)
+  const std::time_t now = std::time(nullptr);
+  // The comparison returns -2 for a time that cannot be read.
+  if (const int order = ASN1_TIME_cmp_time_t(end, now); order == -1 || order == 0)
+    return file + ": the certificate has expired on " + toText(end);
+  if (ASN1_TIME_cmp_time_t(begin, now) > 0)
     return file + ": the certificate is not valid before " + toText(begin);
   return {};
 }
