@@ -10,7 +10,10 @@ endif()
 file(GLOB sources CONFIGURE_DEPENDS etcd/*.cpp)
 add_library(etcd_engine STATIC ${sources})
 set_source_files_properties(etcd/rpc.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # it alone reads gRPC's headers
-target_compile_definitions(etcd_engine PRIVATE CLUSTERKIT_GRPC_LOGS_TO_ABSEIL=$<VERSION_GREATER_EQUAL:${CLUSTERKIT_GRPC_VERSION},1.65>)
+if(CLUSTERKIT_GRPC_VERSION VERSION_GREATER_EQUAL 1.65)
+  # Without NDEBUG, Abseil's headers call a function that only its debug builds have.
+  set_source_files_properties(etcd/rpc.cpp PROPERTIES COMPILE_DEFINITIONS "CLUSTERKIT_GRPC_LOGS_TO_ABSEIL;NDEBUG" SKIP_PRECOMPILE_HEADERS ON)
+endif()
 target_include_directories(etcd_engine PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(etcd_engine PUBLIC clusterkit_net clusterkit_tls PRIVATE Grpc::Grpc Threads::Threads clusterkit_warnings)
 target_compile_options(etcd_engine PRIVATE $<$<CXX_COMPILER_ID:GNU>:-fno-gnu-unique>)

@@ -7,7 +7,7 @@
 #include <grpcpp/security/credentials.h>
 #include <pthread.h>
 
-#if CLUSTERKIT_GRPC_LOGS_TO_ABSEIL
+#ifdef CLUSTERKIT_GRPC_LOGS_TO_ABSEIL
 #include <absl/log/globals.h>
 #include <absl/log/internal/globals.h>
 #include <absl/log/log_sink_registry.h>
@@ -62,7 +62,7 @@ class LibraryUse {
     host.log(CK_LOG_DEBUG, "etcd_grpc_message", {{"text", error}});
   }
 
-#if CLUSTERKIT_GRPC_LOGS_TO_ABSEIL
+#ifdef CLUSTERKIT_GRPC_LOGS_TO_ABSEIL
   struct AbseilSink : absl::LogSink {
     void Send(const absl::LogEntry& line) override {
       const auto text = line.text_message();
