@@ -43,6 +43,19 @@ class Summary(Scratch):
             self.assertEqual(self.summary(output, exit_code, "no disk\n"), (0, "0 passed, 0 failed, 1 skipped"))
             self.assertEqual(self.summary(output, exit_code, "other\n"), (1, "0 passed, 1 failed, 0 skipped"))
 
+    def test_reads_the_reasons_of_unittest_only_from_its_verbose_output(self):
+        (self.directory / "a.py").write_text(
+            "import unittest\nclass A(unittest.TestCase):\n"
+            "    def test_one(self): self.skipTest('no disk')\n"
+            "    def test_two(self): print('noise', flush=True); self.skipTest(\"the disk's full\")\n")
+        quiet, verbose = (subprocess.check_output([sys.executable, "-B", "-m", "unittest", *options, "a"], text=True,
+                                                  cwd=self.directory, stderr=subprocess.STDOUT)
+                          for options in ([], ["-v"]))
+        both = "no disk\nthe disk's full\n"
+        self.assertEqual(self.summary(verbose, 0, both), (0, "0 passed, 0 failed, 2 skipped"))
+        self.assertEqual(self.summary(verbose, 0, "no disk\n"), (1, "0 passed, 1 failed, 1 skipped"))
+        self.assertEqual(self.summary(verbose + quiet, 0, both), (1, "0 passed, 2 failed, 2 skipped"))
+
 
 class WithoutApt(Scratch):
     def install(self, *hidden):

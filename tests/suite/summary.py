@@ -9,6 +9,7 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 UNKNOWN = "no reason was printed"
+UNITTEST_SKIP = r"""^(?:(\w+) .* \.\.\. )?skipped (['"])(.*)\2$"""
 
 
 @dataclass
@@ -35,10 +36,14 @@ def read_googletest(output: str, cases: Cases) -> None:
 
 
 def read_unittest(output: str, cases: Cases) -> None:
+    """Only the verbose output has the reasons of skipped cases."""
+    named = [(name, reason) for name, _, reason in re.findall(UNITTEST_SKIP, output, re.M)]
     for total, result in re.findall(r"^Ran (\d+) tests? in .*\n\n(.*)", output, re.M):
         counts = {name: int(count) for name, count in re.findall(r"(\w+)=(\d+)", result)}
         failed, skipped = counts.get("failures", 0) + counts.get("errors", 0), counts.get("skipped", 0)
-        cases.add_counts(max(0, int(total) - failed - skipped), failed, skipped)
+        own, named = named[:skipped], named[skipped:]
+        cases.add_counts(max(0, int(total) - failed - skipped), failed, skipped - len(own))
+        cases.skipped += own
 
 
 def read_node(output: str, cases: Cases) -> None:

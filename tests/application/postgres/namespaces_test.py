@@ -45,4 +45,4 @@ class Probe(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)  # This prints the reasons of skipped tests.

@@ -65,7 +65,7 @@ class Programs(HookCalls):
         self.call("drop", 3, self.a, variables=none)
         self.assert_states(None, "open")
 
-    @unittest.skipUnless("TEST_OTHER_PGBINS" in os.environ, "TEST_OTHER_PGBINS is not set")
+    @unittest.skipUnless("TEST_OTHER_PGBINS" in os.environ, "run_versions provides the programs of other versions")
     def test_refuses_exactly_the_real_programs_that_fail(self):
         for programs in os.environ["TEST_OTHER_PGBINS"].split(":"):
             with self.subTest(programs):
@@ -83,4 +83,4 @@ class Programs(HookCalls):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)  # This prints the reasons of skipped tests.

@@ -148,4 +148,4 @@ class Subscription(HookCalls):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    unittest.main(verbosity=2)  # This prints the reasons of skipped tests.
