@@ -7,6 +7,7 @@
 #include <openssl/x509v3.h>
 
 #include <array>
+#include <ctime>
 #include <memory>
 #include <sstream>
 #include <stdexcept>
@@ -113,7 +114,9 @@ CertifiedKey newCertificate(const CertifiedKey& authority, const Holder& holder)
   Key issuerKey(nullptr, &keyText);
   if (X509_check_private_key(issuer.get(), issuerKey) != 1)
     throw std::runtime_error("the CA's certificate and key do not match");
-  if (ca.expiresOn() <= Poco::DateTime()) throw std::runtime_error("the CA certificate has expired");
+  // X509Certificate::expiresOn() of Poco 1.15.1 throws for every certificate.
+  if (ASN1_TIME_cmp_time_t(X509_get0_notAfter(issuer.get()), std::time(nullptr)) <= 0)
+    throw std::runtime_error("the CA certificate has expired");
   Key key(kCurve);
   const Certificate certificate = begin(holder.name, key, 825);
   must(X509_set_issuer_name(certificate.get(), X509_get_subject_name(issuer.get())) == 1);
