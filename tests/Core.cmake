@@ -64,7 +64,7 @@ target_compile_definitions(node_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PL
 add_dependencies(node_test clusterkit_sink_program hooks-file consensus-raft store-memory store-sqlite transport-inproc transport-zmq)
 clusterkit_test(cli_test LABEL unit FOLDERS diagnosis cli/arguments cli/output cli/common cli/groups cli/remote cli/values cli/local
   SOURCES cli/usage_test.cpp cli/help_test.cpp
-  LINK clusterkit_cli_parts clusterkit_node clusterkit_http_test_support clusterkit_test_support)
+  LINK clusterkit_cli_parts clusterkit_node clusterkit_http_test_support clusterkit_test_support test_authority)
 foreach(name terminal stories)
   add_test(NAME cli_${name} COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_LIST_DIR}/cli/${name}_test.py ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
   set_tests_properties(cli_${name} PROPERTIES LABELS e2e TIMEOUT 480)

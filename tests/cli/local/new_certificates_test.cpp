@@ -7,6 +7,7 @@
 
 #include "cli/invocation.hpp"
 #include "support/temp_dir.hpp"
+#include "support/test_authority.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -111,6 +112,15 @@ TEST_F(NewCertificates, AreRefusedWithoutTheKeyOfTheirAuthority) {
   EXPECT_THAT(refusalOf({"node-2"}), HasSubstr("authority.key cannot be read"));
   std::filesystem::copy(directory() / "node-1.key", directory() / "authority.key");
   EXPECT_THAT(refusalOf({"node-2"}), HasSubstr("do not match"));
+}
+
+TEST_F(NewCertificates, AreRefusedIfTheirAuthorityHasExpired) {
+  const test::TestAuthority issuer;
+  const test::Certificate expired = issuer.issue("old", {.commonName = "old", .endsIn = -60});
+  std::filesystem::create_directory(directory());
+  std::filesystem::copy(expired.certificate, directory() / "authority.pem");
+  std::filesystem::copy(expired.key, directory() / "authority.key");
+  EXPECT_THAT(refusalOf({"node-1"}), HasSubstr("the CA certificate has expired"));
 }
 
 TEST_F(NewCertificates, RefuseOtherNamesAndWriteNothing) {
