@@ -20,6 +20,8 @@ constexpr sqlite3_int64 walStep = 1024 * 1024;
 // passes, and is no full disk.
 ck_status statusOf(int code, int systemError) {
   if (code == SQLITE_IOERR_WRITE && meansNoSpace(systemError)) return CK_NO_SPACE;
+  // The file ends before a page that it refers to. A read that fails has another code.
+  if (code == SQLITE_IOERR_SHORT_READ) return CK_CORRUPT;
   switch (code & 0xff) {
     case SQLITE_NOMEM: return CK_AGAIN;
     case SQLITE_FULL: return CK_NO_SPACE;
@@ -52,6 +54,7 @@ sqlite3_file* walOf(sqlite3* db) {
 int systemErrorOf(sqlite3* db, int code) {
   const int kind = code & 0xff;
   if (kind == SQLITE_FULL) return ENOSPC;
+  if (code == SQLITE_IOERR_SHORT_READ) return 0;  // No system call has failed.
   return kind == SQLITE_IOERR || kind == SQLITE_CANTOPEN ? sqlite3_system_errno(db) : 0;
 }
 
