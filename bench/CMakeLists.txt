@@ -57,16 +57,16 @@ target_compile_definitions(leader_change PRIVATE
   CLUSTERKIT_BUILD_DIR="${CMAKE_BINARY_DIR}")
 add_dependencies(leader_change clusterkitd plugins optional_plugins)
 
-# The same work on a cluster of ours, on one of etcd and on one of Consul.
+# The same work on one cluster each of ClusterKit, ZooKeeper, etcd and Consul.
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 add_executable(throughput load/throughput.cpp load/clientv3.cpp load/closed_loop.cpp load/grpc_wire.cpp load/http_wire.cpp
-  load/consul_servers.cpp load/consul_wire.cpp load/discovery.cpp
+  load/consul_servers.cpp load/consul_wire.cpp load/discovery.cpp load/comparison.cpp load/zookeeper_servers.cpp load/zookeeper_wire.cpp
   load/least_cluster.cpp load/machine.cpp load/round.cpp load/settings.cpp ${e2e}/test_cluster.cpp
   ${support}/etcd_servers.cpp ${support}/http.cpp ${support}/process.cpp ${support}/test_authority.cpp)
 target_include_directories(throughput PRIVATE ${CMAKE_CURRENT_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests)
 target_link_libraries(throughput
-  PRIVATE clusterkit_warnings clusterkit_http_common clusterkit_tls OpenSSL::Crypto PkgConfig::NGHTTP2 Poco::JSON Poco::Foundation GTest::gtest Threads::Threads)
+  PRIVATE clusterkit_warnings clusterkit_http_common clusterkit_tls OpenSSL::Crypto PkgConfig::NGHTTP2 Poco::Net Poco::JSON Poco::Foundation GTest::gtest Threads::Threads)
 target_compile_definitions(throughput PRIVATE
   CLUSTERKIT_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}" CLUSTERKIT_SOURCE_DIR="${CMAKE_SOURCE_DIR}"
   CLUSTERKIT_BUILD_DIR="${CMAKE_BINARY_DIR}")

@@ -1,6 +1,7 @@
 #include "load/settings.hpp"
 
 #include <charconv>
+#include <filesystem>
 #include <stdexcept>
 
 namespace clusterkit::bench {
@@ -46,6 +47,11 @@ bool isEtcd(std::string_view consensus) {
   throw std::invalid_argument("--consensus: '" + std::string(consensus) + "': allowed are raft and etcd");
 }
 
+std::string buildDirectory(const std::string& path) {
+  if (std::filesystem::exists(path + "/bin/clusterkitd")) return path;
+  throw std::invalid_argument("--previous: '" + path + "': allowed is a directory with bin/clusterkitd");
+}
+
 void addNodeSetting(const std::string& text, std::map<std::string, std::string>& out) {
   const auto equals = text.find('=');
   if (equals == std::string::npos || text.find('.') > equals)
@@ -66,6 +72,10 @@ ThroughputSettings parseSettings(const std::vector<std::string>& arguments) {
       out.withEtcd = false;
     else if (option == "--without-consul")
       out.withConsul = false;
+    else if (option == "--without-zookeeper")
+      out.withZooKeeper = false;
+    else if (option == "--previous")
+      out.previous.push_back(buildDirectory(value)), ++i;
     else if (option == "--least")
       out.withLeast = true;
     else if (option == "--tls")
@@ -88,11 +98,13 @@ ThroughputSettings parseSettings(const std::vector<std::string>& arguments) {
       throw std::invalid_argument(
           "'" + option + "': allowed are --clients 1,16,64,256, --rounds N, --ms N, " +
           "--only put|linearizable|local|list|watchers, --set SECTION.KEY=VALUE, --to-all, " +
-          "--consensus raft|etcd, " +
+          "--consensus raft|etcd, --previous BUILD, --without-zookeeper, " +
           "--etcd-client nghttp2|clientv3, --without-etcd, --without-consul, --least and --tls");
   }
   if (out.onEtcd && !out.withEtcd)
     throw std::invalid_argument("--consensus etcd: not allowed with --without-etcd");
+  if (out.onEtcd && !out.previous.empty())
+    throw std::invalid_argument("--consensus etcd: not allowed with --previous");
   return out;
 }
 

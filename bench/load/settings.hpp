@@ -21,10 +21,12 @@ struct ThroughputSettings {
   std::map<std::string, std::string> node;  // settings of our nodes: "section.key" -> value
   bool toAll = false;                       // clients spread over the nodes instead of all at the leader
   bool withEtcd = true;
-  bool withConsul = true;  // if CONSUL_PROGRAM names one
-  bool onEtcd = false;     // our nodes keep their log in that etcd
-  bool withLeast = false;  // the least that a replicated put can cost, too
-  bool withTls = false;    // our nodes once more, by TLS
+  bool withConsul = true;             // if CONSUL_PROGRAM names one
+  bool withZooKeeper = true;          // if ZOOKEEPER_CLASSPATH is set
+  bool onEtcd = false;                // our nodes keep their log in that etcd
+  bool withLeast = false;             // the least that a replicated put can cost, too
+  bool withTls = false;               // our nodes once more, by TLS
+  std::vector<std::string> previous;  // other builds of ClusterKit to compare with
   EtcdClient etcdClient = EtcdClient::nghttp2;
 };
 

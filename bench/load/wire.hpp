@@ -40,5 +40,6 @@ std::unique_ptr<Wire> httpWire(const std::string& host, std::size_t valueBytes);
 std::unique_ptr<Wire> grpcWire(const std::string& host, std::size_t valueBytes);
 std::unique_ptr<Wire> consulWire(const std::string& host, std::size_t valueBytes);
 std::unique_ptr<Wire> consulGzipWire(const std::string& host, std::size_t valueBytes);
+std::unique_ptr<Wire> zooKeeperWire(const std::string& host, std::size_t valueBytes);
 
 }  // namespace clusterkit::bench
