@@ -56,6 +56,9 @@ class Connection {
 
   // Each may end the connection: ask finished() afterwards. `scratch` is the loop's read buffer.
   void onReadable(std::string& scratch, MonotonicTime now);
+  // These are the two halves of onReadable(). Between them, call nothing that changes this connection.
+  void receive(std::string& scratch, MonotonicTime now);
+  void flush(MonotonicTime now);
   void onWritable(MonotonicTime now);
   void onDelivery(Delivery delivery, MonotonicTime now);
   void onSignal(MonotonicTime now);    // when waits()
@@ -70,6 +73,8 @@ class Connection {
   bool finished() const { return phase_ == Phase::closed; }
   bool wantsRead() const;
   bool wantsWrite() const { return (!output_.empty() && !heldBack_) || socket_.unsent(); }
+  // Returns true if there is output, and it is too small to count against the limits of a turn or of memory.
+  bool hasSmallOutput() const;
   // A large response waits for onWritable() in a turn that has bytes left for it.
   bool heldBack() const { return heldBack_; }
   bool waitsToRead() const { return bodyWait_ == BodyWait::unread; }  // a large body is left in the socket
@@ -143,7 +148,6 @@ class Connection {
   void continueStream(MonotonicTime now);
   StreamSource::Next takePiece(MonotonicTime now);
   void onEndOfInput(MonotonicTime now);
-  void flush(MonotonicTime now);
   OutputQueue::Flush sendOutput();
   void beginDrain(MonotonicTime now);
   void accountBody(std::size_t bytes);

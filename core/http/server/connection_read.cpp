@@ -26,6 +26,11 @@ Response goodbyeTo(const Request& head, const Error& reason, ErrorWriter write) 
 }  // namespace
 
 void Connection::onReadable(std::string& scratch, MonotonicTime now) {
+  receive(scratch, now);
+  flush(now);
+}
+
+void Connection::receive(std::string& scratch, MonotonicTime now) {
   for (int reads = 0; reads < kReadsPerTurn && wantsRead() && !finished(); ++reads) {
     const ConnectionSocket::Moved received = socket_.read(scratch.data(), scratch.size());
     if (received.state == State::Blocked) break;
@@ -47,7 +52,6 @@ void Connection::onReadable(std::string& scratch, MonotonicTime now) {
     }
     if (bytes.size() < scratch.size()) break;
   }
-  flush(now);
 }
 
 // The first byte tells TLS from a request. False: there is nothing to parse.

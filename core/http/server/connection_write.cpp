@@ -103,6 +103,8 @@ OutputQueue::Flush Connection::sendOutput() {
   return result;
 }
 
+bool Connection::hasSmallOutput() const { return !output_.empty() && output_.size() < kLargeOutput; }
+
 bool Connection::backlogged() const { return !output_.empty() && output_.size() > kOutputBacklog; }
 
 void Connection::countAnswer(int status) {

@@ -48,6 +48,7 @@ class HttpLoop {
   Connection* connectionOf(const Poco::Net::Socket& socket) const;
   void serveOwn(const Poco::Net::Socket& socket, MonotonicTime now);
   void serveClient(Connection& connection, int mode, MonotonicTime now);
+  void sendGathered(MonotonicTime now);
   void readWaitingBodies(MonotonicTime now);
   void sendHeldBack(MonotonicTime now);
   void shakeHands(MonotonicTime now);
@@ -105,6 +106,7 @@ class HttpLoop {
   std::deque<std::uint64_t> heldBack_;      // connections with a large response, in the same order
   std::deque<std::uint64_t> unreadBodies_;  // connections that wait to read a large body, in the same order
   std::deque<Delivery> postponed_;          // that did not fit into their turn
+  std::vector<Connection*> gathered_;       // with a response for sendGathered(); empty outside of serve()
   std::string scratch_;
   std::uint64_t turn_ = 0;
   bool overloaded_ = false;       // the last turn left ready sockets unserved

@@ -18,6 +18,9 @@ constexpr std::size_t kPerTurn = 256;
 constexpr std::chrono::milliseconds kSlice{2};
 // Each step that handles requests gets this much time: ready sockets, deliveries, and pipelined requests.
 constexpr std::chrono::milliseconds kRequestSlice{8};
+// Small responses wait this long for those of other ready sockets. A client process on the same machine is then
+// woken once for many responses, and each wake-up costs about as much as handling a read.
+constexpr std::chrono::microseconds kGatherTime{250};
 constexpr std::size_t kLargeBytesPerTurn = 2 * 1024 * 1024;
 constexpr std::size_t kBodyBytesPerTurn = 512 * 1024;
 
@@ -27,19 +30,28 @@ constexpr std::size_t kBodyBytesPerTurn = 512 * 1024;
 // first.
 void HttpLoop::serve(const Ready& ready, MonotonicTime now) {
   const bool wasOverloaded = std::exchange(overloaded_, false);
-  const MonotonicTime until = TurnClock::now() + kRequestSlice;
+  const MonotonicTime began = TurnClock::now();
+  MonotonicTime gathersSince = began;
   bool spent = false;
   const auto serveOne = [&](const Ready::value_type& event) {
     Connection* connection = connectionOf(event.first);
-    if (connection == nullptr) return serveOwn(event.first, now);
+    if (connection == nullptr) {
+      sendGathered(now);  // Deliveries and new clients may change or close any connection.
+      return serveOwn(event.first, now);
+    }
     overloaded_ = spent;
     if (spent) return;
     serveClient(*connection, event.second, now);
-    spent = ready.size() > 1 && TurnClock::now() > until;
+    if (ready.size() == 1) return;
+    const MonotonicTime served = TurnClock::now();
+    spent = served - began > kRequestSlice;
+    if (served - gathersSince < kGatherTime) return;
+    sendGathered(now);
+    gathersSince = TurnClock::now();
   };
   if (!wasOverloaded) {
     for (const auto& event : ready) serveOne(event);
-    return;
+    return sendGathered(now);
   }
   std::vector<std::pair<std::uint64_t, const Ready::value_type*>> order;
   for (const auto& event : ready) {
@@ -48,6 +60,7 @@ void HttpLoop::serve(const Ready& ready, MonotonicTime now) {
   }
   std::ranges::sort(order, [](const auto& a, const auto& b) { return a.first < b.first; });
   for (const auto& next : order) serveOne(*next.second);
+  sendGathered(now);
 }
 
 // An earlier event of this turn may have closed the socket, and a new connection may have its descriptor.
@@ -78,12 +91,23 @@ void HttpLoop::serveClient(Connection& connection, int mode, MonotonicTime now) 
   connection.servedInTurn = turn_;
   if (!connection.shakesHands()) {
     if ((mode & Poco::Net::PollSet::POLL_WRITE) != 0) connection.onWritable(now);
-    if ((mode & Poco::Net::PollSet::POLL_READ) != 0 && !connection.finished())
-      connection.onReadable(scratch_, now);
+    if ((mode & Poco::Net::PollSet::POLL_READ) != 0 && !connection.finished()) {
+      connection.receive(scratch_, now);
+      if (connection.hasSmallOutput()) return gathered_.push_back(&connection);
+      connection.flush(now);
+    }
   }
   if (connection.shakesHands() && !std::exchange(connection.awaitsHandshake, true))
     handshakes_.push_back(connection.id());
   settle(connection);
+}
+
+void HttpLoop::sendGathered(MonotonicTime now) {
+  for (Connection* connection : gathered_) {
+    connection->flush(now);
+    settle(*connection);
+  }
+  gathered_.clear();
 }
 
 // This runs first in the turn, so that a new large response cannot pass those that wait.

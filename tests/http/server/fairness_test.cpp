@@ -2,6 +2,7 @@
 #include <fcntl.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <atomic>
 #include <functional>
 #include <thread>
@@ -10,6 +11,7 @@
 #include "fuzz/paired_socket.hpp"
 #include "http/server/connection.hpp"
 #include "http/server/shared_pages.hpp"
+#include "http/support/answering_server.hpp"
 #include "http/support/raw_client.hpp"
 #include "http/support/test_server.hpp"
 #include "support/eventually.hpp"
@@ -169,6 +171,33 @@ TEST(HttpFairness, ARequestIsHandledBetweenCostlyWaiters) {
   EXPECT_TRUE(clusterkit::test::eventually([&] { return looks >= kWaiters; }));
   server.server().stop();
   EXPECT_LT(looksBeforeTheRequest, kWaiters);
+}
+
+// One handler sends a request on every other connection, so all of them are ready in the next turn.
+TEST(HttpFairness, SmallResponsesDoNotWaitForAllSlowHandlersOfTheirTurn) {
+  constexpr int kClients = 4;
+  std::vector<RawClient> clients;
+  std::atomic<int> handled{0};
+  AnsweringServer server([&](const Request& request) {
+    if (request.path == "/begin")
+      for (RawClient& client : clients) client.send(get("/slow"));
+    if (request.path != "/slow") return Response();
+    const auto earlierHaveResponses = [&] {
+      return std::ranges::count_if(clients, &RawClient::hasInput) == handled;
+    };
+    EXPECT_TRUE(clusterkit::test::eventually(earlierHaveResponses, std::chrono::seconds(5)));
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));  // stands for a list that is written
+    ++handled;
+    return Response();
+  });
+  for (int i = 0; i < kClients; ++i) {
+    clients.emplace_back(server.port()).send(get("/connect"));
+    ASSERT_TRUE(clients.back().receive());
+  }
+  ASSERT_EQ(server.asked().size(), kClients);  // Its lock orders the use of `clients` by both threads.
+  ASSERT_EQ(exchange(server.port(), get("/begin")).status, 200);
+  ASSERT_TRUE(clusterkit::test::eventually([&] { return handled == kClients; }));
+  for (RawClient& client : clients) EXPECT_EQ(client.receive().value().status, 200);
 }
 
 }  // namespace

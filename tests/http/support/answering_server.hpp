@@ -16,6 +16,7 @@ class AnsweringServer final : public RequestHandler {
   using Answers = std::function<Response(const Request&)>;
   explicit AnsweringServer(Answers responses) : responses_(std::move(responses)) { server_.start(); }
 
+  std::uint16_t port() const { return server_.port(); }
   std::string address() const { return "127.0.0.1:" + std::to_string(server_.port()); }
   std::vector<Request> asked() const {
     const std::lock_guard lock(mutex_);
