@@ -104,7 +104,7 @@ clusterkit_folder(node/reload IN node USES facade config)
 clusterkit_folder(node/frontends IN node USES dns api consul config)
 clusterkit_folder(node/swap IN node USES swap isolation join config)
 clusterkit_folder(node USES application isolation services/agent node/reload node/frontends node/swap)
-clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp plugin_ends.cpp process_id.cpp)
+clusterkit_folder(daemon USES node LINK Poco::Util EXCEPT main.cpp allocator.cpp plugin_ends.cpp)
 
 # glibc has iconv, but the header of an installed GNU libiconv redirects the calls to that library.
 find_library(ICONV_LIBRARY iconv)

@@ -70,7 +70,7 @@ void onQuestion(int) {
 void onCrash(int signal, siginfo_t* info, void*) {
   const CurrentPlugin at = current;
   // A signal of another process, such as systemd's watchdog, hits any thread.
-  const bool foreign = info->si_code <= 0 && info->si_pid != ::syscall(SYS_getpid);
+  const bool foreign = info->si_code <= 0 && info->si_pid != ::getpid();
   noteSuddenEnd(foreign ? CurrentPlugin() : at, nameOf(signal));
   CrashLine line;
   line.add("clusterkit: crashed by ");

@@ -1,7 +1,6 @@
 #include "host/instance/sudden_end.hpp"
 
 #include <poll.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -11,8 +10,7 @@ namespace {
 
 constexpr int kMaxNoteMs = 1000;
 
-// This avoids getpid(), because the daemon's replacement of that function does not notice vfork().
-const long firstProcess = ::syscall(SYS_getpid);
+const pid_t firstProcess = ::getpid();
 
 constinit std::atomic<SuddenEndListener> endListener{nullptr};
 constinit std::atomic<bool> endBegun{false}, endNoted{false};
@@ -21,7 +19,7 @@ constinit std::atomic<bool> endBegun{false}, endNoted{false};
 
 void listenForSuddenEnd(SuddenEndListener listener) { endListener = listener; }
 
-bool isForkedChild() { return ::syscall(SYS_getpid) != firstProcess; }
+bool isForkedChild() { return ::getpid() != firstProcess; }
 
 bool noteSuddenEnd(const CurrentPlugin& at, const char* how) {
   if (isForkedChild()) return false;
