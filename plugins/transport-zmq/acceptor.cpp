@@ -50,7 +50,6 @@ std::optional<Acceptor::Arrival> Acceptor::next() {
 }
 
 void Acceptor::addWaits(std::vector<pollfd>& out) const {
-  out.push_back({router_.descriptor(), POLLIN, 0});
   if (plain_) out.push_back({plain_->descriptor(), POLLIN, 0});
   if (proxy_) out.push_back({proxy_->descriptor(), POLLIN, 0});
 }

@@ -32,7 +32,9 @@ class Acceptor {
   };
   // Returns the next frame, or nothing when all that has arrived has been read.
   std::optional<Arrival> next();
-  // Appends the descriptors that the caller must poll.
+  // Returns the descriptor of the main ROUTER, which the caller must poll. It lasts as long as this object.
+  int descriptor() const { return router_.descriptor(); }
+  // Appends the other descriptors that the caller must poll.
   void addWaits(std::vector<pollfd>& out) const;
   // Returns when service() is due, in nanoseconds on the host's clock; UINT64_MAX = never.
   std::uint64_t deadline() const;

@@ -43,8 +43,10 @@ class Exchange {
   bool enqueue(Outgoing::Ptr message);
 
   // Does what can be done now, at most a batch of incoming messages; true when there is more to do at once.
-  // `woken` is what addWaits gave, followed by the waker, after poll(2).
+  // `woken` is what addWaits gave, followed by the waker, after poll(2). It may be empty, if only
+  // inboundDescriptor() is known to be readable.
   bool service(const std::vector<pollfd>& woken);
+  int inboundDescriptor() const { return acceptor_.descriptor(); }  // addWaits leaves it out.
   void addWaits(std::vector<pollfd>& out);
   std::uint64_t socketsMade() const { return wiring_.monitors + wiring_.dealers + wiring_.routers; }
   std::uint64_t deadline() const;

@@ -28,7 +28,8 @@ IoLoop::IoLoop(Host host, std::unique_ptr<Exchange> exchange, std::shared_ptr<Wa
       upcalls_(host.iface<ck_transport_host_1>(CK_TRANSPORT_HOST)),
       askAddress_(std::move(askAddress)),
       exchange_(std::move(exchange)),
-      waits_(host, std::move(waker), [this] { look(); }),
+      waits_(host, exchange_->inboundDescriptor(), std::move(waker),
+             [this](SocketWaits::Ready ready) { look(ready); }),
       deadline_(host, [this] { look(); }) {
   if (upcalls_ == nullptr) throw Error(CK_UNSUPPORTED, "the host has no " CK_TRANSPORT_HOST);
   waits_.update(*exchange_);
@@ -78,18 +79,19 @@ void IoLoop::lookSoon() {
   });
 }
 
-void IoLoop::look() {
+void IoLoop::look(SocketWaits::Ready ready) {
   if (exchange_ == nullptr) return;
   try {
-    service();
+    service(ready);
   } catch (...) {
     close();
     host_.fatal(currentError());
   }
 }
 
-void IoLoop::service() {
-  const bool more = exchange_->service(waits_.poll());
+void IoLoop::service(SocketWaits::Ready ready) {
+  const bool more =
+      ready == SocketWaits::Ready::inbound ? exchange_->service({}) : exchange_->service(waits_.poll());
   lookNeeded_ = false;
   waits_.update(*exchange_);
   const std::uint64_t deadline = exchange_->deadline();

@@ -43,8 +43,8 @@ class IoLoop {
 
  private:
   void lookSoon();
-  void look();
-  void service();
+  void look(SocketWaits::Ready ready = SocketWaits::Ready::others);
+  void service(SocketWaits::Ready ready);
   void carryOut(Command& command);
   void tell(std::vector<Upcall> upcalls);
   void close();

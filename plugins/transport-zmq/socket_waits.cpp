@@ -27,7 +27,8 @@ bool sameDescriptors(const std::vector<pollfd>& a, const std::vector<pollfd>& b)
 
 }  // namespace
 
-SocketWaits::SocketWaits(Host host, std::shared_ptr<Waker> waker, std::function<void()> onReadable)
+SocketWaits::SocketWaits(Host host, int inbound, std::shared_ptr<Waker> waker,
+                         std::function<void(Ready)> onReadable)
     : host_(host),
       readiness_(host.iface<ck_host_readiness_1>(CK_HOST_READINESS)),
       waker_(std::move(waker)),
@@ -36,6 +37,12 @@ SocketWaits::SocketWaits(Host host, std::shared_ptr<Waker> waker, std::function<
   if (begun == CK_IO) throw Error(CK_IO, "no descriptor to wait for the transport's sockets", errno);
   if (begun != CK_OK)
     throw Error(CK_UNSUPPORTED, "the host cannot wait for descriptors (" CK_HOST_READINESS ")");
+  const auto call = [](void* arg) noexcept { static_cast<SocketWaits*>(arg)->onReadable_(Ready::inbound); };
+  if (readiness_->watch(host_.raw()->cx, inbound, call, this) != CK_OK) {
+    closeEpoll();
+    throw Error(CK_IO, "the host cannot wait for the transport's listening socket");
+  }
+  inbound_ = inbound;
 }
 
 SocketWaits::~SocketWaits() { clear(); }
@@ -45,17 +52,22 @@ ck_status SocketWaits::begin() {
   if (readiness_ == nullptr) return CK_UNSUPPORTED;
   const int fresh = ::epoll_create1(EPOLL_CLOEXEC);
   if (fresh < 0) return CK_IO;
-  const auto call = [](void* arg) noexcept { static_cast<SocketWaits*>(arg)->onReadable_(); };
+  const auto call = [](void* arg) noexcept { static_cast<SocketWaits*>(arg)->onReadable_(Ready::others); };
   if (readiness_->watch(host_.raw()->cx, fresh, call, this) != CK_OK) {
     ::close(fresh);
     return CK_UNSUPPORTED;
   }
-  clear();
+  closeEpoll();
   epoll_ = fresh;
   return CK_OK;
 }
 
 void SocketWaits::clear() {
+  if (inbound_ >= 0) readiness_->unwatch(host_.raw()->cx, std::exchange(inbound_, -1));
+  closeEpoll();
+}
+
+void SocketWaits::closeEpoll() {
   if (epoll_ < 0) return;
   readiness_->unwatch(host_.raw()->cx, epoll_);
   ::close(std::exchange(epoll_, -1));

@@ -1,5 +1,6 @@
-// What the node loop waits for on the transport's behalf: all sockets' descriptors and the waker's, behind
-// one epoll instance, which is the one descriptor that the host watches.
+// What the node loop waits for on the transport's behalf. The host watches two descriptors: that of the socket
+// on which messages arrive, and an epoll instance with all other sockets and the waker. So a message needs no
+// second poll.
 #pragma once
 
 #include <poll.h>
@@ -18,8 +19,11 @@ class Exchange;
 // [loop]
 class SocketWaits {
  public:
-  // Throws Error(CK_UNSUPPORTED) when the host's loop waits for no descriptors.
-  SocketWaits(Host host, std::shared_ptr<Waker> waker, std::function<void()> onReadable);
+  enum class Ready : std::uint8_t { inbound, others };
+
+  // `inbound` must stay open until clear(). Throws Error(CK_UNSUPPORTED) when the host's loop waits for no
+  // descriptors.
+  SocketWaits(Host host, int inbound, std::shared_ptr<Waker> waker, std::function<void(Ready)> onReadable);
   ~SocketWaits();
   SocketWaits(const SocketWaits&) = delete;
   SocketWaits& operator=(const SocketWaits&) = delete;
@@ -32,11 +36,13 @@ class SocketWaits {
 
  private:
   ck_status begin();
+  void closeEpoll();
 
   const Host host_;
   const ck_host_readiness_1* const readiness_;
   const std::shared_ptr<Waker> waker_;
-  const std::function<void()> onReadable_;
+  const std::function<void(Ready)> onReadable_;
+  int inbound_ = -1;           // while the host watches it
   int epoll_ = -1;             // the host watches it
   std::uint64_t sockets_ = 0;  // how many had ever been made when `waits_` was
   std::vector<pollfd> waits_;  // as Exchange::addWaits gave them, and the waker
