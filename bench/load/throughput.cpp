@@ -91,12 +91,15 @@ class Throughput {
     return settings_.works.contains(Work::list) || settings_.works.contains(Work::watch);
   }
 
+  test::Settings consulSettings(std::uint16_t port) const {
+    if (!asksForServices()) return {};
+    return {{"consul.listen", "127.0.0.1:" + std::to_string(port)}};
+  }
+
   void startOurs() {
     for (int i = 0; i < 3; ++i) {
       const std::uint16_t port = test::freePort();
-      test::Settings own;
-      if (asksForServices()) own["consul.listen"] = "127.0.0.1:" + std::to_string(port);
-      consulPortOf_[cluster_.addStarted(own).id()] = port;
+      consulPortOf_[cluster_.addStarted(consulSettings(port)).id()] = port;
     }
     awaitThree(cluster_);
     contenders_.push_back(contenderOf("ours", cluster_));
@@ -116,7 +119,7 @@ class Throughput {
   void startPrevious(const std::string& build) {
     test::TestCluster& cluster = previous_.emplace_back(nodeSettings());
     for (int i = 0; i < 3; ++i) {
-      test::TestNode& node = cluster.add();
+      test::TestNode& node = cluster.add(consulSettings(test::freePort()));
       node.setDaemon(build + "/bin/clusterkitd");
       node.start();
     }
