@@ -18,8 +18,8 @@ constexpr std::size_t kPerTurn = 256;
 constexpr std::chrono::milliseconds kSlice{2};
 // Each step that handles requests gets this much time: ready sockets, deliveries, and pipelined requests.
 constexpr std::chrono::milliseconds kRequestSlice{8};
-// Small responses wait this long for those of other ready sockets. A client process on the same machine is then
-// woken once for many responses, and each wake-up costs about as much as handling a read.
+// Small responses wait this long for those of other ready sockets. A client on the same machine is then
+// woken once for many responses. Each wake-up would cost this thread about as much as a handler.
 constexpr std::chrono::microseconds kGatherTime{250};
 constexpr std::size_t kLargeBytesPerTurn = 2 * 1024 * 1024;
 constexpr std::size_t kBodyBytesPerTurn = 512 * 1024;
