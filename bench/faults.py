@@ -67,6 +67,13 @@ class Trial:
         return [pause, *latencies, str(last - term) if last else "no response", self.losses(self.followers)]
 
     async def kill(self) -> list[str]:
+        return await self.lose_leaders(signal.SIGKILL)
+
+    async def freeze(self) -> list[str]:
+        """The leader's connections stay open and silent, as when its machine loses power or its network."""
+        return await self.lose_leaders(signal.SIGSTOP)
+
+    async def lose_leaders(self, by: signal.Signals) -> list[str]:
         """The same cluster loses its leader several times, so the holders are clients of all nodes."""
         self.system.hold_leases(list(NODES))
         term, pauses = self.system.term(list(NODES)), []
@@ -74,18 +81,19 @@ class Trial:
             leader = self.system.settled_leader()
             writer = self.writer_at((leader + 1 + number % 2) % len(NODES))
             await asyncio.sleep(1)
-            self.system.processes[leader].kill()
-            killed = now()
-            while not writer.acknowledgements(killed):
-                if now() > killed + 30:
-                    raise SystemExit("no write succeeds within 30 s after the leader was killed")
+            self.system.processes[leader].send_signal(by)
+            lost = now()
+            while not writer.acknowledgements(lost):
+                if now() > lost + 30:
+                    raise SystemExit(f"no write succeeds within 30 s after {by.name} to the leader")
                 await asyncio.sleep(0.05)
-            pauses.append(writer.acknowledgements(killed)[0] - killed)
+            pauses.append(writer.acknowledgements(lost)[0] - lost)
+            self.system.processes[leader].kill()
             await writer.stop()
             self.system.restart(leader)
         self.system.settled_leader()
         pause = f"median {duration(statistics.median(pauses))}, worst {duration(max(pauses))}"
-        terms = f"{self.system.term(list(NODES)) - term} in {self.kills} kills"
+        terms = f"{self.system.term(list(NODES)) - term} for {self.kills} leaders"
         return [pause, "", "", terms, self.losses(list(NODES))]
 
     async def hang(self) -> list[str]:
@@ -133,6 +141,7 @@ class Fault:
 
 FAULTS = {
     "kill": Fault("`kill -9` of the leader", Trial.kill),
+    "freeze": Fault("the leader goes silent", Trial.freeze),
     "hang": Fault("the leader's disk hangs", Trial.hang, True),
     "slow": Fault("the leader's syncs take 1.5 s", Trial.slow, True),
     "all-slow": Fault("all syncs take 700 ms, then the leader dies", Trial.all_slow, True),
@@ -166,7 +175,7 @@ def main() -> None:
     parser.add_argument("--only", choices=FAULTS, action="append", help="run this fault; may be repeated")
     parser.add_argument("--system", choices=["clusterkit", "etcd"], action="append", help="default: both")
     parser.add_argument("--repeat", type=positive, default=1, help="runs of each row, alternating between the systems")
-    parser.add_argument("--kills", type=positive, default=9, help="leaders to kill in the row kill")
+    parser.add_argument("--kills", type=positive, default=9, help="leaders to lose in the rows kill and freeze")
     parser.add_argument("--seconds", type=positive, help="duration of each lasting fault; default: 20 to 40")
     parser.add_argument("--keep", action="store_true", help="keep logs and data")
     options = parser.parse_args()
