@@ -73,7 +73,7 @@ class Connection {
   bool finished() const { return phase_ == Phase::closed; }
   bool wantsRead() const;
   bool wantsWrite() const { return (!output_.empty() && !heldBack_) || socket_.unsent(); }
-  // Returns true if there is output, and it is too small to count against the limits of a turn or of memory.
+  // Returns true if there is output, and it is too small to count against the bytes of a turn.
   bool hasSmallOutput() const;
   // A large response waits for onWritable() in a turn that has bytes left for it.
   bool heldBack() const { return heldBack_; }

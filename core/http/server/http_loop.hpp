@@ -106,7 +106,7 @@ class HttpLoop {
   std::deque<std::uint64_t> heldBack_;      // connections with a large response, in the same order
   std::deque<std::uint64_t> unreadBodies_;  // connections that wait to read a large body, in the same order
   std::deque<Delivery> postponed_;          // that did not fit into their turn
-  std::vector<Connection*> gathered_;       // with a response for sendGathered(); empty outside of serve()
+  std::vector<std::uint64_t> gathered_;     // with a response for sendGathered(); empty outside of serve()
   std::string scratch_;
   std::uint64_t turn_ = 0;
   bool overloaded_ = false;       // the last turn left ready sockets unserved

@@ -18,8 +18,8 @@ constexpr std::size_t kPerTurn = 256;
 constexpr std::chrono::milliseconds kSlice{2};
 // Each step that handles requests gets this much time: ready sockets, deliveries, and pipelined requests.
 constexpr std::chrono::milliseconds kRequestSlice{8};
-// Small responses wait this long for those of other ready sockets. A client on the same machine is then
-// woken once for many responses. Each wake-up would cost this thread about as much as a handler.
+// While more sockets are ready, small responses wait for up to this time and one handler. A client on the
+// same machine is then woken once for many responses. A wake-up costs about as much as a handler.
 constexpr std::chrono::microseconds kGatherTime{250};
 constexpr std::size_t kLargeBytesPerTurn = 2 * 1024 * 1024;
 constexpr std::size_t kBodyBytesPerTurn = 512 * 1024;
@@ -36,7 +36,7 @@ void HttpLoop::serve(const Ready& ready, MonotonicTime now) {
   const auto serveOne = [&](const Ready::value_type& event) {
     Connection* connection = connectionOf(event.first);
     if (connection == nullptr) {
-      sendGathered(now);  // Deliveries and new clients may change or close any connection.
+      sendGathered(now);  // Deliveries and new clients may take long, and may close a connection.
       return serveOwn(event.first, now);
     }
     overloaded_ = spent;
@@ -93,7 +93,7 @@ void HttpLoop::serveClient(Connection& connection, int mode, MonotonicTime now) 
     if ((mode & Poco::Net::PollSet::POLL_WRITE) != 0) connection.onWritable(now);
     if ((mode & Poco::Net::PollSet::POLL_READ) != 0 && !connection.finished()) {
       connection.receive(scratch_, now);
-      if (connection.hasSmallOutput()) return gathered_.push_back(&connection);
+      if (connection.hasSmallOutput()) return gathered_.push_back(connection.id());
       connection.flush(now);
     }
   }
@@ -103,9 +103,11 @@ void HttpLoop::serveClient(Connection& connection, int mode, MonotonicTime now) 
 }
 
 void HttpLoop::sendGathered(MonotonicTime now) {
-  for (Connection* connection : gathered_) {
-    connection->flush(now);
-    settle(*connection);
+  for (const std::uint64_t id : gathered_) {
+    const auto found = connections_.find(id);
+    if (found == connections_.end()) continue;
+    found->second->flush(now);
+    settle(*found->second);
   }
   gathered_.clear();
 }
