@@ -10,8 +10,8 @@ namespace {
 
 struct Sample {
   Measured measured{};
-  double cpuMicros = 0;  // of all nodes, for one request
-  double syncs = 0;      // of the bare disk, before the round
+  double cpuMicros = 0;  // This is the CPU time of all nodes per request.
+  double syncs = 0;      // This is the disk's raw rate of syncs per second, before the round.
 };
 using Samples = std::vector<Sample>;  // one for each round
 
