@@ -80,7 +80,7 @@ void EngineConsensus::changeMembers(const ck_member_change& change, ck_token tok
 }
 
 void EngineConsensus::stepDown(std::uint64_t to, ck_token token) {
-  if (serves(token)) handle([&] { node_->office.stepDown(to, token); });
+  if (serves(token)) handle([&] { node_->leadership.stepDown(to, token); });
 }
 
 void EngineConsensus::applied(std::uint64_t) {

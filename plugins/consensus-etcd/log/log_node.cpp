@@ -37,9 +37,9 @@ LogNode::LogNode(Host host, const LogSettings& settings, Engine& engine, const c
       founding(context, replica, reader),
       presence(context, reader),
       peers(context, replica, reader),
-      office({context, replica, chain, reader, presence, peers}),
-      appender(context, replica, chain, reader, office),
-      archive(context, replica, reader, office, peers) {}
+      leadership({context, replica, chain, reader, presence, peers}),
+      appender(context, replica, chain, reader, leadership),
+      archive(context, replica, reader, leadership, peers) {}
 
 // The order matters. The host learns of a lost leadership before it gets an entry of a later epoch, and
 // before a barrier completes. The next batch is sent before the last one is applied, so the engine works in
@@ -51,7 +51,7 @@ void LogNode::step() {
   reader.verifyChain();
   founding.advance();
   presence.advance(reader.isGood() && replica.isMember(), peers.misses());
-  office.advance(appender.isAppending());
+  leadership.advance(appender.isAppending());
   appender.advance();
   if (!replica.isRemoved()) reader.advance(presence.holds() && peers.misses() == 0);
   replica.advance();
@@ -62,8 +62,8 @@ void LogNode::step() {
   barriers.advance();
   download.advance();
   archive.advance();
-  const Office::Told& told = office.told();
-  peers.advance({office.term() ? 0 : told.leader, told.epoch, office.canvasses(), download.needs()});
+  const Leadership::Told& told = leadership.told();
+  peers.advance({leadership.term() ? 0 : told.leader, told.epoch, leadership.canvasses(), download.needs()});
 }
 
 std::optional<Problem> LogNode::whyNoReads(MonotonicTime now, Duration timeout) const {
@@ -92,7 +92,7 @@ void LogNode::fill(EngineReport& out) const {
   out.usedBytes = state.usedBytes;
   out.quotaBytes = state.quotaBytes;
   const View& view = reader.view();
-  if (office.term() && !context.health.isFailing() && now - view.surveyedAt <= presence.ttl()) {
+  if (leadership.term() && !context.health.isFailing() && now - view.surveyedAt <= presence.ttl()) {
     std::vector<std::uint64_t> holders;
     for (const Member& member : replica.members().all)
       if (view.holders.contains(member.id)) holders.push_back(member.id);
@@ -112,7 +112,7 @@ void LogNode::fill(EngineReport& out) const {
 }
 
 void LogNode::fill(ck_consensus_status& out) const {
-  const Office::Told& told = office.told();
+  const Leadership::Told& told = leadership.told();
   const Members& members = replica.members();
   out.role = told.role;
   out.epoch = told.epoch;
@@ -125,16 +125,16 @@ void LogNode::fill(ck_consensus_status& out) const {
   out.first_index = replica.first();
   out.snapshot_index = replica.snapshot().index;
   out.config_index = members.index;
-  out.elected_at = told.leader != 0 ? numberOf(office.electedAt()) : 0;
+  out.elected_at = told.leader != 0 ? numberOf(leadership.electedAt()) : 0;
   if (out.size >= offsetof(ck_consensus_status, contact_at) + sizeof out.contact_at)
     out.contact_at = numberOf(reader.isGood() ? context.health.contactAt().value_or(MonotonicTime())
                                               : reader.view().surveyedAt);
   out.member_count = members.all.size();
   out.voter_count = out.progress_count = 0;
-  const MonotonicTime now = office.term() ? context.clock() : MonotonicTime();
+  const MonotonicTime now = leadership.term() ? context.clock() : MonotonicTime();
   for (const Member& member : members.all) {
     out.voter_count += member.learner ? 0 : 1;
-    if (!office.term() || member.id == context.self.id) continue;
+    if (!leadership.term() || member.id == context.self.id) continue;
     // Followers that do not fit are counted too, so that the caller can retry with a larger array.
     const std::uint64_t at = out.progress_count++;
     if (out.progress_out == nullptr || at >= out.progress_capacity) continue;

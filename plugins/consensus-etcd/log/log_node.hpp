@@ -11,7 +11,7 @@
 #include "log/lead/appender.hpp"
 #include "log/lead/archive.hpp"
 #include "log/lead/founding.hpp"
-#include "log/lead/office.hpp"
+#include "log/lead/leadership.hpp"
 #include "log/lead/peers.hpp"
 #include "log/lead/presence.hpp"
 #include "log/node/context.hpp"
@@ -41,7 +41,7 @@ class LogNode {
   Founding founding;
   Presence presence;
   Peers peers;
-  Office office;
+  Leadership leadership;
   Appender appender;
   Archive archive;
 

@@ -12,8 +12,8 @@ constexpr int kMaxRefusals = 3;
 }  // namespace
 
 Appender::Appender(Context& context, const Replica& replica, Chain& chain, Reader& reader,
-                   const Office& office)
-    : context_(context), replica_(replica), chain_(chain), reader_(reader), office_(office) {
+                   const Leadership& leadership)
+    : context_(context), replica_(replica), chain_(chain), reader_(reader), leadership_(leadership) {
   chain_.onTaken = [this](const Position& after) { onTaken(after); };
 }
 
@@ -42,9 +42,9 @@ void Appender::change(MemberChange change, ck_token token) {
 bool Appender::admit(ck_token token, std::uint64_t bytes) {
   const std::uint64_t waiting = queuedBytes_ + (replica_.end().bytes - replica_.applied().bytes);
   const auto full = context_.health.whyFull(context_.now());
-  if (full && (office_.term() || office_.told().leader == 0))
+  if (full && (leadership_.term() || leadership_.told().leader == 0))
     refuse(token, CK_NO_SPACE, full->text);
-  else if (!office_.takesCommands())
+  else if (!leadership_.takesCommands())
     refuse(token, CK_NOT_LEADER, {});
   else if (replica_.storeIsFull())
     refuse(token, CK_NO_SPACE, "the leader's disk is full");
@@ -57,7 +57,7 @@ bool Appender::admit(ck_token token, std::uint64_t bytes) {
 
 void Appender::refuse(ck_token token, ck_status status, std::string_view text) {
   if (token == changing_) changing_ = 0;
-  const std::uint64_t leader = office_.term() ? 0 : office_.told().leader;
+  const std::uint64_t leader = leadership_.term() ? 0 : leadership_.told().leader;
   if (status == CK_NOT_LEADER)
     context_.host.complete(token, leader != 0 ? CK_NOT_LEADER : CK_UNAVAILABLE, leader);
   else
@@ -74,7 +74,7 @@ void Appender::refuseQueue(ck_status status, std::string_view text) {
 void Appender::advance() {
   if (flight_) follow(*flight_);
   if (queue_.empty()) return;
-  const std::optional<Leader>& term = office_.term();
+  const std::optional<Leader>& term = leadership_.term();
   if (!term) return refuseQueue(CK_NOT_LEADER, {});
   if (const auto full = context_.health.whyFull(context_.now())) return refuseQueue(CK_NO_SPACE, full->text);
   if (flight_ || chain_.horizon() != replica_.end() || !chain_.hasRoom()) return;
@@ -129,7 +129,7 @@ void Appender::follow(Flight& flight) {
   if (std::max(view.head.index, chain_.horizon().index) > batch.before.index) return;  // onTaken() follows
   flight.awaitedRead = 0;
   if (flight.full) return abandon(flight.mayLand ? CK_UNKNOWN : CK_NO_SPACE, std::string(*flight.full));
-  if (office_.term() != flight.term) {
+  if (leadership_.term() != flight.term) {
     if (!flight.mayLand) abandon(CK_NOT_LEADER, {});
   } else if (context_.due(flight.retryAt)) {
     send(flight);

@@ -13,7 +13,7 @@
 
 #include "log/follow/chain.hpp"
 #include "log/follow/reader.hpp"
-#include "log/lead/office.hpp"
+#include "log/lead/leadership.hpp"
 #include "log/node/context.hpp"
 #include "log/node/replica.hpp"
 #include "log/wire/stored.hpp"
@@ -23,7 +23,8 @@ namespace clusterkit::etcd {
 // Runs on the node loop. The constructor's arguments must outlive it. It sets Chain::onTaken.
 class Appender {
  public:
-  Appender(Context& context, const Replica& replica, Chain& chain, Reader& reader, const Office& office);
+  Appender(Context& context, const Replica& replica, Chain& chain, Reader& reader,
+           const Leadership& leadership);
 
   // Queues a copy of the command. The token completes with the command's index once it is applied here.
   // CK_UNKNOWN means that the command may be committed; after any other failure it is not.
@@ -78,7 +79,7 @@ class Appender {
   const Replica& replica_;
   Chain& chain_;
   Reader& reader_;
-  const Office& office_;
+  const Leadership& leadership_;
 
   std::deque<Proposal> queue_;
   std::uint64_t queuedBytes_ = 0, lastFlight_ = 0;

@@ -15,7 +15,7 @@ constexpr int kTriesOfAChunk = 5;
 }  // namespace
 
 void Archive::advance() {
-  const std::optional<Leader>& term = office_.term();
+  const std::optional<Leader>& term = leadership_.term();
   if (term) watchSpace(*term);
   if (upload_) {
     if (upload_->busy) return;

@@ -9,7 +9,7 @@
 #include <string>
 
 #include "log/follow/reader.hpp"
-#include "log/lead/office.hpp"
+#include "log/lead/leadership.hpp"
 #include "log/lead/peers.hpp"
 #include "log/node/context.hpp"
 #include "log/node/replica.hpp"
@@ -19,8 +19,9 @@ namespace clusterkit::etcd {
 // Runs on the node loop. The constructor's arguments must outlive it.
 class Archive {
  public:
-  Archive(Context& context, Replica& replica, Reader& reader, const Office& office, const Peers& peers)
-      : context_(context), replica_(replica), reader_(reader), office_(office), peers_(peers) {}
+  Archive(Context& context, Replica& replica, Reader& reader, const Leadership& leadership,
+          const Peers& peers)
+      : context_(context), replica_(replica), reader_(reader), leadership_(leadership), peers_(peers) {}
 
   // Starts or continues an upload, and frees space in a full engine. A failed upload is logged and retried.
   // Only the leader starts any work.
@@ -62,7 +63,7 @@ class Archive {
   Context& context_;
   Replica& replica_;
   Reader& reader_;
-  const Office& office_;
+  const Leadership& leadership_;
   const Peers& peers_;
 
   std::optional<Upload> upload_;  // Must not be reset while it is busy: callbacks refer to it.

@@ -1,12 +1,12 @@
 // Keeps the leadership, gives it up, and reports changes to the host.
-#include "log/lead/office.hpp"
+#include "log/lead/leadership.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace clusterkit::etcd {
 
-Office::Office(const Parts& parts)
+Leadership::Leadership(const Parts& parts)
     : context_(parts.context),
       replica_(parts.replica),
       chain_(parts.chain),
@@ -14,7 +14,7 @@ Office::Office(const Parts& parts)
       presence_(parts.presence),
       peers_(parts.peers) {}
 
-void Office::advance(bool appending) {
+void Leadership::advance(bool appending) {
   if (term_)
     keep(*term_, appending);
   else
@@ -23,7 +23,7 @@ void Office::advance(bool appending) {
   settleHandOver();
 }
 
-void Office::keep(const Leader& term, bool appending) {
+void Leadership::keep(const Leader& term, bool appending) {
   const View& view = reader_.view();
   if (!reader_.isGood() || view.leader != term || chain_.horizon().epoch > term.epoch || !presence_.holds() ||
       presence_.lease() != term.lease)
@@ -47,7 +47,7 @@ void Office::keep(const Leader& term, bool appending) {
 
 // Followers record in the engine that their leader does not reply. So a dead follower, whose lease has not
 // expired yet, is not taken for one that cannot reach the leader.
-std::uint64_t Office::successorIfUnheard(std::uint64_t epoch) const {
+std::uint64_t Leadership::successorIfUnheard(std::uint64_t epoch) const {
   std::size_t holders = 0, unheard = 0;
   std::uint64_t nextLeader = 0;
   for (const auto& [member, holder] : reader_.view().holders) {
@@ -63,14 +63,14 @@ std::uint64_t Office::successorIfUnheard(std::uint64_t epoch) const {
 // A leader that cannot apply renews no lease of a session or a worker. While its disk hangs its log still
 // grows, so a follower's last report may never reach the end of that log. A follower that has applied more is
 // good enough. The wait outlasts one slow sync, because equally slow disks stall at different moments.
-std::uint64_t Office::successorIfDiskIsBad() {
+std::uint64_t Leadership::successorIfDiskIsBad() {
   if (replica_.storeIsFull()) return bestFollower(replica_.end().index);
   const std::optional<MonotonicTime> since = replica_.stalledSince();
   if (!since || !context_.due(*since + 2 * context_.longPause())) return 0;
   return bestFollower(replica_.applied().index + 1);
 }
 
-std::uint64_t Office::bestFollower(std::uint64_t leastApplied) const {
+std::uint64_t Leadership::bestFollower(std::uint64_t leastApplied) const {
   std::uint64_t best = 0;
   for (const auto& [member, holder] : reader_.view().holders) {
     if (!peers_.hears(member, context_.now()) || peers_.heard(member)->applied < leastApplied) continue;
@@ -81,13 +81,13 @@ std::uint64_t Office::bestFollower(std::uint64_t leastApplied) const {
   return best;
 }
 
-void Office::leave(std::uint64_t nextLeader) {
+void Leadership::leave(std::uint64_t nextLeader) {
   term_.reset();
   nextLeader_ = nextLeader;
   context_.again();
 }
 
-void Office::stepDown(std::uint64_t to, ck_token token) {
+void Leadership::stepDown(std::uint64_t to, ck_token token) {
   if (!term_) {
     context_.host.complete(token, told_.leader != 0 ? CK_NOT_LEADER : CK_UNAVAILABLE, told_.leader);
     return;
@@ -105,7 +105,7 @@ void Office::stepDown(std::uint64_t to, ck_token token) {
     handOver_ = HandOver{token, to, nextLeader, context_.now()};
 }
 
-void Office::settleHandOver() {
+void Leadership::settleHandOver() {
   if (!handOver_ || term_) return;
   const HandOver handOver = *handOver_;
   if (told_.leader == 0 && !context_.due(handOver.since + context_.lease())) return;
@@ -115,7 +115,7 @@ void Office::settleHandOver() {
 }
 
 // A key `leader` with this member's id belongs to an earlier run, or is being given up.
-std::uint64_t Office::knownLeader(std::uint64_t epoch) {
+std::uint64_t Leadership::knownLeader(std::uint64_t epoch) {
   if (term_) return context_.self.id;
   const std::optional<Leader>& leader = reader_.view().leader;
   if (!reader_.isGood() || !leader || leader->epoch != epoch || leader->member == context_.self.id) return 0;
@@ -125,7 +125,7 @@ std::uint64_t Office::knownLeader(std::uint64_t epoch) {
              : leader->member;
 }
 
-void Office::reportRole() {
+void Leadership::reportRole() {
   const std::uint64_t epoch = std::max({told_.epoch, chain_.horizon().epoch, reader_.view().head.epoch});
   const std::uint32_t role = replica_.isRemoved()  ? CK_ROLE_REMOVED
                              : term_               ? CK_ROLE_LEADER

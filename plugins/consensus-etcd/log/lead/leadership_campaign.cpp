@@ -4,12 +4,12 @@
 #include <iterator>
 #include <utility>
 
-#include "log/lead/office.hpp"
+#include "log/lead/leadership.hpp"
 #include "log/wire/codec.hpp"
 
 namespace clusterkit::etcd {
 
-void Office::seek() {
+void Leadership::seek() {
   const View& view = reader_.view();
   if (!reader_.isGood() || view.leader) vacantSince_.reset();
   if (!reader_.isGood() || writing_ || view.survey < awaitedSurvey_ || !view.isWhole) return;
@@ -27,7 +27,7 @@ void Office::seek() {
     campaign();
 }
 
-void Office::claim(const Leader& own) {
+void Leadership::claim(const Leader& own) {
   if (own.epoch <= lastLed_ || own.epoch < told_.epoch || own.lease != presence_.lease() ||
       !presence_.holds() || chain_.hasGap()) {
     lastLed_ = std::max(lastLed_, own.epoch);
@@ -43,7 +43,7 @@ void Office::claim(const Leader& own) {
   }
 }
 
-void Office::release(const Leader& own) {
+void Leadership::release(const Leader& own) {
   Transaction transaction = context_.fenced(own);
   transaction.deletes.push_back({context_.keys.leader(), {}});
   if (const std::uint64_t nextLeader = std::exchange(nextLeader_, 0); nextLeader != 0)
@@ -52,7 +52,7 @@ void Office::release(const Leader& own) {
   context_.write(std::move(transaction), [this](const Response& response) { awaitSurvey(response); });
 }
 
-bool Office::hearsHalf() const {
+bool Leadership::hearsHalf() const {
   std::size_t holders = 0, heard = 0;
   for (const auto& [member, holder] : reader_.view().holders) {
     if (replica_.members().find(member) == nullptr) continue;
@@ -66,7 +66,7 @@ bool Office::hearsHalf() const {
 // lease holders one after another: a hundred simultaneous campaigns would cost the engine a hundred writes.
 // A node that has just restarted goes last, because it may be in a crash loop, and the death of a leader
 // costs a whole lease.
-Duration Office::campaignDelay() const {
+Duration Leadership::campaignDelay() const {
   constexpr std::ptrdiff_t kRanks = 9;
   constexpr int kProbationLeases = 10;
   const View& view = reader_.view();
@@ -81,7 +81,7 @@ Duration Office::campaignDelay() const {
   return (hasSuccessor ? context_.longPause() : Duration()) + rank * step;
 }
 
-void Office::campaign() {
+void Leadership::campaign() {
   const Keys& keys = context_.keys;
   const Position& end = replica_.end();
   const std::string own = encode(Leader{context_.self.id, end.epoch + 1, context_.run, presence_.lease()});
@@ -103,7 +103,7 @@ void Office::campaign() {
   });
 }
 
-void Office::awaitSurvey(const Response& response) {
+void Leadership::awaitSurvey(const Response& response) {
   writing_ = false;
   awaitedSurvey_ = reader_.askSurvey();
   if (response.outcome == Outcome::Done) return;

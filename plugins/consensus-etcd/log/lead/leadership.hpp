@@ -16,7 +16,7 @@
 namespace clusterkit::etcd {
 
 // Runs on the node loop. The objects in Parts must outlive it.
-class Office {
+class Leadership {
  public:
   struct Parts {
     Context& context;
@@ -33,7 +33,7 @@ class Office {
     bool operator==(const Told&) const = default;
   };
 
-  explicit Office(const Parts& parts);
+  explicit Leadership(const Parts& parts);
 
   // Campaigns, keeps the leadership or gives it up, and reports changes to the host. `appending` says that
   // some commands of this leader are not in the log yet; a handover waits briefly for them.
@@ -68,7 +68,7 @@ class Office {
   std::uint64_t bestFollower(std::uint64_t leastApplied) const;
   std::uint64_t successorIfUnheard(std::uint64_t epoch) const;
 
-  // These are in office_campaign.cpp.
+  // These are in leadership_campaign.cpp.
   void seek();
   void claim(const Leader& own);
   void release(const Leader& own);
