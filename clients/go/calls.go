@@ -32,7 +32,7 @@ type calls struct {
 	bases       []string // the configured addresses; see address.BaseURL
 	timeout     time.Duration
 	connections *connections
-	life        *lifetime.Lifetime
+	lifetime    *lifetime.Lifetime
 	isFirstOnly bool // The client has further addresses, which these calls do not use.
 
 	identity     *known.Identity
@@ -41,18 +41,18 @@ type calls struct {
 	members      atomic.Pointer[string] // the list that was learned last
 
 	preferred atomic.Int64 // the place of the address that responded last
-	seen      atomic.Pointer[sighting]
+	seen      atomic.Pointer[appliedIndex]
 }
 
-// A sighting says how far a node had applied the log at some time.
-type sighting struct {
+// An appliedIndex says how far a node had applied the log at some time.
+type appliedIndex struct {
 	index uint64
 	at    time.Time
 }
 
 // first returns calls that go only to the first address.
 func (c *calls) first() *calls {
-	other := &calls{bases: c.bases[:1], timeout: c.timeout, connections: c.connections, life: c.life}
+	other := &calls{bases: c.bases[:1], timeout: c.timeout, connections: c.connections, lifetime: c.lifetime}
 	other.identity, other.endpoints = c.identity, known.NewEndpoints(other.bases)
 	other.isFirstOnly = len(c.bases) > 1 || c.memberScheme != ""
 	return other
@@ -60,7 +60,7 @@ func (c *calls) first() *calls {
 
 // apart returns calls to the same nodes that have a lifetime of their own.
 func (c *calls) apart() *calls {
-	other := &calls{bases: c.bases, timeout: c.timeout, connections: c.connections, life: new(lifetime.Lifetime)}
+	other := &calls{bases: c.bases, timeout: c.timeout, connections: c.connections, lifetime: new(lifetime.Lifetime)}
 	other.identity, other.endpoints, other.memberScheme = c.identity, c.endpoints, c.memberScheme
 	other.preferred.Store(int64(c.choose()))
 	return other
@@ -73,7 +73,7 @@ func (c *calls) get(ctx context.Context, target string, into any) (*response, er
 // send repeats a request until it is decided. A change is applied once, however often it has to be sent.
 func (c *calls) send(caller context.Context, r request) (*response, error) {
 	failed := failures{request: r, isFirstOnly: c.isFirstOnly}
-	ctx, leave, ok := c.life.Enter(caller)
+	ctx, leave, ok := c.lifetime.Enter(caller)
 	if !ok {
 		return nil, closedError(failed.outcome())
 	}
@@ -95,7 +95,7 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 	index := writeIndex{probesLeft: count, renewalsLeft: 3}
 
 	for attempt, place := 0, c.choose(); ; attempt++ {
-		pause := longer(backoff(r.urgent, attempt, count, chance()), failed.leastPause())
+		pause := longer(backoff(r.urgent, attempt, count, chance()), failed.minPause())
 		if ctx.Err() == nil && time.Until(deadline) <= pause {
 			return nil, failed.timeIsOver()
 		}
@@ -166,9 +166,9 @@ func (c *calls) askWithNewIndex(ctx context.Context, place int, r request, limit
 	return in, failure
 }
 
-// interrupted says why a context from c.life has ended.
+// interrupted says why a context from c.lifetime has ended.
 func (c *calls) interrupted(caller context.Context, failed *failures) *Error {
-	if c.life.HasEnded() {
+	if c.lifetime.HasEnded() {
 		return closedError(failed.outcome())
 	}
 	return failed.canceled(caller.Err())
@@ -201,7 +201,7 @@ func (c *calls) ask(ctx context.Context, place int, r request, limit time.Durati
 	c.learn(place, in)
 	switch {
 	case in.status >= 400:
-		return nil, refusalIn(in, r)
+		return nil, parseRefusal(in, r)
 	case in.header.Get(indexHeader) == "":
 		return nil, notFromANode(in, r)
 	case in.index() < r.atLeast:
@@ -240,7 +240,7 @@ func (c *calls) learn(place int, in *response) {
 	if cluster != "" && !c.identity.Adopt(cluster, in.index()) {
 		return
 	}
-	c.seen.Store(&sighting{in.index(), time.Now()})
+	c.seen.Store(&appliedIndex{in.index(), time.Now()})
 	if c.memberScheme == "" || list == "" {
 		return
 	}

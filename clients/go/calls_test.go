@@ -82,14 +82,14 @@ func TestPassesOverWhatIsNoNodeAndFollowsNoRedirect(t *testing.T) {
 	expect.Equal(t, expect.Must(c.Values(background, "")), []Value{{"a", []byte{255}, 0, 90 * time.Second}})
 }
 
-func TestGivesUpAtOnceWhenANodeAsksForMorePatienceThanTheCallHas(t *testing.T) {
+func TestGivesUpAtOnceWhenRetryAfterExceedsTheTimeout(t *testing.T) {
 	node := fakeNode(t, func(one call) { one.refuse(429, "too_many_requests", "Retry-After", "7200") })
 	err := expect.Receive(t, setInBackground(background, newTestClient(t, time.Hour, node)))
 	expect.Error(t, err, Code("too_many_requests"))
 	expect.Equal(t, details(err).Outcome, NotApplied)
 }
 
-func TestTellsItsOwnTimeoutFromThatOfTheContext(t *testing.T) {
+func TestDistinguishesItsOwnTimeoutFromThatOfTheContext(t *testing.T) {
 	frozen := fakeNode(t, func(call) {})
 	err := expect.ErrorOf(newTestClient(t, 20*time.Millisecond, frozen).Get(background, "k"))
 	expect.Error(t, err, ErrUnreachable)

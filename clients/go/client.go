@@ -33,7 +33,7 @@ type Client struct {
 
 	clusterWide *known.RecentSet // It has the paths of the instances that were registered as cluster-wide.
 
-	goodbyeTimeout time.Duration // for the release of what would expire by itself
+	cleanupTimeout time.Duration // for the release of what would expire by itself
 	acquireGrace   time.Duration // An acquisition that is under way outlasts its context by this long.
 
 	mutex         sync.Mutex // guards the rest
@@ -61,7 +61,7 @@ func NewClient(config Config) (*Client, error) {
 		registrations: map[*Registration]struct{}{},
 		clusterWide:   known.NewRecentSet(maxClusterWide),
 	}
-	c.owners.client, c.goodbyeTimeout, c.acquireGrace = c, time.Second, maxUrgentPause
+	c.owners.client, c.cleanupTimeout, c.acquireGrace = c, time.Second, maxUrgentPause
 	c.owners.age.limit, c.owners.age.onStale = config.MaxAge, config.OnStale
 	return c, nil
 }
@@ -76,7 +76,7 @@ func newCalls(config Config) (*calls, error) {
 	if err := checkMaxAge(config); err != nil {
 		return nil, err
 	}
-	made := &calls{timeout: or(config.Timeout, defaultTimeout), life: new(lifetime.Lifetime)}
+	made := &calls{timeout: or(config.Timeout, defaultTimeout), lifetime: new(lifetime.Lifetime)}
 	for _, given := range config.Addresses {
 		base, err := address.BaseURL(given, config.usesTLS())
 		if err != nil {
@@ -131,25 +131,25 @@ func (c *Client) Close() error {
 	}
 	c.mutex.Unlock()
 
-	patience, cancel := context.WithTimeout(context.Background(), c.calls.timeout)
+	closeCtx, cancel := context.WithTimeout(context.Background(), c.calls.timeout)
 	defer cancel()
 	for _, worker := range workers {
 		select {
 		case <-worker.Done():
-		case <-patience.Done():
+		case <-closeCtx.Done():
 		}
 	}
 	for _, registration := range registrations {
 		select {
 		case <-registration.done:
-		case <-patience.Done():
+		case <-closeCtx.Done():
 		}
 	}
-	c.calls.life.End() // it owns the workers' goroutines, too
+	c.calls.lifetime.End() // it owns the workers' goroutines, too
 	c.calls.connections.transport.CloseIdleConnections()
 	for _, worker := range workers {
-		if worker.goodbye != nil {
-			return worker.goodbye
+		if worker.leaveErr != nil {
+			return worker.leaveErr
 		}
 	}
 	for _, registration := range registrations {
@@ -186,14 +186,14 @@ func guarded(function func() error) (err error) {
 	return function()
 }
 
-// A complaint logs what keeps a goroutine from its job, once for each cause in a row.
-type complaint struct {
+// A problemLogger logs what keeps a goroutine from its job, once for each cause in a row.
+type problemLogger struct {
 	log  *log.Logger
 	what string
 	last Code
 }
 
-func (c *complaint) note(err error) {
+func (c *problemLogger) note(err error) {
 	if err == nil {
 		c.last = ""
 	} else if failure := details(err); failure.Code != c.last && failure.Code != ErrClosed {

@@ -159,19 +159,19 @@ type mapUpdate struct {
 
 // after returns the map after an update, or nil if the update is malformed. m is nil before the first update.
 func (m *clusterMap) after(update mapUpdate, index uint64, etag string) *clusterMap {
-	told, full := update.Cluster, update.Full || update.Cursor == ""
-	stamp, ok := stampOf(told.ID, index)
-	if !ok || told.Config == nil || told.PartitionMap == nil {
+	received, full := update.Cluster, update.Full || update.Cursor == ""
+	stamp, ok := stampOf(received.ID, index)
+	if !ok || received.Config == nil || received.PartitionMap == nil {
 		return nil
 	}
-	changes, count := told.PartitionMap.Partitions, told.Config.PartitionCount
-	next := &clusterMap{stamp: stamp, cursor: update.Cursor, etag: etag, cluster: told.clone()}
+	changes, count := received.PartitionMap.Partitions, received.Config.PartitionCount
+	next := &clusterMap{stamp: stamp, cursor: update.Cursor, etag: etag, cluster: received.clone()}
 	switch {
 	case full && count > 0 && count == len(changes):
 		next.blocks = make([]*partitionBlock, (count+blockSize-1)/blockSize)
 	case !full && m != nil && count == m.cluster.Config.PartitionCount:
 		next.blocks = append(next.blocks, m.blocks...)
-		if told.Nodes == nil {
+		if received.Nodes == nil {
 			next.cluster.Nodes, next.cluster.NodeMap = m.cluster.Nodes, m.cluster.NodeMap
 		}
 		if index < m.version {

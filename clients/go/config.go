@@ -101,8 +101,8 @@ func or[T comparable](value, fallback T) T {
 }
 
 const (
-	longestToken     = 4096
-	longestTokenFile = 8192
+	maxTokenSize     = 4096
+	maxTokenFileSize = 8192
 )
 
 // access is what a client shows to the nodes, and what it wants to see of them.
@@ -119,7 +119,7 @@ func newAccess(config Config) (access, error) {
 	case config.TLS != nil && (config.Authorities != "" || config.Certificate != ""):
 		err = errors.New("Config.TLS has its own CAs and certificate: load them there")
 	case config.Token != "":
-		config.Token, err = tokenIn(config.Token, "Config.Token")
+		config.Token, err = parseToken(config.Token, "Config.Token")
 	case config.TokenFile != "":
 		config.Token, err = readToken(config.TokenFile)
 		if found, statErr := os.Stat(config.TokenFile); statErr == nil && !found.Mode().IsRegular() {
@@ -175,20 +175,20 @@ func readToken(name string) (string, error) {
 		return "", err
 	}
 	defer file.Close()
-	text, err := io.ReadAll(io.LimitReader(file, longestTokenFile+1))
+	text, err := io.ReadAll(io.LimitReader(file, maxTokenFileSize+1))
 	if err != nil {
 		return "", err
 	}
-	if len(text) > longestTokenFile {
+	if len(text) > maxTokenFileSize {
 		text = nil
 	}
-	return tokenIn(string(text), name)
+	return parseToken(string(text), name)
 }
 
-// tokenIn drops a byte order mark and white space. Its error names the place, and never shows the text.
-func tokenIn(text, place string) (string, error) {
+// parseToken drops a byte order mark and white space. Its error names the place, and never shows the text.
+func parseToken(text, place string) (string, error) {
 	token := strings.Trim(strings.TrimPrefix(text, "\uFEFF"), " \t\r\n\v\f")
-	if token == "" || len(token) > longestToken || !address.IsVisibleASCII(token) {
+	if token == "" || len(token) > maxTokenSize || !address.IsVisibleASCII(token) {
 		return "", fmt.Errorf("%s holds no token: expected one word, as the node has told it", place)
 	}
 	return token, nil

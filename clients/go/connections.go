@@ -20,7 +20,7 @@ import (
 const (
 	connectTimeout   = 2 * time.Second
 	handshakeTimeout = 10 * time.Second
-	longestResponse  = 256 << 20 // a transaction may read 128 values of 1 MiB, in Base64
+	maxResponseSize  = 256 << 20 // a transaction may read 128 values of 1 MiB, in Base64
 	largeBody        = 1 << 20
 	indexHeader      = "X-ClusterKit-Index"
 )
@@ -126,12 +126,12 @@ func (c *connections) exchange(ctx context.Context, base string, r request) (_ *
 		return nil, connected.Load(), err
 	}
 	defer in.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(in.Body, longestResponse+1))
+	body, err := io.ReadAll(io.LimitReader(in.Body, maxResponseSize+1))
 	if err != nil {
 		return nil, true, err
 	}
-	if len(body) > longestResponse {
-		return nil, true, fmt.Errorf("the response has more than %d bytes", longestResponse)
+	if len(body) > maxResponseSize {
+		return nil, true, fmt.Errorf("the response has more than %d bytes", maxResponseSize)
 	}
 	return &response{in.StatusCode, in.Header, body}, true, nil
 }
@@ -192,5 +192,5 @@ func durationText(d time.Duration) string {
 	return strconv.FormatInt(milliseconds, 10) + "ms"
 }
 
-// durationIn reads a duration as nodes write it. No text is 0.
-func durationIn(text string) (time.Duration, error) { return time.ParseDuration(or(text, "0")) }
+// parseDuration reads a duration as nodes write it. No text is 0.
+func parseDuration(text string) (time.Duration, error) { return time.ParseDuration(or(text, "0")) }

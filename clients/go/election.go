@@ -126,11 +126,11 @@ func (e *Election) Leader(ctx context.Context) (Leader, error) {
 }
 
 func (e *Election) read(ctx context.Context) (Leader, stamp, error) {
-	return leaderIn(e.client.sendForKey(ctx, request{method: http.MethodGet}, e.key, nil))
+	return parseLeader(e.client.sendForKey(ctx, request{method: http.MethodGet}, e.key, nil))
 }
 
-// leaderIn interprets the result of a read of the key. A value without a lock is not that of a leader.
-func leaderIn(in *response, err error) (Leader, stamp, error) {
+// parseLeader interprets the result of a read of the key. A value without a lock is not that of a leader.
+func parseLeader(in *response, err error) (Leader, stamp, error) {
 	switch {
 	case errors.Is(err, ErrNotFound):
 		return Leader{}, details(err).position, nil
@@ -176,10 +176,10 @@ type leaderSource struct {
 func (s *leaderSource) isUrgent() bool { return false }
 
 func (s *leaderSource) poll(ctx context.Context, c *calls, place int) ([]Leader, bool, *Error) {
-	news := s.mustRead
+	advanced := s.mustRead
 	if !s.mustRead {
 		var failure *Error
-		if _, news, failure = s.watch.poll(ctx, c, place); failure != nil {
+		if _, advanced, failure = s.watch.poll(ctx, c, place); failure != nil {
 			return nil, false, failure
 		}
 		s.mustRead = true
@@ -189,7 +189,7 @@ func (s *leaderSource) poll(ctx context.Context, c *calls, place int) ([]Leader,
 	if failure != nil {
 		err = failure
 	}
-	leader, position, err := leaderIn(in, err)
+	leader, position, err := parseLeader(in, err)
 	if err != nil {
 		return nil, false, failure
 	}
@@ -199,7 +199,7 @@ func (s *leaderSource) poll(ctx context.Context, c *calls, place int) ([]Leader,
 	changed := leader != s.last
 	s.mustRead, s.last, s.position = false, leader, position
 	if !changed {
-		return nil, news, nil
+		return nil, advanced, nil
 	}
 	return []Leader{leader}, true, nil
 }

@@ -155,7 +155,7 @@ func TestUnlockKeepsTryingInTheBackgroundAndDeletesTheSessionLast(t *testing.T) 
 		one.respond(200, `{"id":"s"}`, lockIndexHeader, "52")
 	}))
 	lock := expect.Must(c.Lock(background, "job", LockOptions{}))
-	c.calls.timeout, c.goodbyeTimeout = 100*time.Millisecond, 100*time.Millisecond
+	c.calls.timeout, c.cleanupTimeout = 100*time.Millisecond, 100*time.Millisecond
 	if lock.Unlock(background) == nil {
 		t.Fatal("Unlock hides the outage")
 	}

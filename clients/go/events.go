@@ -80,7 +80,7 @@ type eventPage struct {
 
 type eventSource struct {
 	types  string
-	last   uint64 // the seq up to which nodes have told
+	last   uint64 // This is the highest seq that a node has reported.
 	urgent bool
 }
 
@@ -115,14 +115,14 @@ func (s *eventSource) read(ctx context.Context, c *calls) ([]Event, error) {
 
 func (s *eventSource) poll(ctx context.Context, c *calls, place int) ([]Event, bool, *Error) {
 	var page eventPage
-	if _, failure := c.ask(ctx, place, s.request(longestPoll, &page), longestPoll+pollGrace); failure != nil {
+	if _, failure := c.ask(ctx, place, s.request(maxPollWait, &page), maxPollWait+pollGrace); failure != nil {
 		if gap := s.skip(failure); gap != nil {
 			return gap, true, nil
 		}
 		return nil, false, failure
 	}
-	news := page.LastSeq > s.last
-	return s.take(page), news, nil
+	advanced := page.LastSeq > s.last
+	return s.take(page), advanced, nil
 }
 
 func (s *eventSource) take(page eventPage) []Event {
@@ -130,8 +130,8 @@ func (s *eventSource) take(page eventPage) []Event {
 		s.last = page.LastSeq
 	}
 	events := make([]Event, len(page.Events))
-	for i, told := range page.Events {
-		events[i] = Event(told)
+	for i, received := range page.Events {
+		events[i] = Event(received)
 	}
 	return events
 }

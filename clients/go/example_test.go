@@ -238,7 +238,7 @@ func TestExamplesRunAgainstANode(t *testing.T) {
 	if node == "" {
 		t.Skip("needs a real node: run it with tests/clients/go/run_readme")
 	}
-	client = expect.Must(clusterkit.NewClient(clusterkit.Config{Addresses: []string{node}, Timeout: expect.Patience}))
+	client = expect.Must(clusterkit.NewClient(clusterkit.Config{Addresses: []string{node}, Timeout: expect.Timeout}))
 	defer client.Close()
 	expect.NoError(t, client.Register(ctx, clusterkit.Service{Name: "db", Address: "127.0.0.1", Port: 5432}))
 

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	longestSilence = 10 * time.Second // some changes have no event, such as the start of a drain
+	maxSilence     = 10 * time.Second // some changes have no event, such as the start of a drain
 	mapWait        = 5 * time.Second  // One poll waits this long.
 	mapGrace       = 3 * time.Second  // The response may take this much longer.
 	pauseAfterFail = time.Second
@@ -69,7 +69,7 @@ type followedMap struct {
 func (f *followedMap) isStale() bool { return f.age.isStale(f.client.clock) }
 
 func (f *followedMap) get(ctx context.Context) (*clusterMap, error) {
-	if f.client.calls.life.HasEnded() {
+	if f.client.calls.lifetime.HasEnded() {
 		return nil, closedError(NoChange)
 	}
 	known, err := f.atLeast(ctx, 0)
@@ -84,9 +84,9 @@ func (f *followedMap) begin(ctx context.Context) (err error) {
 	if f.isStale() {
 		err = f.refresh(ctx, 0)
 	}
-	f.client.calls.life.Spawn(context.Background(), f.keepUp)
+	f.client.calls.lifetime.Spawn(context.Background(), f.keepUp)
 	if f.age.onStale != nil {
-		f.client.calls.life.Spawn(context.Background(), f.notify)
+		f.client.calls.lifetime.Spawn(context.Background(), f.notify)
 	}
 	return err
 }
@@ -146,26 +146,26 @@ func (f *followedMap) take(ctx context.Context, known *clusterMap, in *response,
 			return false, err
 		}
 	}
-	told := known.after(update, in.index(), in.header.Get("ETag"))
-	if told == nil {
+	received := known.after(update, in.index(), in.header.Get("ETag"))
+	if received == nil {
 		return false, notFromANode(in, request{method: http.MethodGet})
 	}
-	f.offer(told)
-	return known == nil || told.mayReplace(known.stamp), nil
+	f.offer(received)
+	return known == nil || received.mayReplace(known.stamp), nil
 }
 
 // offer never goes back to an older map.
-func (f *followedMap) offer(told *clusterMap) {
+func (f *followedMap) offer(received *clusterMap) {
 	for {
 		known := f.known.Load()
-		if known != nil && !told.mayReplace(known.stamp) || f.known.CompareAndSwap(known, told) {
+		if known != nil && !received.mayReplace(known.stamp) || f.known.CompareAndSwap(known, received) {
 			return
 		}
 	}
 }
 
 func (f *followedMap) keepUp(ctx context.Context) {
-	trouble := complaint{log: f.client.log, what: "the partition map is not up to date"}
+	problems := problemLogger{log: f.client.log, what: "the partition map is not up to date"}
 	for turn := f.client.calls.rotation(); ; {
 		known := f.known.Load()
 		isFresh, err := f.poll(ctx, turn, known)
@@ -174,12 +174,12 @@ func (f *followedMap) keepUp(ctx context.Context) {
 		}
 		switch {
 		case err != nil:
-			trouble.note(err)
+			problems.note(err)
 			turn.failed(ctx, pauseAfterFail)
 		case !isFresh:
 			turn.failed(ctx, 0)
 		default:
-			trouble.note(nil)
+			problems.note(nil)
 			turn.failures = 0
 			if now := f.known.Load(); now.cursor == known.cursor && now.etag == known.etag {
 				turn.wasQuiet()
@@ -220,7 +220,7 @@ func (f *followedMap) pollOlderNode(ctx context.Context) error {
 	if err := f.refresh(ctx, start); err != nil {
 		return err
 	}
-	silence := time.NewTimer(f.age.wait(longestSilence))
+	silence := time.NewTimer(f.age.wait(maxSilence))
 	defer silence.Stop()
 	select {
 	case _, ok := <-events.C:

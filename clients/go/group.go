@@ -135,9 +135,9 @@ func (g *Group) Set(ctx context.Context, settings GroupSettings) (bool, error) {
 	if settings.Tasks != nil {
 		body.Tasks = &settings.Tasks
 	}
-	var told struct{ Created bool }
-	_, err := g.send(ctx, request{method: http.MethodPut, json: body, into: &told})
-	return told.Created, err
+	var result struct{ Created bool }
+	_, err := g.send(ctx, request{method: http.MethodPut, json: body, into: &result})
+	return result.Created, err
 }
 
 // Delete removes the group, and reports whether it existed. While the group has workers, Delete fails with
@@ -159,13 +159,13 @@ func (g *Group) send(ctx context.Context, r request) (*response, error) {
 }
 
 func (g *Group) get(ctx context.Context) (*groupMap, error) {
-	life := g.client.calls.life
-	if life.HasEnded() {
+	lifetime := g.client.calls.lifetime
+	if lifetime.HasEnded() {
 		return nil, closedError(NoChange)
 	}
 	if g.known.Load() == nil {
-		var told groupmap.Update
-		r := request{method: http.MethodGet, target: "/map", into: &told}
+		var update groupmap.Update
+		r := request{method: http.MethodGet, target: "/map", into: &update}
 		in, err := g.send(ctx, r)
 		if errors.Is(err, ErrNotFound) {
 			r.target = ""
@@ -174,15 +174,15 @@ func (g *Group) get(ctx context.Context) (*groupMap, error) {
 		if err != nil {
 			return nil, err
 		}
-		at, ok := groupStamp(told, in.header.Get("ETag"))
+		at, ok := groupStamp(update, in.header.Get("ETag"))
 		if !ok {
 			return nil, notFromANode(in, r)
 		}
 		g.follow.Do(func() {
 			first := new(groupMap)
-			first.advance(told, at, in.header.Get("ETag"))
+			first.advance(update, at, in.header.Get("ETag"))
 			g.known.Store(first)
-			life.Spawn(context.Background(), g.keepUp)
+			lifetime.Spawn(context.Background(), g.keepUp)
 		})
 	}
 	if g.isDeleted.Load() {
@@ -192,7 +192,7 @@ func (g *Group) get(ctx context.Context) (*groupMap, error) {
 }
 
 func (g *Group) keepUp(ctx context.Context) {
-	trouble := complaint{log: g.client.log, what: "the map of group " + g.name + " is not up to date"}
+	problems := problemLogger{log: g.client.log, what: "the map of group " + g.name + " is not up to date"}
 	for turn := g.client.calls.rotation(); ; {
 		isFresh, failure := g.poll(ctx, turn.place)
 		switch {
@@ -202,7 +202,7 @@ func (g *Group) keepUp(ctx context.Context) {
 			turn.failures = 0
 			g.problem.Store(nil)
 			g.isDeleted.Store(false)
-			trouble.note(nil)
+			problems.note(nil)
 		case failure == nil:
 			turn.failed(ctx, 0)
 		default:
@@ -210,7 +210,7 @@ func (g *Group) keepUp(ctx context.Context) {
 			if failure.Code == ErrNotFound {
 				g.isDeleted.Store(true)
 			} else if !failure.passing {
-				trouble.note(failure)
+				problems.note(failure)
 			}
 			turn.failed(ctx, failure.retryAfter)
 		}
@@ -257,14 +257,14 @@ type groupMap struct {
 }
 
 // groupStamp returns false for a malformed response. An older node names its cluster only in the ETag.
-func groupStamp(told groupmap.Update, etag string) (stamp, bool) {
-	cluster, _, _ := strings.Cut(or(told.ClusterID, strings.Trim(strings.TrimPrefix(etag, "W/"), `"`)), "-")
-	return stampOf(cluster, told.Version)
+func groupStamp(update groupmap.Update, etag string) (stamp, bool) {
+	cluster, _, _ := strings.Cut(or(update.ClusterID, strings.Trim(strings.TrimPrefix(etag, "W/"), `"`)), "-")
+	return stampOf(cluster, update.Version)
 }
 
-func (m *groupMap) advance(told groupmap.Update, at stamp, etag string) {
-	m.stamp, m.cursor, m.etag = at, told.Cursor, etag
-	m.Apply(told)
+func (m *groupMap) advance(update groupmap.Update, at stamp, etag string) {
+	m.stamp, m.cursor, m.etag = at, update.Cursor, etag
+	m.Apply(update)
 }
 
 func publicOwner(owner groupmap.Owner) Owner {

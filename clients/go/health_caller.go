@@ -32,13 +32,13 @@ type wireHealth struct {
 }
 
 func (h *healthCaller) run(ctx context.Context) {
-	trouble := complaint{log: h.caller.client.log, what: "the health hooks cannot check the quorum"}
+	problems := problemLogger{log: h.caller.client.log, what: "the health hooks cannot check the quorum"}
 	for sleep(ctx, quorumPoll) {
 		if len(h.caller.hooks.of(healthChange)) == 0 {
 			continue
 		}
 		if err := h.poll(ctx); ctx.Err() == nil {
-			trouble.note(err)
+			problems.note(err)
 		}
 	}
 }

@@ -49,8 +49,8 @@ func (h *hookCaller) beginNow(ctx context.Context) error {
 
 // start sends the first report itself, so that the node already waits for the hooks when Start returns.
 func (h *hookCaller) start(caller context.Context) error {
-	life := h.client.calls.life
-	ctx, leave, ok := life.Enter(caller)
+	lifetime := h.client.calls.lifetime
+	ctx, leave, ok := lifetime.Enter(caller)
 	if !ok {
 		return closedError(NoChange)
 	}
@@ -58,7 +58,7 @@ func (h *hookCaller) start(caller context.Context) error {
 	h.reporter.Send(ctx)
 	leave()
 	for _, job := range []func(context.Context){h.reporter.Run, h.run, h.health.run} {
-		if !life.Spawn(context.Background(), job) {
+		if !lifetime.Spawn(context.Background(), job) {
 			return closedError(NoChange)
 		}
 	}
@@ -66,10 +66,10 @@ func (h *hookCaller) start(caller context.Context) error {
 }
 
 func (h *hookCaller) run(ctx context.Context) {
-	trouble := complaint{log: h.client.log, what: "the hooks wait"}
+	problems := problemLogger{log: h.client.log, what: "the hooks wait"}
 	for ctx.Err() == nil {
-		if err := h.follow(ctx, &trouble); err != nil {
-			trouble.note(err)
+		if err := h.follow(ctx, &problems); err != nil {
+			problems.note(err)
 			sleep(ctx, pauseAfterFail)
 		}
 	}
@@ -80,7 +80,7 @@ func (h *hookCaller) hasOtherCluster() bool {
 }
 
 // follow returns nil when the cluster was restored or founded anew, and so has other events.
-func (h *hookCaller) follow(ctx context.Context, trouble *complaint) error {
+func (h *hookCaller) follow(ctx context.Context, problems *problemLogger) error {
 	if h.hasOtherCluster() {
 		if err := h.beginNow(ctx); err != nil {
 			return err
@@ -92,15 +92,15 @@ func (h *hookCaller) follow(ctx context.Context, trouble *complaint) error {
 		return err
 	}
 	defer events.Close()
-	look := time.NewTicker(time.Second)
-	defer look.Stop()
+	clusterCheck := time.NewTicker(time.Second)
+	defer clusterCheck.Stop()
 	for !h.hasOtherCluster() {
 		if err := h.catchUp(ctx); err != nil {
 			return err
 		}
-		trouble.note(nil)
+		problems.note(nil)
 		select {
-		case <-look.C:
+		case <-clusterCheck.C:
 		case <-h.hooks.added:
 		case event, ok := <-events.C:
 			if !ok {
@@ -150,7 +150,8 @@ func (h *hookCaller) callPartitionHook(ctx context.Context, hook *partitionHook,
 	if h.call(ctx, partitionChange, func() error { hook.call(event); return nil }) != nil {
 		h.failures.Add(hook.number, id, isOwnCopy)
 	} else if partition := known.partitionByID(id); partition != nil {
-		h.failures.NoteSuccess(hook.number, id, isOwnCopy, contains(partition.ownerIDs(), h.me))
+		isOwner := contains(partition.ownerIDs(), h.me)
+		h.failures.NoteSuccess(hook.number, id, progress.Call{IsOwnCopy: isOwnCopy, IsOwner: isOwner})
 	}
 }
 
@@ -248,13 +249,13 @@ func (h *hookCaller) lastOrders(ctx context.Context, upToIndex uint64) (map[stri
 			return orders, err
 		}
 		for _, event := range events {
-			var told wireChange
+			var change wireChange
 			if event.Type == Gap {
 				continue
 			} else if event.Index > upToIndex {
 				return orders, nil
-			} else if event.Decode(&told) == nil && told.CopyToNode == h.me {
-				orders[told.PartitionID] = told.CopyFromNodes
+			} else if event.Decode(&change) == nil && change.CopyToNode == h.me {
+				orders[change.PartitionID] = change.CopyFromNodes
 			}
 		}
 	}

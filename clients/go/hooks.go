@@ -125,11 +125,11 @@ func (ck *ClusterKit) OnNodeJoin(hook func(*NodeJoinEvent)) { addHook(&ck.hooks,
 // it may be the only running owner of a partition. The hooks of [ClusterKit.OnPartitionChange] get the
 // partitions that it must copy.
 func (ck *ClusterKit) OnNodeRejoin(hook func(*NodeRejoinEvent)) {
-	type told struct {
+	type wireRejoin struct {
 		NodeRejoinEvent
 		OfflineMs int64 `json:"offline_duration_ms"`
 	}
-	addHook(&ck.hooks, "node_rejoin", func(event *told) {
+	addHook(&ck.hooks, "node_rejoin", func(event *wireRejoin) {
 		event.OfflineDuration = time.Duration(event.OfflineMs) * time.Millisecond
 		hook(&event.NodeRejoinEvent)
 	})
@@ -146,11 +146,11 @@ func (ck *ClusterKit) OnRebalanceStart(hook func(*RebalanceEvent)) {
 // OnRebalanceComplete adds a hook for the end of each rebalance. The hook also gets the duration of the
 // rebalance.
 func (ck *ClusterKit) OnRebalanceComplete(hook func(*RebalanceEvent, time.Duration)) {
-	type told struct {
+	type wireRebalance struct {
 		RebalanceEvent
 		DurationMs int64 `json:"duration_ms"`
 	}
-	addHook(&ck.hooks, "rebalance_complete", func(event *told) {
+	addHook(&ck.hooks, "rebalance_complete", func(event *wireRebalance) {
 		hook(&event.RebalanceEvent, time.Duration(event.DurationMs)*time.Millisecond)
 	})
 }
@@ -183,17 +183,17 @@ type hooks struct {
 	added     chan struct{}                 // tells that beginning has grown
 }
 
-func addHook[Told any](to *hooks, eventType string, hook func(*Told)) {
+func addHook[Payload any](to *hooks, eventType string, hook func(*Payload)) {
 	to.mutex.Lock()
 	defer to.mutex.Unlock()
 	if to.byType == nil {
 		to.byType = map[string][]func(Event) error{}
 	}
 	to.byType[eventType] = append(to.byType[eventType], func(event Event) error {
-		told := new(Told)
-		err := event.Decode(told)
+		payload := new(Payload)
+		err := event.Decode(payload)
 		if err == nil {
-			hook(told)
+			hook(payload)
 		}
 		return err
 	})
@@ -276,6 +276,6 @@ func (r reportRoute) Put(ctx context.Context, report *progress.Report) *progress
 
 // SignOff ignores a failure, because the node then notices the silence.
 func (r reportRoute) SignOff() {
-	goodbye := request{method: http.MethodDelete, target: r.target}
-	_, _ = r.client.home.ask(context.Background(), 0, goodbye, r.client.goodbyeTimeout)
+	signOff := request{method: http.MethodDelete, target: r.target}
+	_, _ = r.client.home.ask(context.Background(), 0, signOff, r.client.cleanupTimeout)
 }

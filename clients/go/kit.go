@@ -131,7 +131,7 @@ func (ck *ClusterKit) known() *clusterMap {
 // GetPartition returns the partition of a key with its current owners. It fails only with [ErrInvalid] before
 // Start, and with [ErrClosed] after Stop.
 func (ck *ClusterKit) GetPartition(key string) (*Partition, error) {
-	if ck.client.calls.life.HasEnded() {
+	if ck.client.calls.lifetime.HasEnded() {
 		return nil, closedError(NoChange)
 	}
 	if !ck.isStarted.Load() {
@@ -226,8 +226,8 @@ func (ck *ClusterKit) RebalancePartitions() error {
 	ctx, calls := context.Background(), ck.client.calls
 	_, err := calls.send(ctx, request{method: http.MethodPost, target: "/v1/rebalance"})
 	if errors.Is(err, Code("conflict")) {
-		var told struct{ State string }
-		if _, unknown := calls.get(ctx, "/v1/rebalance", &told); unknown == nil && told.State == "idle" {
+		var rebalance struct{ State string }
+		if _, unknown := calls.get(ctx, "/v1/rebalance", &rebalance); unknown == nil && rebalance.State == "idle" {
 			return nil
 		}
 	}

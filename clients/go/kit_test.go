@@ -100,13 +100,13 @@ func (f *fakeCluster) handle(one call) {
 	case since >= len(f.events) && query.Get("wait") != "0ms":
 		f.polls = append(f.polls, one)
 	default:
-		var told []string
+		var events []string
 		for seq, event := range f.events {
 			if seq >= since && (query.Get("types") != partitionChange || strings.Contains(event, partitionChange)) {
-				told = append(told, event)
+				events = append(events, event)
 			}
 		}
-		one.respond(200, `{"events":[`+strings.Join(told, ",")+`],"last_seq":`+index+"}", indexHeader, index)
+		one.respond(200, `{"events":[`+strings.Join(events, ",")+`],"last_seq":`+index+"}", indexHeader, index)
 	}
 }
 
@@ -289,10 +289,10 @@ func TestHooksRunAndOneLineIsLoggedWhenTheNodeRefusesReports(t *testing.T) {
 // A healthTest has a node at index 7 with three healthy members. With the status "critical", it knows no leader.
 type healthTest struct {
 	*testing.T
-	client *testClient
-	health *healthCaller
-	status atomic.Value
-	told   string
+	client   *testClient
+	health   *healthCaller
+	status   atomic.Value
+	reported string
 }
 
 func newHealthTest(t *testing.T, firstAddresses ...string) *healthTest {
@@ -306,7 +306,7 @@ func newHealthTest(t *testing.T, firstAddresses ...string) *healthTest {
 	})
 	h.client = newTestClient(t, time.Minute, append(firstAddresses, node)...)
 	h.health = &healthCaller{caller: &hookCaller{client: h.client.Client, hooks: new(hooks)}}
-	addHook(h.health.caller.hooks, healthChange, func(event *ClusterHealthEvent) { h.told += event.Status + " " })
+	addHook(h.health.caller.hooks, healthChange, func(event *ClusterHealthEvent) { h.reported += event.Status + " " })
 	return h
 }
 
@@ -328,16 +328,16 @@ func TestElectionsDoNotCallTheHealthHook(t *testing.T) {
 		h.pollFor(3, "critical")
 		h.pollFor(1, "healthy")
 	}
-	expect.Equal(t, h.told, "")
+	expect.Equal(t, h.reported, "")
 }
 
 func TestALateHealthEventDoesNotTakeBackCritical(t *testing.T) {
 	h := newHealthTest(t)
 	h.pollFor(6, "critical")
 	h.commit(6, "degraded")
-	expect.Equal(t, h.told, "critical ")
+	expect.Equal(t, h.reported, "critical ")
 	h.pollFor(2, "healthy")
-	expect.Equal(t, h.told, "critical healthy ")
+	expect.Equal(t, h.reported, "critical healthy ")
 }
 
 func TestAHealthEventThatOvertakesThePollIsNotLost(t *testing.T) {
@@ -345,20 +345,20 @@ func TestAHealthEventThatOvertakesThePollIsNotLost(t *testing.T) {
 	h.pollFor(4, "critical")
 	h.commit(8, "degraded")
 	h.pollFor(1, "healthy")
-	expect.Equal(t, h.told, "critical degraded ")
+	expect.Equal(t, h.reported, "critical degraded ")
 }
 
 func TestASlowDiskAfterAQuorumLossDoesNotLeaveTheHookDegraded(t *testing.T) {
 	h := newHealthTest(t)
 	h.pollFor(4, "critical")
 	h.pollFor(1, "degraded")
-	expect.Equal(t, h.told, "critical healthy ")
+	expect.Equal(t, h.reported, "critical healthy ")
 }
 
 func TestOtherNodesReportTheQuorumWhileTheOwnDaemonIsDown(t *testing.T) {
 	h := newHealthTest(t, closedPort())
 	h.pollFor(5, "healthy")
-	expect.Equal(t, h.told, "")
+	expect.Equal(t, h.reported, "")
 	h.pollFor(4, "critical")
-	expect.Equal(t, h.told, "critical ")
+	expect.Equal(t, h.reported, "critical ")
 }

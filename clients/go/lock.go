@@ -102,7 +102,7 @@ func (l *Lock) Unlock(ctx context.Context) error {
 func (l *Lock) release(ctx context.Context) error {
 	if ctx.Err() != nil {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(context.Background(), l.session.client.goodbyeTimeout)
+		ctx, cancel = context.WithTimeout(context.Background(), l.session.client.cleanupTimeout)
 		defer cancel()
 	}
 	err := l.session.release(ctx, l.key, 0)
@@ -216,11 +216,11 @@ func (t *lockTaker) awaitRelease(ctx context.Context, refusal *Error) error {
 		}
 		return err
 	}
-	patience := longestSilence // A cluster that was bootstrapped again has no event for the release.
+	timeout := maxSilence // A cluster that was bootstrapped again has no event for the release.
 	if refusal.Code == ErrLockDelayed {
-		patience = longer(refusal.retryAfter, firstPause)
+		timeout = longer(refusal.retryAfter, firstPause)
 	}
-	timer := time.NewTimer(patience)
+	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	for {
 		select {
@@ -230,8 +230,8 @@ func (t *lockTaker) awaitRelease(ctx context.Context, refusal *Error) error {
 			if !ok {
 				return t.releases.Err()
 			}
-			var told struct{ Change, Key string }
-			if event.Type == Gap || event.Decode(&told) != nil || told.Change == "released" && told.Key == t.key {
+			var change struct{ Change, Key string }
+			if event.Type == Gap || event.Decode(&change) != nil || change.Change == "released" && change.Key == t.key {
 				return nil
 			}
 		}

@@ -114,9 +114,9 @@ func TestLockReleasesWhatItMayHaveGotWhenItGivesUp(t *testing.T) {
 	expect.Equal(t, strings.HasSuffix(expect.Receive(t, calls).RequestURI, "?acquire=s"), true)
 	cancel()
 	for _, target := range []string{"/v1/kv/job?release=s", "/v1/sessions/s"} {
-		goodbye := expect.Receive(t, calls)
-		expect.Equal(t, goodbye.RequestURI, target)
-		goodbye.respond(200, "{}")
+		cleanup := expect.Receive(t, calls)
+		expect.Equal(t, cleanup.RequestURI, target)
+		cleanup.respond(200, "{}")
 	}
 	expect.Error(t, expect.Receive(t, result), context.Canceled)
 }

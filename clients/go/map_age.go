@@ -78,17 +78,17 @@ func (a *mapAge) grace(now lease.Clock) time.Duration {
 
 // notify calls Config.OnStale. It has its own goroutine, so that a request which hangs does not delay the call.
 func (f *followedMap) notify(ctx context.Context) {
-	for told := false; ctx.Err() == nil; {
+	for reportedStale := false; ctx.Err() == nil; {
 		left := f.age.staleAt.Load() - f.client.clock()
-		if stale := left <= 0; stale != told {
-			told = stale
+		if stale := left <= 0; stale != reportedStale {
+			reportedStale = stale
 			if err := guarded(func() error { f.age.onStale(stale); return nil }); err != nil {
 				f.client.log.Printf("clusterkit: OnStale: %v", err)
 			}
 		} else if stale {
-			sleep(ctx, lease.LongestSleep)
+			sleep(ctx, lease.MaxSleep)
 		} else {
-			sleep(ctx, shorter(left, lease.LongestSleep))
+			sleep(ctx, shorter(left, lease.MaxSleep))
 		}
 	}
 }

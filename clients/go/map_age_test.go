@@ -30,8 +30,8 @@ func TestGivesUpItsRolesAfterASuspendUntilTheMapIsConfirmed(t *testing.T) {
 			{"partitions":{"partition-0":{"id":"partition-0","primary_node":"` + primary + `","replica_nodes":["a"]}}}}}`
 	}
 	address, calls := scriptedNode(t)
-	client, told, me := newTestClient(t, time.Minute, address), make(chan bool, 10), "a"
-	client.owners.age.limit, client.owners.age.onStale = time.Minute, func(stale bool) { told <- stale }
+	client, staleReports, me := newTestClient(t, time.Minute, address), make(chan bool, 10), "a"
+	client.owners.age.limit, client.owners.age.onStale = time.Minute, func(stale bool) { staleReports <- stale }
 	lookUp := func() error { _, err := client.Owners(background, "k"); return err }
 	first := inBackground(lookUp)
 	(<-calls).respond(200, mapOf("a"), ageHeader, "0")
@@ -48,10 +48,10 @@ func TestGivesUpItsRolesAfterASuspendUntilTheMapIsConfirmed(t *testing.T) {
 	next := <-calls
 	expect.Equal(t, ck.IsPrimary(partition) || ck.IsReplica(partition), false)
 	expect.Equal(t, errors.Is(lookUp(), ErrStaleMap), true)
-	expect.Equal(t, <-told, true)
+	expect.Equal(t, <-staleReports, true)
 
 	next.respond(200, mapOf("b"), ageHeader, "0")
-	expect.Equal(t, <-told, false)
+	expect.Equal(t, <-staleReports, false)
 	expect.Equal(t, ck.IsPrimary(partition), false)
 	expect.Equal(t, ck.IsReplica(partition), true)
 }

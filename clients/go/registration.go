@@ -51,7 +51,7 @@ type Registration struct {
 	// Only the goroutine that reports uses the rest.
 	node, cluster string // The last registration has returned them.
 	isLost        bool
-	trouble       complaint
+	problems      problemLogger
 }
 
 type health struct {
@@ -89,14 +89,14 @@ func (c *Client) NewRegistration(ctx context.Context, service Service, options R
 		return nil, closedError(NotApplied)
 	}
 	// The grace lets the response arrive, without which the instance cannot be removed safely.
-	if err := r.register(ctx, now.status, request{grace: c.goodbyeTimeout}); err != nil {
+	if err := r.register(ctx, now.status, request{grace: c.cleanupTimeout}); err != nil {
 		r.finish(nil)
 		return nil, err
 	}
 	err = r.report(ctx, now) // An unchanged check has kept its former status.
 	if ctx.Err() == nil && open.Err() == nil {
 		due := r.record(began, err)
-		if c.calls.life.Spawn(context.Background(), func(life context.Context) { r.run(life, open, due) }) {
+		if c.calls.lifetime.Spawn(context.Background(), func(clientCtx context.Context) { r.run(clientCtx, open, due) }) {
 			return r, nil
 		}
 	}
@@ -105,7 +105,7 @@ func (c *Client) NewRegistration(ctx context.Context, service Service, options R
 
 // abandon removes an instance that the program never gets. Without a cause, the client is closing.
 func (r *Registration) abandon(cause error) error {
-	ctx, cancel := context.WithTimeout(context.Background(), r.client.goodbyeTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), r.client.cleanupTimeout)
 	defer cancel()
 	r.finish(r.deregister(ctx))
 	outcome := request{}.outcome(r.closeErr != nil)
@@ -125,7 +125,7 @@ func (c *Client) prepareRegistration(service Service, options RegistrationOption
 	}
 	options.TTL = or(options.TTL, defaultRegistrationTTL)
 	r := &Registration{client: c, instance: service.instance(), options: options, done: make(chan struct{})}
-	r.trouble = complaint{log: c.log, what: "the registration of " + r.instance.id + " is not up to date"}
+	r.problems = problemLogger{log: c.log, what: "the registration of " + r.instance.id + " is not up to date"}
 	r.checkID, r.bodies = service.heartbeatID(), map[Status]json.RawMessage{}
 	own := service.Checks
 	for status := range reportRoutes {
@@ -154,19 +154,19 @@ func (r *Registration) Close() error {
 	return r.closeErr
 }
 
-// run reports until open ends, and then deregisters. The context life ends with the client.
-func (r *Registration) run(life, open context.Context, due time.Duration) {
+// run reports until open ends, and then deregisters. clientCtx ends with the client.
+func (r *Registration) run(clientCtx, open context.Context, due time.Duration) {
 	for open.Err() == nil {
 		began := r.client.clock()
 		if began < due {
-			sleep(open, shorter(due-began, lease.LongestSleep)) // Timers do not count a suspend.
+			sleep(open, shorter(due-began, lease.MaxSleep)) // Timers do not count a suspend.
 		} else if now, ok := r.nextHealth(open); ok {
-			if err := r.update(life, open, now); open.Err() == nil {
+			if err := r.update(clientCtx, open, now); open.Err() == nil {
 				due = r.record(began, err)
 			}
 		}
 	}
-	r.finish(r.deregister(life))
+	r.finish(r.deregister(clientCtx))
 }
 
 // finish publishes the result of the deregistration.
@@ -179,7 +179,7 @@ func (r *Registration) finish(err error) {
 
 // record publishes the result of an attempt, and returns when the next one is due.
 func (r *Registration) record(began time.Duration, err error) time.Duration {
-	r.trouble.note(err)
+	r.problems.note(err)
 	if err == nil {
 		r.problem.Store(nil)
 		if r.isLost {
@@ -192,7 +192,7 @@ func (r *Registration) record(began time.Duration, err error) time.Duration {
 }
 
 // update reports, and registers first if that is needed.
-func (r *Registration) update(life, open context.Context, now health) error {
+func (r *Registration) update(clientCtx, open context.Context, now health) error {
 	if !r.isLost {
 		if err := r.report(open, now); !r.isLost || open.Err() != nil {
 			return err
@@ -202,18 +202,18 @@ func (r *Registration) update(life, open context.Context, now health) error {
 		}
 	}
 	// Close does not interrupt this request, because the node could then apply it after the deregistration.
-	if err := r.register(life, now.status, request{timeout: r.timeout()}); err != nil {
+	if err := r.register(clientCtx, now.status, request{timeout: r.timeout()}); err != nil {
 		return err
 	}
 	return r.report(open, now)
 }
 
 func (r *Registration) register(ctx context.Context, status Status, put request) error {
-	var told struct{ Node string }
-	put.json, put.into = r.bodies[status], &told
+	var registered struct{ Node string }
+	put.json, put.into = r.bodies[status], &registered
 	in, err := r.client.register(ctx, r.instance, put)
 	if err == nil {
-		r.node, r.cluster, r.isLost = told.Node, in.header.Get(clusterHeader), false
+		r.node, r.cluster, r.isLost = registered.Node, in.header.Get(clusterHeader), false
 	}
 	return err
 }
@@ -251,7 +251,7 @@ func (r *Registration) timeout() time.Duration {
 }
 
 func (r *Registration) firstHealth(caller context.Context) (health, error) {
-	ctx, leave, ok := r.client.calls.life.Enter(caller)
+	ctx, leave, ok := r.client.calls.lifetime.Enter(caller)
 	if !ok {
 		return health{}, closedError(NotApplied)
 	}
@@ -266,7 +266,7 @@ func (r *Registration) firstHealth(caller context.Context) (health, error) {
 		return now, nil
 	case <-ctx.Done():
 	}
-	if r.client.calls.life.HasEnded() {
+	if r.client.calls.lifetime.HasEnded() {
 		return health{}, closedError(NotApplied)
 	}
 	return health{}, newError(ErrCanceled, NotApplied, "Health has not returned: %v", ctx.Err()).with(ctx.Err())

@@ -16,14 +16,16 @@ import (
 func (s *session) end(key string) {
 	s.term.Cancel()
 	done := make(chan struct{})
-	started := s.client.calls.life.Spawn(context.Background(), func(ctx context.Context) {
+	started := s.client.calls.lifetime.Spawn(context.Background(), func(ctx context.Context) {
 		defer close(done)
 		// Up to three addresses share this timeout, so a frozen node costs little.
-		timeout := 3 * s.client.goodbyeTimeout
+		timeout := 3 * s.client.cleanupTimeout
 		if key != "" { // Deleting a session that still holds the lock would start the lock delay.
-			s.insist(ctx, "the lock on "+key+" was not released", func() error { return s.release(ctx, key, timeout) })
+			s.retryUntilDefinite(ctx, "the lock on "+key+" was not released", func() error {
+				return s.release(ctx, key, timeout)
+			})
 		}
-		s.insist(ctx, "the session "+s.id+" was not deleted", func() error {
+		s.retryUntilDefinite(ctx, "the session "+s.id+" was not deleted", func() error {
 			r := request{method: http.MethodDelete, target: s.path(), timeout: timeout, urgent: true}
 			_, err := s.client.calls.send(ctx, r)
 			return err
@@ -32,7 +34,7 @@ func (s *session) end(key string) {
 	if !started {
 		return
 	}
-	timer := time.NewTimer(s.client.goodbyeTimeout)
+	timer := time.NewTimer(s.client.cleanupTimeout)
 	defer timer.Stop()
 	select {
 	case <-done:
@@ -40,9 +42,9 @@ func (s *session) end(key string) {
 	}
 }
 
-// insist repeats a step until its result is definite or ctx ends. It logs a refusal, except for one that says
-// that there was nothing left to do.
-func (s *session) insist(ctx context.Context, what string, step func() error) {
+// retryUntilDefinite repeats a step until its result is definite or ctx ends. It logs a refusal, except for
+// one that says that there was nothing left to do.
+func (s *session) retryUntilDefinite(ctx context.Context, what string, step func() error) {
 	for ctx.Err() == nil {
 		err := step()
 		failure := details(err)
@@ -51,8 +53,8 @@ func (s *session) insist(ctx context.Context, what string, step func() error) {
 			continue
 		}
 		if err != nil && failure.status != http.StatusNotFound && failure.status != http.StatusConflict {
-			trouble := complaint{log: s.client.log, what: what}
-			trouble.note(err)
+			problems := problemLogger{log: s.client.log, what: what}
+			problems.note(err)
 		}
 		return
 	}

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	longestWait        = 30 * time.Second       // proxies end requests that are silent for long
-	longestWorkerPause = 250 * time.Millisecond // between attempts that may succeed any moment
+	maxRenewalWait = 30 * time.Second       // proxies end requests that are silent for long
+	maxWorkerPause = 250 * time.Millisecond // between attempts that may succeed any moment
 )
 
 // A lane has one request at a time.
@@ -46,8 +46,8 @@ type renewals struct {
 	hasJoined     bool
 	mayHaveJoined bool
 	makesGroup    bool
-	repeatsNews   bool
-	reported      Code // the last refusal that the user was told
+	mustResend    bool // A request of the urgent lane has failed, so its changes may not have arrived.
+	reported      Code // The user was last notified of this refusal.
 }
 
 func newRenewals(w *Worker) *renewals {
@@ -61,7 +61,7 @@ func newRenewals(w *Worker) *renewals {
 
 // run returns after the leave.
 func (r *renewals) run() error {
-	defer r.calls.life.End()
+	defer r.calls.lifetime.End()
 	for leave := r.leave.Done(); r.advance(); {
 		r.sendWhatIsDue()
 		timer := time.NewTimer(r.sleepTime())
@@ -77,7 +77,7 @@ func (r *renewals) run() error {
 		}
 		timer.Stop()
 	}
-	return r.sayGoodbye()
+	return r.sendLeave()
 }
 
 // advance returns false when the worker leaves, and all work has ended.
@@ -145,7 +145,7 @@ func (r *renewals) start(granted lease.Grant) {
 	r.mutex.Lock()
 	r.grants[granted.Partition] = grant
 	r.mutex.Unlock()
-	r.calls.life.Spawn(context.Background(), func(context.Context) {
+	r.calls.lifetime.Spawn(context.Background(), func(context.Context) {
 		defer func() { r.ended <- granted.Partition }() // also after runtime.Goexit
 		defer grant.work.Cancel()
 		r.serve(grant)
@@ -170,7 +170,7 @@ func (r *renewals) takeEnded(partition string) {
 
 func (r *renewals) sleepTime() time.Duration {
 	now := r.clock()
-	until := shorter(shorter(r.waiting.freeAt, r.rules.StopsAt()), now+lease.LongestSleep)
+	until := shorter(shorter(r.waiting.freeAt, r.rules.StopsAt()), now+lease.MaxSleep)
 	for _, at := range []time.Duration{r.urgent.freeAt, r.rules.LeaseEnd()} {
 		if at > now {
 			until = shorter(until, at)
@@ -182,36 +182,37 @@ func (r *renewals) sleepTime() time.Duration {
 func (r *renewals) sendWhatIsDue() {
 	if now := r.clock(); now >= r.waiting.freeAt {
 		r.send(&r.waiting, now)
-	} else if now >= r.urgent.freeAt && (r.repeatsNews || r.rules.HasNews()) {
+	} else if now >= r.urgent.freeAt && (r.mustResend || r.rules.HasUnsentChanges()) {
 		r.send(&r.urgent, now)
 	}
 }
 
 func (r *renewals) send(on *lane, now time.Duration) {
-	isUrgent := on.failures > 0 || r.repeatsNews || r.rules.HasNews()
+	isUrgent := on.failures > 0 || r.mustResend || r.rules.HasUnsentChanges()
 	done := exchange{lane: on, place: r.calls.choose(), report: r.rules.Request(now)}
-	wait := shorter(done.report.Wait, longestWait)
+	wait := shorter(done.report.Wait, maxRenewalWait)
 	if isUrgent {
 		wait = 0
 	}
-	var told struct {
+	var renewed struct {
 		Version uint64
 		LeaseMs int64 `json:"lease_ms"`
 		Grants  []lease.Grant
 		Count   int `json:"partition_count"`
 		Level   int `json:"feature_level"`
 	}
-	out := request{method: http.MethodPost, target: r.path() + "?wait=" + durationText(wait), into: &told}
+	out := request{method: http.MethodPost, target: r.path() + "?wait=" + durationText(wait), into: &renewed}
 	out.json = r.body(done.report)
-	on.freeAt, r.repeatsNews = lease.Never, false
-	r.calls.life.Spawn(context.Background(), func(ctx context.Context) {
+	on.freeAt, r.mustResend = lease.Never, false
+	r.calls.lifetime.Spawn(context.Background(), func(ctx context.Context) {
 		var in *response
-		if in, done.failure = r.calls.ask(ctx, done.place, out, wait+r.patience()); in != nil && told.LeaseMs <= 0 {
+		in, done.failure = r.calls.ask(ctx, done.place, out, wait+r.responseTimeout())
+		if in != nil && renewed.LeaseMs <= 0 {
 			done.failure = notFromANode(in, out)
 		}
 		done.response = lease.Response{
-			Version: told.Version, Lease: time.Duration(told.LeaseMs) * time.Millisecond, Grants: told.Grants,
-			PartitionCount: told.Count, FeatureLevel: told.Level,
+			Version: renewed.Version, Lease: time.Duration(renewed.LeaseMs) * time.Millisecond, Grants: renewed.Grants,
+			PartitionCount: renewed.Count, FeatureLevel: renewed.Level,
 		}
 		r.exchanges <- done
 	})
@@ -254,8 +255,8 @@ func (r *renewals) body(report lease.Report) any {
 
 func (r *renewals) path() string { return groupPath(r.group) + "/workers/" + segment(r.options.ID) }
 
-// patience is what a node gets beyond the wait. A leader may try for 0.5 s to write a release.
-func (r *renewals) patience() time.Duration {
+// responseTimeout is what a node gets beyond the wait. A leader may try for 0.5 s to write a release.
+func (r *renewals) responseTimeout() time.Duration {
 	ttl := r.options.TTL
 	return shorter(longer(ttl/10, shorter(ttl/4, 600*time.Millisecond)), 10*time.Second)
 }
@@ -276,10 +277,11 @@ func (r *renewals) take(done exchange) {
 
 func (r *renewals) heard(done exchange) {
 	now, on := r.clock(), done.lane
-	r.mayHaveJoined, r.makesGroup = true, false
+	r.mayHaveJoined = true
+	r.makesGroup = false
 	if !r.rules.Heard(done.report, done.response, now) {
 		// Mostly the other lane was faster. A cluster that was founded anew goes on like this.
-		on.freeAt = now + shorter(time.Duration(on.failures*on.failures)*time.Millisecond, longestWorkerPause)
+		on.freeAt = now + shorter(time.Duration(on.failures*on.failures)*time.Millisecond, maxWorkerPause)
 		on.failures++
 		return
 	}
@@ -299,11 +301,11 @@ func (r *renewals) decide(err error) {
 	}
 }
 
-func isMendedByWaiting(code Code) bool {
+func isResolvedByWaiting(code Code) bool {
 	return code == "worker_ended" || code == "worker_runs" || code == "group_in_use"
 }
 
-func endsTheRun(code Code) bool { return isMendedByWaiting(code) || code == ErrNotFound }
+func endsTheRun(code Code) bool { return isResolvedByWaiting(code) || code == ErrNotFound }
 
 func (r *renewals) refused(done exchange) {
 	code := done.failure.Code
@@ -323,10 +325,10 @@ func (r *renewals) refused(done exchange) {
 		return
 	}
 	pause := pauseAfterFail // it needs an operator
-	if isMendedByWaiting(code) {
-		pause = longestWorkerPause / 2
+	if isResolvedByWaiting(code) {
+		pause = maxWorkerPause / 2
 	}
-	if !isMendedByWaiting(code) && !r.hasJoined {
+	if !isResolvedByWaiting(code) && !r.hasJoined {
 		r.decide(done.failure)
 	} else if code != r.reported {
 		r.reported = code
@@ -335,22 +337,22 @@ func (r *renewals) refused(done exchange) {
 	r.failed(done, pause)
 }
 
-func (r *renewals) failed(done exchange, leastPause time.Duration) {
+func (r *renewals) failed(done exchange, minPause time.Duration) {
 	r.problem.Store(done.failure)
 	r.mayHaveJoined = r.mayHaveJoined || done.failure.Outcome == Unknown
-	r.repeatsNews = r.repeatsNews || done.lane == &r.urgent
+	r.mustResend = r.mustResend || done.lane == &r.urgent
 	r.calls.moveOnFrom(done.place)
 	done.lane.failures++
 	pause := pauseBefore(done.lane.failures, r.calls.endpoints.Count(), chance())
-	pause = shorter(pause, shorter(longestWorkerPause, r.patience()/2))
-	done.lane.freeAt = r.clock() + longer(pause, leastPause)
+	pause = shorter(pause, shorter(maxWorkerPause, r.responseTimeout()/2))
+	done.lane.freeAt = r.clock() + longer(pause, minPause)
 }
 
-func (r *renewals) sayGoodbye() error {
+func (r *renewals) sendLeave() error {
 	if !r.mayHaveJoined && r.waiting.freeAt != lease.Never {
 		return nil
 	}
-	timeout := shorter(r.calls.timeout, r.patience()*time.Duration(len(r.calls.bases)+1))
+	timeout := shorter(r.calls.timeout, r.responseTimeout()*time.Duration(len(r.calls.bases)+1))
 	out := request{method: http.MethodDelete, target: r.path() + "?run=" + r.runName, timeout: timeout}
 	_, err := r.calls.send(context.Background(), out)
 	failure := details(err)

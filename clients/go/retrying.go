@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	firstPause   = 50 * time.Millisecond
-	longestPause = time.Second
+	firstPause = 50 * time.Millisecond
+	maxPause   = time.Second
 	// This limits the pauses between one holder of a lock and the next, because nobody leads meanwhile.
 	maxUrgentPause = 250 * time.Millisecond
 )
@@ -22,7 +22,7 @@ func pauseBefore(attempt, addresses int, chance float64) time.Duration {
 	if rounds == 0 || place > 0 {
 		return 0
 	}
-	pause := longestPause
+	pause := maxPause
 	if rounds < 10 {
 		pause = shorter(pause, firstPause<<(rounds-1))
 	}
@@ -38,9 +38,9 @@ func backoff(urgent bool, attempt, addresses int, chance float64) time.Duration 
 	return pause
 }
 
-// refusalIn reads a response with a status of 400 or more.
-func refusalIn(in *response, r request) *Error {
-	var told struct {
+// parseRefusal reads a response with a status of 400 or more.
+func parseRefusal(in *response, r request) *Error {
+	var decoded struct {
 		Error struct {
 			Code      Code
 			Message   string
@@ -49,14 +49,14 @@ func refusalIn(in *response, r request) *Error {
 			Condition *int
 		}
 	}
-	if json.Unmarshal(in.body, &told) != nil || told.Error.Code == "" || told.Error.Outcome == "" {
+	if json.Unmarshal(in.body, &decoded) != nil || decoded.Error.Code == "" || decoded.Error.Outcome == "" {
 		return notFromANode(in, r)
 	}
-	refusal := newError(told.Error.Code, r.outcome(told.Error.Outcome == Unknown), "%s", told.Error.Message)
-	refusal.Version, refusal.status, refusal.position = told.Error.Version, in.status, in.stamp()
+	refusal := newError(decoded.Error.Code, r.outcome(decoded.Error.Outcome == Unknown), "%s", decoded.Error.Message)
+	refusal.Version, refusal.status, refusal.position = decoded.Error.Version, in.status, in.stamp()
 	refusal.oldestSeq = in.number("X-ClusterKit-Oldest-Seq")
-	if told.Error.Condition != nil {
-		refusal.Condition = *told.Error.Condition
+	if decoded.Error.Condition != nil {
+		refusal.Condition = *decoded.Error.Condition
 	}
 	switch in.status {
 	case 408, 429, 500, 502, 503, 504:
@@ -105,8 +105,8 @@ func (f *failures) add(failure *Error) {
 
 func (f *failures) outcome() Outcome { return f.request.outcome(f.maybeApplied) }
 
-// leastPause is what the last node has asked for.
-func (f *failures) leastPause() time.Duration {
+// minPause is what the last node has asked for.
+func (f *failures) minPause() time.Duration {
 	if f.last == nil {
 		return 0
 	}

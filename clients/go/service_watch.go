@@ -62,7 +62,7 @@ func (c *Client) WatchService(ctx context.Context, name string, tags ...string) 
 	w.problem.Store(w.take(in, page, sentAt))
 
 	ctx, w.cancel = context.WithCancel(ctx)
-	started := c.calls.life.Spawn(ctx, func(running context.Context) {
+	started := c.calls.lifetime.Spawn(ctx, func(running context.Context) {
 		defer close(w.done)
 		defer w.cancel()
 		w.follow(running)
@@ -163,7 +163,7 @@ func (w *ServiceWatch) follow(ctx context.Context) {
 		case wait == 0: // The backoff continues until a node also serves a poll that waits.
 		case w.cursor != cursor:
 			turn.failures = 0
-		case now-sentAt < shortestPoll: // The node does not wait, because it is stopping.
+		case now-sentAt < minPollDuration: // The node does not wait, because it is stopping.
 			turn.failed(ctx, 0)
 		default:
 			turn.wasQuiet()

@@ -162,10 +162,10 @@ func (c *Client) find(ctx context.Context, name string, tags []string, passing b
 	if name == "" {
 		return nil, newError(ErrInvalid, NoChange, "a service needs a name")
 	}
-	var told struct{ Instances []Instance }
+	var found struct{ Instances []Instance }
 	query := url.Values{"passing": {strconv.FormatBool(passing)}, "tag": tags}
-	_, err := c.calls.get(ctx, withQuery("/v1/services/"+segment(name), query), &told)
-	return told.Instances, err
+	_, err := c.calls.get(ctx, withQuery("/v1/services/"+segment(name), query), &found)
+	return found.Instances, err
 }
 
 // An instanceRef names an instance, and says which addresses take its requests.

@@ -45,7 +45,7 @@ func (c *Client) newSession(ctx context.Context, options LockOptions, kind sessi
 		}
 		return nil, newError(code, NotApplied, "the TTL is %v: expected 1s to 48h, or 0 for the default", s.ttl)
 	}
-	var told struct{ ID string }
+	var created struct{ ID string }
 	ttl := durationText(s.ttl)
 	body := map[string]string{"name": options.Name, "ttl": ttl, "lock_delay": ttl}
 	if kind != lockSession {
@@ -55,15 +55,15 @@ func (c *Client) newSession(ctx context.Context, options LockOptions, kind sessi
 		body["lock_delay"] = "0s"
 	}
 	s.renewed.Store(c.clock())
-	r := request{method: http.MethodPost, target: "/v1/sessions", json: body, into: &told}
+	r := request{method: http.MethodPost, target: "/v1/sessions", json: body, into: &created}
 	r.urgent = kind != ephemeralSession
 	if _, err := c.calls.send(ctx, r); err != nil {
 		return nil, err
 	}
-	s.id = told.ID
+	s.id = created.ID
 	s.term = lease.NewContext(c.clock, s.endsAt)
 	// Two goroutines, because a renewal that is under way sleeps through a suspend.
-	if !c.calls.life.Spawn(context.Background(), s.watch) || !c.calls.life.Spawn(s.term, s.keep) {
+	if !c.calls.lifetime.Spawn(context.Background(), s.watch) || !c.calls.lifetime.Spawn(s.term, s.keep) {
 		return nil, closedError(NotApplied)
 	}
 	return s, nil
@@ -73,7 +73,7 @@ func (s *session) endsAt() time.Duration { return s.renewed.Load() + s.ttl*2/3 }
 
 func (s *session) watch(ctx context.Context) {
 	for s.term.Err() == nil {
-		timer := time.NewTimer(shorter(s.endsAt()-s.client.clock(), lease.LongestSleep))
+		timer := time.NewTimer(shorter(s.endsAt()-s.client.clock(), lease.MaxSleep))
 		select {
 		case <-timer.C:
 		case <-s.term.Done():
@@ -88,7 +88,7 @@ func (s *session) keep(ctx context.Context) {
 	for ctx.Err() == nil {
 		now := s.client.clock()
 		if left := s.renewed.Load() + s.ttl/3 - now; left > 0 {
-			sleep(ctx, shorter(left, lease.LongestSleep))
+			sleep(ctx, shorter(left, lease.MaxSleep))
 		} else if err := s.renew(ctx, longer(s.endsAt()-now, time.Millisecond)); err == nil {
 			s.renewed.Store(now)
 		} else if failure := details(err); failure.passing { // until the term ends
@@ -101,13 +101,13 @@ func (s *session) keep(ctx context.Context) {
 }
 
 func (s *session) renew(ctx context.Context, timeout time.Duration) error {
-	var told struct{ Locks []struct{ Index uint64 } }
+	var renewed struct{ Locks []struct{ Index uint64 } }
 	lock := s.lock.Load()
-	r := request{method: http.MethodPost, target: s.path() + "/renew", into: &told, timeout: timeout}
+	r := request{method: http.MethodPost, target: s.path() + "/renew", into: &renewed, timeout: timeout}
 	if _, err := s.client.calls.send(ctx, r); err != nil {
 		return err
 	}
-	if lock != 0 && (len(told.Locks) == 0 || told.Locks[0].Index != lock) {
+	if lock != 0 && (len(renewed.Locks) == 0 || renewed.Locks[0].Index != lock) {
 		return errors.New("somebody has deleted its key, or has released it")
 	}
 	s.reason.Store(nil)

@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	longestPoll  = 10 * time.Second
-	pollGrace    = 3 * time.Second // for the response to a poll that is over
-	shortestPoll = 100 * time.Millisecond
+	maxPollWait     = 10 * time.Second
+	pollGrace       = 3 * time.Second // for the response to a poll that is over
+	minPollDuration = 100 * time.Millisecond
 )
 
 // A Stream delivers events, changes of keys or leaders in order. When a node fails, the stream continues at
@@ -52,8 +52,9 @@ func loadError(from *atomic.Pointer[Error]) error {
 
 // A source makes the requests of a stream, and remembers its place.
 type source[Item any] interface {
-	// poll waits at one node for longestPoll at most. It reports whether that node had news, also without items.
-	poll(ctx context.Context, c *calls, place int) (items []Item, news bool, failure *Error)
+	// poll waits at one node for maxPollWait at most. It reports whether the source has advanced, which is
+	// possible without items.
+	poll(ctx context.Context, c *calls, place int) (items []Item, advanced bool, failure *Error)
 	// isUrgent reports whether the pauses after failures must stay short.
 	isUrgent() bool
 }
@@ -63,7 +64,7 @@ func newStream[Item any](caller context.Context, c *calls, first []Item, from so
 	out := make(chan Item)
 	caller, cancel := context.WithCancel(caller)
 	s := &Stream[Item]{C: out, cancel: cancel, done: make(chan struct{})}
-	started := c.life.Spawn(caller, func(ctx context.Context) {
+	started := c.lifetime.Spawn(caller, func(ctx context.Context) {
 		defer close(s.done)
 		defer close(out)
 		defer cancel()
@@ -92,10 +93,10 @@ func (s *Stream[Item]) run(ctx context.Context, c *calls, out chan<- Item, items
 				return nil
 			}
 		}
-		var news bool
+		var advanced bool
 		var failure *Error
 		began := time.Now()
-		items, news, failure = from.poll(ctx, c, turn.choose())
+		items, advanced, failure = from.poll(ctx, c, turn.choose())
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -105,9 +106,9 @@ func (s *Stream[Item]) run(ctx context.Context, c *calls, out chan<- Item, items
 			return failure
 		case failure != nil:
 			turn.failed(ctx, failure.retryAfter)
-		case news:
+		case advanced:
 			turn.failures = 0
-		case time.Since(began) < shortestPoll: // the node does not wait, because it stops
+		case time.Since(began) < minPollDuration: // the node does not wait, because it stops
 			turn.failed(ctx, 0)
 		default:
 			turn.wasQuiet()
@@ -130,13 +131,13 @@ func (r *rotation) choose() int {
 	return r.place
 }
 
-// wasQuiet follows a poll without news.
+// wasQuiet follows a poll that has not advanced the source.
 func (r *rotation) wasQuiet() {
 	r.place, r.failures = r.endpoints.AfterQuietPoll(r.place, time.Now()), 0
 }
 
 // failed moves on to the next node, and pauses after each round.
-func (r *rotation) failed(ctx context.Context, leastPause time.Duration) {
+func (r *rotation) failed(ctx context.Context, minPause time.Duration) {
 	r.place, r.failures = r.endpoints.Failed(r.place, time.Now()), r.failures+1
-	sleep(ctx, longer(backoff(r.urgent, r.failures, r.endpoints.Count(), chance()), leastPause))
+	sleep(ctx, longer(backoff(r.urgent, r.failures, r.endpoints.Count(), chance()), minPause))
 }

@@ -85,7 +85,7 @@ func (c *Client) Transact(ctx context.Context, transaction Transaction) (Committ
 	if err != nil {
 		return Committed{}, err
 	}
-	var told struct {
+	var decoded struct {
 		Index   uint64
 		Results []struct {
 			wireValue
@@ -93,12 +93,12 @@ func (c *Client) Transact(ctx context.Context, transaction Transaction) (Committ
 		}
 	}
 	body := map[string]any{"if": conditions, "then": operations}
-	r := request{method: http.MethodPost, target: "/v1/kv", json: body, into: &told}
+	r := request{method: http.MethodPost, target: "/v1/kv", json: body, into: &decoded}
 	if _, err := c.calls.send(ctx, r); err != nil {
 		return Committed{}, err
 	}
-	committed := Committed{Index: told.Index}
-	for _, result := range told.Results {
+	committed := Committed{Index: decoded.Index}
+	for _, result := range decoded.Results {
 		committed.Results = append(committed.Results, Result{result.value(), result.Deleted})
 	}
 	return committed, nil

@@ -94,7 +94,7 @@ func (c *Client) Get(ctx context.Context, key string, options ...ReadOption) (Va
 	if err != nil {
 		return Value{}, err
 	}
-	ttl, err := durationIn(in.header.Get("X-ClusterKit-Ttl"))
+	ttl, err := parseDuration(in.header.Get("X-ClusterKit-Ttl"))
 	if err != nil {
 		return Value{}, notFromANode(in, r)
 	}
@@ -122,10 +122,10 @@ func (c *Client) Delete(ctx context.Context, key string, options ...WriteOption)
 // DeletePrefix atomically removes all keys that begin with prefix, and returns their number. If there are
 // more than 5,000, it fails with the code "too_large" and removes none.
 func (c *Client) DeletePrefix(ctx context.Context, prefix string) (int, error) {
-	var told struct{ Deleted int }
+	var result struct{ Deleted int }
 	target := withQuery("/v1/kv", url.Values{"prefix": {prefix}})
-	_, err := c.calls.send(ctx, request{method: http.MethodDelete, target: target, into: &told})
-	return told.Deleted, err
+	_, err := c.calls.send(ctx, request{method: http.MethodDelete, target: target, into: &result})
+	return result.Deleted, err
 }
 
 // Keys returns the keys that begin with prefix, in byte order. It reads pages of up to 1,000 keys, so a
@@ -163,8 +163,8 @@ func (c *Client) list(ctx context.Context, prefix string, query url.Values) ([]V
 		if _, err := c.calls.get(ctx, withQuery("/v1/kv", query), &page); err != nil {
 			return nil, err
 		}
-		for _, told := range page.Keys {
-			values = append(values, told.value())
+		for _, entry := range page.Keys {
+			values = append(values, entry.value())
 		}
 		if !page.HasMore {
 			return values, nil
@@ -208,7 +208,7 @@ func (d wireDuration) MarshalJSON() ([]byte, error) {
 }
 
 func (d *wireDuration) UnmarshalText(text []byte) error {
-	read, err := durationIn(string(text))
+	read, err := parseDuration(string(text))
 	*d = wireDuration(read)
 	return err
 }

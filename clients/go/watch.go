@@ -98,9 +98,9 @@ func (w *watchSource) request(wait time.Duration, page *watchPage) request {
 func (w *watchSource) take(page watchPage) []Change {
 	w.query.Set("cursor", page.Cursor)
 	changes := make([]Change, len(page.Changes))
-	for i, told := range page.Changes {
-		changes[i] = Change{told.Change, told.value(), told.Expired, told.Cursor}
-		w.isSynced = told.Change == Synced || w.isSynced && told.Change != Reset
+	for i, received := range page.Changes {
+		changes[i] = Change{received.Change, received.value(), received.Expired, received.Cursor}
+		w.isSynced = received.Change == Synced || w.isSynced && received.Change != Reset
 	}
 	if w.isSynced && len(changes) > 0 { // An older node marks no change, but never splits a transaction.
 		changes[len(changes)-1].Cursor = page.Cursor
@@ -112,7 +112,7 @@ func (w *watchSource) isUrgent() bool { return false }
 
 func (w *watchSource) poll(ctx context.Context, c *calls, place int) ([]Change, bool, *Error) {
 	var page watchPage
-	if _, failure := c.ask(ctx, place, w.request(longestPoll, &page), longestPoll+pollGrace); failure != nil {
+	if _, failure := c.ask(ctx, place, w.request(maxPollWait, &page), maxPollWait+pollGrace); failure != nil {
 		return nil, false, failure
 	}
 	return w.take(page), len(page.Changes) > 0, nil

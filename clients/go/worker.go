@@ -13,7 +13,7 @@ import (
 
 const (
 	defaultWorkerTTL = 10 * time.Second
-	mostUntoldErrors = 256
+	maxPendingErrors = 256
 )
 
 // A Callback is called for one grant, on that grant's own goroutine, so it delays neither the renewals nor
@@ -82,14 +82,14 @@ type Worker struct {
 	group   string
 	options WorkerOptions
 
-	leave       context.Context // ends when the leave begins
-	beginLeave  context.CancelFunc
-	decided     chan error // gets nil at the join, or the refusal that waiting cannot mend
-	untold      chan error // for OnError
-	wasAnswered atomic.Bool
-	problem     atomic.Pointer[Error]
-	done        chan struct{}
-	goodbye     error // is set before done is closed
+	leave         context.Context // ends when the leave begins
+	beginLeave    context.CancelFunc
+	decided       chan error // gets nil at the join, or the refusal that waiting cannot fix
+	pendingErrors chan error // for OnError
+	wasAnswered   atomic.Bool
+	problem       atomic.Pointer[Error]
+	done          chan struct{}
+	leaveErr      error // is set before done is closed
 
 	mutex  sync.Mutex        // guards changes of grants, and reads by other goroutines than that of the renewals
 	grants map[string]*Grant // whose callbacks have not ended
@@ -111,7 +111,7 @@ func (c *Client) Join(ctx context.Context, group string, options WorkerOptions) 
 	}
 	w := &Worker{
 		client: c, group: group, options: options, grants: map[string]*Grant{},
-		decided: make(chan error, 1), untold: make(chan error, mostUntoldErrors), done: make(chan struct{}),
+		decided: make(chan error, 1), pendingErrors: make(chan error, maxPendingErrors), done: make(chan struct{}),
 	}
 	w.leave, w.beginLeave = context.WithCancel(context.Background())
 	if !c.adopt(w) {
@@ -133,10 +133,10 @@ func (c *Client) adopt(w *Worker) bool {
 		return false
 	}
 	c.workers[w] = struct{}{}
-	c.calls.life.Spawn(context.Background(), func(context.Context) { w.tellErrors() })
-	c.calls.life.Spawn(context.Background(), func(context.Context) {
-		w.goodbye = newRenewals(w).run()
-		close(w.untold)
+	c.calls.lifetime.Spawn(context.Background(), func(context.Context) { w.deliverErrors() })
+	c.calls.lifetime.Spawn(context.Background(), func(context.Context) {
+		w.leaveErr = newRenewals(w).run()
+		close(w.pendingErrors)
 		c.mutex.Lock()
 		delete(c.workers, w)
 		c.mutex.Unlock()
@@ -210,7 +210,7 @@ func (w *Worker) Leave(ctx context.Context) error {
 	w.beginLeave()
 	select {
 	case <-w.done:
-		return w.goodbye
+		return w.leaveErr
 	case <-ctx.Done():
 		return newError(ErrCanceled, Unknown, "%v; the leave continues", ctx.Err()).with(ctx.Err())
 	}
@@ -219,14 +219,14 @@ func (w *Worker) Leave(ctx context.Context) error {
 // report never waits.
 func (w *Worker) report(err error) {
 	select {
-	case w.untold <- err:
+	case w.pendingErrors <- err:
 	default:
 		w.logError(err)
 	}
 }
 
-func (w *Worker) tellErrors() {
-	for err := range w.untold {
+func (w *Worker) deliverErrors() {
+	for err := range w.pendingErrors {
 		if w.options.OnError == nil {
 			w.logError(err)
 		} else if panicked := guarded(func() error { w.options.OnError(err); return nil }); panicked != nil {

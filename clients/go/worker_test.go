@@ -16,29 +16,29 @@ const (
 	grantARelease = `{"partition":"a","epoch":5,"release":true}`
 )
 
-// A story has one worker with a ttl of an hour, whose leader is the test.
-type story struct {
+// A workerTest has one worker with a ttl of an hour, whose leader is the test.
+type workerTest struct {
 	*testClient
-	t        *testing.T
-	worker   *Worker
-	calls    <-chan call
-	joined   <-chan error
-	gained   chan *Grant
-	lost     chan context.Context
-	finish   chan struct{} // lets Lost return
-	errors   chan error
-	goodbyes chan string
+	t      *testing.T
+	worker *Worker
+	calls  <-chan call
+	joined <-chan error
+	gained chan *Grant
+	lost   chan context.Context
+	finish chan struct{} // lets Lost return
+	errors chan error
+	leaves chan string
 }
 
-func newStory(t *testing.T, options WorkerOptions) *story {
+func newWorkerTest(t *testing.T, options WorkerOptions) *workerTest {
 	calls := make(chan call, 1000)
-	s := &story{
+	s := &workerTest{
 		t: t, calls: calls, gained: make(chan *Grant, 100), lost: make(chan context.Context, 100),
-		finish: make(chan struct{}, 100), errors: make(chan error, 100), goodbyes: make(chan string, 100),
+		finish: make(chan struct{}, 100), errors: make(chan error, 100), leaves: make(chan string, 100),
 	}
 	s.testClient = newTestClient(t, time.Hour, fakeNode(t, func(one call) {
 		if one.Method == "DELETE" {
-			s.goodbyes <- one.RequestURI
+			s.leaves <- one.RequestURI
 			one.respond(200, "{}")
 		} else {
 			calls <- one
@@ -58,17 +58,17 @@ func grantTo(one call, version int, grants string) {
 	one.respond(200, fmt.Sprintf(`{"version":%d,"lease_ms":3600000,"feature_level":3,"grants":[%s]}`, version, grants))
 }
 
-func (s *story) next() call { s.t.Helper(); return expect.Receive(s.t, s.calls) }
+func (s *workerTest) next() call { s.t.Helper(); return expect.Receive(s.t, s.calls) }
 
 // join returns the first grant, and the request that waits.
-func (s *story) join() (*Grant, call) {
+func (s *workerTest) join() (*Grant, call) {
 	grantTo(s.next(), 1, grantA)
 	expect.NoError(s.t, expect.Receive(s.t, s.joined))
 	return expect.Receive(s.t, s.gained), s.next()
 }
 
 func TestAWorkerReleasesWhenLostHasReturnedBesideTheRequestThatWaits(t *testing.T) {
-	s := newStory(t, WorkerOptions{})
+	s := newWorkerTest(t, WorkerOptions{})
 	grant, waiting := s.join()
 	expect.Equal(t, s.worker.Grants(), []*Grant{grant})
 	expect.Equal(t, grant.Fence(), Fence{Group: "g", Partition: "a", Epoch: 5})
@@ -86,7 +86,7 @@ func TestAWorkerReleasesWhenLostHasReturnedBesideTheRequestThatWaits(t *testing.
 }
 
 func TestAWorkerReportsAGrantWithoutProgressAsFailed(t *testing.T) {
-	s := newStory(t, WorkerOptions{MaxPartitions: 2, ProgressTimeout: time.Minute})
+	s := newWorkerTest(t, WorkerOptions{MaxPartitions: 2, ProgressTimeout: time.Minute})
 	grant, _ := s.join()
 	s.pass(time.Minute)
 	expect.Receive(t, s.lost)
@@ -95,7 +95,7 @@ func TestAWorkerReportsAGrantWithoutProgressAsFailed(t *testing.T) {
 }
 
 func TestAWorkerKnowsAtOnceAfterASuspendThatItHoldsNothing(t *testing.T) {
-	s := newStory(t, WorkerOptions{})
+	s := newWorkerTest(t, WorkerOptions{})
 	grant, _ := s.join()
 	s.pass(48*time.Minute - 1)
 	expect.Equal(t, grant.Held(), true)
@@ -110,7 +110,7 @@ func TestAWorkerKnowsAtOnceAfterASuspendThatItHoldsNothing(t *testing.T) {
 
 // As after a restore: the worker has joined anew, and the cluster knows nothing of its grant.
 func TestALaterLeaseWithoutAGrantGivesItsLostNoMoreTime(t *testing.T) {
-	s := newStory(t, WorkerOptions{})
+	s := newWorkerTest(t, WorkerOptions{})
 	_, waiting := s.join()
 	s.pass(30 * time.Minute)
 	grantTo(waiting, 2, "")
@@ -125,7 +125,7 @@ func TestALaterLeaseWithoutAGrantGivesItsLostNoMoreTime(t *testing.T) {
 }
 
 func TestALaterLeaseWithAGrantGivesItsLostMoreTime(t *testing.T) {
-	s := newStory(t, WorkerOptions{})
+	s := newWorkerTest(t, WorkerOptions{})
 	_, waiting := s.join()
 	s.pass(30 * time.Minute)
 	grantTo(waiting, 2, grantARelease)
@@ -137,7 +137,7 @@ func TestALaterLeaseWithAGrantGivesItsLostMoreTime(t *testing.T) {
 }
 
 func TestAWorkerStopsItsWorkAndMakesItsGroupAgainAfterADeletion(t *testing.T) {
-	s := newStory(t, WorkerOptions{Partitions: 4})
+	s := newWorkerTest(t, WorkerOptions{Partitions: 4})
 	first, waiting := s.join()
 	waiting.refuse(404, ErrNotFound)
 	expect.Receive(t, s.lost)
@@ -151,8 +151,8 @@ func TestAWorkerStopsItsWorkAndMakesItsGroupAgainAfterADeletion(t *testing.T) {
 	expect.Equal(t, first.Held(), false)
 }
 
-func TestJoinWaitsForAnEarlierRunButFailsAtWhatWaitingCannotMend(t *testing.T) {
-	s := newStory(t, WorkerOptions{})
+func TestJoinWaitsForAnEarlierRunButFailsAtWhatWaitingCannotFix(t *testing.T) {
+	s := newWorkerTest(t, WorkerOptions{})
 	s.next().refuse(409, "worker_runs")
 	expect.Error(t, expect.Receive(t, s.errors), Code("worker_runs"))
 	expect.Eventually(t, "it asks again", func() bool { s.pass(time.Second); return len(s.calls) > 0 })
@@ -170,7 +170,7 @@ func TestJoinFailsWhenNoNodeRespondsOrAnOptionCannotWork(t *testing.T) {
 
 func TestAWorkerReportsAGainedThatFailsAndBeginsAgain(t *testing.T) {
 	failure, calls := errors.New("no disk"), 0
-	s := newStory(t, WorkerOptions{Gained: func(context.Context, *Grant) error {
+	s := newWorkerTest(t, WorkerOptions{Gained: func(context.Context, *Grant) error {
 		if calls++; calls == 1 {
 			return failure
 		}
@@ -184,21 +184,21 @@ func TestAWorkerReportsAGainedThatFailsAndBeginsAgain(t *testing.T) {
 }
 
 func TestAWorkerRenewsWhileLostHoldsUpTheLeaveThatCloseHasBegun(t *testing.T) {
-	s := newStory(t, WorkerOptions{})
+	s := newWorkerTest(t, WorkerOptions{})
 	_, waiting := s.join()
 	closed := inBackground(s.Close)
 	expect.Receive(t, s.lost)
 	expectText(t, s.next().body, `"leaving":true`)
 	grantTo(waiting, 1, grantA)
 	expectText(t, s.next().body, `"leaving":true`)
-	expect.Equal(t, len(s.goodbyes), 0)
-	expect.Equal(t, s.Client.calls.life.HasEnded(), false) // Lost can still write
+	expect.Equal(t, len(s.leaves), 0)
+	expect.Equal(t, s.Client.calls.lifetime.HasEnded(), false) // Lost can still write
 	ended, cancel := context.WithCancel(background)
 	cancel()
 	expect.Error(t, s.worker.Leave(ended), context.Canceled)
 
 	s.finish <- struct{}{}
-	expectText(t, expect.Receive(t, s.goodbyes), "/v1/groups/g/workers/w?run=")
+	expectText(t, expect.Receive(t, s.leaves), "/v1/groups/g/workers/w?run=")
 	expect.NoError(t, expect.Receive(t, closed))
 	expect.NoError(t, s.worker.Leave(background))
 }
@@ -209,17 +209,17 @@ func TestARouterNeverGoesBackToAnOlderMapAndAsksNoNodeForAnOwner(t *testing.T) {
 		expect.Receive(t, calls).refuse(404, ErrNotFound)
 		return expect.Receive(t, calls)
 	}
-	tell := func(version int, worker string) {
+	respondWithOwner := func(version int, worker string) {
 		const format = `{"kind":"partitions","version":%d,"partition_count":64,"workers":[{"id":%[2]q,"address":"a:1"}],
 			"partitions":[{"partition":"partition-48","state":"held","worker":%[2]q,"epoch":3}]}`
 		next().respond(200, fmt.Sprintf(format, version, worker), "ETag", fmt.Sprintf(`"c1-%d"`, version))
 	}
 	group := newTestClient(t, time.Hour, node).Group("g")
 	first := inBackground(func() error { return expect.ErrorOf(group.Owners(background)) })
-	tell(5, "ann")
+	respondWithOwner(5, "ann")
 	expect.NoError(t, expect.Receive(t, first))
-	tell(7, "bob")
-	tell(6, "cid")
+	respondWithOwner(7, "bob")
+	respondWithOwner(6, "cid")
 	poll := next()
 	expect.Equal(t, poll.Header.Get("If-None-Match"), `"c1-7"`)
 	wanted := Owner{"partition-48", 3, "held", &Holder{ID: "bob", Address: "a:1"}}

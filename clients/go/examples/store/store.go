@@ -19,7 +19,7 @@ import (
 
 const (
 	service      = "kv"
-	longestValue = 1 << 20
+	maxValueSize = 1 << 20
 	keepReleased = 5 * time.Minute // new owners copy from former ones
 )
 
@@ -106,7 +106,7 @@ func (s *store) get(w http.ResponseWriter, partition *clusterkit.Partition, key 
 }
 
 func (s *store) put(w http.ResponseWriter, r *http.Request, partition *clusterkit.Partition, key string) {
-	data, err := io.ReadAll(http.MaxBytesReader(w, r.Body, longestValue))
+	data, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxValueSize))
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
@@ -154,7 +154,7 @@ func (s *store) ask(node clusterkit.Node, partition, key string, given entries) 
 
 func (s *store) servePeer(w http.ResponseWriter, r *http.Request) {
 	var given entries
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 2*longestValue)).Decode(&given); err != nil {
+	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 2*maxValueSize)).Decode(&given); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// Patience ends waits for what does not come. It is long enough for a loaded machine.
-const Patience = time.Minute
+// Timeout ends waits for what does not come. It is long enough for a loaded machine.
+const Timeout = time.Minute
 
 // Equal compares as [reflect.DeepEqual] does.
 func Equal[T any](t testing.TB, got, wanted T) {
@@ -53,7 +53,7 @@ func ErrorOf[T any](_ T, err error) error { return err }
 // Eventually waits for a condition.
 func Eventually(t testing.TB, what string, holds func() bool) {
 	t.Helper()
-	for end := time.Now().Add(Patience); !holds(); time.Sleep(5 * time.Millisecond) {
+	for end := time.Now().Add(Timeout); !holds(); time.Sleep(5 * time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("not so: " + what)
 		}
@@ -63,7 +63,7 @@ func Eventually(t testing.TB, what string, holds func() bool) {
 // Receive waits for an item, or for the end of the channel.
 func Receive[T any](t testing.TB, from <-chan T) (item T) {
 	t.Helper()
-	timer := time.NewTimer(Patience)
+	timer := time.NewTimer(Timeout)
 	defer timer.Stop()
 	select {
 	case item = <-from:
@@ -76,7 +76,7 @@ func Receive[T any](t testing.TB, from <-chan T) (item T) {
 // NoGoroutinesLeft waits until no goroutine of a client or of its connections is left.
 func NoGoroutinesLeft(t testing.TB) {
 	t.Helper()
-	for end, buffer := time.Now().Add(Patience), make([]byte, 1<<20); ; time.Sleep(time.Millisecond) {
+	for end, buffer := time.Now().Add(Timeout), make([]byte, 1<<20); ; time.Sleep(time.Millisecond) {
 		stacks := string(buffer[:runtime.Stack(buffer, true)])
 		if !strings.Contains(stacks, "created by clusterkit.(") && !strings.Contains(stacks, "created by net/http.(*Transport)") {
 			return

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// LongestSleep bounds the sleep of a goroutine that guards a lease. Timers stand still during a suspend.
-const LongestSleep = 200 * time.Millisecond
+// MaxSleep bounds the sleep of a goroutine that guards a lease. Timers stand still during a suspend.
+const MaxSleep = 200 * time.Millisecond
 
 // A Clock returns the time since some moment of the past. It never goes back, and is never negative.
 type Clock func() time.Duration

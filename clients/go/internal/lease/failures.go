@@ -19,7 +19,7 @@ type Failure struct {
 	Epoch     uint64 `json:"epoch"`
 	Reason    string `json:"reason"`
 	at        time.Duration
-	told      bool
+	wasSent   bool
 }
 
 // Fail stops the work on a grant, and reports the failure until the cluster orders the release. Below
@@ -43,9 +43,9 @@ func (w *Worker) reports(failure *Failure) bool {
 	return w.upgraded && w.grants[failure.Partition] == Grant{Partition: failure.Partition, Epoch: failure.Epoch}
 }
 
-func (w *Worker) tellFailures() (failed []Failure) {
+func (w *Worker) takeFailuresToSend() (failed []Failure) {
 	for _, failure := range w.failures {
-		if failure.told = w.reports(failure); failure.told && len(failed) < maxFailuresPerRequest {
+		if failure.wasSent = w.reports(failure); failure.wasSent && len(failed) < maxFailuresPerRequest {
 			failed = append(failed, *failure)
 		}
 	}

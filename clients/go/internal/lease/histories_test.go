@@ -17,10 +17,10 @@ const (
 
 // A history has workers and a model of the leader, with messages that are lost, late and doubled.
 type history struct {
-	random *rand.Rand
-	now    time.Duration
-	isCalm bool
-	later  map[time.Duration][]func()
+	random        *rand.Rand
+	now           time.Duration
+	faultsStopped bool
+	later         map[time.Duration][]func()
 
 	workers [workers]*Worker
 	cutOff  [workers]time.Duration // until then
@@ -37,19 +37,19 @@ type holding struct {
 	grant  Grant
 }
 
-func (h *history) within(longest time.Duration, action func()) {
-	at := h.now + tick*time.Duration(1+h.random.Intn(int(longest/tick)))
+func (h *history) within(maxDelay time.Duration, action func()) {
+	at := h.now + tick*time.Duration(1+h.random.Intn(int(maxDelay/tick)))
 	h.later[at] = append(h.later[at], action)
 }
 
 func (h *history) send(worker int, arrive func()) {
-	switch dice := h.random.Intn(10); {
-	case h.isCalm:
+	switch roll := h.random.Intn(10); {
+	case h.faultsStopped:
 		h.within(tick, arrive)
-	case dice == 0 || h.now < h.cutOff[worker]:
-	case dice <= 2:
+	case roll == 0 || h.now < h.cutOff[worker]:
+	case roll <= 2:
 		h.within(2*ttl, arrive)
-	case dice == 3:
+	case roll == 3:
 		h.within(ttl/2, arrive)
 		fallthrough
 	default:
@@ -77,7 +77,7 @@ func (h *history) serve(worker int, report Report) {
 
 func (h *history) lead() {
 	for number, held := range h.held {
-		if !h.isCalm && h.random.Intn(20) == 0 {
+		if !h.faultsStopped && h.random.Intn(20) == 0 {
 			h.wanted[number] = h.random.Intn(workers)
 		}
 		switch wanted := h.wanted[number]; {
@@ -107,7 +107,7 @@ func (h *history) work(worker int) {
 	for _, grant := range start {
 		h.working[grant.Partition[0]-'0'][worker] = grant.Epoch
 	}
-	if w.HasNews() || h.random.Intn(6) == 0 || h.isCalm {
+	if w.HasUnsentChanges() || h.random.Intn(6) == 0 || h.faultsStopped {
 		report := w.Request(h.now)
 		h.send(worker, func() { h.serve(worker, report) })
 	}
@@ -125,7 +125,7 @@ func play(seed int64) error {
 		h.working[number] = map[int]uint64{}
 	}
 	for ; h.now < 15*ttl; h.now += tick {
-		h.isCalm = h.now > 12*ttl
+		h.faultsStopped = h.now > 12*ttl
 		for _, action := range h.later[h.now] {
 			action()
 		}

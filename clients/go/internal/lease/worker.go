@@ -42,8 +42,8 @@ type Response struct {
 type Worker struct {
 	// FollowsCount means that the work takes the partition count from its grants.
 	FollowsCount     bool
-	count, toldCount int
-	doubtsCount      bool
+	count, sentCount int
+	countWasRefused  bool
 	counts           map[string]int // This has the count that each partition's work uses.
 
 	stopTime time.Duration
@@ -62,10 +62,10 @@ type Worker struct {
 	failedStarts map[Grant]int
 	forfeited    map[string]bool // The cluster has already taken these partitions from their work.
 
-	lastRequest int
-	lastIgnored int
-	told        map[Grant]bool // the releases of the last request
-	toldLeaving bool
+	lastRequest  int
+	lastIgnored  int
+	sentReleases map[Grant]bool // the releases of the last request
+	sentLeaving  bool
 }
 
 // NewWorker returns a Worker whose work is told to stop stopTime before the lease ends.
@@ -80,11 +80,11 @@ func NewWorker(stopTime time.Duration) *Worker {
 func (w *Worker) Request(now time.Duration) Report {
 	w.lastRequest++
 	report := Report{Number: w.lastRequest, Sent: now, Version: w.version, Released: w.released(), Leaving: w.leaving}
-	w.toldCount = w.countToConfirm()
-	report.ConfirmedCount, report.Failed = w.toldCount, w.tellFailures()
-	w.told, w.toldLeaving = map[Grant]bool{}, w.leaving
+	w.sentCount = w.countToConfirm()
+	report.ConfirmedCount, report.Failed = w.sentCount, w.takeFailuresToSend()
+	w.sentReleases, w.sentLeaving = map[Grant]bool{}, w.leaving
 	for _, grant := range sorted(report.Released) {
-		w.told[grant] = true
+		w.sentReleases[grant] = true
 	}
 	// Two waits pass from one request to the response of the next. Half the lease is left for other nodes.
 	if spare := w.leaseEnd - now - w.lease/2; w.hasLease && spare > w.lease/4 {
@@ -95,20 +95,20 @@ func (w *Worker) Request(now time.Duration) Report {
 	return report
 }
 
-// HasNews reports whether a request would tell something that the last one did not.
-func (w *Worker) HasNews() bool {
+// HasUnsentChanges reports whether a request would carry something that the last one did not.
+func (w *Worker) HasUnsentChanges() bool {
 	for _, grant := range w.released() {
-		if !w.told[grant] {
+		if !w.sentReleases[grant] {
 			return true
 		}
 	}
 	for _, failure := range w.failures {
-		if !failure.told && w.reports(failure) {
+		if !failure.wasSent && w.reports(failure) {
 			return true
 		}
 	}
 	count := w.countToConfirm()
-	return w.leaving != w.toldLeaving || count != 0 && count != w.toldCount
+	return w.leaving != w.sentLeaving || count != 0 && count != w.sentCount
 }
 
 // Heard returns false if the response is ignored.
@@ -121,7 +121,7 @@ func (w *Worker) Heard(request Report, response Response, now time.Duration) boo
 		return false
 	}
 	w.version, w.lease, w.hasLease = response.Version, response.Lease, true
-	w.doubtsCount, w.upgraded = false, response.FeatureLevel >= 3
+	w.countWasRefused, w.upgraded = false, response.FeatureLevel >= 3
 	if response.PartitionCount != 0 {
 		w.count = response.PartitionCount
 	}
@@ -151,7 +151,7 @@ func (w *Worker) Ended(request Report) {
 // CountRefused stops confirming the count until the next response. It returns true if the worker needs a new run,
 // because the cluster ties an expired run to the count that it had then.
 func (w *Worker) CountRefused(request Report) bool {
-	w.doubtsCount = true
+	w.countWasRefused = true
 	if request.ConfirmedCount != 0 || request.Number <= w.lastIgnored {
 		return false
 	}
@@ -172,7 +172,7 @@ func (w *Worker) usesOtherCount() bool {
 }
 
 func (w *Worker) countToConfirm() int {
-	if !w.upgraded || !w.FollowsCount || w.doubtsCount || w.leaving || w.usesOtherCount() {
+	if !w.upgraded || !w.FollowsCount || w.countWasRefused || w.leaving || w.usesOtherCount() {
 		return 0
 	}
 	return w.count

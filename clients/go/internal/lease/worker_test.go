@@ -41,7 +41,7 @@ func TestStartsAndConfirmsANewCountOnlyAfterTheFormerWorkHasEnded(t *testing.T) 
 		w.Stopped("parent")
 		_, start = w.Advance(0)
 		expect.Equal(t, len(start), 2)
-		expect.Equal(t, w.HasNews(), follows)
+		expect.Equal(t, w.HasUnsentChanges(), follows)
 		expect.Equal(t, w.Request(0).ConfirmedCount, confirmed)
 	}
 }
@@ -88,13 +88,13 @@ func TestReportsAReleaseFromTheEndOfTheWorkUntilTheGrantIsGone(t *testing.T) {
 	w := NewWorker(2 * s)
 	hear(t, w, 0, 1, a)
 	expect.Equal(t, hear(t, w, s, 2, aToRelease), stops(a))
-	expect.Equal(t, w.HasNews(), false)
+	expect.Equal(t, w.HasUnsentChanges(), false)
 	expect.Equal(t, w.Request(s).Released, nil)
 	w.Stopped("a")
-	expect.Equal(t, w.HasNews(), true)
+	expect.Equal(t, w.HasUnsentChanges(), true)
 	expect.Equal(t, w.Request(2*s).Released, []Grant{a})
 	expect.Equal(t, w.Request(2*s).Released, []Grant{a})
-	expect.Equal(t, w.HasNews(), false)
+	expect.Equal(t, w.HasUnsentChanges(), false)
 	hear(t, w, 3*s, 3)
 	expect.Equal(t, w.Request(3*s).Released, nil)
 }
@@ -152,7 +152,7 @@ func TestFailsAGrantAfterRepeatedFailedStarts(t *testing.T) {
 	hear(t, w, 0, 1, a)
 	for start := 1; start <= maxFailedStarts; start++ {
 		w.StartFailed("a", 5, "disk full", s-time.Duration(maxFailedStarts-start)*time.Hour)
-		expect.Equal(t, w.HasNews(), start == maxFailedStarts)
+		expect.Equal(t, w.HasUnsentChanges(), start == maxFailedStarts)
 	}
 	expect.Equal(t, advance(w, s), stops(a))
 }
@@ -170,7 +170,7 @@ func TestStopsAllAndStartsNothingWhenItLeaves(t *testing.T) {
 	w := NewWorker(2 * s)
 	hear(t, w, 0, 1, a)
 	w.Leave()
-	expect.Equal(t, w.HasNews(), true)
+	expect.Equal(t, w.HasUnsentChanges(), true)
 	expect.Equal(t, hear(t, w, s, 2, a, b), stops(a))
 	request := w.Request(s)
 	expect.Equal(t, request.Leaving, true)

@@ -114,12 +114,12 @@ func (c *Cluster) Path(name string) string { return filepath.Join(c.folder, name
 func Command(t *testing.T, arguments ...string) string {
 	t.Helper()
 	needNodes(t)
-	var complaints strings.Builder
+	var stderr strings.Builder
 	command := exec.Command(filepath.Join(filepath.Dir(os.Getenv("NODES_DAEMON")), "clusterkit"), arguments...)
-	command.Env, command.Stderr = []string{"HOME=" + t.TempDir()}, &complaints // without a login of the user
+	command.Env, command.Stderr = []string{"HOME=" + t.TempDir()}, &stderr // without a login of the user
 	output, err := command.Output()
 	if err != nil {
-		t.Fatalf("%v: %v: %s", command, err, &complaints)
+		t.Fatalf("%v: %v: %s", command, err, &stderr)
 	}
 	return string(output)
 }
@@ -149,7 +149,7 @@ func (c *Cluster) Leader(asked int) (number int) {
 
 // Get reports whether a node has responded with 200 and JSON.
 func (c *Cluster) Get(number int, target string, into any) bool {
-	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: expect.Patience}
+	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: expect.Timeout}
 	response, err := client.Get("http://" + c.Address(number) + target)
 	if err != nil {
 		return false

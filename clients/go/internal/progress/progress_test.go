@@ -31,7 +31,7 @@ func TestKeepsTheFailuresOfEachHookApartAndNamesOnlySome(t *testing.T) {
 	failures := Failures{}
 	failures.Add(0, "partition-10", true)
 	failures.Add(0, "partition-9", true)
-	failures.NoteSuccess(1, "partition-9", true, true)
+	failures.NoteSuccess(1, "partition-9", Call{IsOwnCopy: true, IsOwner: true})
 	expect.Equal(t, failures.Some(), []string{"partition-9", "partition-10"})
 	for number := 0; number < 100; number++ {
 		failures.Add(1, fmt.Sprint("partition-", number), false)

@@ -54,11 +54,17 @@ func (f Failures) Add(hook int, partition string, isOwnCopy bool) {
 	f[partition][hook] = f[partition][hook] || isOwnCopy
 }
 
+// A Call describes the event that a hook was called with.
+type Call struct {
+	IsOwnCopy bool // The event orders the own node to copy the partition.
+	IsOwner   bool // The own node is an owner of the partition.
+}
+
 // NoteSuccess records a call that has returned. A hook also gets the orders for other nodes, and returns from them at
 // once. So only a successful copy makes up for a failed one, as long as the own node is an owner. An embedded node has
 // the same rule.
-func (f Failures) NoteSuccess(hook int, partition string, isOwnCopy, isOwner bool) {
-	if wasOwnCopy := f[partition][hook]; !wasOwnCopy || isOwnCopy || !isOwner {
+func (f Failures) NoteSuccess(hook int, partition string, call Call) {
+	if wasOwnCopy := f[partition][hook]; !wasOwnCopy || call.IsOwnCopy || !call.IsOwner {
 		delete(f[partition], hook)
 	}
 	if len(f[partition]) == 0 {

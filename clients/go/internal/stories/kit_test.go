@@ -15,23 +15,23 @@ import (
 	"clusterkit/internal/nodes"
 )
 
-// A diary has a line for each call of a hook.
-type diary struct{ lines sync.Map }
+// A hookLog has a line for each call of a hook.
+type hookLog struct{ lines sync.Map }
 
-func (d *diary) write(at time.Time, words ...any) {
+func (d *hookLog) write(at time.Time, words ...any) {
 	if !at.IsZero() {
 		d.lines.Store(fmt.Sprintln(words...), true)
 	}
 }
 
-func (d *diary) await(t *testing.T, lines ...string) {
+func (d *hookLog) await(t *testing.T, lines ...string) {
 	t.Helper()
 	for _, line := range lines {
 		expect.Eventually(t, line, func() bool { _, found := d.lines.Load(line + "\n"); return found })
 	}
 }
 
-func (d *diary) keep(ck *clusterkit.ClusterKit) {
+func (d *hookLog) keep(ck *clusterkit.ClusterKit) {
 	ck.OnPartitionChange(func(e *clusterkit.PartitionChangeEvent) {
 		var from []string
 		for _, node := range e.CopyFromNodes {
@@ -64,11 +64,11 @@ func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
 	cluster := nodes.Start(t, 1, "cluster.partition_count=3", "rebalance.grace=1h", "http.ip_format=port")
 	ck := expect.Must(clusterkit.New(clusterkit.Options{HTTPAddr: cluster.Address(1)}))
 	defer ck.Stop()
-	var diary diary
-	diary.keep(ck)
+	var hookLog hookLog
+	hookLog.keep(ck)
 	expect.NoError(t, ck.Start())
 	expect.Equal(t, ck.GetMyNodeID(), "node-1")
-	diary.await(t, "start node-1 []")
+	hookLog.await(t, "start node-1 []")
 	expect.NoError(t, ck.RebalancePartitions())
 	expect.Equal(t, len(ck.GetPartitionsForNode("node-1")), 3)
 	expect.Equal(t, len(ck.GetPartitionsForNode("node-2")), 0)
@@ -79,10 +79,10 @@ func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
 	expect.Error(t, expect.ErrorOf(ck.GetCustomData("flag")), clusterkit.ErrNotFound)
 
 	cluster.Start(2)
-	diary.await(t, "join node-2 2 false", "start node_join node-2 3 true", "complete node_join true",
+	hookLog.await(t, "join node-2 2 false", "start node_join node-2 3 true", "complete node_join true",
 		"rebalance node-2 ["+cluster.ServiceAddress(1)+"]")
 	cluster.Start(3)
-	diary.await(t, "health healthy 3 0 3 []")
+	hookLog.await(t, "health healthy 3 0 3 []")
 	expect.Eventually(t, "three nodes vote, and each is a primary", func() bool {
 		var status struct{ Voters []string }
 		primaries := map[string]bool{}
@@ -103,10 +103,10 @@ func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
 	expect.Equal(t, ck.HealthCheck().NodeID, "node-1")
 
 	cluster.Kill(3)
-	diary.await(t, "leave node-3 health_check_failure 1 2", "health degraded 2 1 3 [node-3]")
+	hookLog.await(t, "leave node-3 health_check_failure 1 2", "health degraded 2 1 3 [node-3]")
 	expect.Equal(t, ck.GetCluster().NodeMap["node-3"].Alive(), false)
 	cluster.Start(3)
-	diary.await(t, "rejoin node-3 true 3")
+	hookLog.await(t, "rejoin node-3 true 3")
 
 	var status atomic.Value
 	ck.OnClusterHealthChange(func(e *clusterkit.ClusterHealthEvent) { status.Store(e.Status) })

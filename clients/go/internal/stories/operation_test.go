@@ -46,7 +46,7 @@ func (c *closedCluster) operate(arguments ...string) string {
 }
 
 func (c *closedCluster) anonymous() clusterkit.Config {
-	return clusterkit.Config{Addresses: c.Addresses(1), Authorities: c.file("authority.pem"), Timeout: expect.Patience}
+	return clusterkit.Config{Addresses: c.Addresses(1), Authorities: c.file("authority.pem"), Timeout: expect.Timeout}
 }
 
 // newToken writes the token to a file of its name, also for the clients that have an earlier one.
@@ -72,9 +72,9 @@ func TestLocksWorkersAndHooksNeedOnlyTheirRulesInAClosedCluster(t *testing.T) {
 	t.Parallel()
 	cluster := startClosed(t)
 	options := clusterkit.LockOptions{TTL: time.Hour}
-	stranger := connectWith(t, cluster.anonymous())
-	expect.Error(t, expect.ErrorOf(stranger.Lock(ctx, "job", options)), clusterkit.ErrUnauthorized)
-	expect.Error(t, expect.ErrorOf(stranger.Join(ctx, "mail", clusterkit.WorkerOptions{})), clusterkit.ErrUnauthorized)
+	unauthenticated := connectWith(t, cluster.anonymous())
+	expect.Error(t, expect.ErrorOf(unauthenticated.Lock(ctx, "job", options)), clusterkit.ErrUnauthorized)
+	expect.Error(t, expect.ErrorOf(unauthenticated.Join(ctx, "mail", clusterkit.WorkerOptions{})), clusterkit.ErrUnauthorized)
 
 	holder := connectWith(t, cluster.newToken("holder", "values:job=write services=write"))
 	lock := expect.Must(holder.Lock(ctx, "job", options))
@@ -100,10 +100,10 @@ func TestLocksWorkersAndHooksNeedOnlyTheirRulesInAClosedCluster(t *testing.T) {
 
 	ck := expect.Must(clusterkit.New(clusterkit.Options{Config: cluster.newToken("store", "nodes=read events=read")}))
 	defer ck.Stop()
-	var diary diary
-	diary.keep(ck)
+	var hookLog hookLog
+	hookLog.keep(ck)
 	expect.NoError(t, ck.Start())
-	diary.await(t, "start node-1 []")
+	hookLog.await(t, "start node-1 []")
 	expect.NoError(t, ck.HealthCheck().Err)
 	expect.NoError(t, ck.GetMetrics().Err)
 	expect.Equal(t, strings.Contains(cluster.operate("--json", "sink", "list"), `"programs"`), false)
@@ -178,10 +178,10 @@ func TestWatchesHooksLocksAndWorkersGoOnAfterARestore(t *testing.T) {
 	config := cluster.newToken("app", "nodes=read events=read values=write services=write groups=write")
 	ck := expect.Must(clusterkit.New(clusterkit.Options{Config: config}))
 	defer func() { expect.NoError(t, ck.Stop()) }()
-	var diary diary
-	diary.keep(ck)
+	var hookLog hookLog
+	hookLog.keep(ck)
 	expect.NoError(t, ck.Start())
-	diary.await(t, "start node-1 []")
+	hookLog.await(t, "start node-1 []")
 	client, epoch := ck.Client(), expect.Must(ck.GetPartition("k")).Epoch
 	grants, _ := joinAlone(t, client, "mail", time.Minute)
 	grant, router := expect.Receive(t, grants), client.Group("mail")
@@ -203,7 +203,7 @@ func TestWatchesHooksLocksAndWorkersGoOnAfterARestore(t *testing.T) {
 	expect.Must(client.Set(ctx, "app/k", []byte("new")))
 	expectChanges(t, watch, "set new")
 	expect.Equal(t, expect.Receive(t, events.C).Type, clusterkit.Gap)
-	diary.await(t, "gap node-1 []")
+	hookLog.await(t, "gap node-1 []")
 	expect.Equal(t, expect.Must(ck.GetPartition("k")).Epoch > epoch, true)
 	expect.Receive(t, lock.Context().Done())
 	expect.Receive(t, grant.Context().Done())

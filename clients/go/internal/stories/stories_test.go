@@ -21,7 +21,7 @@ import (
 var ctx = context.Background()
 
 func connect(t *testing.T, addresses []string) *clusterkit.Client {
-	return connectWith(t, clusterkit.Config{Addresses: addresses, Timeout: expect.Patience})
+	return connectWith(t, clusterkit.Config{Addresses: addresses, Timeout: expect.Timeout})
 }
 
 func connectWith(t *testing.T, config clusterkit.Config) *clusterkit.Client {
@@ -33,9 +33,9 @@ func connectWith(t *testing.T, config clusterkit.Config) *clusterkit.Client {
 // Not parallel, because it looks for goroutines that are left.
 func TestThreeNodes(t *testing.T) {
 	cluster := nodes.Start(t, 3)
-	for _, story := range []struct {
+	for _, scenario := range []struct {
 		name string
-		tell func(*testing.T, *clusterkit.Client)
+		run  func(*testing.T, *clusterkit.Client)
 	}{
 		{"KeepBytesAsTheyAre", keepBytesAsTheyAre},
 		{"CountEveryTransactionOfManyGoroutines", countEveryTransactionOfManyGoroutines},
@@ -44,7 +44,7 @@ func TestThreeNodes(t *testing.T) {
 		{"ShareByWeightAndHandOverWithACheckpoint", shareByWeightAndHandOverWithACheckpoint},
 		{"LetTasksComeAndGo", letTasksComeAndGo},
 	} {
-		t.Run(story.name, func(t *testing.T) { story.tell(t, connect(t, cluster.Addresses(1, 2, 3))) })
+		t.Run(scenario.name, func(t *testing.T) { scenario.run(t, connect(t, cluster.Addresses(1, 2, 3))) })
 		expect.NoGoroutinesLeft(t)
 	}
 	t.Run("KeepGrantsWhenTheLeaderDies", func(t *testing.T) { keepGrantsWhenTheLeaderDies(t, cluster) })
