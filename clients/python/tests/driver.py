@@ -13,11 +13,11 @@ import clusterkit
 Words = dict[str, Any]
 
 
-def ttl_in(asked: Words) -> float | None:
+def parse_ttl(asked: Words) -> float | None:
     return asked["ttl_ms"] / 1000 if "ttl_ms" in asked else None
 
 
-def instance_in(asked: Words) -> Words:
+def parse_instance(asked: Words) -> Words:
     return {name: asked[name] for name in ("id", "address", "port", "cluster_wide") if name in asked}
 
 
@@ -25,7 +25,7 @@ def state_of(leader: clusterkit.Leader | None) -> Words:
     return {"lock": leader.index, "value": leader.value.decode()} if leader else {"lock": None, "value": None}
 
 
-def transaction_in(asked: Words) -> clusterkit.Transaction:
+def parse_transaction(asked: Words) -> clusterkit.Transaction:
     transaction = clusterkit.Transaction()
     for one in asked.get("if", ()):
         if "key" not in one:
@@ -36,7 +36,7 @@ def transaction_in(asked: Words) -> clusterkit.Transaction:
             (transaction.if_exists if one["exists"] else transaction.if_absent)(one["key"])
     for one in asked["then"]:
         if "put" in one:
-            transaction.put(one["put"], one["value"], ttl=ttl_in(one))
+            transaction.put(one["put"], one["value"], ttl=parse_ttl(one))
         else:
             [(operation, key)] = one.items()
             getattr(transaction, operation)(key)
@@ -78,7 +78,7 @@ class Driver:
         return {"ok": True}
 
     def set(self, asked: Words) -> Words:
-        version = self.client.set(asked["key"], asked["value"], cas=asked.get("cas"), ttl=ttl_in(asked))
+        version = self.client.set(asked["key"], asked["value"], cas=asked.get("cas"), ttl=parse_ttl(asked))
         return {"version": version}
 
     def get(self, asked: Words) -> Words:
@@ -98,7 +98,7 @@ class Driver:
         return {"deleted": self.client.delete_prefix(asked["prefix"])}
 
     def transact(self, asked: Words) -> Words:
-        done = self.client.transact(transaction_in(asked))
+        done = self.client.transact(parse_transaction(asked))
         return {"index": done.index, "results": [*map(result_of, asked["then"], done.results)]}
 
     def watch(self, asked: Words) -> Words:
@@ -112,9 +112,9 @@ class Driver:
         self.last_cursor = change.cursor if change else ""
         if change is None or not change.key:
             return {"change": change and change.kind}
-        told: Words = {"change": change.kind, "key": change.key, "version": change.version}
-        told |= {} if change.data is None else {"value": change.data.decode()}
-        return told | ({"expired": True} if change.expired else {})
+        fields: Words = {"change": change.kind, "key": change.key, "version": change.version}
+        fields |= {} if change.data is None else {"value": change.data.decode()}
+        return fields | ({"expired": True} if change.expired else {})
 
     def cursor(self, _: Words) -> Words:
         return {"cursor": self.last_cursor}
@@ -158,7 +158,8 @@ class Driver:
 
     def offer(self, asked: Words) -> Words:
         checks = [{"ttl": f"{asked['ttl_s']}s"}]
-        self.services.add(asked["service"], tags=asked.get("tags", ()), checks=checks, **instance_in(asked))
+        tags = asked.get("tags", ())
+        self.services.add(asked["service"], tags=tags, checks=checks, **parse_instance(asked))
         return {"ok": True}
 
     def report(self, asked: Words) -> Words:
@@ -174,8 +175,8 @@ class Driver:
 
     def register(self, asked: Words) -> Words:
         after = asked["deregister_after_ms"] / 1000 if "deregister_after_ms" in asked else None
-        options = {"ttl": ttl_in(asked) or 15, "deregister_after": after, "health": lambda: self.is_well}
-        registration = self.services.register(asked["service"], **instance_in(asked), **options)
+        options = {"ttl": parse_ttl(asked) or 15, "deregister_after": after, "health": lambda: self.is_well}
+        registration = self.services.register(asked["service"], **parse_instance(asked), **options)
         self.registrations[asked.get("id", asked["service"])] = registration
         return {"ok": True}
 
@@ -198,7 +199,7 @@ class Driver:
         return {"found": found, "age_ms": int(min(self.peers.age * 1000, 1e9))}
 
     def lock(self, asked: Words) -> Words:
-        self.last_lock = self.client.lock(asked["key"], ttl_in(asked) or 15)
+        self.last_lock = self.client.lock(asked["key"], parse_ttl(asked) or 15)
         return {"lock": self.last_lock.index if self.last_lock.acquire(asked["wait_ms"] / 1000) else None}
 
     def held(self, _: Words) -> Words:
@@ -210,7 +211,7 @@ class Driver:
 
     def campaign(self, asked: Words) -> Words:
         key = asked["key"]
-        self.election = self.elections.get(key) or self.client.election(key, ttl_in(asked) or 15)
+        self.election = self.elections.get(key) or self.client.election(key, parse_ttl(asked) or 15)
         self.elections[key] = self.election
         try:
             if not self.election.campaign(asked["value"], asked["wait_ms"] / 1000):
@@ -270,8 +271,8 @@ def answer(do: Callable[[Words], Words], asked: Words) -> Words:
     try:
         return do(asked)
     except clusterkit.ClusterKitError as error:
-        told: Words = {"error": error.code, "outcome": error.outcome, "message": error.message}
-        return told | ({} if error.condition is None else {"condition": error.condition})
+        fields: Words = {"error": error.code, "outcome": error.outcome, "message": error.message}
+        return fields | ({} if error.condition is None else {"condition": error.condition})
 
 
 def main(package: Any) -> None:

@@ -12,7 +12,7 @@ class Locks:
     """While `is_down`, it refuses everything. `applied` names the releases and deletions, in order."""
 
     def __init__(self) -> None:
-        self.is_down, self.drops_acquisitions = False, False
+        self.is_down = self.drops_acquisitions = False
         self.sessions: dict[str, dict[str, str]] = {}
         self.holder, self.value, self.index = "", b"", 0
         self.applied: list[str] = []

@@ -70,10 +70,10 @@ class Partition:
         """An owner that was whole latest misses least; next to that, one that has begun to copy."""
         if self.whole:
             return
-        heir = self.earlier[-1] if self.earlier else next(iter(self.filling), self.owners[0])
-        self.whole = [heir]
-        _remove([self.earlier], heir)
-        self.away(heir)
+        successor = self.earlier[-1] if self.earlier else next(iter(self.filling), self.owners[0])
+        self.whole = [successor]
+        _remove([self.earlier], successor)
+        self.away(successor)
 
 
 def _remove(lists: Iterable[list[str]], node: str) -> None:

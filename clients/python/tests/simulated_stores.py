@@ -20,7 +20,7 @@ async def _never() -> Never:
     raise AssertionError
 
 
-class Life:
+class StoreProcess:
     """One run of a store. What it does after its death has no effect."""
 
     def __init__(self, store: SimulatedStore, run: int, data: Values) -> None:
@@ -33,8 +33,8 @@ class Life:
         return self.store.world
 
     @property
-    def lives(self) -> bool:
-        return self.store.life is self
+    def is_alive(self) -> bool:
+        return self.store.process is self
 
     # --- StoreData ---
 
@@ -56,21 +56,21 @@ class Life:
         try:
             async with asyncio.timeout(0.5):
                 await self.world.travel()
-                other = self.world.stores[to].life or await _never()
+                other = self.world.stores[to].process or await _never()
                 reply = await other.rules.receive(request)
-                if not other.lives:
+                if not other.is_alive:
                     await _never()
                 await self.world.travel()
         except TimeoutError:
             reply = None
-        return reply if self.lives else await _never()
+        return reply if self.is_alive else await _never()
 
     async def copy(self, partition: int, source: str) -> bool:
         """Key by key, so that much can happen meanwhile."""
-        first = self.world.stores[source].life
+        first = self.world.stores[source].process
         for key in list(first.data.get(partition, {})) if first else []:
             await self.world.delay()
-            other = self.world.stores[source].life
+            other = self.world.stores[source].process
             if other is None or self.world.is_lost():
                 return False
             if value := other.read(partition, key):
@@ -95,7 +95,7 @@ class Life:
         """The node beside hears of everything up to now."""
         now = self.world.cluster.ownership()
         await self.world.delay()
-        if not self.lives:
+        if not self.is_alive:
             await _never()
         self.rules.follow(now)
         return True
@@ -105,36 +105,37 @@ class SimulatedStore:
     def __init__(self, world: World, node: str) -> None:
         self.world = world
         self.node = node
-        self.life: Life | None = None
+        self.process: StoreProcess | None = None
         self.lacks_data = False  # and the cluster does not know it yet
         self._data: Values = {}
         self._run = 0
         # Kept, because nothing else refers to what a dead store still waits for.
-        self._lives: list[Life] = []
+        self._processes: list[StoreProcess] = []
         self._tasks: list[asyncio.Task[None]] = []
 
     def start(self) -> None:
         self._run += 1 << 32
-        self.life = Life(self, self._run, {number: dict(values) for number, values in self._data.items()})
-        self._lives.append(self.life)
-        self._tasks.append(asyncio.create_task(self._follow(self.life)))
-        self.life.rules.start(Claim.INCOMPLETE if self.lacks_data else Claim.COMPLETE, self._started)
+        data = {number: dict(values) for number, values in self._data.items()}
+        self.process = StoreProcess(self, self._run, data)
+        self._processes.append(self.process)
+        self._tasks.append(asyncio.create_task(self._follow(self.process)))
+        self.process.rules.start(Claim.INCOMPLETE if self.lacks_data else Claim.COMPLETE, self._started)
 
     def _started(self, refusal: str | None) -> None:
         self.lacks_data = False
 
-    async def _follow(self, life: Life) -> None:
+    async def _follow(self, process: StoreProcess) -> None:
         """The node beside hears of the cluster late, and not of everything."""
-        while life.lives:
-            life.rules.follow(self.world.cluster.ownership())
+        while process.is_alive:
+            process.rules.follow(self.world.cluster.ownership())
             chance = self.world.random
             await asyncio.sleep(chance.uniform(0.0, 0.5 if chance.random() < 0.05 else 0.02))
 
     def die(self, with_data: bool) -> None:
-        assert self.life is not None
-        self._data = self.life.data if with_data else {}
+        assert self.process is not None
+        self._data = self.process.data if with_data else {}
         self.lacks_data |= not with_data
-        self.life = None
+        self.process = None
 
 
 class World:

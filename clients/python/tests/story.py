@@ -13,7 +13,7 @@ from typing import Any
 import clusterkit
 from fake_node import Answers, FakeNode
 
-PATIENCE = 10.0  # seconds, for what should take none
+TIMEOUT = 10.0  # seconds, for what should take none
 
 
 class Story(unittest.TestCase):
@@ -22,7 +22,7 @@ class Story(unittest.TestCase):
         self.addCleanup(node.stop)
         return node
 
-    def client(self, *addresses: str, timeout: float = PATIENCE, **access: Any) -> clusterkit.Client:
+    def client(self, *addresses: str, timeout: float = TIMEOUT, **access: Any) -> clusterkit.Client:
         client = clusterkit.Client(addresses, timeout, **access)
         self.addCleanup(client.close)
         return client
@@ -35,7 +35,7 @@ class Story(unittest.TestCase):
         return f"127.0.0.1:{taken.getsockname()[1]}"
 
     def eventually(self, is_so: Callable[[], object]) -> None:
-        deadline = time.monotonic() + PATIENCE
+        deadline = time.monotonic() + TIMEOUT
         while not is_so():
             self.assertLess(time.monotonic(), deadline, "it has not come true")
             time.sleep(0.005)
@@ -60,4 +60,4 @@ class Gate:
         self._open.set()
 
     def wait(self) -> None:
-        assert self._open.wait(PATIENCE), "nobody has opened the gate"
+        assert self._open.wait(TIMEOUT), "nobody has opened the gate"

@@ -58,7 +58,7 @@ class TokenTest(Story):
     def test_is_not_for_other_stores(self) -> None:
         self.assertEqual(Access(token="ck.ann.secret").without_token().headers(), {})
 
-    def test_never_stands_in_an_error(self) -> None:
+    def test_never_appears_in_an_error(self) -> None:
         for wrong in ("ann secret", "ann\nsecret", "sécret"):
             with self.assertRaises(ValueError) as raised:
                 clusterkit.Client("127.0.0.1:1", token=wrong)
@@ -81,8 +81,8 @@ class RefusalTest(Story):
         began = time.monotonic()
         self.assertEqual(client.set("k", b"1"), 5)
         self.assertGreaterEqual(time.monotonic() - began, 1)
-        hurried = self.client(node.address, timeout=0.5)
-        self.assertEqual(self.refused(lambda: hurried.set("k", b"1")).code, "too_many_requests")
+        short_timeout = self.client(node.address, timeout=0.5)
+        self.assertEqual(self.refused(lambda: short_timeout.set("k", b"1")).code, "too_many_requests")
 
 
 class TlsTest(Story):

@@ -10,7 +10,7 @@ from unittest import mock
 import clusterkit
 import clusterkit.aio
 from fake_node import Asked, Reply, one_by_one
-from story import PATIENCE, Gate, Story
+from story import TIMEOUT, Gate, Story
 from test_lock import Cluster
 
 
@@ -19,13 +19,13 @@ def echo(asked: Asked) -> Reply:
 
 
 class AsyncStory(Story, unittest.IsolatedAsyncioTestCase):
-    def async_client(self, address: str, timeout: float = PATIENCE) -> clusterkit.aio.Client:
+    def async_client(self, address: str, timeout: float = TIMEOUT) -> clusterkit.aio.Client:
         client = clusterkit.aio.Client(address, timeout)
         self.addAsyncCleanup(client.close)
         return client
 
     async def soon(self, is_so: Callable[[], object]) -> None:
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(TIMEOUT):
             while not is_so():
                 await asyncio.sleep(0.005)
 
@@ -173,7 +173,7 @@ class LockTest(AsyncStory):
         cluster.gone = True
         lock = self.async_client(self.node(cluster).address).lock("job", 1, on_lost=lambda: lost.put(None))
         self.assertTrue(await lock.acquire())
-        await asyncio.wait_for(lost.get(), PATIENCE)
+        await asyncio.wait_for(lost.get(), TIMEOUT)
         self.assertFalse(lock.held)
 
 
@@ -241,7 +241,7 @@ class WorkerTest(AsyncStory):
         await self.soon(lambda: tasks)
         await worker.leave(0)
         await self.cancel(tasks[0])
-        self.assertTrue(await worker.leave(PATIENCE))
+        self.assertTrue(await worker.leave(TIMEOUT))
         lost.assert_awaited_once()
         await client.close()
 

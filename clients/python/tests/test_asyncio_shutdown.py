@@ -8,7 +8,7 @@ from unittest import mock
 
 import clusterkit.aio
 from fake_node import Asked, Reply
-from story import PATIENCE, Gate, Story
+from story import TIMEOUT, Gate, Story
 
 
 def cancel_other_tasks() -> None:
@@ -35,14 +35,14 @@ class ShutdownTest(Story):
         async def main() -> None:
             worker = clusterkit.aio.Client(self.group.address).worker("mail", **{"ttl": 600} | options)
             await worker.join()
-            async with asyncio.timeout(PATIENCE):
+            async with asyncio.timeout(TIMEOUT):
                 await then(worker)
 
         asyncio.run(main())
 
     def test_leaves_after_lost_and_continues_its_long_poll_meanwhile(self) -> None:
         async def await_polls(count: int, leaving: bool) -> None:
-            async with asyncio.timeout(PATIENCE):
+            async with asyncio.timeout(TIMEOUT):
                 while count > sum(
                     asked.method == "POST" and asked.query["wait"] != "0ms"
                     and json.loads(asked.body).get("leaving", False) == leaving

@@ -8,14 +8,14 @@ import clusterkit
 import clusterkit.aio
 from fake_locks import Locks
 from fake_node import Reply
-from story import PATIENCE, Story
+from story import TIMEOUT, Story
 
 
 class BlockStory(Story):
     """The clients have a timeout of an hour, so a cleanup that waits for it does not end."""
 
     def setUp(self) -> None:
-        for name in ("blocks._EXIT_TIMEOUT", "session.GOODBYE"):
+        for name in ("blocks._EXIT_TIMEOUT", "session.CLEANUP_TIMEOUT"):
             self.enterContext(mock.patch(f"clusterkit.{name}", 0.02))
 
     def new_cluster(self) -> tuple[Locks, str]:
@@ -78,7 +78,7 @@ class AsyncioBlockTest(BlockStory, unittest.IsolatedAsyncioTestCase):
         (locks, address), (other_locks, other_address) = self.new_cluster(), self.new_cluster()
         with self.assertLogs("clusterkit") as log:
             task = asyncio.create_task(program())
-            await asyncio.wait([task], timeout=PATIENCE)
+            await asyncio.wait([task], timeout=TIMEOUT)
         self.assertEqual((task.cancelled(), len(log.output)), (True, 3))
 
 

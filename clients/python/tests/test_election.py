@@ -9,7 +9,7 @@ import clusterkit.aio
 from clusterkit import Leader
 from fake_locks import Locks
 from fake_node import Reply, refusal
-from story import PATIENCE, Gate, Story
+from story import TIMEOUT, Gate, Story
 from test_lock_sharing import LockStory
 
 
@@ -63,14 +63,14 @@ class ElectionTest(LockStory):
             self.on_other_thread(self.election.resign)
             waiting = self.other.submit(self.election.campaign, "bob")
             self.assertEqual(self.election.leader(), Leader(b"ann", 1))
-        self.assertTrue(waiting.result(PATIENCE))
+        self.assertTrue(waiting.result(TIMEOUT))
         self.assertEqual(self.election.leader(), Leader(b"bob", 2))
 
     def test_a_leader_that_a_third_thread_has_resigned_does_not_lead_with_the_next_one(self) -> None:
         self.election.campaign("ann")
         self.assertFalse(self.on_other_thread(self.election.campaign, "bob", 0))
         with ThreadPoolExecutor(1) as supervisor:
-            supervisor.submit(self.election.resign).result(PATIENCE)
+            supervisor.submit(self.election.resign).result(TIMEOUT)
         self.assertTrue(self.on_other_thread(self.election.campaign, "bob", 0))
         self.assertEqual((self.election.leads, self.election.index), (False, 1))
 
@@ -88,7 +88,7 @@ class ElectionTest(LockStory):
 
         self.locks.drops_acquisitions = True
         election = self.client(self.node(responses).address, timeout=0.3).election("job")
-        with mock.patch("clusterkit.releases.GOODBYE", 0.02):
+        with mock.patch("clusterkit.releases.CLEANUP_TIMEOUT", 0.02):
             self.refused(lambda: election.campaign("ann", 0))
         self.locks.is_down = False
         self.eventually(lambda: self.locks.applied == ["release s1", "delete s1"])
@@ -103,16 +103,16 @@ class ElectionTest(LockStory):
 
     def test_an_observer_gets_each_different_state_across_an_outage(self) -> None:
         observer = self.election.observe()
-        self.assertIsNone(observer.next(PATIENCE))
+        self.assertIsNone(observer.next(TIMEOUT))
         self.election.campaign("ann")
-        self.assertEqual(observer.next(PATIENCE), Leader(b"ann", 1))
+        self.assertEqual(observer.next(TIMEOUT), Leader(b"ann", 1))
         self.assertRaises(TimeoutError, observer.next, 0)
         self.locks.is_down = True
         self.locks.expire()
         self.assertRaises(TimeoutError, observer.next, 0)
         self.assertEqual(observer.problem.code, "no_leader")
         self.locks.is_down = False
-        self.assertIsNone(observer.next(PATIENCE))
+        self.assertIsNone(observer.next(TIMEOUT))
         self.cluster.close()
         self.assertEqual(list(observer), [])
 
@@ -134,12 +134,12 @@ class AsyncioElectionTest(Story, unittest.IsolatedAsyncioTestCase):
         async with clusterkit.aio.Client(self.node(locks).address) as cluster:
             election = cluster.election("job")
             observer, leader = await election.observe(), asyncio.create_task(lead())
-            await asyncio.wait_for(elected.wait(), PATIENCE)
+            await asyncio.wait_for(elected.wait(), TIMEOUT)
             self.assertEqual(await anext(observer), Leader(b"ann", 1))
             with self.assertRaises(RuntimeError):
                 await election.campaign("bob")
             leader.cancel()
-            self.assertIsNone(await observer.next(PATIENCE))
+            self.assertIsNone(await observer.next(TIMEOUT))
             await asyncio.wait([leader])
         self.assertEqual(locks.applied, ["release s1", "delete s1"])
 

@@ -12,7 +12,7 @@ from clusterkit.addresses import checked_address
 from clusterkit.aio.calls import Calls
 from clusterkit.endpoints import Endpoints
 from fake_node import HANG_UP, Asked, FakeNode, Reply, one_by_one, refusal
-from story import PATIENCE, Gate, Story
+from story import TIMEOUT, Gate, Story
 
 CLUSTER = {"X-ClusterKit-Cluster": "aaaaaaaa00010001"}
 QUIET = {"changes": [], "cursor": "1"}
@@ -63,11 +63,11 @@ class FailoverTest(Story):
         asyncio.run(story())
         self.assertEqual((len(frozen.asked), len(well.asked)), (3, 1))
 
-    @patch("clusterkit.feed.LONGEST_POLL", 0.0)
+    @patch("clusterkit.feed.MAX_POLL_WAIT", 0.0)
     def test_a_quiet_watch_leaves_only_an_older_node(self) -> None:
         quiet = Reply(QUIET, headers=CLUSTER)
         older, newer = self.node(one_by_one(Reply(QUIET))), self.node(one_by_one(quiet, quiet, SYNCED))
-        self.client(older.address, newer.address).watch("k").next(PATIENCE)
+        self.client(older.address, newer.address).watch("k").next(TIMEOUT)
         self.assertEqual((len(older.asked), len(newer.asked)), (2, 3))
 
     def test_a_first_write_keeps_the_index_from_before_its_first_attempt(self) -> None:

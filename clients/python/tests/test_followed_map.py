@@ -11,7 +11,7 @@ class ChangingCluster:
 
     def __init__(self) -> None:
         self.moves, self.followed, self.end = Gate(), Gate(), Gate()
-        self.has_told = False
+        self.has_sent_event = False
         self.behind = 0  # so many answers are still those of before the move
 
     def answer(self, asked: Asked) -> Reply:
@@ -24,13 +24,13 @@ class ChangingCluster:
         return Reply(cluster(primary="b" if moved else "a"), index=20 if moved else 10)
 
     def _events(self, since: str | None) -> Reply:
-        if since is None and self.has_told:
+        if since is None and self.has_sent_event:
             return Reply({"events": [], "last_seq": 2}, index=20)
         if since is None:
             return Reply({"events": [], "last_seq": 1}, index=10)
         if since == "1":
             self.moves.wait()
-            self.has_told = True
+            self.has_sent_event = True
             return Reply({"events": [{"seq": 2, "type": "partition_change"}], "last_seq": 2}, index=20)
         self.followed.open()  # whoever asks for the next event has dealt with this one
         self.end.wait()
@@ -89,19 +89,19 @@ class ChangesTest(Story):
 class NewClusterTest(Story):
     """Somebody has emptied the data folders and started the nodes again."""
 
-    @patch("clusterkit.followed_map.LONGEST_SILENCE", 0.01)
+    @patch("clusterkit.followed_map.MAX_SILENCE", 0.01)
     def test_owners_are_those_of_the_cluster_that_answers_now(self) -> None:
-        founded, told, noticed = Gate(), Gate(), Gate()
+        founded, map_was_read, noticed = Gate(), Gate(), Gate()
 
         def answers(asked: Asked) -> Reply:
             if asked.path == "/v1/map":
                 return refusal(404, "not_found")
             if asked.path == "/cluster" and founded.is_open:
-                told.open()
+                map_was_read.open()
                 return Reply(cluster("b", "c200010001"), index=5)
             if asked.path == "/cluster":
                 return Reply(cluster("a"), index=900)
-            if told.is_open:
+            if map_was_read.is_open:
                 noticed.open()
             return Reply({"events": [], "last_seq": int(asked.query.get("since", 3))}, index=5)
 
@@ -124,10 +124,10 @@ class PortOnlyTest(Story):
                 )
             if "since" in asked.query:
                 gate.wait()
-            told = cluster(primary="a")
-            for node in told["cluster"]["nodes"]:
+            body = cluster(primary="a")
+            for node in body["cluster"]["nodes"]:
                 node["ip"] = ":8080"
-            return Reply(told | {"cursor": "one"})
+            return Reply(body | {"cursor": "one"})
 
         primary = self.client(self.node(answers).address).owners("key").primary
         self.assertEqual(primary and primary.address, "10.0.0.1:8080")

@@ -5,7 +5,7 @@ import unittest
 
 from clusterkit import Holder, Owner
 from fake_node import Asked, Reply, one_by_one, refusal
-from story import PATIENCE, Story
+from story import TIMEOUT, Story
 
 CLUSTER, RECOVERED, OTHER = "00000007000100aa", "00000007000200bb", "00000003000000cc"
 
@@ -38,7 +38,7 @@ class GroupTest(Story):
         if self.is_older and asked.path.endswith("/map"):
             return refusal(404, "not_found")
         self.polls.append(asked)
-        return self.replies.get(timeout=PATIENCE)
+        return self.replies.get(timeout=TIMEOUT)
 
     def epoch_after(self, reply: Reply) -> int:
         self.eventually(self.replies.empty)

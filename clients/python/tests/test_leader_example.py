@@ -7,7 +7,7 @@ import unittest
 from pathlib import Path
 
 from fake_locks import Locks
-from story import PATIENCE, Story
+from story import TIMEOUT, Story
 
 EXAMPLE = Path(__file__).resolve().parent.parent / "examples/leader.py"
 
@@ -19,7 +19,7 @@ class LeaderExample(Story):
         self.client(node.address).election("leader").campaign("ann")
         command = [sys.executable, "-B", str(EXAMPLE), "bob", node.address]
         bob = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE, text=True))
-        watchdog = threading.Timer(3 * PATIENCE, bob.kill)
+        watchdog = threading.Timer(3 * TIMEOUT, bob.kill)
         watchdog.start()
         self.addCleanup(watchdog.cancel)
         self.addCleanup(bob.kill)
@@ -37,7 +37,7 @@ class LeaderExample(Story):
         self.assertEqual(report.query, {"lock": "leader", "lock_index": "2"})
 
         bob.terminate()
-        self.assertEqual(bob.wait(PATIENCE), 0)
+        self.assertEqual(bob.wait(TIMEOUT), 0)
         self.assertEqual(locks.applied, ["release s2", "delete s2"])
 
 

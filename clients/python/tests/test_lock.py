@@ -102,7 +102,7 @@ class LockTest(Story):
         self.assertTrue(lock.held)
         lock.release()
 
-    def test_tells_when_it_is_lost(self) -> None:
+    def test_reports_when_it_is_lost(self) -> None:
         cluster, lost = Cluster(), Gate()
         cluster.free.open()
         cluster.gone = True

@@ -13,7 +13,7 @@ from unittest import mock
 import clusterkit
 from clusterkit.clock import lease_clock
 from fake_locks import Locks
-from story import PATIENCE, Gate, Story
+from story import TIMEOUT, Gate, Story
 
 
 class LockStory(Story):
@@ -22,12 +22,12 @@ class LockStory(Story):
         self.fake = self.node(self.locks)
         self.other = self.enterContext(ThreadPoolExecutor(1))
         self.cluster = self.client(self.fake.address)
-        self.enterContext(mock.patch("clusterkit.session.LONGEST_SLEEP", 0.01))
+        self.enterContext(mock.patch("clusterkit.session.MAX_SLEEP", 0.01))
         self.skipped = 0
         self.enterContext(mock.patch("clusterkit.session.lease_clock", lambda: lease_clock() + self.skipped))
 
     def on_other_thread(self, call: Callable[..., Any], *arguments: object) -> Any:
-        return self.other.submit(call, *arguments).result(PATIENCE)
+        return self.other.submit(call, *arguments).result(TIMEOUT)
 
     def lose(self) -> None:
         """Lets the holder's TTL pass, and waits for `on_lost`. The cluster keeps the session."""
@@ -46,7 +46,7 @@ class SharedLockTest(LockStory):
             self.on_other_thread(self.lock.release)
             self.assertTrue(self.lock.held, "a thread that was not admitted releases nothing")
             waiting = self.other.submit(self.lock.acquire)
-        self.assertTrue(waiting.result(PATIENCE))
+        self.assertTrue(waiting.result(TIMEOUT))
         self.assertEqual((self.locks.applied, self.locks.holder), (["release s1", "delete s1"], "s2"))
 
     def test_only_the_outermost_block_releases(self) -> None:
@@ -81,7 +81,7 @@ class SharedLockTest(LockStory):
         with self.lock:
             self.lose()
             self.locks.expire()
-            self.assertTrue(self.on_other_thread(self.lock.acquire, PATIENCE))
+            self.assertTrue(self.on_other_thread(self.lock.acquire, TIMEOUT))
             self.assertEqual((self.lock.held, self.lock.index), (False, 1))
             self.assertEqual(self.lock.fence()["lock_index"], "1")
         self.assertEqual(self.on_other_thread(lambda: (self.lock.held, self.lock.index)), (True, 2))
@@ -155,7 +155,7 @@ class SharedLockTest(LockStory):
         self.lock.acquire()
         waiting = self.other.submit(self.lock.acquire)
         self.cluster.close()
-        self.assertIsInstance(waiting.exception(PATIENCE), clusterkit.Closed)
+        self.assertIsInstance(waiting.exception(TIMEOUT), clusterkit.Closed)
 
     def test_a_child_does_not_wait_for_the_threads_of_its_parent(self) -> None:
         rival = self.cluster.lock("job")
@@ -180,7 +180,7 @@ class BackgroundReleaseTest(LockStory):
         self.assertTrue(self.refused(lock.release).is_outage)
         self.assertNotIn("/v1/sessions/s1", self.fake.paths())
         self.locks.is_down = False
-        self.assertTrue(lock.acquire(PATIENCE))
+        self.assertTrue(lock.acquire(TIMEOUT))
         self.eventually(lambda: self.locks.applied == ["release s1", "delete s1"])
         self.assertEqual(self.locks.holder, "s2")
 
@@ -191,7 +191,7 @@ class BackgroundReleaseTest(LockStory):
         self.assertFalse(self.on_other_thread(lock.acquire, 0))
         self.assertEqual(self.locks.holder, "s1")
         self.locks.is_down = True
-        with mock.patch("clusterkit.releases.GOODBYE", 0.02):
+        with mock.patch("clusterkit.releases.CLEANUP_TIMEOUT", 0.02):
             lock.release()
         self.locks.is_down = False
         self.eventually(lambda: self.locks.applied[-2:] == ["release s1", "delete s1"])

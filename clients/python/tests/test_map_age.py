@@ -27,22 +27,22 @@ class MapAgeTest(Story):
         self.assertEqual((is_stale_at(age, 11.9), is_stale_at(age, 12)), (False, True))
 
     def test_leaves_a_node_that_lags_and_survives_a_failing_callback(self) -> None:
-        told: list[bool] = []
+        reported: list[bool] = []
 
         def on_stale(stale: bool) -> None:
-            told.append(stale)
+            reported.append(stale)
             raise RuntimeError("the callback is broken")
 
         def reply(age: str) -> Reply:
             return Reply(cluster("a") | {"cursor": "one"}, headers={"X-ClusterKit-Age-Ms": age})
 
         lagging = self.node(lambda _: reply("90000"))
-        other = self.node(lambda _: reply("0" if told else "unknown"))
+        other = self.node(lambda _: reply("0" if reported else "unknown"))
         client = self.client(lagging.address, other.address, max_age=60, on_stale=on_stale)
         with self.assertLogs("clusterkit") as logs:
             client._calls.follow(client._map)
             self.eventually(lambda: len(logs.records) == 2)
-        self.assertEqual(told, [True, False])
+        self.assertEqual(reported, [True, False])
         self.assertIsNotNone(client.owners("key").primary)
 
 

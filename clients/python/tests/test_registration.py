@@ -11,14 +11,15 @@ from unittest import mock
 import clusterkit
 import clusterkit.aio
 from fake_node import HANG_UP, Asked, Reply, refusal
-from story import PATIENCE, Gate, Story
+from story import TIMEOUT, Gate, Story
 
 CLUSTER, RESTORED = "000000aa00000001", "000000aa00010002"
 
 
 class RegistrationStory(Story):
     def setUp(self) -> None:
-        self.has_instance, self.is_down, self.cluster = False, False, CLUSTER
+        self.has_instance = self.is_down = False
+        self.cluster = CLUSTER
         self.before_put = lambda: True  # False drops the response.
         self.fake = self.node(self.respond)
 
@@ -36,7 +37,7 @@ class RegistrationStory(Story):
     def sent(self, method: str) -> list[Asked]:
         return [asked for asked in self.fake.asked if asked.method == method]
 
-    def services(self, *addresses: str, timeout: float = PATIENCE) -> clusterkit.Services:
+    def services(self, *addresses: str, timeout: float = TIMEOUT) -> clusterkit.Services:
         return self.enterContext(clusterkit.Services(addresses or self.fake.address, timeout))
 
     def register(self, **options: Any) -> clusterkit.Registration:
@@ -168,7 +169,7 @@ class RegistrationTest(RegistrationStory):
 
     def test_closing_the_client_waits_only_once_for_a_node_that_is_down(self) -> None:
         self.enterContext(mock.patch("clusterkit.discovery.services_base._CLOSE_TIMEOUT", 0))
-        self.enterContext(mock.patch("clusterkit.discovery.services_base.GOODBYE", 0.1))
+        self.enterContext(mock.patch("clusterkit.discovery.services_base.CLEANUP_TIMEOUT", 0.1))
         services = self.services()
         first, second = (services.register("web", id=id, ttl=60) for id in "ab")
         self.is_down = True
@@ -239,7 +240,7 @@ class AsyncioRegistrationTest(RegistrationStory, unittest.IsolatedAsyncioTestCas
             return True
 
         hangs = asyncio.Event()
-        async with asyncio.timeout(PATIENCE), clusterkit.aio.Services(self.fake.address, 3600) as services:
+        async with asyncio.timeout(TIMEOUT), clusterkit.aio.Services(self.fake.address, 3600) as services:
             await services.register("web", ttl=0.06, health=health)
             await hangs.wait()
         self.assertEqual([asked.method for asked in self.fake.asked], ["PUT", "POST", "DELETE"])

@@ -11,7 +11,7 @@ from unittest import mock
 import clusterkit
 import clusterkit.aio
 from fake_node import HANG_UP, Reply, refusal
-from story import PATIENCE, Story
+from story import TIMEOUT, Story
 
 CLUSTER, RESTORED = "000000aa00000001", "000000aa00010002"
 
@@ -34,7 +34,7 @@ class WatchStory(Story):
         self.addCleanup(self.replies.put, HANG_UP)
         self.enterContext(mock.patch("clusterkit.discovery.service_watch._RETRY_PAUSE", 0.001))
         self.enterContext(mock.patch("clusterkit.discovery.service_watch.MAX_PAUSE", 0.001))
-        self.enterContext(mock.patch("clusterkit.discovery.service_watch._GRACE", PATIENCE))
+        self.enterContext(mock.patch("clusterkit.discovery.service_watch._GRACE", TIMEOUT))
 
 
 class ServiceWatchTest(WatchStory):
@@ -59,7 +59,7 @@ class ServiceWatchTest(WatchStory):
         self.respond(listing("a", 6))
         self.assertIs(watch.wait(known, 0.01), known)
         self.replies.put(listing("ab", 7))
-        self.assertEqual(ids_of(watch.wait(known, PATIENCE)), "ab")
+        self.assertEqual(ids_of(watch.wait(known, TIMEOUT)), "ab")
         self.assertEqual(ids_of(watch.wait(known)), "ab", "a change before the wait is not missed")
 
     def test_a_reader_cannot_change_the_shared_list(self) -> None:
@@ -90,7 +90,7 @@ class ServiceWatchTest(WatchStory):
     def test_closing_the_client_ends_a_wait(self) -> None:
         watch = self.watch(listing("a", 5))
         with ThreadPoolExecutor(1) as threads:
-            waiting = threads.submit(watch.wait, watch.instances, PATIENCE)
+            waiting = threads.submit(watch.wait, watch.instances, TIMEOUT)
             self.services.close()
             self.assertIsInstance(waiting.exception(), clusterkit.Closed)
 
@@ -103,7 +103,7 @@ class AsyncioServiceWatchTest(WatchStory, unittest.IsolatedAsyncioTestCase):
         self.replies.put(listing("", 5))
         async with clusterkit.aio.Services(self.fake.address) as services:
             watch = await services.watch("web")
-            waits = asyncio.gather(watch.wait((), PATIENCE), watch.wait((), PATIENCE))
+            waits = asyncio.gather(watch.wait((), TIMEOUT), watch.wait((), TIMEOUT))
             self.replies.put(listing("a", 6))
             self.assertEqual([ids_of(found) for found in await waits], ["a", "a"])
 

@@ -16,35 +16,35 @@ COPIES = 2
 KEYS = ("apple", "pear", "plum")
 
 
-class Troubled(World):
+class FaultyWorld(World):
     def __init__(self, seed: int, faults: dict[str, float], loss: float) -> None:
         super().__init__(seed, nodes=4, partitions=2, copies=COPIES)
         self.faults = faults  # per second
         self.loss = loss
-        self.peace = False
+        self.is_winding_down = False
         self.known: Counter[str] = Counter()  # every later read returns at least this
         self.ends: Counter[End] = Counter()
         self.dead: dict[str, float] = {}  # nodes, since when
 
     # --- Clients ---
 
-    async def ask(self, key: str, number: int | None, patience: float) -> Result | None:
+    async def ask(self, key: str, number: int | None, timeout: float) -> Result | None:
         """Follows to the primary. None: there was no answer."""
         node = self.random.choice(list(self.stores))
-        deadline = asyncio.get_running_loop().time() + patience
+        deadline = asyncio.get_running_loop().time() + timeout
         for _ in range(3):
-            life = self.stores[node].life
-            if life is None:
+            process = self.stores[node].process
+            if process is None:
                 return None
             try:
-                async with asyncio.timeout(patience + 1):
+                async with asyncio.timeout(timeout + 1):
                     if number is None:
-                        result = await life.rules.read(key, deadline)
+                        result = await process.rules.read(key, deadline)
                     else:
-                        result = await life.rules.write(key, b"%d" % number, deadline)
+                        result = await process.rules.write(key, b"%d" % number, deadline)
             except TimeoutError:
                 return None
-            if not life.lives:
+            if not process.is_alive:
                 return None
             if result.end != End.NOT_PRIMARY:
                 return result
@@ -55,9 +55,9 @@ class Troubled(World):
 
     async def write(self, key: str) -> None:
         number = 0
-        while not self.peace:
+        while not self.is_winding_down:
             number += 1
-            result = await self.ask(key, number, patience=5.0 if self.random.random() < 0.8 else 0.1)
+            result = await self.ask(key, number, timeout=5.0 if self.random.random() < 0.8 else 0.1)
             if result is not None:
                 self.ends[result.end] += 1
                 if result.end == End.DONE:
@@ -65,28 +65,28 @@ class Troubled(World):
             await self.delay()
 
     async def read(self, key: str) -> bool:
-        least = self.known[key]
-        result = await self.ask(key, None, patience=5.0)
+        minimum = self.known[key]
+        result = await self.ask(key, None, timeout=5.0)
         if result is None or result.end != End.DONE:
             return False
         number = int(result.value.data or b"0") if result.value else 0
-        if number < least:
-            raise AssertionError(f"{key} is {number}, and was {least} before")
+        if number < minimum:
+            raise AssertionError(f"{key} is {number}, and was {minimum} before")
         self.known[key] = max(self.known[key], number)
         return True
 
     async def keep_reading(self, key: str) -> None:
-        while not self.peace:
+        while not self.is_winding_down:
             await self.read(key)
             await self.delay()
 
     # --- Faults, and the cluster's leader ---
 
-    async def trouble(self) -> None:
-        while not self.peace:
+    async def inject_faults(self) -> None:
+        while not self.is_winding_down:
             await asyncio.sleep(0.05)
             name = self.random.choice(list(self.stores))
-            runs = self.stores[name].life is not None
+            runs = self.stores[name].process is not None
             drawn = (fault for fault, rate in self.faults.items() if self.random.random() < rate / 20)
             fault = next(drawn, None)
             if fault == "suspicion":
@@ -135,12 +135,12 @@ class Troubled(World):
             for store in self.stores.values():
                 store.start()
             leader = self.spawn(self.lead())
-            self.spawn(self.trouble())
+            self.spawn(self.inject_faults())
             for key in KEYS:
                 self.spawn(self.write(key))
                 self.spawn(self.keep_reading(key))
             await asyncio.sleep(seconds)
-            self.peace, self.loss = True, 0.0
+            self.is_winding_down, self.loss = True, 0.0
             async with asyncio.timeout(60):
                 while not self.cluster.is_settled():
                     await asyncio.sleep(0.1)
@@ -164,7 +164,7 @@ class StoreRulesTest(unittest.TestCase):
         answered = []
         for seed in range(1, 16):
             with self.subTest(seed=seed):
-                world = Troubled(seed, faults, loss=0.05)
+                world = FaultyWorld(seed, faults, loss=0.05)
                 run_simulated(world.run(8.0))
                 answered.append(world.ends[End.DONE])
         self.assertGreater(sum(answered), 15 * 100, answered)
@@ -175,12 +175,12 @@ class StoreRulesTest(unittest.TestCase):
             for store in world.stores.values():
                 store.start()
             await asyncio.sleep(2.0)
-            life, now = world.stores["node-1"].life, asyncio.get_running_loop().time()
-            assert life is not None
+            process, now = world.stores["node-1"].process, asyncio.get_running_loop().time()
+            assert process is not None
             world.loss = 1.0
-            first = asyncio.create_task(life.rules.write("key", b"1", now + 2.0))
+            first = asyncio.create_task(process.rules.write("key", b"1", now + 2.0))
             await asyncio.sleep(0.1)
-            second = await life.rules.write("key", b"2", now + 1.0)
+            second = await process.rules.write("key", b"2", now + 1.0)
             self.assertEqual((second.end, second.primary), (End.NOT_PRIMARY, None))
             await first
 
@@ -194,13 +194,13 @@ class StoreRulesTest(unittest.TestCase):
             for store in world.stores.values():
                 store.start()
             await asyncio.sleep(2.0)
-            life = world.stores["node-1"].life
-            assert life is not None
+            process = world.stores["node-1"].process
+            assert process is not None
             world.loss = 1.0
             deadline = asyncio.get_running_loop().time() + 9.0
-            write = asyncio.create_task(life.rules.write("key", b"1", deadline))
+            write = asyncio.create_task(process.rules.write("key", b"1", deadline))
             await asyncio.sleep(0.1)
-            life.rules.start(Claim.COMPLETE, lambda refusal: None)
+            process.rules.start(Claim.COMPLETE, lambda refusal: None)
             await asyncio.sleep(1.0)
             world.cluster.promote(0, "node-1")
             world.loss = 0.0

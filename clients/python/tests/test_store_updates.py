@@ -14,10 +14,10 @@ from clusterkit.sharding.messages import VersionedValue, WriteVersion
 from clusterkit.sharding.shards import End
 from simulated_stores import World
 from simulated_time import run_simulated
-from test_store_rules import Troubled
+from test_store_rules import FaultyWorld
 
 
-class Counting(Troubled):
+class Counting(FaultyWorld):
     """A counter is the list of its increments, so each read shows which of them took effect."""
 
     def __init__(self, seed, faults, loss):
@@ -29,12 +29,12 @@ class Counting(Troubled):
         await asyncio.gather(self.count(key), self.count(key))
 
     async def count(self, key):
-        while not self.peace:
+        while not self.is_winding_down:
             await asyncio.sleep(0.03)
-            if life := self.random.choice(list(self.stores.values())).life:
+            if process := self.random.choice(list(self.stores.values())).process:
                 tally, deadline = b"[%d]" % next(self.numbers), asyncio.get_running_loop().time() + 5
-                result = await life.rules.update(key, lambda value: (value or b"") + tally, deadline)
-                if life.lives:
+                result = await process.rules.update(key, lambda value: (value or b"") + tally, deadline)
+                if process.is_alive:
                     self.results.append((key, tally, result))
                     self.ends[result.end] += 1
 
@@ -43,7 +43,7 @@ class Counting(Troubled):
 
     async def read(self, key):
         earlier = [(tally, result) for name, tally, result in self.results if name == key]
-        read = await self.ask(key, None, patience=5.0)
+        read = await self.ask(key, None, timeout=5.0)
         if read is None or read.end != End.DONE:
             return False
         value = read.value and read.value.data or b""
@@ -90,13 +90,13 @@ class StoreUpdatesTest(unittest.TestCase):
             world.stores["node-3"].lacks_data = True
             for store in world.stores.values():
                 store.start()
-            life = world.stores["node-3"].life
-            send = life.send
-            life.send = lambda to, request: asyncio.sleep(600) if to == "node-1" else send(to, request)
+            process = world.stores["node-3"].process
+            send = process.send
+            process.send = lambda to, request: asyncio.sleep(600) if to == "node-1" else send(to, request)
             await asyncio.sleep(3.0)
-            self.assertFalse(life.rules.is_in_sync())
+            self.assertFalse(process.rules.is_in_sync())
             world.cluster.lose("node-1")
             await asyncio.sleep(3.0)
-            self.assertTrue(life.rules.is_in_sync())
+            self.assertTrue(process.rules.is_in_sync())
 
         run_simulated(story())

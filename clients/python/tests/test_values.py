@@ -15,9 +15,9 @@ class ValuesTest(Story):
         self.assertEqual(client.get("greeting"), clusterkit.Value(b"hello", 5))
 
     def test_come_from_the_next_address_when_another_program_answers(self) -> None:
-        stranger = self.node(one_by_one(Reply(b"<html>", status=404, index=None)))
+        no_node = self.node(one_by_one(Reply(b"<html>", status=404, index=None)))
         node = self.node(one_by_one(Reply(b"hello", headers={"X-ClusterKit-Version": "5"})))
-        self.assertEqual(self.client(stranger.address, node.address).get("k"), clusterkit.Value(b"hello", 5))
+        self.assertEqual(self.client(no_node.address, node.address).get("k"), clusterkit.Value(b"hello", 5))
 
     def test_a_write_without_an_answer_is_repeated_as_the_same_write(self) -> None:
         dying, other = self.node(one_by_one(HANG_UP)), self.node(one_by_one(STORED))

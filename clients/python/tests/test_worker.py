@@ -7,7 +7,7 @@ from unittest import main, mock
 
 import clusterkit
 from fake_node import HANG_UP, Asked, Reply, one_by_one, refusal
-from story import PATIENCE, Gate, Story
+from story import TIMEOUT, Gate, Story
 
 
 class Leader:
@@ -16,7 +16,7 @@ class Leader:
     def __init__(self, *partitions: str) -> None:
         self.bodies: list[dict[str, Any]] = []
         self.refusals: list[Reply] = []  # for the next requests
-        self.most_waiting = self.waiting = 0
+        self.max_waiting = self.waiting = 0
         self._changed = threading.Condition()
         self._version = 1
         self._grants: dict[str, Any] = {name: {"partition": name, "epoch": 5} for name in partitions}
@@ -47,8 +47,8 @@ class Leader:
                     self._change()
             wait = int(asked.query["wait"].removesuffix("ms")) / 1000
             self.waiting += wait > 0
-            self._changed.wait_for(lambda: self._version != body["version"], min(wait, PATIENCE))
-            self.most_waiting = max(self.most_waiting, self.waiting)
+            self._changed.wait_for(lambda: self._version != body["version"], min(wait, TIMEOUT))
+            self.max_waiting = max(self.max_waiting, self.waiting)
             self.waiting -= wait > 0
             grants = [dict(grant) for grant in self._grants.values()]
             return Reply({"version": self._version, "lease_ms": int(body["ttl"][:-2]), "grants": grants})
@@ -62,12 +62,12 @@ class WorkerTest(Story):
     def setUp(self) -> None:
         self.errors: queue.SimpleQueue[Any] = queue.SimpleQueue()
 
-    def worker(self, *addresses: str, timeout: float = PATIENCE, **options: Any) -> clusterkit.Worker:
+    def worker(self, *addresses: str, timeout: float = TIMEOUT, **options: Any) -> clusterkit.Worker:
         defaults = {"id": "w", "ttl": 600, "on_error": self.errors.put}
         return self.client(*addresses, timeout=timeout).worker("mail", **defaults | options)
 
     def error(self) -> Any:
-        return self.errors.get(timeout=PATIENCE)
+        return self.errors.get(timeout=TIMEOUT)
 
     def test_says_who_it_is_and_leaves_with_its_run(self) -> None:
         leader, calls = Leader("a"), []
@@ -83,16 +83,16 @@ class WorkerTest(Story):
         left = [(asked.path, asked.query) for asked in node.asked if asked.method == "DELETE"]
         self.assertEqual(left, [("/v1/groups/mail/workers/w", {"run": run})])
 
-    def test_begins_anew_when_a_late_renewal_follows_the_end_that_the_work_has_seen(self) -> None:
+    def test_begins_again_when_a_late_renewal_follows_the_end_that_the_work_has_seen(self) -> None:
         leader, gained = Leader("a"), queue.SimpleQueue()
         with self.worker(self.node(leader).address, gained=gained.put):
-            first = gained.get(timeout=PATIENCE)
+            first = gained.get(timeout=TIMEOUT)
             with mock.patch("clusterkit.groups.grant.lease_clock", return_value=math.inf):
                 self.assertFalse(first.held)
             self.assertFalse(first.held)
-            self.assertTrue(first.stopping.wait(PATIENCE))
+            self.assertTrue(first.stopping.wait(TIMEOUT))
             leader.refuse()  # ends the request that waits
-            self.assertTrue(gained.get(timeout=PATIENCE).held)
+            self.assertTrue(gained.get(timeout=TIMEOUT).held)
 
     def test_releases_when_lost_has_returned_beside_the_one_request_that_waits(self) -> None:
         names = [str(number) for number in range(10)]
@@ -107,14 +107,14 @@ class WorkerTest(Story):
                 self.assertTrue(leader.holds(name))
                 gates[name].open()
                 self.eventually(lambda: not leader.holds(name))
-        self.assertEqual(leader.most_waiting, 1)
+        self.assertEqual(leader.max_waiting, 1)
 
     def test_calls_lost_after_a_gained_that_does_the_work(self) -> None:
         calls: list[str] = []
 
         def gained(grant: clusterkit.Grant) -> None:
             calls.append(f"held: {grant.held}")
-            calls.append(f"stopping: {grant.stopping.wait(PATIENCE)}")
+            calls.append(f"stopping: {grant.stopping.wait(TIMEOUT)}")
 
         with self.worker(self.node(Leader("a")).address, gained=gained, lost=lambda _: calls.append("lost")):
             self.eventually(lambda: calls)
@@ -146,7 +146,7 @@ class WorkerTest(Story):
             self.eventually(lambda: logs.output)
         self.assertRegex(logs.output[0], r"(?s)worker w of group mail: gained\(a\).*TypeError")
 
-    def test_raises_at_the_start_what_waiting_cannot_mend(self) -> None:
+    def test_raises_at_the_start_what_waiting_cannot_fix(self) -> None:
         codes = {"invalid_argument": 400, "unauthorized": 401, "forbidden": 403, "not_found": 404}
         for code, status in (codes | {"partitions_differ": 409, "upgrade_needed": 409}).items():
             node = self.node(one_by_one(refusal(status, code)))
@@ -190,13 +190,13 @@ class WorkerTest(Story):
         with self.worker(silent.address, self.node(Leader("a")).address, ttl=2) as worker:
             self.eventually(lambda: worker.holds("a"))
 
-    def test_knows_at_once_after_a_standstill_that_it_holds_nothing(self) -> None:
+    def test_knows_at_once_after_a_pause_that_it_holds_nothing(self) -> None:
         with self.worker(self.node(Leader("a")).address) as worker:
             self.eventually(worker.grants)
             with mock.patch("clusterkit.groups.grant.lease_clock", lambda: math.inf):
                 self.assertFalse(worker.holds("a"))
 
-    def test_tells_loads_and_fences_writes(self) -> None:
+    def test_reports_loads_and_fences_writes(self) -> None:
         leader, values = Leader("a", "b"), self.node(one_by_one(refusal(409, "fenced")))
         with self.worker(self.node(leader).address) as worker:
             self.eventually(lambda: len(worker.grants()) == 2)
@@ -215,7 +215,7 @@ class WorkerTest(Story):
         client = self.client(self.node(Leader("a")).address)
         first: clusterkit.Worker = client.worker("mail", gained=lambda _: first.leave())
         with first:
-            self.assertTrue(first.wait(PATIENCE))
+            self.assertTrue(first.wait(TIMEOUT))
         second = client.worker("mail")
         second.join()
         client.close()

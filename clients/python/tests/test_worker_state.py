@@ -26,7 +26,7 @@ class WorkerStateTest(unittest.TestCase):
             state.heard(state.request(0), Response(2, 10, [Granted("a", 6), Granted("b", 6)], 2, 3), 0)
             self.assertEqual((state.advance(0), state.request(0).confirmed_count), ([STOP], 0))
             state.stopped("a")
-            self.assertEqual((len(state.advance(0)), state.has_news()), (2, follows))
+            self.assertEqual((len(state.advance(0)), state.has_unsent_changes()), (2, follows))
             self.assertEqual(state.request(0).confirmed_count, 2 if follows else 0)
 
     def test_counts_the_lease_from_when_the_request_was_sent(self) -> None:
@@ -53,11 +53,11 @@ class WorkerStateTest(unittest.TestCase):
     def test_reports_a_release_from_the_end_of_the_work_until_the_grant_is_gone(self) -> None:
         self.hear(0, 1, A)
         self.assertEqual(self.hear(1, 2, A_TO_RELEASE), [STOP])
-        self.assertEqual((self.state.has_news(), self.state.request(1).released), (False, []))
+        self.assertEqual((self.state.has_unsent_changes(), self.state.request(1).released), (False, []))
         self.state.stopped("a")
-        self.assertTrue(self.state.has_news())
+        self.assertTrue(self.state.has_unsent_changes())
         self.assertEqual([self.state.request(2).released for _ in range(2)], [[A], [A]])
-        self.assertFalse(self.state.has_news())
+        self.assertFalse(self.state.has_unsent_changes())
         self.hear(3, 3)
         self.assertEqual(self.state.request(3).released, [])
 
@@ -110,7 +110,7 @@ class WorkerStateTest(unittest.TestCase):
     def test_stops_all_and_starts_nothing_when_it_leaves(self) -> None:
         self.hear(0, 1, A)
         self.state.leave()
-        self.assertTrue(self.state.has_news())
+        self.assertTrue(self.state.has_unsent_changes())
         self.assertEqual(self.hear(1, 2, A, Granted("b", 6)), [STOP])
         request = self.state.request(1)
         self.assertEqual((request.leaving, request.released), (True, [Granted("b", 6)]))

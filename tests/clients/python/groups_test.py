@@ -89,8 +89,8 @@ class Groups(Story):
         self.assertEqual((len(self.losses), self.errors), (16, []))
         for key in ("user:123", "ä", "partition-1"):
             query = f"/v1/lookup?group={self.name}&key={key.replace('ä', '%C3%A4')}"
-            told, owner = read(self.root, query)["keys"][0], self.router.owner(key)
-            self.assertEqual(owner.partition, told["partition"])
+            looked_up, owner = read(self.root, query)["keys"][0], self.router.owner(key)
+            self.assertEqual(owner.partition, looked_up["partition"])
             self.assertEqual(owner.worker, clusterkit.Holder("ann", "10.0.0.7:9000", "a"))
 
     def test_a_grant_fences_writes_until_lost_has_returned(self):
@@ -132,7 +132,7 @@ class Groups(Story):
         self.assertEqual(self.refusal(lambda: self.worker("ann", token="router")), "forbidden")
         self.assertEqual(self.refusal(lambda: self.worker("a n n")), "invalid_argument")
 
-    def test_a_worker_makes_its_group_anew_after_a_forced_deletion(self):
+    def test_a_worker_recreates_its_group_after_a_forced_deletion(self):
         self.worker("ann", partitions=2, ttl=2)
         self.await_shares(ann=2)
         before = self.holding["partition-0"]

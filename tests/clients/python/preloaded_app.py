@@ -16,6 +16,6 @@ cluster.worker("master", partitions=1, ttl=60).join()
 
 def app(request, start_response):
     key = request["PATH_INFO"][1:]
-    told = b"%s %s %d" % (cluster.get(key).data, cluster.owners(key).partition.encode(), os.getpid())
-    start_response("200 OK", [("Content-Length", str(len(told)))])
-    return [told]
+    body = b"%s %s %d" % (cluster.get(key).data, cluster.owners(key).partition.encode(), os.getpid())
+    start_response("200 OK", [("Content-Length", str(len(body)))])
+    return [body]

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from clusterkit.addresses import Address
 
-_LONGEST_TOKEN, _LONGEST_TOKEN_FILE = 4096, 8192
+_MAX_TOKEN_SIZE, _MAX_TOKEN_FILE_SIZE = 4096, 8192
 
 File = str | os.PathLike[str]
 
@@ -40,7 +40,7 @@ class Access:
         self.uses_tls = context is not None or authorities is not None or certificate is not None
         self._made: tuple[object, ssl.SSLContext] | None = None  # of files in this state
         if token_file is not None:
-            read = _token_in(token_file)
+            read = _read_token(token_file)
             if not Path(token_file).is_file():  # a pipe can be read once
                 self._token, self._token_file = read, None
         if self.uses_tls:
@@ -54,7 +54,7 @@ class Access:
 
     def headers(self) -> dict[str, str]:
         """Of each request."""
-        token = self._token if self._token_file is None else _token_in(self._token_file)
+        token = self._token if self._token_file is None else _read_token(self._token_file)
         return {} if token is None else {"Authorization": f"Bearer {token}"}
 
     def context_for(self, address: Address) -> ssl.SSLContext | None:
@@ -80,16 +80,16 @@ class Access:
         return self._made[1]
 
 
-def _token_in(file: File) -> str:
+def _read_token(file: File) -> str:
     with open(file, "rb") as opened:
-        content = opened.read(_LONGEST_TOKEN_FILE + 1)
-    text = content.decode("utf-8", "replace") if len(content) <= _LONGEST_TOKEN_FILE else ""
+        content = opened.read(_MAX_TOKEN_FILE_SIZE + 1)
+    text = content.decode("utf-8", "replace") if len(content) <= _MAX_TOKEN_FILE_SIZE else ""
     return _checked_token(text, f"the token in {os.fspath(file)}")
 
 
 def _checked_token(text: str, place: str) -> str:
     """Names the place, and never what is in it."""
     token = text.removeprefix("\ufeff").strip(" \t\r\n\v\f")
-    if not 0 < len(token) <= _LONGEST_TOKEN or not all("!" <= letter <= "~" for letter in token):
+    if not 0 < len(token) <= _MAX_TOKEN_SIZE or not all("!" <= letter <= "~" for letter in token):
         raise ValueError(f"{place} is none: expected is one word, as the node has told it")
     return token

@@ -31,7 +31,7 @@ def checked_address(text: str) -> Address:
     parts = _URL.fullmatch(text)
     assert parts is not None
     scheme, authority, path = (parts[1] or "").lower(), parts[2], parts[3].rstrip("/")
-    server = _server_in(authority, _PORTS.get(scheme, 0))
+    server = _parse_server(authority, _PORTS.get(scheme, 0))
     if "@" in authority or ("@" in text and server is None):
         raise _refusal("..." + re.split("[?#]", text[text.rindex("@"):])[0], ": it has a user")
     if mark := re.search("[?#]", text):
@@ -55,7 +55,7 @@ def with_shared_tls(addresses: Iterable[Address]) -> list[Address]:
     return [one if one.scheme else replace(one, scheme="https") for one in listed]
 
 
-def _server_in(authority: str, usual_port: int) -> tuple[str, int] | None:
+def _parse_server(authority: str, usual_port: int) -> tuple[str, int] | None:
     host, colon, digits = authority.rpartition(":")
     if not colon or authority.endswith("]"):
         host, digits = authority, ""

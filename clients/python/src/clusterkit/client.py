@@ -24,7 +24,7 @@ from clusterkit.groups.worker import RenewalThreads, Worker
 from clusterkit.lock import Lock
 from clusterkit.lookup import KeyOwners, look_up
 from clusterkit.transaction import Committed, Fence, Transaction
-from clusterkit.values import Pages, Value, item_in
+from clusterkit.values import Pages, Value, parse_item
 from clusterkit.watch import Watch, WatchFeed
 
 
@@ -105,7 +105,7 @@ class Client(ClientBase[Worker]):
         It reads page by page, so the result is not a snapshot. With `local`, a node responds from its own
         state, which may be older. The iteration raises ClusterKitError if a request fails.
         """
-        return map(item_in, self._entries(Pages(self._nodes, prefix, local, True)))
+        return map(parse_item, self._entries(Pages(self._nodes, prefix, local, True)))
 
     def watch(self, key: str | None = None, *, prefix: str | None = None, cursor: str | None = None) -> Watch:
         """Returns a Watch that gives the current values of a key or a prefix, and then each change.

@@ -65,8 +65,8 @@ class Connections:
             sent = True
             is_whole = _send(connection, address.path, request, headers)
             response = connection.getresponse()
-            told = {name.lower(): value for name, value in response.getheaders()}
-            answer = Answer(response.status, told, response.read())
+            received_headers = {name.lower(): value for name, value in response.getheaders()}
+            answer = Answer(response.status, received_headers, response.read())
             complete = is_whole
             return answer
         except (OSError, http.client.HTTPException) as error:

@@ -28,7 +28,7 @@ class EphemeralPlans:
     @property
     def alive(self) -> bool:
         """Whether this process still keeps the session."""
-        return not self._is_closed and self._session.process.is_current and self._session.lives
+        return not self._is_closed and self._session.process.is_current and self._session.is_alive
 
     def create(self, name: str) -> Plan[None]:
         """Creates the session, or raises ClusterKitError."""

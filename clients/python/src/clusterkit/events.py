@@ -37,24 +37,24 @@ class EventFeed(Feed[Event]):
         super().__init__(nodes)
         self.index = 0  # of the log, which the node that answered last had applied up to here
         self._types = {"types": types if isinstance(types, str) else ",".join(types)} if types else {}
-        self._last_seq = since  # of those that were told; None until a node has said where the events stand
+        self._last_seq = since  # It is None until a node has reported its last event.
 
     def _target(self, wait: float) -> str:
         start = {"since": str(self._last_seq), "wait": f"{int(wait * 1000)}ms"}
         return "/v1/events?" + urlencode(({} if self._last_seq is None else start) | self._types)
 
     def _take(self, response: Answer) -> bool:
-        told, known = response.json(), self._last_seq or 0
-        self._told.extend(Event(event["seq"], event["type"], event) for event in told["events"])
-        self.index, self._last_seq = response.index, max(told["last_seq"], known)
+        page, known = response.json(), self._last_seq or 0
+        self._pending.extend(Event(event["seq"], event["type"], event) for event in page["events"])
+        self.index, self._last_seq = response.index, max(page["last_seq"], known)
         return self._last_seq != known
 
-    def _mend(self, refusal: ClusterKitError) -> bool:
+    def _recover_from(self, refusal: ClusterKitError) -> bool:
         if not isinstance(refusal, HistoryCut):
             return False
         lost = {"from_seq": (self._last_seq or 0) + 1, "to_seq": refusal.oldest_seq - 1}
         self._last_seq, self.index = lost["to_seq"], refusal.index
-        self._told.append(Event(lost["to_seq"], "gap", lost))
+        self._pending.append(Event(lost["to_seq"], "gap", lost))
         return True
 
 

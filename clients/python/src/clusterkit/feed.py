@@ -17,7 +17,7 @@ from clusterkit.nodes import Nodes
 from clusterkit.plans import Pause, Plan
 from clusterkit.retrying import MAX_PAUSE, Refused, pause_before
 
-LONGEST_POLL = 10.0  # A poll waits for at most this many seconds.
+MAX_POLL_WAIT = 10.0  # A poll waits for at most this many seconds.
 GRACE = 3.0  # The response may take this many seconds longer.
 
 T = TypeVar("T")
@@ -32,10 +32,10 @@ class Feed(ABC, Generic[T]):
     def __init__(self, nodes: Nodes) -> None:
         self.problem: ClusterKitError | None = None  # This is why the last poll failed.
         self._nodes = nodes
-        self._told: deque[T] = deque()  # next() has not returned these items yet.
+        self._pending: deque[T] = deque()  # next() has not returned these items yet.
         self._place = self._failures = 0
         self._was_interrupted = False
-        self._last_news = time.monotonic()
+        self._advanced_at = time.monotonic()
 
     def begin(self, timeout: float | None = None) -> Plan[None]:
         """Reads the starting position, or raises ClusterKitError."""
@@ -43,19 +43,19 @@ class Feed(ABC, Generic[T]):
         try:
             self._take((yield from read))
         except ClusterKitError as error:
-            if not self._mend(error):
+            if not self._recover_from(error):
                 raise
         self._place = self._nodes.preferred
 
     def next(self, timeout: float | None) -> Plan[T | None]:
         """Returns the next item, or None after the timeout. It raises only errors that no retry fixes."""
         deadline = math.inf if timeout is None else time.monotonic() + timeout
-        while not self._told:
+        while not self._pending:
             left = max(deadline - time.monotonic(), 0.0)
-            yield from self._poll(min(left, LONGEST_POLL))
-            if not self._told and time.monotonic() >= deadline:
+            yield from self._poll(min(left, MAX_POLL_WAIT))
+            if not self._pending and time.monotonic() >= deadline:
                 return None
-        return self._told.popleft()
+        return self._pending.popleft()
 
     @abstractmethod
     def _target(self, wait: float) -> str:
@@ -63,9 +63,9 @@ class Feed(ABC, Generic[T]):
 
     @abstractmethod
     def _take(self, response: Answer) -> bool:
-        """Adds the response's items to `_told`. Returns False if the node had nothing new."""
+        """Adds the response's items to `_pending`. Returns False if the node had nothing new."""
 
-    def _mend(self, refusal: ClusterKitError) -> bool:
+    def _recover_from(self, refusal: ClusterKitError) -> bool:
         """Returns whether the feed continues after this refusal."""
         return False
 
@@ -92,25 +92,25 @@ class Feed(ABC, Generic[T]):
         try:
             response = yield from self._ask(wait)
         except NoAnswer as failure:
-            yield from self._go_on_elsewhere(Unreachable(str(failure)), 0.0, wait)
+            yield from self._try_next_node(Unreachable(str(failure)), 0.0, wait)
         except Refused as refusal:
             if refusal.passing:
-                yield from self._go_on_elsewhere(refusal.error, refusal.retry_after, wait)
-            elif not self._mend(refusal.error):
+                yield from self._try_next_node(refusal.error, refusal.retry_after, wait)
+            elif not self._recover_from(refusal.error):
                 raise refusal.error from None
         else:
             self.problem, self._failures, now = None, 0, time.monotonic()
             if self._take(response):
-                self._last_news = now
-            elif now - self._last_news >= LONGEST_POLL:
-                self._place, self._last_news = self._nodes.endpoints.after_quiet_poll(self._place, now), now
+                self._advanced_at = now
+            elif now - self._advanced_at >= MAX_POLL_WAIT:
+                self._place, self._advanced_at = self._nodes.endpoints.after_quiet_poll(self._place, now), now
 
-    def _go_on_elsewhere(self, problem: ClusterKitError, least: float, longest: float) -> Plan[None]:
+    def _try_next_node(self, problem: ClusterKitError, min_pause: float, max_pause: float) -> Plan[None]:
         self.problem = problem
         self._failures += 1
         self._place = self._nodes.after(self._place)
         pause = pause_before(self._failures, len(self._nodes.addresses), random.random(), self.max_pause)
-        yield Pause(min(max(pause, least), longest))
+        yield Pause(min(max(pause, min_pause), max_pause))
 
 
 class Reader(Generic[T]):

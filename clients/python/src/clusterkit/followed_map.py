@@ -27,7 +27,7 @@ OWNERS_CHANGE = (
     "node_leave",
     "service_change",
 )
-LONGEST_SILENCE = 10.0  # seconds; some changes have no event, such as the start of a drain
+MAX_SILENCE = 10.0  # seconds; some changes have no event, such as the start of a drain
 _WAIT = 5  # One poll waits for this many seconds.
 _GRACE = 3.0  # The response may take this many seconds longer.
 _PAUSE = 1.0  # after what should not happen
@@ -100,7 +100,7 @@ def _poll(nodes: Nodes, place: int, since: Position, take: Take, age: MapAge) ->
     yield from events.begin()
     if not (yield from _take_and_confirm(_read_whole_map(nodes, since, events.index), since, take, age)):
         return False
-    yield from events.next(age.wait(LONGEST_SILENCE))
+    yield from events.next(age.wait(MAX_SILENCE))
     return True
 
 
@@ -167,8 +167,9 @@ class FollowedMap:
         nodes = [node_of(record) for record in body["cluster"].get("nodes", ())]
         if any(node.address.startswith(":") for node in nodes):  # http.ip_format = port
             nodes = yield from nodes_of(self._nodes)
-        known, told = self._map, ClusterMap(body, nodes, response.index, self._map)
-        if known is not None and known.is_newer_than(told) and not told.is_newer_than(known):
+        known, received = self._map, ClusterMap(body, nodes, response.index, self._map)
+        if known is not None and known.is_newer_than(received) and not received.is_newer_than(known):
             return False
-        self._map, self._position = told, Position(body.get("cursor", ""), response.headers.get("etag", ""))
+        self._map = received
+        self._position = Position(body.get("cursor", ""), response.headers.get("etag", ""))
         return True

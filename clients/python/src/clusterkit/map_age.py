@@ -36,7 +36,7 @@ class MapAge:
             raise ValueError(f"max_age is {limit!r}: expected 1s to 24h in seconds, or None for no limit")
         self.on_stale, self._limit = on_stale, limit or math.inf
         self._stale_at = -math.inf if limit else math.inf
-        self._told = False  # The child of a fork continues from what its parent has reported.
+        self._reported_stale = False  # The child of a fork continues from what its parent has reported.
         self.node_lags = False  # The last response was so old that another node should be tried.
 
     @property
@@ -71,10 +71,10 @@ class MapAge:
         """Calls `on_stale`. It is a separate plan, so that a request which hangs does not delay the call."""
         while self.on_stale is not None and is_followed():
             left = self._stale_at - lease_clock()
-            if (left <= 0) != self._told:
-                self._told = left <= 0
+            if (left <= 0) != self._reported_stale:
+                self._reported_stale = left <= 0
                 try:
-                    yield Call(partial(self.on_stale, self._told))
+                    yield Call(partial(self.on_stale, self._reported_stale))
                 except Exception:
                     _log.exception("on_stale has failed")
             try:

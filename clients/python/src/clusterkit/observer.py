@@ -12,7 +12,7 @@ from clusterkit.errors import Closed, ClusterKitError
 from clusterkit.messages import Answer
 from clusterkit.plans import Pause, Plan
 from clusterkit.retrying import SHORT_PAUSE
-from clusterkit.session import GOODBYE
+from clusterkit.session import CLEANUP_TIMEOUT
 from clusterkit.term import LockOptions, deadline_after
 from clusterkit.watch import WatchFeed
 
@@ -48,7 +48,7 @@ class _KeyChanges(WatchFeed):
     max_pause = SHORT_PAUSE
 
     def discard(self) -> None:
-        self._told.clear()
+        self._pending.clear()
 
 
 class ObserverPlans:
@@ -59,7 +59,8 @@ class ObserverPlans:
 
     def __init__(self, options: LockOptions) -> None:
         self._options, self._changes = options, _KeyChanges(options.nodes, options.key, None, None)
-        self._must_read, self._has_returned = True, False
+        self._must_read = True
+        self._has_returned = False
         self._last: Leader | None = None
         self._read_problem: ClusterKitError | None = None
 
@@ -87,7 +88,7 @@ class ObserverPlans:
     def _read(self, deadline: float) -> Plan[bool]:
         """Returns whether there is a new state."""
         self._changes.discard()
-        timeout = min(self._options.nodes.timeout, max(deadline - time.monotonic(), GOODBYE))
+        timeout = min(self._options.nodes.timeout, max(deadline - time.monotonic(), CLEANUP_TIMEOUT))
         try:
             leader = yield from read_leader(self._options, timeout)
         except ClusterKitError as error:
@@ -97,7 +98,9 @@ class ObserverPlans:
             yield Pause(min(SHORT_PAUSE, max(deadline - time.monotonic(), 0.0)))
             return False
         is_new = leader != self._last or not self._has_returned
-        self._last, self._has_returned, self._must_read, self._read_problem = leader, True, False, None
+        self._last, self._read_problem = leader, None
+        self._has_returned = True
+        self._must_read = False
         return is_new
 
 

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from clusterkit.errors import Closed, ClusterKitError, Forked
 from clusterkit.plans import Pause, Plan, Start
 from clusterkit.retrying import MAX_PAUSE, SHORT_PAUSE
-from clusterkit.session import GOODBYE, Session
+from clusterkit.session import CLEANUP_TIMEOUT, Session
 
 _ATTEMPT = 3.0  # One attempt in the background takes at most this many seconds.
 
@@ -54,7 +54,7 @@ class Release:
     def briefly(self) -> Plan[None]:
         """Tries for a moment and leaves the rest to the background. It raises no ClusterKitError."""
         try:
-            yield from self._attempt(GOODBYE)
+            yield from self._attempt(CLEANUP_TIMEOUT)
         except (Closed, Forked):
             pass  # The session expires by itself, or belongs to the parent.
         except GeneratorExit:

@@ -51,14 +51,14 @@ class Refused(Exception):
 def refusal_of(answer: Answer, changes: bool) -> Refused:
     """Converts an error response. `changes` says whether the request was a write."""
     try:
-        told: dict[str, Any] = json.loads(answer.body)["error"]
-        code, message, outcome = str(told["code"]), str(told["message"]), Outcome(told["outcome"])
+        details: dict[str, Any] = json.loads(answer.body)["error"]
+        code, message, outcome = str(details["code"]), str(details["message"]), Outcome(details["outcome"])
     except (ValueError, KeyError, TypeError):
         return not_from_a_node(answer, changes)
     if code in ("version_conflict", "fenced"):
-        version = int(told.get("version", 0))
+        version = int(details.get("version", 0))
         failed = Fenced(message, outcome) if code == "fenced" else VersionConflict(message, outcome, version)
-        failed.condition = told.get("condition")
+        failed.condition = details.get("condition")
         return Refused(answer.status, failed)
     if code == "lock_delayed":
         return Refused(answer.status, LockDelayed(message, outcome, answer.number("retry-after")))

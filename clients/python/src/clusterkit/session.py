@@ -7,7 +7,7 @@ import threading
 from collections.abc import Callable
 from typing import Literal
 
-from clusterkit.clock import LONGEST_SLEEP, lease_clock
+from clusterkit.clock import MAX_SLEEP, lease_clock
 from clusterkit.errors import ClusterKitError
 from clusterkit.forks import Process
 from clusterkit.messages import JSON, Answer
@@ -15,7 +15,7 @@ from clusterkit.nodes import Nodes
 from clusterkit.plans import Call, Plan, Sleep, Start
 from clusterkit.retrying import SHORT_PAUSE
 
-GOODBYE = 1.0  # A call waits this many seconds for a cleanup.
+CLEANUP_TIMEOUT = 1.0  # A call waits this many seconds for a cleanup.
 
 Purpose = Literal["lock", "election", "keys"]
 
@@ -57,19 +57,19 @@ class Session:
     def hold(self, lock_index: int) -> bool:
         """Records an acquisition for the program. Returns False instead if the session is lost."""
         with self._mutex:
-            if lives := self.lives:
+            if is_alive := self.is_alive:
                 self.lock_index = lock_index
-            return lives
+            return is_alive
 
     @property
-    def lives(self) -> bool:
+    def is_alive(self) -> bool:
         """Whether the cluster must still have the session, judging by the last renewal."""
         return not (self._lost or self._is_ending) and lease_clock() < self._renewed + self._ttl
 
     @property
     def holds(self) -> bool:
         """Whether the program was given the lock, and the session has not ended since."""
-        return self.lock_index != 0 and self.lives
+        return self.lock_index != 0 and self.is_alive
 
     @property
     def is_renewal_due(self) -> bool:
@@ -89,7 +89,7 @@ class Session:
         """Ends the renewals, and tries briefly to delete the session."""
         self.stop_renewing()
         try:
-            yield from self.delete(GOODBYE)
+            yield from self.delete(CLEANUP_TIMEOUT)
         except ClusterKitError:
             pass  # The session expires by itself.
 
@@ -108,7 +108,7 @@ class Session:
 
     def _renew_in_time(self) -> Plan[bool]:
         while not self._is_ending and (left := self._renewed + self._ttl / 3 - lease_clock()) > 0:
-            yield Sleep(min(left, LONGEST_SLEEP))
+            yield Sleep(min(left, MAX_SLEEP))
         if self._is_ending:
             return False
         began, lock, target = lease_clock(), self.lock_index, f"/v1/sessions/{self.id}/renew"

@@ -13,13 +13,13 @@ from urllib.parse import quote
 
 from clusterkit.errors import ClusterKitError, LockDelayed, Outcome
 from clusterkit.events import Event, EventFeed
-from clusterkit.feed import GRACE, LONGEST_POLL
+from clusterkit.feed import GRACE, MAX_POLL_WAIT
 from clusterkit.messages import Answer
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Pause, Plan, Signal, Until
 from clusterkit.releases import Release
 from clusterkit.retrying import SHORT_PAUSE
-from clusterkit.session import GOODBYE, Purpose, Session, refuse_zero_ttl
+from clusterkit.session import CLEANUP_TIMEOUT, Purpose, Session, refuse_zero_ttl
 
 _REFUSALS = ("locked", "lock_delayed", "no_session")
 
@@ -85,7 +85,7 @@ class Term:
     def acquire(self, deadline: float) -> Plan[bool]:
         """Waits for the lock, also through outages. Returns False if others hold it until the deadline."""
         try:
-            if (yield from self._outlast_outages(deadline)):
+            if (yield from self._contend_through_outages(deadline)):
                 return True
         except GeneratorExit:
             raise
@@ -120,7 +120,7 @@ class Term:
                 self._has_released = True
                 self._released.notify()
         elif self._session is not None and self._session.process.is_current:
-            yield Until(self._released, lambda: self._has_released, timeout + GOODBYE)
+            yield Until(self._released, lambda: self._has_released, timeout + CLEANUP_TIMEOUT)
 
     def make_way(self) -> Plan[None]:
         """Ends a lost term before the next one. The lock delay applies, because the work may still run."""
@@ -153,7 +153,7 @@ class Term:
             # The caller was cancelled. If _free() overtook this request, the deletion of the session would
             # start the lock delay. A response to the same idempotency key prevents that.
             with suppress(ClusterKitError):
-                yield from send(GOODBYE)
+                yield from send(CLEANUP_TIMEOUT)
             raise
 
     def _take(self, session: Session, timeout: float) -> Plan[bool]:
@@ -165,9 +165,9 @@ class Term:
         return is_held
 
     def _timeout_until(self, last: float) -> float:
-        return min(self._nodes.timeout, max(last - time.monotonic(), GOODBYE))
+        return min(self._nodes.timeout, max(last - time.monotonic(), CLEANUP_TIMEOUT))
 
-    def _outlast_outages(self, deadline: float) -> Plan[bool]:
+    def _contend_through_outages(self, deadline: float) -> Plan[bool]:
         last = math.inf if deadline <= time.monotonic() else deadline + GRACE
         is_reported = False
         while True:
@@ -214,7 +214,7 @@ class Term:
 
     def _living_session(self, last: float) -> Plan[Session]:
         """A session whose creation spanned an outage would be lost at once, so it is replaced."""
-        if self._session is not None and self._session.lives:
+        if self._session is not None and self._session.is_alive:
             return self._session
         for _ in range(2):
             if release := self._take_release():
@@ -227,8 +227,8 @@ class Term:
         return session
 
     def _wait(self, events: EventFeed, session: Session, until: float, for_release: bool) -> Plan[None]:
-        while session.lives and (left := until - time.monotonic()) > 0:
-            event = yield from events.next(min(left, self._options.ttl, LONGEST_POLL))
+        while session.is_alive and (left := until - time.monotonic()) > 0:
+            event = yield from events.next(min(left, self._options.ttl, MAX_POLL_WAIT))
             if event is not None and for_release and self._is_release(event):
                 return
 

@@ -98,9 +98,9 @@ class Transaction:
         The condition refers to the acquisition or grant at the time of this call, and not to a later one. If
         the condition fails, `transact` raises Fenced.
         """
-        told = fence.fence()
-        numbers = {name: int(told[name]) for name in ("lock_index", "epoch") if name in told}
-        return self._if({**told, **numbers})
+        condition = fence.fence()
+        numbers = {name: int(condition[name]) for name in ("lock_index", "epoch") if name in condition}
+        return self._if({**condition, **numbers})
 
     def put(self, key: str, data: bytes | str, *, ttl: float | None = None) -> Self:
         """Adds an operation that writes `data` to `key`, and returns the transaction.
@@ -108,8 +108,8 @@ class Transaction:
         Text is encoded as UTF-8. With `ttl`, the key expires after this many seconds unless it is written
         again. Raises TypeError if `ttl` is not a number, and ValueError if it is negative or not finite.
         """
-        life = {} if ttl is None else {"ttl": duration_text("ttl", ttl)}
-        return self._then({"put": key} | _fields_of(data) | life)
+        expiry = {} if ttl is None else {"ttl": duration_text("ttl", ttl)}
+        return self._then({"put": key} | _fields_of(data) | expiry)
 
     def delete(self, key: str) -> Self:
         """Adds an operation that deletes `key`, and returns the transaction.
@@ -145,20 +145,20 @@ class Transaction:
         return self
 
 
-def data_in(told: Mapping[str, Any]) -> bytes | None:
+def parse_data(entry: Mapping[str, Any]) -> bytes | None:
     """Returns the bytes of a value in the API's JSON, or None if the record has no value."""
-    if "value_base64" in told:
-        return base64.b64decode(told["value_base64"], validate=True)
-    text: str | None = told.get("value")
+    if "value_base64" in entry:
+        return base64.b64decode(entry["value_base64"], validate=True)
+    text: str | None = entry.get("value")
     return None if text is None else text.encode()
 
 
-def committed_in(told: Mapping[str, Any]) -> Committed:
+def parse_committed(body: Mapping[str, Any]) -> Committed:
     results = (
-        Result(one.get("key", one.get("prefix")), one.get("version", 0), one.get("deleted", 0), data_in(one))
-        for one in told["results"]
+        Result(op.get("key", op.get("prefix")), op.get("version", 0), op.get("deleted", 0), parse_data(op))
+        for op in body["results"]
     )
-    return Committed(told["index"], tuple(results))
+    return Committed(body["index"], tuple(results))
 
 
 def _fields_of(data: bytes | str) -> dict[str, str]:

@@ -11,7 +11,7 @@ from clusterkit.errors import ClusterKitError, Outcome
 from clusterkit.messages import JSON, duration_text
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Plan
-from clusterkit.transaction import Committed, Fence, Transaction, committed_in, data_in
+from clusterkit.transaction import Committed, Fence, Transaction, parse_committed, parse_data
 
 __all__ = ["Value"]
 
@@ -67,7 +67,7 @@ class Values:
 
     def transact(self, transaction: Transaction) -> Plan[Committed]:
         response = yield from self._nodes.change("POST", "/v1/kv", transaction.body(), JSON)
-        return committed_in(response.json())
+        return parse_committed(response.json())
 
 
 class Pages:
@@ -87,8 +87,8 @@ class Pages:
         return list(page["keys"])
 
 
-def item_in(entry: Mapping[str, Any]) -> tuple[str, Value]:
-    data = data_in(entry)
+def parse_item(entry: Mapping[str, Any]) -> tuple[str, Value]:
+    data = parse_data(entry)
     if data is None:
         raise ClusterKitError("unexpected_answer", "the node lists no values: it is of an older version")
     return entry["key"], Value(data, entry["version"])

@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 from clusterkit.feed import Feed, Reader
 from clusterkit.messages import Answer
 from clusterkit.nodes import Nodes
-from clusterkit.transaction import data_in
+from clusterkit.transaction import parse_data
 
 __all__ = ["Change", "Watch"]
 
@@ -42,9 +42,9 @@ class Change:
     cursor: str = field(default="", compare=False, repr=False)
 
 
-def _change_in(told: Mapping[str, Any]) -> Change:
-    key, version, expired = told.get("key", ""), told.get("version", 0), told.get("expired", False)
-    return Change(told["change"], key, data_in(told), version, expired, told.get("cursor", ""))
+def _parse_change(entry: Mapping[str, Any]) -> Change:
+    key, version, expired = entry.get("key", ""), entry.get("version", 0), entry.get("expired", False)
+    return Change(entry["change"], key, parse_data(entry), version, expired, entry.get("cursor", ""))
 
 
 class WatchFeed(Feed[Change]):
@@ -62,14 +62,14 @@ class WatchFeed(Feed[Change]):
         return "/v1/watch?" + urlencode(self._query | {"wait": f"{int(wait * 1000)}ms"})
 
     def _take(self, response: Answer) -> bool:
-        told = response.json()
-        changes = [_change_in(one) for one in told["changes"]]
-        self._query["cursor"] = told["cursor"]
+        page = response.json()
+        changes = [_parse_change(one) for one in page["changes"]]
+        self._query["cursor"] = page["cursor"]
         for change in changes:
             self._is_synced = change.kind == "synced" or (self._is_synced and change.kind != "reset")
         if changes and self._is_synced:  # An older node marks no change, but never splits a transaction.
-            changes[-1] = replace(changes[-1], cursor=told["cursor"])
-        self._told.extend(changes)
+            changes[-1] = replace(changes[-1], cursor=page["cursor"])
+        self._pending.extend(changes)
         return bool(changes)
 
 

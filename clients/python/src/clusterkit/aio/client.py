@@ -21,7 +21,7 @@ from clusterkit.groups.callbacks import ErrorCallback, UserFunctions
 from clusterkit.groups.requests import Run, new_id
 from clusterkit.lookup import KeyOwners, look_up
 from clusterkit.transaction import Committed, Fence, Transaction
-from clusterkit.values import Pages, Value, item_in
+from clusterkit.values import Pages, Value, parse_item
 from clusterkit.watch import WatchFeed
 
 
@@ -108,7 +108,7 @@ class Client(ClientBase[Worker]):
         pages = Pages(self._nodes, prefix, local, True)
         while pages.has_more:
             for entry in await self._calls.run(pages.next()):
-                yield item_in(entry)
+                yield parse_item(entry)
 
     async def watch(
         self, key: str | None = None, *, prefix: str | None = None, cursor: str | None = None

@@ -16,7 +16,7 @@ from clusterkit.connections import CONNECT_TIMEOUT, is_open
 from clusterkit.forks import Process, close_inherited, disown_at_fork
 from clusterkit.messages import Answer, NoAnswer, Request
 
-MOST_IDLE = 64  # for each address; a burst of tasks leaves no more connections behind
+MAX_IDLE = 64  # for each address; a burst of tasks leaves no more connections behind
 
 # The child of a fork keeps them, because their finalizers would use the parent's loop.
 _inherited: list[Connections] = []
@@ -90,7 +90,7 @@ class Connections:
         except FAILURES as error:
             return NoAnswer(address, progress.sent, error)
         finally:
-            if connection is not None and is_reusable and len(self._idle[address]) < MOST_IDLE:
+            if connection is not None and is_reusable and len(self._idle[address]) < MAX_IDLE:
                 self._idle[address].append(connection)
             elif connection is not None:
                 self._drop(connection)
@@ -110,7 +110,7 @@ class Connections:
             try:
                 return await self._connect_to(family, place, address.host, context)
             except OSError:
-                pass  # the error of the last place is told
+                pass  # The error of the last address is raised.
         return await self._connect_to(*last, address.host, context)
 
     async def _connect_to(

@@ -69,7 +69,7 @@ class RenewalTasks(Renewals[Grant]):
         try:
             await self.calls.run(self.live())
         finally:
-            await self.calls.close(self.run.patience)  # the last errors are told
+            await self.calls.close(self.run.response_timeout)  # This delivers the last errors.
 
     def _post(self, job: Callable[[], None]) -> None:
         self._inbox.append(job)
@@ -106,7 +106,8 @@ class RenewalTasks(Renewals[Grant]):
 
     def _abandoned(self, lane: Lane) -> None:
         """Frees the lane of a cancelled request, which the node may or may not have received."""
-        lane.free_at, self._repeats_news, self._may_have_joined = 0.0, True, True
+        lane.free_at = 0.0
+        self._must_resend = self._may_have_joined = True
 
     def _start_callback(self, plan: Plan[None]) -> None:
         def start_unless_begun() -> None:

@@ -12,7 +12,7 @@ from urllib.parse import urlencode
 
 from clusterkit.blocks import cleanup_timeout, preserving
 from clusterkit.calls import Calls
-from clusterkit.clock import LONGEST_SLEEP, lease_clock
+from clusterkit.clock import MAX_SLEEP, lease_clock
 from clusterkit.discovery.health import HealthFunction, HealthReader
 from clusterkit.discovery.requests import REPORTS, Definition, ServicePlans, require_text
 from clusterkit.errors import Closed, ClusterKitError, Forked, Outcome
@@ -20,7 +20,7 @@ from clusterkit.forks import Process
 from clusterkit.messages import duration_text
 from clusterkit.plans import Background, Plan, Sleep, Spawn
 from clusterkit.retrying import SHORT_PAUSE
-from clusterkit.session import GOODBYE
+from clusterkit.session import CLEANUP_TIMEOUT
 
 CallsT = TypeVar("CallsT")
 
@@ -76,7 +76,7 @@ class RegistrationPlans:
             raise
         except BaseException:  # The caller was cancelled, and gets no object that it could close.
             with contextlib.suppress(ClusterKitError):
-                yield from self.close(GOODBYE)
+                yield from self.close(CLEANUP_TIMEOUT)
             raise
         if self._is_stopped:
             raise Closed(Outcome.UNKNOWN)
@@ -125,7 +125,7 @@ class RegistrationPlans:
         try:
             while not self._is_stopped:
                 if (left := due - lease_clock()) > 0:
-                    yield Sleep(min(left, LONGEST_SLEEP))
+                    yield Sleep(min(left, MAX_SLEEP))
                 else:
                     began, (status, note) = lease_clock(), (yield from self._health.read())
                     due = yield from self._beat(began, status, note)

@@ -15,7 +15,7 @@ from clusterkit.forks import PerProcess
 from clusterkit.nodes import Nodes
 from clusterkit.options import WithOptions
 from clusterkit.plans import Plan
-from clusterkit.session import GOODBYE
+from clusterkit.session import CLEANUP_TIMEOUT
 
 _CLOSE_TIMEOUT = 3.0  # After this many seconds, a closing client waits only briefly for each response.
 
@@ -52,7 +52,7 @@ class ServicesBase(WithOptions):
         for registration in registrations:
             if (error := outages.get(registration.nodes)) is None:
                 try:
-                    yield from registration.close(max(deadline - time.monotonic(), GOODBYE))
+                    yield from registration.close(max(deadline - time.monotonic(), CLEANUP_TIMEOUT))
                 except ClusterKitError as failure:
                     error = failure
                     if error.is_outage:

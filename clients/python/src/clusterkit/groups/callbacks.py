@@ -83,7 +83,7 @@ class Callbacks(Generic[G]):
         return ended
 
     def report(self, error: BaseException) -> None:
-        self._start(self._tell(error, self._name))
+        self._start(self._deliver_error(error, self._name))
 
     def _gained_returned(self, work: _Work[G], failed: bool) -> None:
         work.phase = "running"
@@ -121,13 +121,13 @@ class Callbacks(Generic[G]):
                     reason = traceback.format_exception_only(type(error), error)[-1].strip()
                     self._post(partial(self._start_failed, work.grant, reason))
                 self._post(lambda: returned(work, True))
-                yield from self._tell(error, place)
+                yield from self._deliver_error(error, place)
             else:
                 self._post(lambda: returned(work, False))
 
         self._start(job())
 
-    def _tell(self, error: BaseException, place: str) -> Plan[None]:
+    def _deliver_error(self, error: BaseException, place: str) -> Plan[None]:
         if self._functions.on_error is None:
             _log.error("%s: %s", place, error, exc_info=None if isinstance(error, ClusterKitError) else error)
             return

@@ -50,7 +50,7 @@ class FollowedGroup:
     def keep_up(self) -> Plan[None]:
         place, failures = self.nodes.preferred, 0
         while True:
-            least_pause = 0.0
+            min_pause = 0.0
             try:
                 if (yield from self._poll(place)):
                     failures = 0
@@ -61,9 +61,9 @@ class FollowedGroup:
                 self.problem = Unreachable(str(silence))
             except Refused as refusal:
                 self._refused(refusal)
-                least_pause = refusal.retry_after
+                min_pause = refusal.retry_after
             place, failures, count = self.nodes.after(place), failures + 1, len(self.nodes.addresses)
-            yield Pause(max(pause_before(failures, count, random.random()), least_pause))
+            yield Pause(max(pause_before(failures, count, random.random()), min_pause))
 
     def _poll(self, place: int) -> Plan[bool]:
         """False: this node has an older map."""
@@ -86,12 +86,12 @@ class FollowedGroup:
 
     def _take(self, response: Answer) -> bool:
         try:
-            told = GroupMap(response.json(), response.headers.get("etag", ""), self._map)
+            received = GroupMap(response.json(), response.headers.get("etag", ""), self._map)
         except (ValueError, KeyError, TypeError, AttributeError):
             raise not_from_a_node(response, False) from None
-        if self._map is not None and not told.may_replace(self._map):
+        if self._map is not None and not received.may_replace(self._map):
             return False
-        self._map = told
+        self._map = received
         return True
 
     def _refused(self, refusal: Refused) -> None:

@@ -47,24 +47,24 @@ class Owner:
 
 
 class GroupMap:
-    def __init__(self, told: Mapping[str, Any], etag: str, known: GroupMap | None = None) -> None:
+    def __init__(self, body: Mapping[str, Any], etag: str, known: GroupMap | None = None) -> None:
         """A response with changes applies to `known`. An older node names its cluster in the ETag."""
         self.etag = etag
-        self.cursor: str = told.get("cursor", "")
-        self._cluster = int(told.get("cluster_id", etag).removeprefix("W/").strip('"').partition("-")[0], 16)
-        self._name: str = told["name"]
-        self._version: int = told["version"]
-        self._has_tasks = told["kind"] == "tasks"
-        self._count: int = told["partition_count"]
-        base = None if is_full(told) else known
+        self.cursor: str = body.get("cursor", "")
+        self._cluster = int(body.get("cluster_id", etag).removeprefix("W/").strip('"').partition("-")[0], 16)
+        self._name: str = body["name"]
+        self._version: int = body["version"]
+        self._has_tasks = body["kind"] == "tasks"
+        self._count: int = body["partition_count"]
+        base = None if is_full(body) else known
         self._workers: SharedDict[Holder] = base._workers if base else SharedDict()
         self.owners: SharedDict[Owner] = base.owners if base else SharedDict()
-        self._workers = self._workers.replaced(dict.fromkeys(told.get("removed_workers", ())))
-        self._put_workers({w["id"]: Holder(w["id"], w["address"], w["zone"]) for w in told["workers"]})
-        changes = {one["partition"]: self._owner_in(one) for one in told["partitions"]}
-        self.owners = self.owners.replaced(dict.fromkeys(told.get("removed_partitions", ())) | changes)
+        self._workers = self._workers.replaced(dict.fromkeys(body.get("removed_workers", ())))
+        self._put_workers({w["id"]: Holder(w["id"], w["address"], w["zone"]) for w in body["workers"]})
+        changes = {one["partition"]: self._parse_owner(one) for one in body["partitions"]}
+        self.owners = self.owners.replaced(dict.fromkeys(body.get("removed_partitions", ())) | changes)
 
-    def _owner_in(self, record: Mapping[str, Any]) -> Owner | None:
+    def _parse_owner(self, record: Mapping[str, Any]) -> Owner | None:
         if record.get("removed"):
             return None
         worker = self._workers[record["worker"]] if record["state"] in ("held", "releasing") else None

@@ -10,12 +10,12 @@ from dataclasses import replace
 from functools import partial
 from typing import Generic
 
-from clusterkit.clock import LONGEST_SLEEP, lease_clock
+from clusterkit.clock import MAX_SLEEP, lease_clock
 from clusterkit.errors import Closed, ClusterKitError, Outcome, Unreachable
 from clusterkit.forks import Process
 from clusterkit.groups.callbacks import Callbacks, UserFunctions
 from clusterkit.groups.grant import Flag, G
-from clusterkit.groups.requests import LONGEST_WAIT, Run, new_run_name, response_in
+from clusterkit.groups.requests import MAX_WAIT, Run, new_run_name, parse_response
 from clusterkit.groups.worker_state import Report, Response, WorkerState
 from clusterkit.messages import NoAnswer, Request
 from clusterkit.nodes import Nodes
@@ -23,9 +23,9 @@ from clusterkit.plans import Call, Plan
 from clusterkit.retrying import Refused, pause_before
 
 _RUN_IS_OVER = ("worker_ended", "worker_runs", "not_found", "group_in_use")
-_MENDED_BY_WAITING = ("worker_ended", "worker_runs", "group_in_use")
-_LONGEST_PAUSE = 0.25  # seconds, between attempts that may succeed any moment
-_HOPELESS_PAUSE = 1.0  # seconds, between attempts that need an operator
+_RESOLVED_BY_WAITING = ("worker_ended", "worker_runs", "group_in_use")
+_MAX_PAUSE = 0.25  # seconds, between attempts that may succeed any moment
+_OPERATOR_PAUSE = 1.0  # seconds, between attempts that need an operator
 
 
 class Lane:
@@ -67,9 +67,9 @@ class Renewals(ABC, Generic[G]):
         self._short_waits_until = -math.inf  # A late renewal sets this.
         self._makes_group = True
         self._may_have_joined = False
-        self._repeats_news = False
-        self._reported = ""  # the code of the last refusal that the user was told
-        self._overrun = -math.inf  # the last end of a lease that the user was told
+        self._must_resend = False  # The changes in a failed or cancelled request may not have arrived.
+        self._reported = ""  # The user was last notified of a refusal with this code.
+        self._overrun = -math.inf  # The user was last notified of the lease that ended at this time.
 
     @abstractmethod
     def _post(self, job: Callable[[], None]) -> None:
@@ -98,7 +98,7 @@ class Renewals(ABC, Generic[G]):
             while self._advance():
                 self._send_what_is_due()
                 yield Call(partial(self._do_posted, self._time_to_sleep()))
-            yield from self._say_goodbye()
+            yield from self._send_leave()
         except Exception as error:
             self.failure = error
         finally:  # without renewals no work may go on
@@ -172,32 +172,33 @@ class Renewals(ABC, Generic[G]):
         now = lease_clock()
         if self._waiting.free_at <= now or self._state.stops_at <= now:
             return 0.0
-        times = (self._state.stops_at, self._waiting.free_at, self._urgent.free_at, now + LONGEST_SLEEP)
+        times = (self._state.stops_at, self._waiting.free_at, self._urgent.free_at, now + MAX_SLEEP)
         return min(time for time in times if time > now) - now
 
     def _send_what_is_due(self) -> None:
         now = lease_clock()
         if now >= self._waiting.free_at:
             self._send(self._waiting, now)
-        elif now >= self._urgent.free_at and (self._repeats_news or self._state.has_news()):
+        elif now >= self._urgent.free_at and (self._must_resend or self._state.has_unsent_changes()):
             self._send(self._urgent, now)
 
     def _send(self, lane: Lane, now: float) -> None:
-        is_urgent = lane.failures > 0 or self._repeats_news or self._state.has_news()
+        is_urgent = lane.failures > 0 or self._must_resend or self._state.has_unsent_changes()
         report = self._state.request(now)
-        wait = 0.0 if is_urgent else min(report.wait, LONGEST_WAIT)
+        wait = 0.0 if is_urgent else min(report.wait, MAX_WAIT)
         if now < self._short_waits_until:
             # Busy callbacks may delay the request until they give way, and its wait begins only then.
             wait = min(wait, self.run.ttl / 10)
         loads = {one.partition: load for one in self.callbacks.grants() if (load := one.load) is not None}
         request = self.run.request(report, wait, self._makes_group, loads)
-        lane.free_at, self._repeats_news = math.inf, False
+        lane.free_at, self._must_resend = math.inf, False
         self._start_request(lane, self._ask(lane, report, request, self._nodes.preferred, wait))
 
     def _ask(self, lane: Lane, report: Report, request: Request, place: int, wait: float) -> Plan[None]:
         """Runs beside live()."""
         try:
-            response = response_in((yield from self._nodes.ask(place, request, wait + self.run.patience)))
+            timeout = wait + self.run.response_timeout
+            response = parse_response((yield from self._nodes.ask(place, request, timeout)))
         except Closed:
             pass  # the worker has ended
         except NoAnswer as silence:
@@ -210,10 +211,11 @@ class Renewals(ABC, Generic[G]):
 
     def _heard(self, lane: Lane, report: Report, response: Response) -> None:
         now = lease_clock()
-        self.was_answered, self._may_have_joined, self._makes_group = True, True, False
+        self.was_answered = self._may_have_joined = True
+        self._makes_group = False
         if not self._state.heard(report, response, now):
             # Mostly the other lane was faster. A cluster that was founded anew goes on like this.
-            lane.free_at = now + min(lane.failures**2 / 1000, _LONGEST_PAUSE)
+            lane.free_at = now + min(lane.failures**2 / 1000, _MAX_PAUSE)
             lane.failures += 1
             return
         lane.free_at, lane.failures = 0.0, 0
@@ -234,31 +236,31 @@ class Renewals(ABC, Generic[G]):
         if error.code == "not_found" and self.run.partitions is not None and not self._makes_group:
             self._makes_group = True
             return self._failed(lane, place, error)
-        is_hopeless = error.code not in _MENDED_BY_WAITING
-        if is_hopeless and not self.reports:
+        needs_operator = error.code not in _RESOLVED_BY_WAITING
+        if needs_operator and not self.reports:
             self.failure = error
             self._state.leave()
         elif error.code != self._reported:
             self._reported = error.code
             self.callbacks.report(error)
-        self._failed(lane, place, error, _HOPELESS_PAUSE if is_hopeless else _LONGEST_PAUSE / 2)
+        self._failed(lane, place, error, _OPERATOR_PAUSE if needs_operator else _MAX_PAUSE / 2)
 
-    def _failed(self, lane: Lane, place: int, problem: ClusterKitError, least_pause: float = 0.0) -> None:
+    def _failed(self, lane: Lane, place: int, problem: ClusterKitError, min_pause: float = 0.0) -> None:
         self.problem = problem
         self._may_have_joined |= problem.outcome == Outcome.UNKNOWN
-        self._repeats_news |= lane is self._urgent
+        self._must_resend |= lane is self._urgent
         count = len(self._nodes.addresses)
         if self._nodes.preferred == place:  # otherwise the other lane has moved on
             self._nodes.preferred = self._nodes.after(place)
         lane.failures += 1
-        longest = min(_LONGEST_PAUSE, self.run.patience / 2)
-        pause = min(pause_before(lane.failures, count, random.random()), longest)
-        lane.free_at = lease_clock() + max(pause, least_pause)
+        max_pause = min(_MAX_PAUSE, self.run.response_timeout / 2)
+        pause = min(pause_before(lane.failures, count, random.random()), max_pause)
+        lane.free_at = lease_clock() + max(pause, min_pause)
 
-    def _say_goodbye(self) -> Plan[None]:
+    def _send_leave(self) -> Plan[None]:
         if not self._may_have_joined and self._waiting.free_at < math.inf:
             return
-        timeout = min(self._nodes.timeout, self.run.patience * (len(self._nodes.addresses) + 1))
+        timeout = min(self._nodes.timeout, self.run.response_timeout * (len(self._nodes.addresses) + 1))
         try:
             yield from self._nodes.change("DELETE", f"{self.run.path}?run={self.run.name}", timeout=timeout)
         except ClusterKitError as error:

@@ -14,7 +14,7 @@ from clusterkit.groups.worker_state import Failure, Granted, Report, Response
 from clusterkit.messages import JSON, Answer, Request, duration_text
 from clusterkit.retrying import not_from_a_node
 
-LONGEST_WAIT = 30.0  # seconds; proxies end requests that are silent for long
+MAX_WAIT = 30.0  # seconds; proxies end requests that are silent for long
 
 
 def group_path(group: str) -> str:
@@ -74,7 +74,7 @@ class Run:
         return f"{group_path(self.group)}/workers/{quote(self.id, safe='')}"
 
     @property
-    def patience(self) -> float:
+    def response_timeout(self) -> float:
         """Seconds that a node gets beyond the wait. A leader may try for 0.5 s to write a release."""
         return min(max(self.ttl / 10, min(self.ttl / 4, 0.6)), 10.0)
 
@@ -104,14 +104,14 @@ class Run:
         return Request("POST", f"{self.path}?wait={int(wait * 1000)}ms", json.dumps(body).encode(), JSON)
 
 
-def response_in(answer: Answer) -> Response:
+def parse_response(answer: Answer) -> Response:
     """Raises Refused."""
     try:
-        told = answer.json()
+        body = answer.json()
         grants = [
-            Granted(one["partition"], one["epoch"], one.get("release", False)) for one in told["grants"]
+            Granted(one["partition"], one["epoch"], one.get("release", False)) for one in body["grants"]
         ]
-        count, level = told.get("partition_count", 0), told.get("feature_level", 0)
-        return Response(int(told["version"]), told["lease_ms"] / 1000, grants, count, level)
+        count, level = body.get("partition_count", 0), body.get("feature_level", 0)
+        return Response(int(body["version"]), body["lease_ms"] / 1000, grants, count, level)
     except (ValueError, KeyError, TypeError):
         raise not_from_a_node(answer, True) from None

@@ -53,7 +53,7 @@ class RenewalThreads(Renewals[Grant]):
             self._calls.close()
             for requests in self._requests.values():
                 requests.put(None)
-            self.threads.close(self.run.patience)  # the last errors are told
+            self.threads.close(self.run.response_timeout)  # This delivers the last errors.
             self._mark_left()
 
     def _serve(self, lane: Lane) -> None:
@@ -65,7 +65,7 @@ class RenewalThreads(Renewals[Grant]):
         now = lease_clock()
         if self._state.lease_end - self.run.ttl * 0.48 < now < self._stops_at:
             self._short_waits_until = now + 30 * self.run.ttl
-            self.threads.give_way(min(2 * self.run.patience, self._stops_at - now))
+            self.threads.give_way(min(2 * self.run.response_timeout, self._stops_at - now))
 
     def _post(self, job: Callable[[], None]) -> None:
         self._inbox.put(job)

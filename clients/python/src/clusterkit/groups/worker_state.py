@@ -68,7 +68,7 @@ class WorkerState:
         `follows_count` means that the work takes the partition count from its grants.
         """
         self.partition_count = 0  # Work that starts now uses this count.
-        self._follows_count, self._doubts_count, self._told_count = follows_count, False, 0
+        self._follows_count, self._count_was_refused, self._sent_count = follows_count, False, 0
         self._counts: dict[str, int] = {}  # This has the count that each partition's work uses.
         self.lease_end = -math.inf  # no work may run beyond it
         self._stop_time = stop_time
@@ -77,33 +77,34 @@ class WorkerState:
         self._stopping: dict[str, float] = {}  # This has the time at which each work was told to stop.
         self._forfeited: set[str] = set()  # The cluster has already taken these partitions from their work.
         self._failures: dict[str, Failure] = {}
-        self._told_failures: set[Failure] = set()
+        self._sent_failures: set[Failure] = set()
         self._failed_starts: dict[Granted, int] = {}
         self._upgraded = False
-        self._told: set[Granted] = set()  # the releases of the last request
+        self._sent_releases: set[Granted] = set()  # the releases of the last request
         self._version = self._last_request = self._last_ignored = 0
         self._lease = 0.0
-        self._has_lease = self._leaving = self._told_leaving = False
+        self._has_lease = self._leaving = self._sent_leaving = False
 
     def request(self, now: float) -> Report:
         """Requests may overlap: a release must not wait behind a request that waits."""
         self._last_request += 1
-        self._told, self._told_leaving = self._released(), self._leaving
+        self._sent_releases, self._sent_leaving = self._released(), self._leaving
         # Two waits pass from one request to the response of the next. Half the lease is left for other nodes.
         spare = self.lease_end - now - self._lease / 2
         wait = min(max(spare, 0.0), self._lease / 4) if self._has_lease else 0.0
-        count = self._told_count = self._count_to_confirm()
-        self._told_failures = self._failures_to_report()
-        released, failed = sorted(self._told), sorted(self._told_failures)[:_MAX_FAILURES_PER_REQUEST]
+        count = self._sent_count = self._count_to_confirm()
+        self._sent_failures = self._failures_to_report()
+        released = sorted(self._sent_releases)
+        failed = sorted(self._sent_failures)[:_MAX_FAILURES_PER_REQUEST]
         return Report(self._last_request, now, self._version, released, self._leaving, wait, count, failed)
 
-    def has_news(self) -> bool:
-        """Whether a request would tell something that the last one did not."""
-        if self._count_to_confirm() not in (0, self._told_count):
+    def has_unsent_changes(self) -> bool:
+        """Whether a request would carry something that the last one did not."""
+        if self._count_to_confirm() not in (0, self._sent_count):
             return True
-        if not self._failures_to_report() <= self._told_failures:
+        if not self._failures_to_report() <= self._sent_failures:
             return True
-        return self._leaving != self._told_leaving or not self._released() <= self._told
+        return self._leaving != self._sent_leaving or not self._released() <= self._sent_releases
 
     def heard(self, request: Report, response: Response, now: float) -> bool:
         """False: the response is ignored."""
@@ -113,7 +114,8 @@ class WorkerState:
         if response.version < self._version:  # rule Order
             return False
         self._version, self._lease, self._has_lease = response.version, response.lease, True
-        self.partition_count, self._doubts_count = response.partition_count or self.partition_count, False
+        self.partition_count = response.partition_count or self.partition_count
+        self._count_was_refused = False
         self._upgraded = response.feature_level >= 3
         # A split also changes an epoch, so a new one shows the end of a grant only after the lease has ended.
         if now >= self.lease_end:
@@ -134,7 +136,7 @@ class WorkerState:
 
         The cluster ties an expired run to the count that it had then.
         """
-        self._doubts_count = True
+        self._count_was_refused = True
         if request.confirmed_count or request.number <= self._last_ignored:
             return False
         self.lapse()
@@ -226,7 +228,8 @@ class WorkerState:
         return not set(self._counts.values()) <= {self.partition_count}
 
     def _count_to_confirm(self) -> int:
-        may_confirm = self._upgraded and self._follows_count and not self._doubts_count and not self._leaving
+        is_supported = self._upgraded and self._follows_count
+        may_confirm = is_supported and not self._count_was_refused and not self._leaving
         return self.partition_count if may_confirm and not self._uses_other_count() else 0
 
     def _released(self) -> set[Granted]:

@@ -5,8 +5,8 @@ from __future__ import annotations
 import asyncio
 import math
 
-_FIRST, _LONGEST = 0.5, 30.0  # seconds
-_CALM = 60.0  # seconds without a failure: the next one is a first one
+_MIN_PAUSE, _MAX_PAUSE = 0.5, 30.0  # seconds
+_RESET_AFTER = 60.0  # After this many seconds without a failure, the next pause is the minimum again.
 
 
 class Backoff:
@@ -16,7 +16,7 @@ class Backoff:
 
     def failed(self) -> None:
         now = asyncio.get_running_loop().time()
-        self._pause = _FIRST if now - self._until > _CALM else min(2 * self._pause, _LONGEST)
+        self._pause = _MIN_PAUSE if now - self._until > _RESET_AFTER else min(2 * self._pause, _MAX_PAUSE)
         self._until = now + self._pause
 
     def is_over(self) -> bool:

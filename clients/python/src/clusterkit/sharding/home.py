@@ -35,7 +35,7 @@ class Home:
         self.nodes: Mapping[str, Node] = {}  # replaced, never changed
         self._follow: Callable[[OwnershipMap], object]
         self._watcher: threading.Thread | None = None
-        self._refreshing = threading.Lock()  # maps are told in their order
+        self._refreshing = threading.Lock()  # It makes the rules get the maps in their order.
         self._map, self._position = NO_MAP, Position()
         self._start = str(uuid.uuid4())  # names a start below feature level 2
 
@@ -116,7 +116,7 @@ class Home:
             self._refresh(0)
 
     def _start_untracked(self, target: str) -> None:
-        """A start that is told a second time, maybe late, would make all copies begin anew."""
+        """A start that is reported a second time, maybe late, would restart all copies."""
         try:
             self._refresh(self._post(target, None, {"Idempotency-Key": self._start}).index)
         except ClusterKitError as error:
@@ -132,11 +132,11 @@ class Home:
     def _take(self, response: Answer) -> None:
         if response.status == 304:
             return
-        told = response.json()
-        if told.get("cursor") == self._position.cursor:
+        body = response.json()
+        if body.get("cursor") == self._position.cursor:
             return
-        self._map = ownership_of(told, response.number("x-clusterkit-epoch"), response.index, self._map)
-        if "nodes" in told["cluster"]:
-            self.nodes = {record["id"]: node_of(record) for record in told["cluster"]["nodes"]}
-        self._position = Position(told.get("cursor", ""), response.headers.get("etag", ""))
+        self._map = ownership_of(body, response.number("x-clusterkit-epoch"), response.index, self._map)
+        if "nodes" in body["cluster"]:
+            self.nodes = {record["id"]: node_of(record) for record in body["cluster"]["nodes"]}
+        self._position = Position(body.get("cursor", ""), response.headers.get("etag", ""))
         self._follow(self._map)

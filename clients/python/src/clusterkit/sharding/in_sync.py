@@ -16,7 +16,7 @@ from clusterkit.sharding.backoff import Backoff
 from clusterkit.sharding.marks import mark_key
 from clusterkit.sharding.messages import Code, Kind, StoreRequest
 from clusterkit.sharding.reports import OwnerSync
-from clusterkit.sharding.shards import PATIENCE, Shards, StorePorts
+from clusterkit.sharding.shards import TIMEOUT_TICKS, Shards, StorePorts
 
 _log = logging.getLogger("clusterkit")
 
@@ -56,14 +56,14 @@ class InSyncWatch:
             return
         for node, owner in self._owners.items():
             owner.idle_ticks = 0 if node in waits else owner.idle_ticks + 1
-            if owner.idle_ticks >= PATIENCE:
+            if owner.idle_ticks >= TIMEOUT_TICKS:
                 owner.silent_ticks = 0
         late = []
         for node, ticks in waits.items():
             self.needs(node)
             owner = self._owners[node]
             owner.silent_ticks += 1
-            if max(owner.silent_ticks, ticks) >= PATIENCE:
+            if max(owner.silent_ticks, ticks) >= TIMEOUT_TICKS:
                 late.append(node)
         # Owners that are catching up go first. At the report of the last in-sync replica, the cluster then
         # knows that this primary reaches nobody.

@@ -18,7 +18,7 @@ class Lane:
     """Of up to `threads` threads. run() and close() are for one thread at a time."""
 
     def __init__(self, threads: int) -> None:
-        self._most = threads
+        self._max_threads = threads
         self._threads: list[threading.Thread] = []
         self._work: SimpleQueue[Callable[[], None] | None] = SimpleQueue()
 
@@ -34,7 +34,7 @@ class Lane:
                 future.set_exception(error)
 
         self._work.put(work)
-        if len(self._threads) < self._most:
+        if len(self._threads) < self._max_threads:
             self._threads.append(threading.Thread(target=self._serve, name="clusterkit-call", daemon=True))
             self._threads[-1].start()
         return future

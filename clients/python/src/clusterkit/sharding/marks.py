@@ -24,7 +24,7 @@ def _list_of(*nodes: str) -> str:
     return ",".join(quote(node, safe="") for node in nodes)
 
 
-def _nodes_in(text: str) -> tuple[str, ...]:
+def _parse_nodes(text: str) -> tuple[str, ...]:
     return tuple(unquote(node) for node in text.split(",") if node)
 
 
@@ -37,7 +37,7 @@ def parse_mark(partition: int, text: bytes) -> Mark | None:
     """None for a text that is no mark."""
     try:
         cluster, count, epoch, holding, author, whole, filling, *_ = text.decode().split("/")
-        nodes = (unquote(author), _nodes_in(whole), _nodes_in(filling))
+        nodes = (unquote(author), _parse_nodes(whole), _parse_nodes(filling))
         return Mark(partition, int(cluster, 16), int(count), int(epoch), Holding(holding), *nodes)
     except ValueError:
         return None

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import IntEnum
 
-from clusterkit.sharding.protobuf import Fields, bytes_in, fields_of, number, number_in, record, text
+from clusterkit.sharding.protobuf import Fields, parse_bytes, fields_of, number, parse_number, record, text
 
 __all__ = ["VersionedValue", "WriteVersion"]
 
@@ -76,9 +76,9 @@ class StoreRequest:
     def decode(data: bytes) -> StoreRequest:
         """Raises ValueError for what is no request."""
         fields = fields_of(data)
-        key = bytes_in(fields, 4).decode("utf-8")
-        kind, partition, epoch, cluster = (number_in(fields, field) for field in (1, 2, 3, 6))
-        return StoreRequest(Kind(kind), partition, epoch, key, _value_in(fields, 5), cluster)
+        key = parse_bytes(fields, 4).decode("utf-8")
+        kind, partition, epoch, cluster = (parse_number(fields, field) for field in (1, 2, 3, 6))
+        return StoreRequest(Kind(kind), partition, epoch, key, _parse_value(fields, 5), cluster)
 
 
 @dataclass(frozen=True)
@@ -97,10 +97,10 @@ class StoreReply:
         """Raises ValueError for what is no reply."""
         fields = fields_of(data)
         return StoreReply(
-            Code(number_in(fields, 1)),
-            number_in(fields, 2),
-            number_in(fields, 3),
-            _value_in(fields, 4) if 4 in fields else None,
+            Code(parse_number(fields, 1)),
+            parse_number(fields, 2),
+            parse_number(fields, 3),
+            _parse_value(fields, 4) if 4 in fields else None,
         )
 
 
@@ -110,8 +110,8 @@ def _value(field: int, value: VersionedValue) -> bytes:
     return record(field, record(1, order) + (b"" if value.data is None else record(2, value.data)))
 
 
-def _value_in(fields: Fields, field: int) -> VersionedValue:
-    value = fields_of(bytes_in(fields, field))
-    version = fields_of(bytes_in(value, 1))
-    order = WriteVersion(number_in(version, 1), number_in(version, 2), bytes_in(version, 3))
-    return VersionedValue(order, bytes_in(value, 2) if 2 in value else None)
+def _parse_value(fields: Fields, field: int) -> VersionedValue:
+    value = fields_of(parse_bytes(fields, field))
+    version = fields_of(parse_bytes(value, 1))
+    order = WriteVersion(parse_number(version, 1), parse_number(version, 2), parse_bytes(version, 3))
+    return VersionedValue(order, parse_bytes(value, 2) if 2 in value else None)

@@ -94,8 +94,8 @@ class HttpPorts:
     async def _beat(self, run: int) -> None:
         """On a thread of its own, for other requests may wait long."""
         response = await self._run("heartbeats", lambda: self._home.heartbeat(run))
-        is_news = response not in (None, self._refreshed_for)
-        if is_news and (self._refreshing is None or self._refreshing.done()):
+        has_changed = response not in (None, self._refreshed_for)
+        if has_changed and (self._refreshing is None or self._refreshing.done()):
             self._refreshing = asyncio.create_task(self._refresh_for(response))
 
     async def _refresh_for(self, response: bytes | None) -> None:

@@ -72,14 +72,14 @@ def fields_of(data: bytes) -> Fields:
     return dict(_fields(data))
 
 
-def number_in(fields: Fields, field: int) -> int:
+def parse_number(fields: Fields, field: int) -> int:
     number = fields.get(field, 0)
     if not isinstance(number, int):
         raise ValueError(f"field {field} is no number")
     return number
 
 
-def bytes_in(fields: Fields, field: int) -> bytes:
+def parse_bytes(fields: Fields, field: int) -> bytes:
     data = fields.get(field, b"")
     if not isinstance(data, bytes):
         raise ValueError(f"field {field} has no bytes")

@@ -17,7 +17,7 @@ from clusterkit.sharding.reports import Failure, Start
 from clusterkit.sharding.shards import RETRY, Shards, StorePorts
 from clusterkit.sharding.watched_data import Verdict, WatchedData
 
-_LONGEST_PROBLEM = 128  # characters: each may take four bytes
+_MAX_PROBLEM_LENGTH = 128  # characters: each may take four bytes
 
 _log = logging.getLogger("clusterkit")
 
@@ -134,7 +134,7 @@ class Registration:
     def report_failure(self, problem: str) -> None:
         """Others are to go on without this store for a while."""
         if self._shards.map.tracks_stores and (self._reporting is None or self._reporting.done()):
-            line = "".join(c if c.isprintable() else "?" for c in problem[:_LONGEST_PROBLEM])
+            line = "".join(c if c.isprintable() else "?" for c in problem[:_MAX_PROBLEM_LENGTH])
             self._reporting = asyncio.create_task(self._ports.report(Failure(self._shards.run, line)))
 
     @property
@@ -161,7 +161,7 @@ class Registration:
                 self._started(refusal)
             return
         self._claim, self._was_accepted = Claim.COMPLETE, True
-        self._data.forgive()
+        self._data.clear_faults()
         started, self._started = self._started, None
         if started:
             started(None)
@@ -171,7 +171,7 @@ class Registration:
         self.on_map()
 
     async def _is_decided(self) -> bool:
-        """An attempt whose answer was lost must not count twice, or all copies would begin anew."""
+        """An attempt whose answer was lost must not count twice, or all copies would restart."""
         if self._sent is None or self._own.run != self._shards.run or not self._has_outcome():
             start = self._describe()
             if start is None or self._untracked_refusal():

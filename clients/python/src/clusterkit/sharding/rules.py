@@ -14,7 +14,7 @@ from clusterkit.sharding.marks import Marks, mark_key
 from clusterkit.sharding.messages import Code, Kind, StoreReply, StoreRequest, VersionedValue
 from clusterkit.sharding.ownership import OwnershipMap, PartitionOwnership
 from clusterkit.sharding.registration import Claim, Registration, Started
-from clusterkit.sharding.shards import PATIENCE, TICK, End, Result, Shard, Shards, StoreData, StorePorts
+from clusterkit.sharding.shards import TIMEOUT_TICKS, TICK, End, Result, Shard, Shards, StoreData, StorePorts
 from clusterkit.sharding.watched_data import WatchedData
 from clusterkit.sharding.writes import Update, UpdateFunction, Write, Writes
 
@@ -32,7 +32,7 @@ class StoreRules:
         self._registration = Registration(self._shards, self._marks, self._data, ports, self._begin_to_serve)
         self._writes = Writes(self._shards, self._marks, self._data, ports)
         self._copies = Copies(self._shards, self._marks, self._data, ports)
-        self._news = asyncio.Event()  # set when there is a newer map, or the store has started
+        self._map_changed = asyncio.Event()  # set when there is a newer map, or the store has started
         self._ticks: asyncio.Task[None] | None = None
 
     def start(self, claim: Claim, started: Started) -> None:
@@ -55,7 +55,7 @@ class StoreRules:
         """Hands the partitions over, and returns whether none depends on this store any more."""
         shards, loop = self._shards, asyncio.get_running_loop()
         self._registration.stop()
-        report_deadline = loop.time() + PATIENCE * TICK  # Failure detection would not have taken longer.
+        report_deadline = loop.time() + TIMEOUT_TICKS * TICK  # Failure detection would not have taken longer.
         while shards.started and shards.map.tracks_stores:
             if self._registration.is_running:
                 if loop.time() >= report_deadline:
@@ -87,10 +87,10 @@ class StoreRules:
 
     def follow(self, ownership: OwnershipMap) -> None:
         """The newest that this node knows, as often as it likes."""
-        if not ownership.is_newer_than(self._shards.map):  # it was told twice, or comes too late
+        if not ownership.is_newer_than(self._shards.map):  # The map is a repetition, or outdated.
             return
         if self._registration.is_forgotten_in(ownership):
-            self._stop_serving()
+            self._stop_serving()  # rule ReportAgainWhenForgotten
         changed = ownership.partitions.changed_since(self._shards.map.partitions)
         self._shards.map = ownership
         self._writes.is_behind = False
@@ -125,17 +125,17 @@ class StoreRules:
         if why := self._shards.why_not_primary(partition):
             return why
         value = None if key == mark_key(partition) else self._data.read(partition, key)
-        if value is None or value.version.epoch >= self._shards.shards[partition].office:
+        if value is None or value.version.epoch >= self._shards.shards[partition].primary_since:
             return Result(End.DONE, value=value)
-        # What is older than this primary's time in office may not have reached every owner.
-        return await self._writes.carry_out(Write(partition, key, None, again=True), deadline)
+        # A value of an earlier primary may not have reached every owner (rule RewriteInheritedValue).
+        return await self._writes.carry_out(Write(partition, key, None, for_read=True), deadline)
 
     async def receive(self, request: StoreRequest) -> StoreReply:
         """Of another store or a client."""
         try:
             async with asyncio.timeout(CATCH_UP_LIMIT):
                 while self._is_early(request):
-                    await self._news.wait()
+                    await self._map_changed.wait()
         except TimeoutError:
             return StoreReply(Code.NOT_READY)
         epoch = self._shards.shards[request.partition].epoch
@@ -179,7 +179,8 @@ class StoreRules:
         if request.kind in (Kind.BEGIN_COPY, Kind.END_COPY):
             if shard.whole or self._shards.ownership(partition).merge_from:
                 self._marks.try_to_mark(partition)  # a full disk must not keep the last copy here
-            return StoreReply(Code.DONE if shard.whole else Code.NOT_WHOLE, shard.epoch, run + shard.life)
+            code = Code.DONE if shard.whole else Code.NOT_WHOLE
+            return StoreReply(code, shard.epoch, run + shard.generation)
         now = self._shards.ownership(partition)
         if not now.whole:
             return StoreReply(Code.NOT_READY, shard.epoch)
@@ -204,17 +205,25 @@ class StoreRules:
             if self._shards.started:
                 self._writes.tick()
             behind_for = behind_for + 1 if self._writes.is_behind else 0
-            if behind_for and behind_for % PATIENCE == 0:
+            if behind_for and behind_for % TIMEOUT_TICKS == 0:
                 self._registration.report_failure("its node does not get the newest changes of the cluster")
             await asyncio.sleep(TICK)
 
     def _begin_to_serve(self) -> None:
         shards = self._shards
-        marks = map(self._marks.known.get, range(len(shards.map.partitions)))
-        to_drop = (mark.has_data if mark else not self._marks.is_blind for mark in marks)
-        shards.shards = [Shard(may_have_data=has_data, life=next(shards.lives)) for has_data in to_drop]
+        shards.shards = [
+            Shard(may_have_data=self._may_have_data(partition), generation=next(shards.generations))
+            for partition in range(len(shards.map.partitions))
+        ]
         shards.started = True
         self._follow_changes(range(len(shards.shards)))
+
+    def _may_have_data(self, partition: int) -> bool:
+        """Returns whether the partition is to be dropped, should this store turn out not to own it."""
+        mark = self._marks.known.get(partition)
+        # If the marks could not be read, the cluster has not learned of this data. By the main rule of the
+        # protocol, that is no reason to drop it.
+        return mark.has_data if mark else not self._marks.is_blind
 
     def _stop_serving(self) -> None:
         for shard in self._shards.shards:
@@ -233,8 +242,8 @@ class StoreRules:
                 self._shards.out_of_sync.discard(partition)
             if shard.epoch != now.epoch:
                 self._follow_one(partition, shard)
-        self._news.set()
-        self._news = asyncio.Event()
+        self._map_changed.set()
+        self._map_changed = asyncio.Event()
 
     def _follow_one(self, partition: int, shard: Shard) -> None:
         """What came between this epoch and the last one known needs no attention.
@@ -244,15 +253,16 @@ class StoreRules:
         now, node = self._shards.ownership(partition), self._shards.node
         shard.epoch = now.epoch
         if shard.whole and node not in now.whole:
-            shard.life = next(self._shards.lives)
+            shard.generation = next(self._shards.generations)  # rule SourceWholeThroughoutCopy
         shard.whole = node in now.whole
         shard.may_have_data |= node in now.owners
         if shard.may_have_data:
-            self._copies.add_chore(partition)
+            self._copies.schedule_mark_or_drop(partition)
         mark = self._marks.known.get(partition)
-        if not now.whole and node not in now.owners and mark and mark.has_data:
-            self._registration.offer()
-        shard.office = 0 if now.primary != node else shard.office or shard.epoch
+        has_data_as_non_owner = node not in now.owners and mark is not None and mark.has_data
+        if not now.whole and has_data_as_non_owner:
+            self._registration.offer()  # This may be the only copy (rule OfferingStoreIsOwner).
+        shard.primary_since = (shard.primary_since or shard.epoch) if now.primary == node else 0
         order = now.filling.get(node, 0)
         if order != shard.order:
             if shard.copying:

@@ -19,7 +19,7 @@ __all__ = ["StoreData"]
 
 RETRY = 0.1  # seconds; of a request that nobody answered, or that came too early
 TICK = 0.5  # seconds between two heartbeats
-PATIENCE = 6  # ticks without a sign of life, after which a store counts as failed
+TIMEOUT_TICKS = 6  # A store that is silent for this many ticks counts as failed.
 
 T = TypeVar("T")
 
@@ -96,13 +96,14 @@ class Shard:
     epoch: int = 0  # known last; 0: none yet
     whole: bool = False
     may_have_data: bool = True
-    life: int = 0  # another one when it ceases to be whole, and at a drop
-    office: int = 0  # since which this store is primary without a break; 0: it is not
+    generation: int = 0  # It changes when the store ceases to be in sync, and at a drop.
+    primary_since: int = 0  # This store has been the primary since this epoch. It is 0 at other owners.
     order: int = 0  # to copy; 0: none
     last_number: int = 0
     copying: asyncio.Task[None] | None = None
     changed: asyncio.Event = field(default_factory=asyncio.Event)  # set when the epoch is another one
-    lines: WeakValueDictionary[str, asyncio.Lock] = field(default_factory=WeakValueDictionary)  # by key
+    # The writes of a key wait for its lock, and so run one after the other.
+    write_queues: WeakValueDictionary[str, asyncio.Lock] = field(default_factory=WeakValueDictionary)
 
     def end(self) -> None:
         """The store does not serve any more."""
@@ -129,7 +130,7 @@ class Shards:
     def __init__(self, node: str, run: int) -> None:
         self.node = node
         self.run = run
-        self.lives = itertools.count(1)
+        self.generations = itertools.count(1)
         self.started = False
         self.map = NO_MAP
         self.shards: list[Shard] = []

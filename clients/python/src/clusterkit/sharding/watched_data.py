@@ -17,7 +17,7 @@ _log = logging.getLogger("clusterkit")
 
 
 class Verdict(Enum):
-    WELL = auto()
+    HEALTHY = auto()
     DOUBTFUL = auto()  # one fault a while ago, and no success since
     BROKEN = auto()  # several
 
@@ -78,7 +78,7 @@ class WatchedData:
 
     def judge(self) -> Verdict:
         """Each tick. DOUBTFUL comes once for a fault."""
-        verdict = Verdict.WELL
+        verdict = Verdict.HEALTHY
         for faults in self._faults.values():
             faults.ticks += 1
             if faults.ticks >= _FAULT_TICKS and faults.count > 1:
@@ -87,5 +87,5 @@ class WatchedData:
                 verdict = Verdict.DOUBTFUL
         return verdict
 
-    def forgive(self) -> None:
+    def clear_faults(self) -> None:
         self._faults.clear()

@@ -1,4 +1,7 @@
-"""Writes of a primary: to all owners, one after the other for each key, also while owners change."""
+"""Writes of a primary: to all owners, one after the other for each key, also while owners change.
+
+The rules and sections that comments name are in clients/cpp/sharding/protocol.md.
+"""
 
 from __future__ import annotations
 
@@ -40,8 +43,8 @@ class Write:
     partition: int
     key: str
     data: bytes | None
-    again: bool = False  # a value from before this primary's time
-    earlier: WriteVersion | None = None  # the version that it had when another primary took over
+    for_read: bool = False  # A read has found a value from before this store became the primary.
+    earlier: WriteVersion | None = None  # The write had this version when another primary took over.
     update: Update | None = None
     settles: bool = False  # It stores the present value at all owners, to decide on an interrupted update.
     first_epoch: int = 0
@@ -65,26 +68,26 @@ class Writes:
         return not self._begun
 
     def tick(self) -> None:
-        longest: Counter[str] = Counter()
+        max_waits: Counter[str] = Counter()
         for write in self._begun.values():
             write.waited = Counter({owner: write.waited[owner] + 1 for owner in sorted(write.missing)})
-            longest |= write.waited
-        self.in_sync.tick(longest)
+            max_waits |= write.waited
+        self.in_sync.tick(max_waits)
 
     async def carry_out(self, write: Write, deadline: float) -> Result:
         """`deadline` is a time of the running event loop."""
         shard = self._shards.shards[write.partition]
-        line = shard.lines.setdefault(write.key, asyncio.Lock())
+        queue = shard.write_queues.setdefault(write.key, asyncio.Lock())
         name = (write.partition, write.key)
         try:
-            async with asyncio.timeout_at(deadline), line:
+            async with asyncio.timeout_at(deadline), queue:
                 if not shard.epoch:
                     return Result(End.NOT_PRIMARY)
                 if why := self._shards.why_not_primary(write.partition):
                     return why
                 self._begun[name] = write
                 try:
-                    return await self._see_through(write, shard)
+                    return await self._run_to_completion(write, shard)
                 finally:
                     if self._begun.get(name) is write:
                         del self._begun[name]
@@ -95,7 +98,7 @@ class Writes:
             # Whoever is sent to a primary asks it at once, and this one has its hands full.
             return Result(End.UNKNOWN if write.value else End.NOT_PRIMARY, reason=reason)
 
-    async def _see_through(self, write: Write, shard: Shard) -> Result:
+    async def _run_to_completion(self, write: Write, shard: Shard) -> Result:
         while shard.epoch:  # else the store does not serve any more
             is_primary = self._shards.why_not_primary(write.partition) is None
             if result := await (self._store(write, shard) if is_primary else self._hand_over(write, shard)):
@@ -103,8 +106,12 @@ class Writes:
         return Result(End.UNKNOWN)
 
     async def _store(self, write: Write, shard: Shard) -> Result | None:
-        """At all owners, whole and filling, and here last. None: they have changed meanwhile."""
-        self._marks.mark(write.partition)
+        """Makes one attempt as the primary.
+
+        Returns None if the epoch changes meanwhile. The caller then tries again with the new owners (rule
+        RestartWriteOnNewEpoch).
+        """
+        self._marks.mark(write.partition)  # rule MarkBeforeNewEpoch
         present = self._data.read(write.partition, write.key)
         if present is not None and present.version.epoch > shard.epoch:
             return _foreign_value(write, present)
@@ -112,46 +119,77 @@ class Writes:
             if not write.update.attempts:
                 write.update.base = lineage.attempt_of(present)
                 write.data = write.update.function(present.data if present else None)
+            # If the value has changed since the function saw it, another attempt would overwrite that change.
+            # The key is settled instead, which decides on the earlier attempts (rule UpdateKeepsItsBase).
             write.settles = lineage.attempt_of(present) != write.update.base
         value = self._choose_value(write, shard, present)
         if isinstance(value, Result):
             return value
         write.value = value
         owners = self._shards.ownership(write.partition)
-        write.missing = {*owners.whole, *owners.filling} - {self._shards.node}
+        write.missing = {*owners.whole, *owners.filling} - {self._shards.node}  # rule WriteToFillingOwners
         request = replace(self._shards.request(Kind.KEEP, write.partition, write.key), value=value)
         if not await shard.unless_changed(self._store_at(write, sorted(write.missing), request)):
             return None
+        # Reads are served from this store, and must not see what only it has (rule PrimaryWritesLast).
         self._data.keep(write.partition, write.key, value)
         return self._result_of(write, value)
 
     def _choose_value(
         self, write: Write, shard: Shard, present: VersionedValue | None
     ) -> VersionedValue | Result:
-        """Returns the value of the next attempt, or the result if nothing has to be sent."""
-        written = lineage.written_as(present)
-        is_present = write.earlier is not None and lineage.before_rewrite(written) == write.earlier
-        if write.earlier and not is_present and lineage.may_have_replaced(written, write.earlier):
-            # It may have been replaced, and does not come back. Or it began after the other was done, and no
-            # store has it.
-            return Result(End.UNKNOWN, self._shards.node, present)
-        if write.settles or write.again or is_present:
-            if present and present.version.epoch >= (shard.epoch if write.settles else shard.office):
-                return self._result_of(write, present)  # the write before in this line has settled it
-            if present is None and not write.settles:
-                return Result(End.DONE)
-            version = WriteVersion(shard.epoch, 0, lineage.rewrite_of(written))
-            return VersionedValue(version, present.data if present else None)
+        """Returns the value of the next attempt, or the result if nothing has to be sent.
+
+        `present` is the key's value in this store. A write that was handed over is decided by the table in
+        the section "A new primary during a write".
+        """
+        if write.earlier is not None:
+            written = lineage.written_as(present)
+            if lineage.before_rewrite(written) == write.earlier:
+                # This store has the write already, but other owners may lack it.
+                return self._rewrite_present(write, shard, present)
+            if lineage.may_have_replaced(written, write.earlier):
+                # Either the write took effect and was overwritten, and then it must not come back, or it is
+                # in no store. This store cannot tell which.
+                return Result(End.UNKNOWN, self._shards.node, present)
+        if write.settles or write.for_read:
+            return self._rewrite_present(write, shard, present)
+        return self._with_new_version(write, shard, present)
+
+    def _rewrite_present(
+        self, write: Write, shard: Shard, present: VersionedValue | None
+    ) -> VersionedValue | Result:
+        """Returns the present value for all owners to store, or the result if that is not necessary."""
+        # All owners have a value that this store wrote as the primary (rule PrimaryWritesLast). To settle a
+        # key, the value must also be of the present epoch, so that no attempt of an older one can replace it.
+        min_epoch = shard.epoch if write.settles else shard.primary_since
+        if present and present.version.epoch >= min_epoch:
+            return self._result_of(write, present)
+        # A read has nothing to rewrite for a missing key. Settling writes it as deleted (section "Updates").
+        if present is None and not write.settles:
+            return Result(End.DONE)
+        # With the number 0, the value is older than every write of this epoch (rule RewriteInheritedValue).
+        version = WriteVersion(shard.epoch, 0, lineage.rewrite_of(lineage.written_as(present)))
+        return VersionedValue(version, present.data if present else None)
+
+    def _with_new_version(self, write: Write, shard: Shard, present: VersionedValue | None) -> VersionedValue:
+        """Returns the write's data with a version above that of `present` (rule UniqueVersionPerWrite).
+
+        The version's `writer` records where the value comes from, which a later primary needs to decide on
+        an interrupted write.
+        """
         # Clients that write to all owners themselves have numbers of their own.
         shard.last_number = max(shard.last_number, present.version.number if present else 0) + 1
         write.first_epoch = write.first_epoch or shard.epoch
         if write.update:
-            writer = lineage.update_of(present, shard.office)
+            writer = lineage.update_of(present, shard.primary_since)
             write.update.attempts.add((shard.epoch, shard.last_number))
         elif write.earlier:
             writer = lineage.rewrite_of(write.earlier)
+        elif write.first_epoch != shard.epoch:
+            writer = lineage.retry_since(write.first_epoch)
         else:
-            writer = b"" if write.first_epoch == shard.epoch else lineage.retry_since(write.first_epoch)
+            writer = b""
         return VersionedValue(WriteVersion(shard.epoch, shard.last_number, writer), write.data)
 
     def _result_of(self, write: Write, stored: VersionedValue) -> Result:
@@ -164,6 +202,7 @@ class Writes:
             return Result(End.UNKNOWN, reason=reason)
         if applied:
             return Result(End.DONE, value=replace(stored, data=write.data))
+        # No attempt can take effect any more, so the client may safely repeat the update at the primary.
         return Result(End.NOT_PRIMARY, self._shards.ownership(write.partition).primary)
 
     async def _store_at(self, write: Write, owners: Iterable[str], request: StoreRequest) -> bool:
@@ -188,22 +227,33 @@ class Writes:
         return True
 
     async def _hand_over(self, write: Write, shard: Shard) -> Result | None:
-        """Some owners may have this write already. The new primary finishes a set, and settles an update."""
+        """Has the new primary decide on a write that this store began, and that some owners may have.
+
+        Returns None if the epoch changes before the new primary has responded. The caller then tries again.
+        """
         primary = self._shards.ownership(write.partition).primary
         write.missing = set()
         if write.update:
+            # Finishing an update could overwrite a value that its function has not seen. The new primary only
+            # settles the key, and the settled version shows the outcome (rule UpdateIsNotHandedOver).
             request = self._shards.request(Kind.SETTLE, write.partition, write.key)
             reply = await shard.unless_changed(self._ask_primary(primary, request))
             if reply is None:
                 return None
             return self._result_of(write, reply.value) if reply.value else Result(End.UNKNOWN)
-        if write.again or write.settles or write.value is None:
+        only_rewrites = write.for_read or write.settles
+        if only_rewrites or write.value is None:
+            # No owner has got new data from this write, so the caller can simply ask the new primary.
             return Result(End.NOT_PRIMARY, primary)
+        # The new primary finishes a set, so that a move fails no write (section "A new primary during a
+        # write"). After several handovers, the write is still named by the version that it had at the first.
         write.earlier = write.earlier or write.value.version
         value = VersionedValue(write.earlier, write.data)
         request = replace(self._shards.request(Kind.FINISH, write.partition, write.key), value=value)
         reply = await shard.unless_changed(self._ask_primary(primary, request))
-        return Result(End.DONE if reply.code == Code.DONE else End.UNKNOWN, value=value) if reply else None
+        if reply is None:
+            return None
+        return Result(End.DONE if reply.code == Code.DONE else End.UNKNOWN, value=value)
 
     async def _ask_primary(self, primary: str | None, request: StoreRequest) -> StoreReply:
         while True:
