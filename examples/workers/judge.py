@@ -17,7 +17,7 @@ class Hold:
     worker: str
 
 
-def holds_in(worker: str, notes: str, halted: float = math.inf) -> list[Hold]:
+def parse_holds(worker: str, notes: str, halted: float = math.inf) -> list[Hold]:
     """`halted`: when the worker was killed or froze. What it held then ends there."""
     holds: list[Hold] = []
     last: dict[str, Hold] = {}

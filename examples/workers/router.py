@@ -8,7 +8,7 @@ from collections import Counter
 
 import clusterkit
 
-PATIENCE = 60.0  # seconds
+TIMEOUT = 60.0  # seconds
 
 
 class Router:
@@ -20,7 +20,7 @@ class Router:
     def count(self, key: str, amount: int = 1) -> None:
         """Asks until a worker has acknowledged it. The map can be a moment old, and a worker can be dead."""
         self._number += 1
-        deadline = time.monotonic() + PATIENCE
+        deadline = time.monotonic() + TIMEOUT
         while time.monotonic() < deadline:
             owner = self._group.owner(key)  # costs no request
             if owner.worker is not None and self.is_counted(owner.worker.address, owner.partition, amount):

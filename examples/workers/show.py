@@ -16,8 +16,8 @@ from collections.abc import Callable
 from pathlib import Path
 
 import clusterkit
-from judge import conflicts, holds_in
-from router import PATIENCE, Router
+from judge import conflicts, parse_holds
+from router import TIMEOUT, Router
 from worker import GROUP, PARTITIONS, TTL
 
 HOT_KEY = "user:famous"
@@ -30,7 +30,7 @@ class Show:
         self.router = Router(self.group)
         self.workers: dict[str, subprocess.Popen[bytes]] = {}
         self.halted: dict[str, float] = {}  # when a worker was killed or froze
-        self.told: dict[str, str | None] = {}  # the holders that tell() has printed last
+        self.printed_holders: dict[str, str | None] = {}
 
     def play(self) -> None:
         self.group.set(partitions=PARTITIONS)
@@ -57,7 +57,7 @@ class Show:
         assert owner.worker is not None
         print(f"5. {name} freezes just before she writes a checkpoint of {owner.partition}")
         self.until(f"{name} has begun her work", lambda: self.has_begun(owner))
-        late = http.client.HTTPConnection(owner.worker.address, timeout=PATIENCE)
+        late = http.client.HTTPConnection(owner.worker.address, timeout=TIMEOUT)
         late.request("POST", f"/{owner.partition}?number={2**62}&amount=1000000&freeze=1")
         stopped = os.WSTOPPED | os.WNOHANG
         self.until(f"{name} freezes", lambda: bool(os.waitid(os.P_PID, self.workers[name].pid, stopped)))
@@ -72,8 +72,8 @@ class Show:
 
     def heat(self) -> None:
         hot = self.group.owner(HOT_KEY).partition
-        holder = self.told[hot]
-        had = Counter(self.told.values())[holder]
+        holder = self.printed_holders[hot]
+        had = Counter(self.printed_holders.values())[holder]
         print(f"6. {hot} at {holder} gets hot. The leader goes by loads once it has seen them for 15 s")
 
         def is_relieved() -> bool:
@@ -82,18 +82,18 @@ class Show:
             return None not in shares and shares[holder] < had
 
         self.until(f"partitions move away from {holder}", is_relieved, counts=True)
-        self.tell()
-        print(f"   {hot} is at {self.told[hot]}")
+        self.print_holders()
+        print(f"   {hot} is at {self.printed_holders[hot]}")
 
     def judge(self) -> None:
         for process in self.workers.values():
             process.terminate()
         for name, process in self.workers.items():
-            require(process.wait(PATIENCE) == 0 or name == "cat", f"{name} leaves cleanly")
+            require(process.wait(TIMEOUT) == 0 or name == "cat", f"{name} leaves cleanly")
         holds = [
             hold
             for name in self.workers
-            for hold in holds_in(name, self.notes(name).read_text(), self.halted.get(name, math.inf))
+            for hold in parse_holds(name, self.notes(name).read_text(), self.halted.get(name, math.inf))
         ]
         saved: Counter[str] = Counter()
         for key in self.cluster.keys(f"{GROUP}/"):
@@ -127,21 +127,22 @@ class Show:
             return set(self.holders().values()) == set(names)
 
         self.until(f"{', '.join(names)} hold all partitions", is_settled, counts=True)
-        self.tell()
+        self.print_holders()
         for _ in range(40):
             self.count_one()
 
-    def tell(self) -> None:
-        before, self.told = self.told, self.holders()
-        shares = sorted(Counter(name or "nobody" for name in self.told.values()).items())
-        moved = f"   ({sum(before[one] != self.told[one] for one in before)} moved)" if before else ""
+    def print_holders(self) -> None:
+        before, self.printed_holders = self.printed_holders, self.holders()
+        shares = sorted(Counter(name or "nobody" for name in self.printed_holders.values()).items())
+        moves = sum(before[one] != self.printed_holders[one] for one in before)
+        moved = f"   ({moves} moved)" if before else ""
         print("   " + ", ".join(f"{name} {count}" for name, count in shares) + moved)
 
     def count_one(self) -> None:
         self.router.count(f"user:{random.randrange(1000)}")
 
     def until(self, what: str, is_so: Callable[[], bool], counts: bool = False) -> None:
-        deadline = time.monotonic() + 2 * PATIENCE  # loads have their moves of a minute, then wait
+        deadline = time.monotonic() + 2 * TIMEOUT  # loads have their moves of a minute, then wait
         while not is_so():
             require(time.monotonic() < deadline, what)
             if counts:

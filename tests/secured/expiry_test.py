@@ -1,4 +1,4 @@
-"""`check` and the metrics tell before something ends."""
+"""`check` and the metrics warn before a certificate or token expires."""
 
 import json
 import pathlib
@@ -23,7 +23,7 @@ class Expiry(NodeTest):
         found = re.findall(r"^clusterkit_((?:certificate|admin_token)_\S+) (\S+)$", text, re.MULTILINE)
         return {name: round(float(value) / DAY) for name, value in found}
 
-    def test_of_a_certificate_is_told_until_it_is_renewed(self):
+    def test_of_a_certificate_is_reported_until_it_is_renewed(self):
         old = self.authority.issue("n1", begins=-355 * DAY, ends=10 * DAY + 600)
         node = self.start(plugins_transport="tls", **self.tls_settings(old))
         self.assertEqual([finding.partition(":")[0] for finding in self.expiry(node)["findings"]],
@@ -38,7 +38,7 @@ class Expiry(NodeTest):
         eventually(lambda: self.expiry(node)["well"], what="the warning ends")
         self.assertRegex(self.expiry(node)["summary"], "certificate of n1 expires in 90 days")
 
-    def test_of_an_authority_is_told_unless_it_is_renewed_or_unused(self):
+    def test_of_an_authority_is_reported_unless_it_is_renewed_or_unused(self):
         self.authority = Authority(self.folder, begins=-400 * DAY, ends=5 * DAY + 600)
         unused = Authority(self.folder, "former", begins=-400 * DAY, ends=-DAY)
         bundle = self.folder / "bundle.pem"
@@ -49,7 +49,7 @@ class Expiry(NodeTest):
         bundle.write_text(bundle.read_text() + pathlib.Path(Authority(self.folder).file).read_text())
         eventually(lambda: self.expiry(node)["well"], what="the warning ends")
 
-    def test_of_an_intermediate_authority_is_told(self):
+    def test_of_an_intermediate_authority_is_reported(self):
         middle = Authority(self.folder, "middle", -400 * DAY, 3 * DAY + 600, parent=self.authority)
         certificate, key = middle.issue("n1")
         with open(certificate, "a", encoding="utf-8") as file:
@@ -57,7 +57,7 @@ class Expiry(NodeTest):
         node = self.start(**self.tls_settings((certificate, key)))
         self.assertIn("'middle' of the http port of n1 expires in 3 days", self.expiry(node)["findings"][0])
 
-    def test_of_the_last_administrators_token_is_told_until_another_is_made(self):
+    def test_of_the_last_administrators_token_is_reported_until_another_is_made(self):
         node = self.start(**self.tls_settings())
         token = self.close_access(node, "--expires", "73h")
         [finding] = self.expiry(node)["findings"]

@@ -10,8 +10,8 @@ AMBIGUOUS = ["/DC=example/CN=Users/CN=alice", "/CN=bob/CN=Users/DC=example", "/C
 
 
 class Identity(NodeTest):
-    def asks_as(self, node, subject, headers=None, **wishes):
-        files = self.authority.issue("client", subject, **wishes)
+    def asks_as(self, node, subject, headers=None, **options):
+        files = self.authority.issue("client", subject, **options)
         return node.ask("/v1/access/self", self.tls(files), headers=headers)
 
     def test_is_the_one_common_name_as_it_is_written(self):

@@ -52,7 +52,7 @@ class Service(NodeTest):
         self.start_service(node)
         self.assertEqual(run(*self.of_unit("ExecReload")).returncode, 0)
 
-    def test_rotation_opens_the_log_anew_and_takes_no_edit(self):
+    def test_rotation_reopens_the_log_and_takes_no_edit(self):
         log = self.folder / "node.log"
         self.configure("[node]\nzone = a\n")
         node = self.node(log_file=log)
