@@ -18,11 +18,11 @@ namespace {
 
 constexpr std::chrono::seconds kWatchPause{1};
 
-struct Look {
+struct Rendering {
   std::string text, problem;  // `text` is a Printer's output, so it is already escaped.
 };
 
-Look lookOnce(const Terminal& terminal, bool isFirst, const std::function<void(Printer&)>& once) {
+Rendering renderOnce(const Terminal& terminal, bool isFirst, const std::function<void(Printer&)>& once) {
   std::ostringstream text;
   Printer printer(text, terminal);
   try {
@@ -52,18 +52,18 @@ std::string cutLine(std::string_view line, std::size_t columns) {
 }
 
 // The frame sets no terminal mode, so Ctrl-C leaves nothing to restore.
-std::string frameOf(const Look& look, const Terminal& terminal) {
+std::string frameOf(const Rendering& rendering, const Terminal& terminal) {
   std::ostringstream whole;
   Printer printer(whole, terminal);
   const WallTime now = std::chrono::system_clock::now();
   printer.line({clockTimeOf(now, now) + "  every second; Ctrl-C stops", Tone::Faint});
-  printer.line({look.problem, Tone::Bad});
+  printer.line({rendering.problem, Tone::Bad});
   const std::size_t room = std::max<std::size_t>(terminal.rows, 5) - 3;  // The cursor needs a line too.
-  const auto count = static_cast<std::size_t>(std::ranges::count(look.text, '\n'));
+  const auto count = static_cast<std::size_t>(std::ranges::count(rendering.text, '\n'));
   std::size_t end = 0;
   for (std::size_t left = count > room ? room - 1 : count; left > 0; --left)
-    end = look.text.find('\n', end) + 1;
-  whole << look.text.substr(0, end);
+    end = rendering.text.find('\n', end) + 1;
+  whole << rendering.text.substr(0, end);
   if (count > room) printer.line({"and " + counted(count - room + 1, "more line"), Tone::Faint});
   std::istringstream lines(whole.str());
   std::string frame = "\x1b[H";
@@ -75,19 +75,19 @@ std::string frameOf(const Look& look, const Terminal& terminal) {
 }  // namespace
 
 void watch(Printer& out, bool inPlace, const std::function<void(Printer&)>& once) {
-  Look before;
+  Rendering before;
   for (bool isFirst = true;; isFirst = false) {
     // The window may be resized.
     const Terminal terminal = inPlace ? terminalAt(STDOUT_FILENO) : out.terminal();
-    Look look = lookOnce(terminal, isFirst, once);
+    Rendering rendering = renderOnce(terminal, isFirst, once);
     if (inPlace) {
-      out.exact() << (isFirst ? "\x1b[2J" : "") + frameOf(look, terminal);
+      out.exact() << (isFirst ? "\x1b[2J" : "") + frameOf(rendering, terminal);
     } else {
-      if (!look.problem.empty() && look.problem != before.problem) say(look.problem);
-      if (look.text != before.text) out.exact() << look.text;
+      if (!rendering.problem.empty() && rendering.problem != before.problem) say(rendering.problem);
+      if (rendering.text != before.text) out.exact() << rendering.text;
     }
     out.flush();
-    before = std::move(look);
+    before = std::move(rendering);
     std::this_thread::sleep_for(kWatchPause);
   }
 }

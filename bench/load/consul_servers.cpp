@@ -13,10 +13,10 @@ namespace clusterkit::bench {
 
 ConsulServers::ConsulServers(const std::string& program) {
   const std::map<std::string, std::string> offline{{"CHECKPOINT_DISABLE", "1"}};
-  const test::Finished said = test::runToEnd({program, "version"}, std::chrono::seconds(60), offline);
-  if (said.exitCode != 0)
-    throw std::runtime_error("CONSUL_PROGRAM: '" + program + "' has failed: " + said.output);
-  version_ = said.output.substr(0, said.output.find('\n'));
+  const test::Finished finished = test::runToEnd({program, "version"}, std::chrono::seconds(60), offline);
+  if (finished.exitCode != 0)
+    throw std::runtime_error("CONSUL_PROGRAM: '" + program + "' has failed: " + finished.output);
+  version_ = finished.output.substr(0, finished.output.find('\n'));
   for (std::size_t number = 0; number < ports_.size(); ++number) {
     const std::string config = directory_.path() / (std::to_string(number) + ".hcl");
     std::ofstream(config) << configOf(number);

@@ -64,7 +64,7 @@ std::string indexOf(const Leader& leader) {
 }
 
 // No server says when it has read all requests, or has finished those of clients that have left.
-void awaitRest(const Leader& leader) {
+void awaitIdle(const Leader& leader) {
   for (const auto end = Clock::now() + kMaxWatch; Clock::now() < end;) {
     const double before = cpuSeconds(leader.pids);
     std::this_thread::sleep_for(milliseconds(500));
@@ -100,7 +100,7 @@ using Figures = std::vector<double>;  // of one round
 Figures listRound(const Leader& leader, const Coding& coding, milliseconds measured) {
   const Load load{Work::list, kListClients, 1, coding.leastBytes, milliseconds(300), measured};
   const Measured result = drive({leader.port}, coding.wire, load);
-  awaitRest(leader);
+  awaitIdle(leader);
   return {result.perSecond, result.p99Ms};
 }
 
@@ -113,7 +113,7 @@ Figures watchRound(const Leader& leader, const Coding& coding, std::size_t versi
   Clock::time_point changed;
   double cpuBefore = 0;
   const Clock::time_point answered = askOnce(leader.port, coding.wire, load, {Work::watch, index, {}}, [&] {
-    awaitRest(leader);
+    awaitIdle(leader);
     cpuBefore = cpuSeconds(leader.pids);
     other = std::async(std::launch::async, longestOtherRequest, leader, done.get_future());
     changed = Clock::now();
@@ -133,7 +133,7 @@ Figures attempt(const Catalog& catalog, const Measure& measure) {
     return measure(Leader(catalog));
   } catch (const WireError& error) {
     std::printf("  %s, A ROUND HAS FAILED and does not count: %s\n", catalog.name.c_str(), error.what());
-    awaitRest(Leader(catalog));
+    awaitIdle(Leader(catalog));
     return {};
   }
 }

@@ -76,9 +76,9 @@ bool showsTokenInTheClear(const std::string& address, const http::ClientAccess* 
 std::unique_ptr<http::HttpClient> clientFor(const std::string& address,
                                             std::shared_ptr<const http::ClientAccess> access,
                                             http::ClientTimeouts timeouts) {
-  static std::atomic<bool> isSaid = false;
+  static std::atomic<bool> hasWarned = false;
   const std::string node = withoutScheme(address);
-  if (showsTokenInTheClear(address, access.get()) && !isSaid.exchange(true))
+  if (showsTokenInTheClear(address, access.get()) && !hasWarned.exchange(true))
     say("the token is sent to " + node + " unencrypted, so others may read it; use " + std::string(kTls) +
         node + " once the node has a certificate");
   return std::make_unique<http::HttpClient>(address, timeouts, nullptr, std::move(access));

@@ -14,7 +14,7 @@
 namespace clusterkit::cli {
 namespace {
 
-constexpr std::chrono::milliseconds kLookPause{100};
+constexpr std::chrono::milliseconds kPollPause{100};
 constexpr std::chrono::seconds kOutagePause{1};
 constexpr const char* kAppliedIndex = "X-ClusterKit-Index";
 
@@ -67,12 +67,12 @@ std::optional<http::ClientAnswer> Reader::follow(const std::string& target) {
   try {
     http::ClientAnswer response = get(target);
     outage = describeOutage(response);
-    told_ = told_ && !outage.empty();
+    outageReported_ = outageReported_ && !outage.empty();
     if (outage.empty()) return response;
   } catch (const http::ClientError& error) {
     outage = error.what();
   }
-  if (!std::exchange(told_, true)) say(outage + "; retrying");
+  if (!std::exchange(outageReported_, true)) say(outage + "; retrying");
   std::this_thread::sleep_for(kOutagePause);
   return std::nullopt;
 }
@@ -85,36 +85,36 @@ std::optional<Duration> parseWait(const Arguments& arguments) {
   throw UsageError("--wait '" + *text + "': expected a time such as 30s or 2m");
 }
 
-Waited waitUntil(Duration longest, const std::function<std::optional<Standing>()>& look) {
+Waited waitUntil(Duration timeout, const std::function<std::optional<Pending>()>& pollOnce) {
   const auto began = std::chrono::steady_clock::now();
   for (Progress progress;;) {
-    const std::optional<Standing> standing = look();
-    if (!standing) return {true};
-    if (std::chrono::steady_clock::now() - began + kLookPause > longest) return {false, standing->text};
-    progress.show(standing->text, standing->done, standing->total);
-    std::this_thread::sleep_for(kLookPause);
+    const std::optional<Pending> pending = pollOnce();
+    if (!pending) return {true};
+    if (std::chrono::steady_clock::now() - began + kPollPause > timeout) return {false, pending->text};
+    progress.show(pending->text, pending->done, pending->total);
+    std::this_thread::sleep_for(kPollPause);
   }
 }
 
 http::ClientAnswer awaitChange(
-    const Session& session, const http::ClientAnswer& change, const std::string& target, Duration longest,
+    const Session& session, const http::ClientAnswer& change, const std::string& target, Duration timeout,
     const std::string& what,
-    const std::function<std::optional<Standing>(const http::ClientAnswer&)>& progressOf) {
+    const std::function<std::optional<Pending>(const http::ClientAnswer&)>& progressOf) {
   Reader reader(session);
   http::ClientAnswer response;
-  const Waited waited = waitUntil(longest, [&]() -> std::optional<Standing> {
+  const Waited waited = waitUntil(timeout, [&]() -> std::optional<Pending> {
     try {
       response = reader.get(target);
     } catch (const http::ClientError& error) {
-      return Standing{error.what()};
+      return Pending{error.what()};
     }
-    if (const std::string outage = describeOutage(response); !outage.empty()) return Standing{outage};
+    if (const std::string outage = describeOutage(response); !outage.empty()) return Pending{outage};
     if (response.number(kAppliedIndex) < change.number(kAppliedIndex))
-      return Standing{reader.client().address() + " is behind"};
+      return Pending{reader.client().address() + " is behind"};
     return progressOf(response);
   });
   if (waited.done) return response;
-  throw RequestRefused(what + " is still in progress after " + formatDuration(longest) + ": " + waited.last);
+  throw RequestRefused(what + " is still in progress after " + formatDuration(timeout) + ": " + waited.last);
 }
 
 }  // namespace clusterkit::cli

@@ -37,7 +37,7 @@ class Reader {
   const Session& session_;
   const std::vector<http::Header> headers_;
   std::unique_ptr<http::HttpClient> other_;
-  bool failed_ = false, told_ = false, needsMembers_ = false;
+  bool failed_ = false, outageReported_ = false, needsMembers_ = false;
 };
 
 inline constexpr std::chrono::hours kUsualWait{1};
@@ -45,7 +45,7 @@ inline constexpr std::chrono::hours kUsualWait{1};
 std::optional<Duration> parseWait(const Arguments& arguments);
 
 // The state of something that is not done yet.
-struct Standing {
+struct Pending {
   std::string text;  // What is still missing.
   // If `total` is not 0, the progress line has a bar.
   std::uint64_t done = 0, total = 0;
@@ -55,15 +55,15 @@ struct Waited {
   bool done;
   std::string last = {};  // After a timeout, what was still missing.
 };
-// Calls `look` until it returns nothing or `longest` has passed, and shows each Standing as progress.
-Waited waitUntil(Duration longest, const std::function<std::optional<Standing>()>& look);
+// Calls `pollOnce` until it returns nothing or `timeout` has passed, and shows each Pending as progress.
+Waited waitUntil(Duration timeout, const std::function<std::optional<Pending>()>& pollOnce);
 
 // Reads `target` until `progressOf` returns nothing for a response, and returns that response. It waits
-// through outages, and skips responses of a node that has not applied `change` yet. After `longest`, throws
+// through outages, and skips responses of a node that has not applied `change` yet. After `timeout`, throws
 // RequestRefused with `what` in its message.
 http::ClientAnswer awaitChange(
-    const Session& session, const http::ClientAnswer& change, const std::string& target, Duration longest,
+    const Session& session, const http::ClientAnswer& change, const std::string& target, Duration timeout,
     const std::string& what,
-    const std::function<std::optional<Standing>(const http::ClientAnswer&)>& progressOf);
+    const std::function<std::optional<Pending>(const http::ClientAnswer&)>& progressOf);
 
 }  // namespace clusterkit::cli

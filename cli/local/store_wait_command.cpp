@@ -33,7 +33,7 @@ class ChangeInDirectory {
       : directory_(std::move(directory)), wanted_(std::move(wanted)) {}
 
   // Returns nothing if no copy is in progress. Throws CommandFailed if the node has abandoned one.
-  std::optional<Standing> look() {
+  std::optional<Pending> pollOnce() {
     const auto record = readRecord(directory_);
     if (!record)
       throw CommandFailed(1,
@@ -47,7 +47,7 @@ class ChangeInDirectory {
     if (!copies && record->failedStore == id) {
       if (copiedAt_ || now - calledAt_ > kRestartTime)
         throw CommandFailed(1, "the store was not changed: " + record->storeFailure);
-      return Standing{"the last start has failed: " + record->storeFailure};
+      return Pending{"the last start has failed: " + record->storeFailure};
     }
     if (!copies && copiedAt_ && now - *copiedAt_ > kFreshStart)
       throw CommandFailed(1, "the store was not changed: " + directory_.string() + " keeps " + record->store +
@@ -57,7 +57,7 @@ class ChangeInDirectory {
     const auto place = placeOf(directory_, *record);
     const std::uint64_t done = bytesBelow(directory_ / draft),
                         old = place ? bytesBelow(directory_ / *place) : 0;
-    return Standing{"has copied " + sizeInWords(done) + " of about " + sizeInWords(old), done, old};
+    return Pending{"has copied " + sizeInWords(done) + " of about " + sizeInWords(old), done, old};
   }
 
  private:
@@ -79,32 +79,32 @@ class ChangeInDirectory {
 };
 
 // Returns nothing once the node is ready with the wanted storage plugin.
-std::optional<Standing> standingOfNode(http::HttpClient& client, const std::string& wanted) try {
+std::optional<Pending> pendingAtNode(http::HttpClient& client, const std::string& wanted) try {
   const http::ClientAnswer status = client.get("/v1/status");
-  if (status.status >= 500) return Standing{client.address() + " is not ready"};
+  if (status.status >= 500) return Pending{client.address() + " is not ready"};
   for (const JsonBody& plugin : answerIn(checked(status)).objects("plugins"))
     if (plugin.text("kind") == "store" && plugin.text("id") != wanted &&
         plugin.text("id") != withoutRolePrefix("store", wanted))
-      return Standing{client.address() + " runs with the store " + cell(plugin, "id")};
+      return Pending{client.address() + " runs with the store " + cell(plugin, "id")};
   if (client.get("/ready").status == 200) return std::nullopt;
-  return Standing{client.address() + " has the store " + wanted + ", and is not ready yet"};
+  return Pending{client.address() + " has the store " + wanted + ", and is not ready yet"};
 } catch (const http::ClientError& error) {
-  return Standing{error.what()};
+  return Pending{error.what()};
 }
 
 }  // namespace
 
 void storeWait(const Session& session, const Arguments& arguments) {
   const std::string& wanted = arguments.word(0);
-  const Duration longest = parseWait(arguments).value_or(kUsualWait);
+  const Duration timeout = parseWait(arguments).value_or(kUsualWait);
   std::optional<ChangeInDirectory> directory;
   if (arguments.words().size() > 1) directory.emplace(arguments.word(1), wanted);
-  const Waited waited = waitUntil(longest, [&] {
-    const auto copying = directory ? directory->look() : std::nullopt;
-    return copying ? copying : standingOfNode(session.client, wanted);
+  const Waited waited = waitUntil(timeout, [&] {
+    const auto copying = directory ? directory->pollOnce() : std::nullopt;
+    return copying ? copying : pendingAtNode(session.client, wanted);
   });
   if (!waited.done)
-    throw RequestRefused("the node does not serve with " + wanted + " after " + formatDuration(longest) +
+    throw RequestRefused("the node does not serve with " + wanted + " after " + formatDuration(timeout) +
                          ": " + waited.last);
   JsonText json;
   if (session.output == Output::Json)

@@ -1,6 +1,7 @@
 // `clusterkit can-stop` tells whether the cluster can spare a node now, for rolling restarts.
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "base/json_text.hpp"
 #include "base/reported_state.hpp"
@@ -19,6 +20,10 @@ using namespace std::chrono_literals;
 struct StopResult {
   bool canStop = false, permanent = false;
   std::string reason;
+
+  static StopResult allowed(std::string why) { return {.canStop = true, .reason = std::move(why)}; }
+  static StopResult notNow(std::string why) { return {.reason = std::move(why)}; }
+  static StopResult notEver(std::string why) { return {.permanent = true, .reason = std::move(why)}; }
 };
 
 bool isNodeReady(const std::string& address, http::HttpClient& client) try {
@@ -37,26 +42,27 @@ StopResult canStopByHealth(http::HttpClient& client, const std::string& id, cons
   for (const JsonBody& other : listIn(answerIn(checked(client.get("/nodes?limit=1000"))), "nodes")) {
     if (cell(other, "id") == id || stateIn<NodeStatus>(other, "status") == NodeStatus::Left) continue;
     if (!isNodeReady(cell(other, "ip"), client))
-      return {false, false, "node " + cell(other, "id") + " is not ready"};
+      return StopResult::notNow("node " + cell(other, "id") + " is not ready");
     ++others;
   }
-  if (others == 0) return {false, true, "it is the only node of the cluster"};
+  if (others == 0) return StopResult::notEver("it is the only node of the cluster");
   const http::ClientAnswer response = client.get("/v1/cluster/settings");
   const JsonBody settings = answerIn(response.status == 200 ? response.body : "{}");
   const std::vector<std::string> voters = status.texts("voters");
   if (voters.size() < 3 && std::ranges::count(voters, id) > 0)
-    return {false, others == 1 || settings.number("max_voters").value_or(3) < 3,
-            "the other voters are no quorum"};
+    return {.permanent = others == 1 || settings.number("max_voters").value_or(3) < 3,
+            .reason = "the other voters are no quorum"};
   // A cluster with fewer nodes than copies is never healthy.
   const JsonBody cluster = status.requiredObject("cluster");
   const auto health = stateIn<HealthStatus>(cluster, "health");
   if (health == HealthStatus::Critical ||
       (health != HealthStatus::Healthy && settings.number("replication_factor").value_or(0) <= others + 1))
-    return {false, false, "the cluster is " + cell(cluster, "health") + "; see clusterkit check"};
+    return StopResult::notNow("the cluster is " + cell(cluster, "health") + "; see clusterkit check");
   const auto nodeStatus = stateIn<NodeStatus>(node, "status");
   if (settings.number("replication_factor") == 1U && nodeStatus != NodeStatus::Left)
-    return {false, nodeStatus != NodeStatus::Draining, "the replication factor is 1; drain it first"};
-  return {true, false, "all other nodes are ready"};
+    return {.permanent = nodeStatus != NodeStatus::Draining,
+            .reason = "the replication factor is 1; drain it first"};
+  return StopResult::allowed("all other nodes are ready");
 }
 
 StopResult askAboutStop(Reader& reader, const std::string& id) {
@@ -67,8 +73,8 @@ StopResult askAboutStop(Reader& reader, const std::string& id) {
     return canStopByHealth(reader.client(), id, node);
   }
   if (response.status == 429 || response.status > 501)
-    return {false, false,
-            reader.client().address() + " responds with status " + std::to_string(response.status)};
+    return StopResult::notNow(reader.client().address() + " responds with status " +
+                              std::to_string(response.status));
   const JsonBody body = answerIn(checked(response));
   return {body.flag("can_stop") == true, body.flag("permanent") == true, body.requiredText("reason")};
 }
@@ -85,15 +91,15 @@ void canStop(const Session& session, const Arguments& arguments) {
           : arguments.word(0);
   Reader reader(session);
   StopResult result;
-  waitUntil(timeout.value_or(Duration()), [&]() -> std::optional<Standing> {
+  waitUntil(timeout.value_or(Duration()), [&]() -> std::optional<Pending> {
     try {
       result = askAboutStop(reader, id);
     } catch (const http::ClientError& error) {
       if (!timeout) throw;
-      result = {false, false,
-                error.what()};  // The node that is asked may be the one that has just restarted.
+      // The node that is asked may be the one that has just restarted.
+      result = StopResult::notNow(error.what());
     }
-    return result.canStop || result.permanent ? std::nullopt : std::optional(Standing{result.reason});
+    return result.canStop || result.permanent ? std::nullopt : std::optional(Pending{result.reason});
   });
   if (session.output == Output::Json) {
     JsonText json;

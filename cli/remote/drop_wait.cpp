@@ -22,11 +22,11 @@ class DropWait {
   DropWait(http::HttpClient& node, std::uint64_t drainedAt) : node_(node), drainedAt_(drainedAt) {}
 
   // Returns nothing when waiting is over. problem() then has the result.
-  std::optional<Standing> look() {
+  std::optional<Pending> pollOnce() {
     if (!hasApplied_) hasApplied_ = read("/v1/status").requiredNumber("applied_index") >= drainedAt_;
     if (!hasApplied_) return unlessIdle({"the node has not learned of the drain's end"});
     for (const JsonBody& sink : listIn(read("/v1/sinks"), "sinks"))
-      if (sink.flag("copies") == true) return lookAtHook(sink);
+      if (sink.flag("copies") == true) return pendingDrops(sink);
     return end("the node has no drop hook");
   }
   const std::string& problem() const { return problem_; }
@@ -34,7 +34,7 @@ class DropWait {
  private:
   JsonBody read(const std::string& target) { return answerIn(checked(node_.get(target))); }
 
-  std::optional<Standing> lookAtHook(const JsonBody& sink) {
+  std::optional<Pending> pendingDrops(const JsonBody& sink) {
     const std::string name = "sink " + cell(sink, "name");
     const auto state = stateIn<SinkState>(sink, "state");
     const std::string error = cell(sink, "last_error"), cause = error.empty() ? "" : " (" + error + ")";
@@ -54,12 +54,12 @@ class DropWait {
   }
 
   // A hook is not called while its server is down, or while the new owners do not serve.
-  std::optional<Standing> unlessIdle(Standing standing) {
-    if (std::chrono::steady_clock::now() - activeAt_ < kIdleHookTimeout) return standing;
-    return end(standing.text + ", and makes no progress");
+  std::optional<Pending> unlessIdle(Pending pending) {
+    if (std::chrono::steady_clock::now() - activeAt_ < kIdleHookTimeout) return pending;
+    return end(pending.text + ", and makes no progress");
   }
 
-  std::optional<Standing> end(std::string problem) {
+  std::optional<Pending> end(std::string problem) {
     problem_ = std::move(problem);
     return std::nullopt;
   }
@@ -83,14 +83,14 @@ bool hasCopyHooks(const Session& session, const JsonBody& node) {
 
 }  // namespace
 
-std::string awaitDrops(const Session& session, const http::ClientAnswer& left, Duration longest) {
+std::string awaitDrops(const Session& session, const http::ClientAnswer& left, Duration timeout) {
   const JsonBody node = answerIn(left.body);
   std::string problem;
   try {
     if (!hasCopyHooks(session, node)) return {};
     const auto client = clientFor(node.requiredText("ip"), session.client.access(), {2s, 5s, 5s});
     DropWait drops(*client, left.number("X-ClusterKit-Index").value_or(0));
-    const Waited waited = waitUntil(longest, [&drops] { return drops.look(); });
+    const Waited waited = waitUntil(timeout, [&drops] { return drops.pollOnce(); });
     problem = waited.done ? drops.problem() : "the wait has timed out, and " + waited.last;
   } catch (const std::runtime_error& error) {
     problem = std::string("the state of its drop hook is unknown: ") + error.what();

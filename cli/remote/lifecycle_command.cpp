@@ -25,23 +25,23 @@ std::string targetOnOneNode(const Session& session, const Arguments& arguments, 
   return serviceTarget(arguments, action);
 }
 
-using NodeProgressOf = std::optional<Standing> (*)(const JsonBody& node);
+using NodeProgressOf = std::optional<Pending> (*)(const JsonBody& node);
 
-std::optional<Standing> whilePrimary(const JsonBody& node) {
+std::optional<Pending> whilePrimary(const JsonBody& node) {
   const std::size_t left = node.requiredObject("partitions").texts("primary").size();
   if (left == 0) return std::nullopt;
-  return Standing{cell(node, "id") + " is the primary of " + counted(left, "partition") +
-                  " that no other owner has taken over"};
+  return Pending{cell(node, "id") + " is the primary of " + counted(left, "partition") +
+                 " that no other owner has taken over"};
 }
 
-std::optional<Standing> whileCatchingUp(const JsonBody& node) {
+std::optional<Pending> whileCatchingUp(const JsonBody& node) {
   if (const auto application = stateIn<ApplicationStatus>(node, "application");
       (!application.empty() && application != ApplicationStatus::Passing) ||
       stateIn<NodeStatus>(node, "status") == NodeStatus::Down)
-    return Standing{"the service is not passing on " + cell(node, "id")};
+    return Pending{"the service is not passing on " + cell(node, "id")};
   const std::uint64_t left = node.number("partitions_not_in_sync").value_or(0);
   if (left == 0) return std::nullopt;
-  return Standing{cell(node, "id") + " is catching up on " + counted(left, "partition")};
+  return Pending{cell(node, "id") + " is catching up on " + counted(left, "partition")};
 }
 
 // Partitions do not depend on a service that is not followed, so there is nothing to wait for then.
@@ -60,15 +60,15 @@ void finishChange(const Session& session, const http::ClientAnswer& change, std:
 http::ClientAnswer postStart(const Session& session, const std::string& target, Duration timeout) {
   const http::Header key{"Idempotency-Key", "starting-" + hex64(random64())};
   http::ClientAnswer response;
-  const Waited waited = waitUntil(timeout, [&]() -> std::optional<Standing> {
+  const Waited waited = waitUntil(timeout, [&]() -> std::optional<Pending> {
     try {
       response = session.client.post(target, "", {key});
       if (response.status == 429 || response.status >= 502) checked(response);
       return std::nullopt;
     } catch (const http::ClientError& error) {
-      return Standing{error.what()};
+      return Pending{error.what()};
     } catch (const RequestRefused& error) {
-      return Standing{error.what()};
+      return Pending{error.what()};
     }
   });
   if (!waited.done)

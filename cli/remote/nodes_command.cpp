@@ -48,13 +48,13 @@ std::uint64_t copiesOf(const JsonBody& node) {
 }
 
 void awaitDrain(const Session& session, const Arguments& arguments, const http::ClientAnswer& begun,
-                Duration longest) {
+                Duration timeout) {
   const std::string& id = arguments.word(0);
   const auto refusal = http::parseErrorResponse(begun);
   // The node may have left through an earlier drain.
   const bool mayHaveLeft = refusal && refusal->code == "illegal_transition";
   std::uint64_t most = mayHaveLeft ? 0 : copiesOf(answerIn(checked(begun)));
-  const auto progressOf = [&](const http::ClientAnswer& response) -> std::optional<Standing> {
+  const auto progressOf = [&](const http::ClientAnswer& response) -> std::optional<Pending> {
     const JsonBody node = answerIn(checked(response));
     const std::uint64_t left = copiesOf(node);
     // Leaving clears the drain request.
@@ -64,15 +64,15 @@ void awaitDrain(const Session& session, const Arguments& arguments, const http::
     if (!hasLeft && node.flag("drain_requested") == false)
       throw RequestRefused("the drain of " + id + " was cancelled");
     most = std::max(most, left);
-    return Standing{id + " is " + cell(node, "status") + " and has " + counted(left, "partition") +
-                        (left == 0 ? "; its vote or the hooks of the moves are pending" : ""),
-                    most - left, most};
+    return Pending{id + " is " + cell(node, "status") + " and has " + counted(left, "partition") +
+                       (left == 0 ? "; its vote or the hooks of the moves are pending" : ""),
+                   most - left, most};
   };
   const auto began = std::chrono::steady_clock::now();
   const http::ClientAnswer drained =
-      awaitChange(session, begun, nodeTarget(arguments), longest, "the drain", progressOf);
+      awaitChange(session, begun, nodeTarget(arguments), timeout, "the drain", progressOf);
   const std::string leftover =
-      awaitDrops(session, drained, longest - (std::chrono::steady_clock::now() - began));
+      awaitDrops(session, drained, timeout - (std::chrono::steady_clock::now() - began));
   if (!leftover.empty()) say(leftover + "; see clusterkit check");
   printDone(session, drained.body,
             id + " has left and owns nothing" + (leftover.empty() ? ": you can stop it" : ""));
@@ -103,14 +103,14 @@ void nodes(const Session& session, const Arguments&) {
 }
 
 void drain(const Session& session, const Arguments& arguments) {
-  const auto longest = parseWait(arguments);
+  const auto timeout = parseWait(arguments);
   if (arguments.value("--dry-run")) {
-    if (longest) arguments.refuse("only one of --dry-run and --wait is possible");
+    if (timeout) arguments.refuse("only one of --dry-run and --wait is possible");
     return printDrainPreview(session,
                              checked(session.client.post(nodeTarget(arguments) + "/drain?dry_run=true", "")));
   }
   const http::ClientAnswer response = session.client.post(nodeTarget(arguments) + "/drain", "");
-  if (longest) return awaitDrain(session, arguments, response, *longest);
+  if (timeout) return awaitDrain(session, arguments, response, *timeout);
   const auto node = shownUnlessForPeople(session, checked(response));
   if (!node) return;
   const std::string& id = arguments.word(0);

@@ -67,10 +67,10 @@ bool awaitsNextPart(const Session& session, const JsonBody& response) {
   }
 }
 
-std::optional<Standing> standingOfRebalance(const Session& session, const http::ClientAnswer& response) {
+std::optional<Pending> pendingMoves(const Session& session, const http::ClientAnswer& response) {
   const JsonBody answer = answerIn(checked(response));
   const auto present = answer.object("rebalance");
-  if (!present && awaitsNextPart(session, answer)) return Standing{"the remaining moves are being planned"};
+  if (!present && awaitsNextPart(session, answer)) return Pending{"the remaining moves are being planned"};
   if (!present) return std::nullopt;
   std::string text = movedIn(*present);
   if (stateIn<RebalanceStatus>(answer, "state") == RebalanceStatus::Paused)
@@ -80,20 +80,20 @@ std::optional<Standing> standingOfRebalance(const Session& session, const http::
   else if (const auto handoffs = present->objects("handoffs"); !handoffs.empty())
     text +=
         ", " + cell(handoffs.front(), "partition") + " waits for " + listCell(handoffs.front(), "waiting");
-  return Standing{text, present->requiredNumber("partitions_moved"),
-                  present->requiredNumber("partitions_to_move")};
+  return Pending{text, present->requiredNumber("partitions_moved"),
+                 present->requiredNumber("partitions_to_move")};
 }
 
 // Returns the status once no rebalance is in progress. If the awaited rebalance was cancelled, it prints the
 // status and throws CommandFailed. `wasUnderWay` means that a rebalance was already in progress, so the last
 // one is what the user has waited for.
-std::string awaitRebalance(const Session& session, const http::ClientAnswer& begun, Duration longest,
+std::string awaitRebalance(const Session& session, const http::ClientAnswer& begun, Duration timeout,
                            bool wasUnderWay) {
-  std::string body = awaitChange(session, begun, kRebalance, longest, "the rebalance",
+  std::string body = awaitChange(session, begun, kRebalance, timeout, "the rebalance",
                                  [&](const http::ClientAnswer& response) {
-                                   auto standing = standingOfRebalance(session, response);
-                                   wasUnderWay = wasUnderWay || standing.has_value();
-                                   return standing;
+                                   auto pending = pendingMoves(session, response);
+                                   wasUnderWay = wasUnderWay || pending.has_value();
+                                   return pending;
                                  })
                          .body;
   const auto last = answerIn(body).object("last");
@@ -111,18 +111,18 @@ bool isConflict(const http::ClientAnswer& response) {
 
 // The user wants an even map, whoever has started the rebalance. One that was already in progress may have
 // been planned before the latest change of nodes or settings, so a second request follows it.
-void rebalanceAndWait(const Session& session, Duration longest) {
-  const auto deadline = std::chrono::steady_clock::now() + longest;
+void rebalanceAndWait(const Session& session, Duration timeout) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
   http::ClientAnswer response = session.client.post(kRebalance, "");
   if (isConflict(response)) {
-    awaitRebalance(session, response, longest, false);
+    awaitRebalance(session, response, timeout, false);
     response = session.client.post(kRebalance, "");
-    longest = std::max<Duration>(
+    timeout = std::max<Duration>(
         std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now()), {});
   }
   const bool started = !isConflict(response);
   if (started) checked(response);
-  printRebalance(session, awaitRebalance(session, response, longest, started));
+  printRebalance(session, awaitRebalance(session, response, timeout, started));
 }
 
 void controlRebalance(const Session& session, const std::string& action) {
@@ -143,7 +143,7 @@ void startRebalance(const Session& session, const Arguments& arguments) {
   if (const std::string what = arguments.word(0, "start"); what != "start")
     throw UsageError("rebalance '" + what + "': expected start, plan, show, pause, resume, cancel, settings" +
                      didYouMean(what, {"start", "plan", "show", "pause", "resume", "cancel", "settings"}));
-  if (const auto longest = parseWait(arguments)) return rebalanceAndWait(session, *longest);
+  if (const auto timeout = parseWait(arguments)) return rebalanceAndWait(session, *timeout);
   const std::string body = checked(session.client.post(kRebalance, ""));
   if (const auto begun = shownUnlessForPeople(session, body))
     session.out.line("rebalance " + cell(*begun, "plan") +
@@ -166,12 +166,12 @@ void planRebalance(const Session& session, const Arguments&) {
 }
 
 void showRebalance(const Session& session, const Arguments& arguments) {
-  const auto longest = parseWait(arguments);
-  if (longest && arguments.has("--watch")) arguments.refuse("only one of --wait and --watch is possible");
+  const auto timeout = parseWait(arguments);
+  if (timeout && arguments.has("--watch")) arguments.refuse("only one of --wait and --watch is possible");
   const http::ClientAnswer response = session.client.get(kRebalance);
   const std::string body = checked(response);
   printRebalance(
-      session, longest ? awaitRebalance(session, response, *longest, answerIn(body).has("rebalance")) : body);
+      session, timeout ? awaitRebalance(session, response, *timeout, answerIn(body).has("rebalance")) : body);
 }
 
 void pauseRebalance(const Session& session, const Arguments&) { controlRebalance(session, "pause"); }

@@ -27,7 +27,7 @@ std::string parseEventNumber(const Arguments& arguments) {
   return arguments.word(1);
 }
 
-Span troubleCount(const JsonBody& sink, const char* field, Tone tone) {
+Span highlightedCount(const JsonBody& sink, const char* field, Tone tone) {
   return {cell(sink, field), sink.number(field) > 0U ? tone : Tone::Plain};
 }
 
@@ -42,7 +42,7 @@ Span stateOf(const JsonBody& sink) {
 // A sink in standby has nothing to deliver, however old its cursor is.
 Span lagOf(const JsonBody& sink) {
   if (stateIn<SinkState>(sink, "state") == SinkState::Standby) return {cell(sink, "lag"), Tone::Plain, "-"};
-  return troubleCount(sink, "lag", Tone::Warning);
+  return highlightedCount(sink, "lag", Tone::Warning);
 }
 
 // A library's error may have several lines. A terminal gets them as one.
@@ -169,7 +169,7 @@ void listSinks(const Session& session, const Arguments&) {
                session.forPeople() ? "DEAD-LETTERED" : "GIVEN UP", "LAST ERROR"});
   for (const JsonBody& sink : listIn(*response, "sinks"))
     table.add({cell(sink, "name"), cell(sink, "plugin", "-"), stateOf(sink), lagOf(sink),
-               cell(sink, "delivered_total"), troubleCount(sink, "dead_letters_total", Tone::Bad),
+               cell(sink, "delivered_total"), highlightedCount(sink, "dead_letters_total", Tone::Bad),
                errorSpan(cell(sink, "last_error", "-"))});
   session.out.table(table, "this node has no sinks");
 }

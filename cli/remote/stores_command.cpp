@@ -44,7 +44,7 @@ void printApplications(const Session& session, const http::ClientAnswer& respons
 }
 
 // Names a followed server whose node is up, and which copy hooks cannot read yet.
-std::optional<Standing> startingServer(const Session& session) {
+std::optional<Pending> startingServer(const Session& session) {
   const http::ClientAnswer applications = session.client.get("/v1/stores"),
                            nodes = session.client.get("/nodes?limit=1000");
   if (applications.status != 200 || nodes.status != 200) return std::nullopt;
@@ -59,7 +59,7 @@ std::optional<Standing> startingServer(const Session& session) {
     if (const auto status = stateIn<NodeStatus>(node, "status");
         node.has("application") && node.number("weight") != 0U && status != NodeStatus::Down &&
         status != NodeStatus::Left && !started.contains(cell(node, "id")))
-      return Standing{"the server of " + cell(node, "id") + " cannot be read yet"};
+      return Pending{"the server of " + cell(node, "id") + " cannot be read yet"};
   return std::nullopt;
 }
 

@@ -36,19 +36,19 @@ Readiness ask(Reader& reader) {
 }  // namespace
 
 void waitUntilReady(const Session& session, const Arguments& arguments) {
-  const std::string longest = arguments.word(0, kMaxPoll);
-  const auto time = parseDuration(longest);
-  if (!time) throw UsageError("wait '" + longest + "': expected a time such as 30s or 2m");
+  const std::string timeout = arguments.word(0, kMaxPoll);
+  const auto time = parseDuration(timeout);
+  if (!time) throw UsageError("wait '" + timeout + "': expected a time such as 30s or 2m");
   session.client.setTimeouts({.connect = 2s, .answer = 2s, .whole = 2s});
   Reader reader(session);
   Readiness now{false, {}};
   const Waited waited = waitUntil(*time, [&] {
     now = ask(reader);
-    return now.ready ? std::nullopt : std::optional(Standing{now.text});
+    return now.ready ? std::nullopt : std::optional(Pending{now.text});
   });
   const std::string& address = reader.client().address();
   if (!waited.done)
-    throw RequestRefused(address + " is not ready" + (*time == time->zero() ? "" : " after " + longest) +
+    throw RequestRefused(address + " is not ready" + (*time == time->zero() ? "" : " after " + timeout) +
                          ": " + now.text);
   session.output == Output::Json ? session.out.json(now.text) : session.out.line(address + " is ready");
 }

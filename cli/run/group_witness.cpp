@@ -15,7 +15,7 @@ constexpr int kWitnessTimeoutMillis = 1000;
 constexpr const char* kWitnessName = "ck-witness";
 
 // A request to the witness, and with `seen` its response.
-struct Testimony {
+struct SignalQuery {
   std::uint32_t number;
   int signal;
   pid_t sender;
@@ -24,20 +24,20 @@ struct Testimony {
 
 // Runs in the witness. Linux signals the newest member of a group first, so the witness has a signal before
 // its parent asks.
-[[noreturn]] void testify(int socket, const ProcessTitle& title) {
+[[noreturn]] void runWitness(int socket, const ProcessTitle& title) {
   // A `pkill -f` for the parent must not match the witness: the signal would be taken for one to the group,
   // and be lost.
   title.set(kWitnessName);
   ::dup2(socket, STDIN_FILENO);
   ::closefrom(STDIN_FILENO + 1);
-  for (Testimony asked{}; ::read(STDIN_FILENO, &asked, sizeof asked) == sizeof asked;) {
+  for (SignalQuery query{}; ::read(STDIN_FILENO, &query, sizeof query) == sizeof query;) {
     sigset_t one;
     sigemptyset(&one);
-    sigaddset(&one, asked.signal);
+    sigaddset(&one, query.signal);
     siginfo_t info{};
     const timespec atOnce{};
-    asked.seen = ::sigtimedwait(&one, &info, &atOnce) == asked.signal && info.si_pid == asked.sender;
-    ::send(STDIN_FILENO, &asked, sizeof asked, MSG_NOSIGNAL);
+    query.seen = ::sigtimedwait(&one, &info, &atOnce) == query.signal && info.si_pid == query.sender;
+    ::send(STDIN_FILENO, &query, sizeof query, MSG_NOSIGNAL);
   }
   ::_exit(0);
 }
@@ -51,7 +51,7 @@ GroupWitness::GroupWitness() {
   const OwnedDescriptor theirs(ends[1]);
   const ProcessTitle title;
   process_ = ::fork();
-  if (process_ == 0) testify(theirs.get(), title);
+  if (process_ == 0) runWitness(theirs.get(), title);
 }
 
 // The witness may have been killed, and then another part of this process has already waited for it.
@@ -62,12 +62,12 @@ GroupWitness::~GroupWitness() {
 }
 
 bool GroupWitness::sawToo(int signal, pid_t sender) {
-  Testimony told{++requests_, signal, sender, 0};
-  if (::send(socket_.get(), &told, sizeof told, MSG_NOSIGNAL | MSG_DONTWAIT) != sizeof told) return false;
+  SignalQuery query{++requests_, signal, sender, 0};
+  if (::send(socket_.get(), &query, sizeof query, MSG_NOSIGNAL | MSG_DONTWAIT) != sizeof query) return false;
   pollfd response{socket_.get(), POLLIN, 0};
   while (::poll(&response, 1, kWitnessTimeoutMillis) == 1 &&
-         ::read(socket_.get(), &told, sizeof told) == sizeof told)
-    if (told.number == requests_) return told.seen != 0;
+         ::read(socket_.get(), &query, sizeof query) == sizeof query)
+    if (query.number == requests_) return query.seen != 0;
   return false;
 }
 

@@ -28,7 +28,8 @@ constexpr std::uint64_t kOtherDescriptors = 64;
 
 void PartitionCommands::begin(const Grant& grant) {
   partitions_.emplace(grant.partition, Partition{grant});
-  sayIfHeard("gained " + inQuotes(grant.partition) + " with epoch " + std::to_string(grant.epoch.value));
+  sayWithoutBlocking("gained " + inQuotes(grant.partition) + " with epoch " +
+                     std::to_string(grant.epoch.value));
 }
 
 void PartitionCommands::end(const std::string& name, pid_t manager) {
@@ -119,7 +120,7 @@ std::vector<std::string> PartitionCommands::takeEnded() {
     if (partition.ends() && !partition.command) names.push_back(name);
   for (const std::string& name : names) {
     const auto failure = partitions_.at(name).grant.lease->failure();
-    sayIfHeard("lost " + inQuotes(name) + (failure ? ", given back as failed: " + *failure : ""));
+    sayWithoutBlocking("lost " + inQuotes(name) + (failure ? ", given back as failed: " + *failure : ""));
     partitions_.erase(name);
   }
   return names;
@@ -155,8 +156,8 @@ void PartitionCommands::ended(Partition& partition, const std::string& how, bool
     return partition.grant.fail("the command " + how);
   partition.pause = doubledPause(steady ? Duration() : partition.pause, kFirstRestartPause, kMaxRestartPause);
   partition.startsAt = now + partition.pause;
-  sayIfHeard("the command of " + inQuotes(partition.grant.partition) + " " + how + "; it starts again in " +
-             formatDuration(partition.pause));
+  sayWithoutBlocking("the command of " + inQuotes(partition.grant.partition) + " " + how +
+                     "; it starts again in " + formatDuration(partition.pause));
 }
 
 }  // namespace clusterkit::cli

@@ -27,8 +27,8 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr int kLookAgainMillis = 50;            // No signal reports that a process has left its session.
-constexpr std::chrono::seconds kLooksStuck(1);  // After this long, a user at the prompt suspects a hang.
+constexpr int kRescanMillis = 50;                    // No signal reports that a process has left its session.
+constexpr std::chrono::seconds kHangNoticeDelay(1);  // After this long, a user at the prompt suspects a hang.
 constexpr std::size_t kMaxKillSwitches = 64;
 
 class CommandProcesses {
@@ -70,10 +70,10 @@ class CommandProcesses {
     if (!mayEndSilently()) return std::nullopt;
     const std::vector<pid_t> left = children(sessions_);
     if (left.empty()) return exitCode_;
-    if (Clock::now() > firstEndedAt_ + kLooksStuck && !std::exchange(toldOfRest_, true) &&
+    if (Clock::now() > firstEndedAt_ + kHangNoticeDelay && !std::exchange(leftoverReported_, true) &&
         ::isatty(STDERR_FILENO) == 1)
-      sayIfHeard("the lock is held until process " + std::to_string(left.front()) +
-                 " of the command has ended");
+      sayWithoutBlocking("the lock is held until process " + std::to_string(left.front()) +
+                         " of the command has ended");
     return std::nullopt;
   }
 
@@ -94,9 +94,9 @@ class CommandProcesses {
   void signalEach(const std::vector<pid_t>& all, int number, pid_t sparedGroup) {
     for (const pid_t process : all) {
       if ((sparedGroup != 0 && ::getpgid(process) == sparedGroup) || ::kill(process, number) == 0) continue;
-      if (errno == EPERM && !std::exchange(toldOfRefusal_, true))
-        sayIfHeard("process " + std::to_string(process) +
-                   " of the command belongs to another user and takes no signal");
+      if (errno == EPERM && !std::exchange(refusalReported_, true))
+        sayWithoutBlocking("process " + std::to_string(process) +
+                           " of the command belongs to another user and takes no signal");
     }
   }
 
@@ -126,7 +126,7 @@ class CommandProcesses {
   int exitCode_ = 0;
   std::set<pid_t> sessions_{::getsid(0)};
   MonotonicTime firstEndedAt_{};
-  bool toldOfRefusal_ = false, toldOfRest_ = false;
+  bool refusalReported_ = false, leftoverReported_ = false;
 };
 
 void carryOut(const SupervisorOrder& order, CommandProcesses& processes, UnitStop& unitStop) {
@@ -160,7 +160,7 @@ void supervise(pid_t command, SupervisorChannels channels, MonotonicTime killAt,
     alarm.setTo(killing ? MonotonicTime::max() : killAt);
     pollfd ready[] = {
         {signals, POLLIN, 0}, {killing ? -1 : orders, POLLIN, 0}, {alarm.descriptor(), POLLIN, 0}};
-    ::poll(ready, std::size(ready), killing || processes.mayEndSilently() ? kLookAgainMillis : -1);
+    ::poll(ready, std::size(ready), killing || processes.mayEndSilently() ? kRescanMillis : -1);
     unitStop.readSignals();
     // Orders come first, because a waiting one may postpone the kill.
     const bool late = ready[1].revents == 0 && !killing && bootNow() >= killAt;
@@ -172,10 +172,10 @@ void supervise(pid_t command, SupervisorChannels channels, MonotonicTime killAt,
     killing |= late;
     // The kill is repeated, because a process may have forked meanwhile.
     if (killing) processes.signal(SIGKILL);
-    if (late) sayIfHeard(supervision.whenLate);
+    if (late) sayWithoutBlocking(supervision.whenLate);
   }
 } catch (const std::exception& error) {
-  sayIfHeard(std::string("the command cannot be supervised, and is killed: ") + error.what());
+  sayWithoutBlocking(std::string("the command cannot be supervised, and is killed: ") + error.what());
   ::_exit(exitCodeOf(SIGKILL));  // The kernel kills the command when its parent exits.
 }
 
@@ -183,7 +183,7 @@ int exitCodeOf(int waitStatus) {
   return WIFSIGNALED(waitStatus) ? 128 + WTERMSIG(waitStatus) : WEXITSTATUS(waitStatus);
 }
 
-void sayIfHeard(const std::string& text) {
+void sayWithoutBlocking(const std::string& text) {
   pollfd error{STDERR_FILENO, POLLOUT, 0};
   const std::string line = "clusterkit: " + printable(text) + "\n";
   if (::poll(&error, 1, 0) == 1) [[maybe_unused]]

@@ -43,6 +43,6 @@ struct SupervisorChannels {
 // Converts a wait status as shells do: a process that was killed gets 128 plus the signal's number.
 int exitCodeOf(int waitStatus);
 // Writes a line to standard error unless that would block, which must not delay the killing of a command.
-void sayIfHeard(const std::string& text);
+void sayWithoutBlocking(const std::string& text);
 
 }  // namespace clusterkit::cli

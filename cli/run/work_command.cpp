@@ -25,7 +25,7 @@ using namespace std::chrono_literals;
 constexpr Duration kStopTimeout = 30s;  // This is half a group's default release_timeout.
 // Wrappers such as `timeout` deliver one interrupt twice: to their child, and to the process group.
 constexpr Duration kSameInterrupt = 100ms;
-constexpr Duration kHastyLeaveTimeout = 500ms;
+constexpr Duration kForcedLeaveTimeout = 500ms;
 
 // The cluster checks the upper limits.
 std::uint32_t countOfFlag(const Arguments& arguments, const std::string& flag, std::uint32_t otherwise) {
@@ -111,11 +111,11 @@ bool workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const Comman
   MonotonicTime leavesSince = MonotonicTime::max(), exitAt = MonotonicTime::max();
   pid_t manager = 0;
   for (bool left = false; !left && bootNow() < exitAt;) {
-    const KeptWorker::News news = worker.next(std::min(commands.nextDue(), exitAt), parent.signals());
+    const KeptWorker::Updates updates = worker.next(std::min(commands.nextDue(), exitAt), parent.signals());
     const std::string node = worker.lastNode();
     if (!node.empty() && !warning.empty() && access.memory->members().empty())
-      sayIfHeard(std::exchange(warning, {}));
-    for (const KeptWorker::Step& step : news.steps)
+      sayWithoutBlocking(std::exchange(warning, {}));
+    for (const KeptWorker::Step& step : updates.steps)
       step.starts ? commands.begin(step.grant) : commands.end(step.grant.partition, manager);
     for (const CommandParent::Signal& signal : parent.takeSignals()) {
       if (signal.number != SIGTERM && signal.number != SIGINT) {
@@ -124,19 +124,19 @@ bool workUntilLeft(KeptWorker& worker, PartitionCommands& commands, const Comman
         leavesSince = bootNow();
         manager = signal.manager;
         worker.leave();
-        if (signal.typed) sayIfHeard("stopping the commands; press Ctrl-C again to kill them");
+        if (signal.typed) sayWithoutBlocking("stopping the commands; press Ctrl-C again to kill them");
       } else if (signal.number == SIGINT && bootNow() >= leavesSince + kSameInterrupt) {
         commands.signal(SIGKILL);
-        exitAt = std::min(exitAt, bootNow() + kHastyLeaveTimeout);
+        exitAt = std::min(exitAt, bootNow() + kForcedLeaveTimeout);
       }
     }
     for (const std::string& partition : commands.takeEnded()) worker.stopped(partition);
     commands.extend();
     commands.checkProgress();
     if (commands.nextDue() <= bootNow()) commands.startDue(clusterVariables(node, nodes, access));
-    for (const ClientError& problem : news.problems)
-      sayIfHeard(problem.what() + (" (" + problem.code() + ")"));
-    left = news.left;
+    for (const ClientError& problem : updates.problems)
+      sayWithoutBlocking(problem.what() + (" (" + problem.code() + ")"));
+    left = updates.left;
   }
   return exitAt == MonotonicTime::max();
 }

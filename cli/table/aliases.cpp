@@ -77,14 +77,14 @@ constexpr Alias kRelatedNames[] = {{"member remove", "remove"},
                                    {"restore", "snapshot restore"}};
 
 constexpr const char* kStartsANode = "nodes are started and joined with clusterkitd; see clusterkitd --help";
-constexpr const char* kNeedsNoCare = "a node compacts its log automatically";
+constexpr const char* kCompactsAutomatically = "a node compacts its log automatically";
 constexpr Alias kWithoutCommand[] = {
     {"agent", kStartsANode},
     {"join", kStartsANode},
     {"member add", kStartsANode},
     {"validate", "clusterkitd --check-config checks a configuration"},
-    {"compaction", kNeedsNoCare},
-    {"defrag", kNeedsNoCare},
+    {"compaction", kCompactsAutomatically},
+    {"defrag", kCompactsAutomatically},
     {"ui", "every node serves the web UI at /ui/; clusterkit status prints the URL"}};
 
 // Returns the first match, so the tables list longer names before shorter ones.

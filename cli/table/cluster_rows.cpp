@@ -11,7 +11,7 @@ CommandBody canStop, explainSubject, pastOwners, simulateChanges;
 
 namespace {
 
-std::vector<Command> lookRows() {
+std::vector<Command> inspectionRows() {
   return {
       {"check",
        "[--watch]",
@@ -153,7 +153,7 @@ std::vector<Command> whyRows() {
 }  // namespace
 
 std::vector<CommandGroup> clusterRows() {
-  return {{"Cluster", lookRows()},
+  return {{"Cluster", inspectionRows()},
           {"Diagnosis", whyRows()},
           {"Nodes", nodeRows()},
           {"Partitions", partitionRows()},

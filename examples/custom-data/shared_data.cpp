@@ -96,7 +96,7 @@ void SharedData::follow(const clusterkit::DataChangedEvent& event) {
   const std::chrono::duration<double, std::milli> after = std::chrono::system_clock::now() - event.time;
   {
     const std::lock_guard lock(mutex_);
-    told_[event.key] = {event.version, after.count()};
+    lastEvents_[event.key] = {event.version, after.count()};
   }
   if (event.key == kCounter) return;  // too many lines
   const std::string value = node_.getLocalData(event.key).value_or(DataValue{"deleted", 0}).bytes;
@@ -111,10 +111,10 @@ std::string SharedData::asJson() const {
     one.set("value", parseObject(key, now.bytes));
     one.set("version", now.version);
     const std::lock_guard lock(mutex_);
-    const auto told = told_.find(key);
-    if (told != told_.end()) {
-      one.set("told_version", told->second.version);
-      one.set("told_after_ms", told->second.afterMs);
+    const auto last = lastEvents_.find(key);
+    if (last != lastEvents_.end()) {
+      one.set("told_version", last->second.version);
+      one.set("told_after_ms", last->second.afterMs);
     }
     all.set(key, one);
   }

@@ -38,7 +38,7 @@ class SharedData {
   void stop() { stopping_ = true; }  // Makes the changes that wait for the cluster fail.
 
  private:
-  struct Told {
+  struct LastEvent {
     std::uint64_t version = 0;
     double afterMs = 0;  // The event arrived this long after the leader accepted the change.
   };
@@ -50,5 +50,5 @@ class SharedData {
   clusterkit::Node& node_;
   std::atomic<bool> stopping_{false};
   mutable std::mutex mutex_;
-  std::map<std::string, Told> told_;  // by key; guarded by mutex_
+  std::map<std::string, LastEvent> lastEvents_;  // by key; guarded by mutex_
 };

@@ -149,7 +149,7 @@ TEST_P(ClosedCluster, WatchesWithTheRuleForThePrefixAlone) {
   EXPECT_EQ(refusal(response), "forbidden, n/a");
 }
 
-TEST_P(ClosedCluster, IsToldNothingByAClientThatDoesNotTrustIt) {
+TEST_P(ClosedCluster, GetsNoRequestFromAClientThatDoesNotTrustIt) {
   EXPECT_EQ(set(*client(field("token", writer_) + R"(,"timeout_ms":500)"), "app/k"),
             "unreachable, not_applied");
 }

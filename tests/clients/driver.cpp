@@ -71,14 +71,14 @@ void addOperation(clusterkit::Transaction& transaction, const Object& one) {
 }
 
 Object resultOf(const Object& operation, const clusterkit::TransactionResult::Operation& result) {
-  Object told;
+  Object json;
   if (operation.has("put") || operation.has("get"))
-    told.set("version", result.version);
+    json.set("version", result.version);
   else
-    told.set("deleted", result.deleted);
+    json.set("deleted", result.deleted);
   if (operation.has("get"))
-    told.set("value", result.bytes ? Poco::Dynamic::Var(*result.bytes) : Poco::Dynamic::Var());
-  return told;
+    json.set("value", result.bytes ? Poco::Dynamic::Var(*result.bytes) : Poco::Dynamic::Var());
+  return json;
 }
 
 const std::set<std::string> kChanges = {"set",    "delete", "delete_prefix", "transact", "offer",

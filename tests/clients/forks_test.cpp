@@ -205,7 +205,7 @@ TEST_F(Forks, LeaveTheShardedStoreWithTheParent) {
   EXPECT_NO_THROW(store->primaryOf("k"));
 }
 
-TEST_F(Forks, TellsAChildThatTheMapWhichWasStaleInItsParentIsCurrent) {
+TEST_F(Forks, NotifiesAChildThatTheMapWhichWasStaleInItsParentIsCurrent) {
   std::atomic<bool> stale = false;
   ClientOptions options = options_;
   options.maxAge = 1min;
@@ -230,14 +230,14 @@ class Suspend : public Forks {
 };
 
 TEST_F(Suspend, EndsALockWhoseTimeHasPassedMeanwhile) {
-  std::atomic<bool> isTold = false;
-  Lock lock(nodes_, "sleeper", {.ttl = 1h, .onLost = [&] { isTold = true; }}, options_);
+  std::atomic<bool> lossReported = false;
+  Lock lock(nodes_, "sleeper", {.ttl = 1h, .onLost = [&] { lossReported = true; }}, options_);
   ASSERT_TRUE(lock.acquire(30s));
   cluster_->node(1).process().freeze();  // else a renewal could show that the session still lives
   secondsSuspended = 3600;
   EXPECT_FALSE(lock.held());
   EXPECT_LT(lock.heldUntil(), std::chrono::steady_clock::now());
-  EXPECT_TRUE(eventually([&] { return isTold.load(); }));
+  EXPECT_TRUE(eventually([&] { return lossReported.load(); }));
   cluster_->node(1).process().signal(SIGCONT);
 }
 

@@ -12,19 +12,19 @@ const std::string kMaxAgeOption = R"(,"max_age_ms":2000)";
 const std::string kAskForOwners = R"({"do":"owners","key":"k"})";
 
 // A busy machine may add pairs of calls, so the scenarios look only at the last call.
-bool lastToldStale(DriverProcess& client) {
+bool lastReportedStale(DriverProcess& client) {
   const auto calls = client.ask(R"({"do":"stale"})")->getArray("calls");
   for (unsigned i = 0; i < calls->size(); ++i) EXPECT_EQ(calls->getElement<bool>(i), i % 2 == 0);
   return calls->size() % 2 == 1;
 }
 
 bool becomesCurrent(DriverProcess& client) {
-  return eventually([&] { return client.ask(kAskForOwners)->has("primary") && !lastToldStale(client); });
+  return eventually([&] { return client.ask(kAskForOwners)->has("primary") && !lastReportedStale(client); });
 }
 
 bool becomesStale(DriverProcess& client) {
   return eventually(
-      [&] { return lastToldStale(client) && refusal(client.ask(kAskForOwners)) == "stale_map, n/a"; });
+      [&] { return lastReportedStale(client) && refusal(client.ask(kAskForOwners)) == "stale_map, n/a"; });
 }
 
 TEST_P(Clients, ReportsAStaleMapWhileItsNodeIsFrozenUnlessItHasAnother) {

@@ -216,7 +216,7 @@ TEST_P(Clients, GoesOnWhenItsNodeIsKilledAndComesBack) {
   EXPECT_TRUE(eventually([&] { return text(primary()) == ownersBy(cluster().node(2), "user:123"); }));
 }
 
-TEST_P(Clients, IsToldOfEventsThatAreNotKeptAnyMore) {
+TEST_P(Clients, IsNotifiedOfEventsThatAreNotKeptAnyMore) {
   TestCluster small(Settings{{"events.retain", "100"}});
   TestNode& node = small.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));

@@ -245,7 +245,7 @@ TEST_P(Clients, SendsATransactionWhoseEscapesWouldExceedTheBodyLimit) {
 }
 
 // No event tells of that release, and the new events have lower numbers than those that the waiter has seen.
-TEST_P(Clients, GetsTheLockThatItWaitsForWhenTheClusterIsFoundedAnew) {
+TEST_P(Clients, GetsTheLockThatItWaitsForWhenTheClusterIsBootstrappedAgain) {
   TestCluster lonely;
   TestNode& node = lonely.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); })) << node.log();

@@ -96,7 +96,7 @@ TEST_F(ConsulKv, ABlockingQueryEndsWhenTheNodeStalls) {
   put("kv/a", "1");
   RawClient watcher(server_.port());
   watcher.send(textOf("GET", "kv/a?stale&wait=60s&index=" + get("kv/a").header("X-Consul-Index")));
-  cluster_.stall(Stall{false, true, {Wait{WaitCause::Leader}}});
+  cluster_.stall(Stall{.reads = true, .waits = {Wait{WaitCause::Leader}}});
   const RawResponse response = watcher.receive().value_or(RawResponse());
   EXPECT_EQ(response.status, 500);
   EXPECT_THAT(response.body, StartsWith("No cluster leader"));

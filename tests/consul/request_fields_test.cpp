@@ -63,7 +63,7 @@ TEST_F(ConsulFields, OneThatIsNotServedIsRefusedOnEveryRouteAndChangesNothing) {
   EXPECT_EQ(cluster_.state()->appliedIndex, before);
 }
 
-TEST_F(ConsulFields, AMisspelledOneIsRefusedAndTheLogTellsOfOneThatNobodyKnows) {
+TEST_F(ConsulFields, AMisspelledOneIsRefusedAndAnUnknownOneIsLogged) {
   EXPECT_EQ(service(R"("Tag":["eu"])").body, R"(Request decode failed: json: unknown field "Tag")");
   EXPECT_EQ(service(R"("Colour":"red")").status, 200);
   EXPECT_THAT(ignored(), testing::ElementsAre(testing::EndsWith(": Colour")));

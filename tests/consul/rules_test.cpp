@@ -34,7 +34,7 @@ TEST_F(ConsulRules, AClosedClusterWantsATokenInAnyOfItsThreePlaces) {
   EXPECT_EQ(get("agent/services?token=" + token_).status, 403);
 }
 
-TEST_F(ConsulRules, ClientsCanTellAWrongTokenFromAMissingRule) {
+TEST_F(ConsulRules, ClientsCanDistinguishAWrongTokenFromAMissingRule) {
   close();
   EXPECT_THAT(get("kv/app/a?token=wrong").body, StartsWith("ACL not found"));
   EXPECT_THAT(get("kv/app/a").body, StartsWith("Permission denied"));

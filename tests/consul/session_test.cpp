@@ -25,7 +25,7 @@ TEST_F(ConsulSessions, PatroniGetsTwiceItsTimeAndReadsBackWhatItSent) {
           R"(","Name":"pg-n1","Node":"node-1","LockDelay":1000000,"Behavior":"delete","TTL":"15.0s","NodeChecks":[],"ServiceChecks":null,)"));
 }
 
-TEST_F(ConsulSessions, DependOnTheHealthOfTheirNodeUnlessToldOtherwise) {
+TEST_F(ConsulSessions, DependOnTheHealthOfTheirNodeByDefault) {
   const std::string id = newSession("{}");
   EXPECT_EQ(specOf(id).checks, std::vector<std::string>{std::string(kNodeCheck)});
   EXPECT_EQ(specOf(id).ttl, 0s);

@@ -53,7 +53,14 @@ std::vector<std::string> everyNewPeerMessage() {
                               CommitWait{LogIndex(70000), true, {leader}},
                               MassFailure{{leader}, time},
                               AwaitedSink{leader, "copy", 5000}};
-  const SinkProgress program{"(program store)", {}, false, 0, {}, false, true, true, 319, true, true, delay};
+  const SinkProgress program{.name = "(program store)",
+                             .delivered = {},
+                             .unfiltered = true,
+                             .hasFailedCopies = true,
+                             .pendingCalls = 319,
+                             .inactive = true,
+                             .awaited = true,
+                             .reportAge = delay};
   NodeConditions unfiltered;
   unfiltered.awaitedSink = AwaitedSink{leader, "audit", 320, true};
   return {full(Probe{305, time, news}),

@@ -77,7 +77,7 @@ TEST_F(TlsRefusal, ServersLearnTheNameOfAClient) {
   EXPECT_EQ(other.server.client().name, "ops@example.org");
 }
 
-TEST_F(TlsRefusal, AClientWithoutACertificateIsToldToShowOne) {
+TEST_F(TlsRefusal, AClientWithoutACertificateIsAdvisedToShowOne) {
   TwoEnds optional(askingServer(ClientCertificates::Optional), client());
   EXPECT_TRUE(optional.shakeHands());
   EXPECT_EQ(optional.server.client().name, "");

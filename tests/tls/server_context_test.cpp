@@ -41,7 +41,7 @@ TEST_F(TlsChange, IsTakenOnceAndAtMostASecondLate) {
   EXPECT_EQ(news_[0].what, News::What::Taken);
 }
 
-TEST_F(TlsChange, ToFilesThatCannotBeUsedLeavesTheOldOnesInForceAndIsToldOnce) {
+TEST_F(TlsChange, ToFilesThatCannotBeUsedLeavesTheOldOnesInForceAndIsReportedOnce) {
   const Certificate own = authority_.issue("own");
   ServerContext context = contextOf(own);
   const auto before = context.at(later());

@@ -44,7 +44,7 @@ TEST_F(TlsStream, TakesWhatWasReceivedBeforeItBegan) {
   EXPECT_EQ(ends_.client.shakeHands(), State::Ready) << ends_.client.failure().text;
 }
 
-TEST_F(TlsStream, GathersSmallPiecesAndTellsWhatHasLeftOfLargeOnes) {
+TEST_F(TlsStream, GathersSmallPiecesAndReportsHowMuchOfLargeOnesWasSent) {
   ASSERT_TRUE(ends_.shakeHands());
   const std::string large(3'000'000, 'x');
   const std::array pieces{pieceOf("head "), pieceOf("and body "), pieceOf(large)};
@@ -80,7 +80,7 @@ TEST_F(TlsStream, GivesASmallBufferItsPartAndKeepsTheRest) {
   EXPECT_EQ(all, "first second third");
 }
 
-TEST_F(TlsStream, TellsAnEndFromABrokenConnection) {
+TEST_F(TlsStream, DistinguishesAnEndFromABrokenConnection) {
   ASSERT_TRUE(ends_.shakeHands());
   write(ends_.server, "bye");
   ends_.server.end();

@@ -19,13 +19,13 @@ bool ownsAny(const TestNode& asked, const TestNode& node) {
          });
 }
 
-void expectAllTold(const Hook& hook, const std::vector<std::uint64_t>& events) {
+void expectAllDelivered(const Hook& hook, const std::vector<std::uint64_t>& events) {
   const auto missing = [&] {
-    std::set<std::uint64_t> told;
-    for (const Told& event : hook.told()) told.insert(event.seq);
+    std::set<std::uint64_t> delivered;
+    for (const Told& event : hook.told()) delivered.insert(event.seq);
     std::vector<std::uint64_t> out;
     for (const std::uint64_t seq : events)
-      if (told.empty() || (seq > *told.begin() && !told.contains(seq))) out.push_back(seq);
+      if (delivered.empty() || (seq > *delivered.begin() && !delivered.contains(seq))) out.push_back(seq);
     return out;
   };
   EXPECT_TRUE(eventually([&] { return missing().empty(); })) << testing::PrintToString(missing());
@@ -114,7 +114,7 @@ void MixedCluster::operate() {
   ASSERT_TRUE(waitUntil([&] { return isWhole(); }));
 }
 
-void MixedCluster::expectSinksWereTold() {
+void MixedCluster::expectSinksGotAllEvents() {
   const auto oldest = node(1).json("/v1/events")->optValue<std::uint64_t>("oldest_seq", 1);
   const std::string since = "/v1/events?limit=1000&since=" + std::to_string(oldest - 1);
   const auto response = node(1).json(since + "&types=" + kMemberEvents)->getArray("events");
@@ -122,8 +122,9 @@ void MixedCluster::expectSinksWereTold() {
   std::vector<std::uint64_t> events;
   for (unsigned i = 0; i < response->size(); ++i)
     events.push_back(response->getObject(i)->getValue<std::uint64_t>("seq"));
-  expectAllTold(leadersHook_, events);
-  for (std::size_t number = 1; number <= kNodes; ++number) expectAllTold(*ownHooks_.at(number - 1), events);
+  expectAllDelivered(leadersHook_, events);
+  for (std::size_t number = 1; number <= kNodes; ++number)
+    expectAllDelivered(*ownHooks_.at(number - 1), events);
 }
 
 }  // namespace clusterkit::test

@@ -36,7 +36,7 @@ class MixedCluster : public TestCluster {
   void operate();
 
   // Checks that each sink got every membership event since its first, whichever version delivered it.
-  void expectSinksWereTold();
+  void expectSinksGotAllEvents();
 
  private:
   // The request is repeated while it is refused for lack of a leader.

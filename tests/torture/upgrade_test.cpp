@@ -180,7 +180,7 @@ TEST_P(Upgrade, LosesNothingForwardAndBackWhileClientsWork) {
     std::cout << "  nothing to finish: both versions have feature level " << level("level") << std::endl;
   }
   std::cout << "  " << expectNothingWrong(cluster_, kNodes, *clients_, *followers_) << std::endl;
-  cluster_.expectSinksWereTold();
+  cluster_.expectSinksGotAllEvents();
   for (std::size_t number = 1; number <= kNodes; ++number) EXPECT_EQ(cluster_.node(number).stop(), 0);
 }
 

@@ -14,9 +14,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-void expectEqual(const std::string& what, std::uint64_t told, std::uint64_t expected) {
-  if (told != expected)
-    breach(what + " is " + std::to_string(told) + ", expected " + std::to_string(expected));
+void expectEqual(const std::string& what, std::uint64_t reported, std::uint64_t expected) {
+  if (reported != expected)
+    breach(what + " is " + std::to_string(reported) + ", expected " + std::to_string(expected));
 }
 
 // `kinds` maps a node's number to its CK_MEMBER_ kind. The kinds are ignored if the quorum is external.

@@ -44,7 +44,7 @@ void Cluster::awaitEngine(ConsensusNode& founder) {
   quorumOutside_ = engine->quorumOutside();
   const auto settled = [&] {
     engine = engineOf(founder.instance());
-    const std::uint32_t problem = engine ? engine->told.problem : CK_PROBLEM_NONE;
+    const std::uint32_t problem = engine ? engine->raw.problem : CK_PROBLEM_NONE;
     return founder.role() == CK_ROLE_LEADER || problem == CK_PROBLEM_DENIED || problem == CK_PROBLEM_FOREIGN;
   };
   loop_.runUntil(settled, loop_.timeout() / 3);
@@ -89,8 +89,8 @@ ConsensusNode& Cluster::start(int number) {
   trial_.define("cluster", name_);
   auto started = std::make_unique<ConsensusNode>(trial_, component_, identity(number), oracle_, network_);
   for (ConsensusNode* other : running()) {
-    other->tellPeer(started->identity().member, true);
-    started->tellPeer(other->identity().member, true);
+    other->notifyOfPeer(started->identity().member, true);
+    started->notifyOfPeer(other->identity().member, true);
   }
   return *(nodes_[number] = std::move(started));
 }
@@ -98,7 +98,7 @@ ConsensusNode& Cluster::start(int number) {
 // The node leaves the map first, because the loop runs while a node is destroyed.
 void Cluster::stop(int number) {
   nodes_.extract(number).mapped().reset();
-  for (ConsensusNode* other : running()) other->tellPeer(identity(number).member, false);
+  for (ConsensusNode* other : running()) other->notifyOfPeer(identity(number).member, false);
 }
 
 void Cluster::cutPower(const std::vector<int>& numbers) {

@@ -40,7 +40,7 @@ void leases(Trial& trial) {
   const auto allowed = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-'; };
   if (facts.name.empty() || !std::ranges::all_of(facts.name, allowed))
     breach("the name of the engine is " + inQuotes(facts.name) + "; allowed: a-z, 0-9 and -");
-  if (facts.told.failover == 0) breach("the failover time of the engine is 0");
+  if (facts.raw.failover == 0) breach("the failover time of the engine is 0");
   Cluster cluster(trial, 3);
   awaitHolders(trial, cluster, "all three members");
   const ReportedEngineStatus running = requireEngineStatus(cluster.awaitLeader().instance());

@@ -44,7 +44,7 @@ void needStore(const Trial& trial) {
 
 // One follower has a command on its disk, the leader has it only in memory, and the third node lacks it. Then
 // the leader loses power, and continues with the third node.
-void outrunTheLeadersDisk(Trial& trial, Cluster& cluster) {
+void cutPowerOfSlowLeader(Trial& trial, Cluster& cluster) {
   const Circumstance after("after a power cut of a leader whose disk was slow");
   const int leader = cluster.awaitLeader().identity().node, third = leader % 3 + 1, holder = third % 3 + 1;
   cluster.isolate({third});
@@ -143,7 +143,7 @@ void powerLoss(Trial& trial) {
       cluster.converge();
     });
   if (trial.has(CK_COMPONENT_NEEDS_STORE) && trial.has(CK_COMPONENT_NEEDS_TRANSPORT))
-    outrunTheLeadersDisk(trial, cluster);
+    cutPowerOfSlowLeader(trial, cluster);
 }
 
 void backPressure(Trial& trial) {

@@ -25,18 +25,18 @@ std::optional<ReportedEngineStatus> engineOf(const Instance& instance) {
   const auto& table = instance.table<ck_consensus_engine_1>(CK_CONSENSUS_ENGINE);
   std::array<std::uint64_t, 2 * std::size_t{kMaxTrialNodes}> holders{};
   ReportedEngineStatus reported;
-  ck_engine_status& told = reported.told;
-  told.size = sizeof told;
-  told.holders_out = holders.data();
-  told.holders_capacity = holders.size();
+  ck_engine_status& raw = reported.raw;
+  raw.size = sizeof raw;
+  raw.holders_out = holders.data();
+  raw.holders_capacity = holders.size();
   const InCall call("status of the engine");
-  expectStatus(table.status(instance.self(), &told), CK_OK, "status of the engine");
-  told.holders_out = nullptr;
-  reported.name = endedText(told.name, sizeof told.name, "name");
-  reported.text = endedText(told.text, sizeof told.text, "text");
-  if ((told.flags & CK_ENGINE_HOLDERS_KNOWN) != 0)
+  expectStatus(table.status(instance.self(), &raw), CK_OK, "status of the engine");
+  raw.holders_out = nullptr;
+  reported.name = endedText(raw.name, sizeof raw.name, "name");
+  reported.text = endedText(raw.text, sizeof raw.text, "text");
+  if ((raw.flags & CK_ENGINE_HOLDERS_KNOWN) != 0)
     reported.holders.emplace(holders.data(),
-                             holders.data() + std::min<std::size_t>(told.holders_count, holders.size()));
+                             holders.data() + std::min<std::size_t>(raw.holders_count, holders.size()));
   return reported;
 }
 
@@ -249,11 +249,11 @@ void ConsensusNode::restore(const ck_snap_meta& meta, ck_token token) {
 }
 
 ck_consensus_status ConsensusNode::status() {
-  ck_consensus_status told{};
-  told.size = sizeof told;
+  ck_consensus_status reported{};
+  reported.size = sizeof reported;
   const InCall call("status");
-  expectStatus(table_.status(instance_.self(), &told), CK_OK, "status");
-  return told;
+  expectStatus(table_.status(instance_.self(), &reported), CK_OK, "status");
+  return reported;
 }
 
 void ConsensusNode::propose(std::size_t count, const Then& then) {
@@ -308,7 +308,7 @@ void ConsensusNode::receive(std::uint64_t from, std::uint32_t lane, std::string 
   table_.on_message(instance_.self(), from, lane, &message);
 }
 
-void ConsensusNode::tellPeer(std::uint64_t member, bool up) {
+void ConsensusNode::notifyOfPeer(std::uint64_t member, bool up) {
   later("on_peer", [this, member, up] { table_.on_peer(instance_.self(), member, up ? 1 : 0); });
 }
 

@@ -38,15 +38,13 @@ struct Identity {
 
 // The status that a plugin reports through the table CK_CONSENSUS_ENGINE.
 struct ReportedEngineStatus {
-  ck_engine_status told{};  // Its `holders_out` is null.
+  ck_engine_status raw{};  // Its `holders_out` is null.
   std::string name, text;
   // The members that hold a lease; unset if the plugin does not know them.
   std::optional<std::set<std::uint64_t>> holders;
 
-  bool quorumOutside() const { return (told.flags & CK_ENGINE_QUORUM_OUTSIDE) != 0; }
-  bool stopsWrites() const {
-    return told.problem != CK_PROBLEM_NONE && (told.flags & CK_ENGINE_WARNING) == 0;
-  }
+  bool quorumOutside() const { return (raw.flags & CK_ENGINE_QUORUM_OUTSIDE) != 0; }
+  bool stopsWrites() const { return raw.problem != CK_PROBLEM_NONE && (raw.flags & CK_ENGINE_WARNING) == 0; }
 };
 // Asks the instance for its engine's status. Returns nothing if it does not offer the table.
 std::optional<ReportedEngineStatus> engineOf(const Instance& instance);
@@ -89,7 +87,7 @@ class ConsensusNode {
   Answer stepDown(std::uint64_t to);
 
   void receive(std::uint64_t from, std::uint32_t lane, std::string bytes);
-  void tellPeer(std::uint64_t member, bool up);
+  void notifyOfPeer(std::uint64_t member, bool up);
   void setBusy(bool busy);  // While `busy` is true, the `commit` upcall returns CK_AGAIN.
   // Stops the plugin. Unless the power was cut, it saves the store's contents in the identity.
   void stop();

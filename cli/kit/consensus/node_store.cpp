@@ -49,8 +49,8 @@ ck_store_image NodeStore::image() const {
 
 Contents NodeStore::afterPowerCut() {
   Contents left = durable_;
-  const std::size_t lucky = random_.percent(70) ? 0 : random_.below(unsynced_.size() + 1);
-  for (std::size_t i = 0; i < lucky; ++i) left.apply(unsynced_[i]);
+  const std::size_t surviving = random_.percent(70) ? 0 : random_.below(unsynced_.size() + 1);
+  for (std::size_t i = 0; i < surviving; ++i) left.apply(unsynced_[i]);
   return left;
 }
 

@@ -16,7 +16,7 @@ std::string nodeText(int node) { return "node " + std::to_string(node); }
 }  // namespace
 
 std::string Oracle::newCommand() {
-  return proposed_.emplace("command " + std::to_string(proposed_.size() + 1), Fate()).first->first;
+  return proposed_.emplace("command " + std::to_string(proposed_.size() + 1), Proposal()).first->first;
 }
 
 void Oracle::committed(int node, std::size_t position, const ck_committed& entry) {
@@ -31,19 +31,19 @@ void Oracle::committed(int node, std::size_t position, const ck_committed& entry
              placed(known.command, known.index, known.epoch));
     return;
   }
-  const auto fate = proposed_.find(std::string(command));
-  if (fate == proposed_.end()) refuse(", which nobody has proposed");
-  if (fate->second.position != SIZE_MAX) refuse(", which was committed before");
-  if (fate->second.refusal != CK_OK)
-    refuse(", which propose had refused with " + statusName(fate->second.refusal));
+  const auto proposal = proposed_.find(std::string(command));
+  if (proposal == proposed_.end()) refuse(", which nobody has proposed");
+  if (proposal->second.position != SIZE_MAX) refuse(", which was committed before");
+  if (proposal->second.refusal != CK_OK)
+    refuse(", which propose had refused with " + statusName(proposal->second.refusal));
   if (!chosen_.empty() && (entry.index <= chosen_.back().index || entry.epoch < chosen_.back().epoch))
     refuse(" after " + placed(chosen_.back().command, chosen_.back().index, chosen_.back().epoch));
-  fate->second.position = position;
+  proposal->second.position = position;
   chosen_.push_back({entry.index, entry.epoch, std::string(command)});
 }
 
 void Oracle::answered(int node, std::size_t position, const std::string& command, const Answer& response) {
-  Fate& fate = proposed_.at(command);
+  Proposal& proposal = proposed_.at(command);
   const auto refuse = [&](const std::string& why) {
     breach(nodeText(node) + " completed the proposal " + inQuotes(command) + " with " + response.text() +
            why);
@@ -51,10 +51,10 @@ void Oracle::answered(int node, std::size_t position, const std::string& command
   switch (response.status) {
     case CK_UNKNOWN: return;
     case CK_OK:
-      if (fate.position >= position) return refuse(" before it had given the command to commit");
-      if (chosen_[fate.position].index != response.value0)
+      if (proposal.position >= position) return refuse(" before it had given the command to commit");
+      if (chosen_[proposal.position].index != response.value0)
         refuse(" and index " + std::to_string(response.value0) + ", and committed it at " +
-               std::to_string(chosen_[fate.position].index));
+               std::to_string(chosen_[proposal.position].index));
       acknowledged_ = std::max(acknowledged_, response.value0);
       return;
     case CK_NOT_LEADER:
@@ -63,9 +63,9 @@ void Oracle::answered(int node, std::size_t position, const std::string& command
     case CK_UNAVAILABLE:
     case CK_NO_SPACE:
     case CK_INVALID:
-      if (fate.position != SIZE_MAX)
+      if (proposal.position != SIZE_MAX)
         refuse(", which means that it is not done, and the command is committed");
-      fate.refusal = response.status;
+      proposal.refusal = response.status;
       return;
     default: refuse(", which is not a valid result of a proposal");
   }

@@ -43,12 +43,12 @@ class Oracle {
   std::uint64_t trace() const { return trace_; }
 
  private:
-  struct Fate {
+  struct Proposal {
     std::size_t position = SIZE_MAX;  // The index in `chosen_`; SIZE_MAX until the command is committed.
     ck_status refusal = CK_OK;
   };
 
-  std::unordered_map<std::string, Fate> proposed_;
+  std::unordered_map<std::string, Proposal> proposed_;
   std::vector<Chosen> chosen_;
   std::map<std::uint64_t, int> leaders_;  // Maps an epoch to the node that led it.
   std::uint64_t acknowledged_ = 0, trace_ = 0;

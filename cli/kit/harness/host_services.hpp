@@ -13,7 +13,7 @@ namespace clusterkit::kit {
 // that the plugin may call it at this time and on this thread, and fails the rule otherwise.
 // clusterkit/plugin.h has the contract of each function.
 struct HostServices {
-  // Returns the table. `cx` is the Instance::Seat that the plugin passes back with every call.
+  // Returns the table. `cx` is the Instance::ContextSlot that the plugin passes back with every call.
   static ck_host table(void* cx);
 
  private:

@@ -11,22 +11,22 @@ namespace clusterkit::kit {
 namespace {
 
 bool anyHasStarted = false;
-int living = 0;
+int liveInstances = 0;
 
 }  // namespace
 
 Instance::Instance(Trial& trial, Plan plan)
     : trial_(trial), loop_(trial.loop()), plan_(std::move(plan)), random_(trial.random().next()) {
-  // The seats are not on the heap, where they would look like a leak of the plugin.
-  static std::array<Seat, 8192> seats;
+  // The slots are not on the heap, where they would look like a leak of the plugin.
+  static std::array<ContextSlot, 8192> slots;
   static std::size_t taken = 0;
-  seat_ = &seats.at(taken++);
-  seat_->host = HostServices::table(seat_);
-  seat_->lenient = trial.conditions().lenient;
-  seat_->instance = this;
+  slot_ = &slots.at(taken++);
+  slot_->host = HostServices::table(slot_);
+  slot_->lenient = trial.conditions().lenient;
+  slot_->instance = this;
   if (plan_.component == nullptr) plan_.component = &trial.component();
   if (plan_.directory.empty()) plan_.directory = trial.newDirectory();
-  if (trial.has(CK_COMPONENT_SINGLETON) && living > 0)
+  if (trial.has(CK_COMPONENT_SINGLETON) && liveInstances > 0)
     skip("the rule needs two instances, and the component is a SINGLETON");
   create();
 }
@@ -36,7 +36,7 @@ void Instance::create() {
     const CheckedOptions options = trial_.options(plan_.node, plan_.directory, plan_.settings);
     const ck_config config = options.config();
     const InCall call("create");
-    const ck_status status = plan_.component->create(&seat_->host, &config, &self_, &refusal_);
+    const ck_status status = plan_.component->create(&slot_->host, &config, &self_, &refusal_);
     refusal_.code = status;
   } catch (const ConfigError& error) {
     if (!plan_.mayRefuse) conclude(Outcome::Unusable, error.what());
@@ -44,7 +44,7 @@ void Instance::create() {
   }
   phase_ = Phase::Running;
   if (created()) {
-    ++living;
+    ++liveInstances;
   } else if (!plan_.mayRefuse) {
     cannotStart("create returned " + statusName(refusal_.code) + " (" + messageOf(refusal_) + ")");
   }
@@ -66,12 +66,12 @@ Instance::~Instance() {
     phase_ = Phase::Destroying;
     const InCall call("destroy");
     plan_.component->destroy(self_);
-    --living;
+    --liveInstances;
   }
-  seat_->instance = nullptr;
+  slot_->instance = nullptr;
   for (const int descriptor : watched_) loop_.descriptors().unwatch(descriptor);
   for (const auto& [id, alarm] : timers_) loop_.cancel(alarm.ofLoop);
-  if (const std::size_t kept = buffersHeldBy(seat_); kept != 0)
+  if (const std::size_t kept = buffersHeldBy(slot_); kept != 0)
     breach("the plugin did not drop " + std::to_string(kept) + " of the buffers that it had taken");
 }
 
@@ -148,11 +148,11 @@ void Instance::complete(ck_token token, const ck_result& result) {
   });
 }
 
-ck_buf Instance::lend(std::string bytes) { return lendBuffer(seat_, std::move(bytes)); }
+ck_buf Instance::lend(std::string bytes) { return lendBuffer(slot_, std::move(bytes)); }
 
 Task Instance::whileAlive(Task task) const {
-  return [seat = seat_, task = std::move(task)]() mutable {
-    if (seat->instance != nullptr) task();
+  return [slot = slot_, task = std::move(task)]() mutable {
+    if (slot->instance != nullptr) task();
   };
 }
 
@@ -179,9 +179,9 @@ void Instance::holdTimers(bool hold) {
 }
 
 Instance* Instance::enter(void* cx, const char* function, Thread thread) {
-  const Seat& seat = *static_cast<Seat*>(cx);
-  Instance* instance = seat.instance;
-  if (instance == nullptr && !seat.lenient)
+  const ContextSlot& slot = *static_cast<ContextSlot*>(cx);
+  Instance* instance = slot.instance;
+  if (instance == nullptr && !slot.lenient)
     breach(std::string("the plugin called ") + function + " after destroy");
   if (instance != nullptr && thread == Thread::Loop && !instance->loop_.onLoop())
     fail(std::string("the plugin called ") + function + " from another thread than the loop");
@@ -192,7 +192,7 @@ void* Instance::enterUpcall(void* cx, const char* upcall, Thread thread) {
   const Instance* instance = enter(cx, upcall, thread);
   if (instance == nullptr) return nullptr;
   if (!instance->stopped()) return instance->plan_.owner;
-  if (!instance->seat_->lenient)
+  if (!instance->slot_->lenient)
     breach(std::string("the plugin called ") + upcall + " after stop had completed");
   return nullptr;
 }

@@ -151,9 +151,9 @@ class Instance {
     std::uint64_t ofLoop;
     Task task;
   };
-  // The plugin's context pointer points at a Seat. The seat outlives the instance, so that a call after
-  // `destroy` is detected; `instance` is null from then on.
-  struct Seat {
+  // The plugin's context pointer points at a ContextSlot. The slot outlives the instance, so that a call
+  // after `destroy` is detected; `instance` is null from then on.
+  struct ContextSlot {
     ck_host host;
     std::atomic<Instance*> instance;
     bool lenient;
@@ -171,7 +171,7 @@ class Instance {
   Trial& trial_;
   Loop& loop_;
   Plan plan_;
-  Seat* seat_;
+  ContextSlot* slot_;
   void* self_ = nullptr;
   ck_error refusal_ = makeError(CK_OK, "");
   std::atomic<Phase> phase_{Phase::Creating};

@@ -77,14 +77,14 @@ VerdictBoard::~VerdictBoard() { ::munmap(shared_, sizeof(Shared)); }
 
 void VerdictBoard::adopt() { board = shared_; }
 
-bool VerdictBoard::childEnded(const std::string& accident) {
+bool VerdictBoard::childEnded(const std::string& abnormalEnd) {
   Shared& shared = *shared_;
   const Shared::CasePath failed = std::exchange(shared.runningCase, {});
   shared.repeating = false;
   const char* call = shared.call.exchange(nullptr);
   if (!shared.written.exchange(false)) {
     shared.outcome = Outcome::Failed;
-    keep(shared.reason, accident + (call != nullptr ? std::string(" in ") + call : ""));
+    keep(shared.reason, abnormalEnd + (call != nullptr ? std::string(" in ") + call : ""));
   }
   if (shared.outcome != Outcome::Failed) return false;
   record(shared, shared.reason.data());

@@ -40,10 +40,10 @@ class VerdictBoard {
   // Makes conclude(), Circumstance and InCall write to this board. The child calls it before it uses them.
   void adopt();
 
-  // Takes note of how a child has ended. If the child did not conclude, `accident` is a breach, with the
+  // Takes note of how a child has ended. If the child did not conclude, `abnormalEnd` is a breach, with the
   // circumstance and the call into the plugin of that moment. Returns true if a case has failed, so that
   // another child can continue after that case.
-  bool childEnded(const std::string& accident);
+  bool childEnded(const std::string& abnormalEnd);
   // Returns the verdict of all children so far. The parent calls it after childEnded().
   Verdict verdict() const;
 

@@ -47,8 +47,8 @@ Receiver::~Receiver() {
   if (server_.joinable()) server_.join();
 }
 
-void Receiver::set(Mood mood) {
-  mood_ = mood;
+void Receiver::set(Behavior behavior) {
+  behavior_ = behavior;
   wake_.raise();
 }
 
@@ -59,7 +59,7 @@ std::string Receiver::taken() const {
   return text.str() + taken_;
 }
 
-bool Receiver::attend(Client& client) {
+bool Receiver::serveClient(Client& client) {
   std::array<char, 16 << 10> bytes;
   ssize_t count = 0;
   while (client.request.size() < kLargestRequest &&
@@ -67,18 +67,18 @@ bool Receiver::attend(Client& client) {
     client.request.append(bytes.data(), static_cast<std::size_t>(count));
   const bool gone = count >= 0 || errno != EAGAIN;
   // The mood is read first, because a rule changes it once it sees the request.
-  const Mood mood = mood_;
+  const Behavior behavior = behavior_;
   if (!client.whole && isWholeRequest(client.request)) {
     client.whole = true;
     ++requests_;
   }
-  if (!client.whole || mood == Mood::Stalls) return !gone;
-  if (mood == Mood::Takes) {
+  if (!client.whole || behavior == Behavior::Stalls) return !gone;
+  if (behavior == Behavior::Accepts) {
     const std::lock_guard lock(mutex_);
     taken_ += client.request;
   }
   const std::string response = std::string("HTTP/1.1 ") +
-                               (mood == Mood::Takes ? "200 OK" : "503 Service Unavailable") +
+                               (behavior == Behavior::Accepts ? "200 OK" : "503 Service Unavailable") +
                                "\r\nContent-Length: 0\r\n\r\n";
   client.request.clear();
   client.whole = false;
@@ -87,14 +87,14 @@ bool Receiver::attend(Client& client) {
 
 void Receiver::serve() {
   std::list<Client> clients;
-  const net::Socket& door = listening_.sockets.front();
+  const net::Socket& listener = listening_.sockets.front();
   while (!ending_) {
-    std::vector<pollfd> waits{{wake_.descriptor(), POLLIN, 0}, {door.descriptor(), POLLIN, 0}};
+    std::vector<pollfd> waits{{wake_.descriptor(), POLLIN, 0}, {listener.descriptor(), POLLIN, 0}};
     for (const Client& client : clients) waits.push_back({client.socket.descriptor(), POLLIN, 0});
     ::poll(waits.data(), waits.size(), -1);
     wake_.lower();
-    while (auto socket = net::acceptFrom(door)) clients.push_back({std::move(*socket)});
-    clients.remove_if([&](Client& client) { return !attend(client); });
+    while (auto socket = net::acceptFrom(listener)) clients.push_back({std::move(*socket)});
+    clients.remove_if([&](Client& client) { return !serveClient(client); });
   }
 }
 

@@ -20,7 +20,7 @@ namespace clusterkit::kit {
 class Receiver {
  public:
   // The server responds with 200, with 503, or not yet.
-  enum class Mood : std::uint8_t { Takes, Fails, Stalls };
+  enum class Behavior : std::uint8_t { Accepts, Fails, Stalls };
 
   explicit Receiver(Trial& trial);  // Defines the placeholders in the trial.
   ~Receiver();
@@ -28,7 +28,7 @@ class Receiver {
   // Returns whether an option of the sink names the file or the server.
   bool used() const { return usesFile_ || usesServer(); }
   bool usesServer() const { return server_.joinable(); }
-  void set(Mood mood);
+  void set(Behavior behavior);
   // Returns how many complete requests have arrived, whatever the response was.
   int requests() const { return requests_; }
   // Returns the content of the file, followed by the requests that got a 200.
@@ -42,13 +42,13 @@ class Receiver {
   };
 
   void serve();
-  bool attend(Client& client);  // Reads and responds. Returns false once the client has gone.
+  bool serveClient(Client& client);  // Reads and responds. Returns false once the client has gone.
 
   const std::filesystem::path file_;
   const bool usesFile_;
   net::Listening listening_;
   WakeFlag wake_;
-  std::atomic<Mood> mood_{Mood::Takes};
+  std::atomic<Behavior> behavior_{Behavior::Accepts};
   std::atomic<bool> ending_{false};
   std::atomic<int> requests_{0};
   mutable std::mutex mutex_;

@@ -30,7 +30,7 @@ void expectKept(const Delivery& delivery, const char* receiver) {
 
 const Delivery& beginStalled(Trial& trial, SinkClient& sink, const TestEvent::Plan& event) {
   const int before = sink.receiver().requests();
-  sink.receiver().set(Receiver::Mood::Stalls);
+  sink.receiver().set(Receiver::Behavior::Stalls);
   const Delivery& delivery = sink.begin(event);
   trial.loop().await([&] { return sink.receiver().requests() > before || delivery.reply != Reply::None; },
                      "the sink's request");
@@ -90,14 +90,14 @@ void failingReceiver(Trial& trial) {
   TestEvent::Plan event = sink.nextEvent();
   runCase([&] {
     const Circumstance during("while the receiver returned 503");
-    sink.receiver().set(Receiver::Mood::Fails);
+    sink.receiver().set(Receiver::Behavior::Fails);
     event.deadline = trial.loop().in(1s);
     const Delivery& refused = sink.begin(event);
     trial.loop().await([&] { return sink.receiver().requests() > 0 || refused.reply != Reply::None; },
                        "the sink's request");
     // A sink may also retry by itself.
     trial.loop().runUntil([&] { return refused.reply != Reply::None; }, 1s);
-    sink.receiver().set(Receiver::Mood::Takes);
+    sink.receiver().set(Receiver::Behavior::Accepts);
     expectKept(sink.await(refused), "had failed");
   });
   const Circumstance after("after the receiver had failed once");
@@ -115,7 +115,7 @@ void slowReceiver(Trial& trial) {
     const Delivery& late = beginStalled(trial, sink, event);
     // sink.h allows the sink to block beyond the deadline.
     trial.loop().runUntil([&] { return late.reply != Reply::None; }, 3s);
-    sink.receiver().set(Receiver::Mood::Takes);
+    sink.receiver().set(Receiver::Behavior::Accepts);
     expectKept(sink.await(late), "was slow");
   });
   const Circumstance after("after the receiver had been slow once");

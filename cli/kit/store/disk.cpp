@@ -196,17 +196,17 @@ void Disk::keep(const std::string& path, off_t from, off_t to) {
   file = presentBytes(descriptor.get(), now.st_size, file);
 }
 
-int Disk::change(bool writes, bool syncs, bool grows) {
+int Disk::change(const Change& what) {
   if (plan_.beforeChange) plan_.beforeChange();
-  const Trouble trouble = trouble_;
+  const Fault fault = fault_;
   const bool fails =
-      (trouble == Trouble::NextSyncFails && syncs) || (trouble == Trouble::NextWriteFails && writes);
-  if (fails) trouble_ = Trouble::None;
-  if (fails || (trouble == Trouble::Full && grows)) {
+      (fault == Fault::NextSyncFails && what.syncs) || (fault == Fault::NextWriteFails && what.writes);
+  if (fails) fault_ = Fault::None;
+  if (fails || (fault == Fault::Full && what.grows)) {
     ++refused_;
     return fails ? EIO : ENOSPC;
   }
-  syncs_ += syncs ? 1 : 0;
+  syncs_ += what.syncs ? 1 : 0;
   return 0;
 }
 
@@ -226,8 +226,9 @@ int Disk::beforeWrite(int descriptor, off_t offset, std::size_t size, bool syncs
   return onFile(descriptor, [&](Disk& disk, const struct stat& file) {
     const bool appends = (::fcntl(descriptor, F_GETFL) & O_APPEND) != 0;
     const off_t start = appends ? file.st_size : offset >= 0 ? offset : ::lseek(descriptor, 0, SEEK_CUR);
-    return disk.change(true, syncs || isSynchronous(descriptor),
-                       needsNewBlocks(file, start + static_cast<off_t>(size)));
+    return disk.change({.writes = true,
+                        .syncs = syncs || isSynchronous(descriptor),
+                        .grows = needsNewBlocks(file, start + static_cast<off_t>(size))});
   });
 }
 
@@ -242,13 +243,13 @@ void Disk::afterWrite(int descriptor, off_t offset, std::size_t size, bool syncs
 
 int Disk::beforeAllocation(int descriptor, off_t end) {
   return onFile(descriptor, [&](Disk& disk, const struct stat& file) {
-    return disk.change(false, false, needsNewBlocks(file, end));
+    return disk.change({.grows = needsNewBlocks(file, end)});
   });
 }
 
 int Disk::syncFile(int descriptor) {
   return onFile(descriptor, [&](Disk& disk, const struct stat&) {
-    const int error = disk.change(false, true, false);
+    const int error = disk.change({.syncs = true});
     if (error == 0) disk.keep(linkOf(descriptor), 0, kWholeFile);
     return error;
   });
@@ -267,7 +268,7 @@ int Disk::syncMapping(const void* address) {
   Disk* disk = theDisk;
   const std::string path = disk != nullptr ? mappedFileAt(address) : "";
   if (disk == nullptr || !disk->holds(path)) return 0;
-  const int error = disk->change(false, true, false);
+  const int error = disk->change({.syncs = true});
   if (error == 0) disk->keep(path, 0, kWholeFile);
   return error;
 }
@@ -276,7 +277,7 @@ int Disk::syncAll() {
   const std::lock_guard lock(diskMutex);
   Disk* disk = theDisk;
   if (disk == nullptr) return 0;
-  if (const int error = disk->change(false, true, false); error != 0) return error;
+  if (const int error = disk->change({.syncs = true}); error != 0) return error;
   for (const auto& [name, inode] : listingOf(disk->directory_))
     inode != 0 ? disk->keep(disk->directory_ / name, 0, kWholeFile)
                : disk->keepEntries(disk->directory_ / name);

@@ -36,7 +36,7 @@ struct DiskImage {
 // power cut would leave, and it can be full or fail. Only one Disk may exist at a time. [any]
 class Disk {
  public:
-  enum class Trouble : std::uint8_t { None, NextSyncFails, NextWriteFails, Full };
+  enum class Fault : std::uint8_t { None, NextSyncFails, NextWriteFails, Full };
   // This says what a power cut loses.
   enum class Loss : std::uint8_t {
     Bytes,    // Each file has its present name, and the bytes of its last sync.
@@ -55,8 +55,8 @@ class Disk {
   Disk(const Disk&) = delete;
   Disk& operator=(const Disk&) = delete;
 
-  void set(Trouble trouble) { trouble_ = trouble; }
-  int refused() const { return refused_; }  // Returns how many calls the Trouble has failed.
+  void set(Fault fault) { fault_ = fault; }
+  int refused() const { return refused_; }  // Returns how many calls the Fault has failed.
   int syncs() const { return syncs_; }
   // Returns what a power cut at this moment would leave.
   DiskImage cut();
@@ -77,11 +77,16 @@ class Disk {
     DiskImage::File file;
     std::map<std::filesystem::path, ino_t> entries;  // Only a directory has entries.
   };
+  struct Change {
+    bool writes = false, syncs = false;
+    bool grows = false;  // The file needs new blocks.
+  };
 
   template <class Action>
   static int onFile(int descriptor, const Action& action);
   bool holds(const std::string& path) const { return path.starts_with(prefix_); }
-  int change(bool writes, bool syncs, bool grows);
+  // Returns the errno with which the present fault refuses the change, or 0.
+  int change(const Change& what);
   Synced* track(const std::filesystem::path& path, struct stat& now);
   void keepEntries(const std::filesystem::path& directory);
   void addSyncedEntries(DiskImage& image, const std::filesystem::path& name, const Synced& directory) const;
@@ -90,7 +95,7 @@ class Disk {
   const std::filesystem::path directory_;
   const std::string prefix_;
   const Plan plan_;
-  std::atomic<Trouble> trouble_{Trouble::None};
+  std::atomic<Fault> fault_{Fault::None};
   std::atomic<int> refused_{0}, syncs_{0};
   std::map<ino_t, Synced> synced_;
   Random random_;

@@ -30,21 +30,21 @@ void openAndWrite(Trial& trial, StoreClient& store, StoreClient::Form form) {
 }
 
 // Returns false if the store made no call that could fail.
-bool expectFailureIsFinal(Trial& trial, Disk::Trouble trouble, StoreClient::Form form) {
+bool expectFailureIsFinal(Trial& trial, Disk::Fault fault, StoreClient::Form form) {
   const fs::path directory = trial.newDirectory();
   Disk disk(directory, {});
   StoreClient store(trial, directory);
   openAndWrite(trial, store, form);
-  const Circumstance after(trouble == Disk::Trouble::NextSyncFails ? "after a sync had failed with EIO"
-                                                                   : "after a write had failed with EIO");
+  const Circumstance after(fault == Disk::Fault::NextSyncFails ? "after a sync had failed with EIO"
+                                                               : "after a write had failed with EIO");
   store.allowFailure();
-  disk.set(trouble);
+  disk.set(fault);
   Loop& loop = trial.loop();
   const bool taken = store.submit(nextEntry(trial, store, 100)) == CK_OK;
   loop.await([&] { return store.failures() > 0 || (taken && store.durable() == store.submitted()); },
              "durable with an error");
   if (store.failures() == 0 && disk.refused() == 0) {
-    disk.set(Disk::Trouble::None);
+    disk.set(Disk::Fault::None);
     return false;
   }
   // The failed call may have come after the batch, for example for a file that the store prepares.
@@ -53,7 +53,7 @@ bool expectFailureIsFinal(Trial& trial, Disk::Trouble trouble, StoreClient::Form
                "durable with an error");
   if (store.failures() == 0 && store.durable() == store.submitted()) {
     breach(std::string("the store continued after the failed ") +
-           (trouble == Disk::Trouble::NextSyncFails ? "sync" : "write") +
+           (fault == Disk::Fault::NextSyncFails ? "sync" : "write") +
            ", and reported later batches as durable");
     return true;
   }
@@ -124,7 +124,7 @@ std::vector<std::pair<const char*, std::string>> marksOf(const Contents& written
           {"the vote", vote}};
 }
 
-void expectDamageTold(Trial& trial, const fs::path& directory, const Contents& written) {
+void expectDamageReported(Trial& trial, const fs::path& directory, const Contents& written) {
   StoreClient store(trial, directory);
   store.allowFailure();
   if (const Answer opened = store.tryOpen(); opened.status != CK_OK) {
@@ -159,8 +159,8 @@ void inUse(Trial& trial) {
 void failedSync(Trial& trial) {
   bool synced = false;
   for (const auto form : {StoreClient::Form::Oldest, StoreClient::Form::Newest}) {
-    runCase([&] { synced = expectFailureIsFinal(trial, Disk::Trouble::NextSyncFails, form) || synced; });
-    runCase([&] { expectFailureIsFinal(trial, Disk::Trouble::NextWriteFails, form); });
+    runCase([&] { synced = expectFailureIsFinal(trial, Disk::Fault::NextSyncFails, form) || synced; });
+    runCase([&] { expectFailureIsFinal(trial, Disk::Fault::NextWriteFails, form); });
   }
   if (!synced) skip("the kit saw no sync that it could fail");
 }
@@ -173,10 +173,10 @@ void fullDisk(Trial& trial) {
     StoreClient store(trial, directory);
     openAndWrite(trial, store, StoreClient::Form::Newest);
     const Circumstance during("with a full disk");
-    disk.set(Disk::Trouble::Full);
+    disk.set(Disk::Fault::Full);
     fillUntilRefused(trial, store, disk);
     const int before = store.writables();
-    disk.set(Disk::Trouble::None);
+    disk.set(Disk::Fault::None);
     trial.loop().await([&] { return store.writables() > before; }, "writable, after space had returned");
     const Batch last = nextEntry(trial, store, 100);
     ck_status status = CK_AGAIN;
@@ -201,7 +201,7 @@ void damage(Trial& trial) {
         if (!flipBit(directory, bytes, trial.random().below(bytes.size()))) return;
         ++flipped;
         const Circumstance after(std::string("after a bit of ") + what + " was flipped in the store's files");
-        expectDamageTold(trial, directory, written);
+        expectDamageReported(trial, directory, written);
       });
   if (flipped == 0) skip("no file has the data as it was given; the store may compress or encrypt it");
 }

@@ -7,7 +7,7 @@
 namespace clusterkit {
 namespace {
 
-http::ErrorResponse told(const http::ClientAnswer& response) {
+http::ErrorResponse errorIn(const http::ClientAnswer& response) {
   if (auto refusal = http::parseErrorResponse(response)) return *std::move(refusal);
   return {.code = "bad_answer",
           .message = "no response from a node: status " + std::to_string(response.status) + ": " +
@@ -29,7 +29,7 @@ bool isFinal(const http::ClientAnswer& response) {
   // The server is not a node.
   if (response.headers.find(http::kIndexHeader) == nullptr) return false;
   // "gone" means that the node was removed.
-  return response.status != 410 || told(response).code != "gone";
+  return response.status != 410 || errorIn(response).code != "gone";
 }
 
 Duration pauseAfter(const http::ClientAnswer& response) {
@@ -51,20 +51,20 @@ void Attempts::cutShort(const http::ClientError& error) {
 
 bool Attempts::decided(const http::ClientAnswer& response) {
   if (isFinal(response)) return true;
-  maybeApplied_ |= changes_ && told(response).outcome == "unknown";
+  maybeApplied_ |= changes_ && errorIn(response).outcome == "unknown";
   notApplied(response);
   return false;
 }
 
 void Attempts::notApplied(const http::ClientAnswer& response) {
-  http::ErrorResponse refusal = told(response);
+  http::ErrorResponse refusal = errorIn(response);
   code_ = std::move(refusal.code);
   message_ = std::move(refusal.message);
   answered_ = true;
 }
 
 ClientError Attempts::refused(const http::ClientAnswer& response) const {
-  const http::ErrorResponse refusal = told(response);
+  const http::ErrorResponse refusal = errorIn(response);
   // A 404 or 409 is decided in the log under the request's idempotency key, and so holds for all attempts.
   // Other errors may come from one node alone.
   const bool forAll = response.status == 404 || response.status == 409;

@@ -32,7 +32,7 @@ http::ClientAnswer longPoll(Connections& connections, const std::string& target,
                        .headers = headers,
                        .silence = wait + kResponseMargin};
   };
-  return askAnew(connections, poll, until + kResponseMargin, also);
+  return buildAndAsk(connections, poll, until + kResponseMargin, also);
 }
 
 EventFeed::EventFeed(const std::vector<std::string>& addresses, const std::vector<std::string>& types,

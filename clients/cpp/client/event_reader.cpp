@@ -12,9 +12,9 @@ namespace clusterkit {
 
 struct EventReader::Parts {
   EventFeed feed;
-  std::deque<NodeEvent> untold;
-  // This position changes together with `untold`, so that the child of a fork misses nothing.
-  EventSeq behindUntold = {};
+  std::deque<NodeEvent> unread;
+  // This position changes together with `unread`, so that the child of a fork misses nothing.
+  EventSeq afterUnread = {};
 };
 
 EventReader::EventReader(std::vector<std::string> addresses, EventOptions options, ClientOptions client)
@@ -23,7 +23,7 @@ EventReader::EventReader(std::vector<std::string> addresses, EventOptions option
     parts_->feed.beginAfter(*options.since);
   else
     parts_->feed.beginNow(endOf(client.timeout));
-  parts_->behindUntold = parts_->feed.last();
+  parts_->afterUnread = parts_->feed.last();
 }
 
 EventReader::~EventReader() = default;
@@ -32,31 +32,31 @@ EventReader& EventReader::operator=(EventReader&& other) noexcept = default;
 
 std::optional<NodeEvent> EventReader::next(Duration wait) {
   const MonotonicTime until = endOf(wait);
-  auto& [feed, untold, behindUntold] = *parts_;
+  auto& [feed, unread, afterUnread] = *parts_;
   while (!feed.connections().aborted()) {
-    if (!untold.empty()) {
+    if (!unread.empty()) {
       const ForkGuard whole;
-      NodeEvent event = std::move(untold.front());
-      untold.pop_front();
+      NodeEvent event = std::move(unread.front());
+      unread.pop_front();
       return event;
     }
     try {
-      feed.beginAfter(behindUntold);
+      feed.beginAfter(afterUnread);
       std::vector<NodeEvent> page = feed.next(until);
       const ForkGuard whole;
-      behindUntold = feed.last();
-      std::move(page.begin(), page.end(), std::back_inserter(untold));
+      afterUnread = feed.last();
+      std::move(page.begin(), page.end(), std::back_inserter(unread));
     } catch (const ClientError&) {
       if (!feed.connections().aborted()) throw;
     }
-    if (untold.empty() && std::chrono::steady_clock::now() >= until) break;
+    if (unread.empty() && std::chrono::steady_clock::now() >= until) break;
   }
   return std::nullopt;
 }
 
 EventSeq EventReader::position() const {
-  const auto& untold = parts_->untold;
-  return untold.empty() ? parts_->behindUntold : EventSeq(untold.front().seq.value - 1);
+  const auto& unread = parts_->unread;
+  return unread.empty() ? parts_->afterUnread : EventSeq(unread.front().seq.value - 1);
 }
 
 void EventReader::stop() { parts_->feed.connections().abort(); }

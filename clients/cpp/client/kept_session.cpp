@@ -64,8 +64,8 @@ KeptSession::~KeptSession() {
   if (!deletes_) return;
   try {
     Connections last(addresses_, access_);
-    ask(last, {.method = http::Method::del, .target = "/v1/sessions/" + id_, .silence = kGoodbye},
-        endOf(kGoodbye), {404});
+    ask(last, {.method = http::Method::del, .target = "/v1/sessions/" + id_, .silence = kCleanupTimeout},
+        endOf(kCleanupTimeout), {404});
   } catch (const ClientError&) {
     // The session expires by itself.
   }
@@ -83,7 +83,7 @@ void KeptSession::create(MonotonicTime until) {
   id_ = read([&] { return JsonBody(response.body).requiredText("id"); });
   // A creation that has waited for the end of an outage would otherwise count as lost from the start.
   const MonotonicTime now = bootNow();
-  if (now - renewedAt_ > options_.ttl / 3 && renew({}, endOf(kGoodbye))) renewedAt_ = now;
+  if (now - renewedAt_ > options_.ttl / 3 && renew({}, endOf(kCleanupTimeout))) renewedAt_ = now;
 }
 
 bool KeptSession::hold(LogIndex lock) {
@@ -102,14 +102,14 @@ bool KeptSession::lost() const {
   return lost_ || bootNow() >= renewedAt_ + options_.ttl;
 }
 
-MonotonicTime KeptSession::livesUntil() const {
+MonotonicTime KeptSession::expiresAt() const {
   const std::lock_guard guard(mutex_);
   const MonotonicTime now = Clock::now();
   return now + (renewedAt_ + options_.ttl - bootNow());
 }
 
 // The session is renewed after a third of its TTL. It is given up after two thirds, so that its holder has
-// the last third to stop.
+// the last third to stop ("Locks" in docs/develop/kv-and-locks.md).
 void KeptSession::keep() {
   std::unique_lock guard(mutex_);
   while (!ending_) {
@@ -118,23 +118,28 @@ void KeptSession::keep() {
       changed_.wait_for(guard, std::min(left, kMaxSleep));
       continue;
     }
-    const MonotonicTime last = endOf(renewedAt_ + options_.ttl * 2 / 3 - begun);
+    const MonotonicTime giveUpAt = endOf(renewedAt_ + options_.ttl * 2 / 3 - begun);
     const LogIndex lock = lock_;
     guard.unlock();
-    const bool renewed = renew(lock, last);
+    const bool renewed = renew(lock, giveUpAt);
     guard.lock();
     if (renewed) {
+      // The TTL counts from before the request, so that it never ends later here than in the cluster.
       renewedAt_ = begun;
       continue;
     }
     lost_ = true;
-    const bool tells = (lock_ || purpose_ == Purpose::EphemeralKeys) && !ending_ && options_.onLost;
+    // A session that still waits for its lock protects no work, and its Contender replaces it.
+    const bool programReliesOnIt = lock_ || purpose_ == Purpose::EphemeralKeys;
+    const bool reportsLoss = programReliesOnIt && !ending_ && options_.onLost;
     guard.unlock();
-    if (tells) options_.onLost();
+    if (reportsLoss) options_.onLost();
     return;
   }
 }
 
+// Retries through an outage until `until`. Returns false if the cluster has not responded by then, if it
+// refuses the renewal, or if the session no longer holds `lock`. A `lock` of 0 means that none is held yet.
 bool KeptSession::renew(LogIndex lock, MonotonicTime until) {
   try {
     const NodeRequest request{.method = http::Method::post,

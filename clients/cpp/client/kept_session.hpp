@@ -15,7 +15,7 @@
 namespace clusterkit {
 
 // This is the timeout for ending something that would expire anyway.
-inline constexpr Duration kGoodbye = std::chrono::seconds(1);
+inline constexpr Duration kCleanupTimeout = std::chrono::seconds(1);
 
 // KeptSession creates a session in the cluster, and renews it on a thread of its own. It also checks that the
 // session still holds its lock. Any thread may use it.
@@ -29,7 +29,7 @@ class KeptSession {
   KeptSession(const std::vector<std::string>& addresses, const LockOptions& options, Access access,
               Duration timeout, Purpose purpose = Purpose::OneLock,
               std::shared_ptr<Connections> connections = nullptr);
-  // Deletes the session in the cluster, if a node responds within kGoodbye.
+  // Deletes the session in the cluster, if a node responds within kCleanupTimeout.
   ~KeptSession();
   KeptSession(const KeptSession&) = delete;
   KeptSession& operator=(const KeptSession&) = delete;
@@ -45,7 +45,7 @@ class KeptSession {
   // Returns true if the session has expired, could not be renewed in time, or has lost its lock.
   bool lost() const;
   // Returns the time on the steady clock at which the TTL ends unless the session is renewed.
-  MonotonicTime livesUntil() const;
+  MonotonicTime expiresAt() const;
 
  private:
   void create(MonotonicTime until);

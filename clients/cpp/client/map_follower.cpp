@@ -90,7 +90,7 @@ bool MapFollower::pollChanges(Duration limit) {
     request.silence = wait + age_.grace(request.silence, sentAt);
     return request;
   };
-  const http::ClientAnswer response = askAnew(nodes, poll, before.empty() ? until : until + kTry, {404});
+  const http::ClientAnswer response = buildAndAsk(nodes, poll, before.empty() ? until : until + kTry, {404});
   if (response.status == 404) return false;
   if (!take(response, sentAt))
     tryAnotherNode();

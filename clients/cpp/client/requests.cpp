@@ -33,12 +33,12 @@ std::optional<http::ClientAnswer> probeIndex(Connections& connections, WriteInde
 
 http::ClientAnswer ask(Connections& connections, const NodeRequest& request, MonotonicTime until,
                        std::initializer_list<int> also) {
-  return askAnew(
+  return buildAndAsk(
       connections, [&request] { return request; }, until, also);
 }
 
-http::ClientAnswer askAnew(Connections& connections, const std::function<NodeRequest()>& request,
-                           MonotonicTime until, std::initializer_list<int> also) {
+http::ClientAnswer buildAndAsk(Connections& connections, const std::function<NodeRequest()>& request,
+                               MonotonicTime until, std::initializer_list<int> also) {
   NodeRequest next = request();
   Attempts attempts(next.method != http::Method::get);
   WriteIndex index(next, connections, attempts);
@@ -63,8 +63,8 @@ http::ClientAnswer askAnew(Connections& connections, const std::function<NodeReq
     } catch (const http::ClientError& error) {
       Clock::now() < until ? attempts.silent(error) : attempts.cutShort(error);
     }
-    const bool isVain = pause > kRoundPause && Clock::now() + pause >= until;
-    if (connections.aborted() || Clock::now() >= until || isVain) throw attempts.givenUp();
+    const bool pauseOutlastsTimeout = pause > kRoundPause && Clock::now() + pause >= until;
+    if (connections.aborted() || Clock::now() >= until || pauseOutlastsTimeout) throw attempts.givenUp();
     connections.pause(pause);
     next = request();
   }

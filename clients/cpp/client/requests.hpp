@@ -16,8 +16,8 @@ namespace clusterkit {
 http::ClientAnswer ask(Connections& connections, const NodeRequest& request, MonotonicTime until,
                        std::initializer_list<int> also = {});
 // Works like ask(), but builds the request again for each attempt.
-http::ClientAnswer askAnew(Connections& connections, const std::function<NodeRequest()>& request,
-                           MonotonicTime until, std::initializer_list<int> also = {});
+http::ClientAnswer buildAndAsk(Connections& connections, const std::function<NodeRequest()>& request,
+                               MonotonicTime until, std::initializer_list<int> also = {});
 
 // Returns the applied index of the node that responded, or 0 if the response has none.
 inline LogIndex indexOf(const http::ClientAnswer& response) {

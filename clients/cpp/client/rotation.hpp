@@ -16,13 +16,13 @@ namespace clusterkit {
 class Rotation {
  public:
   // A node that did not respond is skipped for this long, unless no other node is left.
-  static constexpr Duration kRest = std::chrono::seconds(5);
+  static constexpr Duration kSkipTime = std::chrono::seconds(5);
 
   // `nodes` must be at least 1.
-  explicit Rotation(std::size_t nodes) : restsUntil_(nodes) {}
+  explicit Rotation(std::size_t nodes) : skippedUntil_(nodes) {}
 
   // Appends a node.
-  void add() { restsUntil_.emplace_back(); }
+  void add() { skippedUntil_.emplace_back(); }
   // Returns the index of the node to ask. If all nodes are being skipped, it returns the one whose time ends
   // first.
   std::size_t choose(MonotonicTime now);
@@ -40,7 +40,7 @@ class Rotation {
   bool isGatewayDue() const { return silentSinceGateway_.size() >= (gatewayRefuses_ ? 1U : 2U); }
 
   std::size_t current_ = 0;
-  std::vector<MonotonicTime> restsUntil_;
+  std::vector<MonotonicTime> skippedUntil_;
   std::optional<std::size_t> gateway_;
   bool gatewayRefuses_ = false;
   std::set<std::size_t> silentSinceGateway_;

@@ -17,9 +17,10 @@ std::string maxAgeProblem(Duration maxAge, bool hasCallback) {
 }
 
 std::function<void(bool)> changesOnly(std::function<void(bool)> onStale) {
-  return [callback = std::move(onStale), told = std::make_shared<std::atomic<bool>>(false)](bool stale) {
-    if (told->exchange(stale) != stale && callback) callback(stale);
-  };
+  return
+      [callback = std::move(onStale), lastReported = std::make_shared<std::atomic<bool>>(false)](bool stale) {
+        if (lastReported->exchange(stale) != stale && callback) callback(stale);
+      };
 }
 
 StaleNotifier::StaleNotifier(std::function<Duration()> timeLeft, std::function<void(bool)> report)

@@ -96,8 +96,9 @@ Topology Topology::with(const MapUpdate& update) const {
           update.nodes ? update.nodes : nodes};
 }
 
-bool isNewer(const Topology& told, const Topology& known) {
-  return told.cluster == known.cluster ? told.index >= known.index : !supersedes(known.cluster, told.cluster);
+bool isNewer(const Topology& received, const Topology& known) {
+  return received.cluster == known.cluster ? received.index >= known.index
+                                           : !supersedes(known.cluster, received.cluster);
 }
 
 const Partition& Topology::partitionOf(std::string_view key) const {

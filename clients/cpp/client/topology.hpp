@@ -52,9 +52,9 @@ struct Topology {
   const Partition& partitionOf(std::string_view key) const;
 };
 
-// Returns true if `told` may replace `known`. It may not if its node lags, or was left behind by a
+// Returns true if `received` may replace `known`. It may not if its node lags, or was left behind by a
 // recovery of the cluster.
-bool isNewer(const Topology& told, const Topology& known);
+bool isNewer(const Topology& received, const Topology& known);
 
 // Sends another GET request to the cluster.
 using AskNode = std::function<http::ClientAnswer(const std::string& target)>;

@@ -70,20 +70,20 @@ struct Watch::Parts {
           change.kind == WatchedChange::Kind::Synced || (synced && change.kind != WatchedChange::Kind::Reset);
     // An older node marks no change, but its responses also end with a whole transaction.
     if (synced && !changes.empty()) changes.back().cursor = cursor;
-    std::move(changes.begin(), changes.end(), std::back_inserter(untold));
+    std::move(changes.begin(), changes.end(), std::back_inserter(unread));
   }
 
   void poll(MonotonicTime until) {
     take(longPoll(connections, target + "&cursor=" + http::percentEncode(cursor), until, {}, headers));
-    if (untold.empty()) connections.afterQuietPoll();
+    if (unread.empty()) connections.afterQuietPoll();
   }
 
   Connections connections;
   const std::string target;
   const std::vector<http::Header> headers = {{http::kCursorsHeader, "true"}};
   bool synced;
-  std::string cursor;  // The cursor points past the changes in `untold`.
-  std::deque<WatchedChange> untold;
+  std::string cursor;  // The cursor points past the changes in `unread`.
+  std::deque<WatchedChange> unread;
 };
 
 Watch Watch::ofKey(const std::vector<std::string>& addresses, const std::string& key,
@@ -104,10 +104,10 @@ Watch& Watch::operator=(Watch&& other) noexcept = default;
 std::optional<WatchedChange> Watch::next(Duration wait) {
   const MonotonicTime until = endOf(wait);
   while (!parts_->connections.aborted()) {
-    if (!parts_->untold.empty()) {
+    if (!parts_->unread.empty()) {
       const ForkGuard whole;
-      WatchedChange change = std::move(parts_->untold.front());
-      parts_->untold.pop_front();
+      WatchedChange change = std::move(parts_->unread.front());
+      parts_->unread.pop_front();
       return change;
     }
     try {
@@ -115,7 +115,7 @@ std::optional<WatchedChange> Watch::next(Duration wait) {
     } catch (const ClientError&) {
       if (!parts_->connections.aborted()) throw;
     }
-    if (parts_->untold.empty() && std::chrono::steady_clock::now() >= until) break;
+    if (parts_->unread.empty() && std::chrono::steady_clock::now() >= until) break;
   }
   return std::nullopt;
 }

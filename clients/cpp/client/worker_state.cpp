@@ -11,11 +11,15 @@ constexpr std::size_t kMaxFailuresPerRequest = 256;
 
 }  // namespace
 
-// Rules Stop and Unseen.
+// A release lets the cluster grant the partition to another worker at once, so it is reported only when no
+// work runs under the grant (rule Stop). That includes a grant whose work never started (rule Unseen).
 bool WorkerState::isReleased(const Grant& grant) const {
+  if (!grant.release && !leaving_) return false;
   const auto work = work_.find(grant.partition);
-  const bool ended = work == work_.end() || (work->second.forfeited && failures_.contains(grant.partition));
-  return (grant.release || leaving_) && ended;
+  if (work == work_.end()) return true;
+  // Forfeited work belongs to an earlier grant. If it hangs and has made this grant fail, nothing has run
+  // under this grant, and the partition need not stay idle.
+  return work->second.forfeited && failures_.contains(grant.partition);
 }
 
 bool WorkerState::reports(const Failure& failure) const {
@@ -29,22 +33,36 @@ void WorkerState::fail(const std::string& partition, std::uint64_t epoch, const 
   failures_.try_emplace(partition, Failure{partition, epoch, reason, now});
 }
 
-// Forgets the failures that are settled, and fails the grants that cannot start because earlier work hangs.
-void WorkerState::reviewFailures(MonotonicTime now) {
+// A failure ends with its grant. A cluster below feature level 3 cannot take the grant back, so there the
+// failure also ends after a pause, and the work starts again on this worker.
+void WorkerState::forgetSettledFailures(MonotonicTime now) {
   std::erase_if(failures_, [&](const auto& one) {
+    const Failure& failure = one.second;
     const auto grant = grants_.find(one.first);
-    return grant == grants_.end() || grant->second.epoch != one.second.epoch ||
-           (!upgraded_ && now >= one.second.at + kLocalRetryPause);
+    const bool grantHasEnded = grant == grants_.end() || grant->second.epoch != failure.epoch;
+    const bool retriesLocally = !upgraded_ && now >= failure.at + kLocalRetryPause;
+    return grantHasEnded || retriesLocally;
   });
+}
+
+// Gives back the grants that cannot start because earlier work does not stop, so that their partitions do not
+// stay idle ("When work fails" in docs/develop/workers.md).
+void WorkerState::failBlockedGrants(MonotonicTime now) {
   if (!upgraded_) return;
   for (auto& [partition, work] : work_) {
-    const auto own = grants_.find(partition);
-    work.forfeited |= own == grants_.end();
-    if (!work.stopping || now < work.stoppingSince + (work.forfeited ? lease_ : kMaxStopTime)) continue;
+    const auto samePartition = grants_.find(partition);
+    work.forfeited |= samePartition == grants_.end();
+    // Work whose partition this worker has held throughout, as in a split, gets as long as for a release.
+    // Forfeited work gets only one lease, because isReleased() lets its partition move while it hangs.
+    const Duration timeToStop = work.forfeited ? lease_ : kMaxStopTime;
+    const bool hangs = work.stopping && now >= work.stoppingSince + timeToStop;
+    if (!hangs) continue;
     const std::string reason = "the earlier work on " + partition + " has not stopped";
-    if (own != grants_.end()) fail(partition, own->second.epoch, reason, now);
-    if (work.count == count_) continue;
-    for (const auto& [name, grant] : grants_) fail(name, grant.epoch, reason, now);
+    if (samePartition != grants_.end()) fail(partition, samePartition->second.epoch, reason, now);
+    // advance() starts nothing while work under another partition count remains.
+    const bool blocksAllGrants = work.count != count_;
+    if (blocksAllGrants)
+      for (const auto& [name, grant] : grants_) fail(name, grant.epoch, reason, now);
   }
 }
 
@@ -53,56 +71,60 @@ bool WorkerState::usesOtherCount() const {
 }
 
 std::uint32_t WorkerState::countToConfirm() const {
-  return upgraded_ && followsCount_ && !doubtsCount_ && !leaving_ && !usesOtherCount() ? count_ : 0;
+  return upgraded_ && followsCount_ && !countRefused_ && !leaving_ && !usesOtherCount() ? count_ : 0;
 }
 
 // Two waits can pass between one request and the response to the next. Half the lease is then left for asking
 // another node.
 WorkerState::Request WorkerState::request(MonotonicTime now) {
   Request request{++lastRequest_, now, version_, {}, leaving_};
-  toldCount_ = countToConfirm();
+  reportedCount_ = countToConfirm();
   request.partitionCount = count_;
-  request.confirms = toldCount_ != 0;
-  told_.clear();
-  toldLeaving_ = leaving_;
+  request.confirms = reportedCount_ != 0;
+  reportedReleases_.clear();
+  reportedLeaving_ = leaving_;
   for (const auto& [partition, grant] : grants_) {
     if (!isReleased(grant)) continue;
     request.released.push_back(grant);
-    told_.emplace(partition, grant.epoch);
+    reportedReleases_.emplace(partition, grant.epoch);
   }
   for (auto& [partition, failure] : failures_) {
-    failure.told = reports(failure);
-    if (failure.told && request.failed.size() < kMaxFailuresPerRequest) request.failed.push_back(failure);
+    failure.reported = reports(failure);
+    if (failure.reported && request.failed.size() < kMaxFailuresPerRequest) request.failed.push_back(failure);
   }
   if (hasLease_) request.wait = std::clamp<Duration>(leaseEnd_ - now - lease_ / 2, {}, lease_ / 4);
   return request;
 }
 
 bool WorkerState::hasNews() const {
-  if (const std::uint32_t count = countToConfirm(); count != 0 && count != toldCount_) return true;
+  if (const std::uint32_t count = countToConfirm(); count != 0 && count != reportedCount_) return true;
   if (std::ranges::any_of(failures_,
-                          [this](const auto& one) { return !one.second.told && reports(one.second); }))
+                          [this](const auto& one) { return !one.second.reported && reports(one.second); }))
     return true;
-  return leaving_ != toldLeaving_ || std::ranges::any_of(grants_, [this](const auto& one) {
-           const auto told = told_.find(one.first);
-           return isReleased(one.second) && (told == told_.end() || told->second != one.second.epoch);
+  return leaving_ != reportedLeaving_ || std::ranges::any_of(grants_, [this](const auto& one) {
+           const auto reported = reportedReleases_.find(one.first);
+           return isReleased(one.second) &&
+                  (reported == reportedReleases_.end() || reported->second != one.second.epoch);
          });
 }
 
 bool WorkerState::heard(const Request& request, const Response& response, MonotonicTime now) {
   const MonotonicTime end = request.sent + response.lease;  // rule Sent
-  if (request.number <= lastIgnored_ || (!hasLease_ && now >= end - stopTime_)) return false;
+  const bool sentBeforeLapse = request.number <= lastIgnored_;
+  // Work that started under such a lease would have to stop at once.
+  const bool newLeaseIsUsedUp = !hasLease_ && now >= end - stopTime_;
+  if (sentBeforeLapse || newLeaseIsUsedUp) return false;
   if (response.version < version_) return false;  // rule Order
   version_ = response.version;
   lease_ = response.lease;
   if (response.partitionCount != 0) count_ = response.partitionCount;
-  doubtsCount_ = false;
+  countRefused_ = false;
   upgraded_ = response.featureLevel >= 3;
   // A split also changes an epoch, so a new one shows the end of a grant only after the lease has ended.
   for (const Grant& grant : response.grants)
     if (const auto work = work_.find(grant.partition); work != work_.end() && now >= leaseEnd_)
       work->second.forfeited |= work->second.epoch != grant.epoch;
-  leaseEnd_ = std::max(leaseEnd_, end);
+  leaseEnd_ = std::max(leaseEnd_, end);  // The responses to overlapping requests can arrive in any order.
   hasLease_ = true;
   grants_.clear();
   for (const Grant& grant : response.grants) grants_.emplace(grant.partition, grant);
@@ -123,26 +145,38 @@ void WorkerState::lapse() {
   lastIgnored_ = lastRequest_;
 }
 
+bool WorkerState::mayWorkOn(const Grant& grant) const {
+  return !leaving_ && !grant.release && !failures_.contains(grant.partition);
+}
+
+// Work stops when its grant has to be released, has disappeared or has another epoch, and when the partition
+// count changes ("The worker protocol" in docs/develop/workers.md). A lapse drops all grants, and so stops
+// all work before the cluster can give the partitions to others.
 std::vector<WorkerState::Step> WorkerState::advance(MonotonicTime now) {
   if (now >= stopsAt()) lapse();
-  reviewFailures(now);
+  forgetSettledFailures(now);
+  failBlockedGrants(now);
   std::vector<Step> steps;
   for (auto& [partition, work] : work_) {
     const auto grant = grants_.find(partition);
-    const bool goesOn = !leaving_ && grant != grants_.end() && grant->second.epoch == work.epoch &&
-                        !grant->second.release && !failures_.contains(partition);
-    if (goesOn && work.count == 0) work.count = count_;  // The work began at an older node.
-    if ((goesOn && work.count == count_) || work.stopping) continue;
+    const bool hasSameGrant = grant != grants_.end() && grant->second.epoch == work.epoch;
+    const bool isAllowed = hasSameGrant && mayWorkOn(grant->second);
+    // Work that began at an older node, which sends no count, adopts the first count that is known.
+    if (isAllowed && work.count == 0) work.count = count_;
+    const bool continues = isAllowed && work.count == count_;
+    if (continues || work.stopping) continue;
     work.stopping = true;
     work.stoppingSince = now;
     steps.push_back({Step::Kind::Stop, partition, work.epoch});
   }
-  // Work under the former count also covers the keys of the new partitions.
+  // Work under the former count also covers the keys of the new partitions, so nothing starts beside it.
   if (usesOtherCount()) return steps;
-  for (const auto& [partition, grant] : grants_)
-    if (!leaving_ && !grant.release && !failures_.contains(partition) &&
-        work_.try_emplace(partition, Work{grant.epoch, count_}).second)
-      steps.push_back({Step::Kind::Start, partition, grant.epoch});
+  for (const auto& [partition, grant] : grants_) {
+    // Earlier work on the partition stays in work_ until stopped() is called. The new work waits for that.
+    if (!mayWorkOn(grant) || work_.contains(partition)) continue;
+    work_.emplace(partition, Work{grant.epoch, count_});
+    steps.push_back({Step::Kind::Start, partition, grant.epoch});
+  }
   return steps;
 }
 

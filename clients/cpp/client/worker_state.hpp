@@ -25,7 +25,7 @@ class WorkerState {
     std::uint64_t epoch = 0;
     std::string reason;
     MonotonicTime at;
-    bool told = false;  // A request has reported it.
+    bool reported = false;  // A request has reported it.
   };
   struct Request {
     std::uint64_t number = 0;
@@ -73,7 +73,7 @@ class WorkerState {
   // Drops the lease, because the cluster has refused to renew it in response to `request`.
   void ended(const Request& request);
   // Leaves the partition count out of requests until the next response, because the cluster has refused it.
-  void doubtCount() { doubtsCount_ = true; }
+  void omitCount() { countRefused_ = true; }
 
   // Returns the work to start and to stop now. After each Stop, the caller calls stopped() once that work has
   // ended.
@@ -99,7 +99,7 @@ class WorkerState {
  private:
   struct Work {
     std::uint64_t epoch = 0;
-    std::uint32_t count = 0;
+    std::uint32_t count = 0;  // The work uses this partition count.
     bool stopping = false;
     MonotonicTime stoppingSince = {};
     // The cluster has already taken the partition from this work.
@@ -110,13 +110,18 @@ class WorkerState {
   bool usesOtherCount() const;
   std::uint32_t countToConfirm() const;
   bool reports(const Failure& failure) const;
-  void reviewFailures(MonotonicTime now);
+  bool mayWorkOn(const Grant& grant) const;
+  void forgetSettledFailures(MonotonicTime now);
+  void failBlockedGrants(MonotonicTime now);
   void lapse();
 
   const Duration stopTime_;
   const bool followsCount_;
-  std::uint32_t count_ = 0, toldCount_ = 0;
-  bool doubtsCount_ = false, upgraded_ = false;
+  // These are the group's partition count, and the one that the last request confirmed. 0 means none.
+  std::uint32_t count_ = 0, reportedCount_ = 0;
+  bool countRefused_ = false;
+  // The cluster has feature level 3 or higher, so it accepts failures and confirmations.
+  bool upgraded_ = false;
   // These are the grants of the last applied response.
   std::map<std::string, Grant> grants_;
   std::map<std::string, Work> work_;
@@ -125,10 +130,10 @@ class WorkerState {
   // Responses to the requests up to number lastIgnored_ are ignored.
   std::uint64_t lastRequest_ = 0, lastIgnored_ = 0;
   // The last request reported these releases, as epochs by partition.
-  std::map<std::string, std::uint64_t> told_;
+  std::map<std::string, std::uint64_t> reportedReleases_;
   MonotonicTime leaseEnd_{};
   Duration lease_{};
-  bool hasLease_ = false, leaving_ = false, toldLeaving_ = false;
+  bool hasLease_ = false, leaving_ = false, reportedLeaving_ = false;
 };
 
 }  // namespace clusterkit

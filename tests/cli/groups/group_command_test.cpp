@@ -100,7 +100,7 @@ TEST_F(GroupCommand, KeepsAllTasksWhenTheirListIsEmptyOrWrong) {
   EXPECT_THAT(tasksOf("jobs"), ElementsAre("one"));
 }
 
-TEST_F(GroupCommand, SplitsTasksAtCommasAndTellsWhatANewListChanges) {
+TEST_F(GroupCommand, SplitsTasksAtCommasAndPrintsWhatANewListChanges) {
   EXPECT_THAT(run("group set jobs --tasks a", {}), HasSubstr("tasks: 0 removed, 1 added, 0 kept\n"));
   run("group add jobs b,c d,e,f", {});
   run("group remove jobs e,f", {});

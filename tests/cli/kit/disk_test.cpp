@@ -89,7 +89,7 @@ TEST_F(KitDisk, FollowsARenameAndDoesNotTakeANewFileForARemovedOne) {
 TEST_F(KitDisk, RefusesNewBlocksWhenItIsFull) {
   const OwnedDescriptor file = opened("log");
   ASSERT_TRUE(put(file, "old", 0));
-  disk.set(Disk::Trouble::Full);
+  disk.set(Disk::Fault::Full);
   EXPECT_TRUE(put(file, "new", 0));
   EXPECT_FALSE(put(file, "new", 5000));
   EXPECT_EQ(errno, ENOSPC);
@@ -100,7 +100,7 @@ TEST_F(KitDisk, RefusesNewBlocksWhenItIsFull) {
 
 TEST_F(KitDisk, FailsOneSyncAndKeepsNothingOfIt) {
   const OwnedDescriptor file = opened("log");
-  disk.set(Disk::Trouble::NextSyncFails);
+  disk.set(Disk::Fault::NextSyncFails);
   ASSERT_TRUE(put(file, "bytes", 0));
   EXPECT_EQ(::fsync(file.get()), -1);
   EXPECT_EQ(errno, EIO);

@@ -125,7 +125,7 @@ TEST_F(LockCommand, EndsItsCommandBeforeItReleasesWhenTheSupervisorIsKilled) {
   EXPECT_NE(::kill(static_cast<pid_t>(numberIn("done")), 0), 0);
 }
 
-TEST_F(LockCommand, ItsCommandEndsInTimeWhileItStandsStillItself) {
+TEST_F(LockCommand, ItsCommandEndsInTimeWhileItIsPausedItself) {
   TestNode& node = cluster_.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));
   Process first = lock(node, "first", "echo $$ >$DONE; exec sleep 100", "2s");

@@ -38,7 +38,7 @@ TEST_F(WorkCommand, KilledItLeavesNoCommandAndASecondProcessWithItsIdGoesOn) {
   EXPECT_THAT(outputOf("second"), Not(HasSubstr("TWO HOLDERS")));
 }
 
-TEST_F(WorkCommand, ItsCommandEndsInTimeWhileItStandsStillAndItsFencedWriteIsRefused) {
+TEST_F(WorkCommand, ItsCommandEndsInTimeWhileItIsPausedAndItsFencedWriteIsRefused) {
   const TestNode& node = startOne();
   const std::string script =
       std::string("$CLI kv put checkpoint $CLUSTERKIT_WORKER --epoch $CLUSTERKIT_EPOCH >/dev/null; ") +

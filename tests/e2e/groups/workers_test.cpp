@@ -52,7 +52,7 @@ class Workers : public GroupStory {
 
 TEST_F(Workers, LoseNothingWhenTheLeaderIsKilled) { loseNothingWhenTheLeaderGets(SIGKILL); }
 
-TEST_F(Workers, LoseNothingWhenTheLeaderStandsStill) { loseNothingWhenTheLeaderGets(SIGSTOP); }
+TEST_F(Workers, LoseNothingWhenTheLeaderIsPaused) { loseNothingWhenTheLeaderGets(SIGSTOP); }
 
 TEST_F(Workers, WriteFencedUntilLostHasReturnedAndLocksUntilTheirRelease) {
   const Words nodes{startOne().address()};

@@ -35,7 +35,7 @@ class CrashingSink : public UnrulySink {
 };
 
 struct WayToDie {
-  const char *plugin, *key, *told;
+  const char *plugin, *key, *expectedError;
   friend std::ostream& operator<<(std::ostream& out, const WayToDie& way) {
     return out << way.plugin << ' ' << way.key;
   }
@@ -62,7 +62,7 @@ TEST_P(CrashingSinkWay, StartsAsFailedAfterTheSecondTime) {
   TestNode& node = started({{"sink.x.plugin", GetParam().plugin}});
   node.put(GetParam().key, "1");  // the node may die before it answers
   diesTwiceThenRuns(node);
-  EXPECT_THAT(field(node, "last_error"), HasSubstr(GetParam().told));
+  EXPECT_THAT(field(node, "last_error"), HasSubstr(GetParam().expectedError));
   EXPECT_EQ(node.put("k", "v").status, 200);
 }
 

@@ -95,7 +95,7 @@ TEST_F(IsolatedSink, GivesAnEventUpAfterThreeDeathsWithGrowingPauses) {
   EXPECT_TRUE(logs(node, ContainsRegex("restart_in_ms=10.*restart_in_ms=20.*restart_in_ms=40")));
 }
 
-TEST_F(IsolatedSink, TellsHowItsProcessHasEnded) {
+TEST_F(IsolatedSink, ReportsHowItsProcessHasEnded) {
   TestNode& node = started(kIsolated + Settings{{"sink.x.max_attempts", "1"},
                                                 {"sink.x.isolation_memory", "128MiB"},
                                                 {"sink.x.isolation_files", "64"}});

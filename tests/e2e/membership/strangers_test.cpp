@@ -143,7 +143,7 @@ TEST(Strangers, AnOlderCopyIsNotTakenForTheNodeThatHasRunSince) {
   EXPECT_TRUE(eventually([&] { return original.ready() && cluster.allVote(3); }));
 }
 
-TEST(Strangers, SeedsOfAnotherClusterAreTold) {
+TEST(Strangers, BothSidesReportASeedOfAnotherCluster) {
   TestCluster cluster, other;
   TestNode& node = cluster.addStarted({{"cluster.name", "mine"}});
   TestNode& seed = other.addStarted({{"cluster.name", "theirs"}});

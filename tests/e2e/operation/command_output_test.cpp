@@ -56,7 +56,7 @@ TEST_F(CommandOutput, AValueThatCannotBeReadReplacesNone) {
   EXPECT_EQ(node_.value("key"), std::string("a\0b", 3));
 }
 
-TEST(CommandWait, FailsAndTellsWhyUntilTheNodeCanServe) {
+TEST(CommandWait, FailsWithTheReasonUntilTheNodeCanServe) {
   TestCluster cluster;
   TestNode& founder = cluster.add();
   const TestNode& early = cluster.addStarted();  // its seed does not run yet

@@ -79,7 +79,7 @@ TEST_F(Reload, ChangesOfTheNodeAndItsServicesReachTheCluster) {
   EXPECT_EQ(text(present(), "weight"), "7");
 }
 
-TEST_F(Reload, SinksComeGoAndAreMadeAnew) {
+TEST_F(Reload, SinksAreAddedRemovedAndRecreated) {
   TestNode& node = oneNode();
   ASSERT_EQ(node.put("before", "1").status, 200);
   ASSERT_TRUE(eventually([&] { return isDone(node); }));
@@ -93,11 +93,11 @@ TEST_F(Reload, SinksComeGoAndAreMadeAnew) {
   expectNoGap(hook(1).told());
 
   const Hook other(cluster_.folder(), "other");
-  const std::size_t told = hook(1).told().size();
+  const std::size_t deliveredBefore = hook(1).told().size();
   change(node, other.settings());
   ASSERT_EQ(node.put("third", "3").status, 200);
   ASSERT_TRUE(eventually([&] { return other.told().size() == 1 && isDone(node, "late"); }));
-  EXPECT_EQ(hook(1).told().size(), told) << "the old one is told no more";
+  EXPECT_EQ(hook(1).told().size(), deliveredBefore) << "the old one is told no more";
 
   for (const auto& [key, value] : late.settings("late")) node.unset(key);
   EXPECT_EQ(reload(node).status, 200);
@@ -181,7 +181,7 @@ TEST_F(Reload, AStopLeavesTheClusterIfTheLastReloadSaidSo) {
 }
 
 // The signal has no answer, so the log has it.
-TEST_F(Reload, SighupOpensTheLogAnewAlsoWhenTheConfigurationIsRefused) {
+TEST_F(Reload, SighupReopensTheLogAlsoWhenTheConfigurationIsRefused) {
   const std::filesystem::path log = cluster_.folder() / "node.log",
                               rotated = cluster_.folder() / "node.log.1";
   TestNode& node = oneNode({{"log.file", log.string()}});

@@ -35,7 +35,7 @@ TEST(StartCheck, ItNamesTheKeyOfWhatWouldStopAStart) {
   EXPECT_THAT(address.output, HasSubstr("http.listen = 192.0.2.1:8080: cannot listen there"));
 }
 
-TEST(StartCheck, ItTellsAPortOfAnotherProgramFromThatOfItsOwnNode) {
+TEST(StartCheck, ItDistinguishesAPortOfAnotherProgramFromThatOfItsOwnNode) {
   TestCluster cluster;
   TestNode& node = cluster.addStarted();
   ASSERT_TRUE(eventually([&] { return node.ready(); }));

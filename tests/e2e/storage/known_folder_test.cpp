@@ -67,7 +67,7 @@ TEST_F(KnownFolder, MemoryIsRefusedOnDataAlsoBesideTheRunningNode) {
   expectValuesWith("sqlite");
 }
 
-TEST_F(KnownFolder, ANodeThatHasOnlyUsedMemoryBeginsAnewAtEachStart) {
+TEST_F(KnownFolder, ANodeThatHasOnlyUsedMemoryBeginsEmptyAtEachStart) {
   for (const char* store : {"memory", "memory", "sqlite"}) {
     node_.set("plugins.store", store);
     node_.start();
@@ -195,7 +195,7 @@ TEST_F(KnownFolder, ToolsFindAnOutsideStoreAndItsOptionsAndChangeNothing) {
   EXPECT_EQ(allFiles(), before);
 }
 
-TEST_F(KnownFolder, TheCheckTellsOfAChangeAndWritesNothingOutsideOfItsCopy) {
+TEST_F(KnownFolder, TheCheckReportsAChangeAndWritesNothingOutsideOfItsCopy) {
   node_.set("plugins.store", "twin");
   node_.set("sink.audit.plugin", "file");
   node_.set("sink.audit.path", "audit.jsonl");

@@ -249,10 +249,10 @@ TEST_P(OldData, LetsEachSinkGoOnBehindItsCursor) {
     }
     const auto first = before->getValue<std::uint64_t>("delivered") + 1;
     ASSERT_TRUE(eventually([&] { return isDone(node(), name, first); }));
-    const std::vector<Told> told = hook.told();
-    ASSERT_FALSE(told.empty());
-    EXPECT_EQ(told.front().seq, first);
-    expectNoGap(told);
+    const std::vector<Told> delivered = hook.told();
+    ASSERT_FALSE(delivered.empty());
+    EXPECT_EQ(delivered.front().seq, first);
+    expectNoGap(delivered);
   }
 }
 

@@ -73,7 +73,8 @@ std::vector<Seed> streamSeeds() {
        "\x02" + isolation::frameOf(isolation::LogLine{1, "event", {{"key", "text"}}}) +
            isolation::frameOf(isolation::Measure{1, "name", "help", {{"label", "value"}}, 7}) +
            isolation::frameOf(isolation::Answer{1, 0, "done"}) +
-           isolation::frameOf(isolation::TrialResult{1, true, true, 2, "text"})},
+           isolation::frameOf(isolation::TrialResult{
+               .member = 1, .wrote = true, .reachedEngine = true, .problem = 2, .text = "text"})},
       {"sqlite_log", "salted", '\1' + damaged},
       {"sqlite_log", "unsalted", '\0' + damaged},
   };

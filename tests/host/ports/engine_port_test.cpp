@@ -19,7 +19,7 @@ struct EnginePortOfNode : ::testing::Test {
     node.stack->stop(1s, [&](StopReport) { over = true; });
     node.scheduler.runUntil([&] { return over; }, 10s);
   }
-  EngineReport& told() { return node.consensus.engine.value(); }
+  EngineReport& engineReport() { return node.consensus.engine.value(); }
   ConsensusPort& port() { return node.stack->consensus(); }
   test::FakeConsensus& plugin() { return *node.consensus.object; }
   EngineStatus seen() {
@@ -39,7 +39,7 @@ TEST_F(EnginePortOfNode, APluginWithoutTheTableHasNoEngine) {
 }
 
 TEST_F(EnginePortOfNode, KnowsTheFactsButNoProblemBeforeTheStart) {
-  told().problem = CK_PROBLEM_UNREACHABLE;
+  engineReport().problem = CK_PROBLEM_UNREACHABLE;
   node.make();
   EXPECT_TRUE(port().quorumOutside());
   EXPECT_EQ(port().failover(), 5s);
@@ -47,10 +47,10 @@ TEST_F(EnginePortOfNode, KnowsTheFactsButNoProblemBeforeTheStart) {
   EXPECT_EQ(seen().problem, EngineProblem::None);
 }
 
-TEST_F(EnginePortOfNode, TellsUnknownHoldersFromNoneAndFromMany) {
+TEST_F(EnginePortOfNode, DistinguishesUnknownHoldersFromNoneAndFromMany) {
   node.startAll();
   EXPECT_EQ(seen().holders, std::nullopt);
-  std::vector<std::uint64_t>& holders = told().holders.emplace();
+  std::vector<std::uint64_t>& holders = engineReport().holders.emplace();
   EXPECT_EQ(seen().holders, std::vector<MemberId>());
   holders.resize(1000);
   std::iota(holders.rbegin(), holders.rend(), 1);
@@ -62,27 +62,27 @@ TEST_F(EnginePortOfNode, TellsUnknownHoldersFromNoneAndFromMany) {
 
 TEST_F(EnginePortOfNode, LogsAProblemOnceAndItsEnd) {
   node.startAll();
-  told().problem = CK_PROBLEM_FULL;
-  told().text = "etcd is full:\ncompact it";
+  engineReport().problem = CK_PROBLEM_FULL;
+  engineReport().text = "etcd is full:\ncompact it";
   EXPECT_EQ(seen().text, "etcd is full:\\x0acompact it");
   EXPECT_TRUE(seen().needsOperator());
   EXPECT_EQ(node.log.count("problem=full"), 1U);
-  told().problem = CK_PROBLEM_NONE;
+  engineReport().problem = CK_PROBLEM_NONE;
   EXPECT_EQ(seen().text, "");
   EXPECT_EQ(node.log.count("engine_problem_ended"), 1U);
 }
 
 TEST_F(EnginePortOfNode, AWarningStopsNoWritesAndAnUnknownCodeIsOther) {
   node.startAll();
-  told().problem = CK_PROBLEM_NEARLY_FULL;
+  engineReport().problem = CK_PROBLEM_NEARLY_FULL;
   EXPECT_FALSE(seen().stopsWrites());
-  told().problem = 999;
+  engineReport().problem = 999;
   EXPECT_TRUE(seen().stopsWrites());
   EXPECT_EQ(seen().text, "etcd has a problem: other");
 }
 
 TEST_F(EnginePortOfNode, RefusesACommandThatTheEngineCannotTake) {
-  told().maxCommand = 4;
+  engineReport().maxCommand = 4;
   node.startAll();
   std::vector<std::string> refusals;
   for (const char* command : {"four", "seven77"})
@@ -106,8 +106,12 @@ TEST_F(EnginePortOfNode, ThePluginLearnsWhichRunOfTheDirectoryThisIs) {
   node.make().startStore([](const Result<StoreImage>&) {});
   node.settle();
   node.stack->startTransport(test::self);
-  node.stack->startConsensus(
-      {BootKind::Restart, ClusterId(5), {test::self, "here:1", ""}, 40, 30, true, false});
+  node.stack->startConsensus({.kind = BootKind::Restart,
+                              .cluster = ClusterId(5),
+                              .local = {test::self, "here:1", ""},
+                              .boot = 40,
+                              .previousBoot = 30,
+                              .restored = true});
   const LocalRun run = localRunOf(plugin().host);
   EXPECT_EQ(run.boot, 40U);
   EXPECT_EQ(run.previousBoot, 30U);

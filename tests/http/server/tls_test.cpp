@@ -66,7 +66,7 @@ TEST_F(HttpTls, TheClientSpeaksToTheServer) {
   EXPECT_EQ(clientOf(server, trusting(Scheme::Plain), "https://").get("/hello").status, 200);
 }
 
-TEST_F(HttpTls, APlainRequestIsToldToUseTls) {
+TEST_F(HttpTls, APlainRequestIsAdvisedToUseTls) {
   TestServer server(withTls());
   const RawResponse refused = exchange(server.port(), get("/hello"));
   EXPECT_EQ(refused.status, 400);
@@ -79,7 +79,7 @@ TEST_F(HttpTls, APlainRequestIsToldToUseTls) {
   EXPECT_EQ(clientOf(server, trusting()).get("/hello").status, 200);
 }
 
-TEST_F(HttpTls, AClientOfTlsIsToldThatAPortHasNone) {
+TEST_F(HttpTls, AClientOfTlsLearnsThatAPortHasNone) {
   TestServer plain;
   EXPECT_THAT(errorOf(clientOf(plain, trusting())), HasSubstr(": it speaks no TLS there"));
   EXPECT_EQ(clientOf(plain, trusting(Scheme::TlsOrPlain)).get("/hello").status, 200);

@@ -71,7 +71,7 @@ class ListFollower {
       sentAt = bootNow();
       return NodeRequest{.target = target_};
     };
-    const http::ClientAnswer response = askAnew(connections_, request, endOf(timeout_));
+    const http::ClientAnswer response = buildAndAsk(connections_, request, endOf(timeout_));
     const bool isRecent = take(response, sentAt);
     thread_ = threadWithoutSignals([this, isRecent] { follow(isRecent); });
     return *this;

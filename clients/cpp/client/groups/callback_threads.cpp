@@ -38,7 +38,7 @@ bool CallbackThreads::post(const std::string& key, Call call) {
   if (calls.size() >= kMaxCallsPerKey) return false;
   calls.push_back(std::move(call));
   if (calls.size() == 1) ready_.push_back(key);
-  summon();
+  wakeOrStartThread();
   return true;
 }
 
@@ -58,7 +58,7 @@ void CallbackThreads::serve(std::unique_lock<std::mutex>& guard) {
     ready_.pop_front();
     Call call = std::move(calls->second.front());
     --free_;
-    summon();
+    wakeOrStartThread();
     guard.unlock();
     call();
     call = nullptr;
@@ -73,7 +73,7 @@ void CallbackThreads::serve(std::unique_lock<std::mutex>& guard) {
   changed_.notify_all();
 }
 
-void CallbackThreads::summon() {
+void CallbackThreads::wakeOrStartThread() {
   if (ready_.empty()) return;
   if (free_ > 0) return changed_.notify_all();
   const auto self = helpers_.emplace(helpers_.end());

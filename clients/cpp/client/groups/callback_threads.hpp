@@ -37,7 +37,7 @@ class CallbackThreads {
  private:
   using Threads = std::list<std::thread>;
   void serve(std::unique_lock<std::mutex>& guard);
-  void summon();
+  void wakeOrStartThread();
 
   // The mutex guards the members below.
   std::mutex mutex_;

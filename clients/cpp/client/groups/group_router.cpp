@@ -78,13 +78,13 @@ struct FollowedGroup {
       publish(GroupMap{map.cluster, map.version, {}, 0, {}}, Attempts(false).refused(response));
       return false;
     }
-    std::optional<GroupMap> told;
-    if (response.status != 304) told = read([&response] { return parseGroupMap(response); });
-    if (told && told->isOlderThan(map)) {
+    std::optional<GroupMap> received;
+    if (response.status != 304) received = read([&response] { return parseGroupMap(response); });
+    if (received && received->isOlderThan(map)) {
       connections.moveOn();
       return false;
     }
-    publish(std::move(told), std::nullopt);
+    publish(std::move(received), std::nullopt);
     return true;
   }
 

@@ -92,7 +92,7 @@ std::string KeptWorker::lastNode() const {
   return lastNode_;
 }
 
-KeptWorker::News KeptWorker::next(MonotonicTime until, int other) {
+KeptWorker::Updates KeptWorker::next(MonotonicTime until, int other) {
   std::unique_lock guard(mutex_);
   alarm_.setTo(std::min({until, state_.stopsAt(), progressDue_}));
   guard.unlock();
@@ -101,7 +101,7 @@ KeptWorker::News KeptWorker::next(MonotonicTime until, int other) {
   guard.lock();
   wake_->lower();  // This comes first, because a grant fails without the mutex.
   advance();
-  return std::exchange(news_, {});
+  return std::exchange(updates_, {});
 }
 
 void KeptWorker::stopped(const std::string& partition) {
@@ -133,10 +133,10 @@ void KeptWorker::setLoad(const std::string& partition, double load) {
 }
 
 void KeptWorker::keep() {
-  for (bool goesOn = true; goesOn;) {
+  for (bool continues = true; continues;) {
     try {
-      goesOn = renew();
-      if (!goesOn) sayGoodbye();
+      continues = renew();
+      if (!continues) sendLeave();
     } catch (const std::system_error& error) {  // The process has no free file descriptor.
       std::unique_lock guard(mutex_);
       fail(Refusal::Outage, {"unreachable", error.what()});
@@ -145,7 +145,7 @@ void KeptWorker::keep() {
     }
   }
   const std::lock_guard guard(mutex_);
-  news_.left = true;
+  updates_.left = true;
   wake_->raise();
 }
 
@@ -168,7 +168,7 @@ bool KeptWorker::renew() {
     const http::ClientAnswer response = connections_.askOne(sent, sent.silence);
     guard.lock();
     waits_ = false;
-    pause = hear(request, response);
+    pause = handleResponse(request, response);
   } catch (const http::ClientError& error) {
     guard.lock();
     if (!connections_.aborted()) pause = fail(Refusal::Outage, {"unreachable", error.what()});
@@ -180,16 +180,16 @@ bool KeptWorker::renew() {
   return true;
 }
 
-void KeptWorker::sayGoodbye() {
+void KeptWorker::sendLeave() {
   std::unique_lock guard(mutex_);
   if (closing_ || start_ == Start::Refused) return;
   connections_.resume();
-  const Duration worthIt = std::min(timeout_, std::max<Duration>(state_.leaseEnd() - bootNow(), 1s));
+  const Duration limit = std::min(timeout_, std::max<Duration>(state_.leaseEnd() - bootNow(), 1s));
   const NodeRequest request = requests_.leave();
   guard.unlock();
   try {
     // With these statuses, the run is already gone.
-    ask(connections_, request, endOf(worthIt), {404, 409});
+    ask(connections_, request, endOf(limit), {404, 409});
   } catch (const ClientError& error) {
     guard.lock();
     reportProblem(
@@ -200,7 +200,7 @@ void KeptWorker::sayGoodbye() {
   }
 }
 
-Duration KeptWorker::hear(const WorkerState::Request& request, const http::ClientAnswer& response) {
+Duration KeptWorker::handleResponse(const WorkerState::Request& request, const http::ClientAnswer& response) {
   if (response.status == 200) {
     try {
       if (accept(request, WorkerRequests::parseResponse(response))) return {};
@@ -213,7 +213,7 @@ Duration KeptWorker::hear(const WorkerState::Request& request, const http::Clien
   }
   const ClientError error = parseClientError(response);
   if (error.code() == "partitions_differ" && state_.followsCount() && start_ == Start::Answered) {
-    state_.doubtCount();
+    state_.omitCount();
     if (request.confirms) return {};
     // The cluster ties an expired run to the count that it had then.
     state_.ended(request);
@@ -293,9 +293,9 @@ void KeptWorker::advance() {
                     std::make_shared<GrantLease>(state_.stopsAt(), state_.leaseEnd(), wake_),
                     state_.partitionCount()};
     }
-    news_.steps.push_back({!work.stopping, work.grant});
+    updates_.steps.push_back({!work.stopping, work.grant});
   }
-  if (!news_.steps.empty()) wake_->raise();
+  if (!updates_.steps.empty()) wake_->raise();
   const bool lapsed = hadLease && !hasLease();
   if (lapsed)
     reportProblem(kOutage, {"lease_over", std::string("the lease was not renewed, so all work ends: ") +
@@ -304,8 +304,8 @@ void KeptWorker::advance() {
 }
 
 void KeptWorker::reportProblem(const std::string& cause, const ClientError& problem) {
-  if (std::exchange(reportedCause_, cause) == cause || news_.problems.size() >= kMaxProblems) return;
-  news_.problems.push_back(problem);
+  if (std::exchange(reportedCause_, cause) == cause || updates_.problems.size() >= kMaxProblems) return;
+  updates_.problems.push_back(problem);
   wake_->raise();
 }
 

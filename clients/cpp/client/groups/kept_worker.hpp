@@ -30,11 +30,11 @@ class KeptWorker {
     bool starts = false;
     Grant grant;
   };
-  struct News {
+  struct Updates {
     std::vector<Step> steps;
     // A cause is not repeated until another one occurs or a request succeeds.
     std::vector<ClientError> problems;
-    // The run has ended, and no further news follows.
+    // The run has ended, and no further updates follow.
     bool left = false;
   };
 
@@ -54,12 +54,12 @@ class KeptWorker {
   // Returns the address of the node that renewed the lease last. It is empty before the join.
   std::string lastNode() const;
 
-  // Waits for news or a renewal, until `until`, or until the descriptor `other` is readable. Work is stopped
-  // in time only while some thread is calling next().
-  News next(MonotonicTime until = MonotonicTime::max(), int other = -1);
+  // Waits for updates or a renewal, until `until`, or until the descriptor `other` is readable. Work is
+  // stopped in time only while some thread is calling next().
+  Updates next(MonotonicTime until = MonotonicTime::max(), int other = -1);
   // Reports that the work on `partition` has ended, so that the partition can be released.
   void stopped(const std::string& partition);
-  // Begins to stop all work and to leave the group. News::left reports the end.
+  // Begins to stop all work and to leave the group. Updates::left reports the end.
   void leave();
 
   const std::string& id() const { return id_; }
@@ -77,10 +77,10 @@ class KeptWorker {
   // These functions run on the object's own thread.
   void keep();
   bool renew();
-  void sayGoodbye();
+  void sendLeave();
 
   // These functions require mutex_. A returned Duration is the pause before the next request.
-  Duration hear(const WorkerState::Request& request, const http::ClientAnswer& response);
+  Duration handleResponse(const WorkerState::Request& request, const http::ClientAnswer& response);
   bool accept(const WorkerState::Request& request, const WorkerState::Response& response);
   Duration fail(Refusal refusal, const ClientError& error);
   void takeFailures();
@@ -102,7 +102,7 @@ class KeptWorker {
   WorkerRequests requests_;
   std::map<std::string, Work> work_;
   MonotonicTime progressDue_ = MonotonicTime::max();
-  News news_;
+  Updates updates_;
   Start start_ = Start::Asking;
   // The thread is in a long poll or a pause, and may be interrupted.
   bool waits_ = false;

@@ -79,14 +79,14 @@ struct Worker::Parts {
   // At most two calls are queued for a partition, because its next Start follows stopped().
   void dispatch() {
     for (bool left = false; !left;) {
-      const KeptWorker::News news = kept.next();
-      for (const KeptWorker::Step& step : news.steps)
+      const KeptWorker::Updates updates = kept.next();
+      for (const KeptWorker::Step& step : updates.steps)
         callbacks.post(step.grant.partition,
                        [this, step] { step.starts ? gain(step.grant) : lose(step.grant); });
-      for (const ClientError& problem : news.problems) report(problem);
+      for (const ClientError& problem : updates.problems) report(problem);
       const std::lock_guard guard(mutex);
       stepped.notify_all();
-      left = news.left;
+      left = updates.left;
     }
   }
 

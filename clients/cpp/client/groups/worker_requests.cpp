@@ -109,7 +109,7 @@ WorkerRequests::Refusal WorkerRequests::refusalOf(const http::ClientAnswer& resp
   const std::string& code = error.code();
   if (!isFinal(response) || code == "bad_answer") return Refusal::Outage;
   if (code == "worker_ended" || code == "worker_runs" || code == "group_in_use") return Refusal::Ended;
-  return response.status == 404 ? Refusal::NoGroup : Refusal::Lasting;
+  return response.status == 404 ? Refusal::NoGroup : Refusal::NeedsOperator;
 }
 
 bool WorkerRequests::groupIsMissing() {
@@ -120,9 +120,10 @@ bool WorkerRequests::groupIsMissing() {
 Duration WorkerRequests::pauseAfter(Refusal refusal, std::size_t failures, std::size_t nodes) const {
   if (refusal == Refusal::Outage && failures % nodes != 0) return {};
   const std::size_t rounds = refusal == Refusal::Outage ? failures / nodes : failures;
-  const Duration longest = std::clamp<Duration>(options_.ttl / (refusal == Refusal::Lasting ? 10 : 40),
-                                                kFirstWorkerPause, refusal == Refusal::Lasting ? 5s : 1s);
-  return backoffPause(rounds - 1, kFirstWorkerPause, longest);
+  const Duration maxPause =
+      std::clamp<Duration>(options_.ttl / (refusal == Refusal::NeedsOperator ? 10 : 40), kFirstWorkerPause,
+                           refusal == Refusal::NeedsOperator ? 5s : 1s);
+  return backoffPause(rounds - 1, kFirstWorkerPause, maxPause);
 }
 
 }  // namespace clusterkit

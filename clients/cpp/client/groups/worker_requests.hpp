@@ -22,10 +22,10 @@ class WorkerRequests {
   static constexpr std::size_t kMaxList = 4096;
 
   enum class Refusal : std::uint8_t {
-    Outage,   // Another node or a later request may succeed. The lease continues.
-    Ended,    // This run has no lease, but may join later.
-    NoGroup,  // The group is missing. The run may join later if it names a partition count.
-    Lasting,  // An operator has to fix the cause.
+    Outage,         // Another node or a later request may succeed. The lease continues.
+    Ended,          // This run has no lease, but may join later.
+    NoGroup,        // The group is missing. The run may join later if it names a partition count.
+    NeedsOperator,  // An operator has to fix the cause.
   };
 
   // `options.id` must not be empty. The callbacks are not used.

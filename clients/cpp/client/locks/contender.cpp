@@ -20,10 +20,10 @@ using Clock = std::chrono::steady_clock;
 constexpr Duration kLastRequest = 3s;
 constexpr Duration kOutagePause = 200ms;
 
-bool tellsOfRelease(const NodeEvent& event, const std::string& key) {
+bool mayBeRelease(const NodeEvent& event, const std::string& key) {
   if (event.type == "gap") return true;  // The release may be among the lost events.
-  const JsonBody told(event.json);
-  return told.text("change") == "released" && told.text("key") == key && !told.has("space");
+  const JsonBody body(event.json);
+  return body.text("change") == "released" && body.text("key") == key && !body.has("space");
 }
 
 }  // namespace
@@ -43,7 +43,7 @@ Contender::Contender(std::vector<std::string> addresses, std::string key, LockOp
 
 // Returns the timeout for one request of acquire().
 Duration Contender::limit() const {
-  return std::min(timeout_, std::max<Duration>(last_ - Clock::now(), kGoodbye));
+  return std::min(timeout_, std::max<Duration>(last_ - Clock::now(), kCleanupTimeout));
 }
 
 Claim::Step Contender::freeingStep() const {
@@ -76,7 +76,7 @@ void Contender::abandonSession(Settle how) {
 }
 
 void Contender::finish(Claim claim, Settle how) {
-  if (how == Settle::InBackground || !settle(connections_, claim, endOf(kGoodbye)))
+  if (how == Settle::InBackground || !settle(connections_, claim, endOf(kCleanupTimeout)))
     own_->releases.add(std::move(claim));
 }
 
@@ -106,11 +106,12 @@ void Contender::endFeed() {
 }
 
 // A lock that the program has not been told of is freed when its session is abandoned. Once the program knows
-// of it, only release() frees it, because the lock delay protects work that may still be running.
+// of it, only release() frees it, because the lock delay protects work that may still be running (README.md).
 Contender::Attempt Contender::attempt(const std::string& value) {
   KeptSession& session = *own_->session;
   Claim& claim = own_->claim;
   const Claim::Step before = claim.next;
+  // The request may acquire the lock even if no response arrives, so the claim is set before it is sent.
   if (!session.holds()) claim.next = freeingStep();
   const NodeRequest request{.method = http::Method::put,
                             .target = "/v1/kv/" + http::percentEncode(key_) + "?acquire=" + session.id(),
@@ -121,14 +122,14 @@ Contender::Attempt Contender::attempt(const std::string& value) {
     if (session.lost()) return Attempt::SessionEnded;
     index_ = LogIndex(response.number(http::kLockIndexHeader).value_or(0));
     if (!session.hold(index_)) return Attempt::SessionEnded;
-    claim.next = Claim::Step::DeleteSession;
+    claim.next = Claim::Step::DeleteSession;  // The program learns of the lock now.
     return Attempt::Acquired;
   }
   const auto refusal = http::parseErrorResponse(response);
   const std::string code = refusal ? refusal->code : "";
   if (code != "no_session" && code != "locked" && code != "lock_delayed")
     throw Attempts(true).refused(response);
-  claim.next = before;
+  claim.next = before;  // This request has acquired nothing, but an earlier one without a response may have.
   if (code == "no_session") return Attempt::SessionEnded;
   delayed_.reset();
   if (code == "lock_delayed")
@@ -139,7 +140,7 @@ Contender::Attempt Contender::attempt(const std::string& value) {
 // Waits until another attempt may succeed, or until `until`.
 void Contender::awaitRelease(MonotonicTime until) {
   const MonotonicTime end = std::min(until, delayed_.value_or(until));
-  const auto isFree = [this](const NodeEvent& event) { return tellsOfRelease(event, key_); };
+  const auto isFree = [this](const NodeEvent& event) { return mayBeRelease(event, key_); };
   while (Clock::now() < end && !own_->session->lost()) {
     const std::vector<NodeEvent> events = own_->feed->next(std::min(end, endOf(options_.ttl)));
     if (!delayed_ && std::any_of(events.begin(), events.end(), isFree)) return;
@@ -173,13 +174,13 @@ bool Contender::contend(const std::string& value, MonotonicTime until) {
 bool Contender::contendThroughOutages(const std::string& value, Duration wait) {
   const MonotonicTime until = endOf(wait);
   last_ = wait > 0s ? until + kLastRequest : MonotonicTime::max();
-  for (bool told = false; !stopped();) {
+  for (bool outageReported = false; !stopped();) {
     try {
       return contend(value, until);
     } catch (const OutageError& error) {
       if (stopped()) break;
       if (Clock::now() >= until) throw;
-      if (!std::exchange(told, true) && options_.onOutage) options_.onOutage(error);
+      if (!std::exchange(outageReported, true) && options_.onOutage) options_.onOutage(error);
     }
     connections_.pause(std::clamp<Duration>(until - Clock::now(), 0s, kOutagePause));
   }
@@ -208,6 +209,9 @@ bool Contender::acquire(const std::string& value, Duration wait) {
   return false;
 }
 
+// The lock is freed before its session is deleted, because deleting a session that holds it starts the lock
+// delay (README.md). What the cluster does not confirm now is retried in the background, also for a lost
+// lock, to spare the waiters a TTL and that delay ("Releases during an outage" in docs/reference/clients.md).
 bool Contender::release() {
   std::unique_ptr<KeptSession> session = takeSession();
   if (!session) return false;
@@ -215,17 +219,20 @@ bool Contender::release() {
   Claim claim = own_->claim;
   claim.next = freeingStep();
   connections_.resume();  // stop() may have come just as the acquisition succeeded.
-  const auto end = [&] {
-    session.reset();
-    if (claim.next != Claim::Step::DeleteSession || !settle(connections_, claim, endOf(kGoodbye)))
-      own_->releases.add(claim);
+  const auto endSession = [&] {
+    session.reset();  // This only stops the renewals.
+    // freeLock() advances the claim if the cluster has responded, even with a refusal.
+    const bool clusterResponded = claim.next == Claim::Step::DeleteSession;
+    finish(claim, clusterResponded ? Settle::TryNow : Settle::InBackground);
   };
+  // A lost lock expires anyway, so its release gets little time, and a failure is no error.
+  const Duration timeout = lost ? kCleanupTimeout : timeout_;
   try {
-    const bool held = freeLock(connections_, claim, endOf(lost ? kGoodbye : timeout_), NodeRequest().silence);
-    end();
+    const bool held = freeLock(connections_, claim, endOf(timeout), NodeRequest().silence);
+    endSession();
     return held;
   } catch (const ClientError&) {
-    end();
+    endSession();
     if (!lost) throw;
     return false;
   }
@@ -255,7 +262,7 @@ bool Contender::held() const {
 
 MonotonicTime Contender::heldUntil() const {
   const std::lock_guard guard(own_->mutex);
-  return own_->session ? own_->session->livesUntil() : MonotonicTime{};
+  return own_->session ? own_->session->expiresAt() : MonotonicTime{};
 }
 
 }  // namespace clusterkit

@@ -72,10 +72,12 @@ bool settle(Connections& connections, Claim& claim, MonotonicTime until) {
     try {
       if (isLast)
         ask(connections,
-            {.method = http::Method::del, .target = "/v1/sessions/" + claim.session, .silence = kGoodbye},
+            {.method = http::Method::del,
+             .target = "/v1/sessions/" + claim.session,
+             .silence = kCleanupTimeout},
             until, {404});
       else
-        freeLock(connections, claim, until, kGoodbye);
+        freeLock(connections, claim, until, kCleanupTimeout);
     } catch (const OutageError&) {
       return false;
     } catch (const ClientError&) {
@@ -101,7 +103,7 @@ Releases::~Releases() {
   if (claims_.empty()) return;
   try {
     Connections last(addresses_, access_);
-    const MonotonicTime until = endOf(kGoodbye);
+    const MonotonicTime until = endOf(kCleanupTimeout);
     for (Claim& claim : claims_)
       if (!settle(last, claim, until)) return;
   } catch (const std::system_error&) {

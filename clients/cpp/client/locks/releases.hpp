@@ -33,7 +33,7 @@ bool settle(Connections& connections, Claim& claim, MonotonicTime until);
 class Releases {
  public:
   Releases(std::vector<std::string> addresses, Access access);
-  // Gives the remaining claims one last attempt of kGoodbye in total. Their sessions expire otherwise.
+  // Gives the remaining claims one last attempt of kCleanupTimeout in total. Their sessions expire otherwise.
   ~Releases();
   Releases(const Releases&) = delete;
   Releases& operator=(const Releases&) = delete;

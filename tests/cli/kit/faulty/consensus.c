@@ -22,7 +22,7 @@ static size_t place_of(const void* self_or_store) {
   return at;
 }
 
-static void tell_durable(void* self) {
+static void report_durable(void* self) {
   if (!nodes[place_of(self)].stopped) inner->on_durable(self, nodes[place_of(self)].submitted, NULL);
 }
 
@@ -31,7 +31,7 @@ static ck_status submit(void* store_self, const ck_store_batch* batch, uint64_t 
   if (status != CK_OK || !fault("does-not-wait-for-disk")) return status;
   const size_t at = place_of(store_self);
   nodes[at].submitted = seq;
-  real.post(made[at].host.cx, tell_durable, made[at].self);
+  real.post(made[at].host.cx, report_durable, made[at].self);
   return CK_OK;
 }
 

@@ -181,7 +181,7 @@ TEST(WatchedList, ChangesOnlyWithItsContentAndNeverGoesBack) {
   EXPECT_EQ(watch.instances(), restored);
 }
 
-TEST(WatchedList, KeepsItsListAndTellsItsAgeInAnOutage) {
+TEST(WatchedList, KeepsItsListAndReportsItsAgeInAnOutage) {
   ScriptedNode node;
   node.on("GET", listWith("a", 10, "unknown"));
   ServiceWatch watch({node.address()}, "web");

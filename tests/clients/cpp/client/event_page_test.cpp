@@ -36,7 +36,7 @@ TEST(EventPage, TakesAKeyThatLooksLikeEventsAsAKey) {
   EXPECT_EQ(page.events[0].json, event);
 }
 
-TEST(EventPage, TellsLostEventsAsOneGap) {
+TEST(EventPage, ReportsLostEventsAsOneGap) {
   http::ClientAnswer response{410, {}, "{}"};
   response.headers.add("X-ClusterKit-Oldest-Seq", "101");
   const EventPage page = parsePage(response, EventSeq(6));

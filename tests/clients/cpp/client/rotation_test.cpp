@@ -26,7 +26,7 @@ TEST(Rotation, LeavesASilentNodeAloneForAWhile) {
   rotation.moveOn(1);
   EXPECT_EQ(rotation.choose(kNow), 1u) << "the silent one rests";
   rotation.moveOn(1);
-  EXPECT_EQ(rotation.choose(kNow + Rotation::kRest), 0u);
+  EXPECT_EQ(rotation.choose(kNow + Rotation::kSkipTime), 0u);
 }
 
 TEST(Rotation, AsksTheOneThatWasSilentFirstWhenAllAre) {
@@ -43,23 +43,28 @@ TEST(Rotation, SeveralFailuresAtOneNodeMoveOnOnce) {
   EXPECT_EQ(rotation.choose(kNow), 1u);
 }
 
+struct FirstNode {
+  bool isGateway = false;
+  bool refuses = false;  // It refuses connections instead of staying silent.
+};
+
 // Returns the next seven choices after node 0 has responded last, while no node responds.
-std::string attemptsAfterResponse(bool isGateway, bool refuses) {
+std::string attemptsAfterResponse(FirstNode first) {
   Rotation rotation(7);
-  rotation.responded(0, isGateway);
+  rotation.responded(0, first.isGateway);
   std::string attempts;
   for (MonotonicTime now = kNow; attempts.size() < 7; now += 3s) {
     const std::size_t node = rotation.choose(now);
     attempts += std::to_string(node);
-    node == 0 && refuses ? rotation.refused(node, now) : rotation.silent(node, now);
+    node == 0 && first.refuses ? rotation.refused(node, now) : rotation.silent(node, now);
   }
   return attempts;
 }
 
 TEST(Rotation, RetriesOnlyAGatewayBetweenSilentNodes) {
-  EXPECT_EQ(attemptsAfterResponse(true, true), "0102030");
-  EXPECT_EQ(attemptsAfterResponse(true, false), "0120340");
-  EXPECT_EQ(attemptsAfterResponse(false, true), "0123456");
+  EXPECT_EQ(attemptsAfterResponse({.isGateway = true, .refuses = true}), "0102030");
+  EXPECT_EQ(attemptsAfterResponse({.isGateway = true, .refuses = false}), "0120340");
+  EXPECT_EQ(attemptsAfterResponse({.isGateway = false, .refuses = true}), "0123456");
 }
 
 TEST(Rotation, StaysWithAGatewayWhenItRespondsAgain) {

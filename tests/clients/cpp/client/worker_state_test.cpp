@@ -164,7 +164,7 @@ TEST_F(WorkerRules, BeginANewEpochOnlyWhenTheOldWorkHasEnded) {
   EXPECT_EQ(steps(), "+a");
 }
 
-TEST_F(WorkerRules, FollowAClusterThatWasFoundedAnewOnceTheLeaseIsOver) {
+TEST_F(WorkerRules, FollowAClusterThatWasBootstrappedAgainOnceTheLeaseIsOver) {
   ask(900, {{"a", 900}});
   steps();
   now_ += 7s;

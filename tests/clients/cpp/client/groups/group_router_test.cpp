@@ -44,9 +44,9 @@ TEST(GroupRouters, ApplyChangesToTheMapTheyHave) {
 }
 
 TEST(GroupRouters, KnowTheOwnersOfTasksAndNeverGoBackToAnOlderMap) {
-  std::atomic<bool> told = false;
+  std::atomic<bool> hasResponded = false;
   const http::test::AnsweringServer first([&](const http::Request&) {
-    return told.exchange(true) ? http::test::refusal(503, "no_leader") : tasksAt("new", 9);
+    return hasResponded.exchange(true) ? http::test::refusal(503, "no_leader") : tasksAt("new", 9);
   });
   const http::test::AnsweringServer lagging([](const http::Request& request) {
     return request.path.ends_with("/map") ? http::test::refusal(404, "not_found") : tasksAt("old", 8);

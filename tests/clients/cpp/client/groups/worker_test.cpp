@@ -253,7 +253,7 @@ TEST_F(WorkerCallbacks, ReportLoadsOfWhatIsHeld) {
   EXPECT_TRUE(node_.hears(R"("load":{"a":3.100000e+02})"));
 }
 
-TEST(WorkerRequest, FitsIntoItsLimitWithTheLargestGroupAndTellsAllLoadsInTurn) {
+TEST(WorkerRequest, FitsIntoItsLimitWithTheLargestGroupAndReportsAllLoadsInTurn) {
   WorkerRequests requests("mail", {.id = "pod"}, "run");
   WorkerState::Request request;
   for (int i = 0; i < 16'384; ++i) {
@@ -262,11 +262,11 @@ TEST(WorkerRequest, FitsIntoItsLimitWithTheLargestGroupAndTellsAllLoadsInTurn) {
     requests.setLoad(name, 1e18);
   }
   EXPECT_LT(requests.renewal(request).body.size(), 3U << 20);
-  std::set<std::string> told;
+  std::set<std::string> reported;
   for (int i = 0; i < 4; ++i)
     for (const std::string& name : JsonBody(requests.renewal({}).body).requiredObject("load").names())
-      told.insert(name);
-  EXPECT_EQ(told.size(), 16'384U);
+      reported.insert(name);
+  EXPECT_EQ(reported.size(), 16'384U);
 }
 
 }  // namespace
