@@ -60,8 +60,8 @@ void Client::attempt(const Shared& call) {
   call->login = logins_;
   call->before = newest_;
   // Probes and the second round get the longer timeout. A large request gets one more timeout per 512 KiB.
-  const bool patient = request.only || call->failures >= settings_.endpoints.size();
-  const auto timeouts = static_cast<int>((patient ? 3 : 1) + (request.bytes.size() >> 19));
+  const bool waitsLonger = request.only || call->failures >= settings_.endpoints.size();
+  const auto timeouts = static_cast<int>((waitsLonger ? 3 : 1) + (request.bytes.size() >> 19));
   rpc_.call({call->endpoint, request.method, request.bytes, token_, call->is(kKeepAlive)},
             settings_.timeout * timeouts, [this, call](RpcReply reply) { replied(call, std::move(reply)); });
 }

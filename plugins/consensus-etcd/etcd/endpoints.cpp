@@ -15,7 +15,7 @@ std::string Endpoints::problem() const {
              toString(settings_.endpoints[i]) + " are different clusters: correct [consensus] endpoints";
   }
   for (const Known& known : known_)
-    if (!known.trouble.empty()) return known.trouble;
+    if (!known.problem.empty()) return known.problem;
   return {};
 }
 
@@ -24,14 +24,14 @@ void Endpoints::failed(std::size_t endpoint, std::string line) {
   if (endpoint != current_) return;
   current_ = (endpoint + 1) % known_.size();
   for (std::size_t next = current_; next != endpoint; next = (next + 1) % known_.size()) {
-    if (!known_[next].trouble.empty()) continue;
+    if (!known_[next].problem.empty()) continue;
     current_ = next;
     return;
   }
 }
 
 void Endpoints::responded(std::size_t endpoint, std::uint64_t cluster) {
-  known_[endpoint].trouble.clear();
+  known_[endpoint].problem.clear();
   if (cluster != 0) known_[endpoint].cluster = cluster;
 }
 

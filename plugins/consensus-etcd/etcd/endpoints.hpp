@@ -29,7 +29,7 @@ class Endpoints {
 
  private:
   struct Known {
-    std::string trouble;
+    std::string problem;
     std::uint64_t cluster = 0;
   };
 

@@ -61,7 +61,7 @@ std::string hintOfTls(const Settings& settings, std::string_view cause) {
                          : "; etcd may also want TLS (https://)";
 }
 
-std::string troubleOfEndpoint(Fault fault, const Settings& settings, const std::string& cause) {
+std::string problemOfEndpoint(Fault fault, const Settings& settings, const std::string& cause) {
   switch (fault) {
     case Fault::Stale: return "is behind the other endpoints, or of another etcd: check that member";
     case Fault::Garbled: return "sends a response that cannot be read: check [consensus] endpoints";
@@ -158,7 +158,7 @@ Outcome outcomeOf(Fault fault) {
 
 std::string lineOf(Fault fault, const Settings& settings, std::size_t endpoint, std::string_view detail) {
   return "etcd at " + toString(settings.endpoints[endpoint]) + " " +
-         (isOfEndpoint(fault) ? troubleOfEndpoint(fault, settings, parseCause(detail))
+         (isOfEndpoint(fault) ? problemOfEndpoint(fault, settings, parseCause(detail))
                               : refusalOfRequest(fault, settings));
 }
 

@@ -8,8 +8,8 @@
 namespace clusterkit::etcd::v3 {
 namespace {
 
-constexpr std::uint64_t kCalmPause = 5'000'000'000, kTroubledPause = 1'000'000'000;
-constexpr std::uint64_t kDeniedPause = 60 * kCalmPause;
+constexpr std::uint64_t kHealthyPause = 5'000'000'000, kUnhealthyPause = 1'000'000'000;
+constexpr std::uint64_t kDeniedPause = 60 * kHealthyPause;
 constexpr std::uint64_t kDefaultQuota = std::uint64_t{2} << 30;
 
 }  // namespace
@@ -56,15 +56,15 @@ void Monitor::tookStatus(const Result& result) {
   state_.full = status->full;
   state_.usedBytes = static_cast<std::uint64_t>(std::max<std::int64_t>(status->size, 0));
   // etcd reports 0 for its default quota and before version 3.6, and a negative number if it has no quota.
-  const std::uint64_t told = status->quota == 0  ? kDefaultQuota
-                             : status->quota < 0 ? 0
-                                                 : static_cast<std::uint64_t>(status->quota);
-  state_.quotaBytes = settings_.quota != 0 ? settings_.quota : told;
+  const std::uint64_t serverQuota = status->quota == 0  ? kDefaultQuota
+                                    : status->quota < 0 ? 0
+                                                        : static_cast<std::uint64_t>(status->quota);
+  state_.quotaBytes = settings_.quota != 0 ? settings_.quota : serverQuota;
 }
 
 void Monitor::endRound() {
-  const bool troubled = state_.full || state_.copies == 0 || !client_.endpoints().problem().empty();
-  timer_.startAt(host_.now() + (troubled ? kTroubledPause : kCalmPause));
+  const bool isUnhealthy = state_.full || state_.copies == 0 || !client_.endpoints().problem().empty();
+  timer_.startAt(host_.now() + (isUnhealthy ? kUnhealthyPause : kHealthyPause));
 }
 
 }  // namespace clusterkit::etcd::v3

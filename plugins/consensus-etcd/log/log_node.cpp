@@ -62,8 +62,9 @@ void LogNode::step() {
   barriers.advance();
   download.advance();
   archive.advance();
-  const Leadership::Told& told = leadership.told();
-  peers.advance({leadership.term() ? 0 : told.leader, told.epoch, leadership.canvasses(), download.needs()});
+  const Leadership::ReportedRole& reported = leadership.reported();
+  peers.advance({leadership.leads() ? 0 : reported.leader, reported.epoch, leadership.probesHolders(),
+                 download.needs()});
 }
 
 std::optional<Problem> LogNode::whyNoReads(MonotonicTime now, Duration timeout) const {
@@ -92,7 +93,7 @@ void LogNode::fill(EngineReport& out) const {
   out.usedBytes = state.usedBytes;
   out.quotaBytes = state.quotaBytes;
   const View& view = reader.view();
-  if (leadership.term() && !context.health.isFailing() && now - view.surveyedAt <= presence.ttl()) {
+  if (leadership.leads() && !context.health.isFailing() && now - view.surveyedAt <= presence.ttl()) {
     std::vector<std::uint64_t> holders;
     for (const Member& member : replica.members().all)
       if (view.holders.contains(member.id)) holders.push_back(member.id);
@@ -112,11 +113,11 @@ void LogNode::fill(EngineReport& out) const {
 }
 
 void LogNode::fill(ck_consensus_status& out) const {
-  const Leadership::Told& told = leadership.told();
+  const Leadership::ReportedRole& reported = leadership.reported();
   const Members& members = replica.members();
-  out.role = told.role;
-  out.epoch = told.epoch;
-  out.leader = told.leader;
+  out.role = reported.role;
+  out.epoch = reported.epoch;
+  out.leader = reported.leader;
   out.commit_index = replica.end().index;
   out.applied_index = replica.applied().index;
   out.last_index = appender.lastIndex();
@@ -125,16 +126,16 @@ void LogNode::fill(ck_consensus_status& out) const {
   out.first_index = replica.first();
   out.snapshot_index = replica.snapshot().index;
   out.config_index = members.index;
-  out.elected_at = told.leader != 0 ? numberOf(leadership.electedAt()) : 0;
+  out.elected_at = reported.leader != 0 ? numberOf(leadership.electedAt()) : 0;
   if (out.size >= offsetof(ck_consensus_status, contact_at) + sizeof out.contact_at)
     out.contact_at = numberOf(reader.isGood() ? context.health.contactAt().value_or(MonotonicTime())
                                               : reader.view().surveyedAt);
   out.member_count = members.all.size();
   out.voter_count = out.progress_count = 0;
-  const MonotonicTime now = leadership.term() ? context.clock() : MonotonicTime();
+  const MonotonicTime now = leadership.leads() ? context.clock() : MonotonicTime();
   for (const Member& member : members.all) {
     out.voter_count += member.learner ? 0 : 1;
-    if (!leadership.term() || member.id == context.self.id) continue;
+    if (!leadership.leads() || member.id == context.self.id) continue;
     // Followers that do not fit are counted too, so that the caller can retry with a larger array.
     const std::uint64_t at = out.progress_count++;
     if (out.progress_out == nullptr || at >= out.progress_capacity) continue;

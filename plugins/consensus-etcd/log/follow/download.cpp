@@ -31,12 +31,7 @@ void Download::advance() {
   else if (!gapSince_)
     gapSince_ = context_.now();
 
-  const std::optional<Manifest>& manifest = reader_.view().manifest;
-  if (!transfer_ && gapSince_ && reader_.isGood() && replica_.isQuiet() && manifest && manifest->size != 0) {
-    const std::uint64_t index = manifest->checkpoint.at.index;
-    if (index > replica_.end().index && context_.due(index == damaged_ ? retryDamagedAt_ : retryAt_))
-      begin(*manifest);
-  }
+  if (!transfer_ && gapSince_) beginIfSnapshotBridgesGap();
   if (!transfer_ || transfer_->busy) return;
   Transfer& transfer = *transfer_;
   if (!reader_.isGood()) return fail("the data in etcd is not this cluster's any more", false);
@@ -49,7 +44,22 @@ void Download::advance() {
     commit(transfer);
 }
 
+// The engine's snapshot replaces this node's state and log. That loses nothing if the snapshot is ahead of
+// that log, and the engine has not contradicted it (../README.md, "After a rewind", which also has the
+// limits).
+void Download::beginIfSnapshotBridgesGap() {
+  if (!reader_.isGood() || !replica_.isQuiet()) return;
+  const std::optional<Manifest>& manifest = reader_.view().manifest;
+  const bool isUploaded = manifest && manifest->size != 0;
+  if (!isUploaded) return;
+  const std::uint64_t index = manifest->checkpoint.at.index;
+  const bool isAhead = index > replica_.end().index;
+  // A damaged snapshot is retried later than others, and needs() asks the leader for a newer one meanwhile.
+  if (isAhead && context_.due(index == damaged_ ? retryDamagedAt_ : retryAt_)) begin(*manifest);
+}
+
 void Download::begin(const Manifest& manifest) {
+  // Epochs never decrease along a log, so such a snapshot belongs to another history.
   if (manifest.checkpoint.at.epoch < replica_.end().epoch)
     return reader_.contradict("has a snapshot of an older epoch than this node's log");
   chain_.clear();

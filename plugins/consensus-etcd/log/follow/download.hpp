@@ -35,6 +35,7 @@ class Download {
     bool busy = false;                     // A call to the engine or the store is in progress.
   };
 
+  void beginIfSnapshotBridgesGap();
   void begin(const Manifest& manifest);
   void fetch(Transfer& transfer);
   void write(Transfer& transfer);

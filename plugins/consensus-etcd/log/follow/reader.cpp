@@ -50,12 +50,14 @@ bool Reader::watchesHolders() const { return !view_.leader || view_.leader->run 
 
 void Reader::verifyChain() {
   if (isGood() && chain_.hasForked()) contradict("has other entries than this node has seen");
+  // A gap is normally bridged by the engine's snapshot. After a rewind, that snapshot may belong to another
+  // history, and would replace the writes that only this node still has (../README.md, "After a rewind").
   if (isGood() && replica_.isDisputed() && chain_.hasGap())
     contradict("has contradicted this node's log before, and does not continue it");
   if (isGood() && replica_.end().index >= view_.head.index) replica_.setDisputed(false);
 }
 
-void Reader::advance(bool isCalm) {
+void Reader::advance(bool isSteady) {
   if (!std::exchange(watching_, true))
     context_.engine.watch(context_.keys.watched(), [this](const std::vector<Change>& changes) {
       context_.handle([&] { onChanges(changes); });
@@ -63,9 +65,9 @@ void Reader::advance(bool isCalm) {
   if (chain_.hasGap() && !sawGap_) surveyWanted_ = true;
   sawGap_ = chain_.hasGap();
 
-  const Duration pause = !isGood() || sawGap_          ? context_.longPause()
-                         : isCalm && !watchesHolders() ? 2 * context_.lease()
-                                                       : context_.lease() / 3;
+  const Duration pause = !isGood() || sawGap_            ? context_.longPause()
+                         : isSteady && !watchesHolders() ? 2 * context_.lease()
+                                                         : context_.lease() / 3;
   if (reading_) return;
   if (context_.due(surveyedAt_ + pause) || context_.health.isFailing()) surveyWanted_ = true;
   if ((surveyWanted_ || headWanted_ || isBehind()) && context_.due(retryAt_)) read();
@@ -135,19 +137,26 @@ void Reader::take(const Request& request, const Response& response) {
   if (!view_.isWhole) surveyWanted_ = true;
 }
 
-// A read is linearizable, so its head cannot be behind anything that this node knew when the read began.
+// Returns whether `head` agrees with this node's log. A read is linearizable, so its head cannot be behind
+// anything that this node knew when the read began. If it is behind or differs, the engine has lost writes,
+// and this node stops following it (../README.md, "After a rewind").
 bool Reader::takeHead(const Request& request, const Position& head) {
-  if (head.index < request.leastIndex) {
+  if (head.index < request.minIndex) {
     contradict("ends at index " + std::to_string(head.index) + ", and this node has seen index " +
-               std::to_string(request.leastIndex));
+               std::to_string(request.minIndex));
     return false;
   }
-  const auto own = head.index == view_.head.index ? view_.head : chain_.positionAt(head.index);
-  if (head.epoch < request.leastEpoch || (own && *own != head)) {
+  // The position includes a hash of the whole log, so it also shows a rewind after which others have written.
+  const auto known = head.index == view_.head.index ? view_.head : chain_.positionAt(head.index);
+  const bool epochWentBack = head.epoch < request.minEpoch;
+  const bool differs = known && *known != head;
+  if (epochWentBack || differs) {
     contradict("has another entry at index " + std::to_string(head.index) + " than this node");
     return false;
   }
-  if (own || head.index > chain_.horizon().index) return true;
+  // A head beyond this node's log is checked later, when the batches up to it arrive.
+  const bool isAhead = head.index > chain_.horizon().index;
+  if (known || isAhead) return true;
   surveyWanted_ = true;  // A snapshot has passed this head meanwhile. The next read decides.
   return false;
 }

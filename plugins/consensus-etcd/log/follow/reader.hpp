@@ -53,9 +53,9 @@ class Reader {
   // Sets the standing Rewound if the chain has found a contradiction, and ends a dispute once the replica has
   // reached the engine's head. Call it after Chain::advance().
   void verifyChain();
-  // Starts the watch, and a read if one is due. `isCalm` says that the lease is held and the leader replies,
-  // so surveys can be less frequent.
-  void advance(bool isCalm);
+  // Starts the watch, and a read if one is due. `isSteady` says that the lease is held and the leader
+  // replies, so surveys can be less frequent.
+  void advance(bool isSteady);
 
   // These ask for a read or a survey that begins after this call, and return its number. Wait until
   // View::read or View::survey has reached that number.
@@ -81,7 +81,7 @@ class Reader {
   struct Request {
     std::uint64_t number;
     bool isSurvey, withLog;
-    std::uint64_t leastIndex, leastEpoch;  // The head must have at least these, or the engine was rewound.
+    std::uint64_t minIndex, minEpoch;  // The head must have at least these, or the engine was rewound.
     MonotonicTime sentAt;
   };
   using Records = std::vector<std::vector<Record>>;

@@ -42,7 +42,7 @@ void Appender::change(MemberChange change, ck_token token) {
 bool Appender::admit(ck_token token, std::uint64_t bytes) {
   const std::uint64_t waiting = queuedBytes_ + (replica_.end().bytes - replica_.applied().bytes);
   const auto full = context_.health.whyFull(context_.now());
-  if (full && (leadership_.term() || leadership_.told().leader == 0))
+  if (full && (leadership_.leads() || leadership_.reported().leader == 0))
     refuse(token, CK_NO_SPACE, full->text);
   else if (!leadership_.takesCommands())
     refuse(token, CK_NOT_LEADER, {});
@@ -57,7 +57,7 @@ bool Appender::admit(ck_token token, std::uint64_t bytes) {
 
 void Appender::refuse(ck_token token, ck_status status, std::string_view text) {
   if (token == changing_) changing_ = 0;
-  const std::uint64_t leader = leadership_.term() ? 0 : leadership_.told().leader;
+  const std::uint64_t leader = leadership_.leads() ? 0 : leadership_.reported().leader;
   if (status == CK_NOT_LEADER)
     context_.host.complete(token, leader != 0 ? CK_NOT_LEADER : CK_UNAVAILABLE, leader);
   else
@@ -74,16 +74,16 @@ void Appender::refuseQueue(ck_status status, std::string_view text) {
 void Appender::advance() {
   if (flight_) follow(*flight_);
   if (queue_.empty()) return;
-  const std::optional<Leader>& term = leadership_.term();
-  if (!term) return refuseQueue(CK_NOT_LEADER, {});
+  const std::optional<Leader>& leaderValue = leadership_.leaderValue();
+  if (!leaderValue) return refuseQueue(CK_NOT_LEADER, {});
   if (const auto full = context_.health.whyFull(context_.now())) return refuseQueue(CK_NO_SPACE, full->text);
   if (flight_ || chain_.horizon() != replica_.end() || !chain_.hasRoom()) return;
-  form(*term);
+  form(*leaderValue);
   context_.again();
   if (flight_) follow(*flight_);
 }
 
-void Appender::form(const Leader& term) {
+void Appender::form(const Leader& leaderValue) {
   Flight flight;
   Batch& batch = flight.batch;
   batch.before = batch.after = replica_.end();
@@ -104,7 +104,7 @@ void Appender::form(const Leader& term) {
     }
     const EntryType type = proposal.change ? EntryType::Members : EntryType::Command;
     bytes += kEntryFraming + proposal.command.size();
-    batch.after = batch.after.next(term.epoch, type, proposal.command);
+    batch.after = batch.after.next(leaderValue.epoch, type, proposal.command);
     batch.entries.push_back({batch.after, type, std::move(proposal.command)});
     flight.tokens.push_back(proposal.token);
   }
@@ -112,24 +112,28 @@ void Appender::form(const Leader& term) {
   batch.body = encodeBody(batch);
   if (batch.body.size() > largest) batch.parts = (batch.body.size() + largest - 1) / largest;
   flight.number = ++lastFlight_;
-  flight.term = term;
+  flight.leaderValue = leaderValue;
   flight.giveUpAt = context_.now() + 2 * context_.lease();
   flight_ = std::move(flight);
 }
 
+// Sends the batch, waits, or gives it up. A status other than CK_UNKNOWN promises that its commands are never
+// committed (see propose()), so it is used only when no attempt can have taken effect or can still do so.
 void Appender::follow(Flight& flight) {
   const Batch& batch = flight.batch;
-  const bool unsure = flight.calling || flight.mayLand || flight.awaitedRead != 0;
+  const bool mayBeCommitted = flight.calling || flight.mayLand || flight.awaitedRead != 0;
   if (replica_.end().index > batch.before.index)
     return abandon(CK_UNKNOWN, "a snapshot has replaced the log while the write was in progress");
   if (!reader_.isGood() || context_.due(flight.giveUpAt))
-    return abandon(unsure ? CK_UNKNOWN : CK_UNAVAILABLE, "etcd has not taken the write");
+    return abandon(mayBeCommitted ? CK_UNKNOWN : CK_UNAVAILABLE, "etcd has not taken the write");
   const View& view = reader_.view();
   if (flight.calling || view.read < flight.awaitedRead) return;
-  if (std::max(view.head.index, chain_.horizon().index) > batch.before.index) return;  // onTaken() follows
+  // If the log has grown, onTaken() will see whether it has grown by this batch.
+  if (std::max(view.head.index, chain_.horizon().index) > batch.before.index) return;
   flight.awaitedRead = 0;
   if (flight.full) return abandon(flight.mayLand ? CK_UNKNOWN : CK_NO_SPACE, std::string(*flight.full));
-  if (leadership_.term() != flight.term) {
+  if (leadership_.leaderValue() != flight.leaderValue) {
+    // An attempt in doubt stays until the next batch in the log decides it, or until `giveUpAt`.
     if (!flight.mayLand) abandon(CK_NOT_LEADER, {});
   } else if (context_.due(flight.retryAt)) {
     send(flight);
@@ -141,7 +145,7 @@ void Appender::follow(Flight& flight) {
 void Appender::send(Flight& flight) {
   const Keys& keys = context_.keys;
   const Batch& batch = flight.batch;
-  Transaction transaction = context_.fenced(flight.term);
+  Transaction transaction = context_.fenced(flight.leaderValue);
   transaction.conditions.push_back({keys.head(), encode(batch.before)});
   if (flight.partsWritten != 0) transaction.requiredKey = keys.part(batch.after, flight.partsWritten - 1);
   if (flight.partsWritten < batch.parts) {

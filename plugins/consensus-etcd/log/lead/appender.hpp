@@ -52,7 +52,7 @@ class Appender {
   // The batch that is being written, with one token for each entry.
   struct Flight {
     std::uint64_t number = 0;
-    Leader term;
+    Leader leaderValue;
     Batch batch;
     std::vector<ck_token> tokens;
     std::uint64_t partsWritten = 0;
@@ -68,7 +68,7 @@ class Appender {
   bool admit(ck_token token, std::uint64_t bytes);
   void refuse(ck_token token, ck_status status, std::string_view text);
   void refuseQueue(ck_status status, std::string_view text);
-  void form(const Leader& term);
+  void form(const Leader& leaderValue);
   void follow(Flight& flight);
   void send(Flight& flight);
   void onResponse(Flight& flight, const Response& response);

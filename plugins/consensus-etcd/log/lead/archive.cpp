@@ -15,36 +15,39 @@ constexpr int kTriesOfAChunk = 5;
 }  // namespace
 
 void Archive::advance() {
-  const std::optional<Leader>& term = leadership_.term();
-  if (term) watchSpace(*term);
+  const std::optional<Leader>& leaderValue = leadership_.leaderValue();
+  if (leaderValue) watchSpace(*leaderValue);
   if (upload_) {
     if (upload_->busy) return;
-    if (term != upload_->term) return end("this node does not lead any more");
+    if (leaderValue != upload_->leaderValue) return end("this node does not lead any more");
     if (context_.due(retryAt_)) proceed(*upload_);
-  } else if (term && reader_.view().survey >= awaitedSurvey_ && isDue() &&
+  } else if (leaderValue && reader_.view().survey >= awaitedSurvey_ && isDue() &&
              !context_.health.whyFull(context_.now()) && context_.due(retryAt_)) {
-    open(*term);
+    open(*leaderValue);
   }
 }
 
-// An upload costs as much as the state is large. It waits until the log has grown by that size, so uploads at
-// most double the bytes written.
+// Returns whether to upload this node's snapshot. If a required one does not exist yet, it asks for that.
 bool Archive::isDue() {
   const std::optional<Manifest>& manifest = reader_.view().manifest;
-  const Position there = manifest ? manifest->checkpoint.at : Position();
-  const Position& here = replica_.snapshot();
-  const bool isOwed = manifest && manifest->size == 0;
-  if (!isOwed && peers_.needs() <= there.index)
-    return here.index > there.index && here.index >= leastIndex_ &&
-           here.bytes - there.bytes >= (manifest ? manifest->size : 0);
-  const std::uint64_t least = std::max(leastIndex_, isOwed ? there.index : peers_.needs());
-  if (here.index < least && replica_.applied().index >= least) replica_.wantSnapshot();
-  return here.index >= least;
+  const Position published = manifest ? manifest->checkpoint.at : Position();
+  const Position& local = replica_.snapshot();
+  const bool firstIsMissing = manifest && manifest->size == 0;
+  const bool followerNeedsNewer = peers_.needs() > published.index;
+  if (!firstIsMissing && !followerNeedsNewer) {
+    // An upload costs as much as the state is large. It waits until the log has grown by that size, so
+    // uploads at most double the bytes written.
+    return local.index > published.index && local.index >= minUploadIndex_ &&
+           local.bytes - published.bytes >= (manifest ? manifest->size : 0);
+  }
+  const std::uint64_t required = std::max(minUploadIndex_, firstIsMissing ? published.index : peers_.needs());
+  if (local.index < required && replica_.applied().index >= required) replica_.wantSnapshot();
+  return local.index >= required;
 }
 
-void Archive::open(const Leader& term) {
+void Archive::open(const Leader& leaderValue) {
   Upload& upload = upload_.emplace(Upload());
-  upload.term = term;
+  upload.leaderValue = leaderValue;
   upload.replaced = reader_.view().manifest;
   upload.replacedBytes = reader_.view().manifestBytes;
   upload.busy = true;
@@ -53,7 +56,7 @@ void Archive::open(const Leader& term) {
     if (!result.ok()) return unreadable(result.text);
     const auto& meta = *reinterpret_cast<const ck_snap_meta*>(result.payload.bytes().data());
     upload.handle = result.value0;
-    upload.manifest = {checkpointOf(meta), upload.term.epoch, meta.total_size, meta.checksum};
+    upload.manifest = {checkpointOf(meta), upload.leaderValue.epoch, meta.total_size, meta.checksum};
     if (meta.total_size == 0) unreadable("it is empty");
   }));
 }
@@ -90,7 +93,7 @@ void Archive::readChunk(Upload& upload, std::uint64_t size) {
 }
 
 void Archive::putChunk(Upload& upload) {
-  Transaction transaction = context_.fenced(upload.term);
+  Transaction transaction = context_.fenced(upload.leaderValue);
   transaction.requiredKey = upload.lastChunkKey;
   transaction.puts.push_back({context_.keys.chunk(upload.manifest, upload.offset), upload.chunk});
   context_.write(std::move(transaction), [this, &upload](const Response& response) {
@@ -111,21 +114,14 @@ void Archive::putChunk(Upload& upload) {
 void Archive::publish(Upload& upload) {
   const Keys& keys = context_.keys;
   const std::uint64_t index = upload.manifest.checkpoint.at.index;
-  Transaction transaction = context_.fenced(upload.term);
+  Transaction transaction = context_.fenced(upload.leaderValue);
   transaction.conditions.push_back({keys.manifest(), upload.replacedBytes});
   transaction.requiredKey = upload.lastChunkKey;
   transaction.puts.push_back({keys.manifest(), encode(upload.manifest)});
-  // Keep only the chunks of this snapshot and the previous one. This also deletes what aborted uploads have
-  // left.
-  KeyRange older{keys.chunksUpTo(index).key, keys.chunks(upload.manifest).key};
-  if (upload.replaced) {
-    const KeyRange kept = keys.chunks(*upload.replaced);
-    if (kept.key < older.end) transaction.deletes.push_back({std::exchange(older.key, kept.end), kept.key});
-    trim(transaction, upload.replaced->checkpoint.at.index);
-  }
-  if (older.key < older.end) transaction.deletes.push_back(std::move(older));
+  deleteOlderThanPrevious(transaction, upload);
   context_.write(std::move(transaction), [this, &upload, index](const Response& response) {
-    mayPublish_ = response.outcome == Outcome::Unknown || (mayPublish_ && response.outcome != Outcome::Done);
+    manifestInDoubt_ =
+        response.outcome == Outcome::Unknown || (manifestInDoubt_ && response.outcome != Outcome::Done);
     if (response.outcome != Outcome::Done)
       return end(response.text.empty() ? "the leader or the snapshot in etcd has changed" : response.text);
     context_.host.log(CK_LOG_INFO, "etcd_snapshot_uploaded",
@@ -136,7 +132,7 @@ void Archive::publish(Upload& upload) {
 }
 
 void Archive::unreadable(const std::string& why) {
-  leastIndex_ = std::max(leastIndex_, replica_.snapshot().index + 1);
+  minUploadIndex_ = std::max(minUploadIndex_, replica_.snapshot().index + 1);
   replica_.wantSnapshot();
   end("this node's snapshot cannot be read, and a newer one is written: " + why);
 }

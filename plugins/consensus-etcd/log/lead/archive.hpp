@@ -29,7 +29,7 @@ class Archive {
 
  private:
   struct Upload {
-    Leader term;
+    Leader leaderValue;
     std::optional<Manifest> replaced;  // The engine's manifest when the upload began.
     std::optional<std::string> replacedBytes;
     std::optional<std::uint64_t> handle;  // The store's handle of the open snapshot.
@@ -47,7 +47,7 @@ class Archive {
   };
 
   bool isDue();
-  void open(const Leader& term);
+  void open(const Leader& leaderValue);
   void proceed(Upload& upload);
   void readChunk(Upload& upload, std::uint64_t size);
   void putChunk(Upload& upload);
@@ -55,10 +55,12 @@ class Archive {
   void unreadable(const std::string& why);
   void end(const std::string& failure);
 
-  // These three are in archive_space.cpp.
-  void watchSpace(const Leader& term);
-  void freeSpace(const Leader& term);
-  void trim(Transaction& transaction, std::uint64_t index) const;
+  // These are in archive_space.cpp.
+  void deleteOlderThanPrevious(Transaction& transaction, const Upload& upload) const;
+  void watchSpace(const Leader& leaderValue);
+  void freeSpace(const Leader& leaderValue);
+  // Adds the deletion of the batches that end at or before `index`, and of their parts.
+  void trimLog(Transaction& transaction, std::uint64_t index) const;
 
   Context& context_;
   Replica& replica_;
@@ -66,12 +68,14 @@ class Archive {
   const Leadership& leadership_;
   const Peers& peers_;
 
-  std::optional<Upload> upload_;  // Must not be reset while it is busy: callbacks refer to it.
-  std::uint64_t leastIndex_ = 0;  // Snapshots below this index must not be uploaded.
+  std::optional<Upload> upload_;      // Must not be reset while it is busy: callbacks refer to it.
+  std::uint64_t minUploadIndex_ = 0;  // Snapshots below this index must not be uploaded.
   std::uint64_t awaitedSurvey_ = 0;
   MonotonicTime retryAt_, probeAt_;
-  bool probing_ = false, freed_ = false;
-  bool mayPublish_ = false;  // The write of a manifest has an unknown outcome, and may still take effect.
+  bool probing_ = false;
+  bool freed_ = false;  // freeSpace() has succeeded or is in progress since the engine became full.
+  // The write of a manifest has an unknown outcome, and may still take effect.
+  bool manifestInDoubt_ = false;
 };
 
 }  // namespace clusterkit::etcd

@@ -30,18 +30,20 @@ class Founding {
   std::optional<Problem> problem() const;
 
  private:
-  // Returns the prefix's owner if this node was restored, and the owner is another generation of its cluster.
+  // Returns the prefix's owner if that is another log of this cluster, and this node was restored or has a
+  // ticket. No other node may replace an owner.
   std::optional<std::uint64_t> otherGeneration() const;
   std::optional<Problem> whySuperseded() const;
   bool isReserved() const;
-  void found(std::optional<std::uint64_t> owner);
+  void beginLog(std::optional<std::uint64_t> replaced);
   void readReservation();
   void pause();
 
   Context& context_;
   const Replica& replica_;
   Reader& reader_;
-  bool over_ = false, busy_ = false;
+  bool over_ = false;  // A read has found this node's log in the engine.
+  bool busy_ = false;
   std::uint64_t awaitedRead_ = 0;
   unsigned refusals_ = 0;  // The conditions of this many transactions with this node's ticket have failed.
   // A node without a ticket reads the key `ticket` into this after its conditions have failed.

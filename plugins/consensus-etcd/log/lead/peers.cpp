@@ -35,9 +35,9 @@ void Peers::advance(const Task& task) {
     std::erase_if(heard_,
                   [this](const auto& item) { return replica_.members().find(item.first) == nullptr; });
   }
-  if (task.canvasses && !before.canvasses) beatAt_ = context_.now();
+  if (task.probesHolders && !before.probesHolders) beatAt_ = context_.now();
   if (needs_ != 0 && context_.due(needsUntil_)) needs_ = 0;
-  if (task.leader == 0 && !task.canvasses) return;
+  if (task.leader == 0 && !task.probesHolders) return;
 
   const bool beats = context_.due(beatAt_);
   if (beats) {
@@ -71,7 +71,7 @@ void Peers::send(std::uint64_t to, bool isReply) {
 }
 
 void Peers::onPeerUp(std::uint64_t member) {
-  if (member == task_.leader || task_.canvasses) send(member, false);
+  if (member == task_.leader || task_.probesHolders) send(member, false);
 }
 
 void Peers::onMessage(std::uint64_t from, std::string_view bytes) {

@@ -23,7 +23,7 @@ class Peers {
   // What this node has to send.
   struct Task {
     std::uint64_t leader = 0, epoch = 0;  // The leader to report to; 0 = none.
-    bool canvasses = false;               // Probe all lease holders; see Leadership::canvasses().
+    bool probesHolders = false;           // Probe all lease holders; see Leadership::probesHolders().
     std::uint64_t needs = 0;              // See Note::needs.
   };
 

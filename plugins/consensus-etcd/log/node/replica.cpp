@@ -46,12 +46,12 @@ void Replica::setMembers(Members members) {
 
 void Replica::reportMembers() {
   membersChanged_ = false;
-  std::vector<ck_member> told;
+  std::vector<ck_member> list;
   for (const Member& m : members_.all)
-    told.push_back({sizeof(ck_member),
+    list.push_back({sizeof(ck_member),
                     m.learner ? CK_MEMBER_LEARNER : CK_MEMBER_VOTER,
                     {sizeof(ck_peer), 0, m.id, m.endpoint.c_str(), span(m.publicKey)}});
-  context_.up->members(context_.cx(), told.data(), told.size(), members_.index);
+  context_.up->members(context_.cx(), list.data(), list.size(), members_.index);
 }
 
 void Replica::setDisputed(bool disputed) {
@@ -71,15 +71,15 @@ bool Replica::store() {
   const std::uint64_t last = stored_ + records_.size();
   const ck_hard_state hard{std::max(hard_.term, end_.epoch), 0, std::max(hard_.commit, last)};
   // Only the tools read the commit index, and each update costs the store a page. So it is written rarely.
-  const bool tellsHard =
+  const bool writesHardState =
       hard.term != hard_.term || (hard.commit != hard_.commit && context_.due(nextHardAt_));
-  if (records_.empty() && !tellsHard && compactTo_ == 0 && !disputeChanged_) return false;
+  if (records_.empty() && !writesHardState && compactTo_ == 0 && !disputeChanged_) return false;
 
   const ck_named_value dispute{kDisputedName, disputed_ ? span("1") : ck_span{}};
   ck_store_batch batch{};
   batch.size = sizeof batch;
   batch.flags = !isAnchored() || disputeChanged_ ? CK_BATCH_SYNC : 0;
-  batch.hard = tellsHard ? &hard : nullptr;
+  batch.hard = writesHardState ? &hard : nullptr;
   batch.entries = records_.empty() ? nullptr : records_.data();
   batch.entry_count = records_.size();
   batch.compact_to = compactTo_;
@@ -98,7 +98,7 @@ bool Replica::store() {
   stored_ = last;
   first_ = std::max(first_, std::exchange(compactTo_, 0) + 1);
   disputeChanged_ = false;
-  if (tellsHard) {
+  if (writesHardState) {
     hard_ = hard;
     nextHardAt_ = context_.now() + context_.longPause();
   }
