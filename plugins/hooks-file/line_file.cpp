@@ -146,14 +146,17 @@ bool LineFile::isMoved() const {
   return named.st_ino != opened.st_ino || named.st_dev != opened.st_dev;
 }
 
-// The event of a partial line was never acknowledged, so it is delivered again. A partial line that another
-// program has written is kept, and gets a newline.
+// The event of a partial line was never acknowledged, so it is cut off and delivered again
+// (docs/reference/sinks.md, "Lines are complete"). A partial line that another program has written is kept,
+// and gets a newline.
 void LineFile::cutTornLine() const {
   const off_t end = statOf(fd_).st_size;
   const off_t whole = endOfWholeLines(fd_, end);
   if (whole == end) return;
-  const auto begins = static_cast<std::size_t>(std::min<off_t>(end - whole, kBegin.size()));
-  if (before(fd_, whole + static_cast<off_t>(begins), begins) != kBegin.substr(0, begins)) return write("\n");
+  const auto compared = static_cast<std::size_t>(std::min<off_t>(end - whole, kBegin.size()));
+  const bool beginsLikeAnEvent =
+      before(fd_, whole + static_cast<off_t>(compared), compared) == kBegin.substr(0, compared);
+  if (!beginsLikeAnEvent) return write("\n");
   if (::ftruncate(fd_, whole) != 0) fail("cannot be cut");
 }
 

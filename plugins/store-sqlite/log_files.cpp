@@ -185,6 +185,9 @@ LogFiles::SegmentPtr LogFiles::oldestNeeded() const {
   return first == extents_.end() ? live_.back() : first->segment;
 }
 
+// Frees the segments that have only compacted entries (README.md, "The log in files"). A start reads from the
+// segment that the newest commit names. So a commit that names a later one must be durable before the older
+// ones are overwritten or deleted.
 void LogFiles::release(std::uint64_t step) {
   const SegmentPtr needed = oldestNeeded();
   begin(step);
@@ -196,9 +199,9 @@ void LogFiles::release(std::uint64_t step) {
     throw;
   }
   extents_.erase(extents_.begin(), extentOf(end_.base + 1));
-  const auto first = std::find(live_.begin(), live_.end(), needed);
-  free_.insert(free_.end(), live_.begin(), first);
-  live_.erase(live_.begin(), first);
+  const auto firstKept = std::find(live_.begin(), live_.end(), needed);
+  free_.insert(free_.end(), live_.begin(), firstKept);
+  live_.erase(live_.begin(), firstKept);
   end_.segments = live_.size();
   begin(step);
   removeExcess();

@@ -10,7 +10,7 @@ namespace clusterkit::sqlite {
 namespace {
 
 // Free segments are removed while all segments together exceed this size.
-constexpr std::uint64_t mostBytes = 16 << 20;
+constexpr std::uint64_t kMaxSegmentsBytes = 16 << 20;
 
 template <class Segments>
 std::uint64_t bytesIn(const Segments& segments) {
@@ -75,7 +75,7 @@ void LogFiles::reserveSegment() {
 }
 
 void LogFiles::removeExcess() {
-  while (!free_.empty() && bytesIn(live_) + bytesIn(free_) > mostBytes) {
+  while (!free_.empty() && bytesIn(live_) + bytesIn(free_) > kMaxSegmentsBytes) {
     removeFile(free_.back()->file.path());
     free_.pop_back();
   }

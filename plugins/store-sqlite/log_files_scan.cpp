@@ -14,7 +14,7 @@ constexpr std::string_view prefix = "segment-";
 
 // One start skips at most this many segment numbers, so that a stored value that looks like a frame cannot
 // exhaust them.
-constexpr std::uint64_t mostSkipped = std::uint64_t{1} << 32;
+constexpr std::uint64_t kMaxSkippedNumbers = std::uint64_t{1} << 32;
 
 // The number in "segment-7"; 0 for other names.
 std::uint64_t parseSegmentNumber(const std::string& name) {
@@ -31,18 +31,20 @@ std::uint64_t parseSegmentNumber(const std::string& name) {
 // aborted transaction are never mistaken for the transaction that replaced it.
 class LogFiles::Replay {
  public:
-  // `known` is the checksum of the log's commit that the database has recorded, and `step` is the database's
-  // newest step.
-  Replay(LogFiles& log, std::uint64_t known, std::uint64_t step)
-      : log_(log), known_(known), databaseStep_(step) {}
+  // `recordedCommit` is the checksum of the log's commit that the database has recorded, and `step` is the
+  // database's newest step.
+  Replay(LogFiles& log, std::uint64_t recordedCommit, std::uint64_t step)
+      : log_(log), recordedCommit_(recordedCommit), databaseStep_(step) {}
 
-  void look();
+  void readSegments();
   void run();
   // Returns whether committed data is lost. Unless syncing is off, each transaction is durable before the
   // next begins. So a commit beyond the end that is followed by something newer proves earlier damage, while
   // the newest transaction alone may just be incomplete. Frames that an earlier repair has discarded are
   // older than the database's step.
   bool hasLost() const;
+  // Adds the highest index, step and hard state of the lost frames to `scan`, and marks their files as
+  // suspect.
   void addLost();
   Scan scan;
 
@@ -55,7 +57,7 @@ class LogFiles::Replay {
     std::vector<std::pair<const Found*, const Frame*>> frames;  // the last one is its commit
   };
 
-  void lookAt(const std::filesystem::path& path);
+  void readSegment(const std::filesystem::path& path);
   std::uint64_t lastNumber() const;
   const Found* oldest() const;
   const Found* next();
@@ -64,25 +66,25 @@ class LogFiles::Replay {
   void take(const Transaction& transaction);
   void takeHard(const Found& found, const Frame& frame);
   template <class Visit>
-  void forLost(Visit visit) const;
+  void forEachLostFrame(Visit visit) const;
 
   LogFiles& log_;
-  const std::uint64_t known_, databaseStep_;
+  const std::uint64_t recordedCommit_, databaseStep_;
   std::vector<Found> found_;         // by number
   std::set<std::uint64_t> claimed_;  // All stamps found, including false ones inside values.
-  const Found* present_ = nullptr;
+  const Found* current_ = nullptr;
   std::uint64_t position_ = 0, chain_ = 0;  // The offset after the last frame read, and its checksum.
   Transaction open_;
   Transaction doubtful_;  // Unknown to the database; valid only if another transaction follows.
   std::vector<std::uint64_t> commits_;
 };
 
-void LogFiles::Replay::look() {
+void LogFiles::Replay::readSegments() {
   for (const auto& entry : std::filesystem::directory_iterator(log_.directory_)) {
     const std::uint64_t number = parseSegmentNumber(entry.path().filename().string());
     if (number == 0) continue;
     log_.lastPath_ = std::max(log_.lastPath_, number);
-    lookAt(entry.path());
+    readSegment(entry.path());
   }
   syncFolder(log_.directory_);  // A process may have been killed before the name of its new file was durable.
   std::sort(found_.begin(), found_.end(),
@@ -90,7 +92,7 @@ void LogFiles::Replay::look() {
   log_.lastNumber_ = lastNumber();
 }
 
-void LogFiles::Replay::lookAt(const std::filesystem::path& path) {
+void LogFiles::Replay::readSegment(const std::filesystem::path& path) {
   SegmentPtr segment = Segment::open(path);
   segment->file.sync();  // see Journal::settle()
   segment->file.dropCached();
@@ -111,7 +113,7 @@ void LogFiles::Replay::lookAt(const std::filesystem::path& path) {
 // version 0.2.0, which treats such frames as a use of their file. So their number must not be assigned again.
 std::uint64_t LogFiles::Replay::lastNumber() const {
   const std::uint64_t known = found_.empty() ? 0 : found_.back().segment->use.number;
-  const auto beyond = claimed_.upper_bound(known + mostSkipped);
+  const auto beyond = claimed_.upper_bound(known + kMaxSkippedNumbers);
   return beyond == claimed_.begin() ? known : std::max(known, *std::prev(beyond));
 }
 
@@ -130,21 +132,24 @@ const LogFiles::Replay::Found* LogFiles::Replay::oldest() const {
 // Returns the newest segment that continues what was read.
 const LogFiles::Replay::Found* LogFiles::Replay::next() {
   for (auto found = found_.rbegin(); found != found_.rend(); ++found) {
-    if (found->segment->use.number <= present_->segment->use.number) break;
+    if (found->segment->use.number <= current_->segment->use.number) break;
     if (found->frames.front().offset == 0 && continuesAt(found->frames.front().before)) return &*found;
   }
   return nullptr;
 }
 
-// The remains of an aborted transaction may follow the last commit, or the commit before it if the last is
-// doubtful.
+// Returns whether a segment whose first frame follows the checksum `before` continues the log. If it
+// continues at a commit, the frames that were read after that commit are the remains of an aborted
+// transaction, and are dropped (README.md, "The log in files").
 bool LogFiles::Replay::continuesAt(std::uint64_t before) {
   if (before == chain_) return true;
-  const bool afterDoubtful = !doubtful_.frames.empty() && before == doubtful_.frames.back().second->crc;
-  if (!afterDoubtful && before != log_.end_.chain) return false;
+  const bool followsDoubtfulCommit =
+      !doubtful_.frames.empty() && before == doubtful_.frames.back().second->crc;
+  const bool followsAcceptedCommit = before == log_.end_.chain;
+  if (!followsDoubtfulCommit && !followsAcceptedCommit) return false;
   chain_ = before;
   open_ = {};
-  if (!afterDoubtful) doubtful_ = {};
+  if (!followsDoubtfulCommit) doubtful_ = {};  // The writer has continued without it, so it was rolled back.
   return true;
 }
 
@@ -156,11 +161,14 @@ void LogFiles::Replay::run() {
     if (std::find(log_.live_.begin(), log_.live_.end(), found.segment) == log_.live_.end())
       log_.free_.push_back(found.segment);
   log_.end_.segments = log_.live_.size();
-  if (present_ != nullptr) log_.suspects_.insert(present_->segment->file.path());
+  if (current_ != nullptr) log_.suspects_.insert(current_->segment->file.path());
 }
 
+// Accepts the segment's transactions up to the first frame that does not continue the previous one. Frames
+// without a commit stay in `open_`, and are dropped unless the next segment completes them. Such a torn end
+// was never reported as durable (README.md, "What damage is found, and what is done").
 void LogFiles::Replay::follow(const Found& found) {
-  present_ = &found;
+  current_ = &found;
   position_ = 0;
   for (const Frame& frame : found.frames) {
     if (frame.offset != position_ || frame.before != chain_) return;
@@ -168,9 +176,14 @@ void LogFiles::Replay::follow(const Found& found) {
     chain_ = frame.crc;
     open_.frames.emplace_back(&found, &frame);
     if (frame.kind != FrameKind::Commit) continue;
+    // A transaction that continues a doubtful one proves that the database has committed that one.
     take(std::exchange(doubtful_, {}));
-    const bool isDoubtful = frame.withDatabase != 0 && frame.crc != known_;
-    isDoubtful ? void(doubtful_ = std::exchange(open_, {})) : take(std::exchange(open_, {}));
+    // A commit that involves the database counts only with the database's commit, which records its checksum.
+    const bool isDoubtful = frame.withDatabase != 0 && frame.crc != recordedCommit_;
+    if (isDoubtful)
+      doubtful_ = std::exchange(open_, {});
+    else
+      take(std::exchange(open_, {}));
   }
 }
 
@@ -201,7 +214,7 @@ void LogFiles::Replay::takeHard(const Found& found, const Frame& frame) {
 }
 
 template <class Visit>
-void LogFiles::Replay::forLost(Visit visit) const {
+void LogFiles::Replay::forEachLostFrame(Visit visit) const {
   const std::uint64_t known = std::max(scan.lastStep, databaseStep_);
   for (const Found& found : found_)
     for (const Frame& frame : found.frames)
@@ -209,17 +222,19 @@ void LogFiles::Replay::forLost(Visit visit) const {
 }
 
 bool LogFiles::Replay::hasLost() const {
-  if (known_ != 0 && std::find(commits_.begin(), commits_.end(), known_) == commits_.end()) return true;
-  std::uint64_t first = UINT64_MAX, last = 0;
-  forLost([&](const Found&, const Frame& frame) {
-    if (frame.kind == FrameKind::Commit) first = std::min(first, frame.step);
-    last = std::max(last, frame.step);
+  const bool lacksRecordedCommit =
+      recordedCommit_ != 0 && std::find(commits_.begin(), commits_.end(), recordedCommit_) == commits_.end();
+  if (lacksRecordedCommit) return true;
+  std::uint64_t oldestLostCommit = UINT64_MAX, newestLostStep = 0;
+  forEachLostFrame([&](const Found&, const Frame& frame) {
+    if (frame.kind == FrameKind::Commit) oldestLostCommit = std::min(oldestLostCommit, frame.step);
+    newestLostStep = std::max(newestLostStep, frame.step);
   });
-  return first < last;
+  return oldestLostCommit < newestLostStep;
 }
 
 void LogFiles::Replay::addLost() {
-  forLost([this](const Found& found, const Frame& frame) {
+  forEachLostFrame([this](const Found& found, const Frame& frame) {
     scan.highestSeen = std::max(scan.highestSeen, frame.last);
     scan.highestStep = std::max(scan.highestStep, frame.step);
     if (frame.kind == FrameKind::Hard) takeHard(found, frame);
@@ -227,17 +242,21 @@ void LogFiles::Replay::addLost() {
   });
 }
 
+// Keeps the entries that continue `base` without a gap, and drops everything from the first damage on
+// (README.md, "What damage is found, and what is done"). It reports damage only if committed data is lost,
+// and not for an incomplete newest transaction, which was never reported as durable.
 Log::Scan LogFiles::scan(LogBase base, std::uint64_t step) {
   makeFolder(directory_);
   Replay replay(*this, base.chain, step);
-  replay.look();
+  replay.readSegments();
   replay.run();
   Scan& scan = replay.scan;
   scan.highestStep = scan.lastStep;
 
+  // A compaction only moves the base, so the segments may still have entries up to it.
   extents_.erase(extents_.begin(), extentOf(base.index + 1));
-  const bool gap = !extents_.empty() && extents_.front().first > base.index + 1;
-  if (gap) extents_.clear();
+  const bool lacksFirstEntry = !extents_.empty() && extents_.front().first > base.index + 1;
+  if (lacksFirstEntry) extents_.clear();
   end_.base = end_.last = base.index;
   if (!extents_.empty()) end_.last = extents_.back().last;
   for (std::uint64_t index = base.index + 1; index <= end_.last;) {
@@ -247,7 +266,7 @@ Log::Scan LogFiles::scan(LogBase base, std::uint64_t step) {
   }
   scan.highestSeen = end_.last;
   scan.commit = scan.hard ? scan.hard->commit : 0;
-  if (gap || replay.hasLost()) {
+  if (lacksFirstEntry || replay.hasLost()) {
     scan.damagedFrom = end_.last + 1;
     replay.addLost();
   }

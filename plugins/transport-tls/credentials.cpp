@@ -37,7 +37,7 @@ Validity validityOf(const tls::Identity& identity, std::chrono::system_clock::ti
   return identity.ends - second < soon ? Validity::EndsSoon : Validity::Good;
 }
 
-struct CredentialWatch::Look {
+struct CredentialWatch::FileCheck {
   std::weak_ptr<CredentialWatch*> watch;
   Host host;
   tls::Files files;
@@ -64,26 +64,26 @@ CredentialWatch::CredentialWatch(Host host, tls::Files files, Credentials first)
   reportValidity();
 }
 
-void CredentialWatch::look() {
+void CredentialWatch::checkFiles() {
   reportValidity();
-  if (looking_) return;
-  auto job = std::make_unique<Look>(Look{self_, host_, files_, name(), present_.stamps, seen_});
-  const auto work = [](void* arg) noexcept { static_cast<Look*>(arg)->run(); };
+  if (checking_) return;
+  auto job = std::make_unique<FileCheck>(FileCheck{self_, host_, files_, name(), present_.stamps, seen_});
+  const auto work = [](void* arg) noexcept { static_cast<FileCheck*>(arg)->run(); };
   const auto done = [](void* arg) noexcept {
-    const std::unique_ptr<Look> result(static_cast<Look*>(arg));
+    const std::unique_ptr<FileCheck> result(static_cast<FileCheck*>(arg));
     try {
-      if (const auto watch = result->watch.lock()) (*watch)->looked(*result);
+      if (const auto watch = result->watch.lock()) (*watch)->onFilesChecked(*result);
     } catch (...) {
       result->host.fatal(currentError());
     }
   };
   // If the pool refuses the job, the next call tries again.
-  looking_ = host_.raw()->offload(host_.raw()->cx, work, done, job.get()) == CK_OK;
-  if (looking_) (void)job.release();
+  checking_ = host_.raw()->offload(host_.raw()->cx, work, done, job.get()) == CK_OK;
+  if (checking_) (void)job.release();
 }
 
-void CredentialWatch::looked(Look& result) {
-  looking_ = false;
+void CredentialWatch::onFilesChecked(FileCheck& result) {
+  checking_ = false;
   seen_ = result.seen;
   if (std::exchange(refusedBecause_, result.problem) != result.problem && !result.problem.empty())
     host_.log(CK_LOG_ERROR, "transport_files_refused",
@@ -112,8 +112,8 @@ void CredentialWatch::reportValidity() {
   setGauges("authority_begin_seconds", "authority_end_seconds",
             present_.context->nextAuthority(floor<seconds>(now)));
   const Validity validity = validityOf(own, now);
-  if (std::exchange(told_, validity) == validity && host_.now() < tellAgainAt_) return;
-  tellAgainAt_ = host_.now() + kRemindAfter;
+  if (std::exchange(loggedValidity_, validity) == validity && host_.now() < remindAt_) return;
+  remindAt_ = host_.now() + kRemindAfter;
   if (validity == Validity::EndsSoon)
     host_.log(CK_LOG_WARN, "transport_certificate_expires",
               {{"certificate", files_.certificate}, {"hours_left", floor<hours>(left).count()}});

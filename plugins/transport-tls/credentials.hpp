@@ -41,21 +41,21 @@ class CredentialWatch {
   // Checks the files on the host's pool; call it once a second. Changed files are read only when they are the
   // same as at the previous check, so a certificate and its key may be replaced one after the other. A
   // certificate without the name in use is refused.
-  void look();
+  void checkFiles();
 
  private:
-  struct Look;
-  void looked(Look& result);
+  struct FileCheck;
+  void onFilesChecked(FileCheck& result);
   void reportValidity();
 
   const Host host_;
   const tls::Files files_;
   Credentials present_;
   tls::FileStamps seen_;
-  bool looking_ = false;
+  bool checking_ = false;
   std::string refusedBecause_;
-  Validity told_ = Validity::Good;
-  std::uint64_t tellAgainAt_ = 0;
+  Validity loggedValidity_ = Validity::Good;
+  std::uint64_t remindAt_ = 0;
   const std::shared_ptr<CredentialWatch*> self_ = std::make_shared<CredentialWatch*>(this);
 };
 

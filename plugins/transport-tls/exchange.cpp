@@ -137,7 +137,7 @@ void Exchange::check() {
   unsigned checksLeft = kTrustChecksAtOnce;
   callers_.check(checksLeft);
   for (auto& [member, link] : links_) link.checkTrust(checksLeft);
-  wiring_.credentials.look();
+  wiring_.credentials.checkFiles();
 }
 
 }  // namespace clusterkit::tls_transport

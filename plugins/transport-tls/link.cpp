@@ -121,7 +121,7 @@ void Link::connected(std::unique_ptr<Outbound> control) {
   attach(CK_LANE_CONTROL, std::move(control));
   counters_.up = true;
   ++counters_.connects;
-  toldRefusal_.clear();
+  reportedRefusal_.clear();
   wiring_.upcalls.add(Upcalls::PeerChanged{member_, true});
   flush();
 }
@@ -170,7 +170,7 @@ void Link::close(const std::optional<Error>& why) {
 }
 
 void Link::reportRefusal(const Error& why) {
-  if (std::exchange(toldRefusal_, why.what()) != why.what())
+  if (std::exchange(reportedRefusal_, why.what()) != why.what())
     wiring_.upcalls.add(Upcalls::PeerChanged{member_, false, why});
 }
 

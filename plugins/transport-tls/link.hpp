@@ -72,7 +72,7 @@ class Link {
   std::optional<Dialer> dialer_;  // Unset if the declared endpoint or name is unusable.
   bool onDemand_ = false;
   std::uint64_t wantedUntil_ = 0;  // An on-demand link stays open at least until this time.
-  std::string toldRefusal_;
+  std::string reportedRefusal_;
 };
 
 using Links = std::map<std::uint64_t, Link>;  // by member

@@ -61,10 +61,14 @@ class DiskPace {
     std::optional<Duration> committedAfter, durableAfter;
   };
 
-  // Equal disks differ by up to a factor of two, because a write may have to wait for the sync before it.
+  // `own` is how long one entry took to be durable here, and `majority` how long it took to be committed.
+  // Equally slow disks must cause no transfer (the plugin's README.md, "Decisions"). They differ by up to a
+  // factor of two, because a write may have to wait for the sync before it, so the ratio must be twice that.
   static bool isClearlySlower(Duration own, Duration majority, const Options& options) {
-    if (own - majority >= 30 * options.electionTimeout) return true;
-    return own >= options.electionTimeout / 3 && own >= 4 * majority;
+    const bool hangs = own - majority >= 30 * options.electionTimeout;
+    const bool isSlow = own >= options.electionTimeout / 3;
+    const bool isSlowerThanEqualDisks = own >= 4 * majority;
+    return hangs || (isSlow && isSlowerThanEqualDisks);
   }
 
   LogIndex last_;

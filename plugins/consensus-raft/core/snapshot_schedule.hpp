@@ -33,8 +33,8 @@ class SnapshotSchedule {
   // follower that is receiving a snapshot would have to start over after the next one.
   Limits limits(const Options& options) const {
     const std::uint64_t times = std::max<std::uint64_t>(weight_ / kPlainSize, 1);
-    const std::uint64_t mostBytes = std::max(options.snapshotBytes, options.maxLogBytes / 8 * 3);
-    return {options.snapshotEntries * times, std::min(options.snapshotBytes * times, mostBytes)};
+    const std::uint64_t maxBytes = std::max(options.snapshotBytes, options.maxLogBytes / 8 * 3);
+    return {options.snapshotEntries * times, std::min(options.snapshotBytes * times, maxBytes)};
   }
 
   // Returns how many bytes of log may stay in memory while little is written.

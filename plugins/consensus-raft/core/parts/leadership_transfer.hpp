@@ -48,7 +48,7 @@ class LeadershipTransfer {
   MemberId self_;
   Request request_;
   MonotonicTime begunAt_, deadline_;
-  bool told_ = false;
+  bool timeoutNowSent_ = false;
 };
 
 }  // namespace clusterkit::raft

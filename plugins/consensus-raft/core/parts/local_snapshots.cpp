@@ -73,34 +73,50 @@ bool LocalSnapshots::doubt(MonotonicTime now, LogIndex index) {
 }
 
 // The limits of the log are made for throughput. Once the writes have ended, the log is only a second copy of
-// the state, unless a follower is still being sent it.
+// the state, so it is compacted early (the plugin's README.md, "Snapshot thresholds"). That waits while much
+// of it is still needed: by the state machine, or by a follower that is being sent it.
 LogIndex LocalSnapshots::shedLog(MonotonicTime now, const Log& log, LogIndex applied,
                                  const Followers& followers) {
-  const std::uint64_t kept = schedule_.restingBytes(options_) / 2;
+  const std::uint64_t keptBytes = schedule_.restingBytes(options_) / 2;
   const auto catchesUp = [&](const auto& item) {
-    return log.bytesAfter(item.second.matchIndex) > kept && !item.second.isAbsent(now, options_);
+    return log.bytesAfter(item.second.matchIndex) > keptBytes && !item.second.isAbsent(now, options_);
   };
-  if (log.bytesAfter(applied) > kept || std::ranges::any_of(followers, catchesUp)) return {};
-  shedsLog_ = true;
+  if (log.bytesAfter(applied) > keptBytes || std::ranges::any_of(followers, catchesUp)) return {};
+  shedsLog_ = true;  // This makes compactionIndex() keep less.
   const LogIndex to = compactionIndex(now, log, followers);
-  shedsLog_ = log.bytesAfter(newest_.index) > kept;
+  // Entries after the newest snapshot can be dropped only after another one, which the flag makes due.
+  shedsLog_ = log.bytesAfter(newest_.index) > keptBytes;
   return to;
 }
 
-// Some entries stay for followers that are a little late, unless they are large. So do the entries that a
-// follower needs after an older snapshot, up to half of the log's limit. Without them it would be sent the
-// next snapshot, and if that takes as long, it would never catch up.
+// Returns the last index to drop. The newest snapshot covers all entries up to it, so the choice only decides
+// which followers can catch up from the log (the plugin's README.md, "Snapshot thresholds").
 LogIndex LocalSnapshots::compactionIndex(MonotonicTime now, const Log& log,
                                          const Followers& followers) const {
-  const LogIndex last = newest_.index;
-  const auto bytesFrom = [&](LogIndex index) { return log.bytesAfter(index) - log.bytesAfter(last); };
-  LogIndex to{last.value - std::min(last.value, options_.trailingEntries)};
-  if (bytesFrom(to) > options_.snapshotBytes) to = last;
-  if (shedsLog_ && bytesFrom(to) > schedule_.restingBytes(options_) / 2) to = last;
+  const LogIndex snapshot = newest_.index;
+  const auto bytesKeptAfter = [&](LogIndex index) {
+    return log.bytesAfter(index) - log.bytesAfter(snapshot);
+  };
+
+  // Some trailing entries stay for followers that are a little late, unless they are large.
+  LogIndex to{snapshot.value - std::min(snapshot.value, options_.trailingEntries)};
+  const std::uint64_t trailingBytes = bytesKeptAfter(to);
+  const bool areTooLarge = trailingBytes > options_.snapshotBytes;
+  const bool areTooLargeAtRest = shedsLog_ && trailingBytes > schedule_.restingBytes(options_) / 2;
+  if (areTooLarge || areTooLargeAtRest) to = snapshot;
+
+  // So do the entries that a follower needs after an older snapshot, up to half of the log's limit. Without
+  // them it would be sent the next snapshot, and if that takes as long, it would never catch up.
+  const auto keepAfter = [&](LogIndex index) {
+    if (index < to && bytesKeptAfter(index) <= options_.maxLogBytes / 2) to = index;
+  };
   for (const auto& [member, p] : followers) {
-    const bool catchesUp = p.hadSnapshot && p.matchIndex >= log.baseIndex() && !p.isAbsent(now, options_);
-    const LogIndex wanted = p.snapshot ? p.snapshot->meta.index : catchesUp ? p.matchIndex : to;
-    if (wanted < to && bytesFrom(wanted) <= options_.maxLogBytes / 2) to = wanted;
+    const bool catchesUpAfterSnapshot =
+        p.hadSnapshot && p.matchIndex >= log.baseIndex() && !p.isAbsent(now, options_);
+    if (p.snapshot)
+      keepAfter(p.snapshot->meta.index);  // The follower is still receiving that snapshot.
+    else if (catchesUpAfterSnapshot)
+      keepAfter(p.matchIndex);
   }
   return to;
 }
