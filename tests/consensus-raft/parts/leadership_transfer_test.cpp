@@ -30,7 +30,7 @@ TEST_F(LeadershipTransferTest, ClientGetsOneOutcomeThatDependsOnTheNextLeader) {
   EXPECT_EQ(transfer.deadline(), MonotonicTime::max());
 }
 
-TEST_F(LeadershipTransferTest, TellsTheTargetOnceWhenItHasTheWholeLog) {
+TEST_F(LeadershipTransferTest, AsksForOneTimeoutNowWhenTheTargetHasTheWholeLog) {
   transfer.begin(t0, toB, 0ms);
   EXPECT_FALSE(transfer.tryTellTarget(followers, at(5)));
   followers[B].matchIndex = at(5);

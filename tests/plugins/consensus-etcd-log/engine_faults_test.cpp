@@ -8,7 +8,7 @@ TEST_F(EtcdLog, NamesAnOutageRefusesReadsAndGoesOnAfterIt) {
   server.setAway(true);
   ASSERT_TRUE(shows(1, EngineProblem::Unreachable) && shows(2, EngineProblem::Unreachable));
   EXPECT_FALSE(node(1).consensus().engine()->holders) << "nobody may be declared down";
-  ASSERT_TRUE(eventually([&] { return leader() == 0 && !node(2).toldLeader; }, settings.lease));
+  ASSERT_TRUE(eventually([&] { return leader() == 0 && !node(2).reportedLeader; }, settings.lease));
   const CallOutcome refusal = await(barrier(2));
   EXPECT_EQ(refusal.status, Status::Unavailable);
   EXPECT_THAT(refusal.text, HasSubstr("etcd"));
@@ -18,16 +18,16 @@ TEST_F(EtcdLog, NamesAnOutageRefusesReadsAndGoesOnAfterIt) {
   EXPECT_TRUE(shows(1, EngineProblem::None) && shows(2, EngineProblem::None));
 }
 
-TEST_F(EtcdLog, AShortOutageCostsNeitherTheOfficeNorAWrite) {
+TEST_F(EtcdLog, AShortOutageCostsNeitherTheLeadershipNorAWrite) {
   found(2);
-  const Term term = node(1).toldTerm;
+  const Term term = node(1).reportedTerm;
   server.setAway(true);
   const Pending writing = propose(1, "patient"), reading = barrier(2);
   runFor(2s);
   server.setAway(false);
   EXPECT_EQ(await(writing).status, Status::Ok);
   EXPECT_EQ(await(reading).status, Status::Ok);
-  EXPECT_EQ(node(1).toldTerm, term);
+  EXPECT_EQ(node(1).reportedTerm, term);
 }
 
 TEST_F(EtcdLog, ANodeThatStartsDuringAnOutageHasItsState) {

@@ -22,7 +22,7 @@ TEST_F(EtcdLog, ANodeThatHasJustRestartedLeavesTheElectionToOthers) {
   EXPECT_EQ(awaitLeader(), 3);
 }
 
-TEST_F(EtcdLog, ALeaderKeepsItsOfficeWhenAllFollowersDie) {
+TEST_F(EtcdLog, ALeaderKeepsLeadingWhenAllFollowersDie) {
   found(3);
   kill(2);
   kill(3);
@@ -127,7 +127,7 @@ TEST_F(EtcdLog, ARemovedMemberLearnsOfItAndGivesUpItsLease) {
   found(2);
   node(1).consensus().changeMembers({ChangeKind::Remove, {MemberId(2), "", ""}}, [](const CallOutcome&) {});
   EXPECT_TRUE(eventually(
-      [&] { return node(2).toldRole == Role::Removed && countRecords(keys().holders()) == 1; }, 1s));
+      [&] { return node(2).reportedRole == Role::Removed && countRecords(keys().holders()) == 1; }, 1s));
 }
 
 }  // namespace

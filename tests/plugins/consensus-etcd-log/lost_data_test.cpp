@@ -4,7 +4,7 @@
 namespace clusterkit::sim {
 namespace {
 
-TEST_F(EtcdLog, NeverFoundsAnewWhenItsKeysAreDeletedAndGoesOnByARecovery) {
+TEST_F(EtcdLog, NeverBootstrapsAgainWhenItsKeysAreDeletedAndResumesAfterARecovery) {
   found(2);
   ASSERT_EQ(write(1, "kept"), Status::Ok);
   server.write({{}, {}, {{"/", "0"}}});

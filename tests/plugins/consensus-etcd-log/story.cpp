@@ -67,9 +67,9 @@ bool StoryNode::commit(std::span<const Committed> entries) {
 }
 
 void StoryNode::role(Role role, Term term, MemberId leader) {
-  toldRole = role;
-  toldTerm = term;
-  toldLeader = leader;
+  reportedRole = role;
+  reportedTerm = term;
+  reportedLeader = leader;
 }
 
 void StoryNode::snapshot(const SnapshotMeta& meta) {
@@ -164,7 +164,7 @@ bool EtcdLog::eventually(const std::function<bool()>& condition, Duration limit)
 int EtcdLog::leader() {
   int newest = 0;
   for (const auto& [number, one] : nodes)
-    if (one->leads() && (newest == 0 || one->toldTerm > node(newest).toldTerm)) newest = number;
+    if (one->leads() && (newest == 0 || one->reportedTerm > node(newest).reportedTerm)) newest = number;
   return newest;
 }
 

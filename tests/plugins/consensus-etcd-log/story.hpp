@@ -45,7 +45,7 @@ class StoryNode final : private ConsensusListener {
   StoryNode(EtcdLog& story, Directory& directory, Network& network);
 
   ConsensusPort& consensus() { return stack->consensus(); }
-  bool leads() const { return toldRole == Role::Leader; }
+  bool leads() const { return reportedRole == Role::Leader; }
   EngineProblem problem() { return consensus().engine()->problem; }
   std::string problemText() { return consensus().engine()->text; }
 
@@ -76,9 +76,9 @@ class StoryNode final : private ConsensusListener {
  public:
   std::optional<PluginStack> stack;
   std::vector<std::string> commands;
-  Role toldRole = Role::Follower;
-  Term toldTerm;
-  MemberId toldLeader;
+  Role reportedRole = Role::Follower;
+  Term reportedTerm;
+  MemberId reportedLeader;
   int restores = 0;
 };
 

@@ -79,7 +79,7 @@ TEST(EtcdWire, NeverTakesARemovedMemberBackAndNeverRemovesTheLast) {
   EXPECT_FALSE(changed(left, {CK_CHANGE_REMOVE, one}, 4));
 }
 
-TEST(EtcdRecovery, TellsCommandsAndMembersAndRefusesTheStoreOfAnotherConsensus) {
+TEST(EtcdRecovery, ReadsCommandsAndMembersAndRefusesTheStoreOfAnotherConsensus) {
   const std::string config = recovery::soleConfig(10, {sizeof(ck_peer), 0, 1, "a:1", {}});
   ck_store_image image{};
   image.snapshot = {sizeof(ck_snap_meta), 0, 10, 4, span(config), 0, 0};

@@ -9,7 +9,7 @@ namespace clusterkit::etcd {
 namespace {
 
 v3::Settings loginOf(const std::string& user, const std::string& password) {
-  v3::Settings settings = patient();
+  v3::Settings settings = withLongTimeout();
   settings.user = user;
   settings.password = password;
   return settings;
@@ -68,7 +68,7 @@ TEST(EtcdAccess, LogsInAgainWhenTheRightsOfASignedTokenAreOld) {
 class EtcdTls : public testing::Test {
  protected:
   static v3::Settings withFiles(const test::Certificate& own, const std::string& authorities) {
-    v3::Settings settings = patient();
+    v3::Settings settings = withLongTimeout();
     settings.files = {own.certificate, own.key, authorities};
     return settings;
   }

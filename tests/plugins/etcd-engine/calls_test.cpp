@@ -45,7 +45,7 @@ TEST(EtcdEngine, WritesOnlyWhileTheRequiredKeyExists) {
   EXPECT_EQ(engine.write(second).outcome, Outcome::ConditionFailed);
 }
 
-TEST(EtcdEngine, TellsOfAKeyThatEndsWithItsLease) {
+TEST(EtcdEngine, ReportsAKeyThatIsDeletedWithItsLease) {
   EtcdServers etcd;
   EngineUnderTest engine(etcd);
   engine.watch({"a/", "a0"});
@@ -76,9 +76,9 @@ TEST(EtcdEngine, TakesTransactionsUpToItsLimitAndReadsMoreThanThat) {
   }
 }
 
-TEST(EtcdEngine, TellsThatEtcdIsFullUntilTheAlarmIsDisarmed) {
+TEST(EtcdEngine, ReportsThatEtcdIsFullUntilTheAlarmIsDisarmed) {
   EtcdServers etcd({.flags = {"--quota-backend-bytes=1048576"}});
-  v3::Settings settings = patient();
+  v3::Settings settings = withLongTimeout();
   settings.quota = 1u << 20;
   EngineUnderTest engine(etcd, settings);
   Response last;
@@ -96,9 +96,9 @@ TEST(EtcdEngine, TellsThatEtcdIsFullUntilTheAlarmIsDisarmed) {
   EXPECT_TRUE(engine.until([&] { return !engine->state().full; }));
 }
 
-TEST(EtcdEngine, CompactsOnlyWhenToldTo) {
+TEST(EtcdEngine, CompactsOnlyWhenConfiguredTo) {
   EtcdServers etcd;
-  v3::Settings settings = patient();
+  v3::Settings settings = withLongTimeout();
   for (const bool compact : {false, true}) {
     settings.compact = compact;
     EngineUnderTest engine(etcd, settings);

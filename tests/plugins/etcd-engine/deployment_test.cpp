@@ -53,8 +53,8 @@ TEST(EtcdDeployment, AReloadMovesTheWatchAndAbortsNoWrite) {
   engine.watch({"a/", "a0"});
   std::optional<Outcome> open;
   engine->write({{}, {{"key", "value", 0}}, {}}, [&](const Response& response) { open = response.outcome; });
-  EXPECT_THROW(engine->reload(patient()), Error);
-  engine->reload(v3::withEndpoints(patient(), addressesOf(next)));
+  EXPECT_THROW(engine->reload(withLongTimeout()), Error);
+  engine->reload(v3::withEndpoints(withLongTimeout(), addressesOf(next)));
   EXPECT_TRUE(engine.until([&] { return open.has_value(); }));
   EXPECT_EQ(open, Outcome::Done);
   EXPECT_TRUE(seesAWrite(engine));

@@ -27,7 +27,7 @@ inline std::vector<std::string> addressesOf(const EtcdServers& servers) {
 }
 
 // Returns settings with a long timeout, so that no request times out on a busy machine.
-inline v3::Settings patient() {
+inline v3::Settings withLongTimeout() {
   v3::Settings settings;
   settings.timeout = 20s;
   return settings;
@@ -36,12 +36,12 @@ inline v3::Settings patient() {
 class EngineUnderTest {
  public:
   explicit EngineUnderTest(const std::vector<std::string>& endpoints,
-                           const v3::Settings& settings = patient())
+                           const v3::Settings& settings = withLongTimeout())
       : engine_(std::make_unique<v3::ReloadableEngine>(Host(host.table()),
                                                        v3::withEndpoints(settings, endpoints))) {
     engine_->start();
   }
-  explicit EngineUnderTest(const EtcdServers& servers, const v3::Settings& settings = patient())
+  explicit EngineUnderTest(const EtcdServers& servers, const v3::Settings& settings = withLongTimeout())
       : EngineUnderTest(addressesOf(servers), settings) {}
   ~EngineUnderTest() { engine_->stop(); }
 

@@ -69,7 +69,7 @@ TEST(EtcdFailover, BelievesAnOlderTermWhenEtcdIsPutBackFromABackup) {
   EXPECT_EQ(engine->state().problem, "");
 }
 
-TEST(EtcdFailover, TellsOfEndpointsOfTwoClusters) {
+TEST(EtcdFailover, ReportsEndpointsOfTwoClusters) {
   EtcdServers one, other;
   EngineUnderTest engine({one.address(1), other.address(1)});
   EXPECT_TRUE(engine.until([&] { return !engine->state().problem.empty(); }));

@@ -30,7 +30,7 @@ TEST(WebhookNames, AReceiverThatMovedIsFoundAgain) {
   EXPECT_EQ(webhook.deliver().status, CK_OK);
 }
 
-TEST(WebhookNames, ThatDoNotExistAreTold) {
+TEST(WebhookNames, ReportsAHostNameThatDoesNotExist) {
   Webhook webhook("http://no-such-host.invalid/");
   const Delivered delivered = webhook.deliver();
   EXPECT_THAT(delivered.text, HasSubstr("cannot look up no-such-host.invalid"));

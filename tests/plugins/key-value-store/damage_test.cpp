@@ -124,7 +124,7 @@ TEST_F(KeyValueDamage, RefusesWhatTheDatabaseItselfCallsDamaged) {
   expectRefusal("the scan fails");
 }
 
-TEST_F(KeyValueDamage, MakesADatabaseAnewThatWasNeverFinished) {
+TEST_F(KeyValueDamage, RecreatesADatabaseThatWasNeverFinished) {
   data.records.clear();
   directory = std::make_unique<contract::TempFolder>(contract::memoryFolder());
   data.openFindsDamageOnce = true;

@@ -108,11 +108,11 @@ TEST_P(FormatUpgrade, PowerIsLostBeforeAnyChange) {
   for (bool reached = true; reached; change += test::sampled(3, 1))
     for (std::uint64_t seed = 1; reached && seed <= 3; ++seed) {
       SCOPED_TRACE("change " + std::to_string(change) + ", seed " + std::to_string(seed));
-      std::uint64_t told = 0;
+      std::uint64_t reportedDurable = 0;
       {
         VolatileDisk disk(freshCopy());
         StoreUnderTest store(GetParam().to, data);
-        disk.losePowerAt(change, image, seed, [&] { told = store.durable(); });
+        disk.losePowerAt(change, image, seed, [&] { reportedDurable = store.durable(); });
         ASSERT_EQ(store.open().status, CK_OK);
         ASSERT_EQ(store.submit(BatchOf().entry(last + 1, 4, "new")), CK_OK);
         ASSERT_TRUE(store.allDurable());
@@ -121,7 +121,7 @@ TEST_P(FormatUpgrade, PowerIsLostBeforeAnyChange) {
       }
       if (!reached) break;
       expectOldOrNew(image);
-      expectWhole(seed % 2 == 0 ? GetParam().from : GetParam().to, image, last + told);
+      expectWhole(seed % 2 == 0 ? GetParam().from : GetParam().to, image, last + reportedDurable);
       if (HasFailure()) return;
     }
   EXPECT_GT(change, 20u);
@@ -131,19 +131,19 @@ TEST_P(FormatUpgrade, AnyOneChangeFails) {
   std::uint64_t change = 1;
   for (bool reached = true; reached; ++change) {
     SCOPED_TRACE("change " + std::to_string(change));
-    std::uint64_t told = 0;
+    std::uint64_t reportedDurable = 0;
     {
       VolatileDisk disk(freshCopy());
       StoreUnderTest store(GetParam().to, data);
       disk.failAt(change);
       if (store.open().status == CK_OK && store.submit(BatchOf().entry(last + 1, 4, "new")) == CK_OK)
         store.allDurable();
-      told = store.durable();
+      reportedDurable = store.durable();
       store.stop();
       reached = disk.changes() >= change;
     }
     expectOldOrNew(data);
-    expectWhole(GetParam().to, data, last + told);
+    expectWhole(GetParam().to, data, last + reportedDurable);
     EXPECT_EQ(formatOf(data), GetParam().newFormat);
     if (HasFailure()) return;
   }

@@ -30,8 +30,8 @@ TEST_F(TlsLinks, ANodeThatHasStoodStillBlamesNoPeer) {
 }
 
 TEST_F(TlsLinks, AFullSocketOfOneLaneHoldsUpNoOtherAndLosesNothing) {
-  const Options patient{{"heartbeat_interval", "10s"}, {"bulk_queue", "1MiB"}};
-  Node &a = net.start(1, patient), &b = net.start(2, patient);
+  const Options rareHeartbeats{{"heartbeat_interval", "10s"}, {"bulk_queue", "1MiB"}};
+  Node &a = net.start(1, rareHeartbeats), &b = net.start(2, rareHeartbeats);
   net.connect({&a, &b});
   const auto chunk = [](std::size_t number) { return std::string(300'001, static_cast<char>(number)); };
   std::size_t sent = 0;
@@ -94,7 +94,7 @@ TEST_F(TlsLinks, ANameIsLookedUpAgainWhileItsPeerIsDown) {
   EXPECT_TRUE(passes(a, moved));
 }
 
-TEST_F(TlsLinks, AnEndpointThatIsNoneIsToldOnce) {
+TEST_F(TlsLinks, AnInvalidEndpointIsReportedOnce) {
   Node& a = net.start(1);
   for (int again = 0; again < 2; ++again) a.setPeers({{2, "no address", net.keyOf(2)}});
   ASSERT_TRUE(until([&] { return !a.news().empty(); }));

@@ -13,7 +13,7 @@ std::string greetingOf(const std::string& mechanism) {
   return bytes + mechanism + std::string(20 - mechanism.size(), '\0');
 }
 
-TEST(Greeting, TellsTheMechanismOnceItIsThere) {
+TEST(Greeting, ReturnsTheMechanismOnceItHasArrived) {
   for (const auto& [name, kind] : {std::pair("NULL", Greeting::plain), std::pair("CURVE", Greeting::curve)}) {
     const std::string whole = greetingOf(name);
     ASSERT_EQ(whole.size(), greetingSize);

@@ -21,7 +21,7 @@ class TakingUpKeys : public ZmqNetwork {
  protected:
   void SetUp() override {
     for (const std::uint64_t member : members) nodes[member] = &net.start(member);
-    tellAll();
+    announceAll();
   }
 
   std::string keyFile(std::uint64_t member) const {
@@ -48,7 +48,7 @@ class TakingUpKeys : public ZmqNetwork {
     return start(member, withKey(member));
   }
   // What the log does: each node has told where it is and its key, and hears of the others'.
-  void tellAll() {
+  void announceAll() {
     for (const auto& [member, node] : nodes) {
       const auto record = std::find_if(records.begin(), records.end(),
                                        [id = member](const PeerOf& peer) { return peer.member == id; });
@@ -61,7 +61,7 @@ class TakingUpKeys : public ZmqNetwork {
   }
   void takeUpKeys() {
     for (const std::uint64_t member : members) restartWithKey(member);
-    tellAll();
+    announceAll();
   }
 
   bool allHearEachOther() {
@@ -95,7 +95,7 @@ TEST_F(TakingUpKeys, DeliversMessagesWhileNodesGetKeysOneByOne) {
     restartWithKey(member);
     EXPECT_TRUE(allHearEachOther()) << "nobody knows the key of " << member << " yet";
     EXPECT_FALSE(allTakeOnlyKeys());
-    tellAll();
+    announceAll();
     EXPECT_TRUE(allHearEachOther()) << "all know the key of " << member;
   }
   EXPECT_TRUE(allTakeOnlyKeys());
@@ -105,11 +105,11 @@ TEST_F(TakingUpKeys, AcceptsANodeThatReturnsWithoutAKey) {
   stop(3);
   restartWithKey(1);
   restartWithKey(2);
-  tellAll();
+  announceAll();
   start(3, {});
   EXPECT_TRUE(allHearEachOther());
   restartWithKey(3);
-  tellAll();
+  announceAll();
   EXPECT_TRUE(allHearEachOther());
   EXPECT_TRUE(allTakeOnlyKeys());
 }
@@ -118,10 +118,10 @@ TEST_F(TakingUpKeys, AcceptsANodeThatReturnsWithAKey) {
   stop(3);
   restartWithKey(1);
   restartWithKey(2);
-  tellAll();
+  announceAll();
   start(3, withKey(3));
   EXPECT_TRUE(allHearEachOther());
-  tellAll();
+  announceAll();
   EXPECT_TRUE(allHearEachOther());
   EXPECT_TRUE(allTakeOnlyKeys());
 }
@@ -150,7 +150,7 @@ TEST_F(TakingUpKeys, ClosesUnauthenticatedConnectionsOnceAllNodesHaveKeys) {
   EXPECT_THAT(node.host()->logged(), Contains("transport_plain_open"));
   restartWithKey(2);
   restartWithKey(3);
-  tellAll();
+  announceAll();
   const std::vector<std::string> lie{frameBytes(3, 0, 2, 1, 9, 2, "lie")};
   ASSERT_TRUE(net.until([&] { return !stranger.send(lie); }));
   EXPECT_FALSE(sends(stranger, lie, 300ms));
@@ -176,7 +176,7 @@ TEST_F(TakingUpKeys, HalfAGreetingIsCutAfterTwoSecondsAndAForeignOneAtOnce) {
 
 TEST_F(TakingUpKeys, DeliversLargeMessagesWhileOnlySomeNodesHaveKeys) {
   Node &keyed = restartWithKey(1), &alsoKeyed = restartWithKey(2), &plain = *nodes[3];
-  tellAll();
+  announceAll();
   const std::string large(8 << 20, 'z');
   ASSERT_TRUE(net.until([&] { return keyed.sees(2) && plain.sees(1); }));
   ASSERT_EQ(plain.send(1, large, CK_LANE_BULK), CK_OK);
@@ -195,7 +195,7 @@ TEST_F(TakingUpKeys, ANodeThatLostItsKeyFileIsHeardOnceTheOthersKnowItsNewOne) {
   EXPECT_NE(node.key(), lost);
   ASSERT_TRUE(net.until([&] { return !node.news().empty(); }));
   EXPECT_EQ(node.news().front().status, CK_DENIED);
-  tellAll();
+  announceAll();
   EXPECT_TRUE(allHearEachOther());
 }
 

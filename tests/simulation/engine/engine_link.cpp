@@ -38,11 +38,13 @@ class EngineLink final : public etcd::Engine {
 
   void watch(etcd::KeyRange range, Watcher changed) override {
     changed_ = std::move(changed);
-    const auto tell = [this](std::vector<etcd::Change> changes) {
-      toldAt_ = std::max(toldAt_, now() + delay());  // in their order
-      onLoop(toldAt_, [this, changes = std::move(changes)]() mutable { changed_(std::move(changes)); });
+    const auto onChanges = [this](std::vector<etcd::Change> changes) {
+      lastDeliveryAt_ = std::max(lastDeliveryAt_, now() + delay());  // in their order
+      onLoop(lastDeliveryAt_,
+             [this, changes = std::move(changes)]() mutable { changed_(std::move(changes)); });
     };
-    watch_ = std::make_shared<FakeEtcd::Watch>(FakeEtcd::Watch{parts_.member, std::move(range), tell, {}});
+    watch_ =
+        std::make_shared<FakeEtcd::Watch>(FakeEtcd::Watch{parts_.member, std::move(range), onChanges, {}});
     etcd_.watch(watch_);
   }
 
@@ -102,7 +104,7 @@ class EngineLink final : public etcd::Engine {
   std::shared_ptr<EngineLink*> self_;  // while it is started
   std::shared_ptr<FakeEtcd::Watch> watch_;
   Watcher changed_;
-  MonotonicTime toldAt_;
+  MonotonicTime lastDeliveryAt_;
 };
 
 class OnFakeEtcd final : public etcd::EngineConsensus {

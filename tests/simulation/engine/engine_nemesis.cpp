@@ -28,9 +28,9 @@ void EngineNemesis::harm(EngineFault fault) {
       leader != nullptr && !dice_.oneIn(3) ? leader->member() : dice_.pick(cluster_.members());
   cluster_.trace().note(Step::Fault, kFaults + static_cast<std::uint64_t>(fault), member.value);
   const Duration lease = plan_.settings.lease;
-  const auto later = [&](Task mend) {
+  const auto later = [&](Task endFault) {
     cluster_.scheduler().after(dice_.between(Duration(1), dice_.oneIn(2) ? lease / 2 : 2 * lease),
-                               std::move(mend));
+                               std::move(endFault));
   };
   switch (fault) {
     case EngineFault::Weather: return drawWeather();

@@ -49,7 +49,7 @@ void FakeEtcd::tick() {
     Watch& watch = *weak.lock();
     if (!watch.brokenUntil || scheduler_.now() < *watch.brokenUntil || !reaches(watch.member)) continue;
     watch.brokenUntil.reset();
-    watch.tell({});
+    watch.onChanges({});
   }
 }
 
@@ -124,7 +124,7 @@ etcd::Response FakeEtcd::write(const etcd::Transaction& transaction) {
       at = data_.keys.erase(at);
     }
   if (onWritten) onWritten(transaction);
-  tell(changes);
+  notifyWatches(changes);
   return end(etcd::Outcome::Done);
 }
 
@@ -160,7 +160,7 @@ void FakeEtcd::endLease(etcd::LeaseId lease) {
     if (item.second.lease == lease) changes.push_back({item.first, std::nullopt});
     return item.second.lease == lease;
   });
-  tell(changes);
+  notifyWatches(changes);
 }
 
 void FakeEtcd::watch(const std::shared_ptr<Watch>& watch) {
@@ -168,7 +168,7 @@ void FakeEtcd::watch(const std::shared_ptr<Watch>& watch) {
   watches_.push_back(watch);
 }
 
-void FakeEtcd::tell(const std::vector<etcd::Change>& changes) {
+void FakeEtcd::notifyWatches(const std::vector<etcd::Change>& changes) {
   for (const auto& weak : watches_) {
     const std::shared_ptr<Watch> watch = weak.lock();
     if (!watch || watch->brokenUntil || silentWatches) continue;
@@ -177,7 +177,7 @@ void FakeEtcd::tell(const std::vector<etcd::Change>& changes) {
       if (covers(watch->range, change.key)) seen.push_back(change);
     if (seen.empty()) continue;
     if (reaches(watch->member) && !dice_.chance(weather.watchBreakPercent))
-      watch->tell(std::move(seen));
+      watch->onChanges(std::move(seen));
     else
       watch->brokenUntil = scheduler_.now() + dice_.between(Duration(), kWatchBreakMax);
   }

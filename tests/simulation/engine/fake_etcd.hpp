@@ -47,7 +47,7 @@ class FakeEtcd {
   struct Watch {
     MemberId member;
     etcd::KeyRange range;
-    std::function<void(std::vector<etcd::Change>)> tell;
+    std::function<void(std::vector<etcd::Change>)> onChanges;
     std::optional<MonotonicTime> brokenUntil;
   };
   struct Calls {
@@ -96,7 +96,7 @@ class FakeEtcd {
   void tick();
   void check(const etcd::Transaction& transaction);
   void endLease(etcd::LeaseId lease);
-  void tell(const std::vector<etcd::Change>& changes);
+  void notifyWatches(const std::vector<etcd::Change>& changes);
 
   Scheduler& scheduler_;
   Dice dice_;
