@@ -1,32 +1,30 @@
-// Brings a node into its cluster, and notices when it no longer belongs there.
+// Brings a node into its cluster.
 #pragma once
 
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "join/joiner.hpp"
-#include "join/membership_check.hpp"
-#include "join/peer_scanner.hpp"
-#include "node/local_member.hpp"
-#include "node/swap/engine_trial.hpp"
-#include "swap/consensus_swap.hpp"
+#include "node/entry_plan.hpp"
+#include "node/introduction.hpp"
+#include "node/membership_watch.hpp"
+#include "node/plugin_swaps.hpp"
+#include "node/retirement.hpp"
 #include "swap/join_snapshot.hpp"
-#include "swap/transport_swap.hpp"
 
 namespace clusterkit {
 
-// ClusterEntry bootstraps a cluster, joins one, or resumes the node's membership, and then starts the
-// consensus. Afterwards it asks other nodes for what consensus never reports: that this node was removed,
-// that a recovery has superseded its cluster, or that its data directory is a copy of a running node's. Use
-// it on the node loop.
+// ClusterEntry bootstraps a cluster, joins one, or resumes the node's membership, as chooseEntry() decides,
+// and then starts the consensus. What happens after that is the job of three parts, which it starts, stops
+// and connects: PluginSwaps, MembershipWatch and Retirement. It reports failures through NodeBase::fail().
+// Use it on the node loop.
 class ClusterEntry {
  public:
   // All references must outlive the object. `announce` is called with the kind of start once it is known:
   // "restart", "new cluster", "join" or "left behind". A joining node that turns out to bootstrap the cluster
   // calls it a second time.
   ClusterEntry(NodeBase& base, Startup& startup, LocalMember& member, PeerClient& peers,
-               const Settings& settings, std::function<void(const char* manner)> announce);
+               const Settings& settings, std::function<void(const char* kind)> announce);
 
   // Begins the entry, which continues in the background. Does nothing if the node has failed or is stopping.
   void enter();
@@ -37,30 +35,14 @@ class ClusterEntry {
   std::unique_ptr<Joiner> stop();
 
  private:
-  void foundCluster();
-  void joinCluster();
+  void bootstrapCluster();
+  void joinCluster(const EntryFacts& facts);
   void joined(JoinAcceptance accepted);
   void fetchSnapshot(std::vector<MemberId> sources);
   void startConsensus(BootKind kind);
-  void checkMembership();
-  void endAsRemoved(const std::vector<std::string>& peers);
   void forgetFormerPeers();
-  void prepareSwaps();
-  void prepareTransportSwap(const SwapParts& parts);
-  std::string whyNoNewLog() const;
-  void showPlugins();
-  void stopSwaps();
-  void lookOut();
-  void standAside(const std::string& original);
-  // Records that cluster `by` has superseded this running node, and stops its consensus.
-  void leaveBehind(ClusterId by);
-  // Logs that the node is superseded, and reports that as its problem from now on.
-  void standBehind();
-  std::string joinQuestion() const;
-  std::vector<std::string> otherSeeds() const;
-  Asker asker() const;
-  // Returns true if the node has node.voter = false, and its consensus has voters.
-  bool isNonVoter() const;
+  // Stops everything that asks other nodes, or that could start the consensus.
+  void stopActivity();
 
   NodeBase& base_;
   Startup& startup_;
@@ -70,16 +52,13 @@ class ClusterEntry {
   PeerClient& peers_;
   const Settings& settings_;
   const std::function<void(const char*)> announce_;
-  std::vector<std::string> seeds_;
-  // After an automatic removal, the node joins through these too (datadir/rejoin_mark.hpp).
-  const std::vector<std::string> formerPeers_;
+  const std::vector<std::string> formerPeers_;  // See EntryFacts.
+  Introduction introduction_;
+  Retirement retirement_;
   std::unique_ptr<Joiner> joiner_;
-  std::unique_ptr<MembershipCheck> membershipCheck_;
-  std::unique_ptr<PeerScanner> scanner_;
+  MembershipWatch watch_;
   std::unique_ptr<JoinSnapshot> joinSnapshot_;
-  std::unique_ptr<ConsensusSwap> consensusSwap_;
-  std::unique_ptr<TransportSwap> transportSwap_;
-  std::unique_ptr<EngineTrial> trial_;
+  PluginSwaps swaps_;
 };
 
 }  // namespace clusterkit
