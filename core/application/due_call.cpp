@@ -64,6 +64,8 @@ std::string whyNoCalls(const ClusterState& state, const NodeRecord& self) {
   return {};
 }
 
+// A node that does not own a partition drops it only on record of a release, never because the map lacks it:
+// after a restore, the map is older than the data.
 std::optional<DueCall> dueCall(const ClusterState& state, const NodeRecord& self, PartitionId partition,
                                LogIndex droppedUpTo) {
   if (state.partitions->owns(self.spec.member, partition))
@@ -73,12 +75,18 @@ std::optional<DueCall> dueCall(const ClusterState& state, const NodeRecord& self
   return DueCall{CallAction::Drop, released};
 }
 
-// Partitions move while a cluster is being set up, before its servers are adopted. Hooks for several copies
-// never replace their target, because clients write to it. An earlier copy is outdated, and must be replaced.
+// A copy hook for a single copy replaces what its target has of the partition. If that may be the only copy
+// of some data, the call must merge instead (README.md, "Decisions").
 bool mayHaveUnmergedData(const ClusterState& state, MemberId self, PartitionId partition) {
-  return hasLeftBehind(state, self, partition) ||
-         (state.level >= kServerGuardsLevel && state.facts->replicationFactor == 1 && !wasAdopted(state) &&
-          hasUnknownData(state, self) && isFirstOwnership(state, state.nodeIdOf(self), partition));
+  if (hasLeftBehind(state, self, partition)) return true;  // rule LeftBehindDataStays
+  // Hooks for several copies never replace their target, because clients write to it.
+  const bool hookReplacesTarget = state.facts->replicationFactor == 1;
+  if (state.level < kServerGuardsLevel || !hookReplacesTarget) return false;
+  // Partitions move while a cluster is being set up, before an adoption has merged what its servers started
+  // with.
+  const bool mayHaveOwnData = hasUnknownData(state, self) && !wasAdopted(state);
+  // If the server has owned the partition before, it has an outdated copy, which must be replaced.
+  return mayHaveOwnData && isFirstOwnership(state, state.nodeIdOf(self), partition);
 }
 
 bool mayCall(const ClusterState& state, PartitionId partition, const DueCall& call) {

@@ -42,16 +42,21 @@ bool isMadeByDefaultStore(const std::string& name) {
          name.starts_with("high-water") || name.starts_with("damaged.db");
 }
 
-// A directory that is a mount point or a link is emptied, but stays.
+// Deletes the files of a store that is no longer in use. How much it may delete depends on who made `place`.
 void discard(const fs::path& place) {
   if (!fs::is_directory(place)) return;
+  // Only the node creates a directory with the name of ownFolderOf(), so all of it is the store's.
   if (place.extension() == ".data") return (void)fs::remove_all(place);
+  // Older versions open `store` without reading folder.json, and would start empty there. So the bar goes up
+  // before the data goes, and the directory stays.
   const bool ofDefaultStore = place.filename() == "store";
   if (ofDefaultStore) bar(place);
   for (const fs::path& entry : dataIn(place))
     if (!ofDefaultStore || isMadeByDefaultStore(entry.filename())) fs::remove_all(entry);
   sync(place);
-  if (std::error_code mounted; !ofDefaultStore && fs::remove(place, mounted)) writeNote(place);
+  if (ofDefaultStore) return;
+  // A mount point cannot be removed, and stays empty. Otherwise a note takes the directory's place.
+  if (std::error_code mounted; fs::remove(place, mounted)) writeNote(place);
 }
 
 }  // namespace

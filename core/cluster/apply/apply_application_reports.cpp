@@ -17,17 +17,22 @@ bool mayHaveData(const ClusterState& state, const NodeRecord& node) {
   return node.spec.weight > 0 || node.storeStart || state.partitions->ownsAny(node.spec.member);
 }
 
-// Returns whether the primary, which cannot reach `owner`, has thereby lost the last of several live
-// replicas. If `owner` was replaced for the same reason, the primary is no worse, and stays.
+// Returns whether a primary that cannot reach `owner` is itself to blame, and must give way to `owner` (rule
+// IsolatedPrimaryLeaves). If it reaches none of several healthy replicas, its own link is the likely fault.
+// With a single replica, nobody can tell which side is at fault.
 bool isPrimaryIsolated(const ClusterState& state, PartitionId partition, MemberId owner) {
+  if (state.level < kIsolatedPrimaryLevel) return false;
   const auto sendsHeartbeats = [&state](MemberId member) {
     const StoreRecord* application = state.findStore(member);
     return application != nullptr && application->run != 0 && isKnownToWork(state, member);
   };
   const PartitionCopies copies = state.copiesOf(partition);
-  return state.level >= kIsolatedPrimaryLevel && copies.whole().size() == 2 && copies.isWhole(owner) &&
-         copies.isolated() != owner && sendsHeartbeats(owner) &&
-         std::ranges::any_of(outOfSync(state, partition), sendsHeartbeats);
+  const bool isLastReplica = copies.whole().size() == 2 && copies.isWhole(owner);
+  if (!isLastReplica || !sendsHeartbeats(owner)) return false;
+  // If `owner` was replaced for the same reason, the primary is no worse, and stays.
+  if (copies.isolated() == owner) return false;
+  const bool missesAnotherReplica = std::ranges::any_of(outOfSync(state, partition), sendsHeartbeats);
+  return missesAnotherReplica;
 }
 
 // Hands over the primaries of a store that is being closed. Its data may be on disk, so it stays in sync
@@ -53,6 +58,41 @@ Outcome closeStore(ApplyStep& step, const ReportStoreFailure& command) {
     changes.of(partition).away(command.member);
   changes.commit();
   return {};
+}
+
+// Returns the servers with copy hooks that may become the owner of a further partition.
+Owners placeableServers(const ClusterState& state) {
+  Owners servers = usesHooks(state) ? readableServers(state) : Owners();
+  std::erase_if(servers, [&state](MemberId server) {
+    const NodeRecord& node = *state.findNode(server);
+    return !storeWorks(state, server) || node.drainRequested || node.spec.weight == 0;
+  });
+  return servers;
+}
+
+// Lets an offline partition continue with one of its owners or, if none can take over, with one of
+// `emptyServers`. Returns false if the partition is not offline, or if nobody can take over.
+bool giveUpPartition(ApplyStep& step, CopyChanges& changes, PartitionId partition,
+                     const Owners& emptyServers) {
+  if (changes.giveUp(partition)) return true;
+  if (emptyServers.empty() || changes.gatheringOf(partition).isServed()) return false;
+  changes.of(partition).add({emptyServers[partition.value % emptyServers.size()]}, step.index);
+  return changes.giveUp(partition);
+}
+
+// Returns the command's partitions for which giveUpPartition() would succeed. Each is tried on changes that
+// are never committed, because a partition that is touched gets a new epoch.
+std::vector<PartitionId> findPromotable(ApplyStep& step, const GiveUpWaiting& command,
+                                        const Owners& emptyServers) {
+  std::vector<PartitionId> promotable;
+  if (!isSafe(step.state)) return promotable;
+  const std::uint32_t first = command.all ? 0 : command.partition.value;
+  const std::uint32_t end = command.all ? step.state.partitions->partitionCount() : first + 1;
+  for (std::uint32_t p = first; p < end; ++p) {
+    CopyChanges trial(step, ChangeReason::Failover);
+    if (giveUpPartition(step, trial, PartitionId(p), emptyServers)) promotable.push_back(PartitionId(p));
+  }
+  return promotable;
 }
 
 }  // namespace
@@ -161,46 +201,30 @@ void promoteWhatWaits(ApplyStep& step) {
   changes.commit();
 }
 
+// Carries out `clusterkit promote`, which gives up the writes that only missing owners have
+// (docs/reference/failover.md, "Promotion").
 Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command) {
   const ClusterState& state = step.state;
   if (!state.partitions->contains(command.partition))
     return refused(OutcomeCode::NotFound, toString(command.partition) + " does not exist");
+  Owners emptyServers;
+  std::vector<PartitionId> waiting = findPromotable(step, command, emptyServers);
   // With copy hooks, no plan gives an offline partition a further owner that could take over. An empty server
   // does, but only if no other partition can be meant, because the missing owner may just be rebooting.
-  bool needsNewOwners = false;
-  Owners servers = usesHooks(state) ? readableServers(state) : Owners();
-  std::erase_if(servers, [&state](MemberId server) {
-    const NodeRecord& node = *state.findNode(server);
-    return !storeWorks(state, server) || node.drainRequested || node.spec.weight == 0;
-  });
-  const auto giveUp = [&](CopyChanges& changes, PartitionId partition) {
-    if (changes.giveUp(partition)) return true;
-    if (!needsNewOwners || servers.empty() || changes.gatheringOf(partition).isServed()) return false;
-    changes.of(partition).add({servers[partition.value % servers.size()]}, step.index);
-    return changes.giveUp(partition);
-  };
-  std::vector<PartitionId> waiting;
-  const std::uint32_t end = command.all ? state.partitions->partitionCount() : command.partition.value + 1;
-  const auto findWaiting = [&] {
-    for (std::uint32_t p = command.all ? 0 : command.partition.value; isSafe(state) && p < end; ++p) {
-      const PartitionId partition(p);
-      if (CopyChanges trial(step, ChangeReason::Failover); giveUp(trial, partition))
-        waiting.push_back(partition);
-    }
-  };
-  findWaiting();
-  needsNewOwners = waiting.empty() && !servers.empty();
-  if (needsNewOwners) findWaiting();
+  if (waiting.empty()) emptyServers = placeableServers(state);
+  if (!emptyServers.empty()) waiting = findPromotable(step, command, emptyServers);
   if (waiting.empty()) {
     return refused(OutcomeCode::NotWaiting, (command.all ? "each partition" : toString(command.partition)) +
                                                 " has a primary, or no live owner that could become it");
   }
   CopyChanges changes(step, ChangeReason::Failover);
-  for (const PartitionId partition : waiting) giveUp(changes, partition);
+  for (const PartitionId partition : waiting) giveUpPartition(step, changes, partition, emptyServers);
+  // If a server takes part in the merge of every partition, none of its data remains unknown, and it may drop
+  // what it is released from later (rule DropOnlyWhatWasCopied).
+  const bool mergesAll = waiting.size() == state.partitions->partitionCount();
   for (const MemberId server : readableServers(state))
-    if (waiting.size() == state.partitions->partitionCount() &&
-        state.partitions->countOwnedBy(server) == waiting.size())
-      setServerData(step, server, ServerData::Known);  // All of its data is being merged.
+    if (mergesAll && state.partitions->countOwnedBy(server) == waiting.size())
+      setServerData(step, server, ServerData::Known);
   changes.commit();
   return {};
 }

@@ -171,30 +171,45 @@ class StartStoreApplier {
     return marks;
   }
 
+  // A store that keeps no marks and has lost nothing may have data of any partition.
   bool mayHaveAnything() const { return marks_.empty() && start_.data == StoredData::Complete; }
+  // Returns whether the store's node was removed while it had the partition's last copy.
   bool wasGivenUp(PartitionId partition) const { return std::ranges::binary_search(givenUp_, partition); }
 
-  // Returns whether the start affects the partition. The others keep their epochs.
+  // Returns whether the start affects the partition. The others keep their epochs, and the store drops their
+  // data.
   bool concerns(PartitionId partition, const PartitionMark* mark) const {
     if (state_.partitions->owns(start_.member, partition)) return true;
     PartitionCopies copies = state_.copiesOf(partition);
     const Gathering gathering(state_, partition, copies, step_.index);
-    if (gathering.isOpen())
-      return mark != nullptr || mayHaveAnything() || isLastAwaited_ || gathering.isWitness(node_);
+    if (gathering.isOpen()) {
+      const bool offersSomething = mark != nullptr || mayHaveAnything();
+      // Even a report without data can end the wait (rule WaitForOwnersOfNewestMark).
+      const bool wasAwaited = isLastAwaited_ || gathering.isWitness(node_);
+      return offersSomething || wasAwaited;
+    }
     if (mark == nullptr || !mark->hasData()) return false;
-    return !gathering.isCovered(*mark) || wasGivenUp(partition) ||
-           !state_.holdsLiveCopy(state_.partitions->primaryOf(partition), partition);
+    // The store is no owner, but has data. It may drop that only if the cluster knows the data's epoch (rule
+    // MergeUnknownMarks), has not continued without it, and has a serving copy
+    // (rule DropOnlyWhenOthersServe).
+    const bool mayHaveOtherWrites = !gathering.isCovered(*mark) || wasGivenUp(partition);
+    const bool isServed = state_.holdsLiveCopy(state_.partitions->primaryOf(partition), partition);
+    return mayHaveOtherWrites || !isServed;
   }
 
   void applyToPartition(PartitionId partition, const PartitionMark* mark) {
     PartitionCopies& copies = changes_.of(partition);
     Gathering& gathering = changes_.gatheringOf(partition);
     const bool hasData = mark != nullptr && mark->hasData();
-    if (isFirst_ && start_.data == StoredData::Complete && hasData && mark->holding == Holding::Complete)
-      copies.confirm(start_.member, step_.index);
+    const bool hasAllItsWrites =
+        start_.data == StoredData::Complete && hasData && mark->holding == Holding::Complete;
+    if (isFirst_ && hasAllItsWrites)
+      copies.confirm(start_.member, step_.index);  // rule NewDirectoryNeedsMarks
     copies.returned(start_.member, start_.data, step_.index);
     gathering.started(start_.member, start_.data, mark);
     if (mayHaveAnything()) gathering.offerUnmarked(start_.member);
+    // The partition has continued without this last copy, so its writes are merged although the epoch is
+    // known.
     if (hasData && wasGivenUp(partition) && !gathering.isOpen()) gathering.offerExtra(start_.member, *mark);
   }
 
@@ -204,7 +219,7 @@ class StartStoreApplier {
   const std::vector<PartitionMark> marks_;
   const NodeId node_;
   const bool isFirst_;  // It is the first start since the node got its data directory, or since a recovery.
-  bool isLastAwaited_ = false;
+  bool isLastAwaited_ = false;  // No other store has yet to report.
   std::vector<PartitionId> givenUp_;
   CopyChanges changes_;
 };

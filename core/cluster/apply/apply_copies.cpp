@@ -42,40 +42,40 @@ bool CopyChanges::giveUp(Change& change) {
   return static_cast<bool>(successor);
 }
 
-// Returns whether the partition stops waiting without an operator's command. One without owners does, because
-// it lost its last owner with the operator's consent. It keeps waiting for a store that is only failing, for
-// the first store after a restore, and for a merge that can continue.
+// Returns whether an offline partition may continue with incomplete data, without an operator's command
+// (docs/concepts/replication.md, "When no in-sync owner is available").
 bool CopyChanges::givesUpByItself(const Change& change) const {
   const ClusterState& state = step_.state;
-  const auto lives = [&state](MemberId member) { return state.isLiveMember(member); };
+  const auto isLive = [&state](MemberId member) { return state.isLiveMember(member); };
   const auto responds = [&state](MemberId member) { return applicationResponds(state, member); };
-  if (!change.oldPrimary && !change.gathering.isOpen()) return true;
+  // The operator consented when removing the last owner. After a restore, however, a store may have the data.
+  const bool hadNoOwner = !change.oldPrimary;
+  if (hadNoOwner && !change.gathering.isOpen()) return true;
   if (state.rebalancePolicy->noWholeOwner != NoWholeOwner::Promote)
     return false;  // rule LastWholeOwnerStaysWhole
+
+  // The operator prefers stale data to none. Even so, the partition waits where that is likely to be short.
+  // After a restore, it waits for the first store.
   if (change.gathering.isOpen()) return std::ranges::any_of(change.copies.owners(), responds);
+  // It waits for a merge as long as all sources can be read.
   if (const Owners sources = change.gathering.sources(); !sources.empty())
     return !std::ranges::all_of(sources, responds);
   if (change.gathering.awaitsFullServer()) return false;
-  return std::ranges::none_of(change.copies.whole(), lives);
+  // It waits for a failed store whose node is up.
+  return std::ranges::none_of(change.copies.whole(), isLive);
 }
 
+// The steps depend on each other: who is in sync decides who may be released, and both decide who copies from
+// whom.
 void CopyChanges::settle(PartitionId partition, Change& change) {
-  const ClusterState& state = step_.state;
-  if (change.ready) change.gathering.copiedFrom(change.oldSources);
-  shrink(change.copies);  // A merge must not wait for an owner that can leave.
-  if (tracksStores(state)) change.gathering.settle();
-  if (givesUpByItself(change) && giveUp(change) && tracksStores(state)) change.gathering.settle();
-  const Owners& dismissed = change.gathering.dismissed();
-  change.released.insert(change.released.end(), dismissed.begin(), dismissed.end());
-  if (byHooks() && change.copies.mayHaveLostWrites()) change.gathering.keepAtFormerOwners();
-  shrink(change.copies);
-  change.copies.settle([this](MemberId member) { return isUp(member); }, change.preferred);
+  settleInSyncOwners(change);
   endHandoff(partition, change);
   if (byHooks()) {
     releaseSurplus(partition, change);
     orderNeededCopies(partition, change.copies);
   }
   withdrawOrdersOfHeldNodes(change.copies);
+  const ClusterState& state = step_.state;
   const bool hasNewSource =
       byHooks() && !difference(hookSources(state, partition, change.copies), change.oldSources).empty();
   if (hasNewSource || change.copies.source() != change.oldSource) renewOrdersOfHooks(change.copies);
@@ -83,6 +83,23 @@ void CopyChanges::settle(PartitionId partition, Change& change) {
   if (std::ranges::any_of(change.copies.whole(), hasStarted)) change.copies.setUnwritten(false);
   save(partition, change);
   recordRollback(partition, change);
+}
+
+// Decides which owners are in sync, and which is the primary. The gathering goes first, because it may find a
+// way to continue without a loss. Only then may the partition give up writes.
+void CopyChanges::settleInSyncOwners(Change& change) {
+  const bool gathers = tracksStores(step_.state);
+  if (change.ready) change.gathering.copiedFrom(change.oldSources);
+  shrink(change.copies);  // A merge must not wait for an owner that can leave.
+  if (gathers) change.gathering.settle();
+  const bool gaveUp = givesUpByItself(change) && giveUp(change);
+  if (gaveUp && gathers) change.gathering.settle();  // Giving up may have begun a merge.
+  const Owners& dismissed = change.gathering.dismissed();
+  change.released.insert(change.released.end(), dismissed.begin(), dismissed.end());
+  // rule NoDropAfterALoss: a former owner whose drop is still due may now have the last copy of some writes.
+  if (byHooks() && change.copies.mayHaveLostWrites()) change.gathering.keepAtFormerOwners();
+  shrink(change.copies);
+  change.copies.settle([this](MemberId member) { return isUp(member); }, change.preferred);
 }
 
 void CopyChanges::shrink(PartitionCopies& copies) const {
@@ -151,7 +168,9 @@ void CopyChanges::recordRollback(PartitionId partition, const Change& change) {
     put(state.ownerHistory, step_.seed(), OwnerHistory{partition, history->changes, step_.index, step_.now});
 }
 
-// Releases the old owners as soon as enough of the target owners are in sync and up.
+// Releases the old owners, which then drop their data, as soon as enough of the target owners are in sync and
+// up. While a failed owner is still in sync, no other owner is known to work, so no target counts as ready
+// (rule ShrinkTowardAWorkingOwner).
 void CopyChanges::endHandoff(PartitionId partition, Change& change) {
   ClusterState& state = step_.state;
   const Handoff* found = state.findHandoff(partition);
@@ -186,14 +205,14 @@ void CopyChanges::emitEvents(PartitionId partition, const Change& change) {
   const NodeId before = idOf(change.oldPrimary), now = idOf(state.partitions->primaryOf(partition));
   if (change.ready) step_.emit(PartitionReady{partition, idOf(change.ready), epoch});
   const Owners sources = change.copies.whole().empty() ? change.gathering.sources() : change.copies.whole();
-  bool told = false;
+  bool hasEmittedChange = false;
   for (const FillingOwner& copier : change.copies.filling()) {
     if (copier.order != step_.index) continue;
     step_.emit(PartitionChange{partition, copySources(state, sources, copier.member), idOf(copier.member),
                                reason_, before, now, epoch});
-    told = true;
+    hasEmittedChange = true;
   }
-  if (!told) emitOwners(step_, partition, before, reason_);
+  if (!hasEmittedChange) emitOwners(step_, partition, before, reason_);
   for (const MemberId member : change.released) step_.emit(PartitionReleased{partition, idOf(member), epoch});
 }
 
@@ -221,31 +240,35 @@ void nodeIsReadmitted(ApplyStep& step, MemberId member) {
   changes.commit();
 }
 
+// Removing the node with a partition's last copy is the operator's consent to lose it
+// (docs/operate/manage.md, "Remove a node").
 void nodeWasRemoved(ApplyStep& step, MemberId member, const NodeId& id) {
   CopyChanges changes(step, ChangeReason::NodeRemoved);
   changes.name(member, id);
   for (const PartitionId partition : ownedBy(step.state, member).all()) {
     PartitionCopies& copies = changes.of(partition);
-    const bool wasAwaited = copies.whole() == Owners{member} || copies.awaitedSuccessor() == member;
-    copies.remove({member}, step.index);
-    // The operator has given up the partition's last copy.
-    if (wasAwaited && copies.whole().empty() && !copies.awaitedSuccessor())
+    const bool hadLastCopy = copies.hasLastCopy(member);
+    copies.remove({member}, step.index);  // An owner that was in sync earlier takes over, if there is one.
+    if (!hadLastCopy) continue;
+    const bool hasSuccessor = !copies.whole().empty() || copies.awaitedSuccessor();
+    if (!hasSuccessor)
       changes.giveUp(partition);
-    else if (wasAwaited && changes.byHooks())
-      changes.gatheringOf(partition).mergeOwners();
+    else if (changes.byHooks())
+      changes.gatheringOf(partition)
+          .mergeOwners();  // Other servers may have writes that the successor lacks.
   }
   changes.commit();
 }
 
-void makePrimaries(ApplyStep& step, const std::vector<OwnerChange>& changes) {
-  CopyChanges told(step, ChangeReason::Failover);
-  for (const OwnerChange& change : changes) {
-    const MemberId wanted = change.owners.front();
-    const bool can = step.state.holdsLiveCopy(wanted, change.partition);
-    if (can && wanted != step.state.partitions->primaryOf(change.partition))
-      told.prefer(change.partition, wanted);
+void makePrimaries(ApplyStep& step, const std::vector<OwnerChange>& promotions) {
+  CopyChanges changes(step, ChangeReason::Failover);
+  for (const OwnerChange& promotion : promotions) {
+    const MemberId wanted = promotion.owners.front();
+    const bool canLead = step.state.holdsLiveCopy(wanted, promotion.partition);
+    if (canLead && wanted != step.state.partitions->primaryOf(promotion.partition))
+      changes.prefer(promotion.partition, wanted);
   }
-  told.commit();
+  changes.commit();
 }
 
 void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves) {

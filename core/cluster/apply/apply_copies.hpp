@@ -1,4 +1,5 @@
-// How one command changes the copies of partitions, with `handoff = safe`. Only apply uses this header.
+// How one command changes the copies of partitions, with `handoff = safe`. Only apply uses this header. The
+// rules that comments name are in clients/cpp/sharding/protocol.md and core/application/README.md.
 #pragma once
 
 #include <map>
@@ -67,10 +68,13 @@ class CopyChanges {
   bool giveUp(Change& change);
   bool givesUpByItself(const Change& change) const;
   void settle(PartitionId partition, Change& change);
+  void settleInSyncOwners(Change& change);
+  // Takes the in-sync status from failed owners, if another in-sync owner is known to work.
   void shrink(PartitionCopies& copies) const;
   void withdrawOrdersOfHeldNodes(PartitionCopies& copies) const;
   void renewOrdersOfHooks(PartitionCopies& copies) const;
   void endHandoff(PartitionId partition, Change& change);
+  // Removes owners. Their stores then drop the partition, unless Gathering::released() withholds that.
   void release(Change& change, const Owners& members);
   void releaseSurplus(PartitionId partition, Change& change);
   void orderNeededCopies(PartitionId partition, PartitionCopies& copies) const;
@@ -96,8 +100,8 @@ void nodeCameBack(ApplyStep& step, MemberId member);
 void nodeIsReadmitted(ApplyStep& step, MemberId member);
 // Takes a removed node out of the owners of all partitions.
 void nodeWasRemoved(ApplyStep& step, MemberId member, const NodeId& id);
-// Makes the first owner of each change the primary. An owner that is not in sync or not up is skipped.
-void makePrimaries(ApplyStep& step, const std::vector<OwnerChange>& changes);
+// Makes the first owner of each promotion the primary. An owner that is not in sync or not up is skipped.
+void makePrimaries(ApplyStep& step, const std::vector<OwnerChange>& promotions);
 
 // --- Moves ---
 

@@ -3,7 +3,10 @@
 //
 // In each new epoch, a store writes a mark before it accepts a write or serves a copy. So if all owners in
 // the newest mark, in sync or catching up, have their data and know no newer mark, then the mark's in-sync
-// owners have every acknowledged write.
+// owners have every acknowledged write. The owners in the newest mark are called its witnesses.
+//
+// cluster/model/gathering.hpp defines offers, their roles and the phases. The rules that comments name are in
+// clients/cpp/sharding/protocol.md and, for copy hooks, in core/application/README.md.
 #pragma once
 
 #include <optional>
@@ -51,7 +54,13 @@ class Gathering {
   // Records that the member's store keeps no marks at all, and reports that it has lost nothing.
   void offerUnmarked(MemberId member);
   void replace(MemberId old, MemberId member);
-  // Lets the partition continue with the data of the owners that are up. Returns false if there are none.
+
+  // --- Decisions (gathering_decisions.cpp) ---
+
+  // Advances the gathering as far as the offers allow. Call it before PartitionCopies::settle().
+  void settle();
+  // Lets the partition continue with the data of the owners that are up, and accepts the loss of the writes
+  // that only the others have. Returns false if no owner can take over.
   bool giveUp();
 
   // --- Copy hooks (hook_merges.cpp) ---
@@ -75,33 +84,57 @@ class Gathering {
   // up.
   bool awaitsFullServer() const;
 
-  // Advances the gathering as far as the offers allow. Call it before PartitionCopies::settle().
-  void settle();
-
  private:
   using Phase = GatheringRecord::Phase;
   using MergeRole = Offer::MergeRole;
 
+  // Evidence is what the offers of an open gathering show.
+  struct Evidence {
+    // This is the newest epoch in the marks of the intact in-sync owners, if there are any.
+    std::optional<Epoch> baseEpoch;
+    bool hasInSyncCopy = false;  // There is such an owner, and all witnesses have reported.
+    bool isProven = false;       // All witnesses are also intact, so no newer mark can exist.
+    bool hasOwnWrites = false;   // This cluster had accepted writes before it adopted the stores of another.
+  };
+
   Offer* find(MemberId member);
   bool has(MergeRole role) const;
+  // Records an offer, and makes its store an owner.
   void put(const Offer& offer);
-  bool wasWhole(MemberId member) const;  // The newest mark decides this.
+  // Returns the mark that covers no data, so that every mark which the cluster does not know leads to a
+  // merge.
+  PartitionMark noMark() const { return {record_.newest.partition, {}, {}}; }
+  // Returns whether the newest mark names the member as in sync.
+  bool wasWhole(MemberId member) const;
+  // Returns whether the offer is from a witness that still has every write that it accepted.
   bool isIntact(const Offer& offer) const;
+
+  Evidence weighOffers() const;
+  MergeRole roleOf(const Offer& offer, const Evidence& evidence) const;
   void classifyOffers();
-  void merge();
-  MemberId merger() const;
+  void dismissEmptyOwners();
+  MemberId moveTarget() const;
+  MemberId chooseMerger() const;
+  void advanceMerge();
+  void finishMerge(const Owners& whole);
+  void beginLateMerge();
   MemberId chooseSuccessor() const;
-  void finish(const Owners& whole);
+  bool mergesBeforePromotion(const Owners& readable) const;
+
+  // Defers all owners with a store, except `merged`. See GatheringRecord::deferred.
   void deferAllBut(const Owners& merged);
+  // Adds the deferred owners that respond again to a merge.
   void admitDeferred();
+  // Returns whether copy hooks are in use, and no owner that has been in sync has a working server.
   bool hasOnlyEmptySuccessors() const;
+  // Makes the servers on which data was left behind owners again, if only empty servers could take over.
   void recallLeftBehind();
   Owners stillLeftBehind() const;
 
   const ClusterState& state_;
   PartitionCopies& copies_;
   const LogIndex order_;
-  const bool hooks_;
+  const bool hooks_;  // The stores are unmodified servers, whose data is copied by hooks.
   GatheringRecord record_;
   Owners deferred_, kept_, leftBehind_;  // These outlive a merge, which resets `record_`.
   Owners dismissed_, copied_;

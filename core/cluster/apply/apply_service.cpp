@@ -206,7 +206,7 @@ std::optional<Outcome> whyNotApplication(const ClusterState& state, const Servic
 }
 
 // For an external node the statuses count too, because only the registration reports them.
-bool tellsNothingNew(const ServiceRecord& present, const ServiceRecord& service) {
+bool isSameRegistration(const ServiceRecord& present, const ServiceRecord& service) {
   const auto sameStatus = [](const ServiceCheck& a, const ServiceCheck& b) {
     return a.status == b.status && a.output == b.output;
   };
@@ -231,7 +231,7 @@ ServiceRecord withKnownNode(const ClusterState& state, ServiceRecord record) {
 // Stores the service unless it is unchanged. Returns the index of its last change.
 LogIndex take(ApplyStep& step, ServiceRecord service) {
   const ServiceRecord* present = findService(step.state, service.node, service.spec.id);
-  if (present != nullptr && tellsNothingNew(*present, service)) return present->changedAt;
+  if (present != nullptr && isSameRegistration(*present, service)) return present->changedAt;
   for (ServiceCheck& check : service.checks) check.changedAt = step.index;
   if (present != nullptr && !service.external) keepStatuses(service, *present);
   const NodeId node = service.node;

@@ -15,8 +15,12 @@ void Gathering::deferAllBut(const Owners& merged) {
   std::erase_if(deferred_, [this](MemberId owner) { return state_.findStore(owner) == nullptr; });
 }
 
+// An extra offer takes the partition offline for a merge, or restarts the running one. So a late owner waits
+// while a finished merge is being recorded, and while the in-sync owners cannot be read.
 void Gathering::admitDeferred() {
-  if (deferred_.empty() || !(isMerging() ? copies_.whole().empty() : isServed())) return;
+  if (deferred_.empty()) return;
+  const bool canJoinAMerge = isMerging() ? copies_.whole().empty() : isServed();
+  if (!canJoinAMerge) return;
   for (const MemberId owner : Owners(deferred_)) {
     if (!copies_.owns(owner) || !applicationResponds(state_, owner)) continue;
     std::erase(deferred_, owner);
@@ -28,7 +32,7 @@ void Gathering::admitDeferred() {
 void Gathering::mergeOwners(MemberId awaited) {
   if (copies_.whole().empty() && !isMerging()) return;
   if (const Owners whole = copies_.trustNobody(); !whole.empty()) {
-    record_ = {{record_.newest.partition, {}, {}}, Phase::Merging};
+    record_ = {noMark(), Phase::Merging};
     for (const MemberId owner : whole)
       put({owner, owner == whole.front() ? MergeRole::Base : MergeRole::Extra});
   }
@@ -41,10 +45,13 @@ void Gathering::copiedFrom(const Owners& sources) {
   kept_ = difference(kept_, sources);
 }
 
+// A released server drops the partition, unless it is in `kept_`. It must not drop it if it may have writes
+// that no in-sync owner has: it joined with data of its own, or has missed a merge. Only a copy from it that
+// this very command has accepted shows otherwise (rule DropOnlyWhatWasCopied).
 void Gathering::released(MemberId member) {
   const bool mayHaveMore = hasUnknownData(state_, member) || isDeferred(member);
-  if (mayHaveMore && !contains(copied_, member) && !contains(kept_, member))
-    kept_.push_back(member);  // rule DropOnlyWhatWasCopied
+  if (mayHaveMore && !contains(copied_, member) && !contains(kept_, member)) kept_.push_back(member);
+  // A server that is no owner is not merged when it returns, so its data waits for an adoption.
   if (isDeferred(member) && state_.level >= kServerGuardsLevel) leaveBehind(member);
 }
 
@@ -88,14 +95,17 @@ void Gathering::recallLeftBehind() {
     if (applicationResponds(state_, server) && storeWorks(state_, server)) copies_.add({server}, order_);
 }
 
+// An automatic promotion waits for a server that is restarting, because it will be back soon with its data,
+// and an empty successor would serve none (docs/reference/failover.md, "Promotion").
 bool Gathering::awaitsFullServer() const {
   // After a start without --complete, nobody is in sync, but the target of a move is certainly empty.
   const bool wasMoving = copies_.whole().empty() && copies_.owners().size() > state_.facts->replicationFactor;
-  const auto isStarting = [&](MemberId owner) {
-    return (wasMoving || copies_.wasInSync(owner)) && state_.isLiveMember(owner) &&
-           state_.findStore(owner) != nullptr && !applicationResponds(state_, owner);
+  const auto isFullAndStarting = [&](MemberId owner) {
+    const bool mayHaveData = wasMoving || copies_.wasInSync(owner);
+    const bool hasServer = state_.isLiveMember(owner) && state_.findStore(owner) != nullptr;
+    return mayHaveData && hasServer && !applicationResponds(state_, owner);
   };
-  return hasOnlyEmptySuccessors() && std::ranges::any_of(copies_.owners(), isStarting);
+  return hasOnlyEmptySuccessors() && std::ranges::any_of(copies_.owners(), isFullAndStarting);
 }
 
 }  // namespace clusterkit

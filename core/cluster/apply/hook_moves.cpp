@@ -20,7 +20,9 @@ void CopyChanges::prepareHookMove(PartitionId partition, const Owners& target) {
   for (const MemberId owner : difference(copies.owners(), target)) copies.away(owner);
 }
 
-// The owners that the move has added come last.
+// The owners that the move has added come last, so they are released first. A target that has finished its
+// copy stays if the partition would otherwise have too few in-sync owners (rule ReleaseAfterEnoughCopies), or
+// if one of those has failed and may never return.
 void CopyChanges::undoMove(const Handoff& handoff) {
   Change& change = changeOf(handoff.partition);
   PartitionCopies& copies = change.copies;
@@ -28,20 +30,24 @@ void CopyChanges::undoMove(const Handoff& handoff) {
   const Owners newestFirst(copies.owners().rbegin(), copies.owners().rend());
   for (const MemberId owner : newestFirst) {
     if (copies.whole().empty() || copies.owners().size() <= wanted) break;
-    const bool isNeeded = copies.isWhole(owner) && (copies.whole().size() <= wanted || copies.hasOutgoing());
+    const bool canSpareACopy = copies.whole().size() > wanted && !copies.hasOutgoing();
+    const bool isNeeded = copies.isWhole(owner) && !canSpareACopy;
     if (contains(handoff.target, owner) && !isNeeded) release(change, {owner});
   }
 }
 
+// Releases the owners that a partition no longer needs, so that their servers drop it. That is safe only
+// while enough in-sync owners serve, and none of them has failed (rule ReleaseAfterEnoughCopies).
 void CopyChanges::releaseSurplus(PartitionId partition, Change& change) {
   const PartitionCopies& copies = change.copies;
   const std::size_t wanted = step_.state.facts->replicationFactor;
-  if (step_.state.findHandoff(partition) != nullptr || !change.gathering.isServed() || copies.hasOutgoing())
-    return;
+  if (step_.state.findHandoff(partition) != nullptr) return;  // endHandoff() decides who stays.
+  if (!change.gathering.isServed() || copies.hasOutgoing()) return;
   // With one copy, a finished copy completes its move even if the plan has been replaced.
-  if (wanted == 1 && copies.isWhole(change.ready) && copies.isWhole(change.oldSource))
-    release(change, {change.oldSource});
+  const bool hasJustMoved = wanted == 1 && copies.isWhole(change.ready) && copies.isWhole(change.oldSource);
+  if (hasJustMoved) release(change, {change.oldSource});
   if (copies.whole().size() < wanted) return;
+  // A deferred owner stays, because its data has yet to be merged (rule MergeLateOwners).
   Owners idle = copies.owners();
   std::erase_if(
       idle, [&](MemberId owner) { return copies.takesWrites(owner) || change.gathering.isDeferred(owner); });

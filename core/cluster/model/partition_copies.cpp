@@ -10,6 +10,10 @@ bool has(const Owners& members, MemberId member) {
   return std::find(members.begin(), members.end(), member) != members.end();
 }
 
+// InSyncRank orders the in-sync owners by how likely each is to serve next. The best comes first. An owner
+// that is up beats one that is not, and among equals, the one that has been seen to work wins.
+enum class InSyncRank : std::uint8_t { NotOutgoing, UpAndVerified, UpOnly, VerifiedOnly, Neither };
+
 }  // namespace
 
 PartitionCopies::PartitionCopies(std::span<const MemberId> owners, const CopiesRecord* record,
@@ -53,6 +57,10 @@ void PartitionCopies::setSource(MemberId member) {
 
 MemberId PartitionCopies::awaitedSuccessor() const {
   return whole_.empty() && !earlier_.empty() ? earlier_.back() : MemberId();
+}
+
+bool PartitionCopies::hasLastCopy(MemberId member) const {
+  return whole_ == Owners{member} || member == awaitedSuccessor();
 }
 
 // The owner that was in sync most recently lacks the fewest writes. The next best is one that has begun to
@@ -115,13 +123,17 @@ void PartitionCopies::replaceIsolatedPrimary(MemberId successor) {
   setSource(successor);
 }
 
+// An owner that returns has missed writes, and must copy (rule DownOwnerIsNotWhole), unless it has stayed in
+// sync: no write was acknowledged without it then.
 void PartitionCopies::returned(MemberId member, StoredData data, LogIndex order) {
   if (!owns(member)) return;
-  if (data == StoredData::Incomplete && !unwritten_) {  // rule IncompleteStoreIsNotWhole
-    if (whole_ == Owners{member} || member == awaitedSuccessor()) admitLoss();
+  // rule IncompleteStoreIsNotWhole: of an unwritten partition, even an empty store has every write.
+  const bool hasLostData = data == StoredData::Incomplete && !unwritten_;
+  if (hasLostData) {
+    if (hasLastCopy(member)) admitLoss();
     forget(member);
-    if (std::erase(whole_, member) > 0 && whole_.empty() && succession_ == Succession::Proven)
-      filling_.clear();
+    const bool wasLastInSync = std::erase(whole_, member) > 0 && whole_.empty();
+    if (wasLastInSync && succession_ == Succession::Proven) filling_.clear();  // The copies have no source.
     if (whole_.empty()) replaceLastWhole(order);
   }
   if (isWhole(member)) return;
@@ -145,14 +157,20 @@ void PartitionCopies::confirm(MemberId member, LogIndex order) {
   if (whole_.empty()) replaceLastWhole(order);
 }
 
-// Chooses a successor when the data of the last in-sync owner is gone or unconfirmed.
+// Chooses a successor when the data of the last in-sync owner is gone or unconfirmed. That is the owner that
+// was in sync most recently, even if it is down, because any other lacks more writes
+// (docs/reference/failover.md, "Offline partitions"). If there is none, the partition stays offline until the
+// operator promotes one.
 void PartitionCopies::replaceLastWhole(LogIndex order) {
   if (succession_ == Succession::Proven) {
-    if (earlier_.empty() || has(unconfirmed_, earlier_.back())) return;
+    if (earlier_.empty()) return;
+    if (has(unconfirmed_, earlier_.back())) return;  // rule NewDirectoryNeedsMarks
     whole_ = {earlier_.back()};
     earlier_.pop_back();
     return fillOthers(order);
   }
+  // Below feature level 2, the state cannot express a partition without an in-sync owner, so any owner will
+  // do.
   if (owners_.empty()) return;
   const MemberId best = bestSuccessor([](MemberId) { return true; });
   promote(best ? best : owners_.front(), order);
@@ -176,8 +194,7 @@ void PartitionCopies::remove(const Owners& members, LogIndex order) {
   bool wasSource = false;
   for (const MemberId member : members) {
     wasSource = wasSource || isWhole(member) || has(earlier_, member);
-    if (succession_ == Succession::Proven && (whole_ == Owners{member} || member == awaitedSuccessor()))
-      admitLoss();
+    if (succession_ == Succession::Proven && hasLastCopy(member)) admitLoss();
     std::erase(owners_, member);
     std::erase(whole_, member);
     forget(member);
@@ -225,20 +242,27 @@ void PartitionCopies::markOutgoing(MemberId member) {
   if (isWhole(member) && !has(outgoing_, member)) outgoing_.push_back(member);
 }
 
+// rule ShrinkTowardAWorkingOwner: in a power cut, the owners are seen to fail one after another. If each left
+// the in-sync set at once, the last one would remain alone, and it may be the machine that never returns.
 void PartitionCopies::shrink(const IsUp& isUp, const IsUp& isKnownToWork, LogIndex order) {
   for (const MemberId member : whole_)
     if (!isUp(member)) markOutgoing(member);
+  // The last in-sync owner has nobody to give way to (rule LastWholeOwnerStaysWhole).
   std::erase_if(outgoing_, [this](MemberId member) { return whole_.size() == 1 || !isWhole(member); });
   if (!hasOutgoing()) return;
+
   // The best owner comes first, and so is the source of copies meanwhile.
   const auto rank = [&](MemberId member) {
-    if (!has(outgoing_, member)) return 0;
-    return isUp(member) ? (isKnownToWork(member) ? 1 : 2) : (isKnownToWork(member) ? 3 : 4);
+    if (!has(outgoing_, member)) return InSyncRank::NotOutgoing;
+    if (isUp(member)) return isKnownToWork(member) ? InSyncRank::UpAndVerified : InSyncRank::UpOnly;
+    return isKnownToWork(member) ? InSyncRank::VerifiedOnly : InSyncRank::Neither;
   };
   std::ranges::stable_sort(whole_, {}, rank);
+  // The owners that are not outgoing would remain or, if all are outgoing, the best one.
   Owners remaining = whole_;
   remaining.resize(std::max<std::size_t>(whole_.size() - outgoing_.size(), 1));
-  if (std::ranges::none_of(remaining, isKnownToWork)) return;  // rule ShrinkTowardAWorkingOwner
+  if (std::ranges::none_of(remaining, isKnownToWork)) return;
+
   whole_ = std::move(remaining);
   for (const MemberId member : std::exchange(outgoing_, {})) {
     if (isWhole(member)) continue;
@@ -251,19 +275,29 @@ void PartitionCopies::settle(const IsUp& isUp, MemberId preferred) {
   Owners up;
   std::copy_if(whole_.begin(), whole_.end(), std::back_inserter(up), isUp);
   if (hasOutgoing()) {
+    // shrink() has kept the failed owners in sync. One of them is the primary only if it is the best owner
+    // left.
     const bool staysPrimary = isWhole(owners_.front()) && !has(outgoing_, owners_.front());
     if (!has(up, preferred)) preferred = staysPrimary ? owners_.front() : source();
   } else if (!up.empty()) {
+    // rule DownOwnerIsNotWhole: writes continue without the owners that are down. If all are down, nothing is
+    // written, so they stay in sync (rule LastWholeOwnerStaysWhole).
     std::copy_if(whole_.begin(), whole_.end(), std::back_inserter(earlier_),
                  [&](MemberId m) { return !has(up, m); });
     whole_ = std::move(up);
   }
   if (succession_ == Succession::Proven)
     std::erase_if(filling_, [&isUp](const FillingOwner& f) { return !isUp(f.member); });
+  choosePrimary(isUp, preferred);
+}
+
+// Only an in-sync owner may serve, so `preferred` counts only if it is one. Otherwise the first one is taken,
+// which keeps the present primary if possible. If none is in sync, the partition is offline, and only names a
+// live owner.
+void PartitionCopies::choosePrimary(const IsUp& isUp, MemberId preferred) {
+  const auto isCandidate = [&](MemberId owner) { return whole_.empty() ? isUp(owner) : isWhole(owner); };
   auto primary = std::find(owners_.begin(), owners_.end(), preferred);
-  if (primary == owners_.end() || !isWhole(preferred))
-    primary =
-        std::ranges::find_if(owners_, [&](MemberId m) { return whole_.empty() ? isUp(m) : isWhole(m); });
+  if (primary == owners_.end() || !isWhole(preferred)) primary = std::ranges::find_if(owners_, isCandidate);
   if (primary != owners_.end()) std::rotate(owners_.begin(), primary, primary + 1);
 }
 

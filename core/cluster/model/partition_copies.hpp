@@ -89,6 +89,8 @@ class PartitionCopies {
   // If no owner is in sync, returns the owner that will be once its store confirms that it has its data.
   // Returns 0 if there is no such owner.
   MemberId awaitedSuccessor() const;
+  // Returns whether the member is the only in-sync owner, or the awaited successor.
+  bool hasLastCopy(MemberId member) const;
   // Returns the owner that is up and lacks the fewest writes, or 0 if none that is up was in sync or is
   // copying.
   MemberId bestSuccessor(const IsUp& isUp) const;
@@ -153,13 +155,16 @@ class PartitionCopies {
   void settle(const IsUp& isUp, MemberId preferred = {});
 
  private:
+  // These order the member, or all owners that are not in sync, to copy.
   void fill(MemberId member, LogIndex order);
   void fillOthers(LogIndex order);
+  // Forgets that the member was in sync earlier.
   void forget(MemberId member);
   void replaceLastWhole(LogIndex order);
+  void choosePrimary(const IsUp& isUp, MemberId preferred);
 
   Succession succession_;
-  Owners owners_, whole_, earlier_, unconfirmed_, outgoing_;
+  Owners owners_, whole_, earlier_, unconfirmed_, outgoing_;  // CopiesRecord describes the last four.
   std::vector<FillingOwner> filling_;
   MemberId isolated_;
   bool unwritten_ = false, lost_ = false;

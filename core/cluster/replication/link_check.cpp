@@ -77,22 +77,27 @@ void LinkCheck::onEcho(MemberId from, const LinkEcho& echo) {
   if (comparison_) comparison_->onReply(from, echo.round, loop_.now());
 }
 
+// Gives up the leadership only if two nodes agree: `from` has found its own links good and the leader's bad,
+// and the leader's own comparison fails too. One node's view may be due to its own link
+// (cluster/serving/README.md, "Bad links").
 void LinkCheck::onOffer(MemberId from, const LeadershipOffer& offer) {
   if (!coordinator_.leading() || offer.term != coordinator_.membership()->term) return;
-  if (!comparison_ || !comparison_->leaderFails()) return compare();
-  if (std::exchange(transfers_, true)) return;
+  const bool ownLinksAreBad = comparison_ && comparison_->leaderFails();
+  if (!ownLinksAreBad) return compare();  // The offer is repeated in each round.
+  if (std::exchange(isTransferring_, true)) return;
   offersAgainAt_ = loop_.now() + kOfferBackoff;
   log_.warn("leader_links_bad", {{"successor", coordinator_.current().nodeIdOf(from)}});
   transferTo(from);
 }
 
-// If the link to the chosen successor is stuck, the consensus may know a node that has the whole log.
+// A `successor` of 0 lets the consensus choose. That is the second attempt: if the link to the chosen
+// successor is stuck, the consensus may know a node that has the whole log.
 void LinkCheck::transferTo(MemberId successor) {
   const auto ended = [this, successor, term = coordinator_.membership()->term](const CallOutcome& outcome) {
-    const bool failed =
-        !outcome.ok() && !stopped_ && coordinator_.leading() && coordinator_.membership()->term == term;
+    const bool stillLeads = !stopped_ && coordinator_.leading() && coordinator_.membership()->term == term;
+    const bool failed = !outcome.ok() && stillLeads;
     if (failed && successor && outcome.status == Status::Timeout) return transferTo(MemberId());
-    transfers_ = false;
+    isTransferring_ = false;
     if (!failed) return;
     reset();  // The node takes writes until a new comparison has ended.
     log_.warn("leader_links_transfer_failed", {{"status", name(outcome.status)}, {"reason", outcome.text}});

@@ -48,7 +48,7 @@ class LinkCheck {
   MonotonicTime nextRequest_{}, nextComparison_{};
   MonotonicTime wantedUntil_{};    // The comparison ends then, unless it is requested again.
   MonotonicTime offersAgainAt_{};  // A node that has handed over makes no offer until then.
-  bool transfers_ = false;         // A leadership transfer is in progress.
+  bool isTransferring_ = false;
   bool stopped_ = false;
   LoopTimer timer_;
   Lifetime lifetime_;

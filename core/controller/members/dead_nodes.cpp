@@ -38,6 +38,7 @@ void DeadNodes::observe(const ClusterState& state, const ConsensusView& consensu
   }
 }
 
+// A removal is final, so each doubt keeps the node. An offline partition may wait for any former owner.
 std::optional<RemoveNode> DeadNodes::nextRemoval(const ClusterState& state, const ConsensusView& consensus,
                                                  Now now) const {
   const Duration limit = state.rebalancePolicy ? state.rebalancePolicy->removeAfter : Duration();
@@ -45,11 +46,14 @@ std::optional<RemoveNode> DeadNodes::nextRemoval(const ClusterState& state, cons
   for (const auto& [member, since] : missedSince_) {
     const NodeRecord* node = state.findNode(member);
     if (node == nullptr) continue;
-    const bool stampApplies = since == firstTickAt_;  // Otherwise this leader has seen the node go.
     const Duration missed = now.steady - since;
-    const bool overdue = missed >= limit || (stampApplies && missed >= kMinObservedAbsence &&
-                                             now.wall - node->absentSince >= limit);
-    if (overdue && !isNeeded(*node, state, consensus))
+    const bool isOverdueByOwnClock = missed >= limit;
+    // The time before this leader's term counts only for a node that it has never seen. That time is measured
+    // by wall clocks, which can jump, so the leader must also have missed the node itself for a while.
+    const bool wasNeverSeen = since == firstTickAt_;
+    const bool isOverdueByStamp =
+        wasNeverSeen && missed >= kMinObservedAbsence && now.wall - node->absentSince >= limit;
+    if ((isOverdueByOwnClock || isOverdueByStamp) && !isNeeded(*node, state, consensus))
       return RemoveNode{.member = member, .ifAbsentIn = node->incarnation};
   }
   return std::nullopt;

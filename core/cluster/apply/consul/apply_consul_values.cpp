@@ -135,8 +135,8 @@ void touchConsulValue(ApplyStep& step, const std::string& key) {
 }
 
 Outcome applyToCopy(ClusterState& copy, LogIndex index, const ConsulChange& change) {
-  std::vector<EventBody> untold;
-  ApplyStep step{copy, index, copy.appliedTerm, copy.lastStamp, untold};
+  std::vector<EventBody> discardedEvents;
+  ApplyStep step{copy, index, copy.appliedTerm, copy.lastStamp, discardedEvents};
   return makeChange(step, change).value_or(Outcome{});
 }
 
