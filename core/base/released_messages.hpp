@@ -16,6 +16,12 @@ inline constexpr const char* kNotInCluster = "this node is not yet part of a clu
 inline constexpr const char* kCopiesRestart = "copies start over";
 // The refusal of a worker whose group does not exist ends with this.
 inline constexpr std::string_view kGroupCreationHint = "a worker that names partitions makes it";
+// Released Raft plugins name this invariant in their fatal error when a leader contradicts a committed entry.
+inline constexpr std::string_view kDivergedLog = "CommittedEntriesNeverChange";
+
+constexpr bool namesDivergedLog(std::string_view failure) {
+  return failure.find(kDivergedLog) != std::string_view::npos;
+}
 
 enum class Kind : std::uint8_t {
   Other,

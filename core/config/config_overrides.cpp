@@ -124,7 +124,7 @@ std::optional<ConfigSection> sectionMadeBy(const std::string& name, const std::s
     if (!inner->ends_with(ending)) continue;
     std::string instance = lowered(inner->substr(0, inner->size() - ending.size()));
     std::replace(instance.begin(), instance.end(), '_', '-');
-    return ConfigSection{schema.kind, instance, "environment " + name, {}};
+    return ConfigSection{schema.kind, instance, originOfVariable(name), {}};
   }
   return std::nullopt;
 }
@@ -198,8 +198,9 @@ std::vector<std::string> applyEnvironment(std::vector<ConfigSection>& sections,
       ignored.push_back(name);
       continue;
     }
-    const std::string origin = "environment " + name;
-    sectionOf(sections, target->schema->kind, target->instance, origin).set(target->key, {value, origin});
+    const std::string origin = originOfVariable(name);
+    sectionOf(sections, target->schema->kind, target->instance, origin)
+        .set(target->key, {.text = value, .origin = origin, .source = ValueSource::Environment});
   }
   return ignored;
 }

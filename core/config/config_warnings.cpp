@@ -50,7 +50,7 @@ std::string placeOf(const ConfigSection& section, const std::string& key) {
 std::vector<Address> addressesAt(const Settings& settings, const ConfigSection& section,
                                  const std::string& key) {
   const auto given = section.values.find(key);
-  if (given == section.values.end() || given->second.origin.starts_with("default from ")) return {};
+  if (given == section.values.end() || given->second.source == ValueSource::Derived) return {};
   if (section.kind == "transport") {
     const auto address = parseAddress(given->second.text);
     return {address.value_or(parseAddress(given->second.text + ":0").value_or(Address{"localhost"}))};
@@ -105,7 +105,7 @@ void warnOfLoopbackSeeds(const Settings& settings, const ConfigSection& section,
 // Flags override variables, and variables override files.
 int precedenceOf(const ConfigValue& value) {
   if (!value.directory.empty()) return 0;
-  return value.origin.starts_with("environment ") ? 1 : 2;
+  return value.source == ValueSource::Environment ? 1 : 2;
 }
 
 void warnOfOverruledKeys(const Settings& settings, const std::string& role, const std::string& id,

@@ -47,7 +47,7 @@ std::string doubtAboutKey(const std::string& name, const ck_option& row, const C
       hasQuotedArgument(value.text))
     return "the command is split at every space, and the program receives the quotes; put a command that "
            "needs quoting into a script";
-  return value.origin.starts_with("default from ") ? "" : doubtAbout(row, value);
+  return value.source == ValueSource::Derived ? "" : doubtAbout(row, value);
 }
 
 bool hasTransportAddress(const Settings& settings, const ServiceSettings& service) {

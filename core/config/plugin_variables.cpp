@@ -32,7 +32,7 @@ void assign(std::vector<ConfigSection>& sections, ConfigSection& merged, const s
   ConfigSection own{merged.kind, id, {}, {}};
   for (const auto& [key, value] : ConfigSection(*general).values) {
     const std::string ownKey = withoutPluginName(key, merged.kind, id);
-    if (ownKey.empty() || !value.origin.starts_with("environment ") || hasOption(find(merged.kind, id), key))
+    if (ownKey.empty() || value.source != ValueSource::Environment || hasOption(find(merged.kind, id), key))
       continue;
     general->values.erase(key);
     merged.values.erase(key);

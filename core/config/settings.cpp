@@ -33,7 +33,7 @@ void checkServiceTitle(const ConfigSection& section, const std::string& at) {
 void checkVariablesAreUnambiguous(const ConfigSection& section, const std::vector<ConfigSection>& sections) {
   for (const auto& [key, value] : section.values) {
     const std::string variable = environmentName(section.kind, section.instance, key);
-    if (value.origin != "environment " + variable) continue;
+    if (value.origin != originOfVariable(variable)) continue;
     for (const ConfigSection& other : sections)
       if (&other != &section && environmentName(other.kind, other.instance, key) == variable)
         throw ConfigError(value.origin + ": this variable may mean " + sectionTitle(section) + " or " +

@@ -10,7 +10,10 @@ namespace clusterkit {
 namespace {
 
 constexpr unsigned kPortDistance = 1000;
-constexpr const char* kFromSecret = "default from cluster.secret_file";
+
+ConfigValue derivedFrom(const std::string& key, std::string text) {
+  return {.text = std::move(text), .origin = "default from " + key, .source = ValueSource::Derived};
+}
 
 class TransportSection {
  public:
@@ -20,12 +23,12 @@ class TransportSection {
   bool knows(std::string_view key) const {
     return std::any_of(rows_.begin(), rows_.end(), [&](const ck_option& row) { return key == row.name; });
   }
-  // A default that an earlier call has set is ignored, because it may refer to another data directory.
-  bool sets(const std::string& key) const {
-    const auto given = section_.values.find(key);
-    return given != section_.values.end() && given->second.origin != kFromSecret;
-  }
+  bool sets(const std::string& key) const { return section_.values.contains(key); }
   bool lacks(const std::string& key) const { return knows(key) && !sets(key); }
+  // A default that an earlier call has set is replaced, because it may refer to another data directory.
+  bool lacksOwn(const std::string& key) const {
+    return knows(key) && (!sets(key) || section_.values.at(key).source == ValueSource::Derived);
+  }
   bool demands(std::string_view key) const {
     return std::any_of(rows_.begin(), rows_.end(), [&](const ck_option& row) {
       return key == row.name && (row.flags & CK_OPTION_REQUIRED) != 0;
@@ -55,9 +58,11 @@ void addKeys(Settings& settings, const TransportSection& given) {
                                     inQuotes(settings.plugins.transport) +
                                     " does not; allowed: transport = zmq or tls");
   const std::string file = (settings.node.dataDir / "transport.key").string();
-  if (given.lacks("key_file")) settings.transport.values["key_file"] = {file, kFromSecret};
+  if (given.lacksOwn("key_file"))
+    settings.transport.values["key_file"] = derivedFrom("cluster.secret_file", file);
   // Unencrypted peers are accepted until the last node has the secret, too.
-  if (given.lacks("plain_peers")) settings.transport.values["plain_peers"] = {"true", kFromSecret};
+  if (given.lacksOwn("plain_peers"))
+    settings.transport.values["plain_peers"] = derivedFrom("cluster.secret_file", "true");
 }
 
 // Inherits all three files or none. A transport that sets one of them is not meant to use the API's files.
@@ -65,7 +70,7 @@ void addCertificates(Settings& settings, const TransportSection& given) {
   if (!given.hasCertificates() || given.sets("certificate") || given.sets("key") || given.sets("authorities"))
     return;
   const auto take = [&](const std::string& key, const std::string& file) {
-    if (!file.empty()) settings.transport.values[key] = {file, "default from http.tls_" + key};
+    if (!file.empty()) settings.transport.values[key] = derivedFrom("http.tls_" + key, file);
   };
   take("certificate", settings.http.tls.certificate);
   take("key", settings.http.tls.key);
@@ -80,7 +85,7 @@ void addListen(Settings& settings) {
                       inQuotes(toString(http.listen)) + " leaves no port 1000 above it; allowed: host:port");
   }
   const Address listen{http.listen.host, static_cast<std::uint16_t>(http.listen.port + kPortDistance)};
-  settings.transport.values["listen"] = {toString(listen), "default from http.listen"};
+  settings.transport.values["listen"] = derivedFrom("http.listen", toString(listen));
 }
 
 }  // namespace
@@ -92,12 +97,13 @@ void addTransportDefaults(Settings& settings, const ck_component& transport) {
   for (const char* key : {"listen", "advertise"}) {
     const auto written = settings.transport.values.find(key);
     if (written == settings.transport.values.end()) continue;
-    written->second = {meantText(address, written->second, settings.folders.base), written->second.origin};
+    written->second = {.text = meantText(address, written->second, settings.folders.base),
+                       .origin = written->second.origin,
+                       .source = written->second.source};
     if (written->second.text.empty()) settings.transport.values.erase(written);
   }
   if (settings.http.advertise && given.lacks("advertise"))
-    settings.transport.values["advertise"] = {hostOf(*settings.http.advertise),
-                                              "default from http.advertise"};
+    settings.transport.values["advertise"] = derivedFrom("http.advertise", hostOf(*settings.http.advertise));
   addCertificates(settings, given);
   addKeys(settings, given);
   if (given.lacks("listen")) addListen(settings);

@@ -62,7 +62,7 @@ void LeaderDuties::callRollForStop(const NodeRecord& node, MonotonicTime since, 
                                                       a = std::move(respond)](bool completed) mutable {
     Result<DutyResult> second = judgeStop(id, since);
     if (second && !completed)
-      second.value().stop = StopVerdict{false, false, "the cluster does not complete writes"};
+      second.value().stop = StopVerdict::notNow("the cluster does not complete writes");
     if (permitsStop(second) && member == parts_.coordinator.self() && !parts_.consensus.quorumOutside())
       confirmOwnStop(std::move(second.value()), std::move(a));
     else
@@ -80,8 +80,8 @@ void LeaderDuties::confirmOwnStop(DutyResult permission, DutyAnswer respond) {
   linkSurvey_.run(voters, others, std::min(2 * probeTimeout_, kProposalLimit / 2),
                   [result = std::move(permission), a = std::move(respond)](bool connected) mutable {
                     if (!connected)
-                      result.stop = StopVerdict{
-                          false, false, "the other voters do not reach each other; check the network"};
+                      result.stop =
+                          StopVerdict::notNow("the other voters do not reach each other; check the network");
                     a(std::move(result));
                   });
 }

@@ -39,9 +39,9 @@ Readiness readinessOf(const ClusterState& state, PartitionId partition, const Ow
 }
 
 // How many moves each node takes part in.
-class Business {
+class MovesPerNode {
  public:
-  explicit Business(std::uint32_t limit) : limit_(limit) {}
+  explicit MovesPerNode(std::uint32_t limit) : limit_(limit) {}
 
   void add(const std::vector<MemberId>& participants) {
     for (const MemberId member : participants) ++moves_[member];
@@ -101,14 +101,14 @@ std::vector<MemberId> newCopies(const ClusterState& state, PartitionId partition
 }
 
 // Counts the copies of handoffs, and those that an earlier plan has left to a pending move.
-void addRunningHooks(const ClusterState& state, Business& business) {
+void addRunningHooks(const ClusterState& state, MovesPerNode& running) {
   for (const auto& entry : state.handoffs)
-    business.add(runningCopies(state, entry.value.partition, entry.value.target));
+    running.add(runningCopies(state, entry.value.partition, entry.value.target));
   auto at = state.copies.begin();
   for (std::size_t i = 0; at && i < kMaxMovesExamined; ++i, ++at) {
     const OwnerChange* move = state.pendingMoves.find(at->key);
     if (move != nullptr && newCopies(state, move->partition, move->owners).empty())
-      business.add(runningCopies(state, move->partition, move->owners));
+      running.add(runningCopies(state, move->partition, move->owners));
   }
 }
 
@@ -182,14 +182,14 @@ MoveSelection::Choice MoveSelection::next(const ClusterState& state, std::uint32
   const auto& pending = state.pendingMoves;
   if (std::exchange(ordersVersion_, pace.ordersVersion) != pace.ordersVersion) observe(state);
   if (unseen_ == 0 || pace.maxMoves == 0) return {};
-  Business business(movesPerNode(state, maxMoves));
+  MovesPerNode running(movesPerNode(state, maxMoves));
   const bool hooks = usesHooks(state), waits = waitsForOwners(state);
   if (hooks)
-    addRunningHooks(state, business);
+    addRunningHooks(state, running);
   else
     for (const auto& entry : state.handoffs)
-      business.add(isSafe(state) ? entry.value.waiting
-                                 : participantsOf(state, entry.value.partition, entry.value.target));
+      running.add(isSafe(state) ? entry.value.waiting
+                                : participantsOf(state, entry.value.partition, entry.value.target));
   const std::size_t examined = std::min(pending.size(), kMaxMovesExamined);
   auto at = examined == pending.size() ? pending.begin() : pending.from(BigEndianKey(from_));
   const std::size_t wanted = std::min(pace.maxMoves, movesPerEntry(state));
@@ -204,8 +204,8 @@ MoveSelection::Choice MoveSelection::next(const ClusterState& state, std::uint32
     if (pace.orders && pace.orders->copyingSource(state, at->value)) continue;
     const auto participants =
         hooks ? newCopies(state, partition, owners) : participantsOf(state, partition, owners);
-    if (!business.allows(participants)) continue;
-    business.add(participants);
+    if (!running.allows(participants)) continue;
+    running.add(participants);
     choice.moves.push_back(partition);
   }
   if (choice.moves.empty()) {

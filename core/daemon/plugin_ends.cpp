@@ -8,9 +8,9 @@
 #include <cerrno>
 #include <cstdlib>
 #include <new>
-#include <string_view>
 
 #include "base/exit_code.hpp"
+#include "host/instance/host_services.hpp"
 #include "host/instance/sudden_end.hpp"
 #include "os/standard_descriptors.hpp"
 
@@ -70,8 +70,7 @@ extern "C" {
   static const auto create =
       ofLibrary<int(pthread_t*, const pthread_attr_t*, void* (*)(void*), void*)>("pthread_create");
   const char* plugin = currentPlugin().plugin;
-  if (plugin == nullptr || !std::string_view(plugin).starts_with("sink"))
-    return create(thread, attributes, run, argument);
+  if (!HostServices::isLabelOfSink(plugin)) return create(thread, attributes, run, argument);
   auto* const start = new (std::nothrow) SinkThread{plugin, run, argument};
   const int error = start != nullptr ? create(thread, attributes, runSinkThread, start) : EAGAIN;
   if (error != 0) delete start;

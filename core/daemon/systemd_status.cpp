@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr Duration kLook = 1s;
+constexpr Duration kPollInterval = 1s;
 
 class SystemdStatus {
  public:
@@ -23,16 +23,17 @@ class SystemdStatus {
     std::string status = status_();
     const MonotonicTime now = loop_.now();
     const auto watchdog = manager_.watchdog();
-    if (status == told_ && !(watchdog && now - toldAt_ >= *watchdog / 4)) return;
+    if (status == sentStatus_ && !(watchdog && now - sentAt_ >= *watchdog / 4)) return;
     manager_.alive(status);
-    told_ = std::move(status);
-    toldAt_ = now;
+    sentStatus_ = std::move(status);
+    sentAt_ = now;
   }
 
   static void goOn(std::unique_ptr<SystemdStatus> report) {
     report->notifyIfDue();
     EventLoop& loop = report->loop_;
-    const Duration pause = std::min(kLook, report->manager_.watchdog().value_or(kLook * 8) / 8);
+    const Duration pause =
+        std::min(kPollInterval, report->manager_.watchdog().value_or(kPollInterval * 8) / 8);
     loop.patientTimerAt(loop.now() + pause, pause / 4,
                         [report = std::move(report)]() mutable { goOn(std::move(report)); });
   }
@@ -41,8 +42,8 @@ class SystemdStatus {
   EventLoop& loop_;
   SystemdNotifier& manager_;
   const std::function<std::string()> status_;
-  std::string told_;
-  MonotonicTime toldAt_;
+  std::string sentStatus_;
+  MonotonicTime sentAt_;
 };
 
 }  // namespace

@@ -11,7 +11,7 @@ namespace clusterkit {
 namespace {
 
 constexpr std::uint64_t kBytesAtOnce = 1u << 20, kEntriesAtOnce = 8192;
-constexpr std::chrono::milliseconds kLookInterval{200};
+constexpr std::chrono::milliseconds kCancelPollInterval{200};
 constexpr std::chrono::seconds kCallTimeout{600}, kStopTimeout{30};
 
 }  // namespace
@@ -103,7 +103,7 @@ void BlockingStore::waitUntil(const std::function<bool()>& done, Wait wait) {
   for (const auto end = std::chrono::steady_clock::now() + limit; std::chrono::steady_clock::now() < end;) {
     if (!stopping && cancelled_ && cancelled_()) refuse(Status::Cancelled, "it was told to stop");
     std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, kLookInterval, [&] { return done() || (failure_ && !stopping); });
+    changed_.wait_for(lock, kCancelPollInterval, [&] { return done() || (failure_ && !stopping); });
     if (done()) return;
     if (failure_ && !stopping) refuse(failure_->status, failure_->text);
     lock.unlock();

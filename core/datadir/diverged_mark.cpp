@@ -2,6 +2,7 @@
 
 #include <fstream>
 
+#include "base/released_messages.hpp"
 #include "base/text.hpp"
 #include "os/replace_file.hpp"
 
@@ -12,9 +13,7 @@ constexpr const char* kDivergedFile = "diverged";
 
 }  // namespace
 
-bool showsDivergence(std::string_view failure) {
-  return failure.find("CommittedEntriesNeverChange") != std::string_view::npos;
-}
+bool showsDivergence(std::string_view failure) { return released_messages::namesDivergedLog(failure); }
 
 void markDiverged(const std::filesystem::path& dataDir, ClusterId cluster) {
   replaceFile(dataDir / kDivergedFile, hex64(cluster.value) + "\n");

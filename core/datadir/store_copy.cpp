@@ -39,7 +39,7 @@ const char* differenceOf(const StoreImage& copy, const StoreImage& original) {
 }  // namespace
 
 StoreCopy::StoreCopy(BlockingStore& from, std::vector<std::string> names, Log& log)
-    : from_(from), names_(std::move(names)), log_(log), toldAt_(std::chrono::steady_clock::now()) {}
+    : from_(from), names_(std::move(names)), log_(log), progressLoggedAt_(std::chrono::steady_clock::now()) {}
 
 void StoreCopy::writeTo(BlockingStore& to) {
   const StoreImage& image = from_.image();
@@ -126,8 +126,8 @@ std::uint64_t StoreCopy::passSnapshot(BlockingStore& store, BlockingStore* to) {
 
 void StoreCopy::progress(const char* part, bool copies, std::uint64_t done, std::uint64_t total) {
   const auto now = std::chrono::steady_clock::now();
-  if (done != total && now - toldAt_ < kProgressInterval) return;
-  toldAt_ = now;
+  if (done != total && now - progressLoggedAt_ < kProgressInterval) return;
+  progressLoggedAt_ = now;
   log_.info("store_change_progress",
             {{"step", copies ? "copy" : "verify"}, {"part", part}, {"done", done}, {"total", total}});
 }

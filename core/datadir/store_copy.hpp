@@ -40,7 +40,7 @@ class StoreCopy {
   const std::vector<std::string> names_;
   Log& log_;
   Checksums written_;
-  std::chrono::steady_clock::time_point toldAt_;
+  std::chrono::steady_clock::time_point progressLoggedAt_;
 };
 
 }  // namespace clusterkit

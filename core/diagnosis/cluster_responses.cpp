@@ -269,13 +269,13 @@ void askLeaderForEvenness(NodeResponse& leader, const Connect& connect, ClusterR
 
 // Returns false if the node gives no valid response; askAll() reports that later.
 bool tryCluster(const NodeResponse& node, const Connect& connect, ClusterResponse& cluster) {
-  ClusterResponse told = cluster;
+  ClusterResponse updated = cluster;
   try {
-    readCluster(*connect(node), told);
+    readCluster(*connect(node), updated);
   } catch (const std::exception&) {
     return false;
   }
-  cluster = std::move(told);
+  cluster = std::move(updated);
   return true;
 }
 

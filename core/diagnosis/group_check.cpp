@@ -32,7 +32,7 @@ struct IdleGroup {
   bool mayPass = false;     // the problem may resolve itself shortly
 };
 
-struct GroupsLook {
+struct GroupsSample {
   std::uint64_t groups = 0, partitions = 0, workers = 0, reserved = 0, resting = 0, heldBack = 0;
   std::vector<std::string> failures;
   std::map<std::string, IdleGroup> idle;
@@ -125,17 +125,17 @@ std::vector<JsonBody> allGroups(Source& client) {
   }
 }
 
-GroupsLook lookAtMaps(Source& client) {
-  GroupsLook look;
+GroupsSample sampleFromMaps(Source& client) {
+  GroupsSample sample;
   for (const JsonBody& group : allGroups(client)) {
-    ++look.groups;
-    look.partitions += group.requiredNumber("partition_count");
-    look.workers += group.requiredNumber("worker_count");
-    look.reserved += group.requiredNumber("reserved");
-    look.heldBack += group.number("held_back").value_or(0);
+    ++sample.groups;
+    sample.partitions += group.requiredNumber("partition_count");
+    sample.workers += group.requiredNumber("worker_count");
+    sample.reserved += group.requiredNumber("reserved");
+    sample.heldBack += group.number("held_back").value_or(0);
     if (stateIn<GroupStatus>(group, "state") == GroupStatus::Paused ||
         (group.flag("allow_empty") == true && group.number("worker_count") == 0U)) {
-      ++look.resting;
+      ++sample.resting;
       continue;
     }
     if (group.number("without_worker") == group.number("reserved") && !group.has("failing") &&
@@ -146,14 +146,14 @@ GroupsLook lookAtMaps(Source& client) {
         client.get("/v1/groups/" + http::percentEncode(name) + "?consistency=local");
     if (map.status == 404) continue;  // deleted meanwhile
     const JsonBody body = parseResponse(checked(map));
-    addFailures(body, look.failures);
-    if (IdleGroup idle = parseIdleGroup(body); idle.count > 0) look.idle.emplace(name, std::move(idle));
+    addFailures(body, sample.failures);
+    if (IdleGroup idle = parseIdleGroup(body); idle.count > 0) sample.idle.emplace(name, std::move(idle));
   }
-  return look;
+  return sample;
 }
 
 // Reads lines such as: clusterkit_group_workers{group="mail"} 2
-GroupsLook lookAtMetrics(Source& client) {
+GroupsSample sampleFromMetrics(Source& client) {
   using ByGroup = std::map<std::string, std::uint64_t>;
   std::map<std::string, ByGroup> gauges;
   for (const std::string& line : splitTrimmed(checked(client.get("/metrics")), '\n'))
@@ -161,31 +161,31 @@ GroupsLook lookAtMetrics(Source& client) {
         line.starts_with("clusterkit_group_") && parts.size() == 3)
       gauges[line.substr(0, line.find('{'))][parts[1]] =
           http::parseDecimal(line.substr(line.rfind(' ') + 1)).value_or(0);
-  GroupsLook look;
+  GroupsSample sample;
   for (const auto& [name, partitions] : gauges["clusterkit_group_partitions"]) {
     const std::uint64_t reserved = gauges["clusterkit_group_partitions_reserved"][name],
                         without = gauges["clusterkit_group_partitions_without_worker"][name];
-    ++look.groups;
-    look.partitions += partitions;
-    look.workers += gauges["clusterkit_group_workers"][name];
-    look.reserved += reserved;
-    look.heldBack += gauges["clusterkit_group_workers_held_back"][name];
+    ++sample.groups;
+    sample.partitions += partitions;
+    sample.workers += gauges["clusterkit_group_workers"][name];
+    sample.reserved += reserved;
+    sample.heldBack += gauges["clusterkit_group_workers_held_back"][name];
     const std::uint64_t failing = gauges["clusterkit_group_partitions_failing"][name];
     if (gauges["clusterkit_group_idle"][name] != 0)
-      ++look.resting;
+      ++sample.resting;
     else if (failing > 0)
-      look.failures.push_back(name + " has " + numberOf(failing, "failing partition") +
-                              ": this token lacks the permission groups=read, which would show why");
+      sample.failures.push_back(name + " has " + numberOf(failing, "failing partition") +
+                                ": this token lacks the permission groups=read, which would show why");
     else if (without > reserved)
-      look.idle[name] = {.count = without - reserved,
-                         .reason = "this token lacks the permission groups=read, which would show why",
-                         .mayPass = true};
+      sample.idle[name] = {.count = without - reserved,
+                           .reason = "this token lacks the permission groups=read, which would show why",
+                           .mayPass = true};
   }
-  return look;
+  return sample;
 }
 
 // Keeps in `later` only the partitions that had no worker the whole time.
-void keepLasting(const GroupsLook& earlier, GroupsLook& later) {
+void keepLasting(const GroupsSample& earlier, GroupsSample& later) {
   for (auto at = later.idle.begin(); at != later.idle.end();) {
     IdleGroup& idle = at->second;
     const auto before = earlier.idle.find(at->first);
@@ -207,28 +207,28 @@ std::string findingOf(const std::string& group, const IdleGroup& idle) {
   return group + " has " + numberOf(idle.count, idle.unit) + " without a worker" + named + ": " + idle.reason;
 }
 
-GroupsReport reportOf(const GroupsLook& look) {
-  GroupsReport report{std::to_string(look.groups) + " with " + numberOf(look.partitions, "partition") +
-                          " and " + numberOf(look.workers, "worker"),
+GroupsReport reportOf(const GroupsSample& sample) {
+  GroupsReport report{std::to_string(sample.groups) + " with " + numberOf(sample.partitions, "partition") +
+                          " and " + numberOf(sample.workers, "worker"),
                       {}};
-  if (look.reserved > 0)
-    report.summary += ", " + std::to_string(look.reserved) + " reserved for a worker's return";
-  if (look.heldBack > 0) report.summary += ", " + numberOf(look.heldBack, "worker") + " held back";
-  if (look.resting > 0)
-    report.summary += ", " + numberOf(look.resting, "group") + " paused or scaled to zero";
-  for (const auto& [name, idle] : look.idle)
+  if (sample.reserved > 0)
+    report.summary += ", " + std::to_string(sample.reserved) + " reserved for a worker's return";
+  if (sample.heldBack > 0) report.summary += ", " + numberOf(sample.heldBack, "worker") + " held back";
+  if (sample.resting > 0)
+    report.summary += ", " + numberOf(sample.resting, "group") + " paused or scaled to zero";
+  for (const auto& [name, idle] : sample.idle)
     if (report.findings.size() < kMaxGroupsNamed) report.findings.push_back(findingOf(name, idle));
-  if (look.idle.size() > kMaxGroupsNamed)
-    report.findings.push_back("and " + numberOf(look.idle.size() - kMaxGroupsNamed, "more group") +
+  if (sample.idle.size() > kMaxGroupsNamed)
+    report.findings.push_back("and " + numberOf(sample.idle.size() - kMaxGroupsNamed, "more group") +
                               ": see clusterkit group list");
-  for (std::size_t i = 0; i < std::min(look.failures.size(), kMaxGroupsNamed); ++i)
-    report.findings.push_back(look.failures[i]);
+  for (std::size_t i = 0; i < std::min(sample.failures.size(), kMaxGroupsNamed); ++i)
+    report.findings.push_back(sample.failures[i]);
   return report;
 }
 
 }  // namespace
 
-NextLook forAHandOver() {
+WaitForRetry forAHandOver() {
   return [end = std::optional<std::chrono::steady_clock::time_point>()]() mutable {
     const auto now = std::chrono::steady_clock::now();
     if (!end) end = now + kHandOver;
@@ -238,18 +238,18 @@ NextLook forAHandOver() {
   };
 }
 
-std::optional<GroupsReport> checkGroups(Source& client, const NextLook& nextLook) {
+std::optional<GroupsReport> checkGroups(Source& client, const WaitForRetry& waitForRetry) {
   const int status = client.get("/v1/groups?limit=1&consistency=local").status;
   if (status == 404 || status == 503) return std::nullopt;  // an older version; a node without a cluster
-  const auto lookAt = status == 403 ? lookAtMetrics : lookAtMaps;
-  GroupsLook look = lookAt(client);
+  const auto takeSample = status == 403 ? sampleFromMetrics : sampleFromMaps;
+  GroupsSample sample = takeSample(client);
   const auto mayPass = [](const auto& group) { return group.second.mayPass; };
-  while (std::ranges::any_of(look.idle, mayPass) && nextLook()) {
-    GroupsLook later = lookAt(client);
-    keepLasting(look, later);
-    look = std::move(later);
+  while (std::ranges::any_of(sample.idle, mayPass) && waitForRetry()) {
+    GroupsSample later = takeSample(client);
+    keepLasting(sample, later);
+    sample = std::move(later);
   }
-  return look.groups == 0 ? std::nullopt : std::optional(reportOf(look));
+  return sample.groups == 0 ? std::nullopt : std::optional(reportOf(sample));
 }
 
 }  // namespace clusterkit::diagnosis

@@ -16,11 +16,11 @@ struct GroupsReport {
 };
 
 // Waits until the groups should be read again. Returns false if they should not.
-using NextLook = std::function<bool()>;
-NextLook forAHandOver();  // allows two seconds in total for a handover
+using WaitForRetry = std::function<bool()>;
+WaitForRetry forAHandOver();  // allows two seconds in total for a handover
 
 // Checks the groups in the state of the client's node. Returns nothing if the cluster has no group, or if the
 // node's version does not support groups. Throws what the client throws.
-std::optional<GroupsReport> checkGroups(Source& client, const NextLook& nextLook = forAHandOver());
+std::optional<GroupsReport> checkGroups(Source& client, const WaitForRetry& waitForRetry = forAHandOver());
 
 }  // namespace clusterkit::diagnosis

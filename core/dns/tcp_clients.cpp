@@ -15,7 +15,7 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::size_t kMaxClients = 256, kLengthBytes = 2, kMaxInput = 16 * 1024;
-constexpr Duration kIdle = 10s, kLook = 2s;
+constexpr Duration kIdle = 10s, kIdleCheckInterval = 2s;
 constexpr int kSendBuffer = 256 * 1024;  // A whole response fits into the buffer.
 
 }  // namespace
@@ -93,7 +93,7 @@ void TcpClients::closeIdle() {
   for (const auto& [descriptor, client] : clients_)
     if (loop_.now() - client.lastAnswer > kIdle) idle.push_back(descriptor);
   for (const int descriptor : idle) close(descriptor);
-  idleTimer_.startAfter(kLook);
+  idleTimer_.startAfter(kIdleCheckInterval);
 }
 
 }  // namespace clusterkit::dns

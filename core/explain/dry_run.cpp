@@ -143,9 +143,9 @@ Outcome DryRun::addNode(const NodeSpec& spec) {
   if (!outcome.applied() || !anyHasService) return outcome;
   const auto node = std::make_shared<NodeRecord>(*state_.findNode(spec.member));
   node->application = ApplicationStatus::Passing;
-  std::vector<EventBody> untold;
+  std::vector<EventBody> discardedEvents;
   state_.appliedIndex = LogIndex(state_.appliedIndex.value + 1);
-  ApplyStep step{state_, state_.appliedIndex, state_.appliedTerm, state_.lastStamp, untold};
+  ApplyStep step{state_, state_.appliedIndex, state_.appliedTerm, state_.lastStamp, discardedEvents};
   putNode(step, node);
   controller_->onState(state_, now_);
   return outcome;
@@ -166,9 +166,9 @@ std::string DryRun::whyNotRemove(MemberId member, RemoveNode::Consent consent) c
 // times.
 bool DryRun::finishCopies() {
   const ClusterState before = state_;
-  std::vector<EventBody> untold;
+  std::vector<EventBody> discardedEvents;
   state_.appliedIndex = LogIndex(state_.appliedIndex.value + 1);
-  ApplyStep step{state_, state_.appliedIndex, state_.appliedTerm, state_.lastStamp, untold};
+  ApplyStep step{state_, state_.appliedIndex, state_.appliedTerm, state_.lastStamp, discardedEvents};
   if (isSafe(before)) {
     CopyChanges changes(step, ChangeReason::HandoffCompleted);
     for (const auto& entry : before.copies) {

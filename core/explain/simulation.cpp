@@ -161,13 +161,13 @@ class Simulator {
           "). Their data is lost.");
     if (!waiting.empty())
       say(countOf(waiting.size(), "partition") + " would have no live copy (" + listOf(waiting) + "). " +
-          fateOfOffline());
+          describeOfflinePartitions());
     if (!out_.lastCopies.empty())
       say(countOf(out_.lastCopies.size(), "partition") + " would have only one live copy (" +
           listOf(out_.lastCopies) + "): until more are made, one more failure loses data.");
   }
 
-  std::string fateOfOffline() const {
+  std::string describeOfflinePartitions() const {
     if (!dryRun_.hasLeader()) return "They are offline until an owner is back.";
     if (isSafe(live_) && live_.rebalancePolicy->noWholeOwner == NoWholeOwner::Wait)
       return "They wait for an owner that has all writes, or for clusterkit promote.";

@@ -126,13 +126,12 @@ void checkStop(const Cluster& cluster, NodeId node, MonotonicTime deadline, Call
   cluster.leader.ask(
       StopCheckDuty{std::move(node)}, deadline, [done = std::move(done)](Answer<DutyResult> response) {
         if (response)
-          return done(
-              response.value().stop.value_or(StopVerdict{false, false, "the leader gave no verdict"}));
+          return done(response.value().stop.value_or(StopVerdict::notNow("the leader gave no verdict")));
         const Failure& failure = response.failure();
         if (failure.kind == FailureKind::NotFound) return done(failure);
         if (failure.kind == FailureKind::Unsupported)
           return done(Failure{failure.kind, "the leader runs an older version: use clusterkit can-stop"});
-        done(StopVerdict{false, false, "no leader has responded: " + failure.message});
+        done(StopVerdict::notNow("no leader has responded: " + failure.message));
       });
 }
 

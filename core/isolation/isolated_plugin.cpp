@@ -11,7 +11,7 @@
 namespace clusterkit {
 namespace {
 
-constexpr Duration kTimeToTellOptions = std::chrono::seconds(5);
+constexpr Duration kLoadReplyTimeout = std::chrono::seconds(5);
 
 }  // namespace
 
@@ -41,12 +41,12 @@ IsolatedPlugin::IsolatedPlugin(const ResolvedPlugin& found, ConfigSection sectio
 void IsolatedPlugin::askForOptions() {
   isolation::SinkProcess process(launch_, [](std::string_view) {});
   process.send(loadRequest());
-  auto message = process.receive(std::chrono::steady_clock::now() + kTimeToTellOptions);
+  auto message = process.receive(std::chrono::steady_clock::now() + kLoadReplyTimeout);
   auto* reply = message ? std::get_if<isolation::Reply>(&*message) : nullptr;
   if (reply == nullptr) return;
   if (reply->status != CK_OK) refuse(oneLine(reply->text));
-  told_ = std::move(reply->options);
-  for (const isolation::Reply::Option& row : told_)
+  receivedOptions_ = std::move(reply->options);
+  for (const isolation::Reply::Option& row : receivedOptions_)
     rows_.push_back({row.name.c_str(), row.type, row.flags, row.hasFallback ? row.fallback.c_str() : nullptr,
                      row.min, row.max, row.choices.empty() ? nullptr : row.choices.c_str(),
                      row.help.c_str()});

@@ -44,8 +44,8 @@ class IsolatedPlugin {
   const OptionRules rules_;
   const SinkLaunch launch_;
   bool knowsOptions_ = false;
-  std::vector<isolation::Reply::Option> told_;
-  std::vector<ck_option> rows_;  // The rows point into told_.
+  std::vector<isolation::Reply::Option> receivedOptions_;
+  std::vector<ck_option> rows_;  // The rows point into receivedOptions_.
   ck_component standIn_{};
 };
 

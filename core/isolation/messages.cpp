@@ -56,8 +56,8 @@ struct Table<Stop> : Record<Varint<1, &Stop::deadline>> {};
 template <>
 struct Table<Reply>
     : Record<Varint<1, &Reply::status>, Data<2, &Reply::text>, Varint<3, &Reply::ofConfiguration>,
-             Varint<4, &Reply::pid>, Records<5, &Reply::options, OptionTable>, Varint<6, &Reply::maxBatch>> {
-};
+             Varint<4, &Reply::pid>, Records<5, &Reply::options, OptionTable>, Varint<6, &Reply::maxBatch>,
+             Data<7, &Reply::whyNotCreated>> {};
 template <>
 struct Table<Answer>
     : Record<Varint<1, &Answer::delivery>, Varint<2, &Answer::status>, Data<3, &Answer::text>,

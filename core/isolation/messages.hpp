@@ -96,7 +96,8 @@ struct Reply {
   // Only the reply to Load sets the next two fields.
   std::uint64_t pid = 0;
   std::vector<Option> options = {};
-  std::uint64_t maxBatch = 0;  // Only the reply to Create sets this.
+  std::uint64_t maxBatch = 0;      // Only the reply to Create sets this.
+  std::string whyNotCreated = {};  // See PluginError::whyNotCreated().
 };
 // Answer is the result of the Deliver that has the same `delivery` number.
 struct Answer {

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/text.hpp"
 #include "events/retried_sink.hpp"
 #include "host/instance/plugin_instance.hpp"
 
@@ -10,14 +11,16 @@ namespace clusterkit {
 namespace {
 
 constexpr Duration kMaxNodeDelay = std::chrono::seconds(5);
-constexpr Duration kLookForAStopEvery = std::chrono::milliseconds(100);
+constexpr Duration kStopPollInterval = std::chrono::milliseconds(100);
 constexpr Duration kTimeToEndUnstopped = std::chrono::seconds(1);
 
 // This is a PluginError from the process, whose message is already complete.
-class ToldPluginError final : public PluginError {
+class RemotePluginError final : public PluginError {
  public:
-  ToldPluginError(const PluginName& plugin, Status status, const std::string& text)
-      : PluginError(plugin, "", status, ""), text_(text) {}
+  RemotePluginError(const PluginName& plugin, const isolation::Reply& refusal)
+      : PluginError(plugin, "", toStatus(refusal.status), ""), text_(oneLine(refusal.text)) {
+    setWhyNotCreated(oneLine(refusal.whyNotCreated));
+  }
   const char* what() const noexcept override { return text_.what(); }
 
  private:
@@ -44,9 +47,9 @@ ProcessSink::ProcessSink(std::shared_ptr<const IsolatedPlugin> plugin,
   std::unique_lock lock(mutex_);
   // A plugin whose options are unknown has already delayed the node once, so the node does not wait again.
   if (use_ == SinkUse::Check)
-    awaitNews(lock, created_);
+    awaitProcess(lock, created_);
   else if (plugin_->knowsOptions())
-    news_.wait_for(lock, kMaxNodeDelay, [this] { return created_ || firstEnd_; });
+    progressed_.wait_for(lock, kMaxNodeDelay, [this] { return created_ || firstEnd_; });
   if (use_ == SinkUse::Run) awaited_ = false;
   if (created_ || !firstEnd_ || (use_ == SinkUse::Run && !firstEnd_->isPermanent())) return;
   lock.unlock();
@@ -68,8 +71,8 @@ void ProcessSink::finish() {
 }
 
 // A stopping node waits for the worker that blocks here, and then discards what the worker has created.
-void ProcessSink::awaitNews(std::unique_lock<std::mutex>& lock, const bool& wanted) {
-  while (!wanted && !firstEnd_ && !nodeStops_) news_.wait_for(lock, kLookForAStopEvery);
+void ProcessSink::awaitProcess(std::unique_lock<std::mutex>& lock, const bool& wanted) {
+  while (!wanted && !firstEnd_ && !nodeStops_) progressed_.wait_for(lock, kStopPollInterval);
 }
 
 // This needs no lock, because firstEnd_ never changes once it is set.
@@ -78,13 +81,13 @@ void ProcessSink::throwFirstEnd(const char* function) const {
   const PluginName name{std::string(roleOfKind(plugin_->standIn().kind)), plugin_->standIn().id, rules_.name};
   if (!end.refusal) throw PluginError(name, function, Status::Unavailable, end.reason);
   if (end.refusal->ofConfiguration) throw ConfigError(end.reason);
-  throw ToldPluginError(name, toStatus(end.refusal->status), end.reason);
+  throw RemotePluginError(name, *end.refusal);
 }
 
 void ProcessSink::probe() {
   change([this] { probeWanted_ = true; });
   std::unique_lock lock(mutex_);
-  awaitNews(lock, probed_);
+  awaitProcess(lock, probed_);
   if (!probed_ && firstEnd_) throwFirstEnd("probe");
 }
 

@@ -69,7 +69,7 @@ class ProcessSink final : public SinkPort {
 
   template <class Change>
   void change(const Change& edit);
-  void awaitNews(std::unique_lock<std::mutex>& lock, const bool& wanted);
+  void awaitProcess(std::unique_lock<std::mutex>& lock, const bool& wanted);
   [[noreturn]] void throwFirstEnd(const char* function) const;
   void finish();
   void enqueue(Order order);
@@ -84,8 +84,8 @@ class ProcessSink final : public SinkPort {
   void sendOrders(isolation::SinkProcess& process);
   void leave(isolation::SinkProcess& process, MonotonicTime deadline);
   isolation::Reply ask(isolation::SinkProcess& process, const isolation::Message& request, const char* doing);
-  std::optional<isolation::Reply> hear(isolation::SinkProcess& process, MonotonicTime until);
-  void take(const isolation::Answer& told);
+  std::optional<isolation::Reply> receiveReply(isolation::SinkProcess& process, MonotonicTime until);
+  void take(const isolation::Answer& result);
   void bury(const End& end, Duration pause);
   void respondToOpen(const SinkAnswer& result);
   void reportStopped();
@@ -105,7 +105,7 @@ class ProcessSink final : public SinkPort {
 
   // The mutex guards the members from awaited_ to status_.
   mutable std::mutex mutex_;
-  std::condition_variable news_;
+  std::condition_variable progressed_;
   bool awaited_ = true;  // The creator of the sink still waits, and gets a failure as an exception.
   bool created_ = false, probeWanted_ = false, probed_ = false, startWanted_ = false, ready_ = false;
   // This records the end of the first process, and never changes once it is set.
@@ -132,7 +132,7 @@ void ProcessSink::change(const Change& edit) {
     const std::lock_guard lock(mutex_);
     edit();
   }
-  news_.notify_all();
+  progressed_.notify_all();
   wake_.raise();
 }
 

@@ -21,7 +21,7 @@ using isolation::SinkProcess;
 
 // A delivery hangs this long after its deadline. A plugin that keeps the deadline needs a moment to respond.
 constexpr Duration kHangsAfter = std::chrono::seconds(2);
-constexpr Duration kLastLook = std::chrono::milliseconds(100);
+constexpr Duration kLastMessagesTimeout = std::chrono::milliseconds(100);
 // Each step of a start may take the sink's timeout, clamped to these bounds.
 constexpr Duration kMinStep = std::chrono::seconds(10), kMaxStep = std::chrono::seconds(60);
 constexpr Duration kTimeToDestroy = std::chrono::seconds(1);
@@ -31,9 +31,9 @@ constexpr Duration kMaxRetryAfter = std::chrono::milliseconds(UINT32_MAX);
 
 MonotonicTime steadyNow() { return std::chrono::steady_clock::now(); }
 
-class PluginSaidNo : public ProcessEnded {
+class PluginRefusal : public ProcessEnded {
  public:
-  explicit PluginSaidNo(Reply said) : ProcessEnded(oneLine(said.text)), reply(std::move(said)) {}
+  explicit PluginRefusal(Reply said) : ProcessEnded(oneLine(said.text)), reply(std::move(said)) {}
   Reply reply;
 };
 
@@ -56,7 +56,7 @@ void ProcessSink::run() {
     pause = doubledPause(pause, rules_.delivery.backoff, rules_.delivery.maxBackoff);
     bury(*end, pause);
     std::unique_lock lock(mutex_);
-    if (news_.wait_for(lock, pause, [this] { return stopAt_.has_value(); })) break;
+    if (progressed_.wait_for(lock, pause, [this] { return stopAt_.has_value(); })) break;
   }
   respondToOpen({Status::Cancelled, "the sink has stopped", {}});
   reportStopped();
@@ -76,7 +76,7 @@ std::optional<ProcessSink::End> ProcessSink::live() try {
   change([this] { created_ = true; });
   serve(process);
   return std::nullopt;
-} catch (const PluginSaidNo& no) {
+} catch (const PluginRefusal& no) {
   return End{no.what(), no.reply};
 } catch (const DeliveryTimedOut& late) {
   return End{late.what(), {}, true};
@@ -105,7 +105,7 @@ void ProcessSink::serve(SinkProcess& process) {
     }
     if (toProbe || toStart) continue;  // other orders may have come meanwhile
     sendOrders(process);
-    if (hear(process, hangsAt())) isolation::refuseGarbage();
+    if (receiveReply(process, hangsAt())) isolation::refuseGarbage();
     if (steadyNow() >= hangsAt()) checkHang(process);
   }
 }
@@ -117,8 +117,8 @@ MonotonicTime ProcessSink::hangsAt() const {
 
 // If the node itself was paused, the response may be waiting in the channel.
 void ProcessSink::checkHang(SinkProcess& process) {
-  for (const MonotonicTime end = steadyNow() + kLastLook; steadyNow() < end;) {
-    if (hear(process, end)) isolation::refuseGarbage();
+  for (const MonotonicTime end = steadyNow() + kLastMessagesTimeout; steadyNow() < end;) {
+    if (receiveReply(process, end)) isolation::refuseGarbage();
     if (steadyNow() < hangsAt()) return;
   }
   throw DeliveryTimedOut("its process hangs: no response within the timeout of " +
@@ -147,7 +147,7 @@ void ProcessSink::leave(SinkProcess& process, MonotonicTime deadline) {
   ask(process, isolation::Stop{deadline}, "stop");
   respondToOpen({Status::Cancelled, "the sink has stopped", {}});
   reportStopped();
-  for (const MonotonicTime end = steadyNow() + kTimeToDestroy; steadyNow() < end;) hear(process, end);
+  for (const MonotonicTime end = steadyNow() + kTimeToDestroy; steadyNow() < end;) receiveReply(process, end);
 }
 
 Reply ProcessSink::ask(SinkProcess& process, const isolation::Message& request, const char* doing) {
@@ -155,9 +155,9 @@ Reply ProcessSink::ask(SinkProcess& process, const isolation::Message& request, 
   process.send(request);
   for (MonotonicTime end = steadyNow() + limit; steadyNow() < end;) {
     end = std::min(end, stopTime().value_or(end));
-    std::optional<Reply> reply = hear(process, end);
+    std::optional<Reply> reply = receiveReply(process, end);
     if (!reply) continue;
-    if (reply->status != CK_OK) throw PluginSaidNo(std::move(*reply));
+    if (reply->status != CK_OK) throw PluginRefusal(std::move(*reply));
     return std::move(*reply);
   }
   throw ProcessEnded("its process hangs: it did not " + std::string(doing) + " within " +
@@ -165,14 +165,14 @@ Reply ProcessSink::ask(SinkProcess& process, const isolation::Message& request, 
 }
 
 // Handles at most one message, so that the caller can check for new orders in between.
-std::optional<Reply> ProcessSink::hear(SinkProcess& process, MonotonicTime until) {
+std::optional<Reply> ProcessSink::receiveReply(SinkProcess& process, MonotonicTime until) {
   std::optional<isolation::Message> message = process.receive(until, wake_.descriptor());
   if (!message)
     wake_.lower();
   else if (auto* reply = std::get_if<Reply>(&*message))
     return std::move(*reply);
-  else if (const auto* told = std::get_if<isolation::Answer>(&*message))
-    take(*told);
+  else if (const auto* result = std::get_if<isolation::Answer>(&*message))
+    take(*result);
   else if (const auto* line = std::get_if<isolation::LogLine>(&*message))
     reports_.take(*line, steadyNow());
   else if (const auto* measure = std::get_if<isolation::Measure>(&*message))
@@ -184,13 +184,13 @@ std::optional<Reply> ProcessSink::hear(SinkProcess& process, MonotonicTime until
   return std::nullopt;
 }
 
-void ProcessSink::take(const isolation::Answer& told) {
-  auto sent = sent_.extract(told.delivery);
+void ProcessSink::take(const isolation::Answer& result) {
+  auto sent = sent_.extract(result.delivery);
   if (!sent) isolation::refuseGarbage();
-  if (told.status == CK_OK) hasDelivered_ = true;
+  if (result.status == CK_OK) hasDelivered_ = true;
   answer(std::move(sent.mapped().answered),
-         {toStatus(told.status), oneLine(told.text), std::clamp(told.retryAfter, Duration(0), kMaxRetryAfter),
-          SinkAnswer::Death::None, told.done});
+         {toStatus(result.status), oneLine(result.text),
+          std::clamp(result.retryAfter, Duration(0), kMaxRetryAfter), SinkAnswer::Death::None, result.done});
 }
 
 void ProcessSink::bury(const End& end, Duration pause) {

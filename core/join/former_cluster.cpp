@@ -37,11 +37,11 @@ FormerCluster findFormerCluster(const PeerClient& peers, const std::vector<std::
   for (const std::string& address : addresses) {
     if (address == self.address) continue;
     const auto start = std::chrono::steady_clock::now();
-    const auto look = peers.fetchStatus(address, self, abort);
-    const auto* seen = std::get_if<ScannedPeer>(&look);
+    const auto status = peers.fetchStatus(address, self, abort);
+    const auto* seen = std::get_if<ScannedPeer>(&status);
     // A closed port and another program fail at once. A timeout may be a frozen or busy member.
-    if (seen == nullptr &&
-        (std::get<PeerStatusFailure>(look).isNode || std::chrono::steady_clock::now() - start >= kMinTimeout))
+    if (seen == nullptr && (std::get<PeerStatusFailure>(status).isNode ||
+                            std::chrono::steady_clock::now() - start >= kMinTimeout))
       result = FormerCluster::Unknown;
     if (seen == nullptr || seen->founder) continue;
     const FormerCluster one = seen->cluster ? askForMember(peers.readerOf(address, abort), id, self.address)

@@ -18,7 +18,7 @@ using namespace std::chrono_literals;
 
 // The leader waits up to 2 s until it reaches the candidate.
 constexpr http::ClientTimeouts kJoinTimeouts{.connect = 1s, .answer = 4s, .whole = 5s};
-constexpr http::ClientTimeouts kLookTimeouts{.connect = 500ms, .answer = 1s, .whole = 2s};
+constexpr http::ClientTimeouts kStatusTimeouts{.connect = 500ms, .answer = 1s, .whole = 2s};
 
 constexpr const char* kStatus = "/v1/status";
 constexpr const char* kUnnamed = "unnamed";  // The other node does not record an asker with this name.
@@ -97,7 +97,7 @@ http::ClientAnswer PeerReader::get(const std::string& target, const http::Client
 PeerReader PeerClient::readerOf(const std::string& address,
                                 std::shared_ptr<const http::AbortSwitch> abort) const {
   Credentials credentials = this->credentials();
-  return {std::make_unique<http::HttpClient>(address, kLookTimeouts, std::move(abort), credentials.access),
+  return {std::make_unique<http::HttpClient>(address, kStatusTimeouts, std::move(abort), credentials.access),
           std::move(credentials.secrets)};
 }
 
@@ -150,21 +150,22 @@ std::variant<ScannedPeer, PeerStatusFailure> PeerClient::fetchStatus(
     const std::string& address, const Asker& asker, std::shared_ptr<const http::AbortSwitch> abort) const {
   try {
     const Credentials credentials = this->credentials();
-    http::HttpClient client(address, kLookTimeouts, std::move(abort), credentials.access);
+    http::HttpClient client(address, kStatusTimeouts, std::move(abort), credentials.access);
     const http::ClientAnswer response =
         ask(client, credentials.secrets, {.target = kStatus, .asker = toText(asker)});
     if (response.status != 200)
-      return PeerStatusFailure{parseRefusalReason(response), response.status == 401,
-                               http::parseErrorResponse(response).has_value()};
+      return PeerStatusFailure{.reason = parseRefusalReason(response),
+                               .isUntrusted = response.status == 401,
+                               .isNode = http::parseErrorResponse(response).has_value()};
     if (auto seen = parsePeerStatus(address, response.body)) return *std::move(seen);
     return PeerStatusFailure{"another program responds there"};
   } catch (const http::ClientError& error) {
     return PeerStatusFailure{.reason = error.what(),
                              .mayBeOtherPort = error.reached() == http::ClientError::Reached::Possibly};
   } catch (const OtherProgram& error) {
-    return PeerStatusFailure{error.what(), true};
+    return PeerStatusFailure{.reason = error.what(), .isUntrusted = true};
   } catch (const UntrustedPeer& error) {
-    return PeerStatusFailure{error.what(), true, true};
+    return PeerStatusFailure{.reason = error.what(), .isUntrusted = true, .isNode = true};
   } catch (const std::invalid_argument& error) {  // An advertised address is malformed.
     return PeerStatusFailure{error.what()};
   }
@@ -173,7 +174,7 @@ std::variant<ScannedPeer, PeerStatusFailure> PeerClient::fetchStatus(
 std::optional<std::string> PeerClient::extendGrace(const std::string& address, const NodeId& node,
                                                    std::shared_ptr<const http::AbortSwitch> abort) const try {
   const Credentials credentials = this->credentials();
-  http::HttpClient client(address, kLookTimeouts, std::move(abort), credentials.access);
+  http::HttpClient client(address, kStatusTimeouts, std::move(abort), credentials.access);
   JsonText body;
   body.beginObject().field("node", node).endObject();
   const http::ClientAnswer response =

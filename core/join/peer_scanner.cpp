@@ -58,7 +58,7 @@ void PeerScanner::stop() {
 // Findings at a former seed no longer matter, and the others will be found again.
 void PeerScanner::setSeeds(std::vector<std::string> seeds) {
   round_.setSeeds(std::move(seeds));
-  strangers_.clear();
+  findingsByAddress_.clear();
   mismatched_.clear();
 }
 
@@ -123,7 +123,7 @@ void PeerScanner::runRound() {
 void PeerScanner::addCallers(std::vector<Target>& targets) {
   std::erase_if(callers_, [this](const auto& entry) {
     const bool over = entry.second.until <= loop_.now();
-    if (over) strangers_.erase(entry.first);
+    if (over) findingsByAddress_.erase(entry.first);
     return over;
   });
   for (const auto& entry : callers_) {
@@ -343,16 +343,16 @@ void PeerScanner::follow(const ScannedPeer& moved) {
 }
 
 void PeerScanner::recordFinding(const std::string& address, std::string text, bool isProblem) {
-  Stranger& stranger = strangers_[address];
-  stranger.isProblem = isProblem;
-  if (stranger.text == text) return;
-  stranger.text = std::move(text);
+  Finding& finding = findingsByAddress_[address];
+  finding.isProblem = isProblem;
+  if (finding.text == text) return;
+  finding.text = std::move(text);
   log_.write(isProblem ? LogLevel::Error : LogLevel::Warn, "stranger",
-             std::vector<LogField>{{"address", address}, {"what", stranger.text}});
+             std::vector<LogField>{{"address", address}, {"what", finding.text}});
 }
 
 void PeerScanner::forget(const std::string& address) {
-  strangers_.erase(address);
+  findingsByAddress_.erase(address);
   callers_.erase(address);
 }
 
@@ -362,11 +362,11 @@ void PeerScanner::reportFindings() {
     findings_.seedsAreStale(stale);
   std::string problem;
   std::vector<std::string> warnings;
-  for (const auto& [address, stranger] : strangers_) {
-    if (stranger.isProblem)
-      problem = stranger.text;
+  for (const auto& [address, finding] : findingsByAddress_) {
+    if (finding.isProblem)
+      problem = finding.text;
     else
-      warnings.push_back(stranger.text);
+      warnings.push_back(finding.text);
   }
   if (problem == reportedProblem_ && warnings == reportedWarnings_) return;
   reportedProblem_ = problem;

@@ -71,7 +71,7 @@ class PeerScanner final : public ClusterObserver {
     NodeId expected;
     MonotonicTime until;
   };
-  struct Stranger {
+  struct Finding {
     std::string text;
     bool isProblem = false;  // If this is false, the text is only a warning.
   };
@@ -110,8 +110,8 @@ class PeerScanner final : public ClusterObserver {
   Asker self_;
   PeerScanRound round_;
   Findings findings_;
-  std::map<std::string, Stranger> strangers_;  // by address
-  std::map<std::string, Caller> callers_;      // by address
+  std::map<std::string, Finding> findingsByAddress_;  // by address
+  std::map<std::string, Caller> callers_;             // by address
   // These addresses are scanned again until the configuration there matches.
   std::map<std::string, NodeId> mismatched_;
   std::map<MemberId, Peer> followed_;  // These moves have been logged.

@@ -14,8 +14,8 @@ void RefusedNodes::note(const http::Request& request, const std::string& reason,
 
 bool RefusedNodes::isNews(const std::string& line, MonotonicTime now) {
   const std::lock_guard lock(mutex_);
-  std::erase_if(told_, [now](const auto& entry) { return entry.second + kRemembered <= now; });
-  return told_.size() < kMaxRefused && told_.emplace(line, now).second;
+  std::erase_if(loggedAt_, [now](const auto& entry) { return entry.second + kRemembered <= now; });
+  return loggedAt_.size() < kMaxRefused && loggedAt_.emplace(line, now).second;
 }
 
 }  // namespace clusterkit

@@ -25,7 +25,7 @@ class RefusedNodes {
 
   Log& log_;
   std::mutex mutex_;
-  std::map<std::string, MonotonicTime> told_;  // guarded by mutex_
+  std::map<std::string, MonotonicTime> loggedAt_;  // guarded by mutex_
 };
 
 }  // namespace clusterkit

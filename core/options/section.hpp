@@ -3,6 +3,7 @@
 // it.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <stdexcept>
 #include <string>
@@ -10,6 +11,13 @@
 #include <vector>
 
 namespace clusterkit {
+
+// ValueSource says what kind of place a value comes from. Code branches on this, never on the text of an origin.
+enum class ValueSource : std::uint8_t {
+  Given,        // The value is from a file or the command line.
+  Environment,  // The value is from an environment variable.
+  Derived,      // Nobody has set the value. It follows from another setting.
+};
 
 // A value and where it came from: "clusterkit.ini:12", "environment CLUSTERKIT_NODE_ID" or "--set".
 struct ConfigValue {
@@ -22,7 +30,10 @@ struct ConfigValue {
   std::string directory = {};
   // This is the origin of a non-empty value that this one overrides, or empty.
   std::string overrides = {};
+  ValueSource source = ValueSource::Given;
 };
+
+inline std::string originOfVariable(const std::string& name) { return "environment " + name; }
 
 // One section: [http], or [sink.audit] with kind "sink" and instance "audit".
 struct ConfigSection {

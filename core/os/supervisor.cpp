@@ -61,13 +61,13 @@ void Supervisor::run(const Spawn& spawn, int reports) {
   // exits.
   ::dup2(reports, STDIN_FILENO);
   ::closefrom(STDIN_FILENO + 1);
-  bool told = ::write(STDIN_FILENO, &started, sizeof started) == sizeof started;
+  bool isReported = ::write(STDIN_FILENO, &started, sizeof started) == sizeof started;
   siginfo_t info{};
   if (started.error == 0 && ::waitid(P_PID, static_cast<id_t>(started.pid), &info, WEXITED) == 0) {
     const ExitStatus status = statusOf(info);
-    told = ::write(STDIN_FILENO, &status, sizeof status) == sizeof status;
+    isReported = ::write(STDIN_FILENO, &status, sizeof status) == sizeof status;
   }
-  ::_exit(told ? 0 : 1);
+  ::_exit(isReported ? 0 : 1);
 }
 
 // If SIGCHLD is ignored, waitpid() blocks until the process is gone, and then fails with ECHILD.

@@ -173,12 +173,13 @@ void Context::useIdentity(const Files& files) {
   warning_ = warningAbout(files.certificate, own);
 }
 
-void Context::trust(const std::string& file, bool tellClients) {
+void Context::trust(const std::string& file, bool advertiseToClients) {
   const std::vector<Owned<X509>> all = readCertificates(FileError::Of::Authorities, file);
   for (const Owned<X509>& authority : all) {
     // A server that asks for no certificate verifies none, and only watches when the CAs expire.
-    if (tellClients || !ofServer()) X509_STORE_add_cert(SSL_CTX_get_cert_store(raw()), authority.get());
-    if (tellClients) SSL_CTX_add_client_CA(raw(), authority.get());
+    if (advertiseToClients || !ofServer())
+      X509_STORE_add_cert(SSL_CTX_get_cert_store(raw()), authority.get());
+    if (advertiseToClients) SSL_CTX_add_client_CA(raw(), authority.get());
     if (side_ != Side::Client && !isRenewed(authority.get(), all))
       known_.push_back({periodOf(authority.get()), signsChainOf(raw(), authority.get())});
   }

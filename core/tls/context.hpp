@@ -87,7 +87,7 @@ class Context {
 
   Context(const Files& files, Side side);
   void useIdentity(const Files& files);
-  void trust(const std::string& file, bool tellClients);
+  void trust(const std::string& file, bool advertiseToClients);
 
   std::shared_ptr<ssl_ctx_st> raw_;
   const Side side_;

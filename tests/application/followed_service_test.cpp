@@ -120,7 +120,11 @@ TEST(PlannedStop, KeepsANodeDrainingWhileAWorkingHookIsBehind) {
 }
 
 TEST(PlannedStop, AwaitsARestartOnlyWhileTheServerRuns) {
-  const auto timeUntilDown = [](bool isClean, bool stopsServer) {
+  struct Stop {
+    bool isClean = false, stopsServer = false;
+  };
+  const auto timeUntilDown = [](Stop stop) {
+    const auto [isClean, stopsServer] = stop;
     FollowedCluster cluster(HandoffMode::Immediate);
     cluster.starting(2);
     cluster.pass(2);
@@ -131,8 +135,8 @@ TEST(PlannedStop, AwaitsARestartOnlyWhileTheServerRuns) {
     for (; time < 10s && cluster.node(2).status != NodeStatus::Down; time += 50ms) cluster.run(50ms);
     return time.count();
   };
-  EXPECT_LT(timeUntilDown(true, true), timeUntilDown(false, true));
-  EXPECT_GT(timeUntilDown(true, false), 4000);
+  EXPECT_LT(timeUntilDown({.isClean = true, .stopsServer = true}), timeUntilDown({.stopsServer = true}));
+  EXPECT_GT(timeUntilDown({.isClean = true}), 4000);
 }
 
 TEST(SafeHandoff, IsExplainedByTheMissingHookFirst) {

@@ -301,7 +301,8 @@ class DiagnosisOnAnEngine : public Diagnosis {
  protected:
   DiagnosisOnAnEngine() {
     cluster_.voters.clear();
-    cluster_.engine = EngineResponse{"etcd", true, true, "", "", 2, kGiB, 2 * kGiB};
+    cluster_.engine =
+        EngineResponse{.name = "etcd", .disksPerWrite = 2, .usedBytes = kGiB, .quotaBytes = 2 * kGiB};
     for (NodeResponse& one : cluster_.nodes) one.engine = cluster_.engine;
   }
   void meet(int number, const std::string& problem, const std::string& message, bool up) {

@@ -16,7 +16,7 @@ using RoundClock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kPeerTimeout{750};  // for all requests to one node
 // A partition that a worker could take is checked again, so that a handover is not reported as a problem.
-constexpr std::chrono::milliseconds kBetweenGroupLooks{150}, kLastGroupLook{900};
+constexpr std::chrono::milliseconds kGroupRetryInterval{150}, kGroupRetryTimeout{900};
 
 class PeerSource final : public diagnosis::Source {
  public:
@@ -57,10 +57,10 @@ class BorrowedSource final : public diagnosis::Source {
   Source& source_;
 };
 
-bool waitForGroupLook(MonotonicTime begunAt, const AbortSwitch& abort) {
-  if (RoundClock::now() + kBetweenGroupLooks > begunAt + kLastGroupLook) return false;
+bool waitForGroupRetry(MonotonicTime begunAt, const AbortSwitch& abort) {
+  if (RoundClock::now() + kGroupRetryInterval > begunAt + kGroupRetryTimeout) return false;
   pollfd aborted{abort.descriptor(), POLLIN, 0};
-  return ::poll(&aborted, 1, static_cast<int>(kBetweenGroupLooks.count())) == 0;
+  return ::poll(&aborted, 1, static_cast<int>(kGroupRetryInterval.count())) == 0;
 }
 
 }  // namespace
@@ -74,7 +74,7 @@ CheckRound makeCheckRound(diagnosis::Source& own, const NodeId& self, const Peer
   };
   CheckRound round{RoundClock::now(), {}, {}};
   round.cluster = diagnosis::askCluster(own, connect, diagnosis::Topology::OfFirstNode);
-  round.groups = diagnosis::checkGroups(own, [&] { return waitForGroupLook(round.begunAt, *abort); });
+  round.groups = diagnosis::checkGroups(own, [&] { return waitForGroupRetry(round.begunAt, *abort); });
   return round;
 }
 

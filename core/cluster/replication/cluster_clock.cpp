@@ -54,13 +54,13 @@ bool ClusterClock::mostAgree(Now now) const {
 void ClusterClock::heard(WallTime time, Now now) {
   lastWord_ = now.steady;
   firstResponse_.reset();
-  told_ = distance(time, now.steady);
+  clusterOffset_ = distance(time, now.steady);
   for (auto& [member, clock] : others_) clock.distance.reset();
   arrange();
 }
 
 void ClusterClock::trustOwn(Now now) {
-  told_ = distance(now.wall, now.steady);
+  clusterOffset_ = distance(now.wall, now.steady);
   arrange();
 }
 
@@ -73,9 +73,10 @@ void ClusterClock::arrange() {
   clocks.reserve(others_.size() + 1);
   for (const auto& [member, clock] : others_) {
     if (firstResponse_ && lastWord_ - std::max(clock.answeredAt, *firstResponse_) > kRemembered) continue;
-    if (clock.distance || told_) clocks.push_back(clock.distance ? *clock.distance : *told_);
+    if (clock.distance || clusterOffset_)
+      clocks.push_back(clock.distance ? *clock.distance : *clusterOffset_);
   }
-  if (told_ && clocks.size() % 2 == 1) clocks.push_back(*told_);
+  if (clusterOffset_ && clocks.size() % 2 == 1) clocks.push_back(*clusterOffset_);
   std::sort(clocks.begin(), clocks.end());
   const std::size_t below = clocks.size() / 2, above = (clocks.size() + 1) / 2;
   earliest_ = below > 0 ? std::optional(clocks[below - 1]) : std::nullopt;
@@ -84,9 +85,9 @@ void ClusterClock::arrange() {
 
 // With a single other clock, this node's is a median whatever the other one says.
 bool ClusterClock::isKnown() const {
-  return told_ || others_.size() == 1 || std::all_of(others_.begin(), others_.end(), [](const auto& other) {
-           return other.second.distance.has_value();
-         });
+  return clusterOffset_ || others_.size() == 1 ||
+         std::all_of(others_.begin(), others_.end(),
+                     [](const auto& other) { return other.second.distance.has_value(); });
 }
 
 Duration ClusterClock::ahead(Now now) const {
@@ -105,7 +106,7 @@ WallTime ClusterClock::time(Now now) const {
 WallTime ClusterClock::issueTimestamp(Now now) {
   if (!isKnown()) return {};
   const WallTime time = this->time(now);
-  told_ = distance(time, now.steady);
+  clusterOffset_ = distance(time, now.steady);
   return time;
 }
 

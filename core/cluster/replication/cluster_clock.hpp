@@ -69,8 +69,8 @@ class ClusterClock {
   void arrange();
 
   std::map<MemberId, Clock> others_;
-  std::optional<Duration> told_;  // This is the offset of the time last sent or heard.
-  MonotonicTime lastWord_{};      // Another clock was last heard at this time.
+  std::optional<Duration> clusterOffset_;  // This is the offset of the time last sent or heard.
+  MonotonicTime lastWord_{};               // Another clock was last heard at this time.
   // `firstResponse_` is the first response since this node last followed a leader.
   std::optional<MonotonicTime> firstResponse_;
   // This node's clock is the median while its offset lies between these two.

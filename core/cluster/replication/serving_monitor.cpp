@@ -74,7 +74,8 @@ bool ServingMonitor::loopIsOverdue() const { return loop_.coarseNow() > validUnt
 
 ServingStatus ServingMonitor::status() const {
   ServingStatus status = *published_.read();
-  if (!status.isStalled() && loopIsOverdue()) status.stall = Stall{true, true, {Wait{WaitCause::NodeLoop}}};
+  if (!status.isStalled() && loopIsOverdue())
+    status.stall = Stall{.writes = true, .reads = true, .waits = {Wait{WaitCause::NodeLoop}}};
   return status;
 }
 

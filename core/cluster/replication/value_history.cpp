@@ -54,7 +54,7 @@ void ValueHistory::onState(const ClusterState& state,
     clear();
     floor_ = EventSeq(state.nextEvent.value - 1);
   } else if (newest_.value + events.size() + 1 != state.nextEvent.value) {
-    beginAnew(state);
+    rebuildFrom(state);
   } else {
     for (const auto& event : events)
       if (const auto* change = std::get_if<ValueChange>(&event->body)) add(event->seq, *change);
@@ -74,7 +74,7 @@ void ValueHistory::clear() {
   withoutBytes_ = changeBytes_ = valueBytes_ = 0;
 }
 
-void ValueHistory::beginAnew(const ClusterState& state) {
+void ValueHistory::rebuildFrom(const ClusterState& state) {
   static const std::size_t kValueChange = EventBody(ValueChange()).index();
   clear();
   const std::uint64_t kept = std::min(state.events.size(), limits_.changeBytes / sizeof(Change));

@@ -78,7 +78,7 @@ class ValueHistory {
 
   bool hasInterests() const { return !keys_.empty() || !prefixes_.empty(); }
   void clear();
-  void beginAnew(const ClusterState& state);
+  void rebuildFrom(const ClusterState& state);
   void add(EventSeq seq, ValueChange change);
   void trim();
   void forgetIdleInterests();

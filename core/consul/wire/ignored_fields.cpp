@@ -43,8 +43,8 @@ void IgnoredFieldsLog::logOnce(const std::string& registration, const IgnoredFie
   if (ignored.names().empty() || !write_) return;
   const std::string fields = joined(ignored.names());
   const std::lock_guard guard(mutex_);
-  if (told_.size() >= kMaxLogged) told_.clear();
-  if (told_.emplace(registration, fields).second) write_(registration, fields);
+  if (logged_.size() >= kMaxLogged) logged_.clear();
+  if (logged_.emplace(registration, fields).second) write_(registration, fields);
 }
 
 }  // namespace clusterkit::consul

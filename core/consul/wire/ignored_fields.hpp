@@ -57,7 +57,7 @@ class IgnoredFieldsLog {
  private:
   const Write write_;
   std::mutex mutex_;
-  std::set<std::pair<std::string, std::string>> told_;
+  std::set<std::pair<std::string, std::string>> logged_;
 };
 
 }  // namespace clusterkit::consul

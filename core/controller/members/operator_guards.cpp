@@ -53,16 +53,13 @@ std::string describeUnfit(const ClusterState& state, const ConsensusMember& memb
   return name + (member.catchUp == CatchUp::Behind ? " is catching up" : " has not confirmed that it is up");
 }
 
-StopVerdict notNow(std::string reason) { return {false, false, std::move(reason)}; }
-StopVerdict notEver(std::string reason) { return {false, true, std::move(reason)}; }
-
 // `others` are the other nodes that are up and can write.
 using OtherNodes = std::unordered_set<MemberId>;
 
 // With an engine, any lease holder may become the leader. It takes a majority of them to replace a bad one.
 std::optional<StopVerdict> leadershipObjection(MemberId stops, const OtherNodes& others,
                                                const ConsensusView& consensus, const ClusterState& state) {
-  if (others.empty()) return notNow("no other node could lead");
+  if (others.empty()) return StopVerdict::notNow("no other node could lead");
   std::vector<std::string> unfit;
   for (const MemberId holder : consensus.leaseHolders.value_or(std::vector<MemberId>())) {
     const NodeRecord* node = state.findNode(holder);
@@ -72,7 +69,7 @@ std::optional<StopVerdict> leadershipObjection(MemberId stops, const OtherNodes&
       unfit.push_back(describeUnfit(state, *member));
   }
   if (unfit.size() < others.size()) return std::nullopt;
-  return notNow("a node that cannot serve could become the leader: " + joined(unfit));
+  return StopVerdict::notNow("a node that cannot serve could become the leader: " + joined(unfit));
 }
 
 std::optional<StopVerdict> quorumObjection(const NodeRecord& node, const OtherNodes& others,
@@ -92,15 +89,15 @@ std::optional<StopVerdict> quorumObjection(const NodeRecord& node, const OtherNo
   if (remaining > voters / 2) return std::nullopt;
   const bool isOnlyVoter = voters == 1 && unfit.empty();
   if (isOnlyVoter && hasOnlyNonVotersBeside(state, member))
-    return notEver(
+    return StopVerdict::notEver(
         "it is the only voter, so writes stop until it is back; the other nodes have node.voter = false, so "
         "add nodes that may vote");
   if (isOnlyVoter && staysInCluster(node) && votersAtRest(consensus, state, state.facts->maxVoters) == 1)
-    return notEver(
+    return StopVerdict::notEver(
         "it is the only voter, so writes stop until it is back; drain it first, or run three voters");
-  return notNow("only " + std::to_string(remaining) + " of " + std::to_string(voters) +
-                " voters could write, which is no quorum: " +
-                (unfit.empty() ? "the other nodes do not vote yet" : joined(unfit)));
+  return StopVerdict::notNow("only " + std::to_string(remaining) + " of " + std::to_string(voters) +
+                             " voters could write, which is no quorum: " +
+                             (unfit.empty() ? "the other nodes do not vote yet" : joined(unfit)));
 }
 
 std::optional<StopVerdict> partitionObjection(const NodeRecord& node, OtherNodes others,
@@ -126,14 +123,15 @@ std::optional<StopVerdict> partitionObjection(const NodeRecord& node, OtherNodes
   const std::string which =
       toString(last.front()) + (last.size() > 1 ? " and " + std::to_string(last.size() - 1) + " more" : "");
   if (state.facts->replicationFactor == 1 && staysInCluster(node))
-    return notEver("it is the only owner of " + which +
-                   ", because the replication factor is 1; drain it first");
-  return notNow(std::string("it is the last ") + (isSafe(state) ? "in-sync" : "live") + " owner of " + which);
+    return StopVerdict::notEver("it is the only owner of " + which +
+                                ", because the replication factor is 1; drain it first");
+  return StopVerdict::notNow(std::string("it is the last ") + (isSafe(state) ? "in-sync" : "live") +
+                             " owner of " + which);
 }
 
 // Without handoffs, only the hooks know whether the other owners have their copies yet.
 StopVerdict judgeHooks(const NodeRecord& node, const HookEvidence& hooks, const ClusterState& state) {
-  StopVerdict permission{true, false, "the other nodes can write, and no partition depends on it"};
+  StopVerdict permission = StopVerdict::permit("the other nodes can write, and no partition depends on it");
   if (isSafe(state) || !isLive(node.status)) return permission;
   const auto describe = [&state](const AwaitedSink& sink) {
     return (sink.sink.empty() ? "the sinks" : sink.sink) + " on " + std::string(state.nodeIdOf(sink.node));
@@ -141,10 +139,11 @@ StopVerdict judgeHooks(const NodeRecord& node, const HookEvidence& hooks, const 
   const auto isElsewhere = [&node](const AwaitedSink& sink) { return sink.node != node.spec.member; };
   if (const auto silent = std::ranges::find_if(hooks.silentPrograms, isElsewhere);
       silent != hooks.silentPrograms.end())
-    return notNow(describe(*silent) + " does not report, and has up to a minute to connect again");
+    return StopVerdict::notNow(describe(*silent) +
+                               " does not report, and has up to a minute to connect again");
   if (hooks.behind)
-    return notNow("hook sinks are still handling partition changes: " + describe(*hooks.behind) + " has " +
-                  std::to_string(hooks.behind->backlog) + " left");
+    return StopVerdict::notNow("hook sinks are still handling partition changes: " + describe(*hooks.behind) +
+                               " has " + std::to_string(hooks.behind->backlog) + " left");
   // A refusal would last until a restart, and so forbid every restart if the hook fails on all nodes.
   if (const auto failed = std::ranges::find_if(hooks.failedHooks, isElsewhere);
       failed != hooks.failedHooks.end())
@@ -210,7 +209,7 @@ MemberId preferredSuccessor(const ConsensusView& consensus, const ClusterState& 
 
 StopVerdict judgeStop(const NodeRecord& node, const ConsensusView& consensus, const ClusterState& state,
                       const StopEvidence& evidence) {
-  if (state.nodes.size() == 1) return notEver("it is the only node of the cluster");
+  if (state.nodes.size() == 1) return StopVerdict::notEver("it is the only node of the cluster");
   OtherNodes others;
   for (const ConsensusMember& m : consensus.members) {
     const NodeRecord* other = state.findNode(m.member);
@@ -220,7 +219,8 @@ StopVerdict judgeStop(const NodeRecord& node, const ConsensusView& consensus, co
   }
   if (auto objection = quorumObjection(node, others, consensus, state)) return *std::move(objection);
   // The next configuration may need this node.
-  if (nextVoterChange(consensus, state, state.facts->maxVoters)) return notNow("the membership is changing");
+  if (nextVoterChange(consensus, state, state.facts->maxVoters))
+    return StopVerdict::notNow("the membership is changing");
   if (auto objection = partitionObjection(node, std::move(others), state)) return *std::move(objection);
   return judgeHooks(node, evidence.hooks, state);
 }

@@ -29,6 +29,10 @@ struct StopVerdict {
   bool canStop = false;
   bool permanent = false;  // Waiting does not change a refusal.
   std::string reason;
+
+  static StopVerdict permit(std::string reason) { return {.canStop = true, .reason = std::move(reason)}; }
+  static StopVerdict notNow(std::string reason) { return {.reason = std::move(reason)}; }
+  static StopVerdict notEver(std::string reason) { return {.permanent = true, .reason = std::move(reason)}; }
 };
 // HookEvidence is what the leader knows about the hooks on live nodes.
 struct HookEvidence {

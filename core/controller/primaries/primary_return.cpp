@@ -53,12 +53,12 @@ void PrimaryReturn::observe(const ClusterState& state, std::span<const Placement
   }
   withoutService_ = std::move(withoutService);
   newcomers_ = std::move(newcomers);
-  if (wanted_) lookAt_ = now;
+  if (wanted_) nextCheckAt_ = now;
 }
 
 void PrimaryReturn::want(std::shared_ptr<const RebalancePlan> plan) {
   wanted_ = std::move(plan);
-  lookAt_ = wanted_ ? MonotonicTime::min() : MonotonicTime::max();
+  nextCheckAt_ = wanted_ ? MonotonicTime::min() : MonotonicTime::max();
   if (!wanted_) return;
   std::erase_if(newcomers_, [this](MemberId member) {
     const auto promotes = [member](const Move& move) {
@@ -91,13 +91,13 @@ MonotonicTime PrimaryReturn::dueAt(const ClusterState& state, const Move& move) 
 }
 
 std::optional<StartRebalance> PrimaryReturn::next(const ClusterState& state, MonotonicTime now) {
-  if (!wanted_ || now < lookAt_ || !state.rebalancePolicy) return std::nullopt;
-  lookAt_ = MonotonicTime::max();
+  if (!wanted_ || now < nextCheckAt_ || !state.rebalancePolicy) return std::nullopt;
+  nextCheckAt_ = MonotonicTime::max();
   StartRebalance start{state.mapEpoch(), RebalanceTrigger::Uneven, {}, state.rebalancePolicy->handoff, {}};
   for (const Move& move : wanted_->moves) {
     if (!move.changesPrimary()) continue;
     if (const MonotonicTime due = dueAt(state, move); due > now) {
-      lookAt_ = std::min(lookAt_, due);
+      nextCheckAt_ = std::min(nextCheckAt_, due);
       continue;
     }
     if (!hasTheData(state, move)) continue;

@@ -35,7 +35,7 @@ class PrimaryReturn {
   // it forgets the other moves too, because the resulting map gets a new plan.
   std::optional<StartRebalance> next(const ClusterState& state, MonotonicTime now);
   // Returns when next() may have a command even if nothing else changes, or MonotonicTime::max() for never.
-  MonotonicTime nextWake() const { return lookAt_; }
+  MonotonicTime nextWake() const { return nextCheckAt_; }
   // Returns true if each available one of `nodes` has been steady for `even_after`, and that is not off.
   bool trustsAll(const ClusterState& state, std::span<const PlacementNode> nodes, MonotonicTime now) const;
 
@@ -49,7 +49,7 @@ class PrimaryReturn {
   // A node is down and within its grace time. Only moves to pinned nodes are made meanwhile.
   bool someoneMayReturn_ = false;
   std::shared_ptr<const RebalancePlan> wanted_;
-  MonotonicTime lookAt_ = MonotonicTime::max();
+  MonotonicTime nextCheckAt_ = MonotonicTime::max();
 };
 
 }  // namespace clusterkit

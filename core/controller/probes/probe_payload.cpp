@@ -21,7 +21,7 @@ ProbePayload::ProbePayload(EventLoop& loop, Coordinator& coordinator, AddDecisio
     : loop_(loop),
       coordinator_(coordinator),
       addDecisions_(std::move(addDecisions)),
-      lastQuestion_(kForTime),
+      lastProbe_(kForTime),
       waitEnds_(loop, [this] {
         coordinator_.clock().trustOwn(now());
         goOn();
@@ -40,7 +40,7 @@ Probe ProbePayload::question(MemberId to, std::uint64_t sequence) {
   lookAround();
   coordinator_.clock().asked(to, sequence, loop_.now());
   Probe probe{sequence, coordinator_.clock().issueTimestamp(now()), {}};
-  if (news_ != NodeConditions()) probe.news = news_;
+  if (conditions_ != NodeConditions()) probe.news = conditions_;
   return probe;
 }
 
@@ -69,7 +69,7 @@ void ProbePayload::probeAll(Duration timeout) {
 }
 
 void ProbePayload::probeOne(MemberId member, Duration timeout) {
-  (void)coordinator_.peers().send(member, Lane::Control, question(member, ++lastQuestion_),
+  (void)coordinator_.peers().send(member, Lane::Control, question(member, ++lastProbe_),
                                   loop_.now() + timeout);
 }
 
@@ -113,35 +113,35 @@ void ProbePayload::lookAround() {
 
 void ProbePayload::refresh() {
   refreshedAt_ = loop_.now();
-  NodeConditions news;
-  news.fullDisks.assign(fullDisks_.begin(), fullDisks_.end());
-  if (coordinator_.storeIsFull()) news.fullDisks.push_back(coordinator_.self());
-  addDecisions_(news);
+  NodeConditions conditions;
+  conditions.fullDisks.assign(fullDisks_.begin(), fullDisks_.end());
+  if (coordinator_.storeIsFull()) conditions.fullDisks.push_back(coordinator_.self());
+  addDecisions_(conditions);
   for (const auto& [member, ahead] : coordinator_.clock().wrongClocks(now()))
-    news.wrongClocks.push_back({member, std::chrono::round<std::chrono::seconds>(ahead)});
+    conditions.wrongClocks.push_back({member, std::chrono::round<std::chrono::seconds>(ahead)});
   if (const Duration own = coordinator_.clock().ahead(now());
       std::chrono::abs(own) > ClusterClock::kTolerated)
-    news.wrongClocks.push_back({coordinator_.self(), std::chrono::round<std::chrono::seconds>(own)});
-  addServingNews(news);
-  take(std::move(news));
+    conditions.wrongClocks.push_back({coordinator_.self(), std::chrono::round<std::chrono::seconds>(own)});
+  addServingProblems(conditions);
+  take(std::move(conditions));
 }
 
-void ProbePayload::addServingNews(NodeConditions& news) const {
-  const auto add = [&news](MemberId node, const ProbeAnswer& response) {
-    if (response.diskDelay > Duration()) news.slowDisks.push_back({node, response.diskDelay});
-    if (response.stalled) news.stalledNodes.push_back(node);
+void ProbePayload::addServingProblems(NodeConditions& conditions) const {
+  const auto add = [&conditions](MemberId node, const ProbeAnswer& response) {
+    if (response.diskDelay > Duration()) conditions.slowDisks.push_back({node, response.diskDelay});
+    if (response.stalled) conditions.stalledNodes.push_back(node);
   };
   add(coordinator_.self(), answerTo({}));
   for (const auto& [node, response] : troubled_)
     if (coordinator_.current().isLiveMember(node)) add(node, response);
-  news.commitWait = coordinator_.serving().commitWait();
+  conditions.commitWait = coordinator_.serving().commitWait();
 }
 
-void ProbePayload::take(NodeConditions news) {
-  coordinator_.serving().setConditions(news);
-  if (news == news_) return;
-  news_ = std::move(news);
-  if (listener_) listener_(news_);
+void ProbePayload::take(NodeConditions conditions) {
+  coordinator_.serving().setConditions(conditions);
+  if (conditions == conditions_) return;
+  conditions_ = std::move(conditions);
+  if (listener_) listener_(conditions_);
 }
 
 }  // namespace clusterkit

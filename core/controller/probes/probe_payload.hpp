@@ -17,8 +17,8 @@ namespace clusterkit {
 // Every node has one. It runs on the node loop. The loop and the coordinator must outlive it.
 class ProbePayload {
  public:
-  using Listener = std::function<void(const NodeConditions& news)>;
-  using AddDecisions = std::function<void(NodeConditions& news)>;
+  using Listener = std::function<void(const NodeConditions& conditions)>;
+  using AddDecisions = std::function<void(NodeConditions& conditions)>;
   using SinkReader = std::function<std::vector<SinkProgress>()>;
 
   // `addDecisions` fills in what the controller holds back. It is called only while this node leads.
@@ -67,8 +67,8 @@ class ProbePayload {
 
   void goOn();
   void refresh();
-  void addServingNews(NodeConditions& news) const;
-  void take(NodeConditions news);
+  void addServingProblems(NodeConditions& conditions) const;
+  void take(NodeConditions conditions);
 
   EventLoop& loop_;
   Coordinator& coordinator_;
@@ -79,9 +79,9 @@ class ProbePayload {
   std::set<MemberId> fullDisks_;
   // These are the last responses of the nodes that are stalled or have a slow disk.
   std::map<MemberId, ProbeAnswer> troubled_;
-  NodeConditions news_;
+  NodeConditions conditions_;
   MonotonicTime refreshedAt_{};
-  std::uint64_t lastQuestion_;
+  std::uint64_t lastProbe_;
   // This is the callback of agreeOnTime(), and is empty unless that is waiting.
   Task waiting_;
   LoopTimer waitEnds_;

@@ -41,6 +41,12 @@ HostRecord* HostRecord::make(PluginName name, HostParts parts, HostServices::Fat
   return record;
 }
 
+const HostRecord* HostRecord::withLabel(const char* label) {
+  const HostRecord* record = allRecords.load();
+  while (record != nullptr && record->label.c_str() != label) record = record->nextRecord_;
+  return record;
+}
+
 bool HostRecord::enter() {
   if ((inside_.fetch_add(1, std::memory_order_acquire) & closedBit) == 0) return true;
   inside_.fetch_sub(1, std::memory_order_release);

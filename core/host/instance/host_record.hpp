@@ -14,6 +14,8 @@ namespace clusterkit {
 
 struct HostRecord {
   static HostRecord* make(PluginName name, HostParts parts, HostServices::FatalHandler onFatal);
+  // Returns the record whose label has this address, or null. It takes no lock.
+  static const HostRecord* withLabel(const char* label);
 
   // Every call from the plugin is between enter() and leave(); enter is false for ever after close(). [any]
   bool enter();

@@ -170,6 +170,11 @@ const ck_host* HostServices::table() const { return &record_->host; }
 const PluginName& HostServices::name() const { return record_->name; }
 const char* HostServices::label() const { return record_->label.c_str(); }
 
+bool HostServices::isLabelOfSink(const char* label) {
+  const HostRecord* record = label != nullptr ? HostRecord::withLabel(label) : nullptr;
+  return record != nullptr && record->name.kind.starts_with("sink");
+}
+
 void HostServices::offer(const char* ifaceId, const void* upcalls, void* port) {
   record_->offers.emplace_back(ifaceId, upcalls);
   record_->port = port;

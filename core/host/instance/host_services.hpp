@@ -41,6 +41,8 @@ class HostServices {
   const ck_host* table() const;
   const PluginName& name() const;
   const char* label() const;  // name().text(), valid for ever
+  // Returns whether `label` is the label() of a hook sink. It may be null. [any]
+  static bool isLabelOfSink(const char* label);
 
   // The upcalls that ck_host.iface(ifaceId) answers; they find `port` by UpcallGuard. Before create.
   void offer(const char* ifaceId, const void* upcalls, void* port);

@@ -11,16 +11,20 @@ namespace {
 // A store's worker may be in the middle of a call to the host; anything longer than this hangs.
 constexpr std::chrono::seconds closeLimit{5};
 
+std::string_view reasonOrDefault(std::string_view why) { return why.empty() ? "no reason was given" : why; }
+
 std::string describe(const PluginName& plugin, const char* function, Status status, std::string_view why) {
   std::string text = "plugin " + plugin.text() + ", " + function + ": ";
-  text += why.empty() ? std::string_view("no reason was given") : why;
+  text += reasonOrDefault(why);
   return text + " (" + std::string(clusterkit::name(status)) + ")";
 }
 
 }  // namespace
 
 PluginError::PluginError(const PluginName& plugin, const char* function, Status status, std::string_view why)
-    : std::runtime_error(describe(plugin, function, status, why)), status_(status), kind_(plugin.kind) {}
+    : std::runtime_error(describe(plugin, function, status, why)), status_(status), kind_(plugin.kind) {
+  if (std::string_view(function) == "create") whyNotCreated_ = reasonOrDefault(why);
+}
 
 std::string_view roleOfKind(std::string_view kind) {
   constexpr std::string_view prefix = "clusterkit.";

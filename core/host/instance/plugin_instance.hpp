@@ -17,10 +17,16 @@ class PluginError : public std::runtime_error {
   PluginError(const PluginName& plugin, const char* function, Status status, std::string_view why);
   Status status() const { return status_; }
   const std::string& kind() const { return kind_; }  // "transport"
+  // Returns the plugin's own words if its `create` has failed, and otherwise an empty text.
+  const std::string& whyNotCreated() const { return whyNotCreated_; }
+
+ protected:
+  void setWhyNotCreated(std::string why) { whyNotCreated_ = std::move(why); }
 
  private:
   Status status_;
   std::string kind_;
+  std::string whyNotCreated_;
 };
 
 // "clusterkit.store/1" -> "store"

@@ -24,7 +24,7 @@
 namespace clusterkit::isolation {
 namespace {
 
-constexpr int kLookEveryMs = 100;
+constexpr int kPollIntervalMs = 100;
 constexpr unsigned kSecondsToEndAll = 10;  // a process of another user cannot be killed
 
 std::string procFile(pid_t process, const char* name) {
@@ -75,7 +75,7 @@ std::string awaitEnd(pid_t node, pid_t worker, const SinkLimits& limits) {
   const OwnedDescriptor ended = openPidfd(worker);  // Without a pidfd, the next periodic check finds the end.
   for (;;) {
     std::array<pollfd, 2> waits{{{kLifeline, POLLIN, 0}, {ended.get(), POLLIN, 0}}};
-    ::poll(waits.data(), waits.size(), kLookEveryMs);
+    ::poll(waits.data(), waits.size(), kPollIntervalMs);
     if (const auto reason = endOf(worker)) return *reason;
     // A forked child of the node may hold the lifeline open.
     const bool unwanted = waits[0].revents != 0 || ::getppid() != node;

@@ -103,7 +103,7 @@ class TrialRun final : private ConsensusListener {
 
   void fail(const std::string& reason) {
     if (finished_) return;
-    seen_ = {0, false, false, CK_PROBLEM_OTHER, reason};
+    seen_ = {.problem = CK_PROBLEM_OTHER, .text = reason};
     finish();
   }
 

@@ -43,7 +43,7 @@ std::unique_ptr<PluginLibrary> mapGivenPlugin() {
   return mapPlugin(file, nameless ? given : named);
 }
 
-Reply::Option toldOption(const ck_option& row) {
+Reply::Option describeOption(const ck_option& row) {
   const auto orEmpty = [](const char* text) { return text != nullptr ? text : ""; };
   return {row.name,
           orEmpty(row.fallback),
@@ -63,7 +63,8 @@ auto replyTo(const Step& step) -> decltype(step()) {
   } catch (const ConfigError& error) {
     return Reply{CK_INVALID, error.what(), true};
   } catch (const PluginError& error) {
-    return Reply{toAbi(error.status()), error.what()};
+    return Reply{
+        .status = toAbi(error.status()), .text = error.what(), .whyNotCreated = error.whyNotCreated()};
   } catch (const std::exception& error) {
     return Reply{CK_INTERNAL, error.what()};
   }
@@ -104,7 +105,7 @@ class Worker {
     if (component_ == nullptr) refuse("has lost its component");
     Reply reply;
     reply.pid = static_cast<std::uint64_t>(::getpid());
-    for (const ck_option& row : optionRows(*component_)) reply.options.push_back(toldOption(row));
+    for (const ck_option& row : optionRows(*component_)) reply.options.push_back(describeOption(row));
     return reply;
   }
 

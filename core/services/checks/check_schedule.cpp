@@ -18,7 +18,7 @@ constexpr Duration kMissedAgain = 1s;
 constexpr CheckPace kPaces[] = {CheckPace::Quick, CheckPace::Untried, CheckPace::Slow};
 constexpr const char* kTtlExpired = "TTL expired";
 // A result that need not be replicated keeps only this many bytes of output, because no quota covers it.
-constexpr std::size_t kUntoldOutput = 256;
+constexpr std::size_t kMaxUnreplicatedOutput = 256;
 
 std::size_t descriptorsOf(const CheckSpec& check) { return check.kind == CheckKind::Script ? 3 : 1; }
 
@@ -185,8 +185,8 @@ void CheckSchedule::trackChange(const std::string& name, Check& check, Monotonic
     changed_.insert(name);
   else
     changed_.erase(name);
-  if (check.found && check.found->output.size() > kUntoldOutput && !changed_.contains(name))
-    std::string(cutUtf8(check.found->output, kUntoldOutput - 3) + "...").swap(check.found->output);
+  if (check.found && check.found->output.size() > kMaxUnreplicatedOutput && !changed_.contains(name))
+    std::string(cutUtf8(check.found->output, kMaxUnreplicatedOutput - 3) + "...").swap(check.found->output);
   const Duration deregisterAfter = check.known.spec->deregisterAfter;
   const bool ends = status == CheckStatus::Critical && check.hadItsChance && deregisterAfter > Duration{};
   check.expired = check.expired && ends;

@@ -55,7 +55,7 @@ TEST_F(EngineApi, LookupsAndLocalReadsGoOnWhileTheEngineIsAway) {
 
 TEST_F(EngineApi, NothingSpeaksOfVotersOrAMajority) {
   cluster_.upgrade();
-  cluster_.stall(Stall{true, false, {Wait{WaitCause::Engine}}});
+  cluster_.stall(Stall{.writes = true, .waits = {Wait{WaitCause::Engine}}});
   for (const char* target : {"/metrics", "/health/detailed", "/nodes", "/v1/cluster/settings"}) {
     const RawResponse response = get(target);
     EXPECT_EQ(response.status, 200) << target;

@@ -94,7 +94,7 @@ TEST_F(MapChanges, ANodeBehindTheCursorReturnsNoOlderMap) {
 
 TEST_F(MapChanges, PollsEndAtAStalledNode) {
   RawClient map = waitAt(kMap), group = waitAt(kGroupMap);
-  cluster_.stall(Stall{true, false, {Wait{WaitCause::Engine}}});
+  cluster_.stall(Stall{.writes = true, .waits = {Wait{WaitCause::Engine}}});
   for (RawClient* client : {&map, &group}) EXPECT_EQ(client->receive().value_or(RawResponse()).status, 503);
 }
 

@@ -14,7 +14,7 @@ using testing::Not;
 class StalledNode : public EventsTest {
  protected:
   void stall(WaitCause cause = WaitCause::Disk) {
-    cluster_.stall(Stall{true, false, {{cause, MemberId(2)}}});
+    cluster_.stall(Stall{.writes = true, .waits = {{cause, MemberId(2)}}});
   }
 };
 

@@ -67,12 +67,12 @@ TEST_F(GroupsApi, AWorkerWaitsForItsGrants) {
 TEST_F(GroupsApi, AStalledNodeEndsMapPollsAndSendsWorkersAwayOnlyWhenReadsStall) {
   const std::string known = "If-None-Match: " + get("/v1/groups/mail").header("ETag") + "\r\n";
   RawClient router = waiting("GET /v1/groups/mail?wait=5m", known);
-  cluster_.stall(Stall{true, false, {Wait{WaitCause::Engine}}});
+  cluster_.stall(Stall{.writes = true, .waits = {Wait{WaitCause::Engine}}});
   EXPECT_EQ(router.receive().value_or(RawResponse()).status, 503);
   EXPECT_EQ(get("/v1/groups/mail?consistency=local", known).status, 304);
   EXPECT_EQ(post(std::string(kAnn) + "?wait=1ms", R"({"run":"1","version":)" + version_ + "}").status, 200);
   RawClient ann = waitingWorker();
-  cluster_.stall(Stall{true, true, {Wait{WaitCause::Engine}}});
+  cluster_.stall(Stall{.writes = true, .reads = true, .waits = {Wait{WaitCause::Engine}}});
   EXPECT_EQ(ann.receive().value_or(RawResponse()).status, 503);
 }
 

@@ -76,7 +76,7 @@ TEST_F(WatchApi, OfANodeWithoutALeaderSendsTheClientElsewhere) {
   auto poll = waiting("/v1/watch?key=a&wait=5m&cursor=" + cursor, "");
   EventClient stream(server_.port(), "/v1/watch?key=a&cursor=" + cursor);
   ASSERT_TRUE(stream.begin());
-  cluster_.stall(Stall{false, true, {Wait{WaitCause::Leader}}});
+  cluster_.stall(Stall{.reads = true, .waits = {Wait{WaitCause::Leader}}});
   expectError(poll.get(), 503, "no_leader", "n/a");
   const auto rest = stream.events(2);
   ASSERT_EQ(rest.size(), 1U);

@@ -15,7 +15,7 @@ class StallDetection : public testing::Test {
   static constexpr Duration kStep = 300ms, kNever = 1h;
   struct Pending {
     MonotonicTime done, deadline;
-    bool isRead, isProbe;
+    bool isRead = false, isProbe = false;
   };
 
   StallDetection() {
@@ -23,9 +23,7 @@ class StallDetection : public testing::Test {
     run(1s);
   }
 
-  void write(Duration timeout) {
-    pending_.push_back({sample_.now + writeTime_, sample_.now + timeout, false, false});
-  }
+  void write(Duration timeout) { pending_.push_back({sample_.now + writeTime_, sample_.now + timeout}); }
   // Returns whether the node was stalled at any time.
   bool run(Duration time) {
     bool stalled = false;
@@ -41,8 +39,10 @@ class StallDetection : public testing::Test {
     std::erase_if(pending_, [&](const Pending& request) { return finish(request); });
     verdict_ = detector_.observe(sample_);
     const MonotonicTime deadline = now + StallDetector::kStallAfter;
-    if (verdict_.sendReadProbe) pending_.push_back({now + readTime_, deadline, true, true});
-    if (verdict_.sendWriteProbe) pending_.push_back({now + writeTime_, deadline, false, true});
+    if (verdict_.sendReadProbe)
+      pending_.push_back({.done = now + readTime_, .deadline = deadline, .isRead = true, .isProbe = true});
+    if (verdict_.sendWriteProbe)
+      pending_.push_back({.done = now + writeTime_, .deadline = deadline, .isProbe = true});
     readProbes_ += verdict_.sendReadProbe ? 1 : 0;
     writeProbes_ += verdict_.sendWriteProbe ? 1 : 0;
   }
