@@ -11,3 +11,6 @@ set_tests_properties(tidy_words PROPERTIES LABELS tidy TIMEOUT 300)
 
 add_test(NAME tidy_portability COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/portability_test.py)
 set_tests_properties(tidy_portability PROPERTIES LABELS tidy TIMEOUT 120)
+
+add_test(NAME tidy_contributor_docs COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/contributor_docs_test.py)
+set_tests_properties(tidy_contributor_docs PROPERTIES LABELS tidy TIMEOUT 120)
