@@ -37,7 +37,7 @@ void SettingsCheck::compare(const ClusterState& state) {
         warnOfUnusedSetting(fact);
     if (!hasEffect(kMaxVotersKey, coordinator_) && configured_.given.contains(kMaxVotersKey))
       log_.warn("setting_has_no_effect", {{"key", kMaxVotersKey}, {"reason", kWhyNoEffect}});
-    warnOfStrangers(state);
+    warnOfOpenAccess(state);
     warnOfQuota(state);
   }
   if (state.rebalancePolicy && !std::exchange(policyCompared_, true))
@@ -61,7 +61,7 @@ void SettingsCheck::warnOfQuota(const ClusterState& state) {
                                       {"advice", "the engine needs space for three times value_quota"}});
 }
 
-void SettingsCheck::warnOfStrangers(const ClusterState& state) {
+void SettingsCheck::warnOfOpenAccess(const ClusterState& state) {
   Exposure exposure = configured_.exposure;
   exposure.closed = state.accessClosed;
   if (const std::string advice = exposure.advice(); !advice.empty())

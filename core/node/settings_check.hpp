@@ -42,7 +42,7 @@ class SettingsCheck final : public ClusterObserver {
   void compare(const ClusterState& state);
   void warnOfUnusedSetting(const FixedFact& fact);
   void warnOfQuota(const ClusterState& state);
-  void warnOfStrangers(const ClusterState& state);
+  void warnOfOpenAccess(const ClusterState& state);
 
   EventLoop& loop_;
   Coordinator& coordinator_;

@@ -49,23 +49,14 @@ std::string withAdvice(Status status, const std::string& reason) {
   return disk ? reason + "; check the disk, then restart the node" : reason;
 }
 
-// Returns the plugin's own words. They are taken from the message, which is all that an isolated sink sends.
-std::string reasonOf(const PluginError& error) {
-  constexpr std::string_view before = ", create: ", after = " (invalid)";
-  std::string_view text = error.what();
-  const std::size_t start = text.find(before);
-  if (start == text.npos || !text.ends_with(after)) return std::string(text);
-  text.remove_prefix(start + before.size());
-  return std::string(text.substr(0, text.rfind(after)));
-}
-
 }  // namespace
 
 void refuseOptions(const std::string& section, const std::string& origin, const PluginError& error) {
   if (error.status() != Status::Invalid) throw;
   // An empty origin means that the section was not set in the file.
   const std::string at = origin.empty() ? "" : origin + ": ";
-  throw ConfigError(at + "[" + section + "] " + reasonOf(error));
+  const std::string reason = error.whyNotCreated().empty() ? error.what() : error.whyNotCreated();
+  throw ConfigError(at + "[" + section + "] " + reason);
 }
 
 Startup::Startup(NodeBase& base, const Settings& settings, const ChosenPlugins& plugins)
@@ -241,7 +232,7 @@ void Startup::identityLoaded(std::optional<Identity> found) {
   restarted_ = identity_.cluster && (image_.last || image_.snapshot.index);
   lostItsLog_ =
       !restarted_ && (directoryKeeper_.record().member || (identity_.cluster && image_.repairing()));
-  if (refusesToFound()) return;
+  if (refusesToBootstrap()) return;
   if (lostItsLog_ && !image_.repairing())
     base_.log.warn("store_is_empty", {{"store", settings_.plugins.store}, {"then", "the node joins again"}});
   plugins_.changesTransport = plugins_.changesTransport && restarted_;
@@ -346,7 +337,7 @@ void Startup::saveWithLog(std::uint64_t number, std::function<void()> then) {
 }
 
 // Keeps a single node that has lost its log from silently bootstrapping a new, empty cluster.
-bool Startup::refusesToFound() {
+bool Startup::refusesToBootstrap() {
   if (!lostItsLog_ || identity_.supersededBy || !settings_.cluster.seeds.empty()) return false;
   if (pendingRejoin(settings_.node.dataDir)) return false;
   const std::string lost = image_.repairing() ? " has lost its whole log"

@@ -74,7 +74,7 @@ class Startup {
   void loadRestoreMark(std::optional<Identity> found);
   void identityLoaded(std::optional<Identity> found);
   bool refusesStore(const std::optional<Identity>& found);
-  bool refusesToFound();
+  bool refusesToBootstrap();
   void pluginFailed(const std::string& reason, PluginExit exit);
   void blameStore(const std::string& fault);
   void startTransport();

@@ -41,7 +41,7 @@ EngineProblem problemOf(const TrialResult& seen) {
                                               : EngineProblem::Other;
 }
 
-TrialResult failedTrial(std::string why) { return {0, false, false, CK_PROBLEM_OTHER, std::move(why)}; }
+TrialResult failedTrial(std::string why) { return {.problem = CK_PROBLEM_OTHER, .text = std::move(why)}; }
 
 std::vector<isolation::Trial::Option> trialOptionsOf(const CheckedOptions& options) {
   std::vector<isolation::Trial::Option> all;

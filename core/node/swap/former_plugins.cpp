@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::uint16_t kSecondPortDistance = 1000;
 
-bool isDerived(const ConfigValue& value) { return value.origin.starts_with("default from"); }
+bool isDerived(const ConfigValue& value) { return value.source == ValueSource::Derived; }
 
 std::optional<Address> addressAt(const ConfigSection& section, const std::string& key) {
   const auto found = section.values.find(key);
