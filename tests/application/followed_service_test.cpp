@@ -146,7 +146,7 @@ TEST(SafeHandoff, IsExplainedByTheMissingHookFirst) {
   EXPECT_EQ(waiting.at(1).remedy, "");
 }
 
-TEST(PlannedStop, HandsThePrimariesOverAndIsToldFromACrash) {
+TEST(PlannedStop, HandsThePrimariesOverAndIsDistinguishedFromACrash) {
   FollowedCluster cluster(HandoffMode::Immediate);
   cluster.must(SetRebalancePolicy{});
   const auto cleanStops = [&] {

@@ -81,7 +81,7 @@ TEST(LevelRise, WaitsForAnUpgradedNodeThatIsDown) {
   EXPECT_EQ(sim.state().level, 1U);
 }
 
-TEST(LevelRise, WaitsForANodeThatRunsAgainAndHasNotToldItsVersion) {
+TEST(LevelRise, WaitsForANodeThatRunsAgainAndHasNotAnnouncedItsVersion) {
   ClusterSim sim({}, 3);
   upgradeAll(sim);
   sim.run(minutes(5));

@@ -51,7 +51,7 @@ TEST_F(SystemdStatus, ALoopThatHangsFallsSilent) {
   EXPECT_THAT(socket_.messages(), IsEmpty());
 }
 
-TEST_F(SystemdStatus, ANewStatusIsToldAtOnce) {
+TEST_F(SystemdStatus, SendsANewStatusAtOnce) {
   unsetenv("WATCHDOG_USEC");
   SystemdNotifier manager(log_);
   reportFrom(loop_, manager, [this] { return status_; });

@@ -46,10 +46,10 @@ class ClientLimitsStory : public testing::Test {
     }
   }
 
-  std::vector<std::string> told_;
+  std::vector<std::string> refusals_;
   MonotonicTime now_ = kStart;
   ClientLimits limits_{[this](const std::string& client, std::string_view what) {
-                         told_.push_back(client + " " + std::string(what));
+                         refusals_.push_back(client + " " + std::string(what));
                        },
                        [this] { return now_; }};
 };
@@ -66,7 +66,7 @@ TEST_F(ClientLimitsStory, TenFailedLoginsAMinuteAndOthersOfTheSameAddressGoOn) {
   for (int i = 0; i < 3; ++i) EXPECT_EQ(login("10.0.0.1", "deploy"), 40);
   EXPECT_EQ(login("10.0.0.1", "root"), 0) << "another token behind the same address";
   EXPECT_EQ(login("10.0.0.2", "deploy"), 0);
-  EXPECT_EQ(told_, std::vector<std::string>{"10.0.0.1 logins"});
+  EXPECT_EQ(refusals_, std::vector<std::string>{"10.0.0.1 logins"});
   EXPECT_EQ(limits_.failedLogins(), 10U);
   EXPECT_EQ(limits_.refusedLogins(), 3U);
   now_ += 40s;

@@ -67,7 +67,7 @@ class Watches : public ValuesFixture {
     if (word == "reset" || word == "synced") return;
     const std::string key = item.requiredText("key");
     EXPECT_TRUE(keys_.covers(key)) << key;
-    if (word != "present") told_.emplace_back(item.requiredNumber("version"), key);
+    if (word != "present") received_.emplace_back(item.requiredNumber("version"), key);
     if (word == "deleted")
       EXPECT_EQ(known_.erase(key), 1U) << key;
     else
@@ -90,16 +90,16 @@ class Watches : public ValuesFixture {
       }
     EXPECT_EQ(known_, expected);
     if (from.synced && !wasReset) {
-      EXPECT_EQ(told_, changes);
+      EXPECT_EQ(received_, changes);
     }
-    told_.clear();
+    received_.clear();
   }
 
   std::deque<Applied> log_;
   WatchedKeys keys_{"a/"};
   std::string cursor_;
   Known known_;
-  std::vector<std::pair<std::uint64_t, std::string>> told_;
+  std::vector<std::pair<std::uint64_t, std::string>> received_;
 };
 
 TEST_F(Watches, StayInStepWithRandomWritesAtRandomNodes) {

@@ -64,7 +64,7 @@ TEST_F(AdminActions, BelowLevelOneThereAreNone) {
   EXPECT_THAT(eventTypes(), IsEmpty());
 }
 
-TEST_F(AdminActions, ARaisedLevelIsToldOnce) {
+TEST_F(AdminActions, ReportARaisedLevelOnce) {
   finishUpgrade();
   EXPECT_EQ(action().action, "raise_level");
   EXPECT_EQ(action().changed, (Changes{{"level", "0", "1"}}));
@@ -73,7 +73,7 @@ TEST_F(AdminActions, ARaisedLevelIsToldOnce) {
   EXPECT_THAT(eventTypes(), IsEmpty());
 }
 
-TEST_F(AdminActions, ChangedSettingsAreToldWithTheirOldValues) {
+TEST_F(AdminActions, ReportChangedSettingsWithTheirOldValues) {
   finishUpgrade();
   SetClusterSettings command;
   command.settings.maxVoters = 3;
@@ -100,7 +100,7 @@ TEST_F(AdminActions, TheFirstRebalancePolicyIsNobodysChange) {
   EXPECT_EQ(action().changed[0].to, "50s");
 }
 
-TEST_F(AdminActions, ADrainIsToldWhenAnOperatorWantsIt) {
+TEST_F(AdminActions, ReportADrainWhenAnOperatorRequestsIt) {
   finishUpgrade();
   addActive(2);
   run(DrainNode{MemberId(2), true});
@@ -121,7 +121,7 @@ TEST_F(AdminActions, ARefusedCommandTellsNothing) {
   EXPECT_THAT(eventTypes(), IsEmpty());
 }
 
-TEST_F(AdminActions, PauseAndResumeOfARebalanceAreTold) {
+TEST_F(AdminActions, ReportThePauseAndResumeOfARebalance) {
   finishUpgrade();
   addActive(2);
   ASSERT_TRUE(run(plan({{PartitionId(0), owners({1, 2})}})).applied());
@@ -134,7 +134,7 @@ TEST_F(AdminActions, PauseAndResumeOfARebalanceAreTold) {
   EXPECT_EQ(events_[0]->by, "token deploy");
 }
 
-TEST_F(AdminActions, OnlyTheControlOfASinkIsTold) {
+TEST_F(AdminActions, ReportOnlyTheControlOfASink) {
   finishUpgrade();
   run(SetSinkCursor{{"audit", {EventSeq(1), {}, false, 0}}, CursorChange::Progress});
   EXPECT_THAT(eventTypes(), IsEmpty()) << "or a sink would make events by taking some";
@@ -143,7 +143,7 @@ TEST_F(AdminActions, OnlyTheControlOfASinkIsTold) {
   EXPECT_EQ(action().changed, (Changes{{"paused", "no", "yes"}}));
 }
 
-TEST_F(AdminActions, TokensAreToldWithTheirRulesAndWithoutTheirSecret) {
+TEST_F(AdminActions, ReportTokensWithTheirPermissionsAndWithoutTheirSecret) {
   finishUpgrade();
   const std::string hash(kSecretHashBytes, 'h');
   ASSERT_TRUE(runBy("operator of node-1", CreateToken{"ops", hash, {{AccessArea::Admin, AccessRight::Write}}})
@@ -158,7 +158,7 @@ TEST_F(AdminActions, TokensAreToldWithTheirRulesAndWithoutTheirSecret) {
   EXPECT_EQ(action().changed.at(0), (AdminAction::Change{"rules", "admin=write", ""}));
 }
 
-TEST_F(AdminActions, AWantedChangeOfTheLeaderIsTold) {
+TEST_F(AdminActions, ReportARequestedChangeOfTheLeader) {
   finishUpgrade();
   runBy("token deploy", TransferLeadership{MemberId(1)});
   EXPECT_EQ(action().action, "transfer_leadership");
@@ -166,7 +166,7 @@ TEST_F(AdminActions, AWantedChangeOfTheLeaderIsTold) {
   EXPECT_THAT(action().changed, IsEmpty());
 }
 
-TEST_F(AdminActions, ANodesNewNameAndWeightAreTold) {
+TEST_F(AdminActions, ReportANodesNewNameAndWeight) {
   finishUpgrade();
   NodeSpec spec = upgraded(1);
   spec.weight = 200;

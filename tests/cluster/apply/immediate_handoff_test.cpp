@@ -18,16 +18,16 @@ class ImmediateHandoffStory : public StateFixture {
 TEST_F(ImmediateHandoffStory, ANodeThatRestartsCopiesFromTheOthersAndServesAfterThem) {
   ASSERT_TRUE(run(RejoinNode{upgraded(1, 2), {}}).applied());
   EXPECT_EQ(ownersOf(0), owners({2, 3, 1}));
-  const auto told = eventsOf<PartitionChange>();
-  ASSERT_EQ(told.size(), 1u);
-  EXPECT_EQ(told[0].reason, ChangeReason::Rejoin);
-  EXPECT_EQ(told[0].copyToNode, "node-1");
-  EXPECT_EQ(told[0].copyFromNodes, (std::vector<std::string>{"node-2", "node-3"}));
-  EXPECT_EQ(told[0].newPrimary, "node-2");
+  const auto emitted = eventsOf<PartitionChange>();
+  ASSERT_EQ(emitted.size(), 1u);
+  EXPECT_EQ(emitted[0].reason, ChangeReason::Rejoin);
+  EXPECT_EQ(emitted[0].copyToNode, "node-1");
+  EXPECT_EQ(emitted[0].copyFromNodes, (std::vector<std::string>{"node-2", "node-3"}));
+  EXPECT_EQ(emitted[0].newPrimary, "node-2");
   EXPECT_EQ(eventTypes().front(), "node_rejoin") << "first it clears what is old";
 }
 
-TEST_F(ImmediateHandoffStory, TheOnlyLiveOwnerIsToldNothing) {
+TEST_F(ImmediateHandoffStory, EmitsNoCopyOrderForTheOnlyLiveOwner) {
   run(status(2, NodeStatus::Down));
   run(status(3, NodeStatus::Down));
   ASSERT_TRUE(run(RejoinNode{upgraded(1, 2), {}}).applied());
@@ -35,7 +35,7 @@ TEST_F(ImmediateHandoffStory, TheOnlyLiveOwnerIsToldNothing) {
   EXPECT_EQ(ownersOf(0).front(), MemberId(1));
 }
 
-TEST_F(ImmediateHandoffStory, WhoLosesAPartitionIsTold) {
+TEST_F(ImmediateHandoffStory, EmitsAnEventForANodeThatLosesAPartition) {
   addActive(4);
   assign({{PartitionId(0), owners({1, 2, 4})}});
   const auto released = eventsOf<PartitionReleased>();

@@ -27,14 +27,14 @@ class PrimariesStory : public StateFixture {
   }
 };
 
-TEST_F(PrimariesStory, APinIsToldAndKeptBySnapshotsAndMovesNothingByItself) {
+TEST_F(PrimariesStory, APinIsReportedAndKeptBySnapshotsAndMovesNothingByItself) {
   foundAt(2);
   ASSERT_TRUE(run(PinPrimary{kFirst, "node-3"}).applied());
   EXPECT_EQ(ownersOf(0), owners({2, 1, 3}));
   ASSERT_THAT(eventTypes(), testing::ElementsAre("admin_action"));
-  const AdminAction told = eventsOf<AdminAction>().front();
-  EXPECT_EQ(told.action, "pin_primary");
-  EXPECT_EQ(told.subject, "partition-0");
+  const AdminAction emitted = eventsOf<AdminAction>().front();
+  EXPECT_EQ(emitted.action, "pin_primary");
+  EXPECT_EQ(emitted.subject, "partition-0");
   const auto copy = readSnapshot(writeSnapshot(state()));
   ASSERT_TRUE(std::holds_alternative<ClusterState>(copy));
   EXPECT_EQ(std::get<ClusterState>(copy).findPin(kFirst)->node, "node-3");

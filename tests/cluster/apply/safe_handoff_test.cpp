@@ -40,11 +40,11 @@ class SafeHandoffStory : public StateFixture {
 TEST_F(SafeHandoffStory, AnOldOwnerIsReleasedOnceTheNewOneHasEverything) {
   begin(owners({3, 2}));
   EXPECT_EQ(ownersOf(0), owners({1, 2, 3})) << "writes go to all of them";
-  const auto told = eventsOf<PartitionChange>();
-  ASSERT_EQ(told.size(), 1u);
-  EXPECT_EQ(told[0].copyToNode, "node-3");
-  EXPECT_EQ(told[0].copyFromNodes, (Types{"node-1", "node-2"}));
-  EXPECT_EQ(told[0].addresses.back().ip, "10.0.0.3:8080");
+  const auto emitted = eventsOf<PartitionChange>();
+  ASSERT_EQ(emitted.size(), 1u);
+  EXPECT_EQ(emitted[0].copyToNode, "node-3");
+  EXPECT_EQ(emitted[0].copyFromNodes, (Types{"node-1", "node-2"}));
+  EXPECT_EQ(emitted[0].addresses.back().ip, "10.0.0.3:8080");
   EXPECT_EQ(conditionOf(state(), PartitionId(0)), PartitionCondition::Moving);
 
   EXPECT_EQ(run({ReportPartitionReady{PartitionId(0), MemberId(3), LogIndex(1)}}).code,

@@ -228,7 +228,7 @@ class EarlierServices : public StateFixture {
   Kind change() const { return eventsOf<ServiceChange>().at(0).kind; }
 };
 
-TEST_F(EarlierServices, AreToldOfAndStoredFromTheUpgradeOn) {
+TEST_F(EarlierServices, CauseEventsAndAreStoredFromTheUpgradeOn) {
   ASSERT_TRUE(run(AddNode{withService(2, 9000), {}}).applied());
   EXPECT_EQ(eventTypes(), (std::vector<std::string>{"node_join", "service_change"}));
   ASSERT_TRUE(run(UpdateNode{withService(2, 9001)}).applied());

@@ -31,7 +31,7 @@ class SessionsAndLocks : public StateFixture {
     return value ? *value->bytes : "(absent)";
   }
   // "released job", "ended expired", ...
-  std::vector<std::string> told() const {
+  std::vector<std::string> emittedEvents() const {
     std::vector<std::string> out;
     for (const SessionChange& e : eventsOf<SessionChange>())
       out.push_back(std::string(toString(e.kind)) + ' ' + (e.key.empty() ? e.reason : e.key));
@@ -53,7 +53,7 @@ TEST_F(SessionsAndLocks, AnIdIsAUuidThatFollowsFromTheIndex) {
 TEST_F(SessionsAndLocks, OneSessionHoldsAKeyUntilItReleasesIt) {
   const std::uint64_t first = lock("job", ann_, "ann's");
   EXPECT_EQ(first, index_);
-  EXPECT_EQ(told(), std::vector<std::string>{"acquired job"});
+  EXPECT_EQ(emittedEvents(), std::vector<std::string>{"acquired job"});
   const Outcome refusal = run(AcquireLock{"job", "bob's", bob_});
   EXPECT_EQ(refusal.code, OutcomeCode::Locked);
   EXPECT_EQ(refusal.version, first);
@@ -63,7 +63,7 @@ TEST_F(SessionsAndLocks, OneSessionHoldsAKeyUntilItReleasesIt) {
   EXPECT_EQ(get("job"), "again");
 
   ASSERT_TRUE(run(ReleaseLock{"job", "", ann_}).applied());
-  EXPECT_EQ(told(), std::vector<std::string>{"released job"});
+  EXPECT_EQ(emittedEvents(), std::vector<std::string>{"released job"});
   EXPECT_EQ(eventsOf<SessionChange>()[0].lockDelay, 0s);
   EXPECT_EQ(get("job"), "again") << "without bytes a value stays as it is";
   EXPECT_EQ(run(ReleaseLock{"job", "", ann_}).code, OutcomeCode::NotLocked);
@@ -75,7 +75,7 @@ TEST_F(SessionsAndLocks, ALockIsAdvisoryAndGoesWithItsValue) {
   EXPECT_TRUE(run(SetValue{"job", "from a stranger", {}}).applied());
   EXPECT_EQ(holderOf("job"), ann_);
   ASSERT_TRUE(run(DeleteValue{"job", {}}).applied());
-  EXPECT_EQ(told(), std::vector<std::string>{"released job"});
+  EXPECT_EQ(emittedEvents(), std::vector<std::string>{"released job"});
   EXPECT_EQ(holderOf("job"), "nobody");
   EXPECT_TRUE(state().heldLocks.empty());
 }
@@ -83,7 +83,7 @@ TEST_F(SessionsAndLocks, ALockIsAdvisoryAndGoesWithItsValue) {
 TEST_F(SessionsAndLocks, TheEndOfASessionReleasesAllItsKeysInOneStep) {
   lock("a", ann_), lock("b", ann_), lock("c", bob_);
   ASSERT_TRUE(run(EndSession{ann_, SessionEnd::Expired}).applied());
-  EXPECT_EQ(told(), (std::vector<std::string>{"released a", "released b", "ended expired"}));
+  EXPECT_EQ(emittedEvents(), (std::vector<std::string>{"released a", "released b", "ended expired"}));
   EXPECT_EQ(eventsOf<SessionChange>()[0].lockDelay, 15s);
   EXPECT_EQ(holderOf("a"), "nobody");
   EXPECT_EQ(holderOf("c"), bob_);
@@ -107,7 +107,7 @@ TEST_F(SessionsAndLocks, ASessionEndsWithItsNode) {
   ASSERT_TRUE(run(status(2, NodeStatus::Down)).applied());
   EXPECT_EQ(holderOf("a"), there) << "a node that is down may come back";
   ASSERT_TRUE(run(RemoveNode{MemberId(2)}).applied());
-  EXPECT_EQ(told(), (std::vector<std::string>{"released a", "ended node_removed"}));
+  EXPECT_EQ(emittedEvents(), (std::vector<std::string>{"released a", "ended node_removed"}));
   EXPECT_EQ(run(CreateSession{{.node = "node-2"}}).code, OutcomeCode::NotFound);
 }
 
@@ -138,7 +138,7 @@ TEST_F(SessionsAndLocks, ASessionEndsWhenACheckFailsThatItDependsOn) {
   const std::string only = begin({.node = "node-2"});
   lock("a", there);
   ASSERT_TRUE(run(status(2, NodeStatus::Down)).applied());
-  EXPECT_EQ(told(), (std::vector<std::string>{"released a", "ended check_failed"}));
+  EXPECT_EQ(emittedEvents(), (std::vector<std::string>{"released a", "ended check_failed"}));
   EXPECT_NE(state().sessions.find(only), nullptr);
   EXPECT_TRUE(state().sessionsByCheck.empty());
   EXPECT_EQ(run(CreateSession{{.node = "node-2", .checks = {"node"}}}).code, OutcomeCode::CheckFails);
@@ -159,7 +159,7 @@ TEST_F(SessionsAndLocks, ASessionEndsWithACheckOfAService) {
   ASSERT_TRUE(run(SetCheckStatuses{"node-1", {{"alive", CheckStatus::Warning, ""}}}).applied());
   EXPECT_EQ(holderOf("a"), alive);
   ASSERT_TRUE(run(SetCheckStatuses{"node-1", {{"alive", CheckStatus::Critical, ""}}}).applied());
-  EXPECT_EQ(told(), (std::vector<std::string>{"released a", "ended check_failed"}));
+  EXPECT_EQ(emittedEvents(), (std::vector<std::string>{"released a", "ended check_failed"}));
   EXPECT_EQ(run(CreateSession{{.node = "node-1", .checks = {"alive"}}}).code, OutcomeCode::CheckFails);
   ASSERT_TRUE(run(DeregisterService{"node-1", "web-1"}).applied());
   EXPECT_EQ(state().sessions.find(quick), nullptr) << "its check is there no more";

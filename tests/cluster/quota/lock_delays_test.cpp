@@ -39,13 +39,13 @@ class ManyLockDelays : public testing::Test {
   OutcomeCode acquire(const std::string& key, const std::string& session) {
     Command command;
     command.body = AcquireLock{key, "", session};
-    std::optional<DutyResult> told;
-    DutyAnswer respond = [&](Result<DutyResult> result) { told = result.value(); };
+    std::optional<DutyResult> received;
+    DutyAnswer respond = [&](Result<DutyResult> result) { received = result.value(); };
     if (const LocalRefusal refusal =
             leader_->acquire({encodeCommand(command)}, node_.loop.now() + 10s, respond))
-      told = refusal->value();
-    EXPECT_TRUE(cluster_.runUntil([&] { return told.has_value(); }));
-    return static_cast<OutcomeCode>(told.value_or(DutyResult()).outcomeCode);
+      received = refusal->value();
+    EXPECT_TRUE(cluster_.runUntil([&] { return received.has_value(); }));
+    return static_cast<OutcomeCode>(received.value_or(DutyResult()).outcomeCode);
   }
 
   ScriptedCluster cluster_;

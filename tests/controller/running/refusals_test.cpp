@@ -27,7 +27,7 @@ class LeaderRefusals : public testing::Test {
   Outcome write(SimNode& node, CommandBody body) {
     const auto result = std::make_shared<std::optional<WriteResult>>();
     node.coordinator().propose(std::move(body), {}, cluster_.scheduler().now() + 5s,
-                               [result](WriteResult told) { *result = std::move(told); });
+                               [result](WriteResult written) { *result = std::move(written); });
     EXPECT_TRUE(cluster_.runUntil([&] { return result->has_value(); }, 6s));
     return result->value_or(WriteResult()).outcome;
   }

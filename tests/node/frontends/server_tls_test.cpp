@@ -18,7 +18,7 @@ using testing::AllOf;
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-class ToldEvents final : public Log {
+class LoggedEvents final : public Log {
  public:
   bool enabled(LogLevel) const override { return true; }
   void write(LogLevel, std::string_view event, Fields) override { events.emplace_back(event); }
@@ -44,7 +44,7 @@ class ServerTls : public testing::Test {
   }
 
   test::TestAuthority authority_;
-  ToldEvents log_;
+  LoggedEvents log_;
 };
 
 TEST_F(ServerTls, IsThereOnlyWithACertificate) {

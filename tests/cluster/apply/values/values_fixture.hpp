@@ -40,10 +40,11 @@ class ValuesFixture : public StateFixture {
   }
   // Returns the changes of the last command, such as "set a", "deleted b" and "expired c".
   std::vector<std::string> changes() const {
-    std::vector<std::string> told;
+    std::vector<std::string> descriptions;
     for (const ValueChange& change : eventsOf<ValueChange>())
-      told.push_back(std::string(change.expired ? "expired" : toString(change.kind)) + " " + change.key);
-    return told;
+      descriptions.push_back(std::string(change.expired ? "expired" : toString(change.kind)) + " " +
+                             change.key);
+    return descriptions;
   }
 };
 
