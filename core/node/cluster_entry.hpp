@@ -41,7 +41,7 @@ class ClusterEntry {
   void fetchSnapshot(std::vector<MemberId> sources);
   void startConsensus(BootKind kind);
   void forgetFormerPeers();
-  // Stops everything that asks other nodes, or that could start the consensus.
+  // Stops the membership watch, the changes of plugins and the fetch of a snapshot, but not the joiner.
   void stopActivity();
 
   NodeBase& base_;

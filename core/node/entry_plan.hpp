@@ -1,7 +1,7 @@
 // Decides how a starting node gets into a cluster. The functions are pure, and any thread may call them.
 //
-// A wrong bootstrap creates a second, empty cluster that cannot be merged with the first. So a node that has
-// been a member, or that names other nodes, never bootstraps without asking.
+// A wrong bootstrap creates a second, empty cluster that cannot be merged with the first. So a node that
+// names other nodes asks them first, and a former member never bootstraps among its seeds.
 #pragma once
 
 #include <cstdint>
@@ -32,6 +32,8 @@ enum class EntryKind : std::uint8_t {
   Bootstrap,
 };
 
+// A node that has lost its log, and has neither seeds nor former peers, never gets here: Startup has refused
+// to start it.
 EntryKind chooseEntry(const EntryFacts& facts);
 
 // Returns whom the node `id` asks, and whether it may bootstrap. The caller adds the body and the asker.

@@ -240,8 +240,9 @@ void nodeIsReadmitted(ApplyStep& step, MemberId member) {
   changes.commit();
 }
 
-// Removing the node with a partition's last copy is the operator's consent to lose it
-// (docs/operate/manage.md, "Remove a node").
+// A removed node never returns, so a partition whose last copy it had stops waiting, and continues with the
+// best data that is left. Only an operator can cause that: DeadNodes removes no owner, and whyNotRemove()
+// demands consent for a last copy that is still readable.
 void nodeWasRemoved(ApplyStep& step, MemberId member, const NodeId& id) {
   CopyChanges changes(step, ChangeReason::NodeRemoved);
   changes.name(member, id);

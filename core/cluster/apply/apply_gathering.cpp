@@ -82,8 +82,8 @@ bool Gathering::isServed() const {
   return std::ranges::any_of(copies_.whole(), [this](MemberId member) { return state_.canServe(member); });
 }
 
-// Decides what a starting store's data is worth. A store with an offer stays an owner and keeps its data. One
-// without an offer copies the partition again if it is an owner, and otherwise drops it.
+// Records an offer if the data of a starting store may be needed. A store with an offer is an owner, and
+// keeps its data. A store that is no owner drops the partition.
 void Gathering::started(MemberId member, StoredData data, const PartitionMark* mark) {
   const bool hasData = mark != nullptr && mark->hasData();
   const bool complete = hasData && data == StoredData::Complete && mark->holding == Holding::Complete;

@@ -159,8 +159,8 @@ void PartitionCopies::confirm(MemberId member, LogIndex order) {
 
 // Chooses a successor when the data of the last in-sync owner is gone or unconfirmed. That is the owner that
 // was in sync most recently, even if it is down, because any other lacks more writes
-// (docs/reference/failover.md, "Offline partitions"). If there is none, the partition stays offline until the
-// operator promotes one.
+// (docs/reference/failover.md, "Offline partitions"). If there is none, no owner is in sync until a gathering
+// or a promotion chooses one.
 void PartitionCopies::replaceLastWhole(LogIndex order) {
   if (succession_ == Succession::Proven) {
     if (earlier_.empty()) return;
