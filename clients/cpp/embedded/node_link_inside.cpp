@@ -17,11 +17,11 @@ constexpr Duration kProposalLimit = 10s;
 // cannot be removed.
 class Relay final : public ClusterObserver {
  public:
-  explicit Relay(NodeLink::News news) : news_(std::move(news)) {}
+  explicit Relay(NodeLink::MapListener onMap) : onMap_(std::move(onMap)) {}
   // After this call, no callback of the store runs.
   void end() {
     const std::lock_guard lock(mutex_);
-    news_ = nullptr;
+    onMap_ = nullptr;
   }
   void onState(const ClusterState& state, Events) override {
     const std::lock_guard lock(mutex_);
@@ -32,25 +32,25 @@ class Relay final : public ClusterObserver {
 
   // Completes a call. The current state is forwarded first, because the node's own notification may come
   // later.
-  void answer(const NodeLink::Told& told, RunningNode& node, bool done, const std::string& reason) {
+  void complete(const NodeLink::Done& onDone, RunningNode& node, bool done, const std::string& reason) {
     const std::lock_guard lock(mutex_);
-    if (!news_) return;
+    if (!onMap_) return;
     if (done) publishMap(*node.cluster().reader.state());
-    told(done, reason);
+    onDone(done, reason);
   }
 
  private:
   void publishMap(const ClusterState& state) {
-    if (state.topologyIndex <= publishedIndex_ || !news_) return;
+    if (state.topologyIndex <= publishedIndex_ || !onMap_) return;
     publishedIndex_ = state.topologyIndex;
     map_ = ownershipOf(state, map_);
-    news_(map_);
+    onMap_(map_);
   }
 
   std::mutex mutex_;
-  NodeLink::News news_;      // guarded by mutex_
-  LogIndex publishedIndex_;  // guarded by mutex_
-  OwnershipMap map_;         // guarded by mutex_
+  NodeLink::MapListener onMap_;  // guarded by mutex_
+  LogIndex publishedIndex_;      // guarded by mutex_
+  OwnershipMap map_;             // guarded by mutex_
 };
 
 class LinkInside final : public NodeLink {
@@ -61,8 +61,8 @@ class LinkInside final : public NodeLink {
   }
 
   MemberId self() const override { return node_.coordinator().self(); }
-  void follow(News news) override {
-    relay_ = std::make_shared<Relay>(std::move(news));
+  void follow(MapListener onMap) override {
+    relay_ = std::make_shared<Relay>(std::move(onMap));
     node_.addObserver(relay_);
   }
   std::optional<ClusterNode> nodeOf(MemberId member) const override {
@@ -71,35 +71,35 @@ class LinkInside final : public NodeLink {
     return record != nullptr ? std::optional(publicNode(*record)) : std::nullopt;
   }
 
-  void report(StoreReport report, Told told) override {
+  void report(StoreReport report, Done onDone) override {
     std::optional<Idempotency> idempotency;
     if (std::string key = startKey_->of(report); !key.empty()) idempotency = {std::move(key), {}};
     const auto key = idempotency ? startKey_ : nullptr;
     node_.cluster().proposer.propose(
         std::visit([](auto& command) { return CommandBody(std::move(command)); }, report),
         {node_.loop().now() + kProposalLimit, std::move(idempotency)},
-        [relay = relay_, &node = node_, told = std::move(told),
+        [relay = relay_, &node = node_, onDone = std::move(onDone),
          key](const facade::Answer<Outcome>& response) {
           if (response && key) key->decided();
-          relay->answer(told, node, response && response.value().applied(),
-                        response ? response.value().message : response.failure().message);
+          relay->complete(onDone, node, response && response.value().applied(),
+                          response ? response.value().message : response.failure().message);
         });
   }
-  void refresh(Told told) override {
-    relay_->answer(told, node_, node_.cluster().reader.state()->exists(),
-                   "this node is not yet part of a cluster");
+  void refresh(Done onDone) override {
+    relay_->complete(onDone, node_, node_.cluster().reader.state()->exists(),
+                     "this node is not yet part of a cluster");
   }
-  void catchUp(Duration limit, Told told) override {
+  void catchUp(Duration limit, Done onDone) override {
     node_.cluster().proposer.readBarrier(
-        node_.loop().now() + limit,
-        [relay = relay_, &node = node_, told = std::move(told)](const facade::Answer<LogIndex>& response) {
-          relay->answer(told, node, response.ok(), response ? "" : response.failure().message);
+        node_.loop().now() + limit, [relay = relay_, &node = node_,
+                                     onDone = std::move(onDone)](const facade::Answer<LogIndex>& response) {
+          relay->complete(onDone, node, response.ok(), response ? "" : response.failure().message);
         });
   }
-  void confirmInSync(Told told) override {
+  void confirmInSync(Done onDone) override {
     const std::string reason =
         facade::whyApplicationIsNotInSync(*node_.cluster().reader.state(), node_.cluster().local.node());
-    told(reason.empty(), reason);
+    onDone(reason.empty(), reason);
   }
   void heartbeat(std::uint64_t run) override { node_.cluster().local.storeHeartbeat(run); }
   Log& log() override { return node_.log(); }

@@ -47,12 +47,12 @@ class CallbackLog final : public Log {
 
 struct ShardedStore::Parts final : StoreData, StorePorts {
   Parts(std::unique_ptr<NodeLink> given, StoreFunctions functionsGiven, StoreOptions chosen)
-      : home(std::move(given)),
+      : link(std::move(given)),
         functions(std::move(functionsGiven)),
         options(std::move(chosen)),
         requests(options),
-        rules(loop.loop(), home->self(), loop.loop().random64() | 1, *this, *this) {
-    home->follow([this](const OwnershipMap& map) {
+        rules(loop.loop(), link->self(), loop.loop().random64() | 1, *this, *this) {
+    link->follow([this](const OwnershipMap& map) {
       const std::lock_guard lock(ownersMutex);
       newestOwners = map.partitions;
       loop.loop().post([this, map] { rules.follow(map); });
@@ -81,7 +81,7 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
 
   void send(MemberId to, const StoreRequest& request, Replied replied) override {
     auto response = std::make_shared<Replied>(std::move(replied));
-    const auto node = home->nodeOf(to);
+    const auto node = link->nodeOf(to);
     const auto reply = [this, response](const std::optional<std::string>& bytes) {
       loop.loop().post(
           [response, reply = bytes ? decodeStoreReply(*bytes) : std::nullopt] { (*response)(reply); });
@@ -94,15 +94,15 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
 
   // Returns nothing if the source has failed, or the order has ended, while the copy was queued.
   std::optional<ClusterNode> sourceOfCopy(PartitionId partition, MemberId from) {
-    std::optional<ClusterNode> node = home->nodeOf(from);
+    std::optional<ClusterNode> node = link->nodeOf(from);
     const std::lock_guard lock(ownersMutex);
     if (!node || node->status == "down" || partition.value >= newestOwners.size()) return std::nullopt;
     const PartitionOwnership& now = newestOwners[partition.value];
     return now.isSource(from) && !now.filling.empty() ? node : std::nullopt;
   }
 
-  void copy(PartitionId partition, MemberId from, Told told) override {
-    auto response = std::make_shared<Told>(std::move(told));
+  void copy(PartitionId partition, MemberId from, Done onDone) override {
+    auto response = std::make_shared<Done>(std::move(onDone));
     const bool taken = copies.tryRun([this, partition, from, response] {
       const auto node = sourceOfCopy(partition, from);
       std::string problem;
@@ -119,16 +119,16 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
     if (!taken) loop.loop().post([response] { (*response)(false); });
   }
 
-  void report(StoreReport report, Told told) override {
-    home->report(std::move(report), onLoop(std::move(told)));
+  void report(StoreReport report, Done onDone) override {
+    link->report(std::move(report), onLoop(std::move(onDone)));
   }
-  void refresh(Told told) override { home->refresh(onLoop(std::move(told))); }
-  void heartbeat(std::uint64_t run) override { home->heartbeat(run); }
-  Log& log() override { return callbackLog ? *callbackLog : home->log(); }
-  void catchUp(Told told) override { home->catchUp(options.timeout, onLoop(std::move(told))); }
+  void refresh(Done onDone) override { link->refresh(onLoop(std::move(onDone))); }
+  void heartbeat(std::uint64_t run) override { link->heartbeat(run); }
+  Log& log() override { return callbackLog ? *callbackLog : link->log(); }
+  void catchUp(Done onDone) override { link->catchUp(options.timeout, onLoop(std::move(onDone))); }
 
-  NodeLink::Told onLoop(Told told) {
-    return [this, answer = std::make_shared<Told>(std::move(told))](bool done, const std::string& reason) {
+  NodeLink::Done onLoop(Done onDone) {
+    return [this, answer = std::make_shared<Done>(std::move(onDone))](bool done, const std::string& reason) {
       loop.loop().post([this, answer, done, reason] {
         if (!done) lastRefusal = reason;
         (*answer)(done);
@@ -150,7 +150,7 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
     StoreResult result = waitFor(response);
     if (result.thrown) std::rethrow_exception(result.thrown);
     if (result.code == StoreResult::Code::NotPrimary)
-      throw NotPrimary(home->nodeOf(result.primary), result.reason);
+      throw NotPrimary(link->nodeOf(result.primary), result.reason);
     if (result.code == StoreResult::Code::Done) return result;
     throw StoreError(
         result.reason.empty() ? "an owner did not respond in time, or others own the key now" : result.reason,
@@ -187,7 +187,7 @@ struct ShardedStore::Parts final : StoreData, StorePorts {
   RunningLoop loop;  // The loop outlives everything that posts to it.
   std::mutex ownersMutex;
   SharedArray<PartitionOwnership> newestOwners;  // guarded by ownersMutex
-  const std::unique_ptr<NodeLink> home;
+  const std::unique_ptr<NodeLink> link;
   const StoreFunctions functions;
   const StoreOptions options;
   const std::unique_ptr<Log> callbackLog = options.log ? std::make_unique<CallbackLog>(options.log) : nullptr;
@@ -226,8 +226,11 @@ void ShardedStore::start(StoreHistory history, Duration limit) {
   if (history == StoreHistory::FromFile && path.empty())
     throw StoreError("StoreHistory::FromFile needs StoreOptions::historyFile", 0);
   if (history == StoreHistory::Complete) return parts_->start(StoreClaim::Complete, limit);
+  // The file vouches only for the data that it was created with, and that may have been wiped without it.
   if (history == StoreHistory::FromFile && hasFile)
     return parts_->start(StoreClaim::CompleteUnlessWiped, limit);
+  // The file is created again when the cluster has accepted the start. After a crash before that, the store
+  // must not claim to be complete (rule CompleteOnlyWithAllWrites).
   if (hasFile) HistoryFile(path).remove();
   parts_->handsOverAtEnd = path.empty();
   parts_->start(StoreClaim::Incomplete, limit);
@@ -235,7 +238,7 @@ void ShardedStore::start(StoreHistory history, Duration limit) {
 
 bool ShardedStore::waitInSync(Node::WaitLimit limit) {
   parts_->refuseAfterFork();
-  return awaitStoreInSync(parts_->loop.loop(), parts_->rules, *parts_->home, limit.value);
+  return awaitStoreInSync(parts_->loop.loop(), parts_->rules, *parts_->link, limit.value);
 }
 
 bool ShardedStore::stop(Node::WaitLimit limit) {
@@ -248,7 +251,7 @@ std::optional<ClusterNode> ShardedStore::primaryOf(const std::string& key) const
   parts_->refuseAfterFork();
   MemberId primary;
   parts_->loop.call([&] { primary = parts_->rules.primaryOf(key); });
-  return parts_->home->nodeOf(primary);
+  return parts_->link->nodeOf(primary);
 }
 
 void ShardedStore::set(const std::string& key, const std::string& bytes) {
@@ -304,12 +307,12 @@ std::optional<std::string> ShardedStore::update(const std::string& key, const Up
 
 std::string ShardedStore::answer(const std::string& request) {
   parts_->refuseAfterFork();
-  auto question = decodeStoreRequest(request);
-  if (!question) return encode(StoreReply{StoreReply::Code::NotReady, {}});
+  auto decoded = decodeStoreRequest(request);
+  if (!decoded) return encode(StoreReply{StoreReply::Code::NotReady, {}});
   auto promise = std::make_shared<std::promise<std::string>>();
   auto reply = promise->get_future();
-  parts_->loop.loop().post([this, promise, question = std::move(*question)]() mutable {
-    parts_->rules.receive(std::move(question),
+  parts_->loop.loop().post([this, promise, decoded = std::move(*decoded)]() mutable {
+    parts_->rules.receive(std::move(decoded),
                           [promise](const StoreReply& response) { promise->set_value(encode(response)); });
   });
   return waitFor(reply);

@@ -15,28 +15,30 @@ bool allDone(const std::vector<std::optional<StoreReply>>& replies) {
 }  // namespace
 
 void ClientRules::write(std::string key, std::optional<std::string> bytes, Done done) {
-  attempt(std::make_shared<Call>(Call{std::move(key), true, std::move(bytes), std::move(done)}));
+  attempt(std::make_shared<Call>(
+      Call{.key = std::move(key), .writes = true, .bytes = std::move(bytes), .done = std::move(done)}));
 }
 
 void ClientRules::read(std::string key, Done done) {
-  attempt(std::make_shared<Call>(Call{std::move(key), false, {}, std::move(done)}));
+  attempt(std::make_shared<Call>(
+      Call{.key = std::move(key), .writes = false, .bytes = {}, .done = std::move(done)}));
 }
 
-void ClientRules::again(const Shared& call) {
+void ClientRules::retry(const Shared& call) {
   ports_.retry([this, call](bool inTime) { inTime ? attempt(call) : call->done({false, call->value}); });
 }
 
 void ClientRules::attempt(const Shared& call) {
   ports_.ownersOf(call->key, [this, call](std::optional<OwnersOfKey> owners) {
-    if (!owners || owners->nodes.empty()) return again(call);
-    const StoreRequest question{StoreRequest::Kind::Read, owners->partition, owners->epoch, call->key};
-    ports_.ask(owners->nodes, question, [this, call, owners = *owners](const Answers& replies) {
-      allDone(replies) ? found(call, owners, replies) : again(call);
+    if (!owners || owners->nodes.empty()) return retry(call);
+    const StoreRequest request{StoreRequest::Kind::Read, owners->partition, owners->epoch, call->key};
+    ports_.ask(owners->nodes, request, [this, call, owners = *owners](const Answers& replies) {
+      allDone(replies) ? onReadReplies(call, owners, replies) : retry(call);
     });
   });
 }
 
-void ClientRules::found(const Shared& call, const OwnersOfKey& owners, const Answers& replies) {
+void ClientRules::onReadReplies(const Shared& call, const OwnersOfKey& owners, const Answers& replies) {
   std::optional<VersionedValue> newest;
   for (const auto& reply : replies)
     if (reply->value && (!newest || reply->value->version > newest->version)) newest = reply->value;
@@ -60,7 +62,7 @@ void ClientRules::found(const Shared& call, const OwnersOfKey& owners, const Ans
 void ClientRules::keep(const Shared& call, const OwnersOfKey& owners, const VersionedValue& value) {
   ports_.ask(owners.nodes, {StoreRequest::Kind::Keep, owners.partition, owners.epoch, call->key, value},
              [this, call, value](const Answers& replies) {
-               allDone(replies) ? call->done({true, value}) : again(call);
+               allDone(replies) ? call->done({true, value}) : retry(call);
              });
 }
 

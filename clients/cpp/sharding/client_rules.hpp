@@ -26,12 +26,12 @@ class ClientPorts {
   using Replies = UniqueFunction<void(std::vector<std::optional<StoreReply>>)>;
 
   virtual ~ClientPorts() = default;
-  virtual void ownersOf(const std::string& key, Owners told) = 0;
+  virtual void ownersOf(const std::string& key, Owners onOwners) = 0;
   // Sends `request` to all `nodes` concurrently. The replies are in the order of `nodes`, and empty for a
   // store that did not respond.
   virtual void ask(const std::vector<std::string>& nodes, const StoreRequest& request, Replies replied) = 0;
-  // Calls `again` after a short pause, with false if the call's time is over.
-  virtual void retry(UniqueFunction<void(bool)> again) = 0;
+  // Calls `resume` after a short pause, with false if the call's time is over.
+  virtual void retry(UniqueFunction<void(bool)> resume) = 0;
 };
 
 // ClientRules runs reads and writes through ClientPorts, and retries them until their time is over. It is not
@@ -66,8 +66,8 @@ class ClientRules {
   using Answers = std::vector<std::optional<StoreReply>>;
 
   void attempt(const Shared& call);
-  void again(const Shared& call);
-  void found(const Shared& call, const OwnersOfKey& owners, const Answers& replies);
+  void retry(const Shared& call);
+  void onReadReplies(const Shared& call, const OwnersOfKey& owners, const Answers& replies);
   void keep(const Shared& call, const OwnersOfKey& owners, const VersionedValue& value);
 
   ClientPorts& ports_;

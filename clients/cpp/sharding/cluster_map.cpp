@@ -11,7 +11,7 @@ namespace clusterkit {
 namespace {
 
 // An unknown state, from a later version, is treated as if the cluster did not know the store.
-StoreStanding parseStanding(const JsonBody& json) {
+StoreStatus parseStoreStatus(const JsonBody& json) {
   return {parseStoreState(json.requiredText("state")).value_or(StoreState::Awaited),
           parseHex64(json.text("run").value_or("")).value_or(0), LogIndex(json.number("start").value_or(0)),
           json.text("problem").value_or("")};
@@ -64,7 +64,7 @@ void ClusterMapReader::takeNodes(ClusterMap& next, const MapUpdate& update, cons
   next.ownership.tracksStores = body.has("stores");
   next.ownership.stores.clear();
   for (const JsonBody& store : body.objects("stores"))
-    next.ownership.stores[memberOf(store.requiredText("node"))] = parseStanding(store);
+    next.ownership.stores[memberOf(store.requiredText("node"))] = parseStoreStatus(store);
 }
 
 PartitionOwnership ClusterMapReader::ownershipOf(const JsonBody& json) {

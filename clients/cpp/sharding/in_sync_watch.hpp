@@ -40,9 +40,14 @@ class InSyncWatch {
     Backoff backoff;
   };
 
+  enum class Sync : std::uint8_t { Lost, Regained };
+
+  Owners countSilence(const Ticks& waits);
+  void reportLate(Owners late);
+  void probeOutOfSyncOwners();
   bool isClosed(MemberId owner) const;
   bool isCatchingUp(MemberId owner) const;
-  void report(MemberId owner, bool inSync);
+  void report(MemberId owner, Sync sync);
   void probe(MemberId owner, PartitionId partition);
 
   EventLoop& loop_;

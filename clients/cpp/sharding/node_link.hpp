@@ -16,28 +16,28 @@
 namespace clusterkit {
 
 // NodeLink may be called from any thread, and its callbacks run on any thread, possibly inside the call. Each
-// Told is called once, unless the link is destroyed first.
+// `onDone` is called once, unless the link is destroyed first.
 class NodeLink {
  public:
-  using News = std::function<void(const OwnershipMap&)>;
+  using MapListener = std::function<void(const OwnershipMap&)>;
   // If `done` is false, `reason` says why.
-  using Told = std::function<void(bool done, const std::string& reason)>;
+  using Done = std::function<void(bool done, const std::string& reason)>;
 
   virtual ~NodeLink() = default;
   virtual MemberId self() const = 0;
-  // Passes the current map to `news`, and then each newer one. Call it once, before the requests below.
-  virtual void follow(News news) = 0;
+  // Passes the current map to `onMap`, and then each newer one. Call it once, before the requests below.
+  virtual void follow(MapListener onMap) = 0;
   virtual std::optional<ClusterNode> nodeOf(MemberId member) const = 0;
 
-  // These three work like their namesakes in StorePorts. Before one of them reports `done`, `news` has
+  // These three work like their namesakes in StorePorts. Before one of them reports `done`, `onMap` has
   // received a map that includes its result.
-  virtual void report(StoreReport report, Told told) = 0;
-  virtual void refresh(Told told) = 0;
-  virtual void catchUp(Duration limit, Told told) = 0;
+  virtual void report(StoreReport report, Done onDone) = 0;
+  virtual void refresh(Done onDone) = 0;
+  virtual void catchUp(Duration limit, Done onDone) = 0;
 
   // Asks whether the node regards its store as in sync. Unlike the store, it knows of partitions that are
   // about to arrive. A node that cannot judge that agrees.
-  virtual void confirmInSync(Told told) = 0;
+  virtual void confirmInSync(Done onDone) = 0;
   virtual void heartbeat(std::uint64_t run) = 0;
   // Returns the node's log, or for a node in another process a log on standard error.
   virtual Log& log() = 0;

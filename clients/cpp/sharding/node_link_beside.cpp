@@ -19,7 +19,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto kNodeAway = 200ms;  // This pause follows a failed poll.
+constexpr auto kPollRetry = 200ms;  // This pause follows a failed poll.
 constexpr http::ClientTimeouts kPollTimeouts{.connect = 1000ms, .answer = 35'000ms, .whole = 40'000ms};
 constexpr http::ClientTimeouts kRequest{.connect = 1000ms, .answer = 12'000ms, .whole = 15'000ms};
 constexpr http::ClientTimeouts kHeartbeat{.connect = 1000ms, .answer = 1000ms, .whole = 1500ms};
@@ -61,13 +61,13 @@ class LinkBeside final : public NodeLink {
     }
     changed_.notify_all();
     if (watcher_.joinable()) watcher_.join();
-    heart_.finish();
+    heartbeatWorker_.finish();
     workers_.finish();
   }
 
   MemberId self() const override { return self_; }
-  void follow(News news) override {
-    news_ = std::move(news);
+  void follow(MapListener onMap) override {
+    onMap_ = std::move(onMap);
     watcher_ = std::thread([this] { watch(); });
   }
   std::optional<ClusterNode> nodeOf(MemberId member) const override {
@@ -75,21 +75,21 @@ class LinkBeside final : public NodeLink {
     return map_.nodeOf(member);
   }
 
-  void report(StoreReport report, Told told) override {
-    run([this, report = std::move(report), told = std::move(told)](http::HttpClient& client) {
-      runAndReport(told, [&] { post(client, report); });
+  void report(StoreReport report, Done onDone) override {
+    run([this, report = std::move(report), onDone = std::move(onDone)](http::HttpClient& client) {
+      runAndReport(onDone, [&] { post(client, report); });
     });
   }
-  void refresh(Told told) override {
-    run([this, told = std::move(told)](http::HttpClient& client) {
-      runAndReport(told, [&] { readMap(client); });
+  void refresh(Done onDone) override {
+    run([this, onDone = std::move(onDone)](http::HttpClient& client) {
+      runAndReport(onDone, [&] { readMap(client); });
     });
   }
 
   // A node before version 0.7 refuses the parameter.
-  void confirmInSync(Told told) override {
-    run([told = std::move(told)](http::HttpClient& client) {
-      runAndReport(told, [&] {
+  void confirmInSync(Done onDone) override {
+    run([onDone = std::move(onDone)](http::HttpClient& client) {
+      runAndReport(onDone, [&] {
         const http::ClientAnswer response = client.get("/readyz?store=true");
         if (response.status != 200 && response.status != 400) throw std::runtime_error(response.body);
       });
@@ -99,13 +99,13 @@ class LinkBeside final : public NodeLink {
   // Heartbeats have their own thread, because other requests may wait long. Those other requests also report
   // a node that is down.
   void heartbeat(std::uint64_t applicationRun) override {
-    heart_.tryRun([this, applicationRun] {
+    heartbeatWorker_.tryRun([this, applicationRun] {
       try {
         const StoreReportRequest request = heartbeatRequest(nodeId_, applicationRun);
-        const http::ClientAnswer response = heartClient_.post(request.target, request.body);
+        const http::ClientAnswer response = heartbeatClient_.post(request.target, request.body);
         if (response.status != 200) return;
-        const bool isNews = std::exchange(lastBeat_, response.body) != response.body;
-        if (mapIsOld_.exchange(false) || isNews)
+        const bool hasChanged = std::exchange(lastHeartbeatReply_, response.body) != response.body;
+        if (mapIsOld_.exchange(false) || hasChanged)
           refresh([this](bool done, const std::string&) { mapIsOld_ = mapIsOld_ || !done; });
       } catch (const std::exception&) {
         mapIsOld_ = true;
@@ -115,17 +115,17 @@ class LinkBeside final : public NodeLink {
   Log& log() override { return log_; }
 
   // All callers that are waiting when a worker begins share its result.
-  void catchUp(Duration, Told told) override {
+  void catchUp(Duration, Done onDone) override {
     {
       const std::lock_guard lock(mutex_);
-      behind_.push_back(std::move(told));
-      if (behind_.size() > 1) return;
+      catchUpCallers_.push_back(std::move(onDone));
+      if (catchUpCallers_.size() > 1) return;
     }
     run([this](http::HttpClient& client) {
-      std::vector<Told> waiting;
+      std::vector<Done> waiting;
       {
         const std::lock_guard lock(mutex_);
-        waiting.swap(behind_);
+        waiting.swap(catchUpCallers_);
       }
       bool done = false;
       std::string reason;
@@ -138,7 +138,7 @@ class LinkBeside final : public NodeLink {
         done = false;
         reason = error.what();
       }
-      for (const Told& one : waiting) one(done, reason);
+      for (const Done& one : waiting) one(done, reason);
     });
   }
 
@@ -154,13 +154,13 @@ class LinkBeside final : public NodeLink {
     while (!workers_.tryRun(task)) std::this_thread::yield();  // The queue is full.
   }
 
-  static void runAndReport(const Told& told, const std::function<void()>& work) {
+  static void runAndReport(const Done& onDone, const std::function<void()>& work) {
     try {
       work();
     } catch (const std::exception& error) {
-      return told(false, error.what());
+      return onDone(false, error.what());
     }
-    told(true, "");
+    onDone(true, "");
   }
 
   void post(http::HttpClient& client, const StoreReport& report) {
@@ -191,7 +191,7 @@ class LinkBeside final : public NodeLink {
       const std::lock_guard lock(mutex_);
       map_ = reader_.map();
     }
-    news_(reader_.map().ownership);
+    onMap_(reader_.map().ownership);
   }
 
   // Waits for changes without blocking readMap(). If that has updated the map meanwhile, the response is
@@ -229,7 +229,7 @@ class LinkBeside final : public NodeLink {
         // The node is down, stalled or in no cluster. The store's own calls report that.
       }
       std::unique_lock lock(mutex_);
-      changed_.wait_for(lock, kNodeAway, [this] { return ends_; });
+      changed_.wait_for(lock, kPollRetry, [this] { return ends_; });
     }
   }
 
@@ -238,21 +238,21 @@ class LinkBeside final : public NodeLink {
   const std::string nodeId_;
   ClusterMapReader reader_;  // guarded by refreshing_
   const MemberId self_;
-  News news_;
+  MapListener onMap_;
   const std::shared_ptr<http::AbortSwitch> abort_ = std::make_shared<http::AbortSwitch>();
   std::mutex refreshing_;
   StartKey startKey_;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  bool ends_ = false;         // guarded by mutex_
-  ClusterMap map_;            // guarded by mutex_
-  std::vector<Told> behind_;  // guarded by mutex_
+  bool ends_ = false;                 // guarded by mutex_
+  ClusterMap map_;                    // guarded by mutex_
+  std::vector<Done> catchUpCallers_;  // guarded by mutex_
   LineLog log_{{}};
-  // Only the thread of heart_ uses heartClient_ and lastBeat_.
-  http::HttpClient heartClient_{address_, kHeartbeat, abort_, access_};
-  std::string lastBeat_;
+  // Only the thread of heartbeatWorker_ uses the next two members.
+  http::HttpClient heartbeatClient_{address_, kHeartbeat, abort_, access_};
+  std::string lastHeartbeatReply_;
   std::atomic<bool> mapIsOld_{false};
-  ThreadWorkers heart_{{.threads = 1, .queued = 1}};
+  ThreadWorkers heartbeatWorker_{{.threads = 1, .queued = 1}};
   ThreadWorkers workers_{{.threads = 4, .queued = 65'536}};
   std::thread watcher_;
 };

@@ -34,7 +34,7 @@ NodeId OwnershipMap::idOf(MemberId member) const {
   return found != nodes.end() ? found->second : NodeId();
 }
 
-const StoreStanding* OwnershipMap::storeOf(MemberId member) const {
+const StoreStatus* OwnershipMap::storeOf(MemberId member) const {
   const auto found = stores.find(member);
   return found != stores.end() ? &found->second : nullptr;
 }

@@ -37,8 +37,8 @@ struct PartitionOwnership {
   friend bool operator==(const PartitionOwnership&, const PartitionOwnership&) = default;
 };
 
-// StoreStanding is what the cluster knows about a store.
-struct StoreStanding {
+// StoreStatus is what the cluster knows about a store.
+struct StoreStatus {
   StoreState state = StoreState::Running;
   std::uint64_t run = 0;
   LogIndex start = {};
@@ -55,14 +55,14 @@ struct OwnershipMap {
   std::map<MemberId, NodeId> nodes = {};
   // The cluster has feature level 2 or higher.
   bool tracksStores = false;
-  std::map<MemberId, StoreStanding> stores = {};
+  std::map<MemberId, StoreStatus> stores = {};
 
   // A map of another cluster counts as newer, because the node now belongs to that cluster.
   bool isNewerThan(const OwnershipMap& other) const;
   // Returns an empty id for an unknown member.
   NodeId idOf(MemberId member) const;
   // Returns null if the cluster knows no store of this member.
-  const StoreStanding* storeOf(MemberId member) const;
+  const StoreStatus* storeOf(MemberId member) const;
 };
 
 // Extracts the map from the state of an existing cluster. If `known` is the result for an earlier state, only

@@ -54,7 +54,7 @@ struct OwnersClient final : ClientPorts {
   }
 
   // The map is requested again only after a failure.
-  void ownersOf(const std::string& key, Owners told) override {
+  void ownersOf(const std::string& key, Owners onOwners) override {
     const auto& partitions = map.ownership.partitions;
     for (std::size_t i = 0; i < nodes.size() && mapIsStale; ++i) {
       try {
@@ -66,14 +66,14 @@ struct OwnersClient final : ClientPorts {
         next = (next + 1) % nodes.size();
       }
     }
-    if (mapIsStale) return told(std::nullopt);
+    if (mapIsStale) return onOwners(std::nullopt);
     const PartitionId partition = partitionOfKey(key, static_cast<std::uint32_t>(partitions.size()));
     const PartitionOwnership& known = partitions[partition.value];
     OwnersOfKey owners{partition, known.epoch, {}};
     for (const MemberId member : known.whole) owners.nodes.push_back(map.ownership.idOf(member));
     for (const FillingOwner& copier : known.filling)
       owners.nodes.push_back(map.ownership.idOf(copier.member));
-    told(std::move(owners));
+    onOwners(std::move(owners));
   }
 
   void ask(const std::vector<std::string>& owners, const StoreRequest& asked, Replies replied) override {
@@ -96,7 +96,7 @@ struct OwnersClient final : ClientPorts {
     replied(std::move(replies));
   }
 
-  void retry(UniqueFunction<void(bool)> again) override { nextAttempt = std::move(again); }
+  void retry(UniqueFunction<void(bool)> resume) override { nextAttempt = std::move(resume); }
 
   // Every port above completes before it returns, so an attempt is over when the rules return.
   template <class Ask>
@@ -105,11 +105,11 @@ struct OwnersClient final : ClientPorts {
     lastProblem.clear();
     ClientRules::Result result;
     ask([&result](ClientRules::Result response) { result = std::move(response); });
-    while (auto again = std::exchange(nextAttempt, nullptr)) {
+    while (auto resume = std::exchange(nextAttempt, nullptr)) {
       mapIsStale = true;
       moveOn();
       std::this_thread::sleep_for(kPause);
-      again(std::chrono::steady_clock::now() < until);
+      resume(std::chrono::steady_clock::now() < until);
     }
     if (!result.done)
       throw StoreError("the owners of the key did not all respond in time" + lastProblem, 0,

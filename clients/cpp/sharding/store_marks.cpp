@@ -73,9 +73,10 @@ std::optional<StoredMark> parseMark(PartitionId partition, std::string_view text
   return std::nullopt;
 }
 
+// Decides what the store claims to hold of each partition (protocol.md, "Marks").
 void StoreMarks::readAll() {
   std::vector<std::optional<StoredMark>> marks(map_.partitions.size());
-  blind_ = false;
+  unreadable_ = false;
   for (std::uint32_t p = 0; p < marks.size(); ++p) {
     const PartitionId partition(p);
     try {
@@ -83,22 +84,26 @@ void StoreMarks::readAll() {
       if (value) marks[p] = parseMark(partition, value->version.writer);
     } catch (const std::exception& error) {
       data_.logThrown("read", partition, error.what());
-      if (accepted_ || p > 0) throw;
-      blind_ = true;
+      // An application that rejects the keys of marks fails at the first one, and runs without marks. Any
+      // other failure is a fault, and a list with only some marks would hide data from the cluster.
+      const bool mayRejectMarks = p == 0 && !storesMarks_;
+      if (!mayRejectMarks) throw;
+      unreadable_ = true;
       break;
     }
     if (!marks[p]) continue;
-    accepted_ = true;
-    if (marks[p]->author != map_.idOf(self_))
-      marks[p]->mark.holding = Holding::Partial;  // rule CopiedMarkIsPartial
+    storesMarks_ = true;
+    // A mark of another node came with a copy, which may have ended halfway.
+    const bool isCopied = marks[p]->author != map_.idOf(self_);
+    if (isCopied) marks[p]->mark.holding = Holding::Partial;  // rule CopiedMarkIsPartial
   }
   marks_ = std::move(marks);
-  if (partialIsDue_) markAllPartial();
+  if (mustMarkPartial_) markAllPartial();
 }
 
-bool StoreMarks::seesAgain() try {
-  if (blind_) data_.unwatched().read(PartitionId(0), markKey(PartitionId(0)));
-  return blind_;
+bool StoreMarks::areReadableAgain() try {
+  if (unreadable_) data_.unwatched().read(PartitionId(0), markKey(PartitionId(0)));
+  return unreadable_;
 } catch (const std::exception&) {
   return false;  // The failure is the same as before, and was logged then.
 }
@@ -124,7 +129,7 @@ const PartitionMark* StoreMarks::find(PartitionId partition) const {
   return stored ? &stored->mark : nullptr;
 }
 
-StoredMark StoreMarks::present(PartitionId partition, Holding holding) const {
+StoredMark StoreMarks::markForCurrentEpoch(PartitionId partition, Holding holding) const {
   const PartitionOwnership& now = map_.partitions[partition.value];
   StoredMark stored{{partition, map_.cluster, now.epoch, {}, holding},
                     static_cast<std::uint32_t>(map_.partitions.size()),
@@ -136,52 +141,63 @@ StoredMark StoreMarks::present(PartitionId partition, Holding holding) const {
 
 bool StoreMarks::isCurrent(PartitionId partition) const {
   const PartitionMark* known = find(partition);
-  const PartitionMark now = present(partition, Holding::Complete).mark;
-  return known != nullptr && known->cluster == now.cluster && known->holding == now.holding &&
-         std::ranges::is_permutation(known->whole, now.whole) &&
-         std::ranges::is_permutation(known->filling, now.filling);
+  const PartitionMark now = markForCurrentEpoch(partition, Holding::Complete).mark;
+  if (known == nullptr) return false;
+  // The epoch may be older. mark() renews it before the store acts in a new one (rule MarkBeforeNewEpoch).
+  const bool hasSameOwners = std::ranges::is_permutation(known->whole, now.whole) &&
+                             std::ranges::is_permutation(known->filling, now.filling);
+  return known->cluster == now.cluster && known->holding == Holding::Complete && hasSameOwners;
 }
 
 void StoreMarks::mark(PartitionId partition, Holding holding) {
   const PartitionMark* known = find(partition);
   const bool isThere = known != nullptr && known->epoch == map_.partitions[partition.value].epoch &&
                        known->cluster == map_.cluster && known->holding == holding;
-  if (!isThere) write(present(partition, holding));
+  if (!isThere) write(markForCurrentEpoch(partition, holding));
 }
 
-void StoreMarks::doubt(PartitionId partition) {
+bool StoreMarks::tryToMark(PartitionId partition) try {
+  mark(partition);
+  return true;
+} catch (const std::exception&) {
+  return false;
+}
+
+void StoreMarks::assumePartial(PartitionId partition) {
   if (partition.value >= marks_.size()) return;
   if (auto& stored = marks_[partition.value]) stored->mark.holding = Holding::Partial;
 }
 
+// Each mark keeps its epoch and owners, so it still shows the cluster which stores had the newest data.
 void StoreMarks::markAllPartial() {
   for (auto stored : marks_) {
     if (!stored || stored->mark.holding != Holding::Complete) continue;
     stored->mark.holding = Holding::Partial;
     write(*stored);
   }
-  partialIsDue_ = blind_;
+  mustMarkPartial_ = unreadable_;
 }
 
 void StoreMarks::renewOne() {
   const auto found = std::ranges::find_if(marks_, [](const auto& stored) { return stored.has_value(); });
-  if (found != marks_.end() && accepted_) write(StoredMark(**found));
+  if (found != marks_.end() && storesMarks_) write(StoredMark(**found));
 }
 
 // The mark's version only has to be high enough for `keep` to accept it.
 void StoreMarks::write(const StoredMark& stored) {
   const PartitionId partition = stored.mark.partition;
   const std::string key = markKey(partition);
-  if (seesAgain()) throw std::runtime_error("the store could not be read at its start, and starts again");
-  if (blind_) return;
+  if (areReadableAgain())
+    throw std::runtime_error("the store could not be read at its start, and starts again");
+  if (unreadable_) return;
   try {
     const auto before = data_.unwatched().read(partition, key);
     const std::uint64_t epoch = std::max(stored.mark.epoch.value, before ? before->version.epoch : 0);
     const std::uint64_t number = before ? before->version.number + 1 : 1;
     data_.unwatched().keep(partition, key, {{epoch, number, markText(stored)}, std::nullopt});
-    accepted_ = true;
+    storesMarks_ = true;
   } catch (const std::exception& error) {
-    if (accepted_) {
+    if (storesMarks_) {
       data_.keepFailed(partition, error.what());
       throw;
     }

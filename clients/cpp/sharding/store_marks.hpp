@@ -41,10 +41,10 @@ class StoreMarks {
   void readAll();
   // Returns true if readAll() could not read marks. The application may reject the keys, or may have been
   // failing temporarily.
-  bool isBlind() const { return blind_; }
-  // Returns true if isBlind() holds but marks can be read now. The failure was then temporary, and what the
-  // store has reported is wrong.
-  bool seesAgain();
+  bool areUnreadable() const { return unreadable_; }
+  // Returns true if areUnreadable() holds but marks can be read now. The failure was then temporary, and what
+  // the store has reported is wrong.
+  bool areReadableAgain();
   MarkList list() const;
   // Returns true if this node's store has written at least one of the marks.
   bool hasOwn() const;
@@ -56,8 +56,10 @@ class StoreMarks {
   // Writes the mark for the partition's current epoch, unless it exists. Call it before the store acts on the
   // partition in that epoch.
   void mark(PartitionId partition, Holding holding = Holding::Complete);
+  // Like mark(), but returns false instead of throwing. The error is already logged.
+  bool tryToMark(PartitionId partition);
   // Treats the cached mark as Partial, because a copy may have replaced the stored one.
-  void doubt(PartitionId partition);
+  void assumePartial(PartitionId partition);
   // Records that the store lacks writes that it has accepted. Marks that cannot be read now are changed by
   // the next readAll() that can read them.
   void markAllPartial();
@@ -65,7 +67,7 @@ class StoreMarks {
   void renewOne();
 
  private:
-  StoredMark present(PartitionId partition, Holding holding) const;
+  StoredMark markForCurrentEpoch(PartitionId partition, Holding holding) const;
   void write(const StoredMark& stored);
 
   WatchedData& data_;
@@ -74,9 +76,10 @@ class StoreMarks {
   // The index is the partition's number.
   std::vector<std::optional<StoredMark>> marks_;
   // The application has been seen to store a mark.
-  bool accepted_ = false;
-  bool blind_ = false;
-  bool partialIsDue_ = false;
+  bool storesMarks_ = false;
+  bool unreadable_ = false;
+  // markAllPartial() was called while the marks were unreadable.
+  bool mustMarkPartial_ = false;
 };
 
 }  // namespace clusterkit

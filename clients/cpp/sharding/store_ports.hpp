@@ -17,7 +17,7 @@ namespace clusterkit {
 inline constexpr Duration kStoreRetry = std::chrono::milliseconds(100);
 
 // StoreData is the application's storage. An exception from it ends a write or read of this store. If the
-// request came from another store, that store is told to ask again.
+// request came from another store, the reply is NotReady.
 class StoreData {
  public:
   virtual ~StoreData() = default;
@@ -36,20 +36,20 @@ using StoreReport = std::variant<StartStore, ReportPartitionReady, ReportPartiti
 class StorePorts {
  public:
   using Replied = UniqueFunction<void(std::optional<StoreReply>)>;
-  using Told = UniqueFunction<void(bool)>;
+  using Done = UniqueFunction<void(bool)>;
 
   virtual ~StorePorts() = default;
   virtual void send(MemberId to, const StoreRequest& request, Replied replied) = 0;
   // Fetches all data that the store of `from` has of the partition, and stores each value with
   // StoreData::keep.
-  virtual void copy(PartitionId partition, MemberId from, Told told) = 0;
+  virtual void copy(PartitionId partition, MemberId from, Done onDone) = 0;
   // Proposes the report. True means that it is in the log, and that StoreRules::follow() has received the
   // result.
-  virtual void report(StoreReport report, Told told) = 0;
+  virtual void report(StoreReport report, Done onDone) = 0;
   // True means that StoreRules::follow() has received what the node knows now.
-  virtual void refresh(Told told) = 0;
+  virtual void refresh(Done onDone) = 0;
   // True means that StoreRules::follow() has received everything that was committed before the call.
-  virtual void catchUp(Told told) = 0;
+  virtual void catchUp(Done onDone) = 0;
   virtual void heartbeat(std::uint64_t run) = 0;
   virtual Log& log() = 0;
 };

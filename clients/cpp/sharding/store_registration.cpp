@@ -8,11 +8,11 @@
 namespace clusterkit {
 namespace {
 
-bool hasFailed(const StoreStanding* store) {
+bool hasFailed(const StoreStatus* store) {
   return store != nullptr && (store->state == StoreState::Silent || store->state == StoreState::Failing);
 }
 
-bool isKnown(const StoreStanding* store) {
+bool isKnown(const StoreStatus* store) {
   return hasFailed(store) || (store != nullptr && store->state == StoreState::Running);
 }
 
@@ -24,7 +24,7 @@ std::string asProblem(const std::string& text) {
 }  // namespace
 
 StoreRegistration::StoreRegistration(const Parts& parts, MemberId self, std::uint64_t run,
-                                     std::function<void(bool)> serves)
+                                     std::function<void(bool)> onServing)
     : loop_(parts.loop),
       ports_(parts.ports),
       map_(parts.map),
@@ -32,7 +32,7 @@ StoreRegistration::StoreRegistration(const Parts& parts, MemberId self, std::uin
       data_(parts.data),
       self_(self),
       run_(run),
-      serves_(std::move(serves)) {}
+      onServing_(std::move(onServing)) {}
 
 void StoreRegistration::start(StoreClaim claim, Started started) {
   exit_.reset();
@@ -59,13 +59,18 @@ bool StoreRegistration::isRunning() const {
 }
 
 bool StoreRegistration::isForgottenIn(const OwnershipMap& map) const {
-  return servesIn_ && (map.cluster != *servesIn_ || (map.tracksStores && !isKnown(map.storeOf(self_))));
+  if (!servesIn_) return false;
+  // A restore or a recovery changes the cluster's ID. Its owners may then be older than this store's data,
+  // and the store would drop what the cluster gives to others (rule ReportAgainWhenForgotten).
+  const bool isOtherCluster = map.cluster != *servesIn_;
+  const bool lacksStart = map.tracksStores && !isKnown(map.storeOf(self_));
+  return isOtherCluster || lacksStart;
 }
 
 void StoreRegistration::stopServing() {
   servesIn_.reset();
-  wanted_ = true;
-  serves_(false);
+  mustReportStart_ = true;
+  onServing_(false);
 }
 
 bool StoreRegistration::isRefused() const {
@@ -81,14 +86,14 @@ void StoreRegistration::onMap() {
   // A run of 0 means that the store started below feature level 2.
   const bool lacksRun = servesIn_ && own() != nullptr && own()->run == 0;
   const bool staysRefused = refusedIn_ == map_.cluster && (!map_.tracksStores || isRefused());
-  if (lacksRun || (wanted_ && !staysRefused)) attempt();
+  if (lacksRun || (mustReportStart_ && !staysRefused)) attempt();
 }
 
 void StoreRegistration::tick() {
   ports_.heartbeat(run_);
   if (exit_ == StoreExit::Stop) stop(StoreExit::Stop);
-  if (exit_ || !servesIn_ || busy_) return;
-  if (marks_.seesAgain()) {
+  if (exit_ || !servesIn_ || isAttempting_) return;
+  if (marks_.areReadableAgain()) {
     stopServing();
     return attempt();
   }
@@ -109,57 +114,62 @@ bool StoreRegistration::canWrite() try {
 }
 
 void StoreRegistration::reportFailure(const std::string& problem) {
-  if (!map_.tracksStores || std::exchange(reporting_, true)) return;
+  if (!map_.tracksStores || std::exchange(isReportingFailure_, true)) return;
   ports_.report(ReportStoreFailure{self_, run_, StoreState::Failing, asProblem(problem)},
-                lifetime_.guard([this](bool) { reporting_ = false; }));
+                lifetime_.guard([this](bool) { isReportingFailure_ = false; }));
 }
 
 // --- Reporting a start ---
 
 void StoreRegistration::attempt() {
-  wanted_ = true;
-  if (exit_ || std::exchange(busy_, true)) return;
+  mustReportStart_ = true;
+  if (exit_ || std::exchange(isAttempting_, true)) return;
   ports_.refresh(lifetime_.guard([this](bool known) {
     // A joining node has the state before it appears in it, and marks need the node's id.
-    known && !map_.idOf(self_).empty() ? announce() : attemptLater();
+    known && !map_.idOf(self_).empty() ? reportStart() : attemptLater();
   }));
 }
 
 void StoreRegistration::attemptLater() {
   loop_.timerAfter(kStoreRetry, lifetime_.guard([this] {
-    busy_ = false;
+    isAttempting_ = false;
     attempt();
   }));
 }
 
-void StoreRegistration::announce() {
+void StoreRegistration::reportStart() {
   // An attempt whose response was lost must not count twice, or all copies would begin again.
-  if (sentAfter_ && own() != nullptr && own()->run == run_ && (isRefused() || own()->start != *sentAfter_))
-    return answered();
-  std::optional<StartStore> start = describe();
+  const bool knowsThisRun = own() != nullptr && own()->run == run_;
+  const bool isDecided = sentAfter_ && knowsThisRun && (isRefused() || own()->start != *sentAfter_);
+  if (isDecided) return onStartDecided();
+  std::optional<StartStore> start = claimFromMarks();
   if (!start) return attemptLater();
   if (const auto refusal = untrackedRefusal()) return refuse(*refusal);
   sentAfter_ = own() != nullptr ? own()->start : LogIndex();
   sentIn_ = map_.cluster;
   if (map_.tracksStores) start = {self_, start->data, run_, map_.cluster, sentAfter_->value, marks_.list()};
   ports_.report(*std::move(start), lifetime_.guard([this](bool accepted) {
-    (accepted && sentAfter_) ? answered() : attemptLater();
+    (accepted && sentAfter_) ? onStartDecided() : attemptLater();
   }));
 }
 
+// Decides whether the store says that it has every write that it ever took (rule CompleteOnlyWithAllWrites).
 // Returns nothing if the application throws. The error is already logged.
-std::optional<StartStore> StoreRegistration::describe() try {
+std::optional<StartStore> StoreRegistration::claimFromMarks() try {
   marks_.readAll();
+  // A wipe deletes the marks with the data. Those that a copy has brought since then name other authors.
   if (claim_ == StoreClaim::CompleteUnlessWiped)
     claim_ = marks_.hasOwn() ? StoreClaim::Complete : StoreClaim::Incomplete;
   if (claim_ == StoreClaim::Complete) return StartStore{self_, StoredData::Complete};
+  // Once this start is accepted, later ones claim to be complete. The marks must not vouch for old data then.
   marks_.markAllPartial();  // rule MarkPartialWhenIncomplete
   return StartStore{self_, StoredData::Incomplete};
 } catch (const std::exception&) {
   return std::nullopt;
 }
 
-// Below feature level 2 the cluster does not look at marks.
+// Below feature level 2 the cluster does not look at marks, so the store itself applies rule
+// RefuseForeignData.
 std::optional<std::string> StoreRegistration::untrackedRefusal() const {
   for (std::uint32_t p = 0; !map_.tracksStores && p < map_.partitions.size(); ++p) {
     const PartitionMark* mark = marks_.find(PartitionId(p));
@@ -171,22 +181,23 @@ std::optional<std::string> StoreRegistration::untrackedRefusal() const {
   return std::nullopt;
 }
 
-void StoreRegistration::answered() {
+void StoreRegistration::onStartDecided() {
   sentAfter_.reset();
   if (isRefused()) return refuse(own()->problem);
   if (map_.cluster != sentIn_ || (map_.tracksStores && !isKnown(own())))
     return attemptLater();  // The cluster has forgotten the store again.
-  wanted_ = busy_ = false;
+  mustReportStart_ = isAttempting_ = false;
   wasAccepted_ = true;
+  // The cluster now knows what the store lacks, so a repeated start of this run has nothing more to admit.
   claim_ = StoreClaim::Complete;
-  data_.forgive();
+  data_.forgetFaults();
   if (const Started started = std::exchange(started_, nullptr)) started(std::nullopt);
-  if (!std::exchange(servesIn_, map_.cluster)) serves_(true);
+  if (!std::exchange(servesIn_, map_.cluster)) onServing_(true);
   onMap();
 }
 
 void StoreRegistration::refuse(const std::string& reason) {
-  busy_ = false;
+  isAttempting_ = false;
   refusedIn_ = map_.cluster;
   ports_.log().error("store_refused", {{"reason", reason}});
   if (started_) started_(reason);

@@ -40,9 +40,10 @@ class StoreRegistration {
     WatchedData& data;
   };
 
-  // `serves` is called with true when the store may begin to serve, and with false when it must stop. All
+  // `onServing` is called with true when the store may begin to serve, and with false when it must stop. All
   // parts must outlive this object.
-  StoreRegistration(const Parts& parts, MemberId self, std::uint64_t run, std::function<void(bool)> serves);
+  StoreRegistration(const Parts& parts, MemberId self, std::uint64_t run,
+                    std::function<void(bool)> onServing);
 
   // Reports the start until it is accepted or refused. After a refusal, it tries again once the cluster has
   // adopted the data, and calls `started` again.
@@ -70,14 +71,14 @@ class StoreRegistration {
   void reportFailure(const std::string& problem);
 
  private:
-  const StoreStanding* own() const { return map_.storeOf(self_); }
+  const StoreStatus* own() const { return map_.storeOf(self_); }
   bool isRefused() const;
   void attempt();
   void attemptLater();
-  void announce();
-  std::optional<StartStore> describe();
+  void reportStart();
+  std::optional<StartStore> claimFromMarks();
   std::optional<std::string> untrackedRefusal() const;
-  void answered();
+  void onStartDecided();
   void refuse(const std::string& reason);
   bool canWrite();
 
@@ -88,12 +89,11 @@ class StoreRegistration {
   WatchedData& data_;
   const MemberId self_;
   const std::uint64_t run_;
-  const std::function<void(bool)> serves_;
+  const std::function<void(bool)> onServing_;
   StoreClaim claim_ = StoreClaim::Incomplete;
   Started started_;
-  // wanted_ means that a start has to be reported, and busy_ that an attempt is in progress.
-  bool wanted_ = false, busy_ = false;
-  bool reporting_ = false, failed_ = false, wasAccepted_ = false, isCloseRefused_ = false;
+  bool mustReportStart_ = false, isAttempting_ = false;
+  bool isReportingFailure_ = false, failed_ = false, wasAccepted_ = false, isCloseRefused_ = false;
   std::optional<StoreExit> exit_;
   // This is the latest start that the cluster knew when the pending one was sent.
   std::optional<LogIndex> sentAfter_;

@@ -1,52 +1,25 @@
 // The rules by which a store beside a node loses no acknowledged write (see protocol.md).
 #pragma once
 
-#include <deque>
-#include <exception>
-#include <map>
-#include <memory>
 #include <optional>
-#include <set>
 #include <string>
-#include <vector>
 
-#include "clients/cpp/sharding/in_sync_watch.hpp"
+#include "clients/cpp/sharding/partition_copier.hpp"
+#include "clients/cpp/sharding/partition_work_queue.hpp"
+#include "clients/cpp/sharding/primary_reader.hpp"
+#include "clients/cpp/sharding/stop_progress.hpp"
 #include "clients/cpp/sharding/store_registration.hpp"
-#include "clients/cpp/sharding/write_lineage.hpp"
+#include "clients/cpp/sharding/store_server.hpp"
 
 namespace clusterkit {
 
-struct StoreResult {
-  enum class Code : std::uint8_t {
-    Done,
-    NotPrimary,  // Nothing was written. `primary` names the primary, if it is known.
-    Unknown,     // The write may have taken effect, or may still. `value`, if set, is a later write.
-    Refused,     // Nothing was written.
-  };
-  Code code = Code::Done;
-  // 0 means that there is no known primary.
-  MemberId primary = {};
-  std::optional<VersionedValue> value = {};
-  // This is the exception that the application's storage has thrown, if any.
-  std::exception_ptr thrown = {};
-  // This explains the result to people, and names the store concerned.
-  std::string reason = {};
-};
-
-// StopProgress says how far a stopping store has handed its partitions over.
-enum class StopProgress : std::uint8_t {
-  Unreported,  // The cluster does not know of the stop yet.
-  Waiting,     // Writes of this store are in progress, or another owner is about to take over.
-  Needed,      // A partition depends on this store, and waiting will not change that.
-  Done,
-};
-
-// StoreRules runs one store for all its partitions: as the primary, as another owner, and while it copies. It
-// does no I/O of its own (see store_ports.hpp). Use it on the store's loop.
+// StoreRules runs one store for all its partitions. It owns the parts that implement the rules, and passes
+// maps, ticks and calls to them in the right order. It does no I/O of its own (see store_ports.hpp). Use it
+// on the store's loop. No callback runs after its destruction, and none may destroy it.
 class StoreRules {
  public:
-  using Done = UniqueFunction<void(StoreResult)>;
-  using Reply = UniqueFunction<void(StoreReply)>;
+  using Done = StoreResult::Callback;
+  using Reply = StoreServer::Reply;
 
   // `run` must differ after each start. All references must outlive this object.
   StoreRules(EventLoop& loop, MemberId self, std::uint64_t run, StoreData& data, StorePorts& ports);
@@ -73,144 +46,33 @@ class StoreRules {
   // Reads as the primary. The read is linearizable.
   void read(std::string key, MonotonicTime deadline, Done done);
   // Handles a request of another store or of a client.
-  void receive(StoreRequest request, Reply reply);
+  void receive(StoreRequest request, Reply reply) { server_.receive(std::move(request), std::move(reply)); }
 
   // Logs what the application's `copy` has thrown.
   void copyFailed(PartitionId partition, std::string_view what) { data_.logThrown("copy", partition, what); }
 
  private:
-  struct Update {
-    ShardedStore::UpdateFunction function;
-    WriteAttempt base = {};  // The function has seen this value.
-    std::set<WriteAttempt> attempts = {};
-  };
-  struct Write {
-    PartitionId partition;
-    std::string key;
-    std::optional<std::string> bytes;
-    MonotonicTime deadline;
-    Done done;
-    // The write repeats, for a read, a value from before this store became the primary.
-    bool again = false;
-    // This is the version that the write had when another primary took over.
-    std::optional<WriteVersion> earlier = {};
-    std::unique_ptr<Update> update = {};  // This is null for other writes.
-    // The write stores the present value at all owners, which decides the fate of an interrupted update.
-    bool settles = false;
-    VersionedValue value = {};
-    Epoch firstEpoch = {}, epoch = {};
-    // These owners have not stored the write yet.
-    std::set<MemberId> missing = {};
-    // The write has waited this many ticks for each missing owner.
-    InSyncWatch::Ticks waited = {};
-  };
-  using WriteId = std::uint64_t;
-
-  struct Copy {
-    ClusterId cluster;
-    PartitionId partition;
-    LogIndex order;
-    std::size_t attempt = 0;
-    // These sources remain to be copied, beginning with the last.
-    Owners sources = {};
-  };
-  struct Shard {
-    Epoch epoch;  // This is the last known epoch, or 0.
-    bool whole = false, mayHaveData = true;
-    // The generation changes when the store ceases to be in sync, and when it drops the partition.
-    std::uint64_t generation = 0;
-    // This store has been the primary without interruption since this epoch. 0 means that it is not the
-    // primary.
-    Epoch office;
-    LogIndex order;  // This is the current order to copy, or 0.
-    // This copy begins with the partition's next chore.
-    std::optional<Copy> due;
-    // This copy is waiting for a response of its source.
-    std::optional<Copy> asking;
-    std::uint64_t lastNumber = 0;
-    // Each key has a queue of writes, of which the first is in progress.
-    std::map<std::string, std::deque<WriteId>> lines;
-  };
-  struct Waiting {
-    StoreRequest request;
-    Reply reply;
-    MonotonicTime until;
-  };
-
-  void beginToServe();
+  void startServing();
   void stopServing();
-  void followOne(PartitionId partition);
+  void enterEpoch(PartitionId partition);
+  void workOn(PartitionId partition);
   void tick();
-  void send(MemberId to, StoreRequest request, StorePorts::Replied replied);
-
-  bool copies(const Copy& copy) const;
-  void queueCopy(Copy copy);
-  void beginCopy(Copy copy);
-  void copyAgain(Copy copy);
-  void askSource(const Copy& copy, StoreRequest::Kind kind, std::function<void(std::uint64_t)> then);
-  void leaveLostSource(PartitionId partition);
-  void copyFromNext(Copy copy);
-  void endCopy(const Copy& copy, std::uint64_t run);
-  void reportCopy(const Copy& copy);
-  void reportBatch();
-  void reportSingly(const Copy& copy);
-  bool tryToMark(PartitionId partition);
-  void addChore(PartitionId partition);
-  void doNextChore();
-  void dropIfOthersHaveIt(PartitionId partition);
-
-  void submit(Write write);
-  void enqueue(Write write);
-  void begin(WriteId id);
-  std::optional<StoreResult> chooseValue(Write& write, const std::optional<VersionedValue>& present);
-  void handOver(WriteId id);
-  bool isAt(WriteId id, Epoch epoch) const;
-  void sendTo(WriteId id, MemberId owner);
-  void onReply(WriteId id, Epoch epoch, MemberId owner, const std::optional<StoreReply>& reply);
-  void complete(WriteId id);
-  void finish(WriteId id, StoreResult result);
-  void expire(WriteId id);
-  InSyncWatch::Ticks countWaits();
-  void respondToRead(const std::string& key, MonotonicTime deadline, Done done);
-
-  static void prepareUpdate(Write& write, const std::optional<VersionedValue>& present);
-  void resolveUpdate(WriteId id);
-  StoreResult resultOf(const Write& write, const VersionedValue& stored) const;
-
-  const PartitionOwnership& at(PartitionId partition) const { return map_.partitions[partition.value]; }
-  std::optional<StoreResult> whyNotPrimary(PartitionId partition) const;
-  bool isEarly(const StoreRequest& request) const;
-  StoreReply answerTo(const StoreRequest& request);
-  StoreReply respondFromData(const StoreRequest& request, Epoch epoch);
-  static StoreResult thrownByData() {
-    return {.code = StoreResult::Code::Unknown, .thrown = std::current_exception()};
-  }
-  void answerWaiting();
-  void respond(StoreRequest request, StoreReply response, Reply reply);
 
   EventLoop& loop_;
-  const MemberId self_;
-  const std::uint64_t run_;
-  StorePorts& ports_;
-  OwnershipMap map_;
+  // A part refers only to those above it, and so is destroyed before them.
+  StoreView view_;
   WatchedData data_;
   StoreMarks marks_;
   StoreRegistration registration_;
   InSyncWatch inSync_;
-  bool ticks_ = false, started_ = false, doesChores_ = false;
-  // This counts the ticks since another store showed a newer epoch than the node's. A new map resets it.
-  std::optional<int> behindFor_;
-  std::uint64_t lastGeneration_ = 0;
-  // These partitions have to be copied, marked or dropped.
-  std::set<PartitionId> chores_;
-  // These copies are complete, and wait for the batch in progress.
-  std::deque<Copy> unreported_;
-  bool reportsBatch_ = false;
-  std::vector<Shard> shards_;
-  std::map<WriteId, Write> writes_;
-  WriteId lastWrite_ = 0;
-  // These requests have an epoch that this store does not know yet.
-  std::deque<Waiting> waiting_;
+  StaleMapWatch staleMap_;
+  LocalPartitions local_;
+  PartitionWorkQueue work_;
+  PartitionCopier copier_;
+  PrimaryWriter writer_;
+  PrimaryReader reader_;
+  StoreServer server_;
+  bool isTicking_ = false;
   Lifetime lifetime_;
 };
 

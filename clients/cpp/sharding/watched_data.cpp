@@ -49,16 +49,16 @@ void WatchedData::failed(std::string_view function, Faults& faults, PartitionId 
 }
 
 void WatchedData::logThrown(std::string_view function, PartitionId partition, std::string_view what) {
-  Said& said = said_[std::string(function)];
-  if (loop_.now() < said.until) {
-    ++said.unsaid;
+  LogThrottle& throttle = throttles_[std::string(function)];
+  if (loop_.now() < throttle.until) {
+    ++throttle.suppressed;
     return;
   }
-  said.until = loop_.now() + kLogPause;
+  throttle.until = loop_.now() + kLogPause;
   log_.error("store_function_failed", {{"function", function},
                                        {"partition", partition.value},
                                        {"error", what},
-                                       {"not_logged", std::exchange(said.unsaid, 0)}});
+                                       {"not_logged", std::exchange(throttle.suppressed, 0)}});
 }
 
 WatchedData::Verdict WatchedData::evaluateFaults() {

@@ -37,16 +37,16 @@ class WatchedData final : public StoreData {
   Verdict evaluateFaults();
   const std::string& lastProblem() const { return problem_; }
   // Forgets all faults.
-  void forgive() { keeps_ = reads_ = {}; }
+  void forgetFaults() { keeps_ = reads_ = {}; }
 
  private:
   struct Faults {
     // `count` is the failures since the last success, and `ticks` the ticks since the first of them.
     int count = 0, ticks = 0;
   };
-  struct Said {
+  struct LogThrottle {
     MonotonicTime until{};
-    std::uint64_t unsaid = 0;
+    std::uint64_t suppressed = 0;
   };
 
   void failed(std::string_view function, Faults& faults, PartitionId partition, std::string_view what);
@@ -57,7 +57,7 @@ class WatchedData final : public StoreData {
   Faults keeps_, reads_;
   std::string problem_;
   // The keys are function names.
-  std::map<std::string, Said, std::less<>> said_;
+  std::map<std::string, LogThrottle, std::less<>> throttles_;
 };
 
 }  // namespace clusterkit

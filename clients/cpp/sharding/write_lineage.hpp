@@ -35,13 +35,13 @@ std::string retrySince(Epoch first);
 // not be written again.
 bool mayHaveReplaced(const WriteVersion& written, const WriteVersion& earlier);
 
-// Returns the writer of an update of `present` by the store that has been the primary since `office`. It
-// names the value that the primary's unbroken series of updates began with.
-std::string updateOf(const std::optional<VersionedValue>& present, Epoch office);
+// Returns the writer of an update of `present` by the store that has been the primary since the epoch
+// `primarySince`. It names the value that the primary's unbroken series of updates began with.
+std::string updateOf(const std::optional<VersionedValue>& present, Epoch primarySince);
 
-enum class UpdateFate : std::uint8_t { Applied, NotApplied, Unknown };
+enum class UpdateOutcome : std::uint8_t { Applied, NotApplied, Unknown };
 // Decides what became of an update. `attempts` must not be empty, and all owners must have stored `settled`
 // in a later epoch than that of any attempt.
-UpdateFate fateOfUpdate(const std::set<WriteAttempt>& attempts, const VersionedValue& settled);
+UpdateOutcome outcomeOfUpdate(const std::set<WriteAttempt>& attempts, const VersionedValue& settled);
 
 }  // namespace clusterkit

@@ -80,32 +80,32 @@ SimulatedStore* Stores::storeOf(MemberId member) {
 }
 
 // On no node's time: the store has its own.
-void Stores::answer(MemberId member, std::shared_ptr<StorePorts::Told> told, bool done) {
-  scheduler().after({}, [this, member, told = std::move(told), done] {
+void Stores::complete(MemberId member, std::shared_ptr<StorePorts::Done> onDone, bool done) {
+  scheduler().after({}, [this, member, onDone = std::move(onDone), done] {
     SimNode* const node = cluster_.node(member);
     if (done && node != nullptr && node->isRunning()) hear(*node);
-    (*told)(done);
+    (*onDone)(done);
   });
 }
 
-void Stores::propose(MemberId from, StoreReport report, StorePorts::Told told) {
-  auto kept = std::make_shared<StorePorts::Told>(std::move(told));
+void Stores::propose(MemberId from, StoreReport report, StorePorts::Done onDone) {
+  auto kept = std::make_shared<StorePorts::Done>(std::move(onDone));
   SimNode* const node = cluster_.node(from);
-  if (node == nullptr || !node->isRunning()) return answer(from, std::move(kept), false);
+  if (node == nullptr || !node->isRunning()) return complete(from, std::move(kept), false);
   node->coordinator().propose(std::visit([](const auto& command) { return CommandBody(command); }, report),
                               {}, scheduler().now() + kStoreLimit, [this, from, kept](const WriteResult& r) {
-                                answer(from, kept,
-                                       r.fate == WriteResult::Fate::Applied && r.outcome.applied());
+                                complete(from, kept,
+                                         r.fate == WriteResult::Fate::Applied && r.outcome.applied());
                               });
 }
 
-void Stores::catchUp(MemberId from, StorePorts::Told told) {
-  auto kept = std::make_shared<StorePorts::Told>(std::move(told));
+void Stores::catchUp(MemberId from, StorePorts::Done onDone) {
+  auto kept = std::make_shared<StorePorts::Done>(std::move(onDone));
   SimNode* const node = cluster_.node(from);
-  if (node == nullptr || !node->isRunning()) return answer(from, std::move(kept), false);
+  if (node == nullptr || !node->isRunning()) return complete(from, std::move(kept), false);
   node->coordinator().readBarrier(
       scheduler().now() + kStoreLimit,
-      [this, from, kept](const Result<LogIndex>& index) { answer(from, kept, index.ok()); });
+      [this, from, kept](const Result<LogIndex>& index) { complete(from, kept, index.ok()); });
 }
 
 void Stores::clientTurn() {

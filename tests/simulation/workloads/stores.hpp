@@ -40,15 +40,15 @@ class Stores final : public DurableApplication, private StoreSurroundings {
   Duration delay() override { return dice_.between(Duration(100'000), Duration(5'000'000)); }
   bool arrives(MemberId from, MemberId to) override;
   SimulatedStore* storeOf(MemberId member) override;
-  void propose(MemberId from, StoreReport report, StorePorts::Told told) override;
-  void catchUp(MemberId from, StorePorts::Told told) override;
+  void propose(MemberId from, StoreReport report, StorePorts::Done onDone) override;
+  void catchUp(MemberId from, StorePorts::Done onDone) override;
   void heartbeat(MemberId from, std::uint64_t run) override;
 
   void look();
   void hear(SimNode& node);
   void clientTurn();
   void askAll();
-  void answer(MemberId member, std::shared_ptr<StorePorts::Told> told, bool done);
+  void complete(MemberId member, std::shared_ptr<StorePorts::Done> onDone, bool done);
 
   Cluster& cluster_;
   Dice dice_;

@@ -14,7 +14,7 @@ namespace {
 using namespace std::chrono_literals;
 using testing::ElementsAre;
 
-// What the program was told; its hooks run on a thread of their own.
+// What the program was hooked; its hooks run on a thread of their own.
 class Heard {
  public:
   void add(const std::string& what) {
@@ -60,7 +60,7 @@ TEST_F(LibraryNode, CheckWarnsOfAPartitionHookThatHasThrown) {
   EXPECT_EQ(throws, 1);
 }
 
-TEST_F(LibraryNode, HooksAreToldInOrderFromTheNodesOwnJoinOn) {
+TEST_F(LibraryNode, HooksAreCalledInOrderFromTheNodesOwnJoinOn) {
   Heard heard;
   EventSeq last;
   NodeOptions hooked = options();
@@ -89,7 +89,7 @@ TEST_F(LibraryNode, HooksAreToldInOrderFromTheNodesOwnJoinOn) {
                   "hook: partition-0 to inside", "partition_change", "hook: partition-1 to inside"));
 }
 
-TEST_F(LibraryNode, DataHooksAreToldOfEveryChangeOfAValue) {
+TEST_F(LibraryNode, DataHooksAreCalledForEveryChangeOfAValue) {
   Heard heard;
   Node node(options());
   EXPECT_EQ(errorOf([&] { node.onDataChange({}); }),
@@ -113,40 +113,40 @@ TEST_F(LibraryNode, DataHooksAreToldOfEveryChangeOfAValue) {
                                        "a: flag deleted, 0 bytes", "b: flag deleted, 0 bytes"));
 }
 
-// Two nodes in this process: one that is told, one that comes, goes and returns.
-TEST_F(LibraryNode, AllSevenHooksAreToldOfAnotherNodesJoinLeaveAndReturn) {
+// Two nodes in this process: one has the hooks, and the other joins, leaves and returns.
+TEST_F(LibraryNode, AllSevenHooksAreCalledForAnotherNodesJoinLeaveAndReturn) {
   Heard heard;
   const std::uint16_t firstPort = freePort();
-  NodeOptions told = real("first", firstPort), guest = real("guest", freePort());
+  NodeOptions hooked = real("first", firstPort), guest = real("guest", freePort());
   guest.settings["cluster.seeds"] = "127.0.0.1:" + std::to_string(firstPort);
-  told.hooks.onNodeJoin = [&](const NodeJoinedEvent& e) {
+  hooked.hooks.onNodeJoin = [&](const NodeJoinedEvent& e) {
     heard.add("join " + e.node + " " + std::to_string(e.clusterSize));
   };
-  told.hooks.onNodeLeave = [&](const NodeLeftEvent& e) {
+  hooked.hooks.onNodeLeave = [&](const NodeLeftEvent& e) {
     heard.add("leave " + e.node + " " + e.reason + " " +
               std::to_string(e.partitionsOwned.size() + e.partitionsReplica.size()));
   };
-  told.hooks.onNodeRejoin = [&](const NodeRejoinedEvent& e) {
+  hooked.hooks.onNodeRejoin = [&](const NodeRejoinedEvent& e) {
     EXPECT_GT(e.offlineDuration, 0ms);
     EXPECT_LT(e.lastSeenAt, e.time);
     heard.add("rejoin " + e.node + " " + std::to_string(e.partitionsBeforeLeave.size()));
   };
-  told.hooks.onRebalanceStart = [&](const RebalanceStartedEvent& e) {
+  hooked.hooks.onRebalanceStart = [&](const RebalanceStartedEvent& e) {
     heard.add("start " + e.trigger + " " + e.triggerNode);
   };
-  told.hooks.onRebalanceComplete = [&](const RebalanceCompletedEvent& e) {
+  hooked.hooks.onRebalanceComplete = [&](const RebalanceCompletedEvent& e) {
     heard.add("complete " + e.trigger + " " + e.triggerNode);
   };
-  told.hooks.onPartitionChange = [&](const PartitionChangedEvent& e) {
+  hooked.hooks.onPartitionChange = [&](const PartitionChangedEvent& e) {
     EXPECT_FALSE(e.copyToNode.empty());
     EXPECT_FALSE(e.newPrimary.empty());
     heard.add("change " + e.reason);
   };
-  told.hooks.onClusterHealthChange = [&](const ClusterHealthChangedEvent& e) {
+  hooked.hooks.onClusterHealthChange = [&](const ClusterHealthChangedEvent& e) {
     heard.add("health " + e.status + " " + std::to_string(e.healthyNodes) + "/" +
               std::to_string(e.totalNodes));
   };
-  Node first(told);
+  Node first(hooked);
   first.start();
   ASSERT_TRUE(first.waitReady(20s));
   {
@@ -167,18 +167,18 @@ TEST_F(LibraryNode, AllSevenHooksAreToldOfAnotherNodesJoinLeaveAndReturn) {
 
 TEST_F(LibraryNode, TheHealthHookSaysCriticalUntilALostQuorumReturns) {
   Heard heard;
-  NodeOptions told = real("first", freePort());
-  told.hooks.onClusterHealthChange = [&](const ClusterHealthChangedEvent& e) {
+  NodeOptions hooked = real("first", freePort());
+  hooked.hooks.onClusterHealthChange = [&](const ClusterHealthChangedEvent& e) {
     EXPECT_THAT(e.json, testing::HasSubstr("\"status\":\"" + e.status));
     heard.add(e.status + " of " + std::to_string(e.totalNodes));
   };
-  told.hooks.onEvent = [](const NodeEvent& e) { EXPECT_NE(e.seq.value, 0U) << e.json; };
+  hooked.hooks.onEvent = [](const NodeEvent& e) { EXPECT_NE(e.seq.value, 0U) << e.json; };
   const auto lastIs = [&](const std::string& what) {
     return eventually([&] { return !heard.all().empty() && heard.all().back() == what; }, 60s);
   };
   NodeOptions secondOptions = real("second", freePort()), thirdOptions = real("third", freePort());
-  secondOptions.settings["cluster.seeds"] = thirdOptions.settings["cluster.seeds"] = told.httpListen;
-  Node first(told);
+  secondOptions.settings["cluster.seeds"] = thirdOptions.settings["cluster.seeds"] = hooked.httpListen;
+  Node first(hooked);
   {
     Node second(secondOptions), third(thirdOptions);
     ASSERT_TRUE(startAll({&first, &second, &third}));
@@ -203,7 +203,7 @@ TEST_F(LibraryNode, AHookThatThrowsIsCaughtAndTheNextEventGoesOn) {
   NodeOptions hooked = options();
   hooked.hooks.onNodeJoin = [&](const NodeJoinedEvent&) {
     heard.add("join");
-    throw std::runtime_error("the program's own trouble");
+    throw std::runtime_error("the program's own error");
   };
   hooked.hooks.onEvent = [&](const NodeEvent& event) {
     heard.add(event.type);
@@ -214,10 +214,10 @@ TEST_F(LibraryNode, AHookThatThrowsIsCaughtAndTheNextEventGoesOn) {
   EXPECT_TRUE(heard.waitFor(60));
   EXPECT_TRUE(node.waitReady(20s));
   node.stop();
-  const std::size_t told = heard.all().size();
+  const std::size_t callsAtStop = heard.all().size();
   EXPECT_EQ(heard.all()[0], "node_join");
   EXPECT_EQ(heard.all()[1], "join");
-  EXPECT_EQ(heard.all().size(), told);
+  EXPECT_EQ(heard.all().size(), callsAtStop);
 }
 
 TEST_F(LibraryNode, S120_AHookThatNeverReturnsHoldsUpNeitherWritesNorTheStop) {
@@ -272,7 +272,7 @@ TEST_F(LibraryNode, S120_HooksThatNeverReturnOnThreeNodesCostNoElection) {
     for (const auto& node : nodes) node->setData("k", std::to_string(++written));  // throws if refused
   EXPECT_EQ(nodes[1]->getData("k").value_or(DataValue{}).bytes, std::to_string(written));
   for (const std::uint16_t port : ports) EXPECT_EQ(statusNumber(port, "term"), term);
-  EXPECT_EQ(hanging, 3) << "and nobody was told of a second event";
+  EXPECT_EQ(hanging, 3) << "and no hook got a second event";
   release.set_value();
 }
 

@@ -19,7 +19,7 @@ namespace {
 using namespace std::chrono_literals;
 using testing::HasSubstr;
 
-TEST_F(LibraryNode, StopsAndTellsItsProgramWhenItIsRemoved) {
+TEST_F(LibraryNode, StopsAndNotifiesItsProgramWhenItIsRemoved) {
   Node a(real("a", 0));
   std::promise<NodeError> failed;
   std::atomic<bool> logged = false;

@@ -22,7 +22,7 @@ TEST_F(ShardedStores, KeepEverythingOverARollingRestartAlthoughTheyAreInMemory) 
   expectAll("2");
 }
 
-TEST_F(ShardedStores, CanStandBesideTheirNodesAndStartAnewAlone) {
+TEST_F(ShardedStores, CanRunBesideTheirNodesAndRestartAlone) {
   for (const char* id : {"a", "b", "c"}) start(id, Home::Beside);
   awaitWhole();
   writeAll("1");

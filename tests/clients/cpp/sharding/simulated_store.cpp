@@ -42,9 +42,9 @@ void SimulatedStore::hear(OwnershipMap map) {
   if (rules_) rules_->follow(map_);
 }
 
-StorePorts::Told SimulatedStore::untilRestart(Told told) {
-  return [running = std::weak_ptr(running_), told = std::move(told)](bool done) mutable {
-    if (!running.expired()) told(done);
+StorePorts::Done SimulatedStore::untilRestart(Done onDone) {
+  return [running = std::weak_ptr(running_), onDone = std::move(onDone)](bool done) mutable {
+    if (!running.expired()) onDone(done);
   };
 }
 
@@ -80,26 +80,27 @@ void SimulatedStore::send(MemberId to, const StoreRequest& request, Replied repl
   });
 }
 
-void SimulatedStore::copy(PartitionId partition, MemberId from, Told told) {
+void SimulatedStore::copy(PartitionId partition, MemberId from, Done onDone) {
   std::vector<std::string> keys;
   if (SimulatedStore* source = around_.storeOf(from))
     for (const auto& [key, value] : source->data_[partition]) keys.push_back(key);
-  copyNext(partition, from, std::move(keys), std::move(told));
+  copyNext(partition, from, std::move(keys), std::move(onDone));
 }
 
 // Key by key, so that much can happen meanwhile.
 void SimulatedStore::copyNext(PartitionId partition, MemberId from, std::vector<std::string> keys,
-                              Told told) {
+                              Done onDone) {
   loop_->timerAfter(around_.copyDelay(),
-                    [this, partition, from, keys = std::move(keys), told = std::move(told)]() mutable {
+                    [this, partition, from, keys = std::move(keys), onDone = std::move(onDone)]() mutable {
                       SimulatedStore* source = around_.storeOf(from);
-                      if (source == nullptr || !around_.arrives(from, member_)) return told(false);
-                      if (source->broken_ || broken_ || !around_.connects(member_, from)) return told(false);
-                      if (keys.empty()) return told(true);
+                      if (source == nullptr || !around_.arrives(from, member_)) return onDone(false);
+                      if (source->broken_ || broken_ || !around_.connects(member_, from))
+                        return onDone(false);
+                      if (keys.empty()) return onDone(true);
                       if (const auto value = source->read(partition, keys.back()))
                         keep(partition, keys.back(), *value);
                       keys.pop_back();
-                      copyNext(partition, from, std::move(keys), std::move(told));
+                      copyNext(partition, from, std::move(keys), std::move(onDone));
                     });
 }
 
@@ -108,9 +109,9 @@ void SimulatedStore::drop(PartitionId partition) {
   data_.erase(partition);
 }
 
-// Its node has told it all that it knows.
-void SimulatedStore::refresh(Told told) {
-  loop_->post([told = std::move(told)]() mutable { told(true); });
+// The store already has the newest map of its node.
+void SimulatedStore::refresh(Done onDone) {
+  loop_->post([onDone = std::move(onDone)]() mutable { onDone(true); });
 }
 
 }  // namespace clusterkit

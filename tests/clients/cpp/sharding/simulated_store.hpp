@@ -21,9 +21,9 @@ class StoreSurroundings {
   virtual Duration delay() = 0;                          // Returns the delay of the next message.
   virtual bool arrives(MemberId from, MemberId to) = 0;  // Returns whether the next message arrives.
   virtual SimulatedStore* storeOf(MemberId member) = 0;  // Returns null if the store is dead.
-  // Both call `told` exactly once. True means that the node and its store know the state concerned.
-  virtual void propose(MemberId from, StoreReport report, StorePorts::Told told) = 0;
-  virtual void catchUp(MemberId from, StorePorts::Told told) = 0;
+  // Both call `onDone` exactly once. True means that the node and its store know the state concerned.
+  virtual void propose(MemberId from, StoreReport report, StorePorts::Done onDone) = 0;
+  virtual void catchUp(MemberId from, StorePorts::Done onDone) = 0;
   // Returns whether `from` can open a connection to `to`. Responses to requests of `to` do not need one.
   virtual bool connects(MemberId /*from*/, MemberId /*to*/) { return true; }
   virtual void heartbeat(MemberId, std::uint64_t /*run*/) {}
@@ -62,19 +62,19 @@ class SimulatedStore final : public StoreData, public StorePorts {
   void drop(PartitionId partition) override;
   // StorePorts
   void send(MemberId to, const StoreRequest& request, Replied replied) override;
-  void copy(PartitionId partition, MemberId from, Told told) override;
-  void report(StoreReport report, Told told) override {
-    around_.propose(member_, std::move(report), untilRestart(std::move(told)));
+  void copy(PartitionId partition, MemberId from, Done onDone) override;
+  void report(StoreReport report, Done onDone) override {
+    around_.propose(member_, std::move(report), untilRestart(std::move(onDone)));
   }
-  void refresh(Told told) override;
+  void refresh(Done onDone) override;
   void heartbeat(std::uint64_t run) override { around_.heartbeat(member_, run); }
   Log& log() override { return log_; }
-  void catchUp(Told told) override { around_.catchUp(member_, untilRestart(std::move(told))); }
+  void catchUp(Done onDone) override { around_.catchUp(member_, untilRestart(std::move(onDone))); }
 
  private:
-  void copyNext(PartitionId partition, MemberId from, std::vector<std::string> keys, Told told);
-  // Wraps `told`, so that it is not called once the store has died.
-  Told untilRestart(Told told);
+  void copyNext(PartitionId partition, MemberId from, std::vector<std::string> keys, Done onDone);
+  // Wraps `onDone`, so that it is not called once the store has died.
+  Done untilRestart(Done onDone);
 
   StoreSurroundings& around_;
   const MemberId member_;

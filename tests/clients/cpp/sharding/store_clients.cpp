@@ -13,8 +13,8 @@ class StoreClients::Writer final : public ClientPorts {
   ClientRules& rules() { return rules_; }
   void begin() { until_ = now() + 5s; }
 
-  void ownersOf(const std::string& key, Owners told) override {
-    auto response = std::make_shared<Owners>(std::move(told));
+  void ownersOf(const std::string& key, Owners onOwners) override {
+    auto response = std::make_shared<Owners>(std::move(onOwners));
     around().scheduler().after(around().delay(), [this, key, response] {
       SimulatedStore* store = around().storeOf(clients_.anybody());
       if (store == nullptr || store->map().partitions.empty()) return (*response)(std::nullopt);
@@ -122,8 +122,8 @@ void StoreClients::ask(const Call& call, MemberId member) {
     ask(next, result.primary);
   };
   // Some writes are given up half way.
-  const bool patient = patient_ || call.value == 0 || around_.scheduler().randomness()() % 4 != 0;
-  const MonotonicTime deadline = around_.scheduler().now() + (patient ? Duration(5s) : Duration(100ms));
+  const bool isLong = usesLongDeadlines_ || call.value == 0 || around_.scheduler().randomness()() % 4 != 0;
+  const MonotonicTime deadline = around_.scheduler().now() + (isLong ? Duration(5s) : Duration(100ms));
   if (call.value != 0)
     store->rules().write(call.key, std::to_string(call.value), deadline, done);
   else

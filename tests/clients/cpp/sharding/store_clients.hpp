@@ -21,7 +21,7 @@ class StoreClients {
   ~StoreClients();
 
   void addMember(MemberId member) { members_.push_back(member); }
-  void giveNothingUp() { patient_ = true; }
+  void useLongDeadlines() { usesLongDeadlines_ = true; }
   // Answered is called for each write that a primary acknowledges, with that store and the write's start.
   using Answered =
       std::function<void(const SimulatedStore&, const std::string& key, const WriteVersion&, MonotonicTime)>;
@@ -56,7 +56,7 @@ class StoreClients {
   StoreSurroundings& around_;
   std::vector<MemberId> members_;
   const Way way_;
-  bool patient_ = false;
+  bool usesLongDeadlines_ = false;
   Answered onResponse_;
   std::vector<std::unique_ptr<Writer>> writers_;
   std::map<std::string, sim::History> histories_;

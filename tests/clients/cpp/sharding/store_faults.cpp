@@ -36,7 +36,7 @@ void StoreWorld::nemesis() {
   } else if (now(plan_.recoveries) && knowsAllNodes(node.heard)) {
     restore(ClusterState(node.heard), node);
   } else if (now(plan_.newClusters)) {
-    foundAnew(node);
+    bootstrapAgain(node);
   } else if (const bool disk = now(plan_.brokenDisks); disk || now(plan_.cuts)) {
     breakForAWhile(node, disk);
   } else if (now(plan_.suspicions)) {
@@ -108,7 +108,7 @@ void StoreWorld::stopNode(Node& node, bool withDirectory) {
   if (std::exchange(node.runs, false)) node.diedAt = scheduler_.now();
   if (!withDirectory) node.member = MemberId(++lastMember_);
   if (!withDirectory) node.heard = {};
-  for (auto& [index, told] : std::exchange(node.waiting, {})) told(false);
+  for (auto& [index, onDone] : std::exchange(node.waiting, {})) onDone(false);
   scheduler_.after(chance(0.5) ? Duration(50ms) : upTo(3s), [this, &node, boot = ++node.boot] {
     if (node.boot != boot) return;
     node.runs = true;
@@ -148,7 +148,7 @@ void StoreWorld::restore(const ClusterState& copy, Node& survivor) {
 }
 
 // A new cluster cannot know that its empty stores ought to have data: its first one is to be refused.
-void StoreWorld::foundAnew(Node& founder) {
+void StoreWorld::bootstrapAgain(Node& founder) {
   const auto hasValues = [](const auto& partition) {
     const auto mark = partition.second.find(markKey(partition.first));
     return mark != partition.second.end() &&

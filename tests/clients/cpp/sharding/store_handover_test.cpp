@@ -12,7 +12,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// Three whole owners of one partition. Each hears of an epoch when the story says so.
+// Three whole owners of one partition. Each hears of an epoch when the test says so.
 class HandoverStory : public ::testing::Test, private StoreSurroundings {
  protected:
   inline static const MemberId A{1}, B{2}, C{3};
@@ -70,10 +70,10 @@ class HandoverStory : public ::testing::Test, private StoreSurroundings {
   Duration delay() override { return delay_; }
   bool arrives(MemberId from, MemberId to) override { return cut_ != std::pair(from, to); }
   SimulatedStore* storeOf(MemberId member) override { return &at(member); }
-  void propose(MemberId, StoreReport, StorePorts::Told told) override { soon(std::move(told)); }
-  void catchUp(MemberId, StorePorts::Told told) override { soon(std::move(told)); }
-  void soon(StorePorts::Told told) {
-    scheduler_.after(1ms, [told = std::move(told)]() mutable { told(true); });
+  void propose(MemberId, StoreReport, StorePorts::Done onDone) override { soon(std::move(onDone)); }
+  void catchUp(MemberId, StorePorts::Done onDone) override { soon(std::move(onDone)); }
+  void soon(StorePorts::Done onDone) {
+    scheduler_.after(1ms, [onDone = std::move(onDone)]() mutable { onDone(true); });
   }
   template <class Ask>
   Answered ask(Ask ask) {

@@ -206,7 +206,7 @@ TEST(StoreMoves, AWriteUnderWayIsFinishedByTheNextPrimary) {
   std::uint64_t writes = 0, unknown = 0;
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
     StoreWorld world(seed, {.nodes = 4, .keys = 100, .moves = 2});
-    world.clients().giveNothingUp();
+    world.clients().useLongDeadlines();
     ASSERT_EQ(world.run(8s), "") << "seed " << seed;
     writes += world.clients().answered();
     unknown += world.clients().unknown();

@@ -84,7 +84,7 @@ TEST_F(MarksOfAStore, AreLeftOutByAnApplicationThatNeverTookOne) {
   EXPECT_NO_THROW(marks_.readAll());
   EXPECT_NO_THROW(marks_.mark(kFirst));
   refuses_ = false;
-  EXPECT_TRUE(marks_.seesAgain()) << "it was out of order, and may have marks of another cluster";
+  EXPECT_TRUE(marks_.areReadableAgain()) << "it was out of order, and may have marks of another cluster";
   EXPECT_THROW(marks_.mark(kFirst), std::runtime_error);
   marks_.readAll();
   map_.partitions = {{Epoch(4), self_, {self_}, {self_}, {}}};

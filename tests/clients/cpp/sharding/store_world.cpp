@@ -161,7 +161,7 @@ void StoreWorld::deliver(Node& node) {
     if (node.hearsAt == scheduler_.now() && state.appliedIndex < node.newest) return;
     node.heard = state;
     node.store.hear(mapByNames(state));
-    tellWhatIsHeard(node);
+    completeCaughtUpCalls(node);
   });
 }
 
@@ -170,20 +170,20 @@ void StoreWorld::stopLog(MemberId name, bool stops) {
   deliver(at(name));
 }
 
-void StoreWorld::tellWhatIsHeard(Node& node) {
-  std::vector<StorePorts::Told> ready;
+void StoreWorld::completeCaughtUpCalls(Node& node) {
+  std::vector<StorePorts::Done> ready;
   std::erase_if(node.waiting, [&](auto& one) {
     if (one.first > node.heard.appliedIndex || one.first > node.store.map().index) return false;
     ready.push_back(std::move(one.second));
     return true;
   });
-  for (StorePorts::Told& told : ready) told(true);
+  for (StorePorts::Done& onDone : ready) onDone(true);
 }
 
-void StoreWorld::waitFor(Node& node, LogIndex index, StorePorts::Told told) {
-  if (!node.runs || !isMember(node) || node.store.map().cluster != state().facts->id) return told(false);
-  node.waiting.emplace_back(index, std::move(told));
-  scheduler_.after({}, [&node] { tellWhatIsHeard(node); });
+void StoreWorld::waitFor(Node& node, LogIndex index, StorePorts::Done onDone) {
+  if (!node.runs || !isMember(node) || node.store.map().cluster != state().facts->id) return onDone(false);
+  node.waiting.emplace_back(index, std::move(onDone));
+  scheduler_.after({}, [&node] { completeCaughtUpCalls(node); });
 }
 
 bool StoreWorld::arrives(MemberId from, MemberId to) {
@@ -197,7 +197,7 @@ SimulatedStore* StoreWorld::storeOf(MemberId name) {
 
 // A report in flight arrives even if its store dies, and sometimes arrives again much later. Every retry is
 // applied again, which is harsher than a real cluster.
-void StoreWorld::propose(MemberId from, StoreReport report, StorePorts::Told told) {
+void StoreWorld::propose(MemberId from, StoreReport report, StorePorts::Done onDone) {
   const auto command = [this, report, cluster = state().facts->id, boot = at(from).boot, from]() mutable {
     if (cluster != state().facts->id || boot != at(from).boot || !at(from).runs)
       return Outcome{OutcomeCode::NoCluster, {}, 0, {}};
@@ -212,7 +212,7 @@ void StoreWorld::propose(MemberId from, StoreReport report, StorePorts::Told tol
         },
         report);
   };
-  auto response = std::make_shared<StorePorts::Told>(std::move(told));
+  auto response = std::make_shared<StorePorts::Done>(std::move(onDone));
   scheduler_.after(delay(), [this, from, command = command, response]() mutable {
     const Outcome outcome = command();
     if (outcome.applied() && arrives(from, from))
@@ -223,8 +223,8 @@ void StoreWorld::propose(MemberId from, StoreReport report, StorePorts::Told tol
     scheduler_.after(upTo(4s), [command = command]() mutable { command(); });
 }
 
-void StoreWorld::catchUp(MemberId from, StorePorts::Told told) {
-  auto response = std::make_shared<StorePorts::Told>(std::move(told));
+void StoreWorld::catchUp(MemberId from, StorePorts::Done onDone) {
+  auto response = std::make_shared<StorePorts::Done>(std::move(onDone));
   scheduler_.after(delay(),
                    [this, from, response] { waitFor(at(from), state().appliedIndex, std::move(*response)); });
 }

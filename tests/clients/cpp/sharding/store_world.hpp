@@ -54,7 +54,7 @@ class StoreWorld final : private StoreSurroundings {
   const StoreCounters& counters() const { return counters_; }
   int promotions() const { return promotions_; }  // Counts the promotions that the operator had to make.
 
-  // --- For stories ---
+  // --- For directed tests ---
 
   std::string comeToRest();
   void pass(Duration time) { scheduler_.runFor(time); }
@@ -82,7 +82,7 @@ class StoreWorld final : private StoreSurroundings {
     LogIndex newest;  // This is the newest index that is on its way to the node.
     MonotonicTime hearsAt{}, diedAt{}, beatAt{};
     // These wait until the node has applied an index.
-    std::vector<std::pair<LogIndex, StorePorts::Told>> waiting;
+    std::vector<std::pair<LogIndex, StorePorts::Done>> waiting;
     SimulatedStore::Disk image;  // an older copy of the store's disk
   };
 
@@ -93,8 +93,8 @@ class StoreWorld final : private StoreSurroundings {
   bool arrives(MemberId from, MemberId to) override;
   bool connects(MemberId from, MemberId to) override { return !blocked_.contains({from, to}); }
   SimulatedStore* storeOf(MemberId name) override;
-  void propose(MemberId from, StoreReport report, StorePorts::Told told) override;
-  void catchUp(MemberId from, StorePorts::Told told) override;
+  void propose(MemberId from, StoreReport report, StorePorts::Done onDone) override;
+  void catchUp(MemberId from, StorePorts::Done onDone) override;
   void heartbeat(MemberId from, std::uint64_t run) override;
   void dropped(MemberId name, PartitionId partition) override { ledger_.dropped(name, partition); }
 
@@ -107,8 +107,8 @@ class StoreWorld final : private StoreSurroundings {
   void checkRecordedChanges();
   void judge();
   void deliver(Node& node);
-  static void tellWhatIsHeard(Node& node);
-  void waitFor(Node& node, LogIndex index, StorePorts::Told told);
+  static void completeCaughtUpCalls(Node& node);
+  void waitFor(Node& node, LogIndex index, StorePorts::Done onDone);
 
   void clientTurn();
   void leader();
@@ -134,7 +134,7 @@ class StoreWorld final : private StoreSurroundings {
   void checkIsolation(MemberId name, MonotonicTime until);
   void exitAfterHandover(Node& node, MonotonicTime deadline);
   void restore(const ClusterState& copy, Node& survivor);
-  void foundAnew(Node& founder);
+  void bootstrapAgain(Node& founder);
   bool mayLoseData(const Node& node) const;
   bool knowsAllNodes(const ClusterState& copy) const;
 

@@ -1,0 +1,67 @@
+#include "clients/cpp/sharding/local_partitions.hpp"
+
+namespace clusterkit {
+
+void LocalPartitions::reset() {
+  partitions_.assign(view_.map().partitions.size(), Local());
+  for (std::uint32_t p = 0; p < partitions_.size(); ++p) {
+    const PartitionMark* mark = marks_.find(PartitionId(p));
+    // Data without a mark may have to be dropped too, unless the marks could not be read at all.
+    partitions_[p].mayHaveData = mark != nullptr ? mark->hasData() : !marks_.areUnreadable();
+    partitions_[p].generation = ++lastGeneration_;
+  }
+}
+
+void LocalPartitions::onEpoch(PartitionId partition) {
+  Local& local = partitions_[partition.value];
+  const PartitionOwnership& now = view_.at(partition);
+  if (now.isOwner(view_.self())) local.mayHaveData = true;
+  const bool wasWhole = local.isWhole;
+  local.isWhole = now.isWhole(view_.self());
+  if (wasWhole && !local.isWhole) local.generation = ++lastGeneration_;  // rule SourceWholeThroughoutCopy
+}
+
+bool LocalPartitions::hasDataToOffer(PartitionId partition) const {
+  const PartitionOwnership& now = view_.at(partition);
+  const PartitionMark* mark = marks_.find(partition);
+  const bool hasMarkedData = mark != nullptr && mark->hasData();
+  return now.whole.empty() && !now.isOwner(view_.self()) && hasMarkedData;
+}
+
+void LocalPartitions::dropOrMark(PartitionId partition) {
+  if (mayDrop(partition)) return drop(partition);
+  const PartitionOwnership& now = view_.at(partition);
+  // An owner that is catching up writes its marks as part of its copy.
+  const bool isInSyncOwner = now.isOwner(view_.self()) && now.isWhole(view_.self());
+  if (isInSyncOwner && !marks_.isCurrent(partition)) marks_.tryToMark(partition);
+}
+
+// Returns whether other owners are known to have all that this store has (rule DropOnlyWhenOthersServe).
+bool LocalPartitions::mayDrop(PartitionId partition) const {
+  const OwnershipMap& map = view_.map();
+  const PartitionOwnership& now = view_.at(partition);
+  if (!mayHaveData(partition) || now.isOwner(view_.self())) return false;
+  // A primary is in sync and up. Without one, the partition waits, and may need this store's data.
+  const bool isServedByOthers = now.primary != MemberId();
+  // A mark with another cluster ID is from before a restore or a recovery. Below feature level 2 the cluster
+  // does not look at marks, so its primary may lack these writes. The main rule of protocol.md forbids a drop
+  // only because the cluster has forgotten the data.
+  const PartitionMark* mark = marks_.find(partition);
+  const bool isForgotten = !map.tracksStores && mark != nullptr && mark->cluster != map.cluster;
+  return isServedByOthers && !isForgotten;
+}
+
+// The mark is written after the drop, which deletes the old mark together with the other keys.
+void LocalPartitions::drop(PartitionId partition) {
+  Local& local = partitions_[partition.value];
+  local.mayHaveData = false;
+  local.generation = ++lastGeneration_;
+  try {
+    data_.drop(partition);
+    if (marks_.find(partition) != nullptr) marks_.mark(partition, Holding::Dropped);
+  } catch (const std::exception&) {
+    // The error is already logged. Surplus data does no harm.
+  }
+}
+
+}  // namespace clusterkit
