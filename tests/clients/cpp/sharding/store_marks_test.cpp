@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "clients/cpp/sharding/store_part_fixture.hpp"
+#include "clients/cpp/sharding/store_registration.hpp"
 #include "runtime/line_log.hpp"
 #include "support/simulated_loop.hpp"
 
@@ -66,6 +68,16 @@ TEST_F(MarksOfAStore, ProveNothingWhenACopyHasBroughtThem) {
   EXPECT_FALSE(marks_.hasOwn());
   marks_.mark(kFirst);
   EXPECT_EQ(holdingAfterARestart(), Holding::Complete) << "its own mark replaces one with any version";
+}
+
+TEST_F(MarksOfAStore, ArePartialBeforeAnIncompleteStoreReportsItsStart) {
+  marks_.mark(kFirst);
+  RecordingStorePorts ports;
+  StoreRegistration registration({loop_, ports, map_, marks_, data_}, self_, 1, [](bool) {});
+  registration.start(StoreClaim::Incomplete, nullptr);
+  ports.refreshes.at(0)(true);
+  EXPECT_EQ(std::get<StartStore>(ports.reports.at(0).report).data, StoredData::Incomplete);
+  EXPECT_EQ(holdingAfterARestart(), Holding::Partial);
 }
 
 TEST_F(MarksOfAStore, BecomePartialLaterWhenAnIncompleteStoreCannotReadThemAtItsStart) {

@@ -54,7 +54,7 @@ struct RecordingStorePorts final : StorePorts {
   void report(StoreReport report, Done onDone) override {
     reports.push_back({std::move(report), std::move(onDone)});
   }
-  void refresh(Done) override {}
+  void refresh(Done onDone) override { refreshes.push_back(std::move(onDone)); }
   void catchUp(Done onDone) override { catchUps.push_back(std::move(onDone)); }
   void heartbeat(std::uint64_t) override {}
   Log& log() override { return noLog; }
@@ -63,7 +63,7 @@ struct RecordingStorePorts final : StorePorts {
   std::deque<Sent> sent;
   std::deque<Copying> copies;
   std::deque<Reported> reports;
-  std::deque<Done> catchUps;
+  std::deque<Done> refreshes, catchUps;
   NoLog noLog;
 };
 
