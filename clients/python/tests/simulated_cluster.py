@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 
-from clusterkit.sharding.ownership import OwnershipMap, PartitionOwnership, StoreStanding
+from clusterkit.sharding.ownership import OwnershipMap, PartitionOwnership, StoreStatus
 from clusterkit.sharding.reports import Copied, CopiedBatch, OwnerSync, Report, Start
 from clusterkit.shared_array import SharedArray
 
@@ -87,7 +87,7 @@ class SimulatedCluster:
         self.copies = copies
         self.down: set[str] = set()
         self.index = 1  # of the log
-        self.stores: dict[str, StoreStanding] = {}
+        self.stores: dict[str, StoreStatus] = {}
         self.partitions = [Partition(nodes[:copies], nodes[:copies]) for _ in range(partitions)]
 
     def is_up(self, node: str) -> bool:
@@ -117,9 +117,9 @@ class SimulatedCluster:
 
     def take(self, node: str, report: Report) -> bool:
         match report:
-            case Start() if self.is_up(node) and report.after == self.stores.get(node, StoreStanding()).start:
+            case Start() if self.is_up(node) and report.after == self.stores.get(node, StoreStatus()).start:
                 self.regain(node, report.complete)
-                self.stores[node] = StoreStanding("running", report.run, self.index)
+                self.stores[node] = StoreStatus("running", report.run, self.index)
                 return True
             case Copied():
                 return self.report(report.partition, node, report.order)

@@ -30,7 +30,7 @@ class PartitionOwnership:
 
 
 @dataclass(frozen=True)
-class StoreStanding:
+class StoreStatus:
     """What the cluster knows of a store."""
 
     state: str = "unknown"
@@ -54,14 +54,14 @@ class OwnershipMap:
     cluster: int = 0
     index: int = 0  # of the state
     tracks_stores: bool = False  # the cluster has feature level 2
-    stores: Mapping[str, StoreStanding] = field(default_factory=dict)
+    stores: Mapping[str, StoreStatus] = field(default_factory=dict)
 
     def is_newer_than(self, other: OwnershipMap) -> bool:
         """A map of another cluster counts as newer: the node has begun a new life."""
         return self.cluster != other.cluster or (self.epoch, self.index) > (other.epoch, other.index)
 
-    def store_of(self, node: str) -> StoreStanding:
-        return self.stores.get(node, StoreStanding())
+    def store_of(self, node: str) -> StoreStatus:
+        return self.stores.get(node, StoreStatus())
 
 
 NO_MAP = OwnershipMap(0, SharedArray())
@@ -72,14 +72,14 @@ def ownership_of(answer: Mapping[str, Any], epoch: int, index: int, known: Owner
     tracks_stores, stores = known.tracks_stores, known.stores
     if "nodes" in answer["cluster"]:
         tracks_stores = "stores" in answer
-        stores = {store["node"]: _standing(store) for store in answer.get("stores", ())}
+        stores = {store["node"]: _parse_status(store) for store in answer.get("stores", ())}
     partitions = partitions_after(answer, known.partitions, _partition)
     return OwnershipMap(epoch, partitions, int(answer["cluster"]["id"], 16), index, tracks_stores, stores)
 
 
-def _standing(record: Mapping[str, Any]) -> StoreStanding:
+def _parse_status(record: Mapping[str, Any]) -> StoreStatus:
     run = int(record.get("run", "0"), 16)
-    return StoreStanding(record["state"], run, record["start"], record.get("problem", ""))
+    return StoreStatus(record["state"], run, record["start"], record.get("problem", ""))
 
 
 def _partition(record: Mapping[str, Any]) -> PartitionOwnership:

@@ -1,4 +1,4 @@
-"""A store's standing with the cluster: it reports its start with its marks, and says when it cannot write.
+"""A store's registration with the cluster: it reports its start with its marks, and says when it cannot write.
 
 It reports again whenever the cluster has forgotten it or counts it as failed.
 """
@@ -12,7 +12,7 @@ from enum import Enum, auto
 
 from clusterkit.sharding.backoff import Backoff
 from clusterkit.sharding.marks import Marks
-from clusterkit.sharding.ownership import OwnershipMap, StoreStanding
+from clusterkit.sharding.ownership import OwnershipMap, StoreStatus
 from clusterkit.sharding.reports import Failure, Start
 from clusterkit.sharding.shards import RETRY, Shards, StorePorts
 from clusterkit.sharding.watched_data import Verdict, WatchedData
@@ -138,7 +138,7 @@ class Registration:
             self._reporting = asyncio.create_task(self._ports.report(Failure(self._shards.run, line)))
 
     @property
-    def _own(self) -> StoreStanding:
+    def _own(self) -> StoreStatus:
         return self._shards.map.store_of(self._shards.node)
 
     def _is_refused(self) -> bool:
