@@ -65,7 +65,8 @@ std::string whyNoCalls(const ClusterState& state, const NodeRecord& self) {
 }
 
 // A node that does not own a partition drops it only on record of a release, never because the map lacks it:
-// after a restore, the map is older than the data.
+// after a restore, the map is older than the data. `storeStart` is when the cluster began to track this
+// server's data, which a restore resets. The data of a release from before then stays on the server.
 std::optional<DueCall> dueCall(const ClusterState& state, const NodeRecord& self, PartitionId partition,
                                LogIndex droppedUpTo) {
   if (state.partitions->owns(self.spec.member, partition))

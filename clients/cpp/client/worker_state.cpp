@@ -18,7 +18,7 @@ bool WorkerState::isReleased(const Grant& grant) const {
   const auto work = work_.find(grant.partition);
   if (work == work_.end()) return true;
   // Forfeited work belongs to an earlier grant. If it hangs and has made this grant fail, nothing has run
-  // under this grant, and the partition need not stay idle.
+  // under this grant, and the partition need not stay idle. Until that failure, the work gets time to stop.
   return work->second.forfeited && failures_.contains(grant.partition);
 }
 

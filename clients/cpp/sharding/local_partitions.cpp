@@ -21,6 +21,8 @@ void LocalPartitions::onEpoch(PartitionId partition) {
   if (wasWhole && !local.isWhole) local.generation = ++lastGeneration_;  // rule SourceWholeThroughoutCopy
 }
 
+// A former owner that has not dropped the partition yet may have its last copy, and the cluster learns of
+// that only from the mark. Data without a mark cannot be reported.
 bool LocalPartitions::hasDataToOffer(PartitionId partition) const {
   const PartitionOwnership& now = view_.at(partition);
   const PartitionMark* mark = marks_.find(partition);
@@ -28,6 +30,9 @@ bool LocalPartitions::hasDataToOffer(PartitionId partition) const {
   return now.whole.empty() && !now.isOwner(view_.self()) && hasMarkedData;
 }
 
+// After a restore, the newest marks say who has the data, so an in-sync owner marks each epoch even if
+// nothing is written in it. A failure is harmless here: no write is accepted before the mark is stored
+// (rule MarkBeforeNewEpoch).
 void LocalPartitions::dropOrMark(PartitionId partition) {
   if (mayDrop(partition)) return drop(partition);
   const PartitionOwnership& now = view_.at(partition);
@@ -43,9 +48,9 @@ bool LocalPartitions::mayDrop(PartitionId partition) const {
   if (!mayHaveData(partition) || now.isOwner(view_.self())) return false;
   // A primary is in sync and up. Without one, the partition waits, and may need this store's data.
   const bool isServedByOthers = now.primary != MemberId();
-  // A mark with another cluster ID is from before a restore or a recovery. Below feature level 2 the cluster
-  // does not look at marks, so its primary may lack these writes. The main rule of protocol.md forbids a drop
-  // only because the cluster has forgotten the data.
+  // A mark with another cluster ID is from before a restore or a recovery. A cluster that tracks stores has
+  // seen that mark, and would have made this store an owner if it needed the data. A cluster that does not
+  // track them has just forgotten the data, and its primary may lack these writes.
   const PartitionMark* mark = marks_.find(partition);
   const bool isForgotten = !map.tracksStores && mark != nullptr && mark->cluster != map.cluster;
   return isServedByOthers && !isForgotten;

@@ -61,15 +61,20 @@ void WritePlan::prepareUpdate(const std::optional<VersionedValue>& present) {
 
 // Decides how a set continues that was begun under another primary. Some owners may have it, and a client may
 // have read it. The three cases are those of the table in protocol.md, "A new primary during a write".
+// Returns the result if nothing needs to be sent. Otherwise `value_` is what all owners must store.
 std::optional<StoreResult> WritePlan::chooseAfterHandover(const Context& context, std::uint64_t& lastNumber) {
-  const WriteVersion written = writtenAs(context.present);
+  // Two kinds of rewrite can hide the set's version: that for a read, and that of an earlier handover.
+  const WriteVersion withoutReads = writtenAs(context.present);
+  const WriteVersion original = beforeRewrite(withoutReads);
   // This store has the set, so it only ensures that all owners have it.
-  if (beforeRewrite(written) == *handedOverAs_) return chooseRewrite(context);
-  // This store has a later write. Either the set was overwritten by it, and must not come back, or the set
-  // began after that write was done, and is in no store. The versions do not show which.
-  if (mayHaveReplaced(written, *handedOverAs_))
+  if (original == *handedOverAs_) return chooseRewrite(context);
+  // This store has a write that may be later. Either that has overwritten the set, which must not come back,
+  // or a primary that did not know of its replacement began the set afterwards, and no store has it. The
+  // versions do not show which.
+  if (mayHaveReplaced(withoutReads, *handedOverAs_))
     return StoreResult{StoreResult::Code::Unknown, context.primary, context.present};
-  // This store has an older value or none, so nothing has overwritten the set.
+  // This store has an older value or none, so nothing has overwritten the set. It gets a version of the
+  // present epoch, like any write of this primary.
   chooseNewVersion(context, lastNumber);
   return std::nullopt;
 }

@@ -1,5 +1,10 @@
 // How one command changes the copies of partitions, with `handoff = safe`. Only apply uses this header. The
 // rules that comments name are in clients/cpp/sharding/protocol.md and core/application/README.md.
+//
+// An owner's data is in its store, which some names call the application. A store is either a program that
+// reports for itself, or an unmodified server whose data is copied by hooks. The first kind writes a mark
+// beside each partition, with the last epoch in which it acted. apply_gathering.hpp says what the cluster
+// concludes from marks.
 #pragma once
 
 #include <map>

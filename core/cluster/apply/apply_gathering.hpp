@@ -5,8 +5,15 @@
 // the newest mark, in sync or catching up, have their data and know no newer mark, then the mark's in-sync
 // owners have every acknowledged write. The owners in the newest mark are called its witnesses.
 //
-// cluster/model/gathering.hpp defines offers, their roles and the phases. The rules that comments name are in
-// clients/cpp/sharding/protocol.md and, for copy hooks, in core/application/README.md.
+// Each store with data makes an offer, which gets a role. A Base has every write that the cluster can vouch
+// for, an Extra may have further acknowledged writes, and a Spare adds nothing. The bases and extras are the
+// sources of a merge. While the phase is Open, stores report their data. While it is Merging, one source
+// copies from the others. Settled means only that no gathering runs: the partition may still be offline.
+//
+// A store, which some names call the application, "has reported" once it has said which data it has, and
+// "responds" while it can be read (cluster/model/stores.hpp). The rules that comments name are in
+// clients/cpp/sharding/protocol.md and, for copy hooks, in
+// core/application/README.md.
 #pragma once
 
 #include <optional>

@@ -152,10 +152,12 @@ void Gathering::advanceMerge() {
   if (all.empty() || lacksBase) {
     record_.phase = Phase::Settled;
     record_.newest = noMark();
-    record_.givenUp = false;
+    record_.givenUp = false;  // The operator accepted a loss only for this merge.
     return copies_.orderMerge({}, order_);
   }
-  // Each base has all the writes, so bases need not copy from each other.
+  // Each base has all the writes, so bases need not copy from each other. Nobody reads them then, so they may
+  // be down. But each must have said which data it has, which is not so after the loss of its node's
+  // directory.
   const bool needsNoCopy = all.size() == 1 || !has(MergeRole::Extra);
   const auto reported = [this](MemberId member) { return hasReported(state_, state_.nodeIdOf(member)); };
   if (needsNoCopy && std::ranges::all_of(all, reported)) return finishMerge(all);
@@ -186,6 +188,9 @@ void Gathering::beginLateMerge() {
   record_.phase = Phase::Merging;
 }
 
+// While an owner is in sync, the gathering ends, unless an extra offer shows that this owner may lack writes.
+// Late owners are admitted first, because they make such offers. While nobody is in sync, the offers are
+// judged and then merged, if possible in one call.
 void Gathering::settle() {
   std::erase_if(record_.offers, [this](const Offer& offer) { return !copies_.owns(offer.member); });
   admitDeferred();

@@ -16,7 +16,8 @@ void Gathering::deferAllBut(const Owners& merged) {
 }
 
 // An extra offer takes the partition offline for a merge, or restarts the running one. So a late owner waits
-// while a finished merge is being recorded, and while the in-sync owners cannot be read.
+// while the in-sync owners cannot be read, and while the merger has reported, and is in sync, but the merge
+// is not closed yet.
 void Gathering::admitDeferred() {
   if (deferred_.empty()) return;
   const bool canJoinAMerge = isMerging() ? copies_.whole().empty() : isServed();
@@ -24,8 +25,9 @@ void Gathering::admitDeferred() {
   for (const MemberId owner : Owners(deferred_)) {
     if (!copies_.owns(owner) || !applicationResponds(state_, owner)) continue;
     std::erase(deferred_, owner);
-    if (!hooks_ && state_.level >= kServerGuardsLevel) continue;  // Other stores report their own data.
-    put({owner, MergeRole::Extra});                               // rule MergeLateOwners
+    // After a restore, giveUp() may have deferred a store without hooks. That one offers its data by itself.
+    if (!hooks_ && state_.level >= kServerGuardsLevel) continue;
+    put({owner, MergeRole::Extra});  // rule MergeLateOwners
   }
 }
 
@@ -95,10 +97,14 @@ void Gathering::recallLeftBehind() {
     if (applicationResponds(state_, server) && storeWorks(state_, server)) copies_.add({server}, order_);
 }
 
-// An automatic promotion waits for a server that is restarting, because it will be back soon with its data,
-// and an empty successor would serve none (docs/reference/failover.md, "Promotion").
+// An automatic promotion waits for a server that may have the data, as long as its node is up. That server is
+// probably restarting, and an empty successor would serve none of the data (docs/reference/failover.md,
+// "Promotion"). There is no time limit, but the operator can still promote.
 bool Gathering::awaitsFullServer() const {
-  // After a start without --complete, nobody is in sync, but the target of a move is certainly empty.
+  // A server that announces an incomplete start, as after a crash without a marker, loses its in-sync
+  // history, although the data may still be there. If the partition then has more owners than it needs, a
+  // move was running, and the alternative is its empty target. So any owner that does not respond is worth
+  // waiting for.
   const bool wasMoving = copies_.whole().empty() && copies_.owners().size() > state_.facts->replicationFactor;
   const auto isFullAndStarting = [&](MemberId owner) {
     const bool mayHaveData = wasMoving || copies_.wasInSync(owner);

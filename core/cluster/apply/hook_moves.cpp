@@ -43,7 +43,9 @@ void CopyChanges::releaseSurplus(PartitionId partition, Change& change) {
   const std::size_t wanted = step_.state.facts->replicationFactor;
   if (step_.state.findHandoff(partition) != nullptr) return;  // endHandoff() decides who stays.
   if (!change.gathering.isServed() || copies.hasOutgoing()) return;
-  // With one copy, a finished copy completes its move even if the plan has been replaced.
+  // With one copy, the hook may have closed its source, so a finished copy completes its move even if the
+  // plan has been replaced. With more copies, the next plan removes an in-sync owner. `ready` was not in sync
+  // before this command, so it is never `oldSource`.
   const bool hasJustMoved = wanted == 1 && copies.isWhole(change.ready) && copies.isWhole(change.oldSource);
   if (hasJustMoved) release(change, {change.oldSource});
   if (copies.whole().size() < wanted) return;

@@ -124,16 +124,18 @@ void PartitionCopies::replaceIsolatedPrimary(MemberId successor) {
 }
 
 // An owner that returns has missed writes, and must copy (rule DownOwnerIsNotWhole), unless it has stayed in
-// sync: no write was acknowledged without it then.
+// sync: no write was acknowledged without it then. An owner that has lost its data counts as never having
+// been in sync, so that nobody copies from it (rule IncompleteStoreIsNotWhole).
 void PartitionCopies::returned(MemberId member, StoredData data, LogIndex order) {
   if (!owns(member)) return;
-  // rule IncompleteStoreIsNotWhole: of an unwritten partition, even an empty store has every write.
+  // If the partition is unwritten, even an empty store has every write.
   const bool hasLostData = data == StoredData::Incomplete && !unwritten_;
   if (hasLostData) {
     if (hasLastCopy(member)) admitLoss();
     forget(member);
     const bool wasLastInSync = std::erase(whole_, member) > 0 && whole_.empty();
-    if (wasLastInSync && succession_ == Succession::Proven) filling_.clear();  // The copies have no source.
+    // Running copies have lost their source. With Succession::Anybody, their owners remain candidates.
+    if (wasLastInSync && succession_ == Succession::Proven) filling_.clear();
     if (whole_.empty()) replaceLastWhole(order);
   }
   if (isWhole(member)) return;

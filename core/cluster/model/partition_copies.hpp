@@ -155,11 +155,14 @@ class PartitionCopies {
   void settle(const IsUp& isUp, MemberId preferred = {});
 
  private:
-  // These order the member, or all owners that are not in sync, to copy.
+  // These order the member, or all owners that are not in sync, to copy. With Succession::Proven, they give
+  // no order while no owner is in sync.
   void fill(MemberId member, LogIndex order);
   void fillOthers(LogIndex order);
   // Forgets that the member was in sync earlier.
   void forget(MemberId member);
+  // Makes the owner that was in sync most recently the in-sync owner. Succession says what happens without
+  // one.
   void replaceLastWhole(LogIndex order);
   void choosePrimary(const IsUp& isUp, MemberId preferred);
 

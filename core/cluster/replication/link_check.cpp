@@ -90,8 +90,9 @@ void LinkCheck::onOffer(MemberId from, const LeadershipOffer& offer) {
   transferTo(from);
 }
 
-// A `successor` of 0 lets the consensus choose. That is the second attempt: if the link to the chosen
-// successor is stuck, the consensus may know a node that has the whole log.
+// Hands the leadership to `successor`. A timeout suggests that the link to that node is stuck, so there is
+// one more attempt with 0, for which the consensus chooses a node that has the whole log. Any other failure
+// ends the transfer.
 void LinkCheck::transferTo(MemberId successor) {
   const auto ended = [this, successor, term = coordinator_.membership()->term](const CallOutcome& outcome) {
     const bool stillLeads = !stopped_ && coordinator_.leading() && coordinator_.membership()->term == term;
@@ -99,7 +100,8 @@ void LinkCheck::transferTo(MemberId successor) {
     if (failed && successor && outcome.status == Status::Timeout) return transferTo(MemberId());
     isTransferring_ = false;
     if (!failed) return;
-    reset();  // The node takes writes until a new comparison has ended.
+    // A transfer blocks writes. So the comparison starts over, and another transfer must wait for its result.
+    reset();
     log_.warn("leader_links_transfer_failed", {{"status", name(outcome.status)}, {"reason", outcome.text}});
   };
   coordinator_.consensus().stepDown(successor, lifetime_.guard(ended));

@@ -50,10 +50,10 @@ void LogNode::step() {
   chain.advance();
   reader.verifyChain();
   founding.advance();
-  presence.advance(reader.isGood() && replica.isMember(), peers.misses());
+  presence.advance(reader.isGood() && replica.isMember(), peers.unreachableEpoch());
   leadership.advance(appender.isAppending());
   appender.advance();
-  if (!replica.isRemoved()) reader.advance(presence.holds() && peers.misses() == 0);
+  if (!replica.isRemoved()) reader.advance(presence.holds() && peers.unreachableEpoch() == 0);
   replica.advance();
   appender.respond();
   // With the default lease, reads outlast an election inside etcd, which takes up to 2 s.

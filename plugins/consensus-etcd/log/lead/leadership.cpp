@@ -73,7 +73,7 @@ std::uint64_t Leadership::successorIfUnreachable(std::uint64_t epoch) const {
   for (const auto& [member, holder] : reader_.view().holders) {
     if (!isMember(member)) continue;
     ++holders;
-    const bool reportsNoReply = holder.misses == epoch;
+    const bool reportsNoReply = holder.unreachableEpoch == epoch;
     if (!reportsNoReply) continue;
     ++reporters;
     lastReporter = member;
@@ -101,13 +101,13 @@ std::uint64_t Leadership::successorIfDiskIsBad() {
 // must hold a lease, have sent a message recently, and have applied `minApplied`. Among equals, the lowest id
 // wins (../README.md, "Leadership").
 std::uint64_t Leadership::bestFollower(std::uint64_t minApplied) const {
-  std::uint64_t best = 0;
-  for (const auto& [member, holder] : reader_.view().holders) {
-    if (!isMember(member) || !peers_.hears(member, context_.now())) continue;
+  std::uint64_t best = 0, bestApplied = 0;
+  for (const auto& [member, holder] : reader_.view().holders) {  // They are in the order of their ids.
+    if (!isMember(member) || !peers_.hears(member, context_.now())) continue;  // A node never hears itself.
     const std::uint64_t applied = peers_.heard(member)->applied;
-    if (applied < minApplied) continue;
+    if (applied < minApplied || (best != 0 && applied <= bestApplied)) continue;
     best = member;
-    minApplied = applied + 1;
+    bestApplied = applied;
   }
   return best;
 }

@@ -24,7 +24,7 @@ bool Peers::hears(std::uint64_t member, MonotonicTime now) const {
   return last != nullptr && now - last->at < kSilentBeats * context_.beat();
 }
 
-std::uint64_t Peers::misses() const { return missedResponses_ > kSilentBeats ? task_.epoch : 0; }
+std::uint64_t Peers::unreachableEpoch() const { return missedResponses_ > kSilentBeats ? task_.epoch : 0; }
 
 void Peers::advance(const Task& task) {
   const Task before = std::exchange(task_, task);

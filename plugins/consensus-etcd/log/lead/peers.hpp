@@ -41,7 +41,7 @@ class Peers {
   // Returns whether a message from the member has arrived within the last four beats.
   bool hears(std::uint64_t member, MonotonicTime now) const;
   // Returns the leader's epoch if more than four beats have had no reply, and otherwise 0.
-  std::uint64_t misses() const;
+  std::uint64_t unreachableEpoch() const;
   // Returns the highest Note::needs that a member has sent within the last four beats, or 0.
   std::uint64_t needs() const { return needs_; }
   // Returns whether the leader's last reply said that the engine is out of space.

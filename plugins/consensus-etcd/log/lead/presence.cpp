@@ -27,7 +27,7 @@ std::optional<Problem> Presence::problem() const {
       "of its own and let it join (cluster.seeds)"};
 }
 
-void Presence::advance(bool wanted, std::uint64_t misses) {
+void Presence::advance(bool wanted, std::uint64_t unreachableEpoch) {
   if (!wanted) rival_.reset();
   if (!wanted || isBlocked()) return giveUp();
   if (!leasing_ && context_.due(leaseAt_)) lease_ == 0 ? grant() : renew();
@@ -35,7 +35,7 @@ void Presence::advance(bool wanted, std::uint64_t misses) {
 
   const View& view = reader_.view();
   const Holder holder{context_.local.boot, context_.run, lease_, static_cast<std::uint64_t>(ttl_.count()),
-                      misses};
+                      unreachableEpoch};
   const auto own = view.holders.find(context_.self.id);
   const bool isShown = own != view.holders.end() && own->second == holder;
   if (!isShown && !announcing_ && view.survey >= awaitedSurvey_ && context_.due(announceAt_))

@@ -18,9 +18,9 @@ class Presence {
   Presence(Context& context, Reader& reader)
       : context_(context), reader_(reader), ttl_(context.settings.lease) {}
 
-  // Acquires and renews the lease while `wanted`, and revokes it otherwise. Publishes `misses` as
-  // Holder::misses.
-  void advance(bool wanted, std::uint64_t misses);
+  // Acquires and renews the lease while `wanted`, and revokes it otherwise. Publishes `unreachableEpoch` as
+  // Holder::unreachableEpoch.
+  void advance(bool wanted, std::uint64_t unreachableEpoch);
 
   // Returns whether the lease is certain to last a little longer, and the member's key names this process.
   bool holds() const;

@@ -68,7 +68,7 @@ template <>
 struct Layout<Successor> : Table<Fixed64<1, &Successor::member>, Varint<2, &Successor::epoch>> {};
 template <>
 struct Layout<Holder> : Table<Varint<1, &Holder::boot>, Fixed64<2, &Holder::run>, Fixed64<3, &Holder::lease>,
-                              Varint<4, &Holder::seconds>, Varint<5, &Holder::misses>> {};
+                              Varint<4, &Holder::seconds>, Varint<5, &Holder::unreachableEpoch>> {};
 template <>
 struct Layout<Note> : Table<Fixed64<1, &Note::cluster>, Varint<2, &Note::isReply>, Varint<3, &Note::applied>,
                             Varint<4, &Note::needs>, Varint<5, &Note::full>> {};

@@ -86,8 +86,8 @@ struct Holder {
   std::uint64_t boot = 0;
   std::uint64_t run = 0;  // Random, because two copies of a data directory can have the same boot number.
   LeaseId lease = 0;
-  std::uint64_t seconds = 0;  // The TTL of the lease.
-  std::uint64_t misses = 0;   // The epoch whose leader does not reply to this member; 0 = none.
+  std::uint64_t seconds = 0;           // The TTL of the lease.
+  std::uint64_t unreachableEpoch = 0;  // The leader of this epoch does not reply to this member; 0 = none.
   bool operator==(const Holder&) const = default;
 };
 

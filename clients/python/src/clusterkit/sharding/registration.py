@@ -1,4 +1,4 @@
-"""A store's registration with the cluster: it reports its start with its marks, and says when it cannot write.
+"""A store's registration: it reports its start with its marks, and says when it cannot write.
 
 It reports again whenever the cluster has forgotten it or counts it as failed.
 """
