@@ -15,8 +15,8 @@ LIBRARIES = {
     "jemalloc": "jemalloc", "ldns": "ldns", "lua": "Lua", "lzma": "liblzma", "nghttp2": "nghttp2", "openssl": "OpenSSL",
     "prometheus": "prometheus-cpp", "re2": "RE2", "rocksdb": "RocksDB", "sqlite3": "SQLite", "zmq": "ZeroMQ",
 }
-OWN_OR_SYSTEM = set("""clusterkit arpa dirent dlfcn elf errno fcntl grp ifaddrs linux locale malloc net netdb netinet poll
-    pthread pwd resolv signal spawn stddef stdint stdio stdlib sys termios time unistd wchar""".split())
+OWN_OR_SYSTEM = set("""clusterkit arpa dirent dlfcn elf errno fcntl grp ifaddrs linux locale malloc net netdb netinet
+    poll pthread pwd resolv signal spawn stddef stdint stdio stdlib sys termios time unistd wchar""".split())
 
 
 def included_libraries() -> set[str]:
