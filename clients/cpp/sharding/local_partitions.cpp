@@ -30,9 +30,9 @@ bool LocalPartitions::hasDataToOffer(PartitionId partition) const {
   return now.whole.empty() && !now.isOwner(view_.self()) && hasMarkedData;
 }
 
-// After a restore, the newest marks say who has the data, so an in-sync owner marks each epoch even if
-// nothing is written in it. A failure is harmless here: no write is accepted before the mark is stored
-// (rule MarkBeforeNewEpoch).
+// After a restore, the newest marks say who has the data, so an in-sync owner renews its mark when the owners
+// change, even if nothing is written. A failure is harmless here: no write is accepted before the mark is
+// stored (rule MarkBeforeNewEpoch).
 void LocalPartitions::dropOrMark(PartitionId partition) {
   if (mayDrop(partition)) return drop(partition);
   const PartitionOwnership& now = view_.at(partition);

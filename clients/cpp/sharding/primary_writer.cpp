@@ -151,12 +151,14 @@ void PrimaryWriter::handOver(WriteId id) {
 // The new primary ensures that all owners have the set, and ignores a repeated request.
 void PrimaryWriter::askToFinish(WriteId id) {
   Write& write = writes_.at(id);
-  const VersionedValue value = write.plan.handOver();
+  VersionedValue begun = write.plan.handOver();
   const MemberId primary = view_.at(write.partition).primary;
   if (!primary) return;  // A later epoch will have a primary.
-  ports_.send(primary, requestFor(write, StoreRequest::Kind::Finish, value),
-              lifetime_.guard([this, id, epoch = write.epoch, value](const std::optional<StoreReply>& reply) {
+  ports_.send(primary, requestFor(write, StoreRequest::Kind::Finish, std::move(begun)),
+              lifetime_.guard([this, id, epoch = write.epoch](const std::optional<StoreReply>& reply) {
                 if (!isInEpoch(id, epoch)) return;
+                // The result has the first version, because the new primary may never have seen a later one.
+                const VersionedValue value = writes_.at(id).plan.handOver();
                 if (reply && reply->code == StoreReply::Code::Done) return finish(id, {.value = value});
                 if (reply && reply->code == StoreReply::Code::Replaced)
                   return finish(id, {.code = StoreResult::Code::Unknown, .value = value});

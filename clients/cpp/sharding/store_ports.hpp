@@ -17,7 +17,7 @@ namespace clusterkit {
 inline constexpr Duration kStoreRetry = std::chrono::milliseconds(100);
 
 // StoreData is the application's storage. An exception from it ends a write or read of this store. If the
-// request came from another store, the reply is NotReady.
+// read or write came from another store, the reply is NotReady.
 class StoreData {
  public:
   virtual ~StoreData() = default;

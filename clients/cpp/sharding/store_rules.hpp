@@ -59,7 +59,8 @@ class StoreRules {
   void tick();
 
   EventLoop& loop_;
-  // A part refers only to those above it, and so is destroyed before them.
+  // A part refers only to those above it, and so is destroyed before them. The callbacks of `registration_`
+  // and `work_` reach later parts, so no destructor may call them.
   StoreView view_;
   WatchedData data_;
   StoreMarks marks_;

@@ -11,7 +11,8 @@ namespace clusterkit {
 
 // StoreServer handles the requests that protocol.md lists under "Requests between stores". It holds back a
 // request whose epoch the store does not know yet, for a limited time. If the application throws, the reply
-// is NotReady. Use the object on the store's loop.
+// is NotReady, except that a copy's requests ignore a failure to write the mark. Use the object on the
+// store's loop.
 class StoreServer {
  public:
   using Reply = UniqueFunction<void(StoreReply)>;
