@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 
-MAX_SLEEP = 0.5  # seconds; the clock of a sleep stands still during a suspend
+MAX_SLEEP = 0.5  # seconds; the clock of a sleep is paused during a suspend
 
 _CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 
