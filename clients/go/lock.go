@@ -79,8 +79,10 @@ func (l *Lock) Context() context.Context { return l.session.term }
 func (l *Lock) Err() error { return l.session.err() }
 
 // Unlock releases the lock, so that others can acquire it at once. It tries for a second even if ctx has
-// ended, so it can be deferred. Also call it for a lost lock, once the work has stopped; it then returns
-// [ErrLockLost].
+// ended, so it can be deferred.
+//
+// Also call Unlock for a lost lock. It then only deletes the session, and returns [ErrLockLost]. Others still
+// wait for the lock delay of one TTL, so the work may still be stopping.
 //
 // If the cluster is unavailable, Unlock fails, and the client keeps trying in the background until it is
 // closed. Further calls return the result of the first.
@@ -93,6 +95,8 @@ func (l *Lock) Unlock(ctx context.Context) error {
 			if l.unlockErr = l.release(ctx); isDefinite(l.unlockErr) {
 				pending = ""
 			}
+		} else if l.session.kind == lockSession { // The lock delay protects work that is still stopping.
+			pending = ""
 		}
 		l.session.end(pending)
 	})

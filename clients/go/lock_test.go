@@ -38,15 +38,23 @@ func TestALockCountsFromWhenItsRenewalWasSentAndKnowsOfASuspendAtOnce(t *testing
 	c.pass(1)
 	expect.Error(t, lock.Context().Err(), context.Canceled)
 	expect.Error(t, lock.Err(), ErrLockLost)
-	result := inBackground(func() error { return lock.Unlock(background) })
-	for { // A renewal may come first.
-		release := expect.Receive(t, calls)
-		if release.URL.Query().Has("release") {
-			release.respond(200, "{}")
-			break
-		}
-	}
-	expect.Error(t, expect.Receive(t, result), ErrLockLost)
+}
+
+func TestUnlockOfALostLockKeepsTheLockDelayAndRetriesTheDeletionOfTheSession(t *testing.T) {
+	c, _, calls := candidate(t)
+	acquired := make(chan *Lock)
+	go func() { acquired <- expect.Must(c.Lock(background, "job", LockOptions{TTL: time.Hour})) }()
+	expectCall(t, calls, "POST /v1/sessions").respond(200, `{"id":"s"}`)
+	expectCall(t, calls, "PUT /v1/kv/job?acquire=s").respond(200, "{}", lockIndexHeader, "52")
+	lock := expect.Receive(t, acquired)
+	c.pass(time.Hour)
+
+	c.cleanupTimeout = 100 * time.Millisecond
+	expect.Error(t, lock.Unlock(background), ErrLockLost)
+	first := expectCall(t, calls, "DELETE /v1/sessions/s").Header.Get("Idempotency-Key")
+	expect.Eventually(t, "the deletion outlasts a request that gets no response", func() bool {
+		return expectCall(t, calls, "DELETE /v1/sessions/s").Header.Get("Idempotency-Key") != first
+	})
 }
 
 func TestALockWakesThoseThatWaitWhenASuspendComesDuringARenewal(t *testing.T) {
