@@ -200,6 +200,37 @@ func TestOnlyAClusterWideInstanceUsesAllAddresses(t *testing.T) {
 	expect.Equal(t, atSecond.Load(), 6)
 }
 
+func TestAClusterWideInstanceThatANodeMustProbeIsRegisteredOnlyAtTheFirstAddress(t *testing.T) {
+	ttl := Check{TTL: time.Hour}
+	for _, probe := range []Check{{HTTP: "http://a/"}, {TCP: "a:1"}, {GRPC: "a:1"}, {Script: []string{"/a"}}} {
+		requests := make(chan string, 1000)
+		node := func(name string) string {
+			return fakeNode(t, func(one call) {
+				if name == "first" && one.Method != "PUT" {
+					one.refuse(503, ErrNoLeader)
+					return
+				}
+				requests <- one.Method + " " + name
+				one.confirm(firstGeneration)
+			})
+		}
+		c := newTestClient(t, time.Hour, node("first"), node("second"))
+		wide := Service{Name: "web", Address: "127.0.0.1", ClusterWide: true, Checks: []Check{ttl, probe}}
+		expect.NoError(t, c.Register(background, wide))
+		expect.NoError(t, c.Report(background, "web", "", Passing, "")) // The client now prefers the second node.
+		expect.NoError(t, c.Register(background, wide))
+		expect.NoError(t, expect.Must(c.NewRegistration(background, wide, RegistrationOptions{})).Close())
+		wide.Checks = []Check{ttl}
+		expect.NoError(t, c.Register(background, wide))
+		for _, wanted := range []string{
+			"PUT first", "POST second", "PUT first", "PUT first", "POST second", "DELETE second", "PUT second",
+		} {
+			expect.Equal(t, expect.Receive(t, requests), wanted)
+		}
+		c.Close()
+	}
+}
+
 // list responds with one instance, and with the index as its cursor.
 func (c call) list(id, cluster, index, age string) {
 	body := `{"instances":[{"id":"` + id + `","tags":["eu"]}],"cursor":"` + index + `"}`

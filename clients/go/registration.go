@@ -60,8 +60,8 @@ type health struct {
 }
 
 // NewRegistration registers an instance with its current health, and keeps it registered until
-// [Registration.Close] or [Client.Close]. The registration outlives ctx. A cluster-wide instance uses all of
-// the client's addresses, and any other instance only the first.
+// [Registration.Close] or [Client.Close]. The registration outlives ctx. [Client.Register] describes which
+// addresses it uses.
 //
 // It adds a TTL check with the ID "heartbeat:ID@ADDRESS:PORT" to the service's checks. If another program
 // registers the same ID with another address or port, the registration therefore logs a warning and replaces

@@ -34,7 +34,8 @@ type Service struct {
 	Checks []Check `json:"-"`
 
 	// ClusterWide makes the ID unique in the cluster, so that any node accepts the requests of the instance.
-	// The client then uses all of its addresses, which may be those of load balancers. It requires Address.
+	// The client then uses all of its addresses, which may be those of load balancers; [Client.Register] has
+	// the exception. It requires Address.
 	ClusterWide bool `json:"cluster_wide,omitempty"`
 }
 
@@ -119,6 +120,9 @@ type Instance struct {
 // The instance belongs to the node at the client's first address, which runs its checks. Register, Deregister
 // and Report therefore use only that address, unless this client has registered the instance as cluster-wide.
 // The client remembers the 10,000 cluster-wide instances that it has used most recently.
+//
+// A cluster-wide instance with a check other than a TTL check is still registered only at the first address,
+// because another node may be unable to run that check. Deregister and Report use all addresses for it.
 func (c *Client) Register(ctx context.Context, service Service) error {
 	_, err := c.register(ctx, service.instance(), request{json: service.wire()})
 	return err
@@ -172,11 +176,18 @@ func (c *Client) find(ctx context.Context, name string, tags []string, passing b
 type instanceRef struct {
 	name, id    string
 	clusterWide bool
+	isProbed    bool // It has a check other than a TTL check, which perhaps only the first node can run.
 }
 
 func (i instanceRef) path() string { return "/v1/services/" + segment(i.name) + "/" + segment(i.id) }
 
-func (s Service) instance() instanceRef { return instanceRef{s.Name, or(s.ID, s.Name), s.ClusterWide} }
+func (s Service) instance() instanceRef {
+	instance := instanceRef{name: s.Name, id: or(s.ID, s.Name), clusterWide: s.ClusterWide}
+	for _, check := range s.Checks {
+		instance.isProbed = instance.isProbed || check.TTL == 0
+	}
+	return instance
+}
 
 // heartbeatID returns the ID of a registration's TTL check. It has the address and the port, so that the
 // reports of one program do not keep the instance of another one passing.
@@ -241,7 +252,7 @@ func (c *Client) sendForInstance(ctx context.Context, to instanceRef, r request,
 		return nil, newError(ErrInvalid, NotApplied, "a service needs a name")
 	}
 	r.target = withQuery(to.path()+r.target, query)
-	if to.clusterWide {
+	if isRegistration := r.method == http.MethodPut; to.clusterWide && !(isRegistration && to.isProbed) {
 		return c.calls.send(ctx, r)
 	}
 	return c.home.send(ctx, r)
