@@ -184,17 +184,17 @@ class BackgroundReleaseTest(LockStory):
         self.eventually(lambda: self.locks.applied == ["release s1", "delete s1"])
         self.assertEqual(self.locks.holder, "s2")
 
-    def test_a_lost_lock_is_released_only_when_the_program_says_so(self) -> None:
+    def test_the_release_of_a_lost_lock_only_deletes_the_session_and_retries_that(self) -> None:
         lock = self.cluster.lock("job", on_lost=self.lost.open)
         lock.acquire()
         self.lose()
-        self.assertFalse(self.on_other_thread(lock.acquire, 0))
         self.assertEqual(self.locks.holder, "s1")
         self.locks.is_down = True
         with mock.patch("clusterkit.releases.CLEANUP_TIMEOUT", 0.02):
             lock.release()
         self.locks.is_down = False
-        self.eventually(lambda: self.locks.applied[-2:] == ["release s1", "delete s1"])
+        self.eventually(lambda: "delete s1" in self.locks.applied)
+        self.assertEqual(self.locks.applied, ["delete s1"])
 
     def test_an_acquisition_without_a_response_is_released(self) -> None:
         self.locks.drops_acquisitions = True

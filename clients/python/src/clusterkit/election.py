@@ -14,6 +14,7 @@ from clusterkit.lock import LockBase
 from clusterkit.nodes import Nodes
 from clusterkit.observer import Leader, Observer, ObserverPlans, read_leader, read_locked_key
 from clusterkit.plans import Plan
+from clusterkit.releases import Release
 from clusterkit.retrying import SHORT_PAUSE
 from clusterkit.session import Session
 from clusterkit.term import LockOptions, Term, deadline_after
@@ -38,6 +39,10 @@ class LeaderTerm(Term):
     def make_way(self) -> Plan[None]:
         """Resigns from a lost term before the next campaign."""
         return self.release()
+
+    def _end_after_loss(self, release: Release) -> Plan[None]:
+        """Skips the lock delay, because a leader resigns only when its work has stopped."""
+        return release.briefly()
 
     def _free(self, session: Session, timeout: float) -> Plan[object]:
         # The key is read first, because an acquisition may have succeeded unnoticed, and because a cluster

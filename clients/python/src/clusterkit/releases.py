@@ -64,6 +64,11 @@ class Release:
             if not isinstance(error, ClusterKitError):
                 raise
 
+    def with_lock_delay(self) -> Plan[None]:
+        """Only deletes the session, in the way of briefly(), so that the lock delay applies."""
+        self._may_hold = False
+        return self.briefly()
+
     def in_background(self) -> Plan[None]:
         """Starts a plan that retries until the cluster has decided, or until the client is closed."""
         yield Start(self._retry(), "clusterkit-release")

@@ -115,7 +115,7 @@ class Term:
         was_held, timeout = self.held, self._nodes.timeout if timeout is None else timeout
         if release := self._take_release():
             try:
-                yield from release.confirmed(timeout) if was_held else release.briefly()
+                yield from release.confirmed(timeout) if was_held else self._end_after_loss(release)
             finally:
                 self._has_released = True
                 self._released.notify()
@@ -126,6 +126,10 @@ class Term:
         """Ends a lost term before the next one. The lock delay applies, because the work may still run."""
         if self._unreleased and self._session is not None and self._session.process.is_current:
             yield from self._session.end()
+
+    def _end_after_loss(self, release: Release) -> Plan[None]:
+        """Keeps the lock delay, because programs release at the loss while their work is still stopping."""
+        return release.with_lock_delay()
 
     def _take_release(self) -> Release | None:
         try:

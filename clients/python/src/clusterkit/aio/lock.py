@@ -55,8 +55,9 @@ class Lock(LockPlans):
         """Releases the lock, so that others can acquire it at once.
 
         It does nothing if the lock was released already. It raises ClusterKitError if the lock was lost
-        unnoticed, or if the cluster does not respond in time. After an outage or a known loss, the client
-        retries in the background until it is closed, so call this only when the protected work has stopped.
+        unnoticed, or if the cluster does not respond in time. After a known loss, it only deletes the
+        session, and others can acquire the lock one `ttl` later. In an outage, the client retries in the
+        background until it is closed.
         """
         with self._changing:
             await self._calls.run(self._latest.release())
