@@ -10,7 +10,7 @@ import logging
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-_EXIT_TIMEOUT = 2.0  # A cleanup delays an exit or a cancellation by this many seconds.
+_EXIT_TIMEOUT = 2.0  # A deregistration delays an exit or a cancellation by this many seconds.
 
 _log = logging.getLogger("clusterkit")
 
@@ -21,7 +21,7 @@ def is_exit(error: BaseException | None) -> bool:
 
 
 def cleanup_timeout(error: BaseException | None, timeout: float) -> float:
-    """Returns the time limit of a cleanup after the body's `error`, for a client with this `timeout`."""
+    """Returns the time limit of a deregistration after the body's `error`, given the client's `timeout`."""
     return min(timeout, _EXIT_TIMEOUT) if is_exit(error) else timeout
 
 

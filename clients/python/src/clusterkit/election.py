@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from functools import partial
 from urllib.parse import urlencode
 
-from clusterkit.blocks import cleanup_timeout, preserving
+from clusterkit.blocks import preserving
 from clusterkit.calls import Calls
 from clusterkit.errors import ClusterKitError, Outcome
 from clusterkit.lock import LockBase
@@ -130,16 +130,14 @@ class Election(ElectionBase):
         Check `leads` in the block, because a loss does not interrupt it. Entering raises ValueError for an
         empty value, and RuntimeError if this thread leads already. Both ends may raise ClusterKitError.
 
-        If the block raises an exception, that one propagates, and a failed resignation is only logged. After
-        SystemExit or KeyboardInterrupt, the resignation waits about 2 seconds at most.
+        If the block raises an exception, that one propagates, and a failed resignation is only logged.
         """
         self._turns.enter(lambda: self.campaign(value))
         try:
             yield self
         except BaseException as error:
             with preserving(error, f"the resignation from {self._options.key!r}"):
-                timeout = cleanup_timeout(error, self._options.nodes.timeout)
-                self._turns.exit(partial(self._turns.release, timeout))
+                self._turns.exit(self.resign)
             raise
         self._turns.exit(self.resign)
 

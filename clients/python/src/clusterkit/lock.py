@@ -8,7 +8,7 @@ from collections.abc import Callable
 from functools import partial
 from types import TracebackType
 
-from clusterkit.blocks import cleanup_timeout, is_exit, preserving
+from clusterkit.blocks import is_exit, preserving
 from clusterkit.calls import Calls
 from clusterkit.errors import ClusterKitError
 from clusterkit.nodes import Nodes
@@ -124,11 +124,7 @@ class Lock(LockPlans):
     ) -> None:
         """Releases the lock at the end of the outermost block, or raises ClusterKitError.
 
-        After SystemExit or KeyboardInterrupt, it waits about 2 seconds at most, and only logs a failure.
+        After SystemExit or KeyboardInterrupt, it waits just as long, but only logs a failure.
         """
-        if not is_exit(error):
+        with preserving(error if is_exit(error) else None, f"the release of the lock {self._options.key!r}"):
             self._turns.exit(self.release)
-            return
-        with preserving(error, f"the release of the lock {self._options.key!r}"):
-            timeout = cleanup_timeout(error, self._options.nodes.timeout)
-            self._turns.exit(partial(self._turns.release, timeout))

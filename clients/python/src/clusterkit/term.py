@@ -107,12 +107,12 @@ class Term:
                 raise
             return error.is_outage and self.held
 
-    def release(self, timeout: float | None = None) -> Plan[None]:
+    def release(self) -> Plan[None]:
         """Releases the lock, or waits for a release that is in progress.
 
         It raises ClusterKitError only in the first call, and only if the lock was not known to be lost.
         """
-        was_held, timeout = self.held, self._nodes.timeout if timeout is None else timeout
+        was_held, timeout = self.held, self._nodes.timeout
         if release := self._take_release():
             try:
                 yield from release.confirmed(timeout) if was_held else self._end_after_loss(release)

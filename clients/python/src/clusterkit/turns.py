@@ -103,8 +103,8 @@ class Turns:
                 self._latest = thread.hold = hold.owner.hold = hold
             return True
 
-    def release(self, timeout: float | None = None) -> None:
-        """Releases the term that the calling thread sees. `timeout` replaces that of the client."""
+    def release(self) -> None:
+        """Releases the term that the calling thread sees."""
         thread, gate = self._thread, self._gate.get()
         if thread.is_releasing:  # A signal handler must not wait for the call that it has interrupted.
             return
@@ -117,7 +117,7 @@ class Turns:
                 hold.is_in_use = False
         try:
             thread.is_releasing = True
-            self._calls.run(hold.term.release(timeout))
+            self._calls.run(hold.term.release())
         finally:
             thread.is_releasing = False
             if was_held:

@@ -7,7 +7,7 @@ from contextlib import asynccontextmanager
 
 from clusterkit.aio.calls import Calls
 from clusterkit.aio.one_task import OneTask
-from clusterkit.blocks import cleanup_timeout, preserving
+from clusterkit.blocks import preserving
 from clusterkit.election import ElectionBase, LeaderTerm
 from clusterkit.errors import Closed
 from clusterkit.nodes import Nodes
@@ -103,8 +103,7 @@ class Election(ElectionBase):
         empty value, and both ends may raise ClusterKitError. While the block is open, any other campaign of
         this Election raises RuntimeError.
 
-        If the block raises an exception, that one propagates, and a failed resignation is only logged. After
-        a cancellation, SystemExit or KeyboardInterrupt, the resignation waits about 2 seconds at most.
+        If the block raises an exception, that one propagates, and a failed resignation is only logged.
         """
         with self._campaigning:
             await self._campaign(value, None)
@@ -112,8 +111,7 @@ class Election(ElectionBase):
                 yield self
             except BaseException as error:
                 with preserving(error, f"the resignation from {self._options.key!r}"):
-                    timeout = cleanup_timeout(error, self._options.nodes.timeout)
-                    await self._calls.run(self._latest.release(timeout))
+                    await self.resign()
                 raise
             await self.resign()
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 
 from clusterkit.aio.calls import Calls
 from clusterkit.aio.one_task import OneTask
-from clusterkit.blocks import cleanup_timeout, is_exit, preserving
+from clusterkit.blocks import is_exit, preserving
 from clusterkit.lock import LockPlans
 from clusterkit.nodes import Nodes
 from clusterkit.term import Term, deadline_after
@@ -74,11 +74,7 @@ class Lock(LockPlans):
     async def __aexit__(self, kind: object, error: BaseException | None, trace: object) -> None:
         """Releases the lock, or raises ClusterKitError.
 
-        After a cancellation, SystemExit or KeyboardInterrupt, it waits about 2 seconds at most, and only logs
-        a failure.
+        After a cancellation, SystemExit or KeyboardInterrupt, it waits just as long, but only logs a failure.
         """
-        if not is_exit(error):
+        with preserving(error if is_exit(error) else None, f"the release of the lock {self._options.key!r}"):
             await self.release()
-            return
-        with preserving(error, f"the release of the lock {self._options.key!r}"), self._changing:
-            await self._calls.run(self._latest.release(cleanup_timeout(error, self._options.nodes.timeout)))
