@@ -230,6 +230,24 @@ class RegistrationTest(RegistrationStory):
         services.add("web")
         self.assertEqual(self.refused(lambda: services.report("web")).code, "unreachable")
 
+    def test_only_the_first_address_registers_an_instance_with_a_check_that_the_node_runs(self) -> None:
+        services = self.services(self.nobody(), self.fake.address, timeout=0.3)
+        options = {"address": "10.0.0.7", "cluster_wide": True}
+        for call in (services.add, services.register):
+            error = self.refused(lambda: call("web", checks=[{"ttl": "9s"}, {"tcp": "[::1]:1"}], **options))
+            self.assertEqual((error.code, self.sent("PUT")), ("unreachable", []))
+        services.add("web", checks={"ttl": "9s"}, **options)
+
+    def test_other_addresses_take_the_reports_and_the_deregistration_of_such_an_instance(self) -> None:
+        first = self.node(lambda asked: HANG_UP if first.asked[1:] else self.respond(asked))
+        services = self.services(first.address, self.fake.address, timeout=0.3)
+        with mock.patch("clusterkit.discovery.registration._log"):
+            with services.register("web", address="h", cluster_wide=True, checks={"tcp": "h:1"}, ttl=0.6):
+                self.eventually(lambda: self.sent("POST"))
+                self.cluster = RESTORED
+                self.eventually(lambda: [asked.method for asked in first.asked].count("PUT") > 1)
+        self.assertEqual((self.sent("PUT"), self.has_instance), ([], False))
+
 
 class AsyncioRegistrationTest(RegistrationStory, unittest.IsolatedAsyncioTestCase):
     async def test_closing_the_client_cancels_a_health_function_that_hangs(self) -> None:

@@ -53,6 +53,7 @@ class RegistrationPlans:
         self.problem: ClusterKitError | None = None
         self._services, self._definition, self._ttl = services, definition, ttl
         self.nodes, self._process = services.nodes_for(definition), Process()
+        self._registrars = services.registrars_for(definition)
         # All addresses share this time, so that a node that hangs does not use up the TTL.
         limit = ttl / 2 if definition.cluster_wide else _MAX_ATTEMPT
         self._timeout = min(self.nodes.timeout, limit, _MAX_ATTEMPT)
@@ -112,11 +113,12 @@ class RegistrationPlans:
     def _deregister(self, timeout: float) -> Plan[None]:
         if not self._may_exist:
             return
+        has_other_nodes = self._registrars is not self.nodes  # They can deregister while the first is down.
         try:
             # An unanswered registration may still arrive. Once its key is known, the cluster ignores it.
-            yield from self._send_registration(timeout)
+            yield from self._send_registration(min(timeout, CLEANUP_TIMEOUT) if has_other_nodes else timeout)
         except ClusterKitError as error:
-            if error.is_outage:
+            if error.is_outage and not has_other_nodes:
                 raise
         query = "?" + urlencode(self._node_query) if self._node_query else ""
         yield from self.nodes.remove(self._definition.target + query, timeout)
@@ -189,7 +191,7 @@ class RegistrationPlans:
             return
         key, body = unanswered
         try:
-            response = yield from self.nodes.change(
+            response = yield from self._registrars.change(
                 "PUT", self._definition.target, body, {"Idempotency-Key": key}, timeout, SHORT_PAUSE
             )
         except ClusterKitError as error:

@@ -20,7 +20,7 @@ Status = Literal["passing", "warning", "critical"]
 Checks = Mapping[str, object] | Sequence[Mapping[str, object]]
 REPORTS = {"passing": "pass", "warning": "warn", "critical": "fail"}
 
-_FIRST_ADDRESS_ONLY = "only the first address is used for an instance that is not cluster-wide"
+_FIRST_ADDRESS_ONLY = "only the first address is used, because that node owns the instance or runs its checks"
 _MAX_CHECK_ADDRESS = 100  # The ID of a check has at most this many bytes of the instance's address.
 _MAX_CLUSTER_WIDE = 10_000  # A client remembers this many instances, and forgets the least recently used.
 
@@ -97,6 +97,11 @@ class Definition:
             self._fields["cluster_wide"] = True
 
     @property
+    def has_only_ttl_checks(self) -> bool:
+        """Whether the instance has no check that a node must run."""
+        return all(check.get("ttl") for check in self._checks)
+
+    @property
     def heartbeat_id(self) -> str:
         """The ID of a registration's TTL check.
 
@@ -124,8 +129,16 @@ class ServicePlans:
         self._mutex = PerProcess(threading.RLock)
 
     def nodes_for(self, definition: Definition) -> Nodes:
-        """Returns the nodes that may receive the requests for an instance."""
+        """Returns the nodes that may receive the reports and the deregistration of an instance."""
         return self._all if definition.cluster_wide else self._home
+
+    def registrars_for(self, definition: Definition) -> Nodes:
+        """Returns the nodes that may register an instance.
+
+        The registering node runs the checks, and only the first one may be able to reach a loopback address
+        or to run a script.
+        """
+        return self.nodes_for(definition) if definition.has_only_ttl_checks else self._home
 
     def remember(self, definition: Definition) -> None:
         """Records whether later reports and deregistrations of an instance may use all addresses."""
@@ -139,7 +152,7 @@ class ServicePlans:
     def add(self, definition: Definition) -> Plan[None]:
         """Registers an instance, or raises ClusterKitError."""
         try:
-            yield from self.nodes_for(definition).change("PUT", definition.target, definition.body())
+            yield from self.registrars_for(definition).change("PUT", definition.target, definition.body())
         except ClusterKitError as error:
             if definition.cluster_wide and error.outcome == Outcome.UNKNOWN:
                 self.remember(definition)
