@@ -14,6 +14,8 @@ type hookCaller struct {
 	hooks  *hooks
 	me     string
 
+	reportsDisabled bool // The reporter then gets no report, and so sends nothing.
+
 	cluster uint64 // whose events it follows
 	last    Event  // up to here the hooks have run; only Seq and Index count
 
@@ -157,7 +159,7 @@ func (h *hookCaller) callPartitionHook(ctx context.Context, hook *partitionHook,
 
 // report must not run while the hooks of h.last are still being called.
 func (h *hookCaller) report() {
-	if len(h.partitionHooks) == 0 {
+	if h.reportsDisabled || len(h.partitionHooks) == 0 {
 		return
 	}
 	report := progress.Report{Handled: h.last.Seq, FailedPartitions: h.failures.Some(), FailedCount: len(h.failures)}

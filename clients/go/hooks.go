@@ -102,6 +102,7 @@ type ClusterHealthEvent struct {
 // The client reports the progress of these hooks to the local node, so that moves, drains and "clusterkit
 // can-stop" wait for them. Therefore finish a copy before the hook returns. With authentication, the reports
 // need the permission services=write. If the node refuses them, the client logs that once, and nothing waits.
+// If the hooks copy no data, call [ClusterKit.DisableProgressReports].
 //
 // Hooks of all kinds may be added before or after Start. They run one at a time, in the order of the
 // cluster's events, and see a map that is at least as new as their event. A panic is logged, and the call is
@@ -115,6 +116,22 @@ func (ck *ClusterKit) OnPartitionChange(hook func(*PartitionChangeEvent)) {
 	case ck.hooks.added <- struct{}{}:
 	default:
 	}
+}
+
+// DisableProgressReports is for a program whose [ClusterKit.OnPartitionChange] hooks copy no data. The hooks
+// run as usual, but the client sends no reports. Moves, drains and "clusterkit can-stop" then do not wait for
+// this program, and "clusterkit check" does not show its panics.
+//
+// Call it before Start. Once Start has succeeded, the node may already wait for the program, so the call
+// fails with [ErrInvalid] and the reports continue.
+func (ck *ClusterKit) DisableProgressReports() error {
+	ck.starting.Lock()
+	defer ck.starting.Unlock()
+	if ck.isStarted.Load() {
+		return newError(ErrInvalid, NoChange, "DisableProgressReports must be called before Start")
+	}
+	ck.reportsDisabled = true
+	return nil
 }
 
 // OnNodeJoin adds a hook for nodes that join after Start. The local node has usually joined before that.

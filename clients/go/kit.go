@@ -31,8 +31,9 @@ type ClusterKit struct {
 	nodeID atomic.Pointer[string]
 	hooks  hooks
 
-	starting  sync.Mutex
-	isStarted atomic.Bool
+	starting        sync.Mutex // It guards reportsDisabled.
+	isStarted       atomic.Bool
+	reportsDisabled bool
 }
 
 // Metrics are the local node's counters and state, as [ClusterKit.GetMetrics] returns them.
@@ -104,7 +105,7 @@ func (ck *ClusterKit) StartContext(ctx context.Context) error {
 	if _, err := ck.client.owners.get(ctx); err != nil {
 		return err
 	}
-	caller := &hookCaller{client: ck.client, hooks: &ck.hooks, me: health.NodeID}
+	caller := &hookCaller{client: ck.client, hooks: &ck.hooks, me: health.NodeID, reportsDisabled: ck.reportsDisabled}
 	caller.health.caller, caller.failures, caller.reporter = caller, progress.Failures{}, newReporter(ck.client)
 	if err := caller.beginNow(ctx); err != nil {
 		return err

@@ -286,6 +286,29 @@ func TestHooksRunAndOneLineIsLoggedWhenTheNodeRefusesReports(t *testing.T) {
 	}
 }
 
+func TestHooksRunWithoutARequestOrALogLineWhenReportsAreDisabled(t *testing.T) {
+	r := newReportTest(t, func(one call) { one.refuse(403, ErrForbidden) })
+	early := partitionChanges(r.ck)
+	expect.NoError(t, r.ck.DisableProgressReports())
+	expect.NoError(t, r.ck.Start())
+	expectText(t, expect.Receive(t, early), ReasonStart)
+	late := partitionChanges(r.ck)
+	expectText(t, expect.Receive(t, late), ReasonStart)
+	r.order("a")
+	expectText(t, expect.Receive(t, late), "a<-b:1")
+	expect.NoError(t, r.ck.Stop())
+	expect.Equal(t, r.reports.Load(), int64(0))
+	expect.Equal(t, len(r.logged), 0)
+}
+
+func TestDisablingReportsFailsAndTheyContinueWhenTheKitHasStarted(t *testing.T) {
+	r := newReportTest(t, acceptReport)
+	expect.NoError(t, r.ck.Start())
+	expect.Error(t, r.ck.DisableProgressReports(), ErrInvalid)
+	partitionChanges(r.ck)
+	r.awaitReport(`{"handled":0}`)
+}
+
 // A healthTest has a node at index 7 with three healthy members. With the status "critical", it knows no leader.
 type healthTest struct {
 	*testing.T
