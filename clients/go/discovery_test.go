@@ -217,7 +217,8 @@ func TestAClusterWideInstanceThatANodeMustProbeIsRegisteredOnlyAtTheFirstAddress
 		c := newTestClient(t, time.Hour, node("first"), node("second"))
 		wide := Service{Name: "web", Address: "127.0.0.1", ClusterWide: true, Checks: []Check{ttl, probe}}
 		expect.NoError(t, c.Register(background, wide))
-		expect.NoError(t, c.Report(background, "web", "", Passing, "")) // The client now prefers the second node.
+		// This report makes the client prefer the second node.
+		expect.NoError(t, c.Report(background, "web", "", Passing, ""))
 		expect.NoError(t, c.Register(background, wide))
 		expect.NoError(t, expect.Must(c.NewRegistration(background, wide, RegistrationOptions{})).Close())
 		wide.Checks = []Check{ttl}
