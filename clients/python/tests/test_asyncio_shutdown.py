@@ -33,11 +33,12 @@ class ShutdownTest(Story):
     def run_worker(self, then, **options) -> None:
         """Joins, awaits `then(worker)`, and ends the event loop without a leave."""
         async def main() -> None:
-            worker = clusterkit.aio.Client(self.group.address).worker("mail", **{"ttl": 600} | options)
+            worker = clusterkit.aio.Client(self.group.address).worker("mail", **defaults | options)
             await worker.join()
             async with asyncio.timeout(TIMEOUT):
                 await then(worker)
 
+        defaults = {"ttl": 600, "stop_time": 200}
         asyncio.run(main())
 
     def test_leaves_after_lost_and_continues_its_long_poll_meanwhile(self) -> None:
@@ -72,12 +73,14 @@ class ShutdownTest(Story):
         lost.assert_awaited_once()
         self.assertTrue(self.has_left.is_open)
 
-    def test_gives_up_after_one_ttl_when_lost_hangs(self) -> None:
-        with self.assertLogs("clusterkit", "ERROR") as logged, mock.patch("asyncio.log.logger.error"):
-            self.run_worker(lambda _: asyncio.sleep(0), ttl=1, lost=lambda _: asyncio.Future())
-            gc.collect()  # asyncio logs the task of `lost`, which is still pending.
-        self.assertIn("has not left within 1s", logged.output[-1])
-        self.assertFalse(self.has_left.is_open)
+    def test_gives_up_after_two_seconds_or_the_stop_time_when_lost_hangs(self) -> None:
+        for ttl, stop_time, limit in ((4, None, "2s"), (1, None, "1s"), (4, 0.25, "0.25s")):
+            options = {"ttl": ttl, "stop_time": stop_time, "lost": lambda _: asyncio.Future()}
+            with self.assertLogs("clusterkit", "ERROR") as logged, mock.patch("asyncio.log.logger.error"):
+                self.run_worker(lambda _: asyncio.sleep(0), **options)
+                gc.collect()  # asyncio logs the task of `lost`, which is still pending.
+            self.assertIn(f"has not left within {limit}", logged.output[-1])
+            self.assertFalse(self.has_left.is_open)
 
 
 if __name__ == "__main__":

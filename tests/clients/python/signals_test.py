@@ -21,6 +21,7 @@ PARTITIONS = 16
 # Each of these pairs replaces a part of the recipe.
 EXIT_IN_HANDLER = ("asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)",
                    "import sys; signal.signal(signal.SIGTERM, lambda *_: sys.exit())")
+LONG_STOP_TIME = ("partitions=16", "partitions=16, ttl=600, stop_time=200")
 REPORT_SIGNALS = ("stop.set)", "lambda: (stop.set(), print('signal')))")
 LOST_WAITS = ("async def lost(grant):\n", """async def lost(grant):
             print("stopping")
@@ -82,7 +83,7 @@ class AsyncioWorker(unittest.TestCase):
         self.assert_graceful_leave()
 
     def test_leaves_when_the_handler_calls_exit(self):
-        self.start(EXIT_IN_HANDLER)
+        self.start(EXIT_IN_HANDLER, LONG_STOP_TIME)
         self.await_idle_loop()
         self.worker.process.terminate()
         self.assert_graceful_leave()
@@ -94,7 +95,7 @@ class AsyncioWorker(unittest.TestCase):
 
     def test_ends_at_once_when_the_handler_calls_exit_again(self):
         blocked = (LOST_WAITS[0], LOST_WAITS[0] + '            print("stopping"); await asyncio.Future()\n')
-        self.start(EXIT_IN_HANDLER, blocked, ("partitions=16", "partitions=16, ttl=600"))
+        self.start(EXIT_IN_HANDLER, blocked, LONG_STOP_TIME)
         self.await_idle_loop()
         self.worker.process.terminate()
         self.await_output("stopping", PARTITIONS)

@@ -21,6 +21,8 @@ from clusterkit.plans import Plan
 
 __all__ = ["Grant", "Worker"]
 
+_EXIT_TIMEOUT = 2.0  # Without a `stop_time`, a cancelled worker gets this many seconds to leave.
+
 _log = logging.getLogger("clusterkit")
 
 
@@ -61,6 +63,7 @@ class RenewalTasks(Renewals[Grant]):
         self.calls = Calls(access)  # closed by the worker itself, after its leave
         self._inbox: deque[Callable[[], None]] = deque()
         self._has_mail = asyncio.Event()
+        self._exit_timeout = min(run.ttl, _EXIT_TIMEOUT) if stop_time is None else stop_time
 
     def start(self) -> None:
         self.calls.start(self._live(), "clusterkit-worker").add_done_callback(lambda _: self._mark_left())
@@ -88,17 +91,17 @@ class RenewalTasks(Renewals[Grant]):
             self._inbox.popleft()()
 
     def _leave_after_cancellation(self) -> None:
-        """Begins a leave that is limited to one TTL, because `lost` may depend on a cancelled task."""
+        """Begins a leave with a short time limit, because `lost` may depend on a cancelled task."""
         task = asyncio.current_task()
         assert task is not None
         task.uncancel()
         self.leave()
-        timer = task.get_loop().call_later(self.run.ttl, self._give_up, task)
+        timer = task.get_loop().call_later(self._exit_timeout, self._give_up, task)
         task.add_done_callback(lambda _: timer.cancel())
 
     def _give_up(self, task: asyncio.Task[None]) -> None:
         message = "worker %s of group %s was cancelled and has not left within %gs; its lease will expire"
-        _log.error(message, self.run.id, self.run.group, self.run.ttl)
+        _log.error(message, self.run.id, self.run.group, self._exit_timeout)
         task.cancel()
 
     def _start_request(self, lane: Lane, plan: Plan[None]) -> None:
@@ -140,7 +143,8 @@ class Worker(WorkerView[Grant]):
             await stop.wait()
 
     When `asyncio.run` ends earlier, for example after `sys.exit()`, it cancels the running callbacks. The
-    worker then still calls `lost` and leaves, but gives up after one `ttl`.
+    worker then still calls `lost` and leaves, but gives up after `stop_time` if you have set it, and
+    otherwise after 2 seconds or a shorter `ttl`.
 
     After a fork, the worker stays with the parent. In the child, `leave` does nothing, and the other methods
     raise Forked.
