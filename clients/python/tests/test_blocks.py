@@ -10,7 +10,7 @@ from fake_locks import Locks
 from fake_node import Reply
 from story import TIMEOUT, Story
 
-HOLDING_BLOCKS = lambda cluster: cluster.lock("job"), lambda cluster: cluster.election("job").leading("ann")
+HOLDING_BLOCKS = [lambda cluster: cluster.lock("job"), lambda cluster: cluster.election("job").leading("ann")]
 
 
 class BlockStory(Story):

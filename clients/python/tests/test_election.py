@@ -2,7 +2,6 @@
 
 import asyncio
 import unittest
-from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 import clusterkit.aio
@@ -57,22 +56,23 @@ class ElectionTest(LockStory):
         self.assertRaisesRegex(ValueError, "ttl 0: expected 1 to", self.cluster.ephemeral_session, ttl=0)
         self.assertEqual(self.fake.asked, [])
 
-    def test_another_thread_is_another_candidate(self) -> None:
-        with self.election.leading("ann"):
-            self.assertFalse(self.on_other_thread(self.election.campaign, "bob", 0))
-            self.on_other_thread(self.election.resign)
-            waiting = self.other.submit(self.election.campaign, "bob")
-            self.assertEqual(self.election.leader(), Leader(b"ann", 1))
-        self.assertTrue(waiting.result(TIMEOUT))
-        self.assertEqual(self.election.leader(), Leader(b"bob", 2))
-
-    def test_a_leader_that_a_third_thread_has_resigned_does_not_lead_with_the_next_one(self) -> None:
+    def test_all_threads_act_for_one_candidate(self) -> None:
         self.election.campaign("ann")
-        self.assertFalse(self.on_other_thread(self.election.campaign, "bob", 0))
-        with ThreadPoolExecutor(1) as supervisor:
-            supervisor.submit(self.election.resign).result(TIMEOUT)
-        self.assertTrue(self.on_other_thread(self.election.campaign, "bob", 0))
-        self.assertEqual((self.election.leads, self.election.index), (False, 1))
+        self.assertRaisesRegex(RuntimeError, "already", self.on_other_thread, self.election.campaign, "b", 0)
+        self.assertEqual(self.election.leader(), Leader(b"ann", 1))
+        self.on_other_thread(self.election.resign)
+        self.assertEqual((self.election.leads, self.locks.sessions), (False, {}))
+
+    def test_a_block_waits_for_that_of_another_thread_even_after_a_loss(self) -> None:
+        block = self.election.leading("bob")
+        with self.election.leading("ann"):
+            self.lose()
+            self.locks.expire()
+            waiting = self.start_waiting(block.__enter__)
+            self.assertEqual((self.election.leads, self.locks.sessions), (False, {}))
+        waiting.result(TIMEOUT)
+        self.assertEqual(self.election.leader(), Leader(b"bob", 2))
+        block.__exit__(None, None, None)
 
     def test_a_campaign_after_a_loss_resigns_first(self) -> None:
         self.election.campaign("ann")

@@ -2,11 +2,13 @@
 
 import contextlib
 import os
+import signal
 import threading
+import time
 import unittest
 import warnings
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
 from unittest import mock
 
@@ -29,6 +31,18 @@ class LockStory(Story):
     def on_other_thread(self, call: Callable[..., Any], *arguments: object) -> Any:
         return self.other.submit(call, *arguments).result(TIMEOUT)
 
+    def start_waiting(self, call: Callable[..., Any], *arguments: object) -> Future:
+        """Starts a call on the other thread, and returns once it waits for its turn."""
+        def monotonic() -> float:
+            waits.open()
+            return time.monotonic()
+
+        waits = Gate()
+        with mock.patch("clusterkit.turns.time", monotonic=monotonic):
+            waiting = self.other.submit(call, *arguments)
+            waits.wait()
+        return waiting
+
     def lose(self) -> None:
         """Lets the holder's TTL pass, and waits for `on_lost`. The cluster keeps the session."""
         self.skipped += 3600
@@ -40,14 +54,71 @@ class SharedLockTest(LockStory):
         super().setUp()
         self.lock = self.cluster.lock("job", on_lost=self.lost.open)
 
-    def test_another_thread_waits_until_the_holder_has_released(self) -> None:
+    def test_any_thread_confirms_and_releases_a_held_lock(self) -> None:
+        self.lock.acquire()
+        self.assertTrue(self.on_other_thread(self.lock.acquire, 0))
+        self.on_other_thread(self.lock.release)
+        self.assertEqual((self.lock.held, self.locks.applied), (False, ["release s1", "delete s1"]))
+
+    def test_every_thread_sees_what_another_has_acquired_after_a_loss(self) -> None:
+        self.lock.acquire()
+        self.lose()
+        self.assertTrue(self.on_other_thread(self.lock.acquire, 0))
+        self.assertEqual((self.lock.held, self.lock.index, self.lock.fence()["lock_index"]), (True, 2, "2"))
+        self.lock.release()
+        self.assertEqual(self.locks.sessions, {})
+
+    def test_a_block_runs_at_once_after_the_acquisition_of_another_thread(self) -> None:
+        self.lock.acquire()
+        self.on_other_thread(self.lock.__enter__)
+        self.on_other_thread(self.lock.__exit__, None, None, None)
+        self.assertEqual((self.lock.index, self.locks.sessions), (1, {}))
+
+    def test_a_block_waits_for_that_of_another_thread_even_after_a_loss(self) -> None:
         with self.lock:
-            self.assertFalse(self.on_other_thread(self.lock.acquire, 0.02))
-            self.on_other_thread(self.lock.release)
-            self.assertTrue(self.lock.held, "a thread that was not admitted releases nothing")
-            waiting = self.other.submit(self.lock.acquire)
-        self.assertTrue(waiting.result(TIMEOUT))
-        self.assertEqual((self.locks.applied, self.locks.holder), (["release s1", "delete s1"], "s2"))
+            self.lose()
+            self.locks.expire()
+            waiting = self.start_waiting(self.lock.__enter__)
+            self.assertEqual((self.lock.held, self.locks.sessions), (False, {}))
+        waiting.result(TIMEOUT)
+        self.assertEqual((self.lock.held, self.locks.holder), (True, "s2"))
+
+    def test_concurrent_acquisitions_share_one_session(self) -> None:
+        rival = self.cluster.lock("job")
+        rival.acquire()
+        with ThreadPoolExecutor(1) as third:
+            first = third.submit(self.lock.acquire, TIMEOUT)
+            self.eventually(lambda: "/v1/events" in self.fake.paths())
+            self.assertFalse(self.lock.acquire(0))
+            second = self.start_waiting(self.lock.acquire, TIMEOUT)
+            rival.release()
+        self.assertEqual((first.result(), second.result(), list(self.locks.sessions)), (True, True, ["s2"]))
+
+    def test_a_signal_handler_does_not_wait_for_the_release_that_it_interrupts(self) -> None:
+        def respond(asked):
+            if asked.query.get("release") == "s1":
+                signal.pthread_kill(threading.main_thread().ident, signal.SIGUSR1)
+                handled.wait()
+            return self.locks(asked)
+
+        handled, lock = Gate(), self.client(self.node(respond).address, timeout=3600).lock("job")
+        former = signal.signal(signal.SIGUSR1, lambda *_: (lock.release(), handled.open()))
+        self.addCleanup(signal.signal, signal.SIGUSR1, former)
+        with lock:
+            pass
+        self.assertEqual(self.locks.applied, ["release s1", "delete s1"])
+
+    def test_a_block_that_fails_to_begin_or_ends_on_another_thread_admits_the_next(self) -> None:
+        with mock.patch.object(self.lock, "acquire", side_effect=KeyboardInterrupt):
+            self.assertRaises(KeyboardInterrupt, self.lock.__enter__)
+        with contextlib.ExitStack() as stack:
+            self.on_other_thread(stack.enter_context, self.lock)
+        with contextlib.ExitStack() as stack:
+            self.lock.acquire()
+            stack.push(self.lock)
+        with self.lock:
+            self.assertEqual(self.lock.index, 3)
+        self.assertEqual(self.locks.sessions, {})
 
     def test_only_the_outermost_block_releases(self) -> None:
         with self.lock:
@@ -77,46 +148,12 @@ class SharedLockTest(LockStory):
         self.on_other_thread(stack.close)
         self.assertEqual(self.locks.holder, "")
 
-    def test_a_thread_that_has_lost_it_neither_sees_nor_releases_the_next_hold(self) -> None:
-        with self.lock:
-            self.lose()
-            self.locks.expire()
-            self.assertTrue(self.on_other_thread(self.lock.acquire, TIMEOUT))
-            self.assertEqual((self.lock.held, self.lock.index), (False, 1))
-            self.assertEqual(self.lock.fence()["lock_index"], "1")
-        self.assertEqual(self.on_other_thread(lambda: (self.lock.held, self.lock.index)), (True, 2))
-        self.assertEqual(self.locks.holder, "s2")
-
     def test_on_lost_acquires_it_again_for_the_holder(self) -> None:
         lock = self.cluster.lock("job", on_lost=lambda: lock.acquire() and self.lost.open())
         with lock:
             self.lose()
             self.assertEqual((lock.held, lock.index), (True, 2))
         self.assertEqual(self.locks.applied, ["delete s1", "release s2", "delete s2"])
-
-    def test_a_thread_that_has_competed_neither_sees_nor_releases_the_next_hold(self) -> None:
-        self.lock.acquire()
-        self.assertFalse(self.on_other_thread(self.lock.acquire, 0))
-        self.lock.release()
-        self.assertTrue(self.on_other_thread(self.lock.acquire, 0))
-        self.lock.release()
-        self.assertEqual((self.lock.held, self.lock.index, self.locks.holder), (False, 1, "s2"))
-
-    def test_an_interrupted_waiter_releases_nothing(self) -> None:
-        self.on_other_thread(self.lock.acquire)
-        with mock.patch("threading.Condition.wait", side_effect=KeyboardInterrupt):
-            self.assertRaises(KeyboardInterrupt, self.lock.acquire)
-        self.lock.release()
-        self.assertEqual(self.locks.holder, "s1")
-
-    def test_an_exit_stack_with_a_lost_lock_does_not_close_the_block_of_another_thread(self) -> None:
-        with contextlib.ExitStack() as stack:
-            self.lock.acquire()
-            stack.push(self.lock)
-            self.lose()
-            self.locks.expire()
-            self.on_other_thread(self.lock.__enter__)
-        self.assertEqual(self.locks.holder, "s2")
 
     def test_the_threads_of_a_pool_still_act_for_each_other_after_a_loss(self) -> None:
         self.lock.acquire()
@@ -125,14 +162,6 @@ class SharedLockTest(LockStory):
         self.assertTrue(self.on_other_thread(self.lock.acquire, 0))
         self.lock.release()
         self.assertEqual(self.locks.holder, "")
-
-    def test_a_release_in_on_lost_does_not_give_the_holder_the_next_hold(self) -> None:
-        lock = self.cluster.lock("job", on_lost=lambda: (lock.release(), self.lost.open()))
-        lock.acquire()
-        self.lose()
-        self.assertTrue(self.on_other_thread(lock.acquire, 0))
-        lock.release()
-        self.assertEqual(self.locks.holder, "s2")
 
     def test_a_timer_acquires_it_again_for_the_holder(self) -> None:
         with self.lock:
@@ -152,8 +181,8 @@ class SharedLockTest(LockStory):
         release.assert_called_once()
 
     def test_closing_the_client_ends_the_wait_for_another_thread(self) -> None:
-        self.lock.acquire()
-        waiting = self.other.submit(self.lock.acquire)
+        self.lock.__enter__()
+        waiting = self.start_waiting(self.lock.__enter__)
         self.cluster.close()
         self.assertIsInstance(waiting.exception(TIMEOUT), clusterkit.Closed)
 

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from functools import partial
 from urllib.parse import urlencode
 
 from clusterkit.blocks import preserving
 from clusterkit.calls import Calls
 from clusterkit.errors import ClusterKitError, Outcome
-from clusterkit.lock import LockBase
+from clusterkit.lock import LockBase, new_terms
 from clusterkit.nodes import Nodes
 from clusterkit.observer import Leader, Observer, ObserverPlans, read_leader, read_locked_key
 from clusterkit.plans import Plan
@@ -68,13 +67,18 @@ class LeaderTerm(Term):
 class ElectionBase(LockBase):
     """The part of an election that is the same with and without asyncio."""
 
+    def __init__(self, nodes: Nodes, key: str, ttl: float, name: str) -> None:
+        self._terms = new_terms(nodes, key, ttl, name)
+        super().__init__(self._terms)
+        self._options = self._terms.options
+
     @property
     def leads(self) -> bool:
         """Whether this candidate leads. It turns False as soon as the leadership can no longer be kept."""
-        return self._term.held
+        return self._terms.latest.held
 
-    def _require_over(self, term: Term) -> None:
-        if term.held:
+    def _require_over(self) -> None:
+        if self.leads:
             raise RuntimeError(f"this Election leads '{self._options.key}' already: resign before a campaign")
 
 
@@ -86,10 +90,9 @@ class Election(ElectionBase):
     `on_lost` is called on another thread while a third of `ttl` is left. A paused leader may not notice a
     loss, so pass the election as the `fence` of your writes. Candidates have no order.
 
-    Threads can share an Election, and each one that campaigns is a candidate of its own. A thread that has
-    lost the leadership keeps seeing its own `leads`, `index` and fence until it resigns. Once two threads
-    have competed, that also holds after a resignation. A thread that never campaigns sees the latest
-    leadership, and may resign it.
+    The object is one candidate: any thread may campaign, use its fence or resign. So threads that compete
+    through campaign() need an Election each. The `leading` blocks of different threads exclude each other: a
+    thread waits until the other has left its block, even if the leadership was lost meanwhile.
 
     After a fork, the parent keeps the leadership, and the child may campaign like any other program.
     """
@@ -98,20 +101,22 @@ class Election(ElectionBase):
         self, calls: Calls, nodes: Nodes, key: str, ttl: float, name: str, on_lost: Callable[[], None] | None
     ) -> None:
         super().__init__(nodes, key, ttl, name)
-        self._calls, self._turns = calls, Turns(calls, self._options, on_lost)
+        self._calls, self._on_lost, self._turns = calls, on_lost, Turns(calls)
 
     def campaign(self, value: bytes | str, timeout: float | None = None) -> bool:
         """Waits to become the leader with `value`, and returns False if others lead for `timeout` seconds.
 
         Without a timeout, it waits indefinitely. It also waits through an outage, and raises that
         ClusterKitError only when the timeout is over. Other errors, such as `forbidden`, are raised at once.
-        It raises ValueError for an empty value, and RuntimeError if this thread leads already.
+        It raises ValueError for an empty value, and RuntimeError if this Election leads already, or if the
+        campaign of another thread wins meanwhile.
 
-        After a loss it resigns first, so call it only when the former leader's work has stopped. Called
-        from `on_lost`, it campaigns for the thread that has lost the leadership.
+        After a loss it resigns first, so call it only when the former leader's work has stopped.
         """
-        self._require_over(self._turns.own_term)
-        return self._turns.acquire(partial(LeaderTerm, self._options, value), deadline_after(timeout))
+        deadline, term = deadline_after(timeout), LeaderTerm(self._options, value, self._on_lost)
+        with self._turns.acquisition(deadline) as is_admitted:
+            self._require_over()
+            return is_admitted and self._calls.run(self._terms.begin(term, deadline))
 
     def resign(self) -> None:
         """Gives up the leadership and deletes the key, so that another candidate can lead at once.
@@ -121,14 +126,15 @@ class Election(ElectionBase):
         outage or a loss, the client retries in the background until it is closed. A second call waits for
         the first.
         """
-        self._turns.release()
+        self._turns.release(self._terms.latest)
 
     @contextmanager
     def leading(self, value: bytes | str) -> Iterator[Election]:
         """Returns a context manager that campaigns without a timeout, and resigns at the end of its block.
 
         Check `leads` in the block, because a loss does not interrupt it. Entering raises ValueError for an
-        empty value, and RuntimeError if this thread leads already. Both ends may raise ClusterKitError.
+        empty value, and RuntimeError if this Election leads already, unless that is in the block of another
+        thread, for which it waits. Both ends may raise ClusterKitError.
 
         If the block raises an exception, that one propagates, and a failed resignation is only logged.
         """
@@ -156,7 +162,3 @@ class Election(ElectionBase):
         plans = ObserverPlans(self._options)
         self._calls.run(plans.begin())
         return Observer(self._calls, plans)
-
-    @property
-    def _term(self) -> Term:
-        return self._turns.term

@@ -3,29 +3,33 @@
 from __future__ import annotations
 
 import logging
-from abc import ABC, abstractmethod
 from collections.abc import Callable
-from functools import partial
 from types import TracebackType
 
 from clusterkit.blocks import is_exit, preserving
 from clusterkit.calls import Calls
 from clusterkit.errors import ClusterKitError
 from clusterkit.nodes import Nodes
-from clusterkit.term import LockOptions, Term, deadline_after
+from clusterkit.term import LockOptions, Term, Terms, deadline_after
 from clusterkit.turns import Turns
 
 _log = logging.getLogger("clusterkit")
 
 
-class LockBase(ABC):
+def new_terms(nodes: Nodes, key: str, ttl: float, name: str) -> Terms:
+    """Returns the state of a new lock or election. Raises ValueError or TypeError for an invalid option."""
+
+    def log_outage(error: ClusterKitError) -> None:
+        _log.warning("still waiting for the lock %r: %s", key, error)
+
+    return Terms(LockOptions(nodes, key, ttl, name, log_outage))
+
+
+class LockBase:
     """The part of a lock or an election that is the same with and without asyncio."""
 
-    def __init__(self, nodes: Nodes, key: str, ttl: float, name: str) -> None:
-        def log_outage(error: ClusterKitError) -> None:
-            _log.warning("still waiting for the lock %r: %s", key, error)
-
-        self._options = LockOptions(nodes, key, ttl, name, log_outage)
+    def __init__(self, terms: Terms) -> None:
+        self.__terms = terms  # The names are mangled, because programs have subclasses with private names.
 
     @property
     def index(self) -> int:
@@ -33,11 +37,11 @@ class LockBase(ABC):
 
         It rises with each acquisition. Send it to the protected resource, and have that reject lower ones.
         """
-        return self._term.index
+        return self.__terms.latest.index
 
     @index.setter
     def index(self, index: int) -> None:
-        self._term.index = index
+        self.__terms.latest.index = index
 
     def fence(self) -> dict[str, str]:
         """Returns the parameters of a fenced write, which `set(..., fence=this)` sends for you.
@@ -45,21 +49,20 @@ class LockBase(ABC):
         It raises ValueError before the first acquisition. After a release or a loss, the cluster refuses
         the write with Fenced.
         """
-        return self._term.fence()
-
-    @property
-    @abstractmethod
-    def _term(self) -> Term:
-        """The acquisition that the caller refers to."""
+        return self.__terms.latest.fence()
 
 
 class LockPlans(LockBase):
     """The part of a lock that is the same with and without asyncio."""
 
+    def __init__(self, terms: Terms) -> None:
+        super().__init__(terms)
+        self.__terms = terms
+
     @property
     def held(self) -> bool:
         """Whether the lock is held. It turns False as soon as the lock can no longer be kept."""
-        return self._term.held
+        return self.__terms.latest.held
 
 
 class Lock(LockPlans):
@@ -69,12 +72,11 @@ class Lock(LockPlans):
     renewals fail, `on_lost` is called on another thread while a third of `ttl` is left. A paused program may
     not notice a loss, so fence your writes. Waiters have no order.
 
-    Threads can share a Lock: each waits until the holder has released or lost it. Nested `with` blocks on
-    one thread are allowed, and the outermost one releases the lock. A thread that has lost the lock keeps
-    seeing its own `held`, `index` and fence until it releases, even if another thread has the lock by then.
+    The lock belongs to this object, not to a thread: any thread may acquire it, use its fence or release it.
+    So threads that compete through acquire() need a Lock each.
 
-    One thread may acquire the lock and another may release it. But once two threads have competed for this
-    Lock, each thread that has ever tried to acquire it sees and releases only its own acquisitions.
+    The `with` blocks of different threads exclude each other: a thread waits until the other has left its
+    outermost block, even if the lock was lost meanwhile. Of nested blocks, the outermost releases the lock.
 
     After a fork, the parent keeps the lock. The child holds nothing and releases nothing, and it may acquire
     the lock like any other program.
@@ -83,22 +85,26 @@ class Lock(LockPlans):
     def __init__(
         self, calls: Calls, nodes: Nodes, key: str, ttl: float, name: str, on_lost: Callable[[], None] | None
     ) -> None:
-        super().__init__(nodes, key, ttl, name)
-        self._calls, self._turns = calls, Turns(calls, self._options, on_lost)
+        self.__terms, self.__turns = new_terms(nodes, key, ttl, name), Turns(calls)
+        super().__init__(self.__terms)
+        self._calls, self._on_lost = calls, on_lost
 
     def acquire(self, timeout: float | None = None) -> bool:
-        """Waits for the lock, and returns False if other programs or threads hold it for `timeout` seconds.
+        """Waits for the lock, and returns False if others hold it for `timeout` seconds.
 
         Without a timeout, it waits indefinitely. It also waits through an outage, and raises that
         ClusterKitError only when the timeout is over. Other errors, such as `forbidden`, are raised at once.
 
-        The holding thread gets True again, and one release() is still enough. Called from `on_lost`, it
-        acquires the lock again for the thread that has lost it.
+        While this Lock is held, any thread gets True again, and one release() is still enough.
         """
-        deadline = deadline_after(timeout)
-        if self._calls.run(self._turns.own_term.confirm(deadline)):
+        terms, deadline = self.__terms, deadline_after(timeout)
+        former = terms.latest
+        if self._calls.run(former.confirm(deadline)):
             return True
-        return self._turns.acquire(partial(Term, self._options), deadline)
+        with self.__turns.acquisition(deadline) as is_admitted:
+            if terms.latest is not former and terms.latest.held:  # Another thread has acquired it meanwhile.
+                return True
+            return is_admitted and self._calls.run(terms.begin(Term(terms.options, self._on_lost), deadline))
 
     def release(self) -> None:
         """Releases the lock, so that others can acquire it at once.
@@ -108,15 +114,11 @@ class Lock(LockPlans):
         session, and others can acquire the lock one `ttl` later. In an outage, the client retries in the
         background until it is closed.
         """
-        self._turns.release()
-
-    @property
-    def _term(self) -> Term:
-        return self._turns.term
+        self.__turns.release(self.__terms.latest)
 
     def __enter__(self) -> Lock:
-        """Waits for the lock without a timeout, unless this thread holds it, and returns the lock."""
-        self._turns.enter(lambda: self._turns.own_term.held or self.acquire())
+        """Waits for the blocks of other threads and for the lock, without a timeout. Returns the lock."""
+        self.__turns.enter(self.acquire)
         return self
 
     def __exit__(
@@ -126,5 +128,6 @@ class Lock(LockPlans):
 
         After SystemExit or KeyboardInterrupt, it waits just as long, but only logs a failure.
         """
-        with preserving(error if is_exit(error) else None, f"the release of the lock {self._options.key!r}"):
-            self._turns.exit(self.release)
+        key = self.__terms.options.key
+        with preserving(error if is_exit(error) else None, f"the release of the lock {key!r}"):
+            self.__turns.exit(self.release)

@@ -240,3 +240,17 @@ class Term:
         if event.type == "gap":  # The release may be among the lost events.
             return True
         return bool(event.data["change"] == "released" and event.data["key"] == self._options.key)
+
+
+class Terms:
+    """The terms of one Lock or Election. `latest` is the last that was acquired, or one that never was."""
+
+    def __init__(self, options: LockOptions) -> None:
+        self.options, self.latest = options, Term(options)
+
+    def begin(self, term: Term, deadline: float) -> Plan[bool]:
+        """Ends the latest term, and acquires `term` in its place. Returns False at the deadline."""
+        yield from self.latest.make_way()
+        if is_acquired := (yield from term.acquire(deadline)):
+            self.latest = term
+        return is_acquired

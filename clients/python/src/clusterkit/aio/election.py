@@ -12,7 +12,7 @@ from clusterkit.election import ElectionBase, LeaderTerm
 from clusterkit.errors import Closed
 from clusterkit.nodes import Nodes
 from clusterkit.observer import Leader, ObserverBase, ObserverPlans, read_leader
-from clusterkit.term import Term, deadline_after
+from clusterkit.term import deadline_after
 
 
 class Observer(ObserverBase[Calls]):
@@ -70,7 +70,6 @@ class Election(ElectionBase):
     ) -> None:
         super().__init__(nodes, key, ttl, name)
         self._calls, self._on_lost, self._campaigning = calls, on_lost, OneTask("an Election")
-        self._latest = Term(self._options)
 
     async def campaign(self, value: bytes | str, timeout: float | None = None) -> bool:
         """Waits to become the leader with `value`, and returns False if others lead for `timeout` seconds.
@@ -93,7 +92,7 @@ class Election(ElectionBase):
         leader in time. After an outage or a loss, the client retries in the background until it is closed.
         A second call waits for the first.
         """
-        await self._calls.run(self._latest.release())
+        await self._calls.run(self._terms.latest.release())
 
     @asynccontextmanager
     async def leading(self, value: bytes | str) -> AsyncIterator[Election]:
@@ -132,13 +131,6 @@ class Election(ElectionBase):
         return Observer(self._calls, plans)
 
     async def _campaign(self, value: bytes | str, timeout: float | None) -> bool:
-        self._require_over(self._latest)
+        self._require_over()
         deadline, term = deadline_after(timeout), LeaderTerm(self._options, value, self._on_lost)
-        await self._calls.run(self._latest.make_way())
-        if is_elected := await self._calls.run(term.acquire(deadline)):
-            self._latest = term
-        return is_elected
-
-    @property
-    def _term(self) -> Term:
-        return self._latest
+        return await self._calls.run(self._terms.begin(term, deadline))

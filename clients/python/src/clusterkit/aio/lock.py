@@ -7,7 +7,7 @@ from collections.abc import Callable
 from clusterkit.aio.calls import Calls
 from clusterkit.aio.one_task import OneTask
 from clusterkit.blocks import is_exit, preserving
-from clusterkit.lock import LockPlans
+from clusterkit.lock import LockPlans, new_terms
 from clusterkit.nodes import Nodes
 from clusterkit.term import Term, deadline_after
 
@@ -31,9 +31,9 @@ class Lock(LockPlans):
         name: str,
         on_lost: Callable[[], object] | None,
     ) -> None:
-        super().__init__(nodes, key, ttl, name)
+        self.__terms = new_terms(nodes, key, ttl, name)
+        super().__init__(self.__terms)
         self._calls, self._on_lost, self._changing = calls, on_lost, OneTask("a Lock")
-        self._latest = Term(self._options)
 
     async def acquire(self, timeout: float | None = None) -> bool:
         """Waits for the lock, and returns False if others hold it for `timeout` seconds.
@@ -45,11 +45,8 @@ class Lock(LockPlans):
         with self._changing:
             if self.held:  # A second task would believe that it has the lock for itself.
                 raise RuntimeError("this Lock is held already: make one for each task")
-            deadline, term = deadline_after(timeout), Term(self._options, self._on_lost)
-            await self._calls.run(self._latest.make_way())
-            if is_acquired := await self._calls.run(term.acquire(deadline)):
-                self._latest = term
-            return is_acquired
+            term = Term(self.__terms.options, self._on_lost)
+            return await self._calls.run(self.__terms.begin(term, deadline_after(timeout)))
 
     async def release(self) -> None:
         """Releases the lock, so that others can acquire it at once.
@@ -60,11 +57,7 @@ class Lock(LockPlans):
         background until it is closed.
         """
         with self._changing:
-            await self._calls.run(self._latest.release())
-
-    @property
-    def _term(self) -> Term:
-        return self._latest
+            await self._calls.run(self.__terms.latest.release())
 
     async def __aenter__(self) -> Lock:
         """Waits for the lock without a timeout, and returns it."""
@@ -76,5 +69,6 @@ class Lock(LockPlans):
 
         After a cancellation, SystemExit or KeyboardInterrupt, it waits just as long, but only logs a failure.
         """
-        with preserving(error if is_exit(error) else None, f"the release of the lock {self._options.key!r}"):
+        key = self.__terms.options.key
+        with preserving(error if is_exit(error) else None, f"the release of the lock {key!r}"):
             await self.release()
