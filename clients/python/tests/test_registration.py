@@ -168,8 +168,8 @@ class RegistrationTest(RegistrationStory):
         self.assertEqual(self.fake.asked, [])
 
     def test_closing_the_client_waits_only_once_for_a_node_that_is_down(self) -> None:
-        self.enterContext(mock.patch("clusterkit.discovery.services_base._CLOSE_TIMEOUT", 0))
-        self.enterContext(mock.patch("clusterkit.discovery.services_base.CLEANUP_TIMEOUT", 0.1))
+        self.enterContext(mock.patch("clusterkit.discovery.owned._CLOSE_TIMEOUT", 0))
+        self.enterContext(mock.patch("clusterkit.discovery.owned.CLEANUP_TIMEOUT", 0.1))
         services = self.services()
         first, second = (services.register("web", id=id, ttl=60) for id in "ab")
         self.is_down = True

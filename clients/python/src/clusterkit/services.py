@@ -8,15 +8,16 @@ from types import TracebackType
 from clusterkit.access import Access
 from clusterkit.calls import Calls
 from clusterkit.discovery.health import Health
+from clusterkit.discovery.owned import Owned
 from clusterkit.discovery.registration import Registration, RegistrationPlans
 from clusterkit.discovery.requests import Checks, Definition, Service, ServicePlans, Status
 from clusterkit.discovery.service_watch import ServiceWatch, ServiceWatchPlans
-from clusterkit.discovery.services_base import ServicesBase
+from clusterkit.options import WithOptions
 
 __all__ = ["Checks", "Health", "Service", "ServicePlans", "Services", "Status"]
 
 
-class Services(ServicesBase):
+class Services(WithOptions):
     """Registers instances of services, and finds those of other programs.
 
     The first of `addresses` is the node next to this program. It owns the instances and runs their checks.
@@ -26,8 +27,9 @@ class Services(ServicesBase):
     """
 
     def _prepare(self, access: Access) -> None:
-        super()._prepare(access)
-        self._calls = Calls(access)
+        self._calls, self._plans = Calls(access), ServicePlans(self._nodes)
+        # The name is mangled, because programs have subclasses with private names.
+        self.__owned = Owned(self._nodes.timeout)
 
     def register(
         self,
@@ -64,7 +66,7 @@ class Services(ServicesBase):
         """
         definition = Definition(name, id, address, port, tags, meta, checks, cluster_wide)
         plans = RegistrationPlans(self._plans, definition, ttl, deregister_after, health)
-        self._adopt(plans)
+        self.__owned.adopt(plans)
         self._calls.run(plans.open(self._calls.spawn))
         return Registration(self._calls, plans)
 
@@ -75,7 +77,7 @@ class Services(ServicesBase):
         """
         plans = ServiceWatchPlans(self._nodes, name, tags, self._calls.spawn)
         self._calls.run(plans.open())
-        self._adopt(plans)
+        self.__owned.adopt(plans)
         return ServiceWatch(self._calls, plans)
 
     def add(
@@ -133,7 +135,7 @@ class Services(ServicesBase):
         It raises no ClusterKitError. A deregistration that fails is logged to the logger `clusterkit`.
         """
         try:
-            self._calls.run(self._close_owned())
+            self._calls.run(self.__owned.close())
         finally:
             self._calls.close()
 

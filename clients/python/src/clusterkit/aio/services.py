@@ -8,13 +8,14 @@ from clusterkit.access import Access
 from clusterkit.aio.calls import Calls
 from clusterkit.aio.discovery import Registration, ServiceWatch
 from clusterkit.discovery.health import HealthFunction
+from clusterkit.discovery.owned import Owned
 from clusterkit.discovery.registration import RegistrationPlans
-from clusterkit.discovery.requests import Checks, Definition, Service, Status
+from clusterkit.discovery.requests import Checks, Definition, Service, ServicePlans, Status
 from clusterkit.discovery.service_watch import ServiceWatchPlans
-from clusterkit.discovery.services_base import ServicesBase
+from clusterkit.options import WithOptions
 
 
-class Services(ServicesBase):
+class Services(WithOptions):
     """Registers instances of services, and finds those of other programs.
 
     The first of `addresses` is the node next to this program. It owns the instances and runs their checks.
@@ -25,8 +26,9 @@ class Services(ServicesBase):
     """
 
     def _prepare(self, access: Access) -> None:
-        super()._prepare(access)
-        self._calls = Calls(access)
+        self._calls, self._plans = Calls(access), ServicePlans(self._nodes)
+        # The name is mangled, because programs have subclasses with private names.
+        self.__owned = Owned(self._nodes.timeout)
 
     async def register(
         self,
@@ -63,7 +65,7 @@ class Services(ServicesBase):
         """
         definition = Definition(name, id, address, port, tags, meta, checks, cluster_wide)
         plans = RegistrationPlans(self._plans, definition, ttl, deregister_after, health)
-        self._adopt(plans)
+        self.__owned.adopt(plans)
         await self._calls.run(plans.open(self._calls.spawn))
         return Registration(self._calls, plans)
 
@@ -74,7 +76,7 @@ class Services(ServicesBase):
         """
         plans = ServiceWatchPlans(self._nodes, name, tags, self._calls.spawn)
         await self._calls.run(plans.open())
-        self._adopt(plans)
+        self.__owned.adopt(plans)
         return ServiceWatch(self._calls, plans)
 
     async def add(
@@ -134,7 +136,7 @@ class Services(ServicesBase):
         It raises no ClusterKitError. A deregistration that fails is logged to the logger `clusterkit`.
         """
         try:
-            await self._calls.run(self._close_owned())
+            await self._calls.run(self.__owned.close())
         finally:
             await self._calls.close(self._nodes.timeout)
 

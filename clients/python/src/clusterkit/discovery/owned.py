@@ -1,4 +1,4 @@
-"""The state that the blocking Services and the asyncio Services have in common. It does no I/O."""
+"""The registrations and watches that a Services closes. It does no I/O."""
 
 from __future__ import annotations
 
@@ -6,14 +6,11 @@ import logging
 import threading
 import time
 
-from clusterkit.access import Access
 from clusterkit.discovery.registration import RegistrationPlans
-from clusterkit.discovery.requests import ServicePlans
 from clusterkit.discovery.service_watch import ServiceWatchPlans
 from clusterkit.errors import Closed, ClusterKitError, Outcome
 from clusterkit.forks import PerProcess
 from clusterkit.nodes import Nodes
-from clusterkit.options import WithOptions
 from clusterkit.plans import Plan
 from clusterkit.session import CLEANUP_TIMEOUT
 
@@ -22,26 +19,27 @@ _CLOSE_TIMEOUT = 3.0  # After this many seconds, a closing client waits only bri
 _log = logging.getLogger("clusterkit")
 
 
-class ServicesBase(WithOptions):
-    """Owns the registrations and watches of a client. A subclass adds the calls that run the plans."""
+class Owned:
+    """Keeps the registrations and watches of one client. It is thread-safe."""
 
-    def _prepare(self, access: Access) -> None:
-        self._plans = ServicePlans(self._nodes)
+    def __init__(self, timeout: float) -> None:
+        self._timeout = timeout
         self._owned: list[RegistrationPlans | ServiceWatchPlans] = []
         self._mutex = PerProcess(threading.RLock)  # It guards _owned and _is_closing.
         self._is_closing = False
 
-    def _adopt(self, plans: RegistrationPlans | ServiceWatchPlans) -> None:
+    def adopt(self, plans: RegistrationPlans | ServiceWatchPlans) -> None:
         """Keeps the plans for close(), or raises Closed. A registration must not have begun yet."""
         with self._mutex.get():
             if self._is_closing:
                 raise Closed(Outcome.NOT_APPLIED) if isinstance(plans, RegistrationPlans) else Closed()
             self._owned = [one for one in self._owned if not one.is_closed] + [plans]
 
-    def _close_owned(self) -> Plan[None]:
+    def close(self) -> Plan[None]:
+        """Closes all that were adopted, and logs each deregistration that fails."""
         with self._mutex.get():
             owned, self._is_closing = self._owned, True
-        deadline = time.monotonic() + min(self._nodes.timeout, _CLOSE_TIMEOUT)
+        deadline = time.monotonic() + min(self._timeout, _CLOSE_TIMEOUT)
         registrations = [one for one in owned if isinstance(one, RegistrationPlans)]
         for one in owned:
             if isinstance(one, RegistrationPlans):
