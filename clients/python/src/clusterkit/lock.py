@@ -9,6 +9,7 @@ from types import TracebackType
 from clusterkit.blocks import is_exit, preserving
 from clusterkit.calls import Calls
 from clusterkit.errors import ClusterKitError
+from clusterkit.errors import LockDelayed as LockDelayed  # noqa: F401  # Programs import it from here.
 from clusterkit.nodes import Nodes
 from clusterkit.term import LockOptions, Term, Terms, deadline_after
 from clusterkit.turns import Turns

@@ -16,6 +16,8 @@ from clusterkit.options import WithOptions
 
 __all__ = ["Checks", "Health", "Service", "ServicePlans", "Services", "Status"]
 
+Service.__module__ = __name__  # A pickle names this module, and every release has the class here.
+
 
 class Services(WithOptions):
     """Registers instances of services, and finds those of other programs.
