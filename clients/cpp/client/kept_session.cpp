@@ -72,8 +72,9 @@ KeptSession::~KeptSession() {
 }
 
 void KeptSession::create(MonotonicTime until) {
-  // The cluster would never end such a session, and this object would regard it as lost at once.
-  if (options_.ttl == Duration()) throw ClientError("invalid", "a ttl must be from 1s to 48h, it is 0s");
+  // Nobody could ever replace a leader that has crashed with such a session.
+  if (neverExpires() && purpose_ == Purpose::Election)
+    throw ClientError("invalid", "a ttl must be from 1s to 48h, it is 0s");
   renewedAt_ = bootNow();
   const NodeRequest request{.method = http::Method::post,
                             .target = "/v1/sessions",
@@ -83,7 +84,8 @@ void KeptSession::create(MonotonicTime until) {
   id_ = read([&] { return JsonBody(response.body).requiredText("id"); });
   // A creation that has waited for the end of an outage would otherwise count as lost from the start.
   const MonotonicTime now = bootNow();
-  if (now - renewedAt_ > options_.ttl / 3 && renew({}, endOf(kCleanupTimeout))) renewedAt_ = now;
+  const bool isRenewalDue = !neverExpires() && now - renewedAt_ > options_.ttl / 3;
+  if (isRenewalDue && renew({}, endOf(kCleanupTimeout))) renewedAt_ = now;
 }
 
 bool KeptSession::hold(LogIndex lock) {
@@ -99,7 +101,7 @@ bool KeptSession::holds() const {
 
 bool KeptSession::lost() const {
   const std::lock_guard guard(mutex_);
-  return lost_ || bootNow() >= renewedAt_ + options_.ttl;
+  return lost_ || (!neverExpires() && bootNow() >= renewedAt_ + options_.ttl);
 }
 
 MonotonicTime KeptSession::expiresAt() const {
@@ -112,7 +114,7 @@ MonotonicTime KeptSession::expiresAt() const {
 // the last third to stop ("Locks" in docs/develop/kv-and-locks.md).
 void KeptSession::keep() {
   std::unique_lock guard(mutex_);
-  while (!ending_) {
+  while (!ending_ && !neverExpires()) {
     const MonotonicTime begun = bootNow();
     if (const Duration left = renewedAt_ + options_.ttl / 3 - begun; left > 0s) {
       changed_.wait_for(guard, std::min(left, kMaxSleep));

@@ -48,6 +48,7 @@ class KeptSession {
   MonotonicTime expiresAt() const;
 
  private:
+  bool neverExpires() const { return options_.ttl == Duration(); }
   void create(MonotonicTime until);
   void keep();
   bool renew(LogIndex lock, MonotonicTime until);

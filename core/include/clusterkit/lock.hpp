@@ -52,8 +52,8 @@ class Lock {
   bool acquire(Duration wait);
   // Releases the lock, so that others can acquire it immediately. Returns false if it was no longer held.
   // Throws ClientError on failure. If the cluster has not responded, the object keeps trying in the
-  // background for as long as it exists, also for a lost lock. If the release never arrives, others can
-  // acquire the lock after twice the TTL.
+  // background for as long as it exists. A lock that was already lost then keeps its delay of one TTL. If
+  // the release never arrives, others can acquire the lock after twice the TTL.
   bool release();
 
   bool held() const;         // Returns false as soon as the lock can no longer be kept. [any]

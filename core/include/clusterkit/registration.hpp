@@ -27,7 +27,7 @@ struct RegistrationOptions {
   Duration ttl = std::chrono::seconds(15);
   // The cluster removes an instance whose TTL check is critical for this long. Zero means never.
   Duration deregisterAfter{};
-  // A cluster-wide instance uses all addresses, and survives the failure of any node; see
+  // A cluster-wide instance survives the failure of any node, and uses the addresses as described at
   // Services::addClusterWide. Any other instance belongs to the node at the first address.
   bool clusterWide = false;
   // Returns the program's health. If it is empty, the instance always passes. The constructor makes the first

@@ -70,8 +70,9 @@ class Services {
 
   // Registers the service, or replaces the one with the same id.
   void add(const NewService& service);
-  // Acts as add(), but the id is unique in the cluster, so any node can serve the instance. This call uses
-  // all addresses, and so do this object's report() and remove() for the instance, until add() replaces it.
+  // Acts as add(), but the id is unique in the cluster, so any node can serve the instance. This object's
+  // report() and remove() use all addresses for the instance, until add() replaces it. So does this call,
+  // unless the service has a check that its node must run.
   // The service needs an address, and the cluster feature level 4.
   void addClusterWide(const NewService& service);
   // Deregisters the service. Returns false if it was not registered.

@@ -42,15 +42,15 @@ std::string heartbeatId(const NewService& service) {
 }
 
 Connections connectionsFor(const std::vector<std::string>& addresses, const ClientOptions& client,
-                           bool clusterWide) {
+                           bool usesAll) {
   const Access access = accessOf(client, addresses);
-  if (clusterWide) return {addresses, access};
+  if (usesAll) return {addresses, access};
   const Connections validated(addresses, access);
   return {{addresses.front()}, access, Connections::Reach::OnlyGiven};
 }
 
 // Instance sends the requests for one registered instance. One thread at a time uses it, but any thread may
-// call connections().abort(). Its functions throw ClientError.
+// call abort(). Its functions throw ClientError.
 class Instance {
  public:
   Instance(const std::vector<std::string>& addresses, NewService service, const RegistrationOptions& options,
@@ -59,9 +59,17 @@ class Instance {
         target_(instanceTarget(service_.name, service_.id)),
         clusterWide_(options.clusterWide),
         heartbeat_{heartbeatId(service_), options.ttl, options.deregisterAfter, ServiceStatus::Critical},
-        connections_(connectionsFor(addresses, client, clusterWide_)) {}
+        connections_(connectionsFor(addresses, client, clusterWide_)),
+        home_(connectionsFor(addresses, client, false)) {}
 
-  Connections& connections() { return connections_; }
+  void abort() {
+    connections_.abort();
+    home_.abort();
+  }
+  void resume() {
+    connections_.resume();
+    home_.resume();
+  }
 
   // A registration without a response is sent again unchanged. Its idempotency key then keeps a delayed copy
   // from taking effect after the deregistration.
@@ -72,7 +80,8 @@ class Instance {
     unanswered_.reset();
     registered_ = false;
     try {
-      const http::ClientAnswer response = ask(connections_, request, until);
+      const bool needsHome = clusterWide_ && hasActiveCheck(service_);
+      const http::ClientAnswer response = ask(needsHome ? home_ : connections_, request, until);
       node_ = read([&] { return JsonBody(response.body).requiredText("node"); }, Applied::Unknown);
       cluster_ = clusterOf(response);
       registered_ = true;
@@ -147,6 +156,7 @@ class Instance {
   const bool clusterWide_;
   Heartbeat heartbeat_;
   Connections connections_;
+  Connections home_;  // These reach only the first address.
   bool registered_ = false;
   std::string node_, cluster_;  // These come from the response to the last registration.
   std::optional<NodeRequest> unanswered_;
@@ -181,12 +191,12 @@ class Reporter : public std::enable_shared_from_this<Reporter> {
     std::exception_ptr failure;
     std::unique_lock guard(mutex_);
     if (!std::exchange(closed_, true)) {
-      instance_.connections().abort();
+      instance_.abort();
       changed_.notify_all();
       changed_.wait(guard, [this] { return phase_ != Phase::Sending; });
       guard.unlock();
       try {
-        instance_.connections().resume();
+        instance_.resume();
         instance_.remove(endOf(std::min(limit, timeout_)));
       } catch (...) {
         failure = std::current_exception();

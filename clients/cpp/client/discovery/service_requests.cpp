@@ -1,5 +1,7 @@
 #include "clients/cpp/client/discovery/service_requests.hpp"
 
+#include <algorithm>
+
 #include "base/json_text.hpp"
 #include "http/common/query.hpp"
 
@@ -98,6 +100,12 @@ std::string listTarget(const std::string& name, const std::vector<std::string>& 
       serviceTarget(name) + (want == Services::Want::Passing ? "?passing=true" : "?passing=false");
   for (const std::string& tag : tags) target += "&tag=" + http::percentEncode(tag);
   return target;
+}
+
+bool hasActiveCheck(const NewService& service) {
+  return std::any_of(service.checks.begin(), service.checks.end(), [](const NewCheck& check) {
+    return !check.http.empty() || !check.tcp.empty() || !check.grpc.empty();
+  });
 }
 
 std::string registrationBody(const NewService& service, bool clusterWide,

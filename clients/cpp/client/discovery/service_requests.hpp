@@ -24,6 +24,9 @@ std::string reportTarget(const std::string& name, const std::string& id, Service
                          const std::string& note);
 // Returns the path and query of a list of instances. Throws like instanceTarget().
 std::string listTarget(const std::string& name, const std::vector<std::string>& tags, Services::Want want);
+// Returns whether the service has a check other than a TTL check. Such a check may work only on the program's
+// own machine, so the service must be registered at the first address.
+bool hasActiveCheck(const NewService& service);
 // Returns the body of a registration.
 std::string registrationBody(const NewService& service, bool clusterWide,
                              const std::optional<Heartbeat>& heartbeat = {});

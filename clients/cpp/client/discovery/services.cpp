@@ -85,7 +85,7 @@ void Services::addClusterWide(const NewService& service) {
   const std::string instance = instanceTarget(service.name, service.id);
   try {
     parts_->change(
-        parts_->all,
+        hasActiveCheck(service) ? parts_->home : parts_->all,
         {.method = http::Method::put, .target = instance, .body = registrationBody(service, true)});
   } catch (const ClientError& error) {
     if (error.applied() == Applied::Unknown) parts_->clusterWide.add(instance);

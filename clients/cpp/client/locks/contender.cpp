@@ -210,8 +210,8 @@ bool Contender::acquire(const std::string& value, Duration wait) {
 }
 
 // The lock is freed before its session is deleted, because deleting a session that holds it starts the lock
-// delay (README.md). What the cluster does not confirm now is retried in the background, also for a lost
-// lock, to spare the waiters a TTL and that delay ("Releases during an outage" in docs/reference/clients.md).
+// delay (README.md). What the cluster does not confirm now is retried in the background, to spare the waiters
+// a TTL and that delay ("Releases during an outage" in docs/reference/clients.md).
 bool Contender::release() {
   std::unique_ptr<KeptSession> session = takeSession();
   if (!session) return false;
@@ -223,6 +223,8 @@ bool Contender::release() {
     session.reset();  // This only stops the renewals.
     // freeLock() advances the claim if the cluster has responded, even with a refusal.
     const bool clusterResponded = claim.next == Claim::Step::DeleteSession;
+    // Programs release a lock at its loss, while their work is still stopping, so that lock keeps its delay.
+    if (lost && purpose_ == KeptSession::Purpose::OneLock) claim.next = Claim::Step::DeleteSession;
     finish(claim, clusterResponded ? Settle::TryNow : Settle::InBackground);
   };
   // A lost lock expires anyway, so its release gets little time, and a failure is no error.

@@ -139,6 +139,15 @@ TEST_F(Registering, UsesAllAddressesForAClusterWideInstance) {
   EXPECT_TRUE(other.hears("POST /v1/services/web/a/pass?note=&check=heartbeat%3Aa%40host%3A0 "));
 }
 
+TEST_F(Registering, LeavesTheCheckOfAClusterWideInstanceToTheFirstNode) {
+  const NewService checked{.name = "web", .id = "a", .address = "host", .checks = {{.tcp = "127.0.0.1:80"}}};
+  const ClientOptions brief{.timeout = 300ms};
+  node.on("PUT", noLeader());
+  EXPECT_EQ(errorCodeOf([&] { Services(nodes, brief).addClusterWide(checked); }), "no_leader");
+  EXPECT_EQ(errorCodeOf([&] { Registration(nodes, checked, {.clusterWide = true}, brief); }), "no_leader");
+  EXPECT_EQ(other.count("PUT"), 0u);
+}
+
 TEST_F(Registering, ServicesUsesAllAddressesUntilTheInstanceIsLocalAgain) {
   Services services(nodes);
   node.on("PUT", noLeader());

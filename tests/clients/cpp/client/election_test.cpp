@@ -38,8 +38,15 @@ class Contending : public testing::Test {
   const std::string fencedDelete = "DELETE /v1/kv/k?lock=k&lock_index=7";
 };
 
-TEST_F(Contending, RefusesATtlOfZeroBeforeItCreatesASession) {
-  EXPECT_EQ(errorCodeOf([&] { Lock(nodes, "k", {.ttl = 0s}).acquire(1min); }), "invalid");
+TEST_F(Contending, LockWithATtlOfZeroIsHeldUntilItIsReleased) {
+  Lock lock(nodes, "k", {.ttl = 0s});
+  ASSERT_TRUE(lock.acquire(1min));
+  EXPECT_TRUE(lock.held());
+  EXPECT_TRUE(lock.release());
+  EXPECT_EQ(node.count("POST /v1/sessions/s1/renew"), 0u);
+}
+
+TEST_F(Contending, ElectionRefusesATtlOfZeroBeforeItCreatesASession) {
   EXPECT_EQ(errorCodeOf([&] { Election(nodes, "k", {.ttl = 0s}).campaign("ann", 1min); }), "invalid");
   EXPECT_EQ(node.count(""), 0u);
 }
@@ -68,6 +75,16 @@ TEST_F(Contending, LockDoesNotReleaseALostLockThatTheProgramHasNotReleased) {
   ASSERT_TRUE(lock.acquire(1min));
   ASSERT_TRUE(node.hears("DELETE /v1/sessions/s1"));
   EXPECT_EQ(node.count("PUT /v1/kv/k?release=s1"), 0u);
+}
+
+TEST_F(Contending, LockKeepsTheDelayOfALostLockThatIsReleasedDuringAnOutage) {
+  Lock lock(nodes, "k", {.ttl = 1s});
+  ASSERT_TRUE(lock.acquire(1min));
+  lose([&] { return lock.held(); });
+  node.on("PUT /v1/kv/k?release=s1", noLeader());
+  EXPECT_FALSE(lock.release());
+  EXPECT_TRUE(node.hears("DELETE /v1/sessions/s1"))
+      << "that starts the delay, because no release has succeeded";
 }
 
 TEST_F(Contending, LockFirstRenewsAtTheAddressThatCreatedItsSession) {
