@@ -114,6 +114,14 @@ bool switchesUser(pid_t process) {
   return name == "su" || name == "runuser" || name == "sudo";
 }
 
+// A daemon closes its input or reads /dev/null, as does a shell's background command.
+bool hasInput(pid_t process) {
+  std::error_code closedOrHidden;
+  const auto input =
+      std::filesystem::read_symlink("/proc/" + std::to_string(process) + "/fd/0", closedOrHidden);
+  return !closedOrHidden && input != "/dev/null";
+}
+
 }  // namespace
 
 std::vector<pid_t> ProcessSession::members(pid_t session) const {
@@ -152,7 +160,8 @@ void ProcessSession::addDeparted(std::vector<pid_t>& running) {
     if (session <= 1 || session == leader_ || own.contains(process)) continue;
     if (daemons_ == Daemons::Spare && !departed_.contains(session)) {
       const pid_t parent = parentOf(process);
-      if (!own.contains(parent) || !switchesUser(parent)) continue;
+      const bool isCommand = own.contains(parent) && (hasInput(process) || switchesUser(parent));
+      if (!isCommand) continue;
     }
     departed_.emplace(session, startTimeOf(session));
     own.insert(process);

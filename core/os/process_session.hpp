@@ -13,8 +13,8 @@
 
 namespace clusterkit {
 
-// A daemon is a descendant that has called setsid(), together with its own descendants. The command of su,
-// runuser or sudo is not a daemon, although these programs may create a session for it.
+// A daemon is a descendant that has called setsid() and has no standard input other than /dev/null, together
+// with its own descendants. The command of su, runuser or sudo is not a daemon, whatever its input is.
 enum class Daemons { End, Spare };
 
 // The session's ID is not reused while the session has a member, even a zombie. The calls read /proc and can

@@ -60,7 +60,7 @@ class HangingWithDaemons {
   HangingWithDaemons(const std::string& switcher, const std::string& mode)
       : sink(ScriptUnderTest::shell("setsid ./daemon own &\n./" + switcher + " ./command\n",
                                     {{"mode", mode}})) {
-    sink->writeScript(switcher, "#!/bin/sh\nsetsid \"$@\"; exit\n");
+    sink->writeScript(switcher, "#!/bin/sh\nsetsid \"$@\" </dev/null; exit\n");
     sink->writeScript("daemon", "#!/bin/sh\nsetsid sleep 100 & echo $! > $1-worker; echo $$ > $1; wait\n");
     sink->writeScript(
         "command", "#!/bin/sh\n(trap '' TERM; sleep 100 & echo $! > child)\nsetsid ./daemon other & wait\n");
@@ -88,6 +88,17 @@ TEST(Endings, ATimeoutEndsACommandUnderSuAndSparesDaemons) {
     EXPECT_THAT(script.sink->deliver(event).text, HasSubstr("exceeded"));
     script.sink->destroy();
     script.expectOnlyDaemonsToRun();
+  }
+}
+
+TEST(Endings, ATimeoutEndsACommandThatTheScriptAwaitsInAnotherSession) {
+  for (const std::string start : {"setsid -w", "setsid -fw", "echo input | setsid -w"}) {
+    const auto sink = ScriptUnderTest::shell(start + " sh -c 'echo $$ > child; exec sleep 100'\nexit\n");
+    TestEvent event;
+    event.within = kTimeToBegin;
+    EXPECT_THAT(sink->deliver(event).text, HasSubstr("exceeded"));
+    ASSERT_GT(pidIn(*sink, "child"), 0);
+    EXPECT_TRUE(eventually([&] { return !processExists(pidIn(*sink, "child")); })) << start;
   }
 }
 
