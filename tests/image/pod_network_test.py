@@ -18,6 +18,7 @@ class PodNetwork(NetworkTest):
             (["169.254.172.4", "fd00::4"], ["fd00::4"], "[::]"),
             (["10.0.0.5", "fd00::5"], ["127.0.1.1"], "0.0.0.0"),
             (["fd00::6"], ["127.0.1.1"], "[::]"),
+            (["10.0.0.7", "fd00::7"], ["127.0.1.1", "fd00::7"], "0.0.0.0"),
             ([], [], "0.0.0.0"),
         ]
         for number, (addresses, listed, wildcard) in enumerate(cases):
@@ -27,6 +28,14 @@ class PodNetwork(NetworkTest):
                 pod.write("/etc/hosts", KUBELET_HOSTS + lines)
                 listen = pod.run("entrypoint printenv CLUSTERKIT_HTTP_LISTEN", PATH=IMAGE_PATH)
                 self.assertEqual(listen, f"{wildcard}:8080\n")
+
+    def test_listens_only_on_ipv4_if_it_advertises_an_ipv4_address(self):
+        pod = self.machine("pod", "10.0.0.1", "fd00::1")
+        pod.write("/etc/hosts", KUBELET_HOSTS + "fd00::1\tpod\n")
+        for host, wildcard in ("10.0.0.1", "0.0.0.0"), ("10.example", "[::]"):
+            listen = pod.run("entrypoint printenv CLUSTERKIT_HTTP_LISTEN", PATH=IMAGE_PATH,
+                             CLUSTERKIT_HTTP_ADVERTISE=f"{host}:8080")
+            self.assertEqual(listen, f"{wildcard}:8080\n")
 
     def test_the_pods_of_the_manifest_form_a_cluster_with_only_ipv6(self):
         template = PodTemplate()
