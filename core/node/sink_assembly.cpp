@@ -132,6 +132,10 @@ bool hasStaleAccess(const ChosenPlugin& running, const ChosenPlugin& fresh, cons
   return before != providedValues(fresh);
 }
 
+bool hasSameAddress(const ChosenPlugin& running, const ChosenPlugin& fresh) {
+  return providedValues(running).at(CK_SINK_NODE_ADDRESS) == providedValues(fresh).at(CK_SINK_NODE_ADDRESS);
+}
+
 void keepProvidedValues(const ChosenPlugin& running, ChosenPlugin& fresh) {
   for (const auto& [name, text] : providedValues(running)) fresh.options.provide(name, text);
 }

@@ -23,6 +23,8 @@ void provideValues(ChosenPlugin& plugin, const SinkSettings& sink, const Setting
 // Returns true if an instance that was created from `running` must be created again to reach its node, which
 // is going to have the settings `http`.
 bool hasStaleAccess(const ChosenPlugin& running, const ChosenPlugin& fresh, const HttpSettings& http);
+// Returns true if both have the same advertised address, including its scheme.
+bool hasSameAddress(const ChosenPlugin& running, const ChosenPlugin& fresh);
 // Records in `fresh` that the instance keeps the values that `running` has provided to it.
 void keepProvidedValues(const ChosenPlugin& running, ChosenPlugin& fresh);
 

@@ -256,14 +256,16 @@ void Sinks::noteReplacedPlugin(const std::string& sink, ChosenPlugin& plugin,
   }
 }
 
-// Prepares a new instance of an unchanged sink if the node's address or CA changes, and then returns true. A
-// sink that cannot be created does not keep the node from changing its TLS settings.
+// Prepares a new instance of an unchanged sink if TLS is turned on or off, and then returns true. A sink that
+// cannot be created does not keep the node from changing its TLS settings.
 bool Sinks::renewAccess(const SinkSettings& sink, ChosenPlugin& plugin, Reload::Prepared& prepared) {
   const std::string& name = sink.rules.name;
   for (std::size_t i = 0; i < settings_.sinks.size(); ++i) {
     if (settings_.sinks[i].rules.name != name) continue;
     if (hasStaleAccess(plugins_[i], plugin, prepared.settings.http)) {
       try {
+        // Most hooks use neither the local address nor the CA, so those are no reason to interrupt one.
+        if (hasSameAddress(plugins_[i], plugin)) throw std::runtime_error("a restart may interrupt a hook");
         // A new instance would lift the hold on the event that has crashed the node.
         if (const auto record = crashes_.find(name); record != crashes_.end() && record->second->hasCrashes())
           throw std::runtime_error("the sink has crashed the node");

@@ -1,5 +1,7 @@
 """Hooks reach their own node, also behind NAT, with TLS, and while a reload enables TLS."""
 
+from pathlib import Path
+
 from authority import Authority
 from fixture import NodeTest, run
 from nodes import eventually
@@ -85,6 +87,17 @@ class HooksTest(NodeTest):
         self.assertNotIn("restarted with", self.reload(tls))
         self.reload("")
         self.expect(plain, plain)
+
+    def test_another_path_of_the_ca_interrupts_no_hook_and_names_the_command_that_applies_it(self):
+        secure, tls, moved = f"https://{self.own.address}", self.tls_keys(), self.folder / "moved.pem"
+        self.start_with(tls)
+        moved.write_text(Path(self.authority.file).read_text())
+        notes = self.reload(tls.replace(f"= {self.authority.file}", f"= {moved}"))
+        self.assertNotIn("restarted with", notes)
+        self.assertIn("run clusterkit sink reload inline", notes)
+        self.expect(secure, secure, self.authority.file)
+        self.cli("sink", "reload", "inline")
+        self.expect(secure, secure, str(moved), sinks=["inline"])
 
     def test_a_sink_that_cannot_be_created_does_not_refuse_tls(self):
         secure, tls = f"https://{self.own.address}", self.tls_keys()
