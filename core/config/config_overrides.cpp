@@ -114,7 +114,8 @@ std::optional<Target> targetOf(const std::string& name, const std::string& value
 // "audit-log" of SINK_AUDIT_LOG_PLUGIN: the key that every sink needs makes the section, unless the variable
 // belongs to one that is there.
 std::optional<ConfigSection> sectionMadeBy(const std::string& name, const std::string& value,
-                                           const std::vector<ConfigSection>& sections) {
+                                           const std::vector<ConfigSection>& sections,
+                                           const Environment& environment) {
   if (!name.starts_with(kPrefix) || isServiceLink(name, value)) return std::nullopt;
   const std::string_view rest = std::string_view(name).substr(kPrefix.size());
   for (const auto& schema : settingsSchema()) {
@@ -124,6 +125,9 @@ std::optional<ConfigSection> sectionMadeBy(const std::string& name, const std::s
     if (!inner->ends_with(ending)) continue;
     std::string instance = lowered(inner->substr(0, inner->size() - ending.size()));
     std::replace(instance.begin(), instance.end(), '_', '-');
+    // An unrelated variable may have the prefix and the ending of a check's, so a check needs a second one.
+    if (schema.kind == "check" && !environment.contains(environmentName(schema.kind, instance, "check")))
+      continue;
     return ConfigSection{schema.kind, instance, originOfVariable(name), {}};
   }
   return std::nullopt;
@@ -187,7 +191,7 @@ std::vector<std::string> applyEnvironment(std::vector<ConfigSection>& sections,
                                           const Environment& environment) {
   std::vector<ConfigSection> made;
   for (const auto& [name, value] : environment)
-    if (auto section = sectionMadeBy(name, value, sections)) made.push_back(std::move(*section));
+    if (auto section = sectionMadeBy(name, value, sections, environment)) made.push_back(std::move(*section));
   sections.insert(sections.end(), made.begin(), made.end());
 
   std::vector<std::string> ignored;

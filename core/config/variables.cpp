@@ -149,10 +149,15 @@ Syntax syntaxOf(const std::string& bare, Expansion expansion, const fs::path& di
   expansion.lenient = true;
   for (const Syntax earlier : {Syntax::OwnVariables, Syntax::PocoVariables}) {
     expansion.syntax = earlier;
-    std::string literal = expansion.of(bare);
-    std::erase_if(literal, [](char c) { return c == '"' || c == '\''; });
-    std::error_code absent;
-    if (literal.find("${system.") != std::string::npos && fs::is_directory(directory / literal, absent))
+    const std::string literal = expansion.of(bare);
+    std::string unquoted = literal;
+    std::erase_if(unquoted, [](char c) { return c == '"' || c == '\''; });
+    const auto exists = [&directory](const std::string& path) {
+      std::error_code absent;
+      return fs::is_directory(directory / path, absent) ||
+             fs::is_directory((directory / path).lexically_normal(), absent);
+    };
+    if (literal.find("${system.") != std::string::npos && (exists(literal) || exists(unquoted)))
       return earlier;
   }
   return Syntax::All;

@@ -108,6 +108,7 @@ TEST_F(DeclaredServices, RefusesMoreThanTheRecordOfANodeCanHold) {
     return text;
   };
   EXPECT_EQ(refusal(services(256, "")), "accepted");
+  EXPECT_EQ(refusal(services(200, "tags = " + std::string(300, 'x') + "\n")), "accepted");
   EXPECT_THAT(refusal(services(257, "")), HasSubstr("allowed: 256"));
   EXPECT_THAT(refusal(services(200, "meta = a=" + std::string(400, 'x') + "\n")), HasSubstr("64KiB for all"));
 }
@@ -179,7 +180,7 @@ TEST_F(DeclaredServices, GivesAVariableToTheDeclaredSectionAndOtherwiseDeclaresO
 }
 
 TEST_F(DeclaredServices, IgnoresAStrayCheckVariableUnlessACheckIsDeclared) {
-  environment_ = {{"CLUSTERKIT_CHECK_INTERVAL", "1s"}};
+  environment_ = {{"CLUSTERKIT_CHECK_INTERVAL", "1s"}, {"CLUSTERKIT_CHECK_TARGET_SERVICE", "web"}};
   EXPECT_EQ(refusal(kWeb), "accepted");
   EXPECT_THAT(refusal(kWeb + std::string("[check.b]\nservice = web\ncheck = tcp")),
               HasSubstr("no such [check.NAME]"));

@@ -179,9 +179,12 @@ TEST_F(Machines, KeepsADataDirectoryThatHasTheLiteralName) {
   EXPECT_EQ(load(head + "data_dir = " + path).node.dataDir, directory_.path() / "d/db-1");
   std::filesystem::create_directories(directory_.path() / "d/${system.nodeName}");
   EXPECT_EQ(load(head + "data_dir = " + path).node.dataDir, directory_.path() / "d/${system.nodeName}");
-  flags_ = {"node.data_dir=" + path};
-  std::filesystem::create_directories(directory_.path() / path);
-  EXPECT_EQ(load(head).node.dataDir, directory_.path() / path);
+  for (const std::string& given : {path, "bob's/" + path, "other/missing/../" + path}) {
+    flags_ = {"node.data_dir=" + given};
+    const auto literal = (directory_.path() / given).lexically_normal();
+    std::filesystem::create_directories(literal);
+    EXPECT_EQ(load(head).node.dataDir, literal);
+  }
 }
 
 TEST_F(Machines, NamesTheKnownVariablesAfterAMisspelledOne) {

@@ -72,7 +72,9 @@ std::vector<ServiceSettings> readServices(const std::vector<CheckedSection>& sec
     ServiceSettings& service = services.emplace_back(readService(one.options, one.section, nodeHost));
     claimId(instanceIds, service.record.spec.id, one.section, "instance");
     complete(service, one);
-    bytes += fields::TableOf<ServiceSpec>::size(service.record.spec);
+    ServiceSpec stored = service.record.spec;
+    if (stored.id == stored.service) stored.id.clear();  // The node's record omits the default ID.
+    bytes += fields::TableOf<ServiceSpec>::size(stored);
     checkNodeLimits(services.size(), bytes, one.section);
   }
   for (const CheckedSection& one : sections)
