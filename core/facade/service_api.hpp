@@ -29,10 +29,12 @@ class ServiceApi {
   virtual std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const = 0;
   // Returns whether this node has held an instance with that name and ID that was not cluster-wide.
   virtual bool hasHeld(const ServiceRecord& instance) const = 0;
-  // Returns whether the last such instance is known to have had the same address and port.
+  // Returns whether the last such instance had the same address and port, or unknown ones.
   virtual bool hasHeldAtSameAddress(const ServiceRecord& instance) const = 0;
   // Logs that a request without a node goes to another node's `instance`, which is not cluster-wide.
   virtual void warnOfForwarding(const ServiceRecord& instance) = 0;
+  // Logs that `check` is registered with placeholders in its URL, whose real values are unknown.
+  virtual void warnOfHiddenTarget(const ServiceRecord& instance, const CheckSpec& check) = 0;
 };
 
 }  // namespace clusterkit::facade

@@ -87,7 +87,8 @@ class Services(unittest.TestCase):
             held = own.data / "service-ids"  # Version 0.7 writes no address after an ID.
             held.write_text(held.read_text().rpartition(" ")[0] + "\n")
             cluster.restart(own, {})
-            expect_statuses([*addresses, "older"], 404)
+            expect_statuses(addresses, 404)
+            expect_statuses(["older"], 200)
 
     def test_a_check_keeps_its_query_when_it_is_registered_again_as_it_was_read(self):
         server = self.listen("127.0.0.1")
@@ -105,6 +106,10 @@ class Services(unittest.TestCase):
                     with server.accept()[0] as connection:
                         request = connection.recv(4096).decode()
                 self.assertEqual(request.split()[1], "/health?" + used)
+            self.assertNotIn("check_url_incomplete", node.log.read_text())
+            body = json.dumps({"checks": [{"http": url + "?***"}]})
+            self.assertEqual(cluster.ask(node, "PUT", "/v1/services/web/b", body.encode())[0], 200)
+            eventually(lambda: "check_url_incomplete" in node.log.read_text())
 
     def test_a_registration_that_is_sent_to_the_service_itself_fails_and_names_the_right_flag(self):
         server = self.listen("127.0.0.1")

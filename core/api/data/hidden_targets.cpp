@@ -5,7 +5,6 @@
 
 #include "api/common/endpoint_call.hpp"
 #include "cluster/model/services.hpp"
-#include "http/common/errors.hpp"
 #include "services/spec/check_target.hpp"
 
 namespace clusterkit::http {
@@ -38,10 +37,7 @@ std::string realTarget(const ClusterState& state, const Call& call, const Servic
     if (const CheckSpec* original = originalOf(copy, *other);
         original != nullptr && isSameServerOnBoth(state, *original, other->node, service.node))
       targets.insert(original->target);
-  if (targets.size() != 1)
-    refuseRequest("service " + spec.id + ": check " + copy.id + ": '" + shownTarget(copy) +
-                  "' has *** in place of its query or credentials; send the complete URL");
-  return *targets.begin();
+  return targets.size() == 1 ? *targets.begin() : copy.target;
 }
 
 }  // namespace

@@ -10,11 +10,12 @@ namespace {
 
 // Programs that run next to each node may share an id. If one of them deregisters twice, it must not remove
 // the last instance of the others. So an instance with the default id, or on its node's host, is never meant.
-// A wildcard is a listening address, which does not say on which machine the program runs.
-bool isRemoteInstance(const ClusterState& state, const ServiceRecord& service) {
+// A wildcard is a listening address, which such programs share too, so only a request from that host means
+// it.
+bool isRemoteInstance(const ClusterState& state, const ServiceRecord& service, const Request& request) {
   const NodeRecord* node = state.findNode(service.node);
   if (node == nullptr || service.fixed || service.spec.id == service.spec.service) return false;
-  if (service.wildcardAddress) return true;
+  if (service.wildcardAddress) return request.remoteAddress == hostOf(state, service);
   const std::string &host = service.spec.address, &nodeAddress = node->spec.httpAddress;
   return !host.empty() && host != "localhost" && host != "127.0.0.1" && host != "::1" &&
          !nodeAddress.starts_with(host + ":") && !nodeAddress.starts_with("[" + host + "]:");
@@ -42,7 +43,8 @@ NodeId nodeOfInstance(const Cluster& api, const ClusterState& state, ServiceApi&
   if (others.size() != 1) return self;
   const ServiceRecord& other = *others.front();
   if (other.clusterWide) return other.node;
-  if (!isRemoteInstance(state, other) || mayMeanOwnInstance(services, other, request)) return self;
+  if (!isRemoteInstance(state, other, call.request) || mayMeanOwnInstance(services, other, request))
+    return self;
   services.warnOfForwarding(other);
   return other.node;
 }

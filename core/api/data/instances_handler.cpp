@@ -6,6 +6,7 @@
 #include "api/data/routes.hpp"
 #include "base/utf8.hpp"
 #include "cluster/model/service_moves.hpp"
+#include "services/spec/check_target.hpp"
 #include "services/spec/no_result.hpp"
 
 namespace clusterkit::http {
@@ -56,7 +57,7 @@ void requireRegistrable(const ClusterState& state, const ServiceApi& services, c
     refuseRequest("service " + id + ": " + refusal);
 }
 
-void registerInstance(const Cluster& api, const ServiceApi& services, Call& call) {
+void registerInstance(const Cluster& api, ServiceApi& services, Call& call) {
   const Query query(call.request.query, {"node"});
   const std::string &name = call.path[0], &id = call.path[1];
   ServiceRecord service = parseService(JsonBody(jsonIn(call.request)),
@@ -70,6 +71,8 @@ void registerInstance(const Cluster& api, const ServiceApi& services, Call& call
   if (!query.has("node")) placeRegistration(*state, call, service);
   restoreHiddenTargets(*state, call, service);
   requireRegistrable(*state, services, service);
+  for (const ServiceCheck& check : service.checks)
+    if (hasHiddenParts(check.spec)) services.warnOfHiddenTarget(service, check.spec);
   const auto respond = [&api, node = service.node, name, id](const Outcome&) {
     return jsonResponse(instanceJson(*api.reader.state(), node, name, id));
   };

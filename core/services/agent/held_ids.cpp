@@ -63,7 +63,7 @@ bool HeldIds::contains(const ServiceSpec& instance) const {
 bool HeldIds::containsAtSameAddress(const ServiceSpec& instance) const {
   const std::lock_guard lock(mutex_);
   const auto entry = addresses_.find(hashOfId(instance));
-  return entry != addresses_.end() && entry->second == hashOfAddress(instance);
+  return entry != addresses_.end() && (entry->second == 0 || entry->second == hashOfAddress(instance));
 }
 
 void HeldIds::save() {

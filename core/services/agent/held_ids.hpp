@@ -28,7 +28,7 @@ class HeldIds {
   // Call this on the loop. Any thread may call the other functions.
   void add(const ServiceSpec& instance);
   bool contains(const ServiceSpec& instance) const;
-  // Returns false if the address with which the ID was held is unknown.
+  // An ID that was held with an unknown address matches every address.
   bool containsAtSameAddress(const ServiceSpec& instance) const;
   // Writes the file if anything has changed, and blocks for that.
   void save();

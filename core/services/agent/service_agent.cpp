@@ -106,6 +106,14 @@ void ServiceAgent::warnOfForwarding(const ServiceRecord& instance) {
              {"advice", "this is deprecated: register with cluster_wide, or add ?node="}});
 }
 
+void ServiceAgent::warnOfHiddenTarget(const ServiceRecord& instance, const CheckSpec& check) {
+  log_.warn("check_url_incomplete",
+            {{"service", instance.spec.service},
+             {"id", instance.spec.id},
+             {"check", check.id},
+             {"advice", "the URL has *** in place of its query or credentials; register the complete URL"}});
+}
+
 void ServiceAgent::keepReport(const SetCheckStatuses::Change& report) {
   forgetReport(report.check);
   if (reportBytes_ + reportWeight(report) > kMaxReportBytes) return;

@@ -44,6 +44,7 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   bool hasHeld(const ServiceRecord& instance) const override;
   bool hasHeldAtSameAddress(const ServiceRecord& instance) const override;
   void warnOfForwarding(const ServiceRecord& instance) override;
+  void warnOfHiddenTarget(const ServiceRecord& instance, const CheckSpec& check) override;
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role, Term, MemberId) override {}

@@ -131,6 +131,16 @@ TEST_F(ServicesOverHttp, ForwardsToAnInstanceThatHasRegisteredAWildcardAddress) 
   EXPECT_EQ(request("DELETE", target).status, 200);
 }
 
+TEST_F(ServicesOverHttp, DoesNotForwardToAWildcardAddressOnAnotherMachineThanTheClient) {
+  NodeSpec remote = cluster_.state()->findNode("node-3")->spec;
+  remote.httpAddress = "192.0.2.3:8080";
+  ASSERT_TRUE(cluster_.apply(UpdateNode{remote}).applied());
+  const std::string target = "/v1/services/web/a";
+  ASSERT_EQ(put(target + "?node=node-3", R"({"checks":[{"ttl":"30s"}],"address":"0.0.0.0"})").status, 200);
+  EXPECT_EQ(post(target + "/pass").status, 404);
+  EXPECT_EQ(request("DELETE", target).status, 404);
+}
+
 TEST_F(ServicesOverHttp, RestoresAHiddenUrlOnlyForTheSameInstanceAndServer) {
   NodeSpec remote = cluster_.state()->findNode("node-3")->spec;
   remote.httpAddress = "192.0.2.3:8080";
@@ -145,15 +155,14 @@ TEST_F(ServicesOverHttp, RestoresAHiddenUrlOnlyForTheSameInstanceAndServer) {
     request("DELETE", "/v1/services/web/a");
     return stored;
   };
-  EXPECT_EQ(copy("b?node=node-2", "http://pod/?k=1", "http://pod/?***"), "400");
+  EXPECT_EQ(copy("b?node=node-2", "http://pod/?k=1", "http://pod/?***"), "http://pod/?***");
   EXPECT_EQ(copy("a?node=node-2", "http://pod/?k=1", "http://pod/?***"), "http://pod/?k=1");
   EXPECT_EQ(copy("a?node=node-2", "http://u:p@pod/", "http://***@pod/"), "http://u:p@pod/");
-  EXPECT_EQ(copy("a?node=node-2", "http://u:p@pod/", "http://***@other/"), "400");
-  EXPECT_EQ(copy("a?node=node-3", "http://localhost/?k=1", "http://localhost/?***"), "400");
+  EXPECT_EQ(copy("a?node=node-2", "http://u:p@pod/", "http://***@other/"), "http://***@other/");
+  EXPECT_EQ(copy("a?node=node-3", "http://localhost/?k=1", "http://localhost/?***"), "http://localhost/?***");
   EXPECT_EQ(copy("a?node=node-2", "http://localhost/?k=2", "http://localhost/?***"), "http://localhost/?k=2");
-  EXPECT_EQ(copy("a?node=node-2", "http://pod/?k=1", "http://pod/other?***"), "400");
-  EXPECT_EQ(copy("a?node=node-3", "http://pod/?k=2", "http://pod/?***"), "400");
-  refuses(body("http://other/?***"), "'http://other/?***' has *** in place of its query or credentials");
+  EXPECT_EQ(copy("a?node=node-2", "http://pod/?k=1", "http://pod/other?***"), "http://pod/other?***");
+  EXPECT_EQ(copy("a?node=node-3", "http://pod/?k=2", "http://pod/?***"), "http://pod/?***");
 }
 
 TEST_F(ServicesOverHttp, KeepsTheFormerNodesUnlessARegistrationNamesANodeOrAnotherAddress) {

@@ -29,6 +29,7 @@ class FakeServices : public ServiceApi {
   bool hasHeld(const ServiceRecord&) const override { return false; }
   bool hasHeldAtSameAddress(const ServiceRecord&) const override { return false; }
   void warnOfForwarding(const ServiceRecord&) override {}
+  void warnOfHiddenTarget(const ServiceRecord&, const CheckSpec&) override {}
 
  private:
   FakeCluster& cluster_;
