@@ -127,12 +127,12 @@ bool DeliverySchedule::servePostponedGap(MonotonicTime now, std::vector<Delivery
   Pending& gap = postponed_->gap;
   if (pending_.empty()) postponed_->yields = false;
   if (postponedGapDue() <= now) out.push_back(start(gap.event->seq, gap));
-  return postponed_->yields || postponed_->lastAttempt != 0;
+  return postponed_->yields || postponed_->isOvertaken;
 }
 
 MonotonicTime DeliverySchedule::postponedGapDue() const {
   if (postponed_->gap.step != Step::Waiting) return MonotonicTime::max();
-  if (postponed_->lastAttempt != 0 || pending_.empty()) return postponed_->gap.notBefore;
+  if (postponed_->isOvertaken || pending_.empty()) return postponed_->gap.notBefore;
   return postponed_->yields ? MonotonicTime::max() : nextEventDue();
 }
 
@@ -179,8 +179,8 @@ bool DeliverySchedule::finish(DeliveryId id) {
   pending->step = Step::Done;
   running_.erase(id);
   if (postponed_ && postponed_->gap.step == Step::Done) postponed_.reset();
-  if (postponed_ && postponed_->lastAttempt == 0) {
-    postponed_->lastAttempt = postponed_->gap.attempts + kLastAttemptsOfGap;
+  if (postponed_ && !postponed_->isOvertaken) {
+    postponed_->isOvertaken = true;
     postponed_->gap.notBefore = {};
   }
   dropDone();
@@ -217,10 +217,6 @@ DeliverySchedule::Fate DeliverySchedule::fail(DeliveryId id, MonotonicTime now, 
 DeliverySchedule::Fate DeliverySchedule::postponeGap(DeliveryId id, MonotonicTime now, Duration retryAfter) {
   Pending* gap = underWay(id);
   if (gap == nullptr) return fail(id, now, retryAfter);
-  if (postponed_ && postponed_->lastAttempt != 0 && gap->attempts >= postponed_->lastAttempt) {
-    gap->step = Step::GivenUp;
-    return Fate::GivenUp;
-  }
   if (fail(id, now, retryAfter) == Fate::GivenUp) return Fate::GivenUp;
   if (!postponed_) {
     postponed_ = PostponedGap{std::move(pending_.extract(gap->event->seq).mapped())};

@@ -10,7 +10,7 @@
 //
 // The gap of a rejoin can be postponed: the cursor passes it, and it is retried beside the later events.
 // Those show whether the receiver is down, or only cannot handle the gap. Until one of them is done, the gap
-// goes first whenever one is due. After that, the gap has kLastAttemptsOfGap more attempts.
+// goes first whenever one is due. After that, the gap is retried with its own backoff.
 #pragma once
 
 #include <map>
@@ -38,7 +38,6 @@ struct Delivery {
 class DeliverySchedule {
  public:
   enum class Fate : std::uint8_t { Retried, GivenUp };
-  static constexpr std::uint32_t kLastAttemptsOfGap = 5;
 
   // This reads events that the state has dropped, as SinkBacklog::next() does. Without it, they are lost.
   using OlderEvents = std::function<std::optional<SinkBacklog::Step>(EventSeq after)>;
@@ -99,9 +98,9 @@ class DeliverySchedule {
   using Queue = std::map<EventSeq, Pending>;
   struct PostponedGap {
     Pending gap;
-    bool yields = false;            // The gap has just failed, so it is the turn of the later events.
-    MonotonicTime quietUntil{};     // The receiver has asked for a pause, which applies to all events.
-    std::uint32_t lastAttempt = 0;  // It is 0 until a later event is done.
+    bool yields = false;         // The gap has just failed, so it is the turn of the later events.
+    MonotonicTime quietUntil{};  // The receiver has asked for a pause, which applies to all events.
+    bool isOvertaken = false;    // A later event is done.
   };
 
   void scan(const ClusterState& state, std::size_t window);

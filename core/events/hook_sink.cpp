@@ -227,8 +227,9 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
   const bool hopeless = isLethal(*was.event, answer) || !answer.mayRetry() || abandoned_ == seq;
   lastError_ = answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
   if (hopeless) return giveUp(id, was, answer);
-  // A hook that has not asked for gaps may be unable to handle one, so that of a rejoin must not stall it.
-  const bool mayPostpone = isFirstGap(*was.event) && !rules_.delivery.types.contains("gap");
+  // A hook whose filter omits gaps may be unable to handle one, so that of a rejoin must not stall it.
+  const auto& types = rules_.delivery.types;
+  const bool mayPostpone = isFirstGap(*was.event) && !types.empty() && !types.contains("gap");
   const bool postpones = mayPostpone && (was.attempt >= kAttemptsOfGapInOrder || schedule_.hasPostponedGap());
   const auto fate = postpones ? schedule_.postponeGap(id, parts_.loop.now(), answer.retryAfter)
                               : schedule_.fail(id, parts_.loop.now(), answer.retryAfter);

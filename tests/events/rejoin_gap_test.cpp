@@ -48,18 +48,21 @@ class RejoinGap : public HookSinkTest, public testing::WithParamInterface<std::p
   std::vector<std::uint64_t> accepted_;
 };
 
-TEST_P(RejoinGap, IsGivenUpWithoutALossWhenOnlyTheGapFails) {
+TEST_P(RejoinGap, IsRetriedBesideTheLaterEventsUntilItSucceeds) {
   start();
   serveFor(10min);
   EXPECT_EQ(sink_->status().attempts, 0U) << "check would fail";
   EXPECT_EQ(sink_->status().delivered, sink_->status().newest);
   EXPECT_FALSE(sink_->progress()->copiesNothing);
-  port_->gaps.clear();
   addEvent();
   serveFor(100ms);
   EXPECT_THAT(accepted_, ElementsAre(4));
   serveFor(20min);
-  EXPECT_EQ(port_->gaps.size(), 1 + DeliverySchedule::kLastAttemptsOfGap);
+  EXPECT_EQ(sink_->status().attempts, 0U) << "check would fail";
+  EXPECT_FALSE(sink_->progress()->copiesNothing);
+  toGap_ = {};
+  serveFor(2min);
+  EXPECT_THAT(accepted_, ElementsAre(4, kGap));
   EXPECT_FALSE(cursors_->gapOwed);
   EXPECT_EQ(sink_->status().deadLettersTotal + sink_->status().gapsTotal, 0U);
 }
@@ -125,6 +128,13 @@ TEST_P(RejoinGap, IsRetriedWithoutLimitWhenTheFilterNamesGaps) {
   serveFor(20min);
   EXPECT_EQ(sink_->status().delivered, EventSeq());
   EXPECT_GT(sink_->status().attempts, 20U);
+}
+
+TEST_P(RejoinGap, KeepsItsPlaceWhenTheSinkHasNoFilter) {
+  rules_.delivery.types.clear();
+  start();
+  serveFor(20min);
+  EXPECT_EQ(sink_->status().delivered, EventSeq());
 }
 
 TEST_P(RejoinGap, DoesNotChangeTheRetriesOfAGapForLostEvents) {
