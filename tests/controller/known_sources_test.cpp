@@ -54,6 +54,19 @@ class LaggingSinks : public testing::Test {
           << toString(order.partition) << " goes to " << order.copyToNode << " from "
           << order.copyFromNodes[0];
   }
+  void expectRepairToWaitForANewOwner() {
+    sim_.join(6);
+    run();
+    sim_.kill(2);
+    run(6s);
+    ASSERT_GT(sim_.copiesOf(2), 0U);
+    for (const PartitionId partition : sim_.map().ownedBy(MemberId(2)))
+      EXPECT_TRUE(sim_.map().owns(MemberId(6), partition));
+    for (const PartitionChange& order : orders())
+      EXPECT_THAT(order.copyFromNodes, testing::Not(testing::Contains("node-6")));
+    catchUp();
+    EXPECT_EQ(sim_.copiesOf(2), 0U);
+  }
   void leave(std::uint64_t n) {
     ASSERT_TRUE(sim_.apply(DrainNode{MemberId(n), true}).applied());
     run(2s);
@@ -70,16 +83,16 @@ class LaggingSinks : public testing::Test {
   std::map<std::uint64_t, SinkProgress> sinks_;
 };
 
-TEST_F(LaggingSinks, RepairDoesNotWaitAndNamesAnOwnerWithTheDataFirst) {
+TEST_F(LaggingSinks, RepairDoesNotWaitForTheOrdersOfTheFailover) {
   const PartitionMap before = sim_.map();
-  sim_.join(6);
-  run();
   sim_.kill(2);
   run(6s);
   EXPECT_EQ(sim_.copiesOf(2), 0U);
   EXPECT_EQ(state().health.partitionsUnderReplicated, 0U);
   expectSourcesFrom(before);
 }
+
+TEST_F(LaggingSinks, RepairWaitsOnlyForASourceThatIsStillCopying) { expectRepairToWaitForANewOwner(); }
 
 TEST_F(LaggingSinks, WaitingMoveThatKeepsTheFailedOwnerIsNoRepair) {
   ASSERT_TRUE(sim_.apply(SetRebalancePolicy{{.grace = 1h}}).applied());
@@ -103,19 +116,17 @@ TEST_F(LaggingSinks, WaitingMoveThatKeepsTheFailedOwnerIsNoRepair) {
   FAIL() << "no waiting move keeps an old replica";
 }
 
-TEST_F(LaggingSinks, RepairWaitsWhileNoOwnerIsKnownToHaveTheData) {
+TEST_F(LaggingSinks, RepairWaitsForTheSourcesWithPendingCalls) {
   for (auto& [n, sink] : sinks_) sink.pendingCalls = 5;
   const std::size_t copies = sim_.copiesOf(2);
   sim_.kill(2);
   run(6s);
   EXPECT_EQ(sim_.copiesOf(2), copies);
-  sinks_[3].pendingCalls = 0;
+  sinks_[3].pendingCalls = sinks_[4].pendingCalls = 0;
   run();
   EXPECT_LT(sim_.copiesOf(2), copies);
   for (const PartitionChange& order : orders())
-    if (order.copyToNode != "node-3") {
-      EXPECT_EQ(order.copyFromNodes.at(0), "node-3");
-    }
+    EXPECT_THAT(order.copyFromNodes, testing::IsSubsetOf({"node-3", "node-4"}));
 }
 
 TEST_F(LaggingSinks, NodeWithAFailedHookOrAnInactiveSinkIsNotTheFirstSource) {
@@ -141,6 +152,10 @@ TEST_F(LaggingSinks, ReplacedPlanCompletesWithDeferredMoves) {
   EXPECT_EQ(state().lastRebalance->rebalance.plan, waiting);
   EXPECT_EQ(state().lastRebalance->outcome, RebalanceOutcome::Completed);
   EXPECT_GT(state().lastRebalance->rebalance.partitionsDeferred, 0U);
+  const auto ended = std::find_if(sim_.events.rbegin(), sim_.events.rend(), [](const auto& event) {
+    return std::holds_alternative<RebalanceComplete>(event->body);
+  });
+  EXPECT_EQ(std::get<RebalanceComplete>((*ended)->body).outcome, RebalanceOutcome::Cancelled);
   run();
   EXPECT_EQ(sim_.copiesOf(3), 0U);
 
@@ -174,14 +189,22 @@ TEST_F(LaggingSinks, LeavingNodeDoesNotWaitForTheCopiesOfOtherPartitions) {
   EXPECT_EQ(sim_.node(7).status, NodeStatus::Left);
 }
 
-TEST_F(LaggingSinks, LeavingNodeIsTheLastSourceAndStaysUntilTheCopiesAreMade) {
+TEST_F(LaggingSinks, LeavingNodeIsTheLastSourceOfNewOwnersAndStaysUntilTheCopiesAreMade) {
+  const PartitionMap before = sim_.map();
   leave(3);
   ASSERT_EQ(sim_.copiesOf(3), 0U);
   EXPECT_EQ(sim_.node(3).status, NodeStatus::Draining);
-  for (const PartitionChange& order : orders())
-    if (std::ranges::count(order.copyFromNodes, "node-3") > 0) {
+  int promotions = 0;
+  for (const PartitionChange& order : orders()) {
+    const bool isPromotion = before.owns(state().findNode(order.copyToNode)->spec.member, order.partition);
+    if (isPromotion && order.oldPrimary == "node-3") {
+      ++promotions;
+      EXPECT_EQ(order.copyFromNodes.front(), "node-3") << "only the old primary has its last writes";
+    } else if (!isPromotion && std::ranges::count(order.copyFromNodes, "node-3") > 0) {
       EXPECT_EQ(order.copyFromNodes.back(), "node-3");
     }
+  }
+  EXPECT_GT(promotions, 0);
   catchUp();
   EXPECT_EQ(sim_.node(3).status, NodeStatus::Left);
 }
@@ -259,16 +282,8 @@ class LaggingSinksBeforeTheUpgrade : public LaggingSinks {
   LaggingSinksBeforeTheUpgrade() : LaggingSinks(kSourceOrderLevel - 1) {}
 };
 
-TEST_F(LaggingSinksBeforeTheUpgrade, RepairWaitsOnlyWhereThePrimaryMayLackTheData) {
-  const PartitionMap before = sim_.map();
-  sim_.join(6);
-  run();
-  sim_.kill(2);
-  run(6s);
-  ASSERT_GT(sim_.copiesOf(2), 0U);
-  for (const PartitionId partition : sim_.map().ownedBy(MemberId(2)))
-    EXPECT_EQ(sim_.map().primaryOf(partition), MemberId(6));
-  expectSourcesFrom(before);
+TEST_F(LaggingSinksBeforeTheUpgrade, RepairWaitsOnlyForASourceThatIsStillCopying) {
+  expectRepairToWaitForANewOwner();
 }
 
 }  // namespace

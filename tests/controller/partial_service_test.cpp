@@ -65,8 +65,8 @@ TEST(PartialService, MovesNothingWhileItRunsNowhere) {
 }
 
 TEST(PartialService, GivesEachInstanceOfARolloutItsShareAtOnce) {
-  for (const FeatureLevel level : {FeatureLevel{6}, kNewestLevel}) {
-    PartialServiceSim sim(HandoffMode::Immediate, level);
+  for (const HandoffMode handoff : {HandoffMode::Immediate, HandoffMode::Acknowledged}) {
+    PartialServiceSim sim(handoff);
     sim.startAt(1);
     EXPECT_THAT(sim.primaries(), ElementsAre(24, 0, 0));
     sim.startAt(2);
@@ -77,6 +77,21 @@ TEST(PartialService, GivesEachInstanceOfARolloutItsShareAtOnce) {
     EXPECT_THAT(sim.primaries(), ElementsAre(8, 8, 8));
     sim.expectRest();
   }
+}
+
+TEST(PartialService, MovesNothingUntilTheUpgradeIsFinished) {
+  PartialServiceSim sim(HandoffMode::Immediate, kServicePreferenceLevel - 1);
+  sim.registerAt(1, CheckStatus::Passing);
+  for (const std::uint64_t n : {1U, 2U, 3U}) {
+    NodeSpec upgraded = sim.node(n).spec;
+    upgraded.version = versionWithLevel("0.8.0", kServicePreferenceLevel);
+    ASSERT_TRUE(sim.apply(UpdateNode{upgraded}).applied());
+  }
+  sim.run(minutes(2));
+  EXPECT_THAT(sim.primaries(), ElementsAre(8, 8, 8));
+  ASSERT_TRUE(sim.apply(RaiseLevel{kServicePreferenceLevel}).applied());
+  sim.run(seconds(1));
+  EXPECT_THAT(sim.primaries(), ElementsAre(24, 0, 0));
 }
 
 TEST(PartialService, FailsOverToTheOtherInstanceAndReturnsAfterEvenAfter) {

@@ -13,8 +13,6 @@
 namespace clusterkit {
 namespace {
 
-constexpr FeatureLevel kServicePreferenceLevel = 7;
-
 ApplicationStatus statusByChecks(const ServiceRecord& service) {
   ApplicationStatus status = ApplicationStatus::Passing;
   for (const ServiceCheck& check : service.checks)

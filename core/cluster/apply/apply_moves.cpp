@@ -39,7 +39,8 @@ void announce(ApplyStep& step, const Announcement& a) {
   if (a.copiers.empty()) return emitOwners(step, a.partition, NodeId(state.nodeIdOf(a.oldPrimary)), a.reason);
   for (const MemberId copier : a.copiers) {
     std::vector<NodeId> sources = copySources(state, a.holders, copier);
-    if (const auto first = std::ranges::find(sources, state.nodeIdOf(a.firstSource)); first != sources.end())
+    const auto first = std::ranges::find(sources, state.nodeIdOf(a.firstSource));
+    if (first != sources.end() && !contains(a.holders, copier))
       std::rotate(sources.begin(), first, std::next(first));
     step.emit(PartitionChange{a.partition, std::move(sources), NodeId(state.nodeIdOf(copier)), a.reason,
                               NodeId(state.nodeIdOf(a.oldPrimary)), NodeId(state.nodeIdOf(a.newPrimary)),

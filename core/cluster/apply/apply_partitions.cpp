@@ -274,8 +274,9 @@ std::vector<NodeId> copySources(const ClusterState& state, const Owners& owners,
       sources.emplace_back(state.nodeIdOf(owner));
     }
   }
-  // A node with leave_on_stop may have exited by the time that a hook asks it.
-  if (state.level >= kSourceOrderLevel && movesAtOnce(state))
+  // A node with leave_on_stop may have exited by the time that a hook asks it, and a new owner then stays
+  // empty. An owner that has the data needs only the last writes, which a leaving primary alone may have.
+  if (state.level >= kSourceOrderLevel && movesAtOnce(state) && !itself)
     std::stable_partition(sources.begin(), sources.end(),
                           [&state](const NodeId& id) { return !state.findNode(id)->leaving; });
   if (sources.empty() && itself) sources.emplace_back(state.nodeIdOf(copyTo));

@@ -223,9 +223,13 @@ Outcome applyBody(ApplyStep& step, const ControlRebalance& command) {
   for (const Handoff& handoff : handoffs) abandon(step, handoff);
   while (const auto* entry = state.pendingMoves.first()) state.pendingMoves.erase(std::string(entry->key));
   state.rebalance->partitionsDropped += left;
-  // Clients take Cancelled for a failure, but wait for the next plan after one with deferred moves.
-  if (isReplaced) state.rebalance->partitionsDeferred += left;
-  finishRebalance(step, isReplaced ? RebalanceOutcome::Completed : RebalanceOutcome::Cancelled);
+  finishRebalance(step, RebalanceOutcome::Cancelled);
+  // The CLIs take Cancelled for a failure, but wait for the next plan after one with deferred moves. The
+  // event has no such count, so a hook would take Completed for the end of all moves.
+  if (isReplaced) {
+    state.lastRebalance->outcome = RebalanceOutcome::Completed;
+    state.lastRebalance->rebalance.partitionsDeferred += left;
+  }
   abandonHookMoves(step, handoffs, !command.replans);
   return {};
 }

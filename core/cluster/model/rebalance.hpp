@@ -37,6 +37,8 @@ std::string_view toString(RebalanceOutcome outcome);
 inline constexpr FeatureLevel kSourceOrderLevel = 7;
 // From this feature level on, a plan that the leader replaces ends as Completed, with its other moves deferred.
 inline constexpr FeatureLevel kReplacedPlanLevel = 7;
+// From this level on, an owner with the followed service is primary in preference to one that never had it.
+inline constexpr FeatureLevel kServicePreferenceLevel = 7;
 
 // The plan's name is the log index of the StartRebalance that brought it.
 struct Rebalance {

@@ -86,7 +86,7 @@ MonotonicTime PrimaryReturn::dueAt(const ClusterState& state, const Move& move) 
   Duration wait = state.rebalancePolicy->evenAfter;
   if (wait == Duration{} && pinFulfilledBy(state, move) != nullptr) wait = kDefaultEvenAfter;
   const std::optional<MonotonicTime> since = steady_.since(move.to.front());
-  if (since && movesAtOnce(state) && newcomers_.contains(move.to.front())) return *since;
+  if (since && newcomers_.contains(move.to.front())) return *since;
   return since && wait > Duration{} ? *since + wait : MonotonicTime::max();
 }
 

@@ -130,10 +130,11 @@ MemberId CopyOrders::knownSource(const ClusterState& state, PartitionId partitio
   return leaving;
 }
 
-// Below kSourceOrderLevel, the orders name the primary first.
-bool CopyOrders::namesKnownSourceFirst(const ClusterState& state, PartitionId partition) const {
-  const MemberId source = knownSource(state, partition);
-  return source && (state.level >= kSourceOrderLevel || source == state.partitions->primaryOf(partition));
+// A hook may read only one of the sources, and any of them.
+bool CopyOrders::allSourcesHaveData(const ClusterState& state, PartitionId partition) const {
+  return std::ranges::all_of(state.partitions->ownersOf(partition), [&](MemberId owner) {
+    return !state.canServe(owner) || hasData(state, owner, partition);
+  });
 }
 
 MemberId CopyOrders::copyingSource(const ClusterState& state, const OwnerChange& move) const {
@@ -141,7 +142,7 @@ MemberId CopyOrders::copyingSource(const ClusterState& state, const OwnerChange&
   const auto source =
       std::ranges::find_if(owners, [&](MemberId owner) { return isCopying(owner, move.partition); });
   if (source == owners.end() || !ordersCopy(*state.partitions, move)) return {};
-  if (restoresCopy(state, move) && namesKnownSourceFirst(state, move.partition)) return {};
+  if (restoresCopy(state, move) && allSourcesHaveData(state, move.partition)) return {};
   // With leave_on_stop, an owner exits within seconds whether or not its partitions have moved.
   const bool ownerExits = std::ranges::any_of(owners, [&state](MemberId owner) {
     return state.isLiveMember(owner) && state.findNode(owner)->leaving;

@@ -40,8 +40,8 @@ class CopyOrders {
   // leaving node only if no other owner qualifies.
   MemberId knownSource(const ClusterState& state, PartitionId partition) const;
   // Returns an owner that the move would name as a source although it has an open order for that partition,
-  // or 0 if the move may begin. A move that restores a missing copy needs only a knownSource() that its
-  // orders name first. The moves of a leaving node never wait.
+  // or 0 if the move may begin. A move that restores a missing copy does not wait if all its sources are
+  // known to have the data. The moves of a leaving node never wait.
   MemberId copyingSource(const ClusterState& state, const OwnerChange& move) const;
 
  private:
@@ -63,7 +63,7 @@ class CopyOrders {
   void read(const ClusterState& state, EventSeq seq);
   bool isCopying(MemberId node, PartitionId partition) const;
   bool hasData(const ClusterState& state, MemberId owner, PartitionId partition) const;
-  bool namesKnownSourceFirst(const ClusterState& state, PartitionId partition) const;
+  bool allSourcesHaveData(const ClusterState& state, PartitionId partition) const;
 
   std::map<MemberId, Node> nodes_;
   EventSeq next_;         // This is the first event that has not been read.
