@@ -35,6 +35,8 @@ class ChildProcess {
 
   // Signals all processes, as ProcessSession defines them. Returns true if any was still running.
   bool signalAll(int number) { return session_.signal(number); }
+  // See ProcessSession::spareDaemons().
+  void spareDaemons() { session_.spareDaemons(); }
 
   enum class Leftovers { ProcessGroup, All };
   // Call this when status() has a value. It sends SIGTERM, and SIGKILL after `grace`. It blocks for up to

@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <cerrno>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -160,8 +161,8 @@ void ProcessSession::addDeparted(std::vector<pid_t>& running) {
     if (session <= 1 || session == leader_ || own.contains(process)) continue;
     if (daemons_ == Daemons::Spare && !departed_.contains(session)) {
       const pid_t parent = parentOf(process);
-      const bool isCommand = own.contains(parent) && (hasInput(process) || switchesUser(parent));
-      if (!isCommand) continue;
+      const bool isAwaited = hasInput(process) && startTimeOf(process) >= sparedBefore_;
+      if (!own.contains(parent) || !(isAwaited || switchesUser(parent))) continue;
     }
     departed_.emplace(session, startTimeOf(session));
     own.insert(process);
@@ -179,6 +180,14 @@ bool ProcessSession::signal(int number) {
     if (const pid_t group = ::getpgid(process); group > 1) groups.insert(group);
   for (const pid_t group : groups) signalGroup(group, number);
   return !running.empty();
+}
+
+void ProcessSession::spareDaemons() {
+  timespec now{};
+  ::clock_gettime(CLOCK_BOOTTIME, &now);
+  const auto sinceBoot = std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec);
+  const auto tick = std::chrono::nanoseconds(std::chrono::seconds(1)) / ::sysconf(_SC_CLK_TCK);
+  sparedBefore_ = static_cast<std::uint64_t>(sinceBoot / tick) + 1;
 }
 
 }  // namespace clusterkit

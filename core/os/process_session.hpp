@@ -28,6 +28,8 @@ class ProcessSession {
   // Sends the signal to all members, and returns whether any of them was still running. Signal 0 only checks
   // that. It also reaps exited members that this process has adopted, but not the leader.
   bool signal(int number);
+  // Makes the processes that exist now count as daemons if they leave the session, whatever their input is.
+  void spareDaemons();
 
  private:
   std::vector<pid_t> members(pid_t session) const;
@@ -38,6 +40,7 @@ class ProcessSession {
   Daemons daemons_;
   // Times are in clock ticks since the boot.
   std::map<pid_t, std::uint64_t> departed_;  // This has the other sessions, and the starts of their leaders.
+  std::uint64_t sparedBefore_ = 0;
   std::chrono::steady_clock::time_point startedAt_ = std::chrono::steady_clock::now();
 };
 

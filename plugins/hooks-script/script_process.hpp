@@ -28,6 +28,7 @@ class ScriptProcess {
   // Sends SIGTERM to all its processes except daemons, and SIGKILL if it still runs after `grace`. A second
   // call can only shorten the grace.
   void terminate(std::chrono::nanoseconds grace);
+  void spareDaemons() { child_.process->spareDaemons(); }
   bool terminating() const { return killAt_ != 0; }
   // SIGKILL was sent a while ago and it is still there: it hangs in the kernel, on a dead disk for example.
   bool stuck() const { return stuck_; }

@@ -110,6 +110,7 @@ void StreamChild::run() {
     takeOutbox();
     readAcks();
     if (stop_) {
+      process_.spareDaemons();
       end(kStopGrace, "the sink is stopping");
     } else if (const auto seq = checkDeadlines()) {
       host_.log(CK_LOG_WARN, "script_hangs", {{"script", settings_.name}, {"seq", *seq}});
@@ -150,6 +151,7 @@ void StreamChild::onAckLine(const LineSplitter::Piece& piece) {
     waiter->released = waiter->open.empty();
     if (waiter->released) answered_.notify_all();
   }
+  process_.spareDaemons();
   useful_ = true;
   badInARow_ = 0;
 }

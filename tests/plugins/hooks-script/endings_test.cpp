@@ -102,6 +102,26 @@ TEST(Endings, ATimeoutEndsACommandThatTheScriptAwaitsInAnotherSession) {
   }
 }
 
+TEST(Endings, AStreamsDaemonThatKeepsItsInputSurvivesAStopAndALaterTimeout) {
+  for (const bool timesOut : {false, true}) {
+    const auto sink = ScriptUnderTest::shell(
+        "read -r event\nsetsid sh -c 'echo $$ > child; exec sleep 100' <&0 &\n"
+        "until [ -s child ]; do sleep 0.01; done\necho 1 >&3\nsleep 100\n",
+        {{"mode", "stream"}});
+    TestEvent event;
+    event.seq = 1;
+    ASSERT_EQ(sink->deliver(event).status, CK_OK);
+    event.seq = 2;
+    event.within = 200ms;
+    if (timesOut) {
+      EXPECT_THAT(sink->deliver(event).text, HasSubstr("exceeded"));
+    }
+    sink->destroy();
+    const int daemon = pidIn(*sink, "child");
+    EXPECT_TRUE(daemon > 0 && processExists(daemon) && ::kill(daemon, SIGKILL) == 0) << timesOut;
+  }
+}
+
 TEST(Endings, AStopEndsACommandUnderSudoOrRunuserAndSparesDaemons) {
   for (const auto& [switcher, mode] : Options{{"sudo", "per-event"}, {"runuser", "stream"}}) {
     SCOPED_TRACE(mode);
