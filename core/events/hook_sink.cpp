@@ -228,8 +228,10 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
   lastError_ = answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
   if (hopeless) return giveUp(id, was, answer);
   // A hook whose filter omits gaps may be unable to handle one, so that of a rejoin must not stall it.
+  // A gap that is already postponed stays so when the filter changes, because the cursor has passed it.
   const auto& types = rules_.delivery.types;
-  const bool mayPostpone = isFirstGap(*was.event) && !types.empty() && !types.contains("gap");
+  const bool omitsGaps = !types.empty() && !types.contains("gap");
+  const bool mayPostpone = isFirstGap(*was.event) && (omitsGaps || schedule_.hasPostponedGap());
   const bool postpones = mayPostpone && (was.attempt >= kAttemptsOfGapInOrder || schedule_.hasPostponedGap());
   const auto fate = postpones ? schedule_.postponeGap(id, parts_.loop.now(), answer.retryAfter)
                               : schedule_.fail(id, parts_.loop.now(), answer.retryAfter);

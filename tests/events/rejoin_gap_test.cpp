@@ -83,6 +83,18 @@ TEST_P(RejoinGap, ArrivesFirstAfterALongOutageWithARestart) {
   EXPECT_FALSE(cursors_->gapOwed);
 }
 
+TEST_P(RejoinGap, StaysPostponedWithItsBackoffWhenTheFilterChanges) {
+  start();
+  serveFor(1min);
+  sink_->resume([](const Result<SinkStatus>&) {});  // This saves the cursor beyond the gap.
+  rules_.delivery.types.insert("gap");
+  restart();
+  addEvent();
+  serveFor(1min);
+  EXPECT_THAT(accepted_, ElementsAre(4));
+  EXPECT_LT(port_->gaps.size(), 20U);
+}
+
 TEST_P(RejoinGap, KeepsItsPlaceWhenItFailsTwice) {
   rules_.delivery.concurrency = 1;  // With more, a gap is not ordered with the events of a partition.
   start();
