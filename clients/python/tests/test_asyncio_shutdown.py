@@ -74,7 +74,7 @@ class ShutdownTest(Story):
         self.assertTrue(self.has_left.is_open)
 
     def test_gives_up_after_two_seconds_or_the_stop_time_when_lost_hangs(self) -> None:
-        for ttl, stop_time, limit in ((4, None, "2s"), (1, None, "1s"), (4, 0.25, "0.25s")):
+        for ttl, stop_time, limit in ((4, None, "2s"), (1, None, "1s"), (1, 0, "1s"), (7, 2.25, "2.25s")):
             options = {"ttl": ttl, "stop_time": stop_time, "lost": lambda _: asyncio.Future()}
             with self.assertLogs("clusterkit", "ERROR") as logged, mock.patch("asyncio.log.logger.error"):
                 self.run_worker(lambda _: asyncio.sleep(0), **options)

@@ -8,6 +8,11 @@
 namespace clusterkit::http {
 namespace {
 
+// A listener on [::] sees an IPv4 client under a mapped address.
+bool comesFrom(const Request& request, const std::string& host) {
+  return request.remoteAddress == host || request.remoteAddress == "::ffff:" + host;
+}
+
 // Programs that run next to each node may share an id. If one of them deregisters twice, it must not remove
 // the last instance of the others. So an instance with the default id, or on its node's host, is never meant.
 // A wildcard is a listening address, which such programs share too, so only a request from that host means
@@ -15,7 +20,7 @@ namespace {
 bool isRemoteInstance(const ClusterState& state, const ServiceRecord& service, const Request& request) {
   const NodeRecord* node = state.findNode(service.node);
   if (node == nullptr || service.fixed || service.spec.id == service.spec.service) return false;
-  if (service.wildcardAddress) return request.remoteAddress == hostOf(state, service);
+  if (service.wildcardAddress) return comesFrom(request, hostOf(state, service));
   const std::string &host = service.spec.address, &nodeAddress = node->spec.httpAddress;
   return !host.empty() && host != "localhost" && host != "127.0.0.1" && host != "::1" &&
          !nodeAddress.starts_with(host + ":") && !nodeAddress.starts_with("[" + host + "]:");

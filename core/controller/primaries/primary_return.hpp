@@ -18,8 +18,8 @@ bool isForNewPin(const ClusterState& state, const Move& move);
 
 // PrimaryReturn holds back moves that copy no data: those to a pinned node, and those that even out the
 // primaries. A move is due once its new primary has been steady (see SteadyNodes) for `even_after`. A move
-// for a new pin does not wait for that. With handoff = immediate, neither do the moves to a node whose
-// followed service passes for the first time: like a node that joins, it gets its share at once.
+// for a new pin does not wait for that. Neither do the moves to a node whose followed service passes for the
+// first time: like a node that joins, it gets its share at once.
 //
 // The class is pure: the caller passes the time. It is not thread-safe.
 class PrimaryReturn {

@@ -132,9 +132,11 @@ MemberId CopyOrders::knownSource(const ClusterState& state, PartitionId partitio
 
 // A hook may read only one of the sources, and any of them.
 bool CopyOrders::allSourcesHaveData(const ClusterState& state, PartitionId partition) const {
-  return std::ranges::all_of(state.partitions->ownersOf(partition), [&](MemberId owner) {
-    return !state.canServe(owner) || hasData(state, owner, partition);
-  });
+  const auto lacksData = [&](MemberId owner) {
+    return state.canServe(owner) && !hasData(state, owner, partition);
+  };
+  return knownSource(state, partition) &&
+         std::ranges::none_of(state.partitions->ownersOf(partition), lacksData);
 }
 
 MemberId CopyOrders::copyingSource(const ClusterState& state, const OwnerChange& move) const {

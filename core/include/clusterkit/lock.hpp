@@ -19,7 +19,7 @@ namespace clusterkit {
 
 struct LockOptions {
   // The lock expires after one TTL without renewal. Others can acquire it one TTL later. The range is 1s to
-  // 48h.
+  // 48h. A Lock with a TTL of 0 never expires, even if its program dies, and heldUntil() does not apply.
   Duration ttl = std::chrono::seconds(15);
   std::string name = {};  // a human-readable name of the holder
   // Called when the lock cannot be kept. Stop the protected work before heldUntil(). The callback runs on

@@ -80,8 +80,7 @@ class Instance {
     unanswered_.reset();
     registered_ = false;
     try {
-      const bool needsHome = clusterWide_ && hasActiveCheck(service_);
-      const http::ClientAnswer response = ask(needsHome ? home_ : connections_, request, until);
+      const http::ClientAnswer response = ask(registersAtHome() ? home_ : connections_, request, until);
       node_ = read([&] { return JsonBody(response.body).requiredText("node"); }, Applied::Unknown);
       cluster_ = clusterOf(response);
       registered_ = true;
@@ -101,9 +100,9 @@ class Instance {
 
   void remove(MonotonicTime until) {
     try {
-      if (unanswered_) add(heartbeat_.status, until);
+      if (unanswered_) add(heartbeat_.status, registersAtHome() ? std::min(until, endOf(1s)) : until);
     } catch (const OutageError&) {
-      throw;
+      if (!registersAtHome()) throw;  // Otherwise the other nodes can deregister while the first is down.
     } catch (const ClientError&) {
       // A refused registration cannot take effect later.
     }
@@ -115,6 +114,9 @@ class Instance {
   }
 
  private:
+  // Returns true if only the registration is tied to the first address.
+  bool registersAtHome() const { return clusterWide_ && hasActiveCheck(service_); }
+
   NodeRequest newRegistration() const {
     return {.method = http::Method::put,
             .target = target_,

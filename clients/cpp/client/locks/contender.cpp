@@ -142,7 +142,8 @@ void Contender::awaitRelease(MonotonicTime until) {
   const MonotonicTime end = std::min(until, delayed_.value_or(until));
   const auto isFree = [this](const NodeEvent& event) { return mayBeRelease(event, key_); };
   while (Clock::now() < end && !own_->session->lost()) {
-    const std::vector<NodeEvent> events = own_->feed->next(std::min(end, endOf(options_.ttl)));
+    const Duration poll = std::max<Duration>(options_.ttl, 1s);  // A TTL of 0 must not make it a busy loop.
+    const std::vector<NodeEvent> events = own_->feed->next(std::min(end, endOf(poll)));
     if (!delayed_ && std::any_of(events.begin(), events.end(), isFree)) return;
   }
 }

@@ -21,7 +21,7 @@ from clusterkit.plans import Plan
 
 __all__ = ["Grant", "Worker"]
 
-_EXIT_TIMEOUT = 2.0  # Without a `stop_time`, a cancelled worker gets this many seconds to leave.
+_EXIT_TIMEOUT = 2.0  # Without a longer `stop_time`, a cancelled worker gets this many seconds to leave.
 
 _log = logging.getLogger("clusterkit")
 
@@ -63,7 +63,7 @@ class RenewalTasks(Renewals[Grant]):
         self.calls = Calls(access)  # closed by the worker itself, after its leave
         self._inbox: deque[Callable[[], None]] = deque()
         self._has_mail = asyncio.Event()
-        self._exit_timeout = min(run.ttl, _EXIT_TIMEOUT) if stop_time is None else stop_time
+        self._exit_timeout = max(stop_time or 0, min(run.ttl, _EXIT_TIMEOUT))
 
     def start(self) -> None:
         self.calls.start(self._live(), "clusterkit-worker").add_done_callback(lambda _: self._mark_left())
@@ -143,8 +143,8 @@ class Worker(WorkerView[Grant]):
             await stop.wait()
 
     When `asyncio.run` ends earlier, for example after `sys.exit()`, it cancels the running callbacks. The
-    worker then still calls `lost` and leaves, but gives up after `stop_time` if you have set it, and
-    otherwise after 2 seconds or a shorter `ttl`.
+    worker then still calls `lost` and leaves, but gives up after 2 seconds or a shorter `ttl`. If you have set
+    a longer `stop_time`, that is the limit.
 
     After a fork, the worker stays with the parent. In the child, `leave` does nothing, and the other methods
     raise Forked.
