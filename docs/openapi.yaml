@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: ClusterKit
-  version: 0.7.0
+  version: 0.8.0
   summary: Who owns which key, who is alive, and what the cluster agreed on.
   license: {name: MIT, identifier: MIT}
   description: |
@@ -1999,7 +1999,7 @@ paths:
             application/json:
               schema:
                 type: object
-                required: [service, id, node, followed, index, complete]
+                required: [service, id, node, followed, index]
                 properties:
                   service: {type: string}
                   id: {type: string}
@@ -3276,7 +3276,7 @@ components:
           properties:
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             transport_address: {type: string}
-            version: {type: string, description: 'Version and feature level: `0.7.0+level.6`'}
+            version: {type: string, description: 'Version and feature level: `0.8.0+level.7`'}
             joined_at: {$ref: '#/components/schemas/Time'}
             drain_requested: {type: boolean}
             partitions_not_in_sync: {$ref: '#/components/schemas/Count', description: Only with `handoff = safe`}
@@ -3327,7 +3327,7 @@ components:
             zone: {type: string}
             weight: {type: integer, minimum: 0, maximum: 4294967295, default: 1}
             voter: {type: boolean, default: true, description: 'With false, the node gets no vote from feature level 7 on'}
-            version: {type: string, description: 'Version and feature level: `0.7.0+level.6`. A level below that of the cluster is refused.'}
+            version: {type: string, description: 'Version and feature level: `0.8.0+level.7`. A level below that of the cluster is refused.'}
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             boot: {$ref: '#/components/schemas/Hex64', description: The start of the node. Required of a member that is there.}
             services:
