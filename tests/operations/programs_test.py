@@ -121,7 +121,7 @@ class Programs(unittest.TestCase):
             sources = {event["copy_from_nodes"][0] for event in events if event["copy_to_node"] == "n4"}
             self.assertTrue(sources and "n2" not in sources, sources)
 
-    def test_a_listening_sink_delays_no_repair_and_the_wait_for_a_replaced_plan_succeeds(self):
+    def test_a_slow_sink_delays_only_repairs_from_new_owners_and_the_wait_for_a_replaced_plan_succeeds(self):
         sink = {"sink.audit.plugin": "script", "sink.audit.mode": "stream", "sink.audit.command": "listen.sh",
                 "sink.audit.timeout": "10m"}
         with OperatedCluster(PATIENT | sink | {"rebalance.grace": "1s"}) as cluster:
@@ -142,17 +142,26 @@ done
             cluster.add()
             cluster.await_advice("waits for sink audit", "an events filter without partition events ends the wait")
 
+            def unrepaired():
+                partitions = cluster.get(nodes[0], "/partitions")["partitions"]
+                owners = [{one["primary_node"], *one["replica_nodes"]} for one in partitions]
+                return [names for names in owners if "n4" in names]
+
+            def is_left_only_with_new_owners():
+                return all(names & {"n5", "n6"} for names in unrepaired())
+
+            self.assertFalse(is_left_only_with_new_owners())
             words = [*cluster.cli_words(), "rebalance", "show", "--wait", "5m"]
             with subprocess.Popen(words, cwd=cluster.folder, stdout=subprocess.PIPE, text=True) as command:
                 try:
                     cluster.lose(nodes[3])
-                    eventually(lambda: "n4" not in json.dumps(cluster.get(nodes[0], "/partitions")["partitions"]),
-                               what="all copies of n4 are replaced", ignoring=KeyError)
+                    eventually(is_left_only_with_new_owners, ignoring=KeyError)
                 finally:
                     blocked.unlink()
                 self.assertEqual(command.wait(), 0, command.stdout.read())
             ended = cluster.get(nodes[0], "/v1/events?since=0&types=rebalance_complete&limit=1000")["events"]
-            self.assertEqual({event["outcome"] for event in ended}, {"completed"})
+            self.assertIn("cancelled", [event["outcome"] for event in ended])
+            self.assertEqual((ended[-1]["outcome"], unrepaired()), ("completed", []))
 
 
 if __name__ == "__main__":
