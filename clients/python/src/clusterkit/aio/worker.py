@@ -143,8 +143,8 @@ class Worker(WorkerView[Grant]):
             await stop.wait()
 
     When `asyncio.run` ends earlier, for example after `sys.exit()`, it cancels the running callbacks. The
-    worker then still calls `lost` and leaves, but gives up after 2 seconds or a shorter `ttl`. If you have set
-    a longer `stop_time`, that is the limit.
+    worker then still calls `lost` and leaves, but gives up after 2 seconds or a shorter `ttl`. If you have
+    set a longer `stop_time`, that is the limit.
 
     After a fork, the worker stays with the parent. In the child, `leave` does nothing, and the other methods
     raise Forked.
