@@ -104,20 +104,27 @@ void members(Trial& trial) {
   expectMembers(trial, cluster, kinds, "node " + std::to_string(leaving) + " is removed");
 }
 
+// A leader may refuse for a while, for example until it learns that a new member can take over. So the
+// attempts are spread over the timeout.
 void stepDown(Trial& trial) {
+  constexpr int kAttempts = 20;
   Cluster cluster(trial, 3);
   int done = 0;
-  for (int attempt = 0; attempt < 20 && done < 3; ++attempt) {
+  Answer response;
+  for (int attempt = 0; attempt < kAttempts && done < 3; ++attempt) {
+    if (response.status != CK_OK) trial.loop().runFor(trial.loop().timeout() / kAttempts);
     cluster.converge();
     ConsensusNode& before = cluster.awaitLeader();
     const std::uint64_t epoch = before.epoch();
-    const Answer response = before.stepDown(done == 1 ? 0 : cluster.follower().identity().member);
+    response = before.stepDown(done == 1 ? 0 : cluster.follower().identity().member);
     if (response.status != CK_OK) continue;
     ++done;
     trial.loop().expect([&] { return cluster.awaitLeader().epoch() > epoch; },
                         "a leader in a later epoch, after step_down had returned CK_OK");
   }
-  if (done == 0) fail("step_down has not returned CK_OK in 20 attempts, in a cluster without faults");
+  if (done == 0)
+    fail("step_down has not returned CK_OK in " + std::to_string(kAttempts) +
+         " attempts, in a cluster without faults; the last one returned " + response.text());
   cluster.converge();
 }
 

@@ -115,6 +115,7 @@ CONSENSUS = [
     Fault("consensus-single", RAFT, "wrong-status", "the voter_count of status is 2, expected 1"),
     Fault("consensus-members", RAFT, "all-are-voters", "to tell that node 4 is a learner"),
     Fault("consensus-step-down", RAFT, "stays-leader", "for a leader in a later epoch"),
+    Fault("consensus-step-down", RAFT, "never-steps-down", "in 20 attempts.*the last one returned CK_CONFLICT"),
     Fault("consensus-strangers", RAFT, "ignores-cluster-id", "followed a leader whose cluster has another id"),
     Fault("consensus-recovery", RAFT, "counts-old-members", "the result of member_count is 1, expected 3"),
     Fault("consensus-one-leader", RAFT, "one-epoch", r"node 1 and node \d both lead in epoch 1"),

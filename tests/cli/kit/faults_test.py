@@ -152,6 +152,10 @@ class Consensus(Case):
     def test_the_consensus_passes_without_a_fault(self) -> None:
         self.assertEqual(self.skipped_by(RAFT), OF_ENGINES)
 
+    def test_a_leader_may_refuse_to_step_down_for_a_while(self) -> None:
+        ended = RAFT.run("steps-down-late", "--rule", "consensus-step-down")
+        self.assertEqual(ended.returncode, 0, ended.stdout + ended.stderr)
+
     def test_a_rule_continues_with_a_new_cluster_after_logs_have_diverged(self) -> None:
         result = rules_of(RAFT.run("skips-a-command", "--json", "--rule", "consensus-equal-logs").stdout)
         self.assertGreater(result["consensus-equal-logs"]["repeated_breaches"], 1)

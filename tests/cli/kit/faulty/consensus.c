@@ -107,8 +107,14 @@ static void barrier(void* self, ck_token token) {
 }
 
 static void step_down(void* self, uint64_t to, ck_token token) {
+  static uint64_t first_call;
+  const uint64_t now = real.now(cx_of(self));
+  if (first_call == 0) first_call = now;
+  const bool early = now - first_call < 5000000000U; /* The first five seconds. */
   if (fault("stays-leader"))
     complete_with(cx_of(self), token, CK_OK, 0);
+  else if (fault("never-steps-down") || (fault("steps-down-late") && early))
+    complete_with(cx_of(self), token, CK_CONFLICT, 0);
   else
     inner->step_down(self, to, token);
 }
