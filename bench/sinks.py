@@ -155,21 +155,24 @@ def measure_outage(build: str, webhook: dict[str, str], events: int) -> None:
         with ThreadPoolExecutor(1) as pool:
             writer = pool.submit(cluster.cause_events, events)
             until("half of the events", lambda: writer.done() or cluster.sink(2).get("lag", 0) > events // 2)
-            growth = cluster.memory(2) - cluster.memory(1)
+            waiting = cluster.memory(2) - cluster.memory(1) - idle
             cluster.processes[2].kill()
             cluster.restart(2)
             writer.result()
         newest = query(cluster.ports[0], "/v1/events")["last_seq"]
         until("the node catches up", lambda: cluster.sink(2).get("newest", 0) >= newest)
         size = cluster.sink(2).get("backlog_bytes", 0) / 2**20
-        for node in 1, 2:  # applying the log after a restart has its own peak, with or without a sink
-            Path(f"/proc/{cluster.processes[node].pid}/clear_refs").write_text("5")
+        # Catching up after a restart takes memory with or without a sink, so the peak is reset.
+        Path(f"/proc/{cluster.processes[2].pid}/clear_refs").write_text("5")
+        before = cluster.memory(2)
         Receiver.status = 200
         until("the sink catches up", lambda: cluster.sink(2).get("lag") == 0)
-        growth = max(growth, cluster.memory(2) - cluster.memory(1)) - idle
+        delivering = cluster.memory(2) - before
     order = "in order" if Receiver.seqs == sorted(set(Receiver.seqs)) else "OUT OF ORDER OR REPEATED"
     print(f"outage of {events} events with a restart: {events - len(set(Receiver.seqs))} missing, {order}, "
-          f"{size:.0f} MiB on disk, peak memory grew {growth:.1f} MiB more than on a follower without the sink")
+          f"{size:.0f} MiB on disk")
+    print(f"memory: {waiting:.1f} MiB more than without the sink at half of the events, {before:.0f} MiB in all "
+          f"after the restart, {delivering:.1f} MiB more while the backlog is delivered")
 
 
 def measure_rate_limit(build: str, webhook: dict[str, str]) -> None:
