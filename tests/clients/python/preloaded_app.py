@@ -2,6 +2,7 @@
 
 import atexit
 import os
+import queue
 
 import clusterkit
 
@@ -11,7 +12,9 @@ cluster.owners("k")
 lock = cluster.lock("master", ttl=600)
 lock.acquire()
 atexit.register(lock.release)
-cluster.worker("master", partitions=1, ttl=60).join()
+grants = queue.SimpleQueue()
+cluster.worker("master", partitions=1, ttl=60, gained=grants.put).join()
+grants.get(timeout=30)  # join() returns before the first grant, which follows after the group's delay.
 
 
 def app(request, start_response):
