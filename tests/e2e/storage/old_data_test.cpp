@@ -185,7 +185,7 @@ TEST_P(OldData, KeepsItsFormatUntilTheUpgradeIsFinishedAndThenTakesTheNewest) {
   start();
   const std::map<std::string, std::string> formats{{"902bc94", "3"},  {"cc25dd8", "4"},  {"84f50ccd", "5"},
                                                    {"85181fd2", "5"}, {"466b99d2", "5"}, {"a7a08a44", "6"},
-                                                   {"bc496a68", "6"}};
+                                                   {"bc496a68", "6"}, {"6be6c345", "6"}};
   EXPECT_EQ(formatOf(node()), formats.at(GetParam()));
   start();
   for (const std::string old : {"node-2", "node-3"}) {
