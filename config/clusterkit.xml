@@ -90,8 +90,8 @@
     <!-- <partition_count>64</partition_count> -->
     <!-- Delay between the upgrade of the last node and the activation of new features; after that, no node can be downgraded (0s to 8760h). Can be reloaded. -->
     <!-- <finish_upgrade_after>10m</finish_upgrade_after> -->
-    <!-- Copies of each partition, including the primary (1 to 16). The default is 3. -->
-    <replication_factor>1</replication_factor>
+    <!-- Copies of each partition, including the primary (1 to 16). -->
+    <!-- <replication_factor>3</replication_factor> -->
     <!-- Maximum number of voters, an odd number; further nodes are learners (1 to 15). -->
     <!-- <max_voters>5</max_voters> -->
     <!-- Quota of the key-value store: all keys and values, plus 128 bytes per key (1MiB to 16GiB). -->
@@ -136,6 +136,8 @@
     <!-- <events></events> -->
     <!-- Services and key prefixes whose events to deliver, such as service:web, key:config/; empty: all. Can be reloaded. -->
     <!-- <subjects></subjects> -->
+    <!-- Whether moves wait for a sink that names partition_change to copy the data; false: it only listens. Can be reloaded. -->
+    <!-- <moves_data>true</moves_data> -->
     <!-- Which nodes deliver: every node, or only the leader (every, leader). -->
     <!-- <scope>every</scope> -->
     <!-- Where a sink starts unless its name has a cursor: with new events, or at the oldest retained one (new, oldest). Can be reloaded. -->

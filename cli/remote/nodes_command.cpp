@@ -64,8 +64,10 @@ void awaitDrain(const Session& session, const Arguments& arguments, const http::
     if (!hasLeft && node.flag("drain_requested") == false)
       throw RequestRefused("the drain of " + id + " was cancelled");
     most = std::max(most, left);
+    const std::string why = node.text("drain_waits_for")
+                                .value_or(left == 0 ? "its vote or the hooks of the moves are pending" : "");
     return Pending{id + " is " + cell(node, "status") + " and has " + counted(left, "partition") +
-                       (left == 0 ? "; its vote or the hooks of the moves are pending" : ""),
+                       (why.empty() ? "" : "; " + why),
                    most - left, most};
   };
   const auto began = std::chrono::steady_clock::now();
@@ -124,7 +126,8 @@ void undrain(const Session& session, const Arguments& arguments) {
 }
 
 void removeNode(const Session& session, const Arguments& arguments) {
-  printDone(session, checked(session.client.del(nodeTarget(arguments))),
+  const std::string consent = arguments.has("--lose-last-copies") ? "?lose_last_copies=true" : "";
+  printDone(session, checked(session.client.del(nodeTarget(arguments) + consent)),
             arguments.word(0) + " is removed from the cluster");
 }
 

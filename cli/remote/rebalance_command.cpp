@@ -33,6 +33,8 @@ void printRebalance(const Session& session, const std::string& body) {
   if (!response) return;
   if (const std::string wait = diagnosis::describeMassFailure(*response); !wait.empty())
     session.out.line({wait, Tone::Warning});
+  for (const JsonBody& wait : response->objects("copy_waits"))
+    session.out.line({cell(wait, "message"), wait.flag("problem") == true ? Tone::Warning : Tone::Plain});
   if (const auto present = response->object("rebalance")) {
     session.out.spans({"rebalance " + cell(*present, "plan") + " is ", stateSpan(cell(*response, "state")),
                        ": " + movedIn(*present) + "; it began ", timeSpan(cell(*present, "started_at")),
@@ -77,6 +79,8 @@ std::optional<Pending> pendingMoves(const Session& session, const http::ClientAn
     text += ", paused";
   else if (answer.has("awaited_sink"))
     text += ", " + diagnosis::describeAwaitedSink(answer);
+  else if (const auto waits = answer.objects("copy_waits"); !waits.empty())
+    text += ", " + cell(waits.front(), "message");
   else if (const auto handoffs = present->objects("handoffs"); !handoffs.empty())
     text +=
         ", " + cell(handoffs.front(), "partition") + " waits for " + listCell(handoffs.front(), "waiting");

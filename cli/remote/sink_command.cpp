@@ -53,6 +53,14 @@ Span errorSpan(const std::string& error, Tone tone = Tone::Plain) {
   return {error, tone, folded};
 }
 
+// Returns "-" unless the hook has failed for some partition.
+std::string firstFailureOf(const JsonBody& hook) {
+  const std::vector<std::string> partitions = hook.texts("failed_partitions"), errors = hook.texts("errors");
+  if (partitions.empty()) return "-";
+  return partitions.front() +
+         (errors.empty() || errors.front().empty() ? " has failed" : ": " + errors.front());
+}
+
 Table factsOfSink(const JsonBody& sink, bool forPeople) {
   Table table;
   const auto add = [&table](const char* name, Span value) {
@@ -170,7 +178,11 @@ void listSinks(const Session& session, const Arguments&) {
   for (const JsonBody& sink : listIn(*response, "sinks"))
     table.add({cell(sink, "name"), cell(sink, "plugin", "-"), stateOf(sink), lagOf(sink),
                cell(sink, "delivered_total"), highlightedCount(sink, "dead_letters_total", Tone::Bad),
-               errorSpan(cell(sink, "last_error", "-"))});
+               errorSpan(cell(sink, "last_error", firstFailureOf(sink).c_str()))});
+  for (const JsonBody& program : response->objects("programs"))
+    table.add({"(program " + cell(program, "name") + ")", "-", stateSpan(cell(program, "state")),
+               highlightedCount(program, "lag", Tone::Warning), "-", "-",
+               errorSpan(firstFailureOf(program))});
   session.out.table(table, "this node has no sinks");
 }
 
@@ -208,6 +220,14 @@ void reloadSink(const Session& session, const Arguments& arguments) {
 
 void skipEventOfSink(const Session& session, const Arguments& arguments) {
   controlSink(session, arguments, "skip", "has skipped that event");
+}
+
+void retireProgram(const Session& session, const Arguments& arguments) {
+  if (arguments.word(0).empty()) arguments.refuse("the name is empty");
+  const std::string target = "/v1/programs/" + http::percentEncode(arguments.word(0)) + "/retire";
+  if (const auto response = shown(session, checked(session.client.post(target, ""))))
+    session.out.line(arguments.word(0) + " is retired on " +
+                     counted(response->requiredNumber("nodes"), "node"));
 }
 
 void replaySink(const Session& session, const Arguments& arguments) {

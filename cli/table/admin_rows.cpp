@@ -4,7 +4,8 @@ namespace clusterkit::cli {
 
 // In cli/remote
 CommandBody closeAccess, listSinks, listTokens, login, logout, newToken, openAccess, pauseSink, plugins,
-    reloadSink, replaySink, resumeSink, revokeToken, sendLetter, showAccess, showSink, skipEventOfSink;
+    reloadSink, replaySink, resumeSink, retireProgram, revokeToken, sendLetter, showAccess, showSink,
+    skipEventOfSink;
 // In cli/local
 CommandBody checkPlugin, newCertificates, newSecret, newSink, newStore, recover, snapshotInspect,
     snapshotRestore, snapshotSave, storeDump, storeInspect, storeVerify, storeWait;
@@ -28,7 +29,8 @@ std::vector<Flag> withConfiguration(std::vector<Flag> own = {}) {
 
 std::vector<Command> sinkRows() {
   return {
-      {"sink list", "[--watch]", "lists the node's hook sinks with their lag and last error", "", listSinks},
+      {"sink list", "[--watch]", "lists the node's hook sinks and programs with their lag and last error", "",
+       listSinks},
       {"sink show",
        "NAME [--all] [--watch]",
        "shows a sink and its dead letters",
@@ -42,6 +44,9 @@ std::vector<Command> sinkRows() {
        reloadSink},
       {"sink skip", "NAME", "skips the event that is being retried, or that crashed the node", "audit",
        skipEventOfSink},
+      {"sink retire", "PROGRAM",
+       "forgets a program on all nodes where it is down, so that nothing waits for it", "store",
+       retireProgram},
       {"sink replay", "NAME SINCE", "moves a sink's cursor back or forward, to the event after SINCE",
        "audit 100", replaySink},
       {"sink send",

@@ -198,6 +198,7 @@ func (c *calls) ask(ctx context.Context, place int, r request, limit time.Durati
 		silence.passing = true
 		return nil, silence
 	}
+	in.base = base
 	c.learn(place, in)
 	switch {
 	case in.status >= 400:

@@ -49,11 +49,20 @@ type Partition struct {
 	Epoch uint64 `json:"epoch"`
 	// State is "active", "moving", "under_replicated", "offline" or "unassigned".
 	State string `json:"state"`
+	// UnlistedNodes are copying the partition after a restart or for a move. They get no writes and serve nothing
+	// yet, but must keep their data.
+	UnlistedNodes []string `json:"unlisted,omitempty"`
 }
 
 func (p Partition) clone() *Partition {
 	p.ReplicaNodes = append([]string{}, p.ReplicaNodes...)
+	p.UnlistedNodes = append([]string(nil), p.UnlistedNodes...)
 	return &p
+}
+
+// involves reports whether the node needs the partition's data.
+func (p Partition) involves(nodeID string) bool {
+	return nodeID != "" && (contains(p.ownerIDs(), nodeID) || contains(p.UnlistedNodes, nodeID))
 }
 
 func (p Partition) ownerIDs() []string { return append([]string{p.PrimaryNode}, p.ReplicaNodes...) }

@@ -49,8 +49,12 @@ type Config struct {
 	// when all nodes are replaced. Leave it off if the nodes can only be reached through a proxy.
 	FollowMembers bool
 
-	// MaxAge is the maximum age of the partition map, from 1 s to 24 h; 2 s is recommended, and zero sets no
-	// limit. While the map may lag behind the cluster by more, [Client.Owners] fails with [ErrStaleMap], and
+	// AllowStalePrimary lets the node at the first address remain the primary while it or this client is cut off,
+	// and while the cluster has no quorum, although another node may have taken over. That suits a cache, which
+	// prefers a stale response to none.
+	AllowStalePrimary bool
+	// MaxAge is the maximum age of the partition map, from 1 s to 24 h, and zero sets no limit. It bounds how stale
+	// a replica's reads can be. While the map may lag behind the cluster by more, [Client.Owners] fails with [ErrStaleMap], and
 	// [ClusterKit.IsPrimary] and [ClusterKit.IsReplica] return false. That happens when the client or all its
 	// nodes are cut off, and when the cluster has no quorum.
 	MaxAge time.Duration

@@ -54,6 +54,7 @@ type response struct {
 	status int
 	header http.Header
 	body   []byte
+	base   string // This address has sent it.
 }
 
 // number is 0 for a header that is not there.
@@ -133,7 +134,7 @@ func (c *connections) exchange(ctx context.Context, base string, r request) (_ *
 	if len(body) > maxResponseSize {
 		return nil, true, fmt.Errorf("the response has more than %d bytes", maxResponseSize)
 	}
-	return &response{in.StatusCode, in.Header, body}, true, nil
+	return &response{status: in.StatusCode, header: in.Header, body: body}, true, nil
 }
 
 func (c *connections) prepare(ctx context.Context, base string, r request) (*http.Request, error) {

@@ -54,7 +54,8 @@ const (
 	ErrCanceled Code = "canceled"
 	// ErrClosed means that the client was closed before or during the call.
 	ErrClosed Code = "closed"
-	// ErrStaleMap means that the partition map is older than Config.MaxAge.
+	// ErrStaleMap means that the local node may no longer be the primary that the partition map names, or that the
+	// map is older than Config.MaxAge.
 	ErrStaleMap Code = "stale_map"
 	// ErrLockLost means that a lock or a leader's term is no longer held.
 	ErrLockLost Code = "lock_lost"

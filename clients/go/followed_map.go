@@ -25,7 +25,8 @@ var ownersChange = []string{
 
 // Owners returns the partition of a key and the nodes that own it. Only the first call sends a request, and
 // fails if that request does. From then on, a goroutine keeps the partition map up to date. While no node
-// responds, Owners uses the last map, and fails with [ErrStaleMap] once that is older than Config.MaxAge.
+// responds, Owners uses the last map. It fails with [ErrStaleMap] if that map names the node at the first address
+// as the primary, although the node's lease has expired, and for all keys if the map is older than Config.MaxAge.
 func (c *Client) Owners(ctx context.Context, key string) (Owners, error) {
 	if _, err := c.owners.get(ctx); err != nil {
 		return Owners{}, err
@@ -34,8 +35,13 @@ func (c *Client) Owners(ctx context.Context, key string) (Owners, error) {
 		const message = "the partition map is older than Config.MaxAge: no node with a quorum has confirmed it"
 		return Owners{}, newError(ErrStaleMap, NoChange, message)
 	}
+	hasLease := c.owners.lease.isHeld(c.clock)
 	known := c.owners.known.Load()
 	partition := known.partitionOf(key)
+	if !hasLease && c.owners.lease.isLocal(partition.PrimaryNode) {
+		const format = "%s was the primary of %s, but no quorum confirms that it still is"
+		return Owners{}, newError(ErrStaleMap, NoChange, format, partition.PrimaryNode, partition.ID)
+	}
 	return Owners{partition, known.node(partition.PrimaryNode), known.nodes(partition.ReplicaNodes)}, nil
 }
 
@@ -63,6 +69,7 @@ type followedMap struct {
 	known  atomic.Pointer[clusterMap]
 	follow sync.Once
 	age    mapAge
+	lease  primaryLease
 }
 
 // isStale must be called before the map is loaded, because a confirmation says nothing about an earlier map.
@@ -79,9 +86,14 @@ func (f *followedMap) get(ctx context.Context) (*clusterMap, error) {
 	return known, err
 }
 
-// begin starts the goroutines. It repeats a first read that took too long, such as one that met a silent node.
+// begin starts the goroutines. It repeats a first read that took too long, such as one that met a silent node,
+// or that found an idle node about to renew its lease.
 func (f *followedMap) begin(ctx context.Context) (err error) {
-	if f.isStale() {
+	isShort := f.lease.applies() && f.lease.mapEnd.Load()-f.client.clock() < minGoodLease
+	if isShort {
+		sleep(ctx, minLeaseWait)
+	}
+	if isShort || f.isStale() {
 		err = f.refresh(ctx, 0)
 	}
 	f.client.calls.lifetime.Spawn(context.Background(), f.keepUp)
@@ -128,9 +140,18 @@ func (f *followedMap) refresh(ctx context.Context, atLeast uint64) error {
 	}
 	taken, err := f.take(ctx, known, in, update)
 	if taken {
-		f.age.confirm(sentAt, in)
+		f.confirm(sentAt, in)
 	}
 	return err
+}
+
+// confirm records a response that take has applied. The result is false if another node should be tried.
+func (f *followedMap) confirm(sentAt time.Duration, in *response) bool {
+	if in.base == f.client.home.bases[0] {
+		f.lease.noteLocalNode(in)
+	}
+	isRenewed := f.lease.renew(sentAt, in, f.known.Load())
+	return f.age.confirm(sentAt, in) && isRenewed
 }
 
 // take applies a response to the map for which it was requested. It returns false if the node has an older map.
@@ -191,12 +212,14 @@ func (f *followedMap) keepUp(ctx context.Context) {
 // poll returns false without an error if another node should be asked.
 func (f *followedMap) poll(ctx context.Context, turn *rotation, known *clusterMap) (bool, error) {
 	var update mapUpdate
-	sentAt, wait, grace := f.client.clock(), f.age.wait(mapWait), f.age.grace(f.client.clock)
+	clock := f.client.clock
+	sentAt, wait, grace := clock(), f.lease.wait(clock, f.age.wait(mapWait)), f.lease.grace(clock, f.age.grace(clock))
+	turn.urgent = f.lease.applies()
 	in, failure := f.client.calls.ask(ctx, turn.choose(), changesSince(known, wait, &update), wait+grace)
 	switch {
 	case failure == nil:
 		taken, err := f.take(ctx, known, in, update)
-		if taken && !f.age.confirm(sentAt, in) {
+		if taken && !f.confirm(sentAt, in) {
 			turn.failed(ctx, pauseAfterLag) // The pauses do not grow, because all nodes lag during an election.
 		}
 		return taken, err

@@ -8,6 +8,11 @@ import (
 	"clusterkit/internal/progress"
 )
 
+const (
+	admissionTimeout  = 4 * time.Second // A program with a new name waits until its predecessor counts as down.
+	maxAdmissionPause = 100 * time.Millisecond
+)
+
 // A hookCaller is the goroutine that follows the events and calls the hooks.
 type hookCaller struct {
 	client *Client
@@ -22,6 +27,8 @@ type hookCaller struct {
 	partitionHooks []*partitionHook
 	failures       progress.Failures
 	reporter       *progress.Reporter
+	admission      *progress.Admission
+	missed         uint64 // The hooks were not called for some events up to this one.
 	health         healthCaller
 	calling        sync.Mutex // Hooks run one at a time, although health has a goroutine of its own.
 }
@@ -56,8 +63,7 @@ func (h *hookCaller) start(caller context.Context) error {
 	if !ok {
 		return closedError(NoChange)
 	}
-	h.adoptNewHooks()
-	h.reporter.Send(ctx)
+	h.awaitAdmission(ctx)
 	leave()
 	for _, job := range []func(context.Context){h.reporter.Run, h.run, h.health.run} {
 		if !lifetime.Spawn(context.Background(), job) {
@@ -65,6 +71,22 @@ func (h *hookCaller) start(caller context.Context) error {
 		}
 	}
 	return nil
+}
+
+// awaitAdmission gives up without a quorum. The program then gets its roles once the cluster has recorded its start.
+func (h *hookCaller) awaitAdmission(ctx context.Context) {
+	h.reporter.Send(ctx)
+	ctx, cancel := context.WithTimeout(ctx, shorter(admissionTimeout, h.client.calls.timeout))
+	defer cancel()
+	for pause := time.Millisecond; h.admission.Grant().IsPending(); pause = shorter(2*pause, maxAdmissionPause) {
+		if sleep(ctx, pause); ctx.Err() != nil {
+			return
+		}
+		h.reporter.Send(ctx)
+	}
+	if _, err := h.client.owners.atLeast(ctx, h.admission.Grant().StartIndex); err != nil {
+		h.client.log.Printf("clusterkit: the program has no role until its map is up to date: %v", err)
+	}
 }
 
 func (h *hookCaller) run(ctx context.Context) {
@@ -135,7 +157,11 @@ func (h *hookCaller) deliver(ctx context.Context, event Event) error {
 			break
 		}
 		for _, hook := range h.partitionHooks {
-			h.callPartitionHook(ctx, hook, change.event(known), known)
+			call := change.event(known)
+			if change.CopyToNode == h.me && call.ChangeReason == "rejoin" && event.Index == h.admission.Grant().StartIndex {
+				call.ChangeReason = ReasonStart
+			}
+			h.callPartitionHook(ctx, hook, call, known)
 		}
 	case healthChange:
 		h.health.deliver(ctx, event)
@@ -149,20 +175,22 @@ func (h *hookCaller) deliver(ctx context.Context, event Event) error {
 // callPartitionHook reads the event first, because the hook may change it.
 func (h *hookCaller) callPartitionHook(ctx context.Context, hook *partitionHook, event *PartitionChangeEvent, known *clusterMap) {
 	id, isOwnCopy := event.PartitionID, event.CopyToNode.ID == h.me
-	if h.call(ctx, partitionChange, func() error { hook.call(event); return nil }) != nil {
-		h.failures.Add(hook.number, id, isOwnCopy)
+	if err := h.call(ctx, partitionChange, func() error { hook.call(event); return nil }); err != nil {
+		h.failures.Add(hook.number, id, isOwnCopy, err.Error())
 	} else if partition := known.partitionByID(id); partition != nil {
-		isOwner := contains(partition.ownerIDs(), h.me)
+		isOwner := partition.involves(h.me)
 		h.failures.NoteSuccess(hook.number, id, progress.Call{IsOwnCopy: isOwnCopy, IsOwner: isOwner})
 	}
 }
 
+func (h *hookCaller) reports() bool { return !h.reportsDisabled && len(h.partitionHooks) > 0 }
+
 // report must not run while the hooks of h.last are still being called.
 func (h *hookCaller) report() {
-	if h.reportsDisabled || len(h.partitionHooks) == 0 {
+	if !h.reports() {
 		return
 	}
-	report := progress.Report{Handled: h.last.Seq, FailedPartitions: h.failures.Some(), FailedCount: len(h.failures)}
+	report := progress.Report{Handled: h.last.Seq, Missed: h.missed}
 	for _, hook := range h.partitionHooks {
 		report.PendingCalls += hook.callsLeft
 	}
@@ -195,6 +223,7 @@ func (h *hookCaller) logFailure(eventType string, err error) {
 
 func (h *hookCaller) noteGap() {
 	h.client.log.Printf("clusterkit: the hooks have missed events up to number %d", h.last.Seq)
+	h.missed = h.last.Seq
 	for _, hook := range h.partitionHooks {
 		hook.owe(ReasonGap, h.countOwnPartitions())
 	}

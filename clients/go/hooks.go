@@ -99,15 +99,16 @@ type ClusterHealthEvent struct {
 // event with [ReasonStart] for each partition that the node owns. If events are lost, it gets those events
 // again with [ReasonGap].
 //
-// The client reports the progress of these hooks to the local node, so that moves, drains and "clusterkit
-// can-stop" wait for them. Therefore finish a copy before the hook returns. With authentication, the reports
+// The client reports the progress of these hooks to the local node. A node becomes an owner only when its hooks
+// have copied the partition, and loses its primaries when the program is down. A hook is called more than once for
+// a move, so it must merge by version, finish before it returns, and panic if a fetch fails. With authentication, the reports
 // need the permission services=write. If the node refuses them, the client logs that once, and nothing waits.
 // If the hooks copy no data, call [ClusterKit.DisableProgressReports].
 //
 // Hooks of all kinds may be added before or after Start. They run one at a time, in the order of the
-// cluster's events, and see a map that is at least as new as their event. A panic is logged, and the call is
-// not repeated. After a panic of this hook, "clusterkit check" names the partition until the hook has
-// succeeded for it.
+// cluster's events, and see a map that is at least as new as their event. A panic is logged. The cluster orders a
+// failed copy again with a backoff, and "clusterkit check" names the partition until the hook has succeeded for it.
+// Other calls are not repeated.
 func (ck *ClusterKit) OnPartitionChange(hook func(*PartitionChangeEvent)) {
 	ck.hooks.mutex.Lock()
 	defer ck.hooks.mutex.Unlock()
@@ -265,34 +266,42 @@ func (w wireChange) event(known *clusterMap) *PartitionChangeEvent {
 	return event
 }
 
+const (
+	reportTimeout  = time.Second
+	signOffTimeout = 2 * time.Second // The node waits for up to a second until other owners have taken over.
+)
+
 // A reportRoute sends the progress of the partition hooks to the own node.
 type reportRoute struct {
 	client *Client
 	target string
 }
 
-func newReporter(client *Client) *progress.Reporter {
+func newReporter(client *Client, failures *progress.Failures, admission *progress.Admission) *progress.Reporter {
 	target := "/v1/programs/" + progress.ProgramName(os.Args) + "?run=" + randomHex(8)
-	return progress.NewReporter(reportRoute{client, target}, client.log.Printf)
+	return progress.NewReporter(reportRoute{client, target}, failures, admission, client.log.Printf)
 }
 
+func (r reportRoute) Now() time.Duration { return r.client.clock() }
+
 // Put leaves time for another attempt before the node counts the program as down.
-func (r reportRoute) Put(ctx context.Context, report *progress.Report) *progress.Failure {
-	put := request{method: http.MethodPut, target: r.target, json: report}
-	switch _, failure := r.client.home.ask(ctx, 0, put, shorter(connectTimeout, r.client.home.timeout)); {
+func (r reportRoute) Put(ctx context.Context, report *progress.Report) (progress.Response, *progress.Failure) {
+	var response progress.Response
+	put := request{method: http.MethodPut, target: r.target, json: report, into: &response}
+	switch _, failure := r.client.home.ask(ctx, 0, put, shorter(reportTimeout, r.client.home.timeout)); {
 	case failure == nil:
-		return nil
+		return response, nil
 	case failure.Code == ErrNotFound:
-		return &progress.Failure{Reason: "the node's version takes no reports from programs"}
+		return response, &progress.Failure{Reason: "the node's version takes no reports from programs"}
 	case failure.passing && failure.Code != ErrUnexpectedResponse:
-		return &progress.Failure{IsPassing: true}
+		return response, &progress.Failure{IsPassing: true}
 	default:
-		return &progress.Failure{Reason: failure.Message, IsPassing: failure.passing}
+		return response, &progress.Failure{Reason: failure.Message, IsPassing: failure.passing}
 	}
 }
 
 // SignOff ignores a failure, because the node then notices the silence.
 func (r reportRoute) SignOff() {
 	signOff := request{method: http.MethodDelete, target: r.target}
-	_, _ = r.client.home.ask(context.Background(), 0, signOff, r.client.cleanupTimeout)
+	_, _ = r.client.home.ask(context.Background(), 0, signOff, signOffTimeout)
 }

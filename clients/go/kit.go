@@ -27,9 +27,10 @@ type Options struct {
 // A ClusterKit is the view of the cluster for a program that keeps its own data next to one node, the local
 // node. The methods that look up partitions and their owners send no request, and return copies.
 type ClusterKit struct {
-	client *Client
-	nodeID atomic.Pointer[string]
-	hooks  hooks
+	client    *Client
+	nodeID    atomic.Pointer[string]
+	hooks     hooks
+	admission progress.Admission
 
 	starting        sync.Mutex // It guards reportsDisabled.
 	isStarted       atomic.Bool
@@ -84,6 +85,9 @@ func New(options Options) (*ClusterKit, error) {
 // is still starting or joining, for up to Config.Timeout in each step. After a failure, it may be called
 // again. It fails with [ErrInvalid] if it has already succeeded, or if the node's ID differs from
 // Options.NodeID.
+//
+// A program with a hook for [ClusterKit.OnPartitionChange] has no role until the cluster knows that it has started,
+// because it may have lost its data. Start waits up to 4 s for that, and then succeeds anyway.
 func (ck *ClusterKit) Start() error { return ck.StartContext(context.Background()) }
 
 // StartContext is like [ClusterKit.Start], but ctx can cancel the start. The hooks outlive ctx.
@@ -102,20 +106,27 @@ func (ck *ClusterKit) StartContext(ctx context.Context) error {
 		return newError(ErrInvalid, NoChange, format, id, ck.client.home.bases[0], health.NodeID)
 	}
 	ck.nodeID.Store(&health.NodeID)
+	ck.client.owners.lease.localID.Store(&health.NodeID)
 	if _, err := ck.client.owners.get(ctx); err != nil {
 		return err
 	}
 	caller := &hookCaller{client: ck.client, hooks: &ck.hooks, me: health.NodeID, reportsDisabled: ck.reportsDisabled}
-	caller.health.caller, caller.failures, caller.reporter = caller, progress.Failures{}, newReporter(ck.client)
+	caller.health.caller, caller.admission = caller, &ck.admission
+	caller.reporter = newReporter(ck.client, &caller.failures, &ck.admission)
 	if err := caller.beginNow(ctx); err != nil {
 		return err
+	}
+	caller.adoptNewHooks()
+	if caller.reports() {
+		ck.admission.Close()
 	}
 	ck.isStarted.Store(true)
 	return caller.start(ctx)
 }
 
-// Stop closes the client, and returns the error of [Client.Close]. It waits for a running hook, so a hook
-// must not wait for Stop. The daemon keeps running, and stays in the cluster.
+// Stop closes the client, and returns the error of [Client.Close]. If the program has a hook for
+// [ClusterKit.OnPartitionChange], other owners take over its primaries first. Stop waits for a running hook, so a
+// hook must not wait for Stop. The daemon keeps running, and stays in the cluster.
 func (ck *ClusterKit) Stop() error { return ck.client.Close() }
 
 // Client returns the underlying client, which provides keys, locks, services and groups. Stop closes it.
@@ -131,6 +142,9 @@ func (ck *ClusterKit) known() *clusterMap {
 
 // GetPartition returns the partition of a key with its current owners. It fails only with [ErrInvalid] before
 // Start, and with [ErrClosed] after Stop.
+//
+// The partition is "offline" and has no owners if the map gives the local node a role in which it may not act now;
+// see [ClusterKit.IsPrimary]. Otherwise a program would forward requests to itself, or get them back from the others.
 func (ck *ClusterKit) GetPartition(key string) (*Partition, error) {
 	if ck.client.calls.lifetime.HasEnded() {
 		return nil, closedError(NoChange)
@@ -138,12 +152,18 @@ func (ck *ClusterKit) GetPartition(key string) (*Partition, error) {
 	if !ck.isStarted.Load() {
 		return nil, newError(ErrInvalid, NoChange, "there is no partition map before Start")
 	}
-	return ck.known().partitionOf(key), nil
+	known, permits := ck.permits()
+	partition, me := known.partitionOf(key), ck.GetMyNodeID()
+	if partition.PrimaryNode == me && !permits.asPrimary || !permits.asReplica && contains(partition.ReplicaNodes, me) {
+		partition.PrimaryNode, partition.ReplicaNodes, partition.State = "", []string{}, "offline"
+	}
+	return partition, nil
 }
 
-// GetPrimary returns the primary of a partition, or nil if it has none.
+// GetPrimary returns the primary of a partition, or nil if it has none. It returns the local node only if
+// [ClusterKit.IsPrimary] is true.
 func (ck *ClusterKit) GetPrimary(partition *Partition) *Node {
-	if partition == nil {
+	if partition == nil || partition.PrimaryNode == ck.GetMyNodeID() && !ck.IsPrimary(partition) {
 		return nil
 	}
 	return ck.known().node(partition.PrimaryNode)
@@ -166,32 +186,49 @@ func (ck *ClusterKit) GetNodes(partition *Partition) []Node {
 	return ck.known().nodes(partition.ownerIDs())
 }
 
-// IsPrimary reports whether the local node is the primary of a partition. With Config.MaxAge, it also
-// requires that the current map agrees and is not stale. A false result is then no reason to delete data.
+// IsPrimary reports whether the local node is the primary of a partition, also in the present map. It is false
+// while the program or its node is cut off or has no quorum, unless Config.AllowStalePrimary is set. It is also false
+// whenever [ClusterKit.IsReplica] could not be true. A false result is therefore no reason to delete data.
 func (ck *ClusterKit) IsPrimary(partition *Partition) bool {
-	return ck.mayAct(partition, func(p *Partition) bool { return p.PrimaryNode != "" && p.PrimaryNode == ck.GetMyNodeID() })
+	known, permits := ck.permits()
+	return permits.asPrimary && hasRole(known, partition, func(p *Partition) bool {
+		return p.PrimaryNode != "" && p.PrimaryNode == ck.GetMyNodeID()
+	})
 }
 
-// IsReplica reports whether the local node is a replica of a partition. Config.MaxAge applies as in
-// [ClusterKit.IsPrimary].
+// IsReplica reports whether the local node is a replica of a partition, also in the present map. It is false until
+// the cluster knows that the program has started, and while the map is older than Config.MaxAge.
 func (ck *ClusterKit) IsReplica(partition *Partition) bool {
-	return ck.mayAct(partition, func(p *Partition) bool { return contains(p.ReplicaNodes, ck.GetMyNodeID()) })
+	known, permits := ck.permits()
+	return permits.asReplica && hasRole(known, partition, func(p *Partition) bool {
+		return contains(p.ReplicaNodes, ck.GetMyNodeID())
+	})
 }
 
 // IsStale reports whether the partition map is older than Config.MaxAge, or has not been read yet. Without
 // Config.MaxAge, it returns false.
 func (ck *ClusterKit) IsStale() bool { return ck.client.owners.isStale() }
 
-// mayAct checks the present map too, because the caller may have read the partition while the map was stale.
-func (ck *ClusterKit) mayAct(partition *Partition, hasRole func(*Partition) bool) bool {
-	if partition == nil || !hasRole(partition) || ck.IsStale() {
+// rolePermits say in which roles the local node may act.
+type rolePermits struct{ asReplica, asPrimary bool }
+
+// permits loads the map last, because a renewal says nothing about an earlier one.
+func (ck *ClusterKit) permits() (*clusterMap, rolePermits) {
+	owners, clock := &ck.client.owners, ck.client.clock
+	isFresh, hasLease, grant := !owners.isStale(), owners.lease.isHeld(clock), ck.admission.Grant()
+	known := ck.known()
+	asReplica := isFresh && grant.LetsServe(known.version)
+	mayLead := owners.lease.isIgnored || hasLease && grant.LetsLead(known.version, clock)
+	return known, rolePermits{asReplica: asReplica, asPrimary: asReplica && mayLead}
+}
+
+// hasRole checks the present map too, because the caller may have read the partition long ago.
+func hasRole(known *clusterMap, partition *Partition, test func(*Partition) bool) bool {
+	if partition == nil || !test(partition) {
 		return false
 	}
-	if ck.client.owners.age.limit == 0 {
-		return true
-	}
-	present := ck.known().partitionByID(partition.ID)
-	return present != nil && hasRole(present)
+	present := known.partitionByID(partition.ID)
+	return present != nil && test(present)
 }
 
 // GetMyNodeID returns the ID of the local node. Before Start, it returns Options.NodeID.
@@ -209,12 +246,12 @@ func (ck *ClusterKit) ListPartitions() []*Partition {
 	return all
 }
 
-// GetPartitionsForNode returns the partitions of which a node is the primary or a replica. It sends no
-// request.
+// GetPartitionsForNode returns the partitions of which a node is the primary or a replica, or which it is
+// copying to become one. It sends no request.
 func (ck *ClusterKit) GetPartitionsForNode(nodeID string) []*Partition {
 	owned := []*Partition{}
 	for _, partition := range ck.ListPartitions() {
-		if nodeID != "" && contains(partition.ownerIDs(), nodeID) {
+		if partition.involves(nodeID) {
 			owned = append(owned, partition)
 		}
 	}

@@ -1,5 +1,6 @@
 #include "api/api.hpp"
 
+#include "api/admin/map_lease.hpp"
 #include "api/common/age_header.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/cluster_identity.hpp"
@@ -156,6 +157,7 @@ void Api::addHeaders(const Request& request, Response& response) const {
   }
   addClusterHeaders(cluster_, listsMembers, response);
   addAgeHeader(cluster_, request, response);
+  if (request.path == "/v1/map") addLeaseHeaders(cluster_, Duration(), response);
 }
 
 Position Api::position() const { return positionOf(*cluster_.reader.state()); }

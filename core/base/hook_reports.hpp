@@ -18,8 +18,9 @@ inline constexpr std::size_t kMaxNamedFailures = 16;
 
 // FailedPartitions are the partitions for which a hook has thrown or panicked, and has not succeeded since.
 struct FailedPartitions {
-  std::vector<std::string> named;  // These are up to kMaxNamedFailures of them.
+  std::vector<std::string> named;  // A status names up to kMaxNamedFailures of them, and a report any number.
   std::uint64_t count = 0;
+  std::vector<std::string> errors = {};  // They belong to the first of `named`, and may be empty.
 };
 
 struct ProgramReport {
@@ -29,6 +30,17 @@ struct ProgramReport {
   // This many calls are left for partitions that the node already owns, as after the program's start.
   std::uint64_t pendingCalls = 0;
   FailedPartitions failed = {};
+  EventSeq missed = {};  // The hooks were not called for some events up to this one.
+};
+
+// ProgramGrant tells a run when it may serve.
+struct ProgramGrant {
+  bool isAccepted = true;   // It is false if the node has kMaxPrograms runs already.
+  bool isRequired = false;  // The cluster records its data hooks, so the other fields apply.
+  bool isAdmitted = false;  // The cluster knows of the run, and is not about to take it for failed.
+  LogIndex index = {};      // A map from before this entry does not reflect that.
+  // The run may act as a primary for this long after it has sent its report. 0 sets no limit.
+  Duration lease = {};
 };
 
 // ProgramStatus combines the runs of one program. The position is that of the slowest, and the counts are

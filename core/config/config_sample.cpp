@@ -10,7 +10,6 @@ namespace {
 std::string givenValue(const std::string& kind, const std::string& key) {
   if (kind == "node" && key == "id") return "node-1";
   if (kind == "http" && key == "listen") return "127.0.0.1:8080";
-  if (kind == "cluster" && key == "replication_factor") return "1";  // one node is healthy with one copy
   if (kind == "sink" && key == "plugin") return "script";
   if (kind == "service" && key == "address") return ":7000";
   if (kind == "check" && key == "service") return "example";
@@ -58,10 +57,7 @@ std::string sampleIni() {
       "; ${env:NAME} in a value is expanded. Relative paths start at the directory of this file.\n"
       "; A number, path, address or keyword may be followed by a space and a comment. Free text, secrets "
       "and\n"
-      "; command arguments are taken literally, including ; # and quotes.\n"
-      ";\n"
-      "; This file starts a single node with replication_factor = 1. Once three nodes have joined, run\n"
-      "; 'clusterkit settings replication_factor=3', so that a partition survives the loss of a node.\n";
+      "; command arguments are taken literally, including ; # and quotes.\n";
   for (const auto& schema : settingsSchema()) out += "\n" + iniSample(sampleOf(schema, helpInIni));
   return out;
 }

@@ -47,6 +47,7 @@ Controller::Controller(NodeRun self, const ControllerOptions& options, PlanSourc
     : self_(self),
       healthChecks_(options.healthChecks),
       detector_(self.member, options.health),
+      primaryLease_(primaryLeaseFor(options.health.timeout)),
       damping_(options.damping),
       ownPolicy_(options.rebalance),
       rebalancer_(options.rebalance, std::move(plans), std::move(failovers)),
@@ -55,6 +56,7 @@ Controller::Controller(NodeRun self, const ControllerOptions& options, PlanSourc
 void Controller::configure(const ControllerOptions& options, Now now) {
   healthChecks_ = options.healthChecks;
   detector_.configure(options.health, now.steady);
+  primaryLease_ = primaryLeaseFor(options.health.timeout);
   levelRise_.configure(options.finishUpgradeAfter);
   if (leads_) watchNodes(state_, now.steady);
 }
@@ -72,6 +74,8 @@ void Controller::onBecomeLeader(const ClusterState& state, ConsensusView consens
   votersAtRest_ = false;
   onConsensus(std::move(consensus));
   detector_.reset(now.steady);
+  leases_ = {};
+  settleTimer_ = {};
   damping_.clear();
   plan_ = LogIndex();
   runs_.clear();
@@ -86,7 +90,7 @@ void Controller::onBecomeLeader(const ClusterState& state, ConsensusView consens
 void Controller::onStepDown() {
   leads_ = false;
   // Answers to proposals of this term may still come; they name ids that no lane waits for.
-  statusLane_ = rebalanceLane_ = policyLane_ = levelLane_ = clockLane_ = voterLane_ = Lane{};
+  statusLane_ = rebalanceLane_ = settleLane_ = policyLane_ = levelLane_ = clockLane_ = voterLane_ = Lane{};
   downLanes_.clear();
 }
 
@@ -136,12 +140,15 @@ void Controller::watchNodes(const ClusterState& before, MonotonicTime now) {
   }
   std::erase_if(runs_, [this](const auto& item) { return state_.findNode(item.first) == nullptr; });
   detector_.setNodes(watched, now);
+  leases_.observe(state_, now);
+  settleTimer_.observe(state_, now);
   nameWitnesses();
   rebalancer_.observe(state_, damping_, now);
 }
 
 void Controller::onProbeAnswered(MemberId node, std::uint64_t seq, std::uint64_t boot, Now now) {
   if (!leads_) return;
+  leases_.setLinkBroken(node, false);
   Run& run = runs_[node];
   run.boot = boot;
   const NodeRecord* known = state_.findNode(node);
@@ -160,7 +167,7 @@ void Controller::onProposalDone(ProposalId id, ProposalResult result, Now now) {
     rebalanceLane_.done(result, now.steady);
     if (result != ProposalResult::Applied) rebalancer_.failed(now.steady);
   }
-  for (Lane* lane : {&policyLane_, &levelLane_, &clockLane_})
+  for (Lane* lane : {&settleLane_, &policyLane_, &levelLane_, &clockLane_})
     if (lane->busy && lane->id == id) lane->done(result, now.steady);
   for (auto& [member, lane] : downLanes_)
     if (lane.busy && lane.id == id) lane.done(result, now.steady);
@@ -179,6 +186,9 @@ Actions Controller::onTick(Now now) {
     if (const auto* ask = std::get_if<AskIndirect>(&output)) actions.inquiries.push_back(*ask);
     if (const auto* link = std::get_if<LinkChange>(&output)) actions.links.push_back(*link);
   }
+  for (const LinkChange& link : actions.links)
+    leases_.setLinkBroken(link.node, link.state == LinkChange::State::Broken);
+  if (rebalancer_.setLagging(leases_.lagging(state_))) rebalancer_.observe(state_, damping_, now.steady);
   if (state_.exists()) {
     // Who lives is settled before anything moves: a plan made on stale news would only be refused.
     declareDowns(now, actions);
@@ -189,16 +199,7 @@ Actions Controller::onTick(Now now) {
     if (rebalanceLane_.ready(now.steady) && !statusLane_.busy && !awaitsDown()) {
       if (auto command = nextOfRebalance(now)) propose(rebalanceLane_, *std::move(command), actions);
     }
-    if (policyLane_.ready(now.steady)) {
-      if (auto command = firstPolicy(state_, ownPolicy_)) propose(policyLane_, *std::move(command), actions);
-    }
-    if (levelLane_.ready(now.steady)) {
-      if (auto command = levelRise_.next(state_, versionsAreSettled(), now.steady))
-        propose(levelLane_, *command, actions);
-    }
-    if (state_.level >= AdjustClock::since && clockLane_.ready(now.steady)) {
-      if (auto command = clockSteps_.next(now)) propose(clockLane_, *command, actions);
-    }
+    proposeRoutine(now, actions);
     if (!votersAtRest_ && voterLane_.ready(now.steady)) {
       VoterChange change = wantedVoterChange();
       voterReason_ = change.reason;
@@ -210,16 +211,37 @@ Actions Controller::onTick(Now now) {
       }
     }
   }
-  actions.nextWake = std::min(detector_.nextWake(), rebalancer_.nextWake(damping_, now.steady));
+  actions.nextWake = std::min({detector_.nextWake(), rebalancer_.nextWake(damping_, now.steady),
+                               leases_.nextExpiry(primaryLease_, now.steady),
+                               settleTimer_.nextWake(primaryLease_, now.steady)});
   if (levelLane_.ready(now.steady)) actions.nextWake = std::min(actions.nextWake, levelRise_.nextWake());
   const auto wakeFor = [&](const Lane& lane) {
     if (!lane.busy && lane.notBefore > now.steady)
       actions.nextWake = std::min(actions.nextWake, lane.notBefore);
   };
-  for (const Lane* lane : {&statusLane_, &rebalanceLane_, &policyLane_, &levelLane_, &voterLane_})
+  for (const Lane* lane :
+       {&statusLane_, &rebalanceLane_, &settleLane_, &policyLane_, &levelLane_, &voterLane_})
     wakeFor(*lane);
   for (const auto& [member, lane] : downLanes_) wakeFor(lane);
   return actions;
+}
+
+// These commands wait for no other one.
+void Controller::proposeRoutine(Now now, Actions& actions) {
+  if (settleLane_.ready(now.steady)) {
+    if (auto command = settleTimer_.next(state_, primaryLease_, now.steady))
+      propose(settleLane_, *std::move(command), actions);
+  }
+  if (policyLane_.ready(now.steady)) {
+    if (auto command = firstPolicy(state_, ownPolicy_)) propose(policyLane_, *std::move(command), actions);
+  }
+  if (levelLane_.ready(now.steady)) {
+    if (auto command = levelRise_.next(state_, versionsAreSettled(), now.steady))
+      propose(levelLane_, *command, actions);
+  }
+  if (state_.level >= AdjustClock::since && clockLane_.ready(now.steady)) {
+    if (auto command = clockSteps_.next(now)) propose(clockLane_, *command, actions);
+  }
 }
 
 void Controller::propose(Lane& lane, CommandBody body, Actions& actions) {

@@ -28,9 +28,11 @@
 #include "controller/level_rise.hpp"
 #include "controller/liveness/failure_detector.hpp"
 #include "controller/liveness/flap_damping.hpp"
+#include "controller/liveness/lease_watch.hpp"
 #include "controller/members/dead_nodes.hpp"
 #include "controller/members/operator_guards.hpp"
 #include "controller/rebalancer.hpp"
+#include "controller/settle_timer.hpp"
 
 namespace clusterkit {
 
@@ -82,6 +84,7 @@ class Controller {
   void onConsensus(ConsensusView consensus);
   // `boot`: of the run that has answered.
   void onProbeAnswered(MemberId node, std::uint64_t seq, std::uint64_t boot, Now now);
+  void onLagReported(MemberId node, bool lags, Now now) { leases_.onAnswer(node, lags, now.steady); }
   void onIndirectAnswer(MemberId target, MemberId via, std::uint64_t seq, Reachability result, Now now);
   void onProposalDone(ProposalId id, ProposalResult result, Now now);
   void onVoterChangeDone(ProposalResult result, Now now);
@@ -114,6 +117,7 @@ class Controller {
   bool holdsBackReturn(MemberId node, Now now) const;
   // The beginning of time when nothing is known of the node.
   WallTime lastSignOfLife(MemberId node, Now now) const;
+  Duration primaryLease() const { return primaryLease_; }
   // What this node has in its configuration.
   const RebalancePolicy& ownPolicy() const { return ownPolicy_; }
   // Why the voters are not changed further, for people.
@@ -135,9 +139,11 @@ class Controller {
 
   void nameWitnesses();
   void watchNodes(const ClusterState& before, MonotonicTime now);
+  void proposeRoutine(Now now, Actions& actions);
   void declareDowns(Now now, Actions& actions);
   bool awaitsDown() const;
   bool awaitsRestart(const NodeRecord& node, Now now) const;
+  bool awaitsLease(const NodeRecord& node, Now now) const;
   bool awaitsHooks(const NodeRecord& node) const;
   std::optional<CommandBody> nextStatusChange(Now now) const;
   std::optional<CommandBody> statusChangeFor(const NodeRecord& node, Now now) const;
@@ -159,6 +165,8 @@ class Controller {
   ClusterState state_;
   ConsensusView consensus_;
   FailureDetector detector_;
+  Duration primaryLease_;
+  LeaseWatch leases_;
   std::map<MemberId, Run> runs_;
   std::set<MemberId> stoppedServers_;
   std::optional<MonotonicTime> heardAt_;
@@ -169,11 +177,12 @@ class Controller {
   RebalancePolicy ownPolicy_;
   Rebalancer rebalancer_;
   DeadNodes deadNodes_;
+  SettleTimer settleTimer_;
   LevelRise levelRise_;
   ClockSteps clockSteps_;
   LogIndex plan_;               // the rebalance that runs
   MonotonicTime planSeenAt_{};  // when this leader first saw it
-  Lane statusLane_, rebalanceLane_, policyLane_, levelLane_, clockLane_, voterLane_;
+  Lane statusLane_, rebalanceLane_, settleLane_, policyLane_, levelLane_, clockLane_, voterLane_;
   std::map<MemberId, Lane> downLanes_;  // one for each dead node that the state has as live
   bool votersAtRest_ = false;           // nothing to change in them, as the state and the consensus are
   ProposalId lastProposal_;

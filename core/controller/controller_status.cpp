@@ -14,7 +14,8 @@ namespace clusterkit {
 void Controller::declareDowns(Now now, Actions& actions) {
   const auto isDead = [this, now](const NodeRecord* node) {
     return node != nullptr && isLive(node->status) && seen(*node) == Verdict::Down &&
-           !(node->status == NodeStatus::Draining && hasLeft(*node)) && !awaitsRestart(*node, now);
+           !(node->status == NodeStatus::Draining && hasLeft(*node)) && !awaitsRestart(*node, now) &&
+           !awaitsLease(*node, now);
   };
   std::erase_if(downLanes_,
                 [&](const auto& item) { return !item.second.busy && !isDead(state_.findNode(item.first)); });
@@ -64,6 +65,13 @@ bool Controller::awaitsRestart(const NodeRecord& node, Now now) const {
          now.steady - detector_.lastSeen(node.spec.member).value_or(ledSince_) < kRestartTimeout;
 }
 
+// A node that has announced its stop has handed its primaries over, or its server is known to have stopped.
+bool Controller::awaitsLease(const NodeRecord& node, Now now) const {
+  const bool hasStopped =
+      handsOverPrimaries(state_, node) || (node.stopping && stoppedServers_.contains(node.spec.member));
+  return !hasStopped && !leases_.hasExpired(state_, node, primaryLease_, now.steady);
+}
+
 // New owners may still be copying from a drained node. A node that is gone cannot wait for them. One that is
 // stopping has little time, so it waits only for the copies of its own partitions, and only if its version
 // can end that wait itself.
@@ -110,7 +118,8 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
       if (hasLeft(node)) return std::nullopt;
       [[fallthrough]];
     case NodeStatus::Active:
-      if (verdict == Verdict::Suspect) return become(NodeStatus::Suspect);
+      if (verdict == Verdict::Suspect || (verdict == Verdict::Down && awaitsLease(node, now)))
+        return become(NodeStatus::Suspect);
       return std::nullopt;
     case NodeStatus::Suspect:
       if (verdict == Verdict::Alive) return become(NodeStatus::Active);
@@ -160,7 +169,7 @@ bool Controller::hasLeft(const NodeRecord& node) const {
   const MemberId id = node.spec.member;
   const ConsensusMember* member = consensus_.find(id);
   if (id == self_.member || (member && member->vote == Vote::Voter)) return false;
-  return !rebalancer_.ownsAny(id);
+  return !isInvolved(state_, id);
 }
 
 StopVerdict Controller::judgeStop(const NodeRecord& node, HookEvidence hooks) const {

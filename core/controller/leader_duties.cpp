@@ -84,6 +84,7 @@ LeaderDuties::LeaderDuties(Parts parts, const ControllerOptions& options, Foundi
                 if (!controller_.leads()) return;
                 if (sinks_) sinks_->onAnswer(node, answer);
                 controller_.onProbeAnswered(node, answer.sequence, answer.boot, now());
+                controller_.onLagReported(node, answer.lags, now());
                 if (!isRoutine(parts_.coordinator.current(), node, answer)) return wake();
                 nextTick_.startNoLaterThan(parts_.loop.now() + betweenTicks_, kProgressSlack);
               }),
@@ -272,6 +273,7 @@ void LeaderDuties::carryOut(Actions actions) {
 void LeaderDuties::addDecisions(NodeConditions& news) {
   news.heldBack = controller_.heldNodes(now());
   news.massFailure = controller_.massFailure(now());
+  if (controller_.primaryLease() != kDefaultPrimaryLease) news.primaryLease = controller_.primaryLease();
   if (sinks_) news.awaitedSink = sinks_->pace().awaited;
   if (news.massFailure && !braking_)
     parts_.log.warn("mass_failure", {{"nodes", news.massFailure->nodes.size()},

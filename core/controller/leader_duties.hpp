@@ -50,6 +50,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void onNews(ProbePayload::Listener listener) { news_.onNews(std::move(listener)); }
   // Sets the source of this node's sink progress, which paces rebalances under any leader.
   void readSinksFrom(ProbePayload::SinkReader sinks) { news_.readSinksFrom(std::move(sinks)); }
+  void readLagFrom(std::function<bool()> lags) { news_.readLagFrom(std::move(lags)); }
   void onServersStopped(const std::set<MemberId>& nodes);  // See Controller::onServersStopped().
   // Returns the target for ConsensusPort::stepDown() when any other node may lead.
   MemberId successor();

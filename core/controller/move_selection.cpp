@@ -11,6 +11,7 @@ constexpr std::size_t kMaxMovesExamined = 2 * kMaxMovesPerEntry;
 constexpr std::size_t kMaxChangeBytes = std::size_t{768} * 1024, kSmallChangeBytes = std::size_t{48} * 1024;
 
 bool isNewOwner(const ClusterState& state, PartitionId partition, MemberId member) {
+  if (state.tracksCopies) return std::ranges::count(assignedOwners(state, partition), member) == 0;
   return !state.partitions->owns(member, partition);
 }
 
@@ -19,7 +20,8 @@ bool isNewOwner(const ClusterState& state, PartitionId partition, MemberId membe
 bool hasLostItsSources(const ClusterState& state, PartitionId partition, const Owners& target) {
   const auto isLiveOwner = [&](MemberId member) { return state.isLiveMember(member); };
   const auto stays = [&](MemberId member) { return !isNewOwner(state, partition, member); };
-  return !isSafe(state) && std::ranges::none_of(state.partitions->ownersOf(partition), isLiveOwner) &&
+  return !isSafe(state) && !state.tracksCopies &&
+         std::ranges::none_of(state.partitions->ownersOf(partition), isLiveOwner) &&
          std::ranges::any_of(target, stays);
 }
 
@@ -32,7 +34,9 @@ Readiness readinessOf(const ClusterState& state, PartitionId partition, const Ow
   Readiness worst = Readiness::Ready;
   for (const MemberId member : target) {
     const NodeRecord* node = state.findNode(member);
-    if (!node || isPlaceable(node->status) || !isNewOwner(state, partition, member)) continue;
+    if (!node || !isNewOwner(state, partition, member)) continue;
+    if (node->condition == OwnerCondition::NoHook) return Readiness::Never;
+    if (isPlaceable(node->status)) continue;
     worst = std::max(worst, node->drainRequested ? Readiness::Never : Readiness::Wait);
   }
   return worst;
@@ -186,7 +190,7 @@ MoveSelection::Choice MoveSelection::next(const ClusterState& state, std::uint32
   const bool hooks = usesHooks(state), waits = waitsForOwners(state);
   if (hooks)
     addRunningHooks(state, running);
-  else
+  else if (!state.tracksCopies)  // A tracked copy that is stuck must delay no other one.
     for (const auto& entry : state.handoffs)
       running.add(isSafe(state) ? entry.value.waiting
                                 : participantsOf(state, entry.value.partition, entry.value.target));

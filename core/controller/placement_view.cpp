@@ -37,6 +37,7 @@ std::vector<MemberId> nodesFailing(const ClusterState& state, std::string_view s
     const NodeRecord& node = *entry.value;
     if (!isLive(node.status)) continue;
     if (isOutOfService(node.application) || handsOverPrimaries(state, node) ||
+        node.condition == OwnerCondition::Failed ||
         (hasHooks && node.application == ApplicationStatus::None &&
          !reportsForItself(state.findStore(node.spec.member))) ||
         (!state.stores.empty() && !storeWorks(state, node.spec.member)))
@@ -68,8 +69,8 @@ void Absences::observe(const ClusterState& state, const std::string& service, Mo
   bool anyWell = false;
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;
-    anyWell |=
-        isLive(node.status) && node.spec.weight > 0 && !node.drainRequested && !fails(node.spec.member);
+    anyWell |= isLive(node.status) && node.spec.weight > 0 && !node.drainRequested &&
+               !fails(node.spec.member) && node.condition != OwnerCondition::NoHook;
   }
   // After a failure everywhere the grace begins anew. Otherwise the first node that recovers would get the only copies.
   if (!std::exchange(anyWell_, anyWell) && anyWell)
@@ -122,9 +123,12 @@ std::vector<PlacementNode> placementNodes(const ClusterState& state, const Absen
   std::vector<PlacementNode> nodes;
   for (const auto& entry : state.nodes) {
     const NodeSpec& spec = entry.value->spec;
-    const auto standing = braked.contains(spec.member)
-                              ? NodeStanding::Absent
-                              : standingOf(*entry.value, absences, damping, grace, now);
+    auto standing = braked.contains(spec.member) ? NodeStanding::Absent
+                                                 : standingOf(*entry.value, absences, damping, grace, now);
+    // A pin is the operator's word that a node without the followed service may own partitions.
+    const bool isPinnedTo = !state.tracksCopies && !pins[spec.id].empty();
+    if (standing == NodeStanding::Available && !isPinnedTo && lacksApplication(state, *entry.value))
+      standing = NodeStanding::Absent;
     if (standing)
       nodes.push_back({spec.member, spec.id, spec.zone, spec.weight, *standing, pins[spec.id],
                        lacksService(state, *entry.value)});

@@ -39,11 +39,11 @@ struct Cause {
 
 // What made the plan necessary, as far as the map itself tells; so every leader names the same cause.
 Cause causeOf(const ClusterState& state, const RebalancePlan& plan, std::span<const PlacementNode> nodes,
-              const Ownership& ownership) {
+              const PartitionMap& assigned) {
   std::unordered_map<std::uint64_t, NodeStanding> standings;
   for (const PlacementNode& node : nodes) {
     const bool may = node.standing == NodeStanding::Available && node.weight > 0;
-    if (may && !ownership.copies().contains(node.member)) return {RebalanceTrigger::NodeJoin, node.id};
+    if (may && !assigned.ownsAny(node.member)) return {RebalanceTrigger::NodeJoin, node.id};
     standings.emplace(node.member.value, node.standing);
   }
   // The only copy stays until there is another one, so a node that leaves may lose nothing yet.
@@ -82,24 +82,44 @@ bool hasStatus(const ClusterState& state, NodeStatus status) {
   return false;
 }
 
-// NothingToCopy is true for the moves of partitions without an in-sync owner.
+// NothingToCopy is true for the moves of partitions without an in-sync owner, and for those that would take the
+// data from a node with a data hook while nothing tracks the new copy.
 class NothingToCopy {
  public:
   explicit NothingToCopy(const ClusterState& state) : waits_(state.partitions->partitionCount()) {
-    if (!tracksStores(state) || state.health.partitionsOffline == 0) return;
+    for (const auto& entry : state.nodes)
+      if (keepsCopies(state, *entry.value))
+        keepers_.emplace(entry.value->spec.member, isLive(entry.value->status));
+    if (!(tracksStores(state) || state.tracksCopies) || state.health.partitionsOffline == 0) return;
     for (const auto& entry : state.copies) waits_[entry.value.partition.value] = entry.value.whole.empty();
-    if (!waitsForOwners(state)) return;
+    if (!waitsForOwners(state) && !state.tracksCopies) return;
     for (const auto& entry : state.nodes)
       if (const MemberId member = entry.value->spec.member; !state.canServe(member))
         for (const PartitionId partition : state.partitions->ownedBy(member))
           if (conditionOf(state, partition) == PartitionCondition::Offline) waits_[partition.value] = true;
   }
 
-  bool operator()(const Move& move) const { return !move.from.empty() && waits_[move.partition.value]; }
+  bool operator()(const Move& move) const {
+    const auto losesKeptCopy = [&](MemberId owner) {
+      const auto keeper = keepers_.find(owner);
+      return keeper != keepers_.end() && (keeper->second || move.from.size() == 1) &&
+             std::ranges::count(move.to, owner) == 0;
+    };
+    return !move.from.empty() &&
+           (waits_[move.partition.value] || std::ranges::any_of(move.from, losesKeptCopy));
+  }
 
  private:
   std::vector<bool> waits_;
+  std::map<MemberId, bool> keepers_;  // The value says whether the node is up.
 };
+
+// NothingToCopy can change its mind although the nodes' standings and the map stay the same.
+std::size_t countObstacles(const ClusterState& state) {
+  std::size_t count = state.tracksCopies ? state.health.partitionsOffline : 0;
+  for (const auto& entry : state.nodes) count += keepsCopies(state, *entry.value) ? 1 : 0;
+  return count;
+}
 
 // Returns whether a node has failed, was removed or is about to exit, and only a new plan can replace its copies.
 // `isOutdated` says that the nodes have changed since the running plan was made.
@@ -169,34 +189,39 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
   absences_.observe(state, policy_.follow, now);
   noteCancellation(state);
   ownership_.count(state);
+  assigned_ = assignedMap_.update(state);
   brake_.observe(state, ownership_.copies(), now);
   const bool onlyOffline = brake_.holdsOnlyOffline();
-  if (std::exchange(brakedOnlyOffline_, onlyOffline) != onlyOffline) doneAtEpoch_.reset();
+  if (std::exchange(brakedOnlyOffline_, onlyOffline) != onlyOffline) plannedOn_.reset();
   Basis basis{placementNodes(state, absences_, damping, policy_.grace, now,
                              onlyOffline ? std::set<MemberId>() : brake_.held()),
-              state.facts->replicationFactor, lastPinOf(state), zonePriorityOf(state)};
+              state.facts->replicationFactor, lastPinOf(state), zonePriorityOf(state), countObstacles(state)};
+  for (PlacementNode& node : basis.nodes)
+    if (lagging_.contains(node.member) && node.standing == NodeStanding::Available)
+      node.standing = NodeStanding::Absent;
   selection_.observe(state);
   serving_ = servingOf(state, basis);
   Basis heirs = serving_;
   for (PlacementNode& node : heirs.nodes)
-    if (absences_.fails(node.member)) node.standing = NodeStanding::Absent;
+    if (absences_.fails(node.member) || lagging_.contains(node.member)) node.standing = NodeStanding::Absent;
   if (!(heirs_ == heirs)) promotedAtEpoch_.reset();
   heirs_ = std::move(heirs);
   ownership_.examine(state, heirs_.nodes);
   primaries_.observe(state, basis.nodes, ownership_.lacking(), now);
   if (!basis_ || !(*basis_ == basis)) {
     // What an operator cancelled stays cancelled until something changes, also under the next leader.
-    if (doneAtEpoch_ || cancelledPlan_ || !basis_) firstChangeAt_ = now;
+    if (plannedOn_ || cancelledPlan_ || !basis_) firstChangeAt_ = now;
     if (basis_) cancelledPlan_.reset();
     lastChangeAt_ = now;
     outdatedAt_ = outdatedAt_.value_or(now);
-    doneAtEpoch_.reset();
+    plannedOn_.reset();
     promotedAtEpoch_.reset();
     basis_ = std::move(basis);
   }
   staleAt_ = std::min({absences_.nextOverdue(policy_.grace, now), damping.nextRelease(now), brake_.until()});
   if (!ownership_.isCurrent()) staleAt_ = std::min(staleAt_, now + kSelectionPause);
 
+  if (state.tracksCopies) return;  // Its moves have no time limit.
   using Entry = PersistentMap<Handoff>::Entry;
   state.handoffs.forEachChangeSince(seenHandoffs_, [&](const Entry* before, const Entry* after) {
     if (after == nullptr)
@@ -244,11 +269,12 @@ std::optional<CommandBody> Rebalancer::next(const ClusterState& state, const Fla
   }
   if (auto command = nextUrgent(state, damping, now)) return command;
   if (awaitsFailover_) return std::nullopt;
-  if (state.rebalance) return advance(state, now);
+  if (state.rebalance) manualRequested_ = false;
+  if (state.rebalance && !takesFurtherMoves(state)) return advance(state, now);
   std::optional<StartRebalance> command = start(state, now);
   // Clients wait for deferred moves, so they must learn that the next plan has turned out empty.
   if (const auto& last = state.lastRebalance; std::exchange(planWasEmpty_, false) && last &&
-                                              last->rebalance.partitionsDeferred > 0 &&
+                                              !state.rebalance && last->rebalance.partitionsDeferred > 0 &&
                                               state.level >= kReplacedPlanLevel)
     return ControlRebalance{last->rebalance.plan, ControlRebalance::Action::Cancel, true};
   if (!command) return std::nullopt;
@@ -267,7 +293,7 @@ std::optional<CommandBody> Rebalancer::nextUrgent(const ClusterState& state, con
 
 void Rebalancer::failed(MonotonicTime now) {
   notBefore_ = now + kRetryDelay;
-  doneAtEpoch_.reset();
+  plannedOn_.reset();
   promotedAtEpoch_.reset();
 }
 
@@ -310,7 +336,6 @@ bool Rebalancer::isHeldUpByHooks(MonotonicTime now) const {
 }
 
 std::optional<CommandBody> Rebalancer::advance(const ClusterState& state, MonotonicTime now) {
-  manualRequested_ = false;
   const Rebalance& running = *state.rebalance;
   const bool hooks = usesHooks(state);
   std::vector<PartitionId> overdue;
@@ -333,7 +358,10 @@ std::optional<CommandBody> Rebalancer::advance(const ClusterState& state, Monoto
       (hooks ? isHeldUpByHooks(now)
              : awaitsCopies && needsRepairPlan(state, running, outdatedAt_.has_value(), isLost));
   if (choice.obsolete || isInTheWay) {
-    abandonedPlan_ = running.plan;
+    if (state.tracksCopies && !state.handoffs.empty())
+      plannedOn_.reset();  // The rebalance continues, and gets other moves in place of the pending ones.
+    else
+      abandonedPlan_ = running.plan;
     return ControlRebalance{running.plan, ControlRebalance::Action::Cancel,
                             hooks || state.level >= kReplacedPlanLevel};
   }
@@ -347,17 +375,17 @@ std::optional<StartRebalance> Rebalancer::start(const ClusterState& state, Monot
   const bool manual = manualRequested_;
   if (!manual) {
     if (cancelledPlan_ || !(continues_ || settled(state, now))) return std::nullopt;
-    if (doneAtEpoch_ == state.mapEpoch()) return primaries_.next(state, now);
+    if (plannedOn_ && *plannedOn_ == *assigned_) return primaries_.next(state, now);
   }
   const PlacementStrategy* strategy = findPlacementStrategy(state.facts->strategy);
   if (!strategy) return std::nullopt;
-  const PlanInput input{state.partitions, strategy,       state.facts->replicationFactor,
-                        basis_->nodes,    serving_.nodes, basis_->zones};
+  const PlanInput input{assigned_,     strategy,       state.facts->replicationFactor,
+                        basis_->nodes, serving_.nodes, basis_->zones};
   auto computed = plans_ ? plans_(input) : std::make_shared<const RebalancePlan>(computePlan(input));
   if (!computed) return std::nullopt;
   manualRequested_ = false;
   cancelledPlan_.reset();
-  doneAtEpoch_ = state.mapEpoch();
+  plannedOn_ = assigned_;
   outdatedAt_.reset();
   if (usesHooks(state) || std::ranges::any_of(computed->moves, NothingToCopy(state)))
     computed = std::make_shared<const RebalancePlan>(withoutWaiting(state, *computed));
@@ -370,7 +398,7 @@ std::optional<StartRebalance> Rebalancer::start(const ClusterState& state, Monot
   primaries_.want(waits ? computed : nullptr);
   if (waits) return primaries_.next(state, now);
   if (plan.empty()) return std::nullopt;
-  const Cause cause = manual ? Cause{} : causeOf(state, plan, basis_->nodes, ownership_);
+  const Cause cause = manual ? Cause{} : causeOf(state, plan, basis_->nodes, *assigned_);
   StartRebalance command{state.mapEpoch(), cause.trigger, cause.node, policy_.handoff,
                          entryLimit_.take(plan.moves)};
   command.deferred = static_cast<std::uint32_t>(plan.moves.size() - command.moves.size());
@@ -389,7 +417,7 @@ PlanInput Rebalancer::planInput(const ClusterState& state, const FlapDamping& da
                                 MonotonicTime now) const {
   const std::uint32_t copies = state.facts->replicationFactor;
   const auto nodes = placementNodes(state, absences_, damping, policy_.grace, now);
-  return {state.partitions,
+  return {AssignedMap(assignedMap_).update(state),
           findPlacementStrategy(state.facts->strategy),
           copies,
           nodes,

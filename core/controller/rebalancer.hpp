@@ -17,6 +17,7 @@
 #include "controller/liveness/mass_failure_brake.hpp"
 #include "controller/move_selection.hpp"
 #include "controller/placement_view.hpp"
+#include "controller/planning/assigned_map.hpp"
 #include "controller/planning/failover_input.hpp"
 #include "controller/planning/plan_input.hpp"
 #include "controller/primaries/ownership.hpp"
@@ -30,6 +31,7 @@ namespace clusterkit {
 inline constexpr Duration kRetryDelay = std::chrono::milliseconds(250);
 
 // Removes the moves of partitions without an in-sync owner. They have nothing to copy, and would block all later plans.
+// It also removes those that take a copy from a node which keepsCopies().
 // With copy hooks, it applies adaptToHooks() and avoidLeftBehindData() to the others.
 RebalancePlan withoutWaiting(const ClusterState& state, const RebalancePlan& plan);
 // Returns false if withoutWaiting() would leave no move.
@@ -60,6 +62,9 @@ class Rebalancer {
   // When next() may have more to say although nothing else happened.
   MonotonicTime nextWake(const FlapDamping& damping, MonotonicTime now) const;
 
+  // Names the nodes that cannot renew their primary lease. They keep their copies, but not their primaries.
+  // If it returns true, the set has changed, and the caller must call observe().
+  bool setLagging(std::set<MemberId> nodes) { return std::exchange(lagging_, std::move(nodes)) != lagging_; }
   // Limits the moves that next() begins, until the next call.
   void setPace(const SinkPace& pace) { pace_ = pace; }
   const SinkPace& pace() const { return pace_; }
@@ -67,7 +72,6 @@ class Rebalancer {
   bool isBraking(MonotonicTime now) const;
   EntryLimit& entryLimit() { return entryLimit_; }
   const MassFailureBrake& brake() const { return brake_; }
-  bool ownsAny(MemberId member) const { return ownership_.copies().contains(member); }
   // Returns the promotions among `nodes`, or null while they are being computed.
   std::shared_ptr<const FailoverPlan> planFailover(const ClusterState& state,
                                                    std::vector<PlacementNode> nodes, MonotonicTime now) const;
@@ -79,6 +83,7 @@ class Rebalancer {
     std::uint32_t copies = 0;  // the replication factor
     LogIndex lastPin = {};     // a pin that is set again asks again
     ZonePriority zones = ZonePriority::Balance;
+    std::size_t obstacles = 0;  // This changes when moves that had to wait may be possible.
     bool operator==(const Basis& other) const = default;
   };
 
@@ -96,7 +101,10 @@ class Rebalancer {
   bool awaitsFailover_ = false;  // The last promote() did not get its plan.
   RebalancePolicy policy_;       // of the newest state
   Absences absences_;
+  std::set<MemberId> lagging_;
   Ownership ownership_;
+  AssignedMap assignedMap_;
+  std::shared_ptr<const PartitionMap> assigned_;  // Plans start from this map.
   MassFailureBrake brake_;
   bool brakedOnlyOffline_ = false;
   std::optional<Basis> basis_;
@@ -104,7 +112,7 @@ class Rebalancer {
   Basis heirs_;              // as a promotion sees them: a node whose application fails is no heir
   MonotonicTime staleAt_{};  // when a grace or a hold ends, and with it the basis changes by itself
   MonotonicTime firstChangeAt_{}, lastChangeAt_{};
-  std::optional<Epoch> doneAtEpoch_;               // planned on this basis and this map already
+  std::shared_ptr<const PartitionMap> plannedOn_;  // planned on this basis and this map already
   std::optional<Epoch> promotedAtEpoch_;           // likewise, for promotions
   LogIndex lastFinished_;                          // plan of the last rebalance that was seen to end
   LogIndex abandonedPlan_;                         // cancelled by this object, to plan again

@@ -8,6 +8,7 @@ ClusterState topologyOf(const ClusterState& state) {
   ClusterState out;
   out.facts = state.facts;
   out.level = state.level;
+  out.tracksCopies = state.tracksCopies;
   out.partitions = state.partitions;
   out.nodes = state.nodes;
   out.nodesByMember = state.nodesByMember;

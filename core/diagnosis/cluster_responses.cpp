@@ -9,6 +9,7 @@
 
 #include "base/api_states.hpp"
 #include "base/reported_state.hpp"
+#include "cluster/model/copy_waits.hpp"
 #include "cluster/model/node.hpp"
 #include "cluster/model/state.hpp"
 #include "cluster/model/stores.hpp"
@@ -95,7 +96,7 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeRes
 }
 
 FailedPartitions parseFailures(const JsonBody& hooks) {
-  return {hooks.texts("failed_partitions"), hooks.number("failed_count").value_or(0)};
+  return {hooks.texts("failed_partitions"), hooks.number("failed_count").value_or(0), hooks.texts("errors")};
 }
 
 void askNode(NodeResponse& node, const Connect& connect) {
@@ -220,6 +221,11 @@ void readPartitions(Source& client, ClusterResponse& cluster) {
   cluster.rebalance = stateIn<RebalanceStatus>(rebalance, "state");
   cluster.massFailure = describeMassFailure(rebalance);
   cluster.awaitedSink = describeAwaitedSink(rebalance);
+  for (const JsonBody& wait : rebalance.objects("copy_waits"))
+    cluster.copyWaits.push_back({.node = textIn(wait, "node"),
+                                 .message = textIn(wait, "message"),
+                                 .isCopying = textIn(wait, "kind") == toString(CopyWaitKind::Copying),
+                                 .isProblem = wait.flag("problem") == true});
 }
 
 std::vector<JsonBody> instancesOf(Source& client, const std::string& service) {

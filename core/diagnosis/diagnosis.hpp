@@ -118,6 +118,12 @@ struct QuotaResponse {
   std::uint64_t usedBytes = 0, quotaBytes = 0;
 };
 
+// CopyWaitResponse is an entry of `copy_waits` in GET /v1/rebalance.
+struct CopyWaitResponse {
+  std::string node, message;
+  bool isCopying = false, isProblem = false;
+};
+
 struct ClusterResponse {
   std::string leader;  // empty if none is known
   std::uint64_t term = 0;
@@ -134,6 +140,7 @@ struct ClusterResponse {
   std::size_t withoutWhole = 0;                  // offline partitions that these problems explain
   std::uint64_t replicationFactor = 0;           // 0 if unknown
   ReportedState<RebalanceStatus> rebalance;
+  std::vector<CopyWaitResponse> copyWaits;
   std::string massFailure, awaitedSink;  // why copying waits, in words; empty if it does not
   std::map<std::string, std::vector<std::string>> inOneZone;  // by zone: partitions with no copy elsewhere
   bool strictZones = false, hasPins = false;

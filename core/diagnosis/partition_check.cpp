@@ -59,6 +59,10 @@ std::string helpForCopies(const ClusterResponse& cluster) {
   if (std::string cause = applicationCause(cluster); !cause.empty()) return cause;
   if (cluster.rebalance == RebalanceStatus::Paused)
     return ": the rebalance is paused: clusterkit rebalance resume";
+  if (!cluster.copyWaits.empty())
+    return ": " + (cluster.copyWaits.front().isProblem
+                       ? "see the finding on " + cluster.copyWaits.front().node
+                       : cluster.copyWaits.front().message);
   if (!cluster.catchingUp.empty())
     return ": they are being copied to " + firstOf({cluster.catchingUp.begin(), cluster.catchingUp.end()}) +
            ", see clusterkit explain " + *cluster.catchingUp.begin();
@@ -67,6 +71,8 @@ std::string helpForCopies(const ClusterResponse& cluster) {
 
 // Counts the in-sync copies on nodes and servers that are up, which may be fewer than the replication factor.
 std::string copiesSummaryOf(const ClusterResponse& cluster) {
+  if (cluster.nodes.size() == 1 && cluster.withFewCopies == 0 && cluster.offline == 0)
+    return " with 1 copy each";
   const std::uint64_t wanted = cluster.replicationFactor;
   if (wanted == 0) return {};
   const auto isUp = [&cluster](const std::string& id) {
@@ -97,6 +103,17 @@ std::vector<std::string> applicationFindings(const ClusterResponse& cluster) {
   return {count(cluster.withoutWhole, "partition") + " without an in-sync owner" + applicationCause(cluster)};
 }
 
+void addCopyWaits(const ClusterResponse& cluster, Subject& subject) {
+  for (const CopyWaitResponse& wait : cluster.copyWaits)
+    if (wait.isProblem)
+      subject.findings.push_back(wait.message);
+    else if (!wait.isCopying)
+      subject.addWarning(wait.message);
+  const auto copying = std::ranges::find_if(cluster.copyWaits, &CopyWaitResponse::isCopying);
+  if (copying != cluster.copyWaits.end() && cluster.withFewCopies == 0)
+    subject.summary += "; " + copying->message;
+}
+
 }  // namespace
 
 Subject partitionsOf(const ClusterResponse& cluster) {
@@ -107,15 +124,19 @@ Subject partitionsOf(const ClusterResponse& cluster) {
   subject.addWarning(partitionCountWarning(cluster));
   subject.addWarning(rollbackWarning(cluster));
   subject.findings = applicationFindings(cluster);
+  addCopyWaits(cluster, subject);
+  const bool isExplained = std::ranges::any_of(cluster.copyWaits, &CopyWaitResponse::isProblem);
   if (!cluster.massFailure.empty()) subject.findings.push_back(cluster.massFailure);
   if (!cluster.awaited.empty())
     subject.findings.push_back("some partitions wait for " + allOf(cluster.awaited) + ", which alone " +
                                (cluster.awaited.size() == 1 ? "has" : "have") + " all their writes" +
                                helpForAwaited(cluster));
   else if (cluster.offline > cluster.withoutWhole)
-    subject.findings.push_back(
-        count(cluster.offline - cluster.withoutWhole, "partition") + " without a live owner" +
-        (hasFailedService(cluster) ? becauseOfService(cluster) : ": start the nodes that are down"));
+    subject.findings.push_back(count(cluster.offline - cluster.withoutWhole, "partition") +
+                               " without a live owner" +
+                               (hasFailedService(cluster) ? becauseOfService(cluster)
+                                : isExplained ? ": see the finding on " + cluster.copyWaits.front().node
+                                              : ": start the nodes that are down"));
   if (cluster.withFewCopies > 0)
     subject.findings.push_back(count(cluster.withFewCopies, "partition") + " with too few live copies" +
                                helpForCopies(cluster));
@@ -123,7 +144,10 @@ Subject partitionsOf(const ClusterResponse& cluster) {
     subject.findings.push_back("a rebalance is paused: run clusterkit rebalance resume");
   for (std::string& finding : zoneFindings(cluster)) subject.findings.push_back(std::move(finding));
   // Uneven primaries are then only a consequence.
-  if (hooksBlockCopies(cluster) || (hasFailedService(cluster) && lacksCopies(cluster))) return subject;
+  const bool isCopying = std::ranges::any_of(cluster.copyWaits, &CopyWaitResponse::isCopying);
+  if (isExplained || isCopying || hooksBlockCopies(cluster) ||
+      (hasFailedService(cluster) && lacksCopies(cluster)))
+    return subject;
   for (std::string& finding : findingsOn(cluster.evenness)) subject.findings.push_back(std::move(finding));
   return subject;
 }

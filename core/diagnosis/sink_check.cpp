@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cluster/model/data_hooks.hpp"
 #include "diagnosis/application_check.hpp"
 
 namespace clusterkit::diagnosis {
@@ -76,19 +77,17 @@ std::string failuresOf(const std::string& hook, const FailedPartitions& failed) 
   std::string text = hook + " has failed for ";
   for (std::size_t i = 0; i < named; ++i) text += (i == 0 ? "" : ", ") + failed.named[i];
   if (failed.count > named) text += " and " + std::to_string(failed.count - named) + " more";
-  return text +
-         ", so the node may lack data: see the program's log; if other owners have the data, restart it to "
-         "copy again";
+  if (!failed.errors.empty() && !failed.errors.front().empty()) text += " (" + failed.errors.front() + ")";
+  return text + ", so the node may lack data: see the program's log, and fix the cause";
 }
 
-// Programs only cause warnings, because their supervisors restart them. Returns true if this one is healthy.
+// Programs cause only warnings here, and the subject "partitions" fails if data waits for one. Returns true if this one is healthy.
 bool checkProgram(const ProgramResponse& program, const NodeResponse& node, Subject& subject) {
   const std::string name = "program " + program.name + " of " + node.id;
   if (program.state == ProgramState::Down)
-    subject.addWarning(
-        name + " does not report: start it, or see its log; can-stop waits for it for up to a minute");
+    subject.addWarning(name + " does not report: start it, or see its log");
   if (program.state == ProgramState::Stuck)
-    subject.addWarning(name + " has finished no hook for a minute, so nothing waits for it: see its log");
+    subject.addWarning(name + " has finished no hook for a minute: see its log");
   subject.addWarning(failuresOf("the hook in " + name, program.failed));
   return program.state == ProgramState::Running && program.failed.count == 0;
 }
@@ -112,7 +111,9 @@ Subject sinksOf(const ClusterResponse& cluster) {
     }
     for (const SinkAnswer& sink : node.sinks) {
       restarts += sink.restarts;
-      subject.addWarning(failuresOf("the hook in the program that embeds " + node.id, sink.failed));
+      subject.addWarning(failuresOf(sink.name == kCallbacks ? "the hook in the program that embeds " + node.id
+                                                            : "sink " + sink.name + " of " + node.id,
+                                    sink.failed));
       const std::size_t before = subject.findings.size();
       for (const std::string& problem : {deliveryProblemOf(sink), lossOf(sink), absenceOf(sink, cluster)})
         if (!problem.empty()) subject.findings.push_back("sink " + sink.name + " of " + node.id + problem);

@@ -145,18 +145,18 @@ struct CallbackSink::Calls {
   std::recursive_mutex inNode;
   const void* destroyedNode = nullptr;  // `inNode` guards it.
   static inline thread_local Calls* ofThisThread = nullptr;
-  std::uint64_t throws = 0;  // Only the delivery thread uses it.
+  std::optional<std::string> thrown;  // Only the delivery thread uses it.
 
-  // Returns true if a hook has thrown.
-  bool call(const OutgoingEvent& event, bool outdated) {
-    const std::uint64_t throwsBefore = throws;
+  // Returns what a hook has thrown, if one has.
+  std::optional<std::string> call(const OutgoingEvent& event, bool outdated) {
+    thrown.reset();
     if (hooks.onEvent) guarded(event, [&] { hooks.onEvent(common<NodeEvent>(event)); });
     if (!outdated) callHookOfType(event);
     if (const auto* change = std::get_if<ValueChange>(&event.event->body); change && !dataHooks.empty()) {
       const DataChangedEvent told = dataChanged(event, *change);
       for (const DataHook& hook : dataHooks) guarded(event, [&] { hook(told); });
     }
-    return throws != throwsBefore;
+    return thrown;
   }
 
   void callHookOfType(const OutgoingEvent& event) {
@@ -183,7 +183,7 @@ struct CallbackSink::Calls {
     hookEnded.notify_all();
   }
   void report(const OutgoingEvent& event, const char* what) {
-    ++throws;
+    thrown = what;
     const std::lock_guard lock(mutex);
     if (over) return;
     exceptions.add(1);
@@ -192,16 +192,14 @@ struct CallbackSink::Calls {
   }
 };
 
-CallbackSink::CallbackSink(Hooks hooks, std::vector<DataHook> dataHooks, NodeId self,
-                           QuorumHealth::StateSource state, EventLoop& loop, Log& log, MetricsSink& metrics)
+CallbackSink::CallbackSink(Hooks hooks, std::vector<DataHook> dataHooks, QuorumHealth::StateSource state,
+                           EventLoop& loop, Log& log, MetricsSink& metrics)
     : loop_(loop),
       calls_(
           std::make_shared<Calls>(std::move(hooks), std::move(dataHooks), log,
                                   metrics.counter("clusterkit_callback_exceptions_total",
                                                   "Hooks of the embedding program that have thrown.", {}))),
-      state_(std::move(state)),
-      health_(state_),
-      failures_(std::move(self)),
+      health_(std::move(state)),
       threads_(loop, 1) {}
 
 CallbackSink::~CallbackSink() {
@@ -212,22 +210,13 @@ CallbackSink::~CallbackSink() {
 void CallbackSink::deliver(OutgoingEvent event, Answered answered) {
   const bool outdated = health_.isOutdated(event);
   std::optional<OutgoingEvent> health = health_.after(event, loop_.wall());
-  const auto threw = std::make_shared<bool>(false);
-  auto noteResult = lifetime_.guard([this, threw, delivered = event.event] {
-    const auto* change = delivered ? std::get_if<PartitionChange>(&delivered->body) : nullptr;
-    if (change != nullptr) *threw ? failures_.onThrow(*change) : failures_.onSuccess(*change, state_());
-  });
   threads_.run(
-      [calls = calls_, event = std::move(event), outdated, health = std::move(health),
-       threw]() -> SinkAnswer {
-        if (!event.local) *threw = calls->call(event, outdated);
+      [calls = calls_, event = std::move(event), outdated, health = std::move(health)] {
+        const std::optional<std::string> thrown = event.local ? std::nullopt : calls->call(event, outdated);
         if (health) calls->callHookOfType(*health);
-        return {};
+        return SinkAnswer{.text = thrown.value_or(""), .threw = thrown.has_value()};
       },
-      [noteResult = std::move(noteResult), answered = std::move(answered)](SinkAnswer answer) mutable {
-        if (answer.status == Status::Ok) noteResult();
-        answered(std::move(answer));
-      });
+      std::move(answered));
 }
 
 void CallbackSink::awaitHooks(const void* node) {

@@ -9,7 +9,6 @@
 #include "base/lifetime.hpp"
 #include "events/cursor_store.hpp"
 #include "events/delivery_threads.hpp"
-#include "events/programs/hook_failures.hpp"
 #include "events/quorum_health.hpp"
 #include "runtime/log.hpp"
 #include "runtime/metrics.hpp"
@@ -18,13 +17,12 @@ namespace clusterkit {
 
 class CallbackSink final : public SinkPort {
  public:
-  CallbackSink(Hooks hooks, std::vector<DataHook> dataHooks, NodeId self, QuorumHealth::StateSource state,
-               EventLoop& loop, Log& log, MetricsSink& metrics);
+  CallbackSink(Hooks hooks, std::vector<DataHook> dataHooks, QuorumHealth::StateSource state, EventLoop& loop,
+               Log& log, MetricsSink& metrics);
   ~CallbackSink() override;
 
   void deliver(OutgoingEvent event, Answered answered) override;
   void stop(MonotonicTime deadline, Task done) override;
-  FailedPartitions failedPartitions() const override { return failures_.list(); }
   // Waits up to 5 s for a hook that still runs, because `node` is about to be destroyed. No hook is called
   // afterwards. [any]
   void awaitHooks(const void* node);
@@ -37,9 +35,7 @@ class CallbackSink final : public SinkPort {
 
   EventLoop& loop_;
   std::shared_ptr<Calls> calls_;
-  const QuorumHealth::StateSource state_;
   QuorumHealth health_;
-  HookFailures failures_;
   DeliveryThreads threads_;
   Lifetime lifetime_;
 };

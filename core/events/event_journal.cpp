@@ -33,7 +33,8 @@ std::unique_ptr<RunningSink> EventJournal::makeSink(NewSink& sink) {
                         std::move(sink.crashes),
                         backlogOf(sink.rules.name),
                         [this] { return static_cast<bool>(parts_.coordinator.membership()->leader); },
-                        parts_.nodeId};
+                        parts_.nodeId,
+                        parts_.onHookProgress};
   return std::make_unique<HookSink>(std::move(sink.rules), std::move(parts), std::move(sink.port),
                                     std::move(sink.cursors), parts_.self);
 }
@@ -243,6 +244,14 @@ SinkStatus EventJournal::statusOf(const Entry& entry) const {
   SinkStatus status = entry.sink->status();
   describe(status, entry.plugin, entry.scope);
   return status;
+}
+
+std::vector<HookRun> EventJournal::hookRuns() const {
+  std::vector<HookRun> out;
+  for (const Entry& entry : sinks_)
+    if (const HookSink* sink = entry.sink->ofEvents())
+      if (auto run = sink->hookRun()) out.push_back(*std::move(run));
+  return out;
 }
 
 std::vector<SinkProgress> EventJournal::progress() const {

@@ -26,6 +26,7 @@ class EventJournal final : public ClusterObserver {
     // Creates the backlog of a sink. If this is empty or returns null, the sink has none.
     std::function<std::shared_ptr<SinkBacklog>(const std::string& sink)> makeBacklog = {};
     std::string nodeId = {};
+    std::function<void()> onHookProgress = {};  // It is called whenever hookRuns() may have changed.
   };
   struct Plugin {
     std::string id, version, file;
@@ -56,6 +57,8 @@ class EventJournal final : public ClusterObserver {
   std::vector<SinkStatus> statuses() const;
   // Returns the progress of the sinks that a rebalance waits for, or whose copies it must not rely on.
   std::vector<SinkProgress> progress() const;
+  // Returns the sinks that are data hooks.
+  std::vector<HookRun> hookRuns() const;
   // Each answers, once it is saved, with the sink's new status; NotFound for an unknown name. `by`: who asks.
   void pause(std::string_view sink, HookSink::Answered answered, const std::string& by = {});
   void resume(std::string_view sink, HookSink::Answered answered, const std::string& by = {});

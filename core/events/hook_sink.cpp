@@ -59,6 +59,7 @@ HookSink::HookSink(SinkRules rules, Parts parts, std::unique_ptr<SinkPort> port,
 void HookSink::onState(const ClusterState& state) {
   if (state_ == nullptr && phase_ == Phase::Loading && state.exists()) addedAt_ = state.nextEvent;
   state_ = &state;
+  failures_.onState(state);
   if (phase_ == Phase::WaitingForStart) awaitStart();
   if (phase_ == Phase::Running)
     if (const auto foreign = cursors_->setByOthers(saves_.newestGeneration())) adopt(*foreign);
@@ -141,6 +142,7 @@ void HookSink::awaitStart() {
 void HookSink::pump() {
   deliverDue();
   measure();
+  if (rules_.movesData && parts_.onProgress) parts_.onProgress();
 }
 
 // Of a sink that is paused or failed too, since its events wait. In standby another node serves it.
@@ -183,7 +185,8 @@ void HookSink::deliverDue() {
 
 void HookSink::deliver(Delivery delivery) {
   const MonotonicTime now = parts_.loop.now();
-  const MonotonicTime deadline = now + rules_.timeout;
+  const MonotonicTime deadline = now + timeoutFor(*delivery.event);
+  if (const auto* gap = std::get_if<Gap>(&delivery.event->body)) missed_ = std::max(missed_, gap->to);
   underWay_.emplace(delivery.id, UnderWay{delivery.event, delivery.attempt, deadline});
   reportIfGap(delivery);
   const CrashHold::Verdict* crash = crashHold_.skipped(delivery.event->seq);
@@ -214,7 +217,10 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
   const EventSeq seq = was.event->seq;
   if (parts_.crashes) parts_.crashes->ended(seq);
   if (answer.death == SinkAnswer::Death::None && answer.status != Status::Again) suspects_.dismiss(seq);
-  if (answer.status == Status::Ok) return done(id, Ending::Taken);
+  if (answer.status == Status::Ok) {
+    noteCall(*was.event, answer);
+    return done(id, Ending::Taken);
+  }
   // What did not end well while the node stops, or after it has stepped down, is not over: it is delivered
   // again by the next run, or by the next leader.
   if (phase_ != Phase::Running) return schedule_.retry(id, parts_.loop.now(), {});
@@ -226,6 +232,7 @@ void HookSink::answered(DeliveryId id, SinkAnswer answer) {
   }
   const bool hopeless = isLethal(*was.event, answer) || !answer.mayRetry() || abandoned_ == seq;
   lastError_ = answer.text.empty() ? std::string(clusterkit::name(answer.status)) : answer.text;
+  if (isTrackedOrder(*was.event)) return passFailedOrder(id, was, answer);
   if (hopeless) return giveUp(id, was, answer);
   // A hook whose filter omits gaps may be unable to handle one, so that of a rejoin must not stall it.
   // A gap that is already postponed stays so when the filter changes, because the cursor has passed it.
@@ -260,6 +267,7 @@ bool HookSink::isLethal(const ClusterEvent& event, SinkAnswer& answer) {
 
 void HookSink::giveUp(DeliveryId id, const UnderWay& was, const SinkAnswer& answer) {
   suspects_.dismiss(was.event->seq);
+  noteCall(*was.event, answer);
   const bool isLoss = !isFirstGap(*was.event), keeps = isLoss && rules_.deadLetter;
   if (isLoss) statistics_.addGivenUp();
   parts_.log.error("sink_gave_up", {{"sink", rules_.name},

@@ -27,6 +27,7 @@
 #include "events/delivery_schedule.hpp"
 #include "events/leader_watch.hpp"
 #include "events/notice_queue.hpp"
+#include "events/programs/hook_failures.hpp"
 #include "events/running_sink.hpp"
 #include "events/sink_port.hpp"
 #include "events/sink_statistics.hpp"
@@ -50,6 +51,7 @@ class HookSink final : public RunningSink {
     std::shared_ptr<SinkBacklog> backlog = {};  // null: what the state drops is lost
     std::function<bool()> knowsLeader = {};     // setActive() is called whenever its result changes
     std::string nodeId = {};
+    std::function<void()> onProgress = {};  // It is called often, and whenever hookRun() may have changed.
   };
 
   // Throws PluginError when the port does not start.
@@ -86,6 +88,8 @@ class HookSink final : public RunningSink {
   // Returns nothing if a rebalance need not wait for this sink: it takes no partition events, is paused, has
   // failed, or is served by another node.
   std::optional<SinkProgress> progress() const;
+  // Returns nothing unless the sink is a data hook.
+  std::optional<HookRun> hookRun() const;
   // Returns true if the sink gets the partition_change events that tell its own node to copy.
   bool takesOwnOrders() const;
   // Returns the cursor with which the sink will begin if it has none of its own.
@@ -126,7 +130,14 @@ class HookSink final : public RunningSink {
   std::shared_ptr<const std::string> jsonOf(const ClusterEvent& event) const;
   bool takesBatchFrom(const ClusterEvent& first) const;
   void deliverBatch(Delivery first, MonotonicTime deadline);
-  void batchAnswered(const std::vector<DeliveryId>& ids, SinkAnswer answer, Duration took);
+  using Batch = std::vector<std::shared_ptr<const ClusterEvent>>;
+  void batchAnswered(const std::vector<DeliveryId>& ids, const Batch& batch, SinkAnswer answer,
+                     Duration took);
+  // hook_sink_orders.cpp has the next four.
+  bool isTrackedOrder(const ClusterEvent& event) const;
+  Duration timeoutFor(const ClusterEvent& event) const;
+  void noteCall(const ClusterEvent& event, const SinkAnswer& answer);
+  void passFailedOrder(DeliveryId id, const UnderWay& was, const SinkAnswer& answer);
   void watchQuorum();
   void loseQuorum();
   void announceStart();
@@ -188,6 +199,9 @@ class HookSink final : public RunningSink {
   BatchSize batchSize_{rules_.timeout};
   EventSeq replayEnd_;  // The sink had come this far when an operator moved it back.
   EventSeq abandoned_;  // An operator has skipped this event while it was being retried.
+  HookFailures failures_{parts_.nodeId};
+  EventSeq missed_;                         // See HookRun::missed.
+  Duration orderTimeout_ = rules_.timeout;  // It doubles whenever a tracked order exceeds it.
   LeaderWatch leaderWatch_;
   Suspects suspects_;
   CrashHold crashHold_;

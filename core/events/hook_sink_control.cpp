@@ -156,9 +156,9 @@ std::optional<SinkProgress> HookSink::progress() const {
                       .idle = idle,
                       .acknowledged = statistics_.delivered(),
                       .timeout = rules_.timeout,
-                      .copiesNothing = !mayBeCopying(),
+                      .copiesNothing = !mayBeCopying() || (rules_.movesData && state_->tracksCopies),
                       .unfiltered = rules_.delivery.types.empty() && !rules_.embedded,
-                      .hasFailedCopies = port_ && port_->failedPartitions().count > 0};
+                      .hasFailedCopies = !failures_.all().errors.empty()};
 }
 
 SinkStatus HookSink::status() const {
@@ -187,7 +187,7 @@ SinkStatus HookSink::status() const {
   out.cannotStart = port_ && !port_->startError().empty();
   if (out.cannotStart) out.lastError = port_->startError();
   if (port_) out.process = port_->process();
-  if (port_) out.failed = port_->failedPartitions();
+  out.failed = failures_.list();
   if (out.process && phase_ != Phase::Failed && isRestarting()) {
     out.state = toString(SinkState::Restarting);
     out.lastError = out.process->lastEnd;

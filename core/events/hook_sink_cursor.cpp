@@ -63,6 +63,7 @@ void HookSink::moveSchedule(const SinkCursor& cursor) {
   if (phase_ == Phase::Running) replayEnd_ = std::max(replayEnd_, schedule_.delivered());
   abandoned_ = {};
   gapDue_ = false;
+  missed_ = cursor.above.empty() ? cursor.delivered : cursor.above.back();
   schedule_.moveTo(cursor);
   judge();
 }

@@ -26,6 +26,7 @@ struct SinkAnswer {
   enum class Death : std::uint8_t { None, Alone, Shared };
   Death death = Death::None;
   std::uint64_t done = 0;  // In a batch that has failed, this many events were delivered first.
+  bool threw = false;      // A hook of the embedding program has thrown `text`, which counts as a delivery.
 
   // Worth another attempt. What is neither done nor this is given up at once.
   bool mayRetry() const {
@@ -73,8 +74,6 @@ class SinkPort {
   virtual std::optional<SinkProcessStatus> process() const { return std::nullopt; }
   virtual std::string startError() const { return {}; }  // Returns why the plugin has not started yet.
   virtual void onChange(std::function<void()> /*changed*/) {}
-  // Only the hooks of an embedding program have any, because their exceptions count as deliveries.
-  virtual FailedPartitions failedPartitions() const { return {}; }
 };
 
 }  // namespace clusterkit

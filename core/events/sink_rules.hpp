@@ -42,8 +42,10 @@ struct SinkRules {
   SinkStart start = SinkStart::New;  // of a sink without a cursor
   bool deadLetter = true;            // keep what was given up; false: only log it
   bool embedded = false;             // These are the hooks of an embedding program, which have no section.
-  // It is set for the hooks of an embedding program if none of them receives partition_change.
+  // It is set for a sink that only listens, and for an embedding program without a hook for partition_change.
   bool ignoresPartitionChanges = false;
+
+  bool movesData = false;  // It is a data hook (cluster/model/data_hooks.hpp).
 
   bool copies() const { return delivery.types.contains(kCopyCall); }
 };

@@ -1,5 +1,7 @@
 #include "explain/copy_hooks.hpp"
 
+#include <cctype>
+
 namespace clusterkit::explain {
 
 std::optional<Wait> waitForFirstHook(const ClusterState& state) {
@@ -7,6 +9,16 @@ std::optional<Wait> waitForFirstHook(const ClusterState& state) {
   return Wait{
       "With handoff = safe the application copies the data, but no copy hook or ShardedStore is running.",
       std::nullopt, "Run clusterkit check to see what is missing (docs/develop/shard.md)."};
+}
+
+Wait waitForCopy(const CopyWait& wait) {
+  const auto sentence = [](std::string text) {
+    text.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(text.front())));
+    return text + ".";
+  };
+  // A sentence that begins with a node's ID must not change it.
+  return {wait.reason.starts_with("the ") ? sentence(wait.reason) : wait.reason + ".", std::nullopt,
+          sentence(wait.remedy)};
 }
 
 Wait waitForHook(const ClusterState& state, MemberId node, const std::string& task,

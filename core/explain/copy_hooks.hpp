@@ -2,6 +2,7 @@
 // the command that does. The functions are pure.
 #pragma once
 
+#include "cluster/model/copy_waits.hpp"
 #include "explain/explanation.hpp"
 
 namespace clusterkit::explain {
@@ -15,5 +16,8 @@ Wait waitForHook(const ClusterState& state, MemberId node, const std::string& ta
 
 // Returns a sentence on data that the servers of `nodes` do not drop. Both arguments are formatted lists.
 std::string describeKeptData(const std::string& nodes, const std::string& partitions);
+
+// Returns the wait of a data hook's copies in whole sentences.
+Wait waitForCopy(const CopyWait& wait);
 
 }  // namespace clusterkit::explain

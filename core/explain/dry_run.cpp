@@ -8,6 +8,8 @@
 #include "cluster/apply/apply.hpp"
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_moves.hpp"
+#include "cluster/apply/apply_tracking.hpp"
+#include "cluster/apply/tracking/tracked_changes.hpp"
 #include "explain/forecast.hpp"
 
 namespace clusterkit::explain {
@@ -135,18 +137,20 @@ void DryRun::noticeDeaths() {
   }
 }
 
-// The status is set directly, because a registration could exceed a quota or take another server's address.
+// The new node is assumed to run the application. That is set directly, because a registration could exceed a quota or take another server's address.
 Outcome DryRun::addNode(const NodeSpec& spec) {
   Outcome outcome = apply(AddNode{spec});
   bool anyHasService = false;
   for (const auto& entry : state_.nodes) anyHasService |= entry.value->application != ApplicationStatus::None;
-  if (!outcome.applied() || !anyHasService) return outcome;
+  if (!outcome.applied() || (!anyHasService && !state_.tracksCopies)) return outcome;
   const auto node = std::make_shared<NodeRecord>(*state_.findNode(spec.member));
-  node->application = ApplicationStatus::Passing;
+  if (anyHasService) node->application = ApplicationStatus::Passing;
+  if (state_.tracksCopies) node->dataHooks = {{"(planned)", {1}}};
   std::vector<EventBody> discardedEvents;
   state_.appliedIndex = LogIndex(state_.appliedIndex.value + 1);
   ApplyStep step{state_, state_.appliedIndex, state_.appliedTerm, state_.lastStamp, discardedEvents};
   putNode(step, node);
+  followDataHooks(step);
   controller_->onState(state_, now_);
   return outcome;
 }
@@ -181,6 +185,16 @@ bool DryRun::finishCopies() {
           changes.of(copies.partition).report(copier.member, copier.order);
     }
     changes.commit();
+  } else if (before.tracksCopies) {
+    TrackedChanges changes(step);
+    for (const auto& entry : before.copies) {
+      TrackedCopies& copies = changes.of(entry.value.partition);
+      for (const auto* orders : {&entry.value.copying, &entry.value.filling})
+        for (const FillingOwner& copier : *orders) copies.copied(copier.member, copier.order);
+      copies.settled(before.appliedIndex);
+    }
+    changes.commit();
+    completeIfDone(step);
   } else if (!before.handoffs.empty()) {
     std::vector<Handoff> done;
     for (const auto& entry : before.handoffs) done.emplace_back(entry.value).waiting.clear();

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include "cluster/model/command.hpp"
+#include "cluster/model/copy_waits.hpp"
 #include "controller/members/voter_balance.hpp"
 #include "explain/copy_hooks.hpp"
 #include "explain/explanation.hpp"
@@ -157,6 +158,10 @@ class NodeExplainer {
   }
 
   void addCopying() {
+    for (const CopyWait& wait : copyWaits(state_))
+      if (wait.node == member_ || state_.findNode(member_)->drainRequested)
+        out_.waiting.push_back(waitForCopy(wait));
+    if (state_.tracksCopies) return;
     std::vector<PartitionId> awaited, only;
     std::optional<WallTime> since;
     for (const auto& entry : state_.handoffs) {

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <set>
 
+#include "cluster/model/copy_waits.hpp"
 #include "explain/copy_hooks.hpp"
 #include "explain/explanation.hpp"
 #include "explain/forecast.hpp"
@@ -43,6 +44,7 @@ class PartitionExplainer {
       out_.waiting.push_back(*std::move(hook));
     addOwners();
     if (isSafe(state_)) addCopies();
+    for (const CopyWait& wait : copyWaits(state_, partition_)) out_.waiting.push_back(waitForCopy(wait));
     addHandoff();
     addMove();
     addPin();
@@ -70,7 +72,7 @@ class PartitionExplainer {
     if (owners_.size() > 1)
       text += (owners_.size() == 2 ? " and the replica " : " and the replicas ") +
               listOf(state_, owners_.subspan(1));
-    if (live < state_.facts->replicationFactor)
+    if (live < healthyCopies(state_))
       text += "; it has " + std::to_string(live) + " of " + std::to_string(state_.facts->replicationFactor) +
               " live copies";
     return text + (state_.findHandoff(partition_) != nullptr ? "; a handoff is in progress." : ".");
@@ -144,7 +146,7 @@ class PartitionExplainer {
       if (node.drainRequested)
         out_.reasons.push_back(node.spec.id + " is being drained, and gives its copy away.");
     }
-    const std::size_t wanted = state_.facts->replicationFactor, nodes = forecast_.nodesThatMayOwn();
+    const std::size_t wanted = healthyCopies(state_), nodes = forecast_.nodesThatMayOwn();
     if (owners_.size() >= wanted || nodes >= wanted) return;
     out_.waiting.push_back({"The cluster needs " + copiesInWords(wanted) + ", and has " +
                                 countOf(nodes, "node") + " that may own partitions.",
@@ -223,7 +225,12 @@ class PartitionExplainer {
     if (handoff == nullptr) return;
     const std::string waiting = listOf(state_, handoff->waiting);
     const std::string move = "In " + runningRebalance() + ", " + moveInWords(handoff->target);
-    if (isSafe(state_)) {
+    if (state_.tracksCopies && handoff->waiting.empty()) {
+      out_.waiting.push_back(
+          {move + ". The old owners stay until all nodes know the new primary.", handoff->startedAt});
+      return;
+    }
+    if (isSafe(state_) || state_.tracksCopies) {
       out_.waiting.push_back(
           {move + ". That waits for a complete copy on " + waiting + ".", handoff->startedAt});
       return;

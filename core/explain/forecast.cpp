@@ -8,6 +8,7 @@
 #include "controller/cancellation.hpp"
 #include "controller/placement_view.hpp"
 #include "controller/primaries/primary_return.hpp"
+#include "controller/rebalancer.hpp"
 #include "explain/past.hpp"
 #include "explain/sentences.hpp"
 #include "facade/cluster_health.hpp"
@@ -71,8 +72,9 @@ Forecast::Forecast(const Situation& situation)
   }
   const PlacementStrategy* strategy = findPlacementStrategy(state_.facts->strategy);
   if (strategy == nullptr || state_.rebalance) return;
-  plan_ = *situation.plans({state_.partitions, strategy, state_.facts->replicationFactor, nodes_, serving,
-                            zonePriorityOf(state_)});
+  plan_ = *situation.plans({AssignedMap().update(state_), strategy, state_.facts->replicationFactor, nodes_,
+                            serving, zonePriorityOf(state_)});
+  if (recordsHooks(state_)) plan_ = withoutWaiting(state_, plan_);
   std::erase_if(plan_.moves, [this](const Move& move) {
     return move.to.empty() ||
            (tracksStores(state_) && !move.from.empty() && state_.copiesOf(move.partition).whole().empty());

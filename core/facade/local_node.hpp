@@ -166,6 +166,13 @@ class LocalNode {
   // Returns how far the state may lag behind the cluster, or nullopt if that is unknown; see StateAge::age().
   // This is cheap enough to call for every request, and makes the node confirm its state more often.
   virtual std::optional<Duration> stateAge(std::optional<Epoch> /*shown*/) const { return node().age(); }
+  // Returns whether this node has its primary lease. Call it before reading the state. This function and the
+  // next cost as much as stateAge(), and have its effect.
+  virtual bool holdsLease() const = 0;
+  // Returns the time that is left of the leases in the state at this index; see LeaseClock::endFor().
+  virtual Duration leaseLeft(LogIndex shown) const = 0;
+  // Returns node().id and node().member without the cost of the rest.
+  virtual std::pair<std::string_view, MemberId> identity() const = 0;
   // Returns nullopt if the size of the disk is not known.
   virtual std::optional<DiskRoom> disk() const = 0;
   virtual std::vector<PluginView> plugins() const = 0;

@@ -14,9 +14,9 @@ namespace clusterkit::facade {
 class ProgramApi {
  public:
   virtual ~ProgramApi() = default;
-  // The result is false if the report is from a new run, and the node has kMaxPrograms runs already.
-  virtual void reportProgram(ProgramReport report, Callback<bool> done) = 0;
-  // The result is true if this was the program's last run. A run that is not known is no failure.
+  virtual void reportProgram(ProgramReport report, Callback<ProgramGrant> done) = 0;
+  // The result is true if this was the program's last run. A run that is not known is no failure. The callback
+  // waits for up to a second until other owners have taken over the primaries.
   virtual void endProgram(std::string name, std::string run, Callback<bool> done) = 0;
   virtual void listPrograms(Callback<std::vector<ProgramStatus>> done) = 0;
 };

@@ -8,6 +8,7 @@
 #include "datadir/old_copy_mark.hpp"
 #include "net/named_key.hpp"
 #include "node/settings_view.hpp"
+#include "os/alarm.hpp"
 
 namespace clusterkit {
 
@@ -36,6 +37,7 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
   status_.expose(exposure());
   status_.setDeclinesVote(self_.declinesVote);
   status_.onOldCopy([this] { markOldCopy(); });
+  duties_.readLagFrom([this] { return status_.lease().isLagging(bootNow()); });
   duties_.onNews([this](const NodeConditions& news) {
     status_.notice([&](StatusTracker::Notices& notices) { notices.news = news; });
   });

@@ -3,10 +3,13 @@
 #include <sstream>
 #include <utility>
 
+#include "cluster/model/copy_waits.hpp"
+
 namespace clusterkit {
 namespace {
 
 constexpr Duration kProgramSaveRetry = std::chrono::seconds(30);
+constexpr Duration kMaxOwnPause = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -22,10 +25,13 @@ void Programs::load(Task done) {
       }));
 }
 
-// No timer is needed, because the leader asks for the progress regularly. Returns the present time.
+// The agent asks for the runs several times a second, so a longer pause means that the node itself has not run.
+// Returns the present time.
 MonotonicTime Programs::expire() {
   const MonotonicTime now = base_.loop.now();
-  for (const std::string& name : table_.expire(now)) base_.log.warn("program_silent", {{"program", name}});
+  if (now - std::exchange(expiredAt_, now) > kMaxOwnPause) table_.forgive(now);
+  for (const std::string& name : table_.expire(now, programLeaseFor(lease_.duration())))
+    base_.log.warn("program_silent", {{"program", name}});
   save();
   return now;
 }
@@ -46,17 +52,24 @@ void Programs::save() {
 }
 
 std::vector<SinkProgress> Programs::progress() {
-  return table_.progress(base_.coordinator.current(), expire());
+  return table_.progress(base_.coordinator.current(), base_.coordinator.self(), expire());
 }
 
-void Programs::reportProgram(ProgramReport report, facade::Callback<bool> done) {
+std::vector<HookRun> Programs::hookRuns() {
+  expire();
+  return table_.runs();
+}
+
+void Programs::reportProgram(ProgramReport report, facade::Callback<ProgramGrant> done) {
   base_.loop.post(lifetime_.guard([this, report = std::move(report), done = std::move(done)] {
     const ProgramTable::Admission admission = table_.report(report, expire());
     if (admission == ProgramTable::Admission::Connected) {
       base_.log.info("program_connected", {{"program", report.program}});
       save();
     }
-    done(admission != ProgramTable::Admission::TooMany);
+    done(admission == ProgramTable::Admission::TooMany
+             ? ProgramGrant{.isAccepted = false}
+             : agent_.grantFor(hookNameOfProgram(report.program), report.run));
   }));
 }
 
@@ -64,14 +77,17 @@ void Programs::endProgram(std::string name, std::string run, facade::Callback<bo
   base_.loop.post(
       lifetime_.guard([this, name = std::move(name), run = std::move(run), done = std::move(done)] {
         const bool wasLast = table_.end(name, run, expire());
-        if (wasLast) base_.log.info("program_stopped", {{"program", name}});
-        done(wasLast);
+        agent_.wake();
+        if (!wasLast) return done(false);
+        base_.log.info("program_stopped", {{"program", name}});
+        agent_.signOff(hookNameOfProgram(name), [done] { done(true); });
       }));
 }
 
 void Programs::listPrograms(facade::Callback<std::vector<ProgramStatus>> done) {
-  base_.loop.post(lifetime_.guard(
-      [this, done = std::move(done)] { done(table_.statuses(base_.coordinator.current(), expire())); }));
+  base_.loop.post(lifetime_.guard([this, done = std::move(done)] {
+    done(table_.statuses(base_.coordinator.current(), base_.coordinator.self(), expire()));
+  }));
 }
 
 }  // namespace clusterkit

@@ -96,13 +96,29 @@ void RunningNode::assemble() {
                takeReload(prepared, std::move(done));
              }};
   reload_ = std::make_unique<Reload>(base_.loop, base_.workers, base_.log, reloadTurns_, std::move(steps));
+  assembleHooks();
+}
+
+void RunningNode::assembleHooks() {
+  const Identity& identity = startup_.identity();
+  const LeaseClock& lease = member_->status().lease();
+  const auto runs = [this] {
+    std::vector<HookRun> all = sinks_.hookRuns();
+    std::ranges::move(programs_->hookRuns(), std::back_inserter(all));
+    return all;
+  };
+  copyAgent_ = std::make_unique<CopyAgent>(CopyAgent::Parts{
+      base_.loop, base_.log, base_.coordinator, {identity.member, identity.boot}, runs, [&lease] {
+        return programLeaseFor(lease.duration());
+      }});
+  programs_ = std::make_unique<Programs>(base_, startup_.stack().store(), *copyAgent_, lease);
   try {
     sinks_.start({identity.member, identity.boot}, reloadTurns_, extras_.source.readSink,
-                 std::move(extras_.hooks), std::move(extras_.dataHooks));
+                 std::move(extras_.hooks), std::move(extras_.dataHooks), [this] { copyAgent_->wake(); });
   } catch (const PluginError& error) {
+    copyAgent_->stop();
     return base_.fail(kExitPlugin, error.what());
   }
-  programs_ = std::make_unique<Programs>(base_, startup_.stack().store());
   member_->duties().readSinksFrom([this] {
     std::vector<SinkProgress> all = sinks_.progress();
     std::ranges::move(programs_->progress(), std::back_inserter(all));

@@ -70,6 +70,8 @@ class RunningNode {
   // Returns true while the leader is about to give votes or missing replicas to nodes that have joined. Until
   // then, the cluster may not survive the stop of one node. [any]
   bool isAbsorbingJoins() const;
+  // [any] See CopyAgent::mayCallbacksServe(). The node must have started.
+  bool mayCallbacksServe() const { return copyAgent_->mayCallbacksServe(); }
 
   EventLoop& loop() { return base_.loop; }
   Log& log() { return base_.log; }
@@ -83,6 +85,7 @@ class RunningNode {
  private:
   void open(std::function<void()> then);
   void assemble();
+  void assembleHooks();
   void announceStart(const char* manner);
   void announceWhenReady(Duration pause);
   Reload::Prepared prepareReload();
@@ -107,6 +110,7 @@ class RunningNode {
   // Made on the loop, once the node knows who it is:
   std::unique_ptr<LocalMember> member_;
   std::unique_ptr<AddressWatch> addressWatch_;
+  std::unique_ptr<CopyAgent> copyAgent_;
   std::unique_ptr<Programs> programs_;
   std::unique_ptr<Reload> reload_;
   std::unique_ptr<ClusterEntry> entry_;

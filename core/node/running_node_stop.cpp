@@ -20,7 +20,8 @@ constexpr Duration kStackStop = 1s;
 // Moves that wait for the application, for a node that is down or for a long delay are ignored.
 bool getsReplicasSoon(const ClusterState& state, std::size_t nodes) {
   const auto& policy = state.rebalancePolicy;
-  if (!policy || policy->handoff != HandoffMode::Immediate || !policy->follow.empty() || policy->delay > 1s)
+  if (!policy || policy->handoff != HandoffMode::Immediate || !policy->follow.empty() || policy->delay > 1s ||
+      state.tracksCopies)
     return false;
   if (state.health.partitionsUnderReplicated == 0 || !state.health.unhealthyNodeIds.empty()) return false;
   const std::size_t wanted = std::min<std::size_t>(nodes, state.facts->replicationFactor);
@@ -90,9 +91,10 @@ void RunningNode::stopOnLoop(std::promise<void>& stopped) {
   departure_ = std::make_unique<Departure>(base_.loop, base_.log, base_.coordinator);
   const auto next = [this, &stopped] { handOver(stopped); };
   if (settings_.node.leaveOnStop)
-    departure_->leave(base_.loop.now() + settings_.node.leaveTimeout, next);
-  else
-    departure_->announceStop(next);
+    return departure_->leave(base_.loop.now() + settings_.node.leaveTimeout, next);
+  // An embedding program stops with its node. The announcement follows this in the log, and is awaited.
+  if (copyAgent_) copyAgent_->signOff(kCallbacks, [] {});
+  departure_->announceStop(next);
 }
 
 // A planned stop costs writes no election: the leader hands over first.
@@ -109,6 +111,7 @@ void RunningNode::handOver(std::promise<void>& stopped) {
 }
 
 void RunningNode::stopSinks(std::promise<void>& stopped) {
+  if (copyAgent_) copyAgent_->stop();
   sinks_.stop(base_.loop.now() + kSinkStop, [this, &stopped] { stopStack(stopped); });
 }
 

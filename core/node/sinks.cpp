@@ -15,8 +15,6 @@
 namespace clusterkit {
 namespace {
 
-constexpr const char* kCallbacks = "(callbacks)";  // No section can have this name.
-
 bool touches(const facade::ReloadView& view, const std::string& section) {
   return std::any_of(view.taken.begin(), view.taken.end(),
                      [&](const facade::ReloadView::Key& key) { return key.key.starts_with(section + "."); });
@@ -133,13 +131,14 @@ EventJournal::NewSink Sinks::probedSink(const SinkSettings& sink, const ChosenPl
 }
 
 void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
-                  std::vector<DataHook> dataHooks) {
+                  std::vector<DataHook> dataHooks, std::function<void()> onHookProgress) {
   roster_ = std::make_unique<SinkRoster>(stack_.store(), base_.coordinator, base_.log, run,
                                          rulesOfSinks(settings_, plugins_));
   removeUnusedBacklogs();
   EventJournal::Parts parts{base_.loop,        base_.workers,    base_.log,    base_.metrics,
                             base_.coordinator, base_.eventLines, deadLetters_, run};
   parts.nodeId = settings_.node.id;
+  parts.onHookProgress = std::move(onHookProgress);
   if (settings_.node.sinkBacklog != 0)
     parts.makeBacklog = [this](const std::string& sink) {
       return std::make_shared<SinkBacklog>(
@@ -161,7 +160,8 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
   ports_.clear();
   if (!hooks.any() && dataHooks.empty()) return;
   SinkRules rules;
-  rules.ignoresPartitionChanges = !hooks.onPartitionChange && !hooks.onEvent;
+  rules.ignoresPartitionChanges = !hooks.movesData || (!hooks.onPartitionChange && !hooks.onEvent);
+  rules.movesData = hooks.movesData && hooks.onPartitionChange;
   rules.name = kCallbacks;
   rules.embedded = true;
   if (hooks.onClusterHealthChange) {
@@ -169,8 +169,8 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
     for (const std::string_view type : eventTypes()) rules.delivery.types.emplace(type);
   }
   const auto state = [this]() -> const ClusterState& { return base_.coordinator.current(); };
-  auto port = std::make_unique<CallbackSink>(std::move(hooks), std::move(dataHooks), settings_.node.id, state,
-                                             base_.loop, base_.log, base_.metrics);
+  auto port = std::make_unique<CallbackSink>(std::move(hooks), std::move(dataHooks), state, base_.loop,
+                                             base_.log, base_.metrics);
   callbacks_ = port.get();
   journal_->add({std::move(rules), {}, std::move(port), std::make_unique<ForgottenCursor>()});
 }

@@ -31,12 +31,13 @@ class Sinks {
         SinkUse use);
 
   // Starts delivery to all sinks. Throws PluginError if a sink cannot start.
-  void start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
-             std::vector<DataHook> dataHooks);
+  void start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks, std::vector<DataHook> dataHooks,
+             std::function<void()> onHookProgress);
   // Returns the API for sinks, which any thread may use. Call it after start().
   facade::SinkApi& api() { return *control_; }
   // Returns the progress of the sinks that a rebalance waits for. Call it after start().
   std::vector<SinkProgress> progress() const { return journal_->progress(); }
+  std::vector<HookRun> hookRuns() const { return journal_->hookRuns(); }
 
   // Creates and probes the sinks that a reload adds or changes, and appends them to `prepared.sinks`. Call it
   // on a worker thread while holding the reload turn. Throws ConfigError or PluginError. An entry of

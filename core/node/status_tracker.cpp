@@ -69,6 +69,8 @@ void StatusTracker::notice(const std::function<void(Notices&)>& change) {
   const std::string problem = present_.problem;
   change(present_);
   if (present_.problem.empty()) present_.problem = problem;
+  const Duration lease = present_.news.primaryLease;
+  lease_.setDuration(lease > Duration() ? lease : kDefaultPrimaryLease);
   notices_.publish(std::make_unique<const Notices>(present_));
   secondCluster_ = !present_.problem.empty();
 }
@@ -118,9 +120,23 @@ void StatusTracker::confirmState(StateAge::Confirmed confirmed) {
   if (!consensusRuns_) return;
   coordinator_.readBarrier(
       loop_.now() + StallDetector::kStallAfter,
-      lifetime_.guard([this, done = std::move(confirmed)](const Result<LogIndex>& result) {
-        if (result.ok()) done(coordinator_.state()->mapEpoch());
+      lifetime_.guard([this, began = bootNow(), done = std::move(confirmed)](const Result<LogIndex>& result) {
+        if (!result.ok()) return;
+        const auto state = coordinator_.state();
+        lease_.confirm(began, *state);
+        done(state->mapEpoch());
       }));
+}
+
+bool StatusTracker::holdsLease() const {
+  age_.age();
+  return lease_.isHeld(bootNow());
+}
+
+Duration StatusTracker::leaseLeft(LogIndex shown) const {
+  age_.age();
+  const MonotonicTime now = bootNow();
+  return std::max(lease_.endFor(shown, now), now) - now;
 }
 
 facade::NodeView StatusTracker::node() const {
@@ -216,8 +232,11 @@ std::vector<facade::CertificateEnd> StatusTracker::certificates() const {
   return all;
 }
 
-void StatusTracker::onState(const ClusterState&, Events) {
+void StatusTracker::onState(const ClusterState& state, Events) {
   if (consensusRuns_) refresh();
+  // A node that returns may be the primary at once, and should not wait for the next regular barrier.
+  const bool renews = renewsLease(state, self_.member);
+  if (!std::exchange(renewsLease_, renews) && renews) age_.probe();
 }
 
 void StatusTracker::onRole(Role, Term, MemberId leader) {

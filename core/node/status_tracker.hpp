@@ -5,6 +5,7 @@
 #include <functional>
 #include <vector>
 
+#include "cluster/replication/lease_clock.hpp"
 #include "cluster/replication/serving_monitor.hpp"
 #include "cluster/replication/state_age.hpp"
 #include "controller/store_watch.hpp"
@@ -84,6 +85,10 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   facade::LoopPulse pulse() const override { return sources_.pulse ? sources_.pulse() : facade::LoopPulse{}; }
   bool isStalled() const override { return coordinator_.serving().isStalled(); }
   std::optional<Duration> stateAge(std::optional<Epoch> shown) const override { return age_.age(shown); }
+  bool holdsLease() const override;
+  Duration leaseLeft(LogIndex shown) const override;
+  std::pair<std::string_view, MemberId> identity() const override { return {self_.id, self_.member}; }
+  const LeaseClock& lease() const { return lease_; }
   std::optional<std::chrono::milliseconds> contactAge() const override;
   // See facade::NodeView::caughtUp.
   bool caughtUp() const { return coordinator_.serving().status().caughtUp; }
@@ -128,6 +133,8 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   std::function<void(const std::string&)> seen_;
   Sources sources_;
   mutable StateAge age_;
+  mutable LeaseClock lease_{self_.member};
+  bool renewsLease_ = false;  // This is renewsLease() for the last state.
   LoopTimer refreshTimer_{loop_, [this] { onRefreshTimer(); }};
   Lifetime lifetime_;
 };

@@ -22,8 +22,8 @@ class ReportingPrograms : public StateFixture {
   EventSeq newest() const { return EventSeq(state().nextEvent.value - 1); }
   Names pass(Duration span) { return table_.expire(time_ += span); }
   Admission report(ProgramReport report) { return table_.report(std::move(report), time_); }
-  SinkProgress progress() { return table_.progress(state(), time_).at(0); }
-  ProgramStatus status() { return table_.statuses(state(), time_).at(0); }
+  SinkProgress progress() { return table_.progress(state(), MemberId(1), time_).at(0); }
+  ProgramStatus status() { return table_.statuses(state(), MemberId(1), time_).at(0); }
 
   ProgramTable table_;
   MonotonicTime time_ = MonotonicTime() + 1h;
@@ -83,7 +83,7 @@ TEST_F(ReportingPrograms, ProgramThatGoesDownNeedsNothingAndIsAwaitedForABounded
   EXPECT_EQ(progress().delivered, newest());
   EXPECT_EQ(progress().pendingCalls, 0U);
   pass(kProgramReturnTimeout);
-  EXPECT_TRUE(table_.statuses(state(), time_).empty());
+  EXPECT_TRUE(table_.statuses(state(), MemberId(1), time_).empty());
   EXPECT_TRUE(progress().inactive && !progress().awaited);
   EXPECT_EQ(table_.names(), Names{"store"}) << "it may have been stopped long before its machine";
 }
@@ -117,19 +117,19 @@ TEST_F(ReportingPrograms, FailedCopyIsForgivenOnlyByACopyOrTheLossOfThePartition
     return change;
   };
   HookFailures failures("node-1");
-  failures.onThrow(orderFor("node-2"));
+  failures.onFailure(orderFor("node-2"), "thrown");
   EXPECT_EQ(failures.list().named, Names{"partition-0"});
   failures.onSuccess(orderFor("node-2"), state());
   EXPECT_EQ(failures.list().count, 0U);
 
-  failures.onThrow(orderFor("node-1"));
-  failures.onThrow(orderFor("node-2"));
+  failures.onFailure(orderFor("node-1"), "thrown");
+  failures.onFailure(orderFor("node-2"), "thrown");
   failures.onSuccess(orderFor("node-2"), state());
   EXPECT_EQ(failures.list().count, 1U);
   failures.onSuccess(orderFor("node-1"), state());
   EXPECT_EQ(failures.list().count, 0U);
 
-  failures.onThrow(orderFor("node-1"));
+  failures.onFailure(orderFor("node-1"), "thrown");
   assign({{PartitionId(0), owners({2})}});
   failures.onSuccess(orderFor("node-2"), state());
   EXPECT_EQ(failures.list().count, 0U);

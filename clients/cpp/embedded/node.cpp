@@ -8,6 +8,7 @@
 #include "clients/cpp/embedded/answered.hpp"
 #include "clients/cpp/embedded/node_parts.hpp"
 #include "clients/cpp/embedded/public_view.hpp"
+#include "cluster/model/primary_lease.hpp"
 #include "facade/cluster_health.hpp"
 #include "facade/leader_calls.hpp"
 #include "node/settings_view.hpp"
@@ -28,11 +29,17 @@ std::optional<Duration> Node::Parts::timeUntilStale() {
   return age ? std::optional(maxAge - *age) : std::nullopt;
 }
 
-// The age says nothing about `partition`, which the caller may have read while the map was stale.
-bool Node::Parts::mayAct(const Partition& partition, bool (*hasRole)(const Partition&, const std::string&)) {
-  if (hasFailed) return false;  // The cluster gives its partitions to other nodes.
-  if (maxAge == Duration()) return true;
-  if (timeUntilStale().value_or(Duration()) <= Duration()) return false;
+Node::Parts::Permits Node::Parts::permits() {
+  if (!started || hasFailed) return {};  // The cluster gives the partitions of a failed node to others.
+  if (maxAge > Duration() && timeUntilStale().value_or(Duration()) <= Duration()) return {};
+  if (hasDataHook && !node.mayCallbacksServe()) return {};
+  const bool hasLease = allowsStalePrimary || (process.isThis() && node.cluster().local.holdsLease());
+  return {.asReplica = true, .asPrimary = hasLease || !fencesPrimaries(*node.coordinator().state())};
+}
+
+// The permits say nothing about `partition`, which the caller may have read long ago.
+bool Node::Parts::stillHas(const Partition& partition,
+                           bool (*hasRole)(const Partition&, const std::string&)) {
   const auto state = node.coordinator().state();
   return partition.number < state->partitions->partitionCount() &&
          hasRole(publicPartition(*state, PartitionId(partition.number)), settings.node.id);
@@ -55,14 +62,24 @@ std::string Node::httpAddress() const {
 
 Partition Node::getPartition(std::string_view key) const {
   const auto entered = enterNode(this);
+  const Parts::Permits permits = parts_->permits();
   const auto state = parts_->node.coordinator().state();
   if (!state->exists()) throw NodeError("this node is not part of a cluster yet", 0);
-  return publicPartition(*state, state->partitions->partitionOf(key));
+  Partition partition = publicPartition(*state, state->partitions->partitionOf(key));
+  // A program that forwards to the other owners would get its request back from them.
+  const std::string& self = parts_->settings.node.id;
+  if ((hasPrimary(partition, self) && !permits.asPrimary) ||
+      (hasReplica(partition, self) && !permits.asReplica)) {
+    partition.primary.clear();
+    partition.replicas.clear();
+  }
+  return partition;
 }
 
 std::optional<ClusterNode> Node::getPrimary(const Partition& partition) const {
   const auto entered = enterNode(this);
   const auto state = parts_->node.coordinator().state();
+  if (hasPrimary(partition, myNodeId()) && !isPrimary(partition)) return std::nullopt;
   const NodeRecord* record = state->findNode(partition.primary);
   return record != nullptr ? std::optional(publicNode(*record)) : std::nullopt;
 }
@@ -86,12 +103,14 @@ std::vector<ClusterNode> Node::getNodes(const Partition& partition) const {
 
 bool Node::isPrimary(const Partition& partition) const {
   const auto entered = enterNode(this);
-  return hasPrimary(partition, myNodeId()) && parts_->mayAct(partition, hasPrimary);
+  return hasPrimary(partition, myNodeId()) && parts_->permits().asPrimary &&
+         parts_->stillHas(partition, hasPrimary);
 }
 
 bool Node::isReplica(const Partition& partition) const {
   const auto entered = enterNode(this);
-  return hasReplica(partition, myNodeId()) && parts_->mayAct(partition, hasReplica);
+  return hasReplica(partition, myNodeId()) && parts_->permits().asReplica &&
+         parts_->stillHas(partition, hasReplica);
 }
 
 bool Node::isStale() const {
@@ -110,8 +129,11 @@ ClusterSummary Node::cluster() const {
   out.epoch = state->mapEpoch();
   out.index = state->appliedIndex;
   for (const auto& entry : state->nodes) out.nodes.push_back(publicNode(*entry.value));
-  for (std::uint32_t i = 0; i < state->partitions->partitionCount(); ++i)
-    out.partitions.push_back(publicPartition(*state, PartitionId(i)));
+  for (std::uint32_t i = 0; i < state->partitions->partitionCount(); ++i) {
+    Partition& partition = out.partitions.emplace_back(publicPartition(*state, PartitionId(i)));
+    for (const MemberId owner : returningOwners(*state, PartitionId(i)))
+      partition.replicas.emplace_back(state->nodeIdOf(owner));
+  }
   return out;
 }
 

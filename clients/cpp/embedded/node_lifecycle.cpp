@@ -102,6 +102,8 @@ std::vector<CloseOnFork::Port> listeningPorts(const Settings& settings, const st
 
 Node::Parts::Parts(const NodeOptions& options)
     : maxAge(checkedMaxAge(options)),
+      allowsStalePrimary(options.allowStalePrimary),
+      hasDataHook(options.hooks.movesData && options.hooks.onPartitionChange),
       onFailure(options.onFailure),
       settings(settingsOf(options)),
       programLog(settings.log, options),
@@ -243,7 +245,7 @@ bool Node::waitReady(WaitLimit limit) {
   parts_->requireRunning();
   const MonotonicTime begun = std::chrono::steady_clock::now();
   for (MonotonicTime unreadyAt = begun;;) {
-    const bool ready = health().ready && !isStale();
+    const bool ready = health().ready && parts_->permits().asPrimary;
     const MonotonicTime now = std::chrono::steady_clock::now();
     if (!ready) unreadyAt = now;
     // Another node that never catches up must not keep this one from being ready.

@@ -59,8 +59,13 @@ struct Node::Parts {
   void stopNode();
   // Returns the time until the map exceeds maxAge, or nullopt before its first confirmation.
   std::optional<Duration> timeUntilStale();
-  // Returns whether maxAge lets the node act on `partition`: the map is not stale, and `hasRole` holds in it.
-  bool mayAct(const Partition& partition, bool (*hasRole)(const Partition&, const std::string& nodeId));
+  // Permits says in which roles the node may act. It applies to the states that are read after it.
+  struct Permits {
+    bool asReplica = false, asPrimary = false;
+  };
+  Permits permits();
+  // Returns whether `hasRole` holds for `partition` in the present map.
+  bool stillHas(const Partition& partition, bool (*hasRole)(const Partition&, const std::string& nodeId));
   void enter(Phase next) {
     const std::lock_guard lock(mutex);
     phase = next;
@@ -68,6 +73,7 @@ struct Node::Parts {
   }
 
   const Duration maxAge;
+  const bool allowsStalePrimary, hasDataHook;
   const OwningProcess process;
   std::function<void(const NodeError&)> onFailure;
   Settings settings;

@@ -2,6 +2,7 @@
 #include <utility>
 
 #include "api/admin/map_documents.hpp"
+#include "api/admin/map_lease.hpp"
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/list_size.hpp"
@@ -65,6 +66,7 @@ class MapChangesPoll final : public LongPoll {
                                        ? mapChangesJson(state, *membership, format, since_)
                                        : mapDocumentJson(MapDocument::Map, state, *membership, format));
     result.position = positionOf(state);
+    addLeaseHeaders(api_, std::chrono::steady_clock::now() - arrivedAt_, result);
     return result;
   }
 
@@ -72,6 +74,7 @@ class MapChangesPoll final : public LongPoll {
   MapDocuments& documents_;
   const MapCursor since_;
   const bool waits_;
+  const MonotonicTime arrivedAt_ = std::chrono::steady_clock::now();
   const StreamAuthorization permit_;
   std::shared_ptr<const Membership> compared_;
   bool postponed_ = false;  // look() has left the response to the render thread.
@@ -116,7 +119,7 @@ void MapHandler::follow(Call& call) {
   const Duration wait = waitIn(query, Duration{});
   const auto state = api_.reader.state();
   requireMap(api_, *state);
-  api_.local.stateAge(std::nullopt);  // This makes an idle node confirm its state while the poll waits.
+  api_.local.holdsLease();  // This makes an idle node confirm its state while the poll waits.
   call.responder.poll(std::chrono::steady_clock::now() + wait,
                       std::make_unique<MapChangesPoll>(api_, documents_, since, wait > Duration(),
                                                        StreamAuthorization(call, *state)));

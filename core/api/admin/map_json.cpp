@@ -19,7 +19,7 @@ std::string withoutHost(const NodeRecord& node, const Membership& membership) {
 // Writes the fields of GET /cluster with these partitions, and leaves the object open. Without `membership`,
 // the nodes and the stores are left out.
 void beginCluster(JsonText& json, const ClusterState& state, const Membership* membership, IpFormat ipFormat,
-                  const std::vector<PartitionId>& partitions) {
+                  const std::vector<PartitionId>& partitions, Replicas replicas = Replicas::Listed) {
   const ClusterFacts& facts = *state.facts;
   json.beginObject()
       .key("cluster")
@@ -35,7 +35,7 @@ void beginCluster(JsonText& json, const ClusterState& state, const Membership* m
   }
   json.key("partition_map").beginObject().key("partitions").beginObject();
   for (const PartitionId partition : partitions)
-    json.key(toString(partition)).raw(partitionJson(state, partition));
+    json.key(toString(partition)).raw(partitionJson(state, partition, replicas));
   json.endObject().endObject();
   json.key("config")
       .beginObject()
@@ -80,7 +80,8 @@ std::string mapDocumentJson(MapDocument document, const ClusterState& state, con
     for (const PartitionId partition : all) json.raw(partitionJson(state, partition));
     return json.endArray().field("count", all.size()).endObject().take();
   }
-  beginCluster(json, state, &membership, ipFormat, all);
+  beginCluster(json, state, &membership, ipFormat, all,
+               document == MapDocument::Cluster ? Replicas::AlsoReturning : Replicas::Listed);
   if (document == MapDocument::Map)
     json.field("cursor", mapCursorOf(state, membership).text()).flag("full", true);
   return json.endObject().take();

@@ -1,16 +1,21 @@
 // PUT and DELETE /v1/programs/{name}: a program tells this node how far its own hooks have come.
-// GET /v1/sinks lists these programs.
+// GET /v1/sinks lists these programs. POST /v1/programs/{name}/retire forgets one that is no longer used.
 #include <algorithm>
 
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/request_fields.hpp"
+#include "base/json_text.hpp"
+#include "base/utf8.hpp"
+#include "cluster/model/copy_waits.hpp"
 #include "placement/partition_id.hpp"
 
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kMaxProgramName = 64, kMaxProgramReport = 4096;
+constexpr std::size_t kMaxProgramName = 64;
+// A report may name every partition as failed.
+constexpr std::size_t kMaxProgramReport = std::size_t{kMaxPartitionCount} * 20 + 32768;
 
 // The name appears in messages and in a list of lines, so its characters are restricted.
 std::string requireName(const std::string& what, std::string name) {
@@ -26,9 +31,11 @@ std::string requireName(const std::string& what, std::string name) {
 
 FailedPartitions parseFailures(const JsonBody& body) {
   FailedPartitions failed{body.texts("failed_partitions")};
-  if (failed.named.size() > kMaxNamedFailures)
-    refuseRequest("failed_partitions has " + std::to_string(failed.named.size()) + " entries: name up to " +
-                  std::to_string(kMaxNamedFailures) + ", and give the total as failed_count");
+  for (const std::string& error : body.texts("errors"))
+    failed.errors.emplace_back(cutUtf8(error, kMaxCopyErrorBytes));
+  if (failed.errors.size() > failed.named.size())
+    refuseRequest(
+        "errors has more entries than failed_partitions: give one for each of the first partitions");
   for (const std::string& partition : failed.named)
     if (!parsePartitionId(partition))
       refuseRequest("failed_partitions has '" + partition + "': expected an ID such as partition-7");
@@ -42,17 +49,39 @@ FailedPartitions parseFailures(const JsonBody& body) {
 
 Response emptyObject() { return jsonResponse("{}"); }
 
+Response grantResponse(const ProgramGrant& grant) {
+  if (!grant.isRequired) return emptyObject();
+  JsonText json;
+  json.beginObject().flag("admitted", grant.isAdmitted);
+  if (grant.isAdmitted) json.field("index", grant.index.value);
+  if (grant.lease > Duration()) json.field("lease_ms", grant.lease / std::chrono::milliseconds(1));
+  return jsonResponse(json.endObject().take());
+}
+
+// The hook of an embedded node is retired like a program.
+void retireProgram(const Cluster& api, Call& call) {
+  const Query none(call.request.query, {});
+  const std::string& name = call.path[0];
+  proposeFor(
+      api, call, RetireHook{name == kCallbacks ? name : hookNameOfProgram(requireName("program", name))},
+      [](const Outcome& outcome) {
+        return jsonResponse(JsonText().beginObject().field("nodes", outcome.version).endObject().take());
+      });
+}
+
 void reportProgram(ProgramApi& programs, Call& call) {
   const Query query(call.request.query, {"run"});
   const JsonBody body(call.request.body);
-  body.allowOnly({"handled", "pending_calls", "failed_partitions", "failed_count"});
+  body.allowOnly({"handled", "pending_calls", "failed_partitions", "failed_count", "errors", "missed"});
   ProgramReport report{requireName("program", call.path[0]),
                        requireName("run", query.text("run").value_or("")),
                        EventSeq(body.requiredNumber("handled")),
-                       parseCount(body, "pending_calls").value_or(0), parseFailures(body)};
+                       parseCount(body, "pending_calls").value_or(0),
+                       parseFailures(body),
+                       EventSeq(parseCount(body, "missed").value_or(0))};
   programs.reportProgram(
-      std::move(report), answerTo<bool>(call.responder, [](bool accepted) {
-        if (accepted) return emptyObject();
+      std::move(report), answerTo<ProgramGrant>(call.responder, [](const ProgramGrant& grant) {
+        if (grant.isAccepted) return grantResponse(grant);
         throw RequestError(
             ErrorCode::quotaExceeded,
             std::to_string(kMaxPrograms) + " processes already report to this node, which is the limit",
@@ -79,6 +108,8 @@ void addProgramsRoutes(Router& router, const Backends& backends) {
                     [&programs](Call& call) { reportProgram(programs, call); }});
   router.add({Method::del, "/v1/programs/{name}", access, 0,
               [&programs](Call& call) { endProgram(programs, call); }});
+  router.add({Method::post, "/v1/programs/{name}/retire", RequiredAccess::write(AccessArea::Nodes), 0,
+              [&api = backends.cluster](Call& call) { retireProgram(api, call); }});
 }
 
 }  // namespace clusterkit::http

@@ -8,6 +8,7 @@
 #include "base/api_states.hpp"
 #include "base/json_text.hpp"
 #include "cluster/codec/event_json.hpp"
+#include "cluster/model/copy_waits.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
@@ -49,6 +50,14 @@ void writeRebalanceWaits(JsonText& json, const ClusterState& state, const NodeCo
       writeNodes(json.key("mass_failure").beginObject().key("nodes"), state, down);
       json.field("until", rfc3339(news.massFailure->until)).endObject();
     }
+  }
+  if (const std::vector<CopyWait> waits = copyWaits(state); !waits.empty()) {
+    json.key("copy_waits").beginArray();
+    for (const CopyWait& wait : waits) {
+      json.beginObject().field("node", state.nodeIdOf(wait.node)).field("kind", toString(wait.kind));
+      json.field("message", wait.text()).flag("problem", wait.isProblem).endObject();
+    }
+    json.endArray();
   }
   if (news.awaitedSink && !state.pendingMoves.empty()) {
     json.key("awaited_sink").beginObject().field("node", state.nodeIdOf(news.awaitedSink->node));

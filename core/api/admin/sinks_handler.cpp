@@ -15,6 +15,10 @@ void writeFailures(JsonText& json, const FailedPartitions& failed) {
   json.field("failed_count", failed.count).key("failed_partitions").beginArray();
   for (const std::string& partition : failed.named) json.string(partition);
   json.endArray();
+  if (std::ranges::all_of(failed.errors, &std::string::empty)) return;
+  json.key("errors").beginArray();
+  for (const std::string& error : failed.errors) json.string(error);
+  json.endArray();
 }
 
 void writeProgram(JsonText& json, const ProgramStatus& program) {

@@ -60,17 +60,24 @@ std::string nodeJson(const NodeRecord& node, const Membership& membership) {
   return json.take();
 }
 
-std::string partitionJson(const ClusterState& state, PartitionId partition) {
+std::string partitionJson(const ClusterState& state, PartitionId partition, Replicas replicas) {
   const auto owners = state.partitions->ownersOf(partition);
   JsonText json;
   json.beginObject().field("id", toString(partition));
   json.field("primary_node", owners.empty() ? std::string_view() : state.nodeIdOf(owners.front()));
   json.key("replica_nodes").beginArray();
   for (const MemberId replica : state.partitions->replicasOf(partition)) json.string(state.nodeIdOf(replica));
+  if (replicas == Replicas::AlsoReturning)
+    for (const MemberId owner : returningOwners(state, partition)) json.string(state.nodeIdOf(owner));
   json.endArray().field("epoch", state.partitions->epochOf(partition).value);
   json.field("state", toString(conditionOf(state, partition)));
   if (const PrimaryPin* pin = state.findPin(partition)) json.field("pinned_to", pin->node);
   if (isSafe(state)) writeCopies(json, state, partition);
+  if (const CopiesRecord* record =
+          state.tracksCopies ? state.copies.find(BigEndianKey(partition)) : nullptr) {
+    writeNodes(json.key("in_sync"), state, record->whole);
+    writeNodes(json.key("unlisted"), state, unlistedOwners(state, partition));
+  }
   json.endObject();
   return json.take();
 }

@@ -49,7 +49,11 @@ std::string nodeJson(const NodeRecord& node, const Membership& membership);
 // names), and who has to come back before anybody can serve (`waits_for`).
 void writeCopies(JsonText& json, const ClusterState& state, PartitionId partition);
 void writeStores(JsonText& json, const ClusterState& state);  // "stores"
-std::string partitionJson(const ClusterState& state, PartitionId partition);
+// The Go library's clients keep a map for 30 s, and some need two owners. So the map that they read also lists
+// the owners that catch up after a restart.
+enum class Replicas : std::uint8_t { Listed, AlsoReturning };
+std::string partitionJson(const ClusterState& state, PartitionId partition,
+                          Replicas replicas = Replicas::Listed);
 
 // As of RFC 9110 section 13.1.2, by weak comparison.
 bool matchesEtag(std::string_view ifNoneMatch, std::string_view etag);

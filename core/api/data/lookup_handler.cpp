@@ -1,14 +1,19 @@
 // GET /v1/lookup?key=…: who owns a key, among the nodes or in a group.
 #include "api/common/api_answers.hpp"
+
+#include <algorithm>
 #include "api/common/topology_view.hpp"
 #include "api/data/routes.hpp"
 #include "api/groups/group_json.hpp"
 #include "base/json_text.hpp"
+#include "cluster/model/primary_lease.hpp"
 #include "cluster/model/services.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::http {
 namespace {
+
+constexpr Duration kRenewalTimeout = std::chrono::milliseconds(250);
 
 std::string ownersJson(const ClusterState& state, PartitionId partition) {
   JsonText json;
@@ -29,6 +34,8 @@ class LookupHandler {
 
  private:
   void lookup(Call& call) const;
+  bool needsLease(const std::vector<std::string>& keys) const;
+  void respondAfterRenewal(Call& call, const Query& query, const std::vector<std::string>& keys) const;
   Response respond(const Query& query, const std::vector<std::string>& keys) const;
 
   const Cluster& api_;
@@ -44,13 +51,44 @@ void LookupHandler::lookup(Call& call) const {
   const Query query(call.request.query, {"group", "consistency"}, {"key"});
   const std::vector<std::string> keys = query.all("key");
   if (keys.empty()) throw RequestError(ErrorCode::invalid, "query parameter 'key' is missing", Applied::no);
-  if (query.choice("consistency", {"local", "linearizable"}) == 0)
-    return call.responder.respond(respond(query, keys));
+  if (query.choice("consistency", {"local", "linearizable"}) == 0) {
+    if (query.text("consistency") || query.text("group") || !needsLease(keys))
+      return call.responder.respond(respond(query, keys));
+    return respondAfterRenewal(call, query, keys);
+  }
   // The topology cache belongs to the HTTP loop.
   const Continuation then = [this, query, keys](Responder& to) { to.respond(respond(query, keys)); };
   api_.proposer.readBarrier(
       clusterDeadline(),
       withAnswer<LogIndex>(call.responder, [then](Responder& to, LogIndex) { to.resume(then); }));
+}
+
+// Returns true if the response would name this node as a primary, although it has no lease.
+bool LookupHandler::needsLease(const std::vector<std::string>& keys) const {
+  if (api_.local.holdsLease()) return false;
+  const auto state = api_.reader.state();
+  return fencesPrimaries(*state) && std::ranges::any_of(keys, [&](const std::string& key) {
+           return state->partitions->primaryOf(state->partitions->partitionOf(key)) ==
+                  api_.local.identity().second;
+         });
+}
+
+// An idle node renews its lease rarely, so it may only be late.
+void LookupHandler::respondAfterRenewal(Call& call, const Query& query,
+                                        const std::vector<std::string>& keys) const {
+  const auto responder = std::make_shared<Responder>(std::move(call.responder));
+  const auto then = [this, responder, query, keys](const facade::Answer<LogIndex>& barrier) {
+    responder->resume([this, query, keys, isConfirmed = static_cast<bool>(barrier)](Responder& to) {
+      const bool isRenewed = isConfirmed && renewsLease(*api_.reader.state(), api_.local.identity().second);
+      if (isRenewed || !needsLease(keys)) return to.respond(respond(query, keys));
+      Error error{ErrorCode::noLeader,
+                  "this node was the key's primary, but no quorum confirms that it still is; ask another "
+                  "node, or add consistency=local to accept an outdated response"};
+      error.name = "stale_map";
+      to.fail(error);
+    });
+  };
+  api_.proposer.readBarrier(std::chrono::steady_clock::now() + kRenewalTimeout, then);
 }
 
 Response LookupHandler::respond(const Query& query, const std::vector<std::string>& keys) const {

@@ -5,6 +5,7 @@
 
 #include "base/utf8.hpp"
 #include "cluster/apply/apply_step.hpp"
+#include "cluster/apply/apply_tracking.hpp"
 #include "cluster/changes/map_baseline.hpp"
 #include "cluster/codec/command_codec.hpp"
 #include "cluster/codec/event_codec.hpp"
@@ -33,6 +34,7 @@ Outcome dispatch(ApplyStep& step, const CommandBody& body) {
   const std::optional<AuditView> before = auditView(step.state, body);
   Outcome outcome = std::visit([&step](const auto& command) { return applyBody(step, command); }, body);
   followApplications(step);
+  followDataHooks(step);
   if (before && outcome.applied()) tellAdminAction(step, body, *before);
   return outcome;
 }

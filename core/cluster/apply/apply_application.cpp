@@ -7,6 +7,7 @@
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_moves.hpp"
 #include "cluster/apply/apply_old_results.hpp"
+#include "cluster/apply/apply_tracking.hpp"
 #include "cluster/codec/collections.hpp"
 #include "cluster/model/services.hpp"
 
@@ -79,6 +80,7 @@ void setApplication(ApplyStep& step, const NodeRecord& old, ApplicationStatus st
   putNode(step, node);
   updateApplicationOfHooks(step, *node);
   if (!isLive(node->status) || reportsForItself(step.state.findStore(member))) return;
+  if (step.state.tracksCopies) return;  // followDataHooks() does the rest.
   if (isOutOfService(status))
     applicationWentAway(step, member, status);
   else if (isOutOfService(before))
@@ -212,6 +214,10 @@ void followAnotherService(ApplyStep& step) {
 }
 
 void applicationCatchesUp(ApplyStep& step, MemberId member, ServerIdentity server) {
+  if (step.state.tracksCopies) {
+    followDataHooks(step);
+    return trackStart(step, member, TrackedCopies::Start::Again);
+  }
   if (!storeWorks(step.state, member)) return;
   if (!isSafe(step.state)) return serveAfterOthers(step, member);
   CopyChanges changes(step, ChangeReason::StoreReturn);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cluster/apply/apply_copies.hpp"
+#include "cluster/apply/apply_tracking.hpp"
 #include "cluster/codec/collections.hpp"
 
 namespace clusterkit {
@@ -207,6 +208,7 @@ Outcome applyBody(ApplyStep& step, const GiveUpWaiting& command) {
   const ClusterState& state = step.state;
   if (!state.partitions->contains(command.partition))
     return refused(OutcomeCode::NotFound, toString(command.partition) + " does not exist");
+  if (state.tracksCopies && giveUpTrackedWait(step, command)) return {};
   Owners emptyServers;
   std::vector<PartitionId> waiting = findPromotable(step, command, emptyServers);
   // With copy hooks, no plan gives an offline partition a further owner that could take over. An empty server

@@ -60,6 +60,10 @@ std::optional<AuditView> auditOf(const ClusterState& state, const GiveUpWaiting&
   return view;
 }
 
+std::optional<AuditView> auditOf(const ClusterState&, const RetireHook& command) {
+  return AuditView{command.hook, {}};
+}
+
 std::optional<AuditView> auditOf(const ClusterState&, const AdoptStores&) { return AuditView{}; }
 
 std::optional<AuditView> auditOf(const ClusterState& state, const ResumeLocks&) {

@@ -4,6 +4,7 @@
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_old_results.hpp"
 #include "cluster/apply/apply_step.hpp"
+#include "cluster/apply/apply_tracking.hpp"
 #include "cluster/codec/collections.hpp"
 #include "cluster/codec/upgrade.hpp"
 #include "cluster/model/services.hpp"
@@ -81,7 +82,10 @@ void replaceMember(ApplyStep& step, const NodeRecord& old, const AddNode& comman
   const MemberId oldMember = old.spec.member;
   const EarlierLife before{old.incarnation, old.joinedAt, lastSign(step, old, command.lastSeenAt),
                            old.partitionsBeforeLeave};
-  const auto node = newLife(step, command.node, NodeStatus::Joining, before, old.startMarkers);
+  const auto node = std::make_shared<NodeRecord>(
+      *newLife(step, command.node, NodeStatus::Joining, before, old.startMarkers));
+  node->dataHooks = old.dataHooks;
+  node->condition = old.condition;
   emitRejoin(step, node, before);
   put(step.state.tombstones, step.seed(), {oldMember, step.index});
   for (const ServiceSpec& offered : command.node.services)
@@ -92,6 +96,8 @@ void replaceMember(ApplyStep& step, const NodeRecord& old, const AddNode& comman
   putNode(step, node);
   if (tracksStores(step.state))
     storeChangesMember(step, oldMember, command.node);
+  else if (step.state.tracksCopies)
+    trackNewMember(step, oldMember, command.node);
   else
     stripOwner(step, oldMember, command.node.id);
   dropMovesTo(step, oldMember);
@@ -142,6 +148,7 @@ NodeStatus statusAfterReturn(const ClusterState& state, const NodeRecord& node) 
 }
 
 bool ordersCopiesOnReturn(const ClusterState& state) {
+  if (state.tracksCopies) return false;  // The node's condition and the runs of its hooks decide that.
   return state.level >= kApplicationLevel ? !isSafe(state) : movesAtOnce(state);
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "cluster/apply/apply_copies.hpp"
+#include "cluster/apply/apply_tracking.hpp"
 #include "cluster/codec/collections.hpp"
 
 namespace clusterkit {
@@ -178,6 +179,7 @@ bool proveLate(ApplyStep& step, PartitionId partition, MemberId member) {
 
 void serveWhatIsWhole(ApplyStep& step, MemberId survivor) {
   const ClusterState& state = step.state;
+  if (state.tracksCopies) return;
   const auto gone = [&](MemberId member) {
     return survivor ? member != survivor : !state.isLiveMember(member);
   };
@@ -217,7 +219,7 @@ void runMoves(ApplyStep& step, const std::vector<OwnerChange>& moves,
   if (isSafe(step.state)) return runSafeMoves(step, moves);
   std::map<PartitionId, MemberId> firstSourceOf;
   for (const auto& [partition, owner] : firstSources) firstSourceOf.emplace(partition, owner);
-  std::vector<OwnerChange> atOnce;
+  std::vector<OwnerChange> atOnce, tracked;
   std::vector<Announcement> news;
   for (const auto& move : moves) {
     step.state.pendingMoves.erase(BigEndianKey(move.partition));
@@ -226,7 +228,9 @@ void runMoves(ApplyStep& step, const std::vector<OwnerChange>& moves,
     // Nobody to copy from: waiting would only keep the partition down.
     const bool waits = waitsForData(step.state.rebalance->handoff) && !added.empty() &&
                        !copySources(step.state, before, MemberId()).empty();
-    if (waits) {
+    if (step.state.tracksCopies && !before.empty()) {
+      tracked.push_back(move);
+    } else if (waits) {
       beginHandoff(step, move, before, std::move(added));
     } else {
       news.push_back(announcementOfMove(move, before));
@@ -235,6 +239,7 @@ void runMoves(ApplyStep& step, const std::vector<OwnerChange>& moves,
     }
   }
   finishMoves(step, atOnce, news);
+  if (!tracked.empty()) trackMoves(step, tracked);
 }
 
 void dropMovesTo(ApplyStep& step, MemberId member) {
@@ -253,6 +258,7 @@ void dropMovesTo(ApplyStep& step, MemberId member) {
   }
   std::vector<Handoff> running;
   for (const auto& entry : state.handoffs) {
+    if (state.tracksCopies) break;  // Such a move continues when its target returns.
     const Owners& target = entry.value.target;
     if (hopeless(entry.value.partition, target) || (safe && contains(target, member)))
       running.push_back(entry.value);

@@ -4,6 +4,7 @@
 
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_step.hpp"
+#include "cluster/apply/apply_tracking.hpp"
 #include "cluster/codec/collections.hpp"
 
 namespace clusterkit {
@@ -124,6 +125,7 @@ void setOwners(ApplyStep& step, std::vector<OwnerChange> changes, ChangeReason r
 void stripOwner(ApplyStep& step, MemberId member, const NodeId& id) {
   ClusterState& state = step.state;
   if (isSafe(state)) return nodeWasRemoved(step, member, id);
+  if (state.tracksCopies) return trackRemoval(step, member, id);
   step.spendOnPartitionsOf(member);
   const OwnedPartitions owned = ownedBy(state, member);
   std::vector<OwnerChange> changes;
@@ -220,6 +222,7 @@ std::string checkPromotions(const ClusterState& state, const std::vector<OwnerCh
 
 void promote(ApplyStep& step, const std::vector<OwnerChange>& changes) {
   if (isSafe(step.state)) return makePrimaries(step, changes);
+  if (step.state.tracksCopies) return trackPromotions(step, changes);
   std::vector<std::pair<PartitionId, NodeId>> flipped;
   for (const auto& change : changes) {
     const MemberId old = step.state.partitions->primaryOf(change.partition);

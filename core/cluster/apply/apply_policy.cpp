@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "cluster/apply/apply_copies.hpp"
+#include "cluster/apply/apply_tracking.hpp"
 #include "cluster/model/services.hpp"
 #include "cluster/settings/policy_options.hpp"
 
@@ -28,9 +29,11 @@ void setPolicy(ApplyStep& step, RebalancePolicy policy) {
   const HandoffMode before = presentHandoff(step.state);
   policy.version = step.index.value;
   const bool followsAnother = followed(step.state) != policy.follow;
+  if (policy.handoff != before) forgetDataHooks(step);
   step.state.rebalancePolicy = policy;
   if (policy.handoff != before) changeHandoffMode(step, policy.handoff);
   if (followsAnother) {
+    step.nodesChanged |= step.state.tracksCopies;
     followAnotherService(step);
     mergeFollowedServers(step);
   }

@@ -1,9 +1,11 @@
 // A plan is committed, checked and steered; its moves run in apply_moves.cpp.
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_moves.hpp"
+#include "cluster/apply/apply_tracking.hpp"
 #include "cluster/codec/collections.hpp"
 
 namespace clusterkit {
@@ -28,13 +30,13 @@ std::string checkShape(const ClusterState& state, const OwnerChange& move) {
   std::sort(sorted.begin(), sorted.end());
   if (std::adjacent_find(sorted.begin(), sorted.end()) != sorted.end())
     return ": a move names an owner twice";
-  return presentOwners(state, move.partition) == move.owners ? ": the move changes nothing" : "";
+  return assignedOwners(state, move.partition) == move.owners ? ": the move changes nothing" : "";
 }
 
 // New owners must be ready to take partitions; who owns already may stay, but only a live node can be
 // primary.
 std::string checkTargets(const ClusterState& state, const OwnerChange& move) {
-  const auto present = state.partitions->ownersOf(move.partition);
+  const Owners present = assignedOwners(state, move.partition);
   for (const MemberId member : move.owners) {
     const NodeRecord* node = state.findNode(member);
     if (!node) return toString(move.partition) + ": a new owner is not a member of the cluster";
@@ -52,7 +54,7 @@ std::vector<NodeId> nodesAffected(const ClusterState& state, const std::vector<O
   std::set<MemberId> affected;
   const auto add = [&](const Owners& members) { affected.insert(members.begin(), members.end()); };
   for (const auto& move : moves) {
-    const Owners present = presentOwners(state, move.partition);
+    const Owners present = assignedOwners(state, move.partition);
     add(difference(move.owners, present));
     add(difference(present, move.owners));
     if (!present.empty() && present.front() != move.owners.front())
@@ -75,9 +77,37 @@ std::optional<Outcome> checkPartitionList(const std::vector<PartitionId>& partit
   return refused(OutcomeCode::InvalidArgument, toString(*twice) + " is named twice");
 }
 
+// The rebalance keeps its name and its trigger, so hooks see one start and one end.
+void extendRebalance(ApplyStep& step, const StartRebalance& command) {
+  Rebalance& running = *step.state.rebalance;
+  std::vector<NodeId> affected;
+  std::ranges::set_union(running.nodesAffected, nodesAffected(step.state, command.moves),
+                         std::back_inserter(affected));
+  running.nodesAffected = std::move(affected);
+  running.partitionsToMove += static_cast<std::uint32_t>(command.moves.size());
+  running.partitionsDeferred = command.deferred;
+  for (const auto& move : command.moves) put(step.state.pendingMoves, step.seed(), move);
+}
+
+// The moves that are running continue if the leader only wants to plan the others again.
+void cancelTrackedRebalance(ApplyStep& step, const ControlRebalance& command) {
+  ClusterState& state = step.state;
+  const auto pending = static_cast<std::uint32_t>(state.pendingMoves.size());
+  step.spend(pending);
+  if (command.replans) {
+    state.rebalance->partitionsToMove -= pending;
+  } else {
+    cancelTrackedMoves(step);
+    state.rebalance->partitionsDropped += pending;
+    finishRebalance(step, RebalanceOutcome::Cancelled);
+  }
+  state.pendingMoves = PersistentMap<OwnerChange>(step.seed());
+}
+
 // Applies a report without `handoff = safe`. Returns false if the partition does not wait for it.
 bool acknowledge(ApplyStep& step, const ReportPartitionReady& report) {
   const ClusterState& state = step.state;
+  if (state.tracksCopies) return false;
   const Handoff* found = state.findHandoff(report.partition);
   const bool awaited = found != nullptr ? (!report.handoff || report.handoff == found->id) &&
                                               contains(found->waiting, report.member)
@@ -99,7 +129,7 @@ bool acknowledge(ApplyStep& step, const ReportPartitionReady& report) {
 
 Outcome applyBody(ApplyStep& step, const StartRebalance& command) {
   ClusterState& state = step.state;
-  if (state.rebalance) {
+  if (state.rebalance && !takesFurtherMoves(state)) {
     return refused(OutcomeCode::RebalanceRunning,
                    "rebalance " + std::to_string(state.rebalance->plan.value) + " is under way");
   }
@@ -122,6 +152,10 @@ Outcome applyBody(ApplyStep& step, const StartRebalance& command) {
     if (!fault.empty()) return refused(OutcomeCode::InvalidArgument, toString(move.partition) + fault);
     std::string unavailable = checkTargets(state, move);
     if (!unavailable.empty()) return refused(OutcomeCode::NodeUnavailable, std::move(unavailable));
+  }
+  if (state.rebalance) {
+    extendRebalance(step, command);
+    return {};
   }
   state.rebalance = Rebalance{.plan = step.index,
                               .trigger = command.trigger,
@@ -163,6 +197,7 @@ Outcome applyBody(ApplyStep& step, const BeginMoves& command) {
 Outcome applyBody(ApplyStep& step, const FinishHandoffs& command) {
   const ClusterState& state = step.state;
   if (!isPlan(state, command.plan)) return stalePlan(state, command.plan);
+  if (state.tracksCopies) return refused(OutcomeCode::NotWaiting, "a tracked copy has no time limit");
   if (auto refusal = checkPartitionList(command.partitions)) return *std::move(refusal);
   std::vector<Handoff> handoffs;
   for (const PartitionId partition : command.partitions) {
@@ -214,6 +249,10 @@ Outcome applyBody(ApplyStep& step, const ControlRebalance& command) {
   if (command.action != ControlRebalance::Action::Cancel) {
     const bool pause = command.action == ControlRebalance::Action::Pause;
     state.rebalance->phase = pause ? RebalancePhase::Paused : RebalancePhase::Running;
+    return {};
+  }
+  if (state.tracksCopies && !state.handoffs.empty()) {
+    cancelTrackedRebalance(step, command);
     return {};
   }
   const auto left = static_cast<std::uint32_t>(state.pendingMoves.size() + state.handoffs.size());

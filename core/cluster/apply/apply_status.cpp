@@ -5,6 +5,7 @@
 
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_locks.hpp"
+#include "cluster/apply/apply_tracking.hpp"
 #include "cluster/codec/collections.hpp"
 
 namespace clusterkit {
@@ -102,7 +103,7 @@ void goAbsent(ApplyStep& step, const NodeRecord& old, const SetNodeStatus& comma
   const std::vector<OwnerChange> promotions = promotionsOf(step.state, command);
   if (isSafe(step.state))
     nodeWentDown(step, member, promotions);
-  else
+  else if (!step.state.tracksCopies)
     promote(step, promotions);
   dropMovesTo(step, member);
   completeIfDone(step);
@@ -242,6 +243,7 @@ Outcome applyBody(ApplyStep& step, const UndrainNode& command) {
   kept.primariesBeforeDrain.clear();
   if (kept.status == NodeStatus::Draining) kept.status = NodeStatus::Active;
   putNode(step, std::make_shared<const NodeRecord>(std::move(kept)));
+  if (step.state.tracksCopies) cancelTrackedMoves(step, command.member);
   return {};
 }
 

@@ -24,6 +24,7 @@ void addChangedKeys(const PersistentMap<Record>& before, const PersistentMap<Rec
 MapBaseline::MapBaseline(const ClusterState& state)
     : cluster_(state.facts->id),
       replicationFactor_(state.facts->replicationFactor),
+      healthyCopies_(healthyCopies(state)),
       safe_(isSafe(state)),
       tracksApplications_(tracksStores(state)),
       partitions_(state.partitions),
@@ -36,7 +37,8 @@ MapBaseline::MapBaseline(const ClusterState& state)
 
 bool MapBaseline::affectsAll(const ClusterState& state) const {
   return cluster_ != state.facts->id || replicationFactor_ != state.facts->replicationFactor ||
-         safe_ != isSafe(state) || tracksApplications_ != tracksStores(state);
+         healthyCopies_ != healthyCopies(state) || safe_ != isSafe(state) ||
+         tracksApplications_ != tracksStores(state);
 }
 
 // A node that comes or goes for good changes the owners themselves.
@@ -46,7 +48,7 @@ void MapBaseline::addByAvailability(const ClusterState& state, std::vector<Parti
     if (was == nullptr || is == nullptr) return;
     const NodeRecord &before = *was->value, &after = *is->value;
     if (isLive(before.status) != isLive(after.status) || before.heldBack != after.heldBack ||
-        before.application != after.application)
+        before.application != after.application || before.condition != after.condition)
       members.insert(after.spec.member);
   });
   state.stores.forEachChangeSince(stores_, [&](const auto* was, const auto* is) {
@@ -84,6 +86,8 @@ ClusterHealth MapBaseline::healthOf(const ClusterState& state, const ClusterHeal
                                     std::span<const PartitionId> changed) const {
   ClusterState earlier;
   earlier.facts = state.facts;
+  earlier.level = state.level;
+  earlier.nodes = state.nodes;  // Only healthyCopies() reads these two, and its result has not changed.
   earlier.partitions = partitions_;
   earlier.nodesByMember = nodes_;
   earlier.stores = stores_;

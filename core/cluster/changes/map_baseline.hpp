@@ -28,7 +28,7 @@ class MapBaseline {
   void addByAvailability(const ClusterState& state, std::vector<PartitionId>& changed) const;
 
   ClusterId cluster_;
-  std::uint32_t replicationFactor_;
+  std::uint32_t replicationFactor_, healthyCopies_;
   bool safe_, tracksApplications_;
   std::shared_ptr<const PartitionMap> partitions_;
   PersistentMap<std::shared_ptr<const NodeRecord>> nodes_;

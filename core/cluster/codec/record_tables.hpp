@@ -41,7 +41,9 @@ auto tableOf(Type<NodeRecord>) -> Table<
     Since<4, Word<13, &NodeRecord::application>>, Since<4, Data<14, &NodeRecord::announcedService>>,
     Since<4, Varint<15, &NodeRecord::stopping>>, Since<5, Word<16, &NodeRecord::serverData>>,
     Since<6, Varint<17, &NodeRecord::unverified>>, Since<6, Data<18, &NodeRecord::sharesServerWith>>,
-    Since<7, Varint<19, &NodeRecord::nonVoter>>, Since<7, Message<20, &NodeRecord::startMarkers>>>;
+    Since<7, Varint<19, &NodeRecord::nonVoter>>, Since<7, Message<20, &NodeRecord::startMarkers>>,
+    Since<8, Message<21, &NodeRecord::dataHooks>>, Since<8, Varint<22, &NodeRecord::hooksVersion>>,
+    Since<8, Word<23, &NodeRecord::condition>>, Since<8, Varint<24, &NodeRecord::fruitlessStarts>>>;
 
 auto tableOf(Type<DepartedNode>)
     -> Table<Data<1, &DepartedNode::id>, Fixed64<2, &DepartedNode::member>,

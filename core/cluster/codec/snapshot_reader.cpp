@@ -167,11 +167,14 @@ class SnapshotReader::Parser {
     return !some.value.owners.empty() && some.value.partition.value < partitions_.size();
   }
   bool admit(const EntryOf<Handoff>& handoff) {
-    return !handoff.value.target.empty() && !handoff.value.waiting.empty() &&
+    return !handoff.value.target.empty() && (!handoff.value.waiting.empty() || state_.tracksCopies) &&
            areMembers(handoff.value.target) && handoff.value.partition.value < partitions_.size();
   }
   bool admit(const EntryOf<CopiesRecord>& copies) {
     const CopiesRecord& record = copies.value;
+    if (state_.tracksCopies)
+      return !record.whole.empty() && areOwners(record.partition, record.whole) &&
+             areMembers(record.assigned) && areMembers(record.earlier);
     return (!record.whole.empty() || state_.level >= kStoreLevel) &&
            areOwners(record.partition, record.whole) && areOwners(record.partition, record.earlier);
   }

@@ -10,7 +10,7 @@ namespace clusterkit {
 
 using FeatureLevel = std::uint32_t;
 // The highest level that this version knows. It rises by one with each release that replicates something new.
-inline constexpr FeatureLevel kNewestLevel = 7;
+inline constexpr FeatureLevel kNewestLevel = 8;
 
 // The lowest level that a command can raise the cluster to. Older versions have no levels.
 inline constexpr FeatureLevel kFirstLevel = 1;

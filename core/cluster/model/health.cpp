@@ -40,7 +40,7 @@ std::uint32_t* counterOf(ClusterHealth& health, const ClusterState& state, Parti
     return state.holdsLiveCopy(owner, partition);
   });
   if (live == 0) return &health.partitionsOffline;
-  const bool complete = static_cast<std::uint32_t>(live) >= state.facts->replicationFactor;
+  const bool complete = static_cast<std::uint32_t>(live) >= healthyCopies(state);
   return complete ? nullptr : &health.partitionsUnderReplicated;
 }
 
@@ -61,7 +61,7 @@ ClusterHealth computeHealth(const ClusterState& state) {
     if (hasRecord) ++record;
     if (count == 0) {
       ++health.partitionsOffline;
-    } else if (count < static_cast<std::ptrdiff_t>(state.facts->replicationFactor)) {
+    } else if (count < static_cast<std::ptrdiff_t>(healthyCopies(state))) {
       ++health.partitionsUnderReplicated;
     }
   }

@@ -119,6 +119,29 @@ struct StartMarker {
 };
 inline constexpr std::size_t kMaxStartMarkers = 16;  // This limit applies to each node.
 
+// A HookRecord describes one data hook of a node (data_hooks.hpp).
+struct HookRecord {
+  std::string name;
+  // These numbers identify the processes that call the hook. A hook without a run is down.
+  std::vector<std::uint64_t> runs;
+  // It is false for a tool beside the application, whose starts and stops say nothing about the node's data.
+  // Only apply sets it.
+  bool counts = false;
+
+  friend bool operator==(const HookRecord&, const HookRecord&) = default;
+};
+
+// OwnerCondition says what a node can do for its partitions while the cluster tracks copies.
+enum class OwnerCondition : std::uint8_t {
+  Untracked = 0,
+  Works = 1,     // The node is up, its data hooks run, and the followed service passes.
+  HeldBack = 2,  // It works, but has failed so often that it is told to copy nothing for now.
+  NoHook = 3,    // It has no data hook, or has never had the followed service. Nothing relies on its data.
+  Away = 4,      // It is down, or its service is in maintenance. Writers skip it.
+  Failed = 5,    // It is up, but its program or its service is down. Writers would not skip it.
+};
+std::string_view toString(OwnerCondition condition);
+
 // Not called Node: clusterkit::Node is the library's public class (include/clusterkit/node.hpp).
 struct NodeRecord {
   NodeSpec spec;
@@ -149,6 +172,11 @@ struct NodeRecord {
   bool nonVoter = false;
   // This field exists from feature level 7 on. The service that has started most recently comes last.
   std::vector<StartMarker> startMarkers = {};
+  // The remaining fields exist from feature level 8 on.
+  std::vector<HookRecord> dataHooks = {};  // They are sorted by name.
+  LogIndex hooksVersion = {};              // This entry has last set `dataHooks`.
+  OwnerCondition condition = OwnerCondition::Untracked;
+  std::uint32_t fruitlessStarts = 0;  // Its hooks have started this often since it last had all its copies.
 
   friend bool operator==(const NodeRecord&, const NodeRecord&) = default;
 };

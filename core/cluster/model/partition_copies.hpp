@@ -42,6 +42,13 @@ struct CopiesRecord {
   // `isolated` is a former primary that could reach none of its replicas and has not caught up since, or 0.
   MemberId isolated = {};
   Owners outgoing = {};  // These in-sync owners have failed or restarted, in this order.
+  // The remaining fields exist only with `handoff = immediate`, from feature level 8 on. tracked_copies.hpp
+  // explains them, and what `filling`, `earlier` and `unconfirmed` mean there.
+  Owners assigned = {};
+  std::vector<FillingOwner> copying = {};
+  LogIndex changedAt = {};
+  MemberId failed = {};  // The hook of this node has failed for the partition, with `error` if that is known.
+  std::string error = {};
 
   friend bool operator==(const CopiesRecord&, const CopiesRecord&) = default;
 };
@@ -180,7 +187,10 @@ auto tableOf(Type<CopiesRecord>)
     -> Table<Varint<1, &CopiesRecord::partition>, Fixed64s<2, &CopiesRecord::whole>,
              Message<3, &CopiesRecord::filling>, Fixed64s<4, &CopiesRecord::earlier>,
              Since<2, Fixed64s<5, &CopiesRecord::unconfirmed>>, Since<2, Varint<6, &CopiesRecord::unwritten>>,
-             Since<6, Fixed64<7, &CopiesRecord::isolated>>, Since<6, Fixed64s<8, &CopiesRecord::outgoing>>>;
+             Since<6, Fixed64<7, &CopiesRecord::isolated>>, Since<6, Fixed64s<8, &CopiesRecord::outgoing>>,
+             Since<8, Fixed64s<9, &CopiesRecord::assigned>>, Since<8, Message<10, &CopiesRecord::copying>>,
+             Since<8, Varint<11, &CopiesRecord::changedAt>>, Since<8, Fixed64<12, &CopiesRecord::failed>>,
+             Since<8, Data<13, &CopiesRecord::error>>>;
 
 }  // namespace fields
 

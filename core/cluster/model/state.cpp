@@ -55,7 +55,7 @@ const StoreRecord* ClusterState::findStore(MemberId member) const noexcept {
 
 bool ClusterState::canServe(MemberId member) const noexcept {
   const NodeRecord* node = findNode(member);
-  if (node == nullptr || !isLive(node->status)) return false;
+  if (node == nullptr || !isLive(node->status) || node->condition == OwnerCondition::Failed) return false;
   const StoreRecord* store = findStore(member);
   if (store == nullptr || store->state == StoreState::Awaited || store->state == StoreState::Removed)
     return !isOutOfService(node->application);
@@ -88,8 +88,7 @@ PartitionCondition conditionOf(const ClusterState& state, PartitionId partition)
   for (const MemberId owner : owners) live += state.holdsLiveCopy(owner, partition) ? 1 : 0;
   if (live == 0) return PartitionCondition::Offline;
   if (state.findHandoff(partition)) return PartitionCondition::Moving;
-  return live < state.facts->replicationFactor ? PartitionCondition::UnderReplicated
-                                               : PartitionCondition::Active;
+  return live < healthyCopies(state) ? PartitionCondition::UnderReplicated : PartitionCondition::Active;
 }
 
 }  // namespace clusterkit

@@ -24,6 +24,7 @@
 #include "cluster/groups/group_state.hpp"
 #include "cluster/model/access.hpp"
 #include "cluster/model/cluster_facts.hpp"
+#include "cluster/model/data_hooks.hpp"
 #include "cluster/model/event.hpp"
 #include "cluster/model/event_window.hpp"
 #include "cluster/model/gathering.hpp"
@@ -110,9 +111,10 @@ struct StateHeader {
       rebalancePolicy;        // none below feature level 1, and until the leader has set it
   bool accessClosed = false;  // who shows no token may do nothing
   // Since feature level 2:
-  Duration longestLease{};  // the highest sum of ttl and lock delay that a session has had
-  Duration lockWait{};      // after a restore: each leader gives no lock for so long; 0: it does
-  WallTime restoredAt{};    // of the last restore or recovery
+  Duration longestLease{};    // the highest sum of ttl and lock delay that a session has had
+  Duration lockWait{};        // after a restore: each leader gives no lock for so long; 0: it does
+  WallTime restoredAt{};      // of the last restore or recovery
+  bool tracksCopies = false;  // Since feature level 8; see data_hooks.hpp.
 };
 
 struct ClusterState : StateHeader, GroupState {
@@ -127,7 +129,7 @@ struct ClusterState : StateHeader, GroupState {
   PersistentMap<Handoff> handoffs;                 // by BigEndianKey(partition)
   // By BigEndianKey(partition): owners that count because their time was up, and have not reported the data.
   PersistentMap<OwnerChange> unproven;
-  // With handoff = safe, by BigEndianKey(partition): where not every owner is whole.
+  // With handoff = safe or `tracksCopies`, by BigEndianKey(partition): where not every owner is whole.
   PersistentMap<CopiesRecord> copies;
   PersistentMap<GatheringRecord> gatherings;  // likewise: where stores offer or have offered data
   PersistentMap<StoreRecord> stores;          // by node id, where tracksStores()
@@ -215,6 +217,11 @@ inline bool movesAtOnce(const ClusterState& state) {
   return state.rebalancePolicy && state.rebalancePolicy->handoff == HandoffMode::Immediate;
 }
 
+inline constexpr FeatureLevel kSingleNodeLevel = 8;
+// Returns how many live copies a healthy partition has. A single node is healthy with one.
+inline std::uint32_t healthyCopies(const ClusterState& state) {
+  return state.level >= kSingleNodeLevel && state.nodes.size() == 1 ? 1 : state.facts->replicationFactor;
+}
 // Returns the name of the service that ownership follows, or an empty string.
 inline std::string_view followed(const ClusterState& state) {
   return state.rebalancePolicy ? std::string_view(state.rebalancePolicy->follow) : std::string_view();

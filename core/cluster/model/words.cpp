@@ -141,6 +141,18 @@ std::string_view toString(StartVerdict verdict) {
   return {};
 }
 
+std::string_view toString(OwnerCondition condition) {
+  switch (condition) {
+    case OwnerCondition::Untracked: return "untracked";
+    case OwnerCondition::Works: return "works";
+    case OwnerCondition::HeldBack: return "held_back";
+    case OwnerCondition::NoHook: return "no_hook";
+    case OwnerCondition::Away: return "away";
+    case OwnerCondition::Failed: return "failed";
+  }
+  return {};
+}
+
 std::string_view toString(NodeJoin::Kind kind) {
   switch (kind) {
     case NodeJoin::Kind::Join: return "join";

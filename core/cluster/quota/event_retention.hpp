@@ -33,7 +33,8 @@ struct SinkProgress {
   bool idle = false;               // `delivered` is the newest event that its node has.
   std::uint64_t acknowledged = 0;  // This counts its successful deliveries since it was started.
   Duration timeout{};              // One delivery may take this long.
-  // The sink is failing, or does not handle its node's partition_change events. Older nodes never set this.
+  // Moves do not wait for the sink's position: it is failing, does not handle its node's partition_change
+  // events, or is a data hook whose copies the cluster tracks.
   bool copiesNothing = false;
   // The fields below are not set by nodes up to 0.7.0.
   bool unfiltered = false;       // The sink's section has no `events`.

@@ -56,6 +56,7 @@ struct NodeConditions {
   std::optional<CommitWait> commitWait = {};
   std::optional<MassFailure> massFailure = {};
   std::optional<AwaitedSink> awaitedSink = {};
+  Duration primaryLease{};  // It is 0 for kDefaultPrimaryLease.
 
   friend bool operator==(const NodeConditions&, const NodeConditions&) = default;
 };

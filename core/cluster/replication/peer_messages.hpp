@@ -67,6 +67,7 @@ struct ProbeAnswer {
   Duration diskDelay{};  // See ServingStatus::diskDelay.
   bool stalled = false;
   std::vector<SinkProgress> sinks = {};
+  bool lags = false;  // See LeaseClock::isLagging().
 };
 struct IndirectProbe {
   std::uint64_t sequence = 0;
@@ -169,13 +170,14 @@ auto tableOf(Type<NodeConditions>)
     -> Table<Fixed64s<1, &NodeConditions::fullDisks>, Message<2, &NodeConditions::heldBack>,
              Message<3, &NodeConditions::wrongClocks>, Message<4, &NodeConditions::slowDisks>,
              Fixed64s<5, &NodeConditions::stalledNodes>, Message<6, &NodeConditions::commitWait>,
-             Message<12, &NodeConditions::massFailure>, Message<13, &NodeConditions::awaitedSink>>;
+             Message<12, &NodeConditions::massFailure>, Message<13, &NodeConditions::awaitedSink>,
+             Varint<14, &NodeConditions::primaryLease>>;
 auto tableOf(Type<Probe>)
     -> Table<Varint<1, &Probe::sequence>, Varint<2, &Probe::time>, Message<3, &Probe::news>>;
-auto tableOf(Type<ProbeAnswer>)
-    -> Table<Varint<1, &ProbeAnswer::sequence>, Fixed64<2, &ProbeAnswer::boot>, Varint<3, &ProbeAnswer::time>,
-             Varint<4, &ProbeAnswer::diskFull>, Varint<5, &ProbeAnswer::diskDelay>,
-             Varint<6, &ProbeAnswer::stalled>, Message<12, &ProbeAnswer::sinks>>;
+auto tableOf(Type<ProbeAnswer>) -> Table<Varint<1, &ProbeAnswer::sequence>, Fixed64<2, &ProbeAnswer::boot>,
+                                         Varint<3, &ProbeAnswer::time>, Varint<4, &ProbeAnswer::diskFull>,
+                                         Varint<5, &ProbeAnswer::diskDelay>, Varint<6, &ProbeAnswer::stalled>,
+                                         Message<12, &ProbeAnswer::sinks>, Varint<13, &ProbeAnswer::lags>>;
 auto tableOf(Type<IndirectProbe>)
     -> Table<Varint<1, &IndirectProbe::sequence>, Fixed64<2, &IndirectProbe::target>>;
 auto tableOf(Type<IndirectAnswer>)

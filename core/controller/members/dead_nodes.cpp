@@ -10,8 +10,7 @@ constexpr Duration kMinObservedAbsence = std::chrono::hours(1);
 
 bool isNeeded(const NodeRecord& node, const ClusterState& state, const ConsensusView& consensus) {
   const ConsensusMember* member = consensus.find(node.spec.member);
-  if ((member != nullptr && member->vote == Vote::Voter) || state.partitions->ownsAny(node.spec.member))
-    return true;
+  if ((member != nullptr && member->vote == Vote::Voter) || isInvolved(state, node.spec.member)) return true;
   for (const auto& pin : state.pins)
     if (pin.value.node == node.spec.id) return true;
   // A removal would forget the data that was left behind on its server. Automatic promotion accepts losses.

@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "base/text.hpp"
+#include "cluster/model/copy_waits.hpp"
 
 namespace clusterkit {
 namespace {
@@ -16,7 +17,8 @@ std::size_t lastCopiesAt(MemberId member, const ClusterState& state) {
     const auto owners = state.partitions->ownersOf(partition);
     const bool elsewhere = std::any_of(owners.begin(), owners.end(), [&](MemberId owner) {
       const NodeRecord* other = state.findNode(owner);
-      return owner != member && other && isLive(other->status);
+      return owner != member && other && isLive(other->status) &&
+             (!state.tracksCopies || (ownerWorks(state, owner) && state.holdsLiveCopy(owner, partition)));
     });
     copies += elsewhere ? 0 : 1;
   }
@@ -104,8 +106,11 @@ std::optional<StopVerdict> partitionObjection(const NodeRecord& node, OtherNodes
                                               const ClusterState& state) {
   const MemberId member = node.spec.member;
   if (!state.canServe(member)) return std::nullopt;
-  std::erase_if(others, [&state](MemberId other) {
-    return !state.canServe(other) || state.findNode(other)->unverified;
+  const bool runsApplication = !lacksApplication(state, node);
+  std::erase_if(others, [&](MemberId other) {
+    const NodeRecord& record = *state.findNode(other);
+    return !state.canServe(other) || record.unverified ||
+           (runsApplication && lacksApplication(state, record));
   });
   std::vector<PartitionId> last;
   auto record = state.copies.begin();  // The records and ownedBy() are both in the order of partitions.
@@ -125,8 +130,9 @@ std::optional<StopVerdict> partitionObjection(const NodeRecord& node, OtherNodes
   if (state.facts->replicationFactor == 1 && staysInCluster(node))
     return StopVerdict::notEver("it is the only owner of " + which +
                                 ", because the replication factor is 1; drain it first");
-  return StopVerdict::notNow(std::string("it is the last ") + (isSafe(state) ? "in-sync" : "live") +
-                             " owner of " + which);
+  return StopVerdict::notNow(std::string("it is the last ") +
+                             (isSafe(state) || state.tracksCopies ? "in-sync" : "live") + " owner of " +
+                             which);
 }
 
 // Without handoffs, only the hooks know whether the other owners have their copies yet.
@@ -146,7 +152,7 @@ StopVerdict judgeHooks(const NodeRecord& node, const HookEvidence& hooks, const 
                                " has " + std::to_string(hooks.behind->backlog) + " left");
   // A refusal would last until a restart, and so forbid every restart if the hook fails on all nodes.
   if (const auto failed = std::ranges::find_if(hooks.failedHooks, isElsewhere);
-      failed != hooks.failedHooks.end())
+      failed != hooks.failedHooks.end() && !state.tracksCopies)
     permission.reason += "; but a hook of " + describe(*failed) +
                          " has failed, so that node may lack data: run clusterkit check first";
   return permission;
@@ -162,7 +168,7 @@ std::string whyNotRemove(MemberId member, RemoveNode::Consent consent, const Con
   const std::size_t copies = lastCopiesAt(member, state);
   if (copies > 0 && consent == RemoveNode::Consent::KeepLastCopies)
     return "node " + node->spec.id + " has the last live copy of " + std::to_string(copies) +
-           " partitions; drain it first, or consent by lose_last_copies=true";
+           " partitions; drain it first, or consent with --lose-last-copies (lose_last_copies=true)";
 
   const ConsensusMember* inConsensus = consensus.find(member);
   if (inConsensus == nullptr || inConsensus->vote == Vote::Learner) return {};
@@ -221,7 +227,12 @@ StopVerdict judgeStop(const NodeRecord& node, const ConsensusView& consensus, co
   // The next configuration may need this node.
   if (nextVoterChange(consensus, state, state.facts->maxVoters))
     return StopVerdict::notNow("the membership is changing");
-  if (auto objection = partitionObjection(node, std::move(others), state)) return *std::move(objection);
+  const std::string wait = whyCopiesNeed(state, node.spec.member);
+  if (auto objection = partitionObjection(node, std::move(others), state)) {
+    if (!wait.empty()) objection->reason += "; " + wait;
+    return *std::move(objection);
+  }
+  if (!wait.empty()) return StopVerdict::notNow(wait);
   return judgeHooks(node, evidence.hooks, state);
 }
 

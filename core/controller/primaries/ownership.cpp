@@ -31,7 +31,6 @@ void Ownership::count(const ClusterState& state) {
     map_ = std::make_shared<const PartitionMap>(map.partitionCount());
     isQueued_.resize(map.partitionCount());
   }
-  // A change of the in-sync owners raises the partition's epoch, so it is among these.
   for (const PartitionId partition : map.changedSince(*map_)) {
     recount(copies_, map_->ownersOf(partition), map.ownersOf(partition));
     enqueue(partition);
@@ -40,6 +39,7 @@ void Ownership::count(const ClusterState& state) {
   const auto enqueueChanged = [this](const auto* before, const auto* after) {
     enqueue((after != nullptr ? after : before)->value.partition);
   };
+  state.copies.forEachChangeSince(std::exchange(records_, state.copies), enqueueChanged);
   state.pins.forEachChangeSince(std::exchange(pins_, state.pins), enqueueChanged);
   state.unproven.forEachChangeSince(std::exchange(unproven_, state.unproven), enqueueChanged);
   if (std::exchange(safe_, isSafe(state)) != isSafe(state))
@@ -110,7 +110,7 @@ void Ownership::countLacking(const ClusterState& state, PartitionId partition) {
   const CopiesRecord* record = state.copies.find(BigEndianKey(partition));
   if (record == nullptr || record->whole.empty()) return;
   Owners owners;
-  for (const MemberId owner : map_->ownersOf(partition))
+  for (const MemberId owner : assignedOwners(state, partition))
     if (std::ranges::count(record->whole, owner) == 0) owners.push_back(owner);
   recount(lacking_, {}, owners);
   if (!owners.empty()) lackingOwners_.emplace(partition.value, std::move(owners));

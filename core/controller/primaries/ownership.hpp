@@ -66,6 +66,7 @@ class Ownership {
   std::vector<bool> isQueued_;
   Roles roles_;
   // These are from the last count(). They affect promotions, but change without the map.
+  PersistentMap<CopiesRecord> records_;
   PersistentMap<PrimaryPin> pins_;
   PersistentMap<OwnerChange> unproven_;
   bool safe_ = false;  // The handoff mode decides which copies count as in sync.

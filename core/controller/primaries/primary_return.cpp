@@ -18,6 +18,8 @@ const PrimaryPin* pinFulfilledBy(const ClusterState& state, const Move& move) {
 bool hasTheData(const ClusterState& state, const Move& move) {
   const auto isWhole = [&](MemberId owner) { return state.holdsLiveCopy(owner, move.partition); };
   if (isSafe(state)) return std::ranges::all_of(move.to, isWhole);
+  if (state.tracksCopies)
+    return state.partitions->owns(move.to.front(), move.partition) && isWhole(move.to.front());
   const OwnerChange* unproven = state.unproven.find(BigEndianKey(move.partition));
   return movesAtOnce(state) || unproven == nullptr ||
          std::ranges::count(unproven->owners, move.to.front()) == 0;
@@ -40,18 +42,26 @@ bool isForNewPin(const ClusterState& state, const Move& move) {
 
 void PrimaryReturn::observe(const ClusterState& state, std::span<const PlacementNode> nodes,
                             const CopyCounts& lacking, MonotonicTime now) {
+  std::set<MemberId> wereSteady = state.tracksCopies ? newcomers_ : std::set<MemberId>();
+  std::erase_if(wereSteady, [this](MemberId member) { return !steady_.since(member); });
   steady_.observe(state, nodes, lacking, now);
   someoneMayReturn_ = std::ranges::any_of(nodes, [&state](const PlacementNode& node) {
     return node.standing == NodeStanding::Absent && !state.isLiveMember(node.member);
   });
-  std::set<MemberId> withoutService, newcomers;
+  std::set<MemberId> withoutService, withoutHook, newcomers;
   for (const PlacementNode& node : nodes) {
+    const NodeRecord* record = state.findNode(node.member);
+    if (record == nullptr || record->dataHooks.empty()) withoutHook.insert(node.member);
+    const bool hasFirstHook = withoutHook_.contains(node.member) && !withoutHook.contains(node.member);
+    const bool hasFailed = wereSteady.contains(node.member) && !steady_.since(node.member);
     if (node.lacksService)
       withoutService.insert(node.member);
-    else if (withoutService_.contains(node.member) || newcomers_.contains(node.member))
+    else if (withoutService_.contains(node.member) || hasFirstHook ||
+             (newcomers_.contains(node.member) && !hasFailed))
       newcomers.insert(node.member);
   }
   withoutService_ = std::move(withoutService);
+  withoutHook_ = std::move(withoutHook);
   newcomers_ = std::move(newcomers);
   if (wanted_) nextCheckAt_ = now;
 }

@@ -8,7 +8,9 @@ namespace clusterkit {
 // again.
 void SteadyNodes::followCopies(const ClusterState& state) {
   const auto before = std::exchange(map_, state.partitions);
-  if (!movesAtOnce(state) || !before || before->partitionCount() != map_->partitionCount()) return;
+  if (!movesAtOnce(state) || state.tracksCopies || !before ||
+      before->partitionCount() != map_->partitionCount())
+    return;
   for (const PartitionId partition : map_->changedSince(*before))
     for (const MemberId owner : map_->ownersOf(partition))
       if (!before->owns(owner, partition)) spells_.erase(owner);

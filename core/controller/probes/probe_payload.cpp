@@ -98,7 +98,7 @@ Duration ProbePayload::diskDelayOf(MemberId member) const {
 ProbeAnswer ProbePayload::answerTo(const Probe& probe) const {
   const ServingStatus serving = coordinator_.serving().status();
   return {probe.sequence,    coordinator_.boot(), loop_.wall(), coordinator_.storeIsFull(),
-          serving.diskDelay, serving.isStalled(), ownSinks()};
+          serving.diskDelay, serving.isStalled(), ownSinks(),   lags_ && lags_()};
 }
 
 void ProbePayload::heard(const Probe& probe) {

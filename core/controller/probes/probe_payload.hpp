@@ -31,6 +31,8 @@ class ProbePayload {
   // Sets the source of this node's sink progress. Without one, the node has no sinks.
   void readSinksFrom(SinkReader sinks) { sinks_ = std::move(sinks); }
   std::vector<SinkProgress> ownSinks() const { return sinks_ ? sinks_() : std::vector<SinkProgress>(); }
+  // Sets the function that says whether this node cannot renew its primary lease.
+  void readLagFrom(std::function<bool()> lags) { lags_ = std::move(lags); }
   // Sets the members other than this node, and forgets what former members have reported.
   void setOthers(std::vector<MemberId> others);
 
@@ -74,6 +76,7 @@ class ProbePayload {
   Coordinator& coordinator_;
   const AddDecisions addDecisions_;
   SinkReader sinks_;
+  std::function<bool()> lags_;
   Listener listener_;
   std::vector<MemberId> others_;
   std::set<MemberId> fullDisks_;

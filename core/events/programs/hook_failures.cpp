@@ -1,25 +1,45 @@
 #include "events/programs/hook_failures.hpp"
 
+#include <algorithm>
+#include <utility>
+
 namespace clusterkit {
 
-void HookFailures::onThrow(const PartitionChange& change) {
-  Call& call = failed_[change.partition];
-  if (change.copyToNode == self_) call = Call::OwnCopy;
+FailedPartitions namedFailures(const FailedCalls& failed) {
+  FailedPartitions list{{}, failed.errors.size()};
+  for (const auto& [partition, error] : failed.errors) {
+    if (list.named.size() == kMaxNamedFailures) break;
+    list.named.push_back(toString(partition));
+    list.errors.push_back(error);
+  }
+  return list;
+}
+
+void HookFailures::onFailure(const PartitionChange& change, std::string error) {
+  failed_.errors[change.partition] = std::move(error);
+  if (change.copyToNode == self_) ownCopies_.insert(change.partition);
+  topologyIndex_ = {};
 }
 
 void HookFailures::onSuccess(const PartitionChange& change, const ClusterState& state) {
-  const auto found = failed_.find(change.partition);
-  if (found == failed_.end()) return;
-  const NodeRecord* node = state.findNode(self_);
-  const bool owns = node != nullptr && state.partitions->owns(node->spec.member, change.partition);
-  if (found->second == Call::Other || change.copyToNode == self_ || !owns) failed_.erase(found);
+  if (change.copyToNode != self_ && ownCopies_.contains(change.partition) && needs(state, change.partition))
+    return;
+  failed_.errors.erase(change.partition);
+  ownCopies_.erase(change.partition);
 }
 
-FailedPartitions HookFailures::list() const {
-  FailedPartitions list{{}, failed_.size()};
-  for (auto at = failed_.begin(); at != failed_.end() && list.named.size() < kMaxNamedFailures; ++at)
-    list.named.push_back(toString(at->first));
-  return list;
+void HookFailures::onState(const ClusterState& state) {
+  if (!state.tracksCopies || std::exchange(topologyIndex_, state.topologyIndex) == state.topologyIndex)
+    return;
+  std::erase_if(ownCopies_, [&](PartitionId partition) {
+    return !needs(state, partition) && failed_.errors.erase(partition) > 0;
+  });
+}
+
+bool HookFailures::needs(const ClusterState& state, PartitionId partition) const {
+  const NodeRecord* node = state.findNode(self_);
+  return node != nullptr && (state.partitions->owns(node->spec.member, partition) ||
+                             std::ranges::count(unlistedOwners(state, partition), node->spec.member) > 0);
 }
 
 }  // namespace clusterkit

@@ -3,19 +3,35 @@
 #include <algorithm>
 #include <utility>
 
+#include "cluster/model/copy_waits.hpp"
+
 namespace clusterkit {
 namespace {
 
-// No section can have such a name.
-std::string sinkNameOf(const std::string& program) { return "(program " + program + ")"; }
+const HookRecord* findHook(const ClusterState& state, MemberId self, const std::string& program) {
+  const NodeRecord* node = state.findNode(self);
+  if (node == nullptr) return nullptr;
+  const auto found = std::ranges::find(node->dataHooks, hookNameOfProgram(program), &HookRecord::name);
+  return found != node->dataHooks.end() ? &*found : nullptr;
+}
+
+FailedCalls failedCallsOf(const FailedPartitions& reported) {
+  FailedCalls failed{{}, reported.count > reported.named.size()};
+  for (std::size_t i = 0; i < reported.named.size(); ++i)
+    if (const auto partition = parsePartitionId(reported.named[i]))
+      failed.errors[*partition] = i < reported.errors.size() ? reported.errors[i] : "";
+  return failed;
+}
 
 void addFailures(FailedPartitions& all, const FailedPartitions& more) {
   all.count += more.count;
-  for (const std::string& partition : more.named) {
-    if (std::ranges::count(all.named, partition) > 0)
+  for (std::size_t i = 0; i < std::min(more.named.size(), kMaxNamedFailures); ++i) {
+    if (std::ranges::count(all.named, more.named[i]) > 0) {
       --all.count;
-    else if (all.named.size() < kMaxNamedFailures)
-      all.named.push_back(partition);
+    } else if (all.named.size() < kMaxNamedFailures) {
+      all.named.push_back(more.named[i]);
+      all.errors.push_back(i < more.errors.size() ? more.errors[i] : "");
+    }
   }
 }
 
@@ -66,8 +82,14 @@ ProgramTable::Admission ProgramTable::report(ProgramReport report, MonotonicTime
   const bool connects = program.runs.empty();
   if (connects) program.workedAt = now;
   program.hasReported = true;
-  Run& run = program.runs[report.run];
-  run = {std::move(report), now};
+  // This node cannot tell which events a run has seen before its first report, or before a restore.
+  const auto [at, isNew] = program.runs.try_emplace(report.run);
+  Run& run = at->second;
+  const bool beginsHere = isNew || report.handled < run.report.handled;
+  run.missed = std::max(beginsHere ? report.handled : run.missed, report.missed);
+  run.failed = failedCallsOf(report.failed);
+  run.report = std::move(report);
+  run.reportedAt = now;
   program.combineRuns(now);
   return connects ? Admission::Connected : Admission::Known;
 }
@@ -86,10 +108,12 @@ bool ProgramTable::end(const std::string& name, const std::string& run, Monotoni
   return found->second.runs.empty();
 }
 
-std::vector<std::string> ProgramTable::expire(MonotonicTime now) {
+std::vector<std::string> ProgramTable::expire(MonotonicTime now, Duration lease) {
   std::erase_if(programs_,
                 [now](const auto& item) { return !item.second.hasReported && !item.second.isListed(now); });
-  const auto isSilent = [now](const auto& item) { return now - item.second.reportedAt >= kProgramLease; };
+  const auto isSilent = [&](const auto& item) {
+    return now - std::max(item.second.reportedAt, forgivenAt_) >= lease;
+  };
   std::vector<std::string> down;
   for (auto& [name, program] : programs_) {
     if (std::erase_if(program.runs, isSilent) == 0) continue;
@@ -99,33 +123,63 @@ std::vector<std::string> ProgramTable::expire(MonotonicTime now) {
   return down;
 }
 
-std::vector<SinkProgress> ProgramTable::progress(const ClusterState& state, MonotonicTime now) {
+std::vector<HookRun> ProgramTable::runs() const {
+  std::vector<HookRun> all;
+  for (const auto& [name, program] : programs_)
+    for (const auto& [id, run] : program.runs)
+      all.push_back({.hook = hookNameOfProgram(name),
+                     .run = id,
+                     .handled = run.report.handled,
+                     .missed = run.missed,
+                     .isBusy = run.report.pendingCalls > 0,
+                     .failed = &run.failed,
+                     .seenAt = run.reportedAt});
+  return all;
+}
+
+// While the cluster tracks copies, a program is awaited exactly until the state shows whether it runs.
+std::vector<SinkProgress> ProgramTable::progress(const ClusterState& state, MemberId self,
+                                                 MonotonicTime now) {
   std::vector<SinkProgress> all;
   for (auto& [name, program] : programs_) {
+    const HookRecord* record = findHook(state, self, name);
     if (program.runs.empty()) {
-      all.push_back(inactiveSink(sinkNameOf(name), state));
-      all.back().awaited = program.isListed(now);
+      all.push_back(inactiveSink(hookNameOfProgram(name), state));
+      all.back().awaited =
+          state.tracksCopies ? record != nullptr && !record->runs.empty() : program.isListed(now);
       continue;
     }
     const std::uint64_t lag = program.advance(state, now);
     Duration reportAge(1);
-    for (const auto& [id, run] : program.runs)
+    bool isRecorded = record != nullptr;
+    for (const auto& [id, run] : program.runs) {
       reportAge = std::max<Duration>(reportAge, now - run.reportedAt);
-    all.push_back({.name = sinkNameOf(name),
+      isRecorded = isRecorded && std::ranges::count(record->runs, runNumber(state, record->name, id)) > 0;
+    }
+    all.push_back({.name = hookNameOfProgram(name),
                    .delivered = EventSeq(state.nextEvent.value - 1 - lag),
                    .idle = lag == 0 && program.pendingCalls == 0,
                    .acknowledged = program.steps,
+                   .copiesNothing = state.tracksCopies,
                    .hasFailedCopies = program.failed.count > 0,
                    .pendingCalls = program.pendingCalls,
+                   .awaited = state.tracksCopies && !isRecorded,
                    .reportAge = reportAge});
   }
   return all;
 }
 
-std::vector<ProgramStatus> ProgramTable::statuses(const ClusterState& state, MonotonicTime now) {
+std::vector<ProgramStatus> ProgramTable::statuses(const ClusterState& state, MemberId self,
+                                                  MonotonicTime now) {
   std::vector<ProgramStatus> all;
+  if (const NodeRecord* node = state.findNode(self))
+    for (const HookRecord& hook : node->dataHooks)
+      if (const auto name = programOfHook(hook.name); name && !programs_.contains(*name))
+        all.push_back({*name, ProgramState::Down});
   for (auto& [name, program] : programs_) {
-    if (!program.isListed(now)) continue;
+    const bool isAwaited =
+        recordsHooks(state) ? findHook(state, self, name) != nullptr : program.isListed(now);
+    if (program.runs.empty() && !isAwaited) continue;
     ProgramStatus& status = all.emplace_back(ProgramStatus{name, ProgramState::Down, program.runs.size()});
     status.failed = program.failed;
     if (program.runs.empty()) continue;

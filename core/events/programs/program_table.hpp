@@ -7,19 +7,23 @@
 #include <vector>
 
 #include "base/hook_reports.hpp"
+#include "cluster/model/primary_lease.hpp"
 #include "cluster/quota/event_retention.hpp"
+#include "events/programs/hook_run.hpp"
 
 namespace clusterkit {
 
-// A run is down when it has not reported for this long.
-inline constexpr Duration kProgramLease = std::chrono::seconds(5);
+// A run is down when it has not reported for this long, which is about when a silent node would be.
+constexpr Duration programLeaseFor(Duration primaryLease) { return primaryLease + std::chrono::seconds(1); }
+inline constexpr Duration kProgramLease = programLeaseFor(kDefaultPrimaryLease);
 // A program is awaited for this long after its last run has gone down, or after the node has started.
 inline constexpr Duration kProgramReturnTimeout = std::chrono::minutes(1);
 
 // ProgramTable keeps the last report of each run. A program is running while it has a run, and then awaited
 // for kProgramReturnTimeout. After that it has no status, but its name is kept, because a machine's programs
 // stop before its node does. The name is forgotten only when the program has not returned after a start of
-// the node, or to make room.
+// the node, or to make room. Where the cluster records data hooks, a program has a status for as long as the
+// state has it.
 //
 // It is pure, and not thread-safe. The caller passes the time, and calls expire() before other functions.
 class ProgramTable {
@@ -33,11 +37,14 @@ class ProgramTable {
   // Ends a run at once. Returns true if that was the program's last one.
   bool end(const std::string& name, const std::string& run, MonotonicTime now);
   // Ends the runs whose lease is over, and returns the programs that have thereby lost their last one.
-  std::vector<std::string> expire(MonotonicTime now);
+  std::vector<std::string> expire(MonotonicTime now, Duration lease = kProgramLease);
+  // Gives every run a new lease, because the node itself has been paused and has not read their reports.
+  void forgive(MonotonicTime now) { forgivenAt_ = now; }
+  std::vector<HookRun> runs() const;
 
   // These two cost one step per run, and per event that has appeared since the last call.
-  std::vector<SinkProgress> progress(const ClusterState& state, MonotonicTime now);
-  std::vector<ProgramStatus> statuses(const ClusterState& state, MonotonicTime now);
+  std::vector<SinkProgress> progress(const ClusterState& state, MemberId self, MonotonicTime now);
+  std::vector<ProgramStatus> statuses(const ClusterState& state, MemberId self, MonotonicTime now);
   // Returns the programs to await after the next start, in ascending order.
   std::vector<std::string> names() const;
 
@@ -45,6 +52,8 @@ class ProgramTable {
   struct Run {
     ProgramReport report;
     MonotonicTime reportedAt;
+    EventSeq missed;
+    FailedCalls failed;
   };
   struct Program {
     std::map<std::string, Run> runs;
@@ -68,6 +77,7 @@ class ProgramTable {
   void forgetLongestDown();
 
   std::map<std::string, Program> programs_;
+  MonotonicTime forgivenAt_ = MonotonicTime::min();
 };
 
 }  // namespace clusterkit

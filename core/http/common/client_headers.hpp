@@ -15,6 +15,11 @@ inline constexpr const char* kMembersHeader = "X-ClusterKit-Members";
 inline constexpr std::size_t kMaxListedMembers = 8;
 // This is how many milliseconds a response may lag behind the cluster, or "unknown".
 inline constexpr const char* kAgeHeader = "X-ClusterKit-Age-Ms";
+// A map's primaries may act for this many milliseconds after the request has arrived, unless the map shows
+// them as suspect or down. Without this header they need no lease.
+inline constexpr const char* kLeaseHeader = "X-ClusterKit-Lease-Ms";
+// This is the percent-encoded ID of the node that has sent a map.
+inline constexpr const char* kNodeHeader = "X-ClusterKit-Node";
 // This is the path as the client has sent it, without the prefix of a proxy.
 inline constexpr const char* kPathHeader = "X-ClusterKit-Path";
 // A watch with this header gets a cursor in each item after which the watcher's keys are consistent.

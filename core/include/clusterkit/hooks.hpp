@@ -97,6 +97,9 @@ struct Hooks {
   std::function<void(const RebalanceCompletedEvent&)> onRebalanceComplete;
   std::function<void(const ClusterHealthChangedEvent&)> onClusterHealthChange;
   std::function<void(const NodeEvent&)> onEvent;  // every event, before the hook of its type
+  // Moves wait until onPartitionChange has copied the data, and call it again if it throws. Set this to false
+  // if that hook only listens.
+  bool movesData = true;
 
   bool any() const {
     return onNodeJoin || onNodeRejoin || onNodeLeave || onRebalanceStart || onPartitionChange ||

@@ -43,9 +43,8 @@ struct NodeOptions {
   // package gives {CLUSTERKIT_PLUGINS}, the folder of that package.
   std::vector<std::string> pluginPath{};
   Hooks hooks{};  // what the program is told
-  // The maximum age of the map, from 1 s to 24 h; 2 s is recommended, and zero sets no limit. While the map
-  // may lag behind the cluster by more, isPrimary and isReplica return false. That happens when the node is
-  // cut off, and when the cluster has no quorum.
+  // The maximum age of the map, from 1 s to 24 h; zero sets no limit. While the map may lag behind the cluster
+  // by more, isPrimary and isReplica return false. Use it to bound how stale a replica's reads can be.
   Duration maxAge{};
   // Is called with true when the map exceeds maxAge, and with false when it is current again. It runs on a
   // thread of its own, for which stop() waits. It must not throw or destroy the Node.
@@ -58,6 +57,9 @@ struct NodeOptions {
   // "warn" or "error", and `line` has no newline. The function runs on a thread of its own, for which the
   // destructor waits, and must not use the Node. If it throws or falls 4 MiB behind, lines are dropped.
   std::function<void(std::string_view level, std::string_view line)> log{};
+  // Lets a node that is cut off, or has no quorum, remain the primary although another node may have taken
+  // over. That suits a cache, which prefers a stale response to none.
+  bool allowStalePrimary = false;
 };
 
 class NodeError : public std::runtime_error {
@@ -142,13 +144,15 @@ class Node {
   // Returns the "host:port" that the node advertises, for clients and for cluster.seeds. With port 0, it has
   // the port that the constructor has picked.
   std::string httpAddress() const;
+  // The result has no owners if it would give this node a role in which it may not act now.
   Partition getPartition(std::string_view key) const;
   std::optional<ClusterNode> getPrimary(const Partition& partition) const;
   std::vector<ClusterNode> getReplicas(const Partition& partition) const;
   std::vector<ClusterNode> getNodes() const;
   std::vector<ClusterNode> getNodes(const Partition& partition) const;  // its owners, the primary first
-  // With NodeOptions::maxAge, these two also require that the present map agrees and is not stale. A false
-  // result is then no reason to delete data.
+  // These two also require that the present map agrees, and that the node may act in that role. A primary may
+  // not while it is cut off, and neither role may until the cluster knows that the data hook has started. A
+  // false result is therefore no reason to delete data.
   bool isPrimary(const Partition& partition) const;
   bool isReplica(const Partition& partition) const;
   // Returns true if NodeOptions::maxAge is set, and the map is older or has not been confirmed yet.

@@ -3,6 +3,7 @@
 // once.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <deque>
 #include <functional>
@@ -63,6 +64,10 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   Published<ClusterState>::Reading state() const override { return state_.read(); }
   std::shared_ptr<const Membership> membership() const override;
   NodeView node() const override;
+  bool holdsLease() const override { return leaseLeft({}) > Duration(); }
+  Duration leaseLeft(LogIndex) const override { return lease; }
+  std::pair<std::string_view, MemberId> identity() const override { return {"node-1", node().member}; }
+  std::atomic<Duration> lease{std::chrono::milliseconds(1500)};
   std::optional<DiskRoom> disk() const override { return room; }
   std::vector<PluginView> plugins() const override { return loaded; }
   std::vector<MetricFamily> metrics() const override { return families; }

@@ -12,9 +12,10 @@ class FakePrograms final : public ProgramApi {
  public:
   explicit FakePrograms(const Cluster& cluster) : cluster_(cluster) {}
 
-  void reportProgram(ProgramReport report, Callback<bool> done) override {
+  void reportProgram(ProgramReport report, Callback<ProgramGrant> done) override {
     const std::lock_guard lock(mutex_);
-    done(table_.report(std::move(report), {}) != ProgramTable::Admission::TooMany);
+    done(
+        ProgramGrant{.isAccepted = table_.report(std::move(report), {}) != ProgramTable::Admission::TooMany});
   }
   void endProgram(std::string name, std::string run, Callback<bool> done) override {
     const std::lock_guard lock(mutex_);
@@ -22,7 +23,7 @@ class FakePrograms final : public ProgramApi {
   }
   void listPrograms(Callback<std::vector<ProgramStatus>> done) override {
     const std::lock_guard lock(mutex_);
-    done(table_.statuses(*cluster_.reader.state(), {}));
+    done(table_.statuses(*cluster_.reader.state(), {}, {}));
   }
 
  private:

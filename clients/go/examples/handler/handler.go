@@ -3,30 +3,18 @@ package handler
 
 import (
 	"fmt"
-	"time"
 
 	"clusterkit"
 )
 
-// CopyPartition merges the partition from every source. The first source is the most likely to have all data, so it
-// gets 3 attempts, or 30 if no other one responds.
+// CopyPartition merges the partition from every source. After a panic, the cluster orders the copy again.
 func CopyPartition(me string, event *clusterkit.PartitionChangeEvent, mergeFrom func(*clusterkit.Node) error) {
-	sources := event.CopyFromNodes
-	if event.CopyToNode.ID != me || len(sources) == 0 || sources[0].ID == me {
-		return
-	}
-	for attempt := 1; ; attempt++ {
-		err := mergeFrom(sources[0])
-		hasOther := false
-		for _, source := range sources[1:] {
-			hasOther = mergeFrom(source) == nil || hasOther
+	for _, source := range event.CopyFromNodes {
+		if event.CopyToNode.ID != me || source.ID == me {
+			continue
 		}
-		if err == nil || hasOther && attempt >= 3 {
-			return
+		if err := mergeFrom(source); err != nil {
+			panic(fmt.Errorf("cannot copy from %s: %w", source.ID, err))
 		}
-		if attempt == 30 {
-			panic(fmt.Errorf("%s was not copied: %w", event.PartitionID, err))
-		}
-		time.Sleep(time.Second)
 	}
 }

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	heartbeat      = time.Second            // The node counts a program as down after 5 s without a report.
+	heartbeat      = 500 * time.Millisecond // The node counts a program as down after 2.5 s without a report.
 	minPause       = 10 * time.Millisecond  // Fast hooks share their reports.
 	reconnectPause = 250 * time.Millisecond // Moves do not wait until a restarted node has a report.
 	refusedPause   = 10 * time.Second       // The node may be upgraded, or the token replaced.
@@ -21,26 +21,32 @@ type Failure struct {
 
 // A Node is the program's own node. Its functions make one attempt, of which they limit the time.
 type Node interface {
-	Put(ctx context.Context, report *Report) *Failure
+	Put(ctx context.Context, report *Report) (Response, *Failure)
+	Now() time.Duration // It is a clock that continues while the machine is suspended.
 	SignOff()
 }
 
 // A Reporter sends the latest report when it changes, and as a heartbeat. It sends nothing before the first Update.
 // A report that fails never delays a hook. Any goroutine may call Update, but only one at a time the other methods.
 type Reporter struct {
-	node    Node
-	logf    func(format string, arguments ...any)
-	latest  atomic.Pointer[Report]
-	changed chan struct{}
+	node      Node
+	failures  *Failures
+	admission *Admission
+	logf      func(format string, arguments ...any)
+	latest    atomic.Pointer[Report]
+	changed   chan struct{}
 
 	logged     map[string]bool
 	isAccepted bool
 	pause      time.Duration // This is the least time until the next attempt.
 }
 
-// NewReporter sends no request.
-func NewReporter(node Node, logf func(format string, arguments ...any)) *Reporter {
-	return &Reporter{node: node, logf: logf, changed: make(chan struct{}, 1), logged: map[string]bool{}}
+// NewReporter sends no request. The reporter adds the failures to each report, and keeps the admission up to date.
+func NewReporter(node Node, failures *Failures, admission *Admission, logf func(string, ...any)) *Reporter {
+	return &Reporter{
+		node: node, failures: failures, admission: admission, logf: logf,
+		changed: make(chan struct{}, 1), logged: map[string]bool{},
+	}
 }
 
 // Update replaces the report, and does not block.
@@ -54,19 +60,25 @@ func (r *Reporter) Update(report Report) {
 
 // Send makes one attempt now, if there is a report.
 func (r *Reporter) Send(ctx context.Context) {
-	report := r.latest.Load()
-	if report == nil {
+	latest := r.latest.Load()
+	if latest == nil {
 		return
 	}
-	failure := r.node.Put(ctx, report)
+	report := *latest // The failures are read afterward, so they have those of all handled events.
+	report.FailedPartitions, report.Errors = r.failures.List()
+	sentAt := r.node.Now()
+	response, failure := r.node.Put(ctx, &report)
 	if ctx.Err() != nil { // The report may have arrived.
 		return
 	}
 	if r.isAccepted, r.pause = failure == nil, minPause; r.isAccepted {
+		r.admission.noteResponse(response, sentAt)
 		return
 	}
 	if r.pause = refusedPause; failure.IsPassing {
 		r.pause = reconnectPause
+	} else {
+		r.admission.noteRefusal()
 	}
 	if failure.Reason != "" && !r.logged[failure.Reason] {
 		r.logged[failure.Reason] = true
@@ -82,6 +94,7 @@ func (r *Reporter) Run(ctx context.Context) {
 		r.Send(ctx)
 	}
 	if r.isAccepted {
+		r.admission.Close() // Other owners are about to take over.
 		r.node.SignOff()
 	}
 }

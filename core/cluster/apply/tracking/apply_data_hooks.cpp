@@ -1,0 +1,217 @@
+// Data hooks start, stop and are retired. From them follow whether the cluster tracks copies, and the condition
+// of every owner.
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "base/utf8.hpp"
+#include "cluster/apply/apply_moves.hpp"
+#include "cluster/apply/apply_tracking.hpp"
+#include "cluster/apply/tracking/tracked_changes.hpp"
+
+namespace clusterkit {
+namespace {
+
+// A HookCensus counts the nodes that own partitions, and their data hooks. A node with a data hook counts even
+// while it is listed nowhere, as after a restart.
+struct HookCensus {
+  explicit HookCensus(const ClusterState& state) {
+    for (const auto& entry : state.nodes) {
+      const NodeRecord& node = *entry.value;
+      const bool mayOwn = node.spec.weight > 0 && node.status != NodeStatus::Left;
+      if (!(mayOwn && !node.dataHooks.empty()) && !state.partitions->ownsAny(node.spec.member)) continue;
+      ++owners;
+      if (!node.dataHooks.empty()) ++ownersWithHook;
+      for (const HookRecord& hook : node.dataHooks) ++ownersByHook[hook.name];
+    }
+  }
+  bool isCommon(const HookRecord& hook) const {
+    const auto found = ownersByHook.find(hook.name);
+    return found != ownersByHook.end() && found->second * 2 > owners;
+  }
+
+  std::size_t owners = 0, ownersWithHook = 0;
+  std::map<std::string, std::size_t> ownersByHook;
+};
+
+// rule ToolsDoNotCount: beside a hook that most owners have, any other is taken for a tool. A node that has no
+// such hook may run the application under a new name.
+void markCountingHooks(const HookCensus& census, std::vector<HookRecord>& hooks) {
+  const bool hasCommon =
+      std::ranges::any_of(hooks, [&](const HookRecord& hook) { return census.isCommon(hook); });
+  for (HookRecord& hook : hooks) hook.counts = !hasCommon || census.isCommon(hook);
+}
+
+OwnerCondition judgeOwner(const ClusterState& state, const NodeRecord& node) {
+  if (!state.tracksCopies) return OwnerCondition::Untracked;
+  if (!isLive(node.status)) return OwnerCondition::Away;
+  const auto isDown = [](const HookRecord& hook) { return hook.counts && hook.runs.empty(); };
+  if (std::ranges::any_of(node.dataHooks, isDown) || node.application == ApplicationStatus::Failed)
+    return OwnerCondition::Failed;
+  if (node.status == NodeStatus::Joining || node.application == ApplicationStatus::Maintenance)
+    return OwnerCondition::Away;
+  if (lacksApplication(state, node)) return OwnerCondition::NoHook;
+  return node.heldBack ? OwnerCondition::HeldBack : OwnerCondition::Works;
+}
+
+// Returns the nodes whose condition has changed.
+Owners reviewNodes(ApplyStep& step, const HookCensus& census) {
+  Owners changed;
+  const auto nodes = step.state.nodes;
+  step.spend(nodes.size() / 4);
+  for (const auto& entry : nodes) {
+    NodeRecord node = *entry.value;
+    markCountingHooks(census, node.dataHooks);
+    node.condition = judgeOwner(step.state, node);
+    if (node.condition != entry.value->condition) changed.push_back(node.spec.member);
+    if (node != *entry.value) putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
+  }
+  return changed;
+}
+
+// Without tracking, an owner counts as soon as it is assigned. Nobody is released, because no copy is known to
+// be complete. An in-sync primary stays one, and the next rebalance removes what is too much.
+void endTracking(ApplyStep& step) {
+  ClusterState& state = step.state;
+  step.spend(state.copies.size());
+  std::vector<OwnerChange> changes;
+  std::vector<std::pair<PartitionId, MemberId>> lacking;
+  for (const auto& entry : state.copies) {
+    const PartitionId partition = entry.value.partition;
+    Owners owners = {state.partitions->primaryOf(partition)};
+    for (const MemberId owner : difference(assignedOwners(state, partition), owners)) owners.push_back(owner);
+    for (const MemberId owner : difference(owners, entry.value.whole)) lacking.emplace_back(partition, owner);
+    changes.push_back({partition, std::move(owners)});
+  }
+  if (state.rebalance) state.rebalance->partitionsMoved += static_cast<std::uint32_t>(state.handoffs.size());
+  state.handoffs = PersistentMap<Handoff>(step.seed());
+  state.copies = PersistentMap<CopiesRecord>(step.seed());
+  state.tracksCopies = false;
+  setOwners(step, std::move(changes), ChangeReason::Rebalance);
+  for (const auto& [partition, owner] : lacking) {
+    const NodeId primary(state.nodeIdOf(state.partitions->primaryOf(partition)));
+    step.emit(PartitionChange{partition, copySources(state, presentOwners(state, partition), owner),
+                              NodeId(state.nodeIdOf(owner)), ChangeReason::Rejoin, primary, primary,
+                              state.partitions->epochOf(partition)});
+  }
+}
+
+// A start must be applied together with the new conditions. Otherwise a program that returns without its data
+// would count as a working owner for one step.
+void reviewOwners(ApplyStep& step, MemberId starter = {}, TrackedCopies::Start start = {}) {
+  ClusterState& state = step.state;
+  const HookCensus census(state);
+  const bool wasTracking = state.tracksCopies;
+  if (wasTracking && census.ownersWithHook == 0) endTracking(step);
+  if (census.ownersWithHook * 2 > census.owners) state.tracksCopies = true;
+  const Owners changed = reviewNodes(step, census);
+  if (!state.tracksCopies) return;
+  TrackedChanges changes(step);
+  for (const MemberId member : changed) {
+    if (!wasTracking && ownerWorks(state, member)) continue;  // All owners begin in sync.
+    step.spend(state.copies.size() / 16);
+    for (const PartitionId partition : partitionsInvolving(state, member))
+      changes.of(partition).conditionChanged(member);
+  }
+  if (starter)
+    for (const PartitionId partition : partitionsInvolving(state, starter))
+      changes.of(partition).started(starter, start);
+  changes.commit();
+}
+
+std::string checkHooks(const std::vector<HookRecord>& hooks) {
+  std::size_t runs = 0;
+  for (std::size_t i = 0; i < hooks.size(); ++i) {
+    const std::string& name = hooks[i].name;
+    if (name.empty() || name.size() > kMaxHookNameBytes || !isUtf8(name) ||
+        (i > 0 && hooks[i - 1].name >= name))
+      return "the names of data hooks must be sorted, and have 1 to 128 bytes of UTF-8";
+    runs += hooks[i].runs.size();
+  }
+  return std::max(runs, hooks.size()) > kMaxHookRuns ? "a node may have 512 data hooks and runs" : "";
+}
+
+bool hasStarted(const NodeRecord& before, const std::vector<HookRecord>& hooks, const SetDataHooks& command) {
+  std::set<std::uint64_t> known(command.adopted.begin(), command.adopted.end());
+  for (const HookRecord& hook : before.dataHooks) known.insert(hook.runs.begin(), hook.runs.end());
+  return std::ranges::any_of(hooks, [&known](const HookRecord& hook) {
+    return hook.counts && !std::ranges::all_of(hook.runs, [&known](auto run) { return known.contains(run); });
+  });
+}
+
+// Returns whether the node has yet to copy a partition for which a source is available.
+bool hasCopiesLeft(const ClusterState& state, MemberId member) {
+  for (const auto& entry : state.copies)
+    if (!contains(entry.value.whole, member) &&
+        contains(assignedOwners(state, entry.value.partition), member))
+      return true;
+  return false;
+}
+
+}  // namespace
+
+void followDataHooks(ApplyStep& step) {
+  if (!recordsHooks(step.state)) return;
+  bool hasAny = step.state.tracksCopies;
+  if (step.nodesChanged) {
+    for (const auto& entry : step.state.nodes) hasAny = hasAny || !entry.value->dataHooks.empty();
+    if (hasAny) reviewOwners(step);
+  }
+  if (hasAny) completeIfDone(step);
+}
+
+void forgetDataHooks(ApplyStep& step) {
+  const auto nodes = step.state.nodes;
+  for (const auto& entry : nodes) {
+    if (entry.value->dataHooks.empty()) continue;
+    const auto node = std::make_shared<NodeRecord>(*entry.value);
+    node->dataHooks.clear();
+    node->hooksVersion = step.index;
+    putNode(step, node);
+  }
+  followDataHooks(step);
+}
+
+Outcome applyBody(ApplyStep& step, const SetDataHooks& command) {
+  const ClusterState& state = step.state;
+  const NodeRecord* found = state.findNode(command.member);
+  if (found == nullptr || found->spec.boot != command.boot || found->hooksVersion != command.after)
+    return refused(OutcomeCode::StaleNode, "the node or its data hooks have changed");
+  if (!recordsHooks(state)) return refused(OutcomeCode::NotWaiting, "data hooks need handoff = immediate");
+  if (std::string fault = checkHooks(command.hooks); !fault.empty())
+    return refused(OutcomeCode::InvalidArgument, std::move(fault));
+  const NodeRecord before = *found;
+  NodeRecord node = before;
+  node.dataHooks = command.hooks;
+  node.hooksVersion = step.index;
+  putNode(step, std::make_shared<const NodeRecord>(node));
+  markCountingHooks(HookCensus(state), node.dataHooks);
+  if (!hasStarted(before, node.dataHooks, command)) return {};
+  step.spend(state.copies.size() / 4);
+  node.fruitlessStarts =
+      state.tracksCopies && hasCopiesLeft(state, command.member) ? node.fruitlessStarts + 1 : 0;
+  putNode(step, std::make_shared<const NodeRecord>(node));
+  reviewOwners(step, command.member,
+               before.dataHooks.empty() ? TrackedCopies::Start::First : TrackedCopies::Start::Again);
+  return {};
+}
+
+Outcome applyBody(ApplyStep& step, const RetireHook& command) {
+  Outcome outcome;
+  const auto nodes = step.state.nodes;
+  step.spend(nodes.size() / 4);
+  for (const auto& entry : nodes) {
+    const auto node = std::make_shared<NodeRecord>(*entry.value);
+    const auto isRetired = [&](const HookRecord& hook) {
+      return hook.name == command.hook && (hook.runs.empty() || !isLive(node->status));
+    };
+    if (std::erase_if(node->dataHooks, isRetired) == 0) continue;
+    node->hooksVersion = step.index;
+    putNode(step, node);
+    ++outcome.version;
+  }
+  if (outcome.version > 0) return outcome;
+  return refused(OutcomeCode::NotFound, command.hook + " is down on no node, so there is nothing to retire");
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,92 @@
+#include "cluster/model/data_hooks.hpp"
+
+#include <algorithm>
+
+#include "cluster/model/state.hpp"
+
+namespace clusterkit {
+namespace {
+
+bool isAmong(const Owners& members, MemberId member) { return std::ranges::count(members, member) > 0; }
+
+bool involves(const ClusterState& state, const CopiesRecord& record, MemberId member) {
+  if (isAmong(record.assigned, member) ||
+      std::ranges::count(record.copying, member, &FillingOwner::member) > 0)
+    return true;
+  const Handoff* move = state.findHandoff(record.partition);
+  return move != nullptr && isAmong(move->target, member);
+}
+
+}  // namespace
+
+bool recordsHooks(const ClusterState& state) { return state.level >= kDataHookLevel && movesAtOnce(state); }
+
+bool takesFurtherMoves(const ClusterState& state) {
+  return state.tracksCopies && state.rebalance && state.rebalance->phase == RebalancePhase::Running &&
+         state.pendingMoves.empty();
+}
+
+bool ownerWorks(const ClusterState& state, MemberId member) {
+  const NodeRecord* node = state.findNode(member);
+  return node != nullptr &&
+         (node->condition == OwnerCondition::Works || node->condition == OwnerCondition::HeldBack);
+}
+
+bool lacksApplication(const ClusterState& state, const NodeRecord& node) {
+  if (state.tracksCopies && node.dataHooks.empty()) return true;
+  if (!recordsHooks(state) || followed(state).empty() || node.application != ApplicationStatus::None)
+    return false;
+  for (const auto& entry : state.nodes)
+    if (entry.value->application != ApplicationStatus::None && entry.value->status != NodeStatus::Left)
+      return true;
+  return false;
+}
+
+bool keepsCopies(const ClusterState& state, const NodeRecord& node) {
+  return !state.tracksCopies && !node.dataHooks.empty();
+}
+
+Owners assignedOwners(const ClusterState& state, PartitionId partition) {
+  const auto listed = state.partitions->ownersOf(partition);
+  const CopiesRecord* record = state.tracksCopies ? state.copies.find(BigEndianKey(partition)) : nullptr;
+  if (record == nullptr) return {listed.begin(), listed.end()};
+  if (const Handoff* move = state.findHandoff(partition)) return move->target;
+  Owners owners = record->assigned;
+  std::ranges::stable_partition(owners, [&listed](MemberId owner) { return owner == listed.front(); });
+  return owners;
+}
+
+Owners returningOwners(const ClusterState& state, PartitionId partition) {
+  const CopiesRecord* record = state.tracksCopies ? state.copies.find(BigEndianKey(partition)) : nullptr;
+  Owners owners = record != nullptr ? record->assigned : Owners();
+  std::erase_if(owners, [&](MemberId owner) { return state.partitions->owns(owner, partition); });
+  return owners;
+}
+
+Owners unlistedOwners(const ClusterState& state, PartitionId partition) {
+  Owners owners = returningOwners(state, partition);
+  if (const Handoff* move = state.tracksCopies ? state.findHandoff(partition) : nullptr)
+    for (const MemberId owner : move->target)
+      if (!isAmong(owners, owner) && !state.partitions->owns(owner, partition)) owners.push_back(owner);
+  return owners;
+}
+
+std::vector<PartitionId> partitionsInvolving(const ClusterState& state, MemberId member) {
+  std::vector<PartitionId> partitions = state.partitions->ownedBy(member);
+  if (!state.tracksCopies) return partitions;
+  for (const auto& entry : state.copies)
+    if (involves(state, entry.value, member) && !state.partitions->owns(member, entry.value.partition))
+      partitions.push_back(entry.value.partition);
+  std::ranges::sort(partitions);
+  return partitions;
+}
+
+bool isInvolved(const ClusterState& state, MemberId member) {
+  if (state.partitions->ownsAny(member)) return true;
+  if (!state.tracksCopies) return false;
+  for (const auto& entry : state.copies)
+    if (involves(state, entry.value, member)) return true;
+  return false;
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,64 @@
+#include "controller/liveness/lease_watch.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace clusterkit {
+namespace {
+
+// All nodes lag for a moment after an election, or after a pause of their machines.
+constexpr Duration kMinReportedLag = std::chrono::milliseconds(400);
+
+}  // namespace
+
+void LeaseWatch::observe(const ClusterState& state, MonotonicTime now) {
+  const auto before = std::exchange(suspectSince_, {});
+  for (const auto& entry : state.nodes) {
+    if (entry.value->status != NodeStatus::Suspect) continue;
+    const auto known = before.find(entry.value->spec.member);
+    suspectSince_.emplace(entry.value->spec.member, known != before.end() ? known->second : now);
+  }
+  std::erase_if(lags_, [&state](const auto& item) { return !state.isLiveMember(item.first); });
+  std::erase_if(brokenLinks_, [&state](MemberId member) { return !state.isLiveMember(member); });
+}
+
+void LeaseWatch::onAnswer(MemberId node, bool lags, MonotonicTime now) {
+  if (lags)
+    lags_.try_emplace(node, Lag{now, now}).first->second.last = now;
+  else
+    lags_.erase(node);
+}
+
+void LeaseWatch::setLinkBroken(MemberId node, bool isBroken) {
+  if (isBroken)
+    brokenLinks_.insert(node);
+  else
+    brokenLinks_.erase(node);
+}
+
+// A node that is still joining cannot become suspect, and nothing waits for it.
+bool LeaseWatch::hasExpired(const ClusterState& state, const NodeRecord& node, Duration lease,
+                            MonotonicTime now) const {
+  if (!fencesPrimaries(state) || node.status == NodeStatus::Joining ||
+      !state.partitions->ownsAny(node.spec.member))
+    return true;
+  const auto since = suspectSince_.find(node.spec.member);
+  return since != suspectSince_.end() && now - since->second >= lease;  // rule PrimaryStopsFirst
+}
+
+MonotonicTime LeaseWatch::nextExpiry(Duration lease, MonotonicTime now) const {
+  MonotonicTime next = MonotonicTime::max();
+  for (const auto& [member, since] : suspectSince_)
+    if (since + lease > now) next = std::min(next, since + lease);
+  return next;
+}
+
+std::set<MemberId> LeaseWatch::lagging(const ClusterState& state) const {
+  std::set<MemberId> nodes = brokenLinks_;
+  for (const auto& [member, lag] : lags_)
+    if (lag.last - lag.first >= kMinReportedLag) nodes.insert(member);
+  if (!nodes.empty() && (!fencesPrimaries(state) || nodes.size() * 2 > state.liveNodeCount())) nodes.clear();
+  return nodes;
+}
+
+}  // namespace clusterkit

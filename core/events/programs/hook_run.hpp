@@ -1,0 +1,35 @@
+// What a node knows about one process that calls a data hook (cluster/model/data_hooks.hpp).
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "cluster/model/state.hpp"
+
+namespace clusterkit {
+
+// FailedCalls has the partitions for which a hook has failed, and has not succeeded since.
+struct FailedCalls {
+  std::map<PartitionId, std::string> errors;  // An error is empty if it is not known.
+  bool hasMore = false;                       // Further partitions have failed, and any may be among them.
+};
+
+// A HookRun is valid only during the turn of the loop in which it was made.
+struct HookRun {
+  std::string hook;
+  std::string run;   // It tells the processes of one hook apart.
+  EventSeq handled;  // The hook has returned from every partition_change up to this event.
+  EventSeq missed;   // It may never have been called for the events up to this one.
+  // It is still making calls without an event, as after its start, so `handled` says nothing yet.
+  bool isBusy = false;
+  const FailedCalls* failed = nullptr;  // It is never null.
+  MonotonicTime seenAt{};               // The process was alive at this time.
+};
+
+// Returns the number that stands for a run in HookRecord::runs.
+inline std::uint64_t runNumber(const ClusterState& state, const std::string& hook, const std::string& run) {
+  return sipHash(state.facts->seed, hook + "\n" + run);
+}
+
+}  // namespace clusterkit

@@ -1,0 +1,117 @@
+#include "moves/copy_agent.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cluster/model/primary_lease.hpp"
+
+namespace clusterkit {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Leases and backoffs end without any notification, so the agent looks this often while the node has a hook.
+constexpr Duration kAgentTick = 250ms;
+constexpr Duration kAgentProposalTimeout = 5s, kAgentRetry = 200ms;
+// The copies that finish within this time share a log entry, unless the agent was idle.
+constexpr Duration kReportPause = 20ms;
+constexpr Duration kSignOffTimeout = 1s, kSignOffPoll = 5ms;
+
+}  // namespace
+
+CopyAgent::CopyAgent(Parts parts)
+    : parts_(std::move(parts)),
+      roster_(parts_.self),
+      ledger_(parts_.self),
+      wake_(parts_.loop, [this] { work(); }) {
+  parts_.coordinator.addObserver(*this);
+  ledger_.onState(parts_.coordinator.current(), {});
+  wake();
+}
+
+void CopyAgent::onState(const ClusterState& state, Events events) {
+  ledger_.onState(state, events);
+  if (std::exchange(topologyIndex_, state.topologyIndex) != state.topologyIndex ||
+      std::exchange(recordsHooks_, recordsHooks(state)) != recordsHooks(state))
+    wake();
+}
+
+std::optional<std::vector<HookRun>> CopyAgent::updateRoster() {
+  const ClusterState& state = parts_.coordinator.current();
+  const NodeRecord* node = state.findNode(parts_.self.member);
+  std::vector<HookRun> runs = parts_.runs();
+  if (haveCallbacksSignedOff_) std::erase_if(runs, [](const HookRun& run) { return run.hook == kCallbacks; });
+  const bool isKnown = node != nullptr && parts_.self.of(node->spec);
+  if (isKnown) roster_.update(state, runs, parts_.programLease(), parts_.loop.now());
+  const auto callbacks = std::ranges::find(runs, kCallbacks, &HookRun::hook);
+  // A hook that runs while the cluster begins to record hooks continues to serve.
+  const bool keepsServing = mayCallbacksServe_ || (state.exists() && !recordsHooks(state));
+  mayCallbacksServe_ =
+      callbacks != runs.end() &&
+      (keepsServing || (isKnown && roster_.admittedAt(runNumber(state, callbacks->hook, callbacks->run))));
+  if (!runs.empty() || (node != nullptr && !node->dataHooks.empty()))
+    wake_.startNoLaterThan(parts_.loop.now() + kAgentTick);
+  return isKnown ? std::optional(std::move(runs)) : std::nullopt;
+}
+
+void CopyAgent::work() {
+  if (isStopped_) return;
+  const auto runs = updateRoster();
+  if (!runs) return;
+  if (isReady(rosterLane_))
+    if (auto command = roster_.takeCommand()) propose(rosterLane_, *std::move(command));
+  if (roster_.isCurrent() && isReady(ledgerLane_))
+    if (auto report = ledger_.next(parts_.coordinator.current(), *runs, parts_.loop.now()))
+      propose(ledgerLane_, *std::move(report));
+  for (const Lane* lane : {&rosterLane_, &ledgerLane_})
+    if (lane->notBefore > parts_.loop.now()) wake_.startNoLaterThan(lane->notBefore);
+}
+
+void CopyAgent::propose(Lane& lane, CommandBody command) {
+  lane.isBusy = true;
+  auto done = [this, &lane](const WriteResult& result) {
+    const bool isApplied = result.fate == WriteResult::Fate::Applied && result.outcome.applied();
+    if (!isApplied)
+      parts_.log.debug("copies_not_reported", {{"reason", result.outcome.message + result.text}});
+    // A node with a full disk does not see the effect of its command.
+    const bool isSeen = isApplied && parts_.coordinator.current().appliedIndex >= result.outcome.index;
+    lane = {.notBefore = parts_.loop.now() + (isSeen ? kReportPause : kAgentRetry)};
+    wake();
+  };
+  parts_.coordinator.propose(std::move(command), {}, parts_.loop.now() + kAgentProposalTimeout,
+                             lifetime_.guard(done));
+}
+
+ProgramGrant CopyAgent::grantFor(const std::string& hook, const std::string& run) {
+  const ClusterState& state = parts_.coordinator.current();
+  wake();
+  if (state.exists() && !recordsHooks(state)) return {};
+  const auto index = updateRoster() ? roster_.admittedAt(runNumber(state, hook, run)) : std::nullopt;
+  if (!index) return {.isRequired = true};  // rule StartIsRecordedFirst
+  return {.isRequired = true,
+          .isAdmitted = true,
+          .index = *index,
+          .lease = fencesPrimaries(state) ? parts_.programLease() : Duration()};
+}
+
+void CopyAgent::signOff(const std::string& hook, Task done) {
+  haveCallbacksSignedOff_ = haveCallbacksSignedOff_ || hook == kCallbacks;
+  roster_.noteCleanStop(hook);
+  rosterLane_.notBefore = {};
+  work();
+  awaitSignOff(hook, parts_.loop.now() + kSignOffTimeout, std::move(done));
+}
+
+void CopyAgent::awaitSignOff(const std::string& hook, MonotonicTime deadline, Task done) {
+  const NodeRecord* node = parts_.coordinator.current().findNode(parts_.self.member);
+  const auto runs = [&hook](const HookRecord& record) { return record.name == hook && !record.runs.empty(); };
+  if (node == nullptr || std::ranges::none_of(node->dataHooks, runs) || isStopped_ ||
+      !parts_.coordinator.membership()->leader || parts_.loop.now() >= deadline)
+    return done();
+  parts_.loop.timerAfter(kSignOffPoll,
+                         lifetime_.guard([this, hook, deadline, then = std::move(done)]() mutable {
+                           awaitSignOff(hook, deadline, std::move(then));
+                         }));
+}
+
+}  // namespace clusterkit
