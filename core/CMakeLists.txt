@@ -83,7 +83,7 @@ clusterkit_folder(diagnosis USES http/client cluster/model cluster/serving LINK 
 
 # Front ends
 clusterkit_folder(facade USES controller)
-clusterkit_folder(explain PURE USES facade)
+clusterkit_folder(explain PURE USES facade cluster/apply/tracking)
 clusterkit_folder(services/agent USES services/checks facade)
 clusterkit_folder(join USES http/client http/server facade)
 clusterkit_folder(api/common IN api USES http/server facade)

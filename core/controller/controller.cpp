@@ -92,6 +92,7 @@ void Controller::onStepDown() {
   // Answers to proposals of this term may still come; they name ids that no lane waits for.
   statusLane_ = rebalanceLane_ = settleLane_ = policyLane_ = levelLane_ = clockLane_ = voterLane_ = Lane{};
   downLanes_.clear();
+  suspectLanes_.clear();
 }
 
 bool Controller::onState(const ClusterState& state, Now now) {
@@ -169,8 +170,9 @@ void Controller::onProposalDone(ProposalId id, ProposalResult result, Now now) {
   }
   for (Lane* lane : {&settleLane_, &policyLane_, &levelLane_, &clockLane_})
     if (lane->busy && lane->id == id) lane->done(result, now.steady);
-  for (auto& [member, lane] : downLanes_)
-    if (lane.busy && lane.id == id) lane.done(result, now.steady);
+  for (auto* lanes : {&downLanes_, &suspectLanes_})
+    for (auto& [member, lane] : *lanes)
+      if (lane.busy && lane.id == id) lane.done(result, now.steady);
 }
 
 void Controller::onVoterChangeDone(ProposalResult result, Now now) {
@@ -191,6 +193,7 @@ Actions Controller::onTick(Now now) {
   if (rebalancer_.setLagging(leases_.lagging(state_))) rebalancer_.observe(state_, damping_, now.steady);
   if (state_.exists()) {
     // Who lives is settled before anything moves: a plan made on stale news would only be refused.
+    declareSuspects(now, actions);
     declareDowns(now, actions);
     deadNodes_.observe(state_, consensus_, now.steady);
     if (statusLane_.ready(now.steady)) {
@@ -222,7 +225,8 @@ Actions Controller::onTick(Now now) {
   for (const Lane* lane :
        {&statusLane_, &rebalanceLane_, &settleLane_, &policyLane_, &levelLane_, &voterLane_})
     wakeFor(*lane);
-  for (const auto& [member, lane] : downLanes_) wakeFor(lane);
+  for (const auto* lanes : {&downLanes_, &suspectLanes_})
+    for (const auto& [member, lane] : *lanes) wakeFor(lane);
   return actions;
 }
 

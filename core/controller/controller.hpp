@@ -140,6 +140,7 @@ class Controller {
   void nameWitnesses();
   void watchNodes(const ClusterState& before, MonotonicTime now);
   void proposeRoutine(Now now, Actions& actions);
+  void declareSuspects(Now now, Actions& actions);
   void declareDowns(Now now, Actions& actions);
   bool awaitsDown() const;
   bool awaitsRestart(const NodeRecord& node, Now now) const;
@@ -183,8 +184,9 @@ class Controller {
   LogIndex plan_;               // the rebalance that runs
   MonotonicTime planSeenAt_{};  // when this leader first saw it
   Lane statusLane_, rebalanceLane_, settleLane_, policyLane_, levelLane_, clockLane_, voterLane_;
-  std::map<MemberId, Lane> downLanes_;  // one for each dead node that the state has as live
-  bool votersAtRest_ = false;           // nothing to change in them, as the state and the consensus are
+  std::map<MemberId, Lane> downLanes_;     // one for each dead node that the state has as live
+  std::map<MemberId, Lane> suspectLanes_;  // Each silent node whose lease must expire has one.
+  bool votersAtRest_ = false;              // nothing to change in them, as the state and the consensus are
   ProposalId lastProposal_;
   std::string voterReason_;
 };

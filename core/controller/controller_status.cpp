@@ -9,6 +9,28 @@
 
 namespace clusterkit {
 
+// A lease begins to run out only when its node is suspect, so these commands wait for no other one.
+void Controller::declareSuspects(Now now, Actions& actions) {
+  const auto isSilent = [this, now](const NodeRecord* node) {
+    return node != nullptr && isLive(node->status) &&
+           (seen(*node) == Verdict::Suspect || seen(*node) == Verdict::Down) && awaitsLease(*node, now);
+  };
+  std::erase_if(suspectLanes_, [&](const auto& item) {
+    return !item.second.busy && !isSilent(state_.findNode(item.first));
+  });
+  for (const auto& entry : state_.nodes) {
+    const NodeRecord& node = *entry.value;
+    if (!isSilent(&node)) continue;
+    const MemberId member = node.spec.member;
+    Lane& lane = suspectLanes_[member];
+    if (node.status != NodeStatus::Suspect && lane.ready(now.steady))
+      propose(
+          lane,
+          SetNodeStatus{member, node.incarnation, NodeStatus::Suspect, lastSeenAt(member, now), {}, Epoch()},
+          actions);
+  }
+}
+
 // Partitions without a primary wait for these commands, so the commands wait for no other one. Below feature
 // level 2 each is guarded by the map's epoch, and they go one at a time.
 void Controller::declareDowns(Now now, Actions& actions) {
@@ -118,7 +140,7 @@ std::optional<CommandBody> Controller::statusChangeFor(const NodeRecord& node, N
       if (hasLeft(node)) return std::nullopt;
       [[fallthrough]];
     case NodeStatus::Active:
-      if (verdict == Verdict::Suspect || (verdict == Verdict::Down && awaitsLease(node, now)))
+      if (verdict == Verdict::Suspect && !suspectLanes_.contains(node.spec.member))
         return become(NodeStatus::Suspect);
       return std::nullopt;
     case NodeStatus::Suspect:

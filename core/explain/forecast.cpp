@@ -119,9 +119,11 @@ std::string Forecast::shareOf(const NodeRecord& node) const {
 
 // Returns a sentence with a leading space if only some of the nodes have the followed service.
 std::string Forecast::preferenceFor(const NodeRecord& node) const {
-  const auto without = static_cast<std::size_t>(std::ranges::count_if(
-      nodes_, [](const PlacementNode& other) { return mayOwn(other) && other.lacksService; }));
-  if (without == 0 || without == nodesThatMayOwn()) return "";
+  const auto lacksIt = [this](const PlacementNode& other) {
+    return other.lacksService && other.weight > 0 && state_.isLiveMember(other.member);
+  };
+  const auto hasIt = [](const PlacementNode& other) { return mayOwn(other) && !other.lacksService; };
+  if (std::ranges::none_of(nodes_, lacksIt) || std::ranges::none_of(nodes_, hasIt)) return "";
   if (lacksService(state_, node))
     return " But " + node.spec.id + " does not have the service " + policy_.follow +
            ", so it is primary only where no owner with that service can be.";

@@ -74,7 +74,8 @@ TEST_P(FollowedService, CountsAsFailedWhenDeregisteredButNotWhereItNeverWas) {
   cluster_.join(4);
   cluster_.run(3s);
   EXPECT_EQ(cluster_.primariesOf(2), 0u);
-  EXPECT_GT(cluster_.ordersTo(4), 0u);
+  EXPECT_EQ(cluster_.state().findNode("node-4")->application, ApplicationStatus::None);
+  EXPECT_EQ(cluster_.ordersTo(4) > 0, GetParam() != HandoffMode::Immediate);
 }
 
 TEST_P(FollowedService, MakesPartitionsOfflineWhenItFailsOnAllOwners) {

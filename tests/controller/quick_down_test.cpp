@@ -62,12 +62,12 @@ TEST(QuickDown, SeveralDeadNodesDoNotWaitForEachOther) {
   for (const ConsensusMember& m : sim.consensus.members)
     if (m.vote == Vote::Learner && learners.size() < 4) learners.push_back(m.member.value);
   for (const std::uint64_t n : learners) sim.kill(n);
-  sim.run(seconds(2));
+  sim.run(seconds(3) + sim.options_.commitDelay);
   for (const std::uint64_t n : learners) EXPECT_TRUE(isDownIn(sim, n)) << n;
 }
 
 TEST(QuickDown, ItDoesNotWaitForTheSuspicionInASlowLog) {
-  ClusterSim sim({.rebalance = {}, .level = kNewestLevel}, 5);
+  ClusterSim sim({.rebalance = {.handoff = HandoffMode::Acknowledged}, .level = kNewestLevel}, 5);
   sim.options_.commitDelay = seconds(1);
   sim.kill(2);
   ASSERT_TRUE(sim.runUntil([&] { return sim.node(2).status == NodeStatus::Suspect; }, seconds(3)));
@@ -83,7 +83,7 @@ TEST(QuickDown, NoMovesBeginBetweenTheSuspicionAndTheVerdict) {
   sim.kill(2);
   ASSERT_TRUE(sim.runUntil([&] { return sim.node(2).status == NodeStatus::Suspect; }, seconds(2)));
   const std::size_t begun = sim.proposed<BeginMoves>();
-  ASSERT_TRUE(sim.runUntil([&] { return isDownIn(sim, 2); }, milliseconds(600)));
+  ASSERT_TRUE(sim.runUntil([&] { return isDownIn(sim, 2); }, kDefaultPrimaryLease + milliseconds(100)));
   EXPECT_EQ(sim.proposed<BeginMoves>(), begun);
   sim.run(milliseconds(100));
   EXPECT_GT(sim.proposed<BeginMoves>(), begun);

@@ -170,8 +170,11 @@ TEST(Explain, NamesTheApplicationThatASafePartitionWaitsFor) {
 
 TEST(Explain, NamesPinsZonesDrainsAndTooFewNodes) {
   ClusterSim sim(newestOptions(HandoffMode::Immediate, 3));
-  EXPECT_THAT(why(sim, PartitionId(0)), HasSubstr("needs 3 copies, and has 1 node"));
-  for (const std::uint64_t n : {2U, 3U}) sim.join(n, "b");
+  EXPECT_THAT(why(sim, PartitionId(0)), Not(HasSubstr("needs 3 copies")));
+  sim.join(2, "b");
+  sim.run(seconds(3));
+  EXPECT_THAT(why(sim, PartitionId(0)), HasSubstr("needs 3 copies, and has 2 nodes"));
+  sim.join(3, "b");
   sim.run(seconds(3));
   const PartitionId partition = firstLedBy(sim, 1);
   EXPECT_THAT(why(sim, partition), HasSubstr("zones (none) and b: the cluster has no further zone"));

@@ -23,6 +23,7 @@ class LaterCommands : public CommandScript {
     registerAWildcardAddress();
     declineAVote();
     leaveAMarker();
+    trackCopies();
   }
 
  private:
@@ -240,6 +241,23 @@ class LaterCommands : public CommandScript {
   void leaveAMarker() {
     const NodeId node = state().nodes.first()->key;
     runThrice(AnnounceStart{node, "pods", "pods", StoredData::Incomplete, 1, 2});
+  }
+
+  void trackCopies() {
+    const auto nodes = state().nodes;
+    for (const auto& entry : nodes) {
+      NodeSpec spec = entry.value->spec;
+      spec.version = "0.9.0+level.8";
+      run(UpdateNode{spec});
+    }
+    run(RaiseLevel{8});
+    run(SetRebalancePolicy{{.handoff = HandoffMode::Immediate}});
+    const NodeSpec spec = state().nodes.first()->value->spec;
+    runThrice(SetDataHooks{spec.member, spec.boot, LogIndex(), {{"(program kv)", {7, 8}}}, {8}});
+    const std::vector<OrderedCopy> copies{{PartitionId(1), LogIndex(9), "no route"}};
+    runThrice(ReportCopies{spec.member, spec.boot, copies, copies, copies, LogIndex(9)});
+    runThrice(SettleCopies{LogIndex(9), {PartitionId(1)}});
+    runThrice(RetireHook{"(program old)"});
   }
 
   void splitAndReportInBatches() {

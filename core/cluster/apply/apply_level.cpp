@@ -17,7 +17,10 @@ Outcome applyBody(ApplyStep& step, const RaiseLevel& command) {
   if (before < kWatchMarkLevel && step.state.level >= kWatchMarkLevel) applyBody(step, renewWatchMark());
   if (before < kApplicationLevel) followAnotherService(step);
   if (before < kReplacedNodesLevel && step.state.level >= kReplacedNodesLevel) step.nodesChanged = true;
-  if (before < kSingleNodeLevel && step.state.level >= kSingleNodeLevel) step.nodesChanged = true;
+  if (before < kSingleNodeLevel && step.state.level >= kSingleNodeLevel) {
+    step.nodesChanged = true;
+    step.state.topologyIndex = step.index;
+  }
   // Until now, each node has known only the deletions since the snapshot that it last loaded.
   if (before < kConsulIndexLevel && step.state.level >= kConsulIndexLevel) countConsulAsChanged(step.state);
   return {};

@@ -253,14 +253,15 @@ bool TrackedCopies::canTakeOver(MemberId member) const {
 }
 
 // rule ReleaseAfterAllCopies: every new owner is in sync. An owner that stays and is catching up is awaited only
-// if an in-sync copy is about to be given up.
+// if it is to be the primary, or if an in-sync copy is about to be given up.
 bool TrackedCopies::isReadyToFinish() const {
   const bool releasesCopy =
       !std::ranges::all_of(record_.whole, [this](MemberId m) { return isIn(goal(), m); });
   const auto isAwaited = [&](MemberId member) {
     const bool isNew = !isIn(record_.assigned, member);
+    const bool isNeeded = releasesCopy || (!target_.empty() && member == target_.front());
     return isInSync(member) ? isNew && !works(member)
-                            : isNew || (releasesCopy && conditionOf(member) == OwnerCondition::Works);
+                            : isNew || (isNeeded && conditionOf(member) == OwnerCondition::Works);
   };
   const auto isReliable = [&](MemberId member) { return isInSync(member) && works(member); };
   return std::ranges::none_of(goal(), isAwaited) &&

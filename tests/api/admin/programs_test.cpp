@@ -25,8 +25,6 @@ TEST_F(ProgramsApi, ListsAProgramBesideTheSinks) {
 }
 
 TEST_F(ProgramsApi, RefusesABadReportByNameAndKeepsNothingOfIt) {
-  std::string tooMany = R"("partition-0")";
-  for (std::size_t i = 0; i < kMaxNamedFailures; ++i) tooMany += R"(,"partition-1")";
   const std::vector<std::array<std::string, 3>> refusals{
       {"a%0Ab", R"({"handled":1})", "letters, digits"},
       {std::string(65, 'a'), R"({"handled":1})", "up to 64"},
@@ -36,7 +34,7 @@ TEST_F(ProgramsApi, RefusesABadReportByNameAndKeepsNothingOfIt) {
       {"a", R"({"handled":1,"pending":1})", "pending"},
       {"a", R"({"handled":1,"pending_calls":4294967296})", "pending_calls"},
       {"a", R"({"handled":1,"failed_partitions":["7"]})", "such as partition-7"},
-      {"a", R"({"handled":1,"failed_partitions":[)" + tooMany + "]}", "up to 16"},
+      {"a", R"({"handled":1,"errors":["no route"]})", "errors has more entries"},
       {"a", R"({"handled":1,"failed_count":1})", "failed_count = 1"},
       {"a", R"({"handled":1,"failed_partitions":["partition-1"],"failed_count":0})", "failed_count = 0"}};
   for (const auto& [target, body, message] : refusals) {

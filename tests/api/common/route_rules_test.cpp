@@ -110,6 +110,7 @@ const std::map<std::string, std::string> kRules = {
     {"DELETE /v1/sessions/{id}", "services=write"},
     {"PUT /v1/programs/{name}", "services=write"},
     {"DELETE /v1/programs/{name}", "services=write"},
+    {"POST /v1/programs/{name}/retire", "nodes=write"},
     {"GET /v1/events", "events=read"},
     {"GET /v1/snapshot", "snapshots=read"},
 

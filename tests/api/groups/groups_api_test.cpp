@@ -57,7 +57,7 @@ TEST_F(GroupsApi, AWorkerWaitsForItsGrants) {
   EXPECT_EQ(
       ann.receive().value_or(RawResponse()).body,
       R"({"version":)" + epoch +
-          R"(,"lease_ms":10000,"partition_count":2,"feature_level":7,"grants":[{"partition":"partition-1","epoch":)" +
+          R"(,"lease_ms":10000,"partition_count":2,"feature_level":8,"grants":[{"partition":"partition-1","epoch":)" +
           epoch + "}]}");
   EXPECT_THAT(
       post(kAnn, R"({"run":"1","released":[{"partition":"partition-1","epoch":)" + epoch + "}]}").body,

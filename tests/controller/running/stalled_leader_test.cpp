@@ -112,7 +112,7 @@ TEST_F(StalledLeader, S096_HadDeclaredANodeDownThatIsBackBeforeAnybodyHears) {
   const MemberId away = cluster_->members().back() == old_ ? MemberId(1) : cluster_->members().back();
   cluster_->kill(away);
   ASSERT_TRUE(cluster_->runUntil([&] { return statusOf(away, old_) == NodeStatus::Suspect; }, 5s));
-  cluster_->runFor(50ms);  // the others have been asked whether they reach it, and still can answer
+  cluster_->runFor(kDefaultPrimaryLease - 50ms);  // The leader is about to declare it down.
   for (const MemberId other : cluster_->members()) cluster_->network().cut(old_, other);
   ASSERT_TRUE(cluster_->runUntil([&] { return !deathsIn(cluster_->disk(old_)).empty(); }, 1s));
   ASSERT_THAT(deathsIn(cluster_->disk(old_)), ElementsAre(Death{away, oldTerm_}));

@@ -54,7 +54,7 @@ TEST_F(LibraryNode, CheckWarnsOfAPartitionHookThatHasThrown) {
   std::string report;
   ASSERT_TRUE(eventually([&] {
     report = httpGet(httpPortOf(node), "/v1/check").body;
-    return report.find("embeds inside has failed for partition-2, so") != std::string::npos;
+    return report.find("embeds inside has failed for partition-2 (") != std::string::npos;
   })) << report;
   EXPECT_THAT(report, testing::HasSubstr(R"("subject":"sinks","well":true)"));
   EXPECT_EQ(throws, 1);
@@ -80,7 +80,7 @@ TEST_F(LibraryNode, HooksAreCalledInOrderFromTheNodesOwnJoinOn) {
   };
   Node node(hooked);
   node.start();
-  ASSERT_TRUE(heard.waitFor(14));
+  ASSERT_TRUE(heard.waitFor(12));
   node.stop();
   const auto all = heard.all();
   EXPECT_THAT(
@@ -137,6 +137,7 @@ TEST_F(LibraryNode, AllSevenHooksAreCalledForAnotherNodesJoinLeaveAndReturn) {
   hooked.hooks.onRebalanceComplete = [&](const RebalanceCompletedEvent& e) {
     heard.add("complete " + e.trigger + " " + e.triggerNode);
   };
+  hooked.hooks.movesData = false;
   hooked.hooks.onPartitionChange = [&](const PartitionChangedEvent& e) {
     EXPECT_FALSE(e.copyToNode.empty());
     EXPECT_FALSE(e.newPrimary.empty());
