@@ -200,7 +200,7 @@ paths:
         - {name: group, in: query, description: 'The workers of this group in place of the nodes. In a group of tasks a key is a task.', schema: {type: string}}
         - name: consistency
           in: query
-          description: Adds `owners`. With `linearizable`, the response reflects every change that was committed before the request.
+          description: Adds `owners`. Without it, a node that is cut off fails with `stale_map` instead of naming itself the primary. With `linearizable`, the response reflects every change that was committed before the request.
           schema: {enum: [local, linearizable]}
       responses:
         '200':
@@ -574,6 +574,12 @@ paths:
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
             X-ClusterKit-Age-Ms: {$ref: '#/components/headers/StateAge'}
+            X-ClusterKit-Lease-Ms:
+              description: >-
+                A node that the map shows as neither `suspect` nor `down` may act as a primary for this many milliseconds after you sent the
+                request. Absent if primaries need no lease.
+              schema: {type: integer}
+            X-ClusterKit-Node: {description: The percent-encoded ID of the responding node, schema: {type: string}}
           content: {application/json: {schema: {$ref: '#/components/schemas/MapChanges'}}}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1614,8 +1620,8 @@ paths:
       operationId: reportProgram
       summary: Tells this node how far a program has handled `partition_change`
       description: >-
-        Moves, drains and `can-stop` then wait for the program as for a hook sink. Send it whenever a value changes, and at least once a
-        second. A run is down after 5 seconds without a report. The report is not replicated.
+        The program is then a data hook, for which moves, drains and `can-stop` wait. Send it whenever a value changes, and at least once a
+        second. By default, a run is down after 2.5 seconds without a report, and its primaries fail over.
       parameters:
         - $ref: '#/components/parameters/ProgramRun'
       requestBody:
@@ -1629,7 +1635,9 @@ paths:
               properties:
                 handled: {$ref: '#/components/schemas/EventSeq', description: The program has finished with every `partition_change` up to this event}
                 pending_calls: {$ref: '#/components/schemas/Count', description: 'Partitions that it still has to copy without an event, as after its start'}
-                failed_partitions: {$ref: '#/components/schemas/FailedPartitions'}
+                missed: {$ref: '#/components/schemas/EventSeq', description: The program was not called for some events up to this one}
+                failed_partitions: {type: array, items: {$ref: '#/components/schemas/PartitionId'}, description: The cluster orders these copies again}
+                errors: {$ref: '#/components/schemas/HookErrors'}
                 failed_count: {$ref: '#/components/schemas/Count', description: 'The number of all failed partitions; by default, of those that are named'}
             example: {handled: 1, pending_calls: 12}
       responses:
@@ -1640,7 +1648,14 @@ paths:
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
-          content: {application/json: {schema: {type: object}}}
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  admitted: {type: boolean, description: The cluster has recorded this run. Absent where it records no data hooks.}
+                  index: {$ref: '#/components/schemas/LogIndex', description: An older map does not reflect that}
+                  lease_ms: {type: integer, description: The run may act as a primary for this long after it has sent the report}
         '409': {$ref: '#/components/responses/Conflict', description: '`quota_exceeded`: a node accepts 64 runs at a time.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
@@ -1659,6 +1674,28 @@ paths:
             X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
             Cache-Control: {$ref: '#/components/headers/CacheControl'}
           content: {application/json: {schema: {type: object}}}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
+  /v1/programs/{name}/retire:
+    parameters:
+      - {name: name, in: path, required: true, description: 'The name of a program, or `(callbacks)` for embedded nodes', schema: {type: string}, example: store}
+    post:
+      tags: [events]
+      operationId: retireProgram
+      summary: Forgets a program on all nodes where it is down
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
+      responses:
+        '200':
+          description: Nothing waits for the program on these nodes any more.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+          content: {application/json: {schema: {type: object, required: [nodes], properties: {nodes: {$ref: '#/components/schemas/Count'}}}}}
+        '404': {$ref: '#/components/responses/NotFound'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
   /v1/sinks/{name}:
@@ -2979,6 +3016,7 @@ components:
                           - not_leader  # 503: leadership moved before the request was logged
                           - not_ready  # 503: this node is not yet part of a cluster
                           - wrong_cluster  # 503: this node belongs to another cluster than the client
+                          - stale_map  # 503: this node may no longer be the primary that its map names
                           - unavailable  # 503: this node is stopping, or too much is in progress
                           - no_space  # 503: a disk or the memory is full
                           - timeout  # 504
@@ -3276,9 +3314,10 @@ components:
           properties:
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             transport_address: {type: string}
-            version: {type: string, description: 'Version and feature level: `0.8.0+level.7`'}
+            version: {type: string, description: 'Version and feature level: `0.8.0+level.8`'}
             joined_at: {$ref: '#/components/schemas/Time'}
             drain_requested: {type: boolean}
+            drain_waits_for: {type: string, description: 'What the copies of a drain wait for, and the remedy'}
             partitions_not_in_sync: {$ref: '#/components/schemas/Count', description: Only with `handoff = safe`}
             partitions:
               type: object
@@ -3327,7 +3366,7 @@ components:
             zone: {type: string}
             weight: {type: integer, minimum: 0, maximum: 4294967295, default: 1}
             voter: {type: boolean, default: true, description: 'With false, the node gets no vote from feature level 7 on'}
-            version: {type: string, description: 'Version and feature level: `0.8.0+level.7`. A level below that of the cluster is refused.'}
+            version: {type: string, description: 'Version and feature level: `0.8.0+level.8`. A level below that of the cluster is refused.'}
             member: {$ref: '#/components/schemas/Hex64', description: Belongs to the data directory}
             boot: {$ref: '#/components/schemas/Hex64', description: The start of the node. Required of a member that is there.}
             services:
@@ -3501,6 +3540,8 @@ components:
           description: 'Only while no in-sync owner serves. The partition waits for the stores of these nodes. Empty: for the operator, or a merge.'
         merge_from: &mergeFrom {$ref: '#/components/schemas/NodeIds', description: 'Only while no owner is in sync: the owner that is catching up copies from all of these.'}
         out_of_sync: &outOfSync {$ref: '#/components/schemas/NodeIds', description: Owners that live and do not take the writes of the primary}
+        in_sync: &inSync {$ref: '#/components/schemas/NodeIds', description: 'With data hooks, unless the partition is at rest: the owners that have every confirmed write'}
+        unlisted: &unlisted {$ref: '#/components/schemas/NodeIds', description: 'With `in_sync`: the nodes that get no writes until they have copied the partition'}
         left_behind: &leftBehind {$ref: '#/components/schemas/NodeIds', description: 'With copy hooks: the partition has continued without the data on these nodes, which an adoption merges.'}
     PartitionDetails:
       allOf:
@@ -3544,6 +3585,8 @@ components:
               waits_for: *waitsFor
               merge_from: *mergeFrom
               out_of_sync: *outOfSync
+              in_sync: *inSync
+              unlisted: *unlisted
               left_behind: *leftBehind
     Stores:
       type: array
@@ -3996,6 +4039,17 @@ components:
           type: object
           required: [nodes, until]
           properties: {nodes: {$ref: '#/components/schemas/NodeIds'}, until: {$ref: '#/components/schemas/Time'}}
+        copy_waits:
+          description: What the copies of data hooks wait for, with at most one entry per node and the most urgent first. Absent if empty.
+          type: array
+          items:
+            type: object
+            required: [node, kind, message, problem]
+            properties:
+              node: {$ref: '#/components/schemas/NodeId'}
+              kind: {enum: [hook_down, owner_down, restarting, failing, no_hook, keeps_copies, copying]}
+              message: {type: string, description: The cause and the remedy}
+              problem: {type: boolean, description: 'False for a copy that is running, and for a wait that puts no data at risk'}
         awaited_sink:
           description: Present while further moves wait for a hook sink
           type: object
@@ -4381,6 +4435,7 @@ components:
         before: {type: [string, 'null'], description: '`null`: not set, or secret'}
         after: {type: [string, 'null']}
         secret: {type: boolean, description: The values are not shown. Free text of plugins counts as secret.}
+    HookErrors: {type: array, items: {type: string}, description: The errors of the first of `failed_partitions`}
     FailedPartitions:
       description: Up to 16 partitions for which the hook has thrown or panicked, and has not succeeded since
       type: array
@@ -4398,6 +4453,7 @@ components:
         lag: {$ref: '#/components/schemas/Count', description: The events from the first unhandled `partition_change` on}
         pending_calls: {$ref: '#/components/schemas/Count'}
         failed_partitions: {$ref: '#/components/schemas/FailedPartitions'}
+        errors: {$ref: '#/components/schemas/HookErrors'}
         failed_count: {$ref: '#/components/schemas/Count', description: Absent if 0}
     Sink:
       type: object
@@ -4445,7 +4501,8 @@ components:
         backlog_error: {type: string, description: Why the backlog drops or cannot save events}
         cannot_start: {type: boolean, description: The plugin's start is being retried}
         failed_partitions: {$ref: '#/components/schemas/FailedPartitions'}
-        failed_count: {$ref: '#/components/schemas/Count', description: 'Only for the hooks of an embedding program, and absent if 0'}
+        errors: {$ref: '#/components/schemas/HookErrors'}
+        failed_count: {$ref: '#/components/schemas/Count', description: 'Only for data hooks and embedding programs, and absent if 0'}
         restarts_total: {type: integer, format: int64, description: Of the sink's own process}
         pid: {type: integer, description: Of the sink's own process while it runs}
         last_exit: {type: string, description: Why the sink's own process has ended last}
