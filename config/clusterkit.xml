@@ -328,9 +328,9 @@
     <!-- <grace>10s</grace> -->
     <!-- Maximum concurrent moves per node (1 to 10000). -->
     <!-- <max_moves>8</max_moves> -->
-    <!-- Whether a new owner takes over immediately, or once it has reported that it holds the data (immediate, acknowledged, safe). -->
+    <!-- Whether a new owner takes over once its data hooks, if any, have copied, or once it has reported that it holds the data (immediate, acknowledged, safe). -->
     <!-- <handoff>immediate</handoff> -->
-    <!-- Maximum wait for a new owner's report, or with handoff = immediate for each copy by its hooks (1s to 168h). -->
+    <!-- Maximum wait for a new owner's report, or with handoff = immediate for each copy by a sink without events (1s to 168h). -->
     <!-- <handoff_timeout>5m</handoff_timeout> -->
     <!-- With handoff = safe, what happens to a partition when no in-sync owner is up: wait for one, or promote another owner and lose writes (wait, promote). -->
     <!-- <no_whole_owner>wait</no_whole_owner> -->

@@ -239,9 +239,9 @@ func TestReportsACallOnlyWhenItsHookHasReturned(t *testing.T) {
 
 	r.cluster.change(func() { r.cluster.add("node_join", ""); r.cluster.oldest = 3 })
 	expect.Equal(t, expect.Receive(t, began), ReasonGap)
-	r.awaitReport(`{"handled":2,"pending_calls":1}`)
+	r.awaitReport(`{"handled":2,"pending_calls":1,"missed":2}`)
 	proceed <- struct{}{}
-	r.awaitReport(`{"handled":2}`)
+	r.awaitReport(`{"handled":2,"missed":2}`)
 	expect.NoError(t, r.ck.Stop())
 	expect.Equal(t, r.latest.Load(), any("DELETE "))
 }
@@ -257,7 +257,7 @@ func TestReportsAPanicUntilThePartitionIsCopiedOrLost(t *testing.T) {
 			panic("boom")
 		}
 	})
-	const failed = `,"failed_partitions":["partition-0"],"failed_count":1}`
+	const failed = `,"failed_partitions":["partition-0"],"errors":["panic: boom"]}`
 	r.awaitReport(`{"handled":0` + failed)
 	r.order("b")
 	r.awaitReport(`{"handled":1` + failed)

@@ -143,7 +143,7 @@ class HookSinkTest : public ::testing::Test {
         HookSink::Parts{
             loop_, log_, metrics_, *letters_,
             [](const ClusterEvent& event) { return std::make_shared<const std::string>(eventJson(event)); },
-            nullptr, backlog_, [this] { return knowsLeader_; }},
+            nullptr, backlog_, [this] { return knowsLeader_; }, "n1"},
         std::move(port), std::move(cursors), NodeRun{MemberId(1), kBoot});
     sink_->setActive(true);
     sink_->onState(history_.state);

@@ -253,7 +253,8 @@ class LaterCommands : public CommandScript {
     run(RaiseLevel{8});
     run(SetRebalancePolicy{{.handoff = HandoffMode::Immediate}});
     const NodeSpec spec = state().nodes.first()->value->spec;
-    runThrice(SetDataHooks{spec.member, spec.boot, LogIndex(), {{"(program kv)", {7, 8}}}, {8}});
+    runThrice(SetDataHooks{
+        spec.member, spec.boot, LogIndex(), {{"(program kv)", {7, 8}}, {"(program old)", {}}}, {8}});
     const std::vector<OrderedCopy> copies{{PartitionId(1), LogIndex(9), "no route"}};
     runThrice(ReportCopies{spec.member, spec.boot, copies, copies, copies, LogIndex(9)});
     runThrice(SettleCopies{LogIndex(9), {PartitionId(1)}});

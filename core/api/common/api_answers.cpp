@@ -163,6 +163,15 @@ Error foreignData(std::string problem) {
   return error;
 }
 
+Error staleMap() {
+  Error error{
+      ErrorCode::noLeader,
+      "this node was the key's primary, but no quorum confirms that it still is; ask another node, or "
+      "add consistency=local to accept an outdated response"};
+  error.name = "stale_map";
+  return error;
+}
+
 void writeLastSync(JsonText& json, const NodeView& node) {
   json.key("last_sync");
   if (node.lastSync)

@@ -81,11 +81,7 @@ void LookupHandler::respondAfterRenewal(Call& call, const Query& query,
     responder->resume([this, query, keys, isConfirmed = static_cast<bool>(barrier)](Responder& to) {
       const bool isRenewed = isConfirmed && renewsLease(*api_.reader.state(), api_.local.identity().second);
       if (isRenewed || !needsLease(keys)) return to.respond(respond(query, keys));
-      Error error{ErrorCode::noLeader,
-                  "this node was the key's primary, but no quorum confirms that it still is; ask another "
-                  "node, or add consistency=local to accept an outdated response"};
-      error.name = "stale_map";
-      to.fail(error);
+      to.fail(staleMap());
     });
   };
   api_.proposer.readBarrier(std::chrono::steady_clock::now() + kRenewalTimeout, then);

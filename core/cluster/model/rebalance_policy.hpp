@@ -62,13 +62,14 @@ inline constexpr fields::SettingRows kPolicySettingRows{
         std::chrono::hours(24)),
     fields::SettingRow<&RebalancePolicy::maxMoves, 3>("max_moves", CK_TYPE_INT, "8",
                                                       "Maximum concurrent moves per node", 1, 10'000),
-    fields::SettingRow<&RebalancePolicy::handoff, 4>(
-        "handoff", "immediate|acknowledged|safe", "immediate",
-        "Whether a new owner takes over once its data hooks, if any, have copied, or once it has reported that it "
-        "holds the data"),
+    fields::SettingRow<&RebalancePolicy::handoff, 4>("handoff", "immediate|acknowledged|safe", "immediate",
+                                                     "Whether a new owner takes over once its data hooks, if "
+                                                     "any, have copied, or once it has reported that it "
+                                                     "holds the data"),
     fields::SettingRow<&RebalancePolicy::handoffTimeout, 5>(
         "handoff_timeout", "5m",
-        "Maximum wait for a new owner's report, or with handoff = immediate for each copy by a sink without events",
+        "Maximum wait for a new owner's report, or with handoff = immediate for each copy by a sink without "
+        "events",
         std::chrono::seconds(1), std::chrono::hours(168)),
     fields::SettingRow<&RebalancePolicy::noWholeOwner, 6>(
         "no_whole_owner", "wait|promote", "wait",

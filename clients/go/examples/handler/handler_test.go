@@ -2,6 +2,7 @@ package handler
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -18,24 +19,30 @@ func orderFor(target string, sources ...string) *clusterkit.PartitionChangeEvent
 	return event
 }
 
-// askedSources returns the sources that the handler has asked. Each fails as often as failures names it.
-func askedSources(event *clusterkit.PartitionChangeEvent, failures string) (asked string) {
+// copied returns the sources that the handler has asked, followed by the text of its panic. The source "down" fails.
+func copied(event *clusterkit.PartitionChangeEvent) (steps string) {
+	defer func() {
+		if failure := recover(); failure != nil {
+			steps += fmt.Sprint(failure)
+		}
+	}()
 	CopyPartition("me", event, func(source *clusterkit.Node) error {
-		if asked += source.ID; strings.Count(asked, source.ID) <= strings.Count(failures, source.ID) {
+		if steps += source.ID + " "; source.ID == "down" {
 			return errors.New("refused")
 		}
 		return nil
 	})
-	return asked
+	return steps
 }
 
-func TestTriesEverySourceAndRetriesForTheFirst(t *testing.T) {
-	expect.Equal(t, askedSources(orderFor("me", "a", "b"), "b"), "ab")
-	expect.Equal(t, askedSources(orderFor("me", "a", "b"), "a"), "abab")
-	expect.Equal(t, askedSources(orderFor("me", "a", "b"), "aaaaa"), "ababab")
-	expect.Equal(t, askedSources(orderFor("me", "a"), "aaa"), "aaaa")
-	expect.Equal(t, askedSources(orderFor("me", "me"), "")+askedSources(orderFor("me"), ""), "")
-	expect.Equal(t, askedSources(orderFor("other", "a"), ""), "")
+func TestMergesEverySourceOfItsOwnOrders(t *testing.T) {
+	expect.Equal(t, copied(orderFor("me", "a", "b")), "a b ")
+	expect.Equal(t, copied(orderFor("me", "me"))+copied(orderFor("me")), "")
+	expect.Equal(t, copied(orderFor("other", "a")), "")
+}
+
+func TestPanicsWhenASourceFails(t *testing.T) {
+	expect.Equal(t, copied(orderFor("me", "a", "down", "b")), "a down cannot copy from down: refused")
 }
 
 func TestTheManualShowsThisHandler(t *testing.T) {
