@@ -35,10 +35,10 @@ func (c *Client) Owners(ctx context.Context, key string) (Owners, error) {
 		const message = "the partition map is older than Config.MaxAge: no node with a quorum has confirmed it"
 		return Owners{}, newError(ErrStaleMap, NoChange, message)
 	}
-	hasLease := c.owners.lease.isHeld(c.clock)
+	leases := c.owners.lease.ends.Load() // This comes first, because a renewal says nothing about an earlier map.
 	known := c.owners.known.Load()
 	partition := known.partitionOf(key)
-	if !hasLease && c.owners.lease.isLocal(partition.PrimaryNode) {
+	if c.owners.lease.isLocal(partition.PrimaryNode) && !leases.covers(partition.PrimaryNode, c.clock) {
 		const format = "%s was the primary of %s, but no quorum confirms that it still is"
 		return Owners{}, newError(ErrStaleMap, NoChange, format, partition.PrimaryNode, partition.ID)
 	}
@@ -89,7 +89,7 @@ func (f *followedMap) get(ctx context.Context) (*clusterMap, error) {
 // begin starts the goroutines. It repeats a first read that took too long, such as one that met a silent node,
 // or that found an idle node about to renew its lease.
 func (f *followedMap) begin(ctx context.Context) (err error) {
-	isShort := f.lease.applies() && f.lease.mapEnd.Load()-f.client.clock() < minGoodLease
+	isShort := f.lease.left(f.client.clock) < minFirstLease
 	if isShort {
 		sleep(ctx, minLeaseWait)
 	}
@@ -150,7 +150,7 @@ func (f *followedMap) confirm(sentAt time.Duration, in *response) bool {
 	if in.base == f.client.home.bases[0] {
 		f.lease.noteLocalNode(in)
 	}
-	isRenewed := f.lease.renew(sentAt, in, f.known.Load())
+	isRenewed := f.lease.renew(sentAt, in, &f.known)
 	return f.age.confirm(sentAt, in) && isRenewed
 }
 

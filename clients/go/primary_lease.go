@@ -16,7 +16,9 @@ const (
 	noLeaseEnd  = time.Duration(math.MaxInt64)
 	// A node that grants less than this lags behind the cluster, so the next one is tried.
 	minGoodLease = 400 * time.Millisecond
-	minLeaseWait = 50 * time.Millisecond
+	// An idle node may grant less than this, which would not outlast an election, so a first read is repeated.
+	minFirstLease = time.Second
+	minLeaseWait  = 50 * time.Millisecond
 )
 
 // A primaryLease says whether the local node, which is the one at the first address, may still be a primary. The
@@ -26,8 +28,26 @@ type primaryLease struct {
 	localID   atomic.Pointer[string] // It is nil until that node has responded.
 
 	renewing sync.Mutex
-	end      lease.Time // This is the end of the local node's lease.
-	mapEnd   lease.Time // This is the end that the last response has given to nodes that are not suspect.
+	ends     atomic.Pointer[leaseEnds] // It is nil while primaries need no lease.
+}
+
+// leaseEnds has the leases of all nodes, because the client may learn late which node is the local one. It is
+// replaced, and never changed.
+type leaseEnds struct {
+	healthy time.Duration
+	failing map[string]time.Duration // These nodes are suspect or down, so their leases are not renewed.
+}
+
+func (e *leaseEnds) of(nodeID string) time.Duration {
+	if end, isFailing := e.failing[nodeID]; isFailing {
+		return end
+	}
+	return e.healthy
+}
+
+// covers reports whether the node has its lease, or needs none. The receiver may be nil.
+func (e *leaseEnds) covers(nodeID string, now lease.Clock) bool {
+	return e == nil || now() < e.of(nodeID)
 }
 
 // noteLocalNode reads the node's ID from a response of the first address.
@@ -43,51 +63,58 @@ func (l *primaryLease) isLocal(nodeID string) bool {
 	return nodeID != "" && (local == nil || *local == nodeID)
 }
 
-// renew records a response after it has been applied to known. The result is false if another node should be tried.
-func (l *primaryLease) renew(sentAt time.Duration, in *response, known *clusterMap) bool {
-	l.renewing.Lock()
-	defer l.renewing.Unlock()
-	if l.isIgnored || in.header.Get(leaseHeader) == "" {
-		l.end.Store(noLeaseEnd)
-		l.mapEnd.Store(noLeaseEnd)
+// renew records a response after it has been applied to the map. The result is false if another node should be tried.
+func (l *primaryLease) renew(sentAt time.Duration, in *response, current *atomic.Pointer[clusterMap]) bool {
+	if l.isIgnored {
 		return true
 	}
-	granted := time.Duration(in.number(leaseHeader)) * time.Millisecond
-	if l.mapEnd.Load() == noLeaseEnd {
-		l.end.Store(0)
-		l.mapEnd.Store(0)
+	l.renewing.Lock()
+	defer l.renewing.Unlock()
+	known, granted := current.Load(), time.Duration(in.number(leaseHeader))*time.Millisecond
+	switch {
+	case in.index() < known.version:
+		// A node that is behind may not know yet that leases are needed, or that a node is suspect.
+	case in.header.Get(leaseHeader) == "":
+		l.ends.Store(nil)
+	default:
+		before := or(l.ends.Load(), &leaseEnds{})
+		next := &leaseEnds{healthy: longer(before.healthy, sentAt+granted), failing: map[string]time.Duration{}}
+		for id, node := range known.cluster.NodeMap {
+			if node != nil && (node.Status == "suspect" || node.Status == "down") {
+				next.failing[id] = before.of(id)
+			}
+		}
+		l.ends.Store(next)
 	}
-	l.mapEnd.Store(longer(l.mapEnd.Load(), sentAt+granted))
-	var local *Node
-	if id := l.localID.Load(); id != nil {
-		local = known.cluster.NodeMap[*id]
-	}
-	if local == nil || local.Status != "suspect" && local.Status != "down" {
-		l.end.Store(longer(l.end.Load(), sentAt+granted))
-	}
-	return granted >= minGoodLease
+	return !l.applies() || granted >= minGoodLease
 }
 
-// isHeld must be called before the map is loaded, because a renewal says nothing about an earlier map.
+// isHeld reports whether the local node, which must be known, has its lease. It must be called before the map is
+// loaded, because a renewal says nothing about an earlier map.
 func (l *primaryLease) isHeld(now lease.Clock) bool {
-	end := l.end.Load()
-	return end == noLeaseEnd || now() < end
+	ends, local := l.ends.Load(), l.localID.Load()
+	return ends == nil || local != nil && ends.covers(*local, now)
 }
 
-func (l *primaryLease) applies() bool { return l.mapEnd.Load() != noLeaseEnd }
+func (l *primaryLease) applies() bool { return l.ends.Load() != nil }
+
+// left returns the time until the leases of healthy nodes expire.
+func (l *primaryLease) left(now lease.Clock) time.Duration {
+	if ends := l.ends.Load(); ends != nil {
+		return ends.healthy - now()
+	}
+	return noLeaseEnd
+}
 
 // wait returns how long a poll waits for changes. Polls become more frequent as the lease runs out.
 func (l *primaryLease) wait(now lease.Clock, usual time.Duration) time.Duration {
-	if !l.applies() {
-		return usual
-	}
-	return shorter(usual, longer((l.mapEnd.Load()-now())/3, minLeaseWait).Truncate(time.Millisecond))
+	return shorter(usual, longer(l.left(now)/3, minLeaseWait).Truncate(time.Millisecond))
 }
 
 // grace returns how much longer the response may take. A silent node is abandoned in time to try another one. Once
 // the lease has expired, a slow response is better than none.
 func (l *primaryLease) grace(now lease.Clock, usual time.Duration) time.Duration {
-	if left := l.mapEnd.Load() - now(); l.applies() && left > 0 {
+	if left := l.left(now); left > 0 {
 		return shorter(usual, longer(left/3, minGoodLease))
 	}
 	return usual
