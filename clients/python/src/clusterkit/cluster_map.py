@@ -102,6 +102,11 @@ class ClusterMap:
             return self.index > known.index
         return may_follow(self.cluster, known.cluster)
 
+    @property
+    def failing_nodes(self) -> list[str]:
+        """The IDs of the nodes that are suspect or down."""
+        return [node.id for node in self._nodes.values() if node.status in ("suspect", "down")]
+
     def owners(self, key: str) -> Owners:
         partition = self._partitions[partition_number(key, len(self._partitions))]
         return Owners(

@@ -9,14 +9,15 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from clusterkit.clock import lease_clock
-from clusterkit.cluster_map import ClusterMap, Node, node_of
+from clusterkit.cluster_map import ClusterMap, Node, Owners, node_of
 from clusterkit.errors import Closed, ClusterKitError, Forked
 from clusterkit.events import EventFeed
 from clusterkit.map_age import MapAge
 from clusterkit.messages import Answer, NoAnswer, Request, duration_text
 from clusterkit.nodes import Nodes
 from clusterkit.plans import Pause, Plan, Start
-from clusterkit.retrying import Refused, pause_before
+from clusterkit.primary_lease import MIN_WAIT, PrimaryLease
+from clusterkit.retrying import MAX_PAUSE, SHORT_PAUSE, Refused, pause_before
 
 OWNERS_CHANGE = (
     "partition_change",
@@ -54,8 +55,9 @@ class Position:
     etag: str = ""
 
 
-# This applies the response to a request from that position. It returns False if the node has an older map.
-Take = Callable[[Position, Answer], Plan[bool]]
+# This applies the response to a request from that position, which was sent at that time of lease_clock(). It
+# returns False if the node has an older map.
+Take = Callable[[Position, Answer, float], Plan[bool]]
 
 
 def read_map(nodes: Nodes, since: Position, at_least: int = 0) -> Plan[Answer]:
@@ -75,16 +77,18 @@ def _read_whole_map(nodes: Nodes, since: Position, at_least: int) -> Plan[Answer
 def _take_and_confirm(read: Plan[Answer], since: Position, take: Take, age: MapAge) -> Plan[bool]:
     sent_at = lease_clock()
     response = yield from read
-    if taken := (yield from take(since, response)):
+    if taken := (yield from take(since, response, sent_at)):
         age.confirm(sent_at, response)
     return taken
 
 
-def _poll(nodes: Nodes, place: int, since: Position, take: Take, age: MapAge) -> Plan[bool]:
+def _poll(
+    nodes: Nodes, place: int, since: Position, take: Take, age: MapAge, lease: PrimaryLease
+) -> Plan[bool]:
     """Returns False if this node has failed, or has an older map."""
-    wait = age.wait(_WAIT)
+    wait = lease.wait(age.wait(_WAIT))
     query = since.cursor and f"?since={since.cursor}&wait={duration_text('wait', wait)}"
-    poll = nodes.ask(place, Request("GET", "/v1/map" + query), wait + age.grace(_GRACE))
+    poll = nodes.ask(place, Request("GET", "/v1/map" + query), wait + lease.grace(age.grace(_GRACE)))
     try:
         return (yield from _take_and_confirm(poll, since, take, age))
     except NoAnswer:
@@ -105,23 +109,30 @@ def _poll(nodes: Nodes, place: int, since: Position, take: Take, age: MapAge) ->
 
 
 def keep_up(
-    nodes: Nodes, position: Callable[[], Position], take: Take, age: MapAge | None = None
+    nodes: Nodes,
+    position: Callable[[], Position],
+    take: Take,
+    age: MapAge | None = None,
+    lease: PrimaryLease | None = None,
 ) -> Plan[None]:
-    """Passes each change of the map to `take`, until the client is closed."""
-    place, failures, age = nodes.preferred, 0, age or MapAge()
+    """Passes each change of the map to `take`, until the client is closed.
+
+    The polls are frequent enough for `age`, and for a `lease` that `take` renews.
+    """
+    place, failures, age, lease = nodes.preferred, 0, age or MapAge(), lease or PrimaryLease()
     while True:
         since, place = position(), nodes.endpoints.choose(place)
         try:
-            failures = 0 if (yield from _poll(nodes, place, since, take, age)) else failures + 1
+            failures = 0 if (yield from _poll(nodes, place, since, take, age, lease)) else failures + 1
         except (Closed, Forked):
             return
         except ClusterKitError as error:
             _log.warning("the partition map is not up to date: %s", error)
             yield Pause(_PAUSE)
         if failures:
-            place = nodes.after(place)
-            yield Pause(pause_before(failures, len(nodes.addresses), random.random()))
-        elif age.node_lags:
+            place, max_pause = nodes.after(place), SHORT_PAUSE if lease.applies else MAX_PAUSE
+            yield Pause(pause_before(failures, len(nodes.addresses), random.random(), max_pause))
+        elif age.node_lags or lease.node_lags:
             place = nodes.after(place)
             yield Pause(_PAUSE_AFTER_LAG)
         elif position() == since:
@@ -129,38 +140,52 @@ def keep_up(
 
 
 class FollowedMap:
-    """One plan at a time. Any thread may call get() after read()."""
+    """One plan at a time. Any thread may call owners() after read()."""
 
     def __init__(self, nodes: Nodes, age: MapAge) -> None:
-        self._nodes, self._age = nodes, age
+        self._nodes, self._age, self._lease = nodes, age, PrimaryLease()
         self._map: ClusterMap | None = None
         self._position = Position()
 
-    def get(self) -> ClusterMap:
+    def owners(self, key: str) -> Owners:
+        """Returns the owners of a key, or raises the code `stale_map`."""
         if self._age.is_stale:
             message = "the partition map is older than max_age: no node with a quorum has confirmed it"
             raise ClusterKitError("stale_map", message)
+        lease_ends = self._lease.ends
         assert self._map is not None
-        return self._map
+        owners = self._map.owners(key)
+        if (node := owners.primary) and self._is_local(node) and lease_clock() >= lease_ends.of(node.id):
+            role = f"{node.id} was the primary of {owners.partition}"
+            raise ClusterKitError("stale_map", f"{role}, but no quorum confirms that it still is")
+        return owners
 
     def read(self) -> Plan[None]:
-        """Repeats a read that took too long, such as one that met a silent node."""
-        for _ in range(2):
-            since = self._position
-            yield from _take_and_confirm(read_map(self._nodes, since), since, self._take, self._age)
-            if not self._age.is_stale:
-                return
+        """Repeats a read that met a silent node, or an idle one that is about to renew its lease."""
+        yield from self._read_once()
+        if is_short := self._lease.is_short:
+            yield Pause(MIN_WAIT)
+        if is_short or self._age.is_stale:
+            yield from self._read_once()
 
     def keep_up(self) -> Plan[None]:
         is_followed = True
         try:
             if self._age.on_stale is not None:
                 yield Start(self._age.notify(lambda: is_followed), "clusterkit-stale")
-            yield from keep_up(self._nodes, lambda: self._position, self._take, self._age)
+            yield from keep_up(self._nodes, lambda: self._position, self._take, self._age, self._lease)
         finally:
             is_followed = False
 
-    def _take(self, _: Position, response: Answer) -> Plan[bool]:
+    def _is_local(self, node: Node) -> bool:
+        """Every node counts as local until the one at the first address has responded."""
+        return self._nodes.local_id in (None, node.id)
+
+    def _read_once(self) -> Plan[bool]:
+        since = self._position
+        return _take_and_confirm(read_map(self._nodes, since), since, self._take, self._age)
+
+    def _take(self, _: Position, response: Answer, sent_at: float) -> Plan[bool]:
         if response.status == 304:
             return True
         body = response.json()
@@ -172,4 +197,6 @@ class FollowedMap:
             return False
         self._map = received
         self._position = Position(body.get("cursor", ""), response.headers.get("etag", ""))
+        if not self._age.allows_stale_primary:
+            self._lease.renew(sent_at, response, received)
         return True

@@ -29,12 +29,19 @@ class MapAge:
     With a limit, a map that was never confirmed is stale.
     """
 
-    def __init__(self, limit: float | None = None, on_stale: Callable[[bool], object] | None = None) -> None:
+    def __init__(
+        self,
+        limit: float | None = None,
+        on_stale: Callable[[bool], object] | None = None,
+        *,
+        allows_stale_primary: bool = False,
+    ) -> None:
         if limit is None and on_stale is not None:
             raise ValueError("on_stale needs max_age; 2 seconds are recommended")
         if limit is not None and not (isinstance(limit, int | float) and 1 <= limit <= 86400):
             raise ValueError(f"max_age is {limit!r}: expected 1s to 24h in seconds, or None for no limit")
         self.on_stale, self._limit = on_stale, limit or math.inf
+        self.allows_stale_primary = allows_stale_primary  # Only the limit applies, and no primary lease.
         self._stale_at = -math.inf if limit else math.inf
         self._reported_stale = False  # The child of a fork continues from what its parent has reported.
         self.node_lags = False  # The last response was so old that another node should be tried.

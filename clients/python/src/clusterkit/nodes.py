@@ -62,6 +62,7 @@ class Nodes:
         self.timeout, self._silence_hint = timeout, silence_hint
         self._preferred, self._follows_members = preferred, follow_members
         self._seen = 1, -math.inf  # The log index of the last response, and its time.
+        self.local_id: str | None = None  # The node at the first address has this ID, once it has sent a map.
 
     @property
     def addresses(self) -> tuple[Address, ...]:
@@ -165,6 +166,8 @@ class Nodes:
             return
         if cluster is None or self.identity.adopt(cluster, response.index):
             self._seen = response.index, time.monotonic()
+            if endpoint is self.endpoints.all[0] and (node_id := response.headers.get("x-clusterkit-node")):
+                self.local_id = unquote(node_id)
             if self._follows_members and (members := response.headers.get("x-clusterkit-members")):
                 self.endpoints.learn(members)
 

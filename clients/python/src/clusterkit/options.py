@@ -35,6 +35,7 @@ class WithOptions(ABC):
         context: ssl.SSLContext | None = None,
         cluster_id: str | None = None,
         follow_members: bool = False,
+        allow_stale_primary: bool = False,
         max_age: float | None = None,
         on_stale: Callable[[bool], object] | None = None,
     ) -> None:
@@ -57,9 +58,12 @@ class WithOptions(ABC):
                 cluster is at the addresses.
             follow_members: Whether the client also uses the addresses that the members advertise. It then
                 keeps working when all nodes of `addresses` have been replaced.
-            max_age: The maximum age of the cached partition map, from 1 to 86400 seconds; 2 is recommended.
-                While the map may be older, `owners` raises `stale_map`. That happens when the client or all
-                its nodes are cut off, and when the cluster has no quorum.
+            allow_stale_primary: Whether `owners` keeps naming the node at the first address as a primary
+                while that node or this client is cut off, and while the cluster has no quorum, although
+                another node may have taken over. That suits a cache, which prefers a stale response to none.
+            max_age: The maximum age of the cached partition map, from 1 to 86400 seconds. While the map may
+                be older, `owners` raises `stale_map` for all keys. That happens when the client or all its
+                nodes are cut off, and when the cluster has no quorum.
             on_stale: A function that gets True when the map becomes too old, and False when it is current
                 again. It needs `max_age`, and runs on another thread or task after the first call of
                 `owners`.
@@ -81,7 +85,7 @@ class WithOptions(ABC):
         )
         checked = checked if access.uses_tls else with_shared_tls(checked)
         self._nodes = Nodes(checked, timeout, identity=Identity(cluster_id), follow_members=follow_members)
-        self._map_age = MapAge(max_age, on_stale)
+        self._map_age = MapAge(max_age, on_stale, allows_stale_primary=allow_stale_primary)
         self._prepare(access)
 
     @property

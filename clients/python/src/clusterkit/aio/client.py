@@ -127,11 +127,14 @@ class Client(ClientBase[Worker]):
         """Returns the nodes that own a key, according to the client's copy of the partition map.
 
         The first call reads the map, and raises ClusterKitError if that fails. A task then keeps the map up
-        to date, so later calls send no request. With the option `max_age`, it raises the code `stale_map`
-        while the map is too old.
+        to date, so later calls send no request.
+
+        It raises the code `stale_map` if the key's primary is the node at the first address, and no quorum
+        has renewed that node's lease; `allow_stale_primary` turns this off. With `max_age`, it raises that
+        code for all keys while the map is too old.
         """
         await self._calls.follow(self._map)
-        return self._map.get().owners(key)
+        return self._map.owners(key)
 
     async def lookup(self, key: str) -> KeyOwners:
         """Asks the cluster for the current owners of a key, and returns them with their addresses.

@@ -102,7 +102,7 @@ class Home:
     def _post(self, target: str, body: bytes | None, headers: Mapping[str, str]) -> Answer:
         return self._calls.run(self._node.change("POST", target, body, headers))
 
-    def _take_in_plan(self, since: Position, response: Answer) -> Plan[bool]:
+    def _take_in_plan(self, since: Position, response: Answer, _: float) -> Plan[bool]:
         yield Call(lambda: self._take_polled(since, response))
         yield Pause(_POLL_PAUSE)
         return True
