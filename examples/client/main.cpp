@@ -11,10 +11,8 @@ int main(int count, char** arguments) {
   std::vector<std::string> addresses(arguments + 2, arguments + count);
   if (addresses.empty()) addresses = {"127.0.0.1:8080", "127.0.0.1:8081", "127.0.0.1:8082"};
   try {
-    const auto onStale = [](bool stale) {
-      std::cerr << (stale ? "the map is stale\n" : "the map is current\n");
-    };
-    const clusterkit::Client client(addresses, {.maxAge = std::chrono::seconds(2), .onStale = onStale});
+    // This program only displays the owners. One that acts as a primary must not set this option.
+    const clusterkit::Client client(addresses, {.allowStalePrimary = true});
     clusterkit::Partition partition = client.getPartition(key);
     for (;;) {
       std::cout << key << " is in " << partition.id << ", epoch " << partition.epoch.value << ":";

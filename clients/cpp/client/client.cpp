@@ -90,9 +90,7 @@ struct Client::Parts {
       : options(withCheckedMaxAge(std::move(chosen))),
         access(accessOf(options, addresses)),
         connections(addresses, access),
-        follower([this, addresses] {
-          return std::make_unique<MapFollower>(addresses, access, options.maxAge, options.onStale);
-        }) {}
+        follower([this, addresses] { return std::make_unique<MapFollower>(addresses, access, options); }) {}
 
   http::ClientAnswer get(const std::string& target) {
     return ask(connections, {.target = target}, endOf(options.timeout), {404});
@@ -123,7 +121,7 @@ struct Client::Parts {
       after = "&after=" + http::percentEncode(*next);
     }
   }
-  std::shared_ptr<const Topology> map() { return follower->map(options.timeout); }
+  std::shared_ptr<const LeasedMap> map() { return follower->map(options.timeout); }
 
   const ClientOptions options;
   const Access access;
@@ -139,11 +137,13 @@ Client::~Client() = default;
 std::string Client::clusterId() const { return parts_->access->memory->id(); }
 
 Partition Client::getPartition(std::string_view key) const {
-  return parts_->follower->currentMap(parts_->options.timeout)->partitionOf(key);
+  const auto map = parts_->follower->currentMap(parts_->options.timeout);
+  return map->checked(map->partitionOf(key));
 }
 
 std::optional<ClusterNode> Client::getPrimary(const Partition& partition) const {
-  return findNode(*parts_->map(), partition.primary);
+  const auto map = parts_->map();
+  return findNode(*map, map->checked(partition).primary);
 }
 
 std::vector<ClusterNode> Client::getReplicas(const Partition& partition) const {
@@ -172,7 +172,7 @@ std::optional<Partition> Client::waitForOwners(const Partition& known, Duration 
     return known.number < map.partitions.size() && map.partitions[known.number].epoch != known.epoch;
   };
   const auto map = parts_->follower->mapThat(changed, wait);
-  return map ? std::optional(map->partitions[known.number]) : std::nullopt;
+  return map ? std::optional(map->checked(map->partitions[known.number])) : std::nullopt;
 }
 
 KeyOwners Client::lookup(std::string_view key) const {

@@ -9,6 +9,8 @@
 #include "clients/cpp/client/option_access.hpp"
 #include "http/client/node_url.hpp"
 #include "http/common/client_headers.hpp"
+#include "http/common/errors.hpp"
+#include "http/common/query.hpp"
 #include "os/waits.hpp"
 
 namespace clusterkit {
@@ -48,6 +50,15 @@ http::ClientAnswer sendBy(http::HttpClient& client, const NodeRequest& request) 
   if (request.method == http::Method::put) return client.put(request.target, request.body, request.headers);
   if (request.method == http::Method::del) return client.del(request.target, request.headers);
   return client.get(request.target, request.headers);
+}
+
+// Only responses with a map name their node.
+std::optional<std::string> senderOf(const http::ClientAnswer& response) try {
+  const std::string* id = response.headers.find(http::kNodeHeader);
+  if (id == nullptr) return std::nullopt;
+  return http::percentDecode(*id, http::PlusSign::Literal, http::kNodeHeader);
+} catch (const http::RequestError&) {
+  return std::nullopt;
 }
 
 const std::vector<std::string>& checkedAddresses(const std::vector<std::string>& addresses) {
@@ -156,6 +167,8 @@ http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limi
       pool.rotation.responded(node, node < addresses_.size() && isGateway(address, memory().members()));
     else
       pool.rotation.moveOn(node);
+    if (node == 0)
+      if (auto id = senderOf(response)) pool.localNode = *std::move(id);
     Target& target = pool.targets[node];
     target.reportsStalls = response.headers.find(http::kClusterHeader) != nullptr;
     if (target.address == address) target.idle.push_back({std::move(client), Clock::now()});
@@ -176,6 +189,11 @@ http::ClientAnswer Connections::askOne(const NodeRequest& request, Duration limi
 std::string Connections::current() {
   const std::lock_guard lock(pool_->mutex);
   return pool_->targets[pool_->rotation.choose(Clock::now())].address;
+}
+
+std::string Connections::localNode() const {
+  const std::lock_guard lock(pool_->mutex);
+  return pool_->localNode;
 }
 
 void Connections::moveOn() {

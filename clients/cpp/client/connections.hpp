@@ -46,6 +46,8 @@ class Connections {
   http::ClientAnswer askOne(const NodeRequest& request, Duration limit);
   // Returns the address of the node that gets the next request.
   std::string current();
+  // Returns the ID of the node at the first address, or an empty string until that node has sent a map.
+  std::string localNode() const;
   // Switches to the next node although the current one responds.
   void moveOn();
   // Call this after a long poll without news. It moves on only from an older node, which would not say that
@@ -82,6 +84,7 @@ class Connections {
     // The given addresses come first. The list never shrinks: a new member replaces a former one.
     std::vector<Target> targets;
     Rotation rotation;
+    std::string localNode;
   };
   std::unique_ptr<Pool> newPool() const;
   void addMembers(Pool& pool) const;

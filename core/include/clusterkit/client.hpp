@@ -39,7 +39,7 @@ class ClientError : public std::runtime_error {
   //   "bad_address"  an address is invalid
   //   "bad_access"   a file or the cluster id in ClientOptions cannot be used
   //   "bad_option"   ClientOptions::maxAge or onStale is invalid
-  //   "stale_map"    the map is older than ClientOptions::maxAge
+  //   "stale_map"    the local node may no longer be the primary, or the map is older than maxAge
   //   "forked"       the object belongs to the parent process
   const std::string& code() const { return code_; }
   Applied applied() const { return applied_; }  // always No for a read
@@ -70,13 +70,17 @@ struct ClientOptions {
   // Also uses the addresses that the cluster's members advertise, so that the client keeps working when all
   // nodes are replaced. Leave it off if the nodes can only be reached through a proxy.
   bool followMembers = false;
-  // The maximum age of a Client's map, from 1 s to 24 h; 2 s is recommended, and zero sets no limit. While
-  // the map may lag behind the cluster by more, getPartition throws "stale_map". That happens when the client
-  // or all its nodes are cut off, and when the cluster has no quorum.
+  // The maximum age of a Client's map, from 1 s to 24 h, and zero sets no limit. While the map may lag behind
+  // the cluster by more, getPartition throws "stale_map" for all keys. That happens when the client or all
+  // its nodes are cut off, and when the cluster has no quorum.
   Duration maxAge = {};
   // Is called with true when the map exceeds maxAge, and with false when it is current again. The calls come
   // from one thread, which the first lookup in a process starts. It must not throw or destroy the Client.
   std::function<void(bool stale)> onStale = {};
+  // Lets a Client keep naming the node at the first address as a primary while that node or the client is cut
+  // off, and while the cluster has no quorum, although another node may have taken over. That suits a cache,
+  // which prefers a stale response to none.
+  bool allowStalePrimary = false;
 };
 
 // Identifies the grant or lock on which a fenced write depends. Get it from Grant::fence() (worker.hpp) or
@@ -123,6 +127,9 @@ class Client {
   // These functions read the cached cluster map. The first call fetches the map and starts a thread that
   // follows the map's changes. Later calls send no request, and use the last known map while no node
   // responds, up to ClientOptions::maxAge. Owners can compare Partition::epoch to see whose map is newer.
+  //
+  // The node at the first address is the local one. If no quorum has renewed its lease, a call that would
+  // name it as a primary throws "stale_map", unless ClientOptions::allowStalePrimary is set.
   Partition getPartition(std::string_view key) const;
   std::optional<ClusterNode> getPrimary(const Partition& partition) const;
   std::vector<ClusterNode> getReplicas(const Partition& partition) const;
