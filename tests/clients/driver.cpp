@@ -163,7 +163,8 @@ class Driver {
                 .key = given("key"),
                 .clusterId = given("cluster_id"),
                 .followMembers = request.optValue("follow_members", false),
-                .maxAge = std::chrono::milliseconds(request.optValue("max_age_ms", 0))};
+                .maxAge = std::chrono::milliseconds(request.optValue("max_age_ms", 0)),
+                .allowStalePrimary = request.optValue("allow_stale_primary", false)};
     if (request.has("max_age_ms"))
       options_.onStale = [this](bool isStale) {
         const std::lock_guard guard(mutex_);

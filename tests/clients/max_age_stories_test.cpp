@@ -49,14 +49,15 @@ TEST_P(Clients, ReportsAStaleMapWhileItsNodeHasNoQuorum) {
   ASSERT_TRUE(eventually([&] { return three.allVote(3); }));
   const TestNode& leader = three.leader();
   const auto limited = connected(GetParam(), {leader.address()}, kMaxAgeOption);
-  const auto unlimited = clientOf({leader.address()});
+  const auto unlimited = connected(GetParam(), {leader.address()}, R"(,"allow_stale_primary":true)");
   ASSERT_TRUE(becomesCurrent(*limited) && becomesCurrent(*unlimited));
   for (TestNode* node : three.running())
     if (node != &leader) node->process().freeze();
   EXPECT_TRUE(becomesStale(*limited));
   EXPECT_TRUE(unlimited->ask(kAskForOwners)->has("primary"));
-  EXPECT_TRUE(eventually(
-      [&] { return std::stoi(leader.get("/v1/lookup?key=k").headers["x-clusterkit-age-ms"]) > 2000; }));
+  EXPECT_TRUE(eventually([&] {
+    return std::stoi(leader.get("/v1/lookup?consistency=local&key=k").headers["x-clusterkit-age-ms"]) > 2000;
+  }));
   for (TestNode* node : three.running()) node->process().signal(SIGCONT);
   EXPECT_TRUE(becomesCurrent(*limited));
 }

@@ -27,6 +27,7 @@ type request struct {
 	ClusterID                            string `json:"cluster_id"`
 	FollowMembers                        bool   `json:"follow_members"`
 	MaxAgeMs                             int    `json:"max_age_ms"`
+	AllowStalePrimary                    bool   `json:"allow_stale_primary"`
 
 	Value    string
 	Prefix   *string
@@ -147,6 +148,7 @@ func (d *driver) connect(r request) (_ words, err error) {
 		Addresses: r.Addresses, Timeout: milliseconds(r.TimeoutMs), Token: r.Token, TokenFile: r.TokenFile,
 		Authorities: r.Authorities, Certificate: r.Certificate, Key: r.Key,
 		ClusterID: r.ClusterID, FollowMembers: r.FollowMembers, MaxAge: milliseconds(r.MaxAgeMs), OnStale: onStale,
+		AllowStalePrimary: r.AllowStalePrimary,
 	})
 	return ok, err
 }
