@@ -63,7 +63,7 @@ func NewClient(config Config) (*Client, error) {
 	}
 	c.owners.client, c.cleanupTimeout, c.acquireGrace = c, time.Second, maxUrgentPause
 	c.owners.age.limit, c.owners.age.onStale = config.MaxAge, config.OnStale
-	c.owners.lease.isIgnored = config.AllowStalePrimary
+	c.owners.lease.IsIgnored = config.AllowStalePrimary
 	return c, nil
 }
 

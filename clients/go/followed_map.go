@@ -4,14 +4,20 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"clusterkit/internal/primary"
 )
 
 const (
+	leaseHeader = "X-ClusterKit-Lease-Ms"
+	nodeHeader  = "X-ClusterKit-Node"
+
 	maxSilence     = 10 * time.Second // some changes have no event, such as the start of a drain
 	mapWait        = 5 * time.Second  // One poll waits this long.
 	mapGrace       = 3 * time.Second  // The response may take this much longer.
@@ -35,10 +41,10 @@ func (c *Client) Owners(ctx context.Context, key string) (Owners, error) {
 		const message = "the partition map is older than Config.MaxAge: no node with a quorum has confirmed it"
 		return Owners{}, newError(ErrStaleMap, NoChange, message)
 	}
-	leases := c.owners.lease.ends.Load() // This comes first, because a renewal says nothing about an earlier map.
+	leases := c.owners.lease.Ends()
 	known := c.owners.known.Load()
 	partition := known.partitionOf(key)
-	if c.owners.lease.isLocal(partition.PrimaryNode) && !leases.covers(partition.PrimaryNode, c.clock) {
+	if c.owners.lease.IsLocal(partition.PrimaryNode) && !leases.Covers(partition.PrimaryNode, c.clock) {
 		const format = "%s was the primary of %s, but no quorum confirms that it still is"
 		return Owners{}, newError(ErrStaleMap, NoChange, format, partition.PrimaryNode, partition.ID)
 	}
@@ -69,7 +75,7 @@ type followedMap struct {
 	known  atomic.Pointer[clusterMap]
 	follow sync.Once
 	age    mapAge
-	lease  primaryLease
+	lease  primary.Lease
 }
 
 // isStale must be called before the map is loaded, because a confirmation says nothing about an earlier map.
@@ -89,9 +95,9 @@ func (f *followedMap) get(ctx context.Context) (*clusterMap, error) {
 // begin starts the goroutines. It repeats a first read that took too long, such as one that met a silent node,
 // or that found an idle node about to renew its lease.
 func (f *followedMap) begin(ctx context.Context) (err error) {
-	isShort := f.lease.left(f.client.clock) < minFirstLease
+	isShort := f.lease.Left(f.client.clock) < primary.MinFirst
 	if isShort {
-		sleep(ctx, minLeaseWait)
+		sleep(ctx, primary.MinWait)
 	}
 	if isShort || f.isStale() {
 		err = f.refresh(ctx, 0)
@@ -147,11 +153,26 @@ func (f *followedMap) refresh(ctx context.Context, atLeast uint64) error {
 
 // confirm records a response that take has applied. The result is false if another node should be tried.
 func (f *followedMap) confirm(sentAt time.Duration, in *response) bool {
-	if in.base == f.client.home.bases[0] {
-		f.lease.noteLocalNode(in)
+	id, err := url.PathUnescape(in.header.Get(nodeHeader))
+	if err == nil && id != "" && in.base == f.client.home.bases[0] {
+		f.lease.SetLocal(id)
 	}
-	isRenewed := f.lease.renew(sentAt, in, &f.known)
+	isRenewed := f.lease.Renew(primary.Response{
+		Index: in.index(), IsNeeded: in.header.Get(leaseHeader) != "",
+		SentAt: sentAt, Granted: time.Duration(in.number(leaseHeader)) * time.Millisecond,
+	}, f.failingNodes)
 	return f.age.confirm(sentAt, in) && isRenewed
+}
+
+func (f *followedMap) failingNodes() primary.Map {
+	known := f.known.Load()
+	latest := primary.Map{Index: known.version}
+	for id, node := range known.cluster.NodeMap {
+		if node != nil && (node.Status == "suspect" || node.Status == "down") {
+			latest.Failing = append(latest.Failing, id)
+		}
+	}
+	return latest
 }
 
 // take applies a response to the map for which it was requested. It returns false if the node has an older map.
@@ -213,8 +234,8 @@ func (f *followedMap) keepUp(ctx context.Context) {
 func (f *followedMap) poll(ctx context.Context, turn *rotation, known *clusterMap) (bool, error) {
 	var update mapUpdate
 	clock := f.client.clock
-	sentAt, wait, grace := clock(), f.lease.wait(clock, f.age.wait(mapWait)), f.lease.grace(clock, f.age.grace(clock))
-	turn.urgent = f.lease.applies()
+	sentAt, wait, grace := clock(), f.lease.Wait(clock, f.age.wait(mapWait)), f.lease.Grace(clock, f.age.grace(clock))
+	turn.urgent = f.lease.Ends() != nil
 	in, failure := f.client.calls.ask(ctx, turn.choose(), changesSince(known, wait, &update), wait+grace)
 	switch {
 	case failure == nil:

@@ -106,7 +106,7 @@ func (ck *ClusterKit) StartContext(ctx context.Context) error {
 		return newError(ErrInvalid, NoChange, format, id, ck.client.home.bases[0], health.NodeID)
 	}
 	ck.nodeID.Store(&health.NodeID)
-	ck.client.owners.lease.localID.Store(&health.NodeID)
+	ck.client.owners.lease.SetLocal(health.NodeID)
 	if _, err := ck.client.owners.get(ctx); err != nil {
 		return err
 	}
@@ -215,10 +215,10 @@ type rolePermits struct{ asReplica, asPrimary bool }
 // permits loads the map last, because a renewal says nothing about an earlier one.
 func (ck *ClusterKit) permits() (*clusterMap, rolePermits) {
 	owners, clock := &ck.client.owners, ck.client.clock
-	isFresh, hasLease, grant := !owners.isStale(), owners.lease.isHeld(clock), ck.admission.Grant()
+	isFresh, hasLease, grant := !owners.isStale(), owners.lease.IsHeld(clock), ck.admission.Grant()
 	known := ck.known()
 	asReplica := isFresh && grant.LetsServe(known.version)
-	mayLead := owners.lease.isIgnored || hasLease && grant.LetsLead(known.version, clock)
+	mayLead := owners.lease.IsIgnored || hasLease && grant.LetsLead(known.version, clock)
 	return known, rolePermits{asReplica: asReplica, asPrimary: asReplica && mayLead}
 }
 

@@ -253,6 +253,9 @@ class LaterCommands : public CommandScript {
     run(RaiseLevel{8});
     run(SetRebalancePolicy{{.handoff = HandoffMode::Immediate}});
     const NodeSpec spec = state().nodes.first()->value->spec;
+    for (const auto& entry : nodes)
+      if (const NodeSpec& other = entry.value->spec; other.member != spec.member)
+        run(SetDataHooks{other.member, other.boot, LogIndex(), {{"(program kv)", {6}}}});
     runThrice(SetDataHooks{
         spec.member, spec.boot, LogIndex(), {{"(program kv)", {7, 8}}, {"(program old)", {}}}, {8}});
     const std::vector<OrderedCopy> copies{{PartitionId(1), LogIndex(9), "no route"}};

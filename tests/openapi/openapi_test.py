@@ -237,7 +237,7 @@ class RealNodes(unittest.TestCase):
         self.ask("PUT /v1/programs/{name}", query={"run": "1"}, body=report)
         self.assertIn("programs", self.ask("GET /v1/sinks").json())
         self.ask("DELETE /v1/programs/{name}", query={"run": "1"})
-        self.ask("POST /v1/programs/{name}/retire")
+        self.ask("POST /v1/programs/{name}/retire", 404)
 
     def change_the_leader(self):
         def roles():
