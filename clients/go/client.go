@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"runtime"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -177,10 +178,15 @@ func (c *Client) removeRegistration(r *Registration) {
 	delete(c.registrations, r)
 }
 
-// guarded turns the panic of a user's function into an error.
+// guarded turns the panic of a user's function into an error. A panic with an error of the program's own is how a hook
+// fails on purpose, so it gets no stack trace.
 func guarded(function func() error) (err error) {
 	defer func() {
-		if reason := recover(); reason != nil {
+		reason := recover()
+		_, isBug := reason.(runtime.Error)
+		if failure, isError := reason.(error); isError && !isBug {
+			err = fmt.Errorf("panic: %v", failure)
+		} else if reason != nil {
 			err = fmt.Errorf("panic: %v\n%s", reason, debug.Stack())
 		}
 	}()

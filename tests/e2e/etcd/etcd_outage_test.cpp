@@ -14,7 +14,7 @@ TEST_F(EtcdOutage, LeavesLookupsAndLocalReadsAndCondemnsNobody) {
   const auto owners = node(2).owners();
   const auto expectServesWhatItHas = [&](const TestNode& asked) {
     EXPECT_TRUE(eventually([&] { return asked.get("/v1/kv/key?consistency=local").body == "before"; }));
-    EXPECT_EQ(asked.get("/v1/lookup?key=user:1").status, 200);
+    EXPECT_EQ(asked.get("/v1/lookup?key=user:1&consistency=local").status, 200);
     EXPECT_EQ(asked.owners(), owners);
   };
 

@@ -112,7 +112,16 @@ TEST(Failure, S109_WithoutQuorumWritesAreRefusedAndLookupsGoOn) {
   const HttpAnswer read = last.get("/v1/kv/k");
   EXPECT_EQ(read.status, 503);
   EXPECT_THAT(read.body, testing::HasSubstr(R"("code":"no_leader")"));
-  EXPECT_EQ(last.get("/v1/lookup?key=user:123").status, 200);
+  // Only the keys of which this node was the primary are refused.
+  const auto isRefused = [&](const std::string& lookup) { return last.get(lookup).status == 503; };
+  std::map<bool, std::string> lookups;
+  for (int key = 0; key < 64; ++key) {
+    const std::string lookup = "/v1/lookup?key=" + std::to_string(key);
+    const std::string owners = last.get(lookup + "&consistency=local").body;
+    lookups[owners.find(R"("primary":{"id":"node-1")") != std::string::npos] = lookup;
+  }
+  EXPECT_TRUE(eventually([&] { return isRefused(lookups.at(true)); }));
+  EXPECT_EQ(last.get(lookups.at(false)).status, 200);
   EXPECT_EQ(last.get("/v1/kv/k?consistency=local").body, "v");
   EXPECT_EQ(last.get("/health").status, 200);
 

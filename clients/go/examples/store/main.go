@@ -34,6 +34,7 @@ func main() {
 
 func serve(ctx context.Context, node string) error {
 	ck, err := clusterkit.New(clusterkit.Options{HTTPAddr: node, Config: clusterkit.Config{
+		MaxAge:  2 * time.Second,
 		OnStale: func(stale bool) { log.Printf("cut off from the cluster: %t", stale) },
 	}})
 	if err != nil {

@@ -52,11 +52,6 @@ func newStore(ctx context.Context, ck *clusterkit.ClusterKit) *store {
 func (s *store) copyPartition(event *clusterkit.PartitionChangeEvent) {
 	handler.CopyPartition(s.ck.GetMyNodeID(), event, func(source *clusterkit.Node) error {
 		copied, err := s.ask(*source, event.PartitionID, "", nil)
-		if s.ctx.Err() != nil {
-			return nil // The store is stopping, and Stop waits for this hook.
-		} else if err != nil {
-			log.Printf("%s was not copied from %s: %v", event.PartitionID, source.ID, err)
-		}
 		s.table.merge(event.PartitionID, copied)
 		return err
 	})

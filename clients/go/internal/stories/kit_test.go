@@ -59,6 +59,15 @@ func (d *hookLog) keep(ck *clusterkit.ClusterKit) {
 	})
 }
 
+// addMachine starts a node and a program with a data hook, without which the node would get no copies.
+func addMachine(t *testing.T, cluster *nodes.Cluster, number int) {
+	cluster.Start(number)
+	ck := expect.Must(clusterkit.New(clusterkit.Options{HTTPAddr: cluster.Address(number)}))
+	t.Cleanup(func() { ck.Stop() })
+	ck.OnPartitionChange(func(*clusterkit.PartitionChangeEvent) {})
+	expect.NoError(t, ck.Start())
+}
+
 func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
 	t.Parallel()
 	cluster := nodes.Start(t, 1, "cluster.partition_count=3", "rebalance.grace=1h", "http.ip_format=port")
@@ -78,10 +87,10 @@ func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
 	expect.NoError(t, ck.DeleteCustomData("flag"))
 	expect.Error(t, expect.ErrorOf(ck.GetCustomData("flag")), clusterkit.ErrNotFound)
 
-	cluster.Start(2)
+	addMachine(t, cluster, 2)
 	hookLog.await(t, "join node-2 2 false", "start node_join node-2 3 true", "complete node_join true",
 		"rebalance node-2 ["+cluster.ServiceAddress(1)+"]")
-	cluster.Start(3)
+	addMachine(t, cluster, 3)
 	hookLog.await(t, "health healthy 3 0 3 []")
 	expect.Eventually(t, "three nodes vote, and each is a primary", func() bool {
 		var status struct{ Voters []string }
