@@ -6,6 +6,7 @@
 #include "cluster/apply/apply_locks.hpp"
 #include "cluster/apply/apply_moves.hpp"
 #include "cluster/apply/apply_old_results.hpp"
+#include "cluster/apply/apply_tracking.hpp"
 #include "cluster/model/consul_values.hpp"
 
 namespace clusterkit {
@@ -28,6 +29,7 @@ Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
   if (tracksStores(state)) doubtAllStores(step, command.from, alone);
   state.partitions = std::make_shared<const PartitionMap>(state.partitions->withEpochsRaised(command.missed));
   if (alone && !isSafe(state)) serveWhatIsWhole(step, alone);
+  if (alone && state.tracksCopies) distrustAllBut(step, alone);
   if (state.level >= 2) {
     doubtLocks(step, command.lockWait);
     doubtGrants(step);

@@ -25,6 +25,8 @@ void trackPromotions(ApplyStep& step, const std::vector<OwnerChange>& promotions
 void trackMoves(ApplyStep& step, const std::vector<OwnerChange>& moves);
 // Cancels the running moves that would release `member`, or all of them if it is 0.
 void cancelTrackedMoves(ApplyStep& step, MemberId member = {});
+// Call it before a recovery removes the other nodes one by one, so that no step relies on their copies.
+void distrustAllBut(ApplyStep& step, MemberId survivor);
 // These two are called when the member is no longer in the state.
 void trackRemoval(ApplyStep& step, MemberId member, const NodeId& id);
 void trackNewMember(ApplyStep& step, MemberId old, const NodeSpec& node);

@@ -76,6 +76,16 @@ void cancelTrackedMoves(ApplyStep& step, MemberId member) {
   changes.commit();
 }
 
+void distrustAllBut(ApplyStep& step, MemberId survivor) {
+  const auto nodes = step.state.nodes;
+  for (const auto& entry : nodes) {
+    if (entry.value->spec.member == survivor) continue;
+    const auto node = std::make_shared<NodeRecord>(*entry.value);
+    node->condition = OwnerCondition::Away;
+    putNode(step, node);
+  }
+}
+
 void trackRemoval(ApplyStep& step, MemberId member, const NodeId& id) {
   TrackedChanges changes(step);
   changes.name(member, id);
