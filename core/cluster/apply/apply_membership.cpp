@@ -183,6 +183,7 @@ Outcome returnOf(ApplyStep& step, const NodeRecord& old, const RejoinNode& comma
   if (!sameRun && !wasLive) forgetCheckResults(step, spec.id);
   putNode(step, record);
   followApplications(step);
+  if (before.stoppedCleanly && wasLive && step.state.tracksCopies) trackEndOfStop(step, spec.member);
   if (onlyDaemon) return {};
   // A store that restarts with its node says so itself. An unmodified server may have restarted unnoticed.
   if (const StoreRecord* store = step.state.findStore(spec.member); wasLive && store && store->byHooks)

@@ -19,6 +19,8 @@ void followDataHooks(ApplyStep& step);
 void forgetDataHooks(ApplyStep& step);
 
 void trackStart(ApplyStep& step, MemberId member, TrackedCopies::Start start);
+// Takes the steps that have waited because the member had announced its stop.
+void trackEndOfStop(ApplyStep& step, MemberId member);
 // Replaces the primary of each partition, if possible by the first of the new owners.
 void trackPromotions(ApplyStep& step, const std::vector<OwnerChange>& promotions);
 // Begins moves of partitions that have owners.

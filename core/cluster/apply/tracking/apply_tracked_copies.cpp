@@ -47,6 +47,12 @@ void trackStart(ApplyStep& step, MemberId member, TrackedCopies::Start start) {
   changes.commit();
 }
 
+void trackEndOfStop(ApplyStep& step, MemberId member) {
+  TrackedChanges changes(step);
+  for (const PartitionId partition : involving(step, member)) changes.of(partition);
+  changes.commit();
+}
+
 void trackPromotions(ApplyStep& step, const std::vector<OwnerChange>& promotions) {
   TrackedChanges changes(step);
   for (const OwnerChange& promotion : promotions)
