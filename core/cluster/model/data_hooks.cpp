@@ -10,7 +10,7 @@ namespace {
 bool isAmong(const Owners& members, MemberId member) { return std::ranges::count(members, member) > 0; }
 
 bool involves(const ClusterState& state, const CopiesRecord& record, MemberId member) {
-  if (isAmong(record.assigned, member) ||
+  if (isAmong(record.assigned, member) || isAmong(record.unconfirmed, member) ||
       std::ranges::count(record.copying, member, &FillingOwner::member) > 0)
     return true;
   const Handoff* move = state.findHandoff(record.partition);

@@ -105,7 +105,8 @@ Owners assignedOwners(const ClusterState& state, PartitionId partition);
 Owners unlistedOwners(const ClusterState& state, PartitionId partition);
 // Returns those of the unlistedOwners() that have owned the partition before a running move.
 Owners returningOwners(const ClusterState& state, PartitionId partition);
-// Returns the partitions that the member owns or is about to, listed or not, in ascending order.
+// Returns the partitions that the member owns or is about to, listed or not, and those whose primary has yet to
+// merge its data. They are in ascending order.
 std::vector<PartitionId> partitionsInvolving(const ClusterState& state, MemberId member);
 bool isInvolved(const ClusterState& state, MemberId member);
 

@@ -95,7 +95,7 @@ bool TrackedCopies::copied(MemberId member, LogIndex order) {
     record_.error.clear();
   }
   if (member == primary_) {
-    std::erase_if(record_.unconfirmed, [this](MemberId source) { return works(source); });
+    for (const MemberId source : sourcesFor(member)) merged(source);
   } else if (!isIn(listed_, member)) {
     listed_.push_back(member);
   } else {
@@ -149,7 +149,7 @@ void TrackedCopies::removed(MemberId member) {
   // Without a new owner, the move would release a copy that nothing replaces.
   if (isIn(target_, member) && !isIn(record_.assigned, member)) target_.clear();
   forget(member);
-  for (Owners* members : {&record_.assigned, &target_}) std::erase(*members, member);
+  for (Owners* members : {&record_.assigned, &record_.unconfirmed, &target_}) std::erase(*members, member);
   if (record_.assigned.empty()) record_.assigned = target_.empty() ? listed_ : target_;
   if (!record_.whole.empty()) return;
   // The operator has given up the last in-sync copy, so the best of the others continues.
@@ -190,6 +190,8 @@ void TrackedCopies::advance(const ChoosePrimary& choose) {
 // Writes continue without an owner that has failed, so it is no longer in sync. If no in-sync owner works,
 // nothing is written, and they all stay in sync (rule LastOwnerStays).
 void TrackedCopies::shrink() {
+  std::erase_if(record_.unconfirmed,
+                [this](MemberId owner) { return conditionOf(owner) == OwnerCondition::NoHook; });
   if (!isServed()) {
     // rule OutageHasNoLastOwner: owners that fail together are seen to fail one after another.
     const Owners returned = selected(record_.earlier, [this](MemberId owner) { return works(owner); });
@@ -242,10 +244,7 @@ void TrackedCopies::dropUnwanted() {
   Owners unwanted = selected(listed_, isUnwanted);
   if (const Handoff* move = state_.findHandoff(record_.partition))
     for (const MemberId member : selected(move->target, isUnwanted)) addOnce(unwanted, member);
-  for (const MemberId member : unwanted) {
-    if (state_.findNode(member) != nullptr && !isIn(record_.unconfirmed, member)) released_.push_back(member);
-    forget(member);
-  }
+  for (const MemberId member : unwanted) release(member);
 }
 
 bool TrackedCopies::canTakeOver(MemberId member) const {
@@ -289,10 +288,8 @@ void TrackedCopies::finish() {
   };
   if (std::ranges::any_of(leaving, isStillNeeded)) return;
   for (const MemberId owner : leaving) {
-    if (!isIn(record_.unconfirmed, owner))
-      released_.push_back(owner);  // It may have the only copy of a write.
     if (isInSync(owner)) withdrawAllOrders();
-    forget(owner);
+    release(owner);
   }
   hasFinishedMove_ = !target_.empty();
   if (hasFinishedMove_) record_.assigned = std::exchange(target_, {});
@@ -364,10 +361,20 @@ void TrackedCopies::continueWith(MemberId successor) {
     return owner != successor && !state_.findNode(owner)->dataHooks.empty();
   };
   Owners others = selected(record_.assigned, mayHaveData);
-  for (const MemberId owner : selected(listed_, mayHaveData)) addOnce(others, owner);
+  for (const Owners* members : {&listed_, &record_.unconfirmed})
+    for (const MemberId owner : selected(*members, mayHaveData)) addOnce(others, owner);
   hasFailedOver_ = primary_ != successor;
   if (hasFailedOver_) makePrimary(successor);
   record_.unconfirmed = std::move(others);
+}
+
+// rule MissingOwnerIsMerged: a source that is not in sync may have had writes that the other owners lack.
+void TrackedCopies::merged(MemberId source) {
+  std::erase(record_.unconfirmed, source);
+  if (isInSync(source)) return;
+  for (const MemberId owner : Owners(record_.whole))
+    if (owner != primary_ && works(owner)) leaveSync(owner);
+  if (!isIn(listed_, source) && !isIn(record_.assigned, source) && !isIn(target_, source)) release(source);
 }
 
 void TrackedCopies::leaveSync(MemberId member) {
@@ -399,11 +406,16 @@ void TrackedCopies::withdrawAllOrders() {
   for (FillingOwner& entry : record_.filling) entry.order = {};
 }
 
+// A node that the primary has yet to merge may have the only copy of a write, so merged() releases it.
+void TrackedCopies::release(MemberId member) {
+  if (state_.findNode(member) != nullptr && !isIn(record_.unconfirmed, member)) released_.push_back(member);
+  forget(member);
+}
+
 void TrackedCopies::forget(MemberId member) {
   eraseEntry(record_.copying, member);
   eraseEntry(record_.filling, member);
-  for (Owners* members : {&listed_, &record_.whole, &record_.earlier, &record_.unconfirmed})
-    std::erase(*members, member);
+  for (Owners* members : {&listed_, &record_.whole, &record_.earlier}) std::erase(*members, member);
 }
 
 }  // namespace clusterkit

@@ -12,7 +12,7 @@
 //   filling      These listed owners wait for their second merge while the order is 0, or else make it.
 //   changedAt    Some primary may not know of this entry yet. It is 0 once the change has settled.
 //   earlier      These owners were in sync, and no primary is known to have worked since. The latest is last.
-//   unconfirmed  The primary has yet to merge the data of these owners.
+//   unconfirmed  The primary has yet to merge the data of these nodes, which may no longer be owners.
 #pragma once
 
 #include <functional>
@@ -101,10 +101,12 @@ class TrackedCopies {
   void orderCopy(MemberId member, std::vector<FillingOwner>& orders);
 
   void continueWith(MemberId successor);
+  void merged(MemberId source);
   void leaveSync(MemberId member);
   void makePrimary(MemberId member);
   void withdrawOrder(MemberId member);
   void withdrawAllOrders();
+  void release(MemberId member);
   void forget(MemberId member);
 
   const ClusterState& state_;
