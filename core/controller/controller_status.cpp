@@ -87,10 +87,9 @@ bool Controller::awaitsRestart(const NodeRecord& node, Now now) const {
          now.steady - detector_.lastSeen(node.spec.member).value_or(ledSince_) < kRestartTimeout;
 }
 
-// A node that has announced its stop has handed its primaries over, or its server is known to have stopped.
+// A server that is known to have stopped with its node acts on no lease.
 bool Controller::awaitsLease(const NodeRecord& node, Now now) const {
-  const bool hasStopped =
-      handsOverPrimaries(state_, node) || (node.stopping && stoppedServers_.contains(node.spec.member));
+  const bool hasStopped = node.stopping && stoppedServers_.contains(node.spec.member);
   return !hasStopped && !leases_.hasExpired(state_, node, primaryLease_, now.steady);
 }
 

@@ -1,6 +1,7 @@
 #include "controller/liveness/lease_watch.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 namespace clusterkit {
@@ -9,15 +10,28 @@ namespace {
 // All nodes lag for a moment after an election, or after a pause of their machines.
 constexpr Duration kMinReportedLag = std::chrono::milliseconds(400);
 
+bool hasHandedOver(const ClusterState& state, const NodeRecord& node) {
+  const MemberId member = node.spec.member;
+  const auto isPrimary = [&](PartitionId partition) {
+    return state.partitions->primaryOf(partition) == member;
+  };
+  return node.stopping && isLive(node.status) &&
+         std::ranges::none_of(state.partitions->ownedBy(member), isPrimary);
+}
+
 }  // namespace
 
 void LeaseWatch::observe(const ClusterState& state, MonotonicTime now) {
-  const auto before = std::exchange(suspectSince_, {});
-  for (const auto& entry : state.nodes) {
-    if (entry.value->status != NodeStatus::Suspect) continue;
-    const auto known = before.find(entry.value->spec.member);
-    suspectSince_.emplace(entry.value->spec.member, known != before.end() ? known->second : now);
-  }
+  const auto follow = [&](Since& since, const std::function<bool(const NodeRecord&)>& applies) {
+    const Since before = std::exchange(since, {});
+    for (const auto& entry : state.nodes) {
+      if (!applies(*entry.value)) continue;
+      const auto known = before.find(entry.value->spec.member);
+      since.emplace(entry.value->spec.member, known != before.end() ? known->second : now);
+    }
+  };
+  follow(suspectSince_, [](const NodeRecord& node) { return node.status == NodeStatus::Suspect; });
+  follow(handedOverSince_, [&state](const NodeRecord& node) { return hasHandedOver(state, node); });
   std::erase_if(lags_, [&state](const auto& item) { return !state.isLiveMember(item.first); });
   std::erase_if(brokenLinks_, [&state](MemberId member) { return !state.isLiveMember(member); });
 }
@@ -42,14 +56,18 @@ bool LeaseWatch::hasExpired(const ClusterState& state, const NodeRecord& node, D
   if (!fencesPrimaries(state) || node.status == NodeStatus::Joining ||
       !state.partitions->ownsAny(node.spec.member))
     return true;
-  const auto since = suspectSince_.find(node.spec.member);
-  return since != suspectSince_.end() && now - since->second >= lease;  // rule PrimaryStopsFirst
+  const auto hasLasted = [&](const Since& since) {
+    const auto found = since.find(node.spec.member);
+    return found != since.end() && now - found->second >= lease;  // rule PrimaryStopsFirst
+  };
+  return hasLasted(suspectSince_) || hasLasted(handedOverSince_);
 }
 
 MonotonicTime LeaseWatch::nextExpiry(Duration lease, MonotonicTime now) const {
   MonotonicTime next = MonotonicTime::max();
-  for (const auto& [member, since] : suspectSince_)
-    if (since + lease > now) next = std::min(next, since + lease);
+  for (const Since* all : {&suspectSince_, &handedOverSince_})
+    for (const auto& [member, since] : *all)
+      if (since + lease > now) next = std::min(next, since + lease);
   return next;
 }
 

@@ -15,7 +15,7 @@ namespace clusterkit {
 // It is pure and not thread-safe. The caller passes the time and the duration of a lease.
 class LeaseWatch {
  public:
-  // Call it for every state in which nodes have changed.
+  // Call it for every state in which nodes or owners have changed.
   void observe(const ClusterState& state, MonotonicTime now);
   // Records whether a response to a probe has said that the node lags (LeaseClock::isLagging()).
   void onAnswer(MemberId node, bool lags, MonotonicTime now);
@@ -24,7 +24,7 @@ class LeaseWatch {
 
   // Returns whether the node cannot be acting as a primary any more, if it is silent.
   bool hasExpired(const ClusterState& state, const NodeRecord& node, Duration lease, MonotonicTime now) const;
-  // Returns when the next lease of a suspect expires, or MonotonicTime::max().
+  // Returns when the next lease of a suspect or a stopping node expires, or MonotonicTime::max().
   MonotonicTime nextExpiry(Duration lease, MonotonicTime now) const;
   // Returns the live nodes that cannot renew their lease. It returns none unless they are a minority, because
   // the cause is then the cluster's, and the other nodes would soon lag too.
@@ -35,7 +35,12 @@ class LeaseWatch {
     MonotonicTime first, last;  // These are the times of the first and the last of the reports in a row.
   };
 
-  std::map<MemberId, MonotonicTime> suspectSince_;
+  using Since = std::map<MemberId, MonotonicTime>;
+
+  Since suspectSince_;
+  // These nodes have announced their stop, and have no primary. A program beside one may not know that yet, but
+  // every later lease comes with a map that says so.
+  Since handedOverSince_;
   std::map<MemberId, Lag> lags_;
   std::set<MemberId> brokenLinks_;
 };
