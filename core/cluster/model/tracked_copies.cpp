@@ -353,7 +353,8 @@ void TrackedCopies::continueWith(MemberId successor) {
   withdrawAllOrders();
   eraseEntry(record_.filling, successor);
   std::erase(record_.earlier, successor);
-  addOnce(listed_, successor);
+  std::erase(listed_, successor);
+  listed_.insert(listed_.begin(), successor);
   addOnce(record_.whole, successor);
   for (const MemberId owner : Owners(record_.whole))
     if (owner != successor && conditionOf(owner) != OwnerCondition::NoHook) leaveSync(owner);
