@@ -235,6 +235,8 @@ void Controller::proposeRoutine(Now now, Actions& actions) {
   if (settleLane_.ready(now.steady)) {
     if (auto command = settleTimer_.next(state_, primaryLease_, now.steady))
       propose(settleLane_, *std::move(command), actions);
+    else if (auto report = leases_.nextUnlisting(state_))
+      propose(settleLane_, *std::move(report), actions);
   }
   if (policyLane_.ready(now.steady)) {
     if (auto command = firstPolicy(state_, ownPolicy_)) propose(policyLane_, *std::move(command), actions);

@@ -59,6 +59,7 @@ struct OrderedCopy {
 };
 
 // ReportCopies says what has become of the orders to a node. An entry whose order is outdated has no effect.
+// The leader proposes it for a node that cannot follow the log, with entries in `missed` that have no order.
 struct ReportCopies {
   static constexpr std::string_view name = "report_copies";
   static constexpr std::uint32_t since = 8;

@@ -124,6 +124,12 @@ bool TrackedCopies::failed(MemberId member, LogIndex order, const std::string& e
   return true;
 }
 
+// rule UnfinishedOwnerIsUnlisted
+void TrackedCopies::lags(MemberId member) {
+  if (hasEntry(record_.filling, member)) std::erase(listed_, member);
+  eraseEntry(record_.filling, member);
+}
+
 void TrackedCopies::verified(LogIndex index) {
   if (record_.changedAt <= index) record_.earlier.clear();
 }

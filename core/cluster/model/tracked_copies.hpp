@@ -51,6 +51,8 @@ class TrackedCopies {
   bool copied(MemberId member, LogIndex order);
   bool missed(MemberId member, LogIndex order);
   bool failed(MemberId member, LogIndex order, const std::string& error);
+  // Records that the member cannot follow the log, so that it may not know that it is listed.
+  void lags(MemberId member);
   // Records that the primary has worked since it learned of the entry `index`.
   void verified(LogIndex index);
   // Records that every primary knows of the entry `index`.

@@ -79,4 +79,18 @@ std::set<MemberId> LeaseWatch::lagging(const ClusterState& state) const {
   return nodes;
 }
 
+std::optional<ReportCopies> LeaseWatch::nextUnlisting(const ClusterState& state) const {
+  if (!state.tracksCopies) return std::nullopt;
+  for (const MemberId member : lagging(state)) {
+    if (!ownerWorks(state, member)) continue;
+    ReportCopies report{member, state.findNode(member)->spec.boot};
+    for (const auto& entry : state.copies)
+      if (report.missed.size() < kMaxCopiesPerCommand &&
+          std::ranges::count(entry.value.filling, member, &FillingOwner::member) > 0)
+        report.missed.push_back({entry.value.partition, LogIndex()});
+    if (!report.missed.empty()) return report;
+  }
+  return std::nullopt;
+}
+
 }  // namespace clusterkit

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 
 #include "cluster/model/primary_lease.hpp"
@@ -29,6 +30,9 @@ class LeaseWatch {
   // Returns the live nodes that cannot renew their lease. It returns none unless they are a minority, because
   // the cause is then the cluster's, and the other nodes would soon lag too.
   std::set<MemberId> lagging(const ClusterState& state) const;
+  // Returns the command that unlists such a node where it is not in sync yet, because it may not know that it
+  // is listed (rule UnfinishedOwnerIsUnlisted).
+  std::optional<ReportCopies> nextUnlisting(const ClusterState& state) const;
 
  private:
   struct Lag {

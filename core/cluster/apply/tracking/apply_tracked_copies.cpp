@@ -130,8 +130,13 @@ Outcome applyBody(ApplyStep& step, const ReportCopies& command) {
   TrackedChanges changes(step);
   for (const OrderedCopy& copy : command.copied)
     if (hasOwners(state, copy.partition)) changes.of(copy.partition).copied(member, copy.order);
-  for (const OrderedCopy& copy : command.missed)
-    if (hasOwners(state, copy.partition)) changes.of(copy.partition).missed(member, copy.order);
+  for (const OrderedCopy& copy : command.missed) {
+    if (!hasOwners(state, copy.partition)) continue;
+    if (copy.order)
+      changes.of(copy.partition).missed(member, copy.order);
+    else
+      changes.of(copy.partition).lags(member);
+  }
   for (const OrderedCopy& copy : command.failed)
     if (hasOwners(state, copy.partition))
       changes.of(copy.partition)
