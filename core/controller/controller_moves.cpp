@@ -22,7 +22,8 @@ void nameKnownSources(const ClusterState& state, const CopyOrders& orders, Begin
 // responded to a probe since the plan was made. Otherwise an owner that had just died could be left with the
 // only copy, and nobody would know for a second or two.
 std::optional<CommandBody> Controller::nextOfRebalance(Now now) {
-  // The verdict or the end of a lease is a moment away. It should find the loop free of plans, and the log free of moves.
+  // The verdict or the end of a lease is a moment away. It should find the loop free of plans, and the log
+  // free of moves.
   if (detector_.awaitsVerdict() || !suspectLanes_.empty())
     return rebalancer_.nextUrgent(state_, damping_, now.steady);
   auto command = rebalancer_.next(state_, damping_, now.steady);

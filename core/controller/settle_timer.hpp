@@ -12,9 +12,9 @@ namespace clusterkit {
 // A write that a primary has begun must reach all its replicas within this time.
 inline constexpr Duration kWriteTime = std::chrono::milliseconds(500);
 
-// SettleTimer waits one lease and kWriteTime after each change of a partition. A primary's lease proves that its
-// map is no older than the lease, so by then every primary knows of the change, and has finished the writes
-// that it began without it. The waits of all partitions overlap, and begin again under a new leader.
+// SettleTimer waits one lease and kWriteTime after each change of a partition. A primary's lease proves that
+// its map is no older than the lease, so by then every primary knows of the change, and has finished the
+// writes that it began without it. The waits of all partitions overlap, and begin again under a new leader.
 //
 // It is pure and not thread-safe. The caller passes the time and the duration of a lease.
 class SettleTimer {

@@ -15,8 +15,8 @@
 
 namespace clusterkit {
 
-// CopyAgent connects HookRoster and CopyLedger to the log. A proposal that fails is made again. It runs on the
-// node loop, except for mayCallbacksServe(), and what it is given must outlive it.
+// CopyAgent connects HookRoster and CopyLedger to the log. A proposal that fails is made again. It runs on
+// the node loop, except for mayCallbacksServe(), and what it is given must outlive it.
 class CopyAgent final : public ClusterObserver {
  public:
   struct Parts {

@@ -15,10 +15,10 @@ namespace clusterkit {
 inline constexpr Duration kMinCopyBackoff = std::chrono::seconds(1),
                           kMaxCopyBackoff = std::chrono::seconds(30);
 
-// An order reaches the hooks as a partition_change. It is finished when every run has returned from that event
-// without a failure. CopyLedger asks the cluster for a new order if a run has failed or may have missed it, so
-// hooks of all kinds are retried alike, and always with the present sources. Every order is an event on all
-// nodes, so failures are retried in small rounds with a backoff.
+// An order reaches the hooks as a partition_change. It is finished when every run has returned from that
+// event without a failure. CopyLedger asks the cluster for a new order if a run has failed or may have missed
+// it, so hooks of all kinds are retried alike, and always with the present sources. Every order is an event
+// on all nodes, so failures are retried in small rounds with a backoff.
 //
 // It is pure and not thread-safe. The caller passes the time.
 class CopyLedger {
@@ -27,8 +27,8 @@ class CopyLedger {
 
   // Call it for every state, with the events that have led to it.
   void onState(const ClusterState& state, std::span<const std::shared_ptr<const ClusterEvent>> events);
-  // Returns what is to be reported, again and again until a state shows its effect. `runs` must be exactly the
-  // runs that the state has for this node.
+  // Returns what is to be reported, again and again until a state shows its effect. `runs` must be exactly
+  // the runs that the state has for this node.
   std::optional<ReportCopies> next(const ClusterState& state, std::span<const HookRun> runs,
                                    MonotonicTime now);
 

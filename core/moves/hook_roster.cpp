@@ -36,8 +36,8 @@ HookRoster::Hooks HookRoster::aliveHooks(const ClusterState& state, const NodeRe
   return hooks;
 }
 
-// A sink that the configuration no longer has is forgotten. A program that is down is not, because it may have
-// data, unless it is a tool or has signed off before the cluster came to rely on it.
+// A sink that the configuration no longer has is forgotten. A program that is down is not, because it may
+// have data, unless it is a tool or has signed off before the cluster came to rely on it.
 void HookRoster::addAbsentHooks(const ClusterState& state, const NodeRecord& node, bool awaitsPrograms,
                                 Hooks& wanted) {
   for (const HookRecord& hook : node.dataHooks) {

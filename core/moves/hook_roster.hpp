@@ -1,4 +1,5 @@
-// Keeps the record of this node's data hooks (NodeRecord::dataHooks) in step with the processes that call them.
+// Keeps the record of this node's data hooks (NodeRecord::dataHooks) in step with the processes that call
+// them.
 #pragma once
 
 #include <map>
@@ -12,8 +13,8 @@
 
 namespace clusterkit {
 
-// HookRoster compares the runs that are alive with the state, and returns the command that makes them agree. It
-// is pure and not thread-safe. The caller passes the time, and a state that has this run of the node.
+// HookRoster compares the runs that are alive with the state, and returns the command that makes them agree.
+// It is pure and not thread-safe. The caller passes the time, and a state that has this run of the node.
 class HookRoster {
  public:
   explicit HookRoster(NodeRun self) : self_(self) {}

@@ -1,5 +1,5 @@
-// What the other commands do to partitions while the cluster tracks copies (cluster/model/data_hooks.hpp). Only
-// apply uses this header, and cluster/apply/tracking implements it.
+// What the other commands do to partitions while the cluster tracks copies (cluster/model/data_hooks.hpp).
+// Only apply uses this header, and cluster/apply/tracking implements it.
 //
 // A node that fails or returns needs no call of its own, because every command ends with followDataHooks().
 // The other functions require StateHeader::tracksCopies.

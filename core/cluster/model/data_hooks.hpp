@@ -2,8 +2,8 @@
 //
 // A data hook is a receiver of partition_change that moves the application's data: the hook of an embedded
 // node, a program that reports its progress, or a sink that names the event. The cluster tracks copies
-// (StateHeader::tracksCopies) from when most owners have a data hook until none has. tracked_copies.hpp has the
-// rules that apply then, and core/moves/README.md has the whole protocol.
+// (StateHeader::tracksCopies) from when most owners have a data hook until none has. tracked_copies.hpp has
+// the rules that apply then, and core/moves/README.md has the whole protocol.
 #pragma once
 
 #include <cstdint>
@@ -89,8 +89,8 @@ Outcome applyBody(ApplyStep& step, const SettleCopies& command);
 
 // Returns whether nodes should record their data hooks, which is so with `handoff = immediate`.
 bool recordsHooks(const ClusterState& state);
-// Returns whether a plan may be added to the running rebalance. Tracked copies can take any time, and must not
-// hold up a repair or the next join.
+// Returns whether a plan may be added to the running rebalance. Tracked copies can take any time, and must
+// not hold up a repair or the next join.
 bool takesFurtherMoves(const ClusterState& state);
 // Returns whether the node is up and its application runs.
 bool ownerWorks(const ClusterState& state, MemberId member);
@@ -106,8 +106,8 @@ Owners assignedOwners(const ClusterState& state, PartitionId partition);
 Owners unlistedOwners(const ClusterState& state, PartitionId partition);
 // Returns those of the unlistedOwners() that have owned the partition before a running move.
 Owners returningOwners(const ClusterState& state, PartitionId partition);
-// Returns the partitions that the member owns or is about to, listed or not, and those whose primary has yet to
-// merge its data. They are in ascending order.
+// Returns the partitions that the member owns or is about to, listed or not, and those whose primary has yet
+// to merge its data. They are in ascending order.
 std::vector<PartitionId> partitionsInvolving(const ClusterState& state, MemberId member);
 bool isInvolved(const ClusterState& state, MemberId member);
 

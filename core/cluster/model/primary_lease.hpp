@@ -2,8 +2,8 @@
 // its successor begins.
 //
 // A read barrier renews the lease from its start on, unless the state shows the node as suspect or down by
-// then. The leader marks a silent node as suspect first, and declares it down one lease later. No barrier that
-// began after the first step can have renewed the lease, so it has expired by the second.
+// then. The leader marks a silent node as suspect first, and declares it down one lease later. No barrier
+// that began after the first step can have renewed the lease, so it has expired by the second.
 #pragma once
 
 #include <chrono>

@@ -73,7 +73,7 @@ struct Handoff {
   LogIndex id;    // of the BeginMoves that started it; reports name it, so that an old report cannot finish a
                   // new one
   Owners target;  // primary first
-  Owners waiting;  // members of `target` that have not reported; never empty
+  Owners waiting;  // These members of `target` have not reported. Only a tracked move may have none.
   WallTime startedAt{};
 
   friend bool operator==(const Handoff&, const Handoff&) = default;

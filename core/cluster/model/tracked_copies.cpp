@@ -227,9 +227,9 @@ void TrackedCopies::failOver(const ChoosePrimary& choose) {
   hasFailedOver_ = true;
 }
 
-// An owner that was in sync until its node went down stays listed, and merges only once when it returns. Writers
-// would wait in vain for a failed program. An owner that has not finished its copy would disagree with the
-// others about its role while it is cut off (rule UnfinishedOwnerIsUnlisted).
+// An owner that was in sync until its node went down stays listed, and merges only once when it returns.
+// Writers would wait in vain for a failed program. An owner that has not finished its copy would disagree
+// with the others about its role while it is cut off (rule UnfinishedOwnerIsUnlisted).
 void TrackedCopies::unlistUnfit() {
   for (const MemberId owner : Owners(listed_)) {
     const bool isInterrupted = hasEntry(record_.filling, owner) && !(works(owner) && isIn(goal(), owner));
@@ -257,8 +257,8 @@ bool TrackedCopies::canTakeOver(MemberId member) const {
   return isInSync(member) && works(member) && !state_.findNode(member)->stopping;
 }
 
-// rule ReleaseAfterAllCopies: every new owner is in sync. An owner that stays and is catching up is awaited only
-// if it is to be the primary, or if an in-sync copy is about to be given up.
+// rule ReleaseAfterAllCopies: every new owner is in sync. An owner that stays and is catching up is awaited
+// only if it is to be the primary, or if an in-sync copy is about to be given up.
 bool TrackedCopies::isReadyToFinish() const {
   const bool releasesCopy =
       !std::ranges::all_of(record_.whole, [this](MemberId m) { return isIn(goal(), m); });
@@ -288,7 +288,8 @@ void TrackedCopies::finish() {
     if (works(former)) addOnce(record_.unconfirmed, former);
   }
   if (!isIn(goal(), primary_) || (!leaving.empty() && !isServed())) return;
-  // rule OldPrimaryLingers: it may still serve reads under an older map, so it must get its successor's writes.
+  // rule OldPrimaryLingers: it may still serve reads under an older map, so it must get its successor's
+  // writes.
   const auto isStillNeeded = [this](MemberId owner) {
     return works(owner) && (record_.changedAt || isIn(record_.unconfirmed, owner));
   };
@@ -304,8 +305,8 @@ void TrackedCopies::finish() {
 }
 
 // A copy reads the primary and one more owner, since either may have restarted without its data a moment ago
-// (rule TwoSources). A node without a data hook is a source only if no other owner has one. It may run an earlier version of the
-// application, but more likely runs none.
+// (rule TwoSources). A node without a data hook is a source only if no other owner has one. It may run an
+// earlier version of the application, but more likely runs none.
 Owners TrackedCopies::sourcesFor(MemberId member) const {
   if (member == primary_)
     return selected(record_.unconfirmed, [this](MemberId owner) { return works(owner); });
@@ -353,8 +354,8 @@ void TrackedCopies::orderCopies() {
 
 // --- Changes of single fields ---
 
-// Makes an owner in sync although it may lack writes. It serves at once, and merges the others' data as soon as
-// they work.
+// Makes an owner in sync although it may lack writes. It serves at once, and merges the others' data as soon
+// as they work.
 void TrackedCopies::continueWith(MemberId successor) {
   withdrawAllOrders();
   eraseEntry(record_.filling, successor);

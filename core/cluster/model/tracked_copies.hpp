@@ -1,9 +1,9 @@
 // The steps by which one partition reaches its assigned owners while the cluster tracks copies
 // (data_hooks.hpp). core/moves/README.md states the rules that comments name.
 //
-// The partition map has the listed owners, which receive writes and may serve reads. A node that lacks the data
-// becomes one in three steps. It copies while it is not listed. It is listed, and waits until every primary
-// knows that. Then it merges once more, and is in sync.
+// The partition map has the listed owners, which receive writes and may serve reads. A node that lacks the
+// data becomes one in three steps. It copies while it is not listed. It is listed, and waits until every
+// primary knows that. Then it merges once more, and is in sync.
 //
 // The steps use the CopiesRecord of `handoff = safe`, whose fields mean this here:
 //   assigned     These nodes own the partition, listed or not. A running move has its own target.

@@ -42,8 +42,8 @@ class LeaseWatch {
   using Since = std::map<MemberId, MonotonicTime>;
 
   Since suspectSince_;
-  // These nodes have announced their stop, and have no primary. A program beside one may not know that yet, but
-  // every later lease comes with a map that says so.
+  // These nodes have announced their stop, and have no primary. A program beside one may not know that yet,
+  // but every later lease comes with a map that says so.
   Since handedOverSince_;
   std::map<MemberId, Lag> lags_;
   std::set<MemberId> brokenLinks_;

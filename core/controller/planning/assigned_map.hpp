@@ -7,8 +7,9 @@
 
 namespace clusterkit {
 
-// AssignedMap has the assignedOwners() of every partition. A plan that starts from it ignores the extra owners
-// of running moves, and the owners that are not listed while they catch up. It is pure, and not thread-safe.
+// AssignedMap has the assignedOwners() of every partition. A plan that starts from it ignores the extra
+// owners of running moves, and the owners that are not listed while they catch up. It is pure, and not
+// thread-safe.
 class AssignedMap {
  public:
   // Returns the map for this state, at a cost that follows the changes since the last call. Without tracking,

@@ -43,8 +43,8 @@ class PrimaryReturn {
   MonotonicTime dueAt(const ClusterState& state, const Move& move) const;
 
   SteadyNodes steady_;
-  // The first two sets have the nodes that lack the followed service, or a data hook. They move to the third one
-  // when they get that, and stay there until they have their share.
+  // The first two sets have the nodes that lack the followed service, or a data hook. They move to the third
+  // one when they get that, and stay there until they have their share.
   std::set<MemberId> withoutService_, withoutHook_, newcomers_;
   // A node is down and within its grace time. Only moves to pinned nodes are made meanwhile.
   bool someoneMayReturn_ = false;

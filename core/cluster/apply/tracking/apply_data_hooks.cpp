@@ -1,5 +1,5 @@
-// Data hooks start, stop and are retired. From them follow whether the cluster tracks copies, and the condition
-// of every owner.
+// Data hooks start, stop and are retired. From them follow whether the cluster tracks copies, and the
+// condition of every owner.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -12,8 +12,8 @@
 namespace clusterkit {
 namespace {
 
-// A HookCensus counts the nodes that own partitions, and their data hooks. A node with a data hook counts even
-// while it is listed nowhere, as after a restart.
+// A HookCensus counts the nodes that own partitions, and their data hooks. A node with a data hook counts
+// even while it is listed nowhere, as after a restart.
 struct HookCensus {
   explicit HookCensus(const ClusterState& state) {
     for (const auto& entry : state.nodes) {
@@ -34,8 +34,8 @@ struct HookCensus {
   std::map<std::string, std::size_t> ownersByHook;
 };
 
-// rule ToolsDoNotCount: beside a hook that most owners have, any other is taken for a tool. A node that has no
-// such hook may run the application under a new name.
+// rule ToolsDoNotCount: beside a hook that most owners have, any other is taken for a tool. A node that has
+// no such hook may run the application under a new name.
 void markCountingHooks(const HookCensus& census, std::vector<HookRecord>& hooks) {
   const bool hasCommon =
       std::ranges::any_of(hooks, [&](const HookRecord& hook) { return census.isCommon(hook); });
@@ -69,8 +69,8 @@ Owners reviewNodes(ApplyStep& step, const HookCensus& census) {
   return changed;
 }
 
-// Without tracking, an owner counts as soon as it is assigned. Nobody is released, because no copy is known to
-// be complete. An in-sync primary stays one, and the next rebalance removes what is too much.
+// Without tracking, an owner counts as soon as it is assigned. Nobody is released, because no copy is known
+// to be complete. An in-sync primary stays one, and the next rebalance removes what is too much.
 void endTracking(ApplyStep& step) {
   ClusterState& state = step.state;
   step.spend(state.copies.size());

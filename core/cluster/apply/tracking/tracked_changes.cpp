@@ -98,8 +98,8 @@ ChangeReason TrackedChanges::reasonFor(const TrackedCopies& copies, const Before
   return copies.target().empty() ? ChangeReason::Rejoin : ChangeReason::Rebalance;
 }
 
-// A new primary always gets an order, because programs take that as the sign of their promotion. It is its own
-// source if there is nothing to merge.
+// A new primary always gets an order, because programs take that as the sign of their promotion. It is its
+// own source if there is nothing to merge.
 void TrackedChanges::emitEvents(PartitionId partition, const TrackedCopies& copies, const Before& before,
                                 ChangeReason reason) {
   const ClusterState& state = step_.state;

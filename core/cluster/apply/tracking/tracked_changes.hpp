@@ -1,4 +1,5 @@
-// Applies the steps of cluster/model/tracked_copies.hpp to the state, for all partitions that a command touches.
+// Applies the steps of cluster/model/tracked_copies.hpp to the state, for all partitions that a command
+// touches.
 #pragma once
 
 #include <map>
@@ -10,8 +11,8 @@
 
 namespace clusterkit {
 
-// TrackedChanges collects what one command does. commit() then advances each partition, and derives the owners,
-// the moves that end, and the events. `step` must outlive this object.
+// TrackedChanges collects what one command does. commit() then advances each partition, and derives the
+// owners, the moves that end, and the events. `step` must outlive this object.
 class TrackedChanges {
  public:
   explicit TrackedChanges(ApplyStep& step) : step_(step) {}
