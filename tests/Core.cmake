@@ -33,6 +33,7 @@ endif()
 clusterkit_test(groups_test LABEL unit FOLDERS groups LINK clusterkit_groups)
 clusterkit_test(replication_test LABEL unit FOLDERS cluster/serving cluster/replication LINK scripted_cluster)
 clusterkit_test(controller_test LABEL unit TIMEOUT 300 FOLDERS controller LINK clusterkit_controller clusterkit_swap)
+clusterkit_test(moves_test LABEL unit FOLDERS moves LINK clusterkit_moves clusterkit_controller)
 clusterkit_test(explain_test LABEL unit FOLDERS explain LINK clusterkit_explain)
 clusterkit_test(duties_test LABEL unit FOLDERS controller/running LINK clusterkit_controller scripted_cluster simulation_parts)
 set_source_files_properties(controller/running/leader_duties_test.cpp controller/running/leader_gate_test.cpp PROPERTIES

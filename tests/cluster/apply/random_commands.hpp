@@ -7,13 +7,14 @@
 #include "base/cluster_generation.hpp"
 #include "cluster/apply/random_consul_commands.hpp"
 #include "cluster/apply/random_group_commands.hpp"
+#include "cluster/apply/random_hook_commands.hpp"
 #include "cluster/apply/state_fixture.hpp"
 
 namespace clusterkit {
 
 class RandomCommands {
  public:
-  explicit RandomCommands(unsigned seed) : random_(seed), groups_(seed), consul_(seed) {}
+  explicit RandomCommands(unsigned seed) : random_(seed), groups_(seed), consul_(seed), hooks_(seed) {}
 
   // The next command for a cluster in this state.
   Command next(const ClusterState& state) {
@@ -37,6 +38,7 @@ class RandomCommands {
     if (!state.exists()) return below(2) == 0 ? CommandBody(DeleteValue{key(), {}}) : create();
     if (state.level >= 2 && below(3) == 0) return groups_.next(state);
     if (state.level >= 2 && consul_.hasTurn()) return consul_.next(state);
+    if (state.level >= kDataHookLevel && hooks_.hasTurn()) return hooks_.next(state);
     if (below(80) == 0) return create();
     if (below(60) == 0) return recovery(state);
     if (below(40) == 0) return RaiseLevel{below(kNewestLevel + 1)};
@@ -215,7 +217,7 @@ class RandomCommands {
         [[fallthrough]];
       case 2:
       case 3:
-        if (const auto* entry = state.handoffs.last()) {
+        if (const auto* entry = state.handoffs.last(); entry && !entry->value.waiting.empty()) {
           return ReportPartitionReady{entry->value.partition, entry->value.waiting.back(), {}};
         }
         [[fallthrough]];
@@ -294,6 +296,7 @@ class RandomCommands {
   std::mt19937 random_;
   RandomGroupCommands groups_;
   RandomConsulCommands consul_;
+  RandomHookCommands hooks_;
   std::uint64_t sequence_ = 0;
   WallTime stamp_{std::chrono::seconds(1'700'000'000)};
 };
