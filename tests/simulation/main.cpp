@@ -1,5 +1,5 @@
 // The simulation from a command line: clusterkit_sim --seeds N --seed S [--consensus raft|etcd|swap] [--gray]
-// [--applications] [--growth] [--until-broken] [--trace]
+// [--applications] [--growth] [--moves] [--until-broken] [--trace]
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -10,6 +10,7 @@
 #include "simulation/applications/application_run.hpp"
 #include "simulation/gray/gray_run.hpp"
 #include "simulation/growth/growth_run.hpp"
+#include "simulation/moves/move_run.hpp"
 #include "simulation/simulation.hpp"
 
 namespace {
@@ -21,13 +22,13 @@ struct Arguments {
   Trace::Echo echo = Trace::Echo::Silent;
   Backend backend = Backend::Raft;
   bool untilBroken = false;
-  bool onlyGray = false, onlyApplications = false, onlyGrowth = false;
+  bool onlyGray = false, onlyApplications = false, onlyGrowth = false, onlyMoves = false;
 };
 
 [[noreturn]] void usage(std::string_view wrong) {
   std::cerr << "clusterkit_sim: '" << wrong
             << "': expected --seed S, --seeds N, --consensus raft|etcd|swap, --gray, --applications, "
-               "--growth, --until-broken and --trace\n";
+               "--growth, --moves, --until-broken and --trace\n";
   std::exit(2);
 }
 
@@ -49,6 +50,8 @@ Arguments parse(int argc, char** argv) {
       arguments.onlyApplications = true;
     else if (name == "--growth")
       arguments.onlyGrowth = true;
+    else if (name == "--moves")
+      arguments.onlyMoves = true;
     else if (name == "--trace")
       arguments.echo = Trace::Echo::Everything;
     else if (name == "--consensus" && i + 1 < argc)
@@ -91,6 +94,7 @@ void summarize(const SeedResult& sum, std::uint64_t seeds, std::uint64_t broken,
   print("transactions", static_cast<double>(sum.transactions));
   print("grants", static_cast<double>(sum.grants));
   print("fenced_writes", static_cast<double>(sum.fenced));
+  print("confirmed_writes", static_cast<double>(sum.confirmed));
   print("sink_deliveries", static_cast<double>(sum.deliveries));
   print("sink_orders", static_cast<double>(sum.orders));
   print("histories", static_cast<double>(sum.histories));
@@ -102,6 +106,9 @@ void summarize(const SeedResult& sum, std::uint64_t seeds, std::uint64_t broken,
     print("fault " + std::string(name(static_cast<Fault>(fault))), static_cast<double>(sum.injected[fault]));
   for (std::size_t fault = 0; fault < kGrayFaults; ++fault)
     print("fault " + std::string(name(static_cast<GrayFault>(fault))), static_cast<double>(sum.gray[fault]));
+  for (std::size_t fault = 0; fault < kMoveFaults; ++fault)
+    print("fault " + std::string(name(static_cast<MoveFault>(fault))),
+          static_cast<double>(sum.moveFaults[fault]));
   static constexpr std::string_view parts[] = {"flip entry", "flip snapshot", "flip hard-state",
                                                "flip mark",  "flip wal",      "flip log"};
   for (std::size_t part = 0; part < std::size(parts); ++part)
@@ -126,6 +133,7 @@ int main(int argc, char** argv) {
   const auto run = arguments.onlyGray           ? simulateGray
                    : arguments.onlyApplications ? simulateApplications
                    : arguments.onlyGrowth       ? simulateGrowth
+                   : arguments.onlyMoves        ? simulateMoves
                                                 : simulate;
   for (std::uint64_t seed = arguments.first; seed < arguments.first + arguments.count; ++seed) {
     if (arguments.onlyGray && !hasGrayRun(seed)) continue;

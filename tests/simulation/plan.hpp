@@ -92,6 +92,7 @@ struct Plan {
   std::optional<ControllerOptions> duties;
   // The application has stores beside the nodes that lose nothing (`handoff = safe`).
   bool stores = false;
+  bool hostsPrograms = false;  // Each node has a ProgramHost. That requires `duties`, and excludes `sinks`.
   std::vector<SinkPlan> sinks;
   bool ordersSinks = false;  // they are held, let go, and told to repeat
   bool keepsBacklogs = false;

@@ -11,6 +11,7 @@
 #include "simulation/groups/worker_fleet.hpp"
 #include "simulation/growth/growth_run.hpp"
 #include "simulation/invariants/convergence.hpp"
+#include "simulation/moves/move_run.hpp"
 #include "simulation/swap/swap_operator.hpp"
 #include "simulation/workloads/clients.hpp"
 #include "simulation/workloads/clock_excursion.hpp"
@@ -218,6 +219,8 @@ void SeedResult::add(const SeedResult& other) {
   addTo(flipped, other.flipped);
   addTo(injectedInEngine, other.injectedInEngine);
   addTo(gray, other.gray);
+  confirmed += other.confirmed;
+  addTo(moveFaults, other.moveFaults);
   rewinds += other.rewinds;
   stoppedByRewinds += other.stoppedByRewinds;
 }
@@ -232,6 +235,7 @@ SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo, Bac
   const auto secondRun = hasGrayRun(seed)          ? simulateGray
                          : hasApplicationRun(seed) ? simulateApplications
                          : hasGrowthRun(seed)      ? simulateGrowth
+                         : hasMoveRun(seed)        ? simulateMoves
                                                    : nullptr;
   if (result.violation || plan.swaps || secondRun == nullptr) return result;
   const SeedResult second = secondRun(seed, out, echo, backend);

@@ -10,6 +10,7 @@
 #include "simulation/gray/gray_plan.hpp"
 #include "simulation/invariants/state_invariants.hpp"
 #include "simulation/invariants/verdict.hpp"
+#include "simulation/moves/move_plan.hpp"
 #include "simulation/world/nemesis.hpp"
 #include "simulation/world/trace.hpp"
 
@@ -35,12 +36,14 @@ struct SeedResult {
   EngineNemesis::Counts injectedInEngine{};
   std::size_t rewinds = 0, stoppedByRewinds = 0;  // runs; nodes
   GrayCounts gray{};                              // runs, by their fault
+  std::size_t confirmed = 0;                      // These writes were confirmed by programs with data hooks.
+  MoveCounts moveFaults{};
 
   // Only what can be added up.
   void add(const SeedResult& other);
 };
 
-// Includes the seed's gray, application or growth run, if it has one. A failure's last steps go to `out`.
+// Includes the seed's gray, application, growth or move run, if it has one. A failure's last steps go to `out`.
 SeedResult simulate(std::uint64_t seed, std::ostream& out, Trace::Echo echo = Trace::Echo::Silent,
                     Backend backend = Backend::Raft);
 

@@ -99,6 +99,7 @@ TEST_P(SimulatedSeeds, EveryPromiseHoldsUnderAllFaultsAndProgressReturns) {
   EXPECT_GT(sum.transactions, seeds);
   EXPECT_GT(sum.grants, seeds);
   EXPECT_GT(sum.fenced, seeds / 20);
+  EXPECT_GT(sum.confirmed, 50 * seeds);
   if (seeds < 1000) return;
   for (std::size_t fault = 0; fault < kFaults; ++fault)
     EXPECT_GT(sum.injected[fault], seeds / 10) << name(static_cast<Fault>(fault));

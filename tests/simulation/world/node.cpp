@@ -96,6 +96,7 @@ void SimNode::start() {
 void SimNode::startWith(const StoreImage& image, const LogName& log) {
   stack_->startTransport(identity_.member);
   takeSinks();
+  if (parts_.plan.hostsPrograms) programs_.emplace(loop_, log_, coordinator_, duties_->leader);
   if (parts_.plan.swaps) takeSwaps(log);
   running_ = true;
   startConsensus(image.empty() ? identity_.empty : BootKind::Restart, log.number);

@@ -10,6 +10,7 @@
 #include "host/ports/plugin_stack.hpp"
 #include "runtime/workers.hpp"
 #include "simulation/engine/engine_link.hpp"
+#include "simulation/moves/program_host.hpp"
 #include "simulation/plan.hpp"
 #include "simulation/swap/node_plugins.hpp"
 #include "simulation/workloads/sinks.hpp"
@@ -63,9 +64,10 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
   SimulatedLoop& loop() { return loop_; }
   Coordinator& coordinator() { return coordinator_; }
   const Coordinator& coordinator() const { return coordinator_; }
-  StoreWatch& storeWatch() { return duties_->storeWatch; }      // only with Plan::duties
-  LeaderGate& gate() { return duties_->gate; }                  // only with Plan::duties
-  SimSinks& sinks() { return *sinks_; }                         // only with Plan::sinks, of a running one
+  StoreWatch& storeWatch() { return duties_->storeWatch; }  // only with Plan::duties
+  LeaderGate& gate() { return duties_->gate; }              // only with Plan::duties
+  SimSinks& sinks() { return *sinks_; }                     // only with Plan::sinks, of a running one
+  ProgramHost& programs() { return *programs_; }  // This requires Plan::hostsPrograms, and a running node.
   bool isRunning() const { return running_ && power_.isOn(); }  // its consensus has been started
   bool leads() const { return isRunning() && role_ == Role::Leader; }
   Term term() const { return term_; }  // in which it has its role
@@ -145,6 +147,7 @@ class SimNode final : private ConsensusListener, private ClusterObserver {
   std::optional<PluginStack> stack_;
   std::optional<Duties> duties_;
   std::optional<SimSinks> sinks_;
+  std::optional<ProgramHost> programs_;
   std::optional<JoinSnapshot> joinSnapshot_;
   std::optional<ConsensusSwap> consensusSwap_;
   std::optional<TransportSwap> transportSwap_;

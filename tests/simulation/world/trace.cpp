@@ -47,6 +47,8 @@ std::string_view name(Step step) {
     case Step::WorkBegun: return "work begun";
     case Step::WorkEnded: return "work ended";
     case Step::GroupOrdered: return "group ordered";
+    case Step::ProgramFault: return "program fault";
+    case Step::WriteConfirmed: return "write confirmed";
   }
   return "?";
 }

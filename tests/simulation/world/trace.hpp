@@ -36,16 +36,18 @@ enum class Step : std::uint8_t {
   Asked,         // node, kind of change, member
   Fault,         // number of the fault, node, other
   Healed,
-  SinkTold,       // node, event, its kind
-  SinkDone,       // node, event
-  SinkOrdered,    // node, what: 0 pause, 1 resume, else replay
-  WorkerStarted,  // process, its id
-  WorkerFault,    // number of the fault, process
-  WorkerAsked,    // process, request, node
-  WorkerHeard,    // process, request, version; or 1 ended, 2 refused, 3 unavailable
-  WorkBegun,      // process, partition, epoch
-  WorkEnded,      // process, partition, epoch
-  GroupOrdered,   // number of the order, id of a worker, partition
+  SinkTold,        // node, event, its kind
+  SinkDone,        // node, event
+  SinkOrdered,     // node, what: 0 pause, 1 resume, else replay
+  WorkerStarted,   // process, its id
+  WorkerFault,     // number of the fault, process
+  WorkerAsked,     // process, request, node
+  WorkerHeard,     // process, request, version; or 1 ended, 2 refused, 3 unavailable
+  WorkBegun,       // process, partition, epoch
+  WorkEnded,       // process, partition, epoch
+  GroupOrdered,    // number of the order, id of a worker, partition
+  ProgramFault,    // number of the MoveFault, node
+  WriteConfirmed,  // node, partition, write
 };
 std::string_view name(Step step);
 
