@@ -14,7 +14,7 @@ constexpr Duration kMaxOrderTimeout = std::chrono::hours(24 * 7);
 std::optional<HookRun> HookSink::hookRun() const {
   if (!rules_.movesData) return std::nullopt;
   return HookRun{.hook = rules_.name,
-                 .run = std::to_string(self_.member.value) + "." + std::to_string(self_.boot),
+                 .run = runOfSinks(self_),
                  .handled = schedule_.delivered(),
                  .missed = missed_,
                  .failed = &failures_.all(),

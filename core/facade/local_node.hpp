@@ -17,6 +17,10 @@
 #include "host/ports/engine_status.hpp"
 #include "runtime/metrics.hpp"
 
+namespace clusterkit {
+struct ClusterState;
+}
+
 namespace clusterkit::facade {
 
 enum class ConsensusRole : std::uint8_t { Follower, Candidate, Leader, Learner, Removed, NotStarted };
@@ -171,6 +175,9 @@ class LocalNode {
   virtual bool holdsLease() const = 0;
   // Returns the time that is left of the leases in the state at this index; see LeaseClock::endFor().
   virtual Duration leaseLeft(LogIndex shown) const = 0;
+  // Returns false while the state has a sink of this node as a data hook, but only from before the node's
+  // start. The node's roles in that state may be for data that its application has lost.
+  virtual bool isStartRecorded(const ClusterState&) const { return true; }
   // Returns node().id and node().member without the cost of the rest.
   virtual std::pair<std::string_view, MemberId> identity() const = 0;
   // Returns nullopt if the size of the disk is not known.

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 #include "base/api_states.hpp"
+#include "cluster/model/copy_waits.hpp"
+#include "events/programs/hook_run.hpp"
 #include "net/named_key.hpp"
 #include "os/alarm.hpp"
 
@@ -136,7 +138,21 @@ bool StatusTracker::holdsLease() const {
 Duration StatusTracker::leaseLeft(LogIndex shown) const {
   age_.age();
   const MonotonicTime now = bootNow();
-  return std::max(lease_.endFor(shown, now), now) - now;
+  const MonotonicTime end = lease_.endFor(shown, now);
+  const auto state = coordinator_.state();
+  const NodeRecord* node = state->findNode(self_.member);
+  const bool showsStart = isStartRecorded(*state) && (node == nullptr || shown >= node->hooksVersion);
+  return showsStart ? std::max(end, now) - now : Duration();
+}
+
+// rule StartIsRecordedFirst: programs and embedded nodes have their own means to follow it.
+bool StatusTracker::isStartRecorded(const ClusterState& state) const {
+  const NodeRecord* node = state.tracksCopies ? state.findNode(self_.member) : nullptr;
+  return node == nullptr || std::ranges::none_of(node->dataHooks, [&](const HookRecord& hook) {
+           if (!hook.counts || !isSinkHook(hook.name)) return false;
+           const std::uint64_t run = runNumber(state, hook.name, runOfSinks({self_.member, self_.boot}));
+           return std::ranges::count(hook.runs, run) == 0;
+         });
 }
 
 facade::NodeView StatusTracker::node() const {

@@ -87,6 +87,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   std::optional<Duration> stateAge(std::optional<Epoch> shown) const override { return age_.age(shown); }
   bool holdsLease() const override;
   Duration leaseLeft(LogIndex shown) const override;
+  bool isStartRecorded(const ClusterState& state) const override;
   std::pair<std::string_view, MemberId> identity() const override { return {self_.id, self_.member}; }
   const LeaseClock& lease() const { return lease_; }
   std::optional<std::chrono::milliseconds> contactAge() const override;

@@ -56,7 +56,7 @@ void listErrors(const ClusterState& state) {
     const Error refusal = errorOf(Outcome{outcome, {}, 0, {}});
     if (!refusal.name.empty()) listError(statusOf(refusal.code), refusal.name);
   }
-  for (const Error& named : {foreignData(""), wrongCluster(""), staleMap()})
+  for (const Error& named : {foreignData(""), wrongCluster(""), staleMap("")})
     listError(statusOf(named.code), named.name);
   const Response cut = historyCut(state, EventSeq(0));
   listError(cut.status, JsonBody(cut.body.view()).object("error")->requiredText("code"));

@@ -163,11 +163,9 @@ Error foreignData(std::string problem) {
   return error;
 }
 
-Error staleMap() {
-  Error error{
-      ErrorCode::noLeader,
-      "this node was the key's primary, but no quorum confirms that it still is; ask another node, or "
-      "add consistency=local to accept an outdated response"};
+Error staleMap(const std::string& reason) {
+  Error error{ErrorCode::noLeader,
+              reason + "; ask another node, or add consistency=local to accept an outdated response"};
   error.name = "stale_map";
   return error;
 }

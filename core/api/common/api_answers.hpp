@@ -30,8 +30,8 @@ Error errorOf(const Outcome& refused);  // anything but Applied
 Error errorOf(const Failure& failure);
 // The refusal of a store that has the data of another cluster.
 Error foreignData(std::string problem);
-// Returns the refusal of a lookup that would name this node as the primary, although it has no lease.
-Error staleMap();
+// Returns the refusal of a lookup that would name this node in a role that it may have lost.
+Error staleMap(const std::string& reason);
 
 // Takes the responder away: whatever else may throw has to be done in a statement before, not in another
 // argument of the same call. A callback that gives `responder` and the value to `use`, or answers with the

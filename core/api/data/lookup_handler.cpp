@@ -34,6 +34,7 @@ class LookupHandler {
 
  private:
   void lookup(Call& call) const;
+  bool awaitsStart(const std::vector<std::string>& keys) const;
   bool needsLease(const std::vector<std::string>& keys) const;
   void respondAfterRenewal(Call& call, const Query& query, const std::vector<std::string>& keys) const;
   Response respond(const Query& query, const std::vector<std::string>& keys) const;
@@ -51,8 +52,13 @@ void LookupHandler::lookup(Call& call) const {
   const Query query(call.request.query, {"group", "consistency"}, {"key"});
   const std::vector<std::string> keys = query.all("key");
   if (keys.empty()) throw RequestError(ErrorCode::invalid, "query parameter 'key' is missing", Applied::no);
-  if (query.choice("consistency", {"local", "linearizable"}) == 0) {
-    if (query.text("consistency") || query.text("group") || !needsLease(keys))
+  const bool isLocal = query.choice("consistency", {"local", "linearizable"}) == 0;
+  const bool acceptsOutdated = isLocal && query.text("consistency");
+  if (!acceptsOutdated && !query.text("group") && awaitsStart(keys))
+    return call.responder.fail(
+        staleMap("this node was an owner of the key, but the cluster has yet to record its restart"));
+  if (isLocal) {
+    if (acceptsOutdated || query.text("group") || !needsLease(keys))
       return call.responder.respond(respond(query, keys));
     return respondAfterRenewal(call, query, keys);
   }
@@ -61,6 +67,14 @@ void LookupHandler::lookup(Call& call) const {
   api_.proposer.readBarrier(
       clusterDeadline(),
       withAnswer<LogIndex>(call.responder, [then](Responder& to, LogIndex) { to.resume(then); }));
+}
+
+// Returns true if the response would name this node as an owner, although it may have lost its data.
+bool LookupHandler::awaitsStart(const std::vector<std::string>& keys) const {
+  const auto state = api_.reader.state();
+  return !api_.local.isStartRecorded(*state) && std::ranges::any_of(keys, [&](const std::string& key) {
+    return state->partitions->owns(api_.local.identity().second, state->partitions->partitionOf(key));
+  });
 }
 
 // Returns true if the response would name this node as a primary, although it has no lease.
@@ -81,7 +95,7 @@ void LookupHandler::respondAfterRenewal(Call& call, const Query& query,
     responder->resume([this, query, keys, isConfirmed = static_cast<bool>(barrier)](Responder& to) {
       const bool isRenewed = isConfirmed && renewsLease(*api_.reader.state(), api_.local.identity().second);
       if (isRenewed || !needsLease(keys)) return to.respond(respond(query, keys));
-      to.fail(staleMap());
+      to.fail(staleMap("this node was the key's primary, but no quorum confirms that it still is"));
     });
   };
   api_.proposer.readBarrier(std::chrono::steady_clock::now() + kRenewalTimeout, then);

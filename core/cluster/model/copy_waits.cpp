@@ -177,6 +177,8 @@ std::string hookNameOfProgram(std::string_view program) {
   return std::string(kProgramPrefix).append(program).append(")");
 }
 
+bool isSinkHook(std::string_view hook) { return !hook.starts_with(kProgramPrefix) && hook != kCallbacks; }
+
 std::optional<std::string> programOfHook(std::string_view hook) {
   if (!hook.starts_with(kProgramPrefix)) return std::nullopt;
   return std::string(hook.substr(kProgramPrefix.size(), hook.size() - kProgramPrefix.size() - 1));

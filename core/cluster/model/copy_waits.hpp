@@ -44,5 +44,7 @@ std::string whyCopiesNeed(const ClusterState& state, MemberId member);
 std::string hookNameOfProgram(std::string_view program);
 // Returns the name of the program, or nullopt for another kind of hook.
 std::optional<std::string> programOfHook(std::string_view hook);
+// Returns whether the hook is a sink of the configuration, and so neither a program nor an embedding one.
+bool isSinkHook(std::string_view hook);
 
 }  // namespace clusterkit

@@ -32,4 +32,9 @@ inline std::uint64_t runNumber(const ClusterState& state, const std::string& hoo
   return sipHash(state.facts->seed, hook + "\n" + run);
 }
 
+// Returns HookRun::run for the sinks of a node, which start with it.
+inline std::string runOfSinks(NodeRun node) {
+  return std::to_string(node.member.value) + "." + std::to_string(node.boot);
+}
+
 }  // namespace clusterkit
