@@ -40,7 +40,7 @@ std::optional<std::vector<HookRun>> CopyAgent::updateRoster() {
   const ClusterState& state = parts_.coordinator.current();
   const NodeRecord* node = state.findNode(parts_.self.member);
   std::vector<HookRun> runs = parts_.runs();
-  if (haveCallbacksSignedOff_) std::erase_if(runs, [](const HookRun& run) { return run.hook == kCallbacks; });
+  std::erase_if(runs, [this](const HookRun& run) { return signedOff_.contains(run.hook); });
   const bool isKnown = node != nullptr && parts_.self.of(node->spec);
   if (isKnown) roster_.update(state, runs, parts_.programLease(), parts_.loop.now());
   const auto callbacks = std::ranges::find(runs, kCallbacks, &HookRun::hook);
@@ -95,11 +95,17 @@ ProgramGrant CopyAgent::grantFor(const std::string& hook, const std::string& run
 }
 
 void CopyAgent::signOff(const std::string& hook, Task done) {
-  haveCallbacksSignedOff_ = haveCallbacksSignedOff_ || hook == kCallbacks;
   roster_.noteCleanStop(hook);
   rosterLane_.notBefore = {};
   work();
   awaitSignOff(hook, parts_.loop.now() + kSignOffTimeout, std::move(done));
+}
+
+void CopyAgent::signOffWithNode(std::set<std::string> hooks) {
+  signedOff_ = std::move(hooks);
+  for (const std::string& hook : signedOff_) roster_.noteCleanStop(hook);
+  rosterLane_.notBefore = {};
+  work();
 }
 
 void CopyAgent::awaitSignOff(const std::string& hook, MonotonicTime deadline, Task done) {

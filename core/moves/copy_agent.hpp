@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -40,6 +41,8 @@ class CopyAgent final : public ClusterObserver {
   // Records that a hook's last run has signed off. `done` is called once the state shows that, so that other
   // owners have taken over, or after a second.
   void signOff(const std::string& hook, Task done);
+  // Records that these hooks of the node's own process are about to stop with it.
+  void signOffWithNode(std::set<std::string> hooks);
   // [any] Returns whether the embedding program may serve: the published state reflects its start, and it has
   // not signed off.
   bool mayCallbacksServe() const { return mayCallbacksServe_; }
@@ -69,7 +72,8 @@ class CopyAgent final : public ClusterObserver {
   CopyLedger ledger_;
   Lane rosterLane_, ledgerLane_;
   LogIndex topologyIndex_;
-  bool recordsHooks_ = false, isStopped_ = false, haveCallbacksSignedOff_ = false;
+  std::set<std::string> signedOff_;  // These hooks end with the node, and count as down until then.
+  bool recordsHooks_ = false, isStopped_ = false;
   std::atomic<bool> mayCallbacksServe_ = false;
   LoopTimer wake_;
   Lifetime lifetime_;

@@ -30,6 +30,15 @@ bool getsReplicasSoon(const ClusterState& state, std::size_t nodes) {
   return false;
 }
 
+// An embedding program stops with its node. So does the application behind a sink, unless a followed service
+// tells otherwise. Writers must not wait for either until the node is marked down.
+std::set<std::string> hooksThatStopToo(const ClusterState& state, const std::vector<HookRun>& sinks) {
+  std::set<std::string> hooks = {kCallbacks};
+  if (state.tracksCopies && followed(state).empty())
+    for (const HookRun& run : sinks) hooks.insert(run.hook);
+  return hooks;
+}
+
 }  // namespace
 
 void RunningNode::stop() {
@@ -92,8 +101,9 @@ void RunningNode::stopOnLoop(std::promise<void>& stopped) {
   const auto next = [this, &stopped] { handOver(stopped); };
   if (settings_.node.leaveOnStop)
     return departure_->leave(base_.loop.now() + settings_.node.leaveTimeout, next);
-  // An embedding program stops with its node. The announcement follows this in the log, and is awaited.
-  if (copyAgent_) copyAgent_->signOff(kCallbacks, [] {});
+  // The announcement follows this in the log, and is awaited.
+  if (copyAgent_)
+    copyAgent_->signOffWithNode(hooksThatStopToo(base_.coordinator.current(), sinks_.hookRuns()));
   departure_->announceStop(next);
 }
 
