@@ -1,6 +1,7 @@
 // `clusterkit rebalance`: starts, shows and controls rebalances.
 #include <algorithm>
 #include <chrono>
+#include <thread>
 
 #include "base/api_states.hpp"
 #include "base/reported_state.hpp"
@@ -15,6 +16,8 @@ namespace clusterkit::cli {
 namespace {
 
 constexpr const char* kRebalance = "/v1/rebalance";
+constexpr int kMaxPlanAttempts = 20;
+constexpr Duration kPlanPause = std::chrono::milliseconds(250);
 
 std::string movedIn(const JsonBody& rebalance) {
   const auto deferred = rebalance.number("partitions_deferred");
@@ -113,14 +116,24 @@ bool isConflict(const http::ClientAnswer& response) {
   return refusal && refusal->code == "conflict";
 }
 
+// Owners that finish their copies change the map at any time, and so can outdate a plan before it is applied.
+http::ClientAnswer requestRebalance(const Session& session) {
+  for (int attempt = 1;; ++attempt) {
+    http::ClientAnswer response = session.client.post(kRebalance, "");
+    const auto refusal = http::parseErrorResponse(response);
+    if (!refusal || refusal->code != "stale_map_epoch" || attempt == kMaxPlanAttempts) return response;
+    std::this_thread::sleep_for(kPlanPause);
+  }
+}
+
 // The user wants an even map, whoever has started the rebalance. One that was already in progress may have
 // been planned before the latest change of nodes or settings, so a second request follows it.
 void rebalanceAndWait(const Session& session, Duration timeout) {
   const auto deadline = std::chrono::steady_clock::now() + timeout;
-  http::ClientAnswer response = session.client.post(kRebalance, "");
+  http::ClientAnswer response = requestRebalance(session);
   if (isConflict(response)) {
     awaitRebalance(session, response, timeout, false);
-    response = session.client.post(kRebalance, "");
+    response = requestRebalance(session);
     timeout = std::max<Duration>(
         std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now()), {});
   }
@@ -148,7 +161,7 @@ void startRebalance(const Session& session, const Arguments& arguments) {
     throw UsageError("rebalance '" + what + "': expected start, plan, show, pause, resume, cancel, settings" +
                      didYouMean(what, {"start", "plan", "show", "pause", "resume", "cancel", "settings"}));
   if (const auto timeout = parseWait(arguments)) return rebalanceAndWait(session, *timeout);
-  const std::string body = checked(session.client.post(kRebalance, ""));
+  const std::string body = checked(requestRebalance(session));
   if (const auto begun = shownUnlessForPeople(session, body))
     session.out.line("rebalance " + cell(*begun, "plan") +
                      " has begun; to follow it: clusterkit rebalance show --wait");
