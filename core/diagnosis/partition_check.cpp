@@ -91,6 +91,11 @@ std::string copiesSummaryOf(const ClusterResponse& cluster) {
     fewest = std::min(fewest, copies);
     most = std::max(most, copies);
   }
+  // A node whose program is down is up itself, and stays listed where it has the last copy.
+  if (!cluster.copyWaits.empty() && cluster.offline > 0) {
+    fewest = 0;
+    if (cluster.offline == cluster.partitions) most = 0;
+  }
   const std::string each = std::to_string(wanted) + (wanted == 1 ? " copy each" : " copies each");
   if (fewest == wanted) return " with " + each;
   return "; " + std::to_string(fewest) + (most > fewest ? " to " + std::to_string(most) : "") + " of " + each;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
+#include <utility>
 
 namespace clusterkit {
 namespace {
@@ -34,8 +35,13 @@ std::map<MemberId, NodeCopies> sumUp(const ClusterState& state, const PartitionT
   for (const auto& entry : state.copies) {
     const CopiesRecord& record = entry.value;
     if (!isMeant(record.partition)) continue;
+    const auto hasOrder = [](const FillingOwner& owner) { return static_cast<bool>(owner.order); };
+    // Without a source, the partition waits for its in-sync owner, and not for a copy.
+    const bool lacksSource = conditionOf(state, record.partition) == PartitionCondition::Offline &&
+                             record.copying.empty() && std::ranges::none_of(record.filling, hasOrder);
     for (const MemberId owner : assignedOwners(state, record.partition))
-      if (std::ranges::count(record.whole, owner) == 0) nodes[owner].unfinished.add(record.partition);
+      if (!lacksSource && std::ranges::count(record.whole, owner) == 0)
+        nodes[owner].unfinished.add(record.partition);
     for (const FillingOwner& copier : record.copying)
       if (std::ranges::count(record.whole, copier.member) > 0)
         nodes[copier.member].unfinished.add(record.partition);
@@ -135,7 +141,11 @@ std::vector<CopyWait> waitsOf(const ClusterState& state, const std::map<MemberId
     if (auto wait = waitOf(state, *entry.value, copies != nodes.end() ? copies->second : NodeCopies()))
       waits.push_back(*std::move(wait));
   }
-  std::ranges::stable_sort(waits, {}, &CopyWait::kind);
+  std::ranges::stable_sort(waits, {}, [&nodes](const CopyWait& wait) {
+    const auto copies = nodes.find(wait.node);
+    const bool hasLastCopy = copies != nodes.end() && copies->second.offline.count > 0;
+    return std::pair(!hasLastCopy, wait.kind);
+  });
   return waits;
 }
 
