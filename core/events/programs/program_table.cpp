@@ -145,8 +145,10 @@ std::vector<SinkProgress> ProgramTable::progress(const ClusterState& state, Memb
     const HookRecord* record = findHook(state, self, name);
     if (program.runs.empty()) {
       all.push_back(inactiveSink(hookNameOfProgram(name), state));
+      // Nothing may wait for a program that statuses() omits, such as one that was retired.
+      const bool isForgotten = record == nullptr && (recordsHooks(state) || state.tracksCopies);
       all.back().awaited =
-          state.tracksCopies ? record != nullptr && !record->runs.empty() : program.isListed(now);
+          !isForgotten && (state.tracksCopies ? !record->runs.empty() : program.isListed(now));
       continue;
     }
     const std::uint64_t lag = program.advance(state, now);
