@@ -99,12 +99,19 @@ void RunningNode::stopOnLoop(std::promise<void>& stopped) {
   if (!member || (!settings_.node.leaveOnStop && !settings_.health.enabled)) return handOver(stopped);
   departure_ = std::make_unique<Departure>(base_.loop, base_.log, base_.coordinator);
   const auto next = [this, &stopped] { handOver(stopped); };
-  if (settings_.node.leaveOnStop)
-    return departure_->leave(base_.loop.now() + settings_.node.leaveTimeout, next);
-  // The announcement follows this in the log, and is awaited.
-  if (copyAgent_)
-    copyAgent_->signOffWithNode(hooksThatStopToo(base_.coordinator.current(), sinks_.hookRuns()));
-  departure_->announceStop(next);
+  const auto stopAsMember = [this, next] {
+    // The announcement follows this in the log, and is awaited.
+    if (copyAgent_)
+      copyAgent_->signOffWithNode(hooksThatStopToo(base_.coordinator.current(), sinks_.hookRuns()));
+    departure_->announceStop(next);
+  };
+  if (!settings_.node.leaveOnStop) return stopAsMember();
+  // Tracked copies often outlast the timeout. The node then hands its primaries over like any other.
+  departure_->leave(base_.loop.now() + settings_.node.leaveTimeout, [this, next, stopAsMember] {
+    const ClusterState& state = base_.coordinator.current();
+    const bool staysOwner = state.tracksCopies && state.partitions->ownsAny(member_->self().member);
+    staysOwner&& settings_.health.enabled ? stopAsMember() : next();
+  });
 }
 
 // A planned stop costs writes no election: the leader hands over first.
