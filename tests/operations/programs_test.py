@@ -5,9 +5,12 @@ import threading
 import unittest
 
 from operated_cluster import OperatedCluster, name
+from concurrent_tests import load_tests  # noqa: F401
 from nodes import eventually
 
 PATIENT = {"health.timeout": "2s", "consensus.election_timeout": "3s", "cluster.partition_count": "16"}
+LEAVING = {"node.leave_on_stop": "true", "node.leave_timeout": "10m"}
+TRUE_SINK = {"sink.copy.plugin": "script", "sink.copy.command": "/bin/true"}
 
 
 class Reporter:
@@ -55,7 +58,7 @@ class Programs(unittest.TestCase):
     def status_of(self, cluster, node):
         return cluster.get(cluster.nodes[0], f"/v1/nodes/{name(node)}").get("status")
 
-    def test_a_program_holds_can_stop_and_moves_while_it_copies_and_can_stop_while_it_restarts(self):
+    def test_a_program_on_one_node_holds_can_stop_and_moves_while_it_copies_and_can_stop_after_a_crash(self):
         with OperatedCluster(PATIENT) as cluster:
             first, second, third = cluster.grow(3)
             self.assertTrue(cluster.can_stop(first, "--wait", "1m")["can_stop"])
@@ -65,8 +68,10 @@ class Programs(unittest.TestCase):
             cluster.add()
             cluster.await_advice("waits for sink (program store) of n2")
             cluster.await_output("waits for the hook sink (program store) on n2", "explain", "n4")
-            program.stop()
-            eventually(cluster.is_settled, what="a program that is down holds no move", ignoring=KeyError)
+            program.crash()
+            cluster.await_advice("program store of n2 does not report")
+            eventually(lambda: cluster.get(first, "/partitions/stats")["partitions_per_node"].get("n4")
+                       and cluster.is_settled(), what="a program that is down holds no move", ignoring=KeyError)
 
             cluster.restart(second, {})
             cluster.await_output("(program store) on n2 does not report", "can-stop", "n1")
@@ -76,43 +81,73 @@ class Programs(unittest.TestCase):
             program.crash()
             self.assertFalse(cluster.can_stop(first)["can_stop"])
 
-    def test_leave_on_stop_waits_for_the_copies_and_leaves_at_its_timeout(self):
-        with OperatedCluster(PATIENT | {"node.leave_on_stop": "true", "node.leave_timeout": "10m"}) as cluster:
-            cluster.grow(6)
-            cluster.run("rebalance", "--wait")
-            without_hooks = cluster.nodes.pop()
-            without_hooks.stop()
-            self.assertEqual(without_hooks.process.returncode, 0)
+            cluster.await_advice("the program store on n2 is down", "clusterkit sink retire store")
+            cluster.run("sink", "retire", "store")
+            self.assertTrue(cluster.can_stop(first, "--wait", "30s")["can_stop"])
 
-            programs = [self.report(cluster, node) for node in cluster.nodes]
+    def stop_in_a_hurry(self, cluster, programs):
+        """Stops the last node with a short leave_timeout, while the programs finish no copy."""
+        node = cluster.nodes[-1]
+        cluster.restart(node, {"node.leave_timeout": "8s"})
+        eventually(cluster.is_settled, ignoring=KeyError)
+        self.assertTrue(cluster.can_stop(node, "--wait", "1m")["can_stop"])
+        for program in programs:
+            program.hold()
+        cluster.nodes.pop().stop()
+        self.assertEqual(node.process.returncode, 0)
+        return node
+
+    def test_leave_on_stop_waits_for_the_copies_of_data_hooks_and_stays_an_owner_at_its_timeout(self):
+        with OperatedCluster(PATIENT | LEAVING) as cluster:
+            programs = [self.report(cluster, node) for node in cluster.grow(5)]
             cluster.await_output("5 of 5 healthy, including the program store", "check")
             self.assertTrue(cluster.can_stop(cluster.nodes[-1], "--wait", "1m")["can_stop"])
             for program in programs:
                 program.hold()
             waiting = cluster.nodes.pop()
             waiting.process.terminate()
-            cluster.await_output("The drain waits for the hook sink (program store)", "explain", name(waiting))
+            cluster.await_output("is still copying partition-", "explain", name(waiting))
             self.assertIsNone(waiting.process.poll())
             for program in programs:
                 program.send(handled=None)
             self.assertEqual(waiting.process.wait(60), 0)
+            eventually(lambda: self.status_of(cluster, waiting) == "left", what="the node has left")
 
-            hurried = cluster.nodes.pop()
-            cluster.restart(hurried, {"node.leave_timeout": "8s"})
-            cluster.nodes.append(hurried)
-            eventually(cluster.is_settled, ignoring=KeyError)
-            self.assertTrue(cluster.can_stop(hurried, "--wait", "1m")["can_stop"])
-            for program in programs[:3]:
-                program.hold()
-            cluster.nodes.pop().stop()
+            hurried = self.stop_in_a_hurry(cluster, programs[:3])
+            self.assertIn("not_left", hurried.log.read_text())
+            eventually(lambda: self.status_of(cluster, hurried) == "down", what="the node is down")
+            leaves = cluster.get(cluster.nodes[0], "/v1/events?since=0&types=node_leave&limit=1000")["events"]
+            self.assertTrue(leaves[-1]["clean_stop"])
+            shares = cluster.get(cluster.nodes[0], "/partitions/stats")["replicas_per_node"]
+            self.assertEqual(shares[name(hurried)], 12)
+
+    def test_leave_on_stop_leaves_at_its_timeout_while_most_nodes_have_no_data_hook(self):
+        with OperatedCluster(PATIENT | LEAVING) as cluster:
+            cluster.grow(5)
+            cluster.run("rebalance", "--wait")
+            without_hooks = cluster.nodes.pop()
+            without_hooks.stop()
+            self.assertEqual(without_hooks.process.returncode, 0)
+            self.assertNotIn("copies_not_awaited", without_hooks.log.read_text())
+
+            hurried = self.stop_in_a_hurry(cluster, [self.report(cluster, cluster.nodes[0])])
             self.assertIn("copies_not_awaited", hurried.log.read_text())
-            for node in (without_hooks, waiting, hurried):
+            for node in (without_hooks, hurried):
                 eventually(lambda: self.status_of(cluster, node) == "left", what=f"{name(node)} has left")
-            self.assertNotIn("copies_not_awaited", without_hooks.log.read_text() + waiting.log.read_text())
 
-    def test_a_node_whose_sink_is_paused_is_not_the_first_source(self):
-        sink = {"sink.copy.plugin": "script", "sink.copy.command": "/bin/true", "sink.copy.events": "partition_change"}
-        with OperatedCluster(PATIENT | sink) as cluster:
+    def test_a_paused_data_hook_holds_a_drain_until_it_is_resumed(self):
+        with OperatedCluster(PATIENT | TRUE_SINK | {"sink.copy.events": "partition_change"}) as cluster:
+            first, paused, _, drained = cluster.grow(4)
+            self.assertTrue(cluster.can_stop(first, "--wait", "1m")["can_stop"])
+            self.assertEqual(cluster.ask(paused, "POST", "/v1/sinks/copy/pause", b"")[0], 200)
+            cluster.run("drain", name(drained))
+            cluster.await_advice("sink copy of n2 is paused", "clusterkit sink resume copy")
+            eventually(lambda: "n2 is still copying" in cluster.cli("drain", name(drained), "--wait", "1s").stderr)
+            self.assertEqual(cluster.ask(paused, "POST", "/v1/sinks/copy/resume", b"")[0], 200)
+            cluster.run("drain", name(drained), "--wait", "1m")
+
+    def test_a_node_whose_sink_without_a_filter_is_paused_is_not_the_first_source(self):
+        with OperatedCluster(PATIENT | TRUE_SINK) as cluster:
             first, paused, _ = cluster.grow(3)
             self.assertEqual(cluster.ask(paused, "POST", "/v1/sinks/copy/pause", b"")[0], 200)
             self.assertTrue(cluster.can_stop(first, "--wait", "1m")["can_stop"])
