@@ -16,3 +16,9 @@ foreach(name declared_services growth plugin_names programs routine remedies ser
     set_tests_properties(operations_${name} PROPERTIES ENVIRONMENT CLUSTERKIT_SANITIZED=1)
   endif()
 endforeach()
+
+# tests/clients/go has the entries that need Go.
+set(table python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/handlers_test.py ${CMAKE_BINARY_DIR} --busy-machine --rows short)
+add_test(NAME operations_handlers_planned COMMAND ${table} --only restart_as_in_the_manual embedded script)
+add_test(NAME operations_handlers_failures COMMAND ${table} --only freeze_a_store --only cut_a_node_off embedded script)
+set_tests_properties(operations_handlers_planned operations_handlers_failures PROPERTIES LABELS e2e TIMEOUT 900 COST 100)

@@ -2,6 +2,7 @@
 import unittest
 
 from store_cluster import StoreCluster
+from concurrent_tests import load_tests  # noqa: F401
 from nodes import eventually
 
 # A busy machine must not look like a failure, because the store clears its data at a rejoin.
@@ -9,17 +10,17 @@ PATIENT = {"health.timeout": "10s", "consensus.election_timeout": "3s"}
 
 
 class Growth(unittest.TestCase):
-    def grow_and_drain(self, cluster, sink):
+    def grow_and_drain(self, cluster, wait_in_status, wait_in_explanation):
         cluster.fill(3, copy_ms=50)
 
         # The leader changes while the fifth node waits for the copies of the fourth.
         (cluster.folder / "blocked").touch()
         fourth = cluster.add()
-        eventually(lambda: cluster.has_copies(fourth), ignoring=KeyError)
+        eventually(lambda: cluster.is_involved(fourth), ignoring=KeyError)
         cluster.add()
-        cluster.await_output(f'"{sink}"', "rebalance", "show")
+        cluster.await_output(wait_in_status, "rebalance", "show")
         eventually(lambda: cluster.cli("transfer").returncode == 0, what="another node leads")
-        cluster.await_output(f"waits for the hook sink {sink} on n", "explain", "n5")
+        cluster.await_output(wait_in_explanation, "explain", "n5")
         (cluster.folder / "blocked").unlink()
         for _ in range(5):
             cluster.add()
@@ -32,11 +33,11 @@ class Growth(unittest.TestCase):
 
     def test_every_owner_has_every_key_with_embedded_nodes(self):
         with StoreCluster("embedded", "library", PATIENT) as cluster:
-            self.grow_and_drain(cluster, "(callbacks)")
+            self.grow_and_drain(cluster, "n4 is still copying", "n5 is still copying")
 
-    def test_every_owner_has_every_key_with_a_script_hook(self):
+    def test_every_owner_has_every_key_with_a_sink_that_names_no_events(self):
         with StoreCluster("script", "library", PATIENT) as cluster:
-            self.grow_and_drain(cluster, "kv")
+            self.grow_and_drain(cluster, '"kv"', "waits for the hook sink kv on n")
 
 
 if __name__ == "__main__":

@@ -1,91 +1,104 @@
-"""Runs one table of scenarios against stores that copy in a partition_change handler. Each copy takes 0.5 s.
+"""Runs one table of scenarios against stores that copy in a partition_change handler.
 
-handlers_test.py BUILD [--busy-machine] PROGRAM...
+handlers_test.py BUILD [--busy-machine] [--rows short|long] [--only STEP]... PROGRAM...
 
-PROGRAM is embedded, script or go. The nodes have default settings. --busy-machine lets them detect failures later,
-because other tests share the CPUs. The scenarios mostly wait, so several run at once.
+With the manual's handler, clients write and read throughout. A primary must have every confirmed write, and a replica
+those from before its move or restart. Under 2 % of the requests may fail during a planned step. After each step, every
+owner must have every confirmed write. The library's handlers ignore a failed fetch, so they run without clients.
 """
+import argparse
 import sys
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import nullcontext
+from typing import NamedTuple
 
-from store_cluster import StoreCluster
-from operated_cluster import name
-from nodes import eventually
+import store_steps as steps
+from store_cluster import BUSY_MACHINE, FEW_PARTITIONS, MACHINES, StoreCluster
+from store_load import Load
 
-PROGRAMS = [word for word in sys.argv[1:] if word != "--busy-machine"]
-SETTINGS = {"health.timeout": "4s", "consensus.election_timeout": "3s"} if "--busy-machine" in sys.argv else {}
-
-
-def grow_to_ten_without_waiting(cluster):
-    for _ in range(7):
-        cluster.add()
-
-
-def drain_to_three(cluster):
-    cluster.drain_and_kill(cluster.nodes[:7])
+BOTH, ALL = ("manual", "library"), tuple(MACHINES)
+PARSER = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+PARSER.add_argument("programs", nargs="+", choices=ALL, metavar="PROGRAM", help=", ".join(ALL))
+PARSER.add_argument("--busy-machine", action="store_true", help="detects failures later than the default settings")
+PARSER.add_argument("--rows", choices=("short", "long"), help="runs only these rows")
+PARSER.add_argument("--only", action="append", metavar="STEP", help="runs only the rows with one of these steps")
+OPTIONS = PARSER.parse_args()
 
 
-def stop_with_leave_on_stop(cluster):
-    cluster.nodes.pop(0).stop()
+class Row(NamedTuple):
+    """A short row has 16 partitions whose copies take 0.1 s. The others have 64, and their copies take 0.5 s."""
+    size: int
+    steps: list
+    handlers: tuple = ("manual",)
+    programs: tuple = ALL
+    settings: dict = {}
+    is_short: bool = False
+    follows: bool = False  # With a script hook, the cluster follows the store's service.
 
 
-def restart_as_in_the_manual(cluster):
-    for node in cluster.nodes:
-        cluster.run_slowly("can-stop", name(node), "--wait", "5m")
-        cluster.restart(node, {})
-        cluster.run_slowly("rebalance", "--wait")
-
-
-def fail_and_rejoin_during_the_repair(cluster):
-    node = cluster.nodes[-1]
-    node.kill()
-    shares = "/partitions/stats"
-    eventually(lambda: not cluster.get(cluster.nodes[0], shares)["partitions_per_node"].get(name(node)),
-               what="its copies are reassigned", ignoring=KeyError, timeout=120)
-    cluster.restart(node, {})
-
-
-def restart_a_source_during_a_join(cluster):
-    new = cluster.add()
-    eventually(lambda: cluster.has_copies(new), ignoring=KeyError)
-    cluster.nodes[1].kill()
-    cluster.restart(cluster.nodes[1], {})
-
-
-# Each row has the first number of nodes, further settings, the steps after each of which no key may be missing, and
-# the handlers for which that holds. The library's handler ignores a failed fetch. The longest rows are first.
-BOTH = ("manual", "library")
+# The longest rows are first.
 TABLE = [
-    (3, {}, [restart_as_in_the_manual], BOTH),
-    (3, {}, [grow_to_ten_without_waiting, drain_to_three], BOTH),
-    (4, {}, [fail_and_rejoin_during_the_repair], BOTH),
-    (3, {}, [restart_a_source_during_a_join], ("manual",)),
-    (6, {"node.leave_on_stop": "true"}, [stop_with_leave_on_stop] * 3, BOTH),
+    Row(3, [steps.restart_as_in_the_manual], BOTH),
+    Row(3, [steps.grow_to_ten_without_waiting, steps.drain_to_three], BOTH),
+    Row(4, [steps.fail_and_rejoin_during_the_repair], BOTH),
+    Row(3, [steps.restart_a_source_during_a_join]),
+    Row(6, [steps.stop_before_the_copies_are_made] * 3, BOTH, settings={"node.leave_on_stop": "true"}),
+    Row(5, [steps.leave_on_stop] * 2, settings={"node.leave_on_stop": "true", "node.leave_timeout": "5m"}),
+    Row(3, [steps.grow_by_two, steps.drain_to_three], settings={"cluster.replication_factor": "1"}),
+    Row(4, [steps.kill_a_store_until_its_copies_move, steps.freeze_a_store], follows=True, is_short=True),
+    Row(3, [steps.grow_by_two, steps.drain_to_three, steps.restart_as_in_the_manual], is_short=True),
+    Row(3, [steps.cut_a_node_off, steps.restart_a_store_at_once, steps.start_daemons_before_their_stores],
+        is_short=True, follows=True),
+    Row(3, [steps.cut_a_store_off_from_its_daemon], programs=("go",), is_short=True),
 ]
 
 
-def run_row(program, handler, size, settings, steps):
-    with StoreCluster(program, handler, SETTINGS | settings) as cluster:
-        cluster.fill(size, copy_ms=500)
-        for step in steps:
-            start = time.monotonic()
-            step(cluster)
-            cluster.await_copies()
-            missing = cluster.missing_keys()
-            print(f"{program}, {handler}'s handler, {step.__name__}: {len(missing)} keys missing, "
-                  f"{time.monotonic() - start:.0f} s", flush=True)
-            assert not missing, f"after {step.__name__}, these owners lack keys: {missing[:20]}"
+def run_step(label, step, cluster, load):
+    start = time.monotonic()
+    cluster.begin_step()
+    step(cluster, load)
+    cluster.await_copies()
+    if load:
+        load.await_writes()
+    missing = cluster.missing_keys()
+    summary, faults = f"{len(missing)} keys missing", [f"these owners lack keys: {missing[:20]}"] if missing else []
+    if load:
+        results = load.take_results()
+        summary += (f", {len(results.violations)} wrong responses, "
+                    f"{results.failures.total()} of {results.requests} requests failed")
+        faults += results.faults(is_planned=step in steps.PLANNED)
+    print(f"{label}, {step.__name__}: {summary}, {time.monotonic() - start:.0f} s", flush=True)
+    assert not faults, f"{step.__name__}: {faults}"
+
+
+def run_row(row, program, handler):
+    settings = (BUSY_MACHINE if OPTIONS.busy_machine else {}) | (FEW_PARTITIONS if row.is_short else {}) | row.settings
+    if row.follows and program == "script":
+        settings["rebalance.follow"] = "kv"
+    has_links = bool({steps.cut_a_node_off, steps.cut_a_store_off_from_its_daemon} & set(row.steps))
+    with StoreCluster(program, handler, settings) as cluster:
+        cluster.fill(row.size, copy_ms=100 if row.is_short else 500, has_links=has_links)
+        with Load(cluster) if handler == "manual" else nullcontext() as load:
+            for step in row.steps:
+                run_step(f"{program}, {handler}'s handler", step, cluster, load)
+            assert not load or load.reads["primary"] > 0, "no read has reached a primary"
+
+
+def is_selected(row):
+    has_step = not OPTIONS.only or any(step.__name__ in OPTIONS.only for step in row.steps)
+    return has_step and OPTIONS.rows in (None, "short" if row.is_short else "long")
 
 
 class Handlers(unittest.TestCase):
-    def test_every_owner_ends_with_every_key(self):
-        self.assertTrue(PROGRAMS and set(PROGRAMS) <= {"embedded", "script", "go"}, __doc__)
-        with ThreadPoolExecutor(5) as pool:
-            runs = {(program, handler, steps[0].__name__): pool.submit(run_row, program, handler, size, settings, steps)
-                    for size, settings, steps, handlers in TABLE for program in PROGRAMS for handler in handlers}
-        for cell, run in runs.items():
+    def test_reads_and_owners_have_every_confirmed_write(self):
+        with ThreadPoolExecutor(3 if OPTIONS.busy_machine else 5) as pool:  # The scenarios mostly wait.
+            runs = [((program, handler, row.steps[0].__name__), pool.submit(run_row, row, program, handler))
+                    for row in filter(is_selected, TABLE) for program in OPTIONS.programs if program in row.programs
+                    for handler in row.handlers]
+        self.assertTrue(runs, "the options select no row")
+        for cell, run in runs:
             with self.subTest(cell):
                 run.result()
 

@@ -20,16 +20,24 @@ target_compile_definitions(clients_stories PRIVATE CLUSTERKIT_GO_DRIVER="${drive
 add_test(NAME clients_stories_go COMMAND clients_stories)
 set_tests_properties(clients_stories_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/go")
 
-# The Go column of tests/operations/handlers_test.py
+# The tests of tests/operations that run the Go store
 set(kv ${CMAKE_BINARY_DIR}/tests/go_kv)
-add_custom_command(OUTPUT ${kv} DEPENDS ${sources} ${module}/internal/kvstore/main.go ${module}/examples/handler/handler.go
+file(GLOB kv_sources CONFIGURE_DEPENDS ${module}/internal/kvstore/*.go)
+add_custom_command(OUTPUT ${kv} DEPENDS ${sources} ${kv_sources} ${module}/examples/handler/handler.go
   WORKING_DIRECTORY ${module}
   COMMAND ${go} build -o ${kv} ./internal/kvstore
   COMMAND ${CMAKE_COMMAND} -E touch ${kv})
 add_custom_target(go_kv_store ALL DEPENDS ${kv})
-add_test(NAME operations_handlers_go
-  COMMAND python3 -B ${CMAKE_SOURCE_DIR}/tests/operations/handlers_test.py ${CMAKE_BINARY_DIR} --busy-machine go)
-set_tests_properties(operations_handlers_go PROPERTIES LABELS e2e TIMEOUT 1200 COST 300)
+set(operations ${CMAKE_SOURCE_DIR}/tests/operations)
+add_test(NAME operations_handlers_go COMMAND python3 -B ${operations}/handlers_test.py ${CMAKE_BINARY_DIR} --busy-machine --rows long go)
+set_tests_properties(operations_handlers_go PROPERTIES LABELS e2e TIMEOUT 2400 COST 300)
+add_test(NAME operations_handlers_go_short
+  COMMAND python3 -B ${operations}/handlers_test.py ${CMAKE_BINARY_DIR} --busy-machine --rows short go)
+foreach(name copy_waits forwarding rollouts)
+  add_test(NAME operations_${name} COMMAND python3 -B ${operations}/${name}_test.py ${CMAKE_BINARY_DIR})
+endforeach()
+set_tests_properties(operations_handlers_go_short operations_copy_waits operations_forwarding operations_rollouts
+  PROPERTIES LABELS e2e TIMEOUT 900 COST 100)
 
 add_test(NAME clients_go COMMAND ${go} test -count=1 . ./examples/handler ./internal/address ./internal/blackbox
   ./internal/doccheck ./internal/known ./internal/lease ./internal/progress WORKING_DIRECTORY ${module})
