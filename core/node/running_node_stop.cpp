@@ -110,7 +110,8 @@ void RunningNode::stopOnLoop(std::promise<void>& stopped) {
   departure_->leave(base_.loop.now() + settings_.node.leaveTimeout, [this, next, stopAsMember] {
     const ClusterState& state = base_.coordinator.current();
     const bool staysOwner = state.tracksCopies && state.partitions->ownsAny(member_->self().member);
-    staysOwner&& settings_.health.enabled ? stopAsMember() : next();
+    if (staysOwner && settings_.health.enabled) return stopAsMember();
+    next();
   });
 }
 
