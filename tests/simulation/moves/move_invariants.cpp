@@ -8,8 +8,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // Writes bounce while maps differ, which lasts until a silent program or node is found out.
-constexpr Duration kMaxBounceTime = 6s;
-constexpr std::size_t kMaxBounces = 40;
+constexpr Duration kMaxBounceTime = 6s, kMaxHopTime = 1s;
 constexpr std::size_t kStatesPerSnapshot = 16;
 
 std::string nodeName(const Machine& machine) { return "node-" + text(machine.member.value); }
@@ -131,8 +130,12 @@ void MoveInvariants::checkDrop(const Machine& machine, PartitionId partition) {
   checkRole(machine, partition);
 }
 
-bool MoveInvariants::mayRelay(const RelayedWrite& write) {
-  if (world_.now() - write.sentAt < kMaxBounceTime || write.hops < kMaxBounces) return true;
+// A write does not circulate while it waits in a paused program.
+bool MoveInvariants::mayRelay(RelayedWrite& write) {
+  const MonotonicTime now = world_.now();
+  ++write.hops;
+  if (now - std::exchange(write.lastHopAt, now) > kMaxHopTime) write.movingSince = now;
+  if (now - write.movingSince < kMaxBounceTime) return true;
   if (!overlaps_)
     world_.cluster.verdict().broken(
         "WritesDoNotCirculate",
