@@ -17,6 +17,16 @@ constexpr Duration kAgentProposalTimeout = 5s, kAgentRetry = 200ms;
 constexpr Duration kReportPause = 20ms;
 constexpr Duration kSignOffTimeout = 1s, kSignOffPoll = 5ms;
 
+bool knowsThisRun(const ClusterState& state, NodeRun self) {
+  const NodeRecord* node = state.findNode(self.member);
+  return node != nullptr && self.of(node->spec);
+}
+
+// A node that restarts first sees its last snapshot, which may be from before the upgrade was finished.
+bool needsNoAdmission(const ClusterState& state, NodeRun self) {
+  return state.exists() && !recordsHooks(state) && (!movesAtOnce(state) || knowsThisRun(state, self));
+}
+
 }  // namespace
 
 CopyAgent::CopyAgent(Parts parts)
@@ -41,11 +51,11 @@ std::optional<std::vector<HookRun>> CopyAgent::updateRoster() {
   const NodeRecord* node = state.findNode(parts_.self.member);
   std::vector<HookRun> runs = parts_.runs();
   std::erase_if(runs, [this](const HookRun& run) { return signedOff_.contains(run.hook); });
-  const bool isKnown = node != nullptr && parts_.self.of(node->spec);
+  const bool isKnown = knowsThisRun(state, parts_.self);
   if (isKnown) roster_.update(state, runs, parts_.programLease(), parts_.loop.now());
   const auto callbacks = std::ranges::find(runs, kCallbacks, &HookRun::hook);
   // A hook that runs while the cluster begins to record hooks continues to serve.
-  const bool keepsServing = mayCallbacksServe_ || (state.exists() && !recordsHooks(state));
+  const bool keepsServing = (isKnown && mayCallbacksServe_) || needsNoAdmission(state, parts_.self);
   mayCallbacksServe_ =
       callbacks != runs.end() &&
       (keepsServing || (isKnown && roster_.admittedAt(runNumber(state, callbacks->hook, callbacks->run))));
@@ -85,7 +95,7 @@ void CopyAgent::propose(Lane& lane, CommandBody command) {
 ProgramGrant CopyAgent::grantFor(const std::string& hook, const std::string& run) {
   const ClusterState& state = parts_.coordinator.current();
   wake();
-  if (state.exists() && !recordsHooks(state)) return {};
+  if (needsNoAdmission(state, parts_.self)) return {};
   const auto index = updateRoster() ? roster_.admittedAt(runNumber(state, hook, run)) : std::nullopt;
   if (!index) return {.isRequired = true};  // rule StartIsRecordedFirst
   return {.isRequired = true,
