@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <stdexcept>
 
 #include "server.hpp"
 
@@ -23,7 +24,8 @@ class FastStore final : public Store, public Poco::ActiveDispatcher {
     options.hooks.onPartitionChange = [this, id = options.nodeId](const auto& event) {
       if (event.copyToNode != id) return;
       for (const clusterkit::ClusterNode& source : event.copyFrom)
-        if (source.id != id) copyPartition(partitionNumber(event.partition), source, table);
+        if (source.id != id && !copyPartition(partitionNumber(event.partition), source, table))
+          throw std::runtime_error("cannot copy from " + source.id);  // The cluster orders the copy again.
     };
     node_ = std::make_unique<clusterkit::Node>(options);
     node_->start();

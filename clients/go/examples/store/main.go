@@ -41,6 +41,7 @@ func serve(ctx context.Context, node string) error {
 		return err
 	}
 	defer ck.Stop()
+	store := newStore(ctx, ck)
 	if err := ck.StartContext(ctx); err != nil {
 		return err
 	}
@@ -49,7 +50,7 @@ func serve(ctx context.Context, node string) error {
 		return fmt.Errorf("the configuration of %s needs [service.%s] with an address", ck.GetMyNodeID(), service)
 	}
 
-	server := &http.Server{Addr: me.Services[service], Handler: newStore(ctx, ck), ReadTimeout: 10 * time.Second}
+	server := &http.Server{Addr: me.Services[service], Handler: store, ReadTimeout: 10 * time.Second}
 	failed := make(chan error, 1)
 	go func() { failed <- server.ListenAndServe() }()
 	select {

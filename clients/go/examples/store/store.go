@@ -77,6 +77,8 @@ func (s *store) serveClient(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 	case stale:
 		http.Error(w, "this store is cut off from the cluster", http.StatusServiceUnavailable)
+	case partition.PrimaryNode == "":
+		http.Error(w, "this store knows no owner of the key now", http.StatusServiceUnavailable)
 	case r.Method == http.MethodGet:
 		s.get(w, partition, key)
 	case r.Method == http.MethodPut:
