@@ -200,8 +200,9 @@ class HookSink final : public RunningSink {
   EventSeq replayEnd_;  // The sink had come this far when an operator moved it back.
   EventSeq abandoned_;  // An operator has skipped this event while it was being retried.
   HookFailures failures_{parts_.nodeId};
-  EventSeq missed_;                         // See HookRun::missed.
-  Duration orderTimeout_ = rules_.timeout;  // It doubles whenever a tracked order exceeds it.
+  EventSeq missed_;  // See HookRun::missed.
+  // Each doubles whenever a copy exceeds it. A shared one would explode while a source is frozen.
+  std::map<PartitionId, Duration> orderTimeouts_;
   LeaderWatch leaderWatch_;
   Suspects suspects_;
   CrashHold crashHold_;

@@ -29,7 +29,9 @@ bool HookSink::isTrackedOrder(const ClusterEvent& event) const {
 }
 
 Duration HookSink::timeoutFor(const ClusterEvent& event) const {
-  return isTrackedOrder(event) ? orderTimeout_ : rules_.timeout;
+  if (!isTrackedOrder(event)) return rules_.timeout;
+  const auto longer = orderTimeouts_.find(std::get<PartitionChange>(event.body).partition);
+  return longer != orderTimeouts_.end() ? longer->second : rules_.timeout;
 }
 
 // Call it for every event that the cursor is about to pass.
@@ -46,7 +48,8 @@ void HookSink::noteCall(const ClusterEvent& event, const SinkAnswer& answer) {
 // never end if its source is gone, and would keep all later ones waiting.
 void HookSink::passFailedOrder(DeliveryId id, const UnderWay& was, const SinkAnswer& answer) {
   if (answer.status == Status::Timeout || parts_.loop.now() >= was.deadline)
-    orderTimeout_ = std::min(2 * orderTimeout_, kMaxOrderTimeout);
+    orderTimeouts_[std::get<PartitionChange>(was.event->body).partition] =
+        std::min(2 * timeoutFor(*was.event), kMaxOrderTimeout);
   suspects_.dismiss(was.event->seq);
   if (std::has_single_bit(statistics_.addRetry()))
     parts_.log.warn("sink_retry", {{"sink", rules_.name},

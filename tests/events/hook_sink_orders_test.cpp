@@ -51,12 +51,15 @@ TEST_F(DataHookSink, RetriesAnOrderToAnotherNodeItself) {
   EXPECT_THAT(errors(), IsEmpty());
 }
 
-TEST_F(DataHookSink, DoublesTheTimeOfItsCopiesWhenOneExceedsIt) {
+TEST_F(DataHookSink, DoublesTheTimeOnlyForThePartitionWhoseCopyExceedsIt) {
   for (const int factor : {1, 2, 4}) {
     order(4);
     EXPECT_EQ(timeOfNextCall(), factor * rules_.timeout);
     port_->answer({Status::Timeout, "killed", {}});
   }
+  order(5);
+  EXPECT_EQ(timeOfNextCall(), rules_.timeout);
+  port_->answer();
   order(4, "n3");
   EXPECT_EQ(timeOfNextCall(), rules_.timeout);
 }
