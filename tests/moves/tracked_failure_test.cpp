@@ -138,6 +138,7 @@ TEST_F(TrackedFailure, MergesAMissingOwnerAfterItsCopyWasReplacedAndOnlyThenRele
   nodeReturns(2);
   EXPECT_EQ(orders(), Lines{"node-1 from node-2"});
   EXPECT_EQ(released_, Lines{});
+  EXPECT_EQ(unlistedOwners(state(), kFirst), owners({2})) << "or its program would drop the data";
   finishCopies();
   EXPECT_EQ(summary(), "listed 1 3");
   EXPECT_EQ(released_, Lines{"node-2"});

@@ -58,7 +58,10 @@ Owners assignedOwners(const ClusterState& state, PartitionId partition) {
 
 Owners returningOwners(const ClusterState& state, PartitionId partition) {
   const CopiesRecord* record = state.tracksCopies ? state.copies.find(BigEndianKey(partition)) : nullptr;
-  Owners owners = record != nullptr ? record->assigned : Owners();
+  if (record == nullptr) return {};
+  Owners owners = record->assigned;
+  for (const MemberId source : record->unconfirmed)
+    if (!isAmong(owners, source)) owners.push_back(source);
   std::erase_if(owners, [&](MemberId owner) { return state.partitions->owns(owner, partition); });
   return owners;
 }

@@ -103,6 +103,7 @@ bool keepsCopies(const ClusterState& state, const NodeRecord& node);
 // It is the same as the listed owners unless the cluster tracks copies. The primary comes first.
 Owners assignedOwners(const ClusterState& state, PartitionId partition);
 // Returns the nodes that own the partition or are about to, but are not listed, because they lack its data.
+// A former owner counts too until the primary has merged its data, because it must keep that.
 Owners unlistedOwners(const ClusterState& state, PartitionId partition);
 // Returns those of the unlistedOwners() that have owned the partition before a running move.
 Owners returningOwners(const ClusterState& state, PartitionId partition);
