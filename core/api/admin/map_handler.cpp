@@ -95,7 +95,7 @@ class MapHandler {
 
 void MapHandler::addTo(Router& router) {
   const RequiredAccess reads = RequiredAccess::read(AccessArea::Nodes);
-  router.add({Method::get, "/v1/map", reads, 0, [this](Call& call) { follow(call); }});
+  router.addUrgent({Method::get, "/v1/map", reads, 0, [this](Call& call) { follow(call); }});
   router.add({Method::get, "/cluster", reads, 0, [this](Call& call) { show(call, MapDocument::Cluster); }});
   for (const char* path : {"/partitions", "/v1/partitions"})
     router.add({Method::get, path, reads, 0, [this](Call& call) { show(call, MapDocument::Partitions); }});

@@ -204,11 +204,11 @@ TEST_F(RouteRules, OnlyProbesAndRenewalsAreUrgent) {
   std::vector<std::string> urgent;
   for (const Route* route : all_)
     if (route->urgent) urgent.push_back(route->pattern);
-  EXPECT_THAT(urgent,
-              testing::UnorderedElementsAre("/health", "/ready", "/livez", "/readyz",
-                                            "/v1/sessions/{id}/renew", "/v1/groups/{group}/workers/{worker}",
-                                            "/v1/services/{name}/{id}/pass", "/v1/services/{name}/{id}/warn",
-                                            "/v1/services/{name}/{id}/fail", "/v1/programs/{name}"));
+  EXPECT_THAT(urgent, testing::UnorderedElementsAre(
+                          "/health", "/ready", "/livez", "/readyz", "/v1/sessions/{id}/renew",
+                          "/v1/groups/{group}/workers/{worker}", "/v1/services/{name}/{id}/pass",
+                          "/v1/services/{name}/{id}/warn", "/v1/services/{name}/{id}/fail",
+                          "/v1/programs/{name}", "/v1/map"));
 }
 
 TEST_F(RouteRules, CountForNobodyUntilAccessIsClosed) {
