@@ -78,6 +78,15 @@ TEST_F(CopyWaits, NameADrainThatKeepsTheDataOfAFirstRollout) {
   EXPECT_EQ(onlyWait().kind, CopyWaitKind::KeepsCopies);
 }
 
+TEST_F(CopyWaits, OfADrainOmitOtherNodesOnceItsMovesHaveBegun) {
+  bootstrapTracked(3, owners({1}));
+  killProgram(3);
+  EXPECT_THAT(whyDrainWaits(state(), member(1)), HasSubstr("on node-3 is down"));
+  beginMove(owners({2}));
+  failsToCopy(2, "disk full");
+  EXPECT_THAT(whyDrainWaits(state(), member(1)), HasSubstr("partition-0: disk full"));
+}
+
 TEST_F(CopyWaits, PutTheMostUrgentFirst) {
   bootstrapTracked(3, owners({1, 2, 3}));
   startProgram(2);

@@ -108,8 +108,8 @@ std::string NodesHandler::describe(const NodeId& id) const {
   more.field("joined_at", rfc3339(node->joinedAt)).flag("drain_requested", node->drainRequested);
   writeOwned(more.key("partitions"), *state, node->spec.member);
   if (isSafe(*state)) more.field("partitions_not_in_sync", countNotInSync(*state, node->spec.member));
-  if (const auto waits = node->drainRequested ? copyWaits(*state) : std::vector<CopyWait>(); !waits.empty())
-    more.field("drain_waits_for", waits.front().text());
+  if (const auto why = node->drainRequested ? whyDrainWaits(*state, node->spec.member) : ""; !why.empty())
+    more.field("drain_waits_for", why);
   if (const auto none = whyNoPartitions(*state, *node, api_.local.node().news))
     writeNoPartitions(more, *none);
   more.endObject();

@@ -183,6 +183,18 @@ std::string whyCopiesNeed(const ClusterState& state, MemberId member) {
   return waits.empty() ? std::string() : waits.front().text();
 }
 
+std::string whyDrainWaits(const ClusterState& state, MemberId member) {
+  if (!recordsHooks(state)) return {};
+  const std::vector<PartitionId> own = partitionsInvolving(state, member);
+  const auto isOwn = [&own](PartitionId partition) { return std::ranges::binary_search(own, partition); };
+  const auto nodes = sumUp(state, isOwn);
+  // If no partition is moving, the drain lacks a node that could take them.
+  const bool hasBegun = std::ranges::any_of(own, [&](PartitionId one) { return state.findHandoff(one); });
+  const std::vector<CopyWait> waits = waitsOf(
+      state, nodes, [&](MemberId other) { return !hasBegun || other == member || nodes.contains(other); });
+  return waits.empty() ? std::string() : waits.front().text();
+}
+
 std::string hookNameOfProgram(std::string_view program) {
   return std::string(kProgramPrefix).append(program).append(")");
 }

@@ -40,6 +40,8 @@ struct CopyWait {
 std::vector<CopyWait> copyWaits(const ClusterState& state, std::optional<PartitionId> only = {});
 // Returns why other nodes still need the member as a source, or an empty string.
 std::string whyCopiesNeed(const ClusterState& state, MemberId member);
+// Returns what the drain of the member waits for, or an empty string.
+std::string whyDrainWaits(const ClusterState& state, MemberId member);
 // Returns how the record of a program's hook is named, which no section of a sink can be.
 std::string hookNameOfProgram(std::string_view program);
 // Returns the name of the program, or nullopt for another kind of hook.
