@@ -114,6 +114,8 @@ void StatusTracker::refreshLater() { refreshTimer_.startAfter(kRefresh, kRefresh
 void StatusTracker::onRefreshTimer() {
   if (!consensusRuns_) return;
   refresh();
+  if (lease_.duration() < kDefaultPrimaryLease)
+    age_.age();  // It would lapse between an idle node's barriers.
   age_.tick(static_cast<bool>(coordinator_.membership()->leader));
   refreshLater();
 }
