@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	admissionTimeout  = 4 * time.Second // A program with a new name waits until its predecessor counts as down.
-	maxAdmissionPause = 100 * time.Millisecond
+	admissionTimeout = 4 * time.Second // A program with a new name waits until its predecessor counts as down.
+	admissionPoll    = 2 * time.Millisecond
 )
 
 // A hookCaller is the goroutine that follows the events and calls the hooks.
@@ -56,33 +56,31 @@ func (h *hookCaller) beginNow(ctx context.Context) error {
 	return err
 }
 
-// start sends the first report itself, so that the node already waits for the hooks when Start returns.
+// start returns when the node has the first report, and so already waits for the hooks.
 func (h *hookCaller) start(caller context.Context) error {
 	lifetime := h.client.calls.lifetime
 	ctx, leave, ok := lifetime.Enter(caller)
 	if !ok {
 		return closedError(NoChange)
 	}
-	h.awaitAdmission(ctx)
+	if ok = lifetime.Spawn(context.Background(), h.reporter.Run); ok {
+		h.adoptNewHooks(ctx)
+	}
 	leave()
-	for _, job := range []func(context.Context){h.reporter.Run, h.run, h.health.run} {
-		if !lifetime.Spawn(context.Background(), job) {
-			return closedError(NoChange)
-		}
+	if !ok || !lifetime.Spawn(context.Background(), h.run) || !lifetime.Spawn(context.Background(), h.health.run) {
+		return closedError(NoChange)
 	}
 	return nil
 }
 
 // awaitAdmission gives up without a quorum. The program then gets its roles once the cluster has recorded its start.
 func (h *hookCaller) awaitAdmission(ctx context.Context) {
-	h.reporter.Send(ctx)
 	ctx, cancel := context.WithTimeout(ctx, shorter(admissionTimeout, h.client.calls.timeout))
 	defer cancel()
-	for pause := time.Millisecond; h.admission.Grant().IsPending(); pause = shorter(2*pause, maxAdmissionPause) {
-		if sleep(ctx, pause); ctx.Err() != nil {
+	for h.admission.Grant().IsPending() {
+		if sleep(ctx, admissionPoll); ctx.Err() != nil {
 			return
 		}
-		h.reporter.Send(ctx)
 	}
 	if _, err := h.client.owners.atLeast(ctx, h.admission.Grant().StartIndex); err != nil {
 		h.client.log.Printf("clusterkit: the program has no role until its map is up to date: %v", err)
@@ -125,6 +123,7 @@ func (h *hookCaller) follow(ctx context.Context, problems *problemLogger) error 
 		problems.note(nil)
 		select {
 		case <-clusterCheck.C:
+			h.failures.ForgetCopies(h.hasLost)
 		case <-h.hooks.added:
 		case event, ok := <-events.C:
 			if !ok {
@@ -183,6 +182,12 @@ func (h *hookCaller) callPartitionHook(ctx context.Context, hook *partitionHook,
 	}
 }
 
+// hasLost also covers a canceled move, which ends without a call of the hooks.
+func (h *hookCaller) hasLost(id string) bool {
+	partition := h.client.owners.known.Load().partitionByID(id)
+	return partition == nil || !partition.involves(h.me)
+}
+
 func (h *hookCaller) reports() bool { return !h.reportsDisabled && len(h.partitionHooks) > 0 }
 
 // report must not run while the hooks of h.last are still being called.
@@ -230,12 +235,16 @@ func (h *hookCaller) noteGap() {
 	h.report()
 }
 
-func (h *hookCaller) adoptNewHooks() {
+func (h *hookCaller) adoptNewHooks(ctx context.Context) {
+	wasReporting := h.reports()
 	for _, call := range h.hooks.takeBeginning() {
 		hook := &partitionHook{number: len(h.partitionHooks), call: call}
 		hook.owe(ReasonStart, h.countOwnPartitions())
 		h.partitionHooks = append(h.partitionHooks, hook)
 		h.report()
+	}
+	if h.reports() && !wasReporting {
+		h.awaitAdmission(ctx)
 	}
 }
 
@@ -245,7 +254,7 @@ func (h *hookCaller) countOwnPartitions() int {
 
 // catchUp tells each partition hook that is new, or has missed events, of all partitions of the own node.
 func (h *hookCaller) catchUp(ctx context.Context) error {
-	h.adoptNewHooks()
+	h.adoptNewHooks(ctx)
 	for _, hook := range h.partitionHooks {
 		if hook.owed == "" {
 			continue

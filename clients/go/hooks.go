@@ -103,13 +103,19 @@ type ClusterHealthEvent struct {
 // have copied the partition, and loses its primaries when the program is down. A hook is called more than once for
 // a move, so it must merge by version, finish before it returns, and panic if a fetch fails. With authentication, the reports
 // need the permission services=write. If the node refuses them, the client logs that once, and nothing waits.
-// If the hooks copy no data, call [ClusterKit.DisableProgressReports].
+// If the hooks copy no data, call [ClusterKit.DisableProgressReports]. Otherwise add the first one before the program
+// serves requests: from that call on, it has no role until the cluster knows that it has started.
 //
 // Hooks of all kinds may be added before or after Start. They run one at a time, in the order of the
 // cluster's events, and see a map that is at least as new as their event. A panic is logged. The cluster orders a
 // failed copy again with a backoff, and "clusterkit check" names the partition until the hook has succeeded for it.
 // Other calls are not repeated.
 func (ck *ClusterKit) OnPartitionChange(hook func(*PartitionChangeEvent)) {
+	ck.firstHook.Do(func() {
+		if !ck.reportsDisabled.Load() {
+			ck.admission.Close()
+		}
+	})
 	ck.hooks.mutex.Lock()
 	defer ck.hooks.mutex.Unlock()
 	ck.hooks.beginning = append(ck.hooks.beginning, hook)
@@ -131,7 +137,8 @@ func (ck *ClusterKit) DisableProgressReports() error {
 	if ck.isStarted.Load() {
 		return newError(ErrInvalid, NoChange, "DisableProgressReports must be called before Start")
 	}
-	ck.reportsDisabled = true
+	ck.reportsDisabled.Store(true)
+	ck.admission.Open()
 	return nil
 }
 

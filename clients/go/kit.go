@@ -32,9 +32,10 @@ type ClusterKit struct {
 	hooks     hooks
 	admission progress.Admission
 
-	starting        sync.Mutex // It guards reportsDisabled.
+	starting        sync.Mutex
+	firstHook       sync.Once
 	isStarted       atomic.Bool
-	reportsDisabled bool
+	reportsDisabled atomic.Bool
 }
 
 // Metrics are the local node's counters and state, as [ClusterKit.GetMetrics] returns them.
@@ -110,15 +111,12 @@ func (ck *ClusterKit) StartContext(ctx context.Context) error {
 	if _, err := ck.client.owners.get(ctx); err != nil {
 		return err
 	}
-	caller := &hookCaller{client: ck.client, hooks: &ck.hooks, me: health.NodeID, reportsDisabled: ck.reportsDisabled}
+	caller := &hookCaller{client: ck.client, hooks: &ck.hooks, me: health.NodeID}
+	caller.reportsDisabled = ck.reportsDisabled.Load()
 	caller.health.caller, caller.admission = caller, &ck.admission
 	caller.reporter = newReporter(ck.client, &caller.failures, &ck.admission)
 	if err := caller.beginNow(ctx); err != nil {
 		return err
-	}
-	caller.adoptNewHooks()
-	if caller.reports() {
-		ck.admission.Close()
 	}
 	ck.isStarted.Store(true)
 	return caller.start(ctx)

@@ -272,6 +272,29 @@ func TestReportsAPanicUntilThePartitionIsCopiedOrLost(t *testing.T) {
 	r.awaitReport(`{"handled":4}`)
 }
 
+func TestForgetsAFailedCopyWhenItsMoveIsCanceled(t *testing.T) {
+	r := newReportTest(t, acceptReport)
+	r.ck.OnPartitionChange(func(*PartitionChangeEvent) { panic("boom") })
+	expect.NoError(t, r.ck.Start())
+	r.awaitReport(`{"handled":0,"failed_partitions":["partition-0"],"errors":["panic: boom"]}`)
+	r.cluster.change(func() { r.cluster.primary = "b"; r.cluster.add("node_join", "") })
+	r.awaitReport(`{"handled":1}`)
+}
+
+func TestAHookThatIsAddedAfterStartTakesTheRolesUntilTheAdmission(t *testing.T) {
+	var isAdmitted atomic.Bool
+	r := newReportTest(t, func(one call) { one.respond(200, fmt.Sprintf(`{"admitted":%t}`, isAdmitted.Load())) })
+	isPrimary := func() bool { return r.ck.IsPrimary(expect.Must(r.ck.GetPartition("k"))) }
+	expect.NoError(t, r.ck.Start())
+	expect.Equal(t, isPrimary(), true)
+	seen := partitionChanges(r.ck)
+	expect.Equal(t, isPrimary(), false)
+	expect.Eventually(t, "a repeated report", func() bool { return r.reports.Load() > 1 })
+	expect.Equal(t, isPrimary(), false)
+	isAdmitted.Store(true)
+	expect.Equal(t, expect.Receive(t, seen), "start a<- true")
+}
+
 func TestHooksRunAndOneLineIsLoggedWhenTheNodeRefusesReports(t *testing.T) {
 	for status, code := range map[int]Code{404: ErrNotFound, 403: ErrForbidden, 409: "quota_exceeded"} {
 		status, code := status, code

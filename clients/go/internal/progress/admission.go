@@ -53,10 +53,13 @@ func (a *Admission) Grant() Grant {
 // Close takes all roles from the program until the next admission.
 func (a *Admission) Close() { a.grant.Store(&Grant{StartIndex: notAdmitted}) }
 
+// Open removes all limits.
+func (a *Admission) Open() { a.grant.Store(nil) }
+
 // noteResponse renews the lease from the time at which the report was sent.
 func (a *Admission) noteResponse(response Response, sentAt time.Duration) {
 	if response.Admitted == nil {
-		a.grant.Store(nil)
+		a.Open()
 		return
 	}
 	if !*response.Admitted {
@@ -75,6 +78,6 @@ func (a *Admission) noteResponse(response Response, sentAt time.Duration) {
 // noteRefusal lets a program serve that the node will never admit, as for a token without the permission.
 func (a *Admission) noteRefusal() {
 	if a.Grant().IsPending() {
-		a.grant.Store(nil)
+		a.Open()
 	}
 }

@@ -60,6 +60,22 @@ func (f *Failures) NoteSuccess(hook int, partition string, call Call) {
 	}
 }
 
+// ForgetCopies removes the failed copies of the partitions that the own node no longer needs.
+func (f *Failures) ForgetCopies(isLost func(partition string) bool) {
+	f.mutex.Lock()
+	defer f.mutex.Unlock()
+	for partition, hooks := range f.partitions {
+		for hook, one := range hooks {
+			if one.isOwnCopy && isLost(partition) {
+				delete(hooks, hook)
+			}
+		}
+		if len(hooks) == 0 {
+			delete(f.partitions, partition)
+		}
+	}
+}
+
 // List returns all failed partitions in numerical order, and the reasons of the first ones.
 func (f *Failures) List() (partitions, reasons []string) {
 	f.mutex.Lock()

@@ -9,6 +9,7 @@ import (
 const (
 	heartbeat      = 500 * time.Millisecond // The node counts a program as down after 2.5 s without a report.
 	minPause       = 10 * time.Millisecond  // Fast hooks share their reports.
+	maxStartPause  = 100 * time.Millisecond // A program that waits for its admission asks at least this often.
 	reconnectPause = 250 * time.Millisecond // Moves do not wait until a restarted node has a report.
 	refusedPause   = 10 * time.Second       // The node may be upgraded, or the token replaced.
 )
@@ -71,8 +72,13 @@ func (r *Reporter) Send(ctx context.Context) {
 	if ctx.Err() != nil { // The report may have arrived.
 		return
 	}
-	if r.isAccepted, r.pause = failure == nil, minPause; r.isAccepted {
+	if r.isAccepted = failure == nil; r.isAccepted {
 		r.admission.noteResponse(response, sentAt)
+		if !r.admission.Grant().IsPending() {
+			r.pause = minPause
+		} else if r.pause = 2*r.pause + time.Millisecond; r.pause > maxStartPause {
+			r.pause = maxStartPause
+		}
 		return
 	}
 	if r.pause = refusedPause; failure.IsPassing {
@@ -106,7 +112,7 @@ func (r *Reporter) awaitTurn(ctx context.Context, beats <-chan time.Time) bool {
 	case <-pause.C:
 	case <-ctx.Done():
 	}
-	if r.isAccepted || r.latest.Load() == nil {
+	if r.isAccepted && !r.admission.Grant().IsPending() || r.latest.Load() == nil {
 		select {
 		case <-r.changed:
 		case <-beats:
