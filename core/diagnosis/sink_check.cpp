@@ -81,7 +81,8 @@ std::string failuresOf(const std::string& hook, const FailedPartitions& failed) 
   return text + ", so the node may lack data: see the program's log, and fix the cause";
 }
 
-// Programs cause only warnings here, and the subject "partitions" fails if data waits for one. Returns true if this one is healthy.
+// Programs cause only warnings here, and the subject "partitions" fails if data waits for one.
+// Returns true if this one is healthy.
 bool checkProgram(const ProgramResponse& program, const NodeResponse& node, Subject& subject) {
   const std::string name = "program " + program.name + " of " + node.id;
   if (program.state == ProgramState::Down)

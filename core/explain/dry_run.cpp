@@ -137,7 +137,8 @@ void DryRun::noticeDeaths() {
   }
 }
 
-// The new node is assumed to run the application. That is set directly, because a registration could exceed a quota or take another server's address.
+// The new node is assumed to run the application. That is set directly, because a registration could exceed
+// a quota or take another server's address.
 Outcome DryRun::addNode(const NodeSpec& spec) {
   Outcome outcome = apply(AddNode{spec});
   bool anyHasService = false;

@@ -15,8 +15,8 @@ class ProgramApi {
  public:
   virtual ~ProgramApi() = default;
   virtual void reportProgram(ProgramReport report, Callback<ProgramGrant> done) = 0;
-  // The result is true if this was the program's last run. A run that is not known is no failure. The callback
-  // waits for up to a second until other owners have taken over the primaries.
+  // The result is true if this was the program's last run. A run that is not known is no failure. The
+  // callback waits for up to a second until other owners have taken over the primaries.
   virtual void endProgram(std::string name, std::string run, Callback<bool> done) = 0;
   virtual void listPrograms(Callback<std::vector<ProgramStatus>> done) = 0;
 };

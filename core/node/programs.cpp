@@ -25,8 +25,8 @@ void Programs::load(Task done) {
       }));
 }
 
-// The agent asks for the runs several times a second, so a longer pause means that the node itself has not run.
-// Returns the present time.
+// The agent asks for the runs several times a second, so a longer pause means that the node itself has not
+// run. Returns the present time.
 MonotonicTime Programs::expire() {
   const MonotonicTime now = base_.loop.now();
   if (now - std::exchange(expiredAt_, now) > kMaxOwnPause) table_.forgive(now);

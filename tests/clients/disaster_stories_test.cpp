@@ -118,9 +118,9 @@ TEST_F(Disasters, OnlyLocalInstancesDependOnTheOwnNode) {
   expectLists(programs, {"-local:80", "-wide:81"});
   expectOfAll(R"({"do":"deregister","id":"$-local"})");
   expectOfAll(R"({"do":"deregister","id":"$-wide"})");
-  EXPECT_TRUE(eventually([&] {
-    return testing::Value(home->get("/v1/services/web").body, testing::HasSubstr(R"("instances":[])"));
-  }));
+  const auto isEmpty = testing::HasSubstr(R"("instances":[])");
+  eventually([&] { return testing::Value(home->get("/v1/services/web").body, isEmpty); });
+  EXPECT_THAT(home->get("/v1/services/web").body, isEmpty) << home->get("/v1/events?since=0&limit=1000").body;
 }
 
 TEST_F(Disasters, EverythingResumesAfterAllNodesRestart) {

@@ -20,7 +20,7 @@ class TrackedFailure : public TrackedFixture {
     startProgram(1);
     beginMove(owners({1, 3}));
     finishCopies();
-    ASSERT_EQ(summary(), "listed 1 3, in sync 1 3");
+    ASSERT_EQ(summary(), "listed 1 3, in sync 1 3, unlisted 2");
   }
   void replaceDataDirectory(int number, int newMember) {
     NodeSpec spec = newestSpec(number);

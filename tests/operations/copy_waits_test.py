@@ -85,7 +85,7 @@ class CopyWaits(unittest.TestCase):
             node, owners = cluster.nodes.pop(), cluster.owners()
             own = {partition for partition, names in owners.items() if names == [name(node)]}
             last_copy = r"n3 is down, and has the last in-sync copy of partition-\d+.*remove n3 --lose-last-copies"
-            node.stop_daemon()  # The program keeps the data, as a disk would.
+            node.kill_daemon()  # The program keeps the data, as a disk would.
             cluster.await_refusal(last_copy, "check")
             self.assertNotIn("still copying", cluster.cli("check").stdout)
             # A move takes longer than `grace`, and shows that the cluster is planning meanwhile.

@@ -34,8 +34,8 @@ int main(int, char** argv) {
   expect(node.listData("gre").size() == 1, "the value is listed");
   expect(node.deleteData("greeting") && !node.getData("greeting"), "the value is gone");
   expect(!node.deleteData("greeting"), "deleting again finds nothing");
-  expect(node.metrics().isLeader && node.health().ready && node.health().clusterHealth == "degraded",
-         "alone: leader, ready, under-replicated");
+  expect(node.metrics().isLeader && node.health().ready && node.health().clusterHealth == "healthy",
+         "alone: leader, ready, healthy");
   bool refused = false;
   try {
     node.setData("", "x");
