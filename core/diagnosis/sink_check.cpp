@@ -88,7 +88,7 @@ bool checkProgram(const ProgramResponse& program, const NodeResponse& node, Subj
   if (program.state == ProgramState::Down)
     subject.addWarning(name + " does not report: start it, or see its log");
   if (program.state == ProgramState::Stuck)
-    subject.addWarning(name + " has finished no hook for a minute: see its log");
+    subject.addWarning(name + " has finished no hook for a minute, or keeps crashing: see its log");
   subject.addWarning(failuresOf("the hook in " + name, program.failed));
   return program.state == ProgramState::Running && program.failed.count == 0;
 }

@@ -61,6 +61,19 @@ TEST_F(ReportingPrograms, SlowestRunSetsThePaceUntilItsLeaseEnds) {
   EXPECT_EQ(status().lag, 0U);
 }
 
+TEST_F(ReportingPrograms, ACrashLoopIsStuckUntilARunMakesAllItsCalls) {
+  for (const char* run : {"1", "2", "3"}) {
+    report({"store", run, newest(), 64});
+    report({"store", run, newest(), 61});
+    EXPECT_EQ(status().state, ProgramState::Running);
+    pass(kProgramLease);
+  }
+  report({"store", "4", newest(), 64});
+  EXPECT_EQ(status().state, ProgramState::Stuck);
+  report({"store", "4", newest()});
+  EXPECT_EQ(status().state, ProgramState::Running);
+}
+
 TEST_F(ReportingPrograms, HeartbeatsAreNoProgress) {
   report({"store", "1", newest(), 2});
   const std::uint64_t before = progress().acknowledged;

@@ -9,7 +9,6 @@ namespace clusterkit {
 namespace {
 
 constexpr std::string_view kProgramPrefix = "(program ";
-constexpr std::uint32_t kStartsOfACrashLoop = 3;
 
 struct SomePartitions {
   PartitionId first;

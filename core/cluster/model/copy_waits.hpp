@@ -13,6 +13,8 @@
 
 namespace clusterkit {
 
+inline constexpr std::uint32_t kStartsOfACrashLoop = 3;
+
 // The kinds are sorted by urgency.
 enum class CopyWaitKind : std::uint8_t {
   HookDown,     // A program is down while its node is up.

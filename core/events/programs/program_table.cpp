@@ -82,6 +82,7 @@ ProgramTable::Admission ProgramTable::report(ProgramReport report, MonotonicTime
   const bool connects = program.runs.empty();
   if (connects) program.workedAt = now;
   program.hasReported = true;
+  if (report.pendingCalls == 0) program.crashes = 0;
   // This node cannot tell which events a run has seen before its first report, or before a restore.
   const auto [at, isNew] = program.runs.try_emplace(report.run);
   Run& run = at->second;
@@ -116,6 +117,8 @@ std::vector<std::string> ProgramTable::expire(MonotonicTime now, Duration lease)
   };
   std::vector<std::string> down;
   for (auto& [name, program] : programs_) {
+    for (const auto& item : program.runs)
+      if (isSilent(item) && item.second.report.pendingCalls > 0) ++program.crashes;
     if (std::erase_if(program.runs, isSilent) == 0) continue;
     program.combineRuns(now);
     if (program.runs.empty()) down.push_back(name);
@@ -187,7 +190,8 @@ std::vector<ProgramStatus> ProgramTable::statuses(const ClusterState& state, Mem
     if (program.runs.empty()) continue;
     status.lag = program.advance(state, now);
     status.pendingCalls = program.pendingCalls;
-    status.state = now - program.workedAt < kSinkStallTimeout ? ProgramState::Running : ProgramState::Stuck;
+    const bool advances = now - program.workedAt < kSinkStallTimeout && program.crashes < kStartsOfACrashLoop;
+    status.state = advances ? ProgramState::Running : ProgramState::Stuck;
   }
   return all;
 }

@@ -61,8 +61,9 @@ class ProgramTable {
         handled;  // This and the next two fields combine the runs, as of the last time that there was one.
     std::uint64_t pendingCalls = 0;
     FailedPartitions failed;
-    EventSeq position;        // No partition_change lies after `handled` and up to this event.
-    std::uint64_t steps = 0;  // This counts how often the program has made progress.
+    EventSeq position;          // No partition_change lies after `handled` and up to this event.
+    std::uint64_t steps = 0;    // This counts how often the program has made progress.
+    std::uint32_t crashes = 0;  // This many runs in a row have gone silent before their calls were made.
     MonotonicTime workedAt{}, downSince{};
     bool hasReported = false;  // It has reported since the node started.
 
