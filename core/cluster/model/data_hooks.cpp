@@ -52,7 +52,8 @@ Owners assignedOwners(const ClusterState& state, PartitionId partition) {
   if (record == nullptr) return {listed.begin(), listed.end()};
   if (const Handoff* move = state.findHandoff(partition)) return move->target;
   Owners owners = record->assigned;
-  std::ranges::stable_partition(owners, [&listed](MemberId owner) { return owner == listed.front(); });
+  std::stable_partition(owners.begin(), owners.end(),
+                        [&listed](MemberId owner) { return owner == listed.front(); });
   return owners;
 }
 

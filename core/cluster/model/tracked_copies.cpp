@@ -301,7 +301,7 @@ void TrackedCopies::finish() {
   hasFinishedMove_ = !target_.empty();
   if (hasFinishedMove_) record_.assigned = std::exchange(target_, {});
   listed_ = selected(record_.assigned, [this](MemberId owner) { return isIn(listed_, owner); });
-  std::ranges::stable_partition(listed_, [this](MemberId owner) { return owner == primary_; });
+  std::stable_partition(listed_.begin(), listed_.end(), [this](MemberId owner) { return owner == primary_; });
 }
 
 // A copy reads the primary and one more owner, since either may have restarted without its data a moment ago
@@ -397,7 +397,7 @@ void TrackedCopies::makePrimary(MemberId member) {
   withdrawOrder(primary_);
   withdrawOrder(member);
   std::erase(record_.unconfirmed, member);
-  std::ranges::stable_partition(listed_, [member](MemberId owner) { return owner == member; });
+  std::stable_partition(listed_.begin(), listed_.end(), [member](MemberId owner) { return owner == member; });
   primary_ = member;
   record_.changedAt = index_;
 }
