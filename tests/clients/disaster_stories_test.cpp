@@ -120,7 +120,7 @@ TEST_F(Disasters, OnlyLocalInstancesDependOnTheOwnNode) {
   expectOfAll(R"({"do":"deregister","id":"$-wide"})");
   const auto isEmpty = testing::HasSubstr(R"("instances":[])");
   eventually([&] { return testing::Value(home->get("/v1/services/web").body, isEmpty); });
-  EXPECT_THAT(home->get("/v1/services/web").body, isEmpty) << home->get("/v1/events?since=0&limit=1000").body;
+  EXPECT_THAT(home->get("/v1/services/web").body, isEmpty);
 }
 
 TEST_F(Disasters, EverythingResumesAfterAllNodesRestart) {

@@ -82,11 +82,12 @@ void registerInstance(const Cluster& api, ServiceApi& services, Call& call) {
 void deregisterInstance(const Cluster& api, ServiceApi& services, Call& call) {
   const std::string &name = call.path[0], &id = call.path[1];
   const auto state = api.reader.state();
-  const NodeId node = nodeOfInstance(api, *state, services, call, Query(call.request.query, {"node"}),
-                                     InstanceRequest::Deregistration);
+  const Query query(call.request.query, {"node"});
+  const NodeId node = nodeOfInstance(api, *state, services, call, query, InstanceRequest::Deregistration);
+  const ServiceRecord* present = findService(*state, node, id);
   // With an Idempotency-Key, an earlier attempt of this request may have removed the service.
   const std::string* key = call.request.headers.find("Idempotency-Key");
-  if (key == nullptr || findService(*state, node, id) != nullptr) {
+  if (key == nullptr || present != nullptr) {
     requireServices(*state);
     requireInstance(*state, node, name, id);
   }
@@ -96,7 +97,10 @@ void deregisterInstance(const Cluster& api, ServiceApi& services, Call& call) {
     json.field("index", outcome.index.value).endObject();
     return jsonResponse(json.take());
   };
-  proposeWith(api, call, writeOptionsByRequest(call, *state), DeregisterService{node, id}, respond);
+  const bool mayMove = present != nullptr && present->clusterWide && !query.has("node") &&
+                       state->level >= kMovedDeregistrationLevel;
+  proposeWith(api, call, writeOptionsByRequest(call, *state),
+              DeregisterService{node, id, mayMove ? name : ""}, respond);
 }
 
 Response reportResponse(const std::string& check, CheckStatus status) {

@@ -368,6 +368,11 @@ Outcome applyBody(ApplyStep& step, const RegisterService& command) {
 
 Outcome applyBody(ApplyStep& step, const DeregisterService& command) {
   const ServicePointer* known = step.state.services.find(keyOnNode(command.node, command.id));
+  if (known == nullptr && !command.clusterWideOf.empty()) {
+    step.spend(step.state.nodes.size());
+    for (const auto& moved : instancesElsewhere(step.state, command.node, command.clusterWideOf, command.id))
+      if (moved->clusterWide) return applyBody(step, DeregisterService{moved->node, command.id});
+  }
   if (known == nullptr)
     return refused(OutcomeCode::NotFound, "node " + command.node + " has no service " + command.id);
   if (const ServicePointer own = *known; own->external && own->ofNode()) {

@@ -9,6 +9,8 @@ namespace clusterkit {
 
 // From this feature level on, an instance remembers its former nodes, and a move is a single event.
 inline constexpr FeatureLevel kServiceReturnsLevel = 6;
+// From this level on, a deregistration finds an instance that has moved meanwhile.
+inline constexpr FeatureLevel kMovedDeregistrationLevel = 8;
 
 // Returns whether the instance may leave `node`, which has it now.
 bool isMovable(const ClusterState& state, const NodeRecord& node, const ServiceRecord& service);

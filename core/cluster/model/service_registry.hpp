@@ -102,6 +102,8 @@ struct DeregisterService {
   static constexpr std::uint32_t since = 1;
   NodeId node;
   std::string id;
+  // This names the service of a cluster-wide instance, which is also removed if it has just left `node`.
+  std::string clusterWideOf = {};
 };
 // SetCheckStatuses stores the results of one node's checks. Checks that no longer exist are skipped.
 struct SetCheckStatuses {
@@ -194,7 +196,8 @@ auto tableOf(Type<RegisterService>)
     -> Table<Message<1, &RegisterService::service>, OptionalVarint<2, &RegisterService::expected>,
              Message<3, &RegisterService::externalNode>>;
 auto tableOf(Type<DeregisterService>)
-    -> Table<Data<1, &DeregisterService::node>, Data<2, &DeregisterService::id>>;
+    -> Table<Data<1, &DeregisterService::node>, Data<2, &DeregisterService::id>,
+             Since<8, Data<3, &DeregisterService::clusterWideOf>>>;
 auto tableOf(Type<SetCheckStatuses::Change>)
     -> Table<Data<1, &SetCheckStatuses::Change::check>, Word<2, &SetCheckStatuses::Change::status>,
              Data<3, &SetCheckStatuses::Change::output>>;

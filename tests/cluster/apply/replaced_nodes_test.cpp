@@ -41,6 +41,16 @@ TEST_F(ReplacedNodes, MovesInstancesWithinTheZoneWhenTheirNodeFails) {
   EXPECT_EQ(where("ttl"), "node-4 critical");
 }
 
+TEST_F(ReplacedNodes, DeregistersAClusterWideInstanceThatHasMovedMeanwhile) {
+  found(1, kMovedDeregistrationLevel);
+  add("ttl", CheckKind::Ttl);
+  setStatus(2, NodeStatus::Down);
+  EXPECT_EQ(run(DeregisterService{"node-2", "ttl"}).code, OutcomeCode::NotFound);
+  EXPECT_EQ(run(DeregisterService{"node-2", "ttl", "other"}).code, OutcomeCode::NotFound);
+  must(DeregisterService{"node-2", "ttl", "ttl"});
+  EXPECT_EQ(where("ttl"), "");
+}
+
 TEST_F(ReplacedNodes, AnnouncesAMoveAsOneUpdateFromLevel6) {
   const auto changes = [this] {
     std::string all;
