@@ -39,6 +39,18 @@ TEST_F(TrackedMove, KeepsTheOldPrimaryUntilTheTakeoverHasSettledAndItsSuccessorH
   EXPECT_EQ(released_, Lines{"node-1"});
 }
 
+TEST_F(TrackedMove, CountsTheMergeOfANewPrimaryThatOutlastsTheReleaseOfAReplica) {
+  bootstrapTracked(3, owners({1, 2}));
+  beginMove(owners({3, 1}));
+  catchUp(3);
+  EXPECT_EQ(orders(), Lines{"node-3 from node-1"});
+  settle();
+  EXPECT_EQ(released_, Lines{"node-2"});
+  EXPECT_EQ(orders(), Lines{});
+  copies(3);
+  EXPECT_EQ(summary(), "listed 3 1");
+}
+
 TEST_F(TrackedMove, DelaysTheTakeoverByAStoppingNodeUntilItsQuickRestartIsOver) {
   bootstrapTracked(2, owners({1}));
   beginMove(owners({2}));

@@ -294,10 +294,11 @@ void TrackedCopies::finish() {
     return works(owner) && (record_.changedAt || isIn(record_.unconfirmed, owner));
   };
   if (std::ranges::any_of(leaving, isStillNeeded)) return;
-  for (const MemberId owner : leaving) {
-    if (isInSync(owner)) withdrawAllOrders();
-    release(owner);
-  }
+  // An in-sync owner may be a source of the replicas. The primary's sources are still needed, and so stay.
+  if (std::ranges::any_of(leaving, [this](MemberId owner) { return isInSync(owner); }))
+    for (const MemberId member : goal())
+      if (member != primary_) withdrawOrder(member);
+  for (const MemberId owner : leaving) release(owner);
   hasFinishedMove_ = !target_.empty();
   if (hasFinishedMove_) record_.assigned = std::exchange(target_, {});
   listed_ = selected(record_.assigned, [this](MemberId owner) { return isIn(listed_, owner); });
