@@ -214,7 +214,8 @@ void TrackedCopies::failOver(const ChoosePrimary& choose) {
   const Owners working = selected(others, [this](MemberId owner) { return works(owner); });
   if (isInSync(primary_) && (!wantedPrimary_ || working.empty())) return;
   // The primary of a running move must not return to the node that has just lost it.
-  if (!target_.empty() && target_.front() == primary_) std::ranges::rotate(target_, target_.begin() + 1);
+  if (!target_.empty() && target_.front() == primary_)
+    std::rotate(target_.begin(), target_.begin() + 1, target_.end());
   const auto hasHook = [this](MemberId owner) { return !state_.findNode(owner)->dataHooks.empty(); };
   const Owners withHook = selected(others, hasHook);
   if (working.empty())
