@@ -8,9 +8,7 @@ The builds take turns, and each goes first in every other round. README.md descr
 
 import argparse
 import datetime
-import os
 import pathlib
-import signal
 import statistics
 import sys
 import time
@@ -18,6 +16,7 @@ from typing import NamedTuple
 
 from gray.systems import query
 from rebalance import Cluster
+from sink_pacing import parse_comparison
 
 HOOK = pathlib.Path(__file__).resolve().with_name("copying_hook.py")
 TIMEOUT = 900  # seconds for one run
@@ -104,18 +103,9 @@ def compare(builds: tuple[str, str], case: Case, rounds: int) -> str:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("baseline", help="a build or an installation, with bin/clusterkitd")
-    parser.add_argument("build", help="the one to compare with it")
-    parser.add_argument("--rounds", type=int, default=3, help="the number of runs of each build in each case")
     parser.add_argument("--only", action="append", choices=CASES, metavar="CASE", help=", ".join(CASES))
-    options = parser.parse_args()
+    options = parse_comparison(parser, rounds=3)
     builds = (options.baseline, options.build)
-    for build in builds:
-        if not os.access(f"{build}/bin/clusterkitd", os.X_OK):
-            parser.error(f"{build}: there is no bin/clusterkitd")
-    if options.rounds < 1:
-        parser.error("--rounds must be at least 1")
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # This unwinds, so that the nodes are stopped.
     print("| case | baseline | build | ratio | target | copies made |\n" + "| --- " * 6 + "|", flush=True)
     for name in options.only or CASES:
         print(compare(builds, CASES[name], options.rounds), flush=True)

@@ -35,19 +35,25 @@ def seconds_until_even(build: str, options: argparse.Namespace) -> float:
         cluster.stop(False)
 
 
-def compare(parser: argparse.ArgumentParser, rounds: int, measure: Callable[[str, argparse.Namespace], float]) -> None:
-    """Adds the common arguments to `parser`, and prints the seconds that `measure` returns for both builds."""
+def parse_comparison(parser: argparse.ArgumentParser, rounds: int) -> argparse.Namespace:
+    """Adds the arguments `baseline`, `build` and `--rounds` to `parser`, and returns the checked options."""
     parser.add_argument("baseline", help="a build or an installation, with bin/clusterkitd")
     parser.add_argument("build", help="the one to compare with it")
     parser.add_argument("--rounds", type=int, default=rounds, help="the number of runs of each build")
     options = parser.parse_args()
-    builds = (options.baseline, options.build)
-    for build in builds:
+    for build in options.baseline, options.build:
         if not os.access(f"{build}/bin/clusterkitd", os.X_OK):
             parser.error(f"{build}: there is no bin/clusterkitd")
     if options.rounds < 1:
         parser.error("--rounds must be at least 1")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # unwinds, so that the nodes are stopped
+    return options
+
+
+def compare(parser: argparse.ArgumentParser, rounds: int, measure: Callable[[str, argparse.Namespace], float]) -> None:
+    """Prints the seconds that `measure` returns for both builds."""
+    options = parse_comparison(parser, rounds)
+    builds = (options.baseline, options.build)
     times: list[list[float]] = [[], []]
     print(f"| round | {builds[0]} | {builds[1]} |\n| --- | --- | --- |", flush=True)
     for number in range(options.rounds):
