@@ -1,7 +1,7 @@
 """The blocking client of a ClusterKit cluster.
 
-Client provides key ownership, the key-value store, locks, elections, workers and events. Services registers
-and finds services. The package clusterkit.aio has both for asyncio.
+Client provides key ownership, the key-value store, locks, elections, workers, shards and events. Services
+registers and finds services. The package clusterkit.aio has both for asyncio.
 """
 
 from clusterkit.client import Client
@@ -10,7 +10,16 @@ from clusterkit.discovery.registration import Registration
 from clusterkit.discovery.service_watch import ServiceWatch
 from clusterkit.election import Election
 from clusterkit.ephemeral import EphemeralSession
-from clusterkit.errors import Closed, ClusterKitError, Fenced, Forked, Outcome, Unreachable, VersionConflict
+from clusterkit.errors import (
+    Closed,
+    ClusterKitError,
+    Fenced,
+    Forked,
+    NoRoute,
+    Outcome,
+    Unreachable,
+    VersionConflict,
+)
 from clusterkit.events import Event, Events
 from clusterkit.groups.grant import Grant
 from clusterkit.groups.group import Group
@@ -18,6 +27,8 @@ from clusterkit.groups.group_map import Holder, Owner
 from clusterkit.groups.worker import Worker
 from clusterkit.lock import Lock
 from clusterkit.lookup import KeyOwner, KeyOwners
+from clusterkit.moves.route import Route
+from clusterkit.moves.shard import Shard
 from clusterkit.observer import Leader, Observer
 from clusterkit.services import Service, Services
 from clusterkit.transaction import Committed, Result, Transaction
@@ -43,6 +54,7 @@ __all__ = [
     "KeyOwners",
     "Leader",
     "Lock",
+    "NoRoute",
     "Node",
     "Observer",
     "Outcome",
@@ -50,9 +62,11 @@ __all__ = [
     "Owners",
     "Registration",
     "Result",
+    "Route",
     "Service",
     "ServiceWatch",
     "Services",
+    "Shard",
     "Transaction",
     "Unreachable",
     "Value",

@@ -40,7 +40,7 @@ class Access:
         self.uses_tls = context is not None or authorities is not None or certificate is not None
         self._made: tuple[object, ssl.SSLContext] | None = None  # of files in this state
         if token_file is not None:
-            read = _read_token(token_file)
+            read = read_token(token_file)
             if not Path(token_file).is_file():  # a pipe can be read once
                 self._token, self._token_file = read, None
         if self.uses_tls:
@@ -54,7 +54,7 @@ class Access:
 
     def headers(self) -> dict[str, str]:
         """Of each request."""
-        token = self._token if self._token_file is None else _read_token(self._token_file)
+        token = self._token if self._token_file is None else read_token(self._token_file)
         return {} if token is None else {"Authorization": f"Bearer {token}"}
 
     def context_for(self, address: Address) -> ssl.SSLContext | None:
@@ -80,7 +80,7 @@ class Access:
         return self._made[1]
 
 
-def _read_token(file: File) -> str:
+def read_token(file: File) -> str:
     with open(file, "rb") as opened:
         content = opened.read(_MAX_TOKEN_FILE_SIZE + 1)
     text = content.decode("utf-8", "replace") if len(content) <= _MAX_TOKEN_FILE_SIZE else ""

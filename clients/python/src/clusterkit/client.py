@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import ExitStack
 from types import TracebackType
 from typing import Any
 
@@ -11,6 +12,7 @@ from clusterkit.access import Access
 from clusterkit.calls import Calls
 from clusterkit.client_base import ClientBase
 from clusterkit.cluster_map import Node, Owners
+from clusterkit.dependents import Dependents
 from clusterkit.election import Election
 from clusterkit.ephemeral import EphemeralPlans, EphemeralSession
 from clusterkit.errors import Closed
@@ -23,6 +25,9 @@ from clusterkit.groups.requests import Run, new_id
 from clusterkit.groups.worker import RenewalThreads, Worker
 from clusterkit.lock import Lock
 from clusterkit.lookup import KeyOwners, look_up
+from clusterkit.moves.shard import Shard
+from clusterkit.options import sharing_options
+from clusterkit.services import Services
 from clusterkit.transaction import Committed, Fence, Transaction
 from clusterkit.values import Pages, Value, parse_item
 from clusterkit.watch import Watch, WatchFeed
@@ -39,6 +44,9 @@ class Client(ClientBase[Worker]):
         super()._prepare(access)
         self._calls = Calls(access)
         self._mutex = PerProcess(threading.Lock)  # It guards _workers.
+        # The names are mangled, because programs have subclasses with private names.
+        self.__shards: Dependents[Shard] = Dependents(lambda shard: shard._has_ended)
+        self.__services: Dependents[Services] = Dependents(lambda services: services._calls.closed)
 
     def get(self, key: str, *, local: bool = False) -> Value | None:
         """Returns the value of a key with its version, or None if the key does not exist.
@@ -233,12 +241,51 @@ class Client(ClientBase[Worker]):
         """
         return Group(self._calls, self._followed_group(name))
 
-    def close(self) -> None:
-        """Closes the client, and makes its workers leave. It raises no ClusterKitError.
+    def shard(
+        self,
+        service: str,
+        *,
+        merge: Callable[[str, str, threading.Event], object],
+        drop: Callable[[str, threading.Event], object],
+    ) -> Shard:
+        """Returns this program's Shard of `service`, which starts in `with` or start(). It sends no request.
 
-        Calls that are in progress in other threads fail, and so do later calls. Release locks and resign
-        first: the client no longer renews or releases them, so they expire.
+        `merge(partition, source, canceled)` fetches a partition from the instance at the address `source`,
+        and keeps the newer version of each key. `drop(partition, canceled)` deletes a partition's data. The
+        node at the first address decides when they are called, and repeats a call that raises an exception.
+        Their results are ignored. Calls for different partitions run concurrently, on other threads, and
+        should return soon once the event `canceled` is set.
+
+        It raises ValueError for an invalid name, and TypeError unless both callbacks are plain functions with
+        these parameters.
         """
+        callbacks: dict[str, Callable[..., object]] = {"merge": merge, "drop": drop}
+        return Shard(self._calls, self._nodes, self._map, service, callbacks, self.__shards.adopt)
+
+    def services(self) -> Services:
+        """Returns a new Services with this client's addresses, credentials, timeout and cluster.
+
+        It sends no request. Closing the client closes the Services too, and so deregisters its instances. It
+        raises Closed if the client is closed.
+        """
+        services = sharing_options(Services, self, self._calls.access)
+        self.__services.adopt(services)
+        return services
+
+    def close(self) -> None:
+        """Closes the client with its shards and Services, and makes its workers leave.
+
+        It raises no ClusterKitError. Calls that are in progress in other threads fail, and so do later calls.
+        Release locks and resign first: the client no longer renews or releases them, so they expire.
+        """
+        with ExitStack() as closing:  # It runs the steps in reverse, and all of them even after Ctrl-C.
+            closing.callback(self.__close_calls_and_workers)
+            for services in self.__services.close():
+                closing.callback(services.close)
+            for shard in self.__shards.close():
+                closing.callback(shard.close)
+
+    def __close_calls_and_workers(self) -> None:
         self._calls.close()
         with self._mutex.get():
             workers = list(self._workers.get())

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence, Set
 from dataclasses import dataclass
 from typing import Any, TypeVar
 
@@ -94,7 +94,10 @@ class ClusterMap:
         self.cluster = int(answer["cluster"]["id"], 16)
         before: SharedArray[Mapping[str, Any]] = base._partitions if base else SharedArray()
         self._partitions: SharedArray[Mapping[str, Any]] = partitions_after(answer, before, lambda one: one)
-        self._nodes: Mapping[str, Node] = base._nodes if base and not nodes else {n.id: n for n in nodes}
+        self.nodes: Mapping[str, Node] = base.nodes if base and not nodes else {n.id: n for n in nodes}
+        flagged = (one["id"] for one in answer["cluster"].get("nodes", ()) if one.get("no_data_hook"))
+        # No program runs beside these nodes, so they cannot confirm a write.
+        self.without_data_hook: Set[str] = base.without_data_hook if base and not nodes else set(flagged)
 
     def is_newer_than(self, known: ClusterMap) -> bool:
         """Returns False for the map of a node that lags, or that a recovery has left behind."""
@@ -105,14 +108,18 @@ class ClusterMap:
     @property
     def failing_nodes(self) -> list[str]:
         """The IDs of the nodes that are suspect or down."""
-        return [node.id for node in self._nodes.values() if node.status in ("suspect", "down")]
+        return [node.id for node in self.nodes.values() if node.status in ("suspect", "down")]
+
+    def partition_of(self, key: str) -> Mapping[str, Any]:
+        """Returns the partition of a key, as the HTTP API has it."""
+        return self._partitions[partition_number(key, len(self._partitions))]
 
     def owners(self, key: str) -> Owners:
-        partition = self._partitions[partition_number(key, len(self._partitions))]
+        partition = self.partition_of(key)
         return Owners(
             partition["id"],
             partition["epoch"],
             partition["state"],
-            self._nodes.get(partition["primary_node"]),
-            tuple(self._nodes[node] for node in partition["replica_nodes"] if node in self._nodes),
+            self.nodes.get(partition["primary_node"]),
+            tuple(self.nodes[node] for node in partition["replica_nodes"] if node in self.nodes),
         )

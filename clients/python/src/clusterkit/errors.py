@@ -125,6 +125,18 @@ class Unreachable(ClusterKitError):
         super().__init__("unreachable", message, outcome)
 
 
+class NoRoute(ClusterKitError):
+    """A request for a key cannot be served or forwarded now.
+
+    The code is `no_route`, and the message names the cause. Most causes pass within seconds, so let your
+    client retry, for example by responding with status 503.
+    """
+
+    def __init__(self, message: str) -> None:
+        """Creates the error with the code `no_route`."""
+        super().__init__("no_route", message)
+
+
 class Closed(ClusterKitError):
     """The client was closed before or during the call.
 

@@ -4,18 +4,20 @@ from __future__ import annotations
 
 import logging
 import random
+import threading
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from clusterkit.clock import lease_clock
 from clusterkit.cluster_map import ClusterMap, Node, Owners, node_of
 from clusterkit.errors import Closed, ClusterKitError, Forked
 from clusterkit.events import EventFeed
+from clusterkit.forks import PerProcess
 from clusterkit.map_age import MapAge
 from clusterkit.messages import Answer, NoAnswer, Request, duration_text
 from clusterkit.nodes import Nodes
-from clusterkit.plans import Pause, Plan, Start
+from clusterkit.plans import Pause, Plan, Signal, Start
 from clusterkit.primary_lease import MIN_WAIT, PrimaryLease
 from clusterkit.retrying import MAX_PAUSE, SHORT_PAUSE, Refused, pause_before
 
@@ -28,6 +30,7 @@ OWNERS_CHANGE = (
     "node_leave",
     "service_change",
 )
+STALE_MAP = "the partition map is older than max_age: no node with a quorum has confirmed it"
 MAX_SILENCE = 10.0  # seconds; some changes have no event, such as the start of a drain
 _WAIT = 5  # One poll waits for this many seconds.
 _GRACE = 3.0  # The response may take this many seconds longer.
@@ -53,6 +56,7 @@ class Position:
 
     cursor: str = ""
     etag: str = ""
+    known: ClusterMap | None = field(default=None, compare=False)  # Changes apply to this map.
 
 
 # This applies the response to a request from that position, which was sent at that time of lease_clock(). It
@@ -60,10 +64,11 @@ class Position:
 Take = Callable[[Position, Answer, float], Plan[bool]]
 
 
-def read_map(nodes: Nodes, since: Position, at_least: int = 0) -> Plan[Answer]:
+def read_map(nodes: Nodes, since: Position, at_least: int = 0, timeout: float | None = None) -> Plan[Answer]:
     """Reads the changes without waiting. An older node responds with the whole map, or with 304."""
+    target = "/v1/map" + (since.cursor and f"?since={since.cursor}")
     try:
-        return (yield from nodes.read("/v1/map" + (since.cursor and f"?since={since.cursor}"), at_least))
+        return (yield from nodes.read(target, at_least, timeout=timeout))
     except ClusterKitError as error:
         if error.code != "not_found":
             raise
@@ -139,22 +144,32 @@ def keep_up(
             place = nodes.endpoints.after_quiet_poll(place, time.monotonic())
 
 
+def _is_older(received: ClusterMap, known: ClusterMap | None) -> bool:
+    return known is not None and known.is_newer_than(received) and not received.is_newer_than(known)
+
+
 class FollowedMap:
-    """One plan at a time. Any thread may call owners() after read()."""
+    """The partition map of one client. After read(), any thread may use it and run catch_up()."""
 
     def __init__(self, nodes: Nodes, age: MapAge) -> None:
-        self._nodes, self._age, self._lease = nodes, age, PrimaryLease()
-        self._map: ClusterMap | None = None
+        self._nodes, self.age, self.lease = nodes, age, PrimaryLease()
+        self.changed = Signal()  # It is notified of each response that was applied.
         self._position = Position()
+        self._mutex = PerProcess(threading.RLock)  # It guards changes of the position and the lease.
+
+    @property
+    def known(self) -> ClusterMap:
+        """The cached map. Read the age and the lease first: a renewal says nothing about an earlier map."""
+        known = self._position.known
+        assert known is not None
+        return known
 
     def owners(self, key: str) -> Owners:
         """Returns the owners of a key, or raises the code `stale_map`."""
-        if self._age.is_stale:
-            message = "the partition map is older than max_age: no node with a quorum has confirmed it"
-            raise ClusterKitError("stale_map", message)
-        lease_ends = self._lease.ends
-        assert self._map is not None
-        owners = self._map.owners(key)
+        if self.age.is_stale:
+            raise ClusterKitError("stale_map", STALE_MAP)
+        lease_ends = self.lease.ends
+        owners = self.known.owners(key)
         if (node := owners.primary) and self._is_local(node) and lease_clock() >= lease_ends.of(node.id):
             role = f"{node.id} was the primary of {owners.partition}"
             raise ClusterKitError("stale_map", f"{role}, but no quorum confirms that it still is")
@@ -162,18 +177,23 @@ class FollowedMap:
 
     def read(self) -> Plan[None]:
         """Repeats a read that met a silent node, or an idle one that is about to renew its lease."""
-        yield from self._read_once()
-        if is_short := self._lease.is_short:
+        yield from self.catch_up()
+        if is_short := self.lease.is_short:
             yield Pause(MIN_WAIT)
-        if is_short or self._age.is_stale:
-            yield from self._read_once()
+        if is_short or self.age.is_stale:
+            yield from self.catch_up()
+
+    def catch_up(self, at_least: int = 0, timeout: float | None = None) -> Plan[bool]:
+        """Reads the map as of a log index. A poll would return only when the map itself changes."""
+        since = self._position
+        return _take_and_confirm(read_map(self._nodes, since, at_least, timeout), since, self._take, self.age)
 
     def keep_up(self) -> Plan[None]:
         is_followed = True
         try:
-            if self._age.on_stale is not None:
-                yield Start(self._age.notify(lambda: is_followed), "clusterkit-stale")
-            yield from keep_up(self._nodes, lambda: self._position, self._take, self._age, self._lease)
+            if self.age.on_stale is not None:
+                yield Start(self.age.notify(lambda: is_followed), "clusterkit-stale")
+            yield from keep_up(self._nodes, lambda: self._position, self._take, self.age, self.lease)
         finally:
             is_followed = False
 
@@ -181,22 +201,20 @@ class FollowedMap:
         """Every node counts as local until the one at the first address has responded."""
         return self._nodes.local_id in (None, node.id)
 
-    def _read_once(self) -> Plan[bool]:
-        since = self._position
-        return _take_and_confirm(read_map(self._nodes, since), since, self._take, self._age)
-
-    def _take(self, _: Position, response: Answer, sent_at: float) -> Plan[bool]:
+    def _take(self, since: Position, response: Answer, sent_at: float) -> Plan[bool]:
         if response.status == 304:
             return True
         body = response.json()
         nodes = [node_of(record) for record in body["cluster"].get("nodes", ())]
         if any(node.address.startswith(":") for node in nodes):  # http.ip_format = port
             nodes = yield from nodes_of(self._nodes)
-        known, received = self._map, ClusterMap(body, nodes, response.index, self._map)
-        if known is not None and known.is_newer_than(received) and not received.is_newer_than(known):
+        received = ClusterMap(body, nodes, response.index, since.known)
+        if _is_older(received, since.known):
             return False
-        self._map = received
-        self._position = Position(body.get("cursor", ""), response.headers.get("etag", ""))
-        if not self._age.allows_stale_primary:
-            self._lease.renew(sent_at, response, received)
+        with self._mutex.get():
+            if not _is_older(received, self._position.known):  # Another request may have overtaken this one.
+                self._position = Position(body.get("cursor", ""), response.headers.get("etag", ""), received)
+            if not self.age.allows_stale_primary:
+                self.lease.renew(sent_at, response, self.known)
+        self.changed.notify()
         return True

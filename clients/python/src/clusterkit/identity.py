@@ -23,7 +23,7 @@ class Identity:
 
     def __init__(self, cluster_id: str | None) -> None:
         """None stands for the first cluster that responds, and ANY for a client that names no cluster."""
-        self._accepts_any = cluster_id == ANY
+        self.given, self._accepts_any = cluster_id, cluster_id == ANY
         # The ID and the highest index are replaced together.
         self._known = parse_cluster_id(cluster_id or ""), 0
         self._mutex = PerProcess(threading.RLock)  # A signal handler may use the client.

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import os
 import ssl
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence
+from typing import Any, Self, TypeVar
 
 from clusterkit.access import Access, File
 from clusterkit.addresses import checked_address, with_shared_tls
+from clusterkit.environment import options_from
 from clusterkit.identity import Identity
 from clusterkit.map_age import MapAge
 from clusterkit.nodes import Nodes
@@ -88,6 +91,23 @@ class WithOptions(ABC):
         self._map_age = MapAge(max_age, on_stale, allows_stale_primary=allow_stale_primary)
         self._prepare(access)
 
+    @classmethod
+    def from_env(cls, **overrides: Any) -> Self:
+        """Creates a client from the environment variables of the CLI, without sending a request.
+
+        CLUSTERKIT_ADDRESS has the addresses, separated by commas or spaces, and defaults to 127.0.0.1:8080.
+        The other variables are CLUSTERKIT_TOKEN or else CLUSTERKIT_TOKEN_FILE, CLUSTERKIT_AUTHORITIES,
+        CLUSTERKIT_CERTIFICATE, CLUSTERKIT_KEY and CLUSTERKIT_CLUSTER_ID. An empty variable counts as unset.
+
+        Args:
+            **overrides: Arguments of the constructor, which take precedence over their variables. `token` or
+                `token_file` replaces both token variables, and `context` replaces the three PEM files.
+
+        Raises:
+            ValueError: A variable is invalid, or its file cannot be used. The message names the variable.
+        """
+        return cls(**options_from(os.environ, overrides))
+
     @property
     def cluster_id(self) -> str | None:
         """The ID of the client's cluster, or "any" if the client accepts every cluster.
@@ -99,3 +119,14 @@ class WithOptions(ABC):
     @abstractmethod
     def _prepare(self, access: Access) -> None:
         """Creates the state of a subclass, without sending a request."""
+
+
+C = TypeVar("C", bound=WithOptions)
+
+
+def sharing_options(kind: type[C], source: WithOptions, access: Access) -> C:
+    """Returns a client with its own connections, and the nodes and the cluster identity of `source`."""
+    client = kind.__new__(kind)
+    client._nodes, client._map_age = source._nodes, source._map_age
+    client._prepare(access)
+    return client

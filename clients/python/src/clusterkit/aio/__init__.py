@@ -11,6 +11,7 @@ from clusterkit.aio.group import Group
 from clusterkit.aio.lock import Lock
 from clusterkit.aio.readers import Events, Watch
 from clusterkit.aio.services import Services
+from clusterkit.aio.shard import Shard
 from clusterkit.aio.worker import Grant, Worker
 
 __all__ = [
@@ -25,6 +26,7 @@ __all__ = [
     "Registration",
     "ServiceWatch",
     "Services",
+    "Shard",
     "Watch",
     "Worker",
 ]

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Callable, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+from contextlib import AsyncExitStack
 
 from clusterkit.access import Access
 from clusterkit.aio.calls import Calls
@@ -11,15 +12,19 @@ from clusterkit.aio.ephemeral import EphemeralSession
 from clusterkit.aio.group import Group
 from clusterkit.aio.lock import Lock
 from clusterkit.aio.readers import Events, Watch
+from clusterkit.aio.services import Services
+from clusterkit.aio.shard import Shard
 from clusterkit.aio.worker import Grant, RenewalTasks, Worker
 from clusterkit.client_base import ClientBase
 from clusterkit.cluster_map import Node, Owners
+from clusterkit.dependents import Dependents
 from clusterkit.ephemeral import EphemeralPlans
 from clusterkit.events import EventFeed
 from clusterkit.followed_map import nodes_of
 from clusterkit.groups.callbacks import ErrorCallback, UserFunctions
 from clusterkit.groups.requests import Run, new_id
 from clusterkit.lookup import KeyOwners, look_up
+from clusterkit.options import sharing_options
 from clusterkit.transaction import Committed, Fence, Transaction
 from clusterkit.values import Pages, Value, parse_item
 from clusterkit.watch import WatchFeed
@@ -36,6 +41,9 @@ class Client(ClientBase[Worker]):
     def _prepare(self, access: Access) -> None:
         super()._prepare(access)
         self._calls = Calls(access)
+        # The names are mangled, because programs have subclasses with private names.
+        self.__shards: Dependents[Shard] = Dependents(lambda shard: shard._has_ended)
+        self.__services: Dependents[Services] = Dependents(lambda services: services._calls.closed)
 
     async def get(self, key: str, *, local: bool = False) -> Value | None:
         """Returns the value of a key with its version, or None if the key does not exist.
@@ -242,12 +250,51 @@ class Client(ClientBase[Worker]):
         """
         return Group(self._calls, self._followed_group(name))
 
-    async def close(self) -> None:
-        """Closes the client, and makes its workers leave. It raises no ClusterKitError.
+    def shard(
+        self,
+        service: str,
+        *,
+        merge: Callable[[str, str], Awaitable[object]],
+        drop: Callable[[str], Awaitable[object]],
+    ) -> Shard:
+        """Returns this program's Shard of `service`, which starts in `async with` or start().
 
-        Calls that are in progress in other tasks fail, and so do later calls. Release locks and resign first:
-        the client no longer renews or releases them, so they expire.
+        It sends no request. `async def merge(partition, source)` fetches a partition from the instance at the
+        address `source`, and keeps the newer version of each key. `async def drop(partition)` deletes a
+        partition's data. The node at the first address decides when they are called, and repeats a call that
+        raises an exception. Their results are ignored. Each call is a task, which is cancelled when the call
+        is no longer needed.
+
+        It raises ValueError for an invalid name, and TypeError unless both callbacks are coroutine functions
+        with these parameters.
         """
+        callbacks: dict[str, Callable[..., Awaitable[object]]] = {"merge": merge, "drop": drop}
+        return Shard(self._calls, self._nodes, self._map, service, callbacks, self.__shards.adopt)
+
+    def services(self) -> Services:
+        """Returns a new Services with this client's addresses, credentials, timeout and cluster.
+
+        It sends no request. Closing the client closes the Services too, and so deregisters its instances. It
+        raises Closed if the client is closed.
+        """
+        services = sharing_options(Services, self, self._calls.access)
+        self.__services.adopt(services)
+        return services
+
+    async def close(self) -> None:
+        """Closes the client with its shards and Services, and makes its workers leave.
+
+        It raises no ClusterKitError. Calls that are in progress in other tasks fail, and so do later calls.
+        Release locks and resign first: the client no longer renews or releases them, so they expire.
+        """
+        async with AsyncExitStack() as closing:  # It runs the steps in reverse, also after a cancellation.
+            closing.push_async_callback(self.__close_calls_and_workers)
+            for services in self.__services.close():
+                closing.push_async_callback(services.close)
+            for shard in self.__shards.close():
+                closing.push_async_callback(shard.close)
+
+    async def __close_calls_and_workers(self) -> None:
         self._calls.closed = True
         workers = list(self._workers.get())
         for worker in workers:

@@ -13,8 +13,10 @@ from collections.abc import Callable, Coroutine
 from typing import Any
 
 from clusterkit.access import Access, File
+from clusterkit.client import Client
 from clusterkit.cluster_map import Node
 from clusterkit.errors import Closed, ClusterKitError, Forked, Outcome
+from clusterkit.identity import ANY
 from clusterkit.sharding.guarded_function import GuardedFunction
 from clusterkit.sharding.history_file import HistoryFile
 from clusterkit.sharding.home import Home
@@ -58,7 +60,7 @@ class ShardedStore:
 
     def __init__(
         self,
-        node_address: str,
+        node_address: str | Client,
         application: Application,
         *,
         service: str,
@@ -77,7 +79,9 @@ class ShardedStore:
         """Connects to the node and follows its partition map. The store serves nothing before `start`.
 
         Args:
-            node_address: The node beside this store, as HOST:PORT or http(s)://HOST[:PORT][/PATH].
+            node_address: The node beside this store, as HOST:PORT or http(s)://HOST[:PORT][/PATH]. A Client
+                stands for its first address and its credentials, and a `cluster_id` that it was given
+                replaces "any". Closing that client does not close the store.
             application: The object whose functions access your data.
             service: The name of the nodes' service that has the address of each store's HTTP server.
             path: The path at which those servers accept the requests of other stores.
@@ -112,6 +116,12 @@ class ShardedStore:
             key=key,
             context=context,
         )
+        if isinstance(node_address, Client):
+            if access.uses_tls or access.headers():
+                raise ValueError("a client has its own credentials: give them there")
+            nodes, access = node_address._nodes, node_address._calls.access
+            node_address = str(nodes.addresses[0])
+            cluster_id = (nodes.identity.given or ANY) if cluster_id == ANY else cluster_id
         self._home = Home(node_address, timeout, access, cluster_id)
         self._ports = HttpPorts(
             self._home, application, service, path, access.without_token() if https else None
