@@ -31,7 +31,11 @@ class Home:
     def __init__(self, address: str, timeout: float, access: Access, cluster_id: str | None = ANY) -> None:
         self._node = Nodes([checked_address(address)], timeout, identity=Identity(cluster_id))
         self._calls = Calls(access)
-        self.node: str = self._read("/v1/status").json()["node"]["id"]
+        try:
+            self.node: str = self._read("/v1/status").json()["node"]["id"]
+        except BaseException:
+            self._calls.close()
+            raise
         self.nodes: Mapping[str, Node] = {}  # replaced, never changed
         self._follow: Callable[[OwnershipMap], object]
         self._watcher: threading.Thread | None = None
