@@ -141,7 +141,7 @@ class RouteTest(unittest.TestCase):
         for change in changes:
             self.begin(MapAge())
             route = self.router.route("key")
-            self.set_map(11, state="moving")
+            self.set_map(11, state="moving", replica_nodes=["c", "b"])
             route.confirm()
             change()
             self.assertRaises(NoRoute, route.confirm)

@@ -244,6 +244,7 @@ class CloseTest(BlockingStory):
         shard = self.started(copy)
         self.cluster.close()
         self.assertEqual((steps, self.program.results), (["no_route", "returned"], {}))
+        self.assertRaises(clusterkit.Closed, shard.route, "key")
 
     def test_a_failed_sign_off_is_only_logged(self) -> None:
         shard = self.started()

@@ -28,6 +28,8 @@ class Shard(ShardView):
     parent. In the child, `close` does nothing, and the other methods raise Forked.
     """
 
+    _calls: Calls
+
     def __init__(
         self,
         calls: Calls,

@@ -52,7 +52,7 @@ class Route:
         now: Route = vars(self)["_compute"]()
         if not (self.is_local and now.is_local):
             raise NoRoute(f"this instance is not the primary of {self.partition}")
-        if (now.partition, now.epoch, now.replicas) != (self.partition, self.epoch, self.replicas):
+        if (now.partition, now.epoch, set(now.replicas)) != (self.partition, self.epoch, set(self.replicas)):
             raise NoRoute(f"the owners of {self.partition} have changed during the write")
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable, Mapping
 from types import TracebackType
+from typing import Protocol
 
 from clusterkit.calls import Calls
 from clusterkit.errors import Closed
@@ -18,8 +19,15 @@ from clusterkit.nodes import Nodes
 __all__ = ["Shard", "ShardView"]
 
 
+class _Closable(Protocol):
+    @property
+    def closed(self) -> bool: ...
+
+
 class ShardView:
     """The part of a shard that sends no request, which both clients share."""
+
+    _calls: _Closable
 
     def __init__(self, service: str, nodes: Nodes, followed: FollowedMap, launch: Launch) -> None:
         """Initializes the view of a shard that has not started yet."""
@@ -31,8 +39,10 @@ class ShardView:
 
         It raises NoRoute if nobody can serve the key now, if this instance is the primary but may not act as
         such, if the map is older than `max_age`, or if a needed node has no address for the service. Let your
-        client retry then. In the child of a fork, it raises Forked.
+        client retry then. It raises Closed once the client is closed, and Forked in the child of a fork.
         """
+        if self._calls.closed:  # The map is no longer followed.
+            raise Closed()
         return self._reports.router.route(key)
 
     def _begin(self) -> None:
@@ -55,6 +65,8 @@ class Shard(ShardView):
     After a fork, the shard stays with the parent. In the child, `close` does nothing, and the other methods
     raise Forked.
     """
+
+    _calls: Calls
 
     def __init__(
         self,
