@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"clusterkit"
+	"clusterkit/clusterkittest"
 	"clusterkit/internal/expect"
-	"clusterkit/internal/nodes"
 )
 
 // A hookLog has a line for each call of a hook.
@@ -60,9 +60,8 @@ func (d *hookLog) keep(ck *clusterkit.ClusterKit) {
 }
 
 // addMachine starts a node and a program with a data hook, without which the node would get no copies.
-func addMachine(t *testing.T, cluster *nodes.Cluster, number int) {
-	cluster.Start(number)
-	ck := expect.Must(clusterkit.New(clusterkit.Options{HTTPAddr: cluster.Address(number)}))
+func addMachine(t *testing.T, cluster *clusterkittest.Cluster) {
+	ck := expect.Must(clusterkit.New(clusterkit.Options{HTTPAddr: cluster.Add().Address}))
 	t.Cleanup(func() { ck.Stop() })
 	ck.OnPartitionChange(func(*clusterkit.PartitionChangeEvent) {})
 	expect.NoError(t, ck.Start())
@@ -70,8 +69,8 @@ func addMachine(t *testing.T, cluster *nodes.Cluster, number int) {
 
 func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
 	t.Parallel()
-	cluster := nodes.Start(t, 1, "cluster.partition_count=3", "rebalance.grace=1h", "http.ip_format=port")
-	ck := expect.Must(clusterkit.New(clusterkit.Options{HTTPAddr: cluster.Address(1)}))
+	cluster := clusterkittest.Start(t, 1, "cluster.partition_count=3", "rebalance.grace=1h", "http.ip_format=port")
+	ck := expect.Must(clusterkit.New(clusterkit.Options{HTTPAddr: cluster.Nodes[0].Address}))
 	defer ck.Stop()
 	var hookLog hookLog
 	hookLog.keep(ck)
@@ -87,18 +86,18 @@ func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
 	expect.NoError(t, ck.DeleteCustomData("flag"))
 	expect.Error(t, expect.ErrorOf(ck.GetCustomData("flag")), clusterkit.ErrNotFound)
 
-	addMachine(t, cluster, 2)
+	addMachine(t, cluster)
 	hookLog.await(t, "join node-2 2 false", "start node_join node-2 3 true", "complete node_join true",
-		"rebalance node-2 ["+cluster.ServiceAddress(1)+"]")
-	addMachine(t, cluster, 3)
+		"rebalance node-2 ["+cluster.Nodes[0].ServiceAddress+"]")
+	addMachine(t, cluster)
 	hookLog.await(t, "health healthy 3 0 3 []")
-	expect.Eventually(t, "three nodes vote, and each is a primary", func() bool {
-		var status struct{ Voters []string }
+	cluster.WaitAtRest()
+	expect.Eventually(t, "each node is a primary", func() bool {
 		primaries := map[string]bool{}
 		for _, partition := range ck.GetCluster().PartitionMap.Partitions {
 			primaries[partition.PrimaryNode] = true
 		}
-		return len(primaries) == 3 && cluster.Get(1, "/v1/status", &status) && len(status.Voters) == 3
+		return len(primaries) == 3
 	})
 
 	partition := expect.Must(ck.GetPartition("user:123"))
@@ -107,25 +106,25 @@ func TestTheSevenHooksAndMethodsFollowAJoinAFailureAndARejoin(t *testing.T) {
 	expect.Equal(t, ck.IsPrimary(partition), owners[0].ID == "node-1")
 	expect.Equal(t, ck.IsReplica(partition), owners[0].ID != "node-1")
 	sort.Slice(owners, func(a, b int) bool { return owners[a].ID < owners[b].ID })
-	expect.Equal(t, []string{owners[0].IP, owners[1].IP, owners[2].IP}, cluster.Addresses(1, 2, 3))
+	expect.Equal(t, []string{owners[0].IP, owners[1].IP, owners[2].IP}, cluster.Nodes[0].Config().Addresses)
 	expect.Equal(t, ck.GetMetrics().NodeCount, 3)
 	expect.Equal(t, ck.HealthCheck().NodeID, "node-1")
 
-	cluster.Kill(3)
+	cluster.Nodes[2].Kill()
 	hookLog.await(t, "leave node-3 health_check_failure 1 2", "health degraded 2 1 3 [node-3]")
 	expect.Equal(t, ck.GetCluster().NodeMap["node-3"].Alive(), false)
-	cluster.Start(3)
+	cluster.Nodes[2].Start()
 	hookLog.await(t, "rejoin node-3 true 3")
 
 	var status atomic.Value
 	ck.OnClusterHealthChange(func(e *clusterkit.ClusterHealthEvent) { status.Store(e.Status) })
-	cluster.Kill(2)
-	cluster.Kill(3)
+	cluster.Nodes[1].Kill()
+	cluster.Nodes[2].Kill()
 	expect.Eventually(t, "the quorum is lost", func() bool { return status.Load() == "critical" })
-	cluster.Start(2)
+	cluster.Nodes[1].Start()
 	expect.Eventually(t, "the quorum is back", func() bool { return status.Load() == "degraded" })
 
-	cluster.Kill(1)
+	cluster.Nodes[0].Kill()
 	expect.Error(t, ck.HealthCheck().Err, clusterkit.ErrUnreachable)
 	expect.Must(ck.GetPartition("user:123"))
 }

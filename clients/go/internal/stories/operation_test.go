@@ -8,27 +8,31 @@ import (
 	"io"
 	"log"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"clusterkit"
+	"clusterkit/clusterkittest"
 	"clusterkit/internal/expect"
-	"clusterkit/internal/nodes"
 )
 
 // A closedCluster is one node that speaks TLS, and serves only those who have a token.
 type closedCluster struct {
-	*nodes.Cluster
+	*clusterkittest.Cluster
 	t     *testing.T
 	files string
 }
 
 func startClosed(t *testing.T) *closedCluster {
 	c := &closedCluster{t: t, files: t.TempDir()}
-	nodes.Command(t, "new", "certificates", c.files, "node-1", "--client", "ann")
-	c.Cluster = nodes.Start(t, 1, "http.tls_certificate="+c.file("node-1.pem"), "http.tls_key="+c.file("node-1.key"),
+	output, err := exec.Command("clusterkit", "new", "certificates", c.files, "node-1", "--client", "ann").CombinedOutput()
+	if err != nil {
+		t.Fatalf("cannot create certificates: %v: %s", err, output)
+	}
+	c.Cluster = clusterkittest.Start(t, 1, "http.tls_certificate="+c.file("node-1.pem"), "http.tls_key="+c.file("node-1.key"),
 		"http.tls_authorities="+c.file("authority.pem"), "http.tls_clients=optional", "http.also_plain=true")
 	c.operate("token", "new", "root", "admin=write")
 	c.operate("access", "close")
@@ -39,14 +43,16 @@ func (c *closedCluster) file(name string) string { return filepath.Join(c.files,
 
 func (c *closedCluster) operate(arguments ...string) string {
 	c.t.Helper()
-	return nodes.Command(c.t, append([]string{
-		"--address", "https://" + c.Address(1), "--authorities", c.file("authority.pem"),
-		"--token-file", c.Path("node-1/operator.token"),
+	return c.CLI(append([]string{
+		"--address", "https://" + c.Nodes[0].Address, "--authorities", c.file("authority.pem"),
+		"--token-file", filepath.Join(c.Nodes[0].DataDir, "operator.token"),
 	}, arguments...)...)
 }
 
 func (c *closedCluster) anonymous() clusterkit.Config {
-	return clusterkit.Config{Addresses: c.Addresses(1), Authorities: c.file("authority.pem"), Timeout: expect.Timeout}
+	config := c.Nodes[0].Config()
+	config.Authorities, config.Timeout = c.file("authority.pem"), expect.Timeout
+	return config
 }
 
 // newToken writes the token to a file of its name, also for the clients that have an earlier one.
@@ -187,17 +193,17 @@ func TestWatchesHooksLocksAndWorkersGoOnAfterARestore(t *testing.T) {
 	grant, router := expect.Receive(t, grants), client.Group("mail")
 	expect.Must(router.Owner(ctx, "k"))
 	expect.Must(client.Set(ctx, "app/k", []byte("saved")))
-	cluster.operate("snapshot", "save", cluster.Path("backup"))
+	cluster.operate("snapshot", "save", cluster.file("backup"))
 
 	watch, events := expect.Must(client.Watch(ctx, "app/")), expect.Must(client.Events(ctx, "admin_action"))
 	expect.Must(client.Set(ctx, "app/k", []byte("lost")))
 	expectChanges(t, watch, "reset", "present saved", "synced", "set lost")
 	lock := expect.Must(client.Lock(ctx, "job", clusterkit.LockOptions{TTL: 3 * time.Second}))
 
-	cluster.Kill(1)
-	expect.NoError(t, os.RemoveAll(cluster.Path("node-1")))
-	nodes.Command(t, "snapshot", "restore", cluster.Path("backup"), cluster.Path("node-1"), "node-1")
-	cluster.Start(1)
+	cluster.Nodes[0].Kill()
+	expect.NoError(t, os.RemoveAll(cluster.Nodes[0].DataDir))
+	cluster.CLI("snapshot", "restore", cluster.file("backup"), cluster.Nodes[0].DataDir, "node-1")
+	cluster.Nodes[0].Start()
 
 	expectChanges(t, watch, "reset", "present saved", "synced")
 	expect.Must(client.Set(ctx, "app/k", []byte("new")))
@@ -221,7 +227,7 @@ func TestWatchesHooksLocksAndWorkersGoOnAfterARestore(t *testing.T) {
 
 	rejoins := make(chan string, 10)
 	ck.OnNodeRejoin(func(event *clusterkit.NodeRejoinEvent) { rejoins <- event.Node.ID })
-	cluster.Kill(1)
-	cluster.Start(1)
+	cluster.Nodes[0].Kill()
+	cluster.Nodes[0].Start()
 	expect.Equal(t, expect.Receive(t, rejoins), "node-1")
 }

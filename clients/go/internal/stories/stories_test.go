@@ -5,23 +5,25 @@ package stories
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"strconv"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"clusterkit"
+	"clusterkit/clusterkittest"
 	"clusterkit/internal/expect"
-	"clusterkit/internal/nodes"
 )
 
 var ctx = context.Background()
 
-func connect(t *testing.T, addresses []string) *clusterkit.Client {
-	return connectWith(t, clusterkit.Config{Addresses: addresses, Timeout: expect.Timeout})
+func connect(t *testing.T, node *clusterkittest.Node) *clusterkit.Client {
+	config := node.Config()
+	config.Timeout = expect.Timeout
+	return connectWith(t, config)
 }
 
 func connectWith(t *testing.T, config clusterkit.Config) *clusterkit.Client {
@@ -32,7 +34,7 @@ func connectWith(t *testing.T, config clusterkit.Config) *clusterkit.Client {
 
 // Not parallel, because it looks for goroutines that are left.
 func TestThreeNodes(t *testing.T) {
-	cluster := nodes.Start(t, 3)
+	cluster := clusterkittest.Start(t, 3)
 	for _, scenario := range []struct {
 		name string
 		run  func(*testing.T, *clusterkit.Client)
@@ -44,7 +46,7 @@ func TestThreeNodes(t *testing.T) {
 		{"ShareByWeightAndHandOverWithACheckpoint", shareByWeightAndHandOverWithACheckpoint},
 		{"LetTasksComeAndGo", letTasksComeAndGo},
 	} {
-		t.Run(scenario.name, func(t *testing.T) { scenario.run(t, connect(t, cluster.Addresses(1, 2, 3))) })
+		t.Run(scenario.name, func(t *testing.T) { scenario.run(t, connect(t, cluster.Nodes[0])) })
 		expect.NoGoroutinesLeft(t)
 	}
 	t.Run("KeepGrantsWhenTheLeaderDies", func(t *testing.T) { keepGrantsWhenTheLeaderDies(t, cluster) })
@@ -209,13 +211,27 @@ func letTasksComeAndGo(t *testing.T, client *clusterkit.Client) {
 	})
 }
 
-func keepGrantsWhenTheLeaderDies(t *testing.T, cluster *nodes.Cluster) {
-	leader := cluster.Leader(1)
-	client := connect(t, cluster.Addresses(leader, leader%3+1, (leader+1)%3+1))
+func leaderOf(t *testing.T, cluster *clusterkittest.Cluster) (leader *clusterkittest.Node) {
+	expect.Eventually(t, "there is a leader", func() bool {
+		var status struct{ Leader struct{ ID string } }
+		expect.NoError(t, json.Unmarshal([]byte(cluster.CLI("--json", "status")), &status))
+		for _, node := range cluster.Nodes {
+			if node.ID == status.Leader.ID {
+				leader = node
+			}
+		}
+		return leader != nil
+	})
+	return leader
+}
+
+func keepGrantsWhenTheLeaderDies(t *testing.T, cluster *clusterkittest.Cluster) {
+	leader := leaderOf(t, cluster)
+	client := connect(t, leader)
 	ledger := &ledger{t: t, client: client}
 	ann := ledger.join("jobs", "ann", 1)
 	before := awaitGrants(t, ann, 6)
-	cluster.Kill(leader)
+	leader.Kill()
 	awaitGrants(t, ledger.join("jobs", "bob", 1), 3)
 	kept := 0
 	for _, grant := range before {
@@ -228,8 +244,8 @@ func keepGrantsWhenTheLeaderDies(t *testing.T, cluster *nodes.Cluster) {
 
 func TestALockAndAGrantEndWhenTheNodeFreezesAndTheWorkerJoinsAgain(t *testing.T) {
 	t.Parallel()
-	cluster := nodes.Start(t, 1)
-	client := connect(t, cluster.Addresses(1))
+	cluster := clusterkittest.Start(t, 1)
+	client := connect(t, cluster.Nodes[0])
 	grants := make(chan *clusterkit.Grant, 100)
 	expect.Must(client.Join(ctx, "g", clusterkit.WorkerOptions{
 		Partitions: 1, TTL: 2 * time.Second, OnError: func(err error) { t.Log(err) },
@@ -237,10 +253,10 @@ func TestALockAndAGrantEndWhenTheNodeFreezesAndTheWorkerJoinsAgain(t *testing.T)
 	}))
 	grant := expect.Receive(t, grants)
 	lock := expect.Must(client.Lock(ctx, "job", clusterkit.LockOptions{TTL: 2 * time.Second}))
-	cluster.Signal(1, syscall.SIGSTOP)
+	cluster.Nodes[0].Pause()
 	expect.Receive(t, lock.Context().Done())
 	expect.Receive(t, grant.Context().Done())
-	cluster.Signal(1, syscall.SIGCONT)
+	cluster.Nodes[0].Resume()
 	expect.Error(t, lock.Unlock(ctx), clusterkit.ErrLockLost)
 	expect.Equal(t, expect.Receive(t, grants).Epoch >= grant.Epoch, true)
 	expect.Equal(t, expect.Must(client.Lock(ctx, "job", clusterkit.LockOptions{})).Index() > lock.Index(), true)
