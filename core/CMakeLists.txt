@@ -71,7 +71,7 @@ clusterkit_folder(controller USES controller/members controller/probes controlle
 clusterkit_folder(swap USES controller)
 clusterkit_folder(events/backlog IN events USES runtime cluster/codec)
 clusterkit_folder(events/crashes IN events USES host/instance cluster/model)
-clusterkit_folder(events/programs PURE IN events USES cluster/quota)
+clusterkit_folder(events/programs PURE IN events USES cluster/codec)
 clusterkit_folder(events USES cluster/replication events/backlog events/crashes events/programs)
 clusterkit_folder(application USES events)
 clusterkit_folder(moves USES events)

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,12 +16,43 @@ namespace clusterkit {
 // A node accepts reports from this many runs of programs at a time, and remembers as many names.
 inline constexpr std::size_t kMaxPrograms = 64;
 inline constexpr std::size_t kMaxNamedFailures = 16;
+inline constexpr std::size_t kMaxProgramName = 64;
+
+// The name of a program or a run appears in messages and in a list of lines, so its characters are restricted.
+inline bool isProgramName(const std::string& name) {
+  constexpr const char* kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+  return name.size() <= kMaxProgramName && name.find_first_not_of(kAllowed) == std::string::npos;
+}
 
 // FailedPartitions are the partitions for which a hook has thrown or panicked, and has not succeeded since.
 struct FailedPartitions {
   std::vector<std::string> named;  // A status names up to kMaxNamedFailures of them, and a report any number.
   std::uint64_t count = 0;
   std::vector<std::string> errors = {};  // They belong to the first of `named`, and may be empty.
+};
+
+// A program that reads no events reports this as `handled`.
+inline constexpr EventSeq kAllEvents{UINT64_MAX};
+
+// A ProgramCall is one call of a program's merge or drop callback, which its node has asked for.
+struct ProgramCall {
+  enum class Kind : std::uint8_t { Merge, Drop };
+  std::string id = {};
+  Kind kind = Kind::Merge;
+  std::string partition = {};
+  std::string source = {};  // A merge reads the service at this address.
+};
+
+struct FinishedCall {
+  std::string id;
+  std::optional<std::string> error = {};
+};
+
+// A CallsReport has the calls that a program has begun. It omits those that have ended after being canceled.
+struct CallsReport {
+  LogIndex mapIndex = {};  // The program's map is at least this new.
+  std::vector<std::string> running = {};
+  std::vector<FinishedCall> finished = {};
 };
 
 struct ProgramReport {
@@ -30,7 +62,8 @@ struct ProgramReport {
   // This many calls are left for partitions that the node already owns, as after the program's start.
   std::uint64_t pendingCalls = 0;
   FailedPartitions failed = {};
-  EventSeq missed = {};  // The hooks were not called for some events up to this one.
+  EventSeq missed = {};                   // The hooks were not called for some events up to this one.
+  std::optional<CallsReport> calls = {};  // The program has callbacks, and is named after its service.
 };
 
 // ProgramGrant tells a run when it may serve.
@@ -41,6 +74,8 @@ struct ProgramGrant {
   LogIndex index = {};      // A map from before this entry does not reflect that.
   // The run may act as a primary for this long after it has sent its report. 0 sets no limit.
   Duration lease = {};
+  std::vector<ProgramCall> calls = {};  // These are all the calls that should be running now.
+  std::string refusal = {};             // This says why the cluster cannot have a program with callbacks.
 };
 
 // ProgramStatus combines the runs of one program. The position is that of the slowest, and the counts are

@@ -78,7 +78,7 @@ std::string failuresOf(const std::string& hook, const FailedPartitions& failed) 
   for (std::size_t i = 0; i < named; ++i) text += (i == 0 ? "" : ", ") + failed.named[i];
   if (failed.count > named) text += " and " + std::to_string(failed.count - named) + " more";
   if (!failed.errors.empty() && !failed.errors.front().empty()) text += " (" + failed.errors.front() + ")";
-  return text + ", so the node may lack data: see the program's log, and fix the cause";
+  return text + ": see the program's log, and fix the cause";
 }
 
 // Programs cause only warnings here, and the subject "partitions" fails if data waits for one.

@@ -24,7 +24,8 @@ bool knowsThisRun(const ClusterState& state, NodeRun self) {
 
 // A node that restarts first sees its last snapshot, which may be from before the upgrade was finished.
 bool needsNoAdmission(const ClusterState& state, NodeRun self) {
-  return state.exists() && !recordsHooks(state) && (!movesAtOnce(state) || knowsThisRun(state, self));
+  return state.exists() && !recordsHooks(state) &&
+         (isSafe(state) || !state.rebalancePolicy || knowsThisRun(state, self));
 }
 
 }  // namespace
@@ -53,9 +54,11 @@ std::optional<std::vector<HookRun>> CopyAgent::updateRoster() {
   std::erase_if(runs, [this](const HookRun& run) { return signedOff_.contains(run.hook); });
   const bool isKnown = knowsThisRun(state, parts_.self);
   if (isKnown) roster_.update(state, runs, parts_.programLease(), parts_.loop.now());
-  const auto callbacks = std::ranges::find(runs, kCallbacks, &HookRun::hook);
+  const auto callbacks = std::ranges::find(runs, parts_.embeddedHook, &HookRun::hook);
   // A hook that runs while the cluster begins to record hooks continues to serve.
-  const bool keepsServing = (isKnown && mayCallbacksServe_) || needsNoAdmission(state, parts_.self);
+  const bool isExempt = needsNoAdmission(state, parts_.self) || (isKnown && roster_.isExempt());
+  const bool keepsServing =
+      (isKnown && mayCallbacksServe_) || (isExempt && parts_.embeddedHook == kCallbacks);
   mayCallbacksServe_ =
       callbacks != runs.end() &&
       (keepsServing || (isKnown && roster_.admittedAt(runNumber(state, callbacks->hook, callbacks->run))));
@@ -102,6 +105,16 @@ ProgramGrant CopyAgent::grantFor(const std::string& hook, const std::string& run
           .isAdmitted = true,
           .index = *index,
           .lease = fencesPrimaries(state) ? parts_.programLease() : Duration()};
+}
+
+std::string CopyAgent::whyNoCallbacks() const {
+  const ClusterState& state = parts_.coordinator.current();
+  if (!knowsThisRun(state, parts_.self) || !state.rebalancePolicy || recordsHooks(state)) return {};
+  if (isSafe(state))
+    return "merge and drop callbacks do not work with handoff = safe: run clusterkit rebalance settings "
+           "handoff=immediate, or use ShardedStore";
+  return "merge and drop callbacks need a finished upgrade: upgrade all nodes, and run clusterkit upgrade "
+         "finish";
 }
 
 void CopyAgent::signOff(const std::string& hook, Task done) {

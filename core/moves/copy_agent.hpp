@@ -27,6 +27,7 @@ class CopyAgent final : public ClusterObserver {
     NodeRun self;
     std::function<std::vector<HookRun>()> runs;  // It returns the runs that are alive now.
     std::function<Duration()> programLease;      // It returns how long a silent program counts as alive.
+    std::string embeddedHook = kCallbacks;       // mayCallbacksServe() is about this hook.
   };
 
   // Registers itself with the coordinator.
@@ -38,6 +39,8 @@ class CopyAgent final : public ClusterObserver {
   void wake() { wake_.startNoLaterThan(parts_.loop.now()); }
   // Returns what a program must know, right after its report has become one of the runs.
   ProgramGrant grantFor(const std::string& hook, const std::string& run);
+  // Returns why the cluster cannot have a program with callbacks, or an empty string.
+  std::string whyNoCallbacks() const;
   // Records that a hook's last run has signed off. `done` is called once the state shows that, so that other
   // owners have taken over, or after a second.
   void signOff(const std::string& hook, Task done);

@@ -10,18 +10,11 @@ namespace {
 
 constexpr std::size_t kMaxRetriesPerRound = 64;
 
-LogIndex orderIn(const CopiesRecord& record, MemberId member) {
-  for (const auto* orders : {&record.copying, &record.filling})
-    if (const auto own = std::ranges::find(*orders, member, &FillingOwner::member); own != orders->end())
-      return own->order;
-  return {};
-}
-
 // Returns nullopt unless the partition has failed in some run.
 std::optional<std::string> errorOf(std::span<const HookRun> runs, PartitionId partition) {
   for (const HookRun& run : runs) {
     const auto found = run.failed->errors.find(partition);
-    if (found != run.failed->errors.end()) return std::string(cutUtf8(found->second, kMaxCopyErrorBytes));
+    if (found != run.failed->errors.end()) return found->second;
     if (run.failed->hasMore) return "";
   }
   return std::nullopt;
@@ -58,11 +51,12 @@ void CopyLedger::follow(const ClusterState& state, PartitionId partition, const 
     unverified_.insert(partition);
   else
     unverified_.erase(partition);
-  const LogIndex index = record != nullptr ? orderIn(*record, self_.member) : LogIndex();
+  const LogIndex index = record != nullptr ? orderTo(*record, self_.member) : LogIndex();
   if (const auto known = orders_.find(partition); known != orders_.end()) {
     if (known->second.index == index) return;
     waiting_.erase(known->second.seq);
     failed_.erase(known->second.seq);
+    merging_.erase(partition);
     copied_.erase(partition);
     missed_.erase(partition);
     orders_.erase(known);
@@ -81,22 +75,55 @@ void CopyLedger::judge(std::span<const HookRun> runs, MonotonicTime now) {
   if (std::ranges::any_of(runs, &HookRun::isBusy)) return;
   const EventSeq handled = std::ranges::min_element(runs, {}, &HookRun::handled)->handled;
   const EventSeq missed = std::ranges::max_element(runs, {}, &HookRun::missed)->missed;
+  const bool hasCallbacks = std::ranges::any_of(runs, &HookRun::results);
   while (!waiting_.empty() && waiting_.begin()->first <= handled) {
     const auto [seq, partition] = *waiting_.begin();
     waiting_.erase(waiting_.begin());
-    Order& order = orders_.at(partition);
-    if (seq <= missed) {
+    auto error = errorOf(runs, partition);
+    if (seq <= missed)
       missed_.insert(partition);
-    } else if (auto error = errorOf(runs, partition)) {  // rule FailedCopyIsOrderedAgain
-      order.error = *std::move(error);
-      failed_.emplace(seq, partition);
-    } else {
-      copied_.insert(partition);
-      // The cause of the failures may be gone, so the others need not wait.
-      if (order.isRetry && retryAt_) retryAt_ = now;
-      if (order.isRetry) backoff_ = kMinCopyBackoff;
+    else if (error || !hasCallbacks)
+      conclude(partition, std::move(error), now);
+    else
+      merging_.insert(partition);
+  }
+  if (hasCallbacks) return judgeCallbacks(runs, now);
+  missed_.merge(merging_);  // The run that was to merge these is gone.
+}
+
+// Only the partitions with a result are looked at, so a slow copy delays no other one.
+void CopyLedger::judgeCallbacks(std::span<const HookRun> runs, MonotonicTime now) {
+  const auto hasMerged = [this](const HookRun& run, PartitionId partition) {
+    if (run.results == nullptr) return true;
+    const auto found = run.results->find(partition);
+    return found != run.results->end() && found->second.order == orders_.at(partition).index &&
+           !found->second.error;
+  };
+  for (const HookRun& run : runs) {
+    if (run.results == nullptr) continue;
+    for (const auto& entry : *run.results) {
+      const PartitionId partition = entry.first;
+      if (!merging_.contains(partition) || entry.second.order != orders_.at(partition).index) continue;
+      if (!entry.second.error &&
+          !std::ranges::all_of(runs, [&](const HookRun& one) { return hasMerged(one, partition); }))
+        continue;
+      merging_.erase(partition);
+      conclude(partition, entry.second.error, now);
     }
   }
+}
+
+void CopyLedger::conclude(PartitionId partition, std::optional<std::string> error, MonotonicTime now) {
+  Order& order = orders_.at(partition);
+  if (error) {  // rule FailedCopyIsOrderedAgain
+    order.error = cutUtf8(*error, kMaxCopyErrorBytes);
+    failed_.emplace(order.seq, partition);
+    return;
+  }
+  copied_.insert(partition);
+  // The cause of the failures may be gone, so the others need not wait.
+  if (order.isRetry && retryAt_) retryAt_ = now;
+  if (order.isRetry) backoff_ = kMinCopyBackoff;
 }
 
 // The oldest failures go first, so a partition that always fails delays no other one for long.
@@ -119,7 +146,7 @@ void CopyLedger::addFailures(const ClusterState& state, std::span<const HookRun>
     for (const auto& [partition, error] : run.failed->errors)
       if (report.failed.size() < kMaxRetriesPerRound && !orders_.contains(partition) &&
           canMergeAgain(state, self_.member, partition))
-        report.failed.push_back({partition, LogIndex(), errorOf(runs, partition).value_or("")});
+        report.failed.push_back({partition, LogIndex(), std::string(cutUtf8(error, kMaxCopyErrorBytes))});
   if (!report.failed.empty()) backoff_ = std::min(2 * backoff_, kMaxCopyBackoff);
   retryAt_ = now + backoff_;
 }

@@ -1,7 +1,6 @@
 // Finds out what has become of the orders to this node, and reports that to the cluster.
 #pragma once
 
-#include <chrono>
 #include <map>
 #include <optional>
 #include <set>
@@ -12,13 +11,10 @@
 
 namespace clusterkit {
 
-inline constexpr Duration kMinCopyBackoff = std::chrono::seconds(1),
-                          kMaxCopyBackoff = std::chrono::seconds(30);
-
-// An order reaches the hooks as a partition_change. It is finished when every run has returned from that
-// event without a failure. CopyLedger asks the cluster for a new order if a run has failed or may have missed
-// it, so hooks of all kinds are retried alike, and always with the present sources. Every order is an event
-// on all nodes, so failures are retried in small rounds with a backoff.
+// An order reaches the hooks as a partition_change, and the callbacks through a CallQueue. It is finished when
+// every run has returned from it without a failure. CopyLedger asks the cluster for a new order if a run has
+// failed or may have missed it, so hooks of all kinds are retried alike, and always with the present sources.
+// Every order is an event on all nodes, so failures are retried in small rounds with a backoff.
 //
 // It is pure and not thread-safe. The caller passes the time.
 class CopyLedger {
@@ -43,6 +39,8 @@ class CopyLedger {
   void follow(const ClusterState& state, PartitionId partition, const CopiesRecord* record,
               const std::map<PartitionId, Order>& given);
   void judge(std::span<const HookRun> runs, MonotonicTime now);
+  void judgeCallbacks(std::span<const HookRun> runs, MonotonicTime now);
+  void conclude(PartitionId partition, std::optional<std::string> error, MonotonicTime now);
   void addFailures(const ClusterState& state, std::span<const HookRun> runs, MonotonicTime now,
                    ReportCopies& report);
   LogIndex verify(const ClusterState& state, std::span<const HookRun> runs, MonotonicTime now);
@@ -50,8 +48,9 @@ class CopyLedger {
   const NodeRun self_;
   PersistentMap<CopiesRecord> records_;
   std::map<PartitionId, Order> orders_;
-  // Each order is in one of the next four.
+  // Each order is in one of the next five.
   std::map<EventSeq, PartitionId> waiting_, failed_;
+  std::set<PartitionId> merging_;  // The hooks have returned from these, and the callbacks have yet to.
   std::set<PartitionId> copied_, missed_;
   std::optional<MonotonicTime> retryAt_;
   Duration backoff_ = kMinCopyBackoff;

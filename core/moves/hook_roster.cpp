@@ -12,6 +12,22 @@ bool hasRecord(const NodeRecord& node, const std::string& hook) {
   return std::ranges::count(node.dataHooks, hook, &HookRecord::name) > 0;
 }
 
+// With `handoff = acknowledged`, a sink or an embedded hook sends its own reports, which may come long after it
+// has returned. A program's progress is such a report.
+bool sendsOwnReports(const ClusterState& state, const NodeRecord& node, std::span<const HookRun> runs) {
+  const auto isProgram = [](const std::string& hook) { return programOfHook(hook).has_value(); };
+  return state.rebalancePolicy->handoff == HandoffMode::Acknowledged &&
+         std::ranges::none_of(runs, isProgram, &HookRun::hook) &&
+         std::ranges::none_of(node.dataHooks, isProgram, &HookRecord::name);
+}
+
+// A hook that is down keeps what its record says.
+bool hasCallbacks(const NodeRecord& node, std::span<const HookRun> runs, const std::string& hook) {
+  const auto record = std::ranges::find(node.dataHooks, hook, &HookRecord::name);
+  if (std::ranges::count(runs, hook, &HookRun::hook) == 0) return record->hasCallbacks;
+  return std::ranges::any_of(runs, [&](const HookRun& run) { return run.hook == hook && run.results; });
+}
+
 }  // namespace
 
 // A sink's run is that of its node. If the application announces its own starts, the node's restart is none.
@@ -26,7 +42,7 @@ HookRoster::Hooks HookRoster::aliveHooks(const ClusterState& state, const NodeRe
     const bool isSink = !programOfHook(run.hook) && run.hook != kCallbacks;
     const bool survivesNode = isSink && announcesStarts(state, node) && hasRecord(node, run.hook);
     const bool isRecorded = recorded_.contains(number);
-    known.isAdopted = !isRecorded && (known.isAdopted || survivesNode || !recordsHooks(state));
+    known.isAdopted = !isRecorded && (known.isAdopted || survivesNode || isExempt_) && run.results == nullptr;
     known.admittedAt = !isRecorded ? LogIndex() : known.admittedAt ? known.admittedAt : node.hooksVersion;
     if (isRecorded) seen_.insert(number);
     alive_.emplace(number, known);
@@ -84,15 +100,18 @@ void HookRoster::update(const ClusterState& state, std::span<const HookRun> runs
     recorded_.insert(hook.runs.begin(), hook.runs.end());
   }
   std::erase_if(seen_, [this](std::uint64_t run) { return !recorded_.contains(run); });
+  isExempt_ = !recordsHooks(state) || sendsOwnReports(state, node, runs);
   Hooks wanted = aliveHooks(state, node, runs, now);
   isCurrent_ = std::ranges::equal(recorded_, alive_, {}, {}, [](const auto& run) { return run.first; });
   addAbsentHooks(state, node, now - *startedAt_ < lease, wanted);
   holdBackNewPrograms(node, runs, wanted);
+  if (isExempt_) wanted.clear();
   due_.reset();
   // A command whose outcome is unknown is made void by applying another one.
   if (!recordsHooks(state) || (wanted == recorded && withdrawn_.empty())) return;
   due_ = SetDataHooks{self_.member, self_.boot, version_, {}};
-  for (const auto& [name, numbers] : wanted) due_->hooks.push_back({name, {numbers.begin(), numbers.end()}});
+  for (const auto& [name, numbers] : wanted)
+    due_->hooks.push_back({name, {numbers.begin(), numbers.end()}, false, hasCallbacks(node, runs, name)});
   for (const auto& [number, known] : alive_)
     if (known.isAdopted) due_->adopted.push_back(number);
 }

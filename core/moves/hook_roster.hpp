@@ -27,6 +27,8 @@ class HookRoster {
 
   // Returns the command that is due. It assumes that the command may be applied from now on.
   std::optional<SetDataHooks> takeCommand();
+  // Returns whether the node's hooks are left out of the state, and so need no admission.
+  bool isExempt() const { return isExempt_; }
   // Returns whether the state has exactly the runs that are alive.
   bool isCurrent() const { return isCurrent_; }
   // Returns the index from which on the state shows the run as alive. There is none if it does not, or if a
@@ -55,7 +57,7 @@ class HookRoster {
   std::set<std::uint64_t> withdrawn_, recorded_;
   LogIndex version_;
   std::optional<SetDataHooks> due_;
-  bool isCurrent_ = false;
+  bool isCurrent_ = false, isExempt_ = false;
 };
 
 }  // namespace clusterkit

@@ -56,21 +56,31 @@ std::vector<SinkProgress> Programs::progress() {
 }
 
 std::vector<HookRun> Programs::hookRuns() {
-  expire();
+  table_.follow(base_.coordinator.current(), expire());
   return table_.runs();
 }
 
+ProgramGrant Programs::take(const ProgramReport& report) {
+  if (std::string refusal = report.calls ? agent_.whyNoCallbacks() : ""; !refusal.empty())
+    return {.refusal = std::move(refusal)};
+  const MonotonicTime now = expire();
+  const ProgramTable::Admission admission = table_.report(report, now);
+  if (admission == ProgramTable::Admission::TooMany) return {.isAccepted = false};
+  if (admission == ProgramTable::Admission::Connected) {
+    base_.log.info("program_connected", {{"program", report.program}});
+    save();
+  }
+  ProgramGrant grant = agent_.grantFor(hookNameOfProgram(report.program), report.run);
+  if (!report.calls) return grant;
+  grant.isRequired = true;
+  if (grant.isAdmitted)
+    grant.calls = table_.exchangeCalls(base_.coordinator.current(), base_.coordinator.self(), report, now);
+  return grant;
+}
+
 void Programs::reportProgram(ProgramReport report, facade::Callback<ProgramGrant> done) {
-  base_.loop.post(lifetime_.guard([this, report = std::move(report), done = std::move(done)] {
-    const ProgramTable::Admission admission = table_.report(report, expire());
-    if (admission == ProgramTable::Admission::Connected) {
-      base_.log.info("program_connected", {{"program", report.program}});
-      save();
-    }
-    done(admission == ProgramTable::Admission::TooMany
-             ? ProgramGrant{.isAccepted = false}
-             : agent_.grantFor(hookNameOfProgram(report.program), report.run));
-  }));
+  base_.loop.post(
+      lifetime_.guard([this, report = std::move(report), done = std::move(done)] { done(take(report)); }));
 }
 
 void Programs::endProgram(std::string name, std::string run, facade::Callback<bool> done) {

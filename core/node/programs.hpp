@@ -35,6 +35,7 @@ class Programs final : public facade::ProgramApi {
   void listPrograms(facade::Callback<std::vector<ProgramStatus>> done) override;
 
  private:
+  ProgramGrant take(const ProgramReport& report);
   MonotonicTime expire();
   void save();
 

@@ -7,6 +7,7 @@
 #include "base/exit_code.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
+#include "cluster/model/copy_waits.hpp"
 #include "datadir/disk_space.hpp"
 #include "datadir/rejoin_mark.hpp"
 #include "facade/cluster_health.hpp"
@@ -99,6 +100,10 @@ void RunningNode::assemble() {
   assembleHooks();
 }
 
+std::string RunningNode::embeddedHook() const {
+  return extras_.shardedService.empty() ? kCallbacks : hookNameOfProgram(extras_.shardedService);
+}
+
 void RunningNode::assembleHooks() {
   const Identity& identity = startup_.identity();
   const LeaseClock& lease = member_->status().lease();
@@ -107,10 +112,14 @@ void RunningNode::assembleHooks() {
     std::ranges::move(programs_->hookRuns(), std::back_inserter(all));
     return all;
   };
-  copyAgent_ = std::make_unique<CopyAgent>(CopyAgent::Parts{
-      base_.loop, base_.log, base_.coordinator, {identity.member, identity.boot}, runs, [&lease] {
-        return programLeaseFor(lease.duration());
-      }});
+  copyAgent_ =
+      std::make_unique<CopyAgent>(CopyAgent::Parts{base_.loop,
+                                                   base_.log,
+                                                   base_.coordinator,
+                                                   {identity.member, identity.boot},
+                                                   runs,
+                                                   [&lease] { return programLeaseFor(lease.duration()); },
+                                                   embeddedHook()});
   programs_ = std::make_unique<Programs>(base_, startup_.stack().store(), *copyAgent_, lease);
   try {
     sinks_.start({identity.member, identity.boot}, reloadTurns_, extras_.source.readSink,

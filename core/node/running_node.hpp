@@ -37,6 +37,7 @@ struct ConfigurationSource {
 struct NodeExtras {
   Hooks hooks = {};
   std::vector<DataHook> dataHooks = {};
+  std::string shardedService = {};  // The embedding program has callbacks, and reports under this name.
   ConfigurationSource source = {};  // empty: it is in no file
   std::function<std::uint64_t()> droppedLogLines = [] { return std::uint64_t{0}; };  // [any]
 };
@@ -52,8 +53,9 @@ class RunningNode {
   RunningNode(const RunningNode&) = delete;
   RunningNode& operator=(const RunningNode&) = delete;
 
-  void addDataHook(DataHook hook) { extras_.dataHooks.push_back(std::move(hook)); }  // before start()
-  void awaitHooks(const void* node) { sinks_.awaitHooks(node); }                     // after stop()
+  void addDataHook(DataHook hook) { extras_.dataHooks.push_back(std::move(hook)); }       // before start()
+  void setShardedService(std::string name) { extras_.shardedService = std::move(name); }  // before start()
+  void awaitHooks(const void* node) { sinks_.awaitHooks(node); }                          // after stop()
   // Returns when the HTTP API answers. A node that has to join does so in the background. Throws NodeFailure.
   void start();
   // Instead of start(): as far into one as nobody else notices, which is the store, the identity, and the transport and
@@ -78,6 +80,7 @@ class RunningNode {
   Coordinator& coordinator() { return base_.coordinator; }
   // After start():
   const facade::Cluster& cluster() const { return member_->cluster(); }
+  facade::ProgramApi& programs() { return *programs_; }
   const http::HttpStats& httpStats() const { return frontends_.httpStats(); }
   // From now on this one is told on the loop, too, first of the present state. [any]
   void addObserver(std::shared_ptr<ClusterObserver> observer);
@@ -86,6 +89,7 @@ class RunningNode {
   void open(std::function<void()> then);
   void assemble();
   void assembleHooks();
+  std::string embeddedHook() const;
   void announceStart(const char* manner);
   void announceWhenReady(Duration pause);
   Reload::Prepared prepareReload();

@@ -32,8 +32,9 @@ bool getsReplicasSoon(const ClusterState& state, std::size_t nodes) {
 
 // An embedding program stops with its node. So does the application behind a sink, unless a followed service
 // tells otherwise. Writers must not wait for either until the node is marked down.
-std::set<std::string> hooksThatStopToo(const ClusterState& state, const std::vector<HookRun>& sinks) {
-  std::set<std::string> hooks = {kCallbacks};
+std::set<std::string> hooksThatStopToo(const ClusterState& state, const std::vector<HookRun>& sinks,
+                                       const std::string& embeddedHook) {
+  std::set<std::string> hooks = {kCallbacks, embeddedHook};
   if (state.tracksCopies && followed(state).empty())
     for (const HookRun& run : sinks) hooks.insert(run.hook);
   return hooks;
@@ -102,7 +103,8 @@ void RunningNode::stopOnLoop(std::promise<void>& stopped) {
   const auto stopAsMember = [this, next] {
     // The announcement follows this in the log, and is awaited.
     if (copyAgent_)
-      copyAgent_->signOffWithNode(hooksThatStopToo(base_.coordinator.current(), sinks_.hookRuns()));
+      copyAgent_->signOffWithNode(
+          hooksThatStopToo(base_.coordinator.current(), sinks_.hookRuns(), embeddedHook()));
     departure_->announceStop(next);
   };
   if (!settings_.node.leaveOnStop) return stopAsMember();

@@ -31,8 +31,8 @@ std::optional<Duration> Node::Parts::timeUntilStale() {
 
 Node::Parts::Permits Node::Parts::permits() {
   if (!started || hasFailed) return {};  // The cluster gives the partitions of a failed node to others.
-  if (maxAge > Duration() && timeUntilStale().value_or(Duration()) <= Duration()) return {};
-  if (hasDataHook && !node.mayCallbacksServe()) return {};
+  if (isStale()) return {};
+  if ((hasDataHook || !shard.service.empty()) && !node.mayCallbacksServe()) return {};
   const bool hasLease = allowsStalePrimary || (process.isThis() && node.cluster().local.holdsLease());
   return {.asReplica = true, .asPrimary = hasLease || !fencesPrimaries(*node.coordinator().state())};
 }
@@ -115,7 +115,7 @@ bool Node::isReplica(const Partition& partition) const {
 
 bool Node::isStale() const {
   const auto entered = enterNode(this);
-  return parts_->maxAge > Duration() && parts_->timeUntilStale().value_or(Duration()) <= Duration();
+  return parts_->isStale();
 }
 
 ClusterSummary Node::cluster() const {

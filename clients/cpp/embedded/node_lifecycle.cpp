@@ -113,6 +113,7 @@ Node::Parts::Parts(const NodeOptions& options)
            [this](int exitCode, const std::string& reason) { fail(exitCode, reason); },
            {.hooks = options.hooks,
             .dataHooks = {},
+            .shardedService = {},
             .source = {},
             .droppedLogLines = [this] { return log.lost(); }}),
       notifier([this] { return timeUntilStale().value_or(startedAt + maxAge - bootNow()); },
@@ -184,6 +185,9 @@ void Node::Parts::stopNode() {
   node.stop();
   lock.lock();
   closeOnFork.reset();
+  ShardCalls* const calls = shardCalls.get();
+  lock.unlock();
+  if (calls != nullptr) calls->cancel();
 }
 
 Node::Node(const NodeOptions& options)
@@ -199,6 +203,7 @@ Node::~Node() {
   if (thread.get_id() == std::this_thread::get_id()) thread.detach();
   if (thread.joinable()) thread.join();
   if (parts_->failureStop.valid()) parts_->failureStop.wait();
+  parts_->shardCalls.reset();
   parts_->node.awaitHooks(this);
 }
 
@@ -228,8 +233,11 @@ void Node::start() {
   if (parts_->maxAge > Duration()) parts_->notifier.start();
   auto ports = listeningPorts(parts_->settings, parts_->node.cluster().local.node().transportAddress);
   const std::lock_guard lock(parts_->mutex);
-  if (parts_->phase == Parts::Phase::Running)
+  if (parts_->phase == Parts::Phase::Running) {
     parts_->closeOnFork.emplace(std::move(ports), parts_->settings.node.dataDir);
+    if (!parts_->shard.service.empty())
+      parts_->shardCalls = std::make_unique<ShardCalls>(parts_->shard, parts_->node);
+  }
   parts_->failureThread = threadWithoutSignals([parts = parts_.get()] { parts->handleFailure(); });
 }
 

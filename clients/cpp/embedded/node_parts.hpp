@@ -12,6 +12,7 @@
 #include "clients/cpp/client/stale_notifier.hpp"
 #include "clients/cpp/embedded/close_on_fork.hpp"
 #include "clients/cpp/embedded/program_log.hpp"
+#include "clients/cpp/embedded/shard_calls.hpp"
 #include "clients/cpp/embedded/stop_hook.hpp"
 #include "events/callback_sink.hpp"
 #include "node/frontends/port_reservation.hpp"
@@ -59,6 +60,7 @@ struct Node::Parts {
   void stopNode();
   // Returns the time until the map exceeds maxAge, or nullopt before its first confirmation.
   std::optional<Duration> timeUntilStale();
+  bool isStale() { return maxAge > Duration() && timeUntilStale().value_or(Duration()) <= Duration(); }
   // Permits says in which roles the node may act. It applies to the states that are read after it.
   struct Permits {
     bool asReplica = false, asPrimary = false;
@@ -66,6 +68,8 @@ struct Node::Parts {
   Permits permits();
   // Returns whether `hasRole` holds for `partition` in the present map.
   bool stillHas(const Partition& partition, bool (*hasRole)(const Partition&, const std::string& nodeId));
+  // Returns the present route of the key, or else of the partition of an `earlier` route. Throws NodeError.
+  KeyRoute routeOf(std::string_view key, const KeyRoute* earlier);
   void enter(Phase next) {
     const std::lock_guard lock(mutex);
     phase = next;
@@ -94,6 +98,8 @@ struct Node::Parts {
   std::optional<CloseOnFork> closeOnFork;
   std::weak_ptr<StopHook> storeStop;  // This belongs to the node's newest ShardedStore.
   RunningNode node;
+  ShardOptions shard;                      // It does not change after the start.
+  std::unique_ptr<ShardCalls> shardCalls;  // The mutex guards the pointer.
   // `startedAt` is on CLOCK_BOOTTIME, and is written once, before `started` is set.
   MonotonicTime startedAt;
   std::atomic<bool> started = false;

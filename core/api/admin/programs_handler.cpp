@@ -1,7 +1,5 @@
 // PUT and DELETE /v1/programs/{name}: a program tells this node how far its own hooks have come.
 // GET /v1/sinks lists these programs. POST /v1/programs/{name}/retire forgets one that is no longer used.
-#include <algorithm>
-
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/request_fields.hpp"
@@ -13,17 +11,11 @@
 namespace clusterkit::http {
 namespace {
 
-constexpr std::size_t kMaxProgramName = 64;
 // A report may name every partition as failed.
 constexpr std::size_t kMaxProgramReport = std::size_t{kMaxPartitionCount} * 20 + 32768;
 
-// The name appears in messages and in a list of lines, so its characters are restricted.
 std::string requireName(const std::string& what, std::string name) {
-  const auto isAllowed = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
-           c == '_' || c == '-';
-  };
-  if (name.size() > kMaxProgramName || !std::ranges::all_of(name, isAllowed))
+  if (!isProgramName(name))
     refuseRequest(what + " '" + name.substr(0, 2 * kMaxProgramName) + "': expected up to " +
                   std::to_string(kMaxProgramName) + " letters, digits, '.', '_' or '-'");
   return name;
@@ -47,14 +39,46 @@ FailedPartitions parseFailures(const JsonBody& body) {
   return failed;
 }
 
+std::optional<CallsReport> parseCalls(const JsonBody& body) {
+  const auto given = body.object("calls");
+  if (!given) return std::nullopt;
+  given->allowOnly({"map_index", "running", "finished"});
+  CallsReport calls{LogIndex(given->requiredNumber("map_index")), given->texts("running")};
+  for (const JsonBody& one : given->objects("finished")) {
+    one.allowOnly({"id", "error"});
+    calls.finished.push_back({one.requiredText("id"), one.text("error")});
+    if (auto& error = calls.finished.back().error) error = std::string(cutUtf8(*error, kMaxCopyErrorBytes));
+  }
+  return calls;
+}
+
+void writeCalls(JsonText& json, const std::vector<ProgramCall>& calls) {
+  json.key("calls").beginArray();
+  for (const ProgramCall& call : calls) {
+    const bool isMerge = call.kind == ProgramCall::Kind::Merge;
+    json.beginObject().field("id", call.id).field("callback", isMerge ? "merge" : "drop");
+    json.field("partition", call.partition);
+    if (isMerge) json.field("source", call.source);
+    json.endObject();
+  }
+  json.endArray();
+}
+
 Response emptyObject() { return jsonResponse("{}"); }
 
-Response grantResponse(const ProgramGrant& grant) {
+Response grantResponse(const ProgramGrant& grant, bool hasCallbacks) {
+  if (!grant.refusal.empty()) throw RequestError(ErrorCode::conflict, grant.refusal, Applied::no);
+  if (!grant.isAccepted)
+    throw RequestError(
+        ErrorCode::quotaExceeded,
+        std::to_string(kMaxPrograms) + " processes already report to this node, which is the limit",
+        Applied::no);
   if (!grant.isRequired) return emptyObject();
   JsonText json;
   json.beginObject().flag("admitted", grant.isAdmitted);
   if (grant.isAdmitted) json.field("index", grant.index.value);
   if (grant.lease > Duration()) json.field("lease_ms", grant.lease / std::chrono::milliseconds(1));
+  if (hasCallbacks) writeCalls(json, grant.calls);
   return jsonResponse(json.endObject().take());
 }
 
@@ -72,21 +96,22 @@ void retireProgram(const Cluster& api, Call& call) {
 void reportProgram(ProgramApi& programs, Call& call) {
   const Query query(call.request.query, {"run"});
   const JsonBody body(call.request.body);
-  body.allowOnly({"handled", "pending_calls", "failed_partitions", "failed_count", "errors", "missed"});
-  ProgramReport report{requireName("program", call.path[0]),
-                       requireName("run", query.text("run").value_or("")),
-                       EventSeq(body.requiredNumber("handled")),
-                       parseCount(body, "pending_calls").value_or(0),
-                       parseFailures(body),
-                       EventSeq(parseCount(body, "missed").value_or(0))};
-  programs.reportProgram(
-      std::move(report), answerTo<ProgramGrant>(call.responder, [](const ProgramGrant& grant) {
-        if (grant.isAccepted) return grantResponse(grant);
-        throw RequestError(
-            ErrorCode::quotaExceeded,
-            std::to_string(kMaxPrograms) + " processes already report to this node, which is the limit",
-            Applied::no);
-      }));
+  body.allowOnly(
+      {"handled", "pending_calls", "failed_partitions", "failed_count", "errors", "missed", "calls"});
+  std::optional<CallsReport> calls = parseCalls(body);
+  const bool hasCallbacks = calls.has_value();
+  ProgramReport report{
+      requireName("program", call.path[0]),
+      requireName("run", query.text("run").value_or("")),
+      hasCallbacks && !parseCount(body, "handled") ? kAllEvents : EventSeq(body.requiredNumber("handled")),
+      parseCount(body, "pending_calls").value_or(0),
+      parseFailures(body),
+      EventSeq(parseCount(body, "missed").value_or(0)),
+      std::move(calls)};
+  programs.reportProgram(std::move(report),
+                         answerTo<ProgramGrant>(call.responder, [hasCallbacks](const ProgramGrant& grant) {
+                           return grantResponse(grant, hasCallbacks);
+                         }));
 }
 
 void endProgram(ProgramApi& programs, Call& call) {

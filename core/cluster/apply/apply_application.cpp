@@ -151,6 +151,30 @@ void startApplication(ApplyStep& step, const AnnounceStart& start, StoredData da
     applicationCatchesUp(step, member);  // A service with a check does so only when that passes.
 }
 
+// The map and the events show a node's services from its record, which has only the declared ones by itself.
+void recordRegisteredAddress(ApplyStep& step, const NodeRecord& known) {
+  const std::string_view name = followed(step.state);
+  const bool isDeclared = std::ranges::count(known.spec.services, name, &ServiceSpec::service) > 0;
+  std::string address = name.empty() || isDeclared ? "" : applicationAddress(step.state, known.spec.member);
+  const std::string_view service = address.empty() ? "" : name;
+  if (known.registeredService == service && known.registeredAddress == address) return;
+  const auto node = std::make_shared<NodeRecord>(known);
+  node->registeredService = service;
+  node->registeredAddress = std::move(address);
+  putNode(step, node);
+}
+
+void recordRegisteredAddresses(ApplyStep& step) {
+  if (step.state.level < kDataHookLevel) return;
+  const auto nodes = step.state.nodes;
+  if (step.nodesChanged) {
+    for (const auto& entry : nodes) recordRegisteredAddress(step, *entry.value);
+    return;
+  }
+  for (const auto& [id, oldAddress] : step.changedApplications)
+    if (const auto* node = nodes.find(id)) recordRegisteredAddress(step, **node);
+}
+
 void updateChangedApplications(ApplyStep& step) {
   for (const auto& [id, oldAddress] : std::exchange(step.changedApplications, {})) {
     const NodeRecord* node = step.state.findNode(id);
@@ -193,6 +217,7 @@ void noteServiceChange(ApplyStep& step, const ServiceRecord& service) {
 
 void followApplications(ApplyStep& step) {
   if (step.changedApplications.empty() && !step.nodesChanged) return;
+  recordRegisteredAddresses(step);
   for (const auto& [id, oldAddress] : step.changedApplications) reviewAddress(step, id, oldAddress);
   updateChangedApplications(step);
   reviewSharedAddresses(step);

@@ -287,6 +287,7 @@ void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves) {
 // authoritative, and the others copy it.
 void changeHandoffMode(ApplyStep& step, HandoffMode after) {
   ClusterState& state = step.state;
+  if (state.tracksCopies) return;       // Its programs move their data in the same way as before.
   step.spend(state.copies.size() / 4);  // The old records must be freed off the loop.
   state.copies = PersistentMap<CopiesRecord>(step.seed());
   state.gatherings = PersistentMap<GatheringRecord>(step.seed());

@@ -29,11 +29,11 @@ void setPolicy(ApplyStep& step, RebalancePolicy policy) {
   const HandoffMode before = presentHandoff(step.state);
   policy.version = step.index.value;
   const bool followsAnother = followed(step.state) != policy.follow;
-  if (policy.handoff != before) forgetDataHooks(step);
+  if (policy.handoff != before) forgetDataHooks(step, policy.handoff);
   step.state.rebalancePolicy = policy;
   if (policy.handoff != before) changeHandoffMode(step, policy.handoff);
   if (followsAnother) {
-    step.nodesChanged |= step.state.tracksCopies;
+    step.nodesChanged |= step.state.level >= kDataHookLevel;
     followAnotherService(step);
     mergeFollowedServers(step);
   }

@@ -15,8 +15,9 @@ namespace clusterkit {
 // Begins or ends the tracking, updates the OwnerCondition of every node, and lets their partitions follow.
 // It completes a rebalance of which nothing is left. Pointers to nodes become invalid.
 void followDataHooks(ApplyStep& step);
-// Ends the tracking, and forgets all data hooks. Call it before the cluster leaves `handoff = immediate`.
-void forgetDataHooks(ApplyStep& step);
+// Call it before the cluster changes to the handoff mode. It ends the tracking and forgets all data hooks,
+// unless there are programs and the mode is one in which they are tracked.
+void forgetDataHooks(ApplyStep& step, HandoffMode mode);
 
 void trackStart(ApplyStep& step, MemberId member, TrackedCopies::Start start);
 // Takes the steps that have waited because the member had announced its stop.

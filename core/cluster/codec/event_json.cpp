@@ -181,7 +181,7 @@ void writeNode(JsonText& out, const NodeRecord& node, std::string_view role) {
   out.beginObject();
   out.field("id", spec.id).field("ip", spec.httpAddress).field("name", spec.name);
   out.field("status", toString(node.status));
-  if (!spec.services.empty()) {
+  if (!spec.services.empty() || !node.registeredService.empty()) {
     out.key("services").beginObject();
     for (const auto& [service, address] : addressOf(node).services) out.field(service, address);
     out.endObject();
@@ -191,6 +191,7 @@ void writeNode(JsonText& out, const NodeRecord& node, std::string_view role) {
   if (node.nonVoter) out.flag("voter", false);
   out.field("incarnation", node.incarnation).field("last_seen_at", rfc3339(node.lastSeenAt));
   if (node.application != ApplicationStatus::None) out.field("application", toString(node.application));
+  if (lacksDataHook(node)) out.flag("no_data_hook", true);
   if (!node.announcedService.empty()) out.field("announced_service", node.announcedService);
   if (node.serverData == ServerData::Unknown) out.flag("unknown_data", true);
   for (const StartMarker& marker : node.startMarkers)

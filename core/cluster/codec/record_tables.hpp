@@ -43,7 +43,8 @@ auto tableOf(Type<NodeRecord>) -> Table<
     Since<6, Varint<17, &NodeRecord::unverified>>, Since<6, Data<18, &NodeRecord::sharesServerWith>>,
     Since<7, Varint<19, &NodeRecord::nonVoter>>, Since<7, Message<20, &NodeRecord::startMarkers>>,
     Since<8, Message<21, &NodeRecord::dataHooks>>, Since<8, Varint<22, &NodeRecord::hooksVersion>>,
-    Since<8, Word<23, &NodeRecord::condition>>, Since<8, Varint<24, &NodeRecord::fruitlessStarts>>>;
+    Since<8, Word<23, &NodeRecord::condition>>, Since<8, Varint<24, &NodeRecord::fruitlessStarts>>,
+    Since<8, Data<25, &NodeRecord::registeredService>>, Since<8, Data<26, &NodeRecord::registeredAddress>>>;
 
 auto tableOf(Type<DepartedNode>)
     -> Table<Data<1, &DepartedNode::id>, Fixed64<2, &DepartedNode::member>,

@@ -104,7 +104,7 @@ std::uint64_t headerHash(const ClusterState& state) {
   if (state.level >= kMapHashLevel) chain.add(state.partitions->hash());
   if (const ConsulIndex& index = state.consulIndex; state.level >= kConsulIndexLevel && index.changedAt)
     chain.add(index.changedAt, index.forgottenAt, index.deletedAt.hash());
-  if (state.level >= kDataHookLevel && state.tracksCopies) chain.add(state.tracksCopies);
+  if (state.level >= kDataHookLevel && state.tracksCopies) chain.add(state.trackedSince);
   return chain.value();
 }
 

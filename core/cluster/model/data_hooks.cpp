@@ -19,7 +19,9 @@ bool involves(const ClusterState& state, const CopiesRecord& record, MemberId me
 
 }  // namespace
 
-bool recordsHooks(const ClusterState& state) { return state.level >= kDataHookLevel && movesAtOnce(state); }
+bool recordsHooks(const ClusterState& state) {
+  return state.level >= kDataHookLevel && state.rebalancePolicy && !isSafe(state);
+}
 
 bool takesFurtherMoves(const ClusterState& state) {
   return state.tracksCopies && state.rebalance && state.rebalance->phase == RebalancePhase::Running &&
@@ -34,7 +36,8 @@ bool ownerWorks(const ClusterState& state, MemberId member) {
 
 bool lacksApplication(const ClusterState& state, const NodeRecord& node) {
   if (state.tracksCopies && node.dataHooks.empty()) return true;
-  if (!recordsHooks(state) || followed(state).empty() || node.application != ApplicationStatus::None)
+  if (!recordsHooks(state) || !movesAtOnce(state) || followed(state).empty() ||
+      node.application != ApplicationStatus::None)
     return false;
   for (const auto& entry : state.nodes)
     if (entry.value->application != ApplicationStatus::None && entry.value->status != NodeStatus::Left)
@@ -73,6 +76,21 @@ Owners unlistedOwners(const ClusterState& state, PartitionId partition) {
     for (const MemberId owner : move->target)
       if (!isAmong(owners, owner) && !state.partitions->owns(owner, partition)) owners.push_back(owner);
   return owners;
+}
+
+bool needsData(const ClusterState& state, MemberId member, PartitionId partition) {
+  return state.partitions->owns(member, partition) || isAmong(unlistedOwners(state, partition), member);
+}
+
+LogIndex orderTo(const CopiesRecord& record, MemberId member) {
+  for (const auto* orders : {&record.copying, &record.filling})
+    if (const auto own = std::ranges::find(*orders, member, &FillingOwner::member); own != orders->end())
+      return own->order;
+  return {};
+}
+
+bool lacksDataHook(const NodeRecord& node) {
+  return node.condition != OwnerCondition::Untracked && node.dataHooks.empty();
 }
 
 std::vector<PartitionId> partitionsInvolving(const ClusterState& state, MemberId member) {

@@ -1,9 +1,9 @@
-// The data hooks of the nodes, and the commands by which their copies advance with `handoff = immediate`.
+// The data hooks of the nodes, and the commands by which their copies advance unless `handoff = safe`.
 //
 // A data hook is a receiver of partition_change that moves the application's data: the hook of an embedded
 // node, a program that reports its progress, or a sink that names the event. The cluster tracks copies
-// (StateHeader::tracksCopies) from when most owners have a data hook until none has. tracked_copies.hpp has
-// the rules that apply then, and core/moves/README.md has the whole protocol.
+// (StateHeader::tracksCopies) from when most owners have a data hook, or one has callbacks, until none has.
+// tracked_copies.hpp has the rules that apply then, and core/moves/README.md has the whole protocol.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +20,7 @@ namespace clusterkit {
 
 struct ApplyStep;
 struct ClusterState;
+struct CopiesRecord;
 struct Outcome;
 
 inline constexpr FeatureLevel kDataHookLevel = 8;
@@ -87,7 +88,7 @@ Outcome applyBody(ApplyStep& step, const SettleCopies& command);
 
 // --- Queries of the state ---
 
-// Returns whether nodes should record their data hooks, which is so with `handoff = immediate`.
+// Returns whether nodes should record their data hooks, which is so unless `handoff = safe`.
 bool recordsHooks(const ClusterState& state);
 // Returns whether a plan may be added to the running rebalance. Tracked copies can take any time, and must
 // not hold up a repair or the next join.
@@ -107,14 +108,20 @@ Owners assignedOwners(const ClusterState& state, PartitionId partition);
 Owners unlistedOwners(const ClusterState& state, PartitionId partition);
 // Returns those of the unlistedOwners() that have owned the partition before a running move.
 Owners returningOwners(const ClusterState& state, PartitionId partition);
+// Returns whether the member is a listed or an unlisted owner of the partition.
+bool needsData(const ClusterState& state, MemberId member, PartitionId partition);
+// Returns the entry that has given the member its present order for the partition, or 0.
+LogIndex orderTo(const CopiesRecord& record, MemberId member);
+// Returns whether writers skip the node, because the cluster tracks copies and the node has no data hook.
+bool lacksDataHook(const NodeRecord& node);
 // Returns the partitions that the member owns or is about to, listed or not, and those whose primary has yet
 // to merge its data. They are in ascending order.
 std::vector<PartitionId> partitionsInvolving(const ClusterState& state, MemberId member);
 bool isInvolved(const ClusterState& state, MemberId member);
 
 namespace fields {
-auto tableOf(Type<HookRecord>)
-    -> Table<Data<1, &HookRecord::name>, Fixed64s<2, &HookRecord::runs>, Varint<3, &HookRecord::counts>>;
+auto tableOf(Type<HookRecord>) -> Table<Data<1, &HookRecord::name>, Fixed64s<2, &HookRecord::runs>,
+                                        Varint<3, &HookRecord::counts>, Varint<4, &HookRecord::hasCallbacks>>;
 auto tableOf(Type<SetDataHooks>) -> Table<Fixed64<1, &SetDataHooks::member>, Fixed64<2, &SetDataHooks::boot>,
                                           Varint<3, &SetDataHooks::after>, Message<4, &SetDataHooks::hooks>,
                                           Fixed64s<5, &SetDataHooks::adopted>>;

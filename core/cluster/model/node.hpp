@@ -127,6 +127,7 @@ struct HookRecord {
   // It is false for a tool beside the application, whose starts and stops say nothing about the node's data.
   // Only apply sets it.
   bool counts = false;
+  bool hasCallbacks = false;  // It is a program with merge and drop callbacks, and so never a tool.
 
   friend bool operator==(const HookRecord&, const HookRecord&) = default;
 };
@@ -177,6 +178,8 @@ struct NodeRecord {
   LogIndex hooksVersion = {};              // This entry has last set `dataHooks`.
   OwnerCondition condition = OwnerCondition::Untracked;
   std::uint32_t fruitlessStarts = 0;  // Its hooks have started this often since it last had all its copies.
+  // This is the followed service with its address, if that was registered at run time.
+  std::string registeredService = {}, registeredAddress = {};
 
   friend bool operator==(const NodeRecord&, const NodeRecord&) = default;
 };

@@ -74,7 +74,20 @@ NodeAddress addressOf(const NodeRecord& node) {
   NodeAddress address{node.spec.id, node.spec.httpAddress, {}};
   for (const ServiceSpec& service : node.spec.services)
     address.services.emplace(service.service, withPort(hostOf(service, node.spec), service.port));
+  if (!node.registeredService.empty())
+    address.services.emplace(node.registeredService, node.registeredAddress);
   return address;
+}
+
+std::string serviceAddressOf(const NodeRecord& node, std::string_view service) {
+  const auto declared = std::ranges::find(node.spec.services, service, &ServiceSpec::service);
+  if (declared != node.spec.services.end()) return withPort(hostOf(*declared, node.spec), declared->port);
+  return node.registeredService == service ? node.registeredAddress : std::string();
+}
+
+std::string missingAddress(std::string_view node, const std::string& service) {
+  return std::string(node) + " has no address for the service " + service + ": add [service." + service +
+         "] to its configuration, or register the service and set rebalance.follow = " + service;
 }
 
 std::map<std::string, ServiceInstance> instancesOf(const NodeRecord* node) {

@@ -14,8 +14,13 @@ namespace clusterkit {
 
 // --- Nodes
 
-// Where the node is reached, and each service of its configuration: of several instances the first.
+// Returns the addresses of the node, of each service in its configuration, and of the followed service. Of
+// several instances, the first one counts.
 NodeAddress addressOf(const NodeRecord& node);
+// Returns one of those services' addresses, or an empty string.
+std::string serviceAddressOf(const NodeRecord& node, std::string_view service);
+// Returns the message for an empty result, with its remedy.
+std::string missingAddress(std::string_view node, const std::string& service);
 // The services of its configuration by serviceKey(), as events tell of them; empty for null.
 std::map<std::string, ServiceInstance> instancesOf(const NodeRecord* node);
 // What the state of its node means for every service there: critical while it is down, else the worst of the node's

@@ -111,10 +111,12 @@ struct StateHeader {
       rebalancePolicy;        // none below feature level 1, and until the leader has set it
   bool accessClosed = false;  // who shows no token may do nothing
   // Since feature level 2:
-  Duration longestLease{};    // the highest sum of ttl and lock delay that a session has had
-  Duration lockWait{};        // after a restore: each leader gives no lock for so long; 0: it does
-  WallTime restoredAt{};      // of the last restore or recovery
-  bool tracksCopies = false;  // Since feature level 8; see data_hooks.hpp.
+  Duration longestLease{};  // the highest sum of ttl and lock delay that a session has had
+  Duration lockWait{};      // after a restore: each leader gives no lock for so long; 0: it does
+  WallTime restoredAt{};    // of the last restore or recovery
+  // Since feature level 8; see data_hooks.hpp:
+  bool tracksCopies = false;
+  LogIndex trackedSince;  // This entry has set `tracksCopies`. It is 0 while that is false.
 };
 
 struct ClusterState : StateHeader, GroupState {
@@ -212,9 +214,11 @@ inline bool isSafe(const ClusterState& state) {
   return state.rebalancePolicy && state.rebalancePolicy->handoff == HandoffMode::Safe;
 }
 
-// Since feature level 1 a cluster says that it has handoff = immediate.
+// Returns whether the rules of handoff = immediate apply, which a cluster says since feature level 1. While it
+// tracks copies, they also replace those of `acknowledged`.
 inline bool movesAtOnce(const ClusterState& state) {
-  return state.rebalancePolicy && state.rebalancePolicy->handoff == HandoffMode::Immediate;
+  return state.tracksCopies ||
+         (state.rebalancePolicy && state.rebalancePolicy->handoff == HandoffMode::Immediate);
 }
 
 inline constexpr FeatureLevel kSingleNodeLevel = 8;

@@ -84,13 +84,14 @@ class TrackedCopies {
   const std::vector<Order>& orders() const { return orders_; }  // advance() has given these.
   const Owners& released() const { return released_; }          // These may drop their data.
   bool isInSync(MemberId member) const;
+  // Merging these fulfills the member's order. That holds in every state which has the order.
+  Owners sourcesFor(MemberId member) const;
 
  private:
   OwnerCondition conditionOf(MemberId member) const;
   bool works(MemberId member) const { return ownerWorks(state_, member); }
   bool isServed() const;
   const Owners& goal() const { return target_.empty() ? record_.assigned : target_; }
-  Owners sourcesFor(MemberId member) const;
   bool canTakeOver(MemberId member) const;
   bool isReadyToFinish() const;
 

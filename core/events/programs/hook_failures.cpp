@@ -38,8 +38,7 @@ void HookFailures::onState(const ClusterState& state) {
 
 bool HookFailures::needs(const ClusterState& state, PartitionId partition) const {
   const NodeRecord* node = state.findNode(self_);
-  return node != nullptr && (state.partitions->owns(node->spec.member, partition) ||
-                             std::ranges::count(unlistedOwners(state, partition), node->spec.member) > 0);
+  return node != nullptr && needsData(state, node->spec.member, partition);
 }
 
 }  // namespace clusterkit

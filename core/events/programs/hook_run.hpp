@@ -1,13 +1,25 @@
 // What a node knows about one process that calls a data hook (cluster/model/data_hooks.hpp).
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "cluster/model/state.hpp"
 
 namespace clusterkit {
+
+inline constexpr Duration kMinCopyBackoff = std::chrono::seconds(1),
+                          kMaxCopyBackoff = std::chrono::seconds(30);
+
+// An OrderResult says how the merge callback has ended for one order.
+struct OrderResult {
+  LogIndex order;
+  std::optional<std::string> error;
+};
+using OrderResults = std::map<PartitionId, OrderResult>;
 
 // FailedCalls has the partitions for which a hook has failed, and has not succeeded since.
 struct FailedCalls {
@@ -23,8 +35,9 @@ struct HookRun {
   EventSeq missed;   // It may never have been called for the events up to this one.
   // It is still making calls without an event, as after its start, so `handled` says nothing yet.
   bool isBusy = false;
-  const FailedCalls* failed = nullptr;  // It is never null.
-  MonotonicTime seenAt{};               // The process was alive at this time.
+  const FailedCalls* failed = nullptr;    // It is never null.
+  MonotonicTime seenAt{};                 // The process was alive at this time.
+  const OrderResults* results = nullptr;  // It is null unless the program has callbacks.
 };
 
 // Returns the number that stands for a run in HookRecord::runs.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/model/copy_waits.hpp"
+#include "events/programs/hook_failures.hpp"
 
 namespace clusterkit {
 namespace {
@@ -87,12 +88,26 @@ ProgramTable::Admission ProgramTable::report(ProgramReport report, MonotonicTime
   const auto [at, isNew] = program.runs.try_emplace(report.run);
   Run& run = at->second;
   const bool beginsHere = isNew || report.handled < run.report.handled;
-  run.missed = std::max(beginsHere ? report.handled : run.missed, report.missed);
+  if (report.handled != kAllEvents)
+    run.missed = std::max(beginsHere ? report.handled : run.missed, report.missed);
   run.failed = failedCallsOf(report.failed);
   run.report = std::move(report);
   run.reportedAt = now;
   program.combineRuns(now);
   return connects ? Admission::Connected : Admission::Known;
+}
+
+std::vector<ProgramCall> ProgramTable::exchangeCalls(const ClusterState& state, MemberId self,
+                                                     const ProgramReport& report, MonotonicTime now) {
+  std::optional<CallQueue>& queue = programs_.at(report.program).runs.at(report.run).queue;
+  if (!queue) queue.emplace(self, report.program);
+  return queue->exchange(state, report.calls.value_or(CallsReport()), now);
+}
+
+void ProgramTable::follow(const ClusterState& state, MonotonicTime now) {
+  for (auto& [name, program] : programs_)
+    for (auto& [id, run] : program.runs)
+      if (run.queue) run.queue->follow(state, now);
 }
 
 // There are fewer runs than names, so some program is down.
@@ -127,6 +142,7 @@ std::vector<std::string> ProgramTable::expire(MonotonicTime now, Duration lease)
 }
 
 std::vector<HookRun> ProgramTable::runs() const {
+  static const OrderResults kNoResults;
   std::vector<HookRun> all;
   for (const auto& [name, program] : programs_)
     for (const auto& [id, run] : program.runs)
@@ -136,7 +152,10 @@ std::vector<HookRun> ProgramTable::runs() const {
                      .missed = run.missed,
                      .isBusy = run.report.pendingCalls > 0,
                      .failed = &run.failed,
-                     .seenAt = run.reportedAt});
+                     .seenAt = run.reportedAt,
+                     .results = run.queue          ? &run.queue->results()
+                                : run.report.calls ? &kNoResults
+                                                   : nullptr});
   return all;
 }
 
@@ -190,7 +209,14 @@ std::vector<ProgramStatus> ProgramTable::statuses(const ClusterState& state, Mem
     if (program.runs.empty()) continue;
     status.lag = program.advance(state, now);
     status.pendingCalls = program.pendingCalls;
-    const bool advances = now - program.workedAt < kSinkStallTimeout && program.crashes < kStartsOfACrashLoop;
+    Duration stalledFor = now - program.workedAt;
+    for (const auto& [id, run] : program.runs) {
+      if (!run.queue) continue;
+      status.pendingCalls += run.queue->pending();
+      addFailures(status.failed, namedFailures(run.queue->failedDrops()));
+      stalledFor = std::max(stalledFor, run.queue->stalledFor(now));
+    }
+    const bool advances = stalledFor < kSinkStallTimeout && program.crashes < kStartsOfACrashLoop;
     status.state = advances ? ProgramState::Running : ProgramState::Stuck;
   }
   return all;

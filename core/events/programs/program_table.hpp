@@ -3,12 +3,14 @@
 
 #include <chrono>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/hook_reports.hpp"
 #include "cluster/model/primary_lease.hpp"
 #include "cluster/quota/event_retention.hpp"
+#include "events/programs/call_queue.hpp"
 #include "events/programs/hook_run.hpp"
 
 namespace clusterkit {
@@ -34,6 +36,11 @@ class ProgramTable {
   void await(const std::string& name, MonotonicTime now);
   // Connected means that the program had no run. After TooMany, nothing has changed.
   Admission report(ProgramReport report, MonotonicTime now);
+  // Returns the calls for a run with callbacks, whose report has just been taken. Its start must be recorded.
+  std::vector<ProgramCall> exchangeCalls(const ClusterState& state, MemberId self,
+                                         const ProgramReport& report, MonotonicTime now);
+  // Lets the runs with callbacks see the state. Call it when the owners may have changed.
+  void follow(const ClusterState& state, MonotonicTime now);
   // Ends a run at once. Returns true if that was the program's last one.
   bool end(const std::string& name, const std::string& run, MonotonicTime now);
   // Ends the runs whose lease is over, and returns the programs that have thereby lost their last one.
@@ -54,6 +61,7 @@ class ProgramTable {
     MonotonicTime reportedAt;
     EventSeq missed;
     FailedCalls failed;
+    std::optional<CallQueue> queue;  // A run with callbacks has one from its admission on.
   };
   struct Program {
     std::map<std::string, Run> runs;

@@ -17,6 +17,7 @@
 #include <clusterkit/answers.hpp>
 #include <clusterkit/cluster_node.hpp>
 #include <clusterkit/hooks.hpp>
+#include <clusterkit/shard.hpp>
 #include <clusterkit/types.hpp>
 #include <functional>
 #include <map>
@@ -121,7 +122,7 @@ class Node {
   // Checks the options and finds the plugins; starts nothing. Throws NodeError (exit codes 2 and 3).
   explicit Node(const NodeOptions& options);
   // Stops, and waits up to 5 s more for a hook that still runs. After that, the hook's calls of this node throw
-  // NodeError.
+  // NodeError. It waits for the callbacks of shard() without a limit, so those must not destroy the Node.
   ~Node();
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
@@ -129,6 +130,8 @@ class Node {
   // Calls `hook` for every change of a replicated value, on the thread of NodeOptions::hooks and by their
   // rules. Any number of hooks, each given before start(). Throws NodeError.
   void onDataChange(DataHook hook);
+  // Lets the cluster move the program's data with two callbacks. Call it once, before start(). Throws NodeError.
+  void shard(ShardOptions options);
 
   // Returns once the HTTP API answers; the cluster may take longer, see waitReady. Once in a Node's life.
   // Throws NodeError.
@@ -144,6 +147,12 @@ class Node {
   // Returns the "host:port" that the node advertises, for clients and for cluster.seeds. With port 0, it has
   // the port that the constructor has picked.
   std::string httpAddress() const;
+  // Returns where a request for the key is served. It needs shard(). Throws NodeError if no instance can serve
+  // the key now.
+  KeyRoute route(std::string_view key) const;
+  // Call it when the replicas have a write, and acknowledge the write only if it returns. Throws NodeError if
+  // the owners have changed since route(), because a new one may lack the write.
+  void confirm(const KeyRoute& route) const;
   // The result has no owners if it would give this node a role in which it may not act now.
   Partition getPartition(std::string_view key) const;
   std::optional<ClusterNode> getPrimary(const Partition& partition) const;

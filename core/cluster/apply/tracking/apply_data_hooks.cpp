@@ -8,6 +8,7 @@
 #include "cluster/apply/apply_moves.hpp"
 #include "cluster/apply/apply_tracking.hpp"
 #include "cluster/apply/tracking/tracked_changes.hpp"
+#include "cluster/model/copy_waits.hpp"
 
 namespace clusterkit {
 namespace {
@@ -23,23 +24,25 @@ struct HookCensus {
       ++owners;
       if (!node.dataHooks.empty()) ++ownersWithHook;
       for (const HookRecord& hook : node.dataHooks) ++ownersByHook[hook.name];
+      hasCallbacks = hasCallbacks || std::ranges::any_of(node.dataHooks, &HookRecord::hasCallbacks);
     }
   }
-  bool isCommon(const HookRecord& hook) const {
+  bool isApplication(const HookRecord& hook) const {
     const auto found = ownersByHook.find(hook.name);
-    return found != ownersByHook.end() && found->second * 2 > owners;
+    return hook.hasCallbacks || (found != ownersByHook.end() && found->second * 2 > owners);
   }
 
   std::size_t owners = 0, ownersWithHook = 0;
   std::map<std::string, std::size_t> ownersByHook;
+  bool hasCallbacks = false;
 };
 
-// rule ToolsDoNotCount: beside a hook that most owners have, any other is taken for a tool. A node that has
-// no such hook may run the application under a new name.
+// rule ToolsDoNotCount: beside a hook that has callbacks, or that most owners have, any other is taken for a
+// tool. A node that has no such hook may run the application under a new name.
 void markCountingHooks(const HookCensus& census, std::vector<HookRecord>& hooks) {
-  const bool hasCommon =
-      std::ranges::any_of(hooks, [&](const HookRecord& hook) { return census.isCommon(hook); });
-  for (HookRecord& hook : hooks) hook.counts = !hasCommon || census.isCommon(hook);
+  const bool hasApplication =
+      std::ranges::any_of(hooks, [&](const HookRecord& hook) { return census.isApplication(hook); });
+  for (HookRecord& hook : hooks) hook.counts = !hasApplication || census.isApplication(hook);
 }
 
 OwnerCondition judgeOwner(const ClusterState& state, const NodeRecord& node) {
@@ -87,6 +90,7 @@ void endTracking(ApplyStep& step) {
   state.handoffs = PersistentMap<Handoff>(step.seed());
   state.copies = PersistentMap<CopiesRecord>(step.seed());
   state.tracksCopies = false;
+  state.trackedSince = {};
   setOwners(step, std::move(changes), ChangeReason::Rebalance);
   for (const auto& [partition, owner] : lacking) {
     const NodeId primary(state.nodeIdOf(state.partitions->primaryOf(partition)));
@@ -103,10 +107,17 @@ void reviewOwners(ApplyStep& step, MemberId starter = {}, TrackedCopies::Start s
   const HookCensus census(state);
   const bool wasTracking = state.tracksCopies;
   if (wasTracking && census.ownersWithHook == 0) endTracking(step);
-  if (census.ownersWithHook * 2 > census.owners) state.tracksCopies = true;
+  const bool begins = !wasTracking && (census.hasCallbacks || census.ownersWithHook * 2 > census.owners);
+  if (begins) {
+    state.tracksCopies = true;
+    state.trackedSince = step.index;
+    state.unproven = PersistentMap<OwnerChange>(step.seed());
+  }
   const Owners changed = reviewNodes(step, census);
   if (!state.tracksCopies) return;
   TrackedChanges changes(step);
+  if (begins)  // The moves that wait for a report with `handoff = acknowledged` continue as tracked ones.
+    for (const auto& entry : state.handoffs) changes.of(entry.value.partition);
   for (const MemberId member : changed) {
     if (!wasTracking && ownerWorks(state, member)) continue;  // All owners begin in sync.
     step.spend(state.copies.size() / 16);
@@ -160,7 +171,10 @@ void followDataHooks(ApplyStep& step) {
   if (hasAny) completeIfDone(step);
 }
 
-void forgetDataHooks(ApplyStep& step) {
+void forgetDataHooks(ApplyStep& step, HandoffMode mode) {
+  const auto isProgram = [](const HookRecord& hook) { return programOfHook(hook.name).has_value(); };
+  for (const auto& entry : step.state.nodes)
+    if (mode != HandoffMode::Safe && std::ranges::any_of(entry.value->dataHooks, isProgram)) return;
   const auto nodes = step.state.nodes;
   for (const auto& entry : nodes) {
     if (entry.value->dataHooks.empty()) continue;
@@ -177,7 +191,7 @@ Outcome applyBody(ApplyStep& step, const SetDataHooks& command) {
   const NodeRecord* found = state.findNode(command.member);
   if (found == nullptr || found->spec.boot != command.boot || found->hooksVersion != command.after)
     return refused(OutcomeCode::StaleNode, "the node or its data hooks have changed");
-  if (!recordsHooks(state)) return refused(OutcomeCode::NotWaiting, "data hooks need handoff = immediate");
+  if (!recordsHooks(state)) return refused(OutcomeCode::NotWaiting, "this cluster records no data hooks");
   if (std::string fault = checkHooks(command.hooks); !fault.empty())
     return refused(OutcomeCode::InvalidArgument, std::move(fault));
   const NodeRecord before = *found;
