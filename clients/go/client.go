@@ -181,16 +181,19 @@ func (c *Client) removeRegistration(r *Registration) {
 // guarded turns the panic of a user's function into an error. A panic with an error of the program's own is how a hook
 // fails on purpose, so it gets no stack trace.
 func guarded(function func() error) (err error) {
+	hasReturned := false // recover returns nil for panic(nil), too.
 	defer func() {
 		reason := recover()
 		_, isBug := reason.(runtime.Error)
 		if failure, isError := reason.(error); isError && !isBug {
 			err = fmt.Errorf("panic: %v", failure)
-		} else if reason != nil {
+		} else if !hasReturned {
 			err = fmt.Errorf("panic: %v\n%s", reason, debug.Stack())
 		}
 	}()
-	return function()
+	err = function()
+	hasReturned = true
+	return err
 }
 
 // A problemLogger logs what keeps a goroutine from its job, once for each cause in a row.

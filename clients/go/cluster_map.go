@@ -19,8 +19,10 @@ type Node struct {
 	Status string `json:"status"`
 	// Zone is the node's failure domain, or empty if it has none.
 	Zone string `json:"zone"`
-	// Services has the addresses of the services in the node's configuration, by name.
+	// Services has the addresses of the services in the node's configuration, and of the followed one, by name.
 	Services map[string]string `json:"services,omitempty"`
+	// NoDataHook is true if the application has not started on this node, although it has on others. Writes skip it.
+	NoDataHook bool `json:"no_data_hook,omitempty"`
 }
 
 // Alive reports whether the cluster expects the node to respond, which means that it is not down and has not
@@ -205,9 +207,12 @@ func (m *clusterMap) after(update mapUpdate, index uint64, etag string) *cluster
 	return next
 }
 
-func (m *clusterMap) partition(number int) *Partition {
-	return m.blocks[number/blockSize][number%blockSize].clone()
+// shared returns the map's own record, which must not be changed or passed on.
+func (m *clusterMap) shared(number int) *Partition {
+	return m.blocks[number/blockSize][number%blockSize]
 }
+
+func (m *clusterMap) partition(number int) *Partition { return m.shared(number).clone() }
 
 func (m *clusterMap) partitionOf(key string) *Partition {
 	return m.partition(partitionNumber(key, m.cluster.Config.PartitionCount))

@@ -57,6 +57,8 @@ const (
 	// ErrStaleMap means that the local node may no longer be the primary that the partition map names, or that the
 	// map is older than Config.MaxAge.
 	ErrStaleMap Code = "stale_map"
+	// ErrNoRoute means that no instance can serve the key now, or that its owners have changed during a write.
+	ErrNoRoute Code = "no_route"
 	// ErrLockLost means that a lock or a leader's term is no longer held.
 	ErrLockLost Code = "lock_lost"
 	// ErrLeaseLost means that a worker's lease was not renewed in time.

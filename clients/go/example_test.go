@@ -37,24 +37,34 @@ func ExampleNewClient() {
 }
 
 func ExampleNew() {
-	ck, err := clusterkit.New(clusterkit.Options{NodeID: "node-1", HTTPAddr: ":8081"})
+	ck, err := clusterkit.New(clusterkit.Options{
+		HTTPAddr: ":8081",
+		Service:  "kv",
+		Merge: func(_ context.Context, partition, source string) error {
+			fmt.Println("fetch", partition, "from", source, "and keep the higher version of each key")
+			return nil
+		},
+		Drop: func(_ context.Context, partition string) error {
+			fmt.Println("delete", partition)
+			return nil
+		},
+	})
 	if err != nil {
 		log.Fatal(err)
 	}
-	ck.OnPartitionChange(func(event *clusterkit.PartitionChangeEvent) {
-		if event.CopyToNode.ID == ck.GetMyNodeID() {
-			for _, source := range event.CopyFromNodes {
-				fmt.Println("copy", event.PartitionID, "from", source.Services["kv"])
-			}
-		}
-	})
 	if err := ck.Start(); err != nil {
 		log.Fatal(err)
 	}
 	defer ck.Stop()
 
-	if partition, err := ck.GetPartition("user:123"); err == nil && ck.IsPrimary(partition) {
-		fmt.Println("write here, and to", ck.GetReplicas(partition))
+	switch route, err := ck.Route("user:123"); {
+	case err != nil:
+		fmt.Println("try again later:", err)
+	case route.IsLocal:
+		fmt.Println("write here, and to", route.Replicas)
+		fmt.Println("acknowledge:", route.Confirm() == nil)
+	default:
+		fmt.Println("forward to", route.Primary)
 	}
 }
 

@@ -76,6 +76,8 @@ type followedMap struct {
 	follow sync.Once
 	age    mapAge
 	lease  primary.Lease
+
+	onChange atomic.Pointer[func()] // It must not block.
 }
 
 // isStale must be called before the map is loaded, because a confirmation says nothing about an earlier map.
@@ -200,9 +202,16 @@ func (f *followedMap) take(ctx context.Context, known *clusterMap, in *response,
 func (f *followedMap) offer(received *clusterMap) {
 	for {
 		known := f.known.Load()
-		if known != nil && !received.mayReplace(known.stamp) || f.known.CompareAndSwap(known, received) {
+		if known != nil && !received.mayReplace(known.stamp) {
 			return
 		}
+		if !f.known.CompareAndSwap(known, received) {
+			continue
+		}
+		if notify := f.onChange.Load(); notify != nil && (known == nil || known.cursor != received.cursor) {
+			(*notify)()
+		}
+		return
 	}
 }
 

@@ -19,7 +19,8 @@ type hookCaller struct {
 	hooks  *hooks
 	me     string
 
-	reportsDisabled bool // The reporter then gets no report, and so sends nothing.
+	reportsDisabled bool // The reporter then learns nothing about the hooks.
+	hasCallbacks    bool
 
 	cluster uint64 // whose events it follows
 	last    Event  // up to here the hooks have run; only Seq and Index count
@@ -65,6 +66,9 @@ func (h *hookCaller) start(caller context.Context) error {
 	}
 	if ok = lifetime.Spawn(context.Background(), h.reporter.Run); ok {
 		h.adoptNewHooks(ctx)
+		if h.hasCallbacks && !h.reports() {
+			h.awaitAdmission(ctx)
+		}
 	}
 	leave()
 	if !ok || !lifetime.Spawn(context.Background(), h.run) || !lifetime.Spawn(context.Background(), h.health.run) {
@@ -178,7 +182,7 @@ func (h *hookCaller) callPartitionHook(ctx context.Context, hook *partitionHook,
 		h.failures.Add(hook.number, id, isOwnCopy, err.Error())
 	} else if partition := known.partitionByID(id); partition != nil {
 		isOwner := partition.involves(h.me)
-		h.failures.NoteSuccess(hook.number, id, progress.Call{IsOwnCopy: isOwnCopy, IsOwner: isOwner})
+		h.failures.NoteSuccess(hook.number, id, progress.HookCall{IsOwnCopy: isOwnCopy, IsOwner: isOwner})
 	}
 }
 
@@ -195,7 +199,8 @@ func (h *hookCaller) report() {
 	if !h.reports() {
 		return
 	}
-	report := progress.Report{Handled: h.last.Seq, Missed: h.missed}
+	handled := h.last.Seq
+	report := progress.Report{Handled: &handled, Missed: h.missed}
 	for _, hook := range h.partitionHooks {
 		report.PendingCalls += hook.callsLeft
 	}

@@ -3,6 +3,7 @@ package clusterkit
 import (
 	"context"
 	"net/http"
+	"net/url"
 	"os"
 	"sync"
 	"time"
@@ -99,6 +100,8 @@ type ClusterHealthEvent struct {
 // event with [ReasonStart] for each partition that the node owns. If events are lost, it gets those events
 // again with [ReasonGap].
 //
+// To move data, prefer Options.Merge and Options.Drop.
+//
 // The client reports the progress of these hooks to the local node. A node becomes an owner only when its hooks
 // have copied the partition, and loses its primaries when the program is down. A hook is called more than once for
 // a move, so it must merge by version, finish before it returns, and panic if a fetch fails. With authentication, the reports
@@ -138,7 +141,7 @@ func (ck *ClusterKit) DisableProgressReports() error {
 		return newError(ErrInvalid, NoChange, "DisableProgressReports must be called before Start")
 	}
 	ck.reportsDisabled.Store(true)
-	ck.admission.Open()
+	ck.admission.Open() // Start closes it again for a program with callbacks.
 	return nil
 }
 
@@ -284,9 +287,20 @@ type reportRoute struct {
 	target string
 }
 
-func newReporter(client *Client, failures *progress.Failures, admission *progress.Admission) *progress.Reporter {
-	target := "/v1/programs/" + progress.ProgramName(os.Args) + "?run=" + randomHex(8)
-	return progress.NewReporter(reportRoute{client, target}, failures, admission, client.log.Printf)
+// newReporter names a program with callbacks after its service, and any other after its executable.
+func (ck *ClusterKit) newReporter(failures *progress.Failures) *progress.Reporter {
+	name := progress.ProgramName(os.Args)
+	if ck.callbacks != nil {
+		name = url.PathEscape(ck.callbacks.service)
+	}
+	route := reportRoute{ck.client, "/v1/programs/" + name + "?run=" + randomHex(8)}
+	reporter := progress.NewReporter(route, failures, &ck.admission, ck.client.log.Printf)
+	if ck.callbacks != nil {
+		reporter.RunCalls(ck.callbacks)
+		wake := reporter.Wake // Each order and each release changes the map.
+		ck.client.owners.onChange.Store(&wake)
+	}
+	return reporter
 }
 
 func (r reportRoute) Now() time.Duration { return r.client.clock() }
@@ -299,11 +313,11 @@ func (r reportRoute) Put(ctx context.Context, report *progress.Report) (progress
 	case failure == nil:
 		return response, nil
 	case failure.Code == ErrNotFound:
-		return response, &progress.Failure{Reason: "the node's version takes no reports from programs"}
+		return response, &progress.Failure{Reason: "the node's version takes no reports from programs", Err: failure}
 	case failure.passing && failure.Code != ErrUnexpectedResponse:
 		return response, &progress.Failure{IsPassing: true}
 	default:
-		return response, &progress.Failure{Reason: failure.Message, IsPassing: failure.passing}
+		return response, &progress.Failure{Reason: failure.Message, IsPassing: failure.passing, Err: failure}
 	}
 }
 

@@ -22,6 +22,21 @@ type Options struct {
 	// the hooks up to date while the local node is down. Without HTTPAddr, the first of them is the local
 	// node.
 	Config Config
+
+	// Service, Merge and Drop let the cluster move the program's data, and enable [ClusterKit.Route]. Set all three
+	// or none. docs/develop/shard-service.md has the guide.
+	//
+	// Service is the name of the service at which the instances reach each other. Each node must declare it, or the
+	// cluster must follow it.
+	Service string
+	// Merge fetches a partition from the instance at the address source, and merges it by version. It runs while the
+	// partition receives writes, and more than once for a move.
+	//
+	// Up to 8 calls of Merge and Drop run at once, each for another partition. After an error or a panic, the call
+	// is repeated with a backoff. When ctx ends, the result is no longer wanted, and the call should return soon.
+	Merge func(ctx context.Context, partition, source string) error
+	// Drop deletes a partition that no node needs from this instance any more. It may be called again after a restart.
+	Drop func(ctx context.Context, partition string) error
 }
 
 // A ClusterKit is the view of the cluster for a program that keeps its own data next to one node, the local
@@ -30,6 +45,7 @@ type ClusterKit struct {
 	client    *Client
 	nodeID    atomic.Pointer[string]
 	hooks     hooks
+	callbacks *callbacks // It is nil without Options.Service.
 	admission progress.Admission
 
 	starting        sync.Mutex
@@ -78,6 +94,9 @@ func New(options Options) (*ClusterKit, error) {
 		return nil, err
 	}
 	ck := &ClusterKit{client: client, hooks: hooks{added: make(chan struct{}, 1)}}
+	if ck.callbacks, err = newCallbacks(options, client); err != nil {
+		return nil, err
+	}
 	ck.nodeID.Store(&options.NodeID)
 	return ck, nil
 }
@@ -87,8 +106,9 @@ func New(options Options) (*ClusterKit, error) {
 // again. It fails with [ErrInvalid] if it has already succeeded, or if the node's ID differs from
 // Options.NodeID.
 //
-// A program with a hook for [ClusterKit.OnPartitionChange] has no role until the cluster knows that it has started,
-// because it may have lost its data. Start waits up to 4 s for that, and then succeeds anyway.
+// A program with callbacks or a hook for [ClusterKit.OnPartitionChange] has no role until the cluster knows that it
+// has started, because it may have lost its data. Start waits up to 4 s for that, and then succeeds anyway. With
+// callbacks, it fails if the node refuses the program, as for a token without the permission services=write.
 func (ck *ClusterKit) Start() error { return ck.StartContext(context.Background()) }
 
 // StartContext is like [ClusterKit.Start], but ctx can cancel the start. The hooks outlive ctx.
@@ -111,20 +131,23 @@ func (ck *ClusterKit) StartContext(ctx context.Context) error {
 	if _, err := ck.client.owners.get(ctx); err != nil {
 		return err
 	}
-	caller := &hookCaller{client: ck.client, hooks: &ck.hooks, me: health.NodeID}
+	caller := &hookCaller{client: ck.client, hooks: &ck.hooks, me: health.NodeID, hasCallbacks: ck.callbacks != nil}
 	caller.reportsDisabled = ck.reportsDisabled.Load()
 	caller.health.caller, caller.admission = caller, &ck.admission
-	caller.reporter = newReporter(ck.client, &caller.failures, &ck.admission)
+	caller.reporter = ck.newReporter(&caller.failures)
 	if err := caller.beginNow(ctx); err != nil {
+		return err
+	}
+	if err := caller.reporter.Send(ctx); err != nil { // Only a program with callbacks has a report yet.
 		return err
 	}
 	ck.isStarted.Store(true)
 	return caller.start(ctx)
 }
 
-// Stop closes the client, and returns the error of [Client.Close]. If the program has a hook for
-// [ClusterKit.OnPartitionChange], other owners take over its primaries first. Stop waits for a running hook, so a
-// hook must not wait for Stop. The daemon keeps running, and stays in the cluster.
+// Stop closes the client, and returns the error of [Client.Close]. If the program has callbacks or a hook for
+// [ClusterKit.OnPartitionChange], other owners take over its primaries first. Stop waits for running hooks and
+// callbacks, so those must not wait for Stop. The daemon keeps running, and stays in the cluster.
 func (ck *ClusterKit) Stop() error { return ck.client.Close() }
 
 // Client returns the underlying client, which provides keys, locks, services and groups. Stop closes it.

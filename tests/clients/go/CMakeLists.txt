@@ -23,7 +23,7 @@ set_tests_properties(clients_stories_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRO
 # The tests of tests/operations that run the Go store
 set(kv ${CMAKE_BINARY_DIR}/tests/go_kv)
 file(GLOB kv_sources CONFIGURE_DEPENDS ${module}/internal/kvstore/*.go)
-add_custom_command(OUTPUT ${kv} DEPENDS ${sources} ${kv_sources} ${module}/examples/handler/handler.go
+add_custom_command(OUTPUT ${kv} DEPENDS ${sources} ${kv_sources}
   WORKING_DIRECTORY ${module}
   COMMAND ${go} build -o ${kv} ./internal/kvstore
   COMMAND ${CMAKE_COMMAND} -E touch ${kv})
@@ -39,7 +39,7 @@ endforeach()
 set_tests_properties(operations_handlers_go_short operations_copy_waits operations_forwarding operations_rollouts
   PROPERTIES LABELS e2e TIMEOUT 900 COST 100)
 
-add_test(NAME clients_go COMMAND ${go} test -count=1 . ./examples/handler ./internal/address ./internal/blackbox
+add_test(NAME clients_go COMMAND ${go} test -count=1 . ./internal/address ./internal/blackbox
   ./internal/doccheck ./internal/known ./internal/lease ./internal/progress WORKING_DIRECTORY ${module})
 set_tests_properties(clients_go PROPERTIES LABELS unit TIMEOUT 480)
 

@@ -8,154 +8,127 @@ import (
 	"io"
 	"log"
 	"net/http"
-	"net/url"
+	"os"
+	"os/signal"
 	"strings"
+	"sync"
+	"syscall"
 	"time"
-	"unicode/utf8"
-
-	"clusterkit"
-	"clusterkit/examples/handler"
 )
 
-const (
-	service      = "kv"
-	maxValueSize = 1 << 20
-	keepReleased = 5 * time.Minute // new owners copy from former ones
-)
+type entry struct {
+	Value       []byte
+	Epoch, Time uint64 // The higher version wins.
+}
 
-// A store writes to all owners of a key, and reads from the first owner that has it. So a key stays readable while
-// a new owner is still copying. An owner that misses a write and stays in the cluster keeps its old value;
-// docs/develop/sharded-store.md shows a store that loses no write.
+type entries map[string]entry
+
 type store struct {
-	*http.ServeMux
-	ctx   context.Context
-	ck    *clusterkit.ClusterKit
-	table table
-	peers http.Client
+	mutex      sync.Mutex
+	partitions map[string]entries
 }
 
-func newStore(ctx context.Context, ck *clusterkit.ClusterKit) *store {
-	s := &store{http.NewServeMux(), ctx, ck, table{partitions: map[string]entries{}}, http.Client{Timeout: 5 * time.Second}}
-	s.HandleFunc("/kv/", s.serveClient)
-	s.HandleFunc("/entries", s.servePeer)
-
-	ck.OnPartitionChange(s.copyPartition)
-	ck.OnNodeLeave(func(event *clusterkit.NodeLeaveEvent) {
-		log.Printf("%s has left (%s) with %d primaries", event.Node.ID, event.Reason, len(event.PartitionsOwned))
-	})
-	cleanUp := time.AfterFunc(keepReleased, s.dropReleased)
-	ck.OnRebalanceStart(func(*clusterkit.RebalanceEvent) { cleanUp.Stop() })
-	ck.OnRebalanceComplete(func(*clusterkit.RebalanceEvent, time.Duration) { cleanUp.Reset(keepReleased) })
-	return s
-}
-
-func (s *store) copyPartition(event *clusterkit.PartitionChangeEvent) {
-	handler.CopyPartition(s.ck.GetMyNodeID(), event, func(source *clusterkit.Node) error {
-		copied, err := s.ask(*source, event.PartitionID, "", nil)
-		s.table.merge(event.PartitionID, copied)
+func (s *store) merge(partition string, body io.Reader) error {
+	var more entries
+	if err := json.NewDecoder(body).Decode(&more); err != nil {
 		return err
-	})
-}
-
-// dropReleased does not use IsPrimary and IsReplica, which are false for all partitions while the map is stale.
-func (s *store) dropReleased() {
-	owned := map[string]bool{}
-	for _, partition := range s.ck.GetPartitionsForNode(s.ck.GetMyNodeID()) {
-		owned[partition.ID] = true
 	}
-	s.table.keepOnly(func(id string) bool { return owned[id] })
-}
-
-func (s *store) serveClient(w http.ResponseWriter, r *http.Request) {
-	key := strings.TrimPrefix(r.URL.Path, "/kv/")
-	stale := s.ck.IsStale()
-	partition, err := s.ck.GetPartition(key)
-	switch {
-	case key == "" || !utf8.ValidString(key):
-		http.Error(w, "the path needs a key in UTF-8", http.StatusBadRequest)
-	case err != nil:
-		http.Error(w, err.Error(), http.StatusServiceUnavailable)
-	case stale:
-		http.Error(w, "this store is cut off from the cluster", http.StatusServiceUnavailable)
-	case partition.PrimaryNode == "":
-		http.Error(w, "this store knows no owner of the key now", http.StatusServiceUnavailable)
-	case r.Method == http.MethodGet:
-		s.get(w, partition, key)
-	case r.Method == http.MethodPut:
-		s.put(w, r, partition, key)
-	default:
-		http.Error(w, "expected GET or PUT", http.StatusMethodNotAllowed)
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	if s.partitions[partition] == nil {
+		s.partitions[partition] = entries{}
 	}
-}
-
-func (s *store) get(w http.ResponseWriter, partition *clusterkit.Partition, key string) {
-	status := http.StatusNotFound
-	for _, owner := range s.ck.GetNodes(partition) {
-		found, err := s.ask(owner, partition.ID, key, nil)
-		if one, ok := found[key]; ok {
-			w.Write(one.Data)
-			return
-		} else if err != nil {
-			status = http.StatusServiceUnavailable // this owner may have it
+	for key, e := range more {
+		if old := s.partitions[partition][key]; e.Epoch > old.Epoch || e.Epoch == old.Epoch && e.Time > old.Time {
+			s.partitions[partition][key] = e
 		}
 	}
-	http.Error(w, http.StatusText(status), status)
+	return nil
 }
 
-func (s *store) put(w http.ResponseWriter, r *http.Request, partition *clusterkit.Partition, key string) {
-	data, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxValueSize))
+func (s *store) fetch(ctx context.Context, partition, source string) error {
+	body, err := ask(ctx, http.MethodGet, source, partition, nil)
 	if err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
+		return err
 	}
-	written, copies := entries{key: {data, time.Now().UnixNano()}}, 0
-	for _, owner := range s.ck.GetNodes(partition) {
-		if _, err := s.ask(owner, partition.ID, key, written); err == nil {
-			copies++
-		} else if owner.Alive() {
-			http.Error(w, err.Error(), http.StatusServiceUnavailable)
-			return
-		}
-	}
-	if copies == 0 {
-		http.Error(w, "no owner lives", http.StatusServiceUnavailable)
-	}
+	return s.merge(partition, bytes.NewReader(body))
 }
 
-// ask gives a store these entries, and returns what it has of a key, or of the whole partition.
-func (s *store) ask(node clusterkit.Node, partition, key string, given entries) (found entries, err error) {
-	if node.ID == s.ck.GetMyNodeID() {
-		s.table.merge(partition, given)
-		return s.table.read(partition, key), nil
+func (s *store) drop(_ context.Context, partition string) error {
+	s.mutex.Lock()
+	defer s.mutex.Unlock()
+	delete(s.partitions, partition)
+	return nil
+}
+
+func (s *store) read(w http.ResponseWriter, partition, key string) error {
+	s.mutex.Lock()
+	e, found := s.partitions[partition][key]
+	s.mutex.Unlock()
+	if !found {
+		w.WriteHeader(http.StatusNotFound)
 	}
-	if node.Status == "down" {
-		return nil, fmt.Errorf("%s is down", node.ID)
+	_, err := w.Write(e.Value)
+	return err
+}
+
+func (s *store) write(r *http.Request, partition, key string, epoch uint64, replicas []string) error {
+	value, err := io.ReadAll(r.Body)
+	if err != nil {
+		return err
 	}
-	body, err := json.Marshal(given)
+	body, _ := json.Marshal(entries{key: {value, epoch, uint64(time.Now().UnixNano())}})
+	ctx, cancel := context.WithTimeout(r.Context(), 2*time.Second)
+	defer cancel()
+	for _, replica := range replicas {
+		if _, err := ask(ctx, http.MethodPost, replica, partition, body); err != nil {
+			return err
+		}
+	}
+	return s.merge(partition, bytes.NewReader(body))
+}
+
+func ask(ctx context.Context, method, peer, partition string, body []byte) ([]byte, error) {
+	request, err := http.NewRequestWithContext(ctx, method, "http://"+peer+"/partitions/"+partition, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
-	target := "http://" + node.Services[service] + "/entries?" + url.Values{"partition": {partition}, "key": {key}}.Encode()
-	request, err := http.NewRequestWithContext(s.ctx, http.MethodPost, target, bytes.NewReader(body))
-	if err != nil {
-		return nil, err
-	}
-	response, err := s.peers.Do(request)
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil, err
 	}
 	defer response.Body.Close()
-	err = json.NewDecoder(response.Body).Decode(&found)
-	return found, err
+	if response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("%s: %s", peer, response.Status)
+	}
+	return io.ReadAll(response.Body)
 }
 
 func (s *store) servePeer(w http.ResponseWriter, r *http.Request) {
-	var given entries
-	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, 2*maxValueSize)).Decode(&given); err != nil {
+	partition := strings.TrimPrefix(r.URL.Path, "/partitions/")
+	if r.Method == http.MethodGet {
+		s.mutex.Lock()
+		body, _ := json.Marshal(s.partitions[partition])
+		s.mutex.Unlock()
+		w.Write(body)
+	} else if err := s.merge(partition, r.Body); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
 	}
-	partition := r.URL.Query().Get("partition")
-	s.table.merge(partition, given)
-	json.NewEncoder(w).Encode(s.table.read(partition, r.URL.Query().Get("key")))
+}
+
+func (s *store) listen(address string, handle func(http.ResponseWriter, *http.Request, string) error) {
+	http.HandleFunc("/partitions/", s.servePeer)
+	http.HandleFunc("/kv/", func(w http.ResponseWriter, r *http.Request) {
+		if err := handle(w, r, strings.TrimPrefix(r.URL.EscapedPath(), "/kv/")); err != nil {
+			http.Error(w, err.Error(), http.StatusServiceUnavailable)
+		}
+	})
+	go func() { log.Fatal(http.ListenAndServe(address, nil)) }()
+}
+
+func main() {
+	ctx, _ := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	if err := run(ctx, &store{partitions: map[string]entries{}}); err != nil {
+		log.Fatal(err)
+	}
 }

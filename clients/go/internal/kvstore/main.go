@@ -5,6 +5,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"log"
 	"net"
 	"net/http"
@@ -13,7 +14,6 @@ import (
 	"syscall"
 
 	"clusterkit"
-	"clusterkit/examples/handler"
 )
 
 func exists(file string) bool {
@@ -21,16 +21,19 @@ func exists(file string) bool {
 	return err == nil
 }
 
+// useManualsHandler merges every source, and panics if one fails, as a data hook must.
 func (s *store) useManualsHandler() {
 	s.ck.OnPartitionChange(func(event *clusterkit.PartitionChangeEvent) {
-		query := ""
-		handler.CopyPartition(s.ck.GetMyNodeID(), event, func(source *clusterkit.Node) error {
-			err := s.fetch(source, event.PartitionID, query)
-			if err == nil {
-				query = "?more"
+		me, query := s.ck.GetMyNodeID(), ""
+		for _, source := range event.CopyFromNodes {
+			if event.CopyToNode.ID != me || source.ID == me {
+				continue
 			}
-			return err
-		})
+			if err := s.fetch(source, event.PartitionID, query); err != nil {
+				panic(fmt.Errorf("cannot copy from %s: %w", source.ID, err))
+			}
+			query = "?more"
+		}
 	})
 }
 

@@ -12,6 +12,7 @@ type Response struct {
 	Admitted *bool  `json:"admitted"`
 	Index    uint64 `json:"index"`
 	LeaseMs  int64  `json:"lease_ms"`
+	Calls    []Call `json:"calls"` // These are all the calls that should be running now.
 }
 
 // A Grant says with which maps, and for how long, the program may act. Maps are identified by their log index. The

@@ -33,15 +33,19 @@ func (f *Failures) Add(hook int, partition string, isOwnCopy bool, text string) 
 	if f.partitions[partition] == nil {
 		f.partitions[partition] = map[int]failure{}
 	}
-	reason, _, _ := strings.Cut(text, "\n")
-	if len(reason) > maxErrorBytes {
-		reason = strings.ToValidUTF8(reason[:maxErrorBytes], "")
-	}
-	f.partitions[partition][hook] = failure{f.partitions[partition][hook].isOwnCopy || isOwnCopy, reason}
+	f.partitions[partition][hook] = failure{f.partitions[partition][hook].isOwnCopy || isOwnCopy, firstLine(text)}
 }
 
-// A Call describes the event that a hook was called with.
-type Call struct {
+func firstLine(text string) string {
+	line, _, _ := strings.Cut(text, "\n")
+	if len(line) > maxErrorBytes {
+		return strings.ToValidUTF8(line[:maxErrorBytes], "")
+	}
+	return line
+}
+
+// A HookCall describes the event that a hook was called with.
+type HookCall struct {
 	IsOwnCopy bool // The event orders the own node to copy the partition.
 	IsOwner   bool // The own node is an owner of the partition, or is about to be one.
 }
@@ -49,7 +53,7 @@ type Call struct {
 // NoteSuccess records a call that has returned. A hook also gets the orders for other nodes, and returns from them at
 // once. So only a successful copy makes up for a failed one, as long as the own node is an owner. An embedded node has
 // the same rule.
-func (f *Failures) NoteSuccess(hook int, partition string, call Call) {
+func (f *Failures) NoteSuccess(hook int, partition string, call HookCall) {
 	f.mutex.Lock()
 	defer f.mutex.Unlock()
 	if !f.partitions[partition][hook].isOwnCopy || call.IsOwnCopy || !call.IsOwner {

@@ -94,7 +94,7 @@ func TestKeepsTheFailuresOfEachHookApartAndNamesSomeReasons(t *testing.T) {
 	failures := Failures{}
 	failures.Add(0, "partition-10", true, "disk full\ngoroutine 1")
 	failures.Add(0, "partition-9", true, strings.Repeat("ü", maxErrorBytes))
-	failures.NoteSuccess(1, "partition-9", Call{IsOwnCopy: true, IsOwner: true})
+	failures.NoteSuccess(1, "partition-9", HookCall{IsOwnCopy: true, IsOwner: true})
 	partitions, reasons := failures.List()
 	expect.Equal(t, partitions, []string{"partition-9", "partition-10"})
 	expect.Equal(t, reasons, []string{strings.Repeat("ü", maxErrorBytes/2), "disk full"})

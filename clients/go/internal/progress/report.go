@@ -1,5 +1,5 @@
-// Package progress tells a program's own node how far its partition hooks have come, so that moves, drains and
-// can-stop wait for them.
+// Package progress tells a program's own node how far its partition hooks have come, and runs the merges and
+// drops that the node asks for. Moves, drains and can-stop wait for both.
 package progress
 
 import (
@@ -14,11 +14,12 @@ const (
 
 // A Report is the body of PUT /v1/programs/{name}.
 type Report struct {
-	Handled          uint64   `json:"handled"`
-	PendingCalls     int      `json:"pending_calls,omitempty"`
-	FailedPartitions []string `json:"failed_partitions,omitempty"`
-	Errors           []string `json:"errors,omitempty"` // They belong to the first of FailedPartitions.
-	Missed           uint64   `json:"missed,omitempty"`
+	Handled          *uint64      `json:"handled,omitempty"` // It is nil without a partition hook.
+	PendingCalls     int          `json:"pending_calls,omitempty"`
+	FailedPartitions []string     `json:"failed_partitions,omitempty"`
+	Errors           []string     `json:"errors,omitempty"` // They belong to the first of FailedPartitions.
+	Missed           uint64       `json:"missed,omitempty"`
+	Calls            *CallsReport `json:"calls,omitempty"`
 }
 
 // ProgramName returns the executable's name, which stays the same across restarts, in the characters that a node allows.

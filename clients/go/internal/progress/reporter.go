@@ -7,17 +7,19 @@ import (
 )
 
 const (
-	heartbeat      = 500 * time.Millisecond // The node counts a program as down after 2.5 s without a report.
-	minPause       = 10 * time.Millisecond  // Fast hooks share their reports.
-	maxStartPause  = 100 * time.Millisecond // A program that waits for its admission asks at least this often.
-	reconnectPause = 250 * time.Millisecond // Moves do not wait until a restarted node has a report.
-	refusedPause   = 10 * time.Second       // The node may be upgraded, or the token replaced.
+	heartbeat         = 500 * time.Millisecond // The node counts a program as down after 2.5 s without a report.
+	minPause          = 10 * time.Millisecond  // Fast hooks share their reports.
+	maxStartPause     = 100 * time.Millisecond // A program that waits for its admission asks at least this often.
+	reconnectPause    = 250 * time.Millisecond // Moves do not wait until a restarted node has a report.
+	refusedPause      = 10 * time.Second       // The node may be upgraded, or the token replaced.
+	callsRefusedPause = time.Second            // A program with callbacks serves nothing meanwhile.
 )
 
 // A Failure says why the node does not have a report.
 type Failure struct {
 	Reason    string // It is logged once, unless it is empty.
 	IsPassing bool   // The next attempt may well succeed.
+	Err       error
 }
 
 // A Node is the program's own node. Its functions make one attempt, of which they limit the time.
@@ -28,7 +30,7 @@ type Node interface {
 }
 
 // A Reporter sends the latest report when it changes, and as a heartbeat. It sends nothing before the first Update.
-// A report that fails never delays a hook. Any goroutine may call Update, but only one at a time the other methods.
+// A report that fails never delays a hook. Any goroutine may call Update and Wake, but only one at a time the other methods.
 type Reporter struct {
 	node      Node
 	failures  *Failures
@@ -36,6 +38,7 @@ type Reporter struct {
 	logf      func(format string, arguments ...any)
 	latest    atomic.Pointer[Report]
 	changed   chan struct{}
+	calls     *calls // It is nil without callbacks.
 
 	logged     map[string]bool
 	isAccepted bool
@@ -50,46 +53,82 @@ func NewReporter(node Node, failures *Failures, admission *Admission, logf func(
 	}
 }
 
+// RunCalls makes the reporter run the program's callbacks. The program has no role until it is admitted.
+func (r *Reporter) RunCalls(program Program) {
+	r.calls = &calls{program: program, onEnd: r.Wake, started: map[string]*startedCall{}}
+	r.admission.Close()
+	r.Update(Report{})
+}
+
 // Update replaces the report, and does not block.
 func (r *Reporter) Update(report Report) {
 	r.latest.Store(&report)
+	r.Wake()
+}
+
+// Wake has the next report sent soon, and does not block.
+func (r *Reporter) Wake() {
 	select {
 	case r.changed <- struct{}{}:
 	default:
 	}
 }
 
-// Send makes one attempt now, if there is a report.
-func (r *Reporter) Send(ctx context.Context) {
+// Send makes one attempt now, if there is a report. It returns the node's refusal, if that is not a passing one.
+func (r *Reporter) Send(ctx context.Context) error {
 	latest := r.latest.Load()
 	if latest == nil {
-		return
+		return nil
 	}
 	report := *latest // The failures are read afterward, so they have those of all handled events.
 	report.FailedPartitions, report.Errors = r.failures.List()
+	if r.calls != nil {
+		report.Calls = r.calls.report()
+	}
 	sentAt := r.node.Now()
 	response, failure := r.node.Put(ctx, &report)
 	if ctx.Err() != nil { // The report may have arrived.
-		return
+		return nil
 	}
-	if r.isAccepted = failure == nil; r.isAccepted {
-		r.admission.noteResponse(response, sentAt)
-		if !r.admission.Grant().IsPending() {
-			r.pause = minPause
-		} else if r.pause = 2*r.pause + time.Millisecond; r.pause > maxStartPause {
+	if r.isAccepted = failure == nil; !r.isAccepted {
+		return r.noteFailure(failure)
+	}
+	r.admission.noteResponse(response, sentAt)
+	if r.calls != nil {
+		r.calls.apply(report.Calls, response.Calls)
+	}
+	switch {
+	case r.admission.Grant().IsPending():
+		if r.pause = 2*r.pause + time.Millisecond; r.pause > maxStartPause {
 			r.pause = maxStartPause
 		}
-		return
+	case r.calls != nil:
+		r.pause = 0 // Only a response begins the next calls.
+	default:
+		r.pause = minPause
 	}
-	if r.pause = refusedPause; failure.IsPassing {
-		r.pause = reconnectPause
-	} else {
+	return nil
+}
+
+func (r *Reporter) noteFailure(failure *Failure) error {
+	consequence, refusal := "moves and can-stop do not wait for the hooks of this program", failure.Err
+	if r.calls != nil {
+		consequence = "this instance serves no partition, because its node refuses it"
+	}
+	switch {
+	case failure.IsPassing:
+		r.pause, refusal = reconnectPause, nil
+	case r.calls != nil:
+		r.pause = callsRefusedPause
+	default:
+		r.pause = refusedPause
 		r.admission.noteRefusal()
 	}
 	if failure.Reason != "" && !r.logged[failure.Reason] {
 		r.logged[failure.Reason] = true
-		r.logf("clusterkit: moves and can-stop do not wait for the hooks of this program: %s", failure.Reason)
+		r.logf("clusterkit: %s: %s", consequence, failure.Reason)
 	}
+	return refusal
 }
 
 // Run reports until ctx ends, and then signs off, so that the node need not wait for the silence.
@@ -97,7 +136,7 @@ func (r *Reporter) Run(ctx context.Context) {
 	beats := time.NewTicker(heartbeat)
 	defer beats.Stop()
 	for r.awaitTurn(ctx, beats.C) {
-		r.Send(ctx)
+		_ = r.Send(ctx) // It has logged the refusal.
 	}
 	if r.isAccepted {
 		r.admission.Close() // Other owners are about to take over.

@@ -1,0 +1,101 @@
+package clusterkit
+
+// A Route says where a request for a key is served. Its addresses are those of Options.Service.
+type Route struct {
+	// Partition is the key's partition, such as "partition-7". Store the key under that name, which the callbacks get.
+	Partition string
+	// Epoch rises with each change of the partition's owners, and so orders the writes of two primaries.
+	Epoch uint64
+	// IsLocal is true if this instance is the primary, and so serves the request.
+	IsLocal bool
+	// Primary is where the request goes unless it is local.
+	Primary string
+	// Replicas must all confirm a local write. They are empty unless the route is local.
+	Replicas []string
+
+	kit    *ClusterKit
+	number int
+}
+
+// Route returns where a request for a key is served. It sends no request. It fails with [ErrNoRoute] if no instance
+// can serve the key now, with [ErrInvalid] without Options.Service, and with [ErrClosed] after Stop.
+func (ck *ClusterKit) Route(key string) (Route, error) {
+	return ck.route(func(count int) int { return partitionNumber(key, count) })
+}
+
+// Confirm fails with [ErrNoRoute] unless the route is still local, with the same owners. Call it when the replicas
+// have a write, and acknowledge the write only if it succeeds, because a new owner may lack it otherwise.
+func (r Route) Confirm() error {
+	if !r.IsLocal || r.kit == nil {
+		return noRoute("this instance is not the primary of %s", r.Partition)
+	}
+	now, err := r.kit.route(func(count int) int { return r.number % count })
+	isSame := now.IsLocal && now.Epoch == r.Epoch && len(now.Replicas) == len(r.Replicas)
+	for _, replica := range now.Replicas {
+		isSame = isSame && contains(r.Replicas, replica)
+	}
+	if err == nil && !isSame {
+		return noRoute("the owners of %s have changed during the write", r.Partition)
+	}
+	return err
+}
+
+func noRoute(format string, arguments ...any) error {
+	return newError(ErrNoRoute, NoChange, format, arguments...)
+}
+
+func (ck *ClusterKit) route(numberAmong func(count int) int) (Route, error) {
+	switch {
+	case ck.callbacks == nil:
+		return Route{}, newError(ErrInvalid, NoChange, "a route needs Options.Service, Merge and Drop")
+	case ck.client.calls.lifetime.HasEnded():
+		return Route{}, closedError(NoChange)
+	case !ck.isStarted.Load():
+		return Route{}, noRoute("this instance has not started yet")
+	case ck.IsStale():
+		return Route{}, noRoute("the partition map is older than Config.MaxAge: no node with a quorum has confirmed it")
+	}
+	known, permits := ck.permits()
+	number := numberAmong(known.cluster.Config.PartitionCount)
+	route, err := known.route(number, ck.GetMyNodeID(), ck.callbacks.service)
+	if route.IsLocal && !permits.asPrimary {
+		const format = "%s was the primary of %s, but the cluster does not confirm that it still is"
+		return Route{}, noRoute(format, ck.GetMyNodeID(), route.Partition)
+	}
+	route.kit, route.number = ck, number
+	return route, err
+}
+
+// route goes by the map alone.
+func (m *clusterMap) route(number int, me, service string) (Route, error) {
+	partition := m.shared(number)
+	primary := m.cluster.NodeMap[partition.PrimaryNode]
+	if primary == nil || !primary.Alive() || partition.State == "offline" {
+		return Route{}, noRoute("%s has no primary that is up; clusterkit check says why", partition.ID)
+	}
+	route := Route{Partition: partition.ID, Epoch: partition.Epoch, IsLocal: primary.ID == me, Primary: primary.Services[service]}
+	if !route.IsLocal {
+		if route.Primary == "" {
+			return Route{}, missingAddress(primary.ID, service)
+		}
+		return route, nil
+	}
+	route.Replicas = make([]string, 0, len(partition.ReplicaNodes))
+	for _, id := range partition.ReplicaNodes {
+		replica := m.cluster.NodeMap[id]
+		if replica == nil || !replica.Alive() || replica.NoDataHook {
+			continue
+		}
+		address := replica.Services[service]
+		if address == "" {
+			return Route{}, missingAddress(id, service)
+		}
+		route.Replicas = append(route.Replicas, address)
+	}
+	return route, nil
+}
+
+func missingAddress(nodeID, service string) error {
+	return noRoute("%s has no address for the service %[2]s: add [service.%[2]s] to its configuration, "+
+		"or register the service and set rebalance.follow = %[2]s", nodeID, service)
+}
