@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import sys
 from collections.abc import Callable
@@ -9,6 +10,7 @@ from types import SimpleNamespace
 from typing import Any
 
 import clusterkit
+from driver_script import Script
 
 Words = dict[str, Any]
 
@@ -50,9 +52,9 @@ def result_of(operation: Words, result: clusterkit.Result) -> Words:
 
 
 class Driver:
-    def __init__(self, package: Any) -> None:
-        """`package` has Client and Services."""
-        self.package = package
+    def __init__(self, package: Any, script_type: type[Script]) -> None:
+        """`package` has Client and Services, and `script_type` has the callbacks that suit them."""
+        self.package, self.script_type = package, script_type
         self.changes: clusterkit.Watch
         self.client: clusterkit.Client
         self.services: clusterkit.Services
@@ -257,6 +259,27 @@ class Driver:
         owner = self.client.group(asked["group"]).owner(asked["key"])
         return {"owner": f"{owner.partition} {owner.worker.id}" if owner.worker else ""}
 
+    def shard(self, asked: Words) -> Words:
+        self.connect({"addresses": asked["addresses"]})
+        script = self.script_type(asked["id"], asked["journal"], asked["rules"])
+        self.instance = self.client.shard(asked["service"], **script.callbacks())
+        self.instance.start()
+        return {"ok": True}
+
+    def shard_route(self, asked: Words) -> Words:
+        route = self.instance.route(asked["key"])
+        if asked.get("keep"):
+            self.kept = route
+        return dataclasses.asdict(route)
+
+    def confirm(self, _: Words) -> Words:
+        self.kept.confirm()
+        return {"ok": True}
+
+    def close_shard(self, _: Words) -> Words:
+        self.instance.close()
+        return {"ok": True}
+
     def stale(self, _: Words) -> Words:
         return {"calls": list(self.stale_calls)}
 
@@ -275,8 +298,8 @@ def answer(do: Callable[[Words], Words], asked: Words) -> Words:
         return fields | ({} if error.condition is None else {"condition": error.condition})
 
 
-def main(package: Any) -> None:
-    driver = Driver(package)
+def main(package: Any, script_type: type[Script]) -> None:
+    driver = Driver(package, script_type)
     for line in sys.stdin:
         asked = json.loads(line)
         print(json.dumps(answer(getattr(driver, asked["do"]), asked)), flush=True)
@@ -285,4 +308,4 @@ def main(package: Any) -> None:
 
 
 if __name__ == "__main__":
-    main(clusterkit)
+    main(clusterkit, Script)

@@ -9,6 +9,7 @@ from typing import Any
 
 import clusterkit.aio
 import driver
+from driver_script import AsyncScript
 
 LOOP = asyncio.new_event_loop()
 
@@ -37,4 +38,4 @@ class Awaited:
 
 if __name__ == "__main__":
     threading.Thread(target=LOOP.run_forever, daemon=True).start()
-    driver.main(Awaited(clusterkit.aio))
+    driver.main(Awaited(clusterkit.aio), AsyncScript)

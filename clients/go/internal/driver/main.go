@@ -52,6 +52,9 @@ type request struct {
 	DeregisterAfterMs int  `json:"deregister_after_ms"`
 
 	Group, ID string
+
+	Journal, Rules string
+	Keep           bool
 }
 
 type driver struct {
@@ -65,6 +68,7 @@ type driver struct {
 
 	discovery
 	elections
+	instance
 
 	mutex      sync.Mutex // It guards staleCalls.
 	staleCalls []bool
@@ -88,6 +92,7 @@ func main() {
 		"register": d.register, "health": d.health, "deregister": d.deregister, "track": d.track, "tracked": d.tracked,
 		"held": d.isHeld, "campaign": d.campaign, "leads": d.leads, "resign": d.resign, "fenced": d.fenced,
 		"leader": d.leader, "observe": d.observe, "observed": d.observed,
+		"shard": d.shard, "shard_route": d.shardRoute, "confirm": d.confirm, "close_shard": d.closeShard,
 	}
 	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	in.DisallowUnknownFields()
