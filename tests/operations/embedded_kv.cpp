@@ -1,13 +1,7 @@
 // The store of script_kv.py on an embedded node. That file describes the routes and the files. The program
-// takes the daemon's --set flags.
-#include <Poco/Net/HTTPClientSession.h>
-#include <Poco/Net/HTTPRequestHandler.h>
-#include <Poco/Net/HTTPRequestHandlerFactory.h>
+// takes the daemon's --set flags. If CALLBACK_STORE_ADDRESS is set, a CallbackStore listens there instead.
 #include <Poco/Net/HTTPServer.h>
-#include <Poco/Net/HTTPServerRequest.h>
-#include <Poco/Net/HTTPServerResponse.h>
 #include <Poco/Net/ServerSocket.h>
-#include <Poco/StreamCopier.h>
 
 #include <clusterkit/node.hpp>
 #include <csignal>
@@ -21,34 +15,12 @@
 #include <thread>
 #include <utility>
 
+#include "embedded_callback_store.hpp"
+#include "embedded_http.hpp"
+
 namespace {
 
-namespace net = Poco::Net;
-
-constexpr int kRequestSeconds = 2, kCopySeconds = 120;
-
-struct Reply {
-  int status = 200;
-  std::string body = {};
-};
-
-// Returns the body of a successful response, or throws std::runtime_error.
-std::string call(const clusterkit::ClusterNode& node, const std::string& method, const std::string& path,
-                 int seconds) try {
-  net::HTTPClientSession session{net::SocketAddress(node.services.at("kv"))};
-  session.setTimeout(Poco::Timespan(seconds, 0));
-  net::HTTPRequest request(method, path);
-  request.setContentLength(0);
-  session.sendRequest(request);
-  net::HTTPResponse response;
-  std::string body;
-  Poco::StreamCopier::copyToString(session.receiveResponse(response), body);
-  if (response.getStatus() != net::HTTPResponse::HTTP_OK) throw std::runtime_error(body);
-  if (std::ssize(body) != response.getContentLength()) throw std::runtime_error("the response is incomplete");
-  return body;
-} catch (const Poco::Exception& error) {
-  throw std::runtime_error(error.displayText());
-}
+using namespace embedded_kv;
 
 class Store {
  public:
@@ -57,8 +29,8 @@ class Store {
   void start() { node_.start(); }
   void stop() { node_.stop(); }
 
-  Reply respond(const std::string& path) {
-    const auto [route, rest] = splitAt('/', path.substr(1));
+  Reply respond(const Request& request) {
+    const auto [route, rest] = splitAt('/', request.path.substr(1));
     if (route == "write") return write(rest);
     if (route == "read") return read(rest);
     if (route == "copy") return copy(rest);
@@ -69,11 +41,6 @@ class Store {
   }
 
  private:
-  static std::pair<std::string, std::string> splitAt(char separator, const std::string& text) {
-    const std::size_t at = text.find(separator);
-    return {text.substr(0, at), at == std::string::npos ? "" : text.substr(at + 1)};
-  }
-
   void set(const std::string& partition, const std::string& key) {
     const std::lock_guard lock(mutex_);
     partitionOf_[key] = partition;
@@ -97,7 +64,7 @@ class Store {
     set(partition.id, key);
     for (const clusterkit::ClusterNode& replica : node_.getReplicas(partition))
       if (replica.status != "down" && replica.status != "left")
-        call(replica, "PUT", "/store/" + partition.id + "/" + key, kRequestSeconds);
+        call(replica.services.at("kv"), {"PUT", "/store/" + partition.id + "/" + key}, kRequestSeconds);
     return {.body = partition.id};
   }
 
@@ -126,7 +93,8 @@ class Store {
   }
 
   void fetch(const clusterkit::ClusterNode& source, const std::string& partition, const std::string& query) {
-    std::istringstream keys(call(source, "GET", "/copy/" + partition + query, kCopySeconds));
+    std::istringstream keys(
+        call(source.services.at("kv"), {"GET", "/copy/" + partition + query}, kCopySeconds));
     for (std::string key; keys >> key;) set(partition, key);
   }
 
@@ -163,57 +131,35 @@ class Store {
   clusterkit::Node node_;
 };
 
-class Handler final : public net::HTTPRequestHandler {
- public:
-  explicit Handler(Store& store) : store_(store) {}
-
-  void handleRequest(net::HTTPServerRequest& request, net::HTTPServerResponse& response) override {
-    Reply reply;
-    try {
-      reply = store_.respond(request.getURI());
-    } catch (const std::runtime_error& error) {
-      reply = {503, error.what()};
-    }
-    response.setStatus(static_cast<net::HTTPResponse::HTTPStatus>(reply.status));
-    response.sendBuffer(reply.body.data(), reply.body.size());
-  }
-
- private:
-  Store& store_;
-};
-
-class Handlers final : public net::HTTPRequestHandlerFactory {
- public:
-  explicit Handlers(Store& store) : store_(store) {}
-  net::HTTPRequestHandler* createRequestHandler(const net::HTTPServerRequest&) override {
-    return new Handler(store_);
-  }
-
- private:
-  Store& store_;
-};
-
-}  // namespace
-
-int main(int argc, char** argv) {
+template <class AnyStore>
+[[noreturn]] void serveUntilStopped(const clusterkit::NodeOptions& options, const std::string& address) {
   sigset_t stops;
   sigemptyset(&stops);
   sigaddset(&stops, SIGTERM);
   pthread_sigmask(SIG_BLOCK, &stops, nullptr);
-  clusterkit::NodeOptions options;
-  for (int i = 2; i < argc; i += 2) {
-    const std::string setting = argv[i];
-    options.settings[setting.substr(0, setting.find('='))] = setting.substr(setting.find('=') + 1);
-  }
-  options.nodeId = options.settings.extract("node.id").mapped();
-  options.httpListen = options.settings.extract("http.listen").mapped();
-  const net::ServerSocket socket{net::SocketAddress(options.settings.at("service.kv.address"))};
-  Store store(options);
+  const net::ServerSocket socket{net::SocketAddress(address)};
+  AnyStore store(options);
   store.start();
-  net::HTTPServer server(new Handlers(store), socket, new net::HTTPServerParams);
+  net::HTTPServer server(new Handlers(std::bind_front(&AnyStore::respond, &store)), socket,
+                         new net::HTTPServerParams);
   server.start();
   int signal = 0;
   sigwait(&stops, &signal);
   store.stop();
   std::_Exit(0);  // Transfers may still be in progress.
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  clusterkit::NodeOptions options;
+  for (int i = 2; i < argc; i += 2) {
+    const auto [key, value] = splitAt('=', argv[i]);
+    options.settings[key] = value;
+  }
+  options.nodeId = options.settings.extract("node.id").mapped();
+  options.httpListen = options.settings.extract("http.listen").mapped();
+  if (const char* address = std::getenv("CALLBACK_STORE_ADDRESS"))
+    serveUntilStopped<CallbackStore>(options, address);
+  serveUntilStopped<Store>(options, options.settings.at("service.kv.address"));
 }

@@ -7,7 +7,6 @@ from operated_cluster import OperatedCluster, name
 from nodes import eventually
 from store_machines import EmbeddedMachine, GoMachine, ScriptMachine, ask_store
 
-MACHINES = {"embedded": EmbeddedMachine, "script": ScriptMachine, "go": GoMachine}
 FIRST_KEYS = 300
 # Other tests share the CPUs, and a busy machine must not look like a failure.
 BUSY_MACHINE = {"health.timeout": "2s", "consensus.election_timeout": "2s", "consensus.heartbeat": "200ms"}
@@ -21,6 +20,7 @@ class StoreCluster(OperatedCluster):
     The script of the library's handlers needs node_rejoin too. Its sink names no events, so it is not a data hook.
     `confirmed` has each confirmed key with its partition, the oldest first.
     """
+    MACHINES = {"embedded": EmbeddedMachine, "script": ScriptMachine, "go": GoMachine}
 
     def __init__(self, program, handler, settings):
         is_named = program == "script" and handler == "manual"
@@ -40,7 +40,7 @@ class StoreCluster(OperatedCluster):
         super().__exit__(failure, *details)
 
     def machine(self):
-        machine = self.programs[-1] = MACHINES[self.program](super().machine(), self.note_start)
+        machine = self.programs[-1] = self.MACHINES[self.program](super().machine(), self.note_start)
         machine.outlives_daemon = len(self.programs) % 2 == 0
         self.machines.append(machine)
         return machine
@@ -65,16 +65,18 @@ class StoreCluster(OperatedCluster):
         self.await_copies()
         self.write_first_keys(copy_ms)
 
-    def write_first_keys(self, copy_ms):
-        address = self.nodes[0].store_address
+    def write_first_key(self, key):
+        """Returns whether the write is confirmed."""
+        status, body = ask_store(self.nodes[0].store_address, "PUT", f"/write/{key}")
+        if status == 421:
+            status, body = ask_store(body, "PUT", f"/write/{key}")
+        if status == 200:
+            self.confirmed.append((key, body))
+        return status == 200
 
-        def write(key):
-            status, body = ask_store(address, "PUT", f"/write/{key}")
-            if status == 421:
-                status, body = ask_store(body, "PUT", f"/write/{key}")
-            return status == 200 and body
+    def write_first_keys(self, copy_ms):
         for key in (f"first-{number}" for number in range(FIRST_KEYS)):
-            self.confirmed.append((key, eventually(lambda: write(key), what=f"a write of {key}")))
+            eventually(lambda: self.write_first_key(key), what=f"a write of {key}")
         self.begin_step()
         (self.folder / "copy-ms").write_text(str(copy_ms))
 
@@ -129,6 +131,13 @@ class StoreCluster(OperatedCluster):
         """Returns the IDs of each partition's listed owners, the primary first."""
         return {each["id"]: [each["primary_node"], *each["replica_nodes"]] for each in self.partitions()}
 
+    def all_owners(self):
+        """Is like owners(), but requires that no partition lacks one."""
+        owners = self.owners()
+        copies = min(int(self.settings.get("cluster.replication_factor", 3)), len(self.nodes))
+        assert all(len(names) >= copies for names in owners.values()), owners
+        return owners
+
     def is_primary(self, node):
         return any(owners[0] == name(node) for owners in self.owners().values())
 
@@ -144,7 +153,7 @@ class StoreCluster(OperatedCluster):
         if self.get(node, "/v1/events")["last_seq"] < seq:
             return False
         hooks = self.get(node, "/v1/sinks")
-        if self.program != "go":
+        if self.program in ("embedded", "script"):
             return hooks["sinks"][0]["delivered"] >= seq
         return [(each["runs"], each["lag"], each["pending_calls"]) for each in hooks["programs"]] == [(1, 0, 0)]
 
@@ -163,9 +172,7 @@ class StoreCluster(OperatedCluster):
 
     def missing_keys(self, since=0):
         """Returns each owner with a confirmed key that it lacks. `since` is an index of `confirmed`."""
-        confirmed, owners = self.confirmed[since:], self.owners()
-        copies = min(int(self.settings.get("cluster.replication_factor", 3)), len(self.nodes))
-        assert all(len(names) >= copies for names in owners.values()), owners
+        confirmed, owners = self.confirmed[since:], self.all_owners()
         stored = {name(node): node.keys() for node in self.nodes}
         return [(owner, partition, key) for key, partition in confirmed for owner in owners[partition]
                 if key not in stored[owner]]

@@ -11,13 +11,14 @@ from nodes import Node, Program, eventually, free_port
 HERE = Path(__file__).resolve().parent
 
 
-def ask_store(address, method, path, timeout=30):
-    """Returns the status and the body. The status is 0 if there is no response."""
+def ask_store(address, method, path, timeout=30, body=None):
+    """Returns the status, and the body or the URL of a redirection. The status is 0 if there is no response."""
     connection = http.client.HTTPConnection(address, timeout=timeout)
     try:
-        connection.request(method, path)
+        connection.request(method, path, body)
         response = connection.getresponse()
-        return response.status, response.read().decode()
+        text = response.read().decode()
+        return response.status, response.getheader("Location", text)
     except (OSError, http.client.HTTPException) as error:
         return 0, repr(error)
     finally:
@@ -29,6 +30,7 @@ class Machine(Node):
 
     `on_store_start` is called with the machine just before the store starts, and so while it has no data.
     """
+    ALWAYS_FOUND = "/keys"  # A store that listens responds to this path with 200.
 
     def __init__(self, node, on_store_start):
         vars(self).update(vars(node))
@@ -86,7 +88,10 @@ class Machine(Node):
         self.on_store_start(self)
         self.store.start()
         self.enter_service()
-        eventually(lambda: ask_store(self.store_address, "GET", "/keys")[0] == 200, what="the store listens")
+        self.await_store()
+
+    def await_store(self):
+        eventually(lambda: ask_store(self.store_address, "GET", self.ALWAYS_FOUND)[0] == 200, what="the store listens")
 
     def stop_store(self):
         self.is_in_service = False
@@ -151,23 +156,33 @@ class ScriptMachine(Machine):
                                  name(self))
 
 
-class GoMachine(Machine):
-    """A supervisor may stop the two processes in either order, so `outlives_daemon` selects one."""
+class ClientMachine(Machine):
+    """The store uses a client library. A supervisor may stop the two processes in either order, so `outlives_daemon`
+    selects one.
+    """
     outlives_daemon = False
 
-    def make_store(self):
-        return self.make_program(BUILD / "tests/go_kv", self.address, self.store_address)
+    def point_store_at(self, daemon_address):
+        raise NotImplementedError
 
     def add_links(self):
         """Also lets the test cut the program off from its daemon."""
         super().add_links()
         self.links["daemon"] = CuttableLink(self.address)
-        self.store.command[1] = self.links["daemon"].address
+        self.point_store_at(self.links["daemon"].address)
 
     def stop(self):
         if not self.outlives_daemon:
             self.stop_store()
         super().stop()
+
+
+class GoMachine(ClientMachine):
+    def make_store(self):
+        return self.make_program(BUILD / "tests/go_kv", self.address, self.store_address)
+
+    def point_store_at(self, daemon_address):
+        self.store.command[1] = daemon_address
 
     def fetch_count(self):
         return self.store.log.read_text().count(" fetching partition-")

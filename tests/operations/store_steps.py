@@ -81,6 +81,17 @@ def restart_a_source_during_a_join(cluster, load):
     cluster.restart(cluster.nodes[1], {})
 
 
+def restart_a_sources_program_during_a_copy(cluster, load):
+    """Some of its copies break off, and the others reach the new program, which has no data."""
+    source = cluster.nodes[1]
+    with source.relay.holding_copies():
+        cluster.add()
+        eventually(lambda: source.relay.held >= 2, what="two copies from the source are under way")
+        source.kill_store()
+        source.start_store()
+    eventually(lambda: source.takes_requests, what="the source serves again")
+
+
 def await_failover(cluster, load, node):
     eventually(lambda: not cluster.is_primary(node), what="it loses its primaries", ignoring=KeyError, pause=0.1)
     load.await_writes()
