@@ -1618,7 +1618,7 @@ paths:
     put:
       tags: [events]
       operationId: reportProgram
-      summary: Tells this node how far a program has handled `partition_change`
+      summary: Tells this node how far a program has handled `partition_change`, or has run its callbacks
       description: >-
         The program is then a data hook, for which moves, drains and `can-stop` wait. Send it whenever a value changes, and at least once a
         second. By default, a run is down after 2.5 seconds without a report, and its primaries fail over.
@@ -1630,9 +1630,21 @@ paths:
           application/json:
             schema:
               type: object
-              required: [handled]
+              anyOf: [{required: [handled]}, {required: [calls]}]
               additionalProperties: false
               properties:
+                calls:
+                  type: object
+                  description: The program has merge and drop callbacks. Its name is that of its service.
+                  required: [map_index]
+                  additionalProperties: false
+                  properties:
+                    map_index: {$ref: '#/components/schemas/LogIndex', description: The program's map is at least this new}
+                    running: {type: array, items: {type: string}, description: 'The IDs of the calls that have not returned, even if they are canceled'}
+                    finished:
+                      type: array
+                      description: The calls that have returned without being canceled
+                      items: {type: object, required: [id], additionalProperties: false, properties: {id: {type: string}, error: {type: string}}}
                 handled: {$ref: '#/components/schemas/EventSeq', description: The program has finished with every `partition_change` up to this event}
                 pending_calls: {$ref: '#/components/schemas/Count', description: 'Partitions that it still has to copy without an event, as after its start'}
                 missed: {$ref: '#/components/schemas/EventSeq', description: The program was not called for some events up to this one}
@@ -1656,7 +1668,18 @@ paths:
                   admitted: {type: boolean, description: The cluster has recorded this run. Absent where it records no data hooks.}
                   index: {$ref: '#/components/schemas/LogIndex', description: An older map does not reflect that}
                   lease_ms: {type: integer, description: The run may act as a primary for this long after it has sent the report}
-        '409': {$ref: '#/components/responses/Conflict', description: '`quota_exceeded`: a node accepts 64 runs at a time.'}
+                  calls:
+                    type: array
+                    description: All calls that should be running now
+                    items:
+                      type: object
+                      required: [id, callback, partition]
+                      properties:
+                        id: {type: string}
+                        callback: {enum: [merge, drop]}
+                        partition: {$ref: '#/components/schemas/PartitionId'}
+                        source: {type: string, description: A merge reads the service at this address}
+        '409': {$ref: '#/components/responses/Conflict', description: '`quota_exceeded`: a node accepts 64 runs at a time. `conflict`: the cluster cannot have callbacks.'}
         '4XX': {$ref: '#/components/responses/Refused'}
         '5XX': {$ref: '#/components/responses/Failed'}
     delete:
@@ -3301,6 +3324,7 @@ components:
         unknown_data: {type: boolean, description: The followed service may have data from before the node joined}
         marker_missing: {type: boolean, description: The latest start of `announced_service` found no marker although one was recorded}
         announced_service: {type: string, description: The service that announces its starts on this node}
+        no_data_hook: {type: boolean, description: 'The application has not started on this node, although it has on others, so writes skip it'}
         no_partitions:
           type: object
           description: Only while an active node gets no further partitions

@@ -12,7 +12,7 @@ import (
 )
 
 // Options name the local node, which is the daemon next to this program. The daemon's own configuration
-// decides how it joins, detects failures and stores its state; docs/develop/from-go.md lists the keys.
+// decides how it joins, detects failures and stores its state; docs/reference/go-library.md lists the keys.
 type Options struct {
 	// HTTPAddr is the address of the local node. ":8080" means 127.0.0.1:8080.
 	HTTPAddr string

@@ -96,6 +96,15 @@ class Manual(unittest.TestCase):
         for page in set(MANUAL) - {*GENERATED, ROOT / "docs/operate/upgrade.md"}:
             self.assertEqual(re.findall(r"(?i)feature\s+level|\b0\.[123]\.0\b", prose_of(page)), [], page)
 
+    def test_the_guide_prints_the_go_example_and_needs_at_most_30_lines_for_clusterkit(self) -> None:
+        page = (ROOT / "docs/develop/shard-service.md").read_text(encoding="utf-8")
+        blocks = dict(re.findall(r"^```\w+ (\S+)\n(.*?)^```$", page, re.M | re.S))
+        for name in "main.go", "store.go":
+            self.assertEqual(blocks[name], (ROOT / "clients/go/examples/store" / name).read_text(encoding="utf-8"))
+        for code in blocks["main.go"].partition("\n)\n")[2], blocks["main.py"]:  # Go's imports do not count.
+            self.assertIn(len([line for line in code.splitlines() if line]), range(1, 31))
+        self.assertNotIn("clusterkit", blocks["store.go"] + blocks["store.py"])
+
     def test_the_manual_stays_within_its_size_limit(self) -> None:
         guides = [page for page in MANUAL if not page.is_relative_to(ROOT / "docs/reference")]
         words = sum(len(page.read_text(encoding="utf-8").split()) for page in guides)

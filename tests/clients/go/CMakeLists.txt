@@ -15,10 +15,12 @@ add_custom_command(OUTPUT ${driver} DEPENDS ${sources} WORKING_DIRECTORY ${modul
   COMMAND ${go} build -o ${driver} ./internal/driver
   COMMAND ${CMAKE_COMMAND} -E touch ${driver})
 add_custom_target(go_driver DEPENDS ${driver})
-add_dependencies(clients_stories go_driver)
-target_compile_definitions(clients_stories PRIVATE CLUSTERKIT_GO_DRIVER="${driver}")
-add_test(NAME clients_stories_go COMMAND clients_stories)
-set_tests_properties(clients_stories_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/go")
+foreach(stories clients_stories clients_shards)
+  add_dependencies(${stories} go_driver)
+  target_compile_definitions(${stories} PRIVATE CLUSTERKIT_GO_DRIVER="${driver}")
+  add_test(NAME ${stories}_go COMMAND ${stories})
+  set_tests_properties(${stories}_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/go")
+endforeach()
 
 # The tests of tests/operations that run the Go store
 set(kv ${CMAKE_BINARY_DIR}/tests/go_kv)
@@ -43,7 +45,7 @@ add_test(NAME clients_go COMMAND ${go} test -count=1 . ./internal/address ./inte
   ./internal/doccheck ./internal/known ./internal/lease ./internal/progress WORKING_DIRECTORY ${module})
 set_tests_properties(clients_go PROPERTIES LABELS unit TIMEOUT 480)
 
-add_test(NAME clients_go_nodes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${CMAKE_BINARY_DIR} ./internal/stories)
+add_test(NAME clients_go_nodes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${CMAKE_BINARY_DIR} ./clusterkittest ./internal/stories)
 add_test(NAME clients_go_store COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${CMAKE_BINARY_DIR} ./examples/store)
 add_test(NAME clients_go_readme COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_readme ${CMAKE_BINARY_DIR})
 set_tests_properties(clients_go_nodes clients_go_store clients_go_readme PROPERTIES LABELS e2e TIMEOUT 480)

@@ -11,3 +11,8 @@ add_test(NAME clients_python_signals COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_sig
 add_test(NAME clients_python_closing COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run_closing ${CMAKE_BINARY_DIR})
 set_tests_properties(clients_python_stores clients_python_disasters clients_python_groups clients_python_forks clients_python_signals
   clients_python_closing PROPERTIES LABELS e2e TIMEOUT 480)
+
+add_test(NAME clients_python_testing COMMAND /usr/bin/python3 -B -W error ${CMAKE_CURRENT_SOURCE_DIR}/testing_test.py)
+set_tests_properties(clients_python_testing PROPERTIES LABELS e2e TIMEOUT 480
+  ENVIRONMENT PYTHONPATH=${CMAKE_SOURCE_DIR}/clients/python/src
+  ENVIRONMENT_MODIFICATION PATH=path_list_prepend:${CMAKE_BINARY_DIR}/bin)
