@@ -20,6 +20,11 @@ target_include_directories(memory_store SYSTEM PRIVATE ${CMAKE_SOURCE_DIR}/examp
 target_link_libraries(memory_store PRIVATE ClusterKit::node clusterkit_warnings Poco::Net)
 add_dependencies(memory_store clusterkitd plugins)
 
+# The embedded program for callbacks.py.
+add_executable(callback_node callback_programs/program.cpp)
+target_link_libraries(callback_node PRIVATE ClusterKit::node clusterkit_warnings)
+add_dependencies(callback_node clusterkitd plugins)
+
 # The server for store_stop.py.
 add_executable(example_store ${CMAKE_SOURCE_DIR}/examples/sharded-store/store.cpp)
 target_link_libraries(example_store PRIVATE ClusterKit::node Poco::Net)

@@ -88,7 +88,7 @@ class Etcd:
 class Nodes:
     def __init__(self, count: int, build: str, keys: bool, tls: bool, etcd: bool, more: dict[str, str]) -> None:
         self.folder = tempfile.mkdtemp(prefix="clusterkit-size-")
-        self.build, self.tls = build, tls
+        self.daemon, self.tls = f"{build}/bin/clusterkitd", tls
         ports = free_ports(2 * count + 1)
         self.etcd = Etcd(self.folder, ports.pop()) if etcd else None
         self.http: list[int] = []
@@ -126,7 +126,7 @@ class Nodes:
             settings["transport.authorities"] = f"{self.folder}/tls/authority.pem"
         options = [word for key, value in settings.items() for word in ("--set", f"{key}={value}")]
         with open(f"{self.folder}/{node}.log", "wb") as log:
-            self.processes.append(subprocess.Popen([f"{self.build}/bin/clusterkitd", *options], stdout=log, stderr=log))
+            self.processes.append(subprocess.Popen([self.daemon, *options], stdout=log, stderr=log))
         self.http.append(http)
         self.peers.append(peers)
 

@@ -50,11 +50,14 @@ class Cluster:
     def primaries(self) -> collections.Counter[str]:
         return collections.Counter(row["primary_node"] for row in self.get("/partitions")["partitions"])
 
+    def has_stores(self) -> bool:
+        return self.nodes.settings.get("rebalance.handoff") == "safe"
+
     def grow(self, count: int) -> None:
         """Starts the missing nodes at once, and returns when nothing is left to move."""
         ports = free_ports(3 * (count - len(self.nodes.http)))
         self.nodes.settings["cluster.seeds"] = f"127.0.0.1:{(self.nodes.http + ports)[0]}"
-        with_stores = self.nodes.settings.get("rebalance.handoff") == "safe"
+        with_stores = self.has_stores()
         for http, peers, store in zip(ports[::3], ports[1::3], ports[2::3]):
             if with_stores:
                 self.nodes.settings["service.store.address"] = f"127.0.0.1:{store}"
