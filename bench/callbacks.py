@@ -69,6 +69,15 @@ class CallbackCluster(Cluster):
         lines = (line.split() for log in logs for line in log.read_text("utf-8").splitlines())
         return [words for words in lines if words[:1] == [first_word]]
 
+    def is_even(self) -> bool:
+        """Asks nothing while callbacks are running, because a response lists all moves, which would add to the time."""
+        def log_bytes() -> int:
+            return sum(log.stat().st_size for log in pathlib.Path(self.nodes.folder).glob("*.log"))
+
+        before = log_bytes()
+        time.sleep(0.5)
+        return log_bytes() == before and super().is_even()
+
     def is_at_rest(self) -> bool:
         def is_idle(port: int) -> bool:
             programs = query(port, "/v1/sinks").get("programs", [])
