@@ -39,6 +39,9 @@ class CallbackCluster(StoreCluster):
         (self.folder / "copy-ms").write_text("0")
         super().fill(size, copy_ms, has_links)
 
+    def partition_of(self, key):
+        return f"partition-{partition_number(key, self.partition_count)}"
+
     def write_first_key(self, key):
         return self.put(self.nodes[0].store_address, key, self.history.begin(key))[0] == 200
 
@@ -47,7 +50,7 @@ class CallbackCluster(StoreCluster):
         status, body = ask_primary(address, "PUT", key, value)
         self.history.end(key, value, status)
         if status == 200:
-            self.confirmed.append((key, f"partition-{partition_number(key, self.partition_count)}"))
+            self.confirmed.append((key, self.partition_of(key)))
         return status, body
 
     def missing_keys(self, since=0):

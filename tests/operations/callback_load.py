@@ -1,4 +1,5 @@
 """Clients of a CallbackCluster, which also overwrite keys, and check the values that they read."""
+import itertools
 import random
 import time
 
@@ -12,6 +13,11 @@ KEYS_PER_AGE = 3  # These stores take one key per request, so a probe has fewer 
 
 class CallbackLoad(Load):
     """Every acknowledged write counts, however long it took. Only a primary serves reads."""
+
+    def __init__(self, cluster):
+        super().__init__(cluster)
+        # The partitions take turns, which keeps await_writes() short.
+        self.partitions = itertools.cycle({partition for _, partition in cluster.confirmed})
 
     def probe(self, machine):
         confirmed, older = self.cluster.confirmed, self.cluster.required_of_replica(machine)
@@ -36,12 +42,14 @@ class CallbackLoad(Load):
         return True
 
     def write(self, address):
-        """A third of the writes have a new key, a third a recent one, and a third any."""
-        confirmed, history = self.cluster.confirmed, self.cluster.history
-        key = random.choice((None, random.choice(confirmed[-PROBED_KEYS:])[0], random.choice(confirmed)[0]))
-        while not (value := key and history.begin(key)):
-            key = self.cluster.new_key()
-        return failure_of(*self.cluster.put(address, key, value))
+        """A third of the writes have a new key, a third the partition's latest one, and a third any of its keys."""
+        cluster, partition = self.cluster, next(self.partitions)
+        keys = [key for key, its_partition in cluster.confirmed if its_partition == partition]
+        new_keys = (key for key in iter(cluster.new_key, None) if cluster.partition_of(key) == partition)
+        key = random.choice((next(new_keys), keys[-1], random.choice(keys)))
+        while not (value := cluster.history.begin(key)):
+            key = next(new_keys)
+        return failure_of(*cluster.put(address, key, value))
 
     def read(self, address):
         key, _ = random.choice(self.cluster.confirmed[-PROBED_KEYS:])

@@ -35,11 +35,13 @@ add_test(NAME operations_handlers_go COMMAND python3 -B ${operations}/handlers_t
 set_tests_properties(operations_handlers_go PROPERTIES LABELS e2e TIMEOUT 2400 COST 300)
 add_test(NAME operations_handlers_go_short
   COMMAND python3 -B ${operations}/handlers_test.py ${CMAKE_BINARY_DIR} --busy-machine --rows short go)
+add_test(NAME operations_handlers_callbacks COMMAND python3 -B ${operations}/handlers_test.py ${CMAKE_BINARY_DIR}
+  --busy-machine --rows short --in-turns page-go page-python embedded-callbacks)
 foreach(name copy_waits forwarding rollouts)
   add_test(NAME operations_${name} COMMAND python3 -B ${operations}/${name}_test.py ${CMAKE_BINARY_DIR})
 endforeach()
-set_tests_properties(operations_handlers_go_short operations_copy_waits operations_forwarding operations_rollouts
-  PROPERTIES LABELS e2e TIMEOUT 900 COST 100)
+set_tests_properties(operations_handlers_go_short operations_handlers_callbacks operations_copy_waits operations_forwarding
+  operations_rollouts PROPERTIES LABELS e2e TIMEOUT 900 COST 100)
 
 add_test(NAME clients_go COMMAND ${go} test -count=1 . ./internal/address ./internal/blackbox
   ./internal/doccheck ./internal/known ./internal/lease ./internal/progress WORKING_DIRECTORY ${module})
