@@ -18,7 +18,8 @@ inline constexpr std::size_t kMaxPrograms = 64;
 inline constexpr std::size_t kMaxNamedFailures = 16;
 inline constexpr std::size_t kMaxProgramName = 64;
 
-// The name of a program or a run appears in messages and in a list of lines, so its characters are restricted.
+// The name of a program or a run appears in messages and in a list of lines, so its characters are
+// restricted.
 inline bool isProgramName(const std::string& name) {
   constexpr const char* kAllowed = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
   return name.size() <= kMaxProgramName && name.find_first_not_of(kAllowed) == std::string::npos;

@@ -235,11 +235,7 @@ void LeaderDuties::wake() { nextTick_.startNoLaterThan(parts_.loop.now()); }
 void LeaderDuties::tick() {
   if (!controller_.leads()) return;
   news_.lookAround();  // also where nobody is left to be probed
-  // Another plan may have come first, or nothing was left to move.
-  if (manual_ && manual_->stage == ManualRebalance::Stage::Planned && parts_.loop.now() >= manual_->until) {
-    controller_.withdrawRebalance();
-    endManual(Failure{Status::Timeout, "no rebalance by hand was started in time"});
-  }
+  giveUpManual();
   const auto view = lookAtConsensus();
   if (!view || !sinks_) return;
   sinks_->poll(probesRarely_);

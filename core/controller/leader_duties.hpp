@@ -114,6 +114,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   void preview(DutyAnswer answer);
   // Calls `then` with the plan and the answer, or answers with a failure if no plan can be made in this term.
   void dryRun(DutyAnswer answer, UniqueFunction<void(const SharedPlan&, DutyAnswer)> then);
+  void giveUpManual();
   void endManual(const Result<DutyResult>& result);
 
   Parts parts_;

@@ -127,6 +127,17 @@ void LeaderDuties::beginManual(CommandRequest request, const RebalancePlan& plan
   manual_->waiting.push_back(std::move(respond));
 }
 
+// An automatic plan that was already on its way comes first, or nothing is left to move by now.
+void LeaderDuties::giveUpManual() {
+  if (!manual_ || manual_->stage != ManualRebalance::Stage::Planned) return;
+  const std::optional<Rebalance>& running = parts_.coordinator.current().rebalance;
+  const bool isPreempted = running && running->trigger != RebalanceTrigger::Manual;
+  if (!isPreempted && parts_.loop.now() < manual_->until) return;
+  controller_.withdrawRebalance();
+  endManual(isPreempted ? Failure{Status::Conflict, "a rebalance is in progress"}
+                        : Failure{Status::Timeout, "no rebalance by hand was started in time"});
+}
+
 void LeaderDuties::endManual(const Result<DutyResult>& result) {
   if (!manual_) return;
   std::vector<DutyAnswer> waiting = std::move(manual_->waiting);

@@ -74,7 +74,7 @@ Forecast::Forecast(const Situation& situation)
   if (strategy == nullptr || state_.rebalance) return;
   plan_ = *situation.plans({AssignedMap().update(state_), strategy, state_.facts->replicationFactor, nodes_,
                             serving, zonePriorityOf(state_)});
-  if (recordsHooks(state_) && movesAtOnce(state_)) plan_ = withoutWaiting(state_, plan_);
+  if (recordsHooks(state_)) plan_ = withoutWaiting(state_, plan_);
   std::erase_if(plan_.moves, [this](const Move& move) {
     return move.to.empty() ||
            (tracksStores(state_) && !move.from.empty() && state_.copiesOf(move.partition).whole().empty());

@@ -11,10 +11,10 @@
 
 namespace clusterkit {
 
-// An order reaches the hooks as a partition_change, and the callbacks through a CallQueue. It is finished when
-// every run has returned from it without a failure. CopyLedger asks the cluster for a new order if a run has
-// failed or may have missed it, so hooks of all kinds are retried alike, and always with the present sources.
-// Every order is an event on all nodes, so failures are retried in small rounds with a backoff.
+// An order reaches the hooks as a partition_change, and the callbacks through a CallQueue. It is finished
+// when every run has returned from it without a failure. CopyLedger asks the cluster for a new order if a run
+// has failed or may have missed it, so hooks of all kinds are retried alike, and always with the present
+// sources. Every order is an event on all nodes, so failures are retried in small rounds with a backoff.
 //
 // It is pure and not thread-safe. The caller passes the time.
 class CopyLedger {

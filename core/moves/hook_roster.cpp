@@ -12,8 +12,8 @@ bool hasRecord(const NodeRecord& node, const std::string& hook) {
   return std::ranges::count(node.dataHooks, hook, &HookRecord::name) > 0;
 }
 
-// With `handoff = acknowledged`, a sink or an embedded hook sends its own reports, which may come long after it
-// has returned. A program's progress is such a report.
+// With `handoff = acknowledged`, a sink or an embedded hook sends its own reports, which may come long after
+// it has returned. A program's progress is such a report.
 bool sendsOwnReports(const ClusterState& state, const NodeRecord& node, std::span<const HookRun> runs) {
   const auto isProgram = [](const std::string& hook) { return programOfHook(hook).has_value(); };
   return state.rebalancePolicy->handoff == HandoffMode::Acknowledged &&

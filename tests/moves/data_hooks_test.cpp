@@ -91,15 +91,60 @@ TEST_F(DataHooks, KeepTheTrackingThroughAnOutageOfAllPrograms) {
   EXPECT_EQ(state().health.partitionsOffline, 1u);
 }
 
-TEST_F(DataHooks, AreForgottenWhenTheHandoffModeChanges) {
-  bootstrapTracked(2, owners({1, 2}));
-  killProgram(2);
+TEST_F(DataHooks, BeginTheTrackingWithTheFirstProgramThatHasCallbacks) {
+  bootstrap(3, owners({1, 2, 3}));
+  must(hooksOf(2, {{hookNameOfProgram("kv"), {1}, false, true}}));
+  EXPECT_EQ(state().trackedSince, state().appliedIndex);
+  EXPECT_TRUE(lacksDataHook(node(1)));
+  // Writes have skipped node 1 meanwhile, so it must copy.
+  must(hooksOf(1, {{hookNameOfProgram("kv"), {2}, false, true}}));
+  EXPECT_FALSE(lacksDataHook(node(1)));
+  EXPECT_EQ(summary(), "listed 2 3, in sync 2 3, unlisted 1");
+  EXPECT_THAT(orders(), testing::Contains("node-1 from node-2"));
+}
+
+TEST_F(DataHooks, NeverTakeAProgramWithCallbacksForATool) {
+  bootstrapTracked(3, owners({1, 2, 3}));
+  std::vector<HookRecord> hooks = node(1).dataHooks;
+  hooks.insert(hooks.begin(), {hookNameOfProgram("kv"), {1}, false, true});
+  must(hooksOf(1, hooks));
+  EXPECT_EQ(summary(), "listed 2 3, in sync 2 3, unlisted 1");
+}
+
+TEST_F(DataHooks, OfSinksAreForgottenWhenTheHandoffModeChanges) {
+  bootstrap(2, owners({1, 2}));
+  for (const int number : {1, 2}) must(hooksOf(number, {{"sink", {1}}}));
+  startProgram(1, "tool");
   ASSERT_TRUE(changeHandoff(HandoffMode::Acknowledged).applied());
   EXPECT_FALSE(state().tracksCopies);
   EXPECT_EQ(summary(), "listed 1 2");
   EXPECT_EQ(faultOf(state()), "");
   EXPECT_TRUE(node(1).dataHooks.empty());
-  EXPECT_EQ(run(hooksOf(1, {{"sink", {1}}})).code, OutcomeCode::NotWaiting);
+}
+
+TEST_F(DataHooks, OfProgramsStayTrackedWithAcknowledgedHandoffs) {
+  bootstrapTracked(2, owners({1, 2}));
+  killProgram(2);
+  const std::string before = summary();
+  ASSERT_TRUE(changeHandoff(HandoffMode::Acknowledged).applied());
+  EXPECT_TRUE(state().tracksCopies);
+  EXPECT_EQ(summary(), before);
+  EXPECT_EQ(faultOf(state()), "");
+}
+
+TEST_F(DataHooks, TakeOverTheAcknowledgedHandoffsThatAreRunning) {
+  bootstrap(2, owners({1}));
+  ASSERT_TRUE(changeHandoff(HandoffMode::Acknowledged).applied());
+  StartRebalance start = plan({{kFirst, owners({2})}});
+  start.handoff = HandoffMode::Acknowledged;
+  must(start);
+  must(BeginMoves{state().rebalance->plan, {kFirst}});
+  startProgram(2);
+  startProgram(1);
+  finishCopies();
+  EXPECT_EQ(summary(), "listed 2");
+  EXPECT_FALSE(state().rebalance);
+  EXPECT_EQ(released_, Lines{"node-1"});
 }
 
 TEST_F(DataHooks, LeaveOnlyTheInSyncPrimaryTrustedWhenTheModeBecomesSafe) {

@@ -114,13 +114,34 @@ TEST_F(HookRosterTest, AddsASecondProgramOnceTheFirstHasReportedAgain) {
 
 TEST_F(HookRosterTest, AdoptsARunFromBeforeTheClusterRecordedHooks) {
   RebalancePolicy policy;
-  policy.handoff = HandoffMode::Acknowledged;
+  policy.handoff = HandoffMode::Safe;
   must(SetRebalancePolicy{policy});
   EXPECT_FALSE(commandFor({program("store", "a")}));
   must(SetRebalancePolicy{});
   const auto command = commandFor({program("store", "a")});
   ASSERT_TRUE(command);
   EXPECT_EQ(command->adopted.size(), 1u);
+}
+
+TEST_F(HookRosterTest, RecordsASinkWithAcknowledgedHandoffsOnlyBesideAProgram) {
+  RebalancePolicy policy;
+  policy.handoff = HandoffMode::Acknowledged;
+  must(SetRebalancePolicy{policy});
+  const HookRun sink{.hook = "sink", .run = "a", .handled = {}, .missed = {}, .seenAt = clock_};
+  EXPECT_FALSE(commandFor({sink}));
+  EXPECT_TRUE(roster_->isExempt());
+  agreeOn({sink, program("store", "a")});
+  EXPECT_EQ(recorded(), (Lines{"store 1", "sink 1"}));
+}
+
+TEST_F(HookRosterTest, RemembersThatAProgramHasCallbacksWhileItIsDown) {
+  const OrderResults results;
+  HookRun store = program("store", "a");
+  store.results = &results;
+  agreeOn({store});
+  agreeOn({});
+  EXPECT_EQ(recorded(), Lines{"store 0"});
+  EXPECT_TRUE(node(1).dataHooks.at(0).hasCallbacks);
 }
 
 }  // namespace

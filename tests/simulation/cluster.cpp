@@ -67,7 +67,7 @@ void Cluster::found() {
 }
 
 void Cluster::foundBy(MemberId first) {
-  if (!propose(CreateCluster{plan_.facts, nodeSpecOf(first, 1)})) return;
+  if (!propose(CreateCluster{plan_.facts, nodeSpecIn(plan_, first, 1)})) return;
   for (std::size_t i = 1; i < plan_.nodes; ++i) join(add());
   if (verdict_.holds() && voters(*leader()).size() != plan_.nodes)
     verdict_.broken("ClusterIsFounded", "not all members became voters");
@@ -100,12 +100,12 @@ bool Cluster::isActive(MemberId member) {
 void Cluster::askToJoin(MemberId member, SimNode& asked, DutyAnswer answer) {
   Command command;
   command.origin = {asked.member(), 0, 1};
-  command.body = AddNode{nodeSpecOf(member, boots_.at(member)), {}};
+  command.body = AddNode{nodeSpecIn(plan_, member, boots_.at(member)), {}};
   asked.gate().ask(JoinDuty{{}, encodeCommand(command)}, scheduler_.now() + kJoinLimit, std::move(answer));
 }
 
 void Cluster::join(MemberId member) {
-  propose(AddNode{nodeSpecOf(member, 1), {}});
+  propose(AddNode{nodeSpecIn(plan_, member, 1), {}});
   change(ChangeKind::AddLearner, member);
   for (int attempt = 0; attempt < kChangeAttempts && !change(ChangeKind::Promote, member); ++attempt)
     runFor(20ms);

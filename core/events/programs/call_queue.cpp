@@ -19,6 +19,13 @@ std::optional<PartitionId> partitionOfCall(const std::string& id) {
   return parsePartitionId(id.substr(0, id.find('.')));
 }
 
+// A source without a data hook is the only kind that is left, and the cluster cannot see whether it has data.
+std::string mergeError(const NodeRecord& source, const std::string& error) {
+  const std::string remedy =
+      lacksDataHook(source) ? " (if it has no data, run clusterkit promote --all --lose-writes)" : "";
+  return "cannot merge from " + source.spec.id + remedy + ": " + error;
+}
+
 }  // namespace
 
 void CallQueue::follow(const ClusterState& state, MonotonicTime now) {
@@ -44,8 +51,7 @@ void CallQueue::followOrder(const ClusterState& state, PartitionId partition, Mo
   const LogIndex order = record != nullptr ? orderTo(*record, self_) : LogIndex();
   if (const auto known = jobs_.find(partition); known != jobs_.end()) {
     const Job& job = known->second;
-    // rule ReturnCancelsDrop
-    if (job.kind == Kind::Merge ? job.index == order : !needsData(state, self_, partition)) return;
+    if (job.kind == Kind::Merge ? job.index == order : !hasReturned(state, partition)) return;
     remove(partition);
   }
   if (!order) return;
@@ -65,6 +71,11 @@ void CallQueue::followReleases(const ClusterState& state, MonotonicTime now) {
     remove(release.partition);
     add(release.partition, {Kind::Drop, event.index}, now);
   }
+}
+
+// rule ReturnCancelsDrop: a partition that has lost all its owners returns without any record of its copies.
+bool CallQueue::hasReturned(const ClusterState& state, PartitionId partition) const {
+  return jobs_.at(partition).kind == Kind::Drop && needsData(state, self_, partition);
 }
 
 void CallQueue::add(PartitionId partition, Job job, MonotonicTime now) {
@@ -109,7 +120,8 @@ std::optional<PartitionId> CallQueue::wantedPartition(const ClusterState& state,
                                                       const std::string& id) const {
   const auto partition = partitionOfCall(id);
   const auto job = partition ? jobs_.find(*partition) : jobs_.end();
-  if (job == jobs_.end() || !ready_.contains(job->second.ticket)) return std::nullopt;
+  if (job == jobs_.end() || !ready_.contains(job->second.ticket) || hasReturned(state, job->first))
+    return std::nullopt;
   return callOf(state, job->first).id == id ? partition : std::nullopt;
 }
 
@@ -136,8 +148,13 @@ bool CallQueue::mayBegin(const ClusterState& state, PartitionId partition, LogIn
     finish(partition, missingAddress(state.nodeIdOf(job.sources.front()), service_), now);
     return false;
   }
-  // rule NoDropInAnOutage
-  if (conditionOf(state, partition) == PartitionCondition::Offline) {
+  if (hasReturned(state, partition)) {
+    remove(partition);
+    return false;
+  }
+  const PartitionCopies copies = state.copiesOf(partition);
+  const auto works = [&state](MemberId owner) { return ownerWorks(state, owner); };
+  if (std::ranges::none_of(copies.whole(), works)) {  // rule NoDropInAnOutage
     postpone(partition, now + kMinCopyBackoff);
     return false;
   }
@@ -152,7 +169,7 @@ std::vector<ProgramCall> CallQueue::exchange(const ClusterState& state, const Ca
     if (!partition) continue;
     std::optional<std::string> error = finished.error;
     if (const Owners& sources = jobs_.at(*partition).sources; error && !sources.empty())
-      error = "cannot merge from " + std::string(state.nodeIdOf(sources.front())) + ": " + *error;
+      error = mergeError(*state.findNode(sources.front()), *error);
     finish(*partition, error, now);
   }
   for (; !postponed_.empty() && postponed_.begin()->first <= now; postponed_.erase(postponed_.begin())) {

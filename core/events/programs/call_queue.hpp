@@ -19,8 +19,9 @@ inline constexpr std::size_t kMaxRunningCalls = 8;
 // cancels its call, and so does a partition that returns. A failed order is left to CopyLedger. A failed drop
 // is repeated with a backoff.
 //
-// A library only starts the calls that exchange() lists, and cancels the others. A report or a response may be
-// lost or repeated. The class is pure and not thread-safe, and its work grows with the changes of the state.
+// A library only starts the calls that exchange() lists, and cancels the others. A report or a response may
+// be lost or repeated. The class is pure and not thread-safe, and its work grows with the changes of the
+// state.
 class CallQueue {
  public:
   CallQueue(MemberId self, std::string service) : self_(self), service_(std::move(service)) {}
@@ -49,6 +50,7 @@ class CallQueue {
 
   void followOrder(const ClusterState& state, PartitionId partition, MonotonicTime now);
   void followReleases(const ClusterState& state, MonotonicTime now);
+  bool hasReturned(const ClusterState& state, PartitionId partition) const;
   void add(PartitionId partition, Job job, MonotonicTime now);
   void enqueue(PartitionId partition, MonotonicTime now);
   void remove(PartitionId partition);

@@ -10,15 +10,15 @@
 
 namespace clusterkit {
 
-// Each call runs on a thread of its own, up to 8 at a time and never two for one partition. A callback fails by
-// throwing, and is then called again. When its token is stopped, it should return soon, and its result is
+// Each call runs on a thread of its own, up to 8 at a time and never two for one partition. A callback fails
+// by throwing, and is then called again. When its token is stopped, it should return soon, and its result is
 // ignored.
 struct ShardOptions {
   // This is the service at which the instances reach each other. Each node must declare it, or the cluster
   // must follow it.
   std::string service;
-  // Fetches the partition from the instance at `source`, and merges it by version. It runs while the partition
-  // receives writes, and more than once for a move.
+  // Fetches the partition from the instance at `source`, and merges it by version. It runs while the
+  // partition receives writes, and more than once for a move.
   std::function<void(const std::string& partition, const std::string& source, std::stop_token stop)> merge;
   // Deletes the partition, which no node needs from here any more. It may be called again after a restart.
   std::function<void(const std::string& partition, std::stop_token stop)> drop;

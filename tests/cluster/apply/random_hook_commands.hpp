@@ -44,6 +44,7 @@ class RandomHookCommands {
     if (below(10) == 0) return command;
     HookRecord hook{name, {}};
     if (below(4) > 0) hook.runs = {1 + below(3)};
+    hook.hasCallbacks = below(8) == 0;
     if (below(10) == 0) command.adopted = hook.runs;
     command.hooks.push_back(std::move(hook));
     std::ranges::sort(command.hooks, {}, &HookRecord::name);

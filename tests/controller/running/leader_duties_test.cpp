@@ -151,6 +151,18 @@ TEST_F(Duties, RebalanceDoesNotUseAPlanWhoseInputChangedMeanwhile) {
   EXPECT_FALSE(state().partitions->ownsAny(MemberId(2)));
 }
 
+TEST_F(Duties, RebalanceIsRefusedAtOnceWhenAnAutomaticOneComesFirst) {
+  const Answer manual = rebalance("r-1");
+  StartRebalance automatic;
+  automatic.mapEpoch = state().mapEpoch();
+  automatic.trigger = RebalanceTrigger::NodeJoin;
+  automatic.handoff = HandoffMode::Acknowledged;
+  automatic.moves = {{PartitionId(0), {MemberId(1), MemberId(2)}}};
+  cluster_.propose(1, automatic);
+  EXPECT_EQ(indexOf(manual), 0U);
+  EXPECT_EQ(reason_, "a rebalance is in progress");
+}
+
 TEST_F(Duties, DryRunIsRefusedWhenLeadershipChangesDuringThePlan) {
   const Answer preview = handle(PreviewDuty());
   elect(2, 3);

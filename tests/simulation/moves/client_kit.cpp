@@ -19,11 +19,25 @@ ClientKit::ClientKit(Process& process, std::string program, Hooks hooks)
       run_(text(process.world.dice.next())),
       self_(nodeSpecOf(process.machine.member, 0).id),
       hooks_(std::move(hooks)),
-      map_(process, hooks_.onRoles),
+      calls_({[this](PartitionId partition, MemberId source, Respond<bool> done) {
+                hooks_.copy(partition, {source}, std::move(done));
+              },
+              hooks_.drop, [this] { reporter_.update(); }}),
+      map_(process, [this] { onMap(); }),
       reporter_(
-          process, [this] { return report(); }, hooks_.onRoles),
+          process, [this] { return report(); },
+          [this](const ProgramReport& sent, const ProgramGrant& grant) {
+            hooks_.onRoles();
+            if (sent.calls) calls_.apply(*sent.calls, grant.calls);
+          }),
       eventSource_(process),
       failures_(self_) {}
+
+void ClientKit::onMap() {
+  hooks_.onRoles();
+  const LogIndex topology = map_.known()->topologyIndex;
+  if (hooks_.drop && std::exchange(reportedTopology_, topology) != topology) reporter_.update();
+}
 
 void ClientKit::start() {
   const auto handler = [](ProgramHost& host, Respond<SharedState> respond) {
@@ -40,7 +54,7 @@ void ClientKit::start() {
       isStarted_ = true;
       oweOwnPartitions();
       reporter_.begin();
-      awaitAdmission(process_.loop.now() + kKitAdmissionTimeout);
+      if (!hooks_.drop) awaitAdmission(process_.loop.now() + kKitAdmissionTimeout);
     });
   };
   process_.askNode<SharedState>(process_.machine.member, kEventWait, handler, done);
@@ -77,6 +91,8 @@ Owners ClientKit::ownersOf(PartitionId partition) const {
 }
 
 ProgramReport ClientKit::report() const {
+  if (hooks_.drop)
+    return {.program = program_, .run = run_, .handled = kAllEvents, .calls = calls_.report(map_.version())};
   return {program_, run_, handled_, owed_.size(), failures_.list(), missed_};
 }
 

@@ -4,6 +4,7 @@
 #include <deque>
 
 #include "events/programs/hook_failures.hpp"
+#include "simulation/moves/call_runner.hpp"
 #include "simulation/moves/followed_map.hpp"
 #include "simulation/moves/progress_reporter.hpp"
 
@@ -18,6 +19,8 @@ class ClientKit {
     std::function<void(PartitionId, Owners sources, Respond<bool>)> copy;
     std::function<void(PartitionId)> release;
     std::function<void()> onRoles;  // It is called whenever the program may have gained a role.
+    // With this, the program has callbacks: it reads no events, and `copy` gets one source at a time.
+    std::function<void(PartitionId, Respond<bool>)> drop = {};
   };
 
   ClientKit(Process& process, std::string program, Hooks hooks);
@@ -37,6 +40,7 @@ class ClientKit {
 
  private:
   ProgramReport report() const;
+  void onMap();
   void awaitAdmission(MonotonicTime deadline);
   void oweOwnPartitions();
   void next();
@@ -48,6 +52,8 @@ class ClientKit {
   const std::string program_, run_;
   const NodeId self_;
   const Hooks hooks_;
+  CallRunner calls_;
+  LogIndex reportedTopology_;
   FollowedMap map_;
   ProgressReporter reporter_;
   NodeRotation eventSource_;

@@ -35,7 +35,9 @@ Task MoveNemesis::harmProgram(MoveFault fault, MemberId victim, Duration duratio
     case MoveFault::StopProgram: fleet_.stop(victim); return restart;
     case MoveFault::RenameProgram:
       // Two new names at once look like two programs, of which the operator must retire the dead one.
-      if (machine.program != nullptr && machine.program->kit().isAdmitted()) fleet_.rename(victim);
+      // A program with callbacks is named after its service.
+      if (machine.program != nullptr && machine.program->kit().isAdmitted() && !world_.plan.usesCallbacks)
+        fleet_.rename(victim);
       world_.dice.oneIn(2) ? fleet_.kill(victim) : fleet_.stop(victim);
       return restart;
     case MoveFault::FreezeProgram:

@@ -66,11 +66,14 @@ MovePlan::MovePlan(std::uint64_t seed, Backend backend)
   maxMapLag = dice.pick<Duration>({1ms, 100ms, 900ms});
   maxCopyTime = dice.pick<Duration>({5ms, 100ms, 600ms});
   failedCopyPercent = dice.oneIn(4) ? 10 : 0;
+  usesCallbacks = dice.oneIn(2);
+  if (usesCallbacks && dice.oneIn(3)) cluster.duties->rebalance.handoff = HandoffMode::Acknowledged;
 }
 
 std::string MovePlan::describe() const {
   return std::to_string(cluster.facts.replicationFactor) + " copies" + (isDurable ? "" : " in memory") +
-         (overlapsFaults ? ", overlapping faults" : "") + (usesOtherNodes ? ", several addresses" : "");
+         (overlapsFaults ? ", overlapping faults" : "") + (usesOtherNodes ? ", several addresses" : "") +
+         (usesCallbacks ? ", callbacks" : "");
 }
 
 }  // namespace clusterkit::sim

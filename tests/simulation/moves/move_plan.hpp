@@ -44,6 +44,7 @@ struct MovePlan {
   std::size_t rounds = 0;       // Each round has one change by the operator, and one fault.
   bool overlapsFaults = false;  // A phase with many faults at once and an outage follow the rounds.
   bool isDurable = true;        // Without this, a program loses its data whenever it ends.
+  bool usesCallbacks = false;   // The programs have merge and drop callbacks in place of a hook.
   bool startsDaemonsFirst = false;
   bool usesOtherNodes = false;  // A program gets its map and its events elsewhere if its own node fails.
   Duration maxMapLag{};         // A program needs this long to apply some of its maps.

@@ -27,7 +27,7 @@ ProgramHost::ProgramHost(EventLoop& loop, Log& log, Coordinator& coordinator, Le
               coordinator,
               {coordinator.self(), coordinator.boot()},
               [this] {
-                expire();
+                table_.follow(coordinator_.current(), expire());
                 return table_.runs();
               },
               [this] { return programLeaseFor(lease_.duration()); }}) {
@@ -61,7 +61,11 @@ MonotonicTime ProgramHost::expire() {
 
 ProgramGrant ProgramHost::report(const ProgramReport& report) {
   table_.report(report, expire());
-  return agent_.grantFor(hookNameOfProgram(report.program), report.run);
+  ProgramGrant grant = agent_.grantFor(hookNameOfProgram(report.program), report.run);
+  grant.isRequired = grant.isRequired || report.calls;
+  if (report.calls && grant.isAdmitted)
+    grant.calls = table_.exchangeCalls(coordinator_.current(), coordinator_.self(), report, loop_.now());
+  return grant;
 }
 
 void ProgramHost::signOff(const std::string& program, const std::string& run, Task done) {

@@ -12,8 +12,7 @@ constexpr Duration kAdmissionPause = 50ms, kReportTimeout = 1s, kProgramSignOffT
 
 }  // namespace
 
-ProgressReporter::ProgressReporter(Process& process, std::function<ProgramReport()> read,
-                                   std::function<void()> onGrant)
+ProgressReporter::ProgressReporter(Process& process, std::function<ProgramReport()> read, OnGrant onGrant)
     : process_(process),
       read_(std::move(read)),
       onGrant_(std::move(onGrant)),
@@ -27,12 +26,14 @@ void ProgressReporter::update() {
 
 void ProgressReporter::send() {
   hasChanged_ = false;
-  const auto handler = [report = read_()](ProgramHost& host, const Respond<ProgramGrant>& respond) {
+  const ProgramReport report = read_();
+  const auto handler = [report](ProgramHost& host, const Respond<ProgramGrant>& respond) {
     respond(host.report(report));
   };
-  const auto done = [this, sentAt = process_.loop.now()](const std::optional<ProgramGrant>& grant) {
+  const auto done = [this, report, sentAt = process_.loop.now()](const std::optional<ProgramGrant>& grant) {
     if (hasSignedOff_) return;
     if (grant) take(*grant, sentAt);
+    if (grant) onGrant_(report, *grant);
     notBefore_ = process_.loop.now() + (grant ? kMinReportPause : kReconnectPause);
     const Duration interval = startIndex_ ? kReportHeartbeat : kAdmissionPause;
     next_.startAt(hasChanged_ ? notBefore_ : std::max(notBefore_, sentAt + interval));
@@ -45,7 +46,6 @@ void ProgressReporter::take(const ProgramGrant& grant, MonotonicTime sentAt) {
   startIndex_ = std::min(startIndex_.value_or(grant.index), grant.index);
   leadIndex_ = grant.index;
   leadEnd_ = grant.lease > Duration() ? sentAt + grant.lease : MonotonicTime::max();
-  onGrant_();
 }
 
 void ProgressReporter::signOff(const std::function<void()>& done) {

@@ -8,8 +8,9 @@ namespace clusterkit::sim {
 // ProgressReporter runs on the loop of its process, which must outlive it.
 class ProgressReporter {
  public:
-  // `read` returns the present report. `onGrant` is called whenever the admission has been renewed.
-  ProgressReporter(Process& process, std::function<ProgramReport()> read, std::function<void()> onGrant);
+  using OnGrant = std::function<void(const ProgramReport& sent, const ProgramGrant&)>;
+  // `read` returns the present report. `onGrant` is called after each response.
+  ProgressReporter(Process& process, std::function<ProgramReport()> read, OnGrant onGrant);
 
   // Sends a report now, and from then on after each update() and as a heartbeat.
   void begin() { send(); }
@@ -26,7 +27,7 @@ class ProgressReporter {
 
   Process& process_;
   const std::function<ProgramReport()> read_;
-  const std::function<void()> onGrant_;
+  const OnGrant onGrant_;
   LoopTimer next_;
   MonotonicTime notBefore_{};
   bool hasChanged_ = false, hasSignedOff_ = false;

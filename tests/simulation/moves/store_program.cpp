@@ -8,31 +8,74 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr Duration kConfirmationTime = 500ms, kMaxWriteStall = 480ms, kFetchTimeout = 3s;
+constexpr Duration kMaxLongStall = 6s, kMaxDropTime = 20s;
 
 }  // namespace
 
 StoreProgram::StoreProgram(MoveWorld& world, Machine& machine, MoveInvariants& invariants, std::string name,
                            Duration startDelay)
-    : process_(world, machine),
-      invariants_(invariants),
-      kit_(process_, std::move(name),
-           {[this](PartitionId partition, Owners sources, const Respond<bool>& done) {
-              copy(partition, std::move(sources), done);
-            },
-            [this](PartitionId partition) { release(partition); },
-            [this] { invariants_.checkRoles(process_.machine); }}) {
+    : process_(world, machine), invariants_(invariants), kit_(process_, std::move(name), hooks()) {
   machine.program = this;
   process_.loop.timerAfter(startDelay, [this] { kit_.start(); });
+}
+
+ClientKit::Hooks StoreProgram::hooks() {
+  ClientKit::Hooks all{[this](PartitionId partition, Owners sources, const Respond<bool>& done) {
+                         copy(partition, std::move(sources), done);
+                       },
+                       [this](PartitionId partition) { release(partition); },
+                       [this] { invariants_.checkRoles(process_.machine); }};
+  if (process_.world.plan.usesCallbacks)
+    all.drop = [this](PartitionId partition, const Respond<bool>& done) { drop(partition, done); };
+  return all;
+}
+
+Owners StoreProgram::replicasOf(PartitionId partition) const {
+  Owners replicas = kit_.ownersOf(partition);
+  std::erase_if(replicas, [this](MemberId owner) {
+    return owner == process_.machine.member || !kit_.map()->isLiveMember(owner) ||
+           (process_.world.plan.usesCallbacks && lacksDataHook(*kit_.map()->findNode(owner)));
+  });
+  return replicas;
+}
+
+// The replicas take any write, and the primary stores it last. It may stall before and after that.
+void StoreProgram::writeByRoute(PartitionId partition) {
+  const auto stall = [&world = process_.world] {
+    return world.dice.oneIn(8) ? world.upTo(kMaxLongStall) : Duration();
+  };
+  const auto routeOf = [this, partition] {
+    return std::pair(kit_.map()->partitions->epochOf(partition), replicasOf(partition));
+  };
+  const auto route = routeOf();
+  const std::size_t write = invariants_.nextWrite(partition);
+  const auto finish = [this, partition, write, route, routeOf] {
+    store(partition).add(write);
+    if (kit_.isPrimary(partition) && routeOf() == route)
+      invariants_.confirmed(process_.machine, partition, write);
+  };
+  const auto acknowledge =
+      [this, stall, finish,
+       missing = std::make_shared<std::size_t>(route.second.size() + 1)](std::optional<bool> stored) {
+        if (stored && --*missing == 0) process_.loop.timerAfter(stall(), finish);
+      };
+  const auto handler = [partition, write](StoreProgram& replica, const Respond<bool>& respond) {
+    replica.store(partition).add(write);
+    respond(true);
+  };
+  process_.loop.timerAfter(stall(), [this, route, handler, acknowledge] {
+    for (const MemberId replica : route.second)
+      process_.askProgram<bool>(replica, kFetchTimeout, handler, acknowledge);
+    acknowledge(true);
+  });
 }
 
 // Some writes wait for a lock between the lookup of the owners and the store.
 void StoreProgram::write(PartitionId partition) {
   if (!kit_.isPrimary(partition)) return;
   MoveWorld& world = process_.world;
-  Owners replicas = kit_.ownersOf(partition);
-  std::erase_if(replicas, [this](MemberId owner) {
-    return owner == process_.machine.member || !kit_.map()->isLiveMember(owner);
-  });
+  if (world.plan.usesCallbacks) return writeByRoute(partition);
+  const Owners replicas = replicasOf(partition);
   const Duration stall = world.dice.oneIn(4) ? world.upTo(kMaxWriteStall) : Duration();
   process_.loop.timerAfter(stall, [this, partition, replicas, deadline = world.now() + kConfirmationTime] {
     const std::size_t write = invariants_.nextWrite(partition);
@@ -109,6 +152,17 @@ void StoreProgram::release(PartitionId partition) {
   process_.world.say(process_.machine.member, "dropped", toString(partition));
   store(partition) = {};
   invariants_.checkDrop(process_.machine, partition);
+}
+
+// A slow drop deletes the data at its end, when the partition may be on its way back.
+void StoreProgram::drop(PartitionId partition, const Respond<bool>& done) {
+  MoveWorld& world = process_.world;
+  const Duration time = world.upTo(world.dice.oneIn(4) ? kMaxDropTime : world.plan.maxCopyTime);
+  process_.loop.timerAfter(time, [this, &world, partition, done] {
+    const bool fails = world.dice.chance(world.plan.failedCopyPercent);
+    if (!fails) release(partition);
+    done(!fails);
+  });
 }
 
 }  // namespace clusterkit::sim

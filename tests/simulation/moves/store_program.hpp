@@ -18,6 +18,7 @@ struct RelayedWrite {
 
 // StoreProgram is the careful program for which the guarantees hold. Its primary confirms a write only if all
 // live listed replicas have stored it within half a second. Its hook merges, and fails if any fetch fails.
+// With callbacks, it is the manual's store instead, whose writes take any time and confirm their route.
 // Call its functions in tasks of its process. The arguments must outlive it.
 class StoreProgram {
  public:
@@ -40,10 +41,14 @@ class StoreProgram {
 
  private:
   WriteSet& store(PartitionId partition) { return process_.machine.store[partition.value]; }
+  ClientKit::Hooks hooks();
+  Owners replicasOf(PartitionId partition) const;
+  void writeByRoute(PartitionId partition);
   void replicate(PartitionId partition, std::size_t write, const Owners& replicas, MonotonicTime deadline);
   void forward(const std::shared_ptr<RelayedWrite>& write, std::size_t round, Owners targets);
   void copy(PartitionId partition, Owners sources, const Respond<bool>& done);
   void release(PartitionId partition);
+  void drop(PartitionId partition, const Respond<bool>& done);
 
   Process process_;
   MoveInvariants& invariants_;

@@ -15,6 +15,13 @@ NodeSpec nodeSpecOf(MemberId member, std::uint64_t boot) {
   return spec;
 }
 
+NodeSpec nodeSpecIn(const Plan& plan, MemberId member, std::uint64_t boot) {
+  NodeSpec spec = nodeSpecOf(member, boot);
+  if (plan.hostsPrograms)
+    spec.services = {{"store-0", "", "host", static_cast<std::uint32_t>(member.value), {}, {}}};
+  return spec;
+}
+
 SimNode::SimNode(const NodeParts& parts, const NodeIdentity& identity, Disk& disk,
                  std::span<const MemberId> everybody)
     : parts_(parts),
@@ -113,7 +120,7 @@ void SimNode::startConsensus(BootKind kind, std::uint64_t log) try {
 }
 
 NodeSpec SimNode::spec() const {
-  NodeSpec self = nodeSpecOf(identity_.member, identity_.boot);
+  NodeSpec self = nodeSpecIn(parts_.plan, identity_.member, identity_.boot);
   if (setup().secondTransport) self.transportAddress = "second-" + std::to_string(self.member.value);
   return self;
 }

@@ -49,6 +49,8 @@ struct NodeIdentity {
 
 // What it says of itself when it joins, or comes back.
 NodeSpec nodeSpecOf(MemberId member, std::uint64_t boot);
+// Adds the service of the programs, if the plan has any. Its port is the number of the member.
+NodeSpec nodeSpecIn(const Plan& plan, MemberId member, std::uint64_t boot);
 
 class SimNode final : private ConsensusListener, private ClusterObserver {
  public:

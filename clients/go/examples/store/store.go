@@ -23,6 +23,8 @@ type entry struct {
 
 type entries map[string]entry
 
+var started = time.Now()
+
 type store struct {
 	mutex      sync.Mutex
 	partitions map[string]entries
@@ -77,7 +79,7 @@ func (s *store) write(r *http.Request, partition, key string, epoch uint64, repl
 	if err != nil {
 		return err
 	}
-	body, _ := json.Marshal(entries{key: {value, epoch, uint64(time.Now().UnixNano())}})
+	body, _ := json.Marshal(entries{key: {value, epoch, uint64(started.Add(time.Since(started)).UnixNano())}})
 	ctx, cancel := context.WithTimeout(r.Context(), 2*time.Second)
 	defer cancel()
 	for _, replica := range replicas {

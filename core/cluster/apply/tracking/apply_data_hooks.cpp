@@ -172,7 +172,7 @@ void followDataHooks(ApplyStep& step) {
 }
 
 void forgetDataHooks(ApplyStep& step, HandoffMode mode) {
-  const auto isProgram = [](const HookRecord& hook) { return programOfHook(hook.name).has_value(); };
+  const auto isProgram = [](const HookRecord& hook) { return hook.counts && programOfHook(hook.name); };
   for (const auto& entry : step.state.nodes)
     if (mode != HandoffMode::Safe && std::ranges::any_of(entry.value->dataHooks, isProgram)) return;
   const auto nodes = step.state.nodes;

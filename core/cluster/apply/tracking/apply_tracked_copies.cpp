@@ -113,7 +113,9 @@ bool giveUpTrackedWait(ApplyStep& step, const GiveUpWaiting& command) {
   bool continues = false;
   step.spend(end - first);
   for (PartitionId partition(first); partition.value < end; ++partition.value)
-    if (conditionOf(step.state, partition) == PartitionCondition::Offline)
+    // A partition that waits for a source without a data hook is not offline, because that may serve it.
+    if (conditionOf(step.state, partition) == PartitionCondition::Offline ||
+        step.state.copies.find(BigEndianKey(partition)) != nullptr)
       continues = changes.of(partition).giveUpWaiting() || continues;
   if (continues) changes.commit();
   return continues;
