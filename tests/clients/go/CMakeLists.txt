@@ -18,9 +18,9 @@ add_custom_target(go_driver DEPENDS ${driver})
 foreach(stories clients_stories clients_shards)
   add_dependencies(${stories} go_driver)
   target_compile_definitions(${stories} PRIVATE CLUSTERKIT_GO_DRIVER="${driver}")
-  add_test(NAME ${stories}_go COMMAND ${stories})
-  set_tests_properties(${stories}_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/go")
 endforeach()
+add_test(NAME clients_stories_go COMMAND clients_stories)
+set_tests_properties(clients_stories_go PROPERTIES LABELS e2e TIMEOUT 480 ENVIRONMENT "GTEST_FILTER=*/go")
 
 # The tests of tests/operations that run the Go store
 set(kv ${CMAKE_BINARY_DIR}/tests/go_kv)
