@@ -70,13 +70,13 @@ class CallbackCluster(Cluster):
         return [words for words in lines if words[:1] == [first_word]]
 
     def is_even(self) -> bool:
-        """Asks nothing while callbacks are running, because a response lists all moves, which would add to the time."""
-        def log_bytes() -> int:
-            return sum(log.stat().st_size for log in pathlib.Path(self.nodes.folder).glob("*.log"))
+        """Asks nothing while merges are running, because a response lists all moves, which would add to the time."""
+        def merges() -> int:
+            return sum(log.read_bytes().count(b"\nmerge ") for log in pathlib.Path(self.nodes.folder).glob("*.log"))
 
-        before = log_bytes()
+        before = merges()
         time.sleep(0.5)
-        return log_bytes() == before and super().is_even()
+        return merges() == before and super().is_even()
 
     def is_at_rest(self) -> bool:
         def is_idle(port: int) -> bool:
