@@ -60,25 +60,26 @@ TEST_P(Shards, RoutesToTheInstancesThatHaveStarted) {
   configure(6, 3, {{"rebalance.even_after", "1s"}});
   const std::string declared = addNode(), registered = addNodeWithoutService(), late = addNode();
   for (const std::string& id : {declared, registered, late}) node(id).start();
-  ASSERT_TRUE(eventually([&] { return isAtRest(3); }));
+  ASSERT_TRUE(inTime([&] { return isAtRest(3); }));
+  // An embedded program restarts its node, so the next one waits until this one has all primaries.
   start(declared);
+  const auto leads = [&](const std::string& id) { return ledBy(id, owners()).size(); };
+  ASSERT_TRUE(inTime([&] { return leads(declared) == 6 && isAtRest(3); }));
   start(registered);
 
   // The instance without an address is the primary or a replica of every partition.
   const auto lacksAddress = testing::Eq(
       "no_route: node-2 has no address for the service kv: add [service.kv] to its configuration, or "
-      "register "
-      "the service and set rebalance.follow = kv");
+      "register the service and set rebalance.follow = kv");
   for (const std::string& partition : ownedBy(declared, owners())) {
     std::string error;
-    eventually([&] { return testing::Value(error = errorOf(route(declared, partition)), lacksAddress); });
+    inTime([&] { return testing::Value(error = errorOf(route(declared, partition)), lacksAddress); });
     ASSERT_THAT(error, lacksAddress);
   }
 
   ASSERT_EQ(node(registered).send({"PUT", "/v1/services/kv/kv", R"({"port":7002})"}).status, 200);
   ASSERT_EQ(runCli({"rebalance", "settings", "follow=kv"}).exitCode, 0);
-  const auto leads = [&](const std::string& id) { return ledBy(id, owners()).size(); };
-  ASSERT_TRUE(eventually([&] { return leads(declared) == 3 && leads(registered) == 3 && isAtRest(3); }));
+  ASSERT_TRUE(inTime([&] { return leads(declared) == 3 && leads(registered) == 3 && isAtRest(3); }));
   const OwnersByPartition before = owners();
   ASSERT_NO_FATAL_FAILURE(expectRoutes({declared, registered}, without(late, before)));
 
@@ -87,14 +88,14 @@ TEST_P(Shards, RoutesToTheInstancesThatHaveStarted) {
   ASSERT_EQ(runCli({"move", partition, primary}).exitCode, 0);  // The route must stay local.
   route(other, partition, /*keep=*/true);
   EXPECT_THAT(errorOf(program(other).ask(kConfirm)), testing::StartsWith("no_route: "));
-  ASSERT_TRUE(eventually([&] {
+  ASSERT_TRUE(inTime([&] {
     route(primary, partition, /*keep=*/true);
     return text(program(primary).ask(kConfirm)) == kOk;
   }));
 
   // A write that was routed before has missed the new instance.
   start(late);
-  ASSERT_TRUE(eventually([&] { return leads(declared) == 2 && leads(late) == 2 && isAtRest(3); }));
+  ASSERT_TRUE(inTime([&] { return leads(declared) == 2 && leads(late) == 2 && isAtRest(3); }));
   ASSERT_NO_FATAL_FAILURE(expectRoutes({declared, registered, late}, owners()));
   EXPECT_THAT(
       errorOf(program(primary).ask(kConfirm)),
@@ -111,7 +112,7 @@ class ShardGrowth : public Shards {
     ASSERT_NO_FATAL_FAILURE(blockAllMerges());
     ASSERT_NO_FATAL_FAILURE(blockOneMerge());
     setRules(kNew, {});
-    ASSERT_TRUE(eventually([&] { return isAtRest(4) && hasDroppedAllReleased(); }));
+    ASSERT_TRUE(inTime([&] { return isAtRest(4) && hasDroppedAllReleased(); }));
     const OwnersByPartition after = owners();
     ASSERT_NO_FATAL_FAILURE(expectRoutes(kAll, after));
     EXPECT_THAT(ledBy(kNew, after), Not(IsEmpty()));
@@ -123,7 +124,7 @@ class ShardGrowth : public Shards {
   void blockAllMerges() {
     setRules(addNode(), {{"merge", "block"}});
     start(kNew);
-    ASSERT_TRUE(eventually([&] { return runningOf(calls({.node = kNew})).size() >= 8; }));
+    ASSERT_TRUE(inTime([&] { return runningOf(calls({.node = kNew})).size() >= 8; }));
     ASSERT_NO_FATAL_FAILURE(expectHooksToRun());
     ASSERT_NO_FATAL_FAILURE(expectRoutes(kAll, ownersOf(partitionsOf(calls({.node = kNew})))));
     EXPECT_EQ(calls({.node = kNew}).size(), 8u);
@@ -134,13 +135,13 @@ class ShardGrowth : public Shards {
     if (GetParam().name != "go" && !isEmbedded()) return;  // Python has no other hooks.
     node(addNodeWithoutService({{"node.weight", "0"}})).start();
     ASSERT_TRUE(
-        eventually([&] { return testing::Value(readFile(journal()), HasSubstr("node-4 joined node-5\n")); }));
+        inTime([&] { return testing::Value(readFile(journal()), HasSubstr("node-4 joined node-5\n")); }));
   }
 
   void blockOneMerge() {
     const std::string slow = calls({.node = kNew}).front().partition;
     setRules(kNew, {{"merge " + slow, "block"}});
-    ASSERT_TRUE(eventually([&] { return partitionsOf(calls({.callback = "drop"})).size() == 11; }));
+    ASSERT_TRUE(inTime([&] { return partitionsOf(calls({.callback = "drop"})).size() == 11; }));
     const RecordedCalls ofSlow = calls({.partition = slow});
     ASSERT_EQ(ofSlow.size(), 1u);
     EXPECT_TRUE(ofSlow.front().isRunning());
@@ -192,23 +193,23 @@ TEST_P(Shards, RepeatsAMergeAndADropThatFail) {
   };
   const auto checkSays = [&](const auto& matcher) {
     std::string said;
-    eventually([&] { return testing::Value(said = runCli({"check"}).output, matcher); });
+    inTime([&] { return testing::Value(said = runCli({"check"}).output, matcher); });
     EXPECT_THAT(said, matcher);
   };
   setRules("node-1", {{"drop", "fail"}});
   setRules(addNode(), {{"merge", "fail"}});
   start("node-2");
-  ASSERT_TRUE(eventually([&] { return isRepeated("node-2"); }));
+  ASSERT_TRUE(inTime([&] { return isRepeated("node-2"); }));
   checkSays(AllOf(HasSubstr("cannot merge from node-1: "), HasSubstr("the disk is full")));
   ASSERT_NO_FATAL_FAILURE(expectRoutes({"node-1", "node-2"}, before));
   EXPECT_THAT(calls({.callback = "drop"}), IsEmpty());
 
   setRules("node-2", {});
-  ASSERT_TRUE(eventually([&] { return isAtRest(2) && isRepeated("node-1"); }));
+  ASSERT_TRUE(inTime([&] { return isAtRest(2) && isRepeated("node-1"); }));
   setRules("node-1", {});
   const Partitions moved = lostBy("node-1", before, owners());
   EXPECT_EQ(moved.size(), 2u);
-  EXPECT_TRUE(eventually([&] {
+  EXPECT_TRUE(inTime([&] {
     return partitionsOf(where(calls({"node-1", "drop"}), &RecordedCall::hasSucceeded)) == moved;
   }));
 }
@@ -223,11 +224,11 @@ TEST_P(Shards, CancelsAMergeWhoseSourceDiesAndIgnoresItsSuccess) {
   };
   setRules(addNode(), {{"merge", "block"}});
   start("node-3");
-  ASSERT_TRUE(eventually([&] { return !fromVictim().empty(); }));
+  ASSERT_TRUE(inTime([&] { return !fromVictim().empty(); }));
   const std::string partition = fromVictim().front().partition;
 
   program("node-2").kill();
-  ASSERT_TRUE(eventually([&] { return calls({"node-3", "merge", partition}).size() > 1; }));
+  ASSERT_TRUE(inTime([&] { return calls({"node-3", "merge", partition}).size() > 1; }));
   const RecordedCalls merges = calls({"node-3", "merge", partition});
   EXPECT_TRUE(merges.front().isCanceled());
   EXPECT_TRUE(merges.front().hasSucceeded());
@@ -236,7 +237,7 @@ TEST_P(Shards, CancelsAMergeWhoseSourceDiesAndIgnoresItsSuccess) {
   EXPECT_THAT(calls({.callback = "drop"}), IsEmpty());
 
   setRules("node-3", {});
-  EXPECT_TRUE(eventually([&] { return ownedBy("node-3", owners()).contains(partition); }));
+  EXPECT_TRUE(inTime([&] { return ownedBy("node-3", owners()).contains(partition); }));
 }
 
 TEST_P(Shards, MergesAReturningPartitionOnlyAfterItsDropHasReturned) {
@@ -244,21 +245,21 @@ TEST_P(Shards, MergesAReturningPartitionOnlyAfterItsDropHasReturned) {
   const OwnersByPartition before = startInstances(1);
   setRules("node-1", {{"drop", "hold"}});
   start(addNode());
-  ASSERT_TRUE(eventually([&] { return isAtRest(2) && calls({"node-1", "drop"}).size() == 2; }));
+  ASSERT_TRUE(inTime([&] { return isAtRest(2) && calls({"node-1", "drop"}).size() == 2; }));
   const std::string held = calls({"node-1", "drop"}).front().partition;
 
   ASSERT_EQ(runCli({"drain", "node-2"}).exitCode, 0);
-  ASSERT_TRUE(eventually([&] {
+  ASSERT_TRUE(inTime([&] {
     return where(calls({"node-1", "drop"}), &RecordedCall::isCanceled).size() == 2;
   }));
   // The other partition's whole move gives a premature merge the time to begin.
   setRules("node-1", {{"drop " + held, "hold"}});
-  ASSERT_TRUE(eventually([&] { return ledBy("node-1", owners()).size() == 3; }));
+  ASSERT_TRUE(inTime([&] { return ledBy("node-1", owners()).size() == 3; }));
   EXPECT_THAT(calls({"node-1", "merge", held}), IsEmpty());
   EXPECT_THAT(calls({"node-2", "drop", held}), IsEmpty());
 
   setRules("node-1", {});
-  ASSERT_TRUE(eventually([&] { return !calls({"node-1", "merge", held}).empty(); }));
+  ASSERT_TRUE(inTime([&] { return !calls({"node-1", "merge", held}).empty(); }));
   const RecordedCalls drops = calls({"node-1", "drop", held});
   ASSERT_EQ(drops.size(), 1u);
   EXPECT_LT(drops.front().endedAt, calls({"node-1", "merge", held}).front().beganAt);
@@ -270,19 +271,18 @@ TEST_P(Shards, HandsOverAndCancelsItsCallsWhenItCloses) {
   startInstances(2);
   setRules("node-2", {{"drop", "hold"}});
   start(addNode());
-  ASSERT_TRUE(eventually([&] { return isAtRest(3) && runningOf(calls({"node-2", "drop"})).size() == 2; }));
+  ASSERT_TRUE(inTime([&] { return isAtRest(3) && runningOf(calls({"node-2", "drop"})).size() == 2; }));
   const Partitions led = ledBy("node-2", owners());
   ASSERT_THAT(led, Not(IsEmpty()));
 
   DriverProcess& closing = program("node-2");
   closing.send(R"({"do":"close_shard"})");
-  ASSERT_TRUE(eventually([&] {
+  ASSERT_TRUE(inTime([&] {
     return where(calls({"node-2", "drop"}), &RecordedCall::isCanceled).size() == 2;
   }));
-  ASSERT_TRUE(eventually([&] { return ledBy("node-2", owners()).empty(); }));
+  ASSERT_TRUE(inTime([&] { return ledBy("node-2", owners()).empty(); }));
   if (!isEmbedded()) {  // An embedded node waits for its callbacks in the destructor, and not in stop().
-    EXPECT_TRUE(
-        eventually([&] { return testing::Value(node("node-2").log(), HasSubstr("program_stopped")); }));
+    EXPECT_TRUE(inTime([&] { return testing::Value(node("node-2").log(), HasSubstr("program_stopped")); }));
     EXPECT_FALSE(closing.hasAnswer());
   }
   setRules("node-2", {});
@@ -298,7 +298,7 @@ TEST_P(Shards, IsRefusedWithASafeHandoff) {
   const Poco::JSON::Object::Ptr response = tryToStart(addNode());
   if (isEmbedded()) {
     EXPECT_EQ(text(response), kOk);
-    EXPECT_TRUE(eventually(
+    EXPECT_TRUE(inTime(
         [&] { return testing::Value(node("node-1").log(), AllOf(HasSubstr("callbacks_refused"), reason)); }));
   } else {
     EXPECT_THAT(errorOf(response), reason);

@@ -91,7 +91,7 @@ OwnersByPartition Shards::startInstances(std::size_t count) {
   start(addNode());
   expectRoutes({"node-1"}, {{"partition-0", {"node-1"}}});  // The cluster tracks the copies from now on.
   for (std::size_t i = 1; i < count; ++i) start(addNode());
-  if (!eventually([&] { return isAtRest(count) && hasDroppedAllReleased(); }))
+  if (!inTime([&] { return isAtRest(count) && hasDroppedAllReleased(); }))
     throw std::runtime_error("the first instances do not come to rest: " + runCli({"check"}).output);
   storyBeganAt_ = static_cast<std::size_t>(std::ranges::count(readFile(journal()), '\n'));
   return owners();
@@ -120,15 +120,18 @@ void Shards::setRules(const std::string& node, const CallRules& rules) {
 }
 
 bool Shards::isAtRest(std::size_t nodes) {
+  const TestNode& asked = node("node-1");
+  const auto isIdle = [&] {
+    return asked.get("/v1/rebalance").body.find(R"("state":"idle")") != std::string::npos &&
+           asked.get("/partitions").body.find(R"("in_sync")") == std::string::npos;
+  };
+  if (!isIdle()) return false;
   std::map<std::string, std::size_t> shares;
   const OwnersByPartition all = owners();
   for (const auto& [partition, ids] : all)
     for (const std::string& id : ids) ++shares[id];
   const auto isEven = [&](const auto& share) { return share.second == all.size() * copies_ / nodes; };
-  const TestNode& asked = node("node-1");
-  return shares.size() == nodes && std::ranges::all_of(shares, isEven) &&
-         asked.json("/v1/rebalance")->optValue<std::string>("state", "") == "idle" &&
-         asked.get("/partitions").body.find("\"in_sync\"") == std::string::npos && owners() == all;
+  return shares.size() == nodes && std::ranges::all_of(shares, isEven) && isIdle() && owners() == all;
 }
 
 Finished Shards::runCli(std::vector<std::string> arguments) {

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "clients/call_journal.hpp"
@@ -13,6 +14,16 @@
 #include "e2e/support/test_cluster.hpp"
 
 namespace clusterkit::test {
+
+// Like eventually(), but asks less often, because the conditions of these stories cost the nodes much work.
+template <class Condition>
+bool inTime(Condition condition) {
+  return eventually([&] {
+    if (condition()) return true;
+    std::this_thread::sleep_for(50ms);
+    return false;
+  });
+}
 
 // This maps each partition to its owners, with the primary first.
 using OwnersByPartition = std::map<std::string, std::vector<std::string>>;
