@@ -1,5 +1,10 @@
 package clusterkit
 
+import "time"
+
+// The cluster lets a write that ends within this time finish before it relies on a new owner.
+const quickWrite = 500 * time.Millisecond
+
 // A Route says where a request for a key is served. Its addresses are those of Options.Service.
 type Route struct {
 	// Partition is the key's partition, such as "partition-7". Store the key under that name, which the callbacks get.
@@ -15,6 +20,7 @@ type Route struct {
 
 	kit    *ClusterKit
 	number int
+	madeAt time.Duration
 }
 
 // Route returns where a request for a key is served. It sends no request. It fails with [ErrNoRoute] if no instance
@@ -23,11 +29,15 @@ func (ck *ClusterKit) Route(key string) (Route, error) {
 	return ck.route(func(count int) int { return partitionNumber(key, count) })
 }
 
-// Confirm fails with [ErrNoRoute] unless the route is still local, with the same owners. Call it when the replicas
-// have a write, and acknowledge the write only if it succeeds, because a new owner may lack it otherwise.
+// Confirm fails with [ErrNoRoute] if a new owner may lack the write. Call it when all owners have stored the write,
+// and acknowledge that only if it succeeds. A local route is confirmed if it is less than half a second old, or is
+// still the same.
 func (r Route) Confirm() error {
 	if !r.IsLocal || r.kit == nil {
 		return noRoute("this instance is not the primary of %s", r.Partition)
+	}
+	if r.kit.client.clock()-r.madeAt < quickWrite {
+		return nil
 	}
 	now, err := r.kit.route(func(count int) int { return r.number % count })
 	isSame := now.IsLocal && now.Epoch == r.Epoch && len(now.Replicas) == len(r.Replicas)
@@ -55,6 +65,7 @@ func (ck *ClusterKit) route(numberAmong func(count int) int) (Route, error) {
 	case ck.IsStale():
 		return Route{}, noRoute("the partition map is older than Config.MaxAge: no node with a quorum has confirmed it")
 	}
+	madeAt := ck.client.clock()
 	known, permits := ck.permits()
 	number := numberAmong(known.cluster.Config.PartitionCount)
 	route, err := known.route(number, ck.GetMyNodeID(), ck.callbacks.service)
@@ -62,7 +73,7 @@ func (ck *ClusterKit) route(numberAmong func(count int) int) (Route, error) {
 		const format = "%s was the primary of %s, but the cluster does not confirm that it still is"
 		return Route{}, noRoute(format, ck.GetMyNodeID(), route.Partition)
 	}
-	route.kit, route.number = ck, number
+	route.kit, route.number, route.madeAt = ck, number, madeAt
 	return route, err
 }
 

@@ -40,6 +40,11 @@ class CallQueueTest : public TrackedFixture {
   void moveTo(const Owners& target) {
     beginMove(target);
     finishCopies();
+    awaitDrops();
+  }
+  void awaitDrops() {
+    queue_->follow(state(), clock_);
+    clock_ += kDropDelay;
   }
 
   std::optional<CallQueue> queue_;
@@ -115,6 +120,8 @@ TEST_F(CallQueueTest, DropsOnlyAfterTheReleaseAndUnderAMapThatShowsIt) {
   EXPECT_THAT(exchange(), IsEmpty());
   const LogIndex before = state().appliedIndex;
   finishCopies();
+  EXPECT_THAT(exchange(), IsEmpty()) << "late writes may still arrive";
+  awaitDrops();
   EXPECT_THAT(exchange({.mapIndex = before}), IsEmpty());
   EXPECT_THAT(exchange(), ElementsAre("drop partition-0"));
   EXPECT_THAT(succeed(), IsEmpty());
@@ -147,6 +154,7 @@ TEST_F(CallQueueTest, CancelsADropWhenThePartitionReturns) {
   EXPECT_THAT(exchange(), ElementsAre("merge partition-0 from host:2"));
   finishCopies();
   queue_.emplace(member(1), "store");  // A new run finds the old release in the history.
+  awaitDrops();
   EXPECT_THAT(exchange(), IsEmpty());
 }
 
@@ -195,6 +203,7 @@ TEST_F(CallQueueTest, IgnoresAReleaseFromBeforeTheTracking) {
   startProgram(2);
   ASSERT_TRUE(state().tracksCopies);
   queue_.emplace(member(1), "store");
+  awaitDrops();
   EXPECT_THAT(exchange(), IsEmpty());
 }
 
@@ -205,6 +214,7 @@ TEST_F(CallQueueTest, IgnoresAReleaseFromBeforeARestore) {
   RecoverCluster restore{state().facts->id, ClusterId(state().facts->id.value + (1u << 16)), member(1)};
   restore.keepsNodes = true;
   must(restore);
+  awaitDrops();
   EXPECT_THAT(exchange(), IsEmpty());
 }
 

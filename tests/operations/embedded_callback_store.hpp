@@ -86,6 +86,9 @@ class CallbackStore {
   }
 
   void write(const clusterkit::KeyRoute& route, const std::string& key, const std::string& value) {
+    if (const std::lock_guard lock(mutex_); partitions_[route.partition].contains(key) &&
+                                            partitions_[route.partition][key].epoch > route.epoch.value)
+      throw std::runtime_error(route.partition + " has a newer primary");
     const auto now = std::chrono::steady_clock::now().time_since_epoch().count();
     const std::string line = lineOf(key, {route.epoch.value, now, value});
     for (const std::string& replica : route.replicas)

@@ -4,9 +4,13 @@
 #include "base/exit_code.hpp"
 #include "clients/cpp/embedded/node_parts.hpp"
 #include "cluster/model/services.hpp"
+#include "os/alarm.hpp"
 
 namespace clusterkit {
 namespace {
+
+// The cluster lets a write that ends within this time finish before it relies on a new owner.
+constexpr Duration kQuickWrite = std::chrono::milliseconds(500);
 
 [[noreturn]] void failRoute(const std::string& reason) { throw NodeError(reason, 0); }
 
@@ -21,6 +25,7 @@ std::string requireAddress(const NodeRecord& node, const std::string& service) {
 KeyRoute Node::Parts::routeOf(std::string_view key, const KeyRoute* earlier) {
   if (shard.service.empty())
     throw NodeError("a route needs Node::shard before the start", kExitConfiguration);
+  const MonotonicTime madeAt = bootNow();
   const bool mayLead = permits().asPrimary, isOld = isStale();
   const auto state = node.coordinator().state();
   if (!state->exists()) failRoute("this node is not part of a cluster yet");
@@ -28,7 +33,7 @@ KeyRoute Node::Parts::routeOf(std::string_view key, const KeyRoute* earlier) {
   const auto partition = earlier ? parsePartitionId(earlier->partition) : state->partitions->partitionOf(key);
   if (!partition || !state->partitions->contains(*partition))
     failRoute("this is not a route of this cluster");
-  KeyRoute route{toString(*partition), state->partitions->epochOf(*partition), false, {}, {}};
+  KeyRoute route{toString(*partition), state->partitions->epochOf(*partition), false, {}, {}, madeAt};
   const NodeRecord* primary = state->findNode(state->partitions->primaryOf(*partition));
   if (primary == nullptr || !isLive(primary->status) ||
       conditionOf(*state, *partition) == PartitionCondition::Offline)
@@ -70,7 +75,10 @@ KeyRoute Node::route(std::string_view key) const {
 
 void Node::confirm(const KeyRoute& route) const {
   const auto entered = enterNode(this);
-  if (!route.isLocal || parts_->routeOf({}, &route) != route)
+  if (!route.isLocal) failRoute("this instance is not the primary of " + route.partition);
+  if (bootNow() - route.madeAt < kQuickWrite) return;
+  const KeyRoute now = parts_->routeOf({}, &route);
+  if (!now.isLocal || now.epoch != route.epoch || now.replicas != route.replicas)
     failRoute("the owners of " + route.partition + " have changed during the write");
 }
 

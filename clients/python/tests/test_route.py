@@ -4,6 +4,7 @@ import dataclasses
 import json
 import math
 import unittest
+from unittest import mock
 
 from clusterkit import NoRoute
 from clusterkit.addresses import checked_address
@@ -131,7 +132,7 @@ class RouteTest(unittest.TestCase):
         respond(slow, 11, map_body([], epoch=8) | {"full": False})
         self.assertEqual(self.router.route("key").epoch, 9)
 
-    def test_confirm_needs_the_same_local_route(self) -> None:
+    def test_confirm_needs_the_same_local_route_after_half_a_second(self) -> None:
         changes = (
             lambda: self.set_map(12, epoch=8),
             lambda: self.set_map(12, member("c", "down")),
@@ -140,11 +141,18 @@ class RouteTest(unittest.TestCase):
         )
         for change in changes:
             self.begin(MapAge())
-            route = self.router.route("key")
+            made_at = lease_clock()
+            with mock.patch("clusterkit.moves.route.lease_clock", return_value=made_at):
+                route = self.router.route("key")
             self.set_map(11, state="moving", replica_nodes=["c", "b"])
-            route.confirm()
+            later = mock.patch("clusterkit.moves.route.lease_clock", return_value=made_at + 1)
+            with later:
+                route.confirm()
             change()
-            self.assertRaises(NoRoute, route.confirm)
+            with mock.patch("clusterkit.moves.route.lease_clock", return_value=made_at + 0.4):
+                route.confirm()
+            with later:
+                self.assertRaises(NoRoute, route.confirm)
 
     def test_a_route_that_is_not_local_is_never_confirmed(self) -> None:
         self.set_map(11, primary_node="b")

@@ -3,6 +3,7 @@
 import asyncio
 import functools
 import sys
+import threading
 import unittest
 
 import clusterkit
@@ -58,6 +59,23 @@ class AsyncShardTest(ShardStory, AsyncStory):
         may_return.set()
         await self.soon(lambda: not self.program.reports[-1]["running"])
         self.assertEqual((cancellations, self.program.results), (["partition-0"], {}))
+
+    async def test_a_drop_that_awaits_a_thread_counts_as_running_until_the_thread_ends(self) -> None:
+        may_return = threading.Event()
+        self.addCleanup(may_return.set)
+
+        async def delete(partition: str) -> None:
+            await asyncio.to_thread(may_return.wait)
+
+        self.program.calls = [drop("1")]
+        await self.started(drop=delete)
+        await self.soon(lambda: self.program.reports[-1]["running"] == ["1"])
+        self.program.calls, count = [], len(self.program.reports)
+        await self.soon(lambda: len(self.program.reports) > count + 3)
+        self.assertEqual(self.program.reports[-1]["running"], ["1"])
+        may_return.set()
+        await self.soon(lambda: not self.program.reports[-1]["running"])
+        self.assertEqual(self.program.results, {})
 
     async def test_an_own_cancellation_and_a_forgotten_await_are_failures(self) -> None:
         async def copy(partition: str, source: str) -> None:

@@ -150,8 +150,8 @@ class Node {
   // Returns where a request for the key is served. It needs shard(). Throws NodeError if no instance can serve
   // the key now.
   KeyRoute route(std::string_view key) const;
-  // Call it when the replicas have a write, and acknowledge the write only if it returns. Throws NodeError if
-  // the owners have changed since route(), because a new one may lack the write.
+  // Call it when all owners have stored a write, and acknowledge that only if it returns. Throws NodeError if
+  // a new owner may lack the write: the route is more than half a second old, and has changed.
   void confirm(const KeyRoute& route) const;
   // The result has no owners if it would give this node a role in which it may not act now.
   Partition getPartition(std::string_view key) const;

@@ -31,8 +31,7 @@ struct KeyRoute {
   bool isLocal = false;               // This instance is the primary, and serves the request.
   std::string primary;                // The request goes there unless it is local.
   std::vector<std::string> replicas;  // They must all confirm a local write.
-
-  friend bool operator==(const KeyRoute&, const KeyRoute&) = default;
+  MonotonicTime madeAt{};             // Node::confirm reads it.
 };
 
 }  // namespace clusterkit

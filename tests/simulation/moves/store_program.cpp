@@ -42,16 +42,18 @@ Owners StoreProgram::replicasOf(PartitionId partition) const {
 // The replicas take any write, and the primary stores it last. It may stall before and after that.
 void StoreProgram::writeByRoute(PartitionId partition) {
   const auto stall = [&world = process_.world] {
-    return world.dice.oneIn(8) ? world.upTo(kMaxLongStall) : Duration();
+    return world.dice.oneIn(4) ? world.upTo(world.dice.oneIn(2) ? kMaxLongStall : kMaxWriteStall)
+                               : Duration();
   };
   const auto routeOf = [this, partition] {
     return std::pair(kit_.map()->partitions->epochOf(partition), replicasOf(partition));
   };
   const auto route = routeOf();
   const std::size_t write = invariants_.nextWrite(partition);
-  const auto finish = [this, partition, write, route, routeOf] {
+  const auto finish = [this, partition, write, route, routeOf,
+                       quickUntil = process_.loop.now() + kConfirmationTime] {
     store(partition).add(write);
-    if (kit_.isPrimary(partition) && routeOf() == route)
+    if (process_.loop.now() < quickUntil || (kit_.isPrimary(partition) && routeOf() == route))
       invariants_.confirmed(process_.machine, partition, write);
   };
   const auto acknowledge =

@@ -63,10 +63,15 @@ func (s *store) drop(_ context.Context, partition string) error {
 	return nil
 }
 
-func (s *store) read(w http.ResponseWriter, partition, key string) error {
+func (s *store) get(partition, key string) (entry, bool) {
 	s.mutex.Lock()
+	defer s.mutex.Unlock()
 	e, found := s.partitions[partition][key]
-	s.mutex.Unlock()
+	return e, found
+}
+
+func (s *store) read(w http.ResponseWriter, partition, key string) error {
+	e, found := s.get(partition, key)
 	if !found {
 		w.WriteHeader(http.StatusNotFound)
 	}
@@ -78,6 +83,9 @@ func (s *store) write(r *http.Request, partition, key string, epoch uint64, repl
 	value, err := io.ReadAll(r.Body)
 	if err != nil {
 		return err
+	}
+	if old, _ := s.get(partition, key); old.Epoch > epoch {
+		return fmt.Errorf("%s has a newer primary", partition)
 	}
 	body, _ := json.Marshal(entries{key: {value, epoch, uint64(started.Add(time.Since(started)).UnixNano())}})
 	ctx, cancel := context.WithTimeout(r.Context(), 2*time.Second)

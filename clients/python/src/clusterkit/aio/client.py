@@ -262,8 +262,8 @@ class Client(ClientBase[Worker]):
         It sends no request. `async def merge(partition, source)` fetches a partition from the instance at the
         address `source`, and keeps the newer version of each key. `async def drop(partition)` deletes a
         partition's data. The node at the first address decides when they are called, and repeats a call that
-        raises an exception. Their results are ignored. Each call is a task, which is cancelled when the call
-        is no longer needed.
+        raises an exception. Their results are ignored. Each call is a task. That of a merge is cancelled when
+        it is no longer needed. A drop runs to its end, because a thread that it awaits cannot be stopped.
 
         It raises ValueError for an invalid name, and TypeError unless both callbacks are coroutine functions
         with these parameters.

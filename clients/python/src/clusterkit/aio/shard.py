@@ -78,7 +78,7 @@ class Shard(ShardView):
     async def close(self) -> None:
         """Lets the other owners take over, and waits until all callbacks have returned.
 
-        No route is local any more, and the tasks of the running calls are cancelled. Keep your server running
+        No route is local any more, and the tasks of running merges are cancelled. Keep your server running
         until the call returns. It raises no ClusterKitError: a failed sign-off goes to the logger
         `clusterkit`.
 
@@ -110,7 +110,8 @@ class Shard(ShardView):
         # create_task() would begin the callback at once on a loop with asyncio.eager_task_factory.
         task = asyncio.Task(self._run(call), name=f"clusterkit-{call.callback}")
         task.add_done_callback(partial(self._end, call))
-        return task.cancel
+        # A canceled task ends at once, but a thread that it awaits would delete during the next merge.
+        return task.cancel if call.callback == "merge" else lambda: None
 
     async def _run(self, call: ListedCall) -> None:
         current_call.set(call)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from dataclasses import InitVar, dataclass
 
 from clusterkit.clock import lease_clock
@@ -16,6 +15,7 @@ from clusterkit.primary_lease import LeaseEnds
 __all__ = ["Route"]
 
 _GONE = ("down", "left")
+_QUICK_WRITE = 0.5  # The cluster lets a write of this many seconds finish before it relies on a new owner.
 
 
 @dataclass(frozen=True)
@@ -37,23 +37,20 @@ class Route:
     is_local: bool
     primary: str
     replicas: tuple[str, ...]
-    compute: InitVar[Callable[[], Route]]
+    origin: InitVar[tuple[Router, str, float]]
 
-    def __post_init__(self, compute: Callable[[], Route]) -> None:
-        """Keeps the function that computes the route again. It is no field, so asdict() leaves it out."""
-        vars(self)["_compute"] = compute
+    def __post_init__(self, origin: tuple[Router, str, float]) -> None:
+        """Keeps the router, the key and the time of the route. They are no field, so asdict() omits them."""
+        vars(self)["_origin"] = origin
 
     def confirm(self) -> None:
-        """Checks the route after the replicas have responded, and before you acknowledge the write.
+        """Checks the route after all owners have stored a write, and before you acknowledge that.
 
-        It sends no request. It raises NoRoute unless the route is still local, with the same epoch and the
-        same replicas. The write must then be repeated, because an owner may lack it.
+        It sends no request. It raises NoRoute unless the route is local, and is less than half a second old
+        or still the same. The write must then be repeated, because a new owner may lack it.
         """
-        now: Route = vars(self)["_compute"]()
-        if not (self.is_local and now.is_local):
-            raise NoRoute(f"this instance is not the primary of {self.partition}")
-        if (now.partition, now.epoch, set(now.replicas)) != (self.partition, self.epoch, set(self.replicas)):
-            raise NoRoute(f"the owners of {self.partition} have changed during the write")
+        router, key, made_at = vars(self)["_origin"]
+        router.confirm(self, key, made_at)
 
 
 class Router:
@@ -74,21 +71,32 @@ class Router:
         if followed.age.is_stale:
             raise NoRoute(STALE_MAP)
         # The map is read last, because a renewal says nothing about an earlier map.
-        admission, lease_ends = self.admission, followed.lease.ends
+        now, admission, lease_ends = lease_clock(), self.admission, followed.lease.ends
         known = followed.known
         partition = known.partition_of(key)
         name, epoch, primary = partition["id"], partition["epoch"], known.nodes.get(partition["primary_node"])
         if primary is None or primary.status in _GONE or partition["state"] == "offline":
             raise NoRoute(f"{name} has no live primary; its state is {partition['state']}")
         if primary.id != self.node_id:
-            return Route(name, epoch, False, self._address_of(primary), (), lambda: self.route(key))
+            return Route(name, epoch, False, self._address_of(primary), (), (self, key, now))
         if obstacle := self._obstacle(primary, admission, lease_ends, known):
             raise NoRoute(f"{primary.id} is the primary of {name}, but {obstacle}")
         ids = partition["replica_nodes"]
         listed = [known.nodes.get(id) for id in ids if id not in known.without_data_hook]
         replicas = tuple([self._address_of(node) for node in listed if node and node.status not in _GONE])
         own_address = primary.services.get(self._service, "")
-        return Route(name, epoch, True, own_address, replicas, lambda: self.route(key))
+        return Route(name, epoch, True, own_address, replicas, (self, key, now))
+
+    def confirm(self, route: Route, key: str, made_at: float) -> None:
+        """Raises NoRoute if a new owner may lack a write that has followed the route."""
+        self._process.require("this Shard")
+        if not route.is_local:
+            raise NoRoute(f"this instance is not the primary of {route.partition}")
+        if lease_clock() - made_at < _QUICK_WRITE:
+            return
+        now = self.route(key)
+        if not now.is_local or (now.epoch, set(now.replicas)) != (route.epoch, set(route.replicas)):
+            raise NoRoute(f"the owners of {route.partition} have changed during the write")
 
     def _obstacle(self, own: Node, admission: Admission | None, ends: LeaseEnds, known: ClusterMap) -> str:
         """Returns why this instance may not act as a primary now, or an empty text if it may."""
