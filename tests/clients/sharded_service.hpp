@@ -64,7 +64,7 @@ class Shards : public testing::TestWithParam<Language> {
 
   // Asks the node's program for a key of the partition. The request "confirm" checks the route that was kept.
   Poco::JSON::Object::Ptr route(const std::string& node, const std::string& partition, bool keep = false);
-  // Waits until the programs of these nodes route every partition to `expected`, and fails the test otherwise.
+  // Waits until the programs of these nodes route every partition to `expected`, or fails the test.
   void expectRoutes(const std::vector<std::string>& nodes, const OwnersByPartition& expected);
 
   // Returns the calls that have begun since startInstances() returned, or all if it was not used.
