@@ -44,7 +44,7 @@ class CallQueueTest : public TrackedFixture {
   }
   void awaitDrops() {
     queue_->follow(state(), clock_);
-    clock_ += kDropDelay;
+    clock_ += kLateWriteDelay;
   }
 
   std::optional<CallQueue> queue_;

@@ -70,7 +70,7 @@ void CallQueue::followReleases(const ClusterState& state, MonotonicTime now) {
       continue;
     remove(release.partition);
     add(release.partition, {Kind::Drop, event.index}, now);
-    postpone(release.partition, now + kDropDelay);
+    postpone(release.partition, now + kLateWriteDelay);
   }
 }
 

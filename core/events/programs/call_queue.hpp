@@ -14,7 +14,7 @@ namespace clusterkit {
 
 inline constexpr std::size_t kMaxRunningCalls = 8;
 // A primary with an older map may still send a write, which would create the dropped partition again.
-inline constexpr Duration kDropDelay = std::chrono::seconds(3);
+inline constexpr Duration kLateWriteDelay = std::chrono::seconds(3);
 
 // CallQueue has one job for each partition that needs any: an order to this node, which takes one merge per
 // source, or a release, which takes one drop. Jobs follow from the state, so an order that is withdrawn
