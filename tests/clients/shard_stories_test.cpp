@@ -249,9 +249,9 @@ TEST_P(Shards, MergesAReturningPartitionOnlyAfterItsDropHasReturned) {
   const std::string held = calls({"node-1", "drop"}).front().partition;
 
   ASSERT_EQ(runCli({"drain", "node-2"}).exitCode, 0);
-  ASSERT_TRUE(inTime([&] {
-    return where(calls({"node-1", "drop"}), &RecordedCall::isCanceled).size() == 2;
-  }));
+  // With asyncio, a drop runs to its end, because a thread that it awaits cannot be stopped.
+  const bool cancelsDrops = GetParam().name != "asyncio";
+  ASSERT_TRUE(inTime([&] { return !cancelsDrops || calls({"node-1", "drop", held}).front().isCanceled(); }));
   // The other partition's whole move gives a premature merge the time to begin.
   setRules("node-1", {{"drop " + held, "hold"}});
   ASSERT_TRUE(inTime([&] { return ledBy("node-1", owners()).size() == 3; }));
@@ -262,6 +262,7 @@ TEST_P(Shards, MergesAReturningPartitionOnlyAfterItsDropHasReturned) {
   ASSERT_TRUE(inTime([&] { return !calls({"node-1", "merge", held}).empty(); }));
   const RecordedCalls drops = calls({"node-1", "drop", held});
   ASSERT_EQ(drops.size(), 1u);
+  EXPECT_EQ(drops.front().isCanceled(), cancelsDrops);
   EXPECT_LT(drops.front().endedAt, calls({"node-1", "merge", held}).front().beganAt);
   expectRoutes({"node-1"}, before);
 }
@@ -269,27 +270,29 @@ TEST_P(Shards, MergesAReturningPartitionOnlyAfterItsDropHasReturned) {
 TEST_P(Shards, HandsOverAndCancelsItsCallsWhenItCloses) {
   configure(6, 2, {{"health.interval", "10s"}});  // Otherwise a failover could pass for the handover.
   startInstances(2);
-  setRules("node-2", {{"drop", "hold"}});
-  start(addNode());
-  ASSERT_TRUE(inTime([&] { return isAtRest(3) && runningOf(calls({"node-2", "drop"})).size() == 2; }));
-  const Partitions led = ledBy("node-2", owners());
+  setRules(addNode(), {{"merge", "hold"}});
+  start("node-3");
+  ASSERT_TRUE(inTime([&] { return !calls({"node-3", "merge"}).empty(); }));
+  const std::string held = calls({"node-3", "merge"}).front().partition;
+  setRules("node-3", {{"merge " + held, "hold"}});
+  ASSERT_TRUE(inTime([&] { return partitionsOf(calls({.callback = "drop"})).size() == 3; }));
+  const Partitions led = ledBy("node-3", owners());
   ASSERT_THAT(led, Not(IsEmpty()));
+  ASSERT_FALSE(calls({"node-3", "merge", held}).front().isCanceled());
 
-  DriverProcess& closing = program("node-2");
+  DriverProcess& closing = program("node-3");
   closing.send(R"({"do":"close_shard"})");
-  ASSERT_TRUE(inTime([&] {
-    return where(calls({"node-2", "drop"}), &RecordedCall::isCanceled).size() == 2;
-  }));
-  ASSERT_TRUE(inTime([&] { return ledBy("node-2", owners()).empty(); }));
+  ASSERT_TRUE(inTime([&] { return calls({"node-3", "merge", held}).front().isCanceled(); }));
+  ASSERT_TRUE(inTime([&] { return ledBy("node-3", owners()).empty(); }));
   if (!isEmbedded()) {  // An embedded node waits for its callbacks in the destructor, and not in stop().
-    EXPECT_TRUE(inTime([&] { return testing::Value(node("node-2").log(), HasSubstr("program_stopped")); }));
+    EXPECT_TRUE(inTime([&] { return testing::Value(node("node-3").log(), HasSubstr("program_stopped")); }));
     EXPECT_FALSE(closing.hasAnswer());
   }
-  setRules("node-2", {});
+  setRules("node-3", {});
   EXPECT_EQ(text(closing.answer()), kOk);
   for (const std::string& partition : led)
-    EXPECT_FALSE(route("node-2", partition)->optValue("is_local", false));
-  expectRoutes({"node-1", "node-3"}, without("node-2", owners()));
+    EXPECT_FALSE(route("node-3", partition)->optValue("is_local", false));
+  expectRoutes({"node-1", "node-2"}, without("node-3", owners()));
 }
 
 TEST_P(Shards, IsRefusedWithASafeHandoff) {
