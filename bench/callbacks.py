@@ -60,7 +60,7 @@ class CallbackCluster(Cluster):
         if self.is_embedded:
             return
         environment = os.environ | {"PYTHONPATH": str(PYTHON_CLIENT / "src"), "CLUSTERKIT_ADDRESS": f"127.0.0.1:{node}"}
-        with open(f"{self.nodes.folder}/store-{port}.log", "wb") as log:
+        with open(f"{self.nodes.folder}/store-{port}.log", "ab") as log:
             self.stores.append(subprocess.Popen(self.store_command, env=environment, stdout=log, stderr=log))
 
     def printed(self, first_word: str) -> list[list[str]]:
@@ -152,11 +152,11 @@ def print_routes(build: str, languages: list[str], sizes: list[int]) -> None:
                           f"{ratio:.2f}, {'met' if ratio <= 2 else 'missed'}")
 
 
-def print_growth(build: str, languages: list[str], sizes: list[int]) -> None:
+def print_growth(build: str, languages: list[str], sizes: list[int], merge_times: list[int]) -> None:
     print_heading("program", "merge", "partitions", "time", "beyond the waits, per partition",
                   "CPU time per partition", "merges", "drops", "last drop after")
     for language in languages:
-        for merge_ms in MERGE_MS:
+        for merge_ms in merge_times:
             for partitions in sizes:
                 with three_nodes(build, language, partitions, merge_ms) as cluster:
                     run = time_growth(cluster)
@@ -171,6 +171,7 @@ def main() -> None:
     parser.add_argument("--build", default="build/bench", help="a build with the targets clusterkitd and callback_node")
     parser.add_argument("--only", choices=("routes", "growth"), help="prints only this table")
     parser.add_argument("--language", choices=LANGUAGES, action="append", help="may be repeated")
+    parser.add_argument("--merge-ms", type=int, action="append", help="may be repeated")
     parser.add_argument("--partitions", type=int, action="append", help="may be repeated")
     options = parser.parse_args()
     build, languages = os.path.abspath(options.build), options.language or list(LANGUAGES)
@@ -184,7 +185,8 @@ def main() -> None:
     if options.only != "growth":
         print_routes(build, languages, options.partitions or list(ROUTE_PARTITIONS))
     if options.only != "routes":
-        print_growth(build, languages, options.partitions or list(GROWTH_PARTITIONS))
+        print_growth(build, languages, options.partitions or list(GROWTH_PARTITIONS),
+                     options.merge_ms or list(MERGE_MS))
 
 
 if __name__ == "__main__":

@@ -203,7 +203,9 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
   serving_ = servingOf(state, basis);
   Basis heirs = serving_;
   for (PlacementNode& node : heirs.nodes)
-    if (absences_.fails(node.member) || lagging_.contains(node.member)) node.standing = NodeStanding::Absent;
+    if (absences_.fails(node.member) || lagging_.contains(node.member) ||
+        lacksDataHook(*state.findNode(node.member)))
+      node.standing = NodeStanding::Absent;
   if (!(heirs_ == heirs)) promotedAtEpoch_.reset();
   heirs_ = std::move(heirs);
   ownership_.examine(state, heirs_.nodes);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cluster/model/primary_lease.hpp"
+#include "cluster/model/services.hpp"
 
 namespace clusterkit {
 namespace {
@@ -26,6 +27,14 @@ bool knowsThisRun(const ClusterState& state, NodeRun self) {
 bool needsNoAdmission(const ClusterState& state, NodeRun self) {
   return state.exists() && !recordsHooks(state) &&
          (isSafe(state) || !state.rebalancePolicy || knowsThisRun(state, self));
+}
+
+// The followed service may be registered later, and the node gets no copies until then.
+std::string whyUnreachable(const ClusterState& state, const NodeRecord& node, const std::string& service) {
+  if (followed(state) == service || !serviceAddressOf(node, service).empty()) return {};
+  std::string others;
+  for (const auto& [name, address] : addressOf(node).services) others += (others.empty() ? "" : ", ") + name;
+  return missingAddress(node.spec.id, service) + (others.empty() ? "" : "; the node has " + others);
 }
 
 }  // namespace
@@ -107,9 +116,10 @@ ProgramGrant CopyAgent::grantFor(const std::string& hook, const std::string& run
           .lease = fencesPrimaries(state) ? parts_.programLease() : Duration()};
 }
 
-std::string CopyAgent::whyNoCallbacks() const {
+std::string CopyAgent::whyNoCallbacks(const std::string& service) const {
   const ClusterState& state = parts_.coordinator.current();
-  if (!knowsThisRun(state, parts_.self) || !state.rebalancePolicy || recordsHooks(state)) return {};
+  if (!knowsThisRun(state, parts_.self) || !state.rebalancePolicy) return {};
+  if (recordsHooks(state)) return whyUnreachable(state, *state.findNode(parts_.self.member), service);
   if (isSafe(state))
     return "merge and drop callbacks do not work with handoff = safe: run clusterkit rebalance settings "
            "handoff=immediate, or use ShardedStore";

@@ -61,7 +61,7 @@ std::vector<HookRun> Programs::hookRuns() {
 }
 
 ProgramGrant Programs::take(const ProgramReport& report) {
-  if (std::string refusal = report.calls ? agent_.whyNoCallbacks() : ""; !refusal.empty())
+  if (std::string refusal = report.calls ? agent_.whyNoCallbacks(report.program) : ""; !refusal.empty())
     return {.refusal = std::move(refusal)};
   const MonotonicTime now = expire();
   const ProgramTable::Admission admission = table_.report(report, now);

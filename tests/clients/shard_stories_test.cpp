@@ -65,20 +65,10 @@ TEST_P(Shards, RoutesToTheInstancesThatHaveStarted) {
   start(declared);
   const auto leads = [&](const std::string& id) { return ledBy(id, owners()).size(); };
   ASSERT_TRUE(inTime([&] { return leads(declared) == 6 && isAtRest(3); }));
-  start(registered);
-
-  // The instance without an address is the primary or a replica of every partition.
-  const auto lacksAddress = testing::Eq(
-      "no_route: node-2 has no address for the service kv: add [service.kv] to its configuration, or "
-      "register the service and set rebalance.follow = kv");
-  for (const std::string& partition : ownedBy(declared, owners())) {
-    std::string error;
-    inTime([&] { return testing::Value(error = errorOf(route(declared, partition)), lacksAddress); });
-    ASSERT_THAT(error, lacksAddress);
-  }
 
   ASSERT_EQ(node(registered).send({"PUT", "/v1/services/kv/kv", R"({"port":7002})"}).status, 200);
   ASSERT_EQ(runCli({"rebalance", "settings", "follow=kv"}).exitCode, 0);
+  start(registered);
   ASSERT_TRUE(inTime([&] { return leads(declared) == 3 && leads(registered) == 3 && isAtRest(3); }));
   const OwnersByPartition before = owners();
   ASSERT_NO_FATAL_FAILURE(expectRoutes({declared, registered}, without(late, before)));
@@ -295,21 +285,34 @@ TEST_P(Shards, HandsOverAndCancelsItsCallsWhenItCloses) {
   expectRoutes({"node-1", "node-2"}, without("node-3", owners()));
 }
 
-TEST_P(Shards, IsRefusedWithASafeHandoff) {
-  configure(4, 1, {{"rebalance.handoff", "safe"}});
-  const auto reason = HasSubstr("callbacks do not work with handoff = safe");
-  const Poco::JSON::Object::Ptr response = tryToStart(addNode());
-  if (isEmbedded()) {
-    EXPECT_EQ(text(response), kOk);
-    EXPECT_TRUE(inTime(
-        [&] { return testing::Value(node("node-1").log(), AllOf(HasSubstr("callbacks_refused"), reason)); }));
-  } else {
-    EXPECT_THAT(errorOf(response), reason);
+class ShardRefusal : public Shards {
+ protected:
+  void expectRefusal(const std::string& id, const std::string& words) {
+    const auto reason = HasSubstr(words);
+    const Poco::JSON::Object::Ptr response = tryToStart(id);
+    if (isEmbedded()) {
+      EXPECT_EQ(text(response), kOk);
+      EXPECT_TRUE(inTime(
+          [&] { return testing::Value(node(id).log(), AllOf(HasSubstr("callbacks_refused"), reason)); }));
+    } else {
+      EXPECT_THAT(errorOf(response), reason);
+    }
+    EXPECT_THAT(errorOf(route(id, "partition-0")), testing::StartsWith("no_route: "));
+    EXPECT_THAT(calls(), IsEmpty());
   }
-  EXPECT_THAT(errorOf(route("node-1", "partition-0")), testing::StartsWith("no_route: "));
-  EXPECT_THAT(calls(), IsEmpty());
+};
+
+TEST_P(ShardRefusal, NamesASafeHandoff) {
+  configure(4, 1, {{"rebalance.handoff", "safe"}});
+  expectRefusal(addNode(), "callbacks do not work with handoff = safe");
 }
 
+TEST_P(ShardRefusal, NamesAMissingAddress) {
+  configure(4, 1);
+  expectRefusal(addNodeWithoutService(), "node-1 has no address for the service kv: add [service.kv]");
+}
+
+INSTANTIATE_TEST_SUITE_P(Languages, ShardRefusal, testing::ValuesIn(kLanguages), nameOfLanguage);
 INSTANTIATE_TEST_SUITE_P(Languages, Shards, testing::ValuesIn(kLanguages), nameOfLanguage);
 INSTANTIATE_TEST_SUITE_P(Languages, ShardGrowth, testing::ValuesIn(kLanguages), nameOfLanguage);
 

@@ -1,5 +1,5 @@
-// The store of docs/develop/shard-service.md on an embedded node, with the same routes. Between the instances,
-// an entry is the line "KEY EPOCH TIME VALUE", so neither a key nor a value may contain a space.
+// The store of docs/develop/shard-service.md on an embedded node, with the same routes. Between the
+// instances, an entry is the line "KEY EPOCH TIME VALUE", so neither a key nor a value may contain a space.
 #pragma once
 
 #include <algorithm>

@@ -37,7 +37,7 @@ class CallQueue {
   // A result stays until the state no longer has its order.
   const OrderResults& results() const { return results_; }
   const FailedCalls& failedDrops() const { return failedDrops_; }
-  std::size_t pending() const { return ready_.size(); }
+  std::size_t pending() const { return jobs_.size() - results_.size(); }
   // Returns for how long jobs have been ready while no call has ended.
   Duration stalledFor(MonotonicTime now) const { return ready_.empty() ? Duration() : now - workedAt_; }
 
