@@ -12,7 +12,7 @@ TEST_F(Rollout, TakesThePrimariesFromANodeWithoutTheProgramWhileAnotherOwnerIsSt
     must(hooksOf(number, {{hookNameOfProgram("kv"), {++lastRun_}, false, true}}));
   ASSERT_EQ(summary(), "listed 3 2, in sync 2 3, unlisted 1");
 
-  Rebalancer rebalancer{RebalancePolicy()};
+  Rebalancer rebalancer(RebalancePolicy(), {}, {});
   const FlapDamping damping;
   rebalancer.observe(state(), damping, MonotonicTime(1h));
   const std::optional<CommandBody> promotion = rebalancer.nextUrgent(state(), damping, MonotonicTime(1h));
