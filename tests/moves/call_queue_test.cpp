@@ -174,7 +174,7 @@ TEST_F(CallQueueTest, CancelsADropWhenThePartitionReturnsAfterTheLossOfItsOwners
 TEST_F(CallQueueTest, NamesARemedyThatEndsTheWaitForASourceWithoutTheProgram) {
   bootstrap(2, owners({1}));
   declare(1, 1);
-  must(hooksOf(2, {{hookNameOfProgram("store"), {1}, false, true}}));
+  must(hooksOf(2, {withCallbacks("store", 1)}));
   queue_.emplace(member(2), "store");
   beginMove(owners({2}));
   exchange();

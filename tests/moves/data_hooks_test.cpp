@@ -93,11 +93,11 @@ TEST_F(DataHooks, KeepTheTrackingThroughAnOutageOfAllPrograms) {
 
 TEST_F(DataHooks, BeginTheTrackingWithTheFirstProgramThatHasCallbacks) {
   bootstrap(3, owners({1, 2, 3}));
-  must(hooksOf(2, {{hookNameOfProgram("kv"), {1}, false, true}}));
+  must(hooksOf(2, {withCallbacks("kv", 1)}));
   EXPECT_EQ(state().trackedSince, state().appliedIndex);
   EXPECT_TRUE(lacksDataHook(node(1)));
   // Writes have skipped node 1 meanwhile, so it must copy.
-  must(hooksOf(1, {{hookNameOfProgram("kv"), {2}, false, true}}));
+  must(hooksOf(1, {withCallbacks("kv", 2)}));
   EXPECT_FALSE(lacksDataHook(node(1)));
   EXPECT_EQ(summary(), "listed 2 3, in sync 2 3, unlisted 1");
   EXPECT_THAT(orders(), testing::Contains("node-1 from node-2"));
@@ -106,7 +106,7 @@ TEST_F(DataHooks, BeginTheTrackingWithTheFirstProgramThatHasCallbacks) {
 TEST_F(DataHooks, NeverTakeAProgramWithCallbacksForATool) {
   bootstrapTracked(3, owners({1, 2, 3}));
   std::vector<HookRecord> hooks = node(1).dataHooks;
-  hooks.insert(hooks.begin(), {hookNameOfProgram("kv"), {1}, false, true});
+  hooks.insert(hooks.begin(), withCallbacks("kv", 1));
   must(hooksOf(1, hooks));
   EXPECT_EQ(summary(), "listed 2 3, in sync 2 3, unlisted 1");
 }

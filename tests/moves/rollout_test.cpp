@@ -8,8 +8,7 @@ using Rollout = TrackedFixture;
 
 TEST_F(Rollout, TakesThePrimariesFromANodeWithoutTheProgramWhileAnotherOwnerIsStillCopying) {
   bootstrap(3, owners({3, 1, 2}));
-  for (const int number : {2, 1})
-    must(hooksOf(number, {{hookNameOfProgram("kv"), {++lastRun_}, false, true}}));
+  for (const int number : {2, 1}) must(hooksOf(number, {withCallbacks("kv", ++lastRun_)}));
   ASSERT_EQ(summary(), "listed 3 2, in sync 2 3, unlisted 1");
 
   Rebalancer rebalancer(RebalancePolicy(), {}, {});

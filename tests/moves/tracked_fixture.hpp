@@ -63,6 +63,9 @@ class TrackedFixture : public StateFixture {
     ASSERT_TRUE(state().tracksCopies);
   }
 
+  static HookRecord withCallbacks(const std::string& service, std::uint64_t run) {
+    return {.name = hookNameOfProgram(service), .runs = {run}, .hasCallbacks = true};
+  }
   SetDataHooks hooksOf(int number, std::vector<HookRecord> hooks) const {
     return {member(number), node(number).spec.boot, node(number).hooksVersion, std::move(hooks)};
   }

@@ -36,7 +36,7 @@ set_tests_properties(operations_handlers_go PROPERTIES LABELS e2e TIMEOUT 2400 C
 add_test(NAME operations_handlers_go_short
   COMMAND python3 -B ${operations}/handlers_test.py ${CMAKE_BINARY_DIR} --busy-machine --rows short go)
 add_test(NAME operations_handlers_callbacks COMMAND python3 -B ${operations}/handlers_test.py ${CMAKE_BINARY_DIR}
-  --busy-machine --rows short --in-turns page-go page-python embedded-callbacks)
+  --busy-machine --rows short --in-turns page-python page-go embedded-callbacks)
 foreach(name copy_waits forwarding rollouts)
   add_test(NAME operations_${name} COMMAND python3 -B ${operations}/${name}_test.py ${CMAKE_BINARY_DIR})
 endforeach()

@@ -110,8 +110,10 @@ class Shard(ShardView):
         # create_task() would begin the callback at once on a loop with asyncio.eager_task_factory.
         task = asyncio.Task(self._run(call), name=f"clusterkit-{call.callback}")
         task.add_done_callback(partial(self._end, call))
+        if call.callback == "merge":
+            return task.cancel
         # A canceled task ends at once, but a thread that it awaits would delete during the next merge.
-        return task.cancel if call.callback == "merge" else lambda: None
+        return lambda: None
 
     async def _run(self, call: ListedCall) -> None:
         current_call.set(call)
