@@ -89,8 +89,9 @@ class CopyWaits(unittest.TestCase):
             cluster.await_refusal(last_copy, "check")
             self.assertNotIn("still copying", cluster.cli("check").stdout)
             # A move takes longer than `grace`, and shows that the cluster is planning meanwhile.
-            fourth = cluster.add(is_awaited=False)
-            eventually(lambda: cluster.is_primary(fourth), what="the new node gets a partition", ignoring=KeyError)
+            # After `grace`, the whole share of one new node may consist of the partitions that wait.
+            new = [cluster.add(is_awaited=False) for _ in range(2)]
+            eventually(lambda: any(map(cluster.is_primary, new)), what="a new node gets a partition", ignoring=KeyError)
             self.assertEqual({partition for partition, names in cluster.owners().items() if "n3" in names}, own)
 
             node.start_daemon()
