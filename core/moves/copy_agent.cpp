@@ -116,9 +116,9 @@ ProgramGrant CopyAgent::grantFor(const std::string& hook, const std::string& run
           .lease = fencesPrimaries(state) ? parts_.programLease() : Duration()};
 }
 
-std::string CopyAgent::whyNoCallbacks(const std::string& service) const {
+std::optional<std::string> CopyAgent::whyNoCallbacks(const std::string& service) const {
   const ClusterState& state = parts_.coordinator.current();
-  if (!knowsThisRun(state, parts_.self) || !state.rebalancePolicy) return {};
+  if (!knowsThisRun(state, parts_.self) || !state.rebalancePolicy) return std::nullopt;
   if (recordsHooks(state)) return whyUnreachable(state, *state.findNode(parts_.self.member), service);
   if (isSafe(state))
     return "merge and drop callbacks do not work with handoff = safe: run clusterkit rebalance settings "

@@ -40,7 +40,8 @@ class CopyAgent final : public ClusterObserver {
   // Returns what a program must know, right after its report has become one of the runs.
   ProgramGrant grantFor(const std::string& hook, const std::string& run);
   // Returns why this node cannot have a program with callbacks for the service, or an empty string.
-  std::string whyNoCallbacks(const std::string& service) const;
+  // There is no result until the state has this run of the node.
+  std::optional<std::string> whyNoCallbacks(const std::string& service) const;
   // Records that a hook's last run has signed off. `done` is called once the state shows that, so that other
   // owners have taken over, or after a second.
   void signOff(const std::string& hook, Task done);

@@ -61,8 +61,10 @@ std::vector<HookRun> Programs::hookRuns() {
 }
 
 ProgramGrant Programs::take(const ProgramReport& report) {
-  if (std::string refusal = report.calls ? agent_.whyNoCallbacks(report.program) : ""; !refusal.empty())
-    return {.refusal = std::move(refusal)};
+  // A run that may yet be refused must not be admitted meanwhile.
+  if (report.calls)
+    if (const auto refusal = agent_.whyNoCallbacks(report.program); !refusal || !refusal->empty())
+      return {.isRequired = true, .refusal = refusal.value_or("")};
   const MonotonicTime now = expire();
   const ProgramTable::Admission admission = table_.report(report, now);
   if (admission == ProgramTable::Admission::TooMany) return {.isAccepted = false};
