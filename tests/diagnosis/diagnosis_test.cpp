@@ -231,7 +231,7 @@ TEST_F(Diagnosis, HooksInProgramsOnlyCauseWarnings) {
   EXPECT_EQ(of("sinks").summary, "1 of 5 healthy, including the programs cache, index, store");
   EXPECT_THAT(of("sinks").findings, IsEmpty());
   EXPECT_THAT(of("sinks").warnings,
-              ElementsAre(HasSubstr("embeds n1 has failed for partition-3, so"),
+              ElementsAre(HasSubstr("embeds n1 has failed for partition-3: see"),
                           HasSubstr("program cache of n2 does not report"),
                           HasSubstr("program index of n2 has finished no"),
                           HasSubstr("store of n3 has failed for partition-1, partition-2 and 38 more")));
