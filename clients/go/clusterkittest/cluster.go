@@ -39,7 +39,7 @@ type Cluster struct {
 }
 
 // Start starts a cluster, and returns when it is at rest. With three nodes or more, it then survives the loss
-// of any one. If rebalance.handoff is not immediate, moves wait for your program, so Start waits only until the
+// of one node. Unless rebalance.handoff is immediate, moves wait for your program, so Start waits only until the
 // nodes vote.
 //
 // The settings are configuration keys for all nodes, as KEY=VALUE. They replace these defaults:
