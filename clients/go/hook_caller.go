@@ -57,6 +57,22 @@ func (h *hookCaller) beginNow(ctx context.Context) error {
 	return err
 }
 
+// admitCallbacks returns the node's refusal of a program with callbacks. It runs before any goroutine of this
+// hookCaller has begun, so that Start can be called again.
+func (h *hookCaller) admitCallbacks(ctx context.Context) error {
+	if !h.hasCallbacks {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, shorter(admissionTimeout, h.client.calls.timeout))
+	defer cancel()
+	err := h.reporter.AwaitAdmission(ctx)
+	if err == nil && h.admission.Grant().IsPending() {
+		h.client.log.Print("clusterkit: this instance serves no key yet, because the cluster has not admitted it; " +
+			"it may have no quorum")
+	}
+	return err
+}
+
 // start returns when the node has the first report, and so already waits for the hooks.
 func (h *hookCaller) start(caller context.Context) error {
 	lifetime := h.client.calls.lifetime
@@ -66,7 +82,7 @@ func (h *hookCaller) start(caller context.Context) error {
 	}
 	if ok = lifetime.Spawn(context.Background(), h.reporter.Run); ok {
 		h.adoptNewHooks(ctx)
-		if h.hasCallbacks && !h.reports() {
+		if h.hasCallbacks && !h.admission.Grant().IsPending() { // Only the map may have to catch up.
 			h.awaitAdmission(ctx)
 		}
 	}
@@ -248,7 +264,7 @@ func (h *hookCaller) adoptNewHooks(ctx context.Context) {
 		h.partitionHooks = append(h.partitionHooks, hook)
 		h.report()
 	}
-	if h.reports() && !wasReporting {
+	if h.reports() && !wasReporting && !h.hasCallbacks {
 		h.awaitAdmission(ctx)
 	}
 }

@@ -138,7 +138,7 @@ func (ck *ClusterKit) StartContext(ctx context.Context) error {
 	if err := caller.beginNow(ctx); err != nil {
 		return err
 	}
-	if err := caller.reporter.Send(ctx); err != nil { // Only a program with callbacks has a report yet.
+	if err := caller.admitCallbacks(ctx); err != nil {
 		return err
 	}
 	ck.isStarted.Store(true)

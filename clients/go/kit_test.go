@@ -1,7 +1,10 @@
 package clusterkit
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"io"
 	"log"
 	"strconv"
 	"strings"
@@ -407,4 +410,25 @@ func TestOtherNodesReportTheQuorumWhileTheOwnDaemonIsDown(t *testing.T) {
 	expect.Equal(t, h.reported, "")
 	h.pollFor(4, "critical")
 	expect.Equal(t, h.reported, "critical ")
+}
+
+func TestStartFailsWithARefusalThatFollowsSeveralReports(t *testing.T) {
+	cluster, reports := &fakeCluster{id: "c1", primary: "a"}, atomic.Int32{}
+	address := fakeNode(t, func(one call) {
+		switch {
+		case one.Method != "PUT":
+			cluster.handle(one)
+		case reports.Add(1) < 3:
+			one.respond(200, `{"admitted":false}`)
+		default:
+			one.refuse(409, Code("conflict"))
+		}
+	})
+	ck := expect.Must(New(Options{
+		HTTPAddr: address, Service: "kv", Config: Config{ErrorLog: log.New(io.Discard, "", 0)},
+		Merge: func(context.Context, string, string) error { return nil },
+		Drop:  func(context.Context, string) error { return nil },
+	}))
+	defer ck.Stop()
+	expect.Equal(t, errors.Is(ck.Start(), Code("conflict")), true)
 }

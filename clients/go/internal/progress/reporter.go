@@ -110,6 +110,16 @@ func (r *Reporter) Send(ctx context.Context) error {
 	return nil
 }
 
+// AwaitAdmission repeats the report of a program with callbacks until the node admits it, or ctx ends. It returns a
+// refusal, which a node that has just started can give only after several reports.
+func (r *Reporter) AwaitAdmission(ctx context.Context) error {
+	for {
+		if err := r.Send(ctx); err != nil || !r.admission.Grant().IsPending() || !r.awaitTurn(ctx, nil) {
+			return err
+		}
+	}
+}
+
 func (r *Reporter) noteFailure(failure *Failure) error {
 	consequence, refusal := "moves and can-stop do not wait for the hooks of this program", failure.Err
 	if r.calls != nil {
