@@ -62,6 +62,8 @@ class EmbeddedDriver {
       if (action == "shard_route") return route(request);
       if (action == "shard")
         start(request);
+      else if (action == "wait_ready")
+        return Object().set("ready", node_->waitReady(std::chrono::seconds(20)));
       else if (action == "confirm")
         node_->confirm(kept_);
       else if (action == "close_shard")

@@ -274,10 +274,10 @@ TEST_P(Shards, HandsOverAndCancelsItsCallsWhenItCloses) {
   closing.send(R"({"do":"close_shard"})");
   ASSERT_TRUE(inTime([&] { return calls({"node-3", "merge", held}).front().isCanceled(); }));
   ASSERT_TRUE(inTime([&] { return ledBy("node-3", owners()).empty(); }));
-  if (!isEmbedded()) {  // An embedded node waits for its callbacks in the destructor, and not in stop().
+  if (!isEmbedded()) {
     EXPECT_TRUE(inTime([&] { return testing::Value(node("node-3").log(), HasSubstr("program_stopped")); }));
-    EXPECT_FALSE(closing.hasAnswer());
   }
+  EXPECT_FALSE(closing.hasAnswer());
   setRules("node-3", {});
   EXPECT_EQ(text(closing.answer()), kOk);
   for (const std::string& partition : led)
@@ -289,14 +289,14 @@ class ShardRefusal : public Shards {
  protected:
   void expectRefusal(const std::string& id, const std::string& words) {
     const auto reason = HasSubstr(words);
-    const Poco::JSON::Object::Ptr response = tryToStart(id);
+    Poco::JSON::Object::Ptr response = tryToStart(id);
     if (isEmbedded()) {
       EXPECT_EQ(text(response), kOk);
+      response = program(id).ask(R"({"do":"wait_ready"})");
       EXPECT_TRUE(inTime(
           [&] { return testing::Value(node(id).log(), AllOf(HasSubstr("callbacks_refused"), reason)); }));
-    } else {
-      EXPECT_THAT(errorOf(response), reason);
     }
+    EXPECT_THAT(errorOf(response), reason);
     EXPECT_THAT(errorOf(route(id, "partition-0")), testing::StartsWith("no_route: "));
     EXPECT_THAT(calls(), IsEmpty());
   }

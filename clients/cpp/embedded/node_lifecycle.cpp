@@ -187,7 +187,9 @@ void Node::Parts::stopNode() {
   closeOnFork.reset();
   ShardCalls* const calls = shardCalls.get();
   lock.unlock();
-  if (calls != nullptr) calls->cancel();
+  if (calls == nullptr) return;
+  calls->cancel();
+  calls->awaitCalls();
 }
 
 Node::Node(const NodeOptions& options)
@@ -253,6 +255,8 @@ bool Node::waitReady(WaitLimit limit) {
   parts_->requireRunning();
   const MonotonicTime begun = std::chrono::steady_clock::now();
   for (MonotonicTime unreadyAt = begun;;) {
+    if (const std::string refusal = parts_->shardRefusal(); !refusal.empty())
+      throw NodeError(refusal, kExitConfiguration);
     const bool ready = health().ready && parts_->permits().asPrimary;
     const MonotonicTime now = std::chrono::steady_clock::now();
     if (!ready) unreadyAt = now;

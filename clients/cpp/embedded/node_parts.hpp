@@ -68,6 +68,8 @@ struct Node::Parts {
   Permits permits();
   // Returns whether `hasRole` holds for `partition` in the present map.
   bool stillHas(const Partition& partition, bool (*hasRole)(const Partition&, const std::string& nodeId));
+  // Returns why the cluster cannot use the callbacks of Node::shard, or an empty string.
+  std::string shardRefusal();
   // Returns the present route of the key, or else of the partition of an `earlier` route. Throws NodeError.
   KeyRoute routeOf(std::string_view key, const KeyRoute* earlier);
   void enter(Phase next) {

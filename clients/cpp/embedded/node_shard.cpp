@@ -22,6 +22,11 @@ std::string requireAddress(const NodeRecord& node, const std::string& service) {
 
 }  // namespace
 
+std::string Node::Parts::shardRefusal() {
+  const std::lock_guard lock(mutex);
+  return shardCalls ? shardCalls->refusal() : std::string();
+}
+
 KeyRoute Node::Parts::routeOf(std::string_view key, const KeyRoute* earlier) {
   if (shard.service.empty())
     throw NodeError("a route needs Node::shard before the start", kExitConfiguration);
@@ -43,9 +48,11 @@ KeyRoute Node::Parts::routeOf(std::string_view key, const KeyRoute* earlier) {
     route.primary = requireAddress(*primary, shard.service);
     return route;
   }
-  if (!mayLead)
+  if (!mayLead) {
+    if (const std::string refusal = shardRefusal(); !refusal.empty()) failRoute(refusal);
     failRoute(settings.node.id + " was the primary of " + route.partition +
               ", but the cluster does not confirm that it still is");
+  }
   route.primary = serviceAddressOf(*primary, shard.service);
   for (const MemberId member : state->partitions->replicasOf(*partition))
     if (const NodeRecord& replica = *state->findNode(member);

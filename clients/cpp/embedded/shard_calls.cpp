@@ -66,6 +66,21 @@ void ShardCalls::cancel() {
   for (std::stop_source& stop : stops) stop.request_stop();
 }
 
+void ShardCalls::awaitCalls() const {
+  const auto isCaller = [](const auto& call) {
+    return call.second.thread.get_id() == std::this_thread::get_id();
+  };
+  const auto hasEnded = [](const auto& call) { return call.second.hasEnded; };
+  std::unique_lock lock(shared_->mutex);
+  if (std::ranges::none_of(calls_, isCaller))
+    shared_->changed.wait(lock, [&] { return std::ranges::all_of(calls_, hasEnded); });
+}
+
+std::string ShardCalls::refusal() const {
+  const std::lock_guard lock(shared_->mutex);
+  return refusal_;
+}
+
 void ShardCalls::keepReporting() {
   const std::string run = std::to_string(std::random_device()());
   Shared& shared = *shared_;
@@ -108,10 +123,11 @@ CallsReport ShardCalls::takeReport() {
 }
 
 void ShardCalls::apply(const ProgramGrant& grant) {
-  if (std::exchange(refusal_, grant.refusal) != grant.refusal && !refusal_.empty())
-    node_.log().error("callbacks_refused", {{"reason", refusal_}});
+  if (!grant.refusal.empty() && grant.refusal != refusal())
+    node_.log().error("callbacks_refused", {{"reason", grant.refusal}});
   std::unique_lock lock(shared_->mutex);
   if (shared_->isCanceled) return;
+  refusal_ = grant.refusal;
   std::vector<std::stop_source> stops;
   for (const auto& [id, call] : calls_)
     if (std::ranges::count(grant.calls, id, &ProgramCall::id) == 0) stops.push_back(call.stop);

@@ -15,7 +15,7 @@
 namespace clusterkit {
 
 // ShardCalls reports to its node like a program beside a daemon, so that CallQueue makes all decisions. One
-// thread sends the reports, and each call has another. Any thread may call cancel().
+// thread sends the reports, and each call has another. Any thread may call the methods.
 class ShardCalls {
  public:
   // `node` must have started, and must outlive this object.
@@ -27,6 +27,10 @@ class ShardCalls {
 
   // Ends the reports, and asks the running callbacks to stop. None begins after it has returned.
   void cancel();
+  // Waits until the canceled callbacks have returned, unless the caller is one of them.
+  void awaitCalls() const;
+  // Returns why the node has refused the last report, or an empty string.
+  std::string refusal() const;
 
  private:
   struct Call {
@@ -45,9 +49,9 @@ class ShardCalls {
 
   const ShardOptions options_;
   RunningNode& node_;
-  const std::shared_ptr<Shared> shared_;  // The node loop uses it too, and its mutex guards `calls_`.
+  const std::shared_ptr<Shared> shared_;  // The node loop uses it too, and its mutex guards the next two.
   std::map<std::string, Call> calls_;
-  std::string refusal_;  // This was logged last.
+  std::string refusal_;
   std::thread reporter_;
 };
 

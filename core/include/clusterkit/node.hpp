@@ -136,11 +136,12 @@ class Node {
   // Returns once the HTTP API answers; the cluster may take longer, see waitReady. Once in a Node's life.
   // Throws NodeError.
   void start();
-  // Stops within 5 s and joins every thread. Harmless when repeated.
+  // Stops within 5 s and joins every thread. Harmless when repeated. It then cancels the callbacks of shard(),
+  // and waits for them without a limit, unless the caller is one of them.
   void stop();
   // Returns true once health().ready and not isStale(). It then waits up to 5 s, within `limit`, until the
   // nodes that have joined have their votes and replicas. Returns false after `limit`, or when the node stops
-  // or fails.
+  // or fails. Throws NodeError if the cluster cannot use the callbacks of shard().
   bool waitReady(WaitLimit limit);
 
   std::string myNodeId() const;
