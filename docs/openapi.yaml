@@ -943,7 +943,7 @@ paths:
       tags: [nodes]
       operationId: adoptStores
       summary: Adopts the data that application stores hold from another cluster
-      description: With copy hooks, it merges the data of all servers, which must be running, and partitions are offline meanwhile. With `above`, it only raises the epochs.
+      description: With copy hooks, it merges the data of all servers, which must be running, and partitions are offline meanwhile. With `above`, it only raises the epochs, and also works without `handoff = safe`.
       parameters:
         - name: above
           in: query

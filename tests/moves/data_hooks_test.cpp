@@ -155,6 +155,18 @@ TEST_F(DataHooks, LeaveOnlyTheInSyncPrimaryTrustedWhenTheModeBecomesSafe) {
   EXPECT_EQ(faultOf(state()), "");
 }
 
+TEST_F(DataHooks, KeepAMoveRunningWhileAnAdoptionRaisesTheEpochs) {
+  bootstrapTracked(2, owners({1}));
+  beginMove(owners({2}));
+  EXPECT_EQ(run(AdoptStores{}).code, OutcomeCode::IllegalTransition);
+  const Epoch stored(5'000'000);
+  must(AdoptStores{stored});
+  EXPECT_GT(state().partitions->epochOf(kFirst), stored);
+  EXPECT_EQ(state().topologyIndex, state().appliedIndex);
+  finishCopies();
+  EXPECT_EQ(summary(), "listed 2");
+}
+
 TEST_F(DataHooks, KeepTheHandoffModeWhileAMoveRuns) {
   bootstrapTracked(2, owners({1}));
   beginMove(owners({2}));

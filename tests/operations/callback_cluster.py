@@ -53,6 +53,9 @@ class CallbackCluster(StoreCluster):
             self.confirmed.append((key, self.partition_of(key)))
         return status, body
 
+    def put_unrecorded(self, key):
+        return ask_primary(self.nodes[0].store_address, "PUT", key, "value")
+
     def missing_keys(self, since=0):
         """Returns each owner with a confirmed key that it lacks, or of which it has a wrong value."""
         partitions = dict(self.confirmed[since:])

@@ -31,6 +31,10 @@ class CallbackMachine(Machine):
     def parse_values(self, body):
         raise NotImplementedError
 
+    def entry(self, key, epoch):
+        """Returns the body with which a primary would replicate a write."""
+        raise NotImplementedError
+
     def start_daemon(self):
         super().start_daemon()
         if "service.kv.address" not in self.settings:
@@ -73,6 +77,9 @@ class PageGoMachine(PageMachine):
     def parse_values(self, body):
         return {key: base64.b64decode(entry["Value"]).decode() for key, entry in (json.loads(body) or {}).items()}
 
+    def entry(self, key, epoch):
+        return json.dumps({key: {"Value": "", "Epoch": epoch}})
+
 
 class PagePythonMachine(PageMachine):
     def make_store(self):
@@ -80,6 +87,9 @@ class PagePythonMachine(PageMachine):
 
     def parse_values(self, body):
         return {key: bytes.fromhex(value).decode() for key, (_, _, value) in json.loads(body).items()}
+
+    def entry(self, key, epoch):
+        return json.dumps({key: [epoch, 0, ""]})
 
 
 class EmbeddedCallbackMachine(CallbackMachine, EmbeddedMachine):
@@ -94,3 +104,6 @@ class EmbeddedCallbackMachine(CallbackMachine, EmbeddedMachine):
 
     def parse_values(self, body):
         return {key: value for key, _, _, value in map(str.split, body.splitlines())}
+
+    def entry(self, key, epoch):
+        return f"{key} {epoch} 0 -"

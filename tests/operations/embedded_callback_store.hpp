@@ -19,7 +19,8 @@ class CallbackStore {
     node_.shard({.service = "kv",
                  .merge =
                      [this](const std::string& partition, const std::string& source, const std::stop_token&) {
-                       merge(partition, call(source, {"GET", "/partitions/" + partition}, kFetchSeconds));
+                       const Request request{"GET", "/partitions/" + partition};
+                       merge(partition, call(source, request, kFetchSeconds), Origin::Copy);
                      },
                  .drop =
                      [this](const std::string& partition, const std::stop_token&) {
@@ -35,7 +36,7 @@ class CallbackStore {
     const auto [kind, name] = splitAt('/', request.path.substr(1));
     if (kind == "partitions") {
       if (request.method == "GET") return {.body = list(name)};
-      merge(name, request.body);
+      merge(name, request.body, Origin::Write);
       return {};
     }
     const clusterkit::KeyRoute route = node_.route(name);
@@ -48,6 +49,8 @@ class CallbackStore {
 
  private:
   static constexpr int kFetchSeconds = 5;
+
+  enum class Origin { Copy, Write };
 
   // The higher entry wins.
   struct Entry {
@@ -62,12 +65,14 @@ class CallbackStore {
            "\n";
   }
 
-  void merge(const std::string& partition, const std::string& body) {
+  void merge(const std::string& partition, const std::string& body, Origin origin) {
     std::istringstream lines(body);
     const std::lock_guard lock(mutex_);
     Entry entry;
     for (std::string key; lines >> key >> entry.epoch >> entry.time >> entry.value;) {
       Entry& stored = partitions_[partition][key];
+      if (origin == Origin::Write && stored.epoch > entry.epoch)
+        throw std::runtime_error("the key has the later epoch " + std::to_string(stored.epoch));
       stored = std::max(stored, entry);
     }
   }
@@ -86,14 +91,11 @@ class CallbackStore {
   }
 
   void write(const clusterkit::KeyRoute& route, const std::string& key, const std::string& value) {
-    if (const std::lock_guard lock(mutex_); partitions_[route.partition].contains(key) &&
-                                            partitions_[route.partition][key].epoch > route.epoch.value)
-      throw std::runtime_error(route.partition + " has a newer primary");
     const auto now = std::chrono::steady_clock::now().time_since_epoch().count();
     const std::string line = lineOf(key, {route.epoch.value, now, value});
     for (const std::string& replica : route.replicas)
       call(replica, {"POST", "/partitions/" + route.partition, line}, kRequestSeconds);
-    merge(route.partition, line);
+    merge(route.partition, line, Origin::Write);
   }
 
   std::mutex mutex_;

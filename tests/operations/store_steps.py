@@ -4,6 +4,7 @@ A step that causes a failure waits until all partitions take writes again, and o
 """
 from operated_cluster import name
 from nodes import eventually
+from store_machines import ask_store
 
 PLANNED = set()  # During these steps, almost all requests must succeed.
 
@@ -90,6 +91,18 @@ def restart_a_sources_program_during_a_copy(cluster, load):
         source.kill_store()
         source.start_store()
     eventually(lambda: source.takes_requests, what="the source serves again")
+
+
+def write_below_a_stored_epoch(cluster, load):
+    """Only a replica has the later epoch, as if the write came from an old primary. An adoption lifts the refusal."""
+    key, epoch = "fenced", 987654321
+    partition = cluster.partition_of(key)
+    replica = cluster.node(cluster.owners()[partition][-1])
+    status, body = ask_store(replica.store_address, "POST", f"/partitions/{partition}", body=replica.entry(key, epoch))
+    assert status == 200, body
+    eventually(lambda: f"later epoch {epoch}" in cluster.put_unrecorded(key)[1], what="the write is refused")
+    cluster.run("adopt", "--above", str(epoch))
+    eventually(lambda: cluster.put_unrecorded(key)[0] == 200, what="the write succeeds")
 
 
 def await_failover(cluster, load, node):

@@ -118,6 +118,26 @@ Outcome refusalWithoutSafeHandoff(const ClusterState& state) {
   return refused(OutcomeCode::IllegalTransition, std::move(message));
 }
 
+// Returns by how much all epochs must rise to be well above `stored`.
+std::uint64_t riseAbove(const PartitionMap& map, Epoch stored) {
+  Epoch lowest = stored;
+  for (std::uint32_t p = 0; p < map.partitionCount(); ++p)
+    lowest = std::min(lowest, map.epochOf(PartitionId(p)));
+  return stored.value - lowest.value + kEpochMargin;
+}
+
+// The data of a program with a data hook may have the epochs of an earlier cluster, which only the operator
+// can name.
+Outcome adoptWithoutStores(ApplyStep& step, Epoch above) {
+  ClusterState& state = step.state;
+  if (!above || above.value > kMaxStoredEpoch || !recordsHooks(state))
+    return refusalWithoutSafeHandoff(state);
+  state.partitions = std::make_shared<const PartitionMap>(
+      state.partitions->withEpochsRaised(riseAbove(*state.partitions, above)));
+  state.topologyIndex = step.index;
+  return {};
+}
+
 // StartStoreApplier applies one start of a store whose data belongs to this cluster.
 class StartStoreApplier {
  public:
@@ -245,7 +265,7 @@ Outcome applyBody(ApplyStep& step, const StartStore& command) {
 
 Outcome applyBody(ApplyStep& step, const AdoptStores& command) {
   ClusterState& state = step.state;
-  if (!tracksStores(state)) return refusalWithoutSafeHandoff(state);
+  if (!tracksStores(state)) return adoptWithoutStores(step, command.above);
   ClusterFacts facts = *state.facts;
   Epoch highest = command.above;
   for (const auto& entry : state.stores) {
@@ -277,17 +297,15 @@ Outcome applyBody(ApplyStep& step, const AdoptStores& command) {
                    "a cluster may adopt 64 others, and epochs up to " + std::to_string(kMaxStoredEpoch));
   state.facts = std::make_shared<const ClusterFacts>(std::move(facts));
   if (hasForeign) awaitAdoptedApplications(step);
-  Epoch lowest = highest;
+  const std::uint64_t rise = riseAbove(*state.partitions, highest);
   CopyChanges changes(step, ChangeReason::Gathering);
   if (hasServers) mergeServers(step, changes);
   for (std::uint32_t p = 0; p < state.partitions->partitionCount(); ++p) {
     Gathering& gathering = changes.gatheringOf(PartitionId(p));
     if (hasForeign) gathering.awaitAdopted();
     if (hasServers && !gathering.isMerging()) changes.giveUp(PartitionId(p));
-    lowest = std::min(lowest, state.partitions->epochOf(PartitionId(p)));
   }
-  state.partitions = std::make_shared<const PartitionMap>(
-      state.partitions->withEpochsRaised(highest.value - lowest.value + kEpochMargin));
+  state.partitions = std::make_shared<const PartitionMap>(state.partitions->withEpochsRaised(rise));
   changes.commit();
   return {};
 }

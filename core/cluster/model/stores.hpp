@@ -149,7 +149,8 @@ struct ReportOwnerSync {
 };
 
 // AdoptStores makes the data of all Foreign stores this cluster's own. Epochs rise above those of the stores,
-// and above `above`. With copy hooks, it merges the data of all servers.
+// and above `above`. With copy hooks, it merges the data of all servers. Without `handoff = safe`, it needs
+// `above`, and only raises the epochs.
 struct AdoptStores {
   static constexpr std::string_view name = "adopt_stores";
   static constexpr std::uint32_t since = 2;

@@ -30,7 +30,7 @@ type store struct {
 	partitions map[string]entries
 }
 
-func (s *store) merge(partition string, body io.Reader) error {
+func (s *store) merge(partition string, body io.Reader, isWrite bool) error {
 	var more entries
 	if err := json.NewDecoder(body).Decode(&more); err != nil {
 		return err
@@ -41,7 +41,11 @@ func (s *store) merge(partition string, body io.Reader) error {
 		s.partitions[partition] = entries{}
 	}
 	for key, e := range more {
-		if old := s.partitions[partition][key]; e.Epoch > old.Epoch || e.Epoch == old.Epoch && e.Time > old.Time {
+		old := s.partitions[partition][key]
+		if isWrite && old.Epoch > e.Epoch {
+			return fmt.Errorf("the key has the later epoch %d", old.Epoch)
+		}
+		if e.Epoch > old.Epoch || e.Epoch == old.Epoch && e.Time > old.Time {
 			s.partitions[partition][key] = e
 		}
 	}
@@ -53,7 +57,7 @@ func (s *store) fetch(ctx context.Context, partition, source string) error {
 	if err != nil {
 		return err
 	}
-	return s.merge(partition, bytes.NewReader(body))
+	return s.merge(partition, bytes.NewReader(body), false)
 }
 
 func (s *store) drop(_ context.Context, partition string) error {
@@ -63,15 +67,10 @@ func (s *store) drop(_ context.Context, partition string) error {
 	return nil
 }
 
-func (s *store) get(partition, key string) (entry, bool) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	e, found := s.partitions[partition][key]
-	return e, found
-}
-
 func (s *store) read(w http.ResponseWriter, partition, key string) error {
-	e, found := s.get(partition, key)
+	s.mutex.Lock()
+	e, found := s.partitions[partition][key]
+	s.mutex.Unlock()
 	if !found {
 		w.WriteHeader(http.StatusNotFound)
 	}
@@ -84,9 +83,6 @@ func (s *store) write(r *http.Request, partition, key string, epoch uint64, repl
 	if err != nil {
 		return err
 	}
-	if old, _ := s.get(partition, key); old.Epoch > epoch {
-		return fmt.Errorf("%s has a newer primary", partition)
-	}
 	body, _ := json.Marshal(entries{key: {value, epoch, uint64(started.Add(time.Since(started)).UnixNano())}})
 	ctx, cancel := context.WithTimeout(r.Context(), 2*time.Second)
 	defer cancel()
@@ -95,7 +91,7 @@ func (s *store) write(r *http.Request, partition, key string, epoch uint64, repl
 			return err
 		}
 	}
-	return s.merge(partition, bytes.NewReader(body))
+	return s.merge(partition, bytes.NewReader(body), true)
 }
 
 func ask(ctx context.Context, method, peer, partition string, body []byte) ([]byte, error) {
@@ -108,10 +104,10 @@ func ask(ctx context.Context, method, peer, partition string, body []byte) ([]by
 		return nil, err
 	}
 	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s: %s", peer, response.Status)
+	if body, err = io.ReadAll(response.Body); response.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("%s: %s: %s", peer, response.Status, body)
 	}
-	return io.ReadAll(response.Body)
+	return body, err
 }
 
 func (s *store) servePeer(w http.ResponseWriter, r *http.Request) {
@@ -121,8 +117,8 @@ func (s *store) servePeer(w http.ResponseWriter, r *http.Request) {
 		body, _ := json.Marshal(s.partitions[partition])
 		s.mutex.Unlock()
 		w.Write(body)
-	} else if err := s.merge(partition, r.Body); err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
+	} else if err := s.merge(partition, r.Body, true); err != nil {
+		http.Error(w, err.Error(), http.StatusConflict)
 	}
 }
 
