@@ -12,11 +12,12 @@ import (
 )
 
 // A write bounces between nodes while their maps differ. From the fourth hop on, each one pauses, so a write that
-// reaches maxHops has circulated for 6 s, which is longer than any map may lag.
+// reaches maxHops has circulated for 8 s. A map lags until its node is marked down, which takes up to 7 s with the
+// tests' health.timeout of 2 s.
 const (
 	promptHops = 3
 	hopPause   = 100 * time.Millisecond
-	maxHops    = promptHops + 60
+	maxHops    = promptHops + 80
 )
 
 // setLikeTheExample serves PUT /set/KEY as the Go library's server-side example does. Clients, forwarding nodes and
