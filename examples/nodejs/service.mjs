@@ -1,6 +1,6 @@
 // An HTTP service that registers with ClusterKit, follows its other instances, and routes requests by key.
 // Usage: node service.mjs HOST PORT
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -105,8 +105,8 @@ async function follow(path, apply) {
 async function route(key, isForwarded) {
   // Two instances may briefly disagree about the owners, so a request is forwarded at most once.
   if (isForwarded) return [200, greet(key)];
-  const hash = createHash('md5').update(key).digest().readUInt32BE();
-  const partition = partitions[`partition-${hash % partitionCount}`];
+  const keyHash = hash('md5', key, 'buffer').readUInt32BE();
+  const partition = partitions[`partition-${keyHash % partitionCount}`];
   for (const node of partition ? [partition.primary_node, ...partition.replica_nodes] : []) {
     const owner = instances.find((instance) => instance.node === node);
     if (!owner) continue;

@@ -45,7 +45,7 @@ const CONTROLS = {
   cancel: ['Stop', 'Completed moves stay. The others wait until nodes or pins change, or until you start a rebalance.', 'The rebalance is stopped.'],
 };
 
-/** @param {keyof CONTROLS} action @param {number} plan */
+/** @param {keyof typeof CONTROLS} action @param {number} plan */
 function control(action, plan) {
   const [verb, effect, done] = CONTROLS[action];
   return button(verb, () => ask({

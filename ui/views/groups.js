@@ -17,7 +17,7 @@ const CONTROLS = {
   evict: ['Evict', 'Its lease is not renewed, and its partitions move when the lease expires. A process that still runs then joins again.', 'is evicted'],
 };
 
-/** @param {string} group @param {string} worker @param {keyof CONTROLS} action */
+/** @param {string} group @param {string} worker @param {keyof typeof CONTROLS} action */
 function control(group, worker, action) {
   const [verb, effect, done] = CONTROLS[action];
   return button(verb, () => ask({

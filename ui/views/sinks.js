@@ -24,7 +24,7 @@ const here = () => status().data?.node.id ?? 'this node';
 
 /** A sink in standby does not know whether the leader's is paused. @param {Sink} sink @param {string} [style] */
 function controls({ name, state, scope, crashed_at: crashed }, style) {
-  /** @param {keyof CONTROLS} action */
+  /** @param {keyof typeof CONTROLS} action */
   const control = (action) => {
     const [verb, effect, done] = CONTROLS[action];
     return button(verb, () => ask({
