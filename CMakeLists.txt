@@ -1,14 +1,20 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(ClusterKit VERSION 0.8.0 LANGUAGES C CXX)
 # First: the project around this one may have modules of the same names.
 list(PREPEND CMAKE_MODULE_PATH ${PROJECT_SOURCE_DIR}/cmake)
 include(Surroundings)
 
-set(CMAKE_CXX_STANDARD 20)
+if((CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16) OR
+   (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 22))
+  message(FATAL_ERROR "ClusterKit needs GCC 16 or Clang 22, but ${CMAKE_CXX_COMPILER} has version ${CMAKE_CXX_COMPILER_VERSION}. "
+    "Set CC and CXX, and delete ${CMAKE_BINARY_DIR}.")
+endif()
+
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
-set(CMAKE_C_STANDARD 11)
+set(CMAKE_C_STANDARD 23)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 set(CMAKE_CXX_VISIBILITY_PRESET hidden)
 set(CMAKE_C_VISIBILITY_PRESET hidden)
@@ -38,16 +44,13 @@ include(UnityBuild)
 include(PrecompiledHeaders)
 include(Tuned)
 include(ManualPage)
+include(Runtime)
 
 find_package(Threads REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(Poco REQUIRED COMPONENTS Foundation Util XML JSON Net Crypto)
-# Poco 1.11 calls format() in a way that is ambiguous once std::format is declared, and <chrono> declares it from GCC 13 on.
-include(CheckIncludeFileCXX)
-check_include_file_cxx(format CLUSTERKIT_HAS_STD_FORMAT)
-if(CLUSTERKIT_HAS_STD_FORMAT AND Poco_VERSION VERSION_LESS 1.13)
-  include_directories(SYSTEM $<TARGET_PROPERTY:Poco::Foundation,INTERFACE_INCLUDE_DIRECTORIES>)
-  add_compile_options("$<$<COMPILE_LANGUAGE:CXX>:SHELL:-include Poco/Format.h>")
+if(Poco_VERSION VERSION_LESS 1.13)
+  include_directories(BEFORE SYSTEM cmake/poco)
 endif()
 
 add_subdirectory(core)

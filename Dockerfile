@@ -3,13 +3,19 @@
 ARG DEBIAN=debian:bookworm-slim
 # WITH_ETCD: any text adds the plugin consensus-etcd and gRPC.
 ARG WITH_ETCD=
+# MICROMAMBA: any image with /bin/micromamba, which installs GCC and CMake.
+ARG MICROMAMBA=mambaorg/micromamba:2
+
+FROM $MICROMAMBA AS micromamba
 
 FROM $DEBIAN AS build
 WORKDIR /src/clusterkit
-COPY scripts/install-deps scripts/requirements scripts/
+COPY --from=micromamba /bin/micromamba /usr/local/bin/
+COPY scripts/install-deps scripts/requirements scripts/toolchain scripts/
 ARG WITH_ETCD
-RUN scripts/install-deps --build \
+RUN scripts/install-deps --run && scripts/toolchain /opt/toolchain \
  && if [ -n "$WITH_ETCD" ]; then apt-get update && apt-get install --yes --no-install-recommends libgrpc++-dev; fi
+ENV PATH=/opt/toolchain/bin:$PATH
 COPY . .
 RUN cmake --preset release -D CLUSTERKIT_TESTS=OFF \
  && cmake --build --preset release --target clusterkitd clusterkit_cli plugins ${WITH_ETCD:+consensus-etcd} \

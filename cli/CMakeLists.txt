@@ -41,7 +41,7 @@ target_sources(clusterkit_cli_parts PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/plugin_t
 add_executable(clusterkit_cli main.cpp)
 set_target_properties(clusterkit_cli PROPERTIES OUTPUT_NAME clusterkit)
 target_link_libraries(clusterkit_cli PRIVATE clusterkit_cli_parts clusterkit_warnings)
-install(TARGETS clusterkit_cli RUNTIME DESTINATION bin)
+clusterkit_install_program(clusterkit_cli bin)
 clusterkit_manual_page(clusterkit_cli "asks and changes a ClusterKit cluster")
 
 add_subdirectory(kit)

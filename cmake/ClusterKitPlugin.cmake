@@ -21,8 +21,8 @@ function(clusterkit_add_plugin name)
   target_link_libraries(${name} PRIVATE ClusterKit::headers ${ARG_LIBRARIES})
   set_target_properties(${name} PROPERTIES
     PREFIX "" POSITION_INDEPENDENT_CODE ON
-    C_VISIBILITY_PRESET hidden CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON
-    CXX_STANDARD 20 CXX_STANDARD_REQUIRED ON CXX_EXTENSIONS OFF)
+    C_VISIBILITY_PRESET hidden CXX_VISIBILITY_PRESET hidden VISIBILITY_INLINES_HIDDEN ON CXX_EXTENSIONS OFF)
+  target_compile_features(${name} PRIVATE cxx_std_20)
   if(CLUSTERKIT_PLUGIN_DIR)
     set_target_properties(${name} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CLUSTERKIT_PLUGIN_DIR})
   elseif(TARGET clusterkitd)

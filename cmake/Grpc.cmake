@@ -18,6 +18,7 @@ if(PKG_CONFIG_FOUND AND NOT CLUSTERKIT_GRPC_VERSION)
 endif()
 if(CLUSTERKIT_GRPC_VERSION)
   add_library(Grpc::Grpc INTERFACE IMPORTED)
-  target_compile_options(Grpc::Grpc INTERFACE ${CLUSTERKIT_GRPC_CFLAGS})
+  # Debian 12's Abseil includes <ciso646>, which has a #warning.
+  target_compile_options(Grpc::Grpc INTERFACE ${CLUSTERKIT_GRPC_CFLAGS} -Wno-cpp)
   target_link_libraries(Grpc::Grpc INTERFACE ${CLUSTERKIT_GRPC_LIBS})
 endif()

@@ -13,8 +13,7 @@ endfunction()
 
 # clusterkit_assign_precompiled_headers(): call it last, when the libraries and options of all targets are known.
 function(clusterkit_assign_precompiled_headers)
-  # A precompiled header must come first, and so cannot follow the workaround for an old Poco in the top-level file.
-  if(NOT PROJECT_IS_TOP_LEVEL OR NOT CMAKE_SIZEOF_VOID_P EQUAL 8 OR (CLUSTERKIT_HAS_STD_FORMAT AND Poco_VERSION VERSION_LESS 1.13))
+  if(NOT PROJECT_IS_TOP_LEVEL OR NOT CMAKE_SIZEOF_VOID_P EQUAL 8)
     return()
   endif()
   # GCC rejects a precompiled header if such a macro differs. None of them has an effect in a 64-bit C++ program.
@@ -42,8 +41,6 @@ function(clusterkit_assign_precompiled_headers)
     if(sets)
       clusterkit_headers_for(holder ${target} ${sets})
       target_precompile_headers(${target} REUSE_FROM ${holder})
-      # With a precompiled <string>, GCC 12 reports false overflows in an optimized `"text" + std::string()`.
-      target_compile_options(${target} PRIVATE "$<$<CXX_COMPILER_ID:GNU>:-Wno-stringop-overflow;-Wno-array-bounds>")
     endif()
   endforeach()
 endfunction()

@@ -10,15 +10,15 @@ endif()
 set(clusterkit_probe ${CMAKE_BINARY_DIR}/CMakeFiles/clang_probe)
 file(WRITE ${clusterkit_probe}.cpp [[
 #include <chrono>
-#include <ranges>
-static_assert(__clang_major__ >= 16);
-int main() { return *(std::views::iota(0, 1) | std::views::reverse).begin(); }
+#include <print>
+static_assert(__clang_major__ >= 22 && _GLIBCXX_RELEASE >= 16);
+int main() { std::println("{}", std::chrono::seconds(1)); }
 ]])
 function(clusterkit_check_clang result compiler)
   if(CLUSTERKIT_SANITIZE)  # Its run-time library is a separate package.
     set(sanitize -fsanitize=${CLUSTERKIT_SANITIZE})
   endif()
-  execute_process(COMMAND ${compiler} -std=c++20 ${sanitize} ${clusterkit_probe}.cpp -o ${clusterkit_probe}
+  execute_process(COMMAND ${compiler} -std=c++23 ${sanitize} ${clusterkit_probe}.cpp -o ${clusterkit_probe}
     RESULT_VARIABLE status OUTPUT_QUIET ERROR_QUIET)
   if(NOT status EQUAL 0)
     set(${result} FALSE PARENT_SCOPE)
@@ -27,7 +27,7 @@ endfunction()
 
 block()
   set(names clang++)
-  foreach(version RANGE 16 30)
+  foreach(version RANGE 22 30)
     list(PREPEND names clang++-${version})
   endforeach()
   find_program(clang NAMES ${names} VALIDATOR clusterkit_check_clang NO_CACHE)
@@ -36,7 +36,7 @@ block()
     set(CMAKE_CXX_COMPILER ${clang} CACHE FILEPATH "The C++ compiler")
     set(CMAKE_C_COMPILER ${c_compiler} CACHE FILEPATH "The C compiler")
     # Warnings are errors only with the compiler of CI. Another one may warn about code that is correct.
-    if(clang MATCHES "-19$")
+    if(clang MATCHES "-22$")
       set(CLUSTERKIT_WERROR ON CACHE BOOL "Warnings are errors")
     endif()
   endif()

@@ -18,9 +18,3 @@ elseif(CLUSTERKIT_SANITIZE STREQUAL "fuzzer")
 elseif(NOT CLUSTERKIT_SANITIZE STREQUAL "")
   message(FATAL_ERROR "CLUSTERKIT_SANITIZE=${CLUSTERKIT_SANITIZE}: allowed are address, thread, fuzzer or empty")
 endif()
-
-# Tests recognize a sanitizer by GCC's macros, which Clang 19 does not define.
-if(CLUSTERKIT_SANITIZE MATCHES "^(address|thread)$" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  string(TOUPPER ${CLUSTERKIT_SANITIZE} clusterkit_sanitizer)
-  add_compile_definitions(__SANITIZE_${clusterkit_sanitizer}__)
-endif()

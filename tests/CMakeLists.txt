@@ -1,11 +1,5 @@
 find_package(GTest REQUIRED GLOBAL)  # GLOBAL: for cmake/PrecompiledHeaders.cmake
 
-# In optimized tests GCC 12 sees copies beyond the end where a std::string is put together from pieces (the kin of GCC bug 105651).
-# The preset `separate` keeps these warnings for the product.
-foreach(warning array-bounds stringop-overflow)
-  add_compile_options($<$<AND:$<CXX_COMPILER_ID:GNU>,$<CONFIG:RelWithDebInfo>>:-Wno-${warning}>)
-endforeach()
-
 # clusterkit_glob(VARIABLE folder...): the sources in these folders.
 function(clusterkit_glob variable)
   set(found "")

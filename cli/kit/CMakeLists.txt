@@ -6,4 +6,4 @@ target_link_libraries(clusterkit_kit PRIVATE clusterkit_kit_parts Poco::Foundati
 # The program must not load OpenSSL, so that a plugin can bring its own.
 target_link_options(clusterkit_kit PRIVATE -Wl,--as-needed)
 # Optional: a build of just what a node needs can be installed, too.
-install(TARGETS clusterkit_kit RUNTIME DESTINATION lib/clusterkit OPTIONAL)
+clusterkit_install_program(clusterkit_kit lib/clusterkit OPTIONAL)

@@ -10,5 +10,5 @@ if(JEMALLOC_FOUND)
   target_link_libraries(clusterkitd PRIVATE PkgConfig::JEMALLOC)
 endif()
 # In the package too, so that a plugin's tests can call it.
-install(TARGETS clusterkitd EXPORT ClusterKitDaemon RUNTIME DESTINATION bin)
+clusterkit_install_program(clusterkitd bin EXPORT ClusterKitDaemon)
 clusterkit_manual_page(clusterkitd "runs a node of a ClusterKit cluster")

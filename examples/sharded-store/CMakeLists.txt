@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(store LANGUAGES CXX)
 find_package(ClusterKit REQUIRED COMPONENTS node)
 find_package(Poco REQUIRED COMPONENTS Foundation Net)

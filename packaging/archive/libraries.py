@@ -5,16 +5,14 @@ It needs a Debian build machine, binutils and patchelf. A failure raises Packagi
 import os
 import re
 import shutil
-import struct
 import subprocess
 from pathlib import Path
 
-GLIBC = re.compile(r"ld-linux|lib(c|m|dl|pthread|resolv|rt)\.so")
+# glibc comes from the system, and the installation already has the C++ runtime.
+NOT_COPIED = re.compile(r"ld-linux|lib(c|m|dl|pthread|resolv|rt|stdc\+\+|gcc_s)\.so")
 # The system's own copies of these take precedence. They get security updates, and a user's plugin may need a
 # newer version of them than the archive has.
-FALLBACK = re.compile(
-    r"lib(stdc\+\+|gcc_s|ssl|crypto|expat|z|zstd|lzma|nghttp2|gssapi_krb5|krb5\w*|k5crypto|com_err|keyutils)\.so")
-CONDITION_WAIT = "_ZNSt18condition_variable4waitERSt11unique_lockISt5mutexE"
+FALLBACK = re.compile(r"lib(ssl|crypto|expat|z|zstd|lzma|nghttp2|gssapi_krb5|krb5\w*|k5crypto|com_err|keyutils)\.so")
 
 
 class PackagingError(Exception):
@@ -37,32 +35,6 @@ def imports_of(file: Path) -> list[tuple[str, str]]:
     return re.findall(r" UND (\w+)@([\w.]+)", output_of("readelf", "--dyn-syms", "--wide", file))
 
 
-def elf_hash(name: bytes) -> int:
-    value = 0
-    for byte in name:
-        value = (value << 4) + byte
-        value = (value ^ ((value & 0xF0000000) >> 24)) & 0x0FFFFFFF
-    return value
-
-
-def accept_runtime_of_gcc_11(file: Path) -> None:
-    """Binds condition_variable::wait to its older version, if `file` needs nothing else of GCC 12's libstdc++.
-
-    The two versions differ only for a thread that gets pthread_cancel, which ClusterKit never calls.
-    """
-    new, old = b"GLIBCXX_3.4.30", b"GLIBCXX_3.4.11"
-    if [name for name, version in imports_of(file) if version == new.decode()] != [CONDITION_WAIT]:
-        return
-    content = bytearray(file.read_bytes())
-    sections = output_of("readelf", "--sections", "--wide", file)
-    hashes = [struct.pack("=I", elf_hash(version)) for version in (new, old)]
-    for section, (before, after) in {".dynstr": [new, old], ".gnu.version_r": hashes}.items():
-        offset, size = (int(field, 16) for field in sections.split(f" {section} ")[1].split()[2:4])
-        at = content.index(before, offset, offset + size)
-        content[at:at + len(after)] = after
-    file.write_bytes(content)
-
-
 def newest_version(files: list[Path], prefix: str) -> str:
     """Returns the highest symbol version, such as 2.34 for GLIBC, that any of `files` needs."""
     versions = {match[1] for file in files for _, version in imports_of(file)
@@ -75,13 +47,11 @@ def bundle(programs: list[Path], plugins: list[Path], private: Path) -> list[Pat
     system = dependencies_of(programs[0])["libc.so.6"].parent
     libraries: dict[str, Path] = {}
     for file in [*programs, *plugins]:
-        libraries.update({name: path for name, path in dependencies_of(file).items() if not GLIBC.match(name)})
+        libraries.update({name: path for name, path in dependencies_of(file).items() if not NOT_COPIED.match(name)})
     for name, path in libraries.items():
         directory = private / ("fallback" if FALLBACK.match(name) else "bundled")
         directory.mkdir(exist_ok=True)
         shutil.copyfile(path, directory / name)
-    for file in [*programs, *plugins, *(private / "bundled").iterdir()]:
-        accept_runtime_of_gcc_11(file)
     for program in programs:
         own = "$ORIGIN/" + os.path.relpath(private, program.parent)
         search = [f"{own}/bundled", f"/usr/lib/{system.name}", "/usr/lib64", "/usr/lib", f"{own}/fallback"]

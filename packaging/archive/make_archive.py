@@ -19,11 +19,10 @@ SOURCE = Path(__file__).resolve().parents[2]
 PROGRAMS = ("bin/clusterkitd", "bin/clusterkit", "lib/clusterkit/clusterkit-sink", "lib/clusterkit/check-plugin")
 HEADER_ONLY_LIBRARIES = (Path("/usr/include/boost/dll.hpp"), Path("/usr/include/zmq.hpp"))
 SOURCES_NOTICE = """\
-The libraries are from Debian, with one modification. If a library in lib/clusterkit/bundled, such as libzmq, needs
-GLIBCXX_3.4.30 only for std::condition_variable::wait, that symbol version is changed to GLIBCXX_3.4.11, so that the
-library loads on older systems. packaging/archive/libraries.py in ClusterKit's source makes this change.
+libstdc++ and libgcc_s are those of the GCC that built ClusterKit. Their license is in GPL-3 and gcc-runtime, and their
+sources are at https://gcc.gnu.org/releases.html. The other libraries are from Debian, unmodified.
 
-These commands get the sources of the libraries:
+These commands get the sources of Debian's libraries:
 
 """
 
@@ -49,6 +48,8 @@ def add_licenses(files: list[Path], directory: Path) -> None:
     """Copies the license of the Debian package of each file, and lists the sources of those packages."""
     directory.mkdir()
     shutil.copyfile(SOURCE / "LICENSE", directory / "clusterkit")
+    shutil.copyfile("/usr/share/doc/libstdc++6/copyright", directory / "gcc-runtime")
+    shutil.copyfile("/usr/share/common-licenses/GPL-3", directory / "GPL-3")
     # dpkg knows some files below /usr by their older paths without it.
     patterns = ["*" + str(file.resolve()).removeprefix("/usr") for file in files]
     packages = sorted({line.split(": ")[0] for line in output_of("dpkg-query", "--search", *patterns).splitlines()})
@@ -83,7 +84,7 @@ def make_archive(build: Path, directory: Path) -> None:
         add_licenses([*bundle(programs, plugins, private), *HEADER_ONLY_LIBRARIES], root / "licenses")
         loaded = [*programs, *plugins, *private.glob("bundled/*")]
         (root / "README.md").write_text(Path(__file__).with_name("README.md.in").read_text().format(
-            version=version, glibc=newest_version(loaded, "GLIBC"), glibcxx=newest_version(loaded, "GLIBCXX"),
+            version=version, glibc=newest_version(loaded, "GLIBC"),
             fallback_glibc=newest_version([*loaded, *private.glob("fallback/*")], "GLIBC")))
         directory.mkdir(parents=True, exist_ok=True)
         pack(root, directory / f"{name}.tar.gz")

@@ -10,8 +10,6 @@ template <class... F>
 struct Overloaded : F... {
   using F::operator()...;
 };
-template <class... F>
-Overloaded(F...) -> Overloaded<F...>;  // clang 14 cannot deduce it by itself
 
 // Ends the context too: when the host hears of the stop, the port is free.
 struct Closing {

@@ -11,3 +11,6 @@ set_tests_properties(package package_build_tree package_parent package_checked P
 
 add_test(NAME package_with_poco COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/project_with_poco ${CMAKE_BINARY_DIR})
 set_tests_properties(package_with_poco PROPERTIES LABELS e2e TIMEOUT 240 SKIP_RETURN_CODE 77)
+
+add_test(NAME package_bundled_runtime COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/bundled_runtime ${CMAKE_BINARY_DIR})
+set_tests_properties(package_bundled_runtime PROPERTIES LABELS e2e TIMEOUT 60)

@@ -1,9 +1,12 @@
-# The toolchain file of run_arm64: Debian's cross compiler, and the libraries that arm64_sysroot has unpacked.
+# The toolchain file of run_arm64: Clang, GCC 16's runtime for arm64, and the libraries that arm64_sysroot has unpacked.
 set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
-set(CMAKE_C_COMPILER aarch64-linux-gnu-gcc)
-set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)
 get_filename_component(CMAKE_SYSROOT ${CMAKE_CURRENT_LIST_DIR}/../../build/arm64/sysroot ABSOLUTE)
+file(GLOB runtime ${CMAKE_SYSROOT}/../gcc/lib/gcc/aarch64-*/16.*)
+set(options --target=aarch64-linux-gnu --gcc-install-dir=${runtime})
+set(CMAKE_C_COMPILER clang-22 ${options})
+set(CMAKE_CXX_COMPILER clang++-22 ${options})
+set(CMAKE_LINKER_TYPE LLD)
 
 set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
 set(CMAKE_FIND_ROOT_PATH_MODE_LIBRARY ONLY)

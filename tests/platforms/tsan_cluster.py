@@ -22,7 +22,7 @@ from swap_cluster import NO_RESPONSE, Settings  # noqa: E402
 
 TIMEOUT = 180  # seconds; unoptimized code under the sanitizer is slow, and other tests may run beside it
 # Clang looks only for the llvm-symbolizer of its own version. Without one, no suppression matches a function's name.
-SYMBOLIZER = shutil.which("llvm-symbolizer") or "/usr/bin/addr2line"
+SYMBOLIZER = shutil.which("llvm-symbolizer-22") or "/usr/bin/addr2line"
 NAMES = ["n1", "n2", "n3", "n4"]
 SCRIPTS = {
     "hook": "#!/bin/sh\ncat >/dev/null\necho delivered\n",

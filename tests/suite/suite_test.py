@@ -1,5 +1,6 @@
 """Tests the counts that scripts/test prints, and the scripts' behavior on a system without apt."""
 import os
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -66,12 +67,22 @@ class WithoutApt(Scratch):
                               env={**os.environ, "PATH": str(self.directory)})
 
     def test_continues_when_only_optional_tools_are_missing(self):
-        ended = self.install("ccache", "clang++-19", "go")
+        ended = self.install("ccache", "clang++-22", "go")
         self.assertEqual((ended.returncode, ended.stderr), (0, ""))
 
     def test_names_everything_that_is_missing(self):
         ended = self.install("ninja", "jq")
         self.assertEqual((ended.returncode, ended.stderr.splitlines()[1:]), (1, ["  Ninja", "  jq"]))
+
+    def test_names_a_compiler_and_a_cmake_that_are_too_old(self):
+        compiler = shutil.which("g++")
+        old = {"cmake": "echo cmake version 4.3.9", "c++": f'{compiler} -U__GNUC__ -D__GNUC__=15 "$@"'}
+        for name, command in old.items():
+            (self.directory / name).write_text(f"#!/bin/sh\n{command}\n")
+            (self.directory / name).chmod(0o755)
+        ended = self.install("cmake", "c++")
+        named = [line.split()[0] for line in ended.stderr.splitlines()[1:]]
+        self.assertEqual((ended.returncode, named), (1, ["GCC", "CMake"]))
 
 
 if __name__ == "__main__":

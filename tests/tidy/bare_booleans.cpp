@@ -1,7 +1,6 @@
 // A plugin that scripts/check loads into clang-tidy. It adds the check clusterkit-bare-booleans.
 #include <clang-tidy/ClangTidyCheck.h>
 #include <clang-tidy/ClangTidyModule.h>
-#include <clang-tidy/ClangTidyModuleRegistry.h>
 
 #include <vector>
 
@@ -26,7 +25,7 @@ bool isBareBoolean(const clang::Expr& argument, const clang::SourceManager& sour
   const clang::SourceLocation location = sources.getSpellingLoc(literal->getLocation());
   const auto [file, offset] = sources.getDecomposedLoc(location);
   return !sources.isInSystemHeader(location) &&
-         !sources.getBufferData(file).take_front(offset).endswith("=*/");
+         !sources.getBufferData(file).take_front(offset).ends_with("=*/");
 }
 
 // Finds two bare booleans in a row, as in change(false, true). A reader cannot tell which is which.

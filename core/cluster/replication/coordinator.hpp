@@ -122,7 +122,6 @@ class Coordinator final : public ConsensusListener {
 
   ClusterState current_;
   Published<ClusterState> published_;
-  // Not std::atomic<std::shared_ptr>: libstdc++ 12 unlocks it with relaxed order (GCC bug 101761).
   Published<std::shared_ptr<const Membership>> membership_;
   RecentStates recent_;
   bool broken_ = false;

@@ -5,5 +5,5 @@ set_target_properties(clusterkit_sink_program PROPERTIES
 target_link_libraries(clusterkit_sink_program PRIVATE clusterkit_isolation Poco::Foundation clusterkit_warnings)
 # The program must not load OpenSSL, so that a plugin can bring its own.
 target_link_options(clusterkit_sink_program PRIVATE -Wl,--as-needed)
-install(TARGETS clusterkit_sink_program RUNTIME DESTINATION lib/clusterkit)
+clusterkit_install_program(clusterkit_sink_program lib/clusterkit)
 add_dependencies(clusterkitd clusterkit_sink_program)

@@ -33,11 +33,7 @@ class Bytes {
   Bytes() = default;
   explicit Bytes(std::string_view bytes) : size_(bytes.size()) {
     if (bytes.empty()) return;
-#if __cpp_lib_shared_ptr_arrays >= 201707L
     auto own = std::make_shared_for_overwrite<char[]>(bytes.size());
-#else  // GCC 11
-    std::shared_ptr<char[]> own(new char[bytes.size()]);
-#endif
     bytes.copy(own.get(), bytes.size());
     bytes_ = std::move(own);
   }
