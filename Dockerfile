@@ -4,7 +4,7 @@ ARG DEBIAN=debian:bookworm-slim
 # WITH_ETCD: any text adds the plugin consensus-etcd and gRPC.
 ARG WITH_ETCD=
 # MICROMAMBA: any image with /bin/micromamba, which installs GCC and CMake.
-ARG MICROMAMBA=mambaorg/micromamba:2
+ARG MICROMAMBA=docker.io/mambaorg/micromamba:2
 
 FROM $MICROMAMBA AS micromamba
 

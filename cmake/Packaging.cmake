@@ -61,7 +61,8 @@ nodes are alive, and what the cluster has agreed on.
 This package starts a node as a service, and has the CLI and the manual.")
 set(CPACK_DEBIAN_DEVELOPMENT_DESCRIPTION "C++ library of ClusterKit
 For programs with a node inside, for programs that ask the nodes of a
-cluster, and for plugins. With files for CMake and pkg-config.")
+cluster, and for plugins. With files for CMake and pkg-config. Linking the
+libraries needs GCC 16.")
 
 # An optional plugin brings its library along, so the package of the node depends on none of these.
 get_property(optional_plugins GLOBAL PROPERTY clusterkit_optional_plugins)

@@ -2,8 +2,9 @@
 # Plugins use the copy that their program has loaded. They must have no search path of their own, because a node loads them from elsewhere.
 block()
   set(directory ${PROJECT_BINARY_DIR}/lib/clusterkit/bundled)
+  separate_arguments(options UNIX_COMMAND "${CMAKE_CXX_COMPILER_ARG1} ${CMAKE_CXX_FLAGS}")
   foreach(library libstdc++.so.6 libgcc_s.so.1)
-    execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${library}
+    execute_process(COMMAND ${CMAKE_CXX_COMPILER} ${options} -print-file-name=${library}
       OUTPUT_VARIABLE original OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
     add_custom_command(OUTPUT ${directory}/${library} DEPENDS ${original} VERBATIM
       COMMAND ${CMAKE_COMMAND} -E make_directory ${directory}

@@ -8,5 +8,5 @@ endif()
 option(CLUSTERKIT_WERROR "Warnings are errors" OFF)
 target_compile_options(clusterkit_warnings INTERFACE
   -Wall -Wextra -Wpedantic -Wconversion -Wshadow $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor> $<$<BOOL:${CLUSTERKIT_WERROR}>:-Werror>)
-# As for GCC, -Wconversion leaves changes of the sign out.
+# As with GCC, -Wconversion leaves changes of the sign out.
 target_compile_options(clusterkit_warnings INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-sign-conversion>)

@@ -191,9 +191,11 @@ class ComposeFile(Image):
 
 class Programs(Image):
     def test_have_all_their_libraries(self):
-        files = ("/usr/local/bin/clusterkit /usr/local/bin/clusterkitd /usr/local/lib/clusterkit/clusterkit-sink"
-                 " /usr/local/lib/clusterkit/plugins/*")
-        libraries = self.containers.call("run", "--rm", *HERE, IMAGE, "sh", "-c", f"ldd {files}")
+        private = "/usr/local/lib/clusterkit"
+        programs = f"/usr/local/bin/clusterkit /usr/local/bin/clusterkitd {private}/clusterkit-sink"
+        # A plugin uses the C++ runtime that its program has loaded.
+        listing = f"ldd {programs}; LD_LIBRARY_PATH={private}/bundled ldd {private}/plugins/*"
+        libraries = self.containers.call("run", "--rm", *HERE, IMAGE, "sh", "-c", listing)
         self.assertNotIn("not found", libraries)
 
 

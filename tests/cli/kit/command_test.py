@@ -148,5 +148,6 @@ class Arguments(WithFolder):
     def test_the_command_says_how_to_get_a_kit_that_is_missing(self) -> None:
         (self.folder / "bin").mkdir()
         alone = shutil.copy(COMMAND[0], self.folder / "bin")
+        shutil.copytree(Path(COMMAND[0]).parents[1] / "lib/clusterkit/bundled", self.folder / "lib/clusterkit/bundled")
         ended = subprocess.run([alone, "check-plugin", "--list"], capture_output=True, text=True, check=False)
         self.expect_refused(ended, " clusterkit_kit` builds it", 1)
