@@ -20,6 +20,8 @@ namespace {
 constexpr int kMaxDelays = 5;
 // The search for a move that can begin, or for a partition to promote, yields the loop for this long.
 constexpr Duration kSelectionPause = std::chrono::milliseconds(20);
+// After an upgrade or a change of the handoff mode, the nodes record their running data hooks one by one.
+constexpr Duration kHookAdoptionTime = std::chrono::seconds(2);
 // Checking this many promotions takes about 10 ms. The next command has the rest.
 constexpr std::size_t kMaxPromotions = 16'384;
 constexpr FeatureLevel kDeferredMovesLevel = 3;
@@ -201,10 +203,13 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
       node.standing = NodeStanding::Absent;
   selection_.observe(state);
   serving_ = servingOf(state, basis);
+  const std::pair hookMode(recordsHooks(state), policy_.handoff);
+  if (std::exchange(hookMode_, hookMode).value_or(hookMode) != hookMode)
+    hooksKnownAt_ = now + kHookAdoptionTime;
   Basis heirs = serving_;
   for (PlacementNode& node : heirs.nodes)
     if (absences_.fails(node.member) || lagging_.contains(node.member) ||
-        lacksDataHook(*state.findNode(node.member)))
+        (now >= hooksKnownAt_ && lacksDataHook(*state.findNode(node.member))))
       node.standing = NodeStanding::Absent;
   if (!(heirs_ == heirs)) promotedAtEpoch_.reset();
   heirs_ = std::move(heirs);
@@ -222,6 +227,7 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
   }
   staleAt_ = std::min({absences_.nextOverdue(policy_.grace, now), damping.nextRelease(now), brake_.until()});
   if (!ownership_.isCurrent()) staleAt_ = std::min(staleAt_, now + kSelectionPause);
+  if (now < hooksKnownAt_) staleAt_ = std::min(staleAt_, hooksKnownAt_);
 
   if (state.tracksCopies) return;  // Its moves have no time limit.
   using Entry = PersistentMap<Handoff>::Entry;

@@ -107,6 +107,8 @@ class Rebalancer {
   std::shared_ptr<const PartitionMap> assigned_;  // Plans start from this map.
   MassFailureBrake brake_;
   bool brakedOnlyOffline_ = false;
+  std::optional<std::pair<bool, HandoffMode>> hookMode_;  // It decides which data hooks the nodes record.
+  MonotonicTime hooksKnownAt_{};  // Until then, a node without a recorded hook keeps its primaries.
   std::optional<Basis> basis_;
   Basis serving_;            // the same nodes as sources of copies
   Basis heirs_;              // as a promotion sees them: a node whose application fails is no heir

@@ -20,5 +20,26 @@ TEST_F(Rollout, TakesThePrimariesFromANodeWithoutTheProgramWhileAnotherOwnerIsSt
   EXPECT_EQ(state().partitions->primaryOf(kFirst), member(2));
 }
 
+TEST_F(Rollout, GivesEveryNodeTimeToRecordAProgramThatIsAlreadyRunning) {
+  bootstrap(3, owners({3, 1, 2}));
+  RebalancePolicy before;
+  before.handoff = HandoffMode::Acknowledged;
+  must(SetRebalancePolicy{before});
+  Rebalancer rebalancer(RebalancePolicy(), {}, {});
+  const FlapDamping damping;
+  const MonotonicTime start(1h);
+  rebalancer.observe(state(), damping, start);
+
+  must(SetRebalancePolicy{RebalancePolicy()});
+  for (const int number : {1, 2}) {
+    SetDataHooks command = hooksOf(number, {{hookNameOfProgram("store"), {++lastRun_}}});
+    command.adopted = {lastRun_};
+    must(command);
+    rebalancer.observe(state(), damping, start);
+  }
+  EXPECT_FALSE(rebalancer.nextUrgent(state(), damping, start + 1s));
+  EXPECT_TRUE(rebalancer.nextUrgent(state(), damping, start + 2s));
+}
+
 }  // namespace
 }  // namespace clusterkit
