@@ -8,5 +8,7 @@ endif()
 option(CLUSTERKIT_WERROR "Warnings are errors" OFF)
 target_compile_options(clusterkit_warnings INTERFACE
   -Wall -Wextra -Wpedantic -Wconversion -Wshadow $<$<COMPILE_LANGUAGE:CXX>:-Wnon-virtual-dtor> $<$<BOOL:${CLUSTERKIT_WERROR}>:-Werror>)
+# When it optimizes, GCC takes the members of a moved std::variant or std::optional for uninitialized (GCC bug 105593 and related ones).
+target_compile_options(clusterkit_warnings INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
 # As with GCC, -Wconversion leaves changes of the sign out.
 target_compile_options(clusterkit_warnings INTERFACE $<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-sign-conversion>)

@@ -1,5 +1,8 @@
 find_package(GTest REQUIRED GLOBAL)  # GLOBAL: for cmake/PrecompiledHeaders.cmake
 
+# In optimized tests, GCC reports indexes on paths that an invariant rules out. The preset `separate` keeps the warning for the product.
+add_compile_options($<$<AND:$<CXX_COMPILER_ID:GNU>,$<CONFIG:RelWithDebInfo>>:-Wno-array-bounds>)
+
 # clusterkit_glob(VARIABLE folder...): the sources in these folders.
 function(clusterkit_glob variable)
   set(found "")
