@@ -27,10 +27,9 @@ struct LockRequest {
   bool freedBefore = false;
 };
 
+// A deletion does not count, because the lock delay follows it.
 bool frees(const ConsulChange& change, std::string_view key) {
-  using Kind = ConsulChange::Kind;
-  if (change.kind == Kind::DeleteTree) return key.starts_with(change.key);
-  return (change.kind == Kind::Unlock || change.kind == Kind::Delete) && change.key == key;
+  return change.kind == ConsulChange::Kind::Unlock && change.key == key;
 }
 
 std::vector<LockRequest> lockRequestsOf(const CommandBody& body) {
@@ -156,12 +155,13 @@ std::optional<Outcome> LeaderSessions::whyNotNow(const CommandBody& body) const 
                                        : whyNotAcquire(state, request.space, request.key, request.session);
     // A held lock has no delay. The keeper misses an acquisition whose event a snapshot no longer has.
     const bool held = state.findLock(request.space, request.key) != nullptr;
-    const Duration delay = held ? Duration{} : keeper_.delayOf(request.space, request.key, loop_.now());
+    const Duration delay =
+        held ? Duration{} : keeper_.delayOf(request.space, request.key, loop_.now(), request.session);
     const Duration wait = keeper_.lockWait(loop_.now());
     if (!refusal && wait > delay)
       refusal = delayed(wait, "the cluster was restored, and a holder from before may still run", kAskAgain);
     if (!refusal && delay > Duration{})
-      refusal = delayed(delay, "the session that held the lock has just ended", delay);
+      refusal = delayed(delay, "its holder has just lost the lock, and may still be running", delay);
     if (!refusal) refusal = noRoomForDelay(state, keeper_, request, loop_.now());
     if (!refusal) continue;
     refusal->index = state.appliedIndex;
@@ -181,7 +181,20 @@ LocalRefusal LeaderSessions::acquire(const AcquireLockDuty& duty, MonotonicTime 
   const bool repeated = command.idempotency && state.idempotency.find(command.idempotency->key) != nullptr;
   if (auto refusal = repeated ? std::nullopt : whyNotNow(command.body))
     return dutyResultOf({WriteResult::Fate::Applied, *std::move(refusal), Status::Ok, {}}, state.facts->id);
-  auto responded = [cluster = state.facts->id, a = std::move(respond)](const WriteResult& result) mutable {
+  // The earlier request may get the lock and lose it again before this one is applied, which would then skip
+  // the lock delay. The requesting node retries.
+  std::set<std::string> locks;
+  for (const LockRequest& request : lockRequestsOf(command.body))
+    if (!repeated) locks.insert(lockName(request.space, request.key));
+  if (std::ranges::any_of(locks, [this](const std::string& lock) { return proposed_.contains(lock); }))
+    return Failure{Status::Unavailable, "an earlier request for the lock is not committed yet"};
+  proposed_.insert(locks.begin(), locks.end());
+  auto forget = lifetime_.guard([this, locks = std::move(locks)] {
+    for (const std::string& lock : locks) proposed_.erase(lock);
+  });
+  auto responded = [cluster = state.facts->id, forget = std::move(forget),
+                    a = std::move(respond)](const WriteResult& result) mutable {
+    forget();
     a(dutyResultOf(result, cluster));
   };
   coordinator_.propose(std::move(command.body), {std::move(command.idempotency), std::move(command.by)},

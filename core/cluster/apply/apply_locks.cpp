@@ -96,6 +96,18 @@ void release(ApplyStep& step, LockSpace space, std::string_view key) {
   if (const LockRecord* present = step.state.findLock(space, key)) drop(step, LockRecord(*present), {});
 }
 
+void revoke(ApplyStep& step, LockSpace space, std::string_view key) {
+  const LockRecord* present = step.state.findLock(space, key);
+  if (present == nullptr) return;
+  const bool delays = step.state.level >= kDeletionDelayLevel;
+  drop(step, LockRecord(*present),
+       delays ? step.state.sessions.find(present->session)->spec.lockDelay : Duration{});
+}
+
+bool isFenceOf(const std::optional<Fence>& fence, std::string_view key) {
+  return fence && fence->group.empty() && fence->name == key;
+}
+
 void endSession(ApplyStep& step, const std::string& id, SessionEnd reason) {
   ClusterState& state = step.state;
   const Session* found = state.sessions.find(id);

@@ -15,9 +15,14 @@ LogIndex acquire(ApplyStep& step, LockSpace space, const std::string& key, const
 // Returns why the session cannot release the lock, or nullopt if it holds the lock.
 std::optional<Outcome> whyNotRelease(const ClusterState& state, LockSpace space, std::string_view key,
                                      std::string_view session);
-// Releases the lock without a lock delay, whoever holds it, for example because the value was deleted. Does
-// nothing if the lock is free.
+// Releases the lock without a lock delay, which is safe only if its holder has asked for that. Does nothing
+// if the lock is free.
 void release(ApplyStep& step, LockSpace space, std::string_view key);
+// Takes the lock from a holder that may still be working, because its key is gone. The holder's lock delay
+// applies. Does nothing if the lock is free.
+void revoke(ApplyStep& step, LockSpace space, std::string_view key);
+// Returns whether a write with this fence, which must have passed, comes from the holder of the key's lock.
+bool isFenceOf(const std::optional<Fence>& fence, std::string_view key);
 
 // Ends a session, with its locks and its prepared queries. Does nothing if there is no such session.
 void endSession(ApplyStep& step, const std::string& id, SessionEnd reason);

@@ -142,8 +142,9 @@ void applicationCatchesUp(ApplyStep& step, MemberId member, ServerIdentity serve
 
 // Writes one that was checked, and tells of it. `ttl` 0: it has none from now on.
 void storeValue(ApplyStep& step, const std::string& key, const SharedText& bytes, Duration ttl);
-// Deletes one that is there, with its lock, and tells of it.
-enum class ValueEnd : std::uint8_t { Deleted, Expired };
+// Deletes one that is there, with its lock, and tells of it. The lock delay applies unless the holder of the
+// lock deletes the value.
+enum class ValueEnd : std::uint8_t { Deleted, DeletedByHolder, Expired };
 void eraseValue(ApplyStep& step, const std::string& key, ValueEnd end = ValueEnd::Deleted);
 // Why there can be no such value; none: there can.
 std::optional<Outcome> badValue(std::string_view key, std::string_view bytes, Duration ttl);

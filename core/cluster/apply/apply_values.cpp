@@ -79,7 +79,10 @@ void eraseValue(ApplyStep& step, const std::string& key, ValueEnd end) {
   step.state.values.erase(key);
   step.state.valueTtls.erase(key);
   step.emit(ValueChange{key, step.index.value, 0, ValueChange::Kind::Deleted, end == ValueEnd::Expired});
-  release(step, LockSpace::Values, key);
+  if (end == ValueEnd::DeletedByHolder)
+    release(step, LockSpace::Values, key);
+  else
+    revoke(step, LockSpace::Values, key);
 }
 
 Outcome applyBody(ApplyStep& step, const SetValue& command) {
@@ -109,7 +112,8 @@ Outcome applyBody(ApplyStep& step, const DeleteValue& command) {
   const std::uint64_t presentVersion = present ? present->version : 0;
   if (auto other = conflict(command.expectedVersion, presentVersion)) return *std::move(other);
   if (!present) return refused(OutcomeCode::NotFound, "there is no value under this key");
-  eraseValue(step, command.key);
+  eraseValue(step, command.key,
+             isFenceOf(command.fence, command.key) ? ValueEnd::DeletedByHolder : ValueEnd::Deleted);
   return written(step.index.value);
 }
 

@@ -22,6 +22,8 @@ struct ClusterState;
 struct Outcome;
 
 inline constexpr std::size_t kMaxLocksOfSession = 1000;
+// From this level on, the lock delay also follows the deletion of a locked key.
+inline constexpr FeatureLevel kDeletionDelayLevel = 8;
 
 enum class LockSpace : std::uint8_t { Values = 1, Consul = 2 };
 std::string_view toString(LockSpace space);

@@ -39,7 +39,7 @@ struct SessionSpec {
   NodeId node = {};                      // The session ends when this node is removed. It may be empty.
   std::vector<std::string> checks = {};  // The session ends when one of these checks of `node` fails.
   Duration ttl{};  // The session expires this long after its last renewal. 0 means never.
-  // After the session has ended, nobody can lock its keys for `lockDelay`.
+  // After the session has lost a lock without releasing it, no other session gets that lock for `lockDelay`.
   Duration lockDelay = std::chrono::seconds(15);
   SessionBehavior behavior = SessionBehavior::Release;
   std::string consulTtl = {};  // This is the TTL as a Consul client wrote it. `ttl` is twice as long.

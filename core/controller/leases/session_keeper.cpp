@@ -58,7 +58,7 @@ void SessionKeeper::take(const ClusterState& state, const SessionChange& change,
 void SessionKeeper::Delays::dropExpired(MonotonicTime now) {
   for (std::size_t count = 0; count < kDelaysPerState && oneIsOver(now); ++count, byEnd.pop()) {
     const auto known = ends.find(byEnd.top().second);
-    if (known != ends.end() && known->second <= now) ends.erase(known);
+    if (known != ends.end() && known->second.end <= now) ends.erase(known);
   }
 }
 
@@ -69,7 +69,7 @@ std::uint64_t SessionKeeper::hashOf(LockSpace space, std::string_view key) const
 // An acquisition has a lock delay of 0, which removes an earlier delay.
 void SessionKeeper::setDelay(const SessionChange& change, MonotonicTime now) {
   const std::uint64_t lock = hashOf(change.space, change.key);
-  pending_.push_back({lock, now, change.lockDelay});
+  pending_.push_back({lock, now, change.lockDelay, sipHash(seed_, change.session)});
   if (const auto earlier = replayedEnds_.extract(lock)) replayedByEnd_.erase({earlier.mapped(), lock});
 }
 
@@ -92,12 +92,12 @@ void SessionKeeper::endReplayedDelays(WallTime lastStamp, MonotonicTime now) {
 
 void SessionKeeper::indexPendingDelays(MonotonicTime now) {
   for (std::size_t count = 0; count < kDelaysPerState && !pending_.empty(); ++count, pending_.pop_front()) {
-    const auto [lock, start, length] = pending_.front();
+    const auto [lock, start, length, holder] = pending_.front();
     shortDelays_.ends.erase(lock);
     longDelays_.ends.erase(lock);
     if (start + length <= now) continue;
     Delays& delays = length > kShortLockDelay ? longDelays_ : shortDelays_;
-    delays.ends.emplace(lock, start + length);
+    delays.ends.emplace(lock, Delays::Delay{start + length, holder});
     delays.byEnd.emplace(start + length, lock);
   }
 }
@@ -166,13 +166,17 @@ std::vector<std::string> SessionKeeper::takeExpired(MonotonicTime now, std::size
   return expired;
 }
 
-Duration SessionKeeper::delayOf(LockSpace space, std::string_view key, MonotonicTime now) const {
+Duration SessionKeeper::delayOf(LockSpace space, std::string_view key, MonotonicTime now,
+                                std::string_view session) const {
   const std::uint64_t lock = hashOf(space, key);
+  const auto left = [&](MonotonicTime end, std::uint64_t holder) {
+    return holder == sipHash(seed_, session) ? Duration{} : std::max(Duration{}, end - now);
+  };
   const auto newest = std::ranges::find(pending_.rbegin(), pending_.rend(), lock, &PendingDelay::lock);
-  if (newest != pending_.rend()) return std::max(Duration{}, newest->start + newest->length - now);
+  if (newest != pending_.rend()) return left(newest->start + newest->length, newest->holder);
   for (const Delays* delays : {&shortDelays_, &longDelays_})
-    if (const auto end = delays->ends.find(lock); end != delays->ends.end())
-      return std::max(Duration{}, end->second - now);
+    if (const auto delay = delays->ends.find(lock); delay != delays->ends.end())
+      return left(delay->second.end, delay->second.holder);
   return {};
 }
 

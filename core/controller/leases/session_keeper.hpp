@@ -27,7 +27,8 @@ inline constexpr std::size_t kMaxLockDelays = 100'000;
 inline constexpr Duration kShortLockDelay = std::chrono::minutes(1);
 
 // On the leader, SessionKeeper knows when each session expires unless it is renewed. On every node, it knows
-// which locks are in a lock delay because their session has just ended, so a new leader knows the delays too.
+// which locks are in a lock delay because their holder has just lost them, so a new leader knows the delays
+// too.
 //
 // It is pure: the caller passes the monotonic time. After a change of leader, a session or a lock delay may
 // last longer, but never shorter. It is not thread-safe.
@@ -67,17 +68,23 @@ class SessionKeeper {
   // Makes takeResumption() return true once more at `at`, because ResumeLocks may not have been committed.
   void resumeAgain(MonotonicTime at) { resumesAt_ = at; }
 
-  // Returns the remaining lock delay of a lock, or 0 if it has none.
-  Duration delayOf(LockSpace space, std::string_view key, MonotonicTime now) const;
+  // Returns the remaining lock delay of a lock, or 0 if it has none. The delay protects the former holder, so
+  // it does not apply if `session` is that holder.
+  Duration delayOf(LockSpace space, std::string_view key, MonotonicTime now,
+                   std::string_view session = {}) const;
   // Returns true if a session with this lock delay may acquire another lock. Locks that are already held get
   // their delays regardless of the limit.
   bool hasRoomForDelay(Duration lockDelay, MonotonicTime now) const;
 
  private:
-  // Running lock delays. A lock is identified by a keyed hash of its name, so each takes about 60 bytes
+  // Running lock delays. A lock is identified by a keyed hash of its name, so each takes about 70 bytes
   // however long its key is.
   struct Delays {
-    std::unordered_map<std::uint64_t, MonotonicTime> ends;
+    struct Delay {
+      MonotonicTime end;
+      std::uint64_t holder;  // This is the hash of the session that has lost the lock.
+    };
+    std::unordered_map<std::uint64_t, Delay> ends;
     // An entry of `byEnd` is stale if `ends` has another time for its lock, or none.
     using End = std::pair<MonotonicTime, std::uint64_t>;
     std::priority_queue<End, std::vector<End>, std::greater<>> byEnd;
@@ -94,6 +101,7 @@ class SessionKeeper {
     MonotonicTime start;
     // A length of 0 removes the lock's delay.
     Duration length;
+    std::uint64_t holder = 0;
   };
 
   std::uint64_t hashOf(LockSpace space, std::string_view key) const;

@@ -292,10 +292,10 @@ class SessionDuties : public Duties {
     Duties::SetUp();
     for (const std::uint64_t member : {1, 2}) {
       NodeSpec spec = state().findNode(MemberId(member))->spec;
-      spec.version = "0.2.0+level.1";
+      spec.version = versionWithLevel("0.9.0", kNewestLevel);
       apply(UpdateNode{spec});
     }
-    apply(RaiseLevel{1});
+    apply(RaiseLevel{kNewestLevel});
     ann_ = begin();
     bob_ = begin();
   }
@@ -329,8 +329,34 @@ TEST_F(SessionDuties, ATransactionHandsALockOver) {
   ASSERT_NE(run({change(Kind::Lock, ann_)}), 0U) << reason_;
   EXPECT_EQ(run({change(Kind::Unlock, bob_), change(Kind::Lock, bob_)}), 0U) << "only its holder unlocks it";
   EXPECT_NE(run({change(Kind::Unlock, ann_), change(Kind::Lock, bob_)}), 0U) << reason_;
-  EXPECT_NE(run({change(Kind::Delete, ""), change(Kind::Lock, ann_)}), 0U) << reason_;
-  EXPECT_EQ(state().findLock(LockSpace::Consul, "job")->session, ann_);
+  EXPECT_EQ(run({change(Kind::Delete, ""), change(Kind::Lock, ann_)}), 0U)
+      << "that would skip the lock delay";
+  EXPECT_EQ(state().findLock(LockSpace::Consul, "job")->session, bob_);
+}
+
+TEST_F(SessionDuties, OnlyTheFormerHolderGetsADeletedLockBeforeItsDelayHasPassed) {
+  ASSERT_NE(lock(ann_), 0U) << reason_;
+  apply(DeleteValue{"job", {}});
+  EXPECT_EQ(lock(bob_), 0U);
+  EXPECT_THAT(reason_, testing::HasSubstr("nobody gets the lock for another"));
+  EXPECT_NE(lock(ann_), 0U) << reason_;
+  apply(DeleteValue{"job", {}});
+  cluster_.runFor(1100ms);
+  EXPECT_NE(lock(bob_), 0U) << reason_;
+}
+
+TEST_F(SessionDuties, ALockThatIsLostBetweenTwoRequestsInFlightGoesOnlyToTheFirst) {
+  const auto request = [this](const std::string& session) {
+    Command command;
+    command.body = AcquireLock{"job", "", session};
+    return handle(AcquireLockDuty{encodeCommand(command)});
+  };
+  const Answer first = request(ann_);
+  cluster_.propose(leader_, DeleteValue{"job", {}});
+  const Answer second = request(bob_);
+  EXPECT_NE(indexOf(first), 0U) << reason_;
+  EXPECT_EQ(indexOf(second), 0U);
+  EXPECT_EQ(state().findValue("job"), nullptr);
 }
 
 TEST_F(SessionDuties, ASessionThatNobodyRenewsEndsAndItsLockIsKeptBackForAWhile) {

@@ -73,7 +73,7 @@ Refusal check(const ApplyStep& step, const ConsulChange& change, LogIndex presen
 void eraseWithoutIndex(ApplyStep& step, std::span<const std::string> keys) {
   for (const std::string& key : keys) {
     step.state.consulValues.erase(key);
-    release(step, LockSpace::Consul, key);
+    revoke(step, LockSpace::Consul, key);
   }
   step.state.consulIndex.recent = PersistentMap<std::string>(step.seed());
   countConsulAsChanged(step.state);
@@ -122,7 +122,7 @@ Refusal makeChange(ApplyStep& step, const ConsulChange& change) {
 void eraseConsulValue(ApplyStep& step, const std::string& key) {
   step.state.consulValues.erase(key);
   noteChange(step.state, key, step.index, Touch::Deleted);
-  release(step, LockSpace::Consul, key);
+  revoke(step, LockSpace::Consul, key);
 }
 
 void touchConsulValue(ApplyStep& step, const std::string& key) {

@@ -4,7 +4,7 @@
 
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "cluster/apply/apply_step.hpp"
+#include "cluster/apply/apply_locks.hpp"
 
 namespace clusterkit {
 namespace {
@@ -49,7 +49,7 @@ Refusal unmet(const ClusterState& state, const ValueCondition& condition) {
 // Runs operations, and counts what they read and delete.
 class Operations {
  public:
-  explicit Operations(ApplyStep& step) : step_(step) {}
+  Operations(ApplyStep& step, const std::vector<ValueCondition>& met) : step_(step), met_(met) {}
 
   Refusal run(const ValueOperation& operation, OperationResult& result) {
     switch (operation.kind) {
@@ -77,13 +77,18 @@ class Operations {
     return keys;
   }
 
+  bool holdsLockOf(const std::string& key) const {
+    return std::ranges::any_of(met_, [&key](const ValueCondition& met) { return isFenceOf(met.fence, key); });
+  }
+
   Refusal erase(const std::vector<std::string>& keys, OperationResult& result) {
     deleted_ += keys.size();
     if (deleted_ > kMaxDeletedAtOnce)
       return refused(OutcomeCode::TooLarge,
                      "one request may delete 5000 values; delete more in parts, with DELETE "
                      "/v1/kv?prefix=PREFIX&limit=5000");
-    for (const std::string& key : keys) eraseValue(step_, key);
+    for (const std::string& key : keys)
+      eraseValue(step_, key, holdsLockOf(key) ? ValueEnd::DeletedByHolder : ValueEnd::Deleted);
     result.deleted = keys.size();
     return std::nullopt;
   }
@@ -99,6 +104,7 @@ class Operations {
   }
 
   ApplyStep& step_;
+  const std::vector<ValueCondition>& met_;
   std::size_t deleted_ = 0, read_ = 0;
 };
 
@@ -149,7 +155,7 @@ Outcome applyBody(ApplyStep& step, const ChangeValues& command) {
   const Savepoint start(step);
   Outcome outcome;
   outcome.version = step.index.value;
-  Operations operations(step);
+  Operations operations(step, command.conditions);
   Refusal refusal;
   for (std::size_t i = 0; i < command.operations.size() && !refusal; ++i)
     refusal = operations.run(command.operations[i], outcome.results.emplace_back());
