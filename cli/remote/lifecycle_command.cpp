@@ -87,8 +87,9 @@ std::string checkedWithMarker(const http::ClientAnswer& response) {
   }
 }
 
-std::string verdictIn(const JsonBody& response, const std::string& path) {
+std::string verdictIn(const JsonBody& response, const std::string& path, bool wasCopy) {
   if (response.flag("complete") == true) return "complete";
+  if (wasCopy) return "incomplete: " + path + " was a copy";
   const std::string reason = cell(response, "reason");
   if (reason == toString(StartVerdict::NoMarker)) return "incomplete: " + path + " was missing or damaged";
   if (reason == toString(StartVerdict::OtherMarker))
@@ -106,12 +107,14 @@ void announceWithMarker(const Session& session, std::string target, Duration tim
   const std::string body = checkedWithMarker(postStart(session, target, timeout));
   const JsonBody response = answerIn(body);
   const std::string sentence =
-      instanceOf(response) + " may start now, and counts as " + verdictIn(response, path);
+      instanceOf(response) + " may start now, and counts as " + verdictIn(response, path, tokens.wasCopy);
   file.finishStart(tokens);
   printDone(session, body, sentence);
   if (response.flag("complete") == true) return;
-  say("the start is incomplete, so make sure that the server's volume is mounted; once the server runs, "
-      "clusterkit check says whether its partitions need a command");
+  const std::string cause = tokens.wasCopy ? ", because the marker was a copy, and so the data may be older"
+                                           : ", so make sure that the server's volume is mounted";
+  say("the start is incomplete" + cause +
+      "; once the server runs, clusterkit check says whether its partitions need a command");
 }
 
 }  // namespace

@@ -10,8 +10,10 @@
 #include <system_error>
 #include <utility>
 
+#include "base/siphash.hpp"
 #include "base/text.hpp"
 #include "cli/arguments/arguments.hpp"
+#include "os/file_identity.hpp"
 #include "os/random.hpp"
 #include "os/replace_file.hpp"
 
@@ -46,6 +48,12 @@ MarkerTokens tokensIn(std::string_view content) {
   };
   const MarkerTokens tokens{tokenAt(0), tokenAt(kTokenDigits + 1)};
   return content == lineOf(tokens) && tokens.current != tokens.next ? tokens : MarkerTokens();
+}
+
+// Returns the even number that ties a token to the open file, or 0 if the file has no identity.
+std::uint64_t sealOf(std::uint64_t token, int descriptor) {
+  const std::string identity = identityOfFile(descriptor);
+  return identity.empty() ? 0 : sipHash(HashSeed(), hex64(token) + identity) << 1;
 }
 
 // Returns whether this is a marker, or what a crash can leave of one.
@@ -94,11 +102,14 @@ MarkerTokens MarkerFile::read(const fs::path& path) const {
   content.resize(static_cast<std::size_t>(size));
   if (!resemblesMarker(content))
     refuseMarker(path, "would replace a file with other content: choose a name that the server does not use");
-  return tokensIn(content);
+  const MarkerTokens tokens = tokensIn(content);
+  if (tokens.next == 0 || tokens.next % 2 == 1) return tokens;
+  const std::uint64_t seal = sealOf(tokens.current, file.get());
+  return seal == 0 || seal == tokens.next ? MarkerTokens{tokens.current} : MarkerTokens{.wasCopy = true};
 }
 
 void MarkerFile::write(const MarkerTokens& tokens) const {
-  read(path_.string() + ".new");  // replaceFile() removes a file of this name.
+  read(path_.string() + ".new");  // FileReplacement removes a file of this name.
   struct stat directory {};
   if (::fstat(directory_.get(), &directory) != 0) refuseWithErrno(path_, "cannot be written");
   ReplaceOptions options{.exactMode = 0644};
@@ -108,7 +119,10 @@ void MarkerFile::write(const MarkerTokens& tokens) const {
   // The descriptor keeps the file in the directory of that owner, even if the path has been redirected.
   const fs::path pinned = fs::path("/proc/self/fd") / std::to_string(directory_.get()) / path_.filename();
   try {
-    replaceFile(pinned, lineOf(tokens), options);
+    FileReplacement file(pinned, options);
+    file.write(
+        lineOf({tokens.current, tokens.next != 0 ? tokens.next : sealOf(tokens.current, file.descriptor())}));
+    file.commit();
   } catch (const std::system_error& error) {
     refuseMarker(path_, "cannot be written: " + error.code().message());
   }

@@ -13,6 +13,7 @@ from announcements import interrupt, verdict
 from load import DIRECT, Cluster
 
 BUILD = sys.argv.pop(1)
+NO_IDENTITY = b"0000000000000000\n"
 
 
 class Marker(unittest.TestCase):
@@ -41,13 +42,35 @@ class Marker(unittest.TestCase):
         self.assertEqual(self.start(), "complete")
 
     def test_matches_only_at_the_next_start(self):
-        old = self.file.read_bytes()
+        old = self.volume / "old"
+        os.link(self.file, old)
         self.assertEqual(self.start(), "complete")
-        self.file.write_bytes(old)
+        old.rename(self.file)
         self.assertEqual(self.start(), "other_marker")
         self.assertFalse(json.loads(self.machine.cli("service", "starting", "kv"))["complete"])
         self.assertEqual(self.start(), "no_record")
         self.assertEqual(os.listdir(self.volume), ["marker"])
+
+    def replace_by_a_copy(self, content):
+        self.file.unlink()
+        self.file.write_bytes(content)
+
+    def test_does_not_match_as_a_copy_unless_the_start_is_declared_complete(self):
+        if self.file.read_bytes().endswith(NO_IDENTITY):
+            self.skipTest("the temporary directory's file system has no stable identities")
+        self.replace_by_a_copy(self.file.read_bytes())
+        interrupt(self.machine, self.file)
+        self.assertEqual(self.start(), "no_marker")
+        self.assertEqual(self.start(), "complete")
+        self.replace_by_a_copy(self.file.read_bytes())
+        self.assertEqual(self.start("--complete"), "complete")
+        self.assertEqual(self.start(), "complete")
+
+    def test_matches_without_an_identity_and_keeps_the_released_format(self):
+        line = self.file.read_bytes()
+        self.assertRegex(line, rb"\Aclusterkit-start-marker [0-9a-f]{16} [0-9a-f]{16}\n\Z")
+        self.replace_by_a_copy(line[:-len(NO_IDENTITY)] + NO_IDENTITY)
+        self.assertEqual(self.start(), "complete")
 
     def test_stays_good_through_a_crash_at_each_point(self):
         self.draft.write_bytes(self.file.read_bytes()[:30])

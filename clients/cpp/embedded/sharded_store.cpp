@@ -222,16 +222,17 @@ ShardedStore::~ShardedStore() {
 void ShardedStore::start(StoreHistory history, Duration limit) {
   parts_->refuseAfterFork();
   const std::string& path = parts_->options.historyFile;
-  const bool hasFile = !path.empty() && HistoryFile(path).exists();
+  const HistoryFile::Kind file = path.empty() ? HistoryFile::Kind::Missing : HistoryFile(path).kind();
   if (history == StoreHistory::FromFile && path.empty())
     throw StoreError("StoreHistory::FromFile needs StoreOptions::historyFile", 0);
   if (history == StoreHistory::Complete) return parts_->start(StoreClaim::Complete, limit);
   // The file vouches only for the data that it was created with, and that may have been wiped without it.
-  if (history == StoreHistory::FromFile && hasFile)
+  if (history == StoreHistory::FromFile && file == HistoryFile::Kind::Original)
     return parts_->start(StoreClaim::CompleteUnlessWiped, limit);
+  if (file == HistoryFile::Kind::Copy) parts_->log().warn("store_history_copied", {{"path", path}});
   // The file is created again when the cluster has accepted the start. After a crash before that, the store
   // must not claim to be complete (rule CompleteOnlyWithAllWrites).
-  if (hasFile) HistoryFile(path).remove();
+  if (file != HistoryFile::Kind::Missing) HistoryFile(path).remove();
   parts_->handsOverAtEnd = path.empty();
   parts_->start(StoreClaim::Incomplete, limit);
 }

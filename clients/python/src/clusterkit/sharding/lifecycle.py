@@ -8,7 +8,7 @@ import logging
 import time
 
 from clusterkit.errors import Closed, ClusterKitError, Outcome
-from clusterkit.sharding.history_file import HistoryFile
+from clusterkit.sharding.history_file import Found, HistoryFile
 from clusterkit.sharding.home import Home
 from clusterkit.sharding.ports import HttpPorts
 from clusterkit.sharding.registration import Claim
@@ -75,12 +75,14 @@ class Lifecycle:
     def _claim(self, complete: bool | None) -> Claim:
         if complete is None and self._history is None:
             raise TypeError("start() needs `complete`, or the store needs a `history_file`")
-        has_file = self._history is not None and self._history.exists()
+        found = self._history.find() if self._history else Found.MISSING
         if complete:
             return Claim.COMPLETE
-        if self._history is None or not has_file:
+        if self._history is None or found == Found.MISSING:
             return Claim.INCOMPLETE
-        if complete is None:
+        if found == Found.COPY:
+            logging.getLogger("clusterkit").warning("the history file is a copy, so the store's start is incomplete")
+        elif complete is None:
             return Claim.COMPLETE_UNLESS_WIPED
         self._history.remove()
         return Claim.INCOMPLETE
