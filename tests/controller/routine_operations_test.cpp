@@ -97,6 +97,9 @@ TEST(StopCheck, RefusesTheLastInSyncOwnerAndWaitsForHooks) {
   EXPECT_THAT(judgeStop(sim.node(2), sim.consensus, state, evidence).reason,
               testing::EndsWith("owner of partition-7"));
   EXPECT_TRUE(judgeStop(sim.node(3), sim.consensus, state, evidence).canStop);
+  state.copies.set(BigEndianKey(PartitionId(7)), {PartitionId(7), {MemberId(2)}, {}, {}, {}, true}, 0);
+  EXPECT_FALSE(judgeStop(sim.node(2), sim.consensus, state, evidence).canStop)
+      << "also before its first write";
   evidence.hooks.behind = AwaitedSink{MemberId(2), "copy"};
   EXPECT_THAT(judgeStop(sim.node(3), sim.consensus, state, evidence).reason,
               HasSubstr("partition changes: copy on node-2"));

@@ -117,7 +117,6 @@ std::optional<StopVerdict> partitionObjection(const NodeRecord& node, OtherNodes
   for (const PartitionId partition : state.partitions->ownedBy(member)) {
     while (record && record->value.partition < partition) ++record;
     const bool hasRecord = record && record->value.partition == partition;
-    if (hasRecord && record->value.unwritten) continue;
     const std::span<const MemberId> inSync =
         hasRecord ? std::span<const MemberId>(record->value.whole) : state.partitions->ownersOf(partition);
     if (std::ranges::count(inSync, member) > 0 &&
@@ -130,6 +129,10 @@ std::optional<StopVerdict> partitionObjection(const NodeRecord& node, OtherNodes
   if (state.facts->replicationFactor == 1 && staysInCluster(node))
     return StopVerdict::notEver("it is the only owner of " + which +
                                 ", because the replication factor is 1; drain it first");
+  if (tracksStores(state) && state.stores.empty())
+    return StopVerdict::notNow("it is the last in-sync owner of " + which +
+                               ", because handoff is safe and no store or copy hook has started; start them, "
+                               "or run clusterkit rebalance settings handoff=immediate");
   return StopVerdict::notNow(std::string("it is the last ") +
                              (isSafe(state) || state.tracksCopies ? "in-sync" : "live") + " owner of " +
                              which);
