@@ -12,6 +12,7 @@
 #include "cli/local/offline_consensus.hpp"
 #include "cli/local/recovery_plan.hpp"
 #include "cli/local/restored_store.hpp"
+#include "cli/local/running_cluster.hpp"
 #include "cli/local/stopped_store.hpp"
 #include "cluster/apply/apply.hpp"
 #include "cluster/codec/command_codec.hpp"
@@ -128,6 +129,15 @@ Facts factsOf(const Survivor& survivor, const RecoveryPlan& plan) {
   return facts;
 }
 
+void refuseRecoveryBesideCluster(const Session& session, const StoppedNode& node, const Survivor& survivor) {
+  if (const std::string runs = findRunningNode(session, node, survivor.state); !runs.empty())
+    throw CommandFailed(
+        1, "nothing was changed: " + runs +
+               ", and would be superseded by the recovered one, which hides its later writes. If "
+               "that cluster has a leader, it needs no recovery. Otherwise stop all nodes first, "
+               "or pass --force");
+}
+
 }  // namespace
 
 // Without --as-sole-voter, or its other name, it only shows what would be done, and ends with exit code 1.
@@ -145,6 +155,8 @@ void recover(const Session& session, const Arguments& arguments) {
   RecoveryPlan plan = planRecovery(survivor, random64(), std::chrono::system_clock::now());
   plan.life.options = options;
   const bool needed = arguments.has("--old-copy") || !isWholeCluster(survivor, plan, patient.members());
+  const bool mayHarm = needed && !arguments.has("--force");
+  if (mayHarm && confirmed) refuseRecoveryBesideCluster(session, node, survivor);
   Facts facts = factsOf(survivor, plan);
   facts.set("recovery",
             needed ? "not confirmed" : "not needed: start the node, it is the only member of the cluster");
@@ -157,6 +169,10 @@ void recover(const Session& session, const Arguments& arguments) {
     facts.set("backup", before.string());
   }
   facts.print(session);
+  if (mayHarm && !confirmed) {
+    session.out.flush();
+    refuseRecoveryBesideCluster(session, node, survivor);
+  }
   const std::string flag = survivor.hasEngine ? "--as-sole-node" : "--as-sole-voter";
   if (needed && !confirmed) throw CommandFailed(1, kHowToConfirm + flag);
 }

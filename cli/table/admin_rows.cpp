@@ -127,17 +127,17 @@ std::vector<Command> backupRows() {
             kKeepLevel,
             {"--keep-nodes", "keeps all nodes as members; FIRST is the node that starts with the data"}})},
       {"recover",
-       "[DIR] [--config FILE]... [--as-sole-voter] {[--as-sole-node] [--old-copy] [--lock-wait TIME] "
-       "[--keep-level] [--set KEY=VALUE]... [--plugin-path DIR]...} [STORE [CONSENSUS]]",
-       "turns a stopped survivor into a single-node cluster; works offline",
-       "--config node-1.ini --as-sole-voter", recover,
+       "[DIR] [--config FILE]... [--as-sole-voter] {[--as-sole-node] [--old-copy] [--force] "
+       "[--lock-wait TIME] [--keep-level] [--set KEY=VALUE]... [--plugin-path DIR]...} [STORE [CONSENSUS]]",
+       "turns a stopped survivor into a single-node cluster", "--config node-1.ini --as-sole-voter", recover,
        withConfiguration(
            {{"--as-sole-voter", "performs the recovery; without it, only shows the plan"},
             {"--as-sole-node", "the same, for a consensus plugin in which nodes do not vote"},
             {"--old-copy", "recovers a cluster's only node, whose directory was put back from a copy"},
+            {"--force", "recovers even if a node of the original cluster may still run"},
             kLockWait,
             kKeepLevel}),
-       Words::NoFlags, Asks::Nobody},
+       Words::NoFlags},
   };
 }
 
