@@ -4071,7 +4071,7 @@ components:
             required: [node, kind, message, problem]
             properties:
               node: {$ref: '#/components/schemas/NodeId'}
-              kind: {enum: [hook_down, owner_down, restarting, failing, no_hook, keeps_copies, copying]}
+              kind: {enum: [owners_missing, hook_down, owner_down, restarting, failing, no_hook, keeps_copies, copying]}
               message: {type: string, description: The cause and the remedy}
               problem: {type: boolean, description: 'False for a copy that is running, and for a wait that puts no data at risk'}
         awaited_sink:

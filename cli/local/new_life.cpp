@@ -6,6 +6,7 @@
 #include "base/text.hpp"
 #include "base/units.hpp"
 #include "cluster/codec/event_json.hpp"
+#include "cluster/model/restored_owners.hpp"
 
 namespace clusterkit::cli {
 namespace {
@@ -96,6 +97,14 @@ std::string ofPartitions(const ClusterState& copy, const ClusterState& restored)
            "clusterkit promote --all --lose-writes" + ofOldStores(copy);
   if (restored.nodes.size() > 1)
     return "keep their owners; a node that has not joined within rebalance.grace loses its partitions";
+  if (!isSafe(restored) && restored.level >= kRestoredOwnersLevel) {
+    const MissingOwners missing = missingOwners(restored);
+    const std::string merges = "the data of the other nodes is merged when they join under their old IDs";
+    if (missing.nodes.empty()) return merges;
+    return merges + "; " + counted(missing.partitions.size(), "has", "have") +
+           " no copy on this node, and will begin empty unless " + someOf(missing.nodes) + " join within " +
+           formatDuration(kRestoredOwnersWait) + " of its start";
+  }
   const auto empty = restored.health.partitionsOffline;
   return (empty == 0 ? "" : std::to_string(empty) + " had no copy on this node, and begin empty; ") +
          "the other nodes copy from this one" +

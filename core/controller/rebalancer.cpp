@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "cluster/model/restored_owners.hpp"
 #include "controller/cancellation.hpp"
 #include "controller/first_policy.hpp"
 #include "controller/left_behind_moves.hpp"
@@ -190,6 +191,9 @@ void Rebalancer::observe(const ClusterState& state, const FlapDamping& damping, 
   if (state.rebalancePolicy) policy_ = *state.rebalancePolicy;
   absences_.observe(state, policy_.follow, now);
   noteCancellation(state);
+  if (const std::size_t awaited = countAwaitedOwners(state);
+      std::exchange(awaitedOwners_, awaited) != awaited)
+    ownersAwaitedUntil_ = awaited > 0 ? now + kRestoredOwnersWait : MonotonicTime();
   ownership_.count(state);
   assigned_ = assignedMap_.update(state);
   brake_.observe(state, ownership_.copies(), now);
@@ -382,6 +386,7 @@ std::optional<StartRebalance> Rebalancer::start(const ClusterState& state, Monot
   if (lacksPolicy(state)) return std::nullopt;  // it is under way and says how
   const bool manual = manualRequested_;
   if (!manual) {
+    if (now < ownersAwaitedUntil_) return std::nullopt;
     if (cancelledPlan_ || !(continues_ || settled(state, now))) return std::nullopt;
     if (plannedOn_ && *plannedOn_ == *assigned_) return primaries_.next(state, now);
   }
@@ -439,6 +444,7 @@ MonotonicTime Rebalancer::nextWake(const FlapDamping& damping, MonotonicTime now
     if (at > now) wake = std::min(wake, at);
   };
   later(notBefore_);
+  later(ownersAwaitedUntil_);
   if (outdatedAt_) later(*outdatedAt_ + policy_.handoffTimeout);
   later(selectAt_);
   later(staleAt_);

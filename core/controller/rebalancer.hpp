@@ -109,6 +109,8 @@ class Rebalancer {
   bool brakedOnlyOffline_ = false;
   std::optional<std::pair<bool, HandoffMode>> hookMode_;  // It decides which data hooks the nodes record.
   MonotonicTime hooksKnownAt_{};  // Until then, a node without a recorded hook keeps its primaries.
+  std::size_t awaitedOwners_ = 0;
+  MonotonicTime ownersAwaitedUntil_{};  // A plan before then would let the partitions of those begin empty.
   std::optional<Basis> basis_;
   Basis serving_;            // the same nodes as sources of copies
   Basis heirs_;              // as a promotion sees them: a node whose application fails is no heir

@@ -159,7 +159,7 @@ class NodeExplainer {
 
   void addCopying() {
     for (const CopyWait& wait : copyWaits(state_))
-      if (wait.node == member_ || state_.findNode(member_)->drainRequested)
+      if (wait.node == id_ || state_.findNode(member_)->drainRequested)
         out_.waiting.push_back(waitForCopy(wait));
     if (state_.tracksCopies) return;
     std::vector<PartitionId> awaited, only;

@@ -194,7 +194,12 @@ class PartitionExplainer {
     const bool adopts = copies.whole().empty() && facade::canAdoptServers(state_);
     const std::string choice =
         "After a restore, run clusterkit adopt, which takes all partitions offline. Otherwise, ";
-    if (const std::vector<NodeId> awaited = waitsFor(state_, partition_); !awaited.empty())
+    if (copies.emptied())
+      out_.waiting.push_back(
+          {"The application store of " + NodeId(state_.nodeIdOf(copies.emptied())) +
+               " was the last one in sync, and has started without its data.",
+           std::nullopt, "Restart it with that data; or continue without its writes with " + promote + "."});
+    else if (const std::vector<NodeId> awaited = waitsFor(state_, partition_); !awaited.empty())
       out_.waiting.push_back(
           {"With handoff = safe only an owner with all writes may serve, so it waits for the " + application +
                " of " + listOf(awaited) + ".",

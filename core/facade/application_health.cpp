@@ -93,12 +93,23 @@ std::string waitForOperator(const ClusterState& state, const Nodes& owners) {
          ", and restart a server that has started without it; " + adoptOrPromote();
 }
 
+void addEmptied(const ClusterState& state, std::vector<std::string>& problems) {
+  std::map<std::string_view, std::size_t> partitionsOf;
+  for (const auto& entry : state.copies)
+    if (entry.value.emptied) ++partitionsOf[state.nodeIdOf(entry.value.emptied)];
+  for (const auto& [node, count] : partitionsOf)
+    problems.push_back(partitionsWait(count) + " because the store of node " + std::string(node) +
+                       " was the last one in sync, and has started without its data: restart it with that " +
+                       "data, for example after mounting its volume; if the data is lost, " + kPromoteAll +
+                       " continues with what the running stores have");
+}
+
 void addWaiting(const ClusterState& state, std::vector<std::string>& problems) {
   std::size_t forStores = 0, forMerges = 0, forOperator = 0;
   Nodes awaited, mergers, owners;
   for (const auto& entry : state.copies) {
     const CopiesRecord& copies = entry.value;
-    if (!copies.whole.empty()) continue;
+    if (!copies.whole.empty() || copies.emptied) continue;
     const std::vector<NodeId> nodes = waitsFor(state, copies.partition);
     awaited.insert(nodes.begin(), nodes.end());
     if (!copies.filling.empty()) mergers.emplace(state.nodeIdOf(copies.filling.front().member));
@@ -158,6 +169,7 @@ std::vector<std::string> applicationProblems(const ClusterState& state) {
     problems.push_back(problemOf(state, *application));
   addIsolated(state, problems);
   addOutOfSync(state, problems);
+  addEmptied(state, problems);
   addWaiting(state, problems);
   addUnverified(state, problems);
   return problems;

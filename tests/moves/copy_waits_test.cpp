@@ -93,7 +93,7 @@ TEST_F(CopyWaits, PutTheMostUrgentFirst) {
   killProgram(3);
   const std::vector<CopyWait> waits = copyWaits(state());
   ASSERT_EQ(waits.size(), 2u);
-  EXPECT_EQ(waits[0].node, member(3));
+  EXPECT_EQ(waits[0].node, "node-3");
 }
 
 }  // namespace

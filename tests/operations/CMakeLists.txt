@@ -9,7 +9,7 @@ add_executable(embedded_kv embedded_kv.cpp)
 target_link_libraries(embedded_kv PRIVATE ClusterKit::node clusterkit_warnings Poco::Net)
 set_target_properties(embedded_kv PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
-foreach(name declared_services growth plugin_names programs routine remedies services sinks subjects)
+foreach(name declared_services growth plugin_names programs routine remedies restore services sinks subjects)
   add_test(NAME operations_${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py ${CMAKE_BINARY_DIR})
   set_tests_properties(operations_${name} PROPERTIES LABELS e2e TIMEOUT 900 COST 100)
   if(CLUSTERKIT_SANITIZE)

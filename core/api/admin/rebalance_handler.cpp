@@ -54,7 +54,7 @@ void writeRebalanceWaits(JsonText& json, const ClusterState& state, const NodeCo
   if (const std::vector<CopyWait> waits = copyWaits(state); !waits.empty()) {
     json.key("copy_waits").beginArray();
     for (const CopyWait& wait : waits) {
-      json.beginObject().field("node", state.nodeIdOf(wait.node)).field("kind", toString(wait.kind));
+      json.beginObject().field("node", wait.node).field("kind", toString(wait.kind));
       json.field("message", wait.text()).flag("problem", wait.isProblem).endObject();
     }
     json.endArray();

@@ -9,6 +9,10 @@
 namespace clusterkit {
 namespace {
 
+// From this level on, the successor of an isolated primary is replaced too if it reaches no replica. The
+// reports that have promoted it may have been outdated when they arrived.
+constexpr FeatureLevel kIsolatedSuccessorLevel = 8;
+
 void await(ApplyStep& step, const NodeId& node) {
   put(step.state.stores, step.seed(), StoreRecord{node, StoreState::Awaited});
   step.nodesChanged = true;
@@ -30,8 +34,7 @@ bool isPrimaryIsolated(const ClusterState& state, PartitionId partition, MemberI
   const PartitionCopies copies = state.copiesOf(partition);
   const bool isLastReplica = copies.whole().size() == 2 && copies.isWhole(owner);
   if (!isLastReplica || !sendsHeartbeats(owner)) return false;
-  // If `owner` was replaced for the same reason, the primary is no worse, and stays.
-  if (copies.isolated() == owner) return false;
+  if (state.level < kIsolatedSuccessorLevel && copies.isolated() == owner) return false;
   const bool missesAnotherReplica = std::ranges::any_of(outOfSync(state, partition), sendsHeartbeats);
   return missesAnotherReplica;
 }
@@ -159,6 +162,7 @@ void doubtAllStores(ApplyStep& step, ClusterId before, MemberId survivor) {
     NodeRecord node = *entry.value;
     node.storeStart = {};
     node.serverData = ServerData::Unset;
+    node.lostEpoch = {};
     putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
   }
   CopyChanges changes(step, ChangeReason::Gathering);

@@ -148,6 +148,7 @@ class StartStoreApplier {
         marks_(marksOf(start)),
         node_(state_.nodeIdOf(start.member)),
         isFirst_(!state_.findNode(start.member)->storeStart),
+        hasFormerData_(showsFormerData()),
         changes_(step, ChangeReason::StoreStart) {}
 
   void carryOut() {
@@ -165,6 +166,7 @@ class StartStoreApplier {
           mark.cluster != state_.facts->id ? mark.epoch.value >= epoch : mark.epoch.value > epoch;
       if (mayCollide) ahead = std::max(ahead, mark.epoch.value - epoch + kEpochMargin);
     }
+    recordLostData();
     for (const auto& [partition, mark] : candidates(std::move(marks), ahead > 0))
       if (ahead > 0 || concerns(partition, mark)) applyToPartition(partition, mark);
     if (ahead > 0)  // rule EpochsRiseAboveMarks
@@ -178,6 +180,41 @@ class StartStoreApplier {
 
  private:
   using Marks = std::map<PartitionId, const PartitionMark*>;
+
+  // Returns whether the store is back on the data that it had before it started without it, as when a volume
+  // is mounted again. That earlier start has left no complete mark as old as these on its own volume (rule
+  // MarkPartialWhenIncomplete).
+  bool showsFormerData() const {
+    const NodeRecord& node = *state_.findNode(start_.member);
+    const auto mark = std::ranges::find(marks_, node.lostPartition, &PartitionMark::partition);
+    return node.lostEpoch && start_.data == StoredData::Complete && mark != marks_.end() &&
+           mark->holding == Holding::Complete && mark->epoch <= node.lostEpoch;
+  }
+
+  // Keeps what showsFormerData() needs. The store has marked every partition for which it has been in sync.
+  void recordLostData() {
+    const bool hasLostData = start_.data == StoredData::Incomplete && !isFirst_ && !start_.byHooks;
+    if (state_.level < kAwaitedDataLevel || !(hasLostData || hasFormerData_)) return;
+    NodeRecord node = *state_.findNode(start_.member);
+    if (hasFormerData_) node.lostEpoch = {};
+    const std::vector<PartitionId> owned = state_.partitions->ownedBy(start_.member);
+    const auto marked = std::ranges::find_if(owned, [this](PartitionId partition) {
+      const PartitionCopies copies = state_.copiesOf(partition);
+      return copies.emptied() == start_.member || (copies.wasInSync(start_.member) && !copies.isUnwritten());
+    });
+    if (hasLostData && marked != owned.end()) {
+      node.lostPartition = *marked;
+      node.lostEpoch = state_.partitions->epochOf(*marked);
+    }
+    putNode(step_, std::make_shared<const NodeRecord>(std::move(node)));
+  }
+
+  // Returns whether the partition waits for this store's data instead of continuing with an older copy. Copy
+  // hooks merge what the server still has instead (rule MergeBeforeTakeover).
+  bool awaitsData(const PartitionCopies& copies) const {
+    return state_.level >= kAwaitedDataLevel && state_.rebalancePolicy->noWholeOwner == NoWholeOwner::Wait &&
+           !start_.byHooks && copies.hasLastCopy(start_.member) && !copies.isUnwritten();
+  }
 
   // Adds null for each unmarked partition that the start may affect.
   Marks candidates(Marks marks, bool all) const {
@@ -223,10 +260,17 @@ class StartStoreApplier {
     const bool hasData = mark != nullptr && mark->hasData();
     const bool hasAllItsWrites =
         start_.data == StoredData::Complete && hasData && mark->holding == Holding::Complete;
-    if (isFirst_ && hasAllItsWrites)
-      copies.confirm(start_.member, step_.index);  // rule NewDirectoryNeedsMarks
-    copies.returned(start_.member, start_.data, step_.index);
-    gathering.started(start_.member, start_.data, mark);
+    // The former data lacks what the store has accepted since, which is nothing only where it was awaited
+    // (rule FormerDataIsOutdated).
+    const bool isAwaitedData = hasFormerData_ && hasAllItsWrites && copies.emptied() == start_.member;
+    const StoredData data = hasFormerData_ && !isAwaitedData ? StoredData::Incomplete : start_.data;
+    if (isAwaitedData || (isFirst_ && hasAllItsWrites))
+      copies.confirm(start_.member, step_.index);  // rules LostDataIsAwaited and NewDirectoryNeedsMarks
+    if (data == StoredData::Incomplete && awaitsData(copies))
+      copies.awaitData(start_.member);
+    else
+      copies.returned(start_.member, data, step_.index);
+    gathering.started(start_.member, data, mark);
     if (mayHaveAnything()) gathering.offerUnmarked(start_.member);
     // The partition has continued without this last copy, so its writes are merged although the epoch is
     // known.
@@ -239,6 +283,7 @@ class StartStoreApplier {
   const std::vector<PartitionMark> marks_;
   const NodeId node_;
   const bool isFirst_;  // It is the first start since the node got its data directory, or since a recovery.
+  const bool hasFormerData_;
   bool isLastAwaited_ = false;  // No other store has yet to report.
   std::vector<PartitionId> givenUp_;
   CopyChanges changes_;

@@ -3,6 +3,7 @@
 
 #include "cluster/apply/apply_copies.hpp"
 #include "cluster/apply/apply_old_results.hpp"
+#include "cluster/apply/apply_restored_owners.hpp"
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/apply/apply_tracking.hpp"
 #include "cluster/codec/collections.hpp"
@@ -86,6 +87,7 @@ void replaceMember(ApplyStep& step, const NodeRecord& old, const AddNode& comman
       *newLife(step, command.node, NodeStatus::Joining, before, old.startMarkers));
   node->dataHooks = old.dataHooks;
   node->condition = old.condition;
+  node->unmerged = old.unmerged;
   emitRejoin(step, node, before);
   put(step.state.tombstones, step.seed(), {oldMember, step.index});
   for (const ServiceSpec& offered : command.node.services)
@@ -121,12 +123,13 @@ Outcome addUnknownMember(ApplyStep& step, const AddNode& command) {
                              departed->partitionsBeforeLeave};
     const auto node = newLife(step, spec, NodeStatus::Joining, before, departed->startMarkers);
     emitRejoin(step, node, before);
-    // A node is removed automatically only after others have taken over all its copies.
-    const bool isOutdated = departed->automatic;
+    const DepartedNode record = *departed;
     state.departed.erase(spec.id);
     putNode(step, node);
     unparkServices(step, spec.id);
-    if (tracksStores(state) && !isOutdated) storeMayReturn(step, spec, before.partitions);
+    // A node is removed automatically only after others have taken over all its copies.
+    if (tracksStores(state) && !record.automatic) storeMayReturn(step, spec, before.partitions);
+    restoredOwnerReturns(step, spec.member, record);
     return {};
   }
   if (state.nodes.size() >= kMaxNodes) {

@@ -6,6 +6,7 @@
 #include "cluster/apply/apply_locks.hpp"
 #include "cluster/apply/apply_moves.hpp"
 #include "cluster/apply/apply_old_results.hpp"
+#include "cluster/apply/apply_restored_owners.hpp"
 #include "cluster/apply/apply_tracking.hpp"
 #include "cluster/model/consul_values.hpp"
 
@@ -21,6 +22,7 @@ Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
   std::vector<std::shared_ptr<const NodeRecord>> others;
   for (const auto& entry : state.nodes)
     if (alone && entry.value->spec.member != alone) others.push_back(entry.value);
+  const ClusterState before = state;
   ClusterFacts facts = *state.facts;
   // Numbers of events that only the lost nodes knew come again, so their ids must differ.
   facts.earlier.push_back({facts.id, state.nextEvent});
@@ -36,6 +38,7 @@ Outcome applyBody(ApplyStep& step, const RecoverCluster& command) {
     for (const auto& node : others) parkServices(step, node->spec.id);
   }
   for (auto& node : others) takeOut(step, std::move(node), LeaveReason::RemovedByAdmin);
+  if (alone) rememberRestoredOwners(step, before);
   for (const auto& node : state.nodes) forgetCheckResults(step, node.key);
   markOwnerHistory(step, HistoryMark::Restore);
   countConsulAsChanged(state);  // Watchers may have seen keys that the recovery has lost.

@@ -30,6 +30,8 @@ void trackMoves(ApplyStep& step, const std::vector<OwnerChange>& moves);
 void cancelTrackedMoves(ApplyStep& step, MemberId member = {});
 // Call it before a recovery removes the other nodes one by one, so that no step relies on their copies.
 void distrustAllBut(ApplyStep& step, MemberId survivor);
+// Lets the primaries of these partitions, which have owners, merge the member's data once its hook runs.
+void trackUnmergedData(ApplyStep& step, MemberId member, const std::vector<PartitionId>& partitions);
 // These two are called when the member is no longer in the state.
 void trackRemoval(ApplyStep& step, MemberId member, const NodeId& id);
 void trackNewMember(ApplyStep& step, MemberId old, const NodeSpec& node);

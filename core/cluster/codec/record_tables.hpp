@@ -44,14 +44,16 @@ auto tableOf(Type<NodeRecord>) -> Table<
     Since<7, Varint<19, &NodeRecord::nonVoter>>, Since<7, Message<20, &NodeRecord::startMarkers>>,
     Since<8, Message<21, &NodeRecord::dataHooks>>, Since<8, Varint<22, &NodeRecord::hooksVersion>>,
     Since<8, Word<23, &NodeRecord::condition>>, Since<8, Varint<24, &NodeRecord::fruitlessStarts>>,
-    Since<8, Data<25, &NodeRecord::registeredService>>, Since<8, Data<26, &NodeRecord::registeredAddress>>>;
+    Since<8, Data<25, &NodeRecord::registeredService>>, Since<8, Data<26, &NodeRecord::registeredAddress>>,
+    Since<8, Varint<27, &NodeRecord::lostPartition>>, Since<8, Varint<28, &NodeRecord::lostEpoch>>,
+    Since<8, Varints<29, &NodeRecord::unmerged>>>;
 
-auto tableOf(Type<DepartedNode>)
-    -> Table<Data<1, &DepartedNode::id>, Fixed64<2, &DepartedNode::member>,
-             Varint<3, &DepartedNode::incarnation>, Varint<4, &DepartedNode::joinedAt>,
-             Varint<5, &DepartedNode::lastSeenAt>, Varints<6, &DepartedNode::partitionsBeforeLeave>,
-             Varint<7, &DepartedNode::removedAt>, Since<5, Varint<8, &DepartedNode::automatic>>,
-             Since<7, Message<9, &DepartedNode::startMarkers>>>;
+auto tableOf(Type<DepartedNode>) -> Table<
+    Data<1, &DepartedNode::id>, Fixed64<2, &DepartedNode::member>, Varint<3, &DepartedNode::incarnation>,
+    Varint<4, &DepartedNode::joinedAt>, Varint<5, &DepartedNode::lastSeenAt>,
+    Varints<6, &DepartedNode::partitionsBeforeLeave>, Varint<7, &DepartedNode::removedAt>,
+    Since<5, Varint<8, &DepartedNode::automatic>>, Since<7, Message<9, &DepartedNode::startMarkers>>,
+    Since<8, Varints<10, &DepartedNode::unmerged>>, Since<8, Varints<11, &DepartedNode::lastCopies>>>;
 
 auto tableOf(Type<Rebalance>)
     -> Table<Varint<1, &Rebalance::plan>, Word<2, &Rebalance::trigger>, Data<3, &Rebalance::triggerNode>,

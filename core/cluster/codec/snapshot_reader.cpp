@@ -175,6 +175,8 @@ class SnapshotReader::Parser {
     if (state_.tracksCopies)
       return !record.whole.empty() && areOwners(record.partition, record.whole) &&
              areMembers(record.assigned) && areMembers(record.earlier);
+    if (record.emptied && !(record.whole.empty() && areOwners(record.partition, {record.emptied})))
+      return false;
     return (!record.whole.empty() || state_.level >= kStoreLevel) &&
            areOwners(record.partition, record.whole) && areOwners(record.partition, record.earlier);
   }

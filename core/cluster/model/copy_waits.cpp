@@ -5,6 +5,10 @@
 #include <map>
 #include <utility>
 
+#include "base/text.hpp"
+#include "base/units.hpp"
+#include "cluster/model/restored_owners.hpp"
+
 namespace clusterkit {
 namespace {
 
@@ -74,7 +78,7 @@ std::string retireAdvice(const HookRecord& hook) {
 CopyWait hookDown(const NodeRecord& node, const HookRecord& hook, const NodeCopies& copies) {
   std::string reason = describeHook(hook) + " on " + node.spec.id + " is down";
   if (copies.offline.count > 0) reason += ", and has the last in-sync copy of " + copies.offline.text();
-  return {CopyWaitKind::HookDown, node.spec.member, std::move(reason),
+  return {CopyWaitKind::HookDown, node.spec.id, std::move(reason),
           "start it, or if it is no longer used on any node, run " + retireAdvice(hook),
           node.condition == OwnerCondition::Failed};
 }
@@ -83,27 +87,26 @@ CopyWait noHook(const ClusterState& state, const NodeRecord& node) {
   const bool lacksHook = state.tracksCopies && node.dataHooks.empty();
   const std::string lack =
       lacksHook ? " has no data hook" : " has never had the service " + std::string(followed(state));
-  return {CopyWaitKind::NoHook, node.spec.member, node.spec.id + lack + ", so it gets no new copies",
+  return {CopyWaitKind::NoHook, node.spec.id, node.spec.id + lack + ", so it gets no new copies",
           "start your application there, or set node.weight = 0 on that node", state.tracksCopies};
 }
 
 std::optional<CopyWait> unfinishedCopies(const NodeRecord& node, const NodeCopies& copies) {
   const std::string& id = node.spec.id;
-  const MemberId member = node.spec.member;
   if (copies.unfinished.count == 0) return std::nullopt;
   if (node.fruitlessStarts >= kStartsOfACrashLoop)
-    return CopyWait{CopyWaitKind::Restarting, member,
+    return CopyWait{CopyWaitKind::Restarting, id,
                     "the application on " + id + " has started " + std::to_string(node.fruitlessStarts) +
                         " times without finishing its copy of " + copies.unfinished.text(),
                     "see its log for why it keeps stopping"};
   if (copies.failing.count > 0)
     return CopyWait{
-        CopyWaitKind::Failing, member,
+        CopyWaitKind::Failing, id,
         "the hook on " + id + " has failed to copy " + copies.failing.text() +
             (copies.error.empty() ? "" : ": " + copies.error),
         "the present owners keep the data, and the hook is called again: fix the hook or its source"};
   if (node.condition != OwnerCondition::Works) return std::nullopt;
-  return CopyWait{CopyWaitKind::Copying, member, id + " is still copying " + copies.unfinished.text(),
+  return CopyWait{CopyWaitKind::Copying, id, id + " is still copying " + copies.unfinished.text(),
                   "if that does not advance, see clusterkit sink list on " + id, false};
 }
 
@@ -112,7 +115,7 @@ std::optional<CopyWait> waitOf(const ClusterState& state, const NodeRecord& node
   const MemberId member = node.spec.member;
   if (!isLive(node.status)) {
     if (copies.offline.count == 0) return std::nullopt;
-    return CopyWait{CopyWaitKind::OwnerDown, member,
+    return CopyWait{CopyWaitKind::OwnerDown, id,
                     id + " is down, and has the last in-sync copy of " + copies.offline.text(),
                     "start it, or give that data up: clusterkit remove " + id + " --lose-last-copies"};
   }
@@ -121,7 +124,7 @@ std::optional<CopyWait> waitOf(const ClusterState& state, const NodeRecord& node
   const bool isCrashLoop = node.fruitlessStarts >= kStartsOfACrashLoop && copies.unfinished.count > 0;
   if (down != node.dataHooks.end() && !isCrashLoop) return hookDown(node, *down, copies);
   if (keepsCopies(state, node) && node.drainRequested && state.partitions->ownsAny(member))
-    return CopyWait{CopyWaitKind::KeepsCopies, member,
+    return CopyWait{CopyWaitKind::KeepsCopies, id,
                     id + " keeps its copies, because it has " + describeHook(node.dataHooks.front()) +
                         ", and most other nodes have no data hook to take its data",
                     "start the application on them, or stop that hook if it moves no data"};
@@ -140,18 +143,42 @@ std::vector<CopyWait> waitsOf(const ClusterState& state, const std::map<MemberId
     if (auto wait = waitOf(state, *entry.value, copies != nodes.end() ? copies->second : NodeCopies()))
       waits.push_back(*std::move(wait));
   }
-  std::ranges::stable_sort(waits, {}, [&nodes](const CopyWait& wait) {
-    const auto copies = nodes.find(wait.node);
+  std::ranges::stable_sort(waits, {}, [&](const CopyWait& wait) {
+    const auto copies = nodes.find(state.findNode(wait.node)->spec.member);
     const bool hasLastCopy = copies != nodes.end() && copies->second.offline.count > 0;
     return std::pair(!hasLastCopy, wait.kind);
   });
   return waits;
 }
 
+// The machines may be lost, so the wait stops being a problem when the partitions have begun empty, and is no
+// longer named after a day.
+std::optional<CopyWait> ownersMissing(const ClusterState& state, std::optional<PartitionId> only) {
+  constexpr std::size_t kMaxNamed = 10;
+  const bool waits = countAwaitedOwners(state) > 0;
+  if (!waits && state.lastStamp - state.restoredAt > std::chrono::hours(24)) return std::nullopt;
+  MissingOwners missing = missingOwners(state);
+  if (missing.partitions.empty() || (only && !missing.partitions.contains(*only))) return std::nullopt;
+  const std::size_t more = missing.nodes.size() - std::min(missing.nodes.size(), kMaxNamed);
+  missing.nodes.resize(missing.nodes.size() - more);
+  const std::string owners =
+      joined(missing.nodes) + (more > 0 ? " and " + std::to_string(more) + " more" : "");
+  const std::string partitions =
+      SomePartitions{*missing.partitions.begin(), missing.partitions.size()}.text();
+  return CopyWait{CopyWaitKind::OwnersMissing, missing.nodes.front(),
+                  "the data of " + partitions + " is only on nodes that have not joined since the restore (" +
+                      owners + ")" + (waits ? "" : ", so the cluster has continued without it"),
+                  waits ? "start them with empty data directories; the cluster waits " +
+                              formatDuration(kRestoredOwnersWait) + " for each, or until clusterkit rebalance"
+                        : "unless they are lost, start them with empty data directories, and it is merged",
+                  waits};
+}
+
 }  // namespace
 
 std::string_view toString(CopyWaitKind kind) {
   switch (kind) {
+    case CopyWaitKind::OwnersMissing: return "owners_missing";
     case CopyWaitKind::HookDown: return "hook_down";
     case CopyWaitKind::OwnerDown: return "owner_down";
     case CopyWaitKind::Restarting: return "restarting";
@@ -166,7 +193,11 @@ std::string_view toString(CopyWaitKind kind) {
 std::vector<CopyWait> copyWaits(const ClusterState& state, std::optional<PartitionId> only) {
   if (!recordsHooks(state)) return {};
   const auto nodes = sumUp(state, [only](PartitionId partition) { return !only || partition == *only; });
-  return waitsOf(state, nodes, [&](MemberId member) { return !only || nodes.contains(member); });
+  std::vector<CopyWait> waits =
+      waitsOf(state, nodes, [&](MemberId member) { return !only || nodes.contains(member); });
+  if (auto missing = ownersMissing(state, only))
+    waits.insert(missing->isProblem ? waits.begin() : waits.end(), *std::move(missing));
+  return waits;
 }
 
 // A node that is down or has no data hook copies nothing, so waiting for it would not end.

@@ -17,19 +17,20 @@ inline constexpr std::uint32_t kStartsOfACrashLoop = 3;
 
 // The kinds are sorted by urgency.
 enum class CopyWaitKind : std::uint8_t {
-  HookDown,     // A program is down while its node is up.
-  OwnerDown,    // The node is down, and has the last in-sync copy of a partition.
-  Restarting,   // A program keeps starting again before it has finished its copies.
-  Failing,      // A hook has failed, and is called again.
-  NoHook,       // The node gets no copies, because it lacks the application.
-  KeepsCopies,  // The node is being drained, but the other nodes have no data hook to take its data.
-  Copying,      // The node is copying, and nothing is known to be wrong.
+  OwnersMissing,  // The only owners of a partition have not joined since a restore.
+  HookDown,       // A program is down while its node is up.
+  OwnerDown,      // The node is down, and has the last in-sync copy of a partition.
+  Restarting,     // A program keeps starting again before it has finished its copies.
+  Failing,        // A hook has failed, and is called again.
+  NoHook,         // The node gets no copies, because it lacks the application.
+  KeepsCopies,    // The node is being drained, but the other nodes have no data hook to take its data.
+  Copying,        // The node is copying, and nothing is known to be wrong.
 };
 std::string_view toString(CopyWaitKind kind);
 
 struct CopyWait {
   CopyWaitKind kind = CopyWaitKind::Copying;
-  MemberId node;
+  NodeId node;
   std::string reason;
   std::string remedy;  // It is a whole sentence without its capital and its period, or empty.
 

@@ -94,6 +94,7 @@ std::vector<NodeId> waitsFor(const ClusterState& state, PartitionId partition) {
   const GatheringRecord* gathering = state.gatherings.find(BigEndianKey(partition));
   if (gathering != nullptr && gathering->phase == GatheringRecord::Phase::Open)
     return stillToReport(state, *gathering);
+  if (copies.emptied()) return idsOf(state, {copies.emptied()});
   Owners awaited = mergeSources(state, partition);
   if (awaited.empty() && copies.awaitedSuccessor()) awaited = {copies.awaitedSuccessor()};
   std::erase_if(awaited, [&state](MemberId member) { return applicationResponds(state, member); });

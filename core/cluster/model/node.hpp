@@ -180,6 +180,13 @@ struct NodeRecord {
   std::uint32_t fruitlessStarts = 0;  // Its hooks have started this often since it last had all its copies.
   // This is the followed service with its address, if that was registered at run time.
   std::string registeredService = {}, registeredAddress = {};
+  // The store has started without its data while it was in sync for this partition in this epoch, unless the
+  // epoch is 0. Only the data from before that start can have a complete mark that is no newer.
+  PartitionId lostPartition = {};
+  Epoch lostEpoch = {};
+  // The node has returned after a restore with data of these partitions, and its data hook has yet to start.
+  // They are in ascending order.
+  std::vector<PartitionId> unmerged = {};
 
   friend bool operator==(const NodeRecord&, const NodeRecord&) = default;
 };
@@ -196,6 +203,9 @@ struct DepartedNode {
   // The leader removed the node after `rebalance.remove_after`. This is recorded from feature level 5 on.
   bool automatic = false;
   std::vector<StartMarker> startMarkers = {};  // The node gets these back if it returns.
+  // These two lists are in ascending order, and exist from feature level 8 on. A restore has removed the node
+  // while its application had the data of `unmerged`. No node that has returned so far had `lastCopies`.
+  std::vector<PartitionId> unmerged = {}, lastCopies = {};
 
   friend bool operator==(const DepartedNode&, const DepartedNode&) = default;
 };

@@ -28,6 +28,7 @@ PartitionCopies::PartitionCopies(std::span<const MemberId> owners, const CopiesR
   unwritten_ = record->unwritten;
   isolated_ = record->isolated;
   outgoing_ = record->outgoing;
+  emptied_ = record->emptied;
 }
 
 bool PartitionCopies::owns(MemberId member) const { return has(owners_, member); }
@@ -56,6 +57,7 @@ void PartitionCopies::setSource(MemberId member) {
 }
 
 MemberId PartitionCopies::awaitedSuccessor() const {
+  if (emptied_) return emptied_;
   return whole_.empty() && !earlier_.empty() ? earlier_.back() : MemberId();
 }
 
@@ -78,6 +80,7 @@ std::optional<CopiesRecord> PartitionCopies::record(PartitionId partition) const
   CopiesRecord record{partition, whole_, filling_, earlier_, unconfirmed_, unwritten_};
   if (!whole_.empty() && owns(isolated_) && isolated_ != owners_.front()) record.isolated = isolated_;
   record.outgoing = outgoing_;
+  record.emptied = emptied_;
   return record;
 }
 
@@ -95,6 +98,7 @@ void PartitionCopies::fillOthers(LogIndex order) {
 
 void PartitionCopies::forget(MemberId member) {
   if (member == isolated_) isolated_ = {};
+  if (member == emptied_) emptied_ = {};
   std::erase(earlier_, member);
   std::erase(unconfirmed_, member);
 }
@@ -144,6 +148,7 @@ void PartitionCopies::returned(MemberId member, StoredData data, LogIndex order)
 
 void PartitionCopies::replace(MemberId old, MemberId member, LogIndex order) {
   for (Owners* some : {&owners_, &whole_, &earlier_, &unconfirmed_}) std::ranges::replace(*some, old, member);
+  if (emptied_ == old) emptied_ = member;
   away(old);
   if (!unwritten_ && std::erase(whole_, member) > 0) {
     earlier_.push_back(member);
@@ -154,7 +159,16 @@ void PartitionCopies::replace(MemberId old, MemberId member, LogIndex order) {
   if (!isWhole(member)) fill(member, order);
 }
 
+// rule LostDataIsAwaited: the volume may just not be mounted. Running copies have lost their source.
+void PartitionCopies::awaitData(MemberId member) {
+  forget(member);
+  whole_.clear();
+  filling_.clear();
+  emptied_ = member;
+}
+
 void PartitionCopies::confirm(MemberId member, LogIndex order) {
+  if (member == emptied_) earlier_.push_back(std::exchange(emptied_, {}));
   std::erase(unconfirmed_, member);
   if (whole_.empty()) replaceLastWhole(order);
 }
@@ -165,7 +179,7 @@ void PartitionCopies::confirm(MemberId member, LogIndex order) {
 // or a promotion chooses one.
 void PartitionCopies::replaceLastWhole(LogIndex order) {
   if (succession_ == Succession::Proven) {
-    if (earlier_.empty()) return;
+    if (earlier_.empty() || emptied_) return;
     if (has(unconfirmed_, earlier_.back())) return;  // rule NewDirectoryNeedsMarks
     whole_ = {earlier_.back()};
     earlier_.pop_back();
@@ -222,6 +236,7 @@ Owners PartitionCopies::trustNobody() {
   outgoing_.clear();
   filling_.clear();
   unwritten_ = false;
+  emptied_ = {};
   return std::exchange(whole_, {});
 }
 
@@ -235,6 +250,7 @@ void PartitionCopies::promote(MemberId successor, LogIndex order) {
   earlier_.insert(earlier_.end(), whole_.begin(), whole_.end());
   forget(successor);
   away(successor);
+  emptied_ = {};
   whole_ = {successor};
   if (nobodyCopies) fillOthers(order);
   admitLoss();

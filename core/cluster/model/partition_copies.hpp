@@ -42,13 +42,16 @@ struct CopiesRecord {
   // `isolated` is a former primary that could reach none of its replicas and has not caught up since, or 0.
   MemberId isolated = {};
   Owners outgoing = {};  // These in-sync owners have failed or restarted, in this order.
-  // The remaining fields exist only with `handoff = immediate`, from feature level 8 on. tracked_copies.hpp
+  // The next five fields exist only with `handoff = immediate`, from feature level 8 on. tracked_copies.hpp
   // explains them, and what `filling`, `earlier` and `unconfirmed` mean there.
   Owners assigned = {};
   std::vector<FillingOwner> copying = {};
   LogIndex changedAt = {};
   MemberId failed = {};  // The hook of this node has failed for the partition, with `error` if that is known.
   std::string error = {};
+  // This field exists only with `handoff = safe`, from feature level 8 on. The store of this last in-sync
+  // owner has started without its data, and no owner is in sync until that data is back.
+  MemberId emptied = {};
 
   friend bool operator==(const CopiesRecord&, const CopiesRecord&) = default;
 };
@@ -90,6 +93,7 @@ class PartitionCopies {
   bool takesWrites(MemberId member) const;
   bool isUnwritten() const { return unwritten_; }
   MemberId isolated() const { return isolated_; }
+  MemberId emptied() const { return emptied_; }
   bool hasOutgoing() const { return !outgoing_.empty(); }
   // Returns whether the owner has been in sync, and has not lost its data since.
   bool wasInSync(MemberId member) const;
@@ -125,7 +129,9 @@ class PartitionCopies {
   // Records that a node has a new data directory, and so a new member id. Its store may still have all its
   // data, or be a different one.
   void replace(MemberId old, MemberId member, LogIndex order);
-  // Records that the member's store is the one from before replace().
+  // Records that the store with the last copy has started without it. No other owner takes over.
+  void awaitData(MemberId member);
+  // Records that the member's store has the data that it had before replace() or awaitData().
   void confirm(MemberId member, LogIndex order);
   // Records that the member has copied everything. Returns false if it has no order to copy with the index
   // `order`.
@@ -176,7 +182,7 @@ class PartitionCopies {
   Succession succession_;
   Owners owners_, whole_, earlier_, unconfirmed_, outgoing_;  // CopiesRecord describes the last four.
   std::vector<FillingOwner> filling_;
-  MemberId isolated_;
+  MemberId isolated_, emptied_;
   bool unwritten_ = false, lost_ = false;
 };
 
@@ -190,7 +196,7 @@ auto tableOf(Type<CopiesRecord>)
              Since<6, Fixed64<7, &CopiesRecord::isolated>>, Since<6, Fixed64s<8, &CopiesRecord::outgoing>>,
              Since<8, Fixed64s<9, &CopiesRecord::assigned>>, Since<8, Message<10, &CopiesRecord::copying>>,
              Since<8, Varint<11, &CopiesRecord::changedAt>>, Since<8, Fixed64<12, &CopiesRecord::failed>>,
-             Since<8, Data<13, &CopiesRecord::error>>>;
+             Since<8, Data<13, &CopiesRecord::error>>, Since<8, Fixed64<14, &CopiesRecord::emptied>>>;
 
 }  // namespace fields
 

@@ -32,6 +32,8 @@ inline constexpr FeatureLevel kVerifiedApplicationsLevel = 6;
 inline constexpr FeatureLevel kServerGuardsLevel = 6;
 // From this level on, a store that is being closed can hand its primaries over and stay in sync.
 inline constexpr FeatureLevel kClosingStoreLevel = 7;
+// From this level on, a partition waits if the store of its last in-sync owner starts without its data.
+inline constexpr FeatureLevel kAwaitedDataLevel = 8;
 // A store sends a heartbeat every tick. It is considered failed after kStoreTimeoutTicks ticks without one.
 inline constexpr Duration kStoreTick = std::chrono::milliseconds(500);
 inline constexpr int kStoreTimeoutTicks = 6;

@@ -150,6 +150,16 @@ bool TrackedCopies::giveUpWaiting() {
   return false;
 }
 
+// While the partition lacks a copy, the member becomes an owner again, so that it need not drop its data only
+// to copy it back.
+void TrackedCopies::hasUnmergedData(MemberId member) {
+  if (member == primary_) return;
+  withdrawOrder(primary_);
+  addOnce(record_.unconfirmed, member);
+  if (target_.empty() && record_.assigned.size() < state_.facts->replicationFactor)
+    addOnce(record_.assigned, member);
+}
+
 void TrackedCopies::removed(MemberId member) {
   conditionChanged(member);
   // Without a new owner, the move would release a copy that nothing replaces.
@@ -196,8 +206,9 @@ void TrackedCopies::advance(const ChoosePrimary& choose) {
 // Writes continue without an owner that has failed, so it is no longer in sync. If no in-sync owner works,
 // nothing is written, and they all stay in sync (rule LastOwnerStays).
 void TrackedCopies::shrink() {
-  std::erase_if(record_.unconfirmed,
-                [this](MemberId owner) { return conditionOf(owner) == OwnerCondition::NoHook; });
+  std::erase_if(record_.unconfirmed, [this](MemberId owner) {
+    return conditionOf(owner) == OwnerCondition::NoHook && state_.findNode(owner)->unmerged.empty();
+  });
   if (!isServed()) {
     // rule OutageHasNoLastOwner: owners that fail together are seen to fail one after another.
     const Owners returned = selected(record_.earlier, [this](MemberId owner) { return works(owner); });

@@ -65,6 +65,8 @@ class TrackedCopies {
   void replacePrimary(MemberId wanted) { wantedPrimary_ = wanted; }
   // Lets the best owner that works continue if no in-sync owner does. Returns false if that changes nothing.
   bool giveUpWaiting();
+  // Records that the member has returned after a restore, and may have writes that the primary lacks.
+  void hasUnmergedData(MemberId member);
   // Records that the member has left the cluster for good.
   void removed(MemberId member);
   // Records that a node has a new data directory, which says nothing about its application's data.

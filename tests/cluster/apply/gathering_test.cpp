@@ -42,7 +42,7 @@ TEST_F(GatheringStory, AnEmptyApplicationServesOnlyWhatWasNeverWritten) {
   startWiped(1);
   startWiped(2);
   EXPECT_THAT(whole(), IsEmpty());
-  EXPECT_THAT(awaited(), IsEmpty()) << "only the operator can go on";
+  EXPECT_THAT(awaited(), ElementsAre("node-2")) << "its data may return";
   EXPECT_EQ(state().health.status, HealthStatus::Critical);
   must(GiveUpWaiting{{}, true});
   finishCopies();

@@ -100,6 +100,21 @@ void endTracking(ApplyStep& step) {
   }
 }
 
+// rule RestoredOwnerIsMerged. The node has joined before its hook has started, and perhaps before the tracking
+// has begun.
+void mergeRestoredOwners(ApplyStep& step, TrackedChanges& changes) {
+  const auto nodes = step.state.nodes;
+  const PartitionMap& map = *step.state.partitions;
+  for (const auto& entry : nodes) {
+    if (entry.value->unmerged.empty() || !ownerWorks(step.state, entry.value->spec.member)) continue;
+    const auto node = std::make_shared<NodeRecord>(*entry.value);
+    for (const PartitionId partition : std::exchange(node->unmerged, {}))
+      if (map.contains(partition) && !map.ownersOf(partition).empty())
+        changes.of(partition).hasUnmergedData(node->spec.member);
+    putNode(step, node);
+  }
+}
+
 // A start must be applied together with the new conditions. Otherwise a program that returns without its data
 // would count as a working owner for one step.
 void reviewOwners(ApplyStep& step, MemberId starter = {}, TrackedCopies::Start start = {}) {
@@ -127,6 +142,7 @@ void reviewOwners(ApplyStep& step, MemberId starter = {}, TrackedCopies::Start s
   if (starter)
     for (const PartitionId partition : partitionsInvolving(state, starter))
       changes.of(partition).started(starter, start);
+  mergeRestoredOwners(step, changes);
   changes.commit();
 }
 

@@ -92,6 +92,12 @@ void distrustAllBut(ApplyStep& step, MemberId survivor) {
   }
 }
 
+void trackUnmergedData(ApplyStep& step, MemberId member, const std::vector<PartitionId>& partitions) {
+  TrackedChanges changes(step);
+  for (const PartitionId partition : partitions) changes.of(partition).hasUnmergedData(member);
+  changes.commit();
+}
+
 void trackRemoval(ApplyStep& step, MemberId member, const NodeId& id) {
   TrackedChanges changes(step);
   changes.name(member, id);

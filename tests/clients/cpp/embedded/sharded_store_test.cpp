@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "clients/cpp/embedded/sharded_stores.hpp"
+#include "os/replace_file.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -212,10 +213,36 @@ TEST_F(ShardedStores, KnowByTheirHistoryFileWhetherTheyHaveLostAnything) {
   start("a");
   expectAll("1");
   stop("a");
+  const std::shared_ptr<Memory> volume = sites_["a"].memory;
   wipe(sites_["a"]);  // also if the file is on another disk
   start("a");
   EXPECT_THROW(sites_["a"].store->get("key-1"), NotPrimary);
-  EXPECT_THAT(ask("GET", "/v1/stores"), testing::HasSubstr("4 partitions wait because no store is known"));
+  EXPECT_THAT(ask("GET", "/v1/stores"), testing::HasSubstr("4 partitions wait because the store of node a"));
+  stop("a");
+  sites_["a"].memory = volume;
+  start("a");
+  expectAll("1");
+}
+
+TEST_F(ShardedStores, TrustAHistoryFileWithoutAnIdentityButNoCopyOfOneThatHasIt) {
+  isOnDisk_ = true;
+  start("a");
+  writeAll("1");
+  stop("a");
+  const std::filesystem::path file = directory_.path() / ("history-" + std::to_string(ports_["a"]));
+  const std::string text = readFile(file), firstLine = text.substr(0, text.find('\n') + 1);
+  if (text == firstLine) GTEST_SKIP() << "the temporary directory's file system has no stable identities";
+  replaceFile(file, firstLine);
+  start("a");
+  expectAll("1");
+  stop("a");
+
+  replaceFile(file, readFile(file));
+  start("a");
+  EXPECT_THROW(sites_["a"].store->get("key-1"), NotPrimary);
+  EXPECT_THAT(sites_["a"].memory->log, testing::HasSubstr("store_history_copied"));
+  ask("POST", "/v1/partitions/promote?lose_writes=true");
+  expectAll("1");
 }
 
 TEST_F(ShardedStores, RefuseANewClusterUntilItAdoptsTheirData) {

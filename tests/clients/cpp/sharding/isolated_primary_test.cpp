@@ -42,6 +42,17 @@ TEST_F(UnreachableReplicas, ReplaceThePrimaryOnceOneHasCaughtUp) {
   EXPECT_THAT(facade::applicationProblems(state()), IsEmpty());
 }
 
+// The first primary's fault has ended while its reports were on their way, and its successor's has begun.
+TEST_F(UnreachableReplicas, ReplaceASuccessorThatReachesNobodyEither) {
+  reportBoth(kNewestLevel);
+  must(ReportOwnerSync{member(3), member(1), false});
+  EXPECT_EQ(state().partitions->primaryOf(kPartition), member(1));
+  EXPECT_THAT(whole(), ElementsAre("node-1", "node-3"));
+  must(ReportOwnerSync{member(1), member(2), true});
+  finishCopies();
+  EXPECT_THAT(whole(), ElementsAre("node-1", "node-2"));
+}
+
 TEST_F(UnreachableReplicas, LeaveIfTheirNodesAreSuspect) {
   reportBoth(kNewestLevel, true);
   EXPECT_THAT(whole(), ElementsAre("node-1"));
@@ -55,7 +66,7 @@ TEST_F(UnreachableReplicas, LeaveAtOlderFeatureLevels) {
 }
 
 TEST_F(UnreachableReplicas, AreReportedForADayIfTheyTakeOverWithOldData) {
-  reportBoth(kNewestLevel);
+  reportBoth(kAwaitedDataLevel - 1);
   must(ReportOwnerSync{member(3), member(1), false});
   EXPECT_EQ(rollbacksAfter(0), 0u);
   startWiped(3);
@@ -66,9 +77,9 @@ TEST_F(UnreachableReplicas, AreReportedForADayIfTheyTakeOverWithOldData) {
 }
 
 TEST_F(UnreachableReplicas, CauseNoWarningIfTheOperatorPromotesThem) {
-  reportBoth(kNewestLevel);
-  must(ReportOwnerSync{member(3), member(1), false});
-  setStatus(3, NodeStatus::Down);
+  reportBoth(kNewestLevel, true);
+  for (const int number : {2, 3}) setStatus(number, NodeStatus::Active);
+  setStatus(1, NodeStatus::Down);
   must(GiveUpWaiting{kPartition});
   EXPECT_EQ(rollbacksAfter(0), 0u);
 }

@@ -122,9 +122,13 @@ TEST_F(StoreFailureStory, APrimaryKeepsServingIfItsUnreachableReplicasWereDying)
   EXPECT_EQ(world_.state().copiesOf(PartitionId(0)).isolated(), MemberId());
 }
 
-TEST_F(StoreFailureStory, OneStoreServesIfNoneReachesAnother) {
+TEST_F(StoreFailureStory, NoStoreAcknowledgesAloneIfNoneReachesAnother) {
   for (const MemberId member : {primary_, replica_, third_}) world_.blockConnectionsOf(member);
-  EXPECT_LT(timeToWrite(), 10s);
+  EXPECT_GE(timeToWrite(), 60s);
+  EXPECT_EQ(world_.state().copiesOf(PartitionId(0)).whole().size(), 2u);
+  world_.heal();
+  EXPECT_LT(timeToWrite(), 5s);
+  EXPECT_EQ(world_.comeToRest(), "");
 }
 
 TEST_F(StoreFailureStory, AStoppedStoreHandsOverAndStaysOut) {
