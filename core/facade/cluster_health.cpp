@@ -5,6 +5,7 @@
 #include <unordered_set>
 
 #include "cluster/codec/event_json.hpp"
+#include "cluster/model/restored_owners.hpp"
 #include "cluster/model/services.hpp"
 #include "cluster/replication/cluster_clock.hpp"
 #include "facade/application_health.hpp"
@@ -121,13 +122,15 @@ std::optional<std::string> whyNotReady(const ClusterState& state, std::uint32_t 
   if (node.storeFull && node.appliedIndex < node.commitIndex)
     return "the disk of this node is full; it receives no new writes";
   if (node.isStalled()) return stallText(state, membership, node);
+  if (node.doubtsSeeds && state.nodes.size() == 1) return kDoubtsSeeds;
   if (!node.caughtUp) return "this node is catching up with the cluster";
   // Until the cluster learns of the restart, the state shows this node as it was before it stopped, even as
   // the primary of partitions that other nodes serve by now.
   const NodeRecord* record = state.findNode(node.member);
   if (record != nullptr && record->spec.boot < node.boot)
     return "the cluster does not know yet that this node has started again";
-  if (livePrimaries < state.partitions->partitionCount())
+  // After a restore, the operator waits for the first node before starting the owners that it waits for.
+  if (livePrimaries < state.partitions->partitionCount() && countAwaitedOwners(state) == 0)
     return "cluster not ready: some partitions have no live primary";
   return std::nullopt;
 }

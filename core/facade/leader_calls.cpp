@@ -51,6 +51,8 @@ std::optional<Failure> whyNoGrants(const Cluster& cluster) {
 
 void acquireLocks(const Cluster& cluster, CommandBody body, WriteOptions options, Callback<Outcome> done) {
   if (auto refusal = whyNoGrants(cluster)) return done(*std::move(refusal));
+  if (cluster.local.lineage().doubtsSeeds && cluster.reader.state()->nodes.size() == 1)
+    return done(Failure{FailureKind::NotReady, kDoubtsSeeds});
   Command command;
   command.idempotency = std::move(options.idempotency);
   command.by = std::move(options.by);

@@ -50,6 +50,8 @@ struct NodeView {
   std::vector<std::string> warnings;
   // `staleSeeds` is true if none of the node's seeds leads to a live member.
   bool staleSeeds = false;
+  // `doubtsSeeds` is true until the node has asked its seeds, and while one of them is in another cluster.
+  bool doubtsSeeds = false;
   // `declinesVote` is true if the node's configuration has node.voter = false, whatever its role is.
   bool declinesVote = false;
   // `addressWarnings` name addresses that clients cannot use. They do not fail `clusterkit check`.
@@ -143,13 +145,16 @@ struct LoopPulse {
 
 // Lineage says whether this node's data is the continuation of what its clients have seen.
 struct Lineage {
-  // The node has bootstrapped a cluster while the one that it belonged to is still running.
+  // The node is a cluster of its own, beside the one that it belonged to or that its seeds belong to.
   bool secondCluster = false;
   // The node no longer takes part in its cluster.
   bool superseded = false;
   // This is 0 unless the node runs on an old copy of its data. The number differs for each such finding.
   std::uint64_t oldCopy = 0;
+  bool doubtsSeeds = false;  // See NodeView.
 };
+
+inline constexpr const char* kDoubtsSeeds = "this node is asking its seeds whether they run another cluster";
 
 inline constexpr const char* kOldCopyAdvice =
     "this node runs on an old copy of its data directory, because a client has seen later writes; it grants "

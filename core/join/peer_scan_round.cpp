@@ -26,10 +26,18 @@ std::vector<PeerScanRound::Target> PeerScanRound::next(const ClusterState& state
   return all;
 }
 
+bool PeerScanRound::isSeed(const std::string& address) const {
+  return std::ranges::contains(seeds_, address);
+}
+
+bool PeerScanRound::hasOtherSeeds() const {
+  return std::ranges::any_of(seeds_, [this](const std::string& seed) { return seed != address_; });
+}
+
 void PeerScanRound::noteSeed(const std::string& address, bool isMember) {
   if (isMember)
     failedSeeds_.erase(address);
-  else if (std::ranges::count(seeds_, address) > 0)
+  else if (isSeed(address))
     failedSeeds_.insert(address);
 }
 

@@ -33,6 +33,8 @@ class PeerScanRound {
   // ScanScope::All.
   std::vector<Target> next(const ClusterState& state, ScanScope scope);
   void setSeeds(std::vector<std::string> seeds) { seeds_ = std::move(seeds); }
+  bool isSeed(const std::string& address) const;
+  bool hasOtherSeeds() const;
 
   // Records whether a member of any cluster has responded at a seed. Other addresses are ignored.
   void noteSeed(const std::string& address, bool isMember);

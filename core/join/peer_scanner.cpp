@@ -23,6 +23,15 @@ constexpr const char* kSeparateClusters =
     "do not need, move its data directory aside, and start it with the other node as a seed. To keep both, "
     "correct cluster.seeds";
 
+std::string refusalBeside(const std::string& seed, const std::string& cluster) {
+  return "this node refuses clients, because it is a cluster of its own while the seed " + seed +
+         " belongs to another cluster, " + cluster +
+         ". Clusters cannot be merged. To form one, stop all nodes whose data you do not need, move their "
+         "data "
+         "directories aside, and start them again. To keep this node separate, correct cluster.seeds and "
+         "reload";
+}
+
 std::string clusterOf(const ScannedPeer& seen) {
   return "'" + seen.clusterName + "' (" + hex64(seen.cluster.value) + ")";
 }
@@ -43,6 +52,8 @@ PeerScanner::PeerScanner(EventLoop& loop, Workers& workers, Coordinator& coordin
       findings_(std::move(findings)),
       later_(loop, [this] { runRound(); }),
       pause_(kFirstScanPause) {
+  awaitsSeeds_ = round_.hasOtherSeeds();
+  reportFindings();
   coordinator_.addObserver(*this);
   scheduleRound();
 }
@@ -60,6 +71,9 @@ void PeerScanner::setSeeds(std::vector<std::string> seeds) {
   round_.setSeeds(std::move(seeds));
   findingsByAddress_.clear();
   mismatched_.clear();
+  std::erase_if(foreignSeeds_, [this](const auto& seed) { return !round_.isSeed(seed.first); });
+  awaitsSeeds_ = awaitsSeeds_ && round_.hasOtherSeeds();
+  reportFindings();
 }
 
 // With another transport, the node may need the new keys of the others to find a leader.
@@ -76,6 +90,7 @@ void PeerScanner::setPlugins(PluginNames plugins) {
 // can finish an election.
 void PeerScanner::onState(const ClusterState& state, Events) {
   if (state.exists() && !hasScanned_) hasScanned_ = startScan(round_.next(state, ScanScope::All));
+  if (!foreignSeeds_.empty() && !stopped_ && isOnlyNode() != !reportedProblem_.empty()) reportFindings();
   if (hasLed_ || stopped_ || !coordinator_.leading()) return;
   // The first scan may have ended before this node could judge it as a leader.
   hasLed_ = true;
@@ -89,6 +104,13 @@ bool PeerScanner::leadsAlone() const {
   const auto membership = coordinator_.membership();
   return coordinator_.leading() && membership->all(MemberKind::Voter).size() == 1 &&
          coordinator_.current().appliedTerm == membership->term;
+}
+
+// While the log is being replayed, the first node of any cluster is its only one.
+bool PeerScanner::isOnlyNode() const {
+  const ClusterState& state = coordinator_.current();
+  return state.nodes.size() == 1 && coordinator_.leading() &&
+         state.appliedTerm == coordinator_.membership()->term;
 }
 
 // During a change of the consensus, two nodes may report the indexes of different logs.
@@ -192,6 +214,10 @@ void PeerScanner::checkResponses(const std::vector<Target>& targets, const Seen&
     const ClusterId cluster = found != seen.nodes.end() ? found->cluster : ClusterId();
     round_.noteSeed(target.address,
                     cluster && (cluster == self_.cluster || !sameCluster(cluster, self_.cluster)));
+    if (cluster && !sameCluster(cluster, self_.cluster) && round_.isSeed(target.address))
+      foreignSeeds_[target.address] = clusterOf(*found);
+    else if (found != seen.nodes.end())
+      foreignSeeds_.erase(target.address);
     if (found != seen.nodes.end())
       checkPeer(target, *found);
     else if (unproved != seen.unproved.end())
@@ -200,6 +226,7 @@ void PeerScanner::checkResponses(const std::vector<Target>& targets, const Seen&
       forget(target.address);
     if (stopped_) return;
   }
+  awaitsSeeds_ = false;
   reportFindings();
 }
 
@@ -360,13 +387,21 @@ void PeerScanner::reportFindings() {
   const bool stale = round_.seedsAreStale(coordinator_.current());
   if (std::exchange(reportedStaleSeeds_, stale) != stale && findings_.seedsAreStale)
     findings_.seedsAreStale(stale);
-  std::string problem;
+  const bool doubts = awaitsSeeds_ || !foreignSeeds_.empty();
+  if (std::exchange(reportedDoubt_, doubts) != doubts && findings_.doubtsSeeds) findings_.doubtsSeeds(doubts);
+  const bool refuses = !foreignSeeds_.empty() && isOnlyNode();
   std::vector<std::string> warnings;
   for (const auto& [address, finding] : findingsByAddress_) {
     if (finding.isProblem)
-      problem = finding.text;
-    else
+      lastingProblem_ = finding.text;
+    else if (!refuses || !foreignSeeds_.contains(address))
       warnings.push_back(finding.text);
+  }
+  std::string problem = lastingProblem_;
+  if (problem.empty() && refuses) {
+    const auto& [seed, cluster] = *foreignSeeds_.begin();
+    problem = refusalBeside(seed, cluster);
+    if (problem != reportedProblem_) log_.error("stranger", {{"address", seed}, {"what", problem}});
   }
   if (problem == reportedProblem_ && warnings == reportedWarnings_) return;
   reportedProblem_ = problem;

@@ -4,7 +4,8 @@
 //   - This node leads alone from an old copy of its data directory, beside its real cluster.
 //   - No seed leads to a member any more.
 //   - A member has moved to another address while there was no leader to announce it.
-//   - Another cluster runs at the address of a node of this cluster, or at a seed.
+//   - Another cluster runs at the address of a node of this cluster, or at a seed. A single node then refuses
+//     clients, because its configuration says that it should be part of that cluster.
 //   - A node does not have the cluster's secret.
 //   - A member runs another transport or consensus, or has a certificate with another name.
 #pragma once
@@ -44,6 +45,8 @@ class PeerScanner final : public ClusterObserver {
     std::function<void(MemberId member)> isPreparing = {};
     // This is called whenever PeerScanRound::seedsAreStale() changes.
     std::function<void(bool stale)> seedsAreStale = {};
+    // This is true from the start until the seeds have been asked, and while one is in another cluster.
+    std::function<void(bool doubts)> doubtsSeeds = {};
   };
 
   // Registers the scanner as an observer of the coordinator. `self.expected` is ignored. All references must
@@ -83,6 +86,7 @@ class PeerScanner final : public ClusterObserver {
 
   bool reachesLeader() const;
   bool leadsAlone() const;
+  bool isOnlyNode() const;
   bool isOutdatedBy(const ScannedPeer& seen) const;
   void scheduleRound();
   void runRound();
@@ -115,6 +119,11 @@ class PeerScanner final : public ClusterObserver {
   // These addresses are scanned again until the configuration there matches.
   std::map<std::string, NodeId> mismatched_;
   std::map<MemberId, Peer> followed_;  // These moves have been logged.
+  // The other cluster's holders keep working while it has an election or misses a scan. So a problem lasts
+  // until the node stops, and a seed counts as foreign until it responds otherwise or is no seed any more.
+  std::string lastingProblem_;
+  std::map<std::string, std::string> foreignSeeds_;  // Each address has the description of its cluster.
+  bool awaitsSeeds_ = false, reportedDoubt_ = false;
   std::string reportedProblem_;
   std::vector<std::string> reportedWarnings_;
   LoopTimer later_;

@@ -33,6 +33,9 @@ void MembershipWatch::scanPeers() {
   findings.seedsAreStale = [this](bool stale) {
     status_.notice([stale](StatusTracker::Notices& notices) { notices.staleSeeds = stale; });
   };
+  findings.doubtsSeeds = [this](bool doubts) {
+    status_.notice([doubts](StatusTracker::Notices& notices) { notices.doubtsSeeds = doubts; });
+  };
   findings.hasSwitched = findings_.hasSwitchedTransport;
   findings.isPreparing = findings_.isPreparingTransport;
   scanner_ = std::make_unique<PeerScanner>(base_.loop, base_.workers, base_.coordinator, stack_.transport(),

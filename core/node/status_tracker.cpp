@@ -67,14 +67,12 @@ void StatusTracker::endConsensus(const std::string& problem) {
 
 void StatusTracker::notice(const std::function<void(Notices&)>& change) {
   if (ended_) return;
-  // The other cluster's holders keep working while it has an election or misses a scan, so the problem stays.
-  const std::string problem = present_.problem;
   change(present_);
-  if (present_.problem.empty()) present_.problem = problem;
   const Duration lease = present_.news.primaryLease;
   lease_.setDuration(lease > Duration() ? lease : kDefaultPrimaryLease);
   notices_.publish(std::make_unique<const Notices>(present_));
   secondCluster_ = !present_.problem.empty();
+  doubtsSeeds_ = present_.doubtsSeeds;
 }
 
 void StatusTracker::reportOldCopy() {
@@ -121,7 +119,8 @@ void StatusTracker::onRefreshTimer() {
 }
 
 void StatusTracker::confirmState(StateAge::Confirmed confirmed) {
-  if (!consensusRuns_) return;
+  // The other cluster has primaries too, so this node's lease must expire.
+  if (!consensusRuns_ || secondCluster_) return;
   coordinator_.readBarrier(
       loop_.now() + StallDetector::kStallAfter,
       lifetime_.guard([this, began = bootNow(), done = std::move(confirmed)](const Result<LogIndex>& result) {
@@ -175,6 +174,7 @@ facade::NodeView StatusTracker::node() const {
   view.warnings = notices->warnings;
   if (oldCopy_ != 0) view.warnings.emplace_back(facade::kOldCopyAdvice);
   view.staleSeeds = notices->staleSeeds;
+  view.doubtsSeeds = notices->doubtsSeeds;
   view.declinesVote = declinesVote_;
   view.addressWarnings = notices->addressWarnings;
   view.founder = notices->founder;

@@ -52,7 +52,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
     std::optional<std::string> founder;
     std::string waitsFor;
     NodeConditions news;
-    bool staleSeeds = false;
+    bool staleSeeds = false, doubtsSeeds = false;
     std::vector<std::string> addressWarnings;
   };
   // Lets `change` edit the notices, and publishes the result.
@@ -93,7 +93,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   std::optional<std::chrono::milliseconds> contactAge() const override;
   // See facade::NodeView::caughtUp.
   bool caughtUp() const { return coordinator_.serving().status().caughtUp; }
-  facade::Lineage lineage() const override { return {secondCluster_, ended_, oldCopy_}; }
+  facade::Lineage lineage() const override { return {secondCluster_, ended_, oldCopy_, doubtsSeeds_}; }
   void reportOldCopy() override;
   void seenBy(const std::string& asker) override;
   void storeHeartbeat(std::uint64_t run) override { storeWatch_.heartbeat(run); }
@@ -128,7 +128,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   Notices present_;
   // Once this is set, the notices no longer change.
   std::atomic<bool> ended_{false};
-  std::atomic<bool> secondCluster_{false};
+  std::atomic<bool> secondCluster_{false}, doubtsSeeds_{false};
   std::atomic<std::uint64_t> oldCopy_{0};
   std::function<void()> oldCopyFound_;
   std::function<void(const std::string&)> seen_;

@@ -57,11 +57,17 @@ TEST_F(NodeMembershipWatch, ReportsALaterGenerationAtANewSeedAndLeavesTheDecisio
   EXPECT_TRUE(onLoop([this] { return startup_.stack().consensusRuns(); }));
 }
 
-TEST_F(NodeMembershipWatch, ShowsAWarningWhenASeedBelongsToAnotherCluster) {
+TEST_F(NodeMembershipWatch, MakesASingleNodeRefuseClientsWhileASeedBelongsToAnotherCluster) {
   addSeedIn(foundingId(0x8877665544332211));
-  ASSERT_TRUE(eventually([this] { return !member_->status().node().warnings.empty(); }, 60s));
-  EXPECT_THAT(member_->status().node().warnings.front(), testing::HasSubstr("belongs to another cluster"));
+  ASSERT_TRUE(eventually([this] { return member_->status().lineage().secondCluster; }, 60s));
+  EXPECT_THAT(member_->status().node().problem, testing::HasSubstr("belongs to another cluster"));
+  onLoop([this] {
+    settings_.cluster.seeds.clear();
+    introduction_->reloadSeeds();
+    watch_->onSeedsChanged();
+  });
   EXPECT_EQ(member_->status().node().problem, "");
+  EXPECT_FALSE(member_->status().lineage().doubtsSeeds);
 }
 
 }  // namespace

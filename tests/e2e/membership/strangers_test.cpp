@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <array>
 #include <atomic>
 #include <csignal>
 
@@ -157,10 +158,43 @@ TEST(Strangers, BothSidesReportASeedOfAnotherCluster) {
   })) << node.log();
   EXPECT_TRUE(eventually(
       [&] { return seed.get("/ready").body.find("another cluster, 'mine'") != std::string::npos; }));
-  EXPECT_TRUE(eventually([&] { return node.ready() && seed.ready(); })) << "each serves its own";
-  for (TestNode* each : {&node, &seed})
-    EXPECT_NE(each->get("/ready").body.find("these nodes started separate clusters"), std::string::npos);
+  EXPECT_FALSE(node.ready());
+  EXPECT_TRUE(seed.ready()) << "it has no seeds, and so is meant to be alone";
+  EXPECT_NE(seed.get("/ready").body.find("these nodes started separate clusters"), std::string::npos);
   EXPECT_EQ(node.get("/v1/check").body.find("no seed of"), std::string::npos);
+}
+
+// As when a package has started a node on each machine before they got their common file.
+TEST(Strangers, SingleNodesWithTheSameSeedsRefuseClientsUntilOnlyOneHasData) {
+  TestCluster first, second, third;
+  const std::array nodes{&first.addStarted({{"node.id", "a"}}), &second.addStarted({{"node.id", "b"}}),
+                         &third.addStarted({{"node.id", "c"}})};
+  const std::string seeds = nodes[0]->address() + "," + nodes[1]->address() + "," + nodes[2]->address();
+  for (TestNode* node : nodes) {
+    ASSERT_TRUE(eventually([&] { return node->put("first", node->address()).status == 200; }));
+    node->stop();
+    node->set("cluster.seeds", seeds);
+    node->start();
+  }
+  const auto refuses = [](TestNode& node) {
+    return node.get("/ready").body.find("move their data directories aside") != std::string::npos;
+  };
+  for (TestNode* node : nodes) {
+    ASSERT_TRUE(eventually([&] { return refuses(*node); })) << node->log();
+    EXPECT_THAT(node->put("key", "value").body, HasSubstr("wrong_cluster"));
+    EXPECT_THAT(node->send({"POST", "/v1/sessions", "{}"}).body, HasSubstr("wrong_cluster"));
+    EXPECT_TRUE(eventually([&] { return node->get("/v1/lookup?key=a").status == 503; }))
+        << "it is no primary";
+  }
+  for (TestNode* node : {nodes[0], nodes[2]}) node->stop();
+  EXPECT_TRUE(refuses(*nodes[1])) << "a silent seed may still have holders";
+  for (TestNode* node : {nodes[0], nodes[2]}) {
+    node->loseData();
+    node->start();
+  }
+  for (TestNode* node : nodes)
+    EXPECT_TRUE(eventually([&] { return node->ready() && node->value("first") == nodes[1]->address(); }))
+        << node->log();
 }
 
 // As after DHCP, or in new containers.
