@@ -156,8 +156,7 @@ void printFamily(Printer& out, const std::string& word) {
 }
 
 void printTopic(Printer& out, const std::vector<std::string>& topic) {
-  if (topic.empty() || topic[0] == "help" || topic[0] == "version" || topic[0] == "--help" ||
-      topic[0] == "-h")
+  if (topic.empty() || topic[0] == "help" || topic[0] == "version" || isHelp(topic[0]))
     return printOverview(out);
   if (topic[0] == "--all") return printAll(out);
   if (const Command* command = commandNamedBy(topic).command) return printCommand(out, *command);
@@ -165,29 +164,28 @@ void printTopic(Printer& out, const std::vector<std::string>& topic) {
   printFamily(out, topic[0]);
 }
 
-// Returns the key and value of a `kv put` in which one of them is --help or -h. Returns an empty list for any
-// other line.
-std::vector<std::string> dataOfPut(const Named& named) try {
+// Returns how to pass the word that asks for help as data, if it is in the place of a value. Returns "" for
+// any other line.
+std::string adviceOnValue(const Named& named, const HelpRequest& request) try {
+  if (!request.flag.empty())
+    return "Nothing was done. To pass this value, type: " + request.flag + "=" + request.word;
   const Command& command = *named.command;
   if (std::string_view(command.name) != "kv put" || named.rest.size() < 2) return {};
-  return Arguments(command.name, command.syntax, command.words, named.rest).words();
+  const Arguments data(command.name, command.syntax, command.words, named.rest);
+  std::string advice = "Nothing was written. To write this, type: clusterkit kv put";
+  for (const auto& [flag, value] : data.inOrder())
+    if (!flag.empty()) advice += " " + flag + (value.empty() ? "" : " " + value);
+  advice += " --";
+  for (const std::string& word : data.words()) advice += " " + word;
+  return advice;
 } catch (const UsageError&) {
   return {};
-}
-
-// Returns whether -h is in the place of a key, and nothing else asks for help.
-bool hasShortHelpForKey(const Named& named) {
-  const std::string_view name = named.command->name;
-  const bool takesKey = name == "kv get" || name == "kv put" || name == "kv delete" || name == "kv list" ||
-                        name == "lookup" || name == "lock";
-  return takesKey && named.rest.front() == "-h" &&
-         !Arguments::wantHelp(named.command->syntax, {named.rest.begin() + 1, named.rest.end()});
 }
 
 }  // namespace
 
 std::optional<int> printHelpFor(const std::vector<std::string>& words, Printer& out, Printer& error) {
-  if (words.empty() || words[0] == "help" || words[0] == "--help" || words[0] == "-h") {
+  if (words.empty() || words[0] == "help" || isHelp(words[0])) {
     printTopic(out, {words.begin() + (words.empty() ? 0 : 1), words.end()});
     return words.empty() ? 2 : 0;
   }
@@ -197,20 +195,18 @@ std::optional<int> printHelpFor(const std::vector<std::string>& words, Printer& 
   }
   const Named named = commandNamedBy(words);
   if (named.command == nullptr) {
-    const bool asked = words.size() > 1 && (words[1] == "help" || Arguments::wantHelp("", {words[1]}));
+    const bool asked = words.size() > 1 && (words[1] == "help" || isHelp(words[1]));
     if (commandsBelow(words[0]).empty() || (words.size() > 1 && !asked)) return std::nullopt;
     printFamily(asked ? out : error, words[0]);
     return asked ? 0 : 2;
   }
-  if (!Arguments::wantHelp(named.command->syntax, named.rest)) return std::nullopt;
-  // A script must be able to set any key to any value. A person at a terminal wants help, and not a write.
-  const std::vector<std::string> data = dataOfPut(named);
-  if ((!data.empty() || hasShortHelpForKey(named)) && !out.terminal().present) return std::nullopt;
+  const auto request = Arguments::findHelp(named.command->syntax, named.rest);
+  if (!request) return std::nullopt;
   printCommand(out, *named.command);
-  if (data.empty()) return 0;
+  // A script that has meant the word as data must not take the help for a success.
+  const std::string advice = adviceOnValue(named, *request);
+  if (advice.empty()) return 0;
   out.flush();
-  std::string advice = "Nothing was written. To write this, type: clusterkit kv put --";
-  for (const std::string& word : data) advice += " " + word;
   error.line();
   error.line({advice, Tone::Warning});
   return 2;

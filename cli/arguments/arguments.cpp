@@ -10,8 +10,6 @@
 namespace clusterkit::cli {
 namespace {
 
-bool isHelp(const std::string& word) { return word == "--help" || word == "-h"; }
-
 std::string withoutBraces(std::string_view syntax) {
   std::string whole(syntax);
   std::erase_if(whole, [](char c) { return c == '{' || c == '}'; });
@@ -19,6 +17,8 @@ std::string withoutBraces(std::string_view syntax) {
 }
 
 }  // namespace
+
+bool isHelp(std::string_view word) { return word == "--help" || word == "-h" || word == "-help"; }
 
 struct Arguments::Declared {
   enum class Value : std::uint8_t { None, Needed, Time };
@@ -73,12 +73,16 @@ std::string helpOf(std::string_view syntax) {
 
 std::vector<std::string> Arguments::flagsOf(std::string_view syntax) { return Declared(syntax).usages; }
 
-bool Arguments::wantHelp(std::string_view syntax, const std::vector<std::string>& typed) {
+std::optional<HelpRequest> Arguments::findHelp(std::string_view syntax,
+                                               const std::vector<std::string>& typed) {
   const Declared declared(syntax);
-  for (std::size_t at = 0; at < typed.size() && typed[at] != "--";
-       at += declared.needsValue(typed[at]) ? 2U : 1U)
-    if (isHelp(typed[at])) return true;
-  return false;
+  for (std::size_t at = 0; at < typed.size() && typed[at] != "--"; ++at) {
+    if (isHelp(typed[at])) return HelpRequest{typed[at]};
+    // The value of a flag may be "--".
+    if (declared.needsValue(typed[at]) && ++at < typed.size() && isHelp(typed[at]))
+      return HelpRequest{typed[at], typed[at - 1]};
+  }
+  return std::nullopt;
 }
 
 Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
@@ -87,11 +91,11 @@ Arguments::Arguments(std::string_view name, std::string_view syntax, Words kind,
     usage_ = "usage: clusterkit " + std::string(name) + (syntax.empty() ? "" : " ") + withoutBraces(syntax);
   const Declared declared(syntax);
   auto end = std::ranges::find(typed, "--");
-  // In "KEY [VALUE] [--cas VERSION]", even "--" can be a key or a value. Only the key --help needs a "--"
-  // before it.
+  // In "KEY [VALUE] [--cas VERSION]", even "--" can be a key or a value. Only a word that asks for help
+  // needs a "--" before it.
   const std::size_t ofCondition = typed.size() >= 3 && typed[typed.size() - 2] == "--cas" ? 2 : 0;
   const bool isAllData = kind == Words::Keys && typed.size() - ofCondition <= declared.words.size() &&
-                         typed != std::vector<std::string>{"--", "--help"};
+                         !(typed.size() >= 2 && typed[0] == "--" && isHelp(typed[1]));
   const bool guardsFlag = kind != Words::Literal && !isAllData && typed.end() - end >= 2 &&
                           (end[1].starts_with("--") || isHelp(end[1]));
   if (declared.rest.empty()) end = typed.end();

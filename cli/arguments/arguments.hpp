@@ -39,6 +39,14 @@ enum class Words : std::uint8_t {
 // follows a command's name, such as "KEY [VALUE] [--cas VERSION]"; cli/README.md has its rules.
 std::string helpOf(std::string_view syntax);
 
+// Returns whether the word is --help, -h, or consul's -help.
+bool isHelp(std::string_view word);
+
+struct HelpRequest {
+  std::string word;
+  std::string flag = {};  // It is set if the word is in the place of this flag's value.
+};
+
 // Arguments holds the parsed words and flags of one command. Flag names include their dashes.
 class Arguments {
  public:
@@ -51,8 +59,8 @@ class Arguments {
   Arguments(std::string_view name, std::string_view syntax, Words kind,
             const std::vector<std::string>& typed);
 
-  // Returns whether --help or -h comes before any "--", and is not the value of a flag.
-  static bool wantHelp(std::string_view syntax, const std::vector<std::string>& typed);
+  // Returns the first word before any "--" that asks for help, even in the place of a key or a flag's value.
+  static std::optional<HelpRequest> findHelp(std::string_view syntax, const std::vector<std::string>& typed);
   // Returns the declared flags in their order, each in a form such as "--ttl TIME".
   static std::vector<std::string> flagsOf(std::string_view syntax);
 

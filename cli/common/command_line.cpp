@@ -67,6 +67,12 @@ void splitAddresses(Request& request) {
                    (meant.empty() ? "" : ": did you mean " + meant + "?"));
 }
 
+bool takesValue(const std::string& word, bool isBeforeCommand) {
+  if (word == "--address") return true;
+  return isBeforeCommand && (word == "--cluster-id" || word == "--config" || word == "--plugin-path" ||
+                             accessOption(word) != nullptr);
+}
+
 // Fills in from the environment what no option has set. CLUSTERKIT_TOKEN has priority over
 // CLUSTERKIT_TOKEN_FILE.
 void addVariables(Request& request, const Variables& variables) {
@@ -111,6 +117,8 @@ Request parseCommandLine(const std::vector<std::string>& words, const Variables&
       request.words.insert(request.words.end(), word, words.end());
       break;
     }
+    // Help takes effect even in the place of an option's value.
+    if (takesValue(*word, request.words.empty()) && word + 1 != words.end() && isHelp(word[1])) continue;
     const AccessOption* option = request.words.empty() ? accessOption(*word) : nullptr;
     if (*word == "--json")
       request.output = Output::Json;
@@ -124,8 +132,7 @@ Request parseCommandLine(const std::vector<std::string>& words, const Variables&
       request.access.*option->value = next("FILE");
     else if (request.words.empty() && (*word == "--config" || *word == "--plugin-path"))
       ofNode.insert(ofNode.end(), {*word, next("a path")});
-    else if (word->starts_with('-') && *word != "--help" && *word != "-h" && *word != "--version" &&
-             request.words.empty())
+    else if (word->starts_with('-') && !isHelp(*word) && *word != "--version" && request.words.empty())
       refuseOption(*word);
     else
       request.words.push_back(*word);

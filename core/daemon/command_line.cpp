@@ -5,6 +5,9 @@
 #include <Poco/Util/OptionProcessor.h>
 #include <Poco/Util/OptionSet.h>
 
+#include <algorithm>
+#include <string_view>
+
 #include "options/section.hpp"
 
 namespace clusterkit {
@@ -78,7 +81,12 @@ CommandLine parseCommandLine(int argc, const char* const* argv) {
   Poco::Util::OptionProcessor processor(known);
   processor.setUnixStyle(true);
   CommandLine out;
-  for (int i = 1; i < argc; ++i) {
+  // Help overrides every other word, and is never the value of an option.
+  const auto asksForHelp = [](std::string_view word) {
+    return word == "--help" || word == "-h" || word == "-help";
+  };
+  if (argc > 1 && std::any_of(argv + 1, argv + argc, asksForHelp)) out.action = Action::Help;
+  for (int i = 1; i < argc && out.action != Action::Help; ++i) {
     const std::string argument = argv[i];
     try {
       std::string name,

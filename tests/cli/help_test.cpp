@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include <algorithm>
+#include <array>
 #include <sstream>
 
 #include "base/text.hpp"
@@ -60,13 +62,63 @@ TEST(Help, HasOnlyExamplesThatTheirCommandTakes) {
   }
 }
 
-TEST(Help, LeavesKeysValuesAndOtherProgramsAlone) {
-  for (const char* line : {"kv get -- --help", "kv put key --help", "kv put -h value", "kv delete -h",
-                           "lock -h -- tar", "lock job -- tar --help", "service register web --tag --help"})
-    EXPECT_EQ(helpFor(line), "") << line;
+TEST(Help, LeavesWhatFollowsTwoDashesAlone) {
   for (const char* line :
-       {"drain n3 --help", "lock job --help -- tar", "kv put key value --help", "members -h"})
-    EXPECT_THAT(helpFor(line), HasSubstr("Example:")) << line;
+       {"kv get -- --help", "kv put -- key --help", "kv put key -- -h", "lock job -- tar --help",
+        "work jobs -- tar -h", "service register web --tag=--help"})
+    EXPECT_EQ(helpFor(line), "") << line;
+}
+
+TEST(Help, TakesEffectInEveryPlaceOfEveryCommand) {
+  std::size_t tried = 0;
+  for (const Command& command : commands()) {
+    std::vector<std::string> lines{command.name + (" " + std::string(command.example))};
+    for (const std::string& usage : Arguments::flagsOf(command.syntax))
+      lines.push_back(command.name + (" x " + usage));
+    lines.push_back(std::string("--token-file f --address a:1 ") + command.name + " x y --address a:1");
+    for (const std::string& line : lines) {
+      const std::vector<std::string> words = splitTrimmed(trimmed(line), ' ');
+      const auto last = std::ranges::find(words, "--") - words.begin();
+      for (std::ptrdiff_t at = 0; at <= last; ++at) {
+        std::vector<std::string> typed(words.begin(), words.begin() + at);
+        typed.emplace_back(std::array{"--help", "-h", "-help"}.at(++tried % 3));
+        // Before the command's name, the words that follow would be a topic, so they are left out.
+        if (std::ranges::contains(typed, splitTrimmed(command.name, ' ').back()))
+          typed.insert(typed.end(), words.begin() + at, words.end());
+        std::ostringstream text;
+        Printer out(text, {});
+        EXPECT_TRUE(printHelpFor(requestOf(typed, [](const char*) { return ""; }).words, out, out))
+            << joined(typed);
+      }
+    }
+  }
+}
+
+TEST(Help, FailsAndSaysHowToPassTheWordWhenItIsInThePlaceOfAValue) {
+  for (const auto& [line, advice] :
+       {std::pair("kv put key --help", "clusterkit kv put -- key --help"),
+        std::pair("kv put key -h --ttl 5s", "clusterkit kv put --ttl 5s -- key -h"),
+        std::pair("service register web --tag -h", "--tag=-h")}) {
+    std::ostringstream text, errors;
+    Printer out(text, {}), error(errors, {});
+    EXPECT_EQ(printHelpFor(splitTrimmed(line, ' '), out, error), 2) << line;
+    EXPECT_THAT(text.str(), HasSubstr("Example:"));
+    EXPECT_THAT(errors.str(), HasSubstr(advice));
+  }
+}
+
+TEST(Help, CanBePassedToEveryFlagAfterAnEqualsSign) {
+  for (const Command& command : commands()) {
+    if (command.words == Words::Literal) continue;
+    for (const std::string& usage : Arguments::flagsOf(command.syntax)) {
+      if (!usage.contains(' ') || usage.ends_with(']')) continue;
+      const std::string flag = usage.substr(0, usage.find(' ')), example = command.example;
+      auto words =
+          splitTrimmed(trimmed(command.name + (" " + example.substr(0, example.find_first_of("<>")))), ' ');
+      words.insert(std::ranges::find(words, "--"), flag + "=--help");
+      EXPECT_THAT(invocationOf(words).arguments.values(flag), testing::Contains("--help")) << joined(words);
+    }
+  }
 }
 
 TEST(Help, ListsTheCommandsOfAFirstWord) {

@@ -6,13 +6,14 @@ import configparser
 import json
 import os
 import re
+import subprocess
 import unittest
 from contextlib import closing
 from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
-from terminal_support import TIMEOUT, Node, Response, Story, ask, eventually, free_port
+from terminal_support import BIN, TIMEOUT, Node, Response, Story, ask, eventually, free_port
 
 
 class NodeAnnouncements(Story):
@@ -122,22 +123,29 @@ class Output(Story):
         self.assertEqual(self.piped("kv get a").out, value)
         self.assertEqual(self.at_terminal("kv get a").out.removesuffix(b"\n").removesuffix(b"\r"), value)
 
-    def test_is_help_and_no_write_when_a_person_types_help_for_a_value(self) -> None:
+    def test_is_help_and_no_write_when_help_is_typed_for_a_value(self) -> None:
         self.add_node()
         self.done("kv put a before")
         asked = self.at_terminal("kv put a --help")
         self.assertEqual(asked.code, 2)
         self.assertRegex(asked.text, r"Example:(.*\n)*Nothing was written.*kv put -- a --help")
+        for word in "--help", "-h", "-help":
+            self.assertEqual(self.piped(f"kv put a {word}").code, 2)
         self.assertEqual(self.done("kv get a"), "before")
-        self.done("kv put a --help")
+        self.done("kv put -- a --help")
         self.assertEqual(self.done("kv get a"), "--help")
         self.assertEqual(self.at_terminal("kv put -- --help -h").code, 0)
         self.assertEqual(self.done("kv get -- --help"), "-h")
         self.assertIn("Example:", self.done("kv get --help"))
 
+    def test_of_the_daemon_is_its_help_whatever_else_is_typed(self) -> None:
+        for line in "--help --reload none", "--plugin-path --help --check-config", "-h --bogus", "--set -help":
+            done = subprocess.run([BIN / "clusterkitd", *line.split()], capture_output=True, timeout=TIMEOUT)
+            self.assertEqual((done.returncode, done.stdout.split()[:2]), (0, [b"clusterkitd", b"--config"]), line)
+
     def test_in_a_script_takes_dashes_for_keys_and_values(self) -> None:
         self.add_node()
-        for key, value in (("a", "--"), ("--", "--force"), ("-h", "one"), ("-recurse", "two")):
+        for key, value in (("a", "--"), ("--", "--force"), ("-recurse", "two")):
             self.done(f"kv put {key} {value}")
             self.assertEqual(self.done(f"kv get {key}"), value)
             version = json.loads(self.done(f"kv put {key} {value}"))["version"]
@@ -146,7 +154,7 @@ class Output(Story):
             self.assertEqual(self.piped(f"kv get {key}").code, 1)
         self.done("kv put -- --help", b"three")
         self.assertEqual(self.done("kv get -- --help"), "three")
-        self.assertIn("Example:", self.at_terminal("kv get -h").text)
+        self.assertIn("Example:", self.done("kv get -h"))
 
     def test_is_drawn_anew_by_watch_also_after_an_outage(self) -> None:
         node = self.add_node()

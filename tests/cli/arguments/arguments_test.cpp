@@ -78,7 +78,7 @@ TEST(Arguments, AreReadFreelyWhenTheyDoNotFitLiterally) {
     EXPECT_THAT(row.read(typed).words(), ElementsAre("k", "-5"));
     EXPECT_EQ(row.read(typed).value("--cas"), "7");
   }
-  EXPECT_THAT(row.read({"--", "--help"}).words(), ElementsAre("--help"));
+  for (const char* help : {"--help", "-h"}) EXPECT_THAT(row.read({"--", help}).words(), ElementsAre(help));
   EXPECT_THAT(row.read({"--", "value"}).words(), ElementsAre("--", "value"));
   EXPECT_THAT(row.problemOf({"k", "v", "--cass", "7"}),
               testing::StartsWith("'--cass' is not an option: did you mean --cas?"));
