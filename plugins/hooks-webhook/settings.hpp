@@ -36,7 +36,7 @@ inline constexpr ck_option kOptions[] = {
            "Events per request, with concurrency = 1; above 1, the body is a JSON array", 1,
            CK_SINK_MAX_BATCH),
     option("retry_statuses", CK_TYPE_LIST, "",
-           "Further HTTP statuses from 300 to 599 that are always retried like 503, such as 403, 404"),
+           "Further HTTP statuses from 300 to 599 that are always retried like 503, such as 302, 405"),
     option("connect_timeout", CK_TYPE_DURATION, "5s",
            "Timeout for the DNS lookup, and for connecting including the TLS handshake", 1'000'000,
            600'000'000'000),

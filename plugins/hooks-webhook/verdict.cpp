@@ -47,8 +47,10 @@ std::string describe(const Answer& answer, const std::string& who) {
   return who + ": responded with " + named(answer.status) + (answer.body.empty() ? "" : ": " + answer.body);
 }
 
+// A proxy responds with 403 or 404 while the receiver behind it is being deployed.
 bool isTemporary(int status) {
-  return status == 401 || status == 408 || status == 425 || status == 429 || status / 100 == 5;
+  return status == 401 || status == 403 || status == 404 || status == 408 || status == 425 || status == 429 ||
+         status / 100 == 5;
 }
 
 }  // namespace

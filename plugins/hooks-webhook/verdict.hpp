@@ -24,7 +24,7 @@ enum class Conflict : std::uint8_t { Refusal, StillWorks };  // what 409 means
 // is replaced.
 std::string excerptOf(std::string body, const std::vector<std::string>& secrets);
 
-// 2xx: done. 401, 408, 425, 429 and 5xx: again, not before Retry-After; 409 too while the receiver still works.
+// 2xx: done. 401, 403, 404, 408, 425, 429 and 5xx: again, not before Retry-After; 409 too while the receiver still works.
 // Other 4xx, and 3xx: never. Anything else is no answer to a POST and is tried again. `who` is named in the
 // text.
 Verdict verdictOf(const Answer& answer, const std::string& who, std::int64_t wallSeconds,

@@ -48,11 +48,7 @@ std::string withOwnKeys(std::string text) {
 }  // namespace
 
 WebhookSink::WebhookSink(const Setup& setup)
-    : host_(setup.host),
-      settings_(readSettings(setup.config)),
-      dialer_(settings_),
-      pool_(host_),
-      typesFile_(setup, settings_.target.authority() + settings_.target.target) {
+    : host_(setup.host), settings_(readSettings(setup.config)), dialer_(settings_), pool_(host_) {
   if (settings_.target.secure && settings_.tls.anyServer)
     host_.log(CK_LOG_WARN, "webhook_unverified",
               {{"receiver", settings_.target.authority()},
@@ -77,14 +73,7 @@ Verdict WebhookSink::deliverBatch(SinkBatch& batch) {
     if (settings_.retryStatuses.contains(answer.status) && !isTooLarge)
       return retryVerdictOf(answer, who, wallSeconds());
     Verdict verdict = verdictOf(answer, who, wallSeconds(), conflict);
-    std::vector<std::string> types;
-    types.reserve(batch.events.size());
-    for (const Event& sent : batch.events) types.emplace_back(sent.type());
-    if (refusals_.shouldRetry(answer.status, types, host_.now()))
-      verdict = retry(verdict.text + "; it has refused several events in a row");
     if (verdict.status != CK_RETRY) settled_ = true;
-    // Saving only when an event is retried keeps short runs of refusals off the disk.
-    if (verdict.status == CK_OK || verdict.status == CK_RETRY) typesFile_.save(refusals_);
     return verdict;
   } catch (const http::ExchangeError& error) {
     if (error.cause() == Cause::Aborted) return {CK_CANCELLED, who + ": the sink is stopping"};

@@ -8,9 +8,7 @@
 #include "connection_pool.hpp"
 #include "dialer.hpp"
 #include "http/client/client_connection.hpp"
-#include "refusal_streak.hpp"
 #include "settings.hpp"
-#include "types_file.hpp"
 
 namespace clusterkit::webhook {
 
@@ -43,8 +41,6 @@ class WebhookSink : public BatchingSink {
   const Dialer dialer_;
   ConnectionPool pool_;
   Conflicts conflicts_;
-  TypesFile typesFile_;
-  RefusalStreak refusals_{typesFile_.load()};
   std::atomic<bool> settled_ = false;  // an event is done with since the start
 };
 

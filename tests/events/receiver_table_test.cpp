@@ -33,7 +33,7 @@ Receiver deployment(Response meanwhile) {
     return request.first >= 3 && request.at < 10min ? meanwhile : Response();
   };
 }
-Response unhandledType(const Request& request) { return {request.unhandled ? 404 : 200}; }
+Response unhandledType(const Request& request) { return {request.unhandled ? 422 : 200}; }
 Response badEvent(const Request& request) {
   return {request.first <= 700 && request.first + request.size > 700 ? 400 : 200};
 }
@@ -60,8 +60,8 @@ std::vector<Row> table() {
       {"size limit of 600", {20000, 1000}, sizeLimit(600), 1200ms},
       {"rate limit and size limit", {6000, 1000}, rateLimit(1s, 1s, sizeLimit(100)), 135s},
       {"gateway timeout", {6000, 1000}, gatewayTimeout, 1200s},
-      {"deployment with 404", {500, 1}, deployment({404}), 11min, 21},
-      {"deployment with 403, batches", {500, 1000}, deployment({403}), 11min, 21},
+      {"deployment with 404", {500, 1}, deployment({404}), 11min},
+      {"deployment with 403, batches", {500, 1000}, deployment({403}), 11min},
       {"deployment with 503", {6000, 1000}, deployment({503}), 11min},
       {"deployment that hangs", {6000, 1000}, deployment({200, 1min}), 11min},
       {"unhandled type", {500, 1, true}, unhandledType, 11s, 100},

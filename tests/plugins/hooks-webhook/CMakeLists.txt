@@ -5,7 +5,7 @@ target_link_libraries(webhook_receiver PUBLIC OpenSSL::SSL hooks_webhook_parts P
 
 clusterkit_test(hooks_webhook_test LABEL unit
   SOURCES answers_test.cpp cancel_test.cpp conflicts_test.cpp connections_test.cpp hostile_test.cpp names_test.cpp options_test.cpp
-          refusal_streak_test.cpp request_test.cpp target_test.cpp tls_test.cpp verdict_test.cpp
+          request_test.cpp target_test.cpp tls_test.cpp verdict_test.cpp
   LINK webhook_receiver contract_support name_service)
 set_target_properties(hooks_webhook_test PROPERTIES ENABLE_EXPORTS ON)
 target_compile_definitions(hooks_webhook_test PRIVATE CLUSTERKIT_PLUGINS="${CLUSTERKIT_PLUGIN_DIR}")

@@ -23,8 +23,16 @@ TEST(WebhookAnswers, TemporaryRefusalIsTriedAgain) {
   }
 }
 
+TEST(WebhookAnswers, Retries403And404HoweverOftenTheyCome) {
+  for (const int status : {403, 404}) {
+    Receiver receiver(Receiver::always(answer(status)));
+    Webhook webhook(receiver.url());
+    for (int attempt = 0; attempt < 10; ++attempt) EXPECT_EQ(webhook.deliver().status, CK_RETRY) << status;
+  }
+}
+
 TEST(WebhookAnswers, LastingRefusalGoesToTheDeadLetters) {
-  for (const int status : {400, 403, 404, 410, 422}) {
+  for (const int status : {400, 405, 410, 422}) {
     const Delivered delivered = deliveredTo(answer(status));
     EXPECT_EQ(delivered.status, CK_INVALID) << status;
     EXPECT_THAT(delivered.text, HasSubstr("responded with " + std::to_string(status)));
@@ -32,9 +40,9 @@ TEST(WebhookAnswers, LastingRefusalGoesToTheDeadLetters) {
 }
 
 TEST(WebhookAnswers, RetriesTheStatusesThatRetryStatusesNames) {
-  for (const int status : {302, 403, 404, 409, 413, 422}) {
+  for (const int status : {302, 404, 405, 409, 413, 422}) {
     Receiver receiver(Receiver::always(answer(status, "Retry-After: 12\r\n")));
-    Webhook webhook(receiver.url(), {{"retry_statuses", "302,403,404,409,413"}});
+    Webhook webhook(receiver.url(), {{"retry_statuses", "302,404,405,409,413"}});
     const Delivered delivered = webhook.deliver();
     EXPECT_EQ(delivered.status, status == 422 ? CK_INVALID : CK_RETRY) << status;
     EXPECT_EQ(delivered.retryAfterMs, status == 422 ? 0u : 12'000u) << status;

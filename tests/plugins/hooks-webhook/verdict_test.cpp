@@ -14,9 +14,9 @@ ck_status statusOf(int answer) { return verdictOf({answer, ""}, "a:1", kNow).sta
 
 TEST(WebhookVerdict, EveryStatusHasItsMeaning) {
   for (const int done : {200, 201, 202, 204, 299}) EXPECT_EQ(statusOf(done), CK_OK) << done;
-  for (const int again : {401, 408, 425, 429, 500, 501, 502, 503, 504, 599})
+  for (const int again : {401, 403, 404, 408, 425, 429, 500, 501, 502, 503, 504, 599})
     EXPECT_EQ(statusOf(again), CK_RETRY) << again;
-  for (const int never : {300, 301, 302, 304, 307, 308, 400, 403, 404, 409, 410, 413, 422, 451, 499})
+  for (const int never : {300, 301, 302, 304, 307, 308, 400, 405, 409, 410, 413, 422, 451, 499})
     EXPECT_EQ(statusOf(never), CK_INVALID) << never;
   for (const int nonsense : {0, 42, 101, 600, 999}) EXPECT_EQ(statusOf(nonsense), CK_RETRY) << nonsense;
 }
@@ -31,7 +31,8 @@ TEST(WebhookVerdict, HeedsRetryAfterOfTemporaryRefusals) {
   EXPECT_EQ(verdictOf({503, "7"}, "a:1", kNow).retryAfterMs, 7000u);
   EXPECT_EQ(verdictOf({429, "Tue, 14 Nov 2023 22:13:50 GMT"}, "a:1", kNow).retryAfterMs, 30'000u);
   EXPECT_EQ(verdictOf({503, ""}, "a:1", kNow).retryAfterMs, 0u);
-  EXPECT_EQ(verdictOf({404, "7"}, "a:1", kNow).retryAfterMs, 0u);
+  EXPECT_EQ(verdictOf({404, "7"}, "a:1", kNow).retryAfterMs, 7000u);
+  EXPECT_EQ(verdictOf({400, "7"}, "a:1", kNow).retryAfterMs, 0u);
 }
 
 TEST(WebhookVerdict, ReadsTheThreeFormsOfAnHttpDate) {
