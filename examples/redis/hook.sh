@@ -10,6 +10,8 @@ step_timeout=20  # Seconds.
 # Every step begins with these definitions.
 common='
   local partition, epoch, cluster, partition_count = KEYS[1], ARGV[1], ARGV[2], ARGV[3]
+  local node, connect = ARGV[4], ARGV[5]  -- The call takes the server for that of `node`. `connect` reaches it.
+  local unknown = "?"
 
   local function refuse(reason) error(reason, 0) end
   local function is_later(key) return tonumber(redis.call("HGET", key, partition) or 0) > tonumber(epoch) end
@@ -44,24 +46,48 @@ common='
       refuse("the server was written under another cluster; run clusterkit adopt")
     end
     redis.call("HSET", "cluster", "id", cluster)
+    redis.call("SET", "owner", node)  -- The nodes of the new cluster may have other IDs.
   end
 
-  local function enter(may_adopt)
+  local function refuse_owner(owner)
+    local problem = owner == unknown and "has data, but no recorded owner" or "is recorded for " .. owner
+    refuse("the server " .. problem .. ": correct the address of " .. node .. ", or if no other node uses the " ..
+           "server, run " .. connect .. " SET owner " .. node)
+  end
+
+  -- Two nodes can reach one server under different addresses, and the drop of one would delete the data of the other.
+  -- The cluster relies on the data of a source, and of a server that it opens, so their node is always recorded.
+  -- The target of a copy may be a newcomer with a wrong address, so it claims only a server that was never in use.
+  local function claim(has_data)
+    local owner = redis.call("GET", "owner")
+    if not owner then
+      local was_used = redis.call("EXISTS", "counter") + redis.call("HEXISTS", "cluster", "partition_count") > 0
+      redis.call("SET", "owner", (was_used and not has_data) and unknown or node)
+    elseif owner ~= node and owner ~= unknown then
+      if has_data and not string.find("," .. owner .. ",", "," .. node .. ",", 1, true) then
+        redis.call("APPEND", "owner", "," .. node)  -- Neither node may drop anything until the operator decides.
+      end
+      refuse_owner(owner)
+    end
+  end
+
+  local function enter(may_adopt, has_data)
     check_cluster(may_adopt)
     refuse_if_later("dropped")
+    claim(has_data)
     raise_fence()
     redis.call("HSET", "cluster", "partition_count", partition_count)
   end'
 
 # A move must not adopt its target: only a recovery also merges the other partitions that the target has.
-fence_target='enter(ARGV[4] ~= "move")'
+fence_target='enter(ARGV[6] ~= "move", ARGV[6] == "open")'
 
 # The fence comes before the scan, so each write is either in the scan, or comes from a client that knows the target.
 # A batch is small, because Redis serves nobody else meanwhile. Unlike DUMP, MessagePack suits every Redis version.
 read_batch='
-  enter(true)
-  local cursor, process = ARGV[4], process_id()
-  if cursor ~= "0" and ARGV[5] ~= process then refuse("the server has restarted during the copy") end
+  enter(true, true)
+  local cursor, process = ARGV[6], process_id()
+  if cursor ~= "0" and ARGV[7] ~= process then refuse("the server has restarted during the copy") end
   local fields, bytes = {}, 0
   repeat
     local page = redis.call("HSCAN", partition, cursor, "COUNT", 10)
@@ -75,11 +101,11 @@ read_batch='
 
 # Clients write to the target during the copy, so the higher version of each key stays.
 merge_batch='
-  local reply = string.sub(ARGV[4], 1, -2)  -- redis-cli has appended a newline.
+  local reply = string.sub(ARGV[6], 1, -2)  -- redis-cli has appended a newline.
   if string.sub(reply, 1, 3) ~= "OK " then refuse("reading the source failed: " .. reply) end
   local cursor, source_process, source_cluster, fields = cmsgpack.unpack(string.sub(reply, 4))
   if source_process == process_id() then refuse("the source and the target are the same server") end
-  enter(false)
+  enter(false, false)
   if source_cluster then redis.call("HSETNX", "cluster", "id", source_cluster) end
   for i = 1, #fields, 2 do
     local stored = redis.call("HGET", partition, fields[i]) or ""
@@ -93,6 +119,8 @@ merge_batch='
 drop='
   check_cluster(false)
   refuse_if_later("fence")
+  local owner = redis.call("GET", "owner") or unknown
+  if owner ~= node and (owner ~= unknown or redis.call("EXISTS", partition) == 1) then refuse_owner(owner) end
   redis.call("UNLINK", partition)
   raise_fence()
   redis.call("HSET", "dropped", partition, epoch)'
@@ -102,20 +130,20 @@ fail() {
   exit 1
 }
 
-# prepare ADDRESS STEP [ARGUMENT...] sets host, port and request. The reply is "OK " and the step's result, or an error.
+# prepare NODE ADDRESS STEP [ARGUMENT...] sets host, port and request. The reply is "OK " and a result, or an error.
 prepare() {
   local cluster=${CLUSTERKIT_CLUSTER_ID:-} script="$common
-    local succeeded, result = pcall(function() $2 end)
+    local succeeded, result = pcall(function() $3 end)
     return succeeded and 'OK ' .. (result or '') or result"
-  host=${1%:*} port=${1##*:}
+  host=${2%:*} port=${2##*:}
   host=${host//[][]/}
   # A restore keeps the first eight digits of the cluster's ID.
   request=(EVAL "$script" 1 "$CLUSTERKIT_PARTITION" "$CLUSTERKIT_EVENT_EPOCH" "${cluster:0:8}"
-    "${CLUSTERKIT_PARTITION_COUNT:-}" "${@:3}")
+    "${CLUSTERKIT_PARTITION_COUNT:-}" "$1" "redis-cli -h $host -p $port" "${@:4}")
 }
 
-# transfer [-x] ADDRESS STEP [ARGUMENT...] replaces its subshell with redis-cli, which prints the reply and exits with 0
-# even after an error reply. With -x, standard input is the last argument.
+# transfer [-x] NODE ADDRESS STEP [ARGUMENT...] replaces its subshell with redis-cli, which prints the reply and exits
+# with 0 even after an error reply. With -x, standard input is the last argument.
 transfer() {
   local options=(--raw)
   if [ "$1" = -x ]; then options+=(-x) && shift; fi
@@ -142,7 +170,7 @@ send() {
 # at_target STEP [ARGUMENT...] runs a step that transfers no keys. Bash connects by itself, because a third start of
 # redis-cli would make the copy of a small partition about 40 % slower.
 at_target() {
-  prepare "$CLUSTERKIT_TARGET" "$@"
+  prepare "$CLUSTERKIT_NODE" "$CLUSTERKIT_TARGET" "$@"
   exec 3<>"/dev/tcp/$host/$port"
   [ -z "${REDISCLI_AUTH:-}" ] || send AUTH "$REDISCLI_AUTH"
   send "${request[@]}"
@@ -153,8 +181,8 @@ copy() {
   local cursor=0 process='' reply
   at_target "$fence_target" "${CLUSTERKIT_REASON:-move}"
   while true; do
-    reply=$(transfer "$CLUSTERKIT_SOURCE" "$read_batch" "$cursor" "$process" |
-      transfer -x "$CLUSTERKIT_TARGET" "$merge_batch") || fail "the transfer failed: $reply"
+    reply=$(transfer "$CLUSTERKIT_SOURCE_NODE" "$CLUSTERKIT_SOURCE" "$read_batch" "$cursor" "$process" |
+      transfer -x "$CLUSTERKIT_NODE" "$CLUSTERKIT_TARGET" "$merge_batch") || fail "the transfer failed: $reply"
     [[ $reply == "OK "* ]] || fail "$reply"
     read -r _ cursor process <<<"$reply"
     [ "$cursor" != 0 ] || break

@@ -20,6 +20,51 @@ refuse_if_late() {
   sync -d .
 }
 
+# Prints the node that the server at the address $1 names as its owner, or nothing.
+owner_at() (
+  received=$(mktemp -d)
+  trap 'rm -rf "$received"' EXIT
+  rsync --ignore-missing-args --contimeout=5 --timeout=60 "rsync://$1/files/owner" "$received/" || exit
+  [ ! -e "$received/owner" ] || cat "$received/owner"
+)
+
+# refuse_owner OWNER NODE ADDRESS
+refuse_owner() {
+  echo "the server at $3 is recorded for $1: correct the address of $2," \
+    "or if no other node uses the server, run there: echo $2 >files/owner" >&2
+  exit 1
+}
+
+# The first node that works in the directory claims it. A link cannot replace a file, so only one claim succeeds.
+claim_directory() {
+  if [ ! -e files/owner ]; then
+    mkdir -p files/incoming
+    claim=$(mktemp files/incoming/owner.XXXXXX)
+    echo "$CLUSTERKIT_NODE" >"$claim"
+    chmod 644 "$claim"
+    sync -d "$claim"
+    ln "$claim" files/owner || [ -e files/owner ]
+    rm "$claim"
+  fi
+  owner=$(cat files/owner)
+  [ "$owner" = "$CLUSTERKIT_NODE" ] || refuse_owner "$owner" "$CLUSTERKIT_NODE" "$CLUSTERKIT_TARGET"
+}
+
+# The source is dropped after the copy. Clients must then find the files at this node's address, and the source's
+# address must have led to the files of its own node.
+refuse_servers_of_other_nodes() {
+  owner=$(owner_at "$CLUSTERKIT_TARGET")
+  if [ "$owner" != "$CLUSTERKIT_NODE" ]; then
+    echo "the server at $CLUSTERKIT_TARGET does not serve $PWD/files: correct the address of $CLUSTERKIT_NODE" >&2
+    exit 1
+  fi
+  owner=$(owner_at "$CLUSTERKIT_SOURCE")
+  # Both nodes rely on this directory, so neither may drop anything until the operator decides.
+  [ "$owner" != "$CLUSTERKIT_NODE" ] || echo "$owner,$CLUSTERKIT_SOURCE_NODE" >files/owner
+  [ "${owner:-$CLUSTERKIT_SOURCE_NODE}" = "$CLUSTERKIT_SOURCE_NODE" ] ||
+    refuse_owner "$owner" "$CLUSTERKIT_SOURCE_NODE" "$CLUSTERKIT_SOURCE"
+}
+
 # An upload without --temp-dir has a name like .photo.Ab12Cd until it is finished. Its client also sends it here.
 only_uploads_vanished() {
   ! printf '%s\n' "$1" | grep 'file has vanished' | grep -qv '/\.[^/]*\.[[:alnum:]]\{6\}"'
@@ -45,6 +90,7 @@ refuse_if_contents_differ() {
 }
 
 copy() {
+  refuse_servers_of_other_nodes
   # A power failure can leave a torn file. The source of a move is in sync, so its content wins.
   # In a recovery, either side may be torn, so the longer file wins.
   if [ "${CLUSTERKIT_REASON:-move}" = move ]; then repair=--checksum; else repair=--append-verify; fi
@@ -59,6 +105,7 @@ copy() {
   find "files/$partition" -type d -exec sync -d files {} +
 }
 
+claim_directory
 refuse_if_late
 case $CLUSTERKIT_EVENT_TYPE in
   partition_copy) copy ;;

@@ -1,4 +1,5 @@
 """Calls the hooks, the check and the scripts of the Redis and rsync examples on real servers, without nodes."""
+import itertools
 import os
 import shutil
 import socket
@@ -31,7 +32,7 @@ class TwoServers(unittest.TestCase):
         """Runs the hook of the second machine, and returns its error or None."""
         fields = {"event_type": f"partition_{event}", "event_epoch": epoch, "partition": PARTITION, "reason": "move",
                   "partition_count": 12, "cluster_id": OLD, "source": self.addresses[0], "target": self.addresses[1],
-                  **fields}
+                  "node": "node-2", "source_node": "node-1", **fields}
         variables = {f"CLUSTERKIT_{name.upper()}": str(value) for name, value in fields.items()}
         done = subprocess.run("./hook.sh", cwd=self.machines[1].directory, env={**os.environ, **variables},
                               stderr=subprocess.PIPE, text=True)
@@ -89,7 +90,7 @@ class RedisHook(TwoServers):
         self.assertRaises(Stale, self.request, self.addresses[1], READ, 7)
 
     def test_fails_when_the_source_is_dead_or_is_the_target(self):
-        self.assertIn("same server", self.call("copy", 7, source=self.addresses[1]))
+        self.assertIn("same server", self.call("copy", 7, source=self.addresses[1], source_node="node-2"))
         self.machines[0].kill_server()
         self.assertIn("Connection refused", self.call("copy", 7))
 
@@ -126,7 +127,7 @@ class RedisHook(TwoServers):
             self.skipTest("the loopback interface has no IPv6 address")
         self.source.execute_command("CONFIG", "SET", "port", port, "bind", "::1")
         self.assertIsNone(self.call("copy", 7, source=f"[::1]:{port}"))
-        self.assertIsNone(self.call("drop", 8, target=f"[::1]:{port}"))
+        self.assertIsNone(self.call("drop", 8, target=f"[::1]:{port}", node="node-1"))
         self.assertEqual(self.target.hget(PARTITION, "key"), record(5, b"=value"))
 
     def test_refuses_another_cluster_until_it_adopts(self):
@@ -140,6 +141,63 @@ class RedisHook(TwoServers):
         self.assertIsNone(self.call("copy", ADOPTED, **new))
         self.assertIn("another cluster", self.call("drop", 9))
         self.assertTrue(self.target.exists(PARTITION))
+
+    def follow_remedy(self, error):
+        subprocess.run(error.split(" run ")[-1].split(), check=True, stdout=subprocess.DEVNULL)
+
+    def test_a_newcomer_cannot_change_the_server_of_another_node(self):
+        self.assertIsNone(self.call("copy", 7))
+        for event, reason in ("copy", "move"), ("copy", "recovery"), ("drop", "move"):
+            self.assertIn("recorded for node-2", self.call(event, 9, node="node-3", reason=reason))
+        self.assertEqual((self.target.hlen(PARTITION), self.target.hget("fence", PARTITION)), (1, b"7"))
+        self.assertIsNone(self.call("drop", 8))
+
+    def test_no_order_of_calls_lets_a_second_node_drop_on_a_used_server_without_an_owner(self):
+        alias = {"node": "node-3", "target": self.addresses[0]}
+        calls = [("copy", alias), ("copy", {**alias, "source": self.addresses[1], "source_node": "node-2"}),
+                 ("open", {"node": "node-1", "target": self.addresses[0]})]
+        for trace in ("SET", "counter", 1), ("HSET", "cluster", "partition_count", 12):
+            for order in itertools.permutations(calls):
+                self.source.delete("owner", "counter", "cluster")
+                self.source.execute_command(*trace)
+                for event, fields in order:
+                    self.assertIn("SET owner node-3", self.call("drop", 7, **alias))
+                    self.call(event, 7, **fields)
+                self.assertIn("SET owner node-3", self.call("drop", 7, **alias))
+        self.assertEqual(self.source.hlen(PARTITION), 1)
+
+    def test_neither_node_drops_when_the_one_that_claimed_an_unused_server_was_not_alone(self):
+        self.assertIsNone(self.call("copy", 7, node="node-3"))
+        self.assertIn("recorded for node-3", self.call("open", 7))
+        for node in "node-3", "node-2":
+            self.assertIn("recorded for node-3,node-2", error := self.call("drop", 8, node=node))
+        self.follow_remedy(error)
+        self.assertIsNone(self.call("drop", 8))
+
+    def test_a_server_of_the_released_hook_gets_copies_and_drops_once_its_owner_is_known(self):
+        for one in self.source, self.target:
+            one.hset("cluster", "partition_count", 12)
+        self.assertIsNone(self.call("copy", 7))
+        self.assertIsNone(self.call("drop", 8, node="node-1", target=self.addresses[0]))
+        self.assertIn("no recorded owner", error := self.call("drop", 8))
+        self.follow_remedy(error)
+        self.assertIsNone(self.call("drop", 8))
+        self.assertFalse(self.target.exists(PARTITION))
+
+    def test_a_server_that_has_restarted_empty_needs_no_command(self):
+        self.assertIsNone(self.call("copy", 7))
+        self.target.flushall()
+        self.assertIsNone(self.call("drop", 8))
+        self.target.hset(PARTITION, "early", record(6, epoch=9))  # A client is faster than the copy.
+        self.assertIsNone(self.call("copy", 9))
+        self.assertIsNone(self.call("drop", 10))
+
+    def test_a_renamed_node_continues_after_the_remedy_and_a_new_cluster_after_adopt(self):
+        self.assertIsNone(self.call("copy", 7))
+        self.follow_remedy(self.call("copy", 8, source_node="renamed"))
+        self.assertIsNone(self.call("copy", 8, source_node="renamed"))
+        self.assertIsNone(self.call("copy", ADOPTED, cluster_id=NEW, reason="recovery", node="b", source_node="a"))
+        self.assertIsNone(self.call("drop", ADOPTED + 1, cluster_id=NEW, node="b"))
 
     def test_check_and_copy_fail_when_the_server_is_full(self):
         def check():
@@ -179,6 +237,28 @@ class RsyncHook(TwoServers):
         (self.target / "a b").unlink()
         self.assertIsNone(self.call("copy", 7, reason="recovery"))
         self.assertEqual(self.copied(), {"a b": "text" * 1000})
+
+    def test_neither_copies_nor_drops_in_the_directory_of_another_node(self):
+        self.fill(self.source, {"a": "text"})
+        self.assertIsNone(self.call("copy", 7))
+        for event in "copy", "drop":
+            self.assertIn("recorded for node-2", error := self.call(event, 8, node="renamed"))
+        self.assertEqual(self.copied(), {"a": "text"})
+        subprocess.run(error.split("run there:")[1], shell=True, check=True, cwd=self.machines[1].directory)
+        self.assertIsNone(self.call("drop", 8, node="renamed"))
+
+    def test_fails_a_copy_when_an_address_leads_to_the_server_of_another_node(self):
+        self.fill(self.source, {"a": "text"})
+        self.assertIn("correct the address of node-2", self.call("copy", 7, target=self.addresses[0]))
+        (self.source.parent / "owner").write_text("node-3\n")
+        self.assertIn("correct the address of node-1", self.call("copy", 7))
+        self.assertFalse(self.target.exists())
+
+    def test_drops_nothing_after_a_copy_from_its_own_directory(self):
+        self.fill(self.target, {"a": "text"})
+        self.assertIn("recorded for node-2", self.call("copy", 7, source=self.addresses[1]))
+        self.assertIn("recorded for node-2,node-1", self.call("drop", 8))
+        self.assertEqual(self.copied(), {"a": "text"})
 
     def test_keeps_the_longer_file_in_a_recovery(self):
         self.fill(self.source, {"a": "te", "b": "text", "c": "text", "empty": ""})

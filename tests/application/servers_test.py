@@ -200,6 +200,17 @@ class Mistakes(RedisTest):
         self.cluster.settle()
         self.expect(b"old")
 
+    def test_keeps_every_key_when_a_node_names_a_second_address_of_another_nodes_server(self):
+        self.start("cluster.replication_factor=1", "sink.shards.backoff=50ms")
+        twin, shared = self.cluster.new_machine(4), server(f"{self.first.host}:6379")
+        shared.config_set("bind", f"{self.first.host} {twin.host}")
+        twin.start_node()
+        twin.cli("service", "starting", "kv")
+        self.await_finding("is recorded for node-1: correct the address of node-4")
+        self.first.cli("rebalance", "cancel")
+        self.await_finding("drop of partition")
+        self.expect(b"old")
+
     def test_keeps_the_writes_of_the_last_in_sync_server_when_it_restarts(self):
         self.start(kind=PersistentCluster)
         outdated = [server(f"{machine.host}:6379") for machine in self.cluster.machines[1:]]

@@ -119,14 +119,19 @@ def drop_partition(server: Server) -> None:
     server.standbys.wait(only_connected=True)
 
 
+def own_server(partition: str, epoch: int, has_data: bool) -> Server:
+    return Server(os.environ["CLUSTERKIT_TARGET"], partition, epoch, os.environ["CLUSTERKIT_NODE"], has_data)
+
+
 def attempt_copy(partition: str, epoch: int) -> None:
     with first_attempt(partition) as is_first:
         copies = int(os.environ.get("CLUSTERKIT_REPLICATION_FACTOR", 1))  # Nodes before 0.7 do not pass it.
         if copies > 1:
             raise Failure(f"replication_factor is {copies}, but a database can have only one owner: "
                           "run 'clusterkit settings replication_factor=1', and use standbys for failover")
-        target = Server(os.environ["CLUSTERKIT_TARGET"], partition, epoch)
-        source = Server(os.environ["CLUSTERKIT_SOURCE"], partition, epoch)
+        target = own_server(partition, epoch, has_data=False)
+        source = Server(os.environ["CLUSTERKIT_SOURCE"], partition, epoch, os.environ["CLUSTERKIT_SOURCE_NODE"],
+                        has_data=True)
         forget_outdated_failure(source, is_first)
     is_recovery = os.environ["CLUSTERKIT_REASON"] == "recovery"
     try:
@@ -143,9 +148,9 @@ def main(partition: str) -> None:
     if call == "partition_copy":
         attempt_copy(partition, epoch)
     elif call == "partition_open":
-        open_partition(Server(os.environ["CLUSTERKIT_TARGET"], partition, epoch))
+        open_partition(own_server(partition, epoch, has_data=True))
     elif call == "partition_drop":
-        drop_partition(Server(os.environ["CLUSTERKIT_TARGET"], partition, epoch))
+        drop_partition(own_server(partition, epoch, has_data=False))
     else:
         raise Failure(f"'{call}': expected partition_copy, partition_open or partition_drop")
 

@@ -10,6 +10,7 @@ import os
 from typing import NamedTuple
 
 from session import DatabaseError, Failure, NotReady, Session, connection_string, errors, wait_until
+from owner import claim_server
 from standbys import Standbys
 
 # This names a move's schema, publication and subscription, and is the prefix of its replication slot.
@@ -24,6 +25,7 @@ SETUP = f"""
     CREATE SCHEMA IF NOT EXISTS clusterkit;
     CREATE TABLE IF NOT EXISTS clusterkit.fences (partition text PRIMARY KEY, epoch bigint NOT NULL);
     CREATE TABLE IF NOT EXISTS clusterkit.histories (database oid PRIMARY KEY, history text[] NOT NULL);
+    CREATE TABLE IF NOT EXISTS clusterkit.owners (cluster text PRIMARY KEY, nodes text[] NOT NULL);
     CREATE TABLE IF NOT EXISTS clusterkit.failures (partition text PRIMARY KEY, move text, reason text, in_dump bool)"""
 
 
@@ -50,16 +52,18 @@ class Server:
 
     The claim is a lock of the session `control`, and every change of state goes through that session. The next call
     terminates the session, so a call that has lost its claim cannot change anything, however long it was paused.
+    `node` and `has_data` are as for `claim_server`.
     """
 
-    def __init__(self, address: str, partition: str, epoch: int) -> None:
+    def __init__(self, address: str, partition: str, epoch: int, node: str, has_data: bool) -> None:
         self.address, self.partition, self.closed_name = address, partition, f"{partition}.closed"
         self.application_name = f"clusterkit {partition}"
         self.control = Session(self.connection_string("postgres"))
         self.standbys = Standbys(self.control, address)
         self.has_disconnected_clients = False
-        if not self.control.value("SELECT to_regclass('clusterkit.failures')"):
+        if not self.control.value("SELECT to_regclass('clusterkit.owners')"):
             self.control.run(SETUP)
+        claim_server(self.control, address, node, has_data)  # A foreign call must not even interrupt the owner's.
         wait_until(f"an earlier call has left {address}", lambda: self._try_to_claim(epoch))
         self._terminate("application_name = %s AND datname <> 'postgres'", self.application_name)
 

@@ -94,6 +94,25 @@ class Calls(HookCalls):
         self.assertIn("is open", self.refused("drop", 3, self.b))
         self.assert_states("open", "open")
 
+    def test_drops_no_database_that_another_node_has_closed_for_its_move(self):
+        cluster = {"CLUSTER_ID": "aaaaaaaa00000001"}
+        with self.held_copy(2, **cluster) as copy:
+            self.assertIn(f"recorded for {self.a.name}", self.refused("drop", 2, self.a, NODE="alias", **cluster))
+        self.finish(copy)
+        self.assertIn(f"recorded for {self.a.name}", self.refused("drop", 3, self.a, NODE="alias", **cluster))
+        self.assert_states("closed", "closed")
+        self.call("drop", 3, self.a, **cluster)
+
+    def test_closes_nothing_on_a_server_that_another_node_has_claimed_until_the_operator_decides(self):
+        cluster = {"CLUSTER_ID": "bbbbbbbb00000001"}
+        self.assertIn("is open", self.refused("drop", 2, self.a, NODE="alias", **cluster))
+        error = self.refused("copy", 2, self.b, self.a, **cluster)
+        self.assert_states("open", None)
+        self.assertIn(f"recorded for {self.a.name}", self.refused("drop", 2, self.a, NODE="alias", **cluster))
+        self.a.sql(error.split("run there:")[1])
+        self.call("copy", 2, self.b, self.a, **cluster)
+        self.call("open", 3, self.a, NODE="of-a-new-cluster", CLUSTER_ID="cccccccc00000001")
+
     def test_changes_nothing_when_the_call_cannot_be_right(self):
         self.refused("copy", 2, self.a, self.a)
         self.assertIn("no such database", self.refused("copy", 2, self.a, self.b))
