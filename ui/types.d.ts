@@ -108,6 +108,7 @@ interface Sink {
   delivered_total: number; retries_total: number; dead_letters_total: number; last_error: string; crashed_at?: number; last_exit?: string;
   copies?: boolean; kept?: number;
 }
+interface MissingSink { name: string; lag: number }
 interface LoadedPlugin { kind: string; id: string; instance: string; version: string; file: string; state: string }
 interface Letter { given_up_at?: string; attempts?: number; reason: string; event?: ClusterEvent }
 

@@ -78,8 +78,9 @@ Table factsOfSink(const JsonBody& sink, bool forPeople) {
       cell(sink, "delivered_total") + " delivered, " + cell(sink, "retries_total") +
           (forPeople ? " retried, " : " repeated, ") + cell(sink, "dead_letters_total") +
           (forPeople ? " dead-lettered" : " given up"));
+  const std::string type = sink.has("retried_type") ? ", of type " + cell(sink, "retried_type") : "";
   if (sink.number("attempts") > 0U)
-    add("attempts", {cell(sink, "attempts") + " at the next event", Tone::Warning});
+    add("attempts", {cell(sink, "attempts") + " at the next event" + type, Tone::Warning});
   if (const std::string error = cell(sink, "last_error"); !error.empty())
     add("last error", errorSpan(error, Tone::Bad));
   if (sink.has("backlog_bytes")) add("backlog", cell(sink, "backlog_bytes") + " bytes on disk");
@@ -179,6 +180,14 @@ void listSinks(const Session& session, const Arguments&) {
     table.add({cell(sink, "name"), cell(sink, "plugin", "-"), stateOf(sink), lagOf(sink),
                cell(sink, "delivered_total"), highlightedCount(sink, "dead_letters_total", Tone::Bad),
                errorSpan(cell(sink, "last_error", firstFailureOf(sink).c_str()))});
+  for (const JsonBody& sink : response->objects("missing"))
+    table.add({cell(sink, "name"),
+               "-",
+               {"missing", Tone::Warning},
+               highlightedCount(sink, "lag", Tone::Warning),
+               "-",
+               "-",
+               errorSpan(cell(sink, "backlog_error", "the configuration has no section for it"))});
   for (const JsonBody& program : response->objects("programs"))
     table.add({"(program " + cell(program, "name") + ")", "-", stateSpan(cell(program, "state")),
                highlightedCount(program, "lag", Tone::Warning), "-", "-",
@@ -222,12 +231,27 @@ void skipEventOfSink(const Session& session, const Arguments& arguments) {
   controlSink(session, arguments, "skip", "has skipped that event");
 }
 
-void retireProgram(const Session& session, const Arguments& arguments) {
-  if (arguments.word(0).empty()) arguments.refuse("the name is empty");
+// A token that may retire programs need not have access to sinks.
+void retireSink(const Session& session, const Arguments& arguments) {
+  const auto ofSink = session.client.post(sinkTarget(arguments) + "/retire", "");
+  if (ofSink.status != 404 && ofSink.status != 403) {
+    if (const auto response = shown(session, checked(ofSink)))
+      session.out.line("sink " + arguments.word(0) + " is retired on this node, which has given up at most " +
+                       counted(response->requiredNumber("events"), "event"));
+    return;
+  }
   const std::string target = "/v1/programs/" + http::percentEncode(arguments.word(0)) + "/retire";
-  if (const auto response = shown(session, checked(session.client.post(target, ""))))
-    session.out.line(arguments.word(0) + " is retired on " +
-                     counted(response->requiredNumber("nodes"), "node"));
+  const auto ofProgram = session.client.post(target, "");
+  if (ofProgram.status == 404 && ofSink.status == 403) checked(ofSink);
+  try {
+    if (const auto response = shown(session, checked(ofProgram)))
+      session.out.line(arguments.word(0) + " is retired on " +
+                       counted(response->requiredNumber("nodes"), "node"));
+  } catch (const RequestRefused& refusal) {
+    if (ofProgram.status != 404) throw;
+    throw RequestRefused("this node keeps no events for a removed sink '" + arguments.word(0) + "', and " +
+                         refusal.what());
+  }
 }
 
 void replaySink(const Session& session, const Arguments& arguments) {

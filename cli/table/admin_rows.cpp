@@ -4,7 +4,7 @@ namespace clusterkit::cli {
 
 // In cli/remote
 CommandBody closeAccess, listSinks, listTokens, login, logout, newToken, openAccess, pauseSink, plugins,
-    reloadSink, replaySink, resumeSink, retireProgram, revokeToken, sendLetter, showAccess, showSink,
+    reloadSink, replaySink, resumeSink, retireSink, revokeToken, sendLetter, showAccess, showSink,
     skipEventOfSink;
 // In cli/local
 CommandBody checkPlugin, newCertificates, newSecret, newSink, newStore, recover, snapshotInspect,
@@ -44,9 +44,17 @@ std::vector<Command> sinkRows() {
        reloadSink},
       {"sink skip", "NAME", "skips the event that is being retried, or that crashed the node", "audit",
        skipEventOfSink},
-      {"sink retire", "PROGRAM",
-       "forgets a program on all nodes where it is down, so that nothing waits for it", "store",
-       retireProgram},
+      {"sink retire",
+       "NAME",
+       "gives up the events of a removed sink, or forgets a program that is down",
+       "audit",
+       retireSink,
+       {},
+       Words::Any,
+       Asks::Node,
+       "If the node keeps events for a sink NAME whose section is missing, this deletes them on that node. "
+       "Otherwise "
+       "it forgets the program NAME on all nodes where it is down, so that nothing waits for it."},
       {"sink replay", "NAME SINCE", "moves a sink's cursor back or forward, to the event after SINCE",
        "audit 100", replaySink},
       {"sink send",

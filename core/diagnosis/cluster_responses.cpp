@@ -110,6 +110,12 @@ void askNode(NodeResponse& node, const Connect& connect) {
     node.sinksKnown = sinks.has("sinks");
     for (const JsonBody& one : sinks.objects("programs"))
       node.programs.push_back({textIn(one, "name"), stateIn<ProgramState>(one, "state"), parseFailures(one)});
+    for (const JsonBody& one : sinks.objects("missing"))
+      node.missingSinks.push_back({.name = textIn(one, "name"),
+                                   .lag = one.requiredNumber("lag"),
+                                   .hadUndelivered = one.flag("had_undelivered") == true,
+                                   .secondsLeft = one.requiredNumber("seconds_left"),
+                                   .backlogError = one.text("backlog_error").value_or("")});
     for (const JsonBody& sink : sinks.objects("sinks")) {
       node.sinks.push_back(
           {textIn(sink, "name"), stateIn<SinkState>(sink, "state"), textIn(sink, "last_error"),
@@ -121,6 +127,8 @@ void askNode(NodeResponse& node, const Connect& connect) {
            sink.flag("cannot_start") == true});
       node.sinks.back().hasDelivered = sink.number("delivered_total") != 0U;
       node.sinks.back().failed = parseFailures(sink);
+      node.sinks.back().retriedType = sink.text("retried_type").value_or("");
+      node.sinks.back().movesData = sink.flag("moves_data") == true;
       if (sink.flag("copies") != true) continue;
       node.sinks.back().kept = sink.number("kept").value_or(0);
       node.copyHook = node.sinks.back();

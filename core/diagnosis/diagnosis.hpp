@@ -11,6 +11,7 @@
 
 #include "base/api_states.hpp"
 #include "base/hook_reports.hpp"
+#include "base/missing_sink.hpp"
 #include "base/reported_state.hpp"
 #include "cluster/model/node.hpp"
 #include "cluster/serving/serving_status.hpp"
@@ -38,6 +39,8 @@ struct SinkAnswer {
   std::uint64_t kept = 0;    // partitions that a copy hook does not drop, because nobody has copied them
   bool hasDelivered = true;  // at least one event since the sink started
   FailedPartitions failed = {};
+  std::string retriedType = {};  // Older versions report neither this nor `movesData`.
+  bool movesData = false;
 };
 // A program that calls its hooks itself, and reports them to its node.
 struct ProgramResponse {
@@ -109,6 +112,7 @@ struct NodeResponse {
   bool declinesVote = false;  // The cluster or the node itself reports node.voter = false.
   std::vector<std::string> addressWarnings = {};
   bool markerMissing = false;  // Its server's latest start did not find the marker of the previous one.
+  std::vector<MissingSink> missingSinks = {};
 };
 
 struct QuotaResponse {

@@ -1,6 +1,8 @@
 #include "diagnosis/sink_check.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <format>
 
 #include "cluster/model/data_hooks.hpp"
 #include "diagnosis/application_check.hpp"
@@ -14,6 +16,25 @@ constexpr std::uint64_t kManyRestarts = 3;
 
 std::string amount(std::size_t number, const std::string& what) {
   return std::to_string(number) + " " + what + (number == 1 ? "" : "s");
+}
+
+// A receiver that is down looks like one that refuses a type of event, so both remedies are named.
+std::string retriesOf(const SinkAnswer& sink, const std::string& error) {
+  const std::string& type = sink.retriedType;
+  const bool isNotice = type == "sink_start" || type.starts_with("quorum_");
+  std::string text = std::format(" is at attempt {} of {}{}", sink.attempts,
+                                 isNotice ? "a notice" : std::format("event {}", sink.delivered + 1), error);
+  if (!type.empty()) text += ", which has the type " + type;
+  text += ", and is " + amount(sink.lag, "event") + " behind";
+  if (sink.movesData && !isNotice) text += "; moves and drains wait for this data hook";
+  text += ": repair the receiver";
+  // No filter excludes a gap, and a data hook without partition_change would no longer move the data.
+  if (!type.empty() && type != "gap" && !(sink.movesData && type == "partition_change"))
+    text += std::format(
+        "; if it does not handle {}, set events in [sink.{}] to the types that it handles, and run "
+        "clusterkit reload, on each node that has this sink",
+        type, sink.name);
+  return text + "; to give up only this event, run clusterkit sink skip " + sink.name + " on that node";
 }
 
 // This and the next two functions return the rest of a sentence that begins with the sink's name, or nothing.
@@ -32,10 +53,7 @@ std::string deliveryProblemOf(const SinkAnswer& sink) {
   if (sink.state == SinkState::Paused) return " is paused: " + run("resume");
   if (sink.state == SinkState::Failed || sink.state == SinkState::Stuck)
     return " is " + sink.state.text() + error + ": fix its settings, and " + run("reload");
-  if (sink.attempts >= kManyAttempts && sink.state == SinkState::Running)
-    return " is at attempt " + std::to_string(sink.attempts) + " of event " +
-           std::to_string(sink.delivered + 1) + error + ", and is " + amount(sink.lag, "event") +
-           " behind: repair the receiver, or set max_attempts (docs/develop/hooks.md)";
+  if (sink.attempts >= kManyAttempts && sink.state == SinkState::Running) return retriesOf(sink, error);
   if (sink.lag > kManyEventsBehind && sink.state == SinkState::Running)
     return " is " + std::to_string(sink.lag) + " events behind" + error + ": see docs/develop/hooks.md" +
            (sink.recentGaps == 0 && sink.backlogError.empty() ? ", before it misses events" : "");
@@ -69,6 +87,24 @@ std::string absenceOf(const SinkAnswer& sink, const ClusterResponse& cluster) {
          cluster.leader + " and all other nodes, and run clusterkit reload";
 }
 
+// A sink that had delivered everything was probably removed on purpose, so it does not fail the check.
+void checkMissingSink(const MissingSink& sink, const NodeResponse& node, Subject& subject) {
+  const auto left = std::chrono::round<std::chrono::hours>(std::chrono::seconds(sink.secondsLeft));
+  const auto hours = static_cast<std::size_t>(left.count());
+  const std::string text = std::format(
+      "[sink.{0}] is missing from the configuration of {1}, and is {2} behind{3}; the node keeps its events "
+      "for {4}: "
+      "put the section back and reload or restart the node, or give them up with "
+      "clusterkit --address {5} sink retire {0}",
+      sink.name, node.id, amount(sink.lag, "event"),
+      sink.backlogError.empty() ? "" : " (" + sink.backlogError + ")",
+      hours >= 48 ? amount(hours / 24, "more day") : amount(hours, "more hour"), node.address);
+  if (sink.hadUndelivered)
+    subject.findings.push_back(text);
+  else
+    subject.addWarning(text);
+}
+
 // Returns a whole warning, or nothing. `hook` names the hook and its node.
 std::string failuresOf(const std::string& hook, const FailedPartitions& failed) {
   constexpr std::size_t kMaxListedFailures = 5;
@@ -97,7 +133,7 @@ bool checkProgram(const ProgramResponse& program, const NodeResponse& node, Subj
 
 Subject sinksOf(const ClusterResponse& cluster) {
   Subject subject{"sinks", "", {}};
-  std::size_t sinks = 0, healthy = 0, restarts = 0, unknown = 0;
+  std::size_t sinks = 0, healthy = 0, restarts = 0, unknown = 0, missing = 0;
   std::vector<std::string> brokenHooks;
   std::set<std::string> programs;
   for (const NodeResponse& node : cluster.nodes) {
@@ -110,6 +146,8 @@ Subject sinksOf(const ClusterResponse& cluster) {
       programs.insert(program.name);
       healthy += checkProgram(program, node, subject) ? 1 : 0;
     }
+    missing += node.missingSinks.size();
+    for (const MissingSink& sink : node.missingSinks) checkMissingSink(sink, node, subject);
     for (const SinkAnswer& sink : node.sinks) {
       restarts += sink.restarts;
       subject.addWarning(failuresOf(sink.name == kCallbacks ? "the hook in the program that embeds " + node.id
@@ -133,6 +171,7 @@ Subject sinksOf(const ClusterResponse& cluster) {
   if (!programs.empty())
     subject.summary += (programs.size() == 1 ? ", including the program " : ", including the programs ") +
                        firstOf({programs.begin(), programs.end()});
+  if (missing != 0) subject.summary += ", " + std::to_string(missing) + " missing";
   if (restarts != 0) subject.summary += ", " + amount(restarts, "restart");
   if (unknown != 0) subject.summary += ", not known at " + amount(unknown, "node");
   return subject;

@@ -290,6 +290,10 @@ std::uint32_t DeliverySchedule::headAttempts() const {
   return pending_.empty() ? 0 : pending_.begin()->second.attempts;
 }
 
+std::string_view DeliverySchedule::headType() const {
+  return pending_.empty() ? std::string_view() : eventType(pending_.begin()->second.event->body);
+}
+
 std::uint32_t DeliverySchedule::headFailures() const {
   const bool isRunning = !pending_.empty() && pending_.begin()->second.step == Step::Running;
   return headAttempts() - (isRunning ? 1 : 0);

@@ -80,6 +80,8 @@ class DeliverySchedule {
   std::uint32_t headAttempts() const;
   // Returns the number of those attempts that have failed.
   std::uint32_t headFailures() const;
+  // Returns the type of that event, or an empty string if none is pending.
+  std::string_view headType() const;
   // Returns true if events of this type pass the filter.
   bool wants(std::string_view type) const;
   // Returns true if this event, which the state must have, passes the filter by its type and its subject.

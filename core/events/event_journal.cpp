@@ -172,7 +172,6 @@ void EventJournal::remove(std::string_view sink, MonotonicTime deadline, Task do
     meters.down.set(0);
     meters.active.set(0);
     meters.standby.set(0);
-    discardBacklog(entry.sink->name());
     dispose(*entry.sink);
     sinks_.erase(sinks_.begin() + (&entry - sinks_.data()));
     d();

@@ -75,9 +75,14 @@ class EventJournal final : public ClusterObserver {
   // The old instance is destroyed by a worker. Refusals as above; Invalid: the new one does not start, and
   // the sink stands still until it is replaced again.
   void replace(NewSink sink, MonotonicTime deadline, HookSink::Answered answered);
-  // Ends the sink of this name as replace() does, without another one. Its cursor stays in the store, for a sink that gets
-  // this name again. At once when replace() would refuse.
+  // Ends the sink of this name as replace() does, without another one. Its cursor and its backlog stay, for a
+  // sink that gets this name again, but the journal no longer feeds that backlog. At once when replace() would
+  // refuse.
   void remove(std::string_view sink, MonotonicTime deadline, Task done);
+  // Returns the node's one backlog of this name, which is created on first use, or null if the node keeps none.
+  std::shared_ptr<SinkBacklog> backlogOf(const std::string& sink);
+  // Deletes the files of a backlog that backlogOf() has returned.
+  void discardBacklog(const std::string& sink);
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role role, Term term, MemberId leader) override;
@@ -105,8 +110,6 @@ class EventJournal final : public ClusterObserver {
   HookSink::Answered complete(const Entry& entry, std::string_view logged, const std::string& by,
                               HookSink::Answered answered);
   SinkStatus statusOf(const Entry& entry) const;
-  std::shared_ptr<SinkBacklog> backlogOf(const std::string& sink);
-  void discardBacklog(const std::string& sink);
   void feedBacklogs(const ClusterState& state, Events events);
   bool inOffice() const;
   void setActivity();

@@ -43,13 +43,9 @@ HookSink::HookSink(SinkRules rules, Parts parts, std::unique_ptr<SinkPort> port,
   watchCrashes();
   port_->onChange(lifetime_.guard([this] { pump(); }));
   port_->start();
-  SinkBacklog::EventTest passes;
-  if (!rules_.delivery.subjects.items().empty())
-    passes = [subjects = rules_.delivery.subjects](const ClusterEvent& event) {
-      return subjects.passes(event);
-    };
   if (parts_.backlog)
-    parts_.backlog->attach(rules_.delivery.types, std::move(passes), lifetime_.guard([this] { pump(); }));
+    parts_.backlog->attach(rules_.delivery.types, rules_.delivery.subjects.asTest(),
+                           lifetime_.guard([this] { pump(); }));
   if (rules_.scope != SinkScope::Leader) return;
   watchLeader();
   // In standby, the backlog follows the inherited cursor. A failure is reported when this node leads.

@@ -178,6 +178,11 @@ SinkStatus HookSink::status() const {
   if (state_ != nullptr) out.newest = EventSeq(state_->nextEvent.value - 1);
   out.underWay = underWay_.size();
   out.attempts = std::max(schedule_.headAttempts(), notices_.headFailures());
+  if (notices_.headFailures() > schedule_.headAttempts())
+    out.retriedType = notices_.front().event->type;
+  else if (schedule_.headFailures() != 0)
+    out.retriedType = schedule_.headType();
+  out.movesData = rules_.movesData;
   statistics_.fill(out, parts_.loop.now());
   if (parts_.backlog) {
     out.backlogBytes = parts_.backlog->bytes();

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "events/sink_roster.hpp"
+#include "events/roster_entry.hpp"
 
 namespace clusterkit {
 

@@ -1,106 +1,148 @@
 #include "events/sink_roster.hpp"
 
 #include <algorithm>
-#include <sstream>
+#include <memory>
 #include <utility>
 
-#include "events/delivery_schedule.hpp"
+#include "events/local_cursor.hpp"
 
 namespace clusterkit {
-namespace {
 
-constexpr std::uint64_t kMaxInspectedEvents = 20'000;  // This bounds one turn of the loop.
+SinkRoster::SinkRoster(Parts parts, std::vector<SinkRules> sinks)
+    : parts_(std::move(parts)),
+      sinks_(std::move(sinks)),
+      missing_(parts_.loop, parts_.log, parts_.backlogs, [this] { store(); }) {
+  parts_.coordinator.addObserver(*this);
+  parts_.store.getMeta(kSinkRosterName, lifetime_.guard([this](Result<std::optional<std::string>> value) {
+    if (!value) parts_.log.warn("sinks_not_listed", {{"reason", value.failure().text}});
+    loaded(value ? value.value().value_or("") : "");
+  }));
+}
 
-std::string rosterText(const std::vector<SinkRules>& sinks) {
-  std::string text;
-  for (const SinkRules& sink : sinks) {
-    text.append(sink.name).append(" ").append(toString(sink.scope));
-    for (const std::string& type : sink.delivery.types) text.append(" ").append(type);
-    for (const std::string& item : sink.delivery.subjects.items()) text.append(" ").append(item);
-    text += '\n';
+void SinkRoster::loaded(std::string roster) {
+  stored_ = std::move(roster);
+  former_.emplace();
+  std::vector<RosterEntry> gone;
+  for (RosterEntry& entry : parseRoster(stored_)) {
+    const auto now = std::ranges::find(sinks_, entry.rules.name, &SinkRules::name);
+    if (now == sinks_.end())
+      gone.push_back(std::move(entry));
+    else if (entry.rules.scope == SinkScope::Every && now->scope == SinkScope::Leader)
+      awaitLeader(std::move(entry.rules));
+    else
+      former_->push_back(std::move(entry.rules));
   }
-  return text;
+  for (RosterEntry& entry : gone) keep(std::move(entry), [] {});
+  missing_.onState(parts_.coordinator.current(), {}, hasStarted());
+  keepUnlistedBacklogs();
+  parts_.onChange();
+  compare();
 }
 
-std::vector<SinkRules> parseRoster(const std::string& text) {
-  std::vector<SinkRules> sinks;
-  std::istringstream lines(text);
-  for (std::string line; std::getline(lines, line);) {
-    SinkRules& sink = sinks.emplace_back();
-    std::istringstream words(line);
-    std::string word;
-    if (words >> sink.name >> word && word == toString(SinkScope::Leader)) sink.scope = SinkScope::Leader;
-    while (words >> word)
-      if (!sink.delivery.subjects.add(word)) sink.delivery.types.insert(word);
-  }
-  return sinks;
+// A cursor that cannot be read counts as 0, so that no event is released for it.
+void SinkRoster::readLocalCursor(const std::string& sink,
+                                 std::function<void(std::optional<SinkCursor>)> use) {
+  const auto cursor = std::make_shared<LocalCursor>(parts_.store, sink);
+  cursor->load(lifetime_.guard([this, cursor, use = std::move(use)](Result<std::optional<SinkCursor>> found) {
+    if (!found) parts_.log.warn("sinks_not_listed", {{"reason", found.failure().text}});
+    use(found ? found.value() : SinkCursor());
+  }));
 }
 
-// Counts the sink's events in (after, upTo]. An event whose type is not known any more counts too.
-std::uint64_t countWaiting(const ClusterState& state, const SinkRules& sink, EventSeq after, EventSeq upTo) {
-  if (upTo <= after) return 0;
-  std::uint64_t count = upTo.value - after.value;
-  if (sink.delivery.types.empty()) return count;
-  const DeliverySchedule filter(sink.delivery);
-  for (EventSeq seq(upTo.value - std::min(count, kMaxInspectedEvents) + 1); seq <= upTo; ++seq.value)
-    if (state.events.contains(seq) && !filter.wants(state, seq)) --count;
-  return count;
+bool SinkRoster::isConfigured(const std::string& sink) const {
+  return std::ranges::contains(sinks_, sink, &SinkRules::name);
 }
 
-}  // namespace
-
-bool rosterLists(const std::string& roster, const std::string& sink, SinkScope scope) {
-  return std::ranges::any_of(parseRoster(roster), [&](const SinkRules& listed) {
-    return listed.name == sink && listed.scope == scope;
+// Copy hooks follow the present map, so nothing waits for them.
+void SinkRoster::keep(RosterEntry entry, std::function<void()> done) {
+  if (entry.rules.copies()) return done();
+  const std::string name = entry.rules.name;
+  missing_.add(std::move(entry));
+  readLocalCursor(name, [this, name, done = std::move(done)](const std::optional<SinkCursor>& cursor) {
+    missing_.setLocalCursor(name, cursor ? std::optional(cursor->delivered) : std::nullopt);
+    done();
   });
 }
 
-SinkRoster::SinkRoster(StorePort& store, Coordinator& coordinator, Log& log, NodeRun self,
-                       std::vector<SinkRules> sinks)
-    : store_(store), coordinator_(coordinator), log_(log), self_(self), sinks_(std::move(sinks)) {
-  coordinator_.addObserver(*this);
-  read(kSinkRosterName, [this](const std::optional<std::string>& roster) {
-    stored_ = roster.value_or("");
-    former_ = parseRoster(stored_);
-    for (const SinkRules& sink : sinks_) {
-      if (sink.scope != SinkScope::Leader || !rosterLists(stored_, sink.name, SinkScope::Every)) continue;
-      read(nameOfLocalCursor(sink.name), [this, name = sink.name](const std::optional<std::string>& text) {
-        localAtStart_[name] = decodeCursor(text.value_or("")).value_or(SinkCursor());
-        compare();
-      });
+void SinkRoster::addBacklogs(std::vector<std::string> names) {
+  backlogsOnDisk_ = std::move(names);
+  if (former_) keepUnlistedBacklogs();
+}
+
+void SinkRoster::keepUnlistedBacklogs() {
+  for (const std::string& name : std::exchange(backlogsOnDisk_, {}))
+    readLocalCursor(name, [this, name](const std::optional<SinkCursor>& cursor) {
+      if (isConfigured(name) || missing_.has(name)) return;
+      SinkRules rules;
+      rules.name = name;
+      rules.scope = cursor ? SinkScope::Every : SinkScope::Leader;
+      keep({std::move(rules)}, [] {});
+    });
+}
+
+void SinkRoster::add(const SinkRules& sink) {
+  sinks_.push_back(sink);
+  welcomeBack(sink);
+}
+
+void SinkRoster::welcomeBack(const SinkRules& sink) {
+  auto former = missing_.release(sink.name);
+  if (!former) return;
+  if (sink.copies())
+    parts_.backlogs.discard(sink.name);
+  else if (former_ && former->scope == SinkScope::Every && sink.scope == SinkScope::Leader)
+    awaitLeader(*std::move(former));
+}
+
+void SinkRoster::remove(const SinkRules& sink, std::function<void(std::optional<std::uint64_t>)> done) {
+  std::erase_if(sinks_, [&sink](const SinkRules& one) { return one.name == sink.name; });
+  RosterEntry entry{sink};
+  if (former_) {
+    // A sink that no leader has taken over still has its local cursor.
+    const auto pending = std::ranges::find(*former_, sink.name, &SinkRules::name);
+    if (pending != former_->end()) {
+      entry.rules.scope = pending->scope;
+      former_->erase(pending);
     }
-    compare();
+  }
+  keep(std::move(entry), [this, name = sink.name, done = std::move(done)] {
+    done(missing_.has(name) ? std::optional(missing_.countWaiting(name)) : std::nullopt);
   });
-}
-
-void SinkRoster::read(std::string_view name, std::function<void(std::optional<std::string>)> use) {
-  store_.getMeta(std::string(name),
-                 lifetime_.guard([this, use = std::move(use)](Result<std::optional<std::string>> value) {
-                   if (!value) log_.warn("sinks_not_listed", {{"reason", value.failure().text}});
-                   use(value ? value.value() : std::nullopt);
-                 }));
 }
 
 void SinkRoster::update(std::vector<SinkRules> sinks) {
   sinks_ = std::move(sinks);
-  if (compared_) compare();
+  for (const SinkRules& sink : sinks_) welcomeBack(sink);
+  compare();
+  store();
 }
 
-void SinkRoster::store() {
-  if (!former_) return;
-  std::vector<SinkRules> listed = sinks_;
-  for (SinkRules& sink : listed)
-    if (const auto pending = std::ranges::find(*former_, sink.name, &SinkRules::name);
-        pending != former_->end())
-      sink = *pending;
+void SinkRoster::retire(const std::string& sink, const std::string& by, CallHandler done) {
+  if (missing_.retire(sink, by)) return store(std::move(done));
+  done(failed(Status::NotFound,
+              isConfigured(sink) ? "sink '" + sink + "' has a section; remove it, and reload the node first"
+                                 : "this node keeps no events for a sink '" + sink + "'"));
+}
+
+void SinkRoster::store(CallHandler done) {
+  if (!former_) return done ? done(failed(Status::Unavailable, "the node is starting")) : void();
+  parts_.onChange();
+  std::vector<RosterEntry> listed = missing_.entries();
+  for (const SinkRules& sink : sinks_) {
+    const auto pending = std::ranges::find(*former_, sink.name, &SinkRules::name);
+    listed.push_back({pending != former_->end() ? *pending : sink});
+  }
   const std::string text = rosterText(listed);
-  if (std::exchange(stored_, text) == text) return;
-  store_.putMeta(kSinkRosterName, text, [&log = log_](const CallOutcome& outcome) {
-    if (!outcome.ok()) log.warn("sinks_not_listed", {{"reason", outcome.text}});
-  });
+  if (std::exchange(stored_, text) == text && !done) return;
+  parts_.store.putMeta(kSinkRosterName, text,
+                       [&log = parts_.log, done = std::move(done)](CallOutcome outcome) mutable {
+                         if (!outcome.ok()) log.warn("sinks_not_listed", {{"reason", outcome.text}});
+                         if (done) done(std::move(outcome));
+                       });
 }
 
-void SinkRoster::onState(const ClusterState& state, Events) {
+void SinkRoster::onState(const ClusterState& state, Events events) {
+  missing_.onState(state, events, hasStarted());
   if (compared_ && former_ && former_->empty()) return;
   for (const SinkRules& sink : sinks_)
     if (const SinkCursor* cursor = state.sinkCursors.find(sink.name))
@@ -108,59 +150,58 @@ void SinkRoster::onState(const ClusterState& state, Events) {
   compare();
 }
 
+void SinkRoster::awaitLeader(SinkRules former) {
+  const std::string name = former.name;
+  former_->push_back(std::move(former));
+  readLocalCursor(name, [this, name](const std::optional<SinkCursor>& cursor) {
+    localAtStart_[name] = cursor.value_or(SinkCursor());
+    compare();
+  });
+}
+
 // A replicated cursor that is not beyond the local one and does not change may be left from an earlier time
 // with scope = leader.
 bool SinkRoster::leaderHasTakenOver(const std::string& sink) {
-  const SinkCursor* found = coordinator_.current().sinkCursors.find(sink);
+  const SinkCursor* found = parts_.coordinator.current().sinkCursors.find(sink);
   const auto shared = found != nullptr ? std::optional(*found) : std::nullopt;
   if (sharedAtStart_.try_emplace(sink, shared).first->second != shared) return true;
   const std::optional<SinkCursor>& local = localAtStart_[sink];
   return shared && local && shared->delivered > local->delivered;
 }
 
+bool SinkRoster::hasStarted() const {
+  if (compared_) return true;
+  const NodeRecord* node = parts_.coordinator.current().findNode(parts_.self.member);
+  return node != nullptr && parts_.self.of(node->spec);
+}
+
 void SinkRoster::compare() {
-  const NodeRecord* node = coordinator_.current().findNode(self_.member);
-  const bool started = compared_ || (node != nullptr && self_.of(node->spec));
-  if (!former_ || !started) return;
+  if (!former_ || !hasStarted()) return;
   std::erase_if(*former_, [this](const SinkRules& former) {
     const auto now = std::ranges::find(sinks_, former.name, &SinkRules::name);
-    if (now == sinks_.end()) {
-      reportRemoved(former, [](std::uint64_t) {});
-    } else if (former.scope == SinkScope::Every && now->scope == SinkScope::Leader) {
-      const auto start = leaderStarts_.find(former.name);
-      if (!leaderHasTakenOver(former.name) || start == leaderStarts_.end()) return false;
-      report(former, start->second,
-             "the sink now has scope = leader, and the leader's cursor is beyond these events; they have "
-             "arrived only if another node has delivered them",
-             [](std::uint64_t) {});
-    }
+    if (now == sinks_.end() || former.scope == SinkScope::Leader || now->scope == SinkScope::Every)
+      return true;
+    const auto start = leaderStarts_.find(former.name);
+    if (!leaderHasTakenOver(former.name) || start == leaderStarts_.end()) return false;
+    reportSkipped(former, start->second);
     return true;
   });
   compared_ = true;
   store();
 }
 
-void SinkRoster::reportRemoved(const SinkRules& sink, const std::function<void(std::uint64_t)>& done) {
-  if (sink.copies()) return done(0);
-  report(sink, EventSeq(coordinator_.current().nextEvent.value - 1), "the sink was removed or renamed", done);
-}
-
-void SinkRoster::report(const SinkRules& sink, EventSeq upTo, const char* reason,
-                        const std::function<void(std::uint64_t)>& done) {
-  const auto reportFrom = [this, sink, upTo, reason, done](EventSeq after) {
-    const std::uint64_t count = countWaiting(coordinator_.current(), sink, after, upTo);
-    if (count != 0)
-      log_.warn("sink_events_abandoned",
-                {{"sink", sink.name}, {"events", count}, {"after", after}, {"reason", reason}});
-    done(count);
-  };
-  if (sink.scope == SinkScope::Leader) {
-    const SinkCursor* cursor = coordinator_.current().sinkCursors.find(sink.name);
-    return reportFrom(cursor != nullptr ? cursor->delivered : upTo);
-  }
-  read(nameOfLocalCursor(sink.name), [reportFrom, upTo](const std::optional<std::string>& text) {
-    const auto cursor = decodeCursor(text.value_or(""));
-    reportFrom(cursor ? cursor->delivered : upTo);
+void SinkRoster::reportSkipped(const SinkRules& sink, EventSeq upTo) {
+  readLocalCursor(sink.name, [this, sink, upTo](const std::optional<SinkCursor>& cursor) {
+    const EventSeq after = cursor ? cursor->delivered : upTo;
+    const std::uint64_t count = waitingEvents(parts_.coordinator.current(), sink, after, upTo).count;
+    if (count == 0) return;
+    parts_.log.warn("sink_events_abandoned",
+                    {{"sink", sink.name},
+                     {"events", count},
+                     {"after", after},
+                     {"reason",
+                      "the sink now has scope = leader, and the leader's cursor is beyond these events; they "
+                      "have arrived only if another node has delivered them"}});
   });
 }
 

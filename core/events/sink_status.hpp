@@ -38,6 +38,8 @@ struct SinkStatus {
   bool cannotStart = false;
   std::uint64_t kept = 0;  // The drop hook is not called for this many released partitions.
   FailedPartitions failed;
+  std::string retriedType;  // This is the type of the event whose attempts are counted, if one has failed.
+  bool movesData = false;
 };
 
 }  // namespace clusterkit

@@ -30,6 +30,11 @@ std::vector<std::string> SubjectFilter::items() const {
   return all;
 }
 
+std::function<bool(const ClusterEvent&)> SubjectFilter::asTest() const {
+  if (services_.empty() && keyPrefixes_.empty()) return {};
+  return [filter = *this](const ClusterEvent& event) { return filter.passes(event); };
+}
+
 std::vector<std::string> SubjectFilter::serviceTypes() const {
   if (services_.empty()) return {};
   return {kServiceType};

@@ -1,6 +1,7 @@
 // Selects the events of a sink by their service or key. It is the meaning of the sink's key `subjects`.
 #pragma once
 
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -26,6 +27,8 @@ class SubjectFilter {
   // Returns false if all events of this type pass, so that the caller need not decode one.
   bool narrows(std::string_view type) const;
   bool passes(const ClusterEvent& event) const;
+  // Returns passes() as a function with its own copy of the filter, or an empty one if every event passes.
+  std::function<bool(const ClusterEvent&)> asTest() const;
 
  private:
   bool hasPrefixOf(std::string_view key) const;

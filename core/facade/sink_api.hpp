@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/hook_reports.hpp"
+#include "base/missing_sink.hpp"
 #include "facade/answer.hpp"
 
 namespace clusterkit::facade {
@@ -36,6 +37,9 @@ struct SinkView {
   bool cannotStart = false;       // The plugin has failed to start, and is being retried.
   std::uint64_t kept = 0;         // The drop hook is not called for this many released partitions.
   FailedPartitions failed = {};   // Only the hooks of an embedding program have any.
+  std::string retriedType =
+      {};                  // This is the type of the event whose attempts are counted, if one has failed.
+  bool movesData = false;  // It is a data hook, for which moves wait.
 };
 
 struct PauseSink {};
@@ -60,6 +64,10 @@ struct DeadLetterPage {
   std::uint64_t overwritten = 0;     // The size limit has removed this many since the node started.
 };
 
+struct RetiredSink {
+  std::uint64_t events = 0;  // At most this many events were waiting for it.
+};
+
 // SinkApi is called on the threads of the HTTP server. It calls each callback exactly once, on any thread.
 class SinkApi {
  public:
@@ -74,6 +82,10 @@ class SinkApi {
   // name.
   virtual void listDeadLetters(std::string name, std::uint64_t offset, std::uint64_t limit,
                                Callback<DeadLetterPage> done) = 0;
+  // Lists the sinks whose events the node keeps although their sections are gone.
+  virtual void listMissingSinks(Callback<std::vector<MissingSink>> done) = 0;
+  // Deletes the backlog of such a sink. Fails with NotFound for any other name.
+  virtual void retireSink(std::string name, std::string by, Callback<RetiredSink> done) = 0;
 };
 
 }  // namespace clusterkit::facade

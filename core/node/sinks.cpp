@@ -1,6 +1,7 @@
 #include "node/sinks.hpp"
 
 #include <algorithm>
+#include <format>
 #include <stdexcept>
 #include <utility>
 
@@ -35,6 +36,15 @@ bool sameValues(const ConfigSection& a, const ConfigSection& b) {
   return std::equal(
       a.values.begin(), a.values.end(), b.values.begin(), b.values.end(),
       [](const auto& x, const auto& y) { return x.first == y.first && x.second.text == y.second.text; });
+}
+
+std::string noteOnRemoval(const std::string& sink, std::uint64_t waiting) {
+  const std::string events =
+      std::format(" with up to {} event{} that it had not delivered", waiting, waiting == 1 ? "" : "s");
+  return std::format(
+      "sink {0} was removed{1}; the node keeps its events for {2} days, or until you run clusterkit sink "
+      "retire {0}",
+      sink, waiting != 0 ? events : "", kMissingSinkRetention.count());
 }
 
 // Stands in for a plugin that is not created. Its sink is in the failed state, and delivers nothing.
@@ -132,9 +142,13 @@ EventJournal::NewSink Sinks::probedSink(const SinkSettings& sink, const ChosenPl
 
 void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hooks,
                   std::vector<DataHook> dataHooks, std::function<void()> onHookProgress) {
-  roster_ = std::make_unique<SinkRoster>(stack_.store(), base_.coordinator, base_.log, run,
-                                         rulesOfSinks(settings_, plugins_));
-  removeUnusedBacklogs();
+  BacklogSource backlogs{[this](const std::string& sink) { return journal_->backlogOf(sink); },
+                         [this](const std::string& sink) { journal_->discardBacklog(sink); }};
+  roster_ =
+      std::make_unique<SinkRoster>(SinkRoster::Parts{base_.loop, stack_.store(), base_.coordinator, base_.log,
+                                                     run, std::move(backlogs), [this] { listLocalSinks(); }},
+                                   rulesOfSinks(settings_, plugins_));
+  findBacklogs();
   EventJournal::Parts parts{base_.loop,        base_.workers,    base_.log,    base_.metrics,
                             base_.coordinator, base_.eventLines, deadLetters_, run};
   parts.nodeId = settings_.node.id;
@@ -150,13 +164,12 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
       base_.loop, base_.workers, *journal_, turns, withRunningAccess(std::move(source)),
       [this](const SinkSettings& sink, const ChosenPlugin& plugin) { return probedSink(sink, plugin); },
       [this](ChosenSink sink) { sinkTaken(std::move(sink)); });
-  control_ =
-      std::make_unique<JournalControl>(base_.loop, base_.coordinator, *journal_, deadLetters_, *reload_);
+  control_ = std::make_unique<JournalControl>(base_.loop, base_.coordinator, *journal_, *roster_,
+                                              deadLetters_, *reload_);
   const auto missing = pendingRejoin(settings_.node.dataDir) ? MissingCursor::Lost : MissingCursor::NewSink;
   for (std::size_t i = 0; i < ports_.size(); ++i)
     journal_->add(placed(settings_.sinks[i], plugins_[i], std::move(ports_[i]),
                          crashes_[settings_.sinks[i].rules.name], missing));
-  listLocalSinks();
   ports_.clear();
   if (!hooks.any() && dataHooks.empty()) return;
   SinkRules rules;
@@ -175,45 +188,54 @@ void Sinks::start(NodeRun run, ReloadTurns& turns, SinkSource source, Hooks hook
   journal_->add({std::move(rules), {}, std::move(port), std::make_unique<ForgottenCursor>()});
 }
 
-void Sinks::reconfigure() {
-  listLocalSinks();
-  roster_->update(rulesOfSinks(settings_, plugins_));
-}
+void Sinks::reconfigure() { roster_->update(rulesOfSinks(settings_, plugins_)); }
 
 void Sinks::awaitHooks(const void* node) {
   if (callbacks_ != nullptr) callbacks_->awaitHooks(node);
 }
 
-// The hooks of an embedding program begin with each start, so their backlog is removed too.
-void Sinks::removeUnusedBacklogs() {
-  std::set<std::string> used;
-  for (const SinkSettings& sink : settings_.sinks)
-    if (settings_.node.sinkBacklog != 0) used.insert(sink.rules.name);
+// The hooks of an embedding program begin with each start, so their backlog is removed. The roster decides
+// about the others, unless the configuration turns backlogs off.
+void Sinks::findBacklogs() {
+  auto found =
+      lifetime_.guard([this](std::vector<std::string> names) { roster_->addBacklogs(std::move(names)); });
   // The worker's queue cannot be full while the node starts.
-  (void)base_.diskWorker.tryRun([&log = base_.log, used, all = settings_.node.dataDir / kBacklogDirectory] {
+  (void)base_.diskWorker.tryRun([&loop = base_.loop, &log = base_.log, found,
+                                 keeps = settings_.node.sinkBacklog != 0,
+                                 all = settings_.node.dataDir / kBacklogDirectory] {
+    std::vector<std::string> kept;
     std::string sink;
     try {
       if (!std::filesystem::exists(all)) return;
       for (const auto& entry : std::filesystem::directory_iterator(all)) {
         sink = entry.path().filename();
-        if (!used.contains(sink) && std::filesystem::remove_all(entry) > 1)
+        if (keeps && sink != kCallbacks && entry.is_directory() && !std::filesystem::is_empty(entry))
+          kept.push_back(sink);
+        else if (std::filesystem::remove_all(entry) > 1)
           log.info("sink_backlog_removed", {{"sink", sink}});
       }
     } catch (const std::filesystem::filesystem_error& error) {
       log.warn("sink_backlog_failed", {{"sink", sink}, {"reason", error.what()}});
     }
+    loop.post([tell = found, names = std::move(kept)]() mutable { tell(std::move(names)); });
   });
 }
 
-// Stores the names of the node's own sinks, so that `clusterkit recover` can keep their cursors.
+// Stores the names of the node's own sinks, so that a recovery and a change of the storage plugin keep their
+// cursors.
 void Sinks::listLocalSinks() {
   std::string local;
-  for (const SinkSettings& sink : settings_.sinks)
-    if (sink.rules.scope != SinkScope::Leader)
-      for (const std::string& cursor : localCursorsOf(sink.rules)) local += cursor + "\n";
-  if (local.empty()) return;
+  const auto list = [&local](const SinkRules& sink) {
+    if (sink.scope != SinkScope::Leader)
+      for (const std::string& cursor : localCursorsOf(sink)) local += cursor + "\n";
+  };
+  for (const SinkSettings& sink : settings_.sinks) list(sink.rules);
+  for (const RosterEntry& missing : roster_->missing().entries()) list(missing.rules);
+  if (local.empty() || std::exchange(listedLocalSinks_, local) == local) return;
   stack_.store().putMeta(std::string(kLocalSinks), local, [this](const CallOutcome& outcome) {
-    if (!outcome.ok()) base_.log.warn("sinks_not_listed", {{"reason", outcome.text}});
+    if (outcome.ok()) return;
+    base_.log.warn("sinks_not_listed", {{"reason", outcome.text}});
+    listedLocalSinks_.clear();
   });
 }
 
@@ -319,10 +341,8 @@ void Sinks::exchange(Reload::Prepared& prepared, std::function<void(std::vector<
     if (hasSink(prepared.settings, rules.name)) continue;
     ++exchange->open;
     journal_->remove(rules.name, deadline, [this, exchange, &prepared, rules] {
-      roster_->reportRemoved(rules, [exchange, &prepared, name = rules.name](std::uint64_t events) {
-        if (events != 0)
-          prepared.view.notes.push_back("sink " + name + " was removed with up to " + std::to_string(events) +
-                                        (events == 1 ? " event" : " events") + " that it had not delivered");
+      roster_->remove(rules, [exchange, &prepared, name = rules.name](std::optional<std::uint64_t> waiting) {
+        if (waiting) prepared.view.notes.push_back(noteOnRemoval(name, *waiting));
         exchange->end();
       });
     });
@@ -332,7 +352,9 @@ void Sinks::exchange(Reload::Prepared& prepared, std::function<void(std::vector<
     const std::string name = sink.rules.name;
     if (!hasSink(settings_, name)) {
       try {
+        const SinkRules rules = sink.rules;
         journal_->add(std::move(sink));
+        roster_->add(rules);
       } catch (const PluginError& error) {
         exchange->problems.push_back("[sink." + name + "] " + error.what());
       }

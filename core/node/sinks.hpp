@@ -64,7 +64,7 @@ class Sinks {
   EventJournal::NewSink probedSink(const SinkSettings& sink, const ChosenPlugin& plugin);
   void sinkTaken(ChosenSink sink);
   void listLocalSinks();
-  void removeUnusedBacklogs();
+  void findBacklogs();
   void noteChangedFiles(const std::string& sink, const ChosenPlugin& plugin, facade::ReloadView& view) const;
   bool renewAccess(const SinkSettings& sink, ChosenPlugin& plugin, Reload::Prepared& prepared);
   SinkSource withRunningAccess(SinkSource source) const;
@@ -85,6 +85,8 @@ class Sinks {
   CallbackSink* callbacks_ = nullptr;  // The journal owns it.
   std::unique_ptr<SinkReload> reload_;
   std::unique_ptr<JournalControl> control_;
+  std::string listedLocalSinks_;
+  Lifetime lifetime_;
 };
 
 }  // namespace clusterkit

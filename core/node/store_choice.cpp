@@ -10,7 +10,7 @@
 #include "datadir/recorded_options.hpp"
 #include "datadir/store_change.hpp"
 #include "datadir/store_places.hpp"
-#include "events/sink_roster.hpp"
+#include "events/roster_entry.hpp"
 #include "host/ports/restore_mark.hpp"
 #include "node/access_memory.hpp"
 #include "node/cursor_names.hpp"

@@ -258,6 +258,34 @@ TEST_F(Diagnosis, ASinkThatRepeatsOneEventIsNamedFromTheFifthAttemptOn) {
               ElementsAre(HasSubstr("sink mail of n1 is at attempt 5 of event 70 (status 500)")));
 }
 
+TEST_F(Diagnosis, NamesTheRetriedTypeAndAdvisesAFilterOnlyWhereOneHelps) {
+  const auto findingFor = [this](const char* type, bool movesData) {
+    node(1).sinks = {{"mail", "running", "status 404", 1, 0, 0, 69, 5}};
+    node(1).sinks[0].retriedType = type;
+    node(1).sinks[0].movesData = movesData;
+    return of("sinks").findings.at(0);
+  };
+  const auto filter = HasSubstr("set events in [sink.mail]"), skip = HasSubstr("clusterkit sink skip mail");
+  const auto holdsMoves = HasSubstr("moves and drains wait");
+  using testing::AllOf, testing::Not;
+  EXPECT_THAT(findingFor("node_join", false),
+              AllOf(HasSubstr("type node_join"), filter, skip, Not(holdsMoves)));
+  EXPECT_THAT(findingFor("node_join", true), AllOf(filter, holdsMoves));
+  EXPECT_THAT(findingFor("partition_change", true), AllOf(Not(filter), holdsMoves));
+  EXPECT_THAT(findingFor("gap", false), AllOf(Not(filter), skip));
+  EXPECT_THAT(findingFor("sink_start", false), AllOf(HasSubstr("of a notice"), filter));
+}
+
+TEST_F(Diagnosis, FailsForAMissingSinkOnlyIfItHadUndeliveredEvents) {
+  node(1).missingSinks = {{.name = "audit", .lag = 70, .secondsLeft = 7 * 86400}};
+  EXPECT_THAT(of("sinks").findings, ElementsAre());
+  EXPECT_THAT(of("sinks").warnings, ElementsAre(HasSubstr("keeps its events for 7 more days")));
+  node(1).missingSinks[0].hadUndelivered = true;
+  EXPECT_THAT(of("sinks").findings,
+              ElementsAre(testing::AllOf(HasSubstr("[sink.audit] is missing from the configuration of n1"),
+                                         HasSubstr("put the section back"), HasSubstr("sink retire audit"))));
+}
+
 TEST_F(Diagnosis, PartitionsSayWhatHelps) {
   cluster_.withFewCopies = 1;
   EXPECT_THAT(of("partitions").findings, ElementsAre(HasSubstr("the cluster creates them automatically")));

@@ -1,6 +1,7 @@
 // A sink with its backlog, on a disk that the test fills, damages and stops.
 #include <numeric>
 
+#include "events/missing_sinks.hpp"
 #include "hook_sink_fixture.hpp"
 
 namespace clusterkit::test {
@@ -256,6 +257,120 @@ TEST_F(Backlog, DoesNotDeliverEventsThatARestoreHasUndone) {
   drain();
   const Gap gap = onlyGap();
   EXPECT_EQ(std::pair(gap.from, gap.to), std::pair(EventSeq(41), EventSeq(80)));
+}
+
+class MissingSection : public Backlog {
+ protected:
+  // Starts the node without the sink's section, from what the roster has stored.
+  void bootWithoutSection(std::optional<EventSeq> cursor = EventSeq()) {
+    sink_.reset();
+    backlog_ = std::make_shared<SinkBacklog>(SinkBacklog::Parts{loop_, *this, log_, metrics_}, "audit",
+                                             std::make_unique<MemoryDisk>(disk_), 1 << 30);
+    const BacklogSource source{[this](const std::string&) { return backlog_; },
+                               [this](const std::string&) { std::exchange(backlog_, nullptr)->discard(); }};
+    missing_.emplace(loop_, log_, source, [this] { roster_ = rosterText(missing_->entries()); });
+    missing_->add(parseRoster(roster_).at(0));
+    missing_->onState(history_.state, {}, true);
+    missing_->setLocalCursor("audit", cursor);
+  }
+  void writeMeanwhile(int count, const std::string& key = "k") {
+    for (int i = 0; i < count; ++i) {
+      history_.value(key);
+      missing_->onState(history_.state, {}, true);
+      scheduler_.runFor(0s);
+    }
+  }
+  MissingSink status() const { return missing_->statuses().at(0); }
+
+  std::string roster_ = "audit every value_change key:k\n";
+  std::optional<MissingSinks> missing_;
+};
+
+TEST_F(MissingSection, DeliversTheEarlierEventsAndThoseOfTheAbsenceWhenItReturns) {
+  boot();
+  write(100);
+  bootWithoutSection();
+  writeMeanwhile(100);
+  EXPECT_EQ(std::pair(status().lag, status().hadUndelivered), std::pair(200UL, true));
+  ASSERT_TRUE(missing_->release("audit"));
+  boot();
+  drain();
+  EXPECT_EQ(port_->seen, range(1, 200));
+  EXPECT_TRUE(port_->gaps.empty());
+}
+
+TEST_F(MissingSection, KeepsOnlyTheEventsOfItsFormerFilter) {
+  bootWithoutSection();
+  writeMeanwhile(50, "other");
+  writeMeanwhile(50);
+  EXPECT_FALSE(status().hadUndelivered);
+  missing_.reset();
+  boot();
+  drain();
+  EXPECT_EQ(port_->seen, range(51, 100));
+}
+
+TEST_F(MissingSection, ExpiresAfterAWeekOfRunningTimeAcrossRestartsAndLeavesAGap) {
+  roster_ = "audit every missing=" + std::to_string((kMissingSinkRetention - 2h) / 1s) + ",0\n";
+  bootWithoutSection();
+  writeMeanwhile(100);
+  scheduler_.runFor(1h);
+  missing_.reset();
+  backlog_.reset();
+  scheduler_.runFor(24h * 30);  // The node is down.
+  bootWithoutSection();
+  EXPECT_EQ(status().secondsLeft, 3600U);
+  scheduler_.runFor(1h);
+  EXPECT_FALSE(disk_.files.empty());
+  scheduler_.runFor(MissingSinks::kTimeStep + 1s);
+  EXPECT_TRUE(disk_.files.empty());
+  EXPECT_EQ(roster_, "");
+  boot();
+  drain();
+  EXPECT_EQ(onlyGap().to, EventSeq(80));
+}
+
+TEST_F(MissingSection, StartsItsTimeAgainWhenTheStoredOneIsDamaged) {
+  for (const char* damaged : {"missing=99999999999999,0", "missing=-5,0", "missing=x"}) {
+    roster_ = "audit every " + std::string(damaged) + "\n";
+    bootWithoutSection();
+    EXPECT_EQ(roster_, "audit every missing=0,0\n");
+  }
+}
+
+TEST_F(MissingSection, FollowsTheCursorOfTheLeaderThatStillDelivers) {
+  const auto setSharedCursor = [this](std::uint64_t delivered) {
+    history_.state.sinkCursors.set("audit", SinkCursor{EventSeq(delivered), {}}, delivered);
+  };
+  roster_ = "audit leader\n";
+  setSharedCursor(0);
+  history_.value("k");
+  bootWithoutSection(std::nullopt);
+  writeMeanwhile(99);
+  EXPECT_TRUE(status().hadUndelivered && !disk_.files.empty());
+  setSharedCursor(100);
+  writeMeanwhile(1);
+  scheduler_.runFor(2s);
+  EXPECT_TRUE(!status().hadUndelivered && disk_.files.empty());
+}
+
+TEST_F(MissingSection, ReportsWhatAFullDiskMakesItDrop) {
+  disk_.capacity = 8 << 20;
+  bootWithoutSection();
+  writeMeanwhile(250, std::string(kLarge, 'k'));
+  EXPECT_THAT(status().backlogError, testing::HasSubstr("the disk is nearly full"));
+  EXPECT_GE(disk_.available(), disk_.capacity / 4);
+}
+
+TEST_F(MissingSection, IsForgottenWhenItIsRetiredOrHasNeverStarted) {
+  bootWithoutSection();
+  writeMeanwhile(100);
+  EXPECT_FALSE(missing_->retire("other", ""));
+  EXPECT_TRUE(missing_->retire("audit", ""));
+  scheduler_.runFor(0s);
+  EXPECT_TRUE(disk_.files.empty() && missing_->entries().empty());
+  bootWithoutSection(std::nullopt);
+  EXPECT_FALSE(missing_->has("audit"));
 }
 
 }  // namespace

@@ -27,6 +27,12 @@ class TwoSinks : public facade::SinkApi {
                        facade::Callback<facade::DeadLetterPage> done) override {
     done(facade::DeadLetterPage{});
   }
+  void listMissingSinks(facade::Callback<std::vector<MissingSink>> done) override {
+    done(std::vector<MissingSink>{{"pager"}});
+  }
+  void retireSink(std::string, std::string, facade::Callback<facade::RetiredSink> done) override {
+    done(facade::RetiredSink{});
+  }
 
  private:
   static facade::SinkView sinkOf(const std::string& name);

@@ -231,6 +231,7 @@ class RealNodes(unittest.TestCase):
             self.ask("POST /v1/sinks/{name}/" + name)
         self.ask("POST /v1/sinks/{name}/replay", query={"since": 1})
         self.ask("POST /v1/sinks/{name}/skip", 409)
+        self.ask("POST /v1/sinks/{name}/retire", 404)
         self.ask("POST /v1/sinks/{name}/dead-letters/{seq}/send", 404)
         self.ask("POST /v1/node/reload")
         report = {"handled": 1, "pending_calls": 2, "failed_partitions": ["partition-3"], "failed_count": 20}

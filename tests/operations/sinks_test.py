@@ -1,6 +1,7 @@
 """Changes sinks that have waiting events. Each event arrives once, or its loss is reported."""
 import http.server
 import json
+import re
 import shutil
 import sqlite3
 import subprocess
@@ -69,10 +70,19 @@ class SinkNode(Program):
 
     def fall_behind(self):
         self.control("pause")
+        self.write()
+
+    def write(self):
         for first in range(0, EVENTS, 20):
             body = json.dumps({"then": [{"put": key, "value": "v"} for key in KEYS[first:first + 20]]}).encode()
             request = urllib.request.Request(f"http://{self.address}/v1/kv", body, {"Content-Type": "application/json"})
             urllib.request.urlopen(request, timeout=60).close()
+
+    def check(self):
+        return " ".join(self.cli("check", check=False).split())
+
+    def missing(self):
+        return [sink["name"] for sink in json.loads(self.cli("--json", "sink", "list")).get("missing", [])]
 
     def abandoned(self):
         lines = [line for line in self.log.read_text().splitlines() if "sink_events_abandoned" in line]
@@ -150,7 +160,7 @@ class NewSinks(SinkTest):
                         "--rule", "sink-delivers"], cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
 
 
-class LaggingSinks(SinkTest):
+class LaggingSinkTest(SinkTest):
     def lagging(self, more=""):
         node = self.start(section(more))
         node.fall_behind()
@@ -166,6 +176,65 @@ class LaggingSinks(SinkTest):
         self.assertIn(count, range(EVENTS, EVENTS + 30))  # The types of events that are not retained are unknown.
         return count
 
+
+class MissingSections(LaggingSinkTest):
+    def test_every_event_arrives_in_order_after_starts_without_the_section(self):
+        node = self.lagging()
+        for store in "", OTHER_STORE:
+            node.restart("[sink.other]\nplugin = file\npath = other\n" + store)
+            node.write()
+            eventually(lambda: "[sink.s] is missing from the configuration of n1" in node.check())
+            self.assertRaises(subprocess.CalledProcessError, node.cli, "check")
+        node.restart(section() + OTHER_STORE)
+        self.assertEqual((self.catch_up(node), node.abandoned(), node.missing()), (KEYS * 3, [], ["other"]))
+
+    def test_every_event_arrives_in_order_after_a_reload_without_the_section_whatever_the_scopes(self):
+        node = self.start(section())
+        for times, scope in enumerate(["every", "leader", "leader", "every"], 1):
+            node.fall_behind()
+            self.assertRegex(node.reload(""), r"sink s was removed with up to 3\d\d events")
+            node.write()
+            node.reload(section(f"scope = {scope}"))
+            self.assertEqual((self.catch_up(node), node.abandoned(), node.missing()), (KEYS * 2 * times, [], []))
+
+    def test_a_backlog_survives_a_recovery_which_keeps_no_roster(self):
+        leader = self.start("")
+        node = self.start(section(), seed=leader)
+        node.fall_behind()
+        node.reload("")
+        node.stop()
+        leader.stop()
+        recover = [BUILD / "bin/clusterkit", "recover", "--config", node.file, "--as-sole-voter"]
+        subprocess.run(recover, cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
+        node.restart("")
+        eventually(lambda: node.missing() == ["s"])
+        node.restart(section())
+        # A recovery discards the retained events, of which the newest 25 are in no backlog yet.
+        *seen, last = self.catch_up(node)
+        self.assertEqual((seen, last), (KEYS[:max(len(seen), EVENTS - 25)], "gap"))
+
+    def test_the_remedy_of_check_gives_up_the_events_of_a_renamed_sink_once(self):
+        node = self.lagging("scope = leader")
+        node.restart(section(name="renamed"))
+        remedy = eventually(lambda: re.search(r"clusterkit (--address \S+ sink retire s)", node.check()))
+        self.assertRaises(subprocess.CalledProcessError, node.cli, "sink", "retire", "renamed")
+        subprocess.run([BUILD / "bin/clusterkit", *remedy[1].split()], check=True, stdout=subprocess.DEVNULL)
+        eventually(lambda: not list(self.folder.glob("*/n1/sink-backlog/s/*")))
+        self.expect_report(node)
+        node.restart(section(name="renamed"))
+        eventually(lambda: node.cli("check"), ignoring=subprocess.CalledProcessError)
+        self.assertEqual((node.missing(), len(node.abandoned())), ([], 1))
+
+    def test_check_only_warns_of_a_sink_that_had_delivered_everything(self):
+        node = self.lagging()
+        self.catch_up(node)
+        self.assertIn("clusterkit sink retire s", node.reload(""))
+        node.write()
+        node.restart("")
+        self.assertIn("[sink.s]", eventually(lambda: node.cli("check"), ignoring=subprocess.CalledProcessError))
+
+
+class LaggingSinks(LaggingSinkTest):
     def test_waiting_events_arrive_when_the_scope_becomes_leader(self):
         node = self.lagging()
         node.restart(section("scope = leader"))
@@ -277,21 +346,24 @@ class LaggingSinks(SinkTest):
             node.restart(section(OTHER_STORE))
             self.assertEqual(self.catch_up(node), ["gap", "later"])
 
-    def test_a_webhook_still_knows_after_a_restart_which_types_its_receiver_handles(self):
+    def test_a_webhook_loses_nothing_to_a_refused_type_and_the_remedy_of_check_releases_it(self):
         server = http.server.HTTPServer(("127.0.0.1", 0), Receiver)
         threading.Thread(target=server.serve_forever).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
-        sections = (f"[sink.s]\nplugin = webhook\nurl = http://127.0.0.1:{server.server_port}/\n"
-                    "events = service_change, value_change\n")
-        node = self.start(sections)
-        node.cli("service", "register", "web", "--port", "80")
-        eventually(lambda: node.sink()["delivered_total"])
+        sections = (f"[sink.s]\nplugin = webhook\nurl = http://127.0.0.1:{server.server_port}/\nbackoff = 10ms\n"
+                    "events = service_change")
+        node = self.start(sections + ", value_change\n")
         node.fall_behind()
-        node.restart(sections)
+        node.cli("service", "register", "web", "--port", "80")
         node.control("resume")
-        eventually(lambda: node.sink()["dead_letters_total"] >= 10)
-        self.assertEqual(node.sink()["retries_total"], 0)
+        remedy = "if it does not handle value_change, set events in [sink.s] to the types that it handles"
+        eventually(lambda: remedy in node.check())
+        self.assertEqual(node.sink()["delivered_total"], 0)
+        node.reload(sections + "\n")
+        eventually(lambda: node.sink()["delivered_total"])
+        self.assertEqual(node.sink()["dead_letters_total"], 0)
+        eventually(lambda: node.cli("check"), ignoring=subprocess.CalledProcessError)
 
     def test_a_new_node_does_not_inherit_the_cursor_of_the_leader(self):
         follower = self.start(section(), seed=self.lagging("scope = leader"))
@@ -301,28 +373,19 @@ class LaggingSinks(SinkTest):
         eventually(lambda: (sink := node.sink())["state"] == "running" and sink["lag"] == 0)
         self.assertFalse((self.folder / "seen").exists())
 
-    def test_a_new_sink_does_not_inherit_from_a_removed_sink_of_the_leader(self):
+    def test_a_new_sink_does_not_inherit_from_a_retired_sink_of_the_leader(self):
         node = self.lagging("scope = leader")
         node.reload("")
+        node.control("retire")
         node.restart(section())
         self.expect_fresh_sink(node)
 
-    def test_a_new_sink_of_the_leader_does_not_inherit_from_a_removed_sink(self):
+    def test_a_new_sink_of_the_leader_does_not_inherit_from_a_retired_sink(self):
         node = self.lagging()
         node.restart("")
+        node.control("retire")
         node.reload(section("scope = leader"))
         self.expect_fresh_sink(node)
-
-    def test_a_start_without_a_roster_does_not_report_a_sink_that_was_removed_earlier(self):
-        node = self.lagging()
-        node.reload("")
-        node.stop()
-        # Like version 0.5.0, a recovery leaves the outdated list of local sinks, and no roster.
-        recover = [BUILD / "bin/clusterkit", "recover", "--config", node.file, "--as-sole-voter", "--old-copy"]
-        subprocess.run(recover, cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
-        node.restart("")
-        node.stop()
-        self.assertEqual(len(node.abandoned()), 1)
 
     def test_a_follower_reports_its_events_when_the_leader_begins_beyond_them(self):
         leader = self.start("")
@@ -332,18 +395,6 @@ class LaggingSinks(SinkTest):
             follower.restart(section("scope = leader"))
         leader.reload(section("scope = leader"))
         self.expect_report(follower)
-
-    def test_a_reload_counts_the_events_of_a_removed_sink(self):
-        node = self.lagging()
-        said = node.reload(section(name="idle"))
-        self.assertIn(f"sink s was removed with up to {self.expect_report(node)} events", said)
-        self.assertNotIn("was removed", node.reload(""))
-
-    def test_a_start_counts_the_events_of_a_renamed_sink_once(self):
-        node = self.lagging("scope = leader")
-        for _ in range(2):
-            node.restart(section(name="renamed"))
-            self.expect_report(node)
 
     def test_can_stop_names_a_sink_of_the_leader_while_it_needs_its_backlog(self):
         node = self.lagging("scope = leader")

@@ -93,6 +93,15 @@ stories('Actions', {
     await sees(row(page, 'billing'), 'retrying');
   },
 
+  async NamesASinkWhoseSectionIsMissing({ cluster, window }) {
+    const nodes = cluster();
+    await nodes.start(1, () => ({ 'sink.billing': nodes.pickySink() }));
+    await nodes.kill(1);
+    await nodes.start(1);
+    const page = await (await window()).open(`${nodes.url()}/ui/#/sinks`);
+    await sees(page.locator('main'), 'clusterkit sink retire billing');
+  },
+
   async EndsASession({ cluster, window }) {
     const nodes = await cluster().start(1);
     const { id } = await nodes.post('/v1/sessions', { name: 'backup', ttl: '1h' });

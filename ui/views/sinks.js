@@ -75,6 +75,11 @@ const ownSinks = ({ sinks: rows }) => table({
   ],
 });
 
+/** @param {{ missing?: MissingSink[] }} found */
+const missingSinks = ({ missing = [] }) => missing.map(({ name, lag }) => note('warn',
+  code(`[sink.${name}]`), ` is missing from the configuration, and is ${count(lag, 'event')} behind. The node keeps its events for up to seven days.`,
+  ' Put the section back and reload, or give them up with ', code(`clusterkit sink retire ${name}`), '.'));
+
 /** @param {Check} checked */
 function otherSinks({ nodes }) {
   const rows = nodes.filter((node) => node.id !== here()).flatMap((node) => node.sinks.map((sink) => ({ ...sink, node: node.id })));
@@ -113,6 +118,7 @@ const list = () => [
     below: 'A sink delivers events to a script, a file or a webhook. Lag counts all events after its cursor, including those that its filter will skip.'
       + ' For a copy hook, it counts the pending calls.',
   }),
+  missingSinks(read('v1/sinks').data ?? {}),
   card(`Sinks of ${here()}`, shown(read('v1/sinks'), ownSinks)),
   may('nodes') && card('Sinks of other nodes', shown(check(), otherSinks)),
   card(`Plugins of ${here()}`, shown(read('v1/plugins'), pluginTable)),

@@ -1,5 +1,5 @@
 // The hook sinks of this node: GET /v1/sinks, GET /v1/sinks/{name}, POST .../pause, .../resume,
-// .../replay?since=SEQ, .../reload, .../skip; GET .../dead-letters, POST .../dead-letters/{seq}/send.
+// .../replay?since=SEQ, .../reload, .../skip, .../retire; GET .../dead-letters, POST .../dead-letters/{seq}/send.
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/stream_authorization.hpp"
@@ -39,6 +39,8 @@ void writeSink(JsonText& json, const SinkView& sink) {
   json.field("isolation", sink.isolated ? "process" : "inline").field("restarts_total", sink.restartsTotal);
   if (sink.recentRestarts != 0) json.field("recent_restarts", sink.recentRestarts);
   if (sink.recentDeadLetters != 0) json.field("recent_dead_letters", sink.recentDeadLetters);
+  if (!sink.retriedType.empty()) json.field("retried_type", sink.retriedType);
+  if (sink.movesData) json.flag("moves_data", true);
   if (sink.copies) json.flag("copies", true);
   if (sink.kept != 0) json.field("kept", sink.kept);
   if (sink.gapsTotal != 0) json.field("gaps_total", sink.gapsTotal);
@@ -60,13 +62,29 @@ Response sinkResponse(const SinkView& sink) {
   return jsonResponse(json.take());
 }
 
-// Programs are not among the sinks, because released clients would offer to pause them, and fail a check for
-// their lag.
-Response sinksResponse(const std::vector<SinkView>& sinks, const std::vector<ProgramStatus>& programs) {
+void writeMissingSink(JsonText& json, const MissingSink& sink) {
+  json.beginObject()
+      .field("name", sink.name)
+      .field("lag", sink.lag)
+      .flag("had_undelivered", sink.hadUndelivered);
+  json.field("seconds_left", sink.secondsLeft).field("backlog_bytes", sink.backlogBytes);
+  if (!sink.backlogError.empty()) json.field("backlog_error", sink.backlogError);
+  json.endObject();
+}
+
+// Programs and missing sinks are not among the sinks, because released clients would offer to pause them, and
+// fail a check for their lag.
+Response sinksResponse(const std::vector<SinkView>& sinks, const std::vector<MissingSink>& missing,
+                       const std::vector<ProgramStatus>& programs) {
   JsonText json;
   json.beginObject().key("sinks").beginArray();
   for (const SinkView& sink : sinks) writeSink(json, sink);
   json.endArray();
+  if (!missing.empty()) {
+    json.key("missing").beginArray();
+    for (const MissingSink& sink : missing) writeMissingSink(json, sink);
+    json.endArray();
+  }
   if (!programs.empty()) {
     json.key("programs").beginArray();
     for (const ProgramStatus& program : programs) writeProgram(json, program);
@@ -94,6 +112,7 @@ class SinksHandler {
   void list(Call& call) const;
   void show(Call& call) const;
   void replay(Call& call) const;
+  void retire(Call& call) const;
   void listLetters(Call& call) const;
   void sendLetter(Call& call) const;
   void control(Call& call, SinkControl control) const;
@@ -124,6 +143,8 @@ void SinksHandler::addTo(Router& router) {
               plain(SkipEvent{})});
   router.add({Method::post, "/v1/sinks/{name}/replay", RequiredAccess::write(AccessArea::Admin), 0,
               [this](Call& call) { replay(call); }});
+  router.add({Method::post, "/v1/sinks/{name}/retire", RequiredAccess::write(AccessArea::Admin), 0,
+              [this](Call& call) { retire(call); }});
   router.add({Method::get, "/v1/sinks/{name}/dead-letters", RequiredAccess::read(AccessArea::Admin), 0,
               [this](Call& call) { listLetters(call); }});
   router.add({Method::post, "/v1/sinks/{name}/dead-letters/{seq}/send",
@@ -135,15 +156,20 @@ void SinksHandler::list(Call& call) const {
   // Without a secret anybody can claim to be a node, and errors may name receivers.
   const bool unproved = call.request.headers.find(kAskerHeader) != nullptr && call.by != kByNode &&
                         cluster_.reader.state()->accessClosed;
+  using MissingList = std::vector<MissingSink>;
   using ProgramList = std::vector<ProgramStatus>;
-  const auto addPrograms = [&api = programs_, unproved](Responder& responder, std::vector<SinkView> sinks) {
+  const auto addTheRest = [this, unproved](Responder& responder, std::vector<SinkView> sinks) {
     if (unproved)
       for (SinkView& sink : sinks) sink.lastError = sink.lastExit = {};
-    api.listPrograms(answerTo<ProgramList>(
-        responder,
-        [sinks = std::move(sinks)](const ProgramList& programs) { return sinksResponse(sinks, programs); }));
+    const auto addPrograms = [this, sinks = std::move(sinks)](Responder& next, MissingList missing) {
+      programs_.listPrograms(
+          answerTo<ProgramList>(next, [sinks, missing = std::move(missing)](const ProgramList& programs) {
+            return sinksResponse(sinks, missing, programs);
+          }));
+    };
+    sinks_.listMissingSinks(withAnswer<MissingList>(responder, addPrograms));
   };
-  sinks_.listSinks(withAnswer<std::vector<SinkView>>(call.responder, addPrograms));
+  sinks_.listSinks(withAnswer<std::vector<SinkView>>(call.responder, addTheRest));
 }
 
 void SinksHandler::show(Call& call) const {
@@ -165,6 +191,16 @@ void SinksHandler::replay(Call& call) const {
   if (*since > newest)
     refuseRequest("since = " + std::to_string(*since) + ": the newest event is " + std::to_string(newest));
   control(call, ReplaySink{EventSeq(*since)});
+}
+
+void SinksHandler::retire(Call& call) const {
+  const Query none(call.request.query, {});
+  std::string name = call.path[0];
+  sinks_.retireSink(
+      std::move(name), std::string(call.by),
+      answerTo<RetiredSink>(call.responder, [](const RetiredSink& sink) {
+        return jsonResponse(JsonText().beginObject().field("events", sink.events).endObject().take());
+      }));
 }
 
 void SinksHandler::listLetters(Call& call) const {

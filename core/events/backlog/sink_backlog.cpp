@@ -176,7 +176,7 @@ std::string SinkBacklog::problem() const {
   return recent ? "events were dropped: " + loss_ : error_;
 }
 
-// Files that remain are removed at the node's next start.
+// Files that remain count as the backlog of a missing sink after the node's next start.
 void SinkBacklog::discard() {
   bytesGauge_.set(0);
   const auto failed = [&log = parts_.log, sink = sink_](const std::string& reason) {

@@ -39,7 +39,9 @@ facade::SinkView viewOf(const SinkStatus& status) {
           status.backlogError,
           status.cannotStart,
           status.kept,
-          status.failed};
+          status.failed,
+          status.retriedType,
+          status.movesData};
 }
 
 facade::Failure failureOf(const Failure& failure) {
@@ -99,6 +101,24 @@ void JournalControl::listDeadLetters(std::string name, std::uint64_t offset, std
       if (!page) return done(failureOf(page.failure()));
       done(facade::DeadLetterPage{page.value().total, std::move(page.value().letters),
                                   page.value().overwritten});
+    });
+  }));
+}
+
+void JournalControl::listMissingSinks(facade::Callback<std::vector<MissingSink>> done) {
+  loop_.post(lifetime_.guard([this, done = std::move(done)] { done(roster_.missing().statuses()); }));
+}
+
+void JournalControl::retireSink(std::string name, std::string by,
+                                facade::Callback<facade::RetiredSink> done) {
+  loop_.post(lifetime_.guard([this, name = std::move(name), by = std::move(by), done = std::move(done)] {
+    const std::uint64_t events = roster_.missing().countWaiting(name);
+    roster_.retire(name, by, [done, events](const CallOutcome& outcome) {
+      if (outcome.ok()) return done(facade::RetiredSink{events});
+      if (outcome.status == Status::NotFound) return done(failureOf({outcome.status, outcome.text}));
+      done(failureOf(
+          {Status::Unknown,
+           "the backlog was deleted, but the sink may be missing again after a restart: " + outcome.text}));
     });
   }));
 }

@@ -3,6 +3,7 @@
 
 #include "events/event_journal.hpp"
 #include "events/letter_files.hpp"
+#include "events/sink_roster.hpp"
 #include "facade/sink_api.hpp"
 #include "node/reload/sink_reload.hpp"
 
@@ -11,15 +12,22 @@ namespace clusterkit {
 class JournalControl final : public facade::SinkApi {
  public:
   // All outlive this object.
-  JournalControl(EventLoop& loop, const Coordinator& coordinator, EventJournal& journal, LetterFiles& letters,
-                 SinkReload& reload)
-      : loop_(loop), coordinator_(coordinator), journal_(journal), letters_(letters), reload_(reload) {}
+  JournalControl(EventLoop& loop, const Coordinator& coordinator, EventJournal& journal, SinkRoster& roster,
+                 LetterFiles& letters, SinkReload& reload)
+      : loop_(loop),
+        coordinator_(coordinator),
+        journal_(journal),
+        roster_(roster),
+        letters_(letters),
+        reload_(reload) {}
 
   void listSinks(facade::Callback<std::vector<facade::SinkView>> done) override;
   void controlSink(std::string name, facade::SinkControl control, std::string by,
                    facade::Callback<facade::SinkView> done) override;
   void listDeadLetters(std::string name, std::uint64_t offset, std::uint64_t limit,
                        facade::Callback<facade::DeadLetterPage> done) override;
+  void listMissingSinks(facade::Callback<std::vector<MissingSink>> done) override;
+  void retireSink(std::string name, std::string by, facade::Callback<facade::RetiredSink> done) override;
 
  private:
   using Answered = std::function<void(Result<SinkStatus>)>;
@@ -29,6 +37,7 @@ class JournalControl final : public facade::SinkApi {
   EventLoop& loop_;
   const Coordinator& coordinator_;
   EventJournal& journal_;
+  SinkRoster& roster_;
   LetterFiles& letters_;
   SinkReload& reload_;
   Lifetime lifetime_;

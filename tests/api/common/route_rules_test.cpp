@@ -136,6 +136,7 @@ const std::map<std::string, std::string> kRules = {
     {"POST /v1/sinks/{name}/resume", "admin=write"},
     {"POST /v1/sinks/{name}/reload", "admin=write"},
     {"POST /v1/sinks/{name}/replay", "admin=write"},
+    {"POST /v1/sinks/{name}/retire", "admin=write"},
     {"POST /v1/sinks/{name}/skip", "admin=write"},
     {"POST /v1/sinks/{name}/dead-letters/{seq}/send", "admin=write"},
     {"POST /v1/upgrade/finish", "admin=write"},

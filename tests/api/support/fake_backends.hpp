@@ -25,6 +25,12 @@ class FakeBackends {
                          Callback<DeadLetterPage> done) override {
       done(Failure{FailureKind::NotFound, std::move(name)});
     }
+    void listMissingSinks(Callback<std::vector<MissingSink>> done) override {
+      done(std::vector<MissingSink>{});
+    }
+    void retireSink(std::string name, std::string, Callback<RetiredSink> done) override {
+      done(Failure{FailureKind::NotFound, std::move(name)});
+    }
   };
   struct NoReload : ReloadApi {
     void reload(std::string, Callback<ReloadView> done) override { done(ReloadView{}); }
