@@ -1601,6 +1601,19 @@ paths:
                 required: [sinks]
                 properties:
                   sinks: {type: array, items: {$ref: '#/components/schemas/Sink'}}
+                  missing:
+                    description: The sinks whose events the node keeps although their sections are gone. Absent if empty.
+                    type: array
+                    items:
+                      type: object
+                      required: [name, lag, had_undelivered, seconds_left, backlog_bytes]
+                      properties:
+                        name: {type: string}
+                        lag: {$ref: '#/components/schemas/Count', description: All events after its cursor}
+                        had_undelivered: {type: boolean, description: Events that waited when the section disappeared are still undelivered}
+                        seconds_left: {$ref: '#/components/schemas/Count', description: The node deletes the backlog after running for this much longer}
+                        backlog_bytes: {type: integer, format: int64}
+                        backlog_error: {type: string, description: Why the backlog drops or cannot save events}
                   programs:
                     description: The programs that report their hooks to this node. Absent if empty.
                     type: array
@@ -1765,6 +1778,30 @@ paths:
       operationId: skipSinkEvent
       summary: Skips the event that is being retried, or at which the hook sink has crashed this node twice
       responses: *changedSink
+  /v1/sinks/{name}/retire:
+    parameters: [{$ref: '#/components/parameters/SinkName'}]
+    post:
+      tags: [events]
+      operationId: retireSink
+      summary: Deletes this node's backlog of a sink whose section is missing
+      responses:
+        '200':
+          description: The node keeps no more events for the sink.
+          headers:
+            X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
+            X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
+            X-ClusterKit-Cluster: {$ref: '#/components/headers/Cluster'}
+            Cache-Control: {$ref: '#/components/headers/CacheControl'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [events]
+                properties:
+                  events: {$ref: '#/components/schemas/Count', description: At most this many events were waiting}
+        '404': {$ref: '#/components/responses/NotFound'}
+        '4XX': {$ref: '#/components/responses/Refused'}
+        '5XX': {$ref: '#/components/responses/Failed'}
   /v1/sinks/{name}/dead-letters:
     parameters: [{$ref: '#/components/parameters/SinkName'}]
     get:
@@ -4448,7 +4485,7 @@ components:
           type: array
           items: {type: string}
         notes:
-          description: Replaced plugin files that are not loaded, and removed sinks with waiting events. Absent if empty.
+          description: Replaced plugin files that are not loaded, and removed sinks whose events are kept. Absent if empty.
           type: array
           items: {type: string}
     ChangedKey:
@@ -4510,6 +4547,8 @@ components:
         lag: {$ref: '#/components/schemas/Count', description: From `delivered` to `newest`}
         under_way: {$ref: '#/components/schemas/Count', description: Deliveries that have begun}
         attempts: {$ref: '#/components/schemas/Count', description: Attempts at the delivery that holds the others up}
+        retried_type: {type: string, description: 'The type of that event, once an attempt has failed'}
+        moves_data: {const: true, description: 'Only for a data hook, for which moves and drains wait'}
         delivered_total: {type: integer, format: int64}
         retries_total: {type: integer, format: int64}
         dead_letters_total: {type: integer, format: int64}
