@@ -50,7 +50,7 @@ common='
   end
 
   local function refuse_owner(owner)
-    local problem = owner == unknown and "has data, but no recorded owner" or "is recorded for " .. owner
+    local problem = owner == unknown and "has data whose owner is unknown" or "is recorded for " .. owner
     refuse("the server " .. problem .. ": correct the address of " .. node .. ", or if no other node uses the " ..
            "server, run " .. connect .. " SET owner " .. node)
   end
@@ -60,15 +60,20 @@ common='
   -- The target of a copy may be a newcomer with a wrong address, so it claims only a server that was never in use.
   local function claim(has_data)
     local owner = redis.call("GET", "owner")
+    local process = redis.call("HGET", "cluster", "owner_process")
     if not owner then
       local was_used = redis.call("EXISTS", "counter") + redis.call("HEXISTS", "cluster", "partition_count") > 0
-      redis.call("SET", "owner", (was_used and not has_data) and unknown or node)
+      owner = (was_used and not has_data) and unknown or node
+    elseif owner ~= node and process and process ~= process_id() then
+      owner = unknown  -- The record may have come with the dump of another machine. Copies must repair that server.
     elseif owner ~= node and owner ~= unknown then
       if has_data and not string.find("," .. owner .. ",", "," .. node .. ",", 1, true) then
         redis.call("APPEND", "owner", "," .. node)  -- Neither node may drop anything until the operator decides.
       end
       refuse_owner(owner)
     end
+    redis.call("SET", "owner", owner)
+    redis.call("HSET", "cluster", "owner_process", process_id())
   end
 
   local function enter(may_adopt, has_data)

@@ -179,10 +179,24 @@ class RedisHook(TwoServers):
             one.hset("cluster", "partition_count", 12)
         self.assertIsNone(self.call("copy", 7))
         self.assertIsNone(self.call("drop", 8, node="node-1", target=self.addresses[0]))
-        self.assertIn("no recorded owner", error := self.call("drop", 8))
+        self.assertIn("owner is unknown", error := self.call("drop", 8))
         self.follow_remedy(error)
         self.assertIsNone(self.call("drop", 8))
         self.assertFalse(self.target.exists(PARTITION))
+
+    def test_a_server_with_the_dump_of_another_machine_gets_copies_but_no_drops(self):
+        self.assertIsNone(self.call("copy", 7, node="node-3"))
+        self.target.save()
+        machine = self.machines[1]
+        machine.kill_server()
+        machine.server = machine.spawn(*machine.cluster.server_command(machine))
+        wait_for("the dump is loaded", lambda: subprocess.run(
+            ["sh", "check.sh", machine.host], cwd=machine.directory, capture_output=True).returncode == 0)
+        self.assertIsNone(self.call("copy", 8))
+        for node in "node-3", "node-2":
+            self.assertIn("owner is unknown", error := self.call("drop", 9, node=node))
+        self.follow_remedy(error)
+        self.assertIsNone(self.call("drop", 9))
 
     def test_a_server_that_has_restarted_empty_needs_no_command(self):
         self.assertIsNone(self.call("copy", 7))
