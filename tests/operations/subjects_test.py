@@ -45,6 +45,7 @@ class Subjects(SinkTest):
         node.control("pause")
         self.change(node, "k10", "other")
         node.restart("")
+        node.control("retire")
         eventually(lambda: node.abandoned() == [1])
 
     def test_a_sink_that_hangs_holds_no_drain(self):
