@@ -24,5 +24,5 @@ def claim_server(control: Session, address: str, node: str, has_data: bool) -> N
             WHEN %s AND NOT owners.nodes @> excluded.nodes THEN owners.nodes || excluded.nodes ELSE owners.nodes END
         RETURNING nodes""", CLUSTER, node, has_data)
     if others := [other for other in nodes if other != node]:
-        raise Failure(f"{address} is recorded for {','.join(others)}: correct the address of {node}, or if no other node "
-                      f"uses the server, run there: UPDATE clusterkit.owners SET nodes = '{{{node}}}'")
+        raise Failure(f"{address} is recorded for {','.join(others)}: correct the address of {node}, or if no "
+                      f"other node uses the server, run there: UPDATE clusterkit.owners SET nodes = '{{{node}}}'")
