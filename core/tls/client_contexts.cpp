@@ -20,12 +20,12 @@ struct Entry {
 }  // namespace
 
 std::shared_ptr<const Context> clientContext(const Files& files) {
+  const FileStamps stamps(files);  // A disk that hangs here must not block a fork.
   const ForkGuard whileLocked;
   static std::mutex mutex;
   // `mutex` guards the entries, and the newest is first. They are never destroyed, because OpenSSL may have
   // cleaned up by then.
   static auto& entries = *new std::deque<Entry>;
-  const FileStamps stamps(files);
   const std::lock_guard lock(mutex);
   for (const Entry& entry : entries)
     if (entry.files == files && entry.stamps == stamps) return entry.context;

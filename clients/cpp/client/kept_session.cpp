@@ -1,6 +1,7 @@
 #include "clients/cpp/client/kept_session.hpp"
 
 #include <algorithm>
+#include <system_error>
 #include <utility>
 
 #include "base/json_body.hpp"
@@ -50,17 +51,18 @@ KeptSession::KeptSession(const std::vector<std::string>& addresses, const LockOp
       access_(std::move(access)),
       renewals_(connections ? std::move(connections) : std::make_shared<Connections>(addresses, access_)) {
   create(endOf(timeout));
-  thread_ = threadWithoutSignals([this] { keep(); });
+  if (neverExpires()) return;
+  renewer_ = threadWithoutSignals([this] { keep(); });
+  try {
+    if (options_.onLost) reporter_ = threadWithoutSignals([this] { reportLoss(); });
+  } catch (const std::system_error&) {
+    stopThreads();
+    throw;
+  }
 }
 
 KeptSession::~KeptSession() {
-  {
-    const std::lock_guard guard(mutex_);
-    ending_ = true;
-  }
-  changed_.notify_all();
-  renewals_->abort();
-  thread_.join();
+  stopThreads();
   if (!deletes_) return;
   try {
     Connections last(addresses_, access_);
@@ -69,6 +71,17 @@ KeptSession::~KeptSession() {
   } catch (const ClientError&) {
     // The session expires by itself.
   }
+}
+
+void KeptSession::stopThreads() {
+  {
+    const std::lock_guard guard(mutex_);
+    ending_ = true;
+  }
+  changed_.notify_all();
+  renewals_->abort();
+  for (std::thread* thread : {&renewer_, &reporter_})
+    if (thread->joinable()) thread->join();
 }
 
 void KeptSession::create(MonotonicTime until) {
@@ -90,8 +103,9 @@ void KeptSession::create(MonotonicTime until) {
 
 bool KeptSession::hold(LogIndex lock) {
   const std::lock_guard guard(mutex_);
+  if (isLost()) return false;
   lock_ = lock;
-  return !lost_;
+  return true;
 }
 
 bool KeptSession::holds() const {
@@ -101,8 +115,14 @@ bool KeptSession::holds() const {
 
 bool KeptSession::lost() const {
   const std::lock_guard guard(mutex_);
-  return lost_ || (!neverExpires() && bootNow() >= renewedAt_ + options_.ttl);
+  return isLost();
 }
+
+// The session is given up after two thirds of its TTL, so that its holder has the last third to stop ("Locks"
+// in docs/develop/kv-and-locks.md).
+Duration KeptSession::timeLeft() const { return renewedAt_ + options_.ttl * 2 / 3 - bootNow(); }
+
+bool KeptSession::isLost() const { return lost_ || (!neverExpires() && timeLeft() <= 0s); }
 
 MonotonicTime KeptSession::expiresAt() const {
   const std::lock_guard guard(mutex_);
@@ -110,34 +130,35 @@ MonotonicTime KeptSession::expiresAt() const {
   return now + (renewedAt_ + options_.ttl - bootNow());
 }
 
-// The session is renewed after a third of its TTL. It is given up after two thirds, so that its holder has
-// the last third to stop ("Locks" in docs/develop/kv-and-locks.md).
+// The session is renewed after a third of its TTL.
 void KeptSession::keep() {
   std::unique_lock guard(mutex_);
-  while (!ending_ && !neverExpires()) {
+  while (!ending_ && !isLost()) {
     const MonotonicTime begun = bootNow();
     if (const Duration left = renewedAt_ + options_.ttl / 3 - begun; left > 0s) {
       changed_.wait_for(guard, std::min(left, kMaxSleep));
       continue;
     }
-    const MonotonicTime giveUpAt = endOf(renewedAt_ + options_.ttl * 2 / 3 - begun);
+    const MonotonicTime giveUpAt = endOf(timeLeft());
     const LogIndex lock = lock_;
     guard.unlock();
     const bool renewed = renew(lock, giveUpAt);
     guard.lock();
-    if (renewed) {
-      // The TTL counts from before the request, so that it never ends later here than in the cluster.
-      renewedAt_ = begun;
-      continue;
-    }
-    lost_ = true;
-    // A session that still waits for its lock protects no work, and its Contender replaces it.
-    const bool programReliesOnIt = lock_ || purpose_ == Purpose::EphemeralKeys;
-    const bool reportsLoss = programReliesOnIt && !ending_ && options_.onLost;
-    guard.unlock();
-    if (reportsLoss) options_.onLost();
-    return;
+    lost_ = !renewed || isLost();  // A late response does not undo a loss.
+    // The TTL counts from before the request, so that it never ends later here than in the cluster.
+    if (!lost_) renewedAt_ = begun;
   }
+  changed_.notify_all();
+}
+
+void KeptSession::reportLoss() {
+  std::unique_lock guard(mutex_);
+  while (!ending_ && !isLost()) changed_.wait_for(guard, std::min(timeLeft(), kMaxSleep));
+  // A session that still waits for its lock protects no work, and its Contender replaces it.
+  const bool programReliesOnIt = lock_ || purpose_ == Purpose::EphemeralKeys;
+  if (ending_ || !programReliesOnIt) return;
+  guard.unlock();
+  options_.onLost();
 }
 
 // Retries through an outage until `until`. Returns false if the cluster has not responded by then, if it

@@ -24,8 +24,9 @@ class KeptSession {
   enum class Purpose : std::uint8_t { OneLock, Election, EphemeralKeys };
 
   // Creates the session within `timeout`, or throws ClientError. If the session is lost while it holds a
-  // lock or is for ephemeral keys, `options.onLost` is called on the renewing thread. A caller that may
-  // have to abort the creation passes unused `connections`, which the session takes over.
+  // lock or is for ephemeral keys, `options.onLost` is called on a second thread, so that a request which
+  // hangs does not delay it. A caller that may have to abort the creation passes unused `connections`, which
+  // the session takes over.
   KeptSession(const std::vector<std::string>& addresses, const LockOptions& options, Access access,
               Duration timeout, Purpose purpose = Purpose::OneLock,
               std::shared_ptr<Connections> connections = nullptr);
@@ -50,7 +51,12 @@ class KeptSession {
  private:
   bool neverExpires() const { return options_.ttl == Duration(); }
   void create(MonotonicTime until);
+  void stopThreads();
   void keep();
+  void reportLoss();
+  // These two need the mutex.
+  Duration timeLeft() const;
+  bool isLost() const;
   bool renew(LogIndex lock, MonotonicTime until);
 
   const std::vector<std::string> addresses_;
@@ -69,7 +75,7 @@ class KeptSession {
   MonotonicTime renewedAt_{};
   LogIndex lock_;
   bool lost_ = false, ending_ = false;
-  std::thread thread_;
+  std::thread renewer_, reporter_;
 };
 
 }  // namespace clusterkit

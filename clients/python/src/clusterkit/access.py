@@ -46,6 +46,11 @@ class Access:
         if self.uses_tls:
             self._context()
 
+    @property
+    def has_token_file(self) -> bool:
+        """Whether headers() reads a file."""
+        return self._token_file is not None
+
     def without_token(self) -> Access:
         """For servers that are no nodes."""
         other = copy.copy(self)
@@ -59,8 +64,11 @@ class Access:
 
     def context_for(self, address: Address) -> ssl.SSLContext | None:
         """None: without TLS."""
-        is_over_tls = address.scheme == "https" if address.scheme else self.uses_tls
-        return self._context() if is_over_tls else None
+        return self._context() if self.is_over_tls(address) else None
+
+    def is_over_tls(self, address: Address) -> bool:
+        """Returns whether connections to the address use TLS. It reads no file."""
+        return address.scheme == "https" if address.scheme else self.uses_tls
 
     def _context(self) -> ssl.SSLContext:
         if self._given is not None:

@@ -2,20 +2,27 @@
 
 from __future__ import annotations
 
+import concurrent.futures
 import http.client
 import select
 import socket
 import ssl
 import threading
+import time
 from collections import defaultdict
 from http.client import HTTPConnection
 
 from clusterkit.access import Access
 from clusterkit.addresses import Address
 from clusterkit.forks import PerProcess, close_inherited, disown_at_fork
+from clusterkit.helper_threads import Places, Resolver
 from clusterkit.messages import Answer, NoAnswer, Request
+from clusterkit.timed_socket import TimedSocket
 
-CONNECT_TIMEOUT = 2.0
+CONNECT_TIMEOUT = 2.0  # Seconds. It applies to the name lookup, to each IP address, and to the TLS handshake.
+LOOKUP_TIMED_OUT = "the name lookup timed out"
+
+_CLOSE_DELAY = 0.05  # A thread that waits for a name lookup notices close() within this many seconds.
 
 
 class _Pool:
@@ -23,21 +30,21 @@ class _Pool:
 
     def __init__(self) -> None:
         self.lock = threading.Lock()  # guards the next two
-        self.idle: defaultdict[Address, list[HTTPConnection]] = defaultdict(list)
-        self.busy: set[HTTPConnection] = set()
+        self.idle: defaultdict[Address, list[TimedSocket]] = defaultdict(list)
+        self.busy: set[TimedSocket] = set()
         self.closing = threading.Event()
         disown_at_fork(self)
 
     def disown(self) -> None:
         for connections in (self.busy, *self.idle.values()):
             for connection in connections:
-                close_inherited(connection.sock)
+                close_inherited(connection.raw)
 
 
 class Connections:
     def __init__(self, access: Access) -> None:
         self.closed = False
-        self._access = access
+        self._access, self._resolver = access, Resolver()
         self._pool = PerProcess(_Pool)
 
     def pause(self, seconds: float) -> None:
@@ -46,33 +53,27 @@ class Connections:
             self._pool.get().closing.wait(seconds)
 
     def ask(self, address: Address, request: Request, timeout: float) -> Answer:
-        """Raises NoAnswer."""
-        pool = self._pool.get()
+        """Raises NoAnswer. The timeout covers everything from the name lookup to the last byte."""
+        pool, deadline = self._pool.get(), time.monotonic() + timeout
+        connection = self._take(pool, address)
+        connection.deadline = deadline
+        sent = is_reusable = False
         try:
             headers = {**self._access.headers(), **request.headers}
-            connection = self._take(pool, address)
-        except (OSError, ValueError) as error:  # a file that is being replaced
-            raise NoAnswer(address, False, error) from error
-        sent = complete = False
-        try:
-            if connection.sock is None:
-                connection.timeout = min(timeout, CONNECT_TIMEOUT)
-                connection.connect()
-            assert connection.sock is not None
-            connection.sock.settimeout(timeout)
-            if self.closed:  # close() cannot end a connection that was being made
-                raise ConnectionAbortedError("the client is closed")
+            if connection.raw is None:
+                self._connect(connection, address)
+            self._require_open()  # close() cannot end a connection that was being made.
             sent = True
-            is_whole = _send(connection, address.path, request, headers)
-            response = connection.getresponse()
-            received_headers = {name.lower(): value for name, value in response.getheaders()}
-            answer = Answer(response.status, received_headers, response.read())
-            complete = is_whole
-            return answer
+            response, is_reusable = _exchange(connection, address, request, headers)
+            return response
         except (OSError, http.client.HTTPException) as error:
             raise NoAnswer(address, sent, error) from error
+        except ValueError as error:
+            if sent:
+                raise
+            raise NoAnswer(address, False, error) from error  # A file is being replaced.
         finally:
-            self._release(pool, address, connection, complete)
+            self._release(pool, address, connection, is_reusable)
 
     def close(self) -> None:
         """Ends the requests that are under way, too."""
@@ -81,29 +82,53 @@ class Connections:
         pool.closing.set()
         with pool.lock:
             for connection in pool.busy:
-                _shut_down(connection)
+                connection.shut_down()
             for connections in pool.idle.values():
                 for connection in connections:
-                    connection.close()
+                    connection.discard()
             pool.idle.clear()
 
-    def _take(self, pool: _Pool, address: Address) -> HTTPConnection:
+    def _require_open(self) -> None:
+        if self.closed:
+            raise ConnectionAbortedError("the client is closed")
+
+    def _connect(self, connection: TimedSocket, address: Address) -> None:
+        context = self._access.context_for(address)
+        *first, last = self._look_up(address, min(connection.deadline, time.monotonic() + CONNECT_TIMEOUT))
+        for family, place in first:
+            try:
+                connection.connect(family, place, CONNECT_TIMEOUT)
+                break
+            except OSError:  # The error of the last address is raised.
+                self._require_open()
+        else:
+            connection.connect(*last, CONNECT_TIMEOUT)
+        if context is not None:
+            connection.secure(context, address.host, CONNECT_TIMEOUT)
+
+    def _look_up(self, address: Address, deadline: float) -> Places:
+        lookup = self._resolver.look_up(address)
+        while not lookup.future.done():
+            self._require_open()
+            if (left := deadline - time.monotonic()) <= 0:
+                raise TimeoutError(LOOKUP_TIMED_OUT)
+            concurrent.futures.wait([lookup.future], min(left, _CLOSE_DELAY))
+        return lookup.take()
+
+    def _take(self, pool: _Pool, address: Address) -> TimedSocket:
         with pool.lock:
             idle = pool.idle[address]
             while idle:
                 connection = idle.pop()
-                if is_open(connection.sock):
+                if is_open(connection.raw):
                     break
-                connection.close()
+                connection.discard()
             else:
-                if context := self._access.context_for(address):
-                    connection = http.client.HTTPSConnection(address.host, address.port, context=context)
-                else:
-                    connection = HTTPConnection(address.host, address.port)
+                connection = TimedSocket()
             pool.busy.add(connection)
             return connection
 
-    def _release(self, pool: _Pool, address: Address, connection: HTTPConnection, reusable: bool) -> None:
+    def _release(self, pool: _Pool, address: Address, connection: TimedSocket, reusable: bool) -> None:
         if pool is not self._pool.get():  # a signal handler has forked
             return
         with pool.lock:
@@ -111,7 +136,7 @@ class Connections:
             if reusable and not self.closed:
                 pool.idle[address].append(connection)
             else:
-                connection.close()
+                connection.discard()
 
 
 def is_open(idle: socket.socket | None) -> bool:
@@ -123,18 +148,17 @@ def is_open(idle: socket.socket | None) -> bool:
     return not waiting.poll(0)
 
 
-def _send(connection: HTTPConnection, path: str, request: Request, headers: dict[str, str]) -> bool:
-    """False: it was cut short. A node may answer before it has read a body that is too large."""
+def _exchange(
+    connection: TimedSocket, address: Address, request: Request, headers: dict[str, str]
+) -> tuple[Answer, bool]:
+    """Returns the response, and whether another request may follow."""
+    client, is_sent = HTTPConnection(address.host, address.port), True
+    client.sock = connection
+    client.default_port = 443 if isinstance(connection.raw, ssl.SSLSocket) else 80  # `Host` omits this port.
     try:
-        connection.request(request.method, path + request.target, request.body, headers)
+        client.request(request.method, address.path + request.target, request.body, headers)
     except (BrokenPipeError, ConnectionResetError, ssl.SSLError):
-        return False
-    return True
-
-
-def _shut_down(connection: HTTPConnection) -> None:
-    try:
-        if connection.sock is not None:
-            socket.socket.shutdown(connection.sock, socket.SHUT_RDWR)  # that of TLS would go on in the clear
-    except OSError:
-        pass  # it has ended by itself
+        is_sent = False  # A node may respond before it has read a body that is too large.
+    with client.getresponse() as response:
+        received = {name.lower(): value for name, value in response.getheaders()}
+        return Answer(response.status, received, response.read()), is_sent and not response.will_close

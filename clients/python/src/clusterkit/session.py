@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import threading
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Literal
 
 from clusterkit.clock import MAX_SLEEP, lease_clock
@@ -29,7 +30,8 @@ def refuse_zero_ttl(ttl: float, allowed: str) -> None:
 class Session:
     """A session that a background plan renews after a third of its TTL.
 
-    It is lost if no renewal has succeeded after two thirds of the TTL.
+    It is lost if no renewal has succeeded after two thirds of the TTL. A second plan calls `on_lost`, so that
+    a request which hangs does not delay the call.
     """
 
     def __init__(
@@ -38,12 +40,12 @@ class Session:
         self.id, self.process = "", Process()
         self.may_hold = False  # A request for the lock has succeeded, or has had no response.
         self._nodes, self._ttl, self._on_lost, self._purpose = nodes, ttl, on_lost, purpose
-        self._mutex = threading.Lock()  # It guards the next two.
+        self._mutex = threading.Lock()  # It orders an acquisition and the loss.
         self.lock_index = 0  # This is the fencing token of the lock that the program was given.
         self._lost = False
-        self._is_ending = False
-        self._wake: Callable[[], object] = lambda: None
         self._renewed = lease_clock()
+        self._is_ending = False
+        self._wakers: list[Callable[[], object]] = []
 
     def create(self, name: str, timeout: float) -> Plan[None]:
         """Creates the session and starts its renewals, or raises ClusterKitError."""
@@ -52,7 +54,9 @@ class Session:
         body = json.dumps(fields | ({} if self._purpose == "lock" else {"behavior": "delete"})).encode()
         response = yield from self._nodes.change("POST", "/v1/sessions", body, JSON, timeout, SHORT_PAUSE)
         self.id = str(response.json()["id"])
-        self._wake = yield Start(self._keep(), "clusterkit-lock")
+        if self._on_lost is not None:
+            self._wakers.append((yield Start(self._report_loss(self._on_lost), "clusterkit-loss")))
+        self._wakers.append((yield Start(self._keep(), "clusterkit-lock")))
 
     def hold(self, lock_index: int) -> bool:
         """Records an acquisition for the program. Returns False instead if the session is lost."""
@@ -63,8 +67,10 @@ class Session:
 
     @property
     def is_alive(self) -> bool:
-        """Whether the cluster must still have the session, judging by the last renewal."""
-        return not (self._lost or self._is_ending) and lease_clock() < self._renewed + self._ttl
+        """Whether the session is neither lost nor ended. Once it is False, it stays False."""
+        if self._time_left() <= 0:
+            self._lost = True
+        return not (self._lost or self._is_ending)
 
     @property
     def holds(self) -> bool:
@@ -93,6 +99,23 @@ class Session:
         except ClusterKitError:
             pass  # The session expires by itself.
 
+    def _time_left(self) -> float:
+        return self._renewed + self._ttl * 2 / 3 - lease_clock()
+
+    def _wake(self) -> None:
+        for wake in self._wakers:
+            wake()
+
+    def _report_loss(self, on_lost: Callable[[], object]) -> Plan[None]:
+        with suppress(ClusterKitError):  # The client is closed, or this is the child of a fork.
+            while self.is_alive:
+                yield Sleep(min(self._time_left(), MAX_SLEEP))
+        if self.process.is_current:
+            with self._mutex:
+                self._lost, held = True, self.lock_index != 0 or self._purpose == "keys"
+            if held and not self._is_ending:
+                yield Call(on_lost)
+
     def _keep(self) -> Plan[None]:
         try:
             while (yield from self._renew_in_time()):
@@ -100,21 +123,20 @@ class Session:
         except ClusterKitError:
             pass  # on_lost reports the failure.
         finally:
-            if self.process.is_current:
-                with self._mutex:
-                    self._lost, held = True, self.lock_index != 0 or self._purpose == "keys"
-        if self.process.is_current and held and self._on_lost is not None and not self._is_ending:
-            yield Call(self._on_lost)
+            self._lost = True
+        if self.process.is_current:
+            self._wake()
 
     def _renew_in_time(self) -> Plan[bool]:
         while not self._is_ending and (left := self._renewed + self._ttl / 3 - lease_clock()) > 0:
             yield Sleep(min(left, MAX_SLEEP))
-        if self._is_ending:
+        if not self.is_alive:
             return False
         began, lock, target = lease_clock(), self.lock_index, f"/v1/sessions/{self.id}/renew"
-        timeout = self._renewed + self._ttl * 2 / 3 - began
+        timeout = self._time_left()
         response = yield from self._nodes.change("POST", target, timeout=timeout, max_pause=SHORT_PAUSE)
         if lock != 0 and all(held["index"] != lock for held in response.json()["locks"]):
             return False
-        self._renewed = began
-        return True
+        if is_alive := self.is_alive:  # A late response does not undo a loss.
+            self._renewed = began
+        return is_alive

@@ -1,11 +1,16 @@
 // Election, and the release of a Lock in the background, in front of a scripted node.
 #include <clusterkit/election.hpp>
 
+#include <fcntl.h>
 #include <gmock/gmock.h>
+#include <sys/stat.h>
 
+#include <filesystem>
 #include <future>
 
 #include "clients/cpp/client/scripted_node.hpp"
+#include "os/owned_descriptor.hpp"
+#include "support/temp_dir.hpp"
 
 namespace clusterkit::test {
 namespace {
@@ -44,6 +49,23 @@ TEST_F(Contending, LockWithATtlOfZeroIsHeldUntilItIsReleased) {
   EXPECT_TRUE(lock.held());
   EXPECT_TRUE(lock.release());
   EXPECT_EQ(node.count("POST /v1/sessions/s1/renew"), 0u);
+}
+
+TEST_F(Contending, LockReportsItsLossWhileARenewalHangs) {
+  const TempDir directory;
+  directory.write("token", "t");
+  const std::filesystem::path file = directory.path() / "token", pipe = directory.path() / "pipe";
+  std::promise<void> lost;
+  Lock lock(nodes, "k", {.ttl = 1s, .onLost = [&lost] { lost.set_value(); }},
+            {.timeout = 1s, .tokenFile = file.string()});
+  ASSERT_TRUE(lock.acquire(1min));
+  // The readers of a pipe wait for as long as it has a writer.
+  ASSERT_EQ(::mkfifo(pipe.c_str(), 0600), 0);
+  const OwnedDescriptor writer(::open(pipe.c_str(), O_RDWR | O_CLOEXEC));
+  std::filesystem::rename(pipe, file);
+  EXPECT_EQ(lost.get_future().wait_for(30s), std::future_status::ready);
+  EXPECT_FALSE(lock.held());
+  std::filesystem::remove(file);
 }
 
 TEST_F(Contending, ElectionRefusesATtlOfZeroBeforeItCreatesASession) {

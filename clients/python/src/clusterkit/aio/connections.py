@@ -7,14 +7,18 @@ import socket
 import ssl
 from collections import defaultdict
 from dataclasses import dataclass
-from typing import Any
+from functools import partial
+from typing import Any, TypeVar
 
 from clusterkit.access import Access
 from clusterkit.addresses import Address
 from clusterkit.aio.exchange import FAILURES, exchange, head_of
-from clusterkit.connections import CONNECT_TIMEOUT, is_open
+from clusterkit.connections import CONNECT_TIMEOUT, LOOKUP_TIMED_OUT, is_open
 from clusterkit.forks import Process, close_inherited, disown_at_fork
+from clusterkit.helper_threads import HelperCall, HelperThreads, Resolver
 from clusterkit.messages import Answer, NoAnswer, Request
+
+T = TypeVar("T")
 
 MAX_IDLE = 64  # for each address; a burst of tasks leaves no more connections behind
 
@@ -32,6 +36,7 @@ class _Connection:
 @dataclass
 class _Progress:
     sent: bool = False
+    if_late: str = "timed out"  # This is the reason if the timeout ends the current step.
 
 
 class Connections:
@@ -40,6 +45,9 @@ class Connections:
         self._idle: defaultdict[Address, list[_Connection]] = defaultdict(list)
         self._busy: set[asyncio.Task[Answer | NoAnswer]] = set()
         self._sockets: set[socket.socket] = set()
+        # A lookup or a disk that hangs must block neither the loop nor the program's executor.
+        self._resolver = Resolver()
+        self._files: HelperThreads[Any] = HelperThreads("clusterkit-files")
         disown_at_fork(self)
 
     async def ask(self, address: Address, request: Request, timeout: float) -> Answer:
@@ -53,7 +61,7 @@ class Connections:
         finally:
             is_late = task.cancel()
         if is_late or task.cancelled():
-            raise NoAnswer(address, progress.sent, "timed out" if is_late else "the client is closed")
+            raise NoAnswer(address, progress.sent, progress.if_late if is_late else "the client is closed")
         result = task.result()
         if isinstance(result, NoAnswer):
             raise result
@@ -80,9 +88,8 @@ class Connections:
     async def _ask(self, address: Address, request: Request, progress: _Progress) -> Answer | NoAnswer:
         connection, is_reusable = None, False
         try:
-            context = self._access.context_for(address)
-            head = head_of(address, context is not None, request, self._access.headers())
-            connection = self._take_idle(address) or await self._connect(address, context)
+            head = head_of(address, self._access.is_over_tls(address), request, await self._headers(progress))
+            connection = self._take_idle(address) or await self._connect(address, progress)
             progress.sent = True
             body = bytes(request.body or b"")
             response, is_reusable = await exchange(connection.reader, connection.writer, head, body)
@@ -104,8 +111,19 @@ class Connections:
             self._drop(connection)
         return None
 
-    async def _connect(self, address: Address, context: ssl.SSLContext | None) -> _Connection:
-        *first, last = await _places_of(address)
+    async def _headers(self, progress: _Progress) -> dict[str, str]:
+        if not self._access.has_token_file:
+            return self._access.headers()
+        read = self._files.start("token", self._access.headers)
+        return dict(await _result_of(read, progress, "reading the token's file timed out"))
+
+    async def _connect(self, address: Address, progress: _Progress) -> _Connection:
+        context: ssl.SSLContext | None = None
+        if self._access.is_over_tls(address):
+            read = self._files.start("context", partial(self._access.context_for, address))
+            context = await _result_of(read, progress, "reading the files for TLS timed out")
+        lookup = self._resolver.look_up(address)
+        *first, last = await _result_of(lookup, progress, LOOKUP_TIMED_OUT, CONNECT_TIMEOUT)
         for family, place in first:
             try:
                 return await self._connect_to(family, place, address.host, context)
@@ -136,11 +154,16 @@ class Connections:
             connection.writer.transport.abort()
 
 
-async def _places_of(address: Address) -> list[tuple[int, Any]]:
-    """Only a name needs the loop's executor."""
-    host, port, stream = address.host, address.port, socket.SOCK_STREAM
-    try:
-        found = socket.getaddrinfo(host, port, type=stream, flags=socket.AI_NUMERICHOST)
-    except socket.gaierror:
-        found = await asyncio.get_running_loop().getaddrinfo(host, port, type=stream)
-    return [(family, place) for family, _, _, _, place in found]
+async def _result_of(call: HelperCall[T], progress: _Progress, if_late: str, limit: float | None = None) -> T:
+    if not call.future.done():
+        usual, progress.if_late = progress.if_late, if_late
+        waiting = asyncio.wrap_future(call.future)
+        try:
+            await asyncio.wait([waiting], timeout=limit)
+        finally:
+            if not waiting.cancel():
+                waiting.exception()  # Otherwise asyncio logs the error that take() raises.
+        if not call.future.done():
+            raise TimeoutError(if_late)
+        progress.if_late = usual
+    return call.take()
