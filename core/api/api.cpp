@@ -54,7 +54,7 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
   addSessionsRoutes(router_, backends);
   addGroupsRoutes(router_, backends);
   addGroupChangesRoutes(router_, backends);
-  addWorkersRoutes(router_, backends);
+  addWorkersRoutes(router_, backends, access->limits);
   addSnapshotRoutes(router_, backends);
   addUpgradeRoutes(router_, backends);
   addAccessRoutes(router_, backends);

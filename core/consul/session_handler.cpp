@@ -148,7 +148,7 @@ void SessionHandler::addTo(http::Router& router) {
                              writes = http::RequiredAccess::write(AccessArea::Services);
   router.add(
       {Method::put, "/v1/session/create", writes, kSessionBytes, [this](http::Call& call) { create(call); }});
-  router.addUrgent({Method::put, "/v1/session/renew/{id}", writes, kSessionBytes,
+  router.addUrgent({Method::put, "/v1/session/renew/{id}", writes.withoutRateLimit(), kSessionBytes,
                     [this](http::Call& call) { renew(call); }});
   router.add({Method::put, "/v1/session/destroy/{id}", writes, kSessionBytes,
               [this](http::Call& call) { destroy(call); }});

@@ -135,8 +135,8 @@ void ApplicationsHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/nodes/{id}/partitions", reads, 0, [this](Call& call) { partitions(call); }});
   router.add({Method::post, "/v1/nodes/{id}/store", ofStore, kMaxApplicationStartBody,
               offloadLargeBodies(api_, [this](Call& call) { start(call); })});
-  router.add({Method::post, "/v1/nodes/{id}/store/heartbeat", ofStore.withoutRateLimit(),
-              kMaxApplicationReportBody, [this](Call& call) { heartbeat(call); }});
+  router.addUrgent({Method::post, "/v1/nodes/{id}/store/heartbeat", ofStore.withoutRateLimit(),
+                    kMaxApplicationReportBody, [this](Call& call) { heartbeat(call); }});
   router.add({Method::post, "/v1/nodes/{id}/store/failure", ofStore, kMaxApplicationReportBody,
               [this](Call& call) { failure(call); }});
   router.add({Method::post, "/v1/nodes/{id}/store/sync", ofStore, kMaxApplicationReportBody,

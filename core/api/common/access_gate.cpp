@@ -123,15 +123,16 @@ AccessGate::Caller AccessGate::ownerOf(std::string_view credentials, const Reque
   if (!operates && !state.exists()) return everybody(state);
   const std::string_view known = operates || token != nullptr ? shown.name : std::string_view();
   ClientLimits& limits = control_->limits;
-  limits.checkLogin(head.remoteAddress, known);
+  const std::string hash = secretHash(shown.secret);
+  limits.checkLogin(head.remoteAddress, known, hash);
   const auto fail = [&](std::string message) {
-    limits.loginFailed(head.remoteAddress, known);
+    limits.loginFailed(head.remoteAddress, known, hash);
     refuse(ErrorCode::unauthorized, std::move(message));
   };
   const std::string_view wanted = operates ? std::string_view(control_->operatorHash)
                                   : token  ? std::string_view(token->secretHash)
                                            : std::string_view();
-  if (wanted.empty() || !isSameHash(secretHash(shown.secret), wanted)) {
+  if (wanted.empty() || !isSameHash(hash, wanted)) {
     if (shown.name.starts_with(kOperatorToken))
       fail("this operator token belongs to another node or an earlier run: read operator.token again");
     // A wrong secret of a known token is refused at once, so that every guess counts against the limit.

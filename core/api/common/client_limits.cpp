@@ -1,5 +1,7 @@
 #include "api/common/client_limits.hpp"
 
+#include <algorithm>
+
 #include "http/common/errors.hpp"
 
 namespace clusterkit::http {
@@ -13,20 +15,24 @@ std::string clientKey(const std::string& client, std::string_view token) {
 
 }  // namespace
 
-void ClientLimits::checkLogin(const std::string& client, std::string_view token) {
+void ClientLimits::checkLogin(const std::string& client, std::string_view token,
+                              std::string_view secretHash) {
   if (failedLogins() == 0) return;
   const MonotonicTime at = now_();
   std::unique_lock lock(mutex_);
-  const auto until = logins_.fullUntil(clientKey(client, token), at);
+  const std::string key = clientKey(client, token);
+  const auto until = std::max(logins_.fullUntil(key, at), repeats_.fullUntil(clientKey(key, secretHash), at));
   if (!until) return;
   refusedLogins_.fetch_add(1, std::memory_order_relaxed);
   refuse(std::move(lock), client, kLogins, at, *until);
 }
 
-void ClientLimits::loginFailed(const std::string& client, std::string_view token) {
+void ClientLimits::loginFailed(const std::string& client, std::string_view token,
+                               std::string_view secretHash) {
   failedLogins_.fetch_add(1, std::memory_order_relaxed);
   const std::scoped_lock lock(mutex_);
-  logins_.count(clientKey(client, token), now_());
+  const std::string key = clientKey(client, token);
+  if (repeats_.count(clientKey(key, secretHash), now_()) == 1) logins_.count(key, now_());
 }
 
 void ClientLimits::setMaxWritesPerSecond(std::uint64_t most) {
@@ -35,12 +41,21 @@ void ClientLimits::setMaxWritesPerSecond(std::uint64_t most) {
   maxWrites_.store(most, std::memory_order_relaxed);
 }
 
-void ClientLimits::countWrite(const std::string& client) {
+void ClientLimits::countWrite(const std::string& client) { countAgainstWriteLimit(client, client); }
+
+void ClientLimits::countJoin(const std::string& client) {
+  countAgainstWriteLimit(client, clientKey(client, "joins"));
+}
+
+void ClientLimits::countAgainstWriteLimit(const std::string& client, const std::string& allowance) {
   if (maxWrites_.load(std::memory_order_relaxed) == 0) return;
   const MonotonicTime at = now_();
   std::unique_lock lock(mutex_);
-  const auto until = writes_.fullUntil(client, at);
-  if (!until) return writes_.count(client, at);
+  const auto until = writes_.fullUntil(allowance, at);
+  if (!until) {
+    writes_.count(allowance, at);
+    return;
+  }
   refusedWrites_.fetch_add(1, std::memory_order_relaxed);
   refuse(std::move(lock), client, kWrites, at, *until);
 }

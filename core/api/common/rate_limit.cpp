@@ -9,11 +9,11 @@ std::optional<MonotonicTime> RateLimit::fullUntil(const std::string& client, Mon
   return found->second.end;
 }
 
-void RateLimit::count(const std::string& client, MonotonicTime now) {
+std::uint64_t RateLimit::count(const std::string& client, MonotonicTime now) {
   forget(now);
   const auto [window, isNew] = windows_.try_emplace(client, Window{now + window_});
-  ++window->second.counted;
   if (isNew) order_.push_back(client);
+  return ++window->second.counted;
 }
 
 void RateLimit::forget(MonotonicTime now) {

@@ -20,7 +20,8 @@ class RateLimit {
 
   // Returns the end of the client's window if it has reached the limit, and otherwise nothing.
   std::optional<MonotonicTime> fullUntil(const std::string& client, MonotonicTime now) const;
-  void count(const std::string& client, MonotonicTime now);
+  // Counts an action, and returns how many the client's window has now.
+  std::uint64_t count(const std::string& client, MonotonicTime now);
 
   void setMost(std::uint64_t most) { most_ = most; }
   std::size_t clients() const { return windows_.size(); }

@@ -11,4 +11,8 @@ void requireNotStalled(const Cluster& api) {
   throw RequestError(ErrorCode::noLeader, "this node is stalled: " + why + "; try another node");
 }
 
+void requireNotCutOff(const Cluster& api) {
+  if (api.local.isStalled() && api.local.node().stall.value_or(Stall()).reads) requireNotStalled(api);
+}
+
 }  // namespace clusterkit::http

@@ -11,5 +11,7 @@ inline constexpr std::string_view kStalledReason = "no_leader";
 
 // Throws RequestError (503, no_leader) with what the node waits for, if it is stalled.
 void requireNotStalled(const Cluster& api);
+// Does the same only if the node's reads do not complete either. While only writes wait, renewals work.
+void requireNotCutOff(const Cluster& api);
 
 }  // namespace clusterkit::http

@@ -136,7 +136,8 @@ void SessionsHandler::addTo(Router& router) {
   router.add({Method::post, "/v1/sessions", writes, kBodyLimit, [this](Call& call) { create(call); }});
   router.add({Method::get, "/v1/sessions/{id}", reads, 0, [this](Call& call) { show(call); }});
   router.add({Method::del, "/v1/sessions/{id}", writes, 0, [this](Call& call) { end(call); }});
-  router.addUrgent({Method::post, "/v1/sessions/{id}/renew", writes, 0, [this](Call& call) { renew(call); }});
+  router.addUrgent({Method::post, "/v1/sessions/{id}/renew", writes.withoutRateLimit(), 0,
+                    [this](Call& call) { renew(call); }});
   router.add({Method::get, "/v1/locks", reads, 0, [this](Call& call) { listLocks(call); }});
   router.add({Method::post, "/v1/locks/resume", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { resumeLocks(call); }});

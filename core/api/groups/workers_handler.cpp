@@ -98,8 +98,7 @@ class GrantsPoll final : public LongPoll {
     permit_.require(*state);
     const bool changed = std::exchange(seen_, state->groupsChangedAt) != state->groupsChangedAt;
     if (changed && workerIn(*state).version != version_) return response(*state);
-    // While only writes wait, renewals still succeed here, and an error would cost the worker its lease.
-    if (api_.local.isStalled() && api_.local.node().stall.value_or(Stall()).reads) requireNotStalled(api_);
+    requireNotCutOff(api_);
     return std::nullopt;
   }
   Response giveUp() override { return response(*api_.reader.state()); }
@@ -149,9 +148,19 @@ Outcome withCreationHint(Outcome refusal) {
   return refusal;
 }
 
+// Returns whether a client could repeat such a report at will, and get a log entry for each. Releases and
+// failures are limited by the worker's grants.
+bool joinsOrRedefines(const ClusterState& state, const ReportWorker& report) {
+  const WorkerRecord* worker = findRun(state, report);
+  if (worker == nullptr) return state.exists() && !whyNotReport(state, report);
+  return report.address.value_or(worker->address) != worker->address ||
+         report.zone.value_or(worker->zone) != worker->zone ||
+         report.weight.value_or(worker->weight) != worker->weight;
+}
+
 class WorkersHandler {
  public:
-  explicit WorkersHandler(const Cluster& api) : api_(api) {}
+  WorkersHandler(const Cluster& api, ClientLimits& limits) : api_(api), limits_(limits) {}
   void addTo(Router& router);
 
  private:
@@ -160,6 +169,7 @@ class WorkersHandler {
   void control(Call& call, ControlWorker::Action action) const;
 
   const Cluster& api_;
+  ClientLimits& limits_;
 };
 
 // Renewals do not count against the limit of writes: a refusal would cost the lease.
@@ -187,6 +197,7 @@ void WorkersHandler::renew(Call& call) const {
   // A worker that polls without `wait` has no use for the version, and may always send the default.
   if (duty.version == 0U && call.request.query.empty()) duty.version.reset();
   limitReportToLevel(call, *api_.reader.state(), duty.report);
+  if (joinsOrRedefines(*api_.reader.state(), duty.report)) limits_.countJoin(call.request.remoteAddress);
   auto renewed = [this, came, wait, run = ReportWorker{call.path[0], call.path[1], duty.report.run},
                   version = LogIndex(body.number("version").value_or(0)),
                   permit = StreamAuthorization(call, *api_.reader.state())](Responder& to,
@@ -222,8 +233,8 @@ void WorkersHandler::control(Call& call, ControlWorker::Action action) const {
 
 }  // namespace
 
-void addWorkersRoutes(Router& router, const Backends& backends) {
-  router.mount<WorkersHandler>(backends.cluster);
+void addWorkersRoutes(Router& router, const Backends& backends, ClientLimits& limits) {
+  router.mount<WorkersHandler>(backends.cluster, limits);
 }
 
 }  // namespace clusterkit::http

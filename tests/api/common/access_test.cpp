@@ -139,7 +139,7 @@ TEST_F(AccessApi, SaysInOneLineWhatIsWrongWithAToken) {
 TEST_F(AccessApi, LimitsFailedLoginsOfAClientAndNoOthers) {
   const std::string good = newToken("good", R"("nodes=read")"), other = newToken("other", R"("nodes=read")");
   for (std::uint64_t i = 0; i < ClientLimits::kFailedLogins; ++i)
-    expectError(get("/nodes", bearer("ck.good.wrong")), 401, "unauthorized", "n/a");
+    expectError(get("/nodes", bearer("ck.good.wrong" + std::to_string(i))), 401, "unauthorized", "n/a");
   const RawResponse limited = get("/nodes", bearer(good));
   expectError(limited, 429, "too_many_requests", "n/a");
   EXPECT_NE(limited.header("Retry-After"), "");

@@ -56,11 +56,11 @@ class ClientLimitsStory : public testing::Test {
 
 TEST_F(ClientLimitsStory, TenFailedLoginsAMinuteAndOthersOfTheSameAddressGoOn) {
   const auto login = [&](const std::string& client, std::string_view token) {
-    return waitFor([&] { limits_.checkLogin(client, token); });
+    return waitFor([&] { limits_.checkLogin(client, token, "right"); });
   };
   for (std::uint64_t i = 0; i < ClientLimits::kFailedLogins; ++i) {
     EXPECT_EQ(login("10.0.0.1", "deploy"), 0);
-    limits_.loginFailed("10.0.0.1", "deploy");
+    limits_.loginFailed("10.0.0.1", "deploy", "guess " + std::to_string(i));
   }
   now_ += 20s;
   for (int i = 0; i < 3; ++i) EXPECT_EQ(login("10.0.0.1", "deploy"), 40);
@@ -71,6 +71,20 @@ TEST_F(ClientLimitsStory, TenFailedLoginsAMinuteAndOthersOfTheSameAddressGoOn) {
   EXPECT_EQ(limits_.refusedLogins(), 3U);
   now_ += 40s;
   EXPECT_EQ(login("10.0.0.1", "deploy"), 0);
+}
+
+TEST_F(ClientLimitsStory, AReplacedSecretLocksOutOnlyItself) {
+  for (std::uint64_t i = 0; i < ClientLimits::kFailedLogins; ++i)
+    limits_.loginFailed("10.0.0.1", "deploy", "old");
+  EXPECT_EQ(waitFor([&] { limits_.checkLogin("10.0.0.1", "deploy", "old"); }), 60);
+  EXPECT_EQ(waitFor([&] { limits_.checkLogin("10.0.0.1", "deploy", "new"); }), 0);
+}
+
+TEST_F(ClientLimitsStory, ABusyWriterLeavesTheAllowanceOfJoins) {
+  limits_.setMaxWritesPerSecond(1);
+  limits_.countWrite("10.0.0.1");
+  EXPECT_EQ(waitFor([&] { limits_.countJoin("10.0.0.1"); }), 0);
+  EXPECT_EQ(waitFor([&] { limits_.countJoin("10.0.0.1"); }), 1);
 }
 
 TEST_F(ClientLimitsStory, WritesHaveNoLimitUntilOneIsSet) {

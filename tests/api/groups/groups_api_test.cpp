@@ -1,6 +1,8 @@
 // Groups as the API has them.
 #include <gmock/gmock.h>
 
+#include <set>
+
 #include "api/support/api_fixture.hpp"
 #include "api/support/on_an_engine.hpp"
 #include "base/json_body.hpp"
@@ -49,6 +51,19 @@ class GroupsApi : public ApiTest {
 TEST_F(GroupsApi, TellsAWorkerHowToCreateAMissingGroup) {
   EXPECT_THAT(post("/v1/groups/new/workers/ann", R"({"run":"1"})").body,
               HasSubstr("there is no group 'new'; to create it, set the number of partitions"));
+}
+
+TEST_F(GroupsApi, LimitsJoinsAndRedefinitionsButNoRenewals) {
+  access_->limits.setMaxWritesPerSecond(1);
+  std::set<int> joins, redefinitions;
+  for (int round = 1; round <= 10; ++round) {
+    const std::string number = std::to_string(round);
+    joins.insert(post("/v1/groups/mail/workers/w" + number, R"({"run":"1"})").status);
+    redefinitions.insert(post(kAnn, R"({"run":"1","weight":)" + number + "0}").status);
+    EXPECT_EQ(post(kAnn, R"({"run":"1","address":"10.0.0.7:9000","zone":"a"})").status, 200);
+  }
+  EXPECT_EQ(joins, (std::set{200, 429}));
+  EXPECT_TRUE(redefinitions.contains(429));
 }
 
 TEST_F(GroupsApi, AWorkerWaitsForItsGrants) {
