@@ -1936,6 +1936,7 @@ paths:
           in: query
           description: The node that has the instance and runs its checks, if not this node
           schema: {$ref: '#/components/schemas/NodeId'}
+        - $ref: '#/components/parameters/InstanceRun'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/KnownIndex'
       requestBody:
@@ -1959,10 +1960,14 @@ paths:
       tags: [services]
       operationId: deregisterService
       summary: Removes an instance; one of a configuration comes back when its node starts again
-      parameters: [*serviceNode, {$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
+      parameters:
+        - *serviceNode
+        - $ref: '#/components/parameters/InstanceRun'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/KnownIndex'
       responses:
         '200':
-          description: The instance is removed.
+          description: The instance is removed, or it stays because it belongs to other runs than the request's.
           headers:
             X-ClusterKit-Index: {$ref: '#/components/headers/Index'}
             X-ClusterKit-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -1991,6 +1996,7 @@ paths:
       description: For a check with a `ttl`. From feature level 4, any node forwards it to a cluster-wide instance.
       parameters: &report
         - *serviceNode
+        - $ref: '#/components/parameters/InstanceRun'
         - {name: check, in: query, description: The id of the check; needed if several have a `ttl`, schema: {type: string}}
         - {name: note, in: query, description: Becomes the `output` of the check when its status changes, schema: {type: string}}
       responses: &reported
@@ -2737,7 +2743,9 @@ components:
       name: id
       in: path
       required: true
-      description: Unique on the node, whatever the name of the service
+      description: >-
+        Unique on the node, whatever the name of the service. Except in a registration, the service's name also means its only cluster-wide
+        instance with an id of the form `NAME@ADDRESS:PORT`. If there are several, the response is 409 `conflict`.
       schema: {type: string, minLength: 1, maxLength: 128}
       example: web-1
     SessionId:
@@ -2798,6 +2806,13 @@ components:
         With `Idempotency-Key`: the index of a response that the client had before it first sent the change. A key that is too old to be
         known is then refused.
       schema: {$ref: '#/components/schemas/LogIndex'}
+    InstanceRun:
+      name: X-ClusterKit-Run
+      in: header
+      description: >-
+        A random number, not 0, that identifies the process. An instance that several processes have registered with the same address and
+        port stays until the last of them deregisters. It has no effect below feature level 8.
+      schema: {type: string, pattern: '^[0-9a-fA-F]{1,16}$'}
     IfNoneMatch: {name: If-None-Match, in: header, description: '`ETag` of the response that the client has', schema: {type: string}}
 
   responses:

@@ -21,8 +21,8 @@ target_compile_definitions(host_test PRIVATE CLUSTERKIT_TEST_PLUGINS="${CMAKE_CU
 # It needs only the router from the API. Without the rest, scripts/test --sanitized has far less to compile.
 clusterkit_test(http_server_test LABEL unit FOLDERS http/common http/server SOURCES ${PROJECT_SOURCE_DIR}/core/api/common/router.cpp
   LINK http_test_server clusterkit_http_client clusterkit_test_support)
-clusterkit_test(services_test LABEL unit FOLDERS services/spec services/checks
-  LINK clusterkit_services_checks simulated_loop clusterkit_test_support test_authority)
+clusterkit_test(services_test LABEL unit FOLDERS services/spec services/checks services/agent
+  LINK clusterkit_services_agent simulated_loop clusterkit_test_support test_authority)
 
 clusterkit_test(cluster_state_test LABEL unit FOLDERS cluster/model cluster/codec cluster/apply EXCEPT cluster/codec/codec_test.cpp
   LINK clusterkit_state)

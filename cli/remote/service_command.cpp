@@ -146,18 +146,6 @@ void reportTtlCheck(const Session& session, const Arguments& arguments, const st
     session.out.spans({"check " + cell(*report, "check") + " is ", stateSpan(cell(*report, "status"))});
 }
 
-// Returns the address of the instance that a cluster-wide registration without an ID will replace. The result
-// is empty if there is none, or if the token may not read services.
-std::string addressUnderDefaultId(const Session& session, const Arguments& arguments) {
-  if (!arguments.has("--cluster-wide") || arguments.has("--id")) return {};
-  const http::ClientAnswer response =
-      session.client.get("/v1/services/" + http::percentEncode(arguments.word(0)));
-  if (response.status != 200) return {};
-  for (const JsonBody& instance : listIn(answerIn(response.body), "instances"))
-    if (cell(instance, "id") == arguments.word(0)) return addressOf(instance);
-  return {};
-}
-
 // The body counts too, because a proxy may remove headers.
 bool isFromNode(const http::ClientAnswer& response) try {
   return response.number("X-ClusterKit-Index") || http::parseErrorResponse(response) ||
@@ -202,10 +190,7 @@ void listServices(const Session& session, const Arguments& arguments) {
 }
 
 void registerService(const Session& session, const Arguments& arguments) {
-  const std::string body = serviceBody(arguments), replaced = addressUnderDefaultId(session, arguments);
-  const std::string response = putInstance(session, arguments, body);
-  if (!replaced.empty() && replaced != addressOf(answerIn(response)))
-    say("warning: this has replaced the instance at " + replaced + "; give each instance its own --id");
+  const std::string response = putInstance(session, arguments, serviceBody(arguments));
   const auto made = shownUnlessForPeople(session, response);
   if (!made) return;
   const std::string problem = made->text("problem").value_or("");

@@ -1,17 +1,27 @@
 #include "cli/remote/service_instance.hpp"
 
+#include "clients/cpp/client/instance_id.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit::cli {
+namespace {
+
+std::string instanceIdIn(const Arguments& arguments) {
+  if (auto id = arguments.value("--id")) return *std::move(id);
+  if (!arguments.has("--cluster-wide")) return arguments.word(0);
+  return derivedInstanceId(arguments.word(0), arguments.value("--host").value_or(""),
+                           http::parseDecimal(arguments.value("--port").value_or("")).value_or(0));
+}
+
+}  // namespace
 
 std::string serviceTarget(const Arguments& arguments, const std::string& action) {
   std::string query = arguments.has("--complete") ? "?complete=true" : "";
   for (const std::string parameter : {"node", "check", "note", "reason"})
     if (const auto value = arguments.value("--" + parameter))
       query += (query.empty() ? "?" : "&") + parameter + "=" + http::percentEncode(*value);
-  const std::string& name = arguments.word(0);
-  return "/v1/services/" + http::percentEncode(name) + "/" +
-         http::percentEncode(arguments.value("--id").value_or(name)) + action + query;
+  return "/v1/services/" + http::percentEncode(arguments.word(0)) + "/" +
+         http::percentEncode(instanceIdIn(arguments)) + action + query;
 }
 
 std::string instanceOf(const JsonBody& response) {

@@ -140,7 +140,7 @@ std::vector<Command> serviceRows() {
         {"--tls", "--tcp and --grpc use TLS"},
         {"--server-name", "the name that the certificate must have"},
         {"--any-certificate", "the check skips certificate verification"},
-        {"--id", "the instance ID; default: NAME"},
+        {"--id", "the instance ID; default: NAME, or NAME@HOST:PORT with --cluster-wide"},
         {"--cluster-wide", "the ID is unique in the cluster, as behind a load balancer; needs --host"},
         {"--node", "the instance's node; default: the node you connect to"},
         {"--host", "the host that clients connect to; default: the node's host"},

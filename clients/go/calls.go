@@ -80,7 +80,7 @@ func (c *calls) send(caller context.Context, r request) (*response, error) {
 	defer leave()
 
 	if r.method != http.MethodGet {
-		r.header = map[string]string{"Idempotency-Key": randomHex(16)}
+		r.header = map[string]string{"Idempotency-Key": randomHex(16), "X-ClusterKit-Run": r.run}
 	}
 	timeout := or(r.timeout, c.timeout)
 	deadline := time.Now().Add(timeout)

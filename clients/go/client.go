@@ -32,7 +32,7 @@ type Client struct {
 	clock  lease.Clock
 	owners followedMap
 
-	clusterWide *known.RecentSet // It has the paths of the instances that were registered as cluster-wide.
+	clusterWide *known.RecentMap // It maps the path that a call names to the ID of a cluster-wide instance.
 
 	cleanupTimeout time.Duration // for the release of what would expire by itself
 	acquireGrace   time.Duration // An acquisition that is under way outlasts its context by this long.
@@ -60,7 +60,7 @@ func NewClient(config Config) (*Client, error) {
 		workers: map[*Worker]struct{}{},
 
 		registrations: map[*Registration]struct{}{},
-		clusterWide:   known.NewRecentSet(maxClusterWide),
+		clusterWide:   known.NewRecentMap(maxClusterWide),
 	}
 	c.owners.client, c.cleanupTimeout, c.acquireGrace = c, time.Second, maxUrgentPause
 	c.owners.age.limit, c.owners.age.onStale = config.MaxAge, config.OnStale

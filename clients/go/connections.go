@@ -31,6 +31,7 @@ type request struct {
 	body   []byte
 	json   any               // is sent in place of body
 	header map[string]string // an empty value is not sent
+	run    string            // It names the registration that sends the request.
 	into   any               // gets the JSON of a response that has a body
 
 	atLeast uint64        // the node must have applied the log so far

@@ -40,6 +40,7 @@ type Registration struct {
 	client   *Client
 	instance instanceRef
 	checkID  string
+	runName  string // With it, the deregistration leaves the instance to other processes that have registered it.
 	options  RegistrationOptions
 	bodies   map[Status]json.RawMessage // They differ in the initial status of the heartbeat check.
 
@@ -126,7 +127,7 @@ func (c *Client) prepareRegistration(service Service, options RegistrationOption
 	options.TTL = or(options.TTL, defaultRegistrationTTL)
 	r := &Registration{client: c, instance: service.instance(), options: options, done: make(chan struct{})}
 	r.problems = problemLogger{log: c.log, what: "the registration of " + r.instance.id + " is not up to date"}
-	r.checkID, r.bodies = service.heartbeatID(), map[Status]json.RawMessage{}
+	r.checkID, r.runName, r.bodies = service.heartbeatID(), randomHex(8), map[Status]json.RawMessage{}
 	own := service.Checks
 	for status := range reportRoutes {
 		heartbeat := Check{ID: r.checkID, TTL: options.TTL, DeregisterAfter: options.DeregisterAfter, Status: status}
@@ -144,10 +145,10 @@ func (c *Client) prepareRegistration(service Service, options RegistrationOption
 // also written to Config.ErrorLog, once for each cause in a row.
 func (r *Registration) Problem() error { return loadError(&r.problem) }
 
-// Close stops the reports, and then deregisters the instance. It does not wait for a call of Health. It fails
-// if the cluster does not confirm the deregistration within half a TTL or Config.Timeout, whichever is
-// shorter. The instance then becomes critical when its TTL expires. Further calls return the result of the
-// first.
+// Close stops the reports, and then deregisters the instance, unless another process keeps it registered with
+// the same address and port. It does not wait for a call of Health. It fails if the cluster does not confirm
+// the deregistration within half a TTL or Config.Timeout, whichever is shorter. The instance then becomes
+// critical when its TTL expires. Further calls return the result of the first.
 func (r *Registration) Close() error {
 	r.stop()
 	<-r.done
@@ -210,7 +211,7 @@ func (r *Registration) update(clientCtx, open context.Context, now health) error
 
 func (r *Registration) register(ctx context.Context, status Status, put request) error {
 	var registered struct{ Node string }
-	put.json, put.into = r.bodies[status], &registered
+	put.json, put.into, put.run = r.bodies[status], &registered, r.runName
 	in, err := r.client.register(ctx, r.instance, put)
 	if err == nil {
 		r.node, r.cluster, r.isLost = registered.Node, in.header.Get(clusterHeader), false
@@ -235,13 +236,13 @@ func (r *Registration) deregister(ctx context.Context) error {
 	return err
 }
 
-// send names the node of a local instance. Otherwise a node that has lost the instance could forward the
-// request to another machine's instance with the same ID.
+// send names the node of a local instance. Otherwise a node that has lost the instance could apply the
+// request to a cluster-wide instance with the same ID.
 func (r *Registration) send(ctx context.Context, out request, query url.Values) (*response, error) {
 	if !r.instance.clusterWide {
 		query.Set("node", r.node)
 	}
-	out.timeout = r.timeout()
+	out.timeout, out.run = r.timeout(), r.runName
 	return r.client.sendForInstance(ctx, r.instance, out, query)
 }
 

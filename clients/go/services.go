@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"clusterkit/internal/instanceid"
 )
 
 // A Status is the health of a service instance or of a check.
@@ -23,7 +25,8 @@ const (
 // A Service describes an instance that a program registers. Only Name is required.
 type Service struct {
 	Name string `json:"-"`
-	// ID identifies the instance, and must be unique on its node. The default is Name.
+	// ID identifies the instance, and must be unique on its node. The default is Name, or with ClusterWide
+	// "NAME@ADDRESS:PORT".
 	ID string `json:"-"`
 	// Address is a host without a port. The default is the node's host.
 	Address string            `json:"address,omitempty"`
@@ -128,8 +131,8 @@ func (c *Client) Register(ctx context.Context, service Service) error {
 	return err
 }
 
-// Deregister removes an instance, and reports whether it existed. An empty id means the service's name.
-// [Client.Register] describes which addresses it uses.
+// Deregister removes an instance, and reports whether it existed. An empty id means the instance that this
+// client has last registered without an ID. [Client.Register] describes which addresses it uses.
 func (c *Client) Deregister(ctx context.Context, name, id string) (bool, error) {
 	_, err := c.sendForInstance(ctx, c.knownInstance(name, id), request{method: http.MethodDelete}, url.Values{})
 	return wasThere(err)
@@ -138,8 +141,8 @@ func (c *Client) Deregister(ctx context.Context, name, id string) (bool, error) 
 var reportRoutes = map[Status]string{Passing: "/pass", Warning: "/warn", Critical: "/fail"}
 
 // Report sets the status of an instance's TTL check, with a note for operators, and restarts the TTL. An
-// empty id means the service's name. Report fails with [ErrNotFound] if the instance is not registered, and
-// with [ErrInvalid] for an unknown status, or unless the instance has exactly one TTL check.
+// empty id means the same as for [Client.Deregister]. Report fails with [ErrNotFound] if the instance is not
+// registered, and with [ErrInvalid] for an unknown status, or unless the instance has exactly one TTL check.
 func (c *Client) Report(ctx context.Context, name, id string, status Status, note string) error {
 	route, ok := reportRoutes[status]
 	if !ok {
@@ -174,15 +177,19 @@ func (c *Client) find(ctx context.Context, name string, tags []string, passing b
 
 // An instanceRef names an instance, and says which addresses take its requests.
 type instanceRef struct {
-	name, id    string
-	clusterWide bool
-	isProbed    bool // It has a check other than a TTL check, which perhaps only the first node can run.
+	name, id     string
+	clusterWide  bool
+	hasDerivedID bool // It is cluster-wide, and the program has given it no ID.
+	isProbed     bool // It has a check other than a TTL check, which perhaps only the first node can run.
 }
 
 func (i instanceRef) path() string { return "/v1/services/" + segment(i.name) + "/" + segment(i.id) }
 
 func (s Service) instance() instanceRef {
 	instance := instanceRef{name: s.Name, id: or(s.ID, s.Name), clusterWide: s.ClusterWide}
+	if s.ClusterWide && s.ID == "" {
+		instance.id, instance.hasDerivedID = instanceid.Derive(s.Name, s.Address, s.Port), true
+	}
 	for _, check := range s.Checks {
 		instance.isProbed = instance.isProbed || check.TTL == 0
 	}
@@ -193,7 +200,11 @@ func (s Service) instance() instanceRef {
 // reports of one program do not keep the instance of another one passing.
 func (s Service) heartbeatID() string {
 	const maxAddressBytes = 100 // The ID of a check has at most 256 bytes.
-	return "heartbeat:" + s.instance().id + "@" + cutText(s.Address, maxAddressBytes) + ":" + strconv.Itoa(s.Port)
+	instance := s.instance()
+	if instance.hasDerivedID {
+		return "heartbeat:" + instance.id
+	}
+	return "heartbeat:" + instance.id + "@" + cutText(s.Address, maxAddressBytes) + ":" + strconv.Itoa(s.Port)
 }
 
 // cutText returns valid UTF-8 of at most maxBytes.
@@ -230,7 +241,9 @@ func (s Service) wire() any {
 // knownInstance is cluster-wide if this client has registered it so.
 func (c *Client) knownInstance(name, id string) instanceRef {
 	instance := instanceRef{name: name, id: or(id, name)}
-	instance.clusterWide = c.clusterWide.Has(instance.path())
+	if registered, found := c.clusterWide.Get(instance.path()); found {
+		instance.id, instance.clusterWide = registered, true
+	}
 	return instance
 }
 
@@ -239,7 +252,10 @@ func (c *Client) register(ctx context.Context, instance instanceRef, r request) 
 	r.method = http.MethodPut
 	in, err := c.sendForInstance(ctx, instance, r, url.Values{})
 	if instance.clusterWide && (err == nil || details(err).Outcome == Unknown) {
-		c.clusterWide.Add(instance.path())
+		c.clusterWide.Set(instance.path(), instance.id)
+		if instance.hasDerivedID {
+			c.clusterWide.Set(instanceRef{name: instance.name, id: instance.name}.path(), instance.id)
+		}
 	} else if err == nil {
 		c.clusterWide.Remove(instance.path())
 	}

@@ -32,9 +32,10 @@ void addChange(http::Router& router, const std::string& path, const http::Endpoi
     requireProgram(call.request);
     change(call);
   };
-  const http::RequiredAccess writes = http::RequiredAccess::write(AccessArea::Services);
   // A report renews the TTL of a check, on which sessions may depend.
   const bool urgent = path.starts_with("check/") && path.find("register") == std::string::npos;
+  http::RequiredAccess writes = http::RequiredAccess::write(AccessArea::Services);
+  if (urgent) writes = writes.withoutRateLimit();
   router.add({http::Method::put, "/v1/agent/" + path, writes, kAgentBytes, run, urgent});
   router.add({http::Method::get, "/v1/agent/" + path, writes, 0, run, urgent});
 }
@@ -157,7 +158,7 @@ void RegistrationHandler::report(http::Call& call, CheckStatus status, std::stri
   if (findCheck(*api_.reader.state(), api_.local.node().id, id) == nullptr) http::requireCurrentState(call);
   auto respond = http::answerTo<CheckStatus>(call.responder, [](CheckStatus) { return done(); });
   const auto words = [this, id] { return withoutTtl(*api_.reader.state(), api_.local.node().id, id); };
-  services_.reportCheck({id, status, std::move(output)}, responseDeadline(),
+  services_.reportCheck({{id, status, std::move(output)}}, responseDeadline(),
                         whenNotFound(std::move(respond), words));
 }
 

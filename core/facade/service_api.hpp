@@ -9,6 +9,11 @@
 
 namespace clusterkit::facade {
 
+// A CheckReport is what a service says about one of its TTL checks.
+struct CheckReport : SetCheckStatuses::Change {
+  std::uint64_t run = 0;  // It identifies the process that reports (ServiceRecord::runs), or is 0.
+};
+
 // ServiceApi is called on the threads of the HTTP server. It calls each callback exactly once, on any thread.
 class ServiceApi {
  public:
@@ -19,20 +24,13 @@ class ServiceApi {
   // Records the status that a service reports for its TTL check. If the status differs from the previous one,
   // `done` is called only after the cluster has committed it. Fails with NotFound if this node has no such
   // check.
-  virtual void reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
-                           Callback<CheckStatus> done) = 0;
+  virtual void reportCheck(CheckReport report, MonotonicTime deadline, Callback<CheckStatus> done) = 0;
   // Acts as reportCheck() for a check of another node, which must have feature level 4. Fails with Unknown if
   // that node does not respond within a few seconds.
-  virtual void forwardReport(NodeId node, SetCheckStatuses::Change report, Callback<CheckStatus> done) = 0;
+  virtual void forwardReport(NodeId node, CheckReport report, Callback<CheckStatus> done) = 0;
   // Returns the last report for a check, or nullopt if there was none. It may be newer than the replicated
   // state, which changes only with the status.
   virtual std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const = 0;
-  // Returns whether this node has held an instance with that name and ID that was not cluster-wide.
-  virtual bool hasHeld(const ServiceRecord& instance) const = 0;
-  // Returns whether the last such instance had the same address and port, or unknown ones.
-  virtual bool hasHeldAtSameAddress(const ServiceRecord& instance) const = 0;
-  // Logs that a request without a node goes to another node's `instance`, which is not cluster-wide.
-  virtual void warnOfForwarding(const ServiceRecord& instance) = 0;
   // Logs that `check` is registered with placeholders in its URL, whose real values are unknown.
   virtual void warnOfHiddenTarget(const ServiceRecord& instance, const CheckSpec& check) = 0;
 };

@@ -27,7 +27,7 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
       api_(base.loop, base.coordinator, gate_, base.metrics, base.eventLines, self_.id, status_),
       announcer_(base.loop, base.coordinator, gate_, base.log, self_),
       membershipLog_(base.coordinator, status_, base.log),
-      services_(base.loop, base.diskWorker, base.coordinator, cluster_, base.log,
+      services_(base.loop, base.coordinator, cluster_, base.log,
                 {self_.id, self_.member, self_.boot, settings.node.dataDir}, configuredServices(settings)),
       serverWatch_(base.loop, base.coordinator, base.log, configuredServices(settings).rules,
                    [this](const std::set<MemberId>& nodes) { duties_.onServersStopped(nodes); }),

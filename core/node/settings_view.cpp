@@ -42,6 +42,8 @@ std::uint64_t filesBesideChecks(const HttpSettings& http) {
 
 ConfiguredServices configuredServices(const Settings& settings) {
   ConfiguredServices configured{{}, settings.checks, filesBesideChecks(settings.http)};
+  if (const auto limit = static_cast<Duration::rep>(settings.http.maxWritesPerSecond); limit > 0)
+    configured.minStatusInterval = Duration(std::chrono::seconds(1)) / limit;
   for (const ServiceSettings& one : settings.services) {
     configured.services.emplace_back(one.record).node = settings.node.id;
     for (const std::string& check : one.ownHostChecks) configured.rules.ownHostChecks.push_back(check);

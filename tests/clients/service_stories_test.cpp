@@ -1,5 +1,8 @@
 // The stories about registrations, watched lists and elections in a healthy cluster.
+#include <Poco/Environment.h>
 #include <gmock/gmock.h>
+
+#include <array>
 
 #include "clients/shared_cluster.hpp"
 
@@ -36,6 +39,61 @@ TEST_P(Clients, DoesNotKeepTheAddressOfACrashedNamesakePassing) {
                           testing::HasSubstr(R"("port":7001)"));
   }));
   EXPECT_RESPONSE(survivor, R"({"do":"deregister","id":"twin"})", kOk);
+}
+
+TEST_P(Clients, LeavesItsInstanceToOtherProcessesOnTheSamePort) {
+  TestNode& own = cluster().node(1);
+  for (const std::string more : {"}", R"(,"address":"pod","cluster_wide":true})"}) {
+    const std::string name = "shared-" + GetParam().name + (more == "}" ? "" : "-wide");
+    const std::string request =
+        R"({"do":"register","id":"a","port":80,"ttl_ms":600000,"service":")" + name + "\"";
+    const std::array processes{clientOfAll(), clientOfAll(), clientOfAll()};
+    for (const auto& process : processes) EXPECT_RESPONSE(process, request + more, kOk);
+    for (const std::size_t exiting : {0U, 2U, 1U}) {
+      EXPECT_EQ(own.json("/v1/services/" + name + "?passing")->getArray("instances")->size(), 1U);
+      EXPECT_RESPONSE(processes.at(exiting), R"({"do":"deregister","id":"a"})", kOk);
+    }
+    EXPECT_THAT(own.get("/v1/services/" + name).body, testing::HasSubstr(R"("instances":[])"));
+  }
+}
+
+TEST_P(Clients, DeregistersTheInstanceThatACrashedProcessHasShared) {
+  const auto crashed = clientOfAll(), successor = clientOfAll();
+  const std::string request = R"({"do":"register","service":"restarted","id":"r","port":80,"ttl_ms":1500})";
+  EXPECT_RESPONSE(crashed, request, kOk);
+  crashed->kill();
+  EXPECT_RESPONSE(successor, request, kOk);
+  EXPECT_RESPONSE(successor, R"({"do":"deregister","id":"r"})", kOk);
+  EXPECT_TRUE(eventually(
+      [] { return cluster().node(1).json("/v1/services/restarted")->getArray("instances")->empty(); }));
+}
+
+TEST_P(Clients, GivesEachClusterWideInstanceWithoutAnIdItsOwn) {
+  const auto client = clientOfAll(), replica = clientOfAll();
+  const auto offer = [](const std::string& address) {
+    return R"({"do":"offer","service":"api","port":80,"ttl_s":600,"cluster_wide":true,"address":")" +
+           address + "\"}";
+  };
+  const auto listed = [](const std::string& query) {
+    std::vector<std::string> ids;
+    const auto instances = cluster().node(1).json("/v1/services/api" + query)->getArray("instances");
+    for (unsigned i = 0; i < instances->size(); ++i)
+      ids.push_back(instances->getObject(i)->getValue<std::string>("id"));
+    return ids;
+  };
+  const std::string withdraw = R"({"do":"withdraw","service":"api"})",
+                    longName = std::string(60, 'a') + "." + std::string(62, 'b');
+  for (int start = 0; start < 2; ++start) EXPECT_RESPONSE(client, offer("pod-1"), kOk);
+  EXPECT_RESPONSE(replica, offer(longName), kOk);
+  EXPECT_RESPONSE(client, R"({"do":"report","service":"api","well":true})", kOk);
+  EXPECT_THAT(listed("?passing"), testing::ElementsAre("api@pod-1:80"));
+  EXPECT_RESPONSE(client, withdraw, R"({"removed":true})");
+  EXPECT_RESPONSE(client, withdraw, R"({"removed":false})");
+  EXPECT_THAT(listed(""), testing::ElementsAre("api@861800c5ce21c007:80"));
+
+  EXPECT_RESPONSE(client, offer("0.0.0.0"), kOk);
+  EXPECT_THAT(listed(""), testing::Contains("api@" + Poco::Environment::nodeName() + ":80"));
+  for (const auto* one : {&client, &replica}) EXPECT_RESPONSE(*one, withdraw, R"({"removed":true})");
 }
 
 TEST_P(Clients, PassesTheLeadershipOnWithoutShowingAFormerValue) {

@@ -39,6 +39,22 @@ TEST_F(ConsulAgent, ABrowserChangesNothingByGet) {
   EXPECT_THAT(bodyOf("agent/services"), HasSubstr("web"));
 }
 
+TEST_F(ConsulAgent, TakesReportsAndRenewalsBeyondTheWriteLimit) {
+  put("agent/service/register", R"({"Name":"web","Check":{"TTL":"10s"}})");
+  const std::string session = fieldIn(put("session/create", R"({"TTL":"10s"})").body, "ID");
+  access_->limits.setMaxWritesPerSecond(1);
+  for (int round = 0; round < 5; ++round) {
+    for (const std::string verb : {"pass", "warn", "fail"}) {
+      EXPECT_EQ(put("agent/check/" + verb + "/service:web").status, 200);
+      EXPECT_EQ(get("agent/check/" + verb + "/service:web").status, 200);
+    }
+    EXPECT_EQ(put("agent/check/update/service:web", R"({"Status":"passing"})").status, 200);
+    EXPECT_EQ(put("session/renew/" + session).status, 200);
+    put("agent/check/register", R"({"Name":"other","TTL":"10s"})");
+  }
+  EXPECT_GT(access_->limits.refusedWrites(), 0U);
+}
+
 TEST_F(ConsulAgent, AServiceReportsHowItIs) {
   put("agent/service/register", R"({"Name":"web","Check":{"TTL":"10s"}})");
   EXPECT_EQ(get("agent/health/service/name/web").status, 503);

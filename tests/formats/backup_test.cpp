@@ -148,7 +148,9 @@ TEST_F(Backups, AreReadableAtLevel4WithNewerFieldsInRecordsAndEvents) {
                                                           .spec = {"moved", "moved", "pod", 80, {}, {}},
                                                           .clusterWide = true,
                                                           .formerNodes = {"gone"},
-                                                          .wildcardAddress = true});
+                                                          .wildcardAddress = true,
+                                                          .runs = {7},
+                                                          .movedChecks = {{"ttl", state.lastStamp}}});
   put(state.services, seed, moved);
   put(state.parkedServices, seed, ParkedService{moved});
   DepartedNode departed;

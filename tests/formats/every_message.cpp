@@ -83,7 +83,8 @@ std::vector<std::string> everyNewPeerMessage() {
           full(ForwardedReportAnswer{1700000000007, 318, 3, text}),
           full(ProbeAnswer{306, 1700000000006, time, false, {}, false, {{"audit", {}, false, 0, {}, true}}}),
           full(ProbeAnswer{306, 1700000000006, time, false, {}, false, {program}}),
-          full(Probe{305, time, unfiltered})};
+          full(Probe{305, time, unfiltered}),
+          full(ForwardedReport{1700000000007, 318, "service:a", 2, text, 319})};
 }
 
 std::vector<std::string> everyDuty() {

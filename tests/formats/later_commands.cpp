@@ -24,6 +24,7 @@ class LaterCommands : public CommandScript {
     declineAVote();
     leaveAMarker();
     trackCopies();
+    shareAnInstance();
   }
 
  private:
@@ -262,6 +263,20 @@ class LaterCommands : public CommandScript {
     runThrice(ReportCopies{spec.member, spec.boot, copies, copies, copies, LogIndex(9)});
     runThrice(SettleCopies{LogIndex(9), {PartitionId(1)}});
     runThrice(RetireHook{"(program old)"});
+  }
+
+  void shareAnInstance() {
+    const NodeId node = state().nodes.first()->key;
+    ServiceCheck check{{}, CheckStatus::Passing};
+    check.spec.id = "heartbeat";
+    check.spec.interval = 15s;
+    runThrice(RegisterService{{.node = node,
+                               .spec = {"shared", "s", "pod", 80, {}, {}},
+                               .checks = {check},
+                               .runs = {7, 8},
+                               .movedChecks = {{"heartbeat", now_}}}});
+    runThrice(SetCheckStatuses{.node = node, .runs = {{"s", 9}, {"s", 7, true}}});
+    runThrice(DeregisterService{node, "s", "shared", 8});
   }
 
   void splitAndReportInBatches() {

@@ -2,6 +2,7 @@
 import json
 import select
 import socket
+import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
@@ -29,66 +30,34 @@ class Services(unittest.TestCase):
         self.addCleanup(server.close)
         return server
 
-    def test_a_node_forwards_all_but_the_deregistration_of_an_instance_that_it_has_held(self):
-        path, body = "/v1/services/web/web-9000", b'{"address":"pod","checks":[{"ttl":"1h"}]}'
-        with OperatedCluster({"consensus.snapshot_entries": "10"}) as cluster:
-            neighbor, own = cluster.grow(2)
-            self.assertEqual(cluster.ask(neighbor, "PUT", path, body)[0], 200)
-            self.assertEqual(cluster.ask(own, "POST", path + "/pass")[0], 200)
-            eventually(lambda: "service_node_guessed" in own.log.read_text())
-            self.assertEqual(cluster.ask(own, "PUT", path, body)[0], 200)
-            self.assertEqual(cluster.ask(own, "DELETE", path)[0], 200)
-            for restarts in (False, True):
-                if restarts:
-                    cluster.write(own, 30)
-                    cluster.restart(own, {})
-                self.assertEqual(cluster.ask(own, "DELETE", path)[0], 404, restarts)
-                for method, action in ("POST", "/pass"), ("PUT", "/maintenance"), ("DELETE", "/maintenance"):
-                    self.assertEqual(cluster.ask(own, method, path + action)[0], 200, (method, restarts))
-            self.assertEqual(instances(cluster, "web"), [("n1", "passing")])
-            self.assertEqual(cluster.ask(own, "DELETE", path + "?node=n1")[0], 200)
+    def test_the_cli_gives_cluster_wide_replicas_their_own_ids(self):
+        register = ("service", "register", "api", "--port", "80", "--ttl", "1h", "--cluster-wide", "--host")
+        with OperatedCluster() as cluster:
+            cluster.grow(1)
+            for _ in range(2):
+                self.assertIn("api@pod-1:80", cluster.run(*register, "pod-1"))
+            cluster.run("service", "pass", "api")
+            cluster.run(*register, "pod-2")
+            self.assertIn("api@pod-1:80, api@pod-2:80", cluster.cli("service", "deregister", "api").stderr)
+            self.assertEqual(instances(cluster, "api"), [("n1", "passing"), ("n1", "critical")])
+            cluster.run("service", "deregister", "api", "--id", "api@pod-2:80")
+            cluster.run("service", "deregister", "api")
+            self.assertEqual(instances(cluster, "api"), [])
 
-    def test_a_node_forwards_no_report_to_another_machine_with_an_id_that_it_has_held(self):
-        addresses = {"host": [("a", 80), ("b", 80)], "port": [("a", 80), ("a", 81)],
-                     "wildcard": [("0.0.0.0", 80)] * 2}
-        with OperatedCluster({"consensus.snapshot_entries": "10"}) as cluster:
-            neighbor, own = cluster.grow(2)
+    def test_reports_are_never_refused_but_their_changes_keep_to_the_write_limit(self):
+        with OperatedCluster() as cluster, ThreadPoolExecutor() as pool:
+            node, = cluster.grow(1)
+            cluster.run("service", "register", "web", "--ttl", "1h")
+            cluster.restart(node, {"http.max_writes_per_second": "10"})
+            began, first = time.monotonic(), cluster.status(node)["applied_index"]
 
-            def expect_statuses(ids, status):
-                for id in ids:
-                    for method, action in ("POST", "pass"), ("PUT", "maintenance"), ("DELETE", "maintenance"):
-                        self.assertEqual(cluster.ask(own, method, f"/v1/services/web/{id}/{action}")[0], status, id)
+            def flap(_):
+                return [cluster.ask(node, "POST", f"/v1/services/web/web/{verb}")[0] for verb in ["pass", "fail"] * 10]
 
-            def register(node, id, host, port):
-                body = json.dumps({"address": host, "port": port, "checks": [{"ttl": "1h"}]}).encode()
-                self.assertEqual(cluster.ask(node, "PUT", f"/v1/services/web/{id}", body)[0], 200)
-
-            for id, (theirs, _) in addresses.items():
-                register(neighbor, id, *theirs)
-            expect_statuses(addresses, 200)
-            for id, (theirs, ours) in addresses.items():
-                for address in theirs, ours:  # Only the latest address applies.
-                    register(own, id, *address)
-                self.assertEqual(cluster.ask(own, "DELETE", f"/v1/services/web/{id}")[0], 200)
-            expect_statuses(addresses, 404)
-
-            register(neighbor, "older", "a", 80)
-            register(own, "older", "a", 80)
-            self.assertEqual(cluster.ask(own, "DELETE", "/v1/services/web/older")[0], 200)
-            expect_statuses(["older"], 200)
-            deleted = cluster.status(own)["applied_index"]
-
-            def has_compacted_the_log():  # Otherwise the node would find the address there.
-                cluster.write(own, 5)
-                return cluster.status(own)["snapshot_index"] >= deleted
-
-            eventually(has_compacted_the_log)
-            own.stop()
-            held = own.data / "service-ids"  # Version 0.7 writes no address after an ID.
-            held.write_text(held.read_text().rpartition(" ")[0] + "\n")
-            cluster.restart(own, {})
-            expect_statuses(addresses, 404)
-            expect_statuses(["older"], 200)
+            self.assertEqual({status for statuses in pool.map(flap, range(4)) for status in statuses}, {200})
+            entries = cluster.status(node)["applied_index"] - first
+            self.assertLess(entries, 10 * (time.monotonic() - began) + 5)
+            self.assertEqual(instances(cluster, "web"), [("n1", "critical")])
 
     def test_a_check_keeps_its_query_when_it_is_registered_again_as_it_was_read(self):
         server = self.listen("127.0.0.1")
@@ -134,8 +103,6 @@ class Services(unittest.TestCase):
                     "--tcp", f"127.0.0.9:{server.getsockname()[1]}", "--interval", "1s", "--host")
         with OperatedCluster({"cluster.replication_factor": "1"}) as cluster:
             cluster.grow(2)
-            self.assertEqual(cluster.cli(*register, "127.0.0.8").stderr, "")
-            self.assertIn("replaced the instance at 127.0.0.8", cluster.cli(*register, "127.0.0.9").stderr)
             self.assertEqual(cluster.cli(*register, "127.0.0.9").stderr, "")
             eventually(lambda: instances(cluster, "api") == [("n2", "passing")])
             cluster.run("drain", "n2", "--wait", "1m")
@@ -192,8 +159,8 @@ class Services(unittest.TestCase):
             self.assertEqual(len(instances(cluster, "forbidden")), 1)
             events = cluster.get(first, "/v1/events?since=0&types=service_change")["events"]
             self.assertEqual([(each["change"], each["status"], each.get("previous_node"))
-                              for each in events if each["service"] == "ttl"][-2:],
-                             [("updated", "critical", "n3"), ("failing", "critical", None)])
+                              for each in events if each["service"] == "ttl"][-1], ("updated", "passing", "n3"))
+            self.assertEqual({each["status"] for each in events if each["service"] == "ttl"}, {"passing"})
 
     def test_a_service_with_only_a_port_is_checked_at_the_published_host(self):
         port = self.listen("127.0.0.1").getsockname()[1]

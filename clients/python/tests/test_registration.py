@@ -58,6 +58,19 @@ class RegistrationTest(RegistrationStory):
         self.assertEqual(report.query, {"check": "heartbeat:a@:0", "note": "slow", "node": "n1"})
         self.assertEqual((delete.method, delete.query), ("DELETE", {"node": "n1"}))
 
+    def test_names_its_own_run_in_each_request(self) -> None:
+        for _ in range(2):
+            self.register(ttl=60).close()
+        runs = [asked.headers["X-ClusterKit-Run"] for asked in self.fake.asked]
+        self.assertEqual(runs, [runs[0]] * 3 + [runs[3]] * 3)
+        self.assertNotEqual(runs[0], runs[3])
+
+    def test_derives_the_id_of_a_cluster_wide_instance(self) -> None:
+        self.services().register("web", address="pod", port=80, cluster_wide=True, ttl=60)
+        report = self.fake.asked[-1]
+        self.assertEqual(report.path, "/v1/services/web/web%40pod%3A80/pass")
+        self.assertEqual(report.query["check"], "heartbeat:web@pod:80")
+
     def test_the_check_names_the_address_and_the_port(self) -> None:
         self.register(ttl=60, address="x" + "é" * 60, port=80)
         self.assertEqual(self.fake.asked[-1].query["check"], f"heartbeat:a@x{'é' * 49}:80")

@@ -16,9 +16,14 @@ const ServiceRecord& requireInstance(const ClusterState& state, const NodeId& no
   std::string message = "node " + node + " has no service " + name + " with id " + id;
   for (const ServiceView& other : findInstances(state, {name}))
     if (other.service->spec.id == id) {
-      const NodeRecord* where = state.findNode(other.service->node);
-      message += ", node " + other.service->node + " has one: ask " +
-                 (where ? where->spec.httpAddress : "there") + ", or add ?node=";
+      const NodeId& owner = other.service->node;
+      const NodeRecord* where = state.findNode(owner);
+      message += ", node " + owner + " has one: ";
+      if (other.service->clusterWide)
+        message += "omit ?node=, because the instance is cluster_wide";
+      else
+        message += "ask " + (where ? where->spec.httpAddress : "there") + ", add ?node=" + owner +
+                   ", or register the instance with cluster_wide";
       break;
     }
   throw RequestError(ErrorCode::notFound, message, Applied::no);

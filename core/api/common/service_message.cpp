@@ -224,13 +224,9 @@ void checkRegistration(const ServiceSpec& service) {
     refuseRequest("address '" + host + "' is not a host; expected a name or an IP address, without a port");
 }
 
-bool isWildcardHost(const std::string& host) { return host == "[::]" || Address{host, 0}.isWildcard(); }
-
-void clearWildcardAddress(ServiceRecord& service, FeatureLevel level) {
-  constexpr FeatureLevel kWildcardAddressLevel = 7;
-  if (!isWildcardHost(service.spec.address)) return;
-  service.spec.address.clear();
-  service.wildcardAddress = level >= kWildcardAddressLevel && !service.clusterWide;
+void clearWildcardAddress(ServiceRecord& service) {
+  const std::string& host = service.spec.address;
+  if (host == "[::]" || Address{host, 0}.isWildcard()) service.spec.address.clear();
 }
 
 void writeService(JsonText& json, const ClusterState& state, const ServiceView& instance) {

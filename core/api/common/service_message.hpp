@@ -14,10 +14,8 @@ ServiceRecord parseService(const JsonBody& body, const NodeId& node, const std::
 // Throws RequestError if the service has the reserved name "consul", or an address that is not a host.
 void checkRegistration(const ServiceSpec& service);
 
-// Returns true for 0.0.0.0 and ::. A program that registers its listening address means its node's host.
-bool isWildcardHost(const std::string& host);
-// Clears the service's address if it is a wildcard, and records that fact if the feature level allows it.
-void clearWildcardAddress(ServiceRecord& service, FeatureLevel level);
+// Clears the address 0.0.0.0 or ::. A program that registers its listening address means its node's host.
+void clearWildcardAddress(ServiceRecord& service);
 
 void writeService(JsonText& json, const ClusterState& state, const ServiceView& instance);
 

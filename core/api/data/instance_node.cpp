@@ -1,57 +1,69 @@
 #include "api/data/instance_node.hpp"
 
+#include <algorithm>
+#include <vector>
+
 #include "api/common/endpoint_call.hpp"
-#include "api/common/service_message.hpp"
+#include "base/text.hpp"
 #include "cluster/model/services.hpp"
 #include "http/common/errors.hpp"
 
 namespace clusterkit::http {
 namespace {
 
-// A listener on [::] sees an IPv4 client under a mapped address.
-bool comesFrom(const Request& request, const std::string& host) {
-  return request.remoteAddress == host || request.remoteAddress == "::ffff:" + host;
+constexpr FeatureLevel kClusterWideLevel = 4;
+constexpr std::size_t kMaxListedIds = 5;
+
+const ServiceRecord* findClusterWide(const ClusterState& state, const std::string& name,
+                                     const std::string& id) {
+  for (const ServicePointer& instance : instancesElsewhere(state, "", name, id))
+    if (instance->clusterWide) return instance.get();
+  return nullptr;
 }
 
-// Programs that run next to each node may share an id. If one of them deregisters twice, it must not remove
-// the last instance of the others. So an instance with the default id, or on its node's host, is never meant.
-// A wildcard is a listening address, which such programs share too, so only a request from that host means
-// it.
-bool isRemoteInstance(const ClusterState& state, const ServiceRecord& service, const Request& request) {
-  const NodeRecord* node = state.findNode(service.node);
-  if (node == nullptr || service.fixed || service.spec.id == service.spec.service) return false;
-  if (service.wildcardAddress) return comesFrom(request, hostOf(state, service));
-  const std::string &host = service.spec.address, &nodeAddress = node->spec.httpAddress;
-  return !host.empty() && host != "localhost" && host != "127.0.0.1" && host != "::1" &&
-         !nodeAddress.starts_with(host + ":") && !nodeAddress.starts_with("[" + host + "]:");
+// The middle part may be a host name or a hash instead of the address.
+bool hasDerivedId(const ServiceRecord& instance) {
+  const ServiceSpec& spec = instance.spec;
+  return instance.clusterWide && spec.id.starts_with(spec.service + "@") &&
+         spec.id.ends_with(":" + std::to_string(spec.port));
 }
 
-// A program that has lost its instance on this node must get 404, so that it registers again. Only the same
-// address and port show that the same program has registered at another node. All machines share a wildcard.
-bool mayMeanOwnInstance(const ServiceApi& services, const ServiceRecord& other, InstanceRequest request) {
-  if (!services.hasHeld(other)) return false;
-  return request == InstanceRequest::Deregistration || other.wildcardAddress ||
-         isWildcardHost(other.spec.address) || !services.hasHeldAtSameAddress(other);
+const ServiceRecord* onlyInstanceWithDerivedId(const ClusterState& state, const std::string& name,
+                                               const std::optional<NodeId>& node) {
+  std::vector<ServiceView> found = findInstances(state, {name, {}, node.value_or("")});
+  std::erase_if(found, [](const ServiceView& one) { return !hasDerivedId(*one.service); });
+  if (found.size() <= 1) return found.empty() ? nullptr : found.front().service.get();
+  std::vector<std::string> ids;
+  for (const ServiceView& one : found)
+    if (ids.size() < kMaxListedIds) ids.push_back(one.service->spec.id);
+  throw RequestError(ErrorCode::conflict,
+                     "service " + name + " has " + std::to_string(found.size()) +
+                         " cluster-wide instances: name one by its ID, such as " + joined(ids),
+                     Applied::no);
 }
 
 }  // namespace
 
-NodeId nodeOfInstance(const Cluster& api, const ClusterState& state, ServiceApi& services, const Call& call,
-                      const Query& query, InstanceRequest request) {
-  if (auto named = query.text("node")) return *std::move(named);
-  const std::string &name = call.path[0], &id = call.path[1];
-  NodeId self = api.local.node().id;
-  const ServiceRecord* own = findService(state, self, id);
-  if ((own != nullptr && own->spec.service == name) || state.level < 4) return self;
+NamedInstance namedInstance(const Cluster& api, const ClusterState& state, const Call& call,
+                            const std::optional<NodeId>& node) {
+  NamedInstance named{node.value_or(api.local.node().id), call.path[0], call.path[1]};
+  const ServiceRecord* own = findService(state, named.node, named.id);
+  if ((own != nullptr && own->spec.service == named.service) || state.level < kClusterWideLevel) return named;
   requireCurrentState(call);
-  const std::vector<ServicePointer> others = instancesElsewhere(state, self, name, id);
-  if (others.size() != 1) return self;
-  const ServiceRecord& other = *others.front();
-  if (other.clusterWide) return other.node;
-  if (!isRemoteInstance(state, other, call.request) || mayMeanOwnInstance(services, other, request))
-    return self;
-  services.warnOfForwarding(other);
-  return other.node;
+  const ServiceRecord* found =
+      findClusterWide(state, named.service, storedId(state, named.service, named.id));
+  if (found == nullptr && named.id == named.service)
+    found = onlyInstanceWithDerivedId(state, named.service, node);
+  if (found == nullptr || found->node != node.value_or(found->node)) return named;
+  return {found->node, named.service, found->spec.id};
+}
+
+std::string storedId(const ClusterState& state, const std::string& name, const std::string& id) {
+  if (!id.starts_with(name + "@") || findClusterWide(state, name, id) != nullptr) return id;
+  const ServiceRecord* instance = findClusterWide(state, name, name);
+  const bool isAtThatAddress = instance != nullptr && id == name + "@" + instance->spec.address + ":" +
+                                                                std::to_string(instance->spec.port);
+  return isAtThatAddress ? name : id;
 }
 
 void placeRegistration(const ClusterState& state, const Call& call, ServiceRecord& service) {

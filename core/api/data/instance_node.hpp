@@ -1,23 +1,35 @@
-// Decides which node's instance a request to /v1/services/{name}/{id} means. Behind a load balancer, that is
-// often not the node that receives the request.
+// Decides which instance a request to /v1/services/{name}/{id} means. A request never reaches the instance of
+// another node unless it names that node, or the instance is cluster-wide.
 //
 // Call these functions from an endpoint, before it has any effect: they may require a current state
 // (endpoint_call.hpp).
 #pragma once
 
+#include <optional>
+#include <string>
+
 #include "api/common/backends.hpp"
 #include "api/common/router.hpp"
-#include "http/common/query.hpp"
 
 namespace clusterkit::http {
 
-enum class InstanceRequest : std::uint8_t { StatusChange, Deregistration };
+struct NamedInstance {
+  NodeId node;
+  std::string service, id;
+};
 
-// Returns the parameter `node` if there is one. Otherwise returns this node, unless it lacks the instance and
-// another node's instance is cluster-wide or unambiguous. An ID that this node has held is ambiguous, except
-// for a status change of an instance with the same address and port. The caller checks that it exists.
-NodeId nodeOfInstance(const Cluster& api, const ClusterState& state, ServiceApi& services, const Call& call,
-                      const Query& query, InstanceRequest request = InstanceRequest::StatusChange);
+// Returns the instance with the path's name and ID on `node`. Without `node`, that is this node's instance,
+// or else the cluster-wide one. The caller checks that it exists.
+//
+// The clients give a cluster-wide instance without an ID the ID NAME@ADDRESS:PORT, but send NAME as the ID of
+// a request without one. So if no instance has the ID NAME, that ID means the only instance with a derived
+// ID. Throws RequestError (409) if there are several.
+NamedInstance namedInstance(const Cluster& api, const ClusterState& state, const Call& call,
+                            const std::optional<NodeId>& node);
+
+// Returns the ID under which a cluster-wide instance is stored. That is `id`, unless it is NAME@ADDRESS:PORT,
+// and the instance at that address has the ID NAME.
+std::string storedId(const ClusterState& state, const std::string& name, const std::string& id);
 
 // Chooses the node for a registration that names none. At first, `service.node` is this node. A cluster-wide
 // instance stays where it is while that node is up, so its checks keep running. It keeps its former nodes

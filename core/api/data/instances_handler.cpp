@@ -1,11 +1,14 @@
 // Changes service instances: PUT and DELETE /v1/services/{name}/{id}, and POST …/{id}/pass, warn and fail.
 #include "api/common/service_edit.hpp"
 #include "api/common/service_message.hpp"
+#include "api/common/stalled_node.hpp"
 #include "api/data/hidden_targets.hpp"
 #include "api/data/instance_node.hpp"
 #include "api/data/routes.hpp"
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "cluster/model/service_moves.hpp"
+#include "http/common/client_headers.hpp"
 #include "services/spec/check_target.hpp"
 #include "services/spec/no_result.hpp"
 
@@ -13,6 +16,23 @@ namespace clusterkit::http {
 namespace {
 
 constexpr FeatureLevel kForwardedReportsLevel = 4;
+
+// Returns 0 if the request names no run.
+std::uint64_t runIn(const Request& request) {
+  const std::string* text = request.headers.find(kRunHeader);
+  if (text == nullptr) return 0;
+  const std::uint64_t run = parseHex64(*text).value_or(0);
+  if (run == 0)
+    refuseRequest(std::string(kRunHeader) +
+                  " must have 1 to 16 hexadecimal digits that are not all 0, but is " + inQuotes(*text));
+  return run;
+}
+
+// Returns the run for a command, which is 0 while the cluster cannot record runs.
+std::uint64_t recordedRun(const Request& request, const ClusterState& state) {
+  const std::uint64_t run = runIn(request);
+  return state.level >= kServiceRunsLevel ? run : 0;
+}
 
 // The instance is on another node if that node served an earlier attempt, or if it has moved already.
 std::string instanceJson(const ClusterState& state, const NodeId& node, const std::string& name,
@@ -59,13 +79,16 @@ void requireRegistrable(const ClusterState& state, const ServiceApi& services, c
 
 void registerInstance(const Cluster& api, ServiceApi& services, Call& call) {
   const Query query(call.request.query, {"node"});
-  const std::string &name = call.path[0], &id = call.path[1];
-  ServiceRecord service = parseService(JsonBody(jsonIn(call.request)),
-                                       query.text("node").value_or(api.local.node().id), name, id);
+  const JsonBody body(jsonIn(call.request));
+  const auto state = api.reader.state();
+  const std::string& name = call.path[0];
+  const std::string id =
+      body.flag("cluster_wide") == true ? storedId(*state, name, call.path[1]) : call.path[1];
+  ServiceRecord service = parseService(body, query.text("node").value_or(api.local.node().id), name, id);
   if (std::string fault = checkService(service); !fault.empty()) refuseRequest(std::move(fault));
   checkRegistration(service.spec);
-  const auto state = api.reader.state();
-  clearWildcardAddress(service, state->level);
+  clearWildcardAddress(service);
+  if (const std::uint64_t run = recordedRun(call.request, *state); run != 0) service.runs = {run};
   // The host must not change when the instance moves.
   if (service.clusterWide && service.spec.address.empty()) service.spec.address = hostOf(*state, service);
   if (!query.has("node")) placeRegistration(*state, call, service);
@@ -79,11 +102,10 @@ void registerInstance(const Cluster& api, ServiceApi& services, Call& call) {
   proposeWith(api, call, writeOptionsByRequest(call, *state), RegisterService{std::move(service)}, respond);
 }
 
-void deregisterInstance(const Cluster& api, ServiceApi& services, Call& call) {
-  const std::string &name = call.path[0], &id = call.path[1];
+void deregisterInstance(const Cluster& api, Call& call) {
   const auto state = api.reader.state();
   const Query query(call.request.query, {"node"});
-  const NodeId node = nodeOfInstance(api, *state, services, call, query, InstanceRequest::Deregistration);
+  const auto [node, name, id] = namedInstance(api, *state, call, query.text("node"));
   const ServiceRecord* present = findService(*state, node, id);
   // With an Idempotency-Key, an earlier attempt of this request may have removed the service.
   const std::string* key = call.request.headers.find("Idempotency-Key");
@@ -100,7 +122,7 @@ void deregisterInstance(const Cluster& api, ServiceApi& services, Call& call) {
   const bool mayMove = present != nullptr && present->clusterWide && !query.has("node") &&
                        state->level >= kMovedDeregistrationLevel;
   proposeWith(api, call, writeOptionsByRequest(call, *state),
-              DeregisterService{node, id, mayMove ? name : ""}, respond);
+              DeregisterService{node, id, mayMove ? name : "", recordedRun(call.request, *state)}, respond);
 }
 
 Response reportResponse(const std::string& check, CheckStatus status) {
@@ -112,7 +134,15 @@ Response reportResponse(const std::string& check, CheckStatus status) {
 // Moves a cluster-wide instance from a node that is down to this one. Only the reported check has a result.
 void takeOverInstance(const Cluster& api, const ServiceApi& services, Call& call, ServiceRecord service,
                       const SetCheckStatuses::Change& report) {
+  // Each report would otherwise cost a log entry that is refused.
+  if (hasTakenIds(*api.reader.state(), api.local.node().id, service))
+    throw RequestError(
+        ErrorCode::unavailable,
+        "service " + service.spec.id + " belongs to node " + service.node +
+            ", which is not up, and this node uses its ID or that of a check; try another node",
+        Applied::no);
   assignToNode(service, api.local.node().id);
+  service.movedChecks.clear();
   for (ServiceCheck& check : service.checks) {
     const bool reported = check.spec.id == report.check;
     if (reported && !takesReports(check))
@@ -144,22 +174,19 @@ facade::Callback<CheckStatus> retriedAfterMove(facade::Callback<CheckStatus> don
 
 void reportToCheck(const Cluster& api, ServiceApi& services, Call& call, CheckStatus status) {
   const Query query(call.request.query, {"check", "note", "node"});
-  const std::string &name = call.path[0], &id = call.path[1];
   const auto state = api.reader.state();
   requireServices(*state);
   const NodeId self = api.local.node().id;
-  const bool forwards = state->level >= kForwardedReportsLevel;
-  const NodeId node =
-      forwards ? nodeOfInstance(api, *state, services, call, query) : query.text("node").value_or(self);
-  if (node != self && !forwards)
+  const auto [node, name, id] = namedInstance(api, *state, call, query.text("node"));
+  if (node != self && state->level < kForwardedReportsLevel)
     throw RequestError(errorOf(
         Outcome{OutcomeCode::UpgradeNeeded, {}, 0, "a report for another node needs feature level 4"}));
   const ServiceRecord& service = requireInstance(*state, node, name, id);
   const auto asked = query.text("check");
   if (asked && !hasCheck(service, *asked))
     throw RequestError(ErrorCode::notFound, "service " + id + " has no check " + *asked, Applied::no);
-  SetCheckStatuses::Change report{asked ? *asked : onlyTtlOf(service), status,
-                                  query.text("note").value_or("")};
+  CheckReport report{{asked ? *asked : onlyTtlOf(service), status, query.text("note").value_or("")},
+                     runIn(call.request)};
   if (node != self && !runsChecks(*state, node)) {
     if (service.clusterWide) return takeOverInstance(api, services, call, service, report);
     throw RequestError(ErrorCode::unavailable,
@@ -167,8 +194,11 @@ void reportToCheck(const Cluster& api, ServiceApi& services, Call& call, CheckSt
                            ", which is not up; only a cluster-wide instance moves to another node",
                        Applied::no);
   }
-  facade::Callback<CheckStatus> done = answerTo<CheckStatus>(
-      call.responder, [check = report.check](CheckStatus now) { return reportResponse(check, now); });
+  const auto respond = [&api, check = report.check, mayMove = service.clusterWide](CheckStatus now) {
+    if (mayMove) requireNotCutOff(api);  // The other nodes may have taken the instance over.
+    return reportResponse(check, now);
+  };
+  facade::Callback<CheckStatus> done = answerTo<CheckStatus>(call.responder, respond);
   if (service.clusterWide && takesReports(*findCheck(*state, node, report.check)))
     done = retriedAfterMove(std::move(done));
   if (node != self) return services.forwardReport(node, std::move(report), std::move(done));
@@ -184,14 +214,14 @@ void addInstancesRoutes(Router& router, const Backends& backends) {
   const RequiredAccess write = RequiredAccess::write(AccessArea::Services);
   router.add({Method::put, instance, write, kMaxServiceBytes,
               [&api, &services](Call& call) { registerInstance(api, services, call); }});
-  router.add({Method::del, instance, write, 0,
-              [&api, &services](Call& call) { deregisterInstance(api, services, call); }});
+  router.add({Method::del, instance, write, 0, [&api](Call& call) { deregisterInstance(api, call); }});
+  const RequiredAccess renews = write.withoutRateLimit();
   const auto reports = [&api, &services](CheckStatus status) {
     return [&api, &services, status](Call& call) { reportToCheck(api, services, call, status); };
   };
-  router.addUrgent({Method::post, instance + "/pass", write, 0, reports(CheckStatus::Passing)});
-  router.addUrgent({Method::post, instance + "/warn", write, 0, reports(CheckStatus::Warning)});
-  router.addUrgent({Method::post, instance + "/fail", write, 0, reports(CheckStatus::Critical)});
+  router.addUrgent({Method::post, instance + "/pass", renews, 0, reports(CheckStatus::Passing)});
+  router.addUrgent({Method::post, instance + "/warn", renews, 0, reports(CheckStatus::Warning)});
+  router.addUrgent({Method::post, instance + "/fail", renews, 0, reports(CheckStatus::Critical)});
 }
 
 }  // namespace clusterkit::http

@@ -9,16 +9,6 @@
 namespace clusterkit::http {
 namespace {
 
-struct NamedInstance {
-  NodeId node;
-  std::string service, id;
-};
-
-NamedInstance namedInstance(const Cluster& api, const Call& call, const Query& query) {
-  requireCluster(*api.reader.state());
-  return {query.text("node").value_or(api.local.node().id), call.path[0], call.path[1]};
-}
-
 // Writes the fields that all responses have, and leaves the object open.
 void describeChange(JsonText& json, const Cluster& api, const NamedInstance& instance,
                     const Outcome& outcome) {
@@ -61,10 +51,9 @@ std::uint64_t markerIn(const Query& query, const std::string& name) {
   return token;
 }
 
-void changeMaintenance(const Cluster& api, ServiceApi& services, Call& call, const Query& query,
-                       bool enable) {
-  NamedInstance instance = namedInstance(api, call, query);
-  instance.node = nodeOfInstance(api, *api.reader.state(), services, call, query);
+void changeMaintenance(const Cluster& api, Call& call, const Query& query, bool enable) {
+  requireCluster(*api.reader.state());
+  const NamedInstance instance = namedInstance(api, *api.reader.state(), call, query.text("node"));
   const auto change = [instance, enable,
                        reason = query.text("reason").value_or("")](const ClusterState& state) {
     ServiceRecord service = requireInstance(state, instance.node, instance.service, instance.id);
@@ -76,7 +65,9 @@ void changeMaintenance(const Cluster& api, ServiceApi& services, Call& call, con
 
 void announceStart(const Cluster& api, Call& call) {
   const Query query(call.request.query, {"node", "complete", "marker", "next_marker"});
-  const NamedInstance instance = namedInstance(api, call, query);
+  requireCluster(*api.reader.state());
+  const NamedInstance instance =
+      namedInstance(api, *api.reader.state(), call, query.text("node").value_or(api.local.node().id));
   const StoredData data = query.flag("complete") ? StoredData::Complete : StoredData::Incomplete;
   const AnnounceStart start{instance.node, instance.service,          instance.id,
                             data,          markerIn(query, "marker"), markerIn(query, "next_marker")};
@@ -89,14 +80,13 @@ void announceStart(const Cluster& api, Call& call) {
 
 void addLifecycleRoutes(Router& router, const Backends& backends) {
   const Cluster& api = backends.cluster;
-  ServiceApi& services = backends.services;
   const std::string instance = "/v1/services/{name}/{id}";
   const RequiredAccess write = RequiredAccess::write(AccessArea::Services);
-  router.add({Method::put, instance + "/maintenance", write, 0, [&api, &services](Call& call) {
-                changeMaintenance(api, services, call, Query(call.request.query, {"node", "reason"}), true);
+  router.add({Method::put, instance + "/maintenance", write, 0, [&api](Call& call) {
+                changeMaintenance(api, call, Query(call.request.query, {"node", "reason"}), true);
               }});
-  router.add({Method::del, instance + "/maintenance", write, 0, [&api, &services](Call& call) {
-                changeMaintenance(api, services, call, Query(call.request.query, {"node"}), false);
+  router.add({Method::del, instance + "/maintenance", write, 0, [&api](Call& call) {
+                changeMaintenance(api, call, Query(call.request.query, {"node"}), false);
               }});
   router.add(
       {Method::post, instance + "/starting", write, 0, [&api](Call& call) { announceStart(api, call); }});

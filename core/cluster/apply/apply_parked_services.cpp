@@ -39,10 +39,10 @@ const NodeRecord* nextNodeFor(const ApplyStep& step, const ServiceRecord& servic
 
 }  // namespace
 
-// A node that has failed takes the remaining time of its TTLs with it, and the instance may have failed too.
 // The results of a node that was already gone are outdated.
 void moveClusterWideServices(ApplyStep& step, const NodeRecord& node, NodeStatus next) {
   if (step.state.level < kServiceMovesLevel) return;
+  const bool losesTtls = step.state.level < kMovedStatusLevel && next == NodeStatus::Down && !node.stopping;
   const auto services = step.state.services;
   const std::string prefix = keyOnNode(node.spec.id, "");
   for (auto at = services.from(prefix); at && at->key.starts_with(prefix); ++at) {
@@ -54,7 +54,7 @@ void moveClusterWideServices(ApplyStep& step, const NodeRecord& node, NodeStatus
     rememberNode(step.state, service);
     assignToNode(service, target->spec.id);
     for (ServiceCheck& check : service.checks) {
-      const bool losesTtl = check.spec.kind == CheckKind::Ttl && next == NodeStatus::Down && !node.stopping;
+      const bool losesTtl = losesTtls && check.spec.kind == CheckKind::Ttl;
       if (check.spec.interval > Duration{} && (losesTtl || !isLive(node.status)))
         check = {check.spec, CheckStatus::Critical, std::string(kNoResultYet)};
     }

@@ -1,5 +1,6 @@
 // Registers, changes and removes services at run time, and stores the results of their checks.
 #include <algorithm>
+#include <utility>
 
 #include "base/utf8.hpp"
 #include "cluster/apply/apply_locks.hpp"
@@ -71,6 +72,7 @@ ServicePointer putService(ApplyStep& step, const ServiceRecord* before, ServiceR
   service.createdAt = before != nullptr ? before->createdAt : step.index;
   service.changedAt = state.serviceIndex.checkedAt = step.index;
   fitOutputs(state, before, service);
+  pruneMovedChecks(service);
   const auto record = std::make_shared<const ServiceRecord>(std::move(service));
   if (before != nullptr) dropFromIndex(state.serviceIndex, *before);
   put(state.services, step.seed(), record);
@@ -145,6 +147,40 @@ ServiceRecord withAttachedChecks(const ClusterState& state, ServiceRecord servic
   return service;
 }
 
+// Only TTL reports show that a run is alive. A run at another address does not serve the new instance.
+ServiceRecord withOtherRuns(const ClusterState& state, ServiceRecord service) {
+  if (state.level < kServiceRunsLevel || service.runs.empty() || longestTtl(service) == Duration{})
+    return service;
+  const ServiceRecord* present = replacedBy(state, service);
+  if (present == nullptr || present->spec.address != service.spec.address ||
+      present->spec.port != service.spec.port)
+    return service;
+  for (const std::uint64_t run : std::exchange(service.runs, present->runs)) {
+    if (std::ranges::contains(service.runs, run)) continue;
+    if (service.runs.size() == kMaxServiceRuns) service.runs.erase(service.runs.begin());
+    service.runs.push_back(run);
+  }
+  return service;
+}
+
+void addRun(ApplyStep& step, const NodeId& node, const SetCheckStatuses::RunChange& change) {
+  const ServiceRecord* present = findService(step.state, node, change.id);
+  if (present == nullptr || present->runs.size() >= kMaxServiceRuns ||
+      std::ranges::contains(present->runs, change.run))
+    return;
+  ServiceRecord service = *present;
+  service.runs.push_back(change.run);
+  storeService(step, std::move(service));
+}
+
+// Returns true if `run` was the service's last one. The caller then removes the service.
+bool endRun(ApplyStep& step, ServiceRecord service, std::uint64_t run) {
+  if (std::erase(service.runs, run) == 0) return false;
+  if (service.runs.empty()) return true;
+  storeService(step, std::move(service));
+  return false;
+}
+
 // Returns why the service conflicts with the state, or nullopt if it does not.
 std::optional<Outcome> conflict(const ClusterState& state, const ServiceRecord& service,
                                 const ServiceRecord* present, const ServiceRecord* externalNode) {
@@ -184,9 +220,11 @@ void takeStatus(ApplyStep& step, const NodeId& node, const SetCheckStatuses::Cha
   const bool isFirst =
       step.state.level >= 2 && present->output == kNoResultYet && change.output != kNoResultYet;
   const bool explains = isFirst || (present->output.empty() && !change.output.empty());
-  if (present->status == change.status && !explains) return;
-  ServiceRecord service =
+  const ServiceRecord& before =
       *findService(step.state, node, *step.state.serviceIndex.byCheck.find(keyOnNode(node, change.check)));
+  if (present->status == change.status && !explains && !movedSince(before, change.check)) return;
+  ServiceRecord service = before;
+  std::erase_if(service.movedChecks, [&change](const MovedCheck& moved) { return moved.id == change.check; });
   for (ServiceCheck& check : service.checks)
     if (check.spec.id == change.check) check = {check.spec, change.status, change.output, step.index};
   storeService(step, std::move(service));
@@ -211,6 +249,7 @@ bool isSameRegistration(const ServiceRecord& present, const ServiceRecord& servi
     return a.status == b.status && a.output == b.output;
   };
   return sameDefinition(present, service) && present.formerNodes == service.formerNodes &&
+         present.runs == service.runs &&
          (!service.external || std::equal(present.checks.begin(), present.checks.end(),
                                           service.checks.begin(), service.checks.end(), sameStatus));
 }
@@ -296,6 +335,7 @@ void removeService(ApplyStep& step, ServicePointer service) {
 
 void moveService(ApplyStep& step, ServicePointer before, ServiceRecord service) {
   for (ServiceCheck& check : service.checks) check.changedAt = step.index;
+  if (step.state.level >= kMovedStatusLevel) noteMovedChecks(service, step.now);
   if (step.state.level < kServiceReturnsLevel) {
     removeService(step, std::move(before));
     return storeService(step, std::move(service));
@@ -336,9 +376,9 @@ void returnService(ApplyStep& step, ServiceRecord parked) {
 }
 
 Outcome applyBody(ApplyStep& step, const RegisterService& command) {
-  const ServiceRecord service =
-      command.expected ? command.service
-                       : withAttachedChecks(step.state, withKnownNode(step.state, command.service));
+  ServiceRecord service = command.service;
+  if (!command.expected)
+    service = withOtherRuns(step.state, withAttachedChecks(step.state, withKnownNode(step.state, service)));
   std::optional<ServiceRecord> externalNode;
   if (command.externalNode)
     externalNode = withAttachedChecks(step.state, withKnownNode(step.state, *command.externalNode));
@@ -371,10 +411,12 @@ Outcome applyBody(ApplyStep& step, const DeregisterService& command) {
   if (known == nullptr && !command.clusterWideOf.empty()) {
     step.spend(step.state.nodes.size());
     for (const auto& moved : instancesElsewhere(step.state, command.node, command.clusterWideOf, command.id))
-      if (moved->clusterWide) return applyBody(step, DeregisterService{moved->node, command.id});
+      if (moved->clusterWide)
+        return applyBody(step, DeregisterService{moved->node, command.id, {}, command.run});
   }
   if (known == nullptr)
     return refused(OutcomeCode::NotFound, "node " + command.node + " has no service " + command.id);
+  if (command.run != 0 && !endRun(step, **known, command.run)) return appliedAt(step.index);
   if (const ServicePointer own = *known; own->external && own->ofNode()) {
     removeServicesOf(step, command.node);
     return appliedAt(step.index);
@@ -387,7 +429,7 @@ Outcome applyBody(ApplyStep& step, const DeregisterService& command) {
 }
 
 Outcome applyBody(ApplyStep& step, const SetCheckStatuses& command) {
-  if (command.changes.size() > kMaxStatusChanges)
+  if (command.changes.size() + command.runs.size() > kMaxStatusChanges)
     return refused(OutcomeCode::InvalidArgument, "more than 1000 changes of checks in one command");
   for (const SetCheckStatuses::Change& one : command.changes)
     if (one.output.size() > kMaxCheckOutput || !isUtf8(one.output))
@@ -396,6 +438,13 @@ Outcome applyBody(ApplyStep& step, const SetCheckStatuses& command) {
   const CheckStatus condition = conditionOf(step.state, command.node);
   for (const SetCheckStatuses::Change& one : command.changes) takeStatus(step, command.node, one);
   nodeConditionChanged(step, command.node, condition);
+  for (const SetCheckStatuses::RunChange& one : command.runs) {
+    if (one.run == 0) continue;
+    if (one.hasEnded)
+      applyBody(step, DeregisterService{command.node, one.id, {}, one.run});
+    else
+      addRun(step, command.node, one);
+  }
   return appliedAt(step.index);
 }
 

@@ -52,6 +52,25 @@ void assignToNode(ServiceRecord& service, const NodeId& node) {
   service.formerNodes.erase(std::ranges::find(service.formerNodes, node), service.formerNodes.end());
 }
 
+std::optional<WallTime> movedSince(const ServiceRecord& service, std::string_view check) {
+  const auto moved = std::ranges::find(service.movedChecks, check, &MovedCheck::id);
+  return moved != service.movedChecks.end() ? std::optional(moved->since) : std::nullopt;
+}
+
+void noteMovedChecks(ServiceRecord& service, WallTime now) {
+  for (const ServiceCheck& check : service.checks)
+    if (!movedSince(service, check.spec.id)) service.movedChecks.push_back({check.spec.id, now});
+}
+
+void pruneMovedChecks(ServiceRecord& service) {
+  std::erase_if(service.movedChecks, [&service](const MovedCheck& moved) {
+    return std::ranges::none_of(service.checks, [&moved](const ServiceCheck& check) {
+      return check.spec.id == moved.id && check.status != CheckStatus::Critical &&
+             check.spec.interval > Duration{};
+    });
+  });
+}
+
 bool awaitsFormerNode(const ClusterState& state, const ServiceRecord& service) {
   return std::ranges::any_of(service.formerNodes,
                              [&state](const NodeId& node) { return state.findNode(node) != nullptr; });

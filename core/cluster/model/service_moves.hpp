@@ -11,6 +11,8 @@ namespace clusterkit {
 inline constexpr FeatureLevel kServiceReturnsLevel = 6;
 // From this level on, a deregistration finds an instance that has moved meanwhile.
 inline constexpr FeatureLevel kMovedDeregistrationLevel = 8;
+// From this level on, the TTL checks of an instance keep their status when its node fails.
+inline constexpr FeatureLevel kMovedStatusLevel = 8;
 
 // Returns whether the instance may leave `node`, which has it now.
 bool isMovable(const ClusterState& state, const NodeRecord& node, const ServiceRecord& service);
@@ -22,6 +24,13 @@ bool hasTakenIds(const ClusterState& state, const NodeId& node, const ServiceRec
 void rememberNode(const ClusterState& state, ServiceRecord& service);
 // Sets the instance's node. If that is a former node, it and all later ones are forgotten.
 void assignToNode(ServiceRecord& service, const NodeId& node);
+
+// Returns when the check first moved with its present status, or nothing if it has had a result since.
+std::optional<WallTime> movedSince(const ServiceRecord& service, std::string_view check);
+// Records that the instance's checks move at `now`, unless they still await a result after an earlier move.
+void noteMovedChecks(ServiceRecord& service, WallTime now);
+// Forgets the moves of checks that are gone, are critical, or never expire.
+void pruneMovedChecks(ServiceRecord& service);
 
 // Returns whether one of the instance's former nodes is still a member.
 bool awaitsFormerNode(const ClusterState& state, const ServiceRecord& service);

@@ -42,6 +42,7 @@ std::string checkService(const ServiceRecord& service) {
   if (std::string fault = faultOfAddresses(service.taggedAddresses); !fault.empty()) return where + fault;
   if (!isServiceText(service.nodeUuid)) return "the id of a node is one line of up to 1024 bytes";
   if (service.checks.size() > kMaxChecks) return where + "more than 32 checks";
+  if (service.runs.size() > kMaxServiceRuns) return where + "more than 128 runs";
   std::set<std::string_view> ids;
   for (const ServiceCheck& check : service.checks) {
     if (std::string fault = checkCheckSpec(check.spec); !fault.empty()) return where + fault;

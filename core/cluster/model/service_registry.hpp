@@ -23,6 +23,9 @@ inline constexpr std::size_t kMaxServices = 100'000;
 inline constexpr std::size_t kMaxServiceBytes = 64 * 1024;
 inline constexpr std::size_t kMaxStatusChanges = 1000;  // The limit is per command.
 inline constexpr std::uint32_t kMaxServiceWeight = 65'535;
+// From this feature level on, an instance records the processes that keep it registered.
+inline constexpr FeatureLevel kServiceRunsLevel = 8;
+inline constexpr std::size_t kMaxServiceRuns = 128;  // The limit is per instance.
 
 struct ServiceCheck {
   CheckSpec spec;
@@ -31,6 +34,12 @@ struct ServiceCheck {
   LogIndex changedAt = {};  // This is the index at which the status changed.
 
   friend bool operator==(const ServiceCheck&, const ServiceCheck&) = default;
+};
+
+// A MovedCheck has kept its status when its instance moved to another node, and has had no result since.
+struct MovedCheck {
+  std::string id;
+  WallTime since;  // Later moves keep this time, so that they do not prolong the status.
 };
 
 // A TaggedAddress is an additional address of a service or an external node, under a name such as "wan".
@@ -62,9 +71,12 @@ struct ServiceRecord {
   bool clusterWide = false;
   // A cluster-wide instance had to leave these nodes, in this order, and returns to them (service_moves.hpp).
   std::vector<NodeId> formerNodes = {};
-  // The instance was registered with the address 0.0.0.0 or ::. `spec.address` is then empty, so the node's
-  // host is published, but other nodes forward the instance's requests. It exists from feature level 7 on.
+  // Only logs and snapshots of version 0.8 set this flag. It has no effect, but is a part of the state hash.
   bool wildcardAddress = false;
+  // These random numbers identify the processes that keep the instance registered, the oldest first. Several
+  // share an instance during a graceful restart, or as workers on one port.
+  std::vector<std::uint64_t> runs = {};
+  std::vector<MovedCheck> movedChecks = {};
 
   // Returns whether this is the record of a node itself, and not of a service.
   bool ofNode() const { return spec.service.empty(); }
@@ -85,7 +97,8 @@ void attachCheck(ServiceRecord& service, ServiceCheck check);
 
 // RegisterService creates or replaces a service. Checks whose definition is unchanged keep their status.
 // Attached checks are kept, unless `expected` is set, which shows that the sender has seen them. A
-// cluster-wide service also replaces the instances with its name and id on all other nodes.
+// cluster-wide service also replaces the instances with its name and id on all other nodes. Without
+// `expected`, a registration that has a run keeps the runs of an instance with the same address and port.
 struct RegisterService {
   static constexpr std::string_view name = "register_service";
   static constexpr std::uint32_t since = 1;
@@ -104,6 +117,8 @@ struct DeregisterService {
   std::string id;
   // This names the service of a cluster-wide instance, which is also removed if it has just left `node`.
   std::string clusterWideOf = {};
+  // If this is not 0, only that run ends, and the service is removed only if it was the last one.
+  std::uint64_t run = 0;
 };
 // SetCheckStatuses stores the results of one node's checks. Checks that no longer exist are skipped.
 struct SetCheckStatuses {
@@ -114,8 +129,15 @@ struct SetCheckStatuses {
     CheckStatus status = CheckStatus::Critical;
     std::string output;
   };
+  // A RunChange adds a run to the instance `id`, or ends it as DeregisterService does.
+  struct RunChange {
+    std::string id;
+    std::uint64_t run = 0;
+    bool hasEnded = false;
+  };
   NodeId node;
-  std::vector<Change> changes;
+  std::vector<Change> changes = {};
+  std::vector<RunChange> runs = {};
 };
 Outcome applyBody(ApplyStep& step, const RegisterService& command);
 Outcome applyBody(ApplyStep& step, const DeregisterService& command);
@@ -181,28 +203,33 @@ auto tableOf(Type<TaggedAddress>)
 auto tableOf(Type<ServiceCheck>)
     -> Table<Message<1, &ServiceCheck::spec>, Word<2, &ServiceCheck::status>, Data<3, &ServiceCheck::output>,
              Varint<4, &ServiceCheck::changedAt>>;
-auto tableOf(Type<ServiceRecord>)
-    -> Table<Data<1, &ServiceRecord::node>, Message<2, &ServiceRecord::spec>,
-             Varint<3, &ServiceRecord::fixed>, Varint<4, &ServiceRecord::enableTagOverride>,
-             Varint<5, &ServiceRecord::passingWeight>, Varint<6, &ServiceRecord::warningWeight>,
-             Message<7, &ServiceRecord::checks>, Varint<8, &ServiceRecord::createdAt>,
-             Varint<9, &ServiceRecord::changedAt>, Varint<10, &ServiceRecord::external>,
-             Since<2, Message<11, &ServiceRecord::taggedAddresses>>,
-             Since<2, Data<12, &ServiceRecord::nodeUuid>>, Since<4, Varint<13, &ServiceRecord::clusterWide>>,
-             Since<6, Message<14, &ServiceRecord::formerNodes>>,
-             Since<7, Varint<15, &ServiceRecord::wildcardAddress>>>;
+auto tableOf(Type<MovedCheck>) -> Table<Data<1, &MovedCheck::id>, Varint<2, &MovedCheck::since>>;
+auto tableOf(Type<ServiceRecord>) -> Table<
+    Data<1, &ServiceRecord::node>, Message<2, &ServiceRecord::spec>, Varint<3, &ServiceRecord::fixed>,
+    Varint<4, &ServiceRecord::enableTagOverride>, Varint<5, &ServiceRecord::passingWeight>,
+    Varint<6, &ServiceRecord::warningWeight>, Message<7, &ServiceRecord::checks>,
+    Varint<8, &ServiceRecord::createdAt>, Varint<9, &ServiceRecord::changedAt>,
+    Varint<10, &ServiceRecord::external>, Since<2, Message<11, &ServiceRecord::taggedAddresses>>,
+    Since<2, Data<12, &ServiceRecord::nodeUuid>>, Since<4, Varint<13, &ServiceRecord::clusterWide>>,
+    Since<6, Message<14, &ServiceRecord::formerNodes>>, Since<7, Varint<15, &ServiceRecord::wildcardAddress>>,
+    Since<8, Fixed64s<16, &ServiceRecord::runs>>, Since<8, Message<17, &ServiceRecord::movedChecks>>>;
 auto tableOf(Type<ParkedService>) -> Table<Message<1, &ParkedService::service>>;
 auto tableOf(Type<RegisterService>)
     -> Table<Message<1, &RegisterService::service>, OptionalVarint<2, &RegisterService::expected>,
              Message<3, &RegisterService::externalNode>>;
 auto tableOf(Type<DeregisterService>)
     -> Table<Data<1, &DeregisterService::node>, Data<2, &DeregisterService::id>,
-             Since<8, Data<3, &DeregisterService::clusterWideOf>>>;
+             Since<8, Data<3, &DeregisterService::clusterWideOf>>,
+             Since<8, Fixed64<4, &DeregisterService::run>>>;
 auto tableOf(Type<SetCheckStatuses::Change>)
     -> Table<Data<1, &SetCheckStatuses::Change::check>, Word<2, &SetCheckStatuses::Change::status>,
              Data<3, &SetCheckStatuses::Change::output>>;
+auto tableOf(Type<SetCheckStatuses::RunChange>)
+    -> Table<Data<1, &SetCheckStatuses::RunChange::id>, Fixed64<2, &SetCheckStatuses::RunChange::run>,
+             Varint<3, &SetCheckStatuses::RunChange::hasEnded>>;
 auto tableOf(Type<SetCheckStatuses>)
-    -> Table<Data<1, &SetCheckStatuses::node>, Message<2, &SetCheckStatuses::changes>>;
+    -> Table<Data<1, &SetCheckStatuses::node>, Message<2, &SetCheckStatuses::changes>,
+             Since<8, Message<3, &SetCheckStatuses::runs>>>;
 
 }  // namespace fields
 }  // namespace clusterkit

@@ -154,6 +154,13 @@ CheckStatus checkedStatus(const ServiceRecord& service) {
   return status;
 }
 
+Duration longestTtl(const ServiceRecord& service) {
+  Duration longest{};
+  for (const ServiceCheck& check : service.checks)
+    if (check.spec.kind == CheckKind::Ttl) longest = std::max(longest, check.spec.interval);
+  return longest;
+}
+
 std::string hostOf(const ClusterState& state, const ServiceRecord& service) {
   return bareHost(registeredAddress(state, service));
 }

@@ -43,6 +43,8 @@ bool looksOther(const ServiceRecord& a, const ServiceRecord& b);
 
 CheckStatus worst(CheckStatus a, CheckStatus b);
 CheckStatus checkedStatus(const ServiceRecord& service);  // by its own checks; without any it is passing
+// Returns the longest TTL of the service's checks, or 0 if none of them expires.
+Duration longestTtl(const ServiceRecord& service);
 // Where clients connect to: its own address, or that of its node, without port and brackets.
 std::string hostOf(const ClusterState& state, const ServiceRecord& service);
 std::string addressOf(const ClusterState& state,

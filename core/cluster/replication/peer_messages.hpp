@@ -118,6 +118,7 @@ struct ForwardedReport {
   std::string check;
   std::uint32_t status = 0;  // This is a CheckStatus.
   std::string output;
+  std::uint64_t run = 0;  // It identifies the process that reports, or is 0.
 };
 struct ForwardedReportAnswer {
   std::uint64_t boot = 0, number = 0;  // Both are copied from the report.
@@ -198,7 +199,7 @@ auto tableOf(Type<LeadershipOffer>) -> Table<Varint<1, &LeadershipOffer::term>>;
 auto tableOf(Type<ForwardedReport>)
     -> Table<Varint<1, &ForwardedReport::boot>, Varint<2, &ForwardedReport::number>,
              Data<3, &ForwardedReport::check>, Varint<4, &ForwardedReport::status>,
-             Data<5, &ForwardedReport::output>>;
+             Data<5, &ForwardedReport::output>, Fixed64<6, &ForwardedReport::run>>;
 auto tableOf(Type<ForwardedReportAnswer>)
     -> Table<Varint<1, &ForwardedReportAnswer::boot>, Varint<2, &ForwardedReportAnswer::number>,
              Varint<3, &ForwardedReportAnswer::status>, Data<4, &ForwardedReportAnswer::text>>;

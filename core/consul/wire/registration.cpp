@@ -94,7 +94,7 @@ ServiceRecord parseAgentService(const RequestFields& fields, const NodeId& node,
   spec.id = fields.text("ID");
   if (spec.id.empty()) spec.id = spec.service;
   spec.address = fields.text("Address");
-  http::clearWildcardAddress(service, ignored.level());
+  http::clearWildcardAddress(service);
   spec.port = parsePort(fields);
   spec.tags = fields.texts("Tags");
   if (hasWideTags(spec))

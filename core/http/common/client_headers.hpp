@@ -22,6 +22,8 @@ inline constexpr const char* kLeaseHeader = "X-ClusterKit-Lease-Ms";
 inline constexpr const char* kNodeHeader = "X-ClusterKit-Node";
 // This is the path as the client has sent it, without the prefix of a proxy.
 inline constexpr const char* kPathHeader = "X-ClusterKit-Path";
+// This identifies the process that registers an instance, reports for it, or deregisters it.
+inline constexpr const char* kRunHeader = "X-ClusterKit-Run";
 // A watch with this header gets a cursor in each item after which the watcher's keys are consistent.
 inline constexpr const char* kCursorsHeader = "X-ClusterKit-Cursors";
 

@@ -49,10 +49,11 @@ class Registration {
   Registration(const Registration&) = delete;
   Registration& operator=(const Registration&) = delete;
 
-  // Stops the reports and deregisters the instance. Throws ClientError if that fails; the instance then
-  // becomes critical when its TTL expires. Later calls only wait for the first one. It waits up to
-  // ClientOptions::timeout for a running call of `health`, and then abandons it, so a function that may hang
-  // must own what it uses. The health function may call it.
+  // Stops the reports and deregisters the instance, unless another process keeps it registered with the same
+  // address and port. Throws ClientError if that fails; the instance then becomes critical when its TTL
+  // expires. Later calls only wait for the first one. It waits up to ClientOptions::timeout for a running
+  // call of `health`, and then abandons it, so a function that may hang must own what it uses. The health
+  // function may call it.
   void close();
   // Returns the error of the latest report or registration, or nullopt if that has succeeded. In the child
   // of a fork(), the error has the code "forked".

@@ -39,7 +39,7 @@ struct NewCheck {
 
 struct NewService {
   std::string name;
-  std::string id{};       // unique on its node; empty: the name
+  std::string id{};       // unique on its node; empty: the name, or NAME@ADDRESS:PORT if cluster-wide
   std::string address{};  // host; empty: that of the node
   std::uint16_t port = 0;
   std::vector<std::string> tags{};
@@ -73,7 +73,8 @@ class Services {
   // Acts as add(), but the id is unique in the cluster, so any node can serve the instance. This object's
   // report() and remove() use all addresses for the instance, until add() replaces it. So does this call,
   // unless the service has a check that its node must run.
-  // The service needs an address, and the cluster feature level 4.
+  // The service needs an address, and the cluster feature level 4. If it has no id, this object's later calls
+  // without an id mean this instance.
   void addClusterWide(const NewService& service);
   // Deregisters the service. Returns false if it was not registered.
   bool remove(const std::string& name, const std::string& id = "");

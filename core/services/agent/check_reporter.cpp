@@ -30,13 +30,17 @@ bool hasTimeToLive(const ServiceCheck& check) {
 CheckSchedule::Known knownOf(const ClusterState& state, const ServicePointer& service,
                              const ServiceCheck& check) {
   const bool explained = !check.output.empty() && (state.level < 2 || check.output != kNoResultYet);
+  std::optional<Duration> unconfirmedFor;
+  if (const auto since = movedSince(*service, check.spec.id))
+    unconfirmedFor = std::max<Duration>(state.lastStamp - *since, 0s);
   return {service->spec.id,
           {service, &check.spec},
           check.status,
           service->configures(check),
           explained,
           {},
-          service->clusterWide && check.output == kNoResultYet};
+          service->clusterWide && check.output == kNoResultYet,
+          unconfirmedFor};
 }
 
 // A service that announces its start makes the earlier results void.
@@ -73,10 +77,9 @@ CheckReporter::CheckReporter(EventLoop& loop, const Coordinator& coordinator, co
       configured_(std::move(configured)),
       runner_(loop, log, [this] { act(); }),
       reports_(loop, log, runner_.schedule(), self_.reportsFile),
-      returns_(loop, coordinator, log, self_.node, self_.boot,
-               [this](CommandBody command, facade::Callback<Outcome> done) {
-                 propose(std::move(command), loop_.now() + kChangeLimit, std::move(done));
-               }),
+      returns_(loop, coordinator, log, self_.node, self_.boot, proposer()),
+      runs_(loop, coordinator, log, self_.node, proposer()),
+      pause_(loop, [this] { proposeStatuses(loop_.now() + kChangeLimit); }),
       retry_(loop,
              [this] {
                follow();
@@ -127,6 +130,7 @@ void CheckReporter::follow() {
       if (!after || !hasCheck(*after, check.spec.id) || (present && !begins && wasReset(check, *after)))
         runner_.remove(check.spec.id);
   }
+  runs_.follow(changes);
   if (begins) changes = serviceChanges(PersistentMap<ServicePointer>(), state->services, self_.node);
   for (const auto& [before, service] : changes) {
     if (!service) continue;
@@ -201,13 +205,14 @@ void CheckReporter::registerOne(ServiceRecord service) {
   });
 }
 
-void CheckReporter::report(const SetCheckStatuses::Change& report, MonotonicTime deadline,
+void CheckReporter::report(const facade::CheckReport& report, MonotonicTime deadline,
                            facade::Callback<CheckStatus> done) {
   if (behind_) follow();
   if (!runner_.report(report.check, {report.status, checkOutput(report.output)}))
     return done(facade::Failure{facade::FailureKind::NotFound, "node " + self_.node + " has no check " +
                                                                    report.check + " with a time to live"});
   if (begun_) reports_.saveWithin(kSaveReports);
+  if (report.run != 0) runs_.heard(report.check, report.run);
   if (!runner_.schedule().isChanged(report.check)) return done(report.status);
   waiting_.push_back({report.check, report.status, std::move(done)});
   proposeStatuses(deadline);
@@ -236,35 +241,40 @@ void CheckReporter::verifyFollowedService() {
 
 void CheckReporter::proposeStatuses(MonotonicTime deadline) {
   if (!statusesInFlight_.empty()) return;
+  if (loop_.now() < nextStatusesAt_) return pause_.startAt(nextStatusesAt_);
   for (CheckSchedule::Change& change : runner_.schedule().changes(kMaxAtOnce))
     statusesInFlight_.push_back({change.check, change.result.status, std::move(change.result.output)});
-  if (statusesInFlight_.empty()) return;
+  if (statusesInFlight_.empty()) return respondToWaiting();  // A later report may have undone a change.
+  nextStatusesAt_ = loop_.now() + configured_.minStatusInterval;
   propose(SetCheckStatuses{self_.node, statusesInFlight_}, deadline,
           [this](const auto& response) { onStatusesProposed(response); });
 }
 
 void CheckReporter::onStatusesProposed(const facade::Answer<Outcome>& response) {
   const auto changes = std::exchange(statusesInFlight_, {});
-  const bool known = response && response.value().applied();
-  if (known) follow();
-  for (Waiting& one : std::exchange(waiting_, {})) {
-    if (!known)
+  if (!response || !response.value().applied()) {
+    for (Waiting& one : std::exchange(waiting_, {}))
       one.done(response ? facade::Failure{facade::FailureKind::Refused, response.value().message}
                         : response.failure());
-    else if (runner_.schedule().isChanged(one.check))
-      waiting_.push_back(std::move(one));
-    else
-      one.done(one.status);
-  }
-  if (!known) {
     log_.debug("checks_not_told", {{"reason", problemOf(response)}});
     return tryAgain();
   }
+  follow();
+  respondToWaiting();
   for (const SetCheckStatuses::Change& change : changes)
     log_.info("check_changed", {{"check", change.check},
                                 {"status", toString(change.status)},
                                 {"output", std::string_view(change.output).substr(0, kLoggedOutput)}});
   proposeStatuses(loop_.now() + kChangeLimit);
+}
+
+void CheckReporter::respondToWaiting() {
+  for (Waiting& one : std::exchange(waiting_, {})) {
+    if (runner_.schedule().isChanged(one.check))
+      waiting_.push_back(std::move(one));
+    else
+      one.done(one.status);
+  }
 }
 
 void CheckReporter::removeExpired() {
@@ -290,6 +300,12 @@ void CheckReporter::propose(CommandBody command, MonotonicTime deadline, facade:
       [back = mailbox_.sender(), done = std::move(done)](facade::Answer<Outcome> response) {
         back.post([done, response = std::move(response)]() mutable { done(std::move(response)); });
       });
+}
+
+InstanceReturns::Propose CheckReporter::proposer() {
+  return [this](CommandBody command, facade::Callback<Outcome> done) {
+    propose(std::move(command), loop_.now() + kChangeLimit, std::move(done));
+  };
 }
 
 void CheckReporter::tryAgain() {

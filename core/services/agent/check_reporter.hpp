@@ -14,6 +14,7 @@
 #include "runtime/timer.hpp"
 #include "services/agent/configured_services.hpp"
 #include "services/agent/instance_returns.hpp"
+#include "services/agent/run_reporter.hpp"
 #include "services/agent/saved_reports.hpp"
 #include "services/checks/check_runner.hpp"
 
@@ -41,8 +42,7 @@ class CheckReporter {
   // Takes a service's report for a TTL check. If the status changes, `done` is called when the cluster has
   // applied the change or the proposal has failed, and otherwise at once. Fails with NotFound if this node
   // has no such TTL check.
-  void report(const SetCheckStatuses::Change& report, MonotonicTime deadline,
-              facade::Callback<CheckStatus> done);
+  void report(const facade::CheckReport& report, MonotonicTime deadline, facade::Callback<CheckStatus> done);
 
  private:
   struct Waiting {
@@ -59,7 +59,9 @@ class CheckReporter {
   void verifyFollowedService();
   void proposeStatuses(MonotonicTime deadline);
   void onStatusesProposed(const facade::Answer<Outcome>& response);
+  void respondToWaiting();
   void removeExpired();
+  InstanceReturns::Propose proposer();
   void propose(CommandBody command, MonotonicTime deadline, facade::Callback<Outcome> done);
   void tryAgain();
 
@@ -72,6 +74,7 @@ class CheckReporter {
   CheckRunner runner_;
   SavedReports reports_;
   InstanceReturns returns_;
+  RunReporter runs_;
   PersistentMap<ServicePointer> services_;  // The checks reflect this version of all nodes' services.
   bool behind_ = false;                     // The cluster has a newer version.
   bool begun_ = false;                      // A state has included this run of the node.
@@ -83,7 +86,8 @@ class CheckReporter {
   std::optional<FeatureLevel> registeredAt_;
   std::vector<SetCheckStatuses::Change> statusesInFlight_;  // This is the one proposal in flight, or empty.
   std::vector<Waiting> waiting_;
-  LoopTimer retry_;
+  MonotonicTime nextStatusesAt_{};  // The next proposal of statuses must not begin earlier.
+  LoopTimer pause_, retry_;
   LoopMailbox mailbox_;
   Lifetime lifetime_;
 };

@@ -15,6 +15,8 @@ struct ConfiguredServices {
   std::vector<ServiceRecord> services;  // The records include their checks.
   CheckRules rules;
   std::uint64_t otherFiles = 0;  // The rest of the node needs this many descriptors.
+  // The node proposes statuses at most this often, because no rate limit applies to TTL reports.
+  Duration minStatusInterval{};
 };
 
 // Returns whether the records differ in a field that the node's own record does not carry, apart from checks.

@@ -30,12 +30,13 @@ ReportRelay::ReportRelay(EventLoop& loop, Coordinator& coordinator, const facade
       [this](MemberId, const ForwardedReportAnswer& response) { finish(response); });
 }
 
-void ReportRelay::forward(const NodeId& node, SetCheckStatuses::Change report,
+void ReportRelay::forward(const NodeId& node, facade::CheckReport report,
                           facade::Callback<CheckStatus> done) {
   const NodeRecord* owner = coordinator_.current().findNode(node);
   const std::uint64_t number = ++lastNumber_;
-  const ForwardedReport message{boot_, number, report.check, static_cast<std::uint32_t>(report.status),
-                                checkOutput(report.output)};
+  const ForwardedReport message{
+      boot_,     number, report.check, static_cast<std::uint32_t>(report.status), checkOutput(report.output),
+      report.run};
   if (owner == nullptr || pending_.size() >= kMaxPendingReports ||
       coordinator_.peers().send(owner->spec.member, Lane::Log, message, loop_.now() + kRelayTimeout) !=
           Status::Ok)
@@ -65,7 +66,7 @@ void ReportRelay::record(MemberId from, const ForwardedReport& report) {
   if (toString(status).empty())
     return respond(from, report, facade::Failure{facade::FailureKind::Invalid, "the status is unknown"});
   local_.reportCheck(
-      {report.check, status, report.output}, loop_.now() + kRelayTimeout,
+      {{report.check, status, report.output}, report.run}, loop_.now() + kRelayTimeout,
       [this, back = mailbox_.sender(), from, report](const facade::Answer<CheckStatus>& result) {
         back.post([this, from, report, result] { respond(from, report, result); });
       });

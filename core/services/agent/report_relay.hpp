@@ -25,7 +25,7 @@ class ReportRelay {
 
   // Calls `done` once this node's state has the reported status. Fails with Unavailable if the report was not
   // sent, with NotFound if `node` has no such check, and otherwise with Unknown.
-  void forward(const NodeId& node, SetCheckStatuses::Change report, facade::Callback<CheckStatus> done);
+  void forward(const NodeId& node, facade::CheckReport report, facade::Callback<CheckStatus> done);
 
  private:
   struct Pending {

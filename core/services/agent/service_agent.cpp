@@ -17,23 +17,21 @@ std::size_t reportWeight(const SetCheckStatuses::Change& report) {
 
 }  // namespace
 
-ServiceAgent::ServiceAgent(EventLoop& loop, Workers& disk, Coordinator& coordinator,
-                           const facade::Cluster& api, Log& log, Self self, ConfiguredServices configured)
+ServiceAgent::ServiceAgent(EventLoop& loop, Coordinator& coordinator, const facade::Cluster& api, Log& log,
+                           Self self, ConfiguredServices configured)
     : loop_(loop),
       coordinator_(coordinator),
       api_(api),
       log_(log),
       self_(std::move(self)),
       configured_(std::make_unique<const ConfiguredServices>(std::move(configured))),
-      relay_(loop, coordinator, api, *this, self_.node, self_.boot),
-      held_(loop, disk, log, self_.dataDirectory / "service-ids") {
+      relay_(loop, coordinator, api, *this, self_.node, self_.boot) {
   coordinator_.addObserver(*this);
 }
 
 ServiceAgent::~ServiceAgent() { stop(); }
 
 void ServiceAgent::stop() {
-  held_.save();
   if (!thread_) return;
   thread_->call([this] { checks_.reset(); });
   thread_.reset();
@@ -60,7 +58,7 @@ std::string ServiceAgent::refusalOf(const ServiceRecord& service) const {
   return whyNoLoginYet(*coordinator_.state(), service);
 }
 
-void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
+void ServiceAgent::reportCheck(facade::CheckReport report, MonotonicTime deadline,
                                facade::Callback<CheckStatus> done) {
   done = [this, last = SetCheckStatuses::Change{report.check, report.status, checkOutput(report.output)},
           done = std::move(done)](facade::Answer<CheckStatus> response) {
@@ -81,29 +79,12 @@ void ServiceAgent::reportCheck(SetCheckStatuses::Change report, MonotonicTime de
   }));
 }
 
-void ServiceAgent::forwardReport(NodeId node, SetCheckStatuses::Change report,
+void ServiceAgent::forwardReport(NodeId node, facade::CheckReport report,
                                  facade::Callback<CheckStatus> done) {
   loop_.post(lifetime_.guard(
       [this, node = std::move(node), report = std::move(report), done = std::move(done)]() mutable {
         relay_.forward(node, std::move(report), std::move(done));
       }));
-}
-
-bool ServiceAgent::hasHeld(const ServiceRecord& instance) const { return held_.contains(instance.spec); }
-
-bool ServiceAgent::hasHeldAtSameAddress(const ServiceRecord& instance) const {
-  return held_.containsAtSameAddress(instance.spec);
-}
-
-void ServiceAgent::warnOfForwarding(const ServiceRecord& instance) {
-  const MonotonicTime now = std::chrono::steady_clock::now();
-  if (now < nextForwardingWarning_.load()) return;
-  nextForwardingWarning_ = now + std::chrono::minutes(1);
-  log_.warn("service_node_guessed",
-            {{"service", instance.spec.service},
-             {"id", instance.spec.id},
-             {"node", instance.node},
-             {"advice", "this is deprecated: register with cluster_wide, or add ?node="}});
 }
 
 void ServiceAgent::warnOfHiddenTarget(const ServiceRecord& instance, const CheckSpec& check) {
@@ -146,9 +127,6 @@ void ServiceAgent::follow(const ClusterState& state) {
   bool hasChecks = false;
   for (const auto& [before, after] : serviceChanges(services_, state.services, self_.node)) {
     hasChecks = hasChecks || (after && !after->checks.empty());
-    // Requests for an instance with the default ID are never forwarded.
-    for (const ServicePointer& held : {before, after})
-      if (held && !held->clusterWide && held->spec.id != held->spec.service) held_.add(held->spec);
     if (!before) continue;
     const std::lock_guard guard(reportsMutex_);
     for (const ServiceCheck& check : before->checks)

@@ -1,7 +1,6 @@
 // The node loop's and the API's side of this node's services.
 #pragma once
 
-#include <atomic>
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -11,7 +10,6 @@
 
 #include "runtime/thread_loop.hpp"
 #include "services/agent/check_reporter.hpp"
-#include "services/agent/held_ids.hpp"
 #include "services/agent/report_relay.hpp"
 
 namespace clusterkit {
@@ -28,22 +26,18 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
     std::filesystem::path dataDirectory;
   };
   // Registers the agent as an observer of the coordinator. All references must outlive the agent.
-  ServiceAgent(EventLoop& loop, Workers& disk, Coordinator& coordinator, const facade::Cluster& api, Log& log,
-               Self self, ConfiguredServices configured);
+  ServiceAgent(EventLoop& loop, Coordinator& coordinator, const facade::Cluster& api, Log& log, Self self,
+               ConfiguredServices configured);
   ~ServiceAgent() override;
 
   void configure(ConfiguredServices configured);  // Applies a reloaded configuration.
   void stop();                                    // Ends the checks, and joins their thread. [ctl]
 
   std::string refusalOf(const ServiceRecord& service) const override;
-  void reportCheck(SetCheckStatuses::Change report, MonotonicTime deadline,
+  void reportCheck(facade::CheckReport report, MonotonicTime deadline,
                    facade::Callback<CheckStatus> done) override;
-  void forwardReport(NodeId node, SetCheckStatuses::Change report,
-                     facade::Callback<CheckStatus> done) override;
+  void forwardReport(NodeId node, facade::CheckReport report, facade::Callback<CheckStatus> done) override;
   std::optional<SetCheckStatuses::Change> lastReport(const std::string& check) const override;
-  bool hasHeld(const ServiceRecord& instance) const override;
-  bool hasHeldAtSameAddress(const ServiceRecord& instance) const override;
-  void warnOfForwarding(const ServiceRecord& instance) override;
   void warnOfHiddenTarget(const ServiceRecord& instance, const CheckSpec& check) override;
 
   void onState(const ClusterState& state, Events events) override;
@@ -77,8 +71,6 @@ class ServiceAgent final : public facade::ServiceApi, public ClusterObserver {
   std::unique_ptr<RunningLoop> thread_;
   std::unique_ptr<CheckReporter> checks_;  // Only thread_ uses it.
   ReportRelay relay_;
-  HeldIds held_;
-  std::atomic<MonotonicTime> nextForwardingWarning_{};
   Lifetime lifetime_;
 };
 

@@ -62,6 +62,7 @@ bool CheckSchedule::put(const Known& known, MonotonicTime now, std::uint64_t ran
   } else {
     setTime(queueOf(check), name, check.nextAt, now + part(std::min(interval, kFirstRun), random));
     check.secondRun = part(interval, random / 1000) + 1ns;
+    if (known.unconfirmedFor) check.failures = static_cast<std::uint64_t>(*known.unconfirmedFor / interval);
   }
   trackChange(name, check, now);
   return true;
@@ -73,7 +74,8 @@ void CheckSchedule::startTtl(const std::string& name, Check& check, MonotonicTim
   check.hadItsChance = !check.known.configured && !resumed && !check.known.awaitsReport;
   if (check.known.spec->interval == Duration{}) return;
   const MonotonicTime whole = now + check.known.spec->interval;
-  if (!resumed) return setTime(ttls_, name, check.nextAt, whole);
+  if (!resumed)
+    return setTime(ttls_, name, check.nextAt, whole - check.known.unconfirmedFor.value_or(Duration{}));
   check.found = resumed->endsAt > now ? resumed->last : failedRun(kTtlExpired);
   setTime(ttls_, name, check.nextAt, std::min(resumed->endsAt, whole));
 }
@@ -181,7 +183,9 @@ void CheckSchedule::found(const std::string& name, Check& check, CheckResult res
 void CheckSchedule::trackChange(const std::string& name, Check& check, MonotonicTime now) {
   const CheckStatus status = check.status();
   const bool explains = check.found && !check.found->output.empty() && check.found->output != kNoResultYet;
-  if (status != check.known.status || (explains && !check.known.explained && status != CheckStatus::Passing))
+  const bool confirms = check.known.unconfirmedFor && check.found && check.successes > 0;
+  if (status != check.known.status || confirms ||
+      (explains && !check.known.explained && status != CheckStatus::Passing))
     changed_.insert(name);
   else
     changed_.erase(name);

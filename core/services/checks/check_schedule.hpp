@@ -43,6 +43,9 @@ class CheckSchedule {
     // This report is from an earlier run of the node. It applies unless a newer one has arrived.
     std::optional<TtlReport> resumed = {};
     bool awaitsReport = false;  // The check is critical only because its last report was lost with a node.
+    // The status comes from another node, and no result has confirmed it for this long since the move. That
+    // time counts against the check's TTL or threshold, and the first result is replicated in any case.
+    std::optional<Duration> unconfirmedFor = {};
   };
   // Adds or updates a check. Returns true if the check is new or its definition has changed; its schedule
   // then starts again.
@@ -72,8 +75,8 @@ class CheckSchedule {
     std::string check;
     CheckResult result;
   };
-  // Returns up to `most` checks whose replicated status differs from the local one, or that are not passing
-  // and have no replicated output yet.
+  // Returns up to `most` checks whose replicated status differs from the local one or awaits a confirmation,
+  // or that are not passing and have no replicated output yet.
   std::vector<Change> changes(std::size_t most) const;
   bool isChanged(const std::string& check) const { return changed_.contains(check); }
   std::optional<CheckStatus> statusOf(const std::string& check) const;

@@ -209,7 +209,11 @@ TEST_F(RouteRules, OnlyProbesAndRenewalsAreUrgent) {
                           "/health", "/ready", "/livez", "/readyz", "/v1/sessions/{id}/renew",
                           "/v1/groups/{group}/workers/{worker}", "/v1/services/{name}/{id}/pass",
                           "/v1/services/{name}/{id}/warn", "/v1/services/{name}/{id}/fail",
-                          "/v1/programs/{name}", "/v1/map"));
+                          "/v1/programs/{name}", "/v1/map", "/v1/nodes/{id}/store/heartbeat"));
+}
+
+TEST_F(RouteRules, NoRenewalCountsAgainstTheWriteLimit) {
+  for (const Route* route : all_) EXPECT_FALSE(route->urgent && route->need.changes()) << nameOf(*route);
 }
 
 TEST_F(RouteRules, CountForNobodyUntilAccessIsClosed) {

@@ -121,26 +121,6 @@ TEST_F(ServicesOverHttp, PublishesTheHostOfTheNodeForAWildcardAddress) {
   }
 }
 
-TEST_F(ServicesOverHttp, ForwardsToAnInstanceThatHasRegisteredAWildcardAddress) {
-  const std::string target = "/v1/services/web/a";
-  for (const std::string address : {"0.0.0.0", "", "::"}) {
-    put(target + "?node=node-2", R"({"checks":[{"ttl":"30s"}],"address":")" + address + "\"}");
-    EXPECT_EQ(cluster_.state()->services.first()->value->spec.address, "");
-    EXPECT_EQ(post(target + "/pass").status, address.empty() ? 404 : 200) << address;
-  }
-  EXPECT_EQ(request("DELETE", target).status, 200);
-}
-
-TEST_F(ServicesOverHttp, DoesNotForwardToAWildcardAddressOnAnotherMachineThanTheClient) {
-  NodeSpec remote = cluster_.state()->findNode("node-3")->spec;
-  remote.httpAddress = "192.0.2.3:8080";
-  ASSERT_TRUE(cluster_.apply(UpdateNode{remote}).applied());
-  const std::string target = "/v1/services/web/a";
-  ASSERT_EQ(put(target + "?node=node-3", R"({"checks":[{"ttl":"30s"}],"address":"0.0.0.0"})").status, 200);
-  EXPECT_EQ(post(target + "/pass").status, 404);
-  EXPECT_EQ(request("DELETE", target).status, 404);
-}
-
 TEST_F(ServicesOverHttp, RestoresAHiddenUrlOnlyForTheSameInstanceAndServer) {
   NodeSpec remote = cluster_.state()->findNode("node-3")->spec;
   remote.httpAddress = "192.0.2.3:8080";
@@ -232,8 +212,9 @@ TEST_F(ServicesOverHttp, ListOnlyTheInstancesOfOneNodeOnRequest) {
   EXPECT_EQ(get("/v1/services?node=").status, 400);
 }
 
-TEST_F(ServicesOverHttp, ForwardsToTheOnlyInstanceWithAnId) {
-  put("/v1/services/web/a?node=node-2", R"({"address":"pod","checks":[{"ttl":"1m30s"}]})");
+TEST_F(ServicesOverHttp, ForwardsToAClusterWideInstance) {
+  put("/v1/services/web/a?node=node-2",
+      R"({"address":"pod","cluster_wide":true,"checks":[{"ttl":"1m30s"}]})");
   for (const std::string flag : {"passing", "passing=1", "passing=True"})
     EXPECT_THAT(get("/v1/services/web?" + flag).body, HasSubstr(R"("instances":[])")) << flag;
   for (const std::string bad : {"passing=", "tag", "node", "since=7", "wait=1h"})
@@ -246,16 +227,94 @@ TEST_F(ServicesOverHttp, ForwardsToTheOnlyInstanceWithAnId) {
   EXPECT_EQ(get("/v1/services").body, R"({"services":[]})");
 }
 
-TEST_F(ServicesOverHttp, LeavesOtherNodesInstancesAloneWhenTheIdIsShared) {
-  for (const std::string target : {"a?node=node-2", "a?node=node-3", "web?node=node-2"})
-    put("/v1/services/web/" + target, R"({"address":"pod","checks":[{"ttl":"30s"}]})");
-  put("/v1/services/web/sidecar?node=node-2", R"({"checks":[{"ttl":"30s"}]})");
-  for (const std::string target :
-       {"/v1/services/web/a", "/v1/services/web/web", "/v1/services/web/sidecar"}) {
-    expectError(request("DELETE", target), 404, "not_found", "not_applied");
-    EXPECT_THAT(post(target + "/pass").body, HasSubstr("node node-2 has one: ask 127.0.0.1:8002"));
+TEST_F(ServicesOverHttp, NamesTheNodeOfAnotherNodesInstanceAndLeavesItAlone) {
+  const std::string target = "/v1/services/web/a";
+  for (const std::string address : {"pod", "0.0.0.0", ""}) {
+    put(target + "?node=node-2", R"({"checks":[{"ttl":"30s"}],"address":")" + address + "\"}");
+    for (const RawResponse& refused :
+         {request("DELETE", target), post(target + "/pass"), put(target + "/maintenance", ""),
+          request("DELETE", target + "/maintenance")}) {
+      expectError(refused, 404, "not_found", "not_applied");
+      EXPECT_THAT(refused.body, HasSubstr("node node-2 has one: ask 127.0.0.1:8002, add ?node=node-2, or "
+                                          "register the instance with cluster_wide"));
+    }
     EXPECT_EQ(post(target + "/pass?node=node-2").status, 200);
   }
+}
+
+TEST_F(ServicesOverHttp, SendsTheReportsOfAClusterWideInstanceAwayFromANodeThatIsCutOff) {
+  put("/v1/services/web/wide", R"({"address":"pod","cluster_wide":true,"checks":[{"ttl":"30s"}]})");
+  put("/v1/services/web/local", R"({"checks":[{"ttl":"30s"}]})");
+  cluster_.stall(Stall{.writes = true, .waits = {Wait{WaitCause::Engine}}});
+  EXPECT_EQ(post("/v1/services/web/wide/warn").status, 200);
+  cluster_.stall(Stall{.writes = true, .reads = true, .waits = {Wait{WaitCause::Engine}}});
+  EXPECT_EQ(post("/v1/services/web/wide/pass").status, 503);
+  EXPECT_EQ(services_.lastReport("service:wide")->status, CheckStatus::Passing);
+  EXPECT_EQ(post("/v1/services/web/local/pass").status, 200);
+}
+
+TEST_F(ServicesOverHttp, TakesTheNameForTheOnlyInstanceWithADerivedId) {
+  const auto add = [this](const std::string& id, const std::string& address) {
+    return put("/v1/services/web/" + id + "?node=node-2",
+               R"({"port":80,"cluster_wide":true,"checks":[{"ttl":"30s"}],"address":")" + address + "\"}");
+  };
+  add("named", "pod-0");
+  EXPECT_EQ(post("/v1/services/web/web/pass").status, 404);
+  add("web@pod-1:80", "pod-1");
+  EXPECT_EQ(post("/v1/services/web/web/pass").status, 200);
+  EXPECT_EQ(post("/v1/services/web/web/pass?node=node-3").status, 404);
+  EXPECT_THAT(post("/v1/services/web/web/starting?node=node-2").body, HasSubstr(R"("id":"web@pod-1:80")"));
+  add("web@pod-2:80", "pod-2");
+  for (const RawResponse& refused :
+       {request("DELETE", "/v1/services/web/web"), post("/v1/services/web/web/fail")}) {
+    expectError(refused, 409, "conflict", "not_applied");
+    EXPECT_THAT(refused.body, HasSubstr("web@pod-1:80, web@pod-2:80"));
+  }
+  EXPECT_EQ(request("DELETE", "/v1/services/web/web@pod-2:80").status, 200);
+  EXPECT_EQ(request("DELETE", "/v1/services/web/web@pod-2:80").status, 404);
+  EXPECT_THAT(request("DELETE", "/v1/services/web/web").body, HasSubstr(R"("id":"web@pod-1:80")"));
+
+  add("web", "pod-1");
+  EXPECT_THAT(add("web@pod-1:80", "pod-1").body, HasSubstr(R"("id":"web",)")) << "it is the same program";
+  EXPECT_THAT(add("web@pod-2:80", "pod-2").body, HasSubstr(R"("id":"web@pod-2:80",)"));
+  EXPECT_THAT(request("DELETE", "/v1/services/web/web@pod-1:80").body, HasSubstr(R"("id":"web",)"));
+}
+
+TEST_F(ServicesOverHttp, LeavesAnInstanceToItsOtherRuns) {
+  const std::string target = "/v1/services/web/a", body = R"({"checks":[{"ttl":"30s"}]})";
+  for (const std::string run : {"a1", "b2"}) put(target, body, "X-ClusterKit-Run: " + run + "\r\n");
+  for (const std::string bad : {"0", "run", ""})
+    expectError(request("DELETE", target, "", "X-ClusterKit-Run: " + bad + "\r\n"), 400, "invalid",
+                "not_applied");
+  for (const std::string run : {"b2", "a1"}) {
+    EXPECT_THAT(get("/v1/services/web").body, HasSubstr(R"("id":"a")"));
+    EXPECT_EQ(request("DELETE", target, "", "X-ClusterKit-Run: " + run + "\r\n").status, 200);
+  }
+  EXPECT_EQ(get("/v1/services").body, R"({"services":[]})");
+}
+
+TEST_F(ApiTest, IgnoresTheRunOfAnInstanceBelowLevel8) {
+  cluster_.upgrade(7);
+  for (const std::string run : {"a1", "b2"})
+    EXPECT_EQ(put("/v1/services/web/a", R"({"checks":[{"ttl":"30s"}]})", "X-ClusterKit-Run: " + run + "\r\n")
+                  .status,
+              200);
+  EXPECT_EQ(post("/v1/services/web/a/pass", "", "X-ClusterKit-Run: a1\r\n").status, 200);
+  EXPECT_EQ(request("DELETE", "/v1/services/web/a", "", "X-ClusterKit-Run: a1\r\n").status, 200);
+  EXPECT_EQ(get("/v1/services").body, R"({"services":[]})");
+}
+
+TEST_F(ServicesOverHttp, TakesReportsAndRenewalsBeyondTheWriteLimit) {
+  put("/v1/services/web/a", R"({"checks":[{"ttl":"30s"}]})");
+  const std::string session = JsonBody(post("/v1/sessions", "{}").body).requiredText("id");
+  access_->limits.setMaxWritesPerSecond(1);
+  for (int round = 0; round < 5; ++round) {
+    for (const std::string verb : {"pass", "warn", "fail"})
+      EXPECT_EQ(post("/v1/services/web/a/" + verb).status, 200);
+    EXPECT_EQ(post("/v1/sessions/" + session + "/renew").status, 200);
+    put("/v1/services/web/b", "{}");
+  }
+  EXPECT_GT(access_->limits.refusedWrites(), 0U);
 }
 
 TEST_F(ServicesOverHttp, KeepsOneInstanceOfAClusterWideId) {

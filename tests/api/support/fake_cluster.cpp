@@ -149,13 +149,13 @@ void FakeCluster::applyAtNextBarrier(CommandBody body) {
   unapplied_.push_back(std::move(body));
 }
 
-void FakeCluster::upgrade() {
+void FakeCluster::upgrade(FeatureLevel level) {
   for (const std::uint64_t number : {1u, 2u, 3u}) {
     NodeSpec spec = specOf(number);
-    spec.version = versionWithLevel("0.2.0", kNewestLevel);
+    spec.version = versionWithLevel("0.2.0", level);
     apply(UpdateNode{spec});
   }
-  apply(RaiseLevel{kNewestLevel});
+  apply(RaiseLevel{level});
 }
 
 void FakeCluster::onEvents(std::function<void()> notice) {

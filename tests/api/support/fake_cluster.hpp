@@ -36,7 +36,7 @@ class FakeCluster : public StateReader, public Proposer, public LocalNode, publi
   Outcome apply(CommandBody body, std::optional<Idempotency> idempotency = {});
   // The cluster has acknowledged this command, and this node applies it only when it has to.
   void applyAtNextBarrier(CommandBody body);
-  void upgrade();  // all nodes and the cluster to the newest feature level
+  void upgrade(FeatureLevel level = kNewestLevel);  // all nodes and the cluster
   // From now on every call is answered with this; nothing is applied.
   void fail(std::optional<Failure> failure);
   // From now on the node reports this stall. Waiting requests are told, as by a real node.

@@ -13,12 +13,12 @@ class FakeServices : public ServiceApi {
   std::string refusal;  // refusalOf() returns this for every service.
 
   std::string refusalOf(const ServiceRecord&) const override { return refusal; }
-  void reportCheck(SetCheckStatuses::Change report, MonotonicTime, Callback<CheckStatus> done) override {
+  void reportCheck(CheckReport report, MonotonicTime, Callback<CheckStatus> done) override {
     cluster_.apply(SetCheckStatuses{cluster_.node().id, {report}});
     reports_[report.check] = report;
     done(report.status);
   }
-  void forwardReport(NodeId node, SetCheckStatuses::Change report, Callback<CheckStatus> done) override {
+  void forwardReport(NodeId node, CheckReport report, Callback<CheckStatus> done) override {
     cluster_.apply(SetCheckStatuses{node, {report}});
     done(report.status);
   }
@@ -26,9 +26,6 @@ class FakeServices : public ServiceApi {
     const auto found = reports_.find(check);
     return found == reports_.end() ? std::nullopt : std::optional(found->second);
   }
-  bool hasHeld(const ServiceRecord&) const override { return false; }
-  bool hasHeldAtSameAddress(const ServiceRecord&) const override { return false; }
-  void warnOfForwarding(const ServiceRecord&) override {}
   void warnOfHiddenTarget(const ServiceRecord&, const CheckSpec&) override {}
 
  private:

@@ -33,12 +33,34 @@ class ReplacedNodes : public ApplicationFixture {
 };
 
 TEST_F(ReplacedNodes, MovesInstancesWithinTheZoneWhenTheirNodeFails) {
-  found(1);
-  add("tcp", CheckKind::Tcp, "pod:80");
+  for (const FeatureLevel level : {7U, kMovedStatusLevel}) {
+    found(1, level);
+    add("tcp", CheckKind::Tcp, "pod:80");
+    add("ttl", CheckKind::Ttl);
+    setStatus(2, NodeStatus::Suspect);
+    EXPECT_EQ(where("ttl"), "node-2 passing");
+    setStatus(2, NodeStatus::Down);
+    EXPECT_EQ(where("tcp"), "node-4 passing");
+    EXPECT_EQ(where("ttl"), level == 7 ? "node-4 critical" : "node-4 passing");
+    EXPECT_EQ(movedSince(*findService(state(), "node-4", "ttl"), "ttl").has_value(), level != 7);
+  }
+}
+
+TEST_F(ReplacedNodes, KeepsTheTimeOfTheFirstMoveUntilACheckHasAResult) {
+  found(1, kMovedStatusLevel);
   add("ttl", CheckKind::Ttl);
+  const auto moved = [this] { return *findInstances(state(), {"ttl"}).at(0).service; };
   setStatus(2, NodeStatus::Down);
-  EXPECT_EQ(where("tcp"), "node-4 passing");
-  EXPECT_EQ(where("ttl"), "node-4 critical");
+  const WallTime first = state().lastStamp;
+  setStatus(4, NodeStatus::Down);
+  ServiceRecord returning = moved();
+  assignToNode(returning, returning.node == "node-1" ? "node-3" : "node-1");
+  must(RegisterService{returning, returning.changedAt.value});
+  ASSERT_GT(state().lastStamp, first);
+  EXPECT_EQ(movedSince(moved(), "ttl"), first);
+  must(SetCheckStatuses{returning.node, {{"ttl", CheckStatus::Passing, ""}}});
+  EXPECT_EQ(movedSince(moved(), "ttl"), std::nullopt);
+  EXPECT_THAT(eventsOf<ServiceChange>(), testing::IsEmpty());
 }
 
 TEST_F(ReplacedNodes, DeregistersAClusterWideInstanceThatHasMovedMeanwhile) {

@@ -115,8 +115,7 @@ TEST_F(Services, ServesAClusterWideInstanceAtAnyNodeAndAfterItsNodeDies) {
     EXPECT_THAT(found(cluster_.node(node), "web"), testing::ElementsAre("a"));
   }
   cluster_.node(3).kill9();
-  ASSERT_TRUE(finds(cluster_.node(1), "web", {}));
-  EXPECT_EQ(report(1, "pass"), 200);
+  ASSERT_TRUE(eventually([&] { return report(1, "pass") == 200; }));
   EXPECT_THAT(found(cluster_.node(1), "web"), testing::ElementsAre("a"));
   EXPECT_EQ(cluster_.node(2).send({"DELETE", "/v1/services/web/a"}).status, 200);
   EXPECT_THAT(found(cluster_.node(2), "web", false), testing::IsEmpty());

@@ -17,8 +17,10 @@ class Schedule : public testing::Test {
     CheckSpec definition = {};
 
     CheckSchedule::Known shared() const {
-      return {service,     std::make_shared<CheckSpec>(definition), status, configured, explained, resumed,
-              awaitsReport};
+      return {service,      std::make_shared<CheckSpec>(definition),
+              status,       configured,
+              explained,    resumed,
+              awaitsReport, unconfirmedFor};
     }
   };
   static Known http(std::string id, CheckStatus status = CheckStatus::Passing) {
@@ -69,6 +71,44 @@ TEST_F(Schedule, ANewCheckRunsSoonAndThenOnceInEachInterval) {
     now_ += 1s;
     finish(run, CheckStatus::Passing);
     now_ -= 1s;
+  }
+}
+
+TEST_F(Schedule, AMovedTtlCheckKeepsItsStatusForOneTtlFromTheFirstMove) {
+  for (const Duration sinceFirstMove : {0s, 20s, 45s}) {
+    Known check = ttl("a", 30s);
+    check.unconfirmedFor = sinceFirstMove;
+    put(check);
+    const MonotonicTime arrival = now_;
+    EXPECT_THAT(changed(), IsEmpty());
+    next();
+    EXPECT_EQ(now_ - arrival, std::max<Duration>(30s - sinceFirstMove, 0s));
+    EXPECT_EQ(schedule_.statusOf("a"), CheckStatus::Critical);
+    schedule_.remove("a");
+  }
+}
+
+TEST_F(Schedule, OnlyAReportConfirmsTheStatusOfAMovedTtlCheck) {
+  Known check = ttl("a", 30s);
+  check.unconfirmedFor = 0s;
+  check.resumed = {{CheckStatus::Passing}, now_ + 10s};
+  put(check);
+  EXPECT_THAT(changed(), IsEmpty()) << "a restart of the node says nothing about the instance";
+  schedule_.report("a", {CheckStatus::Passing}, now_);
+  EXPECT_THAT(changed(), ElementsAre("a"));
+  put(ttl("a", 30s));
+  EXPECT_THAT(changed(), IsEmpty());
+}
+
+TEST_F(Schedule, MovesDoNotRestartTheCountOfFailures) {
+  for (const Duration sinceFirstMove : {0s, 20s}) {
+    Known check = http("a");
+    check.definition.failuresBeforeCritical = 3;
+    check.unconfirmedFor = sinceFirstMove;
+    put(check);
+    finish(next().at(0), CheckStatus::Critical);
+    EXPECT_EQ(schedule_.statusOf("a"), sinceFirstMove == 0s ? CheckStatus::Passing : CheckStatus::Critical);
+    schedule_.remove("a");
   }
 }
 

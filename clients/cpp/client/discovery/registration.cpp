@@ -36,9 +36,10 @@ std::string clusterOf(const http::ClientAnswer& response) {
 
 // If another program replaces the instance with its own address, this check is gone. Its reports then cannot
 // keep that address passing. The address is cut because a check's ID has at most 256 bytes.
-std::string heartbeatId(const NewService& service) {
-  return "heartbeat:" + (service.id.empty() ? service.name : service.id) + "@" +
-         cutUtf8(service.address, 100) + ":" + std::to_string(service.port);
+std::string heartbeatId(const NewService& service, bool clusterWide) {
+  const std::string id = "heartbeat:" + instanceIdOf(service, clusterWide);
+  if (clusterWide && service.id.empty()) return id;
+  return id + "@" + cutUtf8(service.address, 100) + ":" + std::to_string(service.port);
 }
 
 Connections connectionsFor(const std::vector<std::string>& addresses, const ClientOptions& client,
@@ -56,9 +57,11 @@ class Instance {
   Instance(const std::vector<std::string>& addresses, NewService service, const RegistrationOptions& options,
            const ClientOptions& client)
       : service_(std::move(service)),
-        target_(instanceTarget(service_.name, service_.id)),
+        id_(instanceIdOf(service_, options.clusterWide)),
+        target_(instanceTarget(service_.name, id_)),
         clusterWide_(options.clusterWide),
-        heartbeat_{heartbeatId(service_), options.ttl, options.deregisterAfter, ServiceStatus::Critical},
+        heartbeat_{heartbeatId(service_, clusterWide_), options.ttl, options.deregisterAfter,
+                   ServiceStatus::Critical},
         connections_(connectionsFor(addresses, client, clusterWide_)),
         home_(connectionsFor(addresses, client, false)) {}
 
@@ -108,7 +111,7 @@ class Instance {
     }
     const NodeRequest request{.method = http::Method::del,
                               .target = target_ + atNode("?"),
-                              .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}},
+                              .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}, run_},
                               .silence = clusterWide_ ? 1s : 3s};
     ask(connections_, request, until, {404});
   }
@@ -121,10 +124,10 @@ class Instance {
     return {.method = http::Method::put,
             .target = target_,
             .body = registrationBody(service_, clusterWide_, heartbeat_),
-            .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}}};
+            .headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}, run_}};
   }
 
-  // Without this parameter, a node that has lost the instance may forward the request to another machine's
+  // Without this parameter, a node that has lost the instance may apply the request to a cluster-wide
   // instance with the same id.
   std::string atNode(const std::string& separator) const {
     return clusterWide_ ? "" : separator + "node=" + http::percentEncode(node_);
@@ -132,10 +135,11 @@ class Instance {
 
   http::ClientAnswer report(const ServiceHealth& health, MonotonicTime until,
                             std::initializer_list<int> also) {
-    NodeRequest request{.method = http::Method::post,
-                        .target = reportTarget(service_.name, service_.id, health.status,
-                                               cutUtf8(health.note, kMaxNoteBytes)) +
-                                  "&check=" + http::percentEncode(heartbeat_.id) + atNode("&")};
+    NodeRequest request{
+        .method = http::Method::post,
+        .target = reportTarget(service_.name, id_, health.status, cutUtf8(health.note, kMaxNoteBytes)) +
+                  "&check=" + http::percentEncode(heartbeat_.id) + atNode("&"),
+        .headers = {run_}};
     // A frozen node must leave time to try the others within the TTL.
     if (clusterWide_) request.silence = std::clamp<Duration>(heartbeat_.ttl / 6, 100ms, 1s);
     return ask(connections_, request, until, also);
@@ -154,7 +158,9 @@ class Instance {
   }
 
   const NewService service_;
-  const std::string target_;
+  const std::string id_, target_;
+  // With this header, the deregistration leaves the instance to other processes that have registered it.
+  const http::Header run_{http::kRunHeader, hex64(random64())};
   const bool clusterWide_;
   Heartbeat heartbeat_;
   Connections connections_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/json_text.hpp"
+#include "clients/cpp/client/instance_id.hpp"
 #include "http/common/query.hpp"
 
 namespace clusterkit {
@@ -85,6 +86,11 @@ Service parseServiceInstance(const JsonBody& body) {
 }
 
 }  // namespace
+
+std::string instanceIdOf(const NewService& service, bool clusterWide) {
+  if (!service.id.empty()) return service.id;
+  return clusterWide ? derivedInstanceId(service.name, service.address, service.port) : service.name;
+}
 
 std::string instanceTarget(const std::string& name, const std::string& id) {
   return serviceTarget(name) + "/" + http::percentEncode(id.empty() ? name : id);

@@ -17,6 +17,8 @@ struct Heartbeat {
   ServiceStatus status;
 };
 
+// Returns the ID under which the service is registered.
+std::string instanceIdOf(const NewService& service, bool clusterWide);
 // Returns the path of an instance. An empty `id` stands for the name. Throws ClientError if `name` is empty.
 std::string instanceTarget(const std::string& name, const std::string& id);
 // Returns the path and query of a report. Throws like instanceTarget().

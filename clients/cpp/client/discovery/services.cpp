@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <mutex>
+#include <optional>
 
 #include "clients/cpp/client/discovery/service_requests.hpp"
 #include "clients/cpp/client/requests.hpp"
@@ -11,37 +12,42 @@
 namespace clusterkit {
 namespace {
 
-// ClusterWideInstances remembers which instances were registered as cluster-wide, by their paths. Any thread
-// may use it, and so may the child of a fork.
+// ClusterWideInstances maps the path that a call names to the ID of an instance that was registered as
+// cluster-wide. Any thread may use it, and so may the child of a fork.
 class ClusterWideInstances {
  public:
-  void add(const std::string& instance) {
+  void add(const NewService& service, const std::string& id) {
     const ForkGuard whole;
     const std::lock_guard guard(mutex_);
-    lastUse_[instance] = ++uses_;
-    const auto earlier = [](const auto& a, const auto& b) { return a.second < b.second; };
-    if (lastUse_.size() > kMaxInstances)
-      lastUse_.erase(std::min_element(lastUse_.begin(), lastUse_.end(), earlier));
+    for (const std::string& named : {id, service.id})
+      known_[instanceTarget(service.name, named)] = {id, ++uses_};
+    const auto lastUse = [](const auto& entry) { return entry.second.lastUse; };
+    while (known_.size() > kMaxInstances) known_.erase(std::ranges::min_element(known_, {}, lastUse));
   }
-  void remove(const std::string& instance) {
+  void remove(const std::string& path) {
     const ForkGuard whole;
     const std::lock_guard guard(mutex_);
-    lastUse_.erase(instance);
+    known_.erase(path);
   }
-  bool contains(const std::string& instance) {
+  std::optional<std::string> idAt(const std::string& path) {
     const ForkGuard whole;
     const std::lock_guard guard(mutex_);
-    const auto found = lastUse_.find(instance);
-    if (found != lastUse_.end()) found->second = ++uses_;
-    return found != lastUse_.end();
+    const auto found = known_.find(path);
+    if (found == known_.end()) return std::nullopt;
+    found->second.lastUse = ++uses_;
+    return found->second.id;
   }
 
  private:
   // Beyond this number, the least recently used instance is forgotten.
   static constexpr std::size_t kMaxInstances = 10'000;
 
+  struct Known {
+    std::string id;
+    std::uint64_t lastUse = 0;
+  };
   std::mutex mutex_;  // The mutex guards the members below.
-  std::map<std::string, std::uint64_t> lastUse_;
+  std::map<std::string, Known> known_;
   std::uint64_t uses_ = 0;
 };
 
@@ -61,7 +67,6 @@ struct Services::Parts {
     request.headers = {{"Idempotency-Key", hex64(random64()) + hex64(random64())}};
     return ask(nodes, request, std::chrono::steady_clock::now() + options.timeout, also);
   }
-  Connections& nodesFor(const std::string& instance) { return clusterWide.contains(instance) ? all : home; }
 
   const ClientOptions options;
   Connections home;  // This node holds the program's services, except for the cluster-wide ones.
@@ -82,28 +87,31 @@ void Services::add(const NewService& service) {
 }
 
 void Services::addClusterWide(const NewService& service) {
-  const std::string instance = instanceTarget(service.name, service.id);
+  const std::string id = instanceIdOf(service, true), instance = instanceTarget(service.name, id);
   try {
     parts_->change(
         hasActiveCheck(service) ? parts_->home : parts_->all,
         {.method = http::Method::put, .target = instance, .body = registrationBody(service, true)});
   } catch (const ClientError& error) {
-    if (error.applied() == Applied::Unknown) parts_->clusterWide.add(instance);
+    if (error.applied() == Applied::Unknown) parts_->clusterWide.add(service, id);
     throw;
   }
-  parts_->clusterWide.add(instance);
+  parts_->clusterWide.add(service, id);
 }
 
 bool Services::remove(const std::string& name, const std::string& id) {
-  const std::string instance = instanceTarget(name, id);
-  const NodeRequest request{.method = http::Method::del, .target = instance};
-  return parts_->change(parts_->nodesFor(instance), request, {404}).status != 404;
+  const auto clusterWide = parts_->clusterWide.idAt(instanceTarget(name, id));
+  const NodeRequest request{.method = http::Method::del,
+                            .target = instanceTarget(name, clusterWide.value_or(id))};
+  return parts_->change(clusterWide ? parts_->all : parts_->home, request, {404}).status != 404;
 }
 
 void Services::report(const std::string& name, ServiceStatus status, const std::string& note,
                       const std::string& id) {
-  parts_->change(parts_->nodesFor(instanceTarget(name, id)),
-                 {.method = http::Method::post, .target = reportTarget(name, id, status, note)});
+  const auto clusterWide = parts_->clusterWide.idAt(instanceTarget(name, id));
+  parts_->change(
+      clusterWide ? parts_->all : parts_->home,
+      {.method = http::Method::post, .target = reportTarget(name, clusterWide.value_or(id), status, note)});
 }
 
 std::vector<Service> Services::find(const std::string& name, const std::vector<std::string>& tags,

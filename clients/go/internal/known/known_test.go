@@ -62,12 +62,16 @@ func TestRetriesOnlyAGatewayBetweenFailedNodes(t *testing.T) {
 	expect.Equal(t, attempts("a", true), "abcdeab")
 }
 
-func TestARecentSetForgetsTheKeyThatWasUsedLeastRecently(t *testing.T) {
-	set := NewRecentSet(2)
-	set.Add("a")
-	set.Add("b")
-	set.Has("a")
-	set.Add("c")
-	set.Add("c")
-	expect.Equal(t, []bool{set.Has("a"), set.Has("b"), set.Has("c")}, []bool{true, false, true})
+func TestARecentMapForgetsTheKeyThatWasUsedLeastRecently(t *testing.T) {
+	recent := NewRecentMap(2)
+	get := func(key string) string {
+		value, _ := recent.Get(key)
+		return value
+	}
+	recent.Set("a", "1")
+	recent.Set("b", "2")
+	get("a")
+	recent.Set("c", "3")
+	recent.Set("c", "4")
+	expect.Equal(t, []string{get("a"), get("b"), get("c")}, []string{"1", "", "4"})
 }

@@ -5,52 +5,55 @@ import (
 	"sync"
 )
 
-// A RecentSet is a set of limited size. When it is full, it forgets the key that was used least recently.
-type RecentSet struct {
+// A RecentMap is a map of limited size. When it is full, it forgets the key that was used least recently.
+type RecentMap struct {
 	limit int
 
 	mutex  sync.Mutex
-	order  list.List // The most recently used key comes first.
+	order  list.List // The most recently used entry comes first.
 	places map[string]*list.Element
 }
 
-// NewRecentSet returns an empty set for at most limit keys.
-func NewRecentSet(limit int) *RecentSet {
-	return &RecentSet{limit: limit, places: map[string]*list.Element{}}
+type recentEntry struct{ key, value string }
+
+// NewRecentMap returns an empty map for at most limit keys.
+func NewRecentMap(limit int) *RecentMap {
+	return &RecentMap{limit: limit, places: map[string]*list.Element{}}
 }
 
-// Add inserts a key, or marks it as used.
-func (s *RecentSet) Add(key string) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	s.remove(key)
-	s.places[key] = s.order.PushFront(key)
-	if s.order.Len() > s.limit {
-		s.remove(s.order.Back().Value.(string))
+// Set gives a key its value, and marks it as used.
+func (m *RecentMap) Set(key, value string) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	m.remove(key)
+	m.places[key] = m.order.PushFront(recentEntry{key, value})
+	if m.order.Len() > m.limit {
+		m.remove(m.order.Back().Value.(recentEntry).key)
 	}
 }
 
-// Has reports whether the set has a key, and marks it as used.
-func (s *RecentSet) Has(key string) bool {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	place, found := s.places[key]
-	if found {
-		s.order.MoveToFront(place)
+// Get returns the value of a key, and marks it as used.
+func (m *RecentMap) Get(key string) (value string, found bool) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	place, found := m.places[key]
+	if !found {
+		return "", false
 	}
-	return found
+	m.order.MoveToFront(place)
+	return place.Value.(recentEntry).value, true
 }
 
 // Remove forgets a key.
-func (s *RecentSet) Remove(key string) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	s.remove(key)
+func (m *RecentMap) Remove(key string) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	m.remove(key)
 }
 
-func (s *RecentSet) remove(key string) {
-	if place, found := s.places[key]; found {
-		s.order.Remove(place)
-		delete(s.places, key)
+func (m *RecentMap) remove(key string) {
+	if place, found := m.places[key]; found {
+		m.order.Remove(place)
+		delete(m.places, key)
 	}
 }

@@ -113,10 +113,12 @@ class Nodes:
         request = Request(method, target, body, {"Idempotency-Key": str(uuid.uuid4()), **headers})
         return self._send(request, 0, timeout, max_pause)
 
-    def remove(self, target: str, timeout: float | None = None) -> Plan[bool]:
+    def remove(
+        self, target: str, timeout: float | None = None, headers: Mapping[str, str] = NO_HEADERS
+    ) -> Plan[bool]:
         """Sends a DELETE, and returns False if the target did not exist. Raises ClusterKitError."""
         try:
-            yield from self.change("DELETE", target, timeout=timeout)
+            yield from self.change("DELETE", target, headers=headers, timeout=timeout)
         except ClusterKitError as error:
             if error.code == "not_found":
                 return False

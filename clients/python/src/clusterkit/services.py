@@ -51,8 +51,9 @@ class Services(WithOptions):
         """Registers an instance, and returns a Registration that keeps it alive until it is closed.
 
         `id` defaults to the name, and `address` to the node's host. With `cluster_wide`, the instance needs
-        an `address`, uses all of the client's addresses, and outlives its node. But if it has a check other
-        than a TTL check, only the first address registers it, because that node runs the check.
+        an `address`, has the default ID `NAME@ADDRESS:PORT`, uses all of the client's addresses, and outlives
+        its node. But if it has a check other than a TTL check, only the first address registers it, because
+        that node runs the check.
 
         Besides any `checks`, the instance gets the TTL check `heartbeat:ID@ADDRESS:PORT`. It turns critical
         after `ttl` seconds without a report, and is removed once it has been critical for `deregister_after`
@@ -103,6 +104,7 @@ class Services(WithOptions):
         With `cluster_wide`, the ID is unique in the cluster, and the instance needs an `address`. This call,
         and later reports and removals of that ID, then use all of the client's addresses. But an instance
         with a check other than a TTL check is registered only at the first one, whose node runs the check.
+        The default ID is then `NAME@ADDRESS:PORT`, and later calls without an `id` mean this instance.
 
         It raises ClusterKitError, for example with the code `conflict` if another service has the ID.
         """

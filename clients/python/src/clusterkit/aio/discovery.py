@@ -23,6 +23,8 @@ class Registration(RegistrationBase[Calls]):
     async def close(self) -> None:
         """Stops the reports and deregisters the instance. A second call does nothing.
 
+        The instance stays while another process keeps it registered with the same address and port.
+
         It raises ClusterKitError if the deregistration fails. The instance then turns critical after its TTL.
         """
         await self._calls.run(self._plans.close())

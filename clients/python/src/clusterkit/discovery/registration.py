@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import logging
 import math
+import secrets
 import threading
 import uuid
 from typing import Generic, TypeVar
@@ -58,6 +59,8 @@ class RegistrationPlans:
         limit = ttl / 2 if definition.cluster_wide else _MAX_ATTEMPT
         self._timeout = min(self.nodes.timeout, limit, _MAX_ATTEMPT)
         self._node_query: dict[str, str] = {}
+        # With this header, the deregistration leaves the instance to other processes that have registered it.
+        self._run = {"X-ClusterKit-Run": secrets.token_hex(8)}
         self._cluster: str | None = None
         self._is_registered = False
         self._unanswered: tuple[str, bytes] | None = None  # The idempotency key and body of a registration.
@@ -121,7 +124,7 @@ class RegistrationPlans:
             if error.is_outage and not has_other_nodes:
                 raise
         query = "?" + urlencode(self._node_query) if self._node_query else ""
-        yield from self.nodes.remove(self._definition.target + query, timeout)
+        yield from self.nodes.remove(self._definition.target + query, timeout, self._run)
 
     def _keep_alive(self, due: float) -> Plan[None]:
         try:
@@ -161,7 +164,7 @@ class RegistrationPlans:
         target = f"{self._definition.target}/{REPORTS[status]}?{query}"
         try:
             response = yield from self.nodes.change(
-                "POST", target, timeout=self._timeout, max_pause=SHORT_PAUSE
+                "POST", target, headers=self._run, timeout=self._timeout, max_pause=SHORT_PAUSE
             )
         except ClusterKitError as error:
             # After `unavailable`, a node with another ID may have replaced the one that the report names.
@@ -190,16 +193,17 @@ class RegistrationPlans:
         if (unanswered := self._unanswered) is None:
             return
         key, body = unanswered
+        headers = {"Idempotency-Key": key, **self._run}
         try:
             response = yield from self._registrars.change(
-                "PUT", self._definition.target, body, {"Idempotency-Key": key}, timeout, SHORT_PAUSE
+                "PUT", self._definition.target, body, headers, timeout, SHORT_PAUSE
             )
         except ClusterKitError as error:
             if not error.is_outage and error.outcome != Outcome.UNKNOWN:
                 self._unanswered = None
             raise
         self._cluster = response.headers.get("x-clusterkit-cluster")
-        if not self._definition.cluster_wide:  # Otherwise a request could reach another machine's instance.
+        if not self._definition.cluster_wide:  # Otherwise a request could reach a cluster-wide namesake.
             self._node_query = {"node": response.json()["node"]}
         self._services.remember(self._definition)
         self._unanswered, self._is_registered = None, True
@@ -228,6 +232,8 @@ class Registration(RegistrationBase[Calls]):
 
     def close(self) -> None:
         """Stops the reports and deregisters the instance. A second call does nothing.
+
+        The instance stays while another process keeps it registered with the same address and port.
 
         It raises ClusterKitError if the deregistration fails. The instance then turns critical after its TTL.
         """

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import hashlib
 import json
+import socket
 import threading
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -22,6 +24,8 @@ REPORTS = {"passing": "pass", "warning": "warn", "critical": "fail"}
 
 _FIRST_ADDRESS_ONLY = "only the first address is used, because that node owns the instance or runs its checks"
 _MAX_CHECK_ADDRESS = 100  # The ID of a check has at most this many bytes of the instance's address.
+_MAX_ID = 128  # Bytes.
+_MAX_NAME_IN_SHORT_ID = 104  # Bytes. The rest is for a hash of 16 digits and the port.
 _MAX_CLUSTER_WIDE = 10_000  # A client remembers this many instances, and forgets the least recently used.
 
 
@@ -75,6 +79,16 @@ def _instance_target(name: str, id: str | None) -> str:
     return f"/v1/services/{quote(name, safe='')}/{quote(id or name, safe='')}"
 
 
+def _derived_id(name: str, address: str, port: int) -> str:
+    """Returns the default ID of a cluster-wide instance. All clients and the CLI derive the same one."""
+    host = socket.gethostname() if address in ("0.0.0.0", "::", "[::]") else address
+    whole = f"{name}@{host}:{port}".encode(errors="replace")
+    if len(whole) <= _MAX_ID:
+        return whole.decode()
+    digest = hashlib.md5(whole, usedforsecurity=False).hexdigest()
+    return f"{cut_to_bytes(name, _MAX_NAME_IN_SHORT_ID)}@{digest[:16]}:{port}"
+
+
 class Definition:
     """What a program registers. It keeps copies of the caller's lists and mappings."""
 
@@ -89,8 +103,12 @@ class Definition:
         checks: Checks,
         cluster_wide: bool,
     ) -> None:
+        self.given_target, self.cluster_wide = _instance_target(name, id), cluster_wide
+        self._has_derived_id = cluster_wide and id in (None, "")
         self.id = name if id is None or id == "" else id
-        self.target, self.cluster_wide = _instance_target(name, id), cluster_wide
+        if self._has_derived_id:
+            self.id = _derived_id(name, address, port or 0)
+        self.target = _instance_target(name, self.id)
         self._fields = {"address": address, "port": port, "tags": listed(tags), "meta": dict(meta or {})}
         self._checks = [dict(check) for check in ([checks] if isinstance(checks, Mapping) else checks)]
         if cluster_wide:  # Older nodes refuse the field.
@@ -107,6 +125,8 @@ class Definition:
 
         It names the endpoint, so that reports cannot keep another program's instance with the same ID alive.
         """
+        if self._has_derived_id:
+            return f"heartbeat:{self.id}"
         address = cut_to_bytes(str(self._fields["address"] or ""), _MAX_CHECK_ADDRESS)
         return f"heartbeat:{self.id}@{address}:{self._fields['port'] or 0}"
 
@@ -125,7 +145,8 @@ class ServicePlans:
         hint = _FIRST_ADDRESS_ONLY if len(nodes.addresses) > 1 else ""
         self._home = Nodes(nodes.addresses[:1], nodes.timeout, identity=nodes.identity, silence_hint=hint)
         self._all = nodes
-        self._cluster_wide: dict[str, None] = {}  # The keys are targets, in the order of their last use.
+        # It maps what a call names to the instance's target, in the order of the last use.
+        self._cluster_wide: dict[str, str] = {}
         self._mutex = PerProcess(threading.RLock)
 
     def nodes_for(self, definition: Definition) -> Nodes:
@@ -143,10 +164,11 @@ class ServicePlans:
     def remember(self, definition: Definition) -> None:
         """Records whether later reports and deregistrations of an instance may use all addresses."""
         with self._mutex.get():
-            self._cluster_wide.pop(definition.target, None)
-            if definition.cluster_wide:
-                self._cluster_wide[definition.target] = None
-            if len(self._cluster_wide) > _MAX_CLUSTER_WIDE:
+            for named in (definition.target, definition.given_target):
+                self._cluster_wide.pop(named, None)
+                if definition.cluster_wide:
+                    self._cluster_wide[named] = definition.target
+            while len(self._cluster_wide) > _MAX_CLUSTER_WIDE:
                 del self._cluster_wide[next(iter(self._cluster_wide))]
 
     def add(self, definition: Definition) -> Plan[None]:
@@ -161,24 +183,26 @@ class ServicePlans:
 
     def remove(self, name: str, id: str | None) -> Plan[bool]:
         """Deregisters an instance, and returns whether it existed."""
-        target = _instance_target(name, id)
-        return self._nodes_of(target).remove(target)
+        nodes, target = self._locate(name, id)
+        return nodes.remove(target)
 
     def report(self, name: str, status: Status, note: str, id: str | None) -> Plan[object]:
         """Reports to the only TTL check of an instance. Raises ValueError for an unknown status."""
         if status not in REPORTS:
             raise ValueError(f"status {status!r}: expected 'passing', 'warning' or 'critical'")
-        target, query = _instance_target(name, id), urlencode({"note": note})
-        return self._nodes_of(target).change("POST", f"{target}/{REPORTS[status]}?{query}")
+        nodes, target = self._locate(name, id)
+        return nodes.change("POST", f"{target}/{REPORTS[status]}?{urlencode({'note': note})}")
 
     def find(self, name: str, tags: str | Sequence[str], passing: bool) -> Plan[list[Service]]:
         """Returns the instances of a service that have all of the tags."""
         response = yield from self._all.read(list_target(name, tags, passing))
         return [parse_service(instance) for instance in response.json()["instances"]]
 
-    def _nodes_of(self, target: str) -> Nodes:
+    def _locate(self, name: str, id: str | None) -> tuple[Nodes, str]:
+        """Returns the nodes that take the requests of an instance, and its target."""
+        named = _instance_target(name, id)
         with self._mutex.get():
-            if target not in self._cluster_wide:
-                return self._home
-            self._cluster_wide[target] = self._cluster_wide.pop(target)
-            return self._all
+            if (target := self._cluster_wide.pop(named, None)) is None:
+                return self._home, named
+            self._cluster_wide[named] = target
+            return self._all, target
