@@ -162,7 +162,7 @@ void doubtAllStores(ApplyStep& step, ClusterId before, MemberId survivor) {
     NodeRecord node = *entry.value;
     node.storeStart = {};
     node.serverData = ServerData::Unset;
-    node.lostEpoch = {};
+    node.lostEpochs.clear();
     putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
   }
   CopyChanges changes(step, ChangeReason::Gathering);

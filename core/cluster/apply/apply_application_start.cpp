@@ -3,6 +3,7 @@
 #include <map>
 
 #include "cluster/apply/apply_copies.hpp"
+#include "cluster/apply/former_data.hpp"
 #include "cluster/codec/collections.hpp"
 
 namespace clusterkit {
@@ -148,7 +149,7 @@ class StartStoreApplier {
         marks_(marksOf(start)),
         node_(state_.nodeIdOf(start.member)),
         isFirst_(!state_.findNode(start.member)->storeStart),
-        hasFormerData_(showsFormerData()),
+        hasFormerData_(showsFormerData(state_, start)),
         changes_(step, ChangeReason::StoreStart) {}
 
   void carryOut() {
@@ -166,7 +167,7 @@ class StartStoreApplier {
           mark.cluster != state_.facts->id ? mark.epoch.value >= epoch : mark.epoch.value > epoch;
       if (mayCollide) ahead = std::max(ahead, mark.epoch.value - epoch + kEpochMargin);
     }
-    recordLostData();
+    recordLostData(step_, start_, hasFormerData_);
     for (const auto& [partition, mark] : candidates(std::move(marks), ahead > 0))
       if (ahead > 0 || concerns(partition, mark)) applyToPartition(partition, mark);
     if (ahead > 0)  // rule EpochsRiseAboveMarks
@@ -180,34 +181,6 @@ class StartStoreApplier {
 
  private:
   using Marks = std::map<PartitionId, const PartitionMark*>;
-
-  // Returns whether the store is back on the data that it had before it started without it, as when a volume
-  // is mounted again. That earlier start has left no complete mark as old as these on its own volume (rule
-  // MarkPartialWhenIncomplete).
-  bool showsFormerData() const {
-    const NodeRecord& node = *state_.findNode(start_.member);
-    const auto mark = std::ranges::find(marks_, node.lostPartition, &PartitionMark::partition);
-    return node.lostEpoch && start_.data == StoredData::Complete && mark != marks_.end() &&
-           mark->holding == Holding::Complete && mark->epoch <= node.lostEpoch;
-  }
-
-  // Keeps what showsFormerData() needs. The store has marked every partition for which it has been in sync.
-  void recordLostData() {
-    const bool hasLostData = start_.data == StoredData::Incomplete && !isFirst_ && !start_.byHooks;
-    if (state_.level < kAwaitedDataLevel || !(hasLostData || hasFormerData_)) return;
-    NodeRecord node = *state_.findNode(start_.member);
-    if (hasFormerData_) node.lostEpoch = {};
-    const std::vector<PartitionId> owned = state_.partitions->ownedBy(start_.member);
-    const auto marked = std::ranges::find_if(owned, [this](PartitionId partition) {
-      const PartitionCopies copies = state_.copiesOf(partition);
-      return copies.emptied() == start_.member || (copies.wasInSync(start_.member) && !copies.isUnwritten());
-    });
-    if (hasLostData && marked != owned.end()) {
-      node.lostPartition = *marked;
-      node.lostEpoch = state_.partitions->epochOf(*marked);
-    }
-    putNode(step_, std::make_shared<const NodeRecord>(std::move(node)));
-  }
 
   // Returns whether the partition waits for this store's data instead of continuing with an older copy. Copy
   // hooks merge what the server still has instead (rule MergeBeforeTakeover).

@@ -11,7 +11,8 @@ void SimulatedStore::start() {
   run_ += std::uint64_t{1} << 32;
   rules_ = std::make_unique<StoreRules>(*loop_, member_, run_, *this, *this);
   rules_->follow(map_);
-  const StoreClaim claim = lost_ || hasOldMarks_ ? StoreClaim::Incomplete : StoreClaim::Complete;
+  const StoreClaim ofLostDisk = isRemounted_ ? StoreClaim::CompleteUnlessWiped : StoreClaim::Incomplete;
+  const StoreClaim claim = lost_ || hasOldMarks_ ? ofLostDisk : StoreClaim::Complete;
   rules_->start(claim, [this](const auto& refusal) {
     refusal_ = refusal.value_or("");
     lost_ = lost_ && refusal;
@@ -28,7 +29,13 @@ void SimulatedStore::die() {
 void SimulatedStore::replaceDisk(Disk disk) {
   data_ = std::move(disk);
   lost_ = true;
+  isRemounted_ = false;
   hasOldMarks_ = !data_.empty();
+}
+
+void SimulatedStore::remount(Disk disk) {
+  data_ = std::move(disk);
+  lost_ = isRemounted_ = true;
 }
 
 bool SimulatedStore::has(const std::string& key, const WriteVersion& version,

@@ -53,6 +53,8 @@ class SimulatedStore final : public StoreData, public StorePorts {
   void die();
   // Replaces the disk by an empty one or by an older copy. Call it only while the store is dead.
   void replaceDisk(Disk disk);
+  // Goes back to a disk that has every write which the store had accepted before it got another one.
+  void remount(Disk disk);
   void hear(OwnershipMap map);
   void breakData(bool broken) { broken_ = broken; }  // Broken data can be neither read nor written.
 
@@ -86,7 +88,7 @@ class SimulatedStore final : public StoreData, public StorePorts {
   std::shared_ptr<char> running_ = std::make_shared<char>();
   OwnershipMap map_;
   std::uint64_t run_ = 0;
-  bool lost_ = false, broken_ = false;
+  bool lost_ = false, broken_ = false, isRemounted_ = false;
   // The store has not been able to write to its restored disk yet, so it starts as incomplete.
   bool hasOldMarks_ = false;
 };

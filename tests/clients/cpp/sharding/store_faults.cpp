@@ -47,6 +47,8 @@ void StoreWorld::nemesis() {
     cutOneWay(node.store.member());
   } else if (plan_.isolations > 0 && now(plan_.isolations)) {
     isolate(node.store.member());
+  } else if (plan_.unmounts > 0 && now(plan_.unmounts)) {
+    unmount(node);
   } else if (plan_.cleanStops > 0 && now(plan_.cleanStops) && node.store.runs()) {
     node.store.rules().stop(chance(0.5) ? StoreExit::Stop : StoreExit::Close);
     exitAfterHandover(node, scheduler_.now() + 3s);
@@ -100,6 +102,37 @@ void StoreWorld::crashStore(Node& node, bool withData) {
   scheduler_.after(chance(0.5) ? Duration(50ms) : upTo(5s), [this, &node] {
     node.store.start();
     deliver(node);
+  });
+}
+
+void StoreWorld::unmount(Node& node) {
+  const auto hasStarted = [](const auto& one) { return !one->store.hasLostData(); };
+  for (const auto& entry : state().copies)
+    if (entry.value.whole.empty()) return;
+  if (isUnmounted_ || !node.store.runs() || !node.store.rules().isInSync() ||
+      !std::ranges::all_of(nodes_, hasStarted))
+    return;
+  isUnmounted_ = true;
+  SimulatedStore::Disk volume = node.store.disk();
+  crashStore(node, true);
+  node.store.replaceDisk({});
+  ledger_.lostDisk(node.store.member(), scheduler_.now());
+  remountLater(node, std::move(volume));
+}
+
+// The writes on the other disk are lost with it, so some other owner must have them.
+void StoreWorld::remountLater(Node& node, SimulatedStore::Disk volume) {
+  scheduler_.after(upTo(4s), [this, &node, volume = std::move(volume)]() mutable {
+    bool hasLastCopy = false;
+    for (const auto& entry : state().copies) hasLastCopy |= entry.value.whole == Owners{node.member};
+    if (!node.store.runs() || node.store.hasLostData() || hasLastCopy)
+      return remountLater(node, std::move(volume));
+    crashStore(node, true);
+    node.store.remount(std::move(volume));
+    for (const auto& entry : state().copies)
+      if (entry.value.emptied == node.member) remounted_.insert(entry.value.partition);
+    ledger_.lostDisk(node.store.member(), scheduler_.now());
+    isUnmounted_ = false;
   });
 }
 

@@ -100,6 +100,9 @@ const Trouble kEverydayTroubles[] = {
 
 const Trouble kDisasters[] = {
     {"LostFolders", {.losses = 0.2, .suspicions = 0.3, .moves = 0.5, .lostDirectories = 0.4}, 16s},
+    {"UnmountedVolumes",
+     {.partitions = 4, .suspicions = 1, .moves = 0.5, .storesAlone = 0.2, .unmounts = 0.5},
+     20s},
     {"LostFoldersWithOneCopy", {.replicas = 1, .moves = 0.5, .lostDirectories = 0.4}, 16s},
     {"Restores", {.nodes = 5, .suspicions = 0.5, .moves = 1, .restores = 0.1}, 20s},
     {"Recoveries", {.replicas = 3, .suspicions = 0.5, .recoveries = 0.1, .messageLoss = 0.02}, 20s},

@@ -304,7 +304,8 @@ void StoreWorld::leader() {
 
 // Acts as the manual says: adopts when all nodes are up, and stops waiting only after all stores reported.
 void StoreWorld::operate() {
-  if (!tracksStores(state())) return;
+  std::erase_if(remounted_, [this](PartitionId one) { return !state().copiesOf(one).emptied(); });
+  if (!tracksStores(state()) || isUnmounted_) return;
   const auto all = [this](auto is) {
     return std::ranges::all_of(nodes_, [&](const auto& node) { return is(*node); });
   };
@@ -320,7 +321,7 @@ void StoreWorld::operate() {
   });
   for (std::uint32_t p = 0; allHeard && p < plan_.partitions; ++p) {
     const PartitionCopies copies = state().copiesOf(PartitionId(p));
-    if (copies.whole().empty() && copies.filling().empty())
+    if (copies.whole().empty() && copies.filling().empty() && !remounted_.contains(PartitionId(p)))
       promotions_ += commit(GiveUpWaiting{PartitionId(p)}).applied() ? 1 : 0;
   }
 }

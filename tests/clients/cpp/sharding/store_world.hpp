@@ -38,6 +38,8 @@ struct StorePlan {
   double isolations = 0;
   std::uint32_t counters = 0;
   double hastyUpdates = 0.2;  // This fraction of the updates has a short timeout.
+  // At this rate, a store restarts on an empty disk, even with the last copy, and later on its own again.
+  double unmounts = 0;
 };
 
 // Stores, their clients and their maps know node N as MemberId(N), even after it has lost its data directory.
@@ -126,6 +128,8 @@ class StoreWorld final : private StoreSurroundings {
   // store_faults.cpp
   void nemesis();
   void crashStore(Node& node, bool withData);
+  void unmount(Node& node);
+  void remountLater(Node& node, SimulatedStore::Disk volume);
   void stopNode(Node& node, bool withDirectory);
   void stopAll(const Node* survivor);
   void breakForAWhile(Node& node, bool disk);
@@ -154,8 +158,9 @@ class StoreWorld final : private StoreSurroundings {
   std::set<std::pair<MemberId, MemberId>> cuts_, blocked_;
   StoreCounters counters_{*this};
   std::string wrongIsolation_;
+  std::set<PartitionId> remounted_;  // The data of these has returned, so they must resume without a command.
   std::vector<ClusterState> backups_;
-  bool leads_ = false, peace_ = false, awaitsAdoption_ = false;
+  bool leads_ = false, peace_ = false, awaitsAdoption_ = false, isUnmounted_ = false;
   int promotions_ = 0;
 };
 
