@@ -68,7 +68,9 @@ constexpr SectionKey<HttpSettings> kHttpKeys[] = {
                16 * kKiB, 64 * kMiB))),
     into<&HttpSettings::maxWritesPerSecond>(reloadable(
         option("max_writes_per_second", CK_TYPE_INT, "0",
-               "Maximum write requests per second and client address; 0: no limit", 0, 1'000'000))),
+               "Maximum write requests per second and client address, except renewals and TTL reports; 0: no "
+               "limit",
+               0, 1'000'000))),
     into<&HttpSettings::requestTimeout>(reloadable(
         option("request_timeout", CK_TYPE_DURATION, "10s",
                "Timeout for receiving a request, from its first byte to its last", kMillisecond, kHour))),
