@@ -78,13 +78,15 @@ void GroupPlanner::onChange(const ClusterState& state, const GroupChange& change
     memory.joinsUntil = std::min(now + delay, memory.firstJoin + kMaxDelay * delay);
     memory.hasNewcomers = true;
     memory.rejoins.erase(change.worker);
-    memory.health.onJoin(change.worker, now);
+    memory.health.onJoin(change.worker, change.run, now);
     memory.deploy.onJoin(change.worker, delay, now);
   } else if (change.kind == GroupChange::Kind::WorkerLeft) {
     if (change.reason == toString(WorkerEnd::Left))
       memory.deploy.onLeave(change.worker, memory.health.contactOf(change.worker).joinedAt < memory.firstJoin,
                             delay, now);
     if (memory.health.contactOf(change.worker).rejoins) memory.rejoins.set(change.worker, now + kRejoinTime);
+    if (change.reason == toString(WorkerEnd::Evicted))
+      memory.health.onEviction(change.worker, change.run, now);
     memory.health.onLeave(change.worker);
     memory.ends.erase(change.worker);
   } else if (change.kind == GroupChange::Kind::PartitionFailed && change.failures == 1) {

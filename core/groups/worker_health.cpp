@@ -10,6 +10,8 @@ namespace {
 // These times are in health periods. A death is remembered for longer than Kubernetes' restart backoff.
 constexpr int kEarlyDeathPeriods = 3, kRememberedPeriods = 36;
 constexpr std::size_t kMaxDeaths = 16;
+// An evicted process that is still running joins again well within this time.
+constexpr Duration kEvictionMemory = std::chrono::minutes(1);
 
 }  // namespace
 
@@ -22,9 +24,17 @@ bool isEarlyDeath(Duration lifetime, const WorkerRecord& worker) {
   return lifetime < kEarlyDeathPeriods * healthPeriodOf(worker);
 }
 
-void WorkerHealth::onJoin(const std::string& id, MonotonicTime now) {
+// An evicted process has not died, so it is no newcomer. If a crash loop held it back, the others would take
+// its share and later have to release it. Workers that release slowly would then evict each other forever.
+void WorkerHealth::onJoin(const std::string& id, const std::string& run, MonotonicTime now) {
   Contact& contact = contacts_[id] = Contact();
   contact.joinedAt = contact.heardAt = contact.changedAt = now;
+  if (const auto evicted = evictions_.extract(id); evicted && evicted.mapped().run == run)
+    contact.joinedAt = evicted.mapped().joinedAt;
+}
+
+void WorkerHealth::onEviction(const std::string& id, const std::string& run, MonotonicTime now) {
+  evictions_[id] = {run, contactOf(id).joinedAt, now + kEvictionMemory};
 }
 
 void WorkerHealth::onRenewal(const WorkerRecord& worker, std::optional<LogIndex> version, MonotonicTime now) {
@@ -67,6 +77,7 @@ void WorkerHealth::penalize(const WorkerRecord& worker, std::string_view reason,
 // expires.
 void WorkerHealth::review(const GroupState& state, const Group& group, MonotonicTime now) {
   std::erase_if(penalties_, [now](const auto& one) { return now >= one.second.forgottenAt; });
+  std::erase_if(evictions_, [now](const auto& one) { return now >= one.second.forgottenAt; });
   std::erase_if(deaths_, [now](const Death& one) { return now >= one.forgottenAt; });
   std::vector<Death> deaths(deaths_.begin(), deaths_.end());
   std::ranges::sort(deaths, {}, &Death::heardAt);

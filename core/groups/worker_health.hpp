@@ -43,8 +43,11 @@ class WorkerHealth {
     bool rejoins = false;
   };
 
-  void onJoin(const std::string& id, MonotonicTime now);
+  // Records a join. A run that returns from an eviction keeps its age.
+  void onJoin(const std::string& id, const std::string& run, MonotonicTime now);
   void onLeave(const std::string& id) { contacts_.erase(id); }
+  // Records that the lease of an evicted run has ended. Call it before onLeave().
+  void onEviction(const std::string& id, const std::string& run, MonotonicTime now);
   // Records that the worker was evicted only for a slow release, and will probably join again.
   void expectRejoin(const std::string& id) { contacts_[id].rejoins = true; }
   // Records a request in which the worker names `version` as the last version of its grants that it has seen.
@@ -75,12 +78,18 @@ class WorkerHealth {
     std::uint32_t count = 0;
     MonotonicTime endsAt, forgottenAt;
   };
+  struct Eviction {
+    std::string run;
+    std::optional<MonotonicTime> joinedAt;
+    MonotonicTime forgottenAt;
+  };
 
   std::optional<Death> earlyDeathOf(const WorkerRecord& worker, MonotonicTime now) const;
 
-  // Both maps are keyed by the worker's id.
+  // The maps are keyed by the worker's id.
   std::map<std::string, Contact> contacts_;
   std::map<std::string, Penalty> penalties_;
+  std::map<std::string, Eviction> evictions_;
   std::deque<Death> deaths_;
   // Workers that joined after `crashLoopSince_` must survive for `trial_`.
   MonotonicTime crashLoopSince_ = MonotonicTime::max();

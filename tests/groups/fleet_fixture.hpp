@@ -19,6 +19,7 @@ class FleetFixture : public GroupFixture {
     bool deaf = false;
     std::uint64_t version = 0;
     Names running = {};
+    bool neverReleases = false;  // Its work stops only when it is evicted.
   };
 
   void SetUp() override { reset(); }
@@ -91,6 +92,7 @@ class FleetFixture : public GroupFixture {
       if (!process.deaf) {
         process.version = record->version.value;
         state().forEachPartitionOf(*record, [&](const GroupPartition& one) {
+          if (one.state == GrantState::Releasing && process.neverReleases) return;
           if (one.state == GrantState::Releasing)
             request.released.push_back({one.name, one.epoch});
           else if (fails_ && fails_(one))

@@ -94,6 +94,37 @@ TEST_F(Fleet, HoldsBackACrashLoopWithNewIdsUntilARunSurvives) {
   EXPECT_EQ(runningOn("fixed"), 6U);
 }
 
+// The arrival of "c" makes the others release partitions, and both are evicted for that.
+TEST_F(Fleet, ReturnsTheShareOfAnEvictedWorkerDuringACrashLoop) {
+  begin(12, {"a", "b"});
+  start("c");
+  for (auto& [id, process] : processes_) process.neverReleases = true;
+  for (int round = 0; round < 300; ++round) {
+    const std::string id = "loop-" + std::to_string(round);
+    start(id);
+    const double running = pass(1s);
+    ASSERT_TRUE(round < 180 || running == 12) << running << " partitions run in round " << round;
+    processes_.erase(id);
+  }
+  for (const char* id : {"a", "b", "c"}) EXPECT_EQ(runningOn(id), 4U) << id;
+}
+
+TEST_F(Fleet, HoldsBackANewRunThatFollowsAnEvictionDuringACrashLoop) {
+  begin(12, {"a", "b"});
+  pass(1min);
+  for (const char* id : {"loop-0", "loop-1"}) {
+    start(id);
+    pass(1s);
+    processes_.erase(id);
+  }
+  apply(ControlWorker{"mail", "a", ControlWorker::Action::Evict});
+  apply(ControlWorker{"mail", "b", ControlWorker::Action::Evict});
+  start("a");
+  pass(11s);
+  EXPECT_EQ(worker("a").heldBack, "crash_loop");
+  EXPECT_EQ(worker("b").heldBack, "");
+}
+
 TEST_F(Fleet, KeepsWorkersWithinTheirLimitsByCountAndByLoad) {
   for (const bool byLoad : {false, true}) {
     reset();
