@@ -23,6 +23,10 @@
 
 namespace clusterkit {
 
+// From this feature level on, a promotion after a restore that precedes the start of the copy hooks merges all
+// owners, whenever `follow` is set and whichever hook starts first.
+inline constexpr FeatureLevel kEarlyPromotionLevel = 8;
+
 // Gathering is a working copy of one partition's GatheringRecord during one command. Tell it what has
 // happened, call settle(), and store record().
 class Gathering {

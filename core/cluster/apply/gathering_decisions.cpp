@@ -9,6 +9,17 @@
 namespace clusterkit {
 namespace {
 
+// After a restore, nothing shows that the servers have copy hooks until the first of those has started. They
+// start only while a service is followed, and the operator may set `follow` after the promotion.
+bool mayHaveHooks(const ClusterState& state, const Owners& owners) {
+  const auto isAwaited = [&state](MemberId owner) {
+    const StoreRecord* application = state.findStore(owner);
+    return application != nullptr && application->state == StoreState::Awaited;
+  };
+  return (state.level >= kServerGuardsLevel && !followed(state).empty()) ||
+         (state.level >= kEarlyPromotionLevel && std::ranges::any_of(owners, isAwaited));
+}
+
 // A store that implements only the minimal protocol has no `run`, and cannot read several sources.
 bool canMerge(const ClusterState& state, MemberId member) {
   const StoreRecord* application = state.findStore(member);
@@ -259,11 +270,8 @@ bool Gathering::giveUp() {
   if (!merges && !best) return false;
 
   // A server with copy hooks cannot offer its data when it returns, so the owners that the partition
-  // continues without are remembered (rule MergeLateOwners in core/application/README.md). After a restore,
-  // nothing shows that the servers have copy hooks until the first of those has started.
-  const bool mayHaveHooks =
-      state_.level >= kServerGuardsLevel && !followed(state_).empty() && readable.empty();
-  if (hooks_ || mayHaveHooks) {
+  // continues without are remembered (rule MergeLateOwners in core/application/README.md).
+  if (hooks_ || (readable.empty() && mayHaveHooks(state_, copies_.owners()))) {
     Owners formerlyInSync = readable;
     std::erase_if(formerlyInSync, [this](MemberId owner) { return !wasWhole(owner); });
     copies_.listFirst(formerlyInSync);  // The order of the owners is the preference for the primary.

@@ -17,10 +17,14 @@ void Gathering::deferAllBut(const Owners& merged) {
 
 // An extra offer takes the partition offline for a merge, or restarts the running one. So a late owner waits
 // while the in-sync owners cannot be read, and while the merger has reported, and is in sync, but the merge
-// is not closed yet.
+// is not closed yet. An owner that was promoted before its hooks started must start first, because that
+// start would take away its role as the base, and the partition would need another promotion.
 void Gathering::admitDeferred() {
   if (deferred_.empty()) return;
-  const bool canJoinAMerge = isMerging() ? copies_.whole().empty() : isServed();
+  const auto responds = [this](MemberId owner) { return applicationResponds(state_, owner); };
+  const bool hasReadableBase =
+      state_.level < kEarlyPromotionLevel || std::ranges::any_of(copies_.whole(), responds);
+  const bool canJoinAMerge = isMerging() ? copies_.whole().empty() : isServed() && hasReadableBase;
   if (!canJoinAMerge) return;
   for (const MemberId owner : Owners(deferred_)) {
     if (!copies_.owns(owner) || !applicationResponds(state_, owner)) continue;
