@@ -12,6 +12,7 @@ LogIndex lastPinOf(const ClusterState& state) {
 
 bool hasChangedSince(const ClusterState& state, const FinishedRebalance& last) {
   const Rebalance& plan = last.rebalance;
+  if (last.isOutdated) return true;
   if (state.facts->settingsVersion > plan.plan.value || lastPinOf(state) > plan.plan) return true;
   for (const auto& entry : state.nodes) {
     const NodeRecord& node = *entry.value;

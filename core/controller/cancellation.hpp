@@ -14,7 +14,9 @@ LogIndex lastPinOf(const ClusterState& state);
 // Some reasons date from the start of `last`: settings or pins have changed, or a removal has left copies
 // missing. The others are a node that has gone away since `last` finished, one that has arrived since and
 // owns nothing, one that is about to exit, and one that is being drained although `last` was not its drain.
-// In those cases the previous leader, and not an operator, may have cancelled the plan.
+// In those cases the previous leader, and not an operator, may have cancelled the plan. From
+// kOutdatedCancellationLevel on, any drain, undrain or change of a weight or zone since the cancellation is a
+// reason too.
 bool hasChangedSince(const ClusterState& state, const FinishedRebalance& last);
 
 }  // namespace clusterkit

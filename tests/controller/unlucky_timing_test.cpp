@@ -25,14 +25,15 @@ std::size_t headless(const ClusterSim& sim) {
 
 // A node has joined as the fifth and has some of its share.
 struct Midway : ClusterSim {
-  Midway() : ClusterSim(options(), 4) {
+  explicit Midway(FeatureLevel level = 0) : ClusterSim(options(level), 4) {
     run(std::chrono::minutes(5));
     join(5);
     EXPECT_TRUE(runUntil([&] { return copiesOf(5) > 3; }, seconds(5)));
     run(milliseconds(100));  // nothing is on its way to the log
   }
-  static ClusterSimOptions options() {
+  static ClusterSimOptions options(FeatureLevel level) {
     ClusterSimOptions out;
+    out.level = level;
     out.rebalance.maxMoves = 4;
     out.rebalance.handoff = HandoffMode::Acknowledged;
     out.rebalance.handoffTimeout = seconds(1);
@@ -89,6 +90,60 @@ TEST(UnluckyTiming, WhatAnOperatorCancelledStaysCancelledUnderTheNextLeader) {
   ASSERT_EQ(sim.node(3).status, NodeStatus::Active);
   sim.runUnderTheNextLeader();
   EXPECT_EQ(sim.copiesOf(5), had);
+}
+
+// The operator has canceled the drain of node 3 after its first moves.
+struct CanceledDrain : Midway {
+  explicit CanceledDrain(FeatureLevel level = kNewestLevel) : Midway(level) {
+    run(std::chrono::minutes(5));
+    share = copiesOf(3);
+    EXPECT_TRUE(apply(DrainNode{member(3)}).applied());
+    EXPECT_TRUE(runUntil([&] { return copiesOf(3) + 3 < share; }, seconds(10)));
+    run(milliseconds(100));
+    cancelLongAgo();
+  }
+  std::size_t share = 0;  // Node 3 had this many copies before the drain.
+};
+
+TEST(UnluckyTiming, CanceledDrainStaysCanceledUnderTheNextLeader) {
+  CanceledDrain sim;
+  const std::size_t had = sim.copiesOf(3);
+  ASSERT_GT(had, 0U);
+  sim.restart(4);
+  sim.runUnderTheNextLeader();
+  EXPECT_EQ(sim.copiesOf(3), had);
+}
+
+TEST(UnluckyTiming, NextLeaderBeginsADrainThatWasRepeatedAfterACancel) {
+  CanceledDrain sim;
+  ASSERT_TRUE(sim.apply(UndrainNode{ClusterSim::member(3)}).applied());
+  ASSERT_TRUE(sim.apply(DrainNode{ClusterSim::member(3)}).applied());
+  sim.runUnderTheNextLeader();
+  EXPECT_EQ(sim.node(3).status, NodeStatus::Left);
+}
+
+TEST(UnluckyTiming, NextLeaderRefillsANodeThatWasUndrainedAfterACancel) {
+  CanceledDrain sim;
+  ASSERT_TRUE(sim.apply(UndrainNode{ClusterSim::member(3)}).applied());
+  sim.runUnderTheNextLeader();
+  EXPECT_GE(sim.copiesOf(3) + 1, sim.share);
+}
+
+TEST(UnluckyTiming, NextLeaderFollowsAWeightThatChangedAfterACancel) {
+  CanceledDrain sim;
+  NodeSpec lighter = sim.node(4).spec;
+  lighter.weight = 0;
+  ASSERT_TRUE(sim.apply(UpdateNode{lighter}).applied());
+  sim.runUnderTheNextLeader();
+  EXPECT_EQ(sim.copiesOf(4), 0U);
+}
+
+// The logs of level 7 must replay to the same state.
+TEST(UnluckyTiming, ChangeAfterACancelIsNotRecordedAtLevel7) {
+  CanceledDrain sim(7);
+  const FinishedRebalance canceled = sim.state().lastRebalance.value();
+  ASSERT_TRUE(sim.apply(UndrainNode{ClusterSim::member(3)}).applied());
+  EXPECT_EQ(sim.state().lastRebalance, canceled);
 }
 
 TEST(UnluckyTiming, ANodeThatJoinedBeforeAChangeOfLeaderGetsItsShare) {

@@ -163,6 +163,10 @@ TEST_F(Backups, AreReadableAtLevel4WithNewerFieldsInRecordsAndEvents) {
   GatheringRecord gathering{};
   gathering.deferred = gathering.kept = {state.partitions->primaryOf(PartitionId(0))};
   put(state.gatherings, seed, gathering);
+  state.lastRebalance.value().outcome = RebalanceOutcome::Cancelled;
+  const std::uint64_t hashWhileCanceled = stateHash(state);
+  state.lastRebalance->isOutdated = true;
+  EXPECT_NE(stateHash(state), hashWhileCanceled);
   for (ClusterEvent event : everyEvent()) {
     std::visit(
         [&node](auto& body) {

@@ -47,6 +47,15 @@ std::string checkServices(const ClusterState& state, const NodeSpec& spec) {
   return {};
 }
 
+// A later leader cannot tell from a node's record whether it has changed before or after a cancellation.
+void outdateCancellation(ClusterState& state, const NodeRecord& before, const NodeRecord& after) {
+  auto& last = state.lastRebalance;
+  if (state.level < kOutdatedCancellationLevel || !last || last->outcome != RebalanceOutcome::Cancelled)
+    return;
+  last->isOutdated |= before.drainRequested != after.drainRequested ||
+                      before.spec.weight != after.spec.weight || before.spec.zone != after.spec.zone;
+}
+
 }  // namespace
 
 void putNode(ApplyStep& step, std::shared_ptr<const NodeRecord> node) {
@@ -66,6 +75,7 @@ void putNode(ApplyStep& step, std::shared_ptr<const NodeRecord> node) {
   if (atOldAddress) emitNewAddressOf(step, node->spec.id, *atOldAddress);
   if (before && (before->spec.httpAddress != node->spec.httpAddress || before->spec.zone != node->spec.zone))
     markServicesOf(step, node->spec.id);
+  if (before) outdateCancellation(state, *before, *node);
   state.topologyIndex = step.index;
   step.nodesChanged = true;
 }

@@ -63,7 +63,7 @@ auto tableOf(Type<Rebalance>)
              Since<3, Varint<11, &Rebalance::partitionsDeferred>>>;
 auto tableOf(Type<FinishedRebalance>)
     -> Table<Message<1, &FinishedRebalance::rebalance>, Word<2, &FinishedRebalance::outcome>,
-             Varint<3, &FinishedRebalance::finishedAt>>;
+             Varint<3, &FinishedRebalance::finishedAt>, Since<8, Varint<4, &FinishedRebalance::isOutdated>>>;
 
 auto tableOf(Type<Handoff>)
     -> Table<Varint<1, &Handoff::partition>, Varint<2, &Handoff::id>, Fixed64s<3, &Handoff::target>,

@@ -105,6 +105,9 @@ std::uint64_t headerHash(const ClusterState& state) {
   if (const ConsulIndex& index = state.consulIndex; state.level >= kConsulIndexLevel && index.changedAt)
     chain.add(index.changedAt, index.forgottenAt, index.deletedAt.hash());
   if (state.level >= kDataHookLevel && state.tracksCopies) chain.add(state.trackedSince);
+  if (const auto& last = state.lastRebalance;
+      state.level >= kOutdatedCancellationLevel && last && last->isOutdated)
+    chain.add(last->isOutdated);
   return chain.value();
 }
 

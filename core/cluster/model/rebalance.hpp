@@ -39,6 +39,8 @@ inline constexpr FeatureLevel kSourceOrderLevel = 7;
 inline constexpr FeatureLevel kReplacedPlanLevel = 7;
 // From this level on, an owner with the followed service is primary in preference to one that never had it.
 inline constexpr FeatureLevel kServicePreferenceLevel = 7;
+// From this feature level on, the state records FinishedRebalance::isOutdated.
+inline constexpr FeatureLevel kOutdatedCancellationLevel = 8;
 
 // The plan's name is the log index of the StartRebalance that brought it.
 struct Rebalance {
@@ -63,6 +65,9 @@ struct FinishedRebalance {
   Rebalance rebalance;
   RebalanceOutcome outcome = RebalanceOutcome::Completed;
   WallTime finishedAt{};
+  // The rebalance was canceled, and a node has since been drained or undrained, or has another weight or zone.
+  // This tells later leaders to plan again.
+  bool isOutdated = false;
 
   friend bool operator==(const FinishedRebalance&, const FinishedRebalance&) = default;
 };
