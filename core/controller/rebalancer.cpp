@@ -89,7 +89,8 @@ bool hasStatus(const ClusterState& state, NodeStatus status) {
 // data from a node with a data hook while nothing tracks the new copy.
 class NothingToCopy {
  public:
-  explicit NothingToCopy(const ClusterState& state) : waits_(state.partitions->partitionCount()) {
+  explicit NothingToCopy(const ClusterState& state)
+      : hasOneCopy_(state.facts->replicationFactor == 1), waits_(state.partitions->partitionCount()) {
     for (const auto& entry : state.nodes)
       if (keepsCopies(state, *entry.value))
         keepers_.emplace(entry.value->spec.member, isLive(entry.value->status));
@@ -105,14 +106,17 @@ class NothingToCopy {
   bool operator()(const Move& move) const {
     const auto losesKeptCopy = [&](MemberId owner) {
       const auto keeper = keepers_.find(owner);
+      // A single copy moves in two plans. The first still lists the old owner, but behind an empty primary.
+      const bool isReplaced = hasOneCopy_ && move.from.size() == 1 && move.to.size() > 1;
       return keeper != keepers_.end() && (keeper->second || move.from.size() == 1) &&
-             std::ranges::count(move.to, owner) == 0;
+             (isReplaced || std::ranges::count(move.to, owner) == 0);
     };
     return !move.from.empty() &&
            (waits_[move.partition.value] || std::ranges::any_of(move.from, losesKeptCopy));
   }
 
  private:
+  bool hasOneCopy_;
   std::vector<bool> waits_;
   std::map<MemberId, bool> keepers_;  // The value says whether the node is up.
 };

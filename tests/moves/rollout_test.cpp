@@ -41,5 +41,18 @@ TEST_F(Rollout, GivesEveryNodeTimeToRecordAProgramThatIsAlreadyRunning) {
   EXPECT_TRUE(rebalancer.nextUrgent(state(), damping, start + 2s));
 }
 
+TEST_F(Rollout, LeavesTheOnlyCopyWithItsProgramUntilCopiesAreTracked) {
+  bootstrap(4, owners({1}), 4);
+  assign({{PartitionId(1), owners({2})}, {PartitionId(2), owners({3})}});
+  const RebalancePlan plan{{{kFirst, owners({1}), owners({4, 1}), owners({1})}}};
+  EXPECT_TRUE(canMoveAny(state(), plan));
+  startProgram(1);
+  ASSERT_FALSE(state().tracksCopies);
+  EXPECT_FALSE(canMoveAny(state(), plan));
+  for (const int number : {2, 3, 4}) startProgram(number);
+  ASSERT_TRUE(state().tracksCopies);
+  EXPECT_TRUE(canMoveAny(state(), plan));
+}
+
 }  // namespace
 }  // namespace clusterkit
