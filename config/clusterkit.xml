@@ -64,7 +64,7 @@
     <!-- <max_response_memory>256MiB</max_response_memory> -->
     <!-- Maximum unread bytes of an event stream; at the limit the stream waits for its client (16KiB to 64MiB). Can be reloaded. -->
     <!-- <max_stream_backlog>256KiB</max_stream_backlog> -->
-    <!-- Maximum write requests per second and client address; 0: no limit (0 to 1000000). Can be reloaded. -->
+    <!-- Maximum write requests per second and client address, except renewals and TTL reports; 0: no limit (0 to 1000000). Can be reloaded. -->
     <!-- <max_writes_per_second>0</max_writes_per_second> -->
     <!-- Timeout for receiving a request, from its first byte to its last (1ms to 1h). Can be reloaded. -->
     <!-- <request_timeout>10s</request_timeout> -->
