@@ -2743,9 +2743,7 @@ components:
       name: id
       in: path
       required: true
-      description: >-
-        Unique on the node, whatever the name of the service. Except in a registration, the service's name also means its only cluster-wide
-        instance with an id of the form `NAME@ADDRESS:PORT`. If there are several, the response is 409 `conflict`.
+      description: Unique on the node, whatever the name of the service
       schema: {type: string, minLength: 1, maxLength: 128}
       example: web-1
     SessionId:

@@ -10,8 +10,8 @@
 namespace clusterkit::cli {
 
 // Returns a clause that names a node which takes part in the cluster of `state`, or may do so. It is empty if
-// there is none. The call asks the nodes of `state`, and the seeds of `stopped` or else the CLI's own address.
-// It blocks for up to a few seconds for each address that does not respond.
+// there is none. The call asks the nodes of `state`, and the seeds of `stopped` or else the CLI's own
+// address. It blocks for up to a few seconds for each address that does not respond.
 std::string findRunningNode(const Session& session, const StoppedNode& stopped, const ClusterState& state);
 
 }  // namespace clusterkit::cli

@@ -1,8 +1,8 @@
 // The file of `service starting --marker`, which shows that a server has the data of its previous run.
 //
 // The file has the random token of the previous start. While a start is being announced, it also has the next
-// token, so that it matches the cluster's record whether or not the announcement takes effect. Next tokens are
-// odd. Between two starts, an even number takes their place, which is a hash of the file's own identity
+// token, so that it matches the cluster's record whether or not the announcement takes effect. Next tokens
+// are odd. Between two starts, an even number takes their place, which is a hash of the file's own identity
 // (os/file_identity.hpp). A copy of the file, which comes back with older data, thus does not pass for it. If
 // that number is 0, the file counts as the original.
 //

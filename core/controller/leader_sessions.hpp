@@ -36,8 +36,8 @@ class LeaderSessions final : private ExpirySource {
   // Proposes the request's command, and responds through `respond` with its outcome.
   //
   // Returns a refusal instead, and leaves `respond` alone, if the command is malformed (Invalid) or a lock
-  // cannot be granted now: the state forbids it, it is in a lock delay or in the wait after a restore, too many
-  // lock delays are running, or another request for it is in progress (Unavailable).
+  // cannot be granted now: the state forbids it, it is in a lock delay or in the wait after a restore, too
+  // many lock delays are running, or another request for it is in progress (Unavailable).
   LocalRefusal acquire(const AcquireLockDuty& duty, MonotonicTime deadline, DutyAnswer& respond);
 
  private:

@@ -10,8 +10,8 @@ namespace clusterkit {
 // rename, a change of its owner, a reboot, and a mount at another place or on another machine. The device's
 // number is therefore not part of it.
 //
-// The text is empty if the file system stores no generation with its inodes, as NFS, FAT, overlayfs and tmpfs do
-// not. Their inode numbers can change with a mount, or be used again for a copy.
+// The text is empty if the file system stores no generation with its inodes, as NFS, FAT, overlayfs and tmpfs
+// do not. Their inode numbers can change with a mount, or be used again for a copy.
 std::string identityOfFile(int descriptor);
 
 }  // namespace clusterkit

@@ -26,6 +26,9 @@ def unmount(machine, name):
 def mount(machine, volume):
     shutil.rmtree(machine.directory / "volume")
     shutil.copytree(volume, machine.directory / "volume")
+    # A mount keeps the marker's identity. A start replaces the file, so the original stays as it is.
+    marker_of(machine).unlink()
+    marker_of(machine).hardlink_to(volume / marker_of(machine).name)
 
 
 class DurableCluster(Cluster):

@@ -154,6 +154,18 @@ TEST_F(RestoredOwners, AreMergedWhenProgramsStartThatTheBackupDidNotKnow) {
   EXPECT_THAT(orders(), Contains("node-1 from node-2"));
 }
 
+TEST_F(RestoredOwners, AreNotMergedForAProgramThatIsDeployedDaysLater) {
+  bootstrap(2, owners({2}));
+  restoreOn(1);
+  joins(2);
+  becomesActive(2);
+  assign({{kFirst, owners({1})}});
+  now_ += 25h;
+  startProgram(1);
+  startProgram(12);
+  EXPECT_EQ(summary(), "listed 1");
+}
+
 TEST_F(RestoredOwners, DoNotIncludeANodeThatAnOperatorHasRemoved) {
   bootstrapTracked(2, owners({1, 2}));
   removeNode(2);

@@ -108,11 +108,13 @@ class Remedies(unittest.TestCase):
         cluster.run("snapshot", "save", "backup")
         spare = cluster.machine()
         self.restore(spare, "--drill").check_returncode()
-        cluster.restart(spare, {})
-        self.assertEqual(cluster.ask(spare, "GET", cluster.written[-1])[0], 200)
+        spare.start()
+        eventually(lambda: b"wrong_cluster" in cluster.ask(spare, "GET", cluster.written[0])[1], what="the drill refuses")
         cluster.await_advice(f"runs at {spare.address}")
         cluster.write(node)
         cluster.expect_all_writes()
+        cluster.restart(spare, {"cluster.seeds": spare.address})
+        self.assertEqual(cluster.ask(spare, "GET", cluster.written[0])[0], 200)
         self.assertEqual(cluster.ask(spare, "GET", cluster.written[-1])[0], 404)
 
     def test_no_message_advises_destroying_a_data_directory(self):

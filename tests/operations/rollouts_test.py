@@ -125,6 +125,7 @@ class Rollouts(unittest.TestCase):
             partitions = cluster.partitions()
             self.run_tool(cluster, nodes[1])
             self.assertEqual(cluster.partitions(), partitions)
+            cluster.await_advice("the program tool on n2 is down")  # The node knows that before the cluster.
             self.assertIn("tool is retired on 1 node", cluster.run("sink", "retire", "tool"))
             cluster.await_clean_check()
 

@@ -36,13 +36,12 @@ class Services(unittest.TestCase):
             cluster.grow(1)
             for _ in range(2):
                 self.assertIn("api@pod-1:80", cluster.run(*register, "pod-1"))
-            cluster.run("service", "pass", "api")
+            cluster.run("service", "pass", "api", "--id", "api@pod-1:80")
             cluster.run(*register, "pod-2")
-            self.assertIn("api@pod-1:80, api@pod-2:80", cluster.cli("service", "deregister", "api").stderr)
             self.assertEqual(instances(cluster, "api"), [("n1", "passing"), ("n1", "critical")])
             cluster.run("service", "deregister", "api", "--id", "api@pod-2:80")
-            cluster.run("service", "deregister", "api")
-            self.assertEqual(instances(cluster, "api"), [])
+            self.assertIn("such as api@pod-1:80", cluster.cli("service", "deregister", "api").stderr)
+            self.assertEqual(instances(cluster, "api"), [("n1", "passing")])
 
     def test_reports_are_never_refused_but_their_changes_keep_to_the_write_limit(self):
         with OperatedCluster() as cluster, ThreadPoolExecutor() as pool:

@@ -9,8 +9,8 @@
 namespace clusterkit {
 
 // HistoryFile is a marker that exists as long as the data beside it has every write that the store has
-// accepted. Its second line has its own identity (os/file_identity.hpp), so that a copy, which comes back with
-// older data, does not pass for it. A file without that line counts as the original.
+// accepted. Its second line has its own identity (os/file_identity.hpp), so that a copy, which comes back
+// with older data, does not pass for it. A file without that line counts as the original.
 //
 // Its functions block, and throw StoreError with the path and the system's reason.
 class HistoryFile {

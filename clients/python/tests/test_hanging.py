@@ -83,6 +83,11 @@ class BlockingTest(HangingStory):
             self.assertIn("timed out", str(self.refused(lambda: client.get("k"))))
             self.assertLess(time.monotonic() - began, TIMEOUT, address)
 
+    def test_a_body_may_take_longer_than_the_share_of_one_address(self) -> None:
+        head = b"HTTP/1.1 200 OK\r\nX-ClusterKit-Index: 5\r\nX-ClusterKit-Version: 5\r\nContent-Length: 110\r\n\r\n"
+        client = self.client(self.trickling_server(head), "127.0.0.1:1", "127.0.0.1:2", timeout=3)
+        self.assertIn("x" * 110, str(client.get("k")))
+
     def test_a_silent_name_leaves_time_for_the_next_address(self) -> None:
         self.silence_name_service()
         with mock.patch("clusterkit.connections.CONNECT_TIMEOUT", 0.2):

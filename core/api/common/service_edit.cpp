@@ -1,4 +1,7 @@
 #include "api/common/service_edit.hpp"
+
+#include <algorithm>
+
 #include "cluster/codec/upgrade.hpp"
 #include "cluster/model/services.hpp"
 
@@ -14,7 +17,12 @@ const ServiceRecord& requireInstance(const ClusterState& state, const NodeId& no
   const ServiceRecord* service = findService(state, node, id);
   if (service != nullptr && service->spec.service == name) return *service;
   std::string message = "node " + node + " has no service " + name + " with id " + id;
-  for (const ServiceView& other : findInstances(state, {name}))
+  const std::vector<ServiceView> others = findInstances(state, {name});
+  const auto isClusterWide = [](const ServiceView& other) { return other.service->clusterWide; };
+  if (const auto example = std::ranges::find_if(others, isClusterWide); id == name && example != others.end())
+    if (example->service->spec.id != id)
+      message += "; name a cluster-wide instance by its id, such as " + example->service->spec.id;
+  for (const ServiceView& other : others)
     if (other.service->spec.id == id) {
       const NodeId& owner = other.service->node;
       const NodeRecord* where = state.findNode(owner);

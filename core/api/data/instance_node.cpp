@@ -1,10 +1,6 @@
 #include "api/data/instance_node.hpp"
 
-#include <algorithm>
-#include <vector>
-
 #include "api/common/endpoint_call.hpp"
-#include "base/text.hpp"
 #include "cluster/model/services.hpp"
 #include "http/common/errors.hpp"
 
@@ -12,34 +8,12 @@ namespace clusterkit::http {
 namespace {
 
 constexpr FeatureLevel kClusterWideLevel = 4;
-constexpr std::size_t kMaxListedIds = 5;
 
 const ServiceRecord* findClusterWide(const ClusterState& state, const std::string& name,
                                      const std::string& id) {
   for (const ServicePointer& instance : instancesElsewhere(state, "", name, id))
     if (instance->clusterWide) return instance.get();
   return nullptr;
-}
-
-// The middle part may be a host name or a hash instead of the address.
-bool hasDerivedId(const ServiceRecord& instance) {
-  const ServiceSpec& spec = instance.spec;
-  return instance.clusterWide && spec.id.starts_with(spec.service + "@") &&
-         spec.id.ends_with(":" + std::to_string(spec.port));
-}
-
-const ServiceRecord* onlyInstanceWithDerivedId(const ClusterState& state, const std::string& name,
-                                               const std::optional<NodeId>& node) {
-  std::vector<ServiceView> found = findInstances(state, {name, {}, node.value_or("")});
-  std::erase_if(found, [](const ServiceView& one) { return !hasDerivedId(*one.service); });
-  if (found.size() <= 1) return found.empty() ? nullptr : found.front().service.get();
-  std::vector<std::string> ids;
-  for (const ServiceView& one : found)
-    if (ids.size() < kMaxListedIds) ids.push_back(one.service->spec.id);
-  throw RequestError(ErrorCode::conflict,
-                     "service " + name + " has " + std::to_string(found.size()) +
-                         " cluster-wide instances: name one by its ID, such as " + joined(ids),
-                     Applied::no);
 }
 
 }  // namespace
@@ -52,8 +26,6 @@ NamedInstance namedInstance(const Cluster& api, const ClusterState& state, const
   requireCurrentState(call);
   const ServiceRecord* found =
       findClusterWide(state, named.service, storedId(state, named.service, named.id));
-  if (found == nullptr && named.id == named.service)
-    found = onlyInstanceWithDerivedId(state, named.service, node);
   if (found == nullptr || found->node != node.value_or(found->node)) return named;
   return {found->node, named.service, found->spec.id};
 }

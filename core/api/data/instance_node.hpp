@@ -20,10 +20,6 @@ struct NamedInstance {
 
 // Returns the instance with the path's name and ID on `node`. Without `node`, that is this node's instance,
 // or else the cluster-wide one. The caller checks that it exists.
-//
-// The clients give a cluster-wide instance without an ID the ID NAME@ADDRESS:PORT, but send NAME as the ID of
-// a request without one. So if no instance has the ID NAME, that ID means the only instance with a derived
-// ID. Throws RequestError (409) if there are several.
 NamedInstance namedInstance(const Cluster& api, const ClusterState& state, const Call& call,
                             const std::optional<NodeId>& node);
 

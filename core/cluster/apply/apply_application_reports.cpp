@@ -13,6 +13,12 @@ namespace {
 // reports that have promoted it may have been outdated when they arrived.
 constexpr FeatureLevel kIsolatedSuccessorLevel = 8;
 
+// Replaces the record of a store whose data is still the same.
+void updateStore(ApplyStep& step, StoreRecord store) {
+  if (const StoreRecord* known = step.state.stores.find(store.node)) store.lostEpochs = known->lostEpochs;
+  put(step.state.stores, step.seed(), store);
+}
+
 void await(ApplyStep& step, const NodeId& node) {
   put(step.state.stores, step.seed(), StoreRecord{node, StoreState::Awaited});
   step.nodesChanged = true;
@@ -52,8 +58,7 @@ Outcome closeStore(ApplyStep& step, const ReportStoreFailure& command) {
       return refused(OutcomeCode::IllegalTransition,
                      "the store of node " + entry.key + " is stopping or failing too");
   }
-  put(step.state.stores, step.seed(),
-      StoreRecord{closing.node, StoreState::Failing, command.run, command.problem});
+  updateStore(step, {closing.node, StoreState::Failing, command.run, command.problem});
   step.state.topologyIndex = step.index;
   step.nodesChanged = true;
   CopyChanges changes(step, ChangeReason::StoreFailure);
@@ -117,7 +122,7 @@ void beginToTrackApplications(ApplyStep& step) {
 }
 
 void storeChangesMember(ApplyStep& step, MemberId old, const NodeSpec& node) {
-  if (step.state.stores.find(node.id) != nullptr) await(step, node.id);
+  if (step.state.stores.find(node.id) != nullptr) updateStore(step, {node.id, StoreState::Awaited});
   CopyChanges changes(step, ChangeReason::Rejoin);
   changes.name(old, node.id);
   for (const PartitionId partition : ownedBy(step.state, old).all()) {
@@ -162,7 +167,6 @@ void doubtAllStores(ApplyStep& step, ClusterId before, MemberId survivor) {
     NodeRecord node = *entry.value;
     node.storeStart = {};
     node.serverData = ServerData::Unset;
-    node.lostEpochs.clear();
     putNode(step, std::make_shared<const NodeRecord>(std::move(node)));
   }
   CopyChanges changes(step, ChangeReason::Gathering);
@@ -182,7 +186,7 @@ void awaitAdoptedApplications(ApplyStep& step) {
 }
 
 void storeFailed(ApplyStep& step, MemberId member, const StoreRecord& application) {
-  put(step.state.stores, step.seed(), application);
+  updateStore(step, application);
   step.state.topologyIndex = step.index;
   step.nodesChanged = true;
   trackedApplicationWentAway(step, member);

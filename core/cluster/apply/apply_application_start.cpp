@@ -3,7 +3,7 @@
 #include <map>
 
 #include "cluster/apply/apply_copies.hpp"
-#include "cluster/apply/former_data.hpp"
+#include "cluster/apply/store_volumes.hpp"
 #include "cluster/codec/collections.hpp"
 
 namespace clusterkit {
@@ -149,13 +149,13 @@ class StartStoreApplier {
         marks_(marksOf(start)),
         node_(state_.nodeIdOf(start.member)),
         isFirst_(!state_.findNode(start.member)->storeStart),
-        hasFormerData_(showsFormerData(state_, start)),
+        volumes_(state_, start),
         changes_(step, ChangeReason::StoreStart) {}
 
   void carryOut() {
     if (const StoreRecord* before = state_.stores.find(node_)) givenUp_ = before->lastCopies;
-    put(step_.state.stores, step_.seed(),
-        StoreRecord{.node = node_, .run = start_.run, .byHooks = start_.byHooks});
+    StoreRecord store{.node = node_, .run = start_.run, .byHooks = start_.byHooks};
+    put(step_.state.stores, step_.seed(), store);
     isLastAwaited_ = awaitedApplications(state_).empty();
     Marks marks;
     std::uint64_t ahead = 0;
@@ -167,12 +167,13 @@ class StartStoreApplier {
           mark.cluster != state_.facts->id ? mark.epoch.value >= epoch : mark.epoch.value > epoch;
       if (mayCollide) ahead = std::max(ahead, mark.epoch.value - epoch + kEpochMargin);
     }
-    recordLostData(step_, start_, hasFormerData_);
     for (const auto& [partition, mark] : candidates(std::move(marks), ahead > 0))
       if (ahead > 0 || concerns(partition, mark)) applyToPartition(partition, mark);
     if (ahead > 0)  // rule EpochsRiseAboveMarks
       step_.state.partitions =
           std::make_shared<const PartitionMap>(state_.partitions->withEpochsRaised(ahead));
+    store.lostEpochs = volumes_.lostEpochs();
+    put(step_.state.stores, step_.seed(), store);
     noteStart(step_, start_.member);
     if (start_.byHooks && state_.findNode(start_.member)->serverData == ServerData::Unset)
       setServerData(step_, start_.member, ServerData::Unknown);
@@ -233,12 +234,15 @@ class StartStoreApplier {
     const bool hasData = mark != nullptr && mark->hasData();
     const bool hasAllItsWrites =
         start_.data == StoredData::Complete && hasData && mark->holding == Holding::Complete;
-    // The former data lacks what the store has accepted since, which is nothing only where it was awaited
-    // (rule FormerDataIsOutdated).
-    const bool isAwaitedData = hasFormerData_ && hasAllItsWrites && copies.emptied() == start_.member;
-    const StoredData data = hasFormerData_ && !isAwaitedData ? StoredData::Incomplete : start_.data;
-    if (isAwaitedData || (isFirst_ && hasAllItsWrites))
+    const StoredData data =
+        volumes_.isOutdated(partition, mark, copies) ? StoredData::Incomplete : start_.data;
+    const bool isAwaited = copies.emptied() == start_.member;
+    if (data == StoredData::Incomplete) {
+      volumes_.lost(partition, copies);
+    } else if (hasAllItsWrites && (isAwaited || isFirst_)) {
+      if (isAwaited) volumes_.regained(partition);
       copies.confirm(start_.member, step_.index);  // rules LostDataIsAwaited and NewDirectoryNeedsMarks
+    }
     if (data == StoredData::Incomplete && awaitsData(copies))
       copies.awaitData(start_.member);
     else
@@ -256,7 +260,7 @@ class StartStoreApplier {
   const std::vector<PartitionMark> marks_;
   const NodeId node_;
   const bool isFirst_;  // It is the first start since the node got its data directory, or since a recovery.
-  const bool hasFormerData_;
+  StoreVolumes volumes_;
   bool isLastAwaited_ = false;  // No other store has yet to report.
   std::vector<PartitionId> givenUp_;
   CopyChanges changes_;

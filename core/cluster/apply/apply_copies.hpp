@@ -40,7 +40,7 @@ class CopyChanges {
   // Writes all changes to the state, and emits their events. Without this call nothing changes.
   void commit();
 
-  // --- Copy hooks (hook_moves.cpp) ---
+  // --- Copy hooks (copy_hooks/hook_moves.cpp) ---
 
   // Returns usesHooks(), which is evaluated at the first use.
   bool byHooks();
@@ -123,7 +123,7 @@ void runSafeMoves(ApplyStep& step, const std::vector<OwnerChange>& moves);
 // unless `undoes` is true. It completes a rebalance of which nothing is left.
 void abandonHookMoves(ApplyStep& step, const std::vector<Handoff>& handoffs, bool undoes);
 
-// --- Servers with copy hooks (hook_servers.cpp) ---
+// --- Servers with copy hooks (copy_hooks/hook_servers.cpp) ---
 
 // Returns the members whose servers a copy hook can read now.
 Owners readableServers(const ClusterState& state);
@@ -140,7 +140,7 @@ void mergeFollowedServers(ApplyStep& step);
 // Lets partitions move to a server again that has announced an empty start.
 void forgetLeftBehind(ApplyStep& step, MemberId member);
 
-// --- NodeRecord::sharesServerWith (hook_addresses.cpp). Pointers to nodes become invalid. ---
+// --- NodeRecord::sharesServerWith (copy_hooks/hook_addresses.cpp). Pointers to nodes become invalid. ---
 
 // Updates the field if the address of the node's server is no longer `before`.
 void reviewAddress(ApplyStep& step, const NodeId& id, const std::string& before);

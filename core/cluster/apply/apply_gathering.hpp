@@ -23,8 +23,8 @@
 
 namespace clusterkit {
 
-// From this feature level on, a promotion after a restore that precedes the start of the copy hooks merges all
-// owners, whenever `follow` is set and whichever hook starts first.
+// From this feature level on, a promotion after a restore that precedes the start of the copy hooks merges
+// all owners, whenever `follow` is set and whichever hook starts first.
 inline constexpr FeatureLevel kEarlyPromotionLevel = 8;
 
 // Gathering is a working copy of one partition's GatheringRecord during one command. Tell it what has
@@ -74,7 +74,7 @@ class Gathering {
   // that only the others have. Returns false if no owner can take over.
   bool giveUp();
 
-  // --- Copy hooks (hook_merges.cpp) ---
+  // --- Copy hooks (copy_hooks/hook_merges.cpp) ---
 
   bool isMerging() const { return record_.phase == Phase::Merging; }
   bool isDeferred(MemberId member) const;

@@ -59,9 +59,11 @@ void rememberRestoredOwners(ApplyStep& step, const ClusterState& before) {
   for (const auto& entry : before.nodes) {
     const NodeRecord& node = *entry.value;
     const DepartedNode* known = state.departed.find(entry.key);
-    if (known == nullptr || (lacksApplication(before, node) && node.unmerged.empty())) continue;
+    const PartitionList earlier =
+        before.tracksCopies || isRecentlyRestored(before) ? node.unmerged : PartitionList();
+    if (known == nullptr || (lacksApplication(before, node) && earlier.empty())) continue;
     DepartedNode departed = *known;
-    std::ranges::set_union(partitionsInvolving(before, node.spec.member), node.unmerged,
+    std::ranges::set_union(partitionsInvolving(before, node.spec.member), earlier,
                            std::back_inserter(departed.unmerged));
     std::erase_if(departed.unmerged, [&](PartitionId one) { return !state.partitions->contains(one); });
     std::ranges::copy_if(departed.unmerged, std::back_inserter(departed.lastCopies),

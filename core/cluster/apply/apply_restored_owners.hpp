@@ -1,8 +1,8 @@
 // Brings the data of the nodes that a restore or a recovery has removed back into the cluster
 // (cluster/model/restored_owners.hpp). Only apply uses this header.
 //
-// The backup may be outdated, and the cluster may have taken writes since the restore. So no owner is preferred:
-// the present owners merge what a returning one has, and it merges what they have.
+// The backup may be outdated, and the cluster may have taken writes since the restore. So no owner is
+// preferred: the present owners merge what a returning one has, and it merges what they have.
 #pragma once
 
 #include "cluster/apply/apply_step.hpp"

@@ -32,7 +32,6 @@ auto tableOf(Type<OwnerChange>)
 
 auto tableOf(Type<StartMarker>)
     -> Table<Data<1, &StartMarker::service>, Fixed64<2, &StartMarker::token>, Word<3, &StartMarker::verdict>>;
-auto tableOf(Type<LostEpoch>) -> Table<Varint<1, &LostEpoch::partition>, Varint<2, &LostEpoch::epoch>>;
 auto tableOf(Type<NodeRecord>) -> Table<
     Message<1, &NodeRecord::spec>, Word<2, &NodeRecord::status>, Varint<3, &NodeRecord::drainRequested>,
     Varint<4, &NodeRecord::incarnation>, Varint<5, &NodeRecord::joinedAt>, Varint<6, &NodeRecord::lastSeenAt>,
@@ -46,7 +45,7 @@ auto tableOf(Type<NodeRecord>) -> Table<
     Since<8, Message<21, &NodeRecord::dataHooks>>, Since<8, Varint<22, &NodeRecord::hooksVersion>>,
     Since<8, Word<23, &NodeRecord::condition>>, Since<8, Varint<24, &NodeRecord::fruitlessStarts>>,
     Since<8, Data<25, &NodeRecord::registeredService>>, Since<8, Data<26, &NodeRecord::registeredAddress>>,
-    Since<8, Message<27, &NodeRecord::lostEpochs>>, Since<8, Varints<28, &NodeRecord::unmerged>>>;
+    Since<8, Varints<27, &NodeRecord::unmerged>>>;
 
 auto tableOf(Type<DepartedNode>) -> Table<
     Data<1, &DepartedNode::id>, Fixed64<2, &DepartedNode::member>, Varint<3, &DepartedNode::incarnation>,

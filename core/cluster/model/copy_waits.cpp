@@ -156,7 +156,7 @@ std::vector<CopyWait> waitsOf(const ClusterState& state, const std::map<MemberId
 std::optional<CopyWait> ownersMissing(const ClusterState& state, std::optional<PartitionId> only) {
   constexpr std::size_t kMaxNamed = 10;
   const bool waits = countAwaitedOwners(state) > 0;
-  if (!waits && state.lastStamp - state.restoredAt > std::chrono::hours(24)) return std::nullopt;
+  if (!waits && !isRecentlyRestored(state)) return std::nullopt;
   MissingOwners missing = missingOwners(state);
   if (missing.partitions.empty() || (only && !missing.partitions.contains(*only))) return std::nullopt;
   const std::size_t more = missing.nodes.size() - std::min(missing.nodes.size(), kMaxNamed);

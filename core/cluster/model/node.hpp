@@ -143,13 +143,6 @@ enum class OwnerCondition : std::uint8_t {
 };
 std::string_view toString(OwnerCondition condition);
 
-struct LostEpoch {
-  PartitionId partition;
-  Epoch epoch;
-
-  friend bool operator==(const LostEpoch&, const LostEpoch&) = default;
-};
-
 // Not called Node: clusterkit::Node is the library's public class (include/clusterkit/node.hpp).
 struct NodeRecord {
   NodeSpec spec;
@@ -187,8 +180,6 @@ struct NodeRecord {
   std::uint32_t fruitlessStarts = 0;  // Its hooks have started this often since it last had all its copies.
   // This is the followed service with its address, if that was registered at run time.
   std::string registeredService = {}, registeredAddress = {};
-  // Unless this is empty, the store has started without its data in these epochs (cluster/apply/former_data.hpp).
-  std::vector<LostEpoch> lostEpochs = {};
   // The node has returned after a restore with data of these partitions, and its data hook has yet to start.
   // They are in ascending order.
   std::vector<PartitionId> unmerged = {};

@@ -4,6 +4,10 @@
 
 namespace clusterkit {
 
+bool isRecentlyRestored(const ClusterState& state) {
+  return state.lastStamp - state.restoredAt <= std::chrono::hours(24);
+}
+
 MissingOwners missingOwners(const ClusterState& state) {
   MissingOwners missing;
   for (const auto& entry : state.departed) {

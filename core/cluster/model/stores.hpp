@@ -110,6 +110,14 @@ struct ForeignData {
   friend bool operator==(const ForeignData&, const ForeignData&) = default;
 };
 
+// A LostEpoch says that a store has started without a partition's data in `epoch`, and earlier in `before`.
+struct LostEpoch {
+  PartitionId partition = {};
+  Epoch epoch = {}, before = {};
+
+  friend bool operator==(const LostEpoch&, const LostEpoch&) = default;
+};
+
 // A StoreRecord is keyed by node id, because a store outlives the data directory of its node. A node on which
 // no store has started has no record.
 struct StoreRecord {
@@ -124,6 +132,8 @@ struct StoreRecord {
   // `byHooks` is true if the store is the followed service, for which its node reports and calls hooks. Its
   // health check replaces the heartbeats. Such a store has no `run`, but can merge.
   bool byHooks = false;
+  // This list is sorted by partition, and exists from kAwaitedDataLevel on (cluster/apply/store_volumes.hpp).
+  std::vector<LostEpoch> lostEpochs = {};
 
   friend bool operator==(const StoreRecord&, const StoreRecord&) = default;
 };
@@ -215,10 +225,13 @@ auto tableOf(Type<MarkList>) -> Table<Varint<1, &MarkList::partitionCount>, Mess
                                       Message<3, &MarkList::entries>>;
 auto tableOf(Type<ForeignData>) -> Table<Fixed64<1, &ForeignData::cluster>, Varint<2, &ForeignData::epoch>,
                                          Varint<3, &ForeignData::partitionCount>>;
+auto tableOf(Type<LostEpoch>)
+    -> Table<Varint<1, &LostEpoch::partition>, Varint<2, &LostEpoch::epoch>, Varint<3, &LostEpoch::before>>;
 auto tableOf(Type<StoreRecord>)
     -> Table<Data<1, &StoreRecord::node>, Word<2, &StoreRecord::state>, Fixed64<3, &StoreRecord::run>,
              Data<4, &StoreRecord::problem>, Message<5, &StoreRecord::foreign>,
-             Varints<6, &StoreRecord::lastCopies>, Since<4, Varint<7, &StoreRecord::byHooks>>>;
+             Varints<6, &StoreRecord::lastCopies>, Since<4, Varint<7, &StoreRecord::byHooks>>,
+             Since<8, Message<8, &StoreRecord::lostEpochs>>>;
 auto tableOf(Type<ReportStoreFailure>)
     -> Table<Fixed64<1, &ReportStoreFailure::member>, Fixed64<2, &ReportStoreFailure::run>,
              Word<3, &ReportStoreFailure::state>, Data<4, &ReportStoreFailure::problem>>;

@@ -253,26 +253,18 @@ TEST_F(ServicesOverHttp, SendsTheReportsOfAClusterWideInstanceAwayFromANodeThatI
   EXPECT_EQ(post("/v1/services/web/local/pass").status, 200);
 }
 
-TEST_F(ServicesOverHttp, TakesTheNameForTheOnlyInstanceWithADerivedId) {
+TEST_F(ServicesOverHttp, NeverTakesTheNameForAnInstanceWithADerivedId) {
   const auto add = [this](const std::string& id, const std::string& address) {
     return put("/v1/services/web/" + id + "?node=node-2",
                R"({"port":80,"cluster_wide":true,"checks":[{"ttl":"30s"}],"address":")" + address + "\"}");
   };
-  add("named", "pod-0");
-  EXPECT_EQ(post("/v1/services/web/web/pass").status, 404);
   add("web@pod-1:80", "pod-1");
-  EXPECT_EQ(post("/v1/services/web/web/pass").status, 200);
-  EXPECT_EQ(post("/v1/services/web/web/pass?node=node-3").status, 404);
-  EXPECT_THAT(post("/v1/services/web/web/starting?node=node-2").body, HasSubstr(R"("id":"web@pod-1:80")"));
-  add("web@pod-2:80", "pod-2");
   for (const RawResponse& refused :
-       {request("DELETE", "/v1/services/web/web"), post("/v1/services/web/web/fail")}) {
-    expectError(refused, 409, "conflict", "not_applied");
-    EXPECT_THAT(refused.body, HasSubstr("web@pod-1:80, web@pod-2:80"));
+       {request("DELETE", "/v1/services/web/web"), post("/v1/services/web/web/pass")}) {
+    expectError(refused, 404, "not_found", "not_applied");
+    EXPECT_THAT(refused.body, HasSubstr("by its id, such as web@pod-1:80"));
   }
-  EXPECT_EQ(request("DELETE", "/v1/services/web/web@pod-2:80").status, 200);
-  EXPECT_EQ(request("DELETE", "/v1/services/web/web@pod-2:80").status, 404);
-  EXPECT_THAT(request("DELETE", "/v1/services/web/web").body, HasSubstr(R"("id":"web@pod-1:80")"));
+  EXPECT_EQ(request("DELETE", "/v1/services/web/web@pod-1:80").status, 200);
 
   add("web", "pod-1");
   EXPECT_THAT(add("web@pod-1:80", "pod-1").body, HasSubstr(R"("id":"web",)")) << "it is the same program";

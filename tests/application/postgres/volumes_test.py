@@ -81,7 +81,7 @@ class Volumes(unittest.TestCase):
 
     def test_volume_of_another_machine(self):
         foreign = self.back_up(self.first)
-        shutil.copyfile(self.first.marker, foreign / self.first.marker.relative_to(self.first.data))
+        (foreign / self.first.marker.relative_to(self.first.data)).hardlink_to(self.first.marker)  # It is no copy.
         self.survive_wrong_volume(foreign, "other_marker")
 
     def test_missing_volume_and_crashes_leave_the_marker_good(self):

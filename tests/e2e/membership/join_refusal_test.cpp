@@ -102,8 +102,8 @@ TEST(JoinRefusal, S085_ANodeOfAnotherClusterStaysInItsOwn) {
   // Its data folder belongs to the other cluster: new seeds do not make it forget.
   founder.set("cluster.seeds", cluster.node(1).address());
   founder.start();
-  ASSERT_TRUE(eventually([&] { return founder.ready(); }));
-  EXPECT_EQ(founder.value("whose"), "other");
+  ASSERT_TRUE(eventually([&] { return founder.get("/v1/kv/whose").body.contains("wrong_cluster"); }));
+  EXPECT_TRUE(eventually([&] { return founder.get("/v1/kv/whose?consistency=local").body == "other"; }));
   EXPECT_NE(founder.json("/cluster")->getObject("cluster")->getValue<std::string>("id"),
             cluster.node(1).json("/cluster")->getObject("cluster")->getValue<std::string>("id"));
   EXPECT_TRUE(cluster.allActive(3));

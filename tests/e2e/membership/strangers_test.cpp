@@ -183,8 +183,8 @@ TEST(Strangers, SingleNodesWithTheSameSeedsRefuseClientsUntilOnlyOneHasData) {
     ASSERT_TRUE(eventually([&] { return refuses(*node); })) << node->log();
     EXPECT_THAT(node->put("key", "value").body, HasSubstr("wrong_cluster"));
     EXPECT_THAT(node->send({"POST", "/v1/sessions", "{}"}).body, HasSubstr("wrong_cluster"));
-    EXPECT_TRUE(eventually([&] { return node->get("/v1/lookup?key=a").status == 503; }))
-        << "it is no primary";
+    for (const char* owners : {"/v1/lookup?key=a", "/v1/map"})
+      EXPECT_THAT(node->get(owners).body, HasSubstr("wrong_cluster")) << "each would be the primary";
   }
   for (TestNode* node : {nodes[0], nodes[2]}) node->stop();
   EXPECT_TRUE(refuses(*nodes[1])) << "a silent seed may still have holders";

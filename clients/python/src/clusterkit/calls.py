@@ -78,10 +78,10 @@ class Calls:
 
     def _take(self, step: Step, woken: threading.Event | None) -> object:
         match step:
-            case Ask(address, request, timeout):
+            case Ask(address, request, timeout, body_timeout):
                 if self.closed:
                     raise Closed()
-                return self._connections.ask(address, request, timeout)
+                return self._connections.ask(address, request, timeout, body_timeout)
             case Pause(seconds):
                 self._connections.pause(seconds)
             case Sleep(seconds):

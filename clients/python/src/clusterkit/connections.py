@@ -52,8 +52,11 @@ class Connections:
         if not self.closed:
             self._pool.get().closing.wait(seconds)
 
-    def ask(self, address: Address, request: Request, timeout: float) -> Answer:
-        """Raises NoAnswer. The timeout covers everything from the name lookup to the last byte."""
+    def ask(self, address: Address, request: Request, timeout: float, body_timeout: float = 0.0) -> Answer:
+        """Raises NoAnswer. The timeout covers everything from the name lookup to the last byte.
+
+        It grows by `body_timeout` when the head of the response has arrived.
+        """
         pool, deadline = self._pool.get(), time.monotonic() + timeout
         connection = self._take(pool, address)
         connection.deadline = deadline
@@ -64,7 +67,7 @@ class Connections:
                 self._connect(connection, address)
             self._require_open()  # close() cannot end a connection that was being made.
             sent = True
-            response, is_reusable = _exchange(connection, address, request, headers)
+            response, is_reusable = _exchange(connection, address, request, headers, body_timeout)
             return response
         except (OSError, http.client.HTTPException) as error:
             raise NoAnswer(address, sent, error) from error
@@ -149,7 +152,7 @@ def is_open(idle: socket.socket | None) -> bool:
 
 
 def _exchange(
-    connection: TimedSocket, address: Address, request: Request, headers: dict[str, str]
+    connection: TimedSocket, address: Address, request: Request, headers: dict[str, str], body_timeout: float
 ) -> tuple[Answer, bool]:
     """Returns the response, and whether another request may follow."""
     client, is_sent = HTTPConnection(address.host, address.port), True
@@ -160,5 +163,6 @@ def _exchange(
     except (BrokenPipeError, ConnectionResetError, ssl.SSLError):
         is_sent = False  # A node may respond before it has read a body that is too large.
     with client.getresponse() as response:
+        connection.deadline += body_timeout
         received = {name.lower(): value for name, value in response.getheaders()}
         return Answer(response.status, received, response.read()), is_sent and not response.will_close

@@ -125,7 +125,9 @@ class Nodes:
             raise
         return True
 
-    def ask(self, place: int, request: Request, timeout: float, at_least: int = 0) -> Plan[Answer]:
+    def ask(
+        self, place: int, request: Request, timeout: float, at_least: int = 0, body_timeout: float = 0.0
+    ) -> Plan[Answer]:
         """Sends a request once to one address, and returns the response.
 
         It raises NoAnswer, Refused or Closed.
@@ -136,7 +138,7 @@ class Nodes:
             raise Refused(400, ClusterKitError("invalid", message, Failures(request.changes).outcome()))
         began = time.monotonic()
         try:
-            response: Answer = yield Ask(endpoint.address, request, timeout)
+            response: Answer = yield Ask(endpoint.address, request, timeout, body_timeout)
             self._learn(endpoint, response)
             if response.status >= 400:
                 raise refusal_of(response, request.changes)
@@ -206,7 +208,8 @@ class Nodes:
                 began = time.monotonic()
                 left = max(deadline - began, 0.001)
                 indexed = index.added_to(request, self._seen[0])
-                response = yield from self.ask(place, indexed, min(left, share), at_least)
+                # A large response on a slow link would take as long from any other node.
+                response = yield from self.ask(place, indexed, min(left, share), at_least, max(left - share, 0))
             except Closed:
                 raise Closed(failures.outcome()) from None
             except NoAnswer as failure:

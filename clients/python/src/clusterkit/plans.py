@@ -27,6 +27,8 @@ class Ask:
     address: Address
     request: Request
     timeout: float
+    # The blocking client may take this many seconds more for a body whose head has arrived in time.
+    body_timeout: float = 0.0
 
 
 @dataclass(frozen=True)

@@ -9,6 +9,7 @@
 #include "cluster/apply/apply_tracking.hpp"
 #include "cluster/apply/tracking/tracked_changes.hpp"
 #include "cluster/model/copy_waits.hpp"
+#include "cluster/model/restored_owners.hpp"
 
 namespace clusterkit {
 namespace {
@@ -100,8 +101,8 @@ void endTracking(ApplyStep& step) {
   }
 }
 
-// rule RestoredOwnerIsMerged. The node has joined before its hook has started, and perhaps before the tracking
-// has begun.
+// rule RestoredOwnerIsMerged. The node has joined before its hook has started, and perhaps before the
+// tracking has begun.
 void mergeRestoredOwners(ApplyStep& step, TrackedChanges& changes) {
   const auto nodes = step.state.nodes;
   const PartitionMap& map = *step.state.partitions;
@@ -111,6 +112,16 @@ void mergeRestoredOwners(ApplyStep& step, TrackedChanges& changes) {
     for (const PartitionId partition : std::exchange(node->unmerged, {}))
       if (map.contains(partition) && !map.ownersOf(partition).empty())
         changes.of(partition).hasUnmergedData(node->spec.member);
+    putNode(step, node);
+  }
+}
+
+void forgetRestoredOwners(ApplyStep& step) {
+  const auto nodes = step.state.nodes;
+  for (const auto& entry : nodes) {
+    if (entry.value->unmerged.empty()) continue;
+    const auto node = std::make_shared<NodeRecord>(*entry.value);
+    node->unmerged.clear();
     putNode(step, node);
   }
 }
@@ -127,6 +138,7 @@ void reviewOwners(ApplyStep& step, MemberId starter = {}, TrackedCopies::Start s
     state.tracksCopies = true;
     state.trackedSince = step.index;
     state.unproven = PersistentMap<OwnerChange>(step.seed());
+    if (!isRecentlyRestored(state)) forgetRestoredOwners(step);
   }
   const Owners changed = reviewNodes(step, census);
   if (!state.tracksCopies) return;

@@ -177,6 +177,7 @@ TEST_F(ShardedStores, UpdateAValueAndSayWhetherAFailedUpdateMayBeApplied) {
 }
 
 TEST_F(ShardedStores, AreNeverRolledBackSilently) {
+  noWholeOwner_ = "promote";
   isOnDisk_ = true;
   for (const char* id : {"a", "b"}) start(id);
   ASSERT_TRUE(sites_["b"].store->waitInSync(60s));

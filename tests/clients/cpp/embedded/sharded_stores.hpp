@@ -62,6 +62,7 @@ class ShardedStores : public testing::Test {
                         {"cluster.partition_count", partitions_},
                         {"cluster.replication_factor", copies_},
                         {"rebalance.handoff", handoff_},
+                        {"rebalance.no_whole_owner", noWholeOwner_},
                         {"health.interval", "200ms"},
                         {"transport.listen", "127.0.0.1:" + std::to_string(freePort())}};
     if (id != "a") options.settings["cluster.seeds"] = "127.0.0.1:" + std::to_string(ports_["a"]);
@@ -208,7 +209,7 @@ class ShardedStores : public testing::Test {
   std::atomic<int> copiesFromB_ = 0;
   Duration diskTime_{};  // Each write takes this long, as on a slow disk.
   bool isOnDisk_ = false;
-  std::string handoff_ = "safe";
+  std::string handoff_ = "safe", noWholeOwner_ = "wait";
   std::mutex replacing_;  // Guards Site::memory.
   std::map<std::string, std::uint16_t> ports_;
   std::map<std::string, Site> sites_;

@@ -1,4 +1,6 @@
 // Tests what happens when the store of the last in-sync owner starts without its data.
+#include <array>
+
 #include "cluster/apply/application_fixture.hpp"
 #include "facade/application_health.hpp"
 
@@ -75,6 +77,41 @@ TEST_F(LostData, ReturnsAlsoAfterTheNodeHasLostItsDirectory) {
   EXPECT_TRUE(isOffline());
   startOn(1, volume);
   EXPECT_THAT(whole(), ElementsAre("node-1"));
+}
+
+TEST_F(LostData, ReturnsAlsoAfterTheFirstStartOfANewNodeHasLackedIt) {
+  bootstrap();
+  must(ReportOwnerSync{member(1), member(2), false});
+  write();
+  const PartitionMark volume = marks_.at(1);
+  loseDirectory(1);
+  startWiped(1);
+  EXPECT_TRUE(isOffline());
+  startOn(1, volume);
+  EXPECT_THAT(whole(), ElementsAre("node-1"));
+}
+
+TEST_F(LostData, IsAwaitedOnTheVolumeThatHasTakenTheLastWrite) {
+  bootstrap();
+  std::array<PartitionMark, 2> volumes{marks_.at(1)};
+  startWiped(1);
+  for (const std::size_t present : {1U, 0U, 1U}) {
+    finishCopies();
+    must(ReportOwnerSync{member(2), member(1), true});
+    must(PromoteReplicas{state().mapEpoch(), {{kPartition, {member(1), member(2)}}}});
+    must(ReportOwnerSync{member(1), member(2), false});
+    write();
+    volumes.at(present) = marks_.at(1);
+    for (int start = 0; start < 2; ++start) {
+      startOn(1, volumes.at(1 - present));
+      EXPECT_TRUE(isOffline()) << present;
+    }
+    startOn(1, volumes.at(present));
+    ASSERT_THAT(whole(), ElementsAre("node-1")) << present;
+    finishCopies();
+    startOn(1, volumes.at(1 - present));
+    ASSERT_THAT(whole(), ElementsAre("node-2")) << present;
+  }
 }
 
 TEST_F(LostData, IsGivenUpByAPromotionOfTheOwnerThatWasInSyncBefore) {

@@ -115,12 +115,15 @@ void StoreWorld::unmount(Node& node) {
   isUnmounted_ = true;
   SimulatedStore::Disk volume = node.store.disk();
   crashStore(node, true);
-  node.store.replaceDisk({});
+  if (node.mountPoint.empty())
+    node.store.replaceDisk({});
+  else
+    node.store.remount(std::move(node.mountPoint));
   ledger_.lostDisk(node.store.member(), scheduler_.now());
   remountLater(node, std::move(volume));
 }
 
-// The writes on the other disk are lost with it, so some other owner must have them.
+// Nobody brings the writes on the other disk back, so some other owner must have them.
 void StoreWorld::remountLater(Node& node, SimulatedStore::Disk volume) {
   scheduler_.after(upTo(4s), [this, &node, volume = std::move(volume)]() mutable {
     bool hasLastCopy = false;
@@ -128,6 +131,7 @@ void StoreWorld::remountLater(Node& node, SimulatedStore::Disk volume) {
     if (!node.store.runs() || node.store.hasLostData() || hasLastCopy)
       return remountLater(node, std::move(volume));
     crashStore(node, true);
+    node.mountPoint = node.store.disk();
     node.store.remount(std::move(volume));
     for (const auto& entry : state().copies)
       if (entry.value.emptied == node.member) remounted_.insert(entry.value.partition);

@@ -38,7 +38,7 @@ struct StorePlan {
   double isolations = 0;
   std::uint32_t counters = 0;
   double hastyUpdates = 0.2;  // This fraction of the updates has a short timeout.
-  // At this rate, a store restarts on an empty disk, even with the last copy, and later on its own again.
+  // At this rate, a store restarts on another disk, even with the last copy, and later on its own again.
   double unmounts = 0;
 };
 
@@ -86,6 +86,7 @@ class StoreWorld final : private StoreSurroundings {
     // These wait until the node has applied an index.
     std::vector<std::pair<LogIndex, StorePorts::Done>> waiting;
     SimulatedStore::Disk image;  // an older copy of the store's disk
+    SimulatedStore::Disk mountPoint;  // what the store has written while its own disk was not mounted
   };
 
   // StoreSurroundings
