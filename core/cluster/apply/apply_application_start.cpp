@@ -167,8 +167,13 @@ class StartStoreApplier {
           mark.cluster != state_.facts->id ? mark.epoch.value >= epoch : mark.epoch.value > epoch;
       if (mayCollide) ahead = std::max(ahead, mark.epoch.value - epoch + kEpochMargin);
     }
-    for (const auto& [partition, mark] : candidates(std::move(marks), ahead > 0))
-      if (ahead > 0 || concerns(partition, mark)) applyToPartition(partition, mark);
+    std::vector<PartitionId> concerned;
+    for (const auto& [partition, mark] : candidates(std::move(marks), ahead > 0)) {
+      if (ahead == 0 && !concerns(partition, mark)) continue;
+      applyToPartition(partition, mark);
+      concerned.push_back(partition);
+    }
+    step_.spend(volumes_.dropsAllBut(concerned) / 4);
     if (ahead > 0)  // rule EpochsRiseAboveMarks
       step_.state.partitions =
           std::make_shared<const PartitionMap>(state_.partitions->withEpochsRaised(ahead));

@@ -1,5 +1,7 @@
 #include "cluster/apply/store_volumes.hpp"
 
+#include <algorithm>
+
 namespace clusterkit {
 
 StoreVolumes::StoreVolumes(const ClusterState& state, const StartStore& start)
@@ -7,8 +9,7 @@ StoreVolumes::StoreVolumes(const ClusterState& state, const StartStore& start)
   if (const StoreRecord* store = state.findStore(start.member))
     for (const LostEpoch& lost : store->lostEpochs) epochs_.emplace(lost.partition, lost);
   hasLostData_ = !epochs_.empty();
-  // A partition that the store gets from now on has no mark on its earlier volume. That needs no epoch, but
-  // the record must not be empty.
+  // The record must show the loss even if no partition was written yet.
   if (start.data == StoredData::Incomplete && !isFirst_) epochs_.try_emplace(PartitionId(0));
 }
 
@@ -36,10 +37,22 @@ void StoreVolumes::regained(PartitionId partition) {
     known->second.epoch = known->second.before;
 }
 
+std::size_t StoreVolumes::dropsAllBut(const std::vector<PartitionId>& kept) {
+  if (epochs_.empty() || !isRecorded()) return 0;
+  for (std::uint32_t p = 0; p < state_.partitions->partitionCount(); ++p) {
+    const PartitionId partition(p);
+    const Epoch epoch = state_.partitions->epochOf(partition);
+    if (!std::ranges::binary_search(kept, partition)) epochs_[partition] = {partition, epoch, epoch};
+  }
+  return state_.partitions->partitionCount();
+}
+
 // Servers with copy hooks have no marks.
+bool StoreVolumes::isRecorded() const { return state_.level >= kAwaitedDataLevel && !start_.byHooks; }
+
 std::vector<LostEpoch> StoreVolumes::lostEpochs() const {
   std::vector<LostEpoch> all;
-  if (state_.level < kAwaitedDataLevel || start_.byHooks) return all;
+  if (!isRecorded()) return all;
   all.reserve(epochs_.size());
   for (const auto& [partition, lost] : epochs_) all.push_back(lost);
   return all;

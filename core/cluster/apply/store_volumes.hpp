@@ -27,10 +27,15 @@ class StoreVolumes {
   void lost(PartitionId partition, const PartitionCopies& copies);
   // Records that the store has the data again that the partition has waited for.
   void regained(PartitionId partition);
+  // Records that the store has no use for its data of any partition but those in the sorted list, because
+  // another volume may still have such data. Call it last. Returns the number of partitions that it visits.
+  std::size_t dropsAllBut(const std::vector<PartitionId>& kept);
 
   std::vector<LostEpoch> lostEpochs() const;
 
  private:
+  bool isRecorded() const;
+
   const ClusterState& state_;
   const StartStore& start_;
   const bool isFirst_;

@@ -146,6 +146,17 @@ TEST_F(LostData, IsOutdatedWhenItReturnsAfterTheStoreHasCaughtUpOnAnotherVolume)
   EXPECT_THAT(whole(), ElementsAre("node-2"));
 }
 
+TEST_F(LostData, IsOutdatedWhenItWasLeftOverFromAnEarlierOwnership) {
+  bootstrap();
+  const PartitionMark leftOver = marks_.at(2);
+  move(1, 3);
+  startWiped(2);
+  move(1, 2);
+  write();
+  startOn(2, leftOver);
+  EXPECT_THAT(whole(), ElementsAre("node-1"));
+}
+
 TEST_F(LostData, IsNotAwaitedIfTheClusterPromotesByItself) {
   bootstrap();
   RebalancePolicy policy = *state().rebalancePolicy;
