@@ -109,7 +109,8 @@ class Remedies(unittest.TestCase):
         spare = cluster.machine()
         self.restore(spare, "--drill").check_returncode()
         spare.start()
-        eventually(lambda: b"wrong_cluster" in cluster.ask(spare, "GET", cluster.written[0])[1], what="the drill refuses")
+        eventually(lambda: b"wrong_cluster" in cluster.ask(spare, "GET", cluster.written[0])[1],
+                   what="the drill refuses")
         cluster.await_advice(f"runs at {spare.address}")
         cluster.write(node)
         cluster.expect_all_writes()

@@ -84,7 +84,8 @@ class BlockingTest(HangingStory):
             self.assertLess(time.monotonic() - began, TIMEOUT, address)
 
     def test_a_body_may_take_longer_than_the_share_of_one_address(self) -> None:
-        head = b"HTTP/1.1 200 OK\r\nX-ClusterKit-Index: 5\r\nX-ClusterKit-Version: 5\r\nContent-Length: 110\r\n\r\n"
+        head = (b"HTTP/1.1 200 OK\r\nX-ClusterKit-Index: 5\r\nX-ClusterKit-Version: 5\r\n"
+                b"Content-Length: 110\r\n\r\n")
         client = self.client(self.trickling_server(head), "127.0.0.1:1", "127.0.0.1:2", timeout=3)
         self.assertIn("x" * 110, str(client.get("k")))
 

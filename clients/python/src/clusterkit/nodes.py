@@ -209,7 +209,8 @@ class Nodes:
                 left = max(deadline - began, 0.001)
                 indexed = index.added_to(request, self._seen[0])
                 # A large response on a slow link would take as long from any other node.
-                response = yield from self.ask(place, indexed, min(left, share), at_least, max(left - share, 0))
+                for_body = max(left - share, 0)
+                response = yield from self.ask(place, indexed, min(left, share), at_least, for_body)
             except Closed:
                 raise Closed(failures.outcome()) from None
             except NoAnswer as failure:

@@ -85,7 +85,7 @@ class StoreWorld final : private StoreSurroundings {
     MonotonicTime hearsAt{}, diedAt{}, beatAt{};
     // These wait until the node has applied an index.
     std::vector<std::pair<LogIndex, StorePorts::Done>> waiting;
-    SimulatedStore::Disk image;  // an older copy of the store's disk
+    SimulatedStore::Disk image;       // an older copy of the store's disk
     SimulatedStore::Disk mountPoint;  // what the store has written while its own disk was not mounted
   };
 

@@ -1,7 +1,7 @@
 """The option `history_file`: it exists while the data beside it has every write that the store has taken.
 
-Its second line has its own identity, so that a copy, which comes back with older data, does not pass for it. A
-file without that line counts as the original. The C++ library has the same format.
+Its second line has its own identity, so that a copy, which comes back with older data, does not pass for it.
+A file without that line counts as the original. The C++ library has the same format.
 """
 
 from __future__ import annotations

@@ -81,7 +81,7 @@ class Lifecycle:
         if self._history is None or found == Found.MISSING:
             return Claim.INCOMPLETE
         if found == Found.COPY:
-            logging.getLogger("clusterkit").warning("the history file is a copy, so the store's start is incomplete")
+            logging.getLogger("clusterkit").warning("the history file is a copy, so the start is incomplete")
         elif complete is None:
             return Claim.COMPLETE_UNLESS_WIPED
         self._history.remove()
