@@ -40,8 +40,8 @@ ExpectedCluster parseExpectedCluster(const Request& head) {
 
 // The other routes stay open, because operators need them to see what is wrong.
 bool servesClientData(const Route& route) {
-  constexpr std::string_view kPrefixes[] = {"/v1/kv",     "/v1/watch",  "/v1/sessions",
-                                            "/v1/groups", "/v1/lookup", "/v1/map"};
+  constexpr std::string_view kPrefixes[] = {"/v1/kv",     "/v1/watch", "/v1/sessions", "/v1/groups",
+                                            "/v1/lookup", "/v1/map",   "/v1/services/"};
   return std::ranges::any_of(kPrefixes, [&](std::string_view one) { return route.pattern.starts_with(one); });
 }
 

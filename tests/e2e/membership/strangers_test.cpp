@@ -185,6 +185,7 @@ TEST(Strangers, SingleNodesWithTheSameSeedsRefuseClientsUntilOnlyOneHasData) {
     EXPECT_THAT(node->send({"POST", "/v1/sessions", "{}"}).body, HasSubstr("wrong_cluster"));
     for (const char* owners : {"/v1/lookup?key=a", "/v1/map"})
       EXPECT_THAT(node->get(owners).body, HasSubstr("wrong_cluster")) << "each would be the primary";
+    EXPECT_THAT(node->get("/v1/services/web").body, HasSubstr("wrong_cluster")) << "it would look empty";
   }
   for (TestNode* node : {nodes[0], nodes[2]}) node->stop();
   EXPECT_TRUE(refuses(*nodes[1])) << "a silent seed may still have holders";
