@@ -134,6 +134,8 @@ class Upgrade(unittest.TestCase):
             self.roll(NEW, [second, third])
             self.roll(OLD, [third, second, first])
             self.move_away_and_back(third)
+            for machine in self.machines:  # The changelog asks for this before the hook is copied.
+                server(f"{machine.host}:6379").set("owner", machine.name)
             self.roll(NEW, [first, second], Cluster.files)
             self.move_away_and_back(second)
             self.roll(NEW, [third], Cluster.files)
