@@ -243,15 +243,12 @@ void retireSink(const Session& session, const Arguments& arguments) {
   const std::string target = "/v1/programs/" + http::percentEncode(arguments.word(0)) + "/retire";
   const auto ofProgram = session.client.post(target, "");
   if (ofProgram.status == 404 && ofSink.status == 403) checked(ofSink);
-  try {
-    if (const auto response = shown(session, checked(ofProgram)))
-      session.out.line(arguments.word(0) + " is retired on " +
-                       counted(response->requiredNumber("nodes"), "node"));
-  } catch (const RequestRefused& refusal) {
-    if (ofProgram.status != 404) throw;
-    throw RequestRefused("this node keeps no events for a removed sink '" + arguments.word(0) + "', and " +
-                         refusal.what());
-  }
+  if (ofProgram.status == 404)
+    throw RequestRefused("there is nothing to retire: this node keeps no events for a removed sink '" +
+                         arguments.word(0) + "', and no program with that name is down");
+  if (const auto response = shown(session, checked(ofProgram)))
+    session.out.line(arguments.word(0) + " is retired on " +
+                     counted(response->requiredNumber("nodes"), "node"));
 }
 
 void replaySink(const Session& session, const Arguments& arguments) {

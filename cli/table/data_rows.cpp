@@ -104,10 +104,10 @@ Command checkReportRow(const char* name, const char* about, CommandBody* run) {
           {{"--id", "the instance ID; default: NAME"},
            {"--check", "the check, if the service has several TTL checks"},
            {"--note", "the text to show as the check's output"},
-           {"--node", "the instance's node, if the ID is ambiguous"}},
+           {"--node", "the instance's node; default: the node you connect to"}},
           Words::Names,
           Asks::Node,
-          "Connect to the node on which the service is registered."};
+          "Connect to the instance's node, or name it with --node. A cluster-wide instance needs neither."};
 }
 
 std::vector<Command> serviceRows() {
@@ -153,7 +153,7 @@ std::vector<Command> serviceRows() {
        "web",
        deregisterService,
        {{"--id", "the instance ID; default: NAME"},
-        {"--node", "the instance's node, if the ID is ambiguous"}},
+        {"--node", "the instance's node; default: the node you connect to"}},
        Words::Names},
       checkReportRow("service pass", "reports a service's TTL check as passing", passService),
       checkReportRow("service warn", "reports a service's TTL check as warning", warnService),

@@ -62,7 +62,7 @@ std::string deliveryProblemOf(const SinkAnswer& sink) {
            " recently: see the node's log, fix the cause, and " + run("reload");
   if (sink.recentDeadLetters > 0)
     return " has had " + amount(sink.recentDeadLetters, "new dead letter") +
-           ": to list those that are left, " + run("show");
+           ", which is reported for ten minutes: to list those that are left, " + run("show");
   return {};
 }
 

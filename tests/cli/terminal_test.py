@@ -107,7 +107,7 @@ class EveryCommand(Story):
         yield Step("sink resume picky", "state running")
         yield Step("sink reload picky", "was reloaded")
         yield Step("sink skip picky", "clusterkit: ", 1)
-        yield Step("sink retire store", "is down on no node", 1)
+        yield Step("sink retire store", "nothing to retire", 1)
 
     def access_steps(self) -> Iterator[Step]:
         yield Step("access close", "no_administrator", 1)

@@ -87,7 +87,7 @@ class Rollouts(unittest.TestCase):
                 self.assertEqual(load.take_results().violations, [])
             cluster.await_clean_check()
 
-            cluster.await_refusal("is down on no node", "sink", "retire", "renamed")
+            cluster.await_refusal("nothing to retire", "sink", "retire", "renamed")
             for node in cluster.nodes:
                 node.stop_store()
             cluster.await_refusal("the program renamed on n1 is down.*clusterkit sink retire renamed", "check")

@@ -31,7 +31,7 @@ const ServiceRecord& requireInstance(const ClusterState& state, const NodeId& no
         message += "omit ?node=, because the instance is cluster_wide";
       else
         message += "ask " + (where ? where->spec.httpAddress : "there") + ", add ?node=" + owner +
-                   ", or register the instance with cluster_wide";
+                   " (in the CLI, --node), or register the instance with cluster_wide";
       break;
     }
   throw RequestError(ErrorCode::notFound, message, Applied::no);

@@ -235,8 +235,8 @@ TEST_F(ServicesOverHttp, NamesTheNodeOfAnotherNodesInstanceAndLeavesItAlone) {
          {request("DELETE", target), post(target + "/pass"), put(target + "/maintenance", ""),
           request("DELETE", target + "/maintenance")}) {
       expectError(refused, 404, "not_found", "not_applied");
-      EXPECT_THAT(refused.body, HasSubstr("node node-2 has one: ask 127.0.0.1:8002, add ?node=node-2, or "
-                                          "register the instance with cluster_wide"));
+      EXPECT_THAT(refused.body, HasSubstr("node node-2 has one: ask 127.0.0.1:8002, add ?node=node-2 (in the "
+                                          "CLI, --node), or register the instance with cluster_wide"));
     }
     EXPECT_EQ(post(target + "/pass?node=node-2").status, 200);
   }

@@ -24,7 +24,7 @@ TEST_F(ProgramsCommand, RetiresAProgramOnlyWhereItIsDown) {
   cluster_.apply(SetRebalancePolicy{});
   const std::string hook = hookNameOfProgram("store");
   cluster_.apply(SetDataHooks{MemberId(1), 1, LogIndex(), {{hook, {7}}}});
-  EXPECT_THAT(refusalOf<std::exception>("sink retire", {"store"}), HasSubstr("is down on no node"));
+  EXPECT_THAT(refusalOf<std::exception>("sink retire", {"store"}), HasSubstr("nothing to retire"));
   cluster_.apply(SetDataHooks{MemberId(2), 2, LogIndex(), {{hook, {}}}});
   EXPECT_EQ(run("sink retire", {"store"}), "store is retired on 1 node\n");
   EXPECT_EQ(cluster_.state()->findNode(MemberId(1))->dataHooks.size(), 1U);
