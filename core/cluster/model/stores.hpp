@@ -22,7 +22,7 @@ struct Outcome;
 inline constexpr FeatureLevel kStoreLevel = 2;
 // From this level on, the state tracks the followed service of each node.
 inline constexpr FeatureLevel kApplicationLevel = 4;
-// From this level on, the rules in cluster/apply/hook_*.cpp apply.
+// From this level on, the rules in cluster/apply/copy_hooks apply.
 inline constexpr FeatureLevel kHookRulesLevel = 5;
 // From this level on, a primary that reaches none of its replicas is replaced.
 inline constexpr FeatureLevel kIsolatedPrimaryLevel = 6;
