@@ -25,7 +25,7 @@ tags:
   - {name: owners, description: Which node owns which key}
   - {name: nodes, description: The members of the cluster}
   - {name: values, description: Replicated values with compare-and-set}
-  - {name: services, description: 'Services that applications find by name, and their checks'}
+  - {name: services, description: 'Services that applications find by name, and their checks. Lists need `services=read`, and other routes `services:NAME`'}
   - {name: locks, description: 'Sessions, and the locks that they hold'}
   - {name: groups, description: 'Partitions and tasks for workers that have no node'}
   - {name: events, description: 'Every change of the cluster, and the hook sinks that are told of it'}
@@ -1049,6 +1049,12 @@ paths:
         - {name: wait, in: query, description: 'How long a poll waits for an item, 0s to 5m', schema: {type: string, default: 30s}}
         - {name: Last-Event-ID, in: header, description: 'Of a stream, where the client was. It takes precedence over `cursor`.', schema: {type: string}}
         - {name: X-ClusterKit-Cursors, in: header, description: 'Adds `cursor` to the items of a poll that end a transaction', schema: {type: string}}
+        - name: X-ClusterKit-Until-Unlocked
+          in: header
+          description: >-
+            A poll of one `key` then ends when nobody holds the key's lock and the node has reached `X-ClusterKit-Seen-Index`, instead of at the
+            first item.
+          schema: {type: string}
       responses:
         '200':
           description: Items, or none when `wait` is over.
@@ -1171,6 +1177,7 @@ paths:
       tags: [locks]
       operationId: createSession
       summary: Creates a session, which can hold locks
+      description: It needs write permission for any key, or `services=write`.
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
       requestBody:
         content: {application/json: {schema: {$ref: '#/components/schemas/NewSession'}}}
@@ -1186,6 +1193,7 @@ paths:
       tags: [locks]
       operationId: getSession
       summary: A session and its locks
+      description: It needs the same permission for keys as a renewal, or `services=read`.
       parameters: [{$ref: '#/components/parameters/Consistency'}]
       responses:
         '200': {$ref: '#/components/responses/Session'}
@@ -1196,6 +1204,7 @@ paths:
       tags: [locks]
       operationId: endSession
       summary: Ends a session. Its locks are released, or its keys deleted, in the same step.
+      description: It needs write permission for every locked key (for any key if none is locked), or `services=write`.
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
       responses:
         '200':
@@ -1220,6 +1229,7 @@ paths:
       tags: [locks]
       operationId: renewSession
       summary: Renews the TTL of a session
+      description: It needs write permission for one locked key (for any key if none is locked), or `services=write`.
       responses:
         '200': {$ref: '#/components/responses/Session'}
         '404': {$ref: '#/components/responses/NotFound', description: It has ended.}
@@ -2295,7 +2305,7 @@ paths:
     get:
       tags: [access]
       operationId: getAccess
-      summary: Whether a token is needed
+      summary: What a client without a token may do
       responses:
         '200': {$ref: '#/components/responses/Access'}
         '4XX': {$ref: '#/components/responses/Refused'}
@@ -2317,7 +2327,7 @@ paths:
     post:
       tags: [access]
       operationId: openAccess
-      summary: Who shows no token may do everything again
+      summary: Gives every client full access without a token
       parameters: [{$ref: '#/components/parameters/IdempotencyKey'}, {$ref: '#/components/parameters/KnownIndex'}]
       responses:
         '200': {$ref: '#/components/responses/Access'}
@@ -4250,13 +4260,19 @@ components:
           properties: {version: {$ref: '#/components/schemas/Version'}}
     AccessRule:
       type: string
-      description: '`AREA=read` or `AREA=write`, which includes `read`. Values and groups may have a prefix: `values:app/=write`.'
-      pattern: '^(nodes|values(:.+)?|services|events|snapshots|admin|groups(:.+)?)=(read|write)$'
+      description: '`AREA=read` or `AREA=write`, which includes `read`. Values, groups and, from feature level 8, services may have a prefix: `values:app/=write`.'
+      pattern: '^(nodes|values(:.+)?|services(:.+)?|events|snapshots|admin|groups(:.+)?)=(read|write)$'
     AccessRules: {type: array, items: {$ref: '#/components/schemas/AccessRule'}}
+    AccessMode:
+      enum: [protected, open, closed]
+      description: >-
+        Without a token, a client of a protected cluster has full access from a member's machine, and only discovery from any other.
+        It has full access to an open cluster, and none to a closed one.
     Access:
       type: object
-      required: [closed, tokens, administered, administered_until]
+      required: [state, closed, tokens, administered, administered_until]
       properties:
+        state: {$ref: '#/components/schemas/AccessMode'}
         closed: {type: boolean, description: Whether each request needs a token}
         tokens: {$ref: '#/components/schemas/Count'}
         administered: {type: boolean, description: 'Whether a token has the permission `admin=write`'}
@@ -4269,6 +4285,7 @@ components:
       required: [by, rules, expires_at]
       properties:
         by: {type: string, description: '`token deploy`, `certificate alice`, `operator of node-1`; empty: nobody who is known'}
+        protected: {type: boolean, description: 'Present, and true, if the cluster is protected and limits this client to discovery'}
         rules: {$ref: '#/components/schemas/AccessRules'}
         expires_at: {oneOf: [{$ref: '#/components/schemas/Time'}, {type: 'null'}]}
     TokenRequest:
@@ -4277,6 +4294,11 @@ components:
       properties:
         rules: {$ref: '#/components/schemas/AccessRules'}
         expires_in: {type: string, description: 'A number with a unit: `90d`, `12h`. Not given: the token never expires.'}
+        overlap:
+          type: string
+          description: >-
+            With `replace`, the former secrets keep working for this time, with the new permissions, but not beyond their own expiry.
+            At most four can be valid at once. It needs feature level 8.
     Token:
       type: object
       required: [name, rules, created_at, created_by, expires_at, expired]
@@ -4287,6 +4309,7 @@ components:
         created_by: {type: string, description: 'As `by` of `/v1/access/self`'}
         expires_at: {description: Null if it never expires, oneOf: [{$ref: '#/components/schemas/Time'}, {type: 'null'}]}
         expired: {type: boolean, description: By the clock of this node}
+        overlap_ends_at: {$ref: '#/components/schemas/Time', description: Present while the previous secret still works}
     NewToken:
       allOf:
         - $ref: '#/components/schemas/Token'
@@ -4360,6 +4383,24 @@ components:
             previous_boot: {$ref: '#/components/schemas/Hex64'}
         problem: {type: string, description: Why this node takes no part in its cluster}
         warnings: *warnings
+        access: {$ref: '#/components/schemas/AccessMode'}
+        exposure: {type: string, description: 'What other machines can do without credentials, and the remedy'}
+        unchecked_hosts:
+          type: object
+          description: Present while this node accepts every host name from clients without TLS or a token
+          required: [seen]
+          properties:
+            seen: {type: array, items: {type: string}, description: 'Up to 16 names that clients have used, and that need `http.allowed_hosts`'}
+        expiring_tokens:
+          type: array
+          description: Up to 20 secrets that clients show to this node, and that expire soon. Absent when there is none.
+          items:
+            type: object
+            required: [name, former_secret, seconds_left]
+            properties:
+              name: {type: string}
+              former_secret: {type: boolean, description: Whether it was replaced with an overlap}
+              seconds_left: {type: integer, minimum: 0}
         expiries:
           type: array
           description: What expires. Absent when nothing does.

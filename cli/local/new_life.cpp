@@ -24,7 +24,9 @@ std::string ofTokens(const ClusterState& copy) {
   std::vector<std::string> names;
   for (const auto& token : copy.tokens) names.push_back(token.key);
   const std::string since = " since " + rfc3339Seconds(copy.lastStamp);
-  return std::string(copy.accessClosed ? "authentication is enabled" : "authentication is disabled") +
+  return std::string(copy.accessClosed      ? "authentication is enabled"
+                     : copy.accessProtected ? "the cluster is protected"
+                                            : "authentication is disabled") +
          "; tokens made" + since + " are unknown" +
          (names.empty() ? "" : "; these are valid, also if they were revoked since then: " + someOf(names));
 }

@@ -213,7 +213,7 @@ void snapshotRestore(const Session& session, const Arguments& arguments) {
   else
     createEmptyStore({stopped,
                       {node.member, ClusterId(), node.boot, node.id},
-                      {{kAccessName, std::string(copy.state.accessClosed ? kAccessClosed : kAccessOpen)}}});
+                      {{kAccessName, std::string(toString(accessModeOf(copy.state)))}}});
   facts.print(session);
   if (!onlyShows) return;
   // A dry run refuses last: an operator wants to see the differences before the cluster is stopped.

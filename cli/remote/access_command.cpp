@@ -32,7 +32,7 @@ void printAccess(const Session& session, const http::ClientAnswer& response) {
   if (!access) return;
   const char* always = session.forPeople() ? "never" : "for ever";
   Table table({"ACCESS", "TOKENS", session.forPeople() ? "ADMINISTRATION ENDS" : "ADMINISTERED UNTIL"});
-  table.add({stateSpan(access->flag("closed") == true ? "closed" : "open"),
+  table.add({stateSpan(access->text("state").value_or(access->flag("closed") == true ? "closed" : "open")),
              std::to_string(access->requiredNumber("tokens")),
              endOf(*access, "administered_until", access->flag("administered") == true ? always : "-")});
   session.out.table(table);
@@ -49,8 +49,11 @@ std::string tokenBody(const Arguments& arguments) {
   json.beginObject().key("rules").beginArray();
   for (std::size_t i = 1; i < arguments.words().size(); ++i) json.string(arguments.word(i));
   json.endArray();
-  const auto times = arguments.values("--expires");  // The last one applies.
-  if (!times.empty() && !times.back().empty()) json.field("expires_in", times.back());
+  for (const auto& [flag, field] :
+       {std::pair("--expires", "expires_in"), std::pair("--overlap", "overlap")}) {
+    const auto times = arguments.values(flag);  // The last one applies.
+    if (!times.empty() && !times.back().empty()) json.field(field, times.back());
+  }
   return json.endObject().take();
 }
 
@@ -79,6 +82,8 @@ void newToken(const Session& session, const Arguments& arguments) {
   if (!made) return;
   standardError().line(name + " may " + rulesOf(*made) + ", until " +
                        endOf(*made, "expires_at", "it is revoked").text);
+  if (made->text("overlap_ends_at"))
+    standardError().line("its former secret works until " + endOf(*made, "overlap_ends_at", "").text);
   if (!certificate) session.out.line(made->requiredText("token"));
 }
 

@@ -68,23 +68,24 @@ std::vector<Command> sinkRows() {
 
 std::vector<Command> accessRows() {
   return {
-      {"login", "", "reads a token from standard input and saves it for later commands to this node",
+      {"login", "", "reads a token from standard input and saves it for later commands to this cluster",
        "< admin.token", login},
       {"logout", "", "removes the token saved by login", "", logout},
-      {"access", "", "shows whether authentication is enabled, and when the last admin token expires", "",
+      {"access", "",
+       "shows whether the cluster is protected, open or closed, and when the last admin token expires", "",
        showAccess},
       {"access close", "", "enables authentication: every request needs a token", "", closeAccess},
-      {"access open", "", "disables authentication: clients without a token have full access", "",
-       openAccess},
+      {"access open", "", "gives every client full access without a token", "", openAccess},
       {"token new",
-       "NAME RULE... [--expires TIME] [--certificate] [--replace]",
-       "creates a token and prints it once; each RULE is a permission such as nodes=read, values:app/=write "
-       "or groups:mail=write",
+       "NAME RULE... [--expires TIME] [--certificate] [--replace] [--overlap TIME]",
+       "creates a token and prints it once; each RULE is a permission such as nodes=read, values:app/=write, "
+       "services:web=write or groups:mail=write",
        "deploy nodes=read values:app/=write --expires 90d",
        newToken,
        {{"--expires", "the token expires after this time"},
         {"--certificate", "no secret: the permissions apply to the client certificate with this name"},
-        {"--replace", "replaces the secret and the permissions of an existing token"}},
+        {"--replace", "replaces the secret and the permissions of an existing token"},
+        {"--overlap", "with --replace: the former secret keeps working for this time"}},
        Words::Names},
       {"token list", "[--watch]", "lists all tokens and their permissions", "", listTokens},
       {"token revoke", "NAME", "revokes a token immediately", "deploy", revokeToken},

@@ -25,10 +25,9 @@ bool takesContent(const Route& route) {
 
 }  // namespace
 
-Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpFormat ipFormat,
-         std::shared_ptr<AccessControl> access, std::shared_ptr<Inquiries> inquiries)
+Api::Api(const Backends& backends, IpFormat ipFormat, std::shared_ptr<AccessControl> access,
+         std::shared_ptr<Inquiries> inquiries)
     : cluster_(backends.cluster),
-      allowedHosts_(std::make_unique<const std::vector<std::string>>(std::move(allowedHosts))),
       gate_(cluster_.reader, access),
       topology_(cluster_.reader),
       meters_{access->limits} {
@@ -40,11 +39,11 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
   addConsensusRoutes(router_, backends);
   addMetricsRoutes(router_, backends, meters_);
   addLoadRoutes(router_, backends);
-  addJoinRoutes(router_, backends);
+  addJoinRoutes(router_, backends, gate_);
   addKvRoutes(router_, backends);
   addWatchRoutes(router_, backends);
   addLookupRoutes(router_, backends, topology_);
-  addStatusRoutes(router_, backends);
+  addStatusRoutes(router_, backends, gate_);
   addPartitionsRoutes(router_, backends);
   addRebalanceRoutes(router_, backends);
   addSettingsRoutes(router_, backends);
@@ -57,26 +56,24 @@ Api::Api(const Backends& backends, std::vector<std::string> allowedHosts, IpForm
   addWorkersRoutes(router_, backends, access->limits);
   addSnapshotRoutes(router_, backends);
   addUpgradeRoutes(router_, backends);
-  addAccessRoutes(router_, backends);
+  addAccessRoutes(router_, backends, gate_);
   addSinksRoutes(router_, backends);
   addProgramsRoutes(router_, backends);
   addReloadRoutes(router_, backends);
   addServicesRoutes(router_, backends);
   addInstancesRoutes(router_, backends);
   addLifecycleRoutes(router_, backends);
-  if (!inquiries) inquiries = makeInquiries(backends, nullptr);
+  if (!inquiries) inquiries = makeInquiries(backends, nullptr, access);
   addCheckRoutes(router_, gate_, inquiries);
   addExplainRoutes(router_, backends, inquiries);
   addSimulateRoutes(router_, backends, inquiries);
 }
 
-std::shared_ptr<Inquiries> Api::makeInquiries(const Backends& backends, const PeerClient* peers) {
-  return std::make_shared<Inquiries>(backends.cluster, peers,
-                                     [backends] { return std::make_unique<Api>(backends); });
-}
-
-void Api::allowHosts(std::vector<std::string> names) {
-  allowedHosts_.publish(std::make_unique<const std::vector<std::string>>(std::move(names)));
+std::shared_ptr<Inquiries> Api::makeInquiries(const Backends& backends, const PeerClient* peers,
+                                              const std::shared_ptr<AccessControl>& access) {
+  return std::make_shared<Inquiries>(backends.cluster, peers, [backends, access] {
+    return std::make_unique<Api>(backends, IpFormat::Address, access);
+  });
 }
 
 void Api::attach(const HttpServer& server) {
@@ -97,7 +94,8 @@ std::optional<std::variant<BodyLimit, Response>> Api::tryAdmit(const Request& he
 }
 
 std::variant<BodyLimit, Response> Api::admitBy(Freshness freshness, const Request& head) {
-  if (const auto refused = checkOrigin(head, *allowedHosts_.read())) return errorResponse(*refused);
+  if (const auto refused = checkOrigin(head, gate_.control().settings.read()->hosts))
+    return errorResponse(*refused);
   if (asksForPage(head)) return BodyLimit{0};
   auto found = router_.resolve(head);
   if (auto* refusal = std::get_if<Response>(&found)) return std::move(*refusal);

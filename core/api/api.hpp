@@ -24,17 +24,13 @@ class Inquiries;
 class Api : public RequestHandler {
  public:
   // The backends outlive it, and it outlives every callback given to them: stop the server, then the node,
-  // then let go of this. `allowedHosts` against DNS rebinding: names that browsers may send as Host besides
-  // IP addresses and localhost; empty: every name passes.
-  explicit Api(const Backends& backends, std::vector<std::string> allowedHosts = {},
-               IpFormat ipFormat = IpFormat::Address,
+  // then let go of this.
+  explicit Api(const Backends& backends, IpFormat ipFormat = IpFormat::Address,
                std::shared_ptr<AccessControl> access = std::make_shared<AccessControl>(),
                std::shared_ptr<Inquiries> inquiries = nullptr);
   // One for all Apis of a node. `peers` outlives it; null, as for an Api that is given none: no other node is asked.
-  static std::shared_ptr<Inquiries> makeInquiries(const Backends& backends, const PeerClient* peers);
-
-  // [any, one thread at a time] Counts from the next request on.
-  void allowHosts(std::vector<std::string> names);
+  static std::shared_ptr<Inquiries> makeInquiries(const Backends& backends, const PeerClient* peers,
+                                                  const std::shared_ptr<AccessControl>& access);
 
   // Before the server starts. `server` is the one that this answers for: /metrics shows its counters, and
   // events of the cluster wake those who wait there.
@@ -57,7 +53,6 @@ class Api : public RequestHandler {
   void measure(const Route& route, Responder& responder);
 
   const Cluster& cluster_;
-  Published<std::vector<std::string>> allowedHosts_;
   const PeerAuthFilter* memberGate_ = nullptr;
   MetricsSink* metricsSink_ = nullptr;
   std::map<const Route*, Timing*> timings_;  // of routes that were asked for

@@ -14,7 +14,9 @@ SectionSchema pluginSection(const std::string& kind) {
 
 TakenBy SectionSchema::takenBy(const ck_option& row) const {
   if ((row.flags & CK_OPTION_RELOADABLE) != 0) return TakenBy::Reload;
-  if (kind == "cluster" && std::string_view(row.name) == "rejoin") return TakenBy::Restart;  // It is local.
+  const std::string_view key = row.name;
+  if (kind == "cluster" && (key == "rejoin" || key == "join_token_file"))
+    return TakenBy::Restart;  // They are local.
   const bool ofCluster = kind == "cluster" || kind == "events" || kind == "rebalance";
   return ofCluster ? TakenBy::Cluster : TakenBy::Restart;
 }

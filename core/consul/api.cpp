@@ -50,11 +50,8 @@ void requireOwnTenant(const http::Request& request) {
 }  // namespace
 
 Api::Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options options,
-         std::shared_ptr<http::AccessControl> access, std::vector<std::string> allowedHosts)
-    : datacenter_(options.datacenter),
-      cluster_(cluster),
-      allowedHosts_(std::make_unique<const std::vector<std::string>>(std::move(allowedHosts))),
-      gate_(cluster.reader, std::move(access)) {
+         std::shared_ptr<http::AccessControl> access)
+    : datacenter_(options.datacenter), cluster_(cluster), gate_(cluster.reader, std::move(access)) {
   // This comes first, because the agent's service/{id...} matches its paths, too.
   router_.mount<RegistrationHandler>(cluster, services, options);
   router_.mount<AgentHandler>(cluster, services, options);
@@ -67,10 +64,6 @@ Api::Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options o
   router_.mount<StatusHandler>(cluster);
   router_.mount<TransactionHandler>(cluster);
   addFixedResponses(router_, cluster, options);
-}
-
-void Api::allowHosts(std::vector<std::string> names) {
-  allowedHosts_.publish(std::make_unique<const std::vector<std::string>>(std::move(names)));
 }
 
 std::variant<http::BodyLimit, http::Response> Api::admit(const http::Request& head) {
@@ -87,7 +80,7 @@ std::optional<std::variant<http::BodyLimit, http::Response>> Api::tryAdmit(const
 
 std::variant<http::BodyLimit, http::Response> Api::admitBy(http::Freshness freshness,
                                                            const http::Request& head) {
-  if (auto refused = http::checkOrigin(head, *allowedHosts_.read()))
+  if (auto refused = http::checkOrigin(head, gate_.control().settings.read()->hosts))
     throw http::RequestError(*std::move(refused));
   const http::Router::Match found = router_.match(head.method, head.path);
   const auto* route = std::get_if<const http::Route*>(&found);
@@ -120,9 +113,9 @@ void Api::handle(const http::Request& request, http::Responder& responder) {
   if (const auto other = http::parameterIn(request.query, "dc")) requireDatacenter(*other, datacenter_);
   requireOwnTenant(request);
   const std::vector<std::string> path = http::Router::parameters(route, request.path);
-  const std::string by =
-      http::AccessGate::callerOf(route, withToken(request, cluster_.reader.state()->accessClosed));
-  http::Call call{request, path, responder, by, route.need.ruleFor(request, path)};
+  const http::Request shown = withToken(request, cluster_.reader.state()->accessClosed);
+  const std::string by = http::AccessGate::callerOf(route, shown);
+  http::Call call{shown, path, responder, by, route.need.ruleFor(request, path)};
   const auto decoding = [&route](http::Call& attempt) {
     try {
       route.endpoint(attempt);

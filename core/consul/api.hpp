@@ -4,7 +4,6 @@
 
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "api/common/access_gate.hpp"
 #include "consul/wire/options.hpp"
@@ -18,12 +17,10 @@ namespace clusterkit::consul {
 class Api final : public http::RequestHandler {
  public:
   // `cluster` and `services` must outlive this object, which must outlive every callback that it passes to
-  // `cluster`. `allowedHosts` has the same meaning as in http::Api.
+  // `cluster`.
   Api(const facade::Cluster& cluster, facade::ServiceApi& services, Options options,
-      std::shared_ptr<http::AccessControl> access, std::vector<std::string> allowedHosts = {});
+      std::shared_ptr<http::AccessControl> access);
 
-  // Replaces the allowed hosts from the next request on. Any thread may call it, but only one at a time.
-  void allowHosts(std::vector<std::string> names);
   const http::Router& router() const { return router_; }
   // Makes changes of the cluster wake the blocking queries of `server`. Call it before the server starts.
   void attach(const http::HttpServer& server) { cluster_.reader.onChanges(server.signaller()); }
@@ -40,7 +37,6 @@ class Api final : public http::RequestHandler {
 
   const std::string datacenter_;
   const facade::Cluster& cluster_;
-  Published<std::vector<std::string>> allowedHosts_;
   http::Router router_;
   http::AccessGate gate_;
 };

@@ -152,6 +152,8 @@ void LeaderDuties::found() {
   CreateCluster creation{founding_.facts, founding_.self, levelOf(founding_.self.version)};
   if (creation.level >= SetRebalancePolicy::since)
     creation.policy = limitedToLevel(controller_.ownPolicy(), creation.level);
+  creation.checksHost = creation.level >= kProtectionLevel;
+  creation.accessProtected = creation.checksHost && founding_.access == AccessMode::Protected;
   auto done = [this, term = term_](const WriteResult& result) {
     if (term_ != term) return;
     if (parts_.coordinator.current().exists()) return announce();

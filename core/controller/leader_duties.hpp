@@ -37,6 +37,7 @@ class LeaderDuties final : public ClusterObserver, public DutyHandler {
   struct Founding {
     ClusterFacts facts;
     NodeSpec self;
+    AccessMode access = AccessMode::Protected;  // It is Protected or Open.
   };
 
   LeaderDuties(Parts parts, const ControllerOptions& options, Founding founding);

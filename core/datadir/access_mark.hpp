@@ -1,12 +1,9 @@
-// The name and the possible contents of a named value in a node's store. The value records whether the
-// cluster required authentication when the node last knew (see node/access_memory.hpp).
+// The name of a value in a node's store. The value records the cluster's AccessMode when the node last knew it,
+// as toString() writes it (see node/access_memory.hpp).
 #pragma once
-
-#include <string_view>
 
 namespace clusterkit {
 
 inline constexpr const char* kAccessName = "core.access";
-inline constexpr std::string_view kAccessClosed = "closed", kAccessOpen = "open";
 
 }  // namespace clusterkit

@@ -13,10 +13,8 @@ std::vector<std::string> addressWarnings(const ClusterResponse& cluster) {
     for (const std::string& warning : node.addressWarnings) nodesByWarning[warning].insert(node.id);
   std::vector<std::string> lines;
   lines.reserve(nodesByWarning.size());
-  for (const auto& [warning, nodes] : nodesByWarning) {
-    const bool everywhere = nodes.size() > 1 && nodes.size() == cluster.nodes.size();
-    lines.push_back((everywhere ? "all nodes" : allOf(nodes)) + ": " + warning);
-  }
+  for (const auto& [warning, nodes] : nodesByWarning)
+    lines.push_back(allNodesOr(nodes, cluster) + ": " + warning);
   return lines;
 }
 

@@ -37,4 +37,9 @@ inline bool lacksCopies(const ClusterResponse& cluster) {
   return cluster.withFewCopies + cluster.offline > 0;
 }
 
+// Returns "all nodes" if `nodes` has each of several nodes, and otherwise allOf(nodes).
+inline std::string allNodesOr(const std::set<std::string>& nodes, const ClusterResponse& cluster) {
+  return nodes.size() > 1 && nodes.size() == cluster.nodes.size() ? "all nodes" : allOf(nodes);
+}
+
 }  // namespace clusterkit::diagnosis

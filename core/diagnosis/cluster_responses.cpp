@@ -86,6 +86,12 @@ void readStatus(const JsonBody& status, WallTime before, WallTime after, NodeRes
     node.expiries.push_back({stateIn<ExpiryKind>(one, "what"), textIn(one, "port"), textIn(one, "name"),
                              one.requiredNumber("seconds_left"), one.flag("soon") == true,
                              one.flag("renewal_refused") == true});
+  for (const JsonBody& one : status.objects("expiring_tokens"))
+    node.expiringTokens.push_back(
+        {textIn(one, "name"), one.flag("former_secret") == true, one.requiredNumber("seconds_left")});
+  node.access = textIn(status, "access");
+  node.exposure = textIn(status, "exposure");
+  if (const auto hosts = status.object("unchecked_hosts")) node.uncheckedHosts = hosts->texts("seen");
   if (const auto cluster = status.object("cluster")) node.clusterId = textIn(*cluster, "id");
   readStateHash(status, node);
   node.responseTime = duration_cast<milliseconds>(after - before);

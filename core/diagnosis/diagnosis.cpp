@@ -5,6 +5,7 @@
 #include <map>
 #include <utility>
 
+#include "diagnosis/access_check.hpp"
 #include "diagnosis/address_check.hpp"
 #include "diagnosis/application_check.hpp"
 #include "diagnosis/cluster_queries.hpp"
@@ -253,6 +254,7 @@ std::vector<Subject> diagnose(const ClusterResponse& cluster) {
   if (application && application->findings.empty()) all.push_back(*application);
   if (auto plugins = pluginsOf(cluster)) all.push_back(*std::move(plugins));
   if (Subject quotas = quotasOf(cluster); !quotas.findings.empty()) all.push_back(std::move(quotas));
+  if (Subject access = accessOf(cluster); !access.warnings.empty()) all.push_back(std::move(access));
   if (auto expiry = expiryOf(cluster)) all.push_back(*std::move(expiry));
   return all;
 }

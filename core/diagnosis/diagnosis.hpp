@@ -57,6 +57,13 @@ struct ExpiryResponse {
   bool renewalRefused = false;
 };
 
+// A token that clients have recently shown to a node, and that expires soon.
+struct TokenExpiryResponse {
+  std::string name;
+  bool isFormerSecret = false;
+  std::uint64_t secondsLeft = 0;
+};
+
 // The external consensus engine, as one node sees it.
 struct EngineResponse {
   std::string name;
@@ -113,6 +120,10 @@ struct NodeResponse {
   std::vector<std::string> addressWarnings = {};
   bool markerMissing = false;  // Its server's latest start did not find the marker of the previous one.
   std::vector<MissingSink> missingSinks = {};
+  std::string access = {}, exposure = {};  // These are the cluster's access mode, and the node's advice.
+  // This is set if the node accepts every host name, and lists those that a check would have refused.
+  std::optional<std::vector<std::string>> uncheckedHosts = {};
+  std::vector<TokenExpiryResponse> expiringTokens = {};
 };
 
 struct QuotaResponse {
@@ -181,7 +192,7 @@ struct Subject {
 };
 
 // Returns the subjects in a fixed order. "engine" appears only if the consensus has one, "voters" if nodes
-// vote, "quotas" while a quota is almost used up, and "expiry" if something expires. A
+// vote, "quotas" while a quota is almost used up, "access" if it has warnings, and "expiry" if something expires. A
 // "service" with findings moves ahead of "sinks" and "partitions", which show its consequences.
 std::vector<Subject> diagnose(const ClusterResponse& cluster);
 

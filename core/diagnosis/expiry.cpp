@@ -40,6 +40,24 @@ struct SharedExpiry {
   }
 };
 
+std::string tokenWarning(const TokenExpiryResponse& token) {
+  const std::string name = "token " + inQuotes(token.name), when = whenText(token.secondsLeft);
+  if (token.isFormerSecret)
+    return "the former secret of " + name + " is still in use, and" + when + ": give its clients the new one";
+  return name + " is in use, and" + when +
+         ": renew it with 'clusterkit token new --replace --overlap', or revoke it "
+         "(docs/operate/security.md)";
+}
+
+// Adds one warning for each secret, whichever nodes have seen it.
+void warnOfTokens(const ClusterResponse& cluster, Subject& subject) {
+  std::map<std::pair<std::string, bool>, TokenExpiryResponse> tokens;
+  for (const NodeResponse& node : cluster.nodes)
+    for (const TokenExpiryResponse& token : node.expiringTokens)
+      tokens.try_emplace({token.name, token.isFormerSecret}, token);
+  for (const auto& [key, token] : tokens) subject.addWarning(tokenWarning(token));
+}
+
 }  // namespace
 
 std::optional<Subject> expiryOf(const ClusterResponse& cluster) {
@@ -64,8 +82,10 @@ std::optional<Subject> expiryOf(const ClusterResponse& cluster) {
     if (shared.first.soon)
       subject.findings.push_back(shared.text() + ": " + shared.remedy() + " (docs/operate/security.md)");
   }
-  if (next == nullptr) return std::nullopt;
-  subject.summary = next->text();
+  warnOfTokens(cluster, subject);
+  if (next == nullptr && subject.warnings.empty()) return std::nullopt;
+  const bool tokensAreNext = next == nullptr || (!next->first.soon && !subject.warnings.empty());
+  subject.summary = tokensAreNext ? "tokens need renewal" : next->text();
   return subject;
 }
 

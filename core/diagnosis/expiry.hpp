@@ -1,4 +1,4 @@
-// Reports the expiry of certificates and of the last administrator's token. The function is pure.
+// Reports the expiry of certificates and of tokens. The function is pure.
 #pragma once
 
 #include <optional>

@@ -132,7 +132,7 @@ bool Joiner::tryAll() {
 }
 
 bool Joiner::trySeed(const std::string& seed) {
-  auto answer = questions_.askToJoin(seed, request_.body, abort_);
+  auto answer = questions_.askToJoin(seed, request_.body, abort_, request_.tokenFile);
   if (abort_->aborted()) return false;
   if (const auto* refusal = std::get_if<JoinRefusal>(&answer)) {
     // A seed that is still starting speaks of itself as "this node", and is no reason for a warning.

@@ -29,6 +29,7 @@ class Joiner {
     bool mayFound = false;
     // If this is set, the node joins only a cluster that already lists this id, and otherwise bootstraps.
     NodeId formerId = {};
+    std::string tokenFile = {};  // See cluster.join_token_file.
   };
   // On the joiner's thread. One of the first two ends it.
   struct Answers {

@@ -117,12 +117,14 @@ std::unique_ptr<const PeerClient::Credentials> PeerClient::credentialsOf(http::C
 }
 
 std::variant<JoinAcceptance, JoinRefusal> PeerClient::askToJoin(
-    const std::string& address, const std::string& body,
-    std::shared_ptr<const http::AbortSwitch> abort) const {
+    const std::string& address, const std::string& body, std::shared_ptr<const http::AbortSwitch> abort,
+    const std::string& tokenFile) const {
   using Kind = JoinRefusal::Kind;
   try {
     const Credentials credentials = this->credentials();
-    http::HttpClient client(address, kJoinTimeouts, std::move(abort), credentials.access);
+    auto access = std::make_shared<http::ClientAccess>(*credentials.access);
+    if (credentials.secrets.empty()) access->tokenFile = tokenFile;
+    http::HttpClient client(address, kJoinTimeouts, std::move(abort), std::move(access));
     const http::ClientAnswer response =
         ask(client, credentials.secrets, {.method = http::Method::post, .target = "/join", .body = body});
     if (response.status == 410) return JoinRefusal{Kind::Removed, parseRefusalReason(response)};

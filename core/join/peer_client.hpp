@@ -68,9 +68,11 @@ class PeerClient {
   // Replaces the credentials, starting with the next request. Only one thread at a time may call it.
   void change(http::ClientAccess access, http::ClusterSecrets secrets);
 
-  // Sends POST /join with `body`. Every failure is returned as a JoinRefusal.
+  // Sends POST /join with `body`. Every failure is returned as a JoinRefusal. A node without a secret
+  // sends the token in `tokenFile`, if that is set.
   std::variant<JoinAcceptance, JoinRefusal> askToJoin(const std::string& address, const std::string& body,
-                                                      std::shared_ptr<const http::AbortSwitch> abort) const;
+                                                      std::shared_ptr<const http::AbortSwitch> abort,
+                                                      const std::string& tokenFile = {}) const;
   // Sends POST /join/grace for `node`. Returns why it has failed, or nothing.
   std::optional<std::string> extendGrace(const std::string& address, const NodeId& node,
                                          std::shared_ptr<const http::AbortSwitch> abort) const;

@@ -1,5 +1,7 @@
-// Remembers across restarts whether the cluster requires authentication.
+// Remembers across restarts what the cluster allows clients without a token.
 #pragma once
+
+#include <optional>
 
 #include "cluster/replication/coordinator.hpp"
 #include "datadir/access_mark.hpp"
@@ -17,8 +19,8 @@ class AccessMemory final : public ClusterObserver {
 
   // Reads the stored mode, then calls `done`. A value that cannot be read is taken as "closed".
   void load(UniqueFunction<void()> done);
-  // Returns true if authentication was required when the node last knew. Call it after load() is done.
-  bool wasClosed() const { return closed_; }
+  // Returns the mode that the node last knew, if it has known one. Call it after load() is done.
+  std::optional<AccessMode> lastMode() const { return mode_; }
 
   void onState(const ClusterState& state, Events events) override;
   void onRole(Role, Term, MemberId) override {}
@@ -27,7 +29,7 @@ class AccessMemory final : public ClusterObserver {
  private:
   StorePort& store_;
   Log& log_;
-  bool closed_ = false;
+  std::optional<AccessMode> mode_;
   Lifetime lifetime_;
 };
 

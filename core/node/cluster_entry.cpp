@@ -70,6 +70,7 @@ void ClusterEntry::joinCluster(const EntryFacts& facts) {
   Joiner::Request request = planJoin(facts, settings_.node.id);
   request.body = introduction_.joinRequest();
   request.self = introduction_.asker();
+  request.tokenFile = settings_.cluster.joinTokenFile;
   const std::string founder = rejoins ? request.self.address : bootstrapSeedAmong(request.seeds);
   if (!wasMember(facts))
     status_.notice([&founder](StatusTracker::Notices& notices) { notices.founder = founder; });

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "cluster/model/access.hpp"
 #include "net/address.hpp"
 
 namespace clusterkit {
@@ -16,8 +17,7 @@ struct Exposure {
   bool tls = false;
   // Consul's API uses TLS.
   bool consulTls = false;
-  // The API rejects requests without a token.
-  bool closed = false;
+  AccessMode access = AccessMode::Open;
   // The nodes share a cluster secret.
   bool secret = false;
   // The transport accepts only nodes that present a certificate.

@@ -6,9 +6,7 @@
 #include <stdexcept>
 #include <vector>
 
-#include "base/text.hpp"
 #include "net/interfaces.hpp"
-#include "net/lookup.hpp"
 #include "node/settings_view.hpp"
 #include "tls/own_certificate.hpp"
 
@@ -42,20 +40,13 @@ std::optional<std::string> hostFor(const Address& listener, const HostTest& pass
   return std::nullopt;
 }
 
-bool isAllowedHost(const HttpSettings& http, const std::string& host) {
-  const auto same = [&host](const std::string& name) { return equalsIgnoreCase(name, host); };
-  return http.allowedHosts.empty() || net::isIpAddress(host) || same("localhost") ||
-         same(http.advertise.value_or(http.listen).host) || std::ranges::any_of(http.allowedHosts, same);
-}
-
 std::string localAddressOf(const HttpSettings& http, const HostTest& isCertified) {
   std::vector<Address> listeners = http.alsoListen;
   listeners.insert(listeners.begin(), http.boundAddress());
   std::stable_partition(listeners.begin(), listeners.end(),
                         [](const Address& at) { return at.isLoopback() || at.isWildcard(); });
-  const auto passes = [&](const std::string& host) { return isAllowedHost(http, host) && isCertified(host); };
   for (const Address& listener : listeners)
-    if (const auto host = hostFor(listener, passes)) return toString(Address{*host, listener.port});
+    if (const auto host = hostFor(listener, isCertified)) return toString(Address{*host, listener.port});
   return advertisedHttp(http);
 }
 

@@ -19,7 +19,7 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
       self_(describe(settings)),
       duties_({base.loop, base.log, base.coordinator, startup.stack().transport(),
                startup.stack().consensus(), &base.planner, &base.applier},
-              controllerOptions(settings), {describeCluster(base.loop), self_}),
+              controllerOptions(settings), {describeCluster(base.loop), self_, settings.cluster.access}),
       gate_(base.coordinator, duties_),
       status_(base.loop, base.coordinator, base.metrics,
               {self_.id, self_.name, self_.member, self_.httpAddress, startup.self(), self_.boot,
@@ -33,7 +33,9 @@ LocalMember::LocalMember(NodeBase& base, Startup& startup, const Settings& setti
                    [this](const std::set<MemberId>& nodes) { duties_.onServersStopped(nodes); }),
       settingsCheck_(base.loop, base.coordinator, base.log,
                      {clusterFacts(settings), settings.given, settings.rebalance, exposure()}),
-      accessMemory_(base.coordinator, startup.stack().store(), base.log) {
+      accessMemory_(base.coordinator, startup.stack().store(), base.log),
+      machines_(base.loop, base.workers, settings.cluster.seeds) {
+  base.coordinator.addObserver(machines_);
   status_.expose(exposure());
   status_.setDeclinesVote(self_.declinesVote);
   status_.onOldCopy([this] { markOldCopy(); });
@@ -101,6 +103,7 @@ Exposure LocalMember::exposure() const {
           .consul = settings_.consul.listen.value_or(Address{"localhost"}),
           .tls = !settings_.http.tls.certificate.empty(),
           .consulTls = settings_.consul.tls,
+          .access = settings_.cluster.access,
           .secret = certificates ? !settings_.cluster.secrets.empty() : !key.empty(),
           .certificates = certificates};
 }

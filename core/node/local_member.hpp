@@ -5,6 +5,7 @@
 #include "controller/leader_duties.hpp"
 #include "controller/leader_gate.hpp"
 #include "node/access_memory.hpp"
+#include "node/member_machines.hpp"
 #include "node/membership_log.hpp"
 #include "node/node_api.hpp"
 #include "node/settings_check.hpp"
@@ -48,6 +49,7 @@ class LocalMember {
   StatusTracker& status() { return status_; }
   ServiceAgent& services() { return services_; }
   AccessMemory& accessMemory() { return accessMemory_; }
+  const MemberMachines& machines() const { return machines_; }
 
  private:
   ClusterFacts describeCluster(EventLoop& loop) const;
@@ -71,6 +73,7 @@ class LocalMember {
   ServerWatch serverWatch_;
   SettingsCheck settingsCheck_;
   AccessMemory accessMemory_;
+  MemberMachines machines_;
 };
 
 }  // namespace clusterkit

@@ -54,7 +54,8 @@ void RunningNode::start() {
                     base_.metrics,
                     peers_.filter,
                     peers_.client,
-                    member_->accessMemory().wasClosed()});
+                    member_->accessMemory().lastMode().value_or(settings_.cluster.access),
+                    [this](std::string_view address) { return member_->machines().machineOf(address); }});
   base_.loop.post([this] { entry_->enter(); });
 }
 

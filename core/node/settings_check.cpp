@@ -63,7 +63,11 @@ void SettingsCheck::warnOfQuota(const ClusterState& state) {
 
 void SettingsCheck::warnOfOpenAccess(const ClusterState& state) {
   Exposure exposure = configured_.exposure;
-  exposure.closed = state.accessClosed;
+  const AccessMode configured = std::exchange(exposure.access, accessModeOf(state));
+  if (configured_.given.contains("cluster.access") && configured != exposure.access && !state.accessClosed)
+    warnOfUnusedSetting({"cluster.access", std::string(toString(configured)),
+                         std::string(toString(exposure.access)),
+                         "it applies to a new cluster only; run clusterkit access open or close"});
   if (const std::string advice = exposure.advice(); !advice.empty())
     log_.warn("open_to_strangers", {{"advice", advice}});
 }

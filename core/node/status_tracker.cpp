@@ -169,7 +169,7 @@ facade::NodeView StatusTracker::node() const {
   const auto notices = notices_.read();
   view.problem = notices->problem;
   Exposure exposure = *exposure_.read();
-  exposure.closed = state->accessClosed;
+  exposure.access = state->exists() ? accessModeOf(*state) : exposure.access;
   view.exposure = exposure.advice();
   view.warnings = notices->warnings;
   if (oldCopy_ != 0) view.warnings.emplace_back(facade::kOldCopyAdvice);

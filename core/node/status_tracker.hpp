@@ -57,7 +57,7 @@ class StatusTracker final : public facade::LocalNode, public ClusterObserver {
   };
   // Lets `change` edit the notices, and publishes the result.
   void notice(const std::function<void(Notices&)>& change);
-  // Publishes `exposure`. Its field `closed` is ignored, and taken from the replicated state.
+  // Publishes `exposure`. Its field `access` applies only until the node has a state.
   void expose(const Exposure& exposure) { exposure_.publish(std::make_unique<const Exposure>(exposure)); }
   // Publishes whether the configuration has node.voter = false.
   void setDeclinesVote(bool declines) { declinesVote_ = declines; }

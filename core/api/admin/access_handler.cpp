@@ -4,6 +4,7 @@
 
 #include "api/admin/expiries.hpp"
 #include "api/admin/routes.hpp"
+#include "api/common/access_gate.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/stream_authorization.hpp"
 #include "base/json_body.hpp"
@@ -43,26 +44,33 @@ void beginToken(JsonText& json, std::string_view name, const AccessToken& token)
   json.field("created_by", token.createdBy);
   writeTime(json, "expires_at", token.expiresAt);
   json.flag("expired", token.expired(wallNow()));
+  if (!token.formerSecrets.empty() && token.formerSecrets.front().expiresAt > wallNow())
+    writeTime(json, "overlap_ends_at", token.formerSecrets.front().expiresAt);
+}
+
+std::string warningAbout(const ClusterState& state, std::optional<WallTime> administered) {
+  if (state.accessProtected)
+    return "without a token, only the members' machines have full access, and others can use discovery; "
+           "'clusterkit access open' or 'clusterkit access close' ends that";
+  if (!administered && state.accessClosed)
+    return "no token has the permission admin=write any more; create one with a node's operator.token";
+  if (!administered)
+    return "authentication is disabled; to enable it, create a token with the permission admin=write and "
+           "run 'clusterkit access close'";
+  if (*administered - wallNow() < kTokenWarning)
+    return "the last token with the permission admin=write expires at " + rfc3339Seconds(*administered) +
+           "; create another one";
+  return state.accessClosed ? "" : "every client has full access until authentication is enabled";
 }
 
 Response accessResponse(const ClusterState& state) {
   const auto until = administeredUntil(state.tokens, wallNow());
   JsonText json;
-  json.beginObject().flag("closed", state.accessClosed).field("tokens", state.tokens.size());
-  json.flag("administered", until.has_value());
+  json.beginObject().field("state", toString(accessModeOf(state))).flag("closed", state.accessClosed);
+  json.field("tokens", state.tokens.size()).flag("administered", until.has_value());
   writeTime(json, "administered_until", until.value_or(WallTime{}));
-  if (!until)
-    json.field(
-        "warning",
-        state.accessClosed
-            ? "no token has the permission admin=write any more; create one with a node's operator.token"
-            : "authentication is disabled; to enable it, create a token with the permission admin=write and "
-              "run 'clusterkit access close'");
-  else if (*until - wallNow() < kTokenWarning)
-    json.field("warning", "the last token with the permission admin=write expires at " +
-                              rfc3339Seconds(*until) + "; create another one");
-  else if (!state.accessClosed)
-    json.field("warning", "every client has full access until authentication is enabled");
+  if (const std::string warning = warningAbout(state, until); !warning.empty())
+    json.field("warning", warning);
   json.endObject();
   Response response = jsonResponse(json.take());
   response.position = positionOf(state);
@@ -75,8 +83,18 @@ const AccessToken& tokenNamed(const ClusterState& state, const std::string& name
   return *token;
 }
 
+// Returns 0 if the field is absent.
+Duration durationIn(const JsonBody& body, const std::string& field) {
+  const auto text = body.text(field);
+  if (!text) return {};
+  const Duration duration = parseDuration(*text).value_or(Duration::zero());
+  if (duration <= Duration::zero())
+    refuseRequest(field + " " + inQuotes(*text) + " is not a duration; use a value such as 90d or 12h");
+  return duration;
+}
+
 CreateToken parseCommand(const JsonBody& body, const std::string& name) {
-  body.allowOnly({"rules", "expires_in"});
+  body.allowOnly({"rules", "expires_in", "overlap"});
   CreateToken command{.token = name};
   try {
     for (const std::string& rule : body.texts("rules")) command.rules.push_back(parseRule(rule));
@@ -86,17 +104,14 @@ CreateToken parseCommand(const JsonBody& body, const std::string& name) {
   if (command.rules.empty())
     refuseRequest(
         "specify the token's permissions, such as {\"rules\":[\"nodes=read\",\"values:app/=write\"]}");
-  const auto lifetime = body.text("expires_in");
-  if (!lifetime) return command;
-  command.lifetime = parseDuration(*lifetime).value_or(Duration::zero());
-  if (command.lifetime <= Duration::zero())
-    refuseRequest("expires_in " + inQuotes(*lifetime) + " is not a duration; use a value such as 90d or 12h");
+  command.lifetime = durationIn(body, "expires_in");
+  command.overlap = durationIn(body, "overlap");
   return command;
 }
 
 class AccessHandler {
  public:
-  explicit AccessHandler(const Cluster& api) : api_(api) {}
+  AccessHandler(const Cluster& api, const AccessGate& gate) : api_(api), gate_(gate) {}
   void addTo(Router& router);
 
  private:
@@ -109,6 +124,7 @@ class AccessHandler {
   void revokeToken(Call& call) const;
 
   const Cluster& api_;
+  const AccessGate& gate_;
 };
 
 void AccessHandler::addTo(Router& router) {
@@ -139,7 +155,10 @@ void AccessHandler::showSelf(Call& call) const {
   const AccessToken* token = tokenOf(call.by, *state);
   JsonText json;
   json.beginObject().field("by", call.by);
-  writeRules(json, token != nullptr ? token->rules : everyRule());
+  if (gate_.isStranger(call.request))
+    writeRules(json.flag("protected", true), {{AccessArea::Nodes}, {AccessArea::Services}});
+  else
+    writeRules(json, token != nullptr ? token->rules : everyRule());
   writeTime(json, "expires_at", token != nullptr ? token->expiresAt : WallTime{});
   json.endObject();
   call.responder.respond(jsonResponse(json.take()));
@@ -179,6 +198,8 @@ void AccessHandler::createToken(Call& call) const {
   const std::string& name = call.path[0];
   CreateToken command = parseCommand(JsonBody(jsonIn(call.request)), name);
   command.replace = query.flag("replace");
+  if (command.overlap > Duration::zero() && !command.replace)
+    refuseRequest("an overlap needs --replace, or ?replace=true");
   std::string text;
   if (!name.starts_with(kCertificateToken)) {
     text = tokenText(name, randomBytes(kSecretBytes));
@@ -205,8 +226,8 @@ void AccessHandler::revokeToken(Call& call) const {
 
 }  // namespace
 
-void addAccessRoutes(Router& router, const Backends& backends) {
-  router.mount<AccessHandler>(backends.cluster);
+void addAccessRoutes(Router& router, const Backends& backends, const AccessGate& gate) {
+  router.mount<AccessHandler>(backends.cluster, gate);
 }
 
 }  // namespace clusterkit::http

@@ -46,6 +46,16 @@ void writeExpiries(JsonText& json, const std::vector<facade::CertificateEnd>& ce
   json.endArray();
 }
 
+void writeExpiringTokens(JsonText& json, const std::vector<ExpiringToken>& tokens) {
+  if (tokens.empty()) return;
+  json.key("expiring_tokens").beginArray();
+  for (const ExpiringToken& token : tokens) {
+    json.beginObject().field("name", token.name).flag("former_secret", token.isFormerSecret);
+    json.field("seconds_left", static_cast<std::uint64_t>(token.left.count())).endObject();
+  }
+  json.endArray();
+}
+
 std::vector<MetricFamily> expiryMetrics(const std::vector<facade::CertificateEnd>& certificates,
                                         const ClusterState& state, WallTime now) {
   const auto sample = [](std::vector<MetricFamily::Label> labels, std::chrono::seconds time) {

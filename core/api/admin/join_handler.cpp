@@ -1,5 +1,6 @@
 // POST /join: a node asks to become a member. POST /join/grace: a member asks for more time to come back.
 #include "api/admin/routes.hpp"
+#include "api/common/access_gate.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/text.hpp"
 #include "http/common/query.hpp"
@@ -27,9 +28,16 @@ std::vector<JoinMember> membersOf(const ClusterState& state, const Membership& m
   return all;
 }
 
+// A member that has lost contact asks whether it still is one, and may report a new address.
+bool isMemberOrRemoved(const ClusterState& state, const NodeSpec& node) {
+  const NodeRecord* known = state.findNode(node.member);
+  return known != nullptr ? known->spec.id == node.id && known->spec.transportKey == node.transportKey
+                          : state.tombstones.find(BigEndianKey(node.member)) != nullptr;
+}
+
 class JoinHandler {
  public:
-  explicit JoinHandler(const Cluster& api) : api_(api) {}
+  JoinHandler(const Cluster& api, const AccessGate& gate) : api_(api), gate_(gate) {}
   void addTo(Router& router);
 
  private:
@@ -38,6 +46,7 @@ class JoinHandler {
   void requireSamePlugins(const PluginNames& ofCandidate) const;
 
   const Cluster& api_;
+  const AccessGate& gate_;
 };
 
 void JoinHandler::addTo(Router& router) {
@@ -78,6 +87,7 @@ void JoinHandler::join(Call& call) const {
   const JsonBody body(jsonIn(call.request));
   JoinRequest request = parseJoinRequest(body);
   requireSamePlugins(pluginsInJoinRequest(body));
+  if (!isMemberOrRemoved(*api_.reader.state(), request.node)) gate_.checkJoin(call.request);
   // A member without a name would be free to take any other.
   if (net::nameInKey(api_.local.node().transportKey) && !net::nameInKey(request.node.transportKey))
     throw RequestError(ErrorCode::conflict,
@@ -98,6 +108,8 @@ void JoinHandler::join(Call& call) const {
 
 }  // namespace
 
-void addJoinRoutes(Router& router, const Backends& backends) { router.mount<JoinHandler>(backends.cluster); }
+void addJoinRoutes(Router& router, const Backends& backends, const AccessGate& gate) {
+  router.mount<JoinHandler>(backends.cluster, gate);
+}
 
 }  // namespace clusterkit::http

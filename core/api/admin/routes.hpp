@@ -11,6 +11,8 @@
 
 namespace clusterkit::http {
 
+class AccessGate;
+
 // The maximum number of concurrent snapshot downloads per HTTP thread. Each download keeps its state in
 // memory while writes continue.
 inline constexpr int kMostSnapshots = 2;
@@ -21,11 +23,11 @@ struct ServerMeters {
   const HttpStats* stats = nullptr;  // null until there is a server
 };
 
-void addAccessRoutes(Router& router, const Backends& backends);
+void addAccessRoutes(Router& router, const Backends& backends, const AccessGate& gate);
 void addClusterRoutes(Router& router, const Backends& backends);
 void addConsensusRoutes(Router& router, const Backends& backends);
 void addHealthRoutes(Router& router, const Backends& backends, TopologyCache& topology);
-void addJoinRoutes(Router& router, const Backends& backends);
+void addJoinRoutes(Router& router, const Backends& backends, const AccessGate& gate);
 void addLoadRoutes(Router& router, const Backends& backends);
 void addMapRoutes(Router& router, const Backends& backends, IpFormat ipFormat);
 void addMetricsRoutes(Router& router, const Backends& backends, const ServerMeters& meters);
@@ -39,7 +41,7 @@ void addReloadRoutes(Router& router, const Backends& backends);
 void addSettingsRoutes(Router& router, const Backends& backends);
 void addSinksRoutes(Router& router, const Backends& backends);
 void addSnapshotRoutes(Router& router, const Backends& backends);
-void addStatusRoutes(Router& router, const Backends& backends);
+void addStatusRoutes(Router& router, const Backends& backends, const AccessGate& gate);
 void addStoresRoutes(Router& router, const Backends& backends);
 void addUpgradeRoutes(Router& router, const Backends& backends);
 

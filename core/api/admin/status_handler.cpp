@@ -2,6 +2,7 @@
 #include "api/admin/consensus_json.hpp"
 #include "api/admin/expiries.hpp"
 #include "api/admin/routes.hpp"
+#include "api/common/access_gate.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/api_states.hpp"
 #include "base/cluster_generation.hpp"
@@ -93,6 +94,17 @@ void writeQuotas(JsonText& json, const ClusterState& state) {
   json.endArray();
 }
 
+// The field is present while a web page could use the node by DNS rebinding.
+void writeUncheckedHosts(JsonText& json, const ClusterState& state, const AccessControl& access) {
+  const auto settings = access.settings.read();
+  if (!state.exists() || state.accessClosed || state.checksHost || settings->listsHosts ||
+      !settings->servesPlain)
+    return;
+  json.key("unchecked_hosts").beginObject().key("seen").beginArray();
+  for (const std::string& name : access.unknownHosts.all()) json.string(name);
+  json.endArray().endObject();
+}
+
 void writePlugins(JsonText& json, const std::vector<PluginView>& plugins) {
   json.key("plugins").beginArray();
   for (const PluginView& plugin : plugins) {
@@ -122,7 +134,8 @@ Response pluginsResponse(std::vector<PluginView> plugins, const std::vector<Sink
 
 class StatusHandler {
  public:
-  StatusHandler(const Cluster& api, SinkApi& sinks) : api_(api), sinks_(sinks) {}
+  StatusHandler(const Cluster& api, SinkApi& sinks, const AccessControl& access)
+      : api_(api), sinks_(sinks), access_(access) {}
   void addTo(Router& router);
 
  private:
@@ -131,6 +144,7 @@ class StatusHandler {
 
   const Cluster& api_;
   SinkApi& sinks_;
+  const AccessControl& access_;
 };
 
 void StatusHandler::addTo(Router& router) {
@@ -172,6 +186,9 @@ void StatusHandler::status(Call& call) const {
         .flag("full", node.storeFull)
         .endObject();
   writeExpiries(json, api_.local.certificates(), *state, node.wallTime);
+  writeExpiringTokens(json, access_.tokenUses.expiring(state->tokens, node.wallTime));
+  if (state->exists()) json.field("access", toString(accessModeOf(*state)));
+  writeUncheckedHosts(json, *state, access_);
   writePlugins(json, api_.local.plugins());
   writeQuotas(json, *state);
   json.endObject();
@@ -190,8 +207,8 @@ void StatusHandler::plugins(Call& call) const {
 
 }  // namespace
 
-void addStatusRoutes(Router& router, const Backends& backends) {
-  router.mount<StatusHandler>(backends.cluster, backends.sinks);
+void addStatusRoutes(Router& router, const Backends& backends, const AccessGate& gate) {
+  router.mount<StatusHandler>(backends.cluster, backends.sinks, gate.control());
 }
 
 }  // namespace clusterkit::http

@@ -1,9 +1,11 @@
 #include "api/common/access_gate.hpp"
 
+#include "api/access/discovery_routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "base/text.hpp"
 #include "cluster/codec/event_json.hpp"
 #include "cluster/codec/token_text.hpp"
+#include "http/common/client_headers.hpp"
 
 namespace clusterkit::http {
 namespace {
@@ -32,6 +34,17 @@ void requireFresh(Freshness freshness) {
   if (freshness == Freshness::Unknown) throw UnconfirmedRefusal();
 }
 
+[[noreturn]] void refuseBeforeState() {
+  refuse(ErrorCode::notReady, "this node has just started and has not loaded the permissions yet");
+}
+
+// Prometheus and joining nodes may use any name. Only a browser sends Origin, and it does so with every POST.
+bool takesAnyHost(const Route& route, const Request& head) {
+  if (route.need.isOnlyForNodes()) return head.headers.find("Origin") == nullptr;
+  return route.pattern == "/metrics" ||
+         (route.pattern == "/v1/status" && head.headers.find(kAskerHeader) != nullptr);
+}
+
 // Tells whether permissions depend on a certificate's name. If they do not, all certificates have the same
 // permissions, so a certificate without a name bypasses nothing.
 bool namesMatter(const ClusterState& state) {
@@ -47,22 +60,30 @@ struct AccessGate::Caller {
   const std::vector<AccessRule>* rules = nullptr;
 };
 
+std::string secretHashIn(const Request& head) {
+  const std::string* credentials = credentialsIn(head);
+  if (credentials == nullptr) return {};
+  return secretHash(parseToken(textIn(*credentials)).value_or(TokenText{}).secret);
+}
+
 void catchUpForAccess(const Cluster& cluster, Responder& responder) {
   const auto kept = std::make_shared<Responder>(std::move(responder));
   const MonotonicTime deadline = std::chrono::steady_clock::now() + kAccessBarrierTimeout;
   cluster.proposer.readBarrier(deadline, [kept](const Answer<LogIndex>& barrier) {
     if (barrier) return kept->resume({});
-    kept->fail(
-        {ErrorCode::unavailable,
-         "this node would refuse these credentials, but cannot confirm that its permissions are current: " +
-             errorOf(barrier.failure()).message,
-         Applied::no});
+    kept->fail({ErrorCode::unavailable,
+                "this node would refuse this request, but cannot confirm that its permissions are current: " +
+                    errorOf(barrier.failure()).message,
+                Applied::no});
   });
 }
 
 void AccessGate::check(const Route& route, const Request& head, Freshness freshness) const {
   if (route.need.isNothing()) return;
-  if (isBetweenNodes(route, head)) return;
+  if (isBetweenNodes(route, head)) {
+    if (!control_->settings.read()->hasSecret) checkHost(route, head, *cluster_.state());
+    return;
+  }
   checkRule(route, head, freshness);
   if (route.need.changes()) control_->limits.countWrite(head.remoteAddress);
 }
@@ -78,7 +99,10 @@ void AccessGate::checkRule(const Route& route, const Request& head, Freshness fr
                : "authentication is required, and no permissions are defined for " + caller.name);
   }
   if (route.need.isOnlyForNodes()) refuse(ErrorCode::forbidden, "only another node may send this request");
-  if (caller.rules == nullptr) return;
+  if (caller.rules == nullptr) {
+    checkHost(route, head, *state);
+    return checkProtection(route, head, *state, freshness);
+  }
   const auto rule = route.need.ruleFor(head, Router::parameters(route, head.path));
   if (!rule || permits(*caller.rules, *rule)) return;
   // A token's permissions change only together with its secret.
@@ -86,10 +110,68 @@ void AccessGate::checkRule(const Route& route, const Request& head, Freshness fr
   refuse(ErrorCode::forbidden, caller.name + " lacks the permission " + textOf(*rule));
 }
 
+AccessMode AccessGate::modeOf(const ClusterState& state) const {
+  return state.exists() ? accessModeOf(state) : control_->initialMode;
+}
+
+Machine AccessGate::machineOf(const Request& head) const {
+  if (head.headers.find(kRemoteCheckHeader) != nullptr) return Machine::Stranger;
+  return isFromOwnMachine(head) ? Machine::Member : control_->machineOf(head.remoteAddress);
+}
+
+void AccessGate::checkHost(const Route& route, const Request& head, const ClusterState& state) const {
+  if (head.tls) return;
+  const auto settings = control_->settings.read();
+  const std::string_view name = settings->hosts.unknownIn(head);
+  if (name.empty() || takesAnyHost(route, head)) return;
+  if (state.checksHost || settings->listsHosts)
+    refuse(ErrorCode::forbidden,
+           "the host name " + inQuotes(name) +
+               " is not in http.allowed_hosts; add it there, or use an address or a token");
+  if (!state.exists() && control_->initialMode != AccessMode::Open) refuseBeforeState();
+  control_->unknownHosts.note(name);
+}
+
+void AccessGate::checkProtection(const Route& route, const Request& head, const ClusterState& state,
+                                 Freshness freshness) const {
+  if (modeOf(state) != AccessMode::Protected) return;
+  const Machine machine = machineOf(head);
+  if (machine == Machine::Member || isDiscovery(route.method, route.pattern)) return;
+  if (!state.exists()) refuseBeforeState();
+  requireFresh(freshness);  // The cluster may have been opened, or the client's machine may have joined.
+  if (machine == Machine::Unknown)
+    refuse(ErrorCode::notReady, "this node is looking up the address of a member; try again");
+  refuse(ErrorCode::unauthorized,
+         "this cluster is protected, and " + head.remoteAddress +
+             " is not a member's machine: send a token, which 'clusterkit token new' creates on a member's "
+             "machine, or run 'clusterkit access open' there to give every machine full access");
+}
+
+bool AccessGate::isStranger(const Request& head) const {
+  const auto state = cluster_.state();
+  return modeOf(*state) == AccessMode::Protected && machineOf(head) != Machine::Member &&
+         identify(head, *state, Freshness::Current).rules == nullptr;
+}
+
+void AccessGate::checkJoin(const Request& head) const {
+  const auto state = cluster_.state();
+  const auto settings = control_->settings.read();
+  const bool hasCertificate = head.certificateEnds != std::chrono::sys_seconds::max();
+  if (modeOf(*state) != AccessMode::Closed || settings->hasSecret ||
+      (settings->requiresCertificates && hasCertificate))
+    return;
+  const Caller caller = identify(head, *state, Freshness::Current);
+  if (caller.rules == nullptr)
+    refuse(ErrorCode::unauthorized,
+           "join refused: authentication is enabled, so set cluster.secret_file on all nodes, or give this "
+           "node a token with the permission admin=write in cluster.join_token_file");
+  if (!permits(*caller.rules, {AccessArea::Admin, AccessRight::Write}))
+    refuse(ErrorCode::forbidden, "join refused: " + caller.name + " lacks the permission admin=write");
+}
+
 // Without a state the node knows no token.
 AccessGate::Caller AccessGate::everybody(const ClusterState& state) const {
-  if (!state.exists() && control_->wasClosed)
-    refuse(ErrorCode::notReady, "this node has just started and has not loaded the permissions yet");
+  if (!state.exists() && control_->initialMode == AccessMode::Closed) refuseBeforeState();
   return {};
 }
 
@@ -104,9 +186,12 @@ AccessGate::Caller AccessGate::identify(const Request& head, const ClusterState&
            "certificate " + inQuotes(head.certificate) + " has expired since this connection began");
   if (head.certificate.empty() || !state.exists()) return everybody(state);
   Caller caller{"certificate " + inQuotes(head.certificate)};
-  const AccessToken* rights = state.tokens.find(std::string(kCertificateToken) + head.certificate);
+  const std::string name = std::string(kCertificateToken) + head.certificate;
+  const AccessToken* rights = state.tokens.find(name);
   if (rights == nullptr) return caller;
-  if (rights->expired(std::chrono::system_clock::now(), state.lastStamp)) {
+  const WallTime now = std::chrono::system_clock::now();
+  if (rights->expiresAt != WallTime{}) control_->tokenUses.note(state.tokens, name, {}, now);
+  if (rights->expired(now, state.lastStamp)) {
     requireFresh(freshness);
     refuse(ErrorCode::unauthorized,
            "the permissions of " + caller.name + " expired at " + rfc3339Seconds(rights->expiresAt));
@@ -129,19 +214,21 @@ AccessGate::Caller AccessGate::ownerOf(std::string_view credentials, const Reque
     limits.loginFailed(head.remoteAddress, known, hash);
     refuse(ErrorCode::unauthorized, std::move(message));
   };
-  const std::string_view wanted = operates ? std::string_view(control_->operatorHash)
-                                  : token  ? std::string_view(token->secretHash)
-                                           : std::string_view();
-  if (wanted.empty() || !isSameHash(hash, wanted)) {
-    if (shown.name.starts_with(kOperatorToken))
-      fail("this operator token belongs to another node or an earlier run: read operator.token again");
-    // A wrong secret of a known token is refused at once, so that every guess counts against the limit.
-    if (token == nullptr && !shown.name.empty()) requireFresh(freshness);
+  if (operates && isSameHash(hash, control_->operatorHash)) return {"the operator", &everyRule()};
+  if (shown.name.starts_with(kOperatorToken))
+    fail("this operator token belongs to another node or an earlier run: read operator.token again");
+  const auto expiry = token != nullptr ? token->expiryOf(hash) : std::nullopt;
+  if (!expiry) {
+    // The token may just have been created or replaced through another node.
+    if (!shown.name.empty()) requireFresh(freshness);
     fail("this token is not known here; it may have been revoked or replaced");
   }
-  if (operates) return {"the operator", &everyRule()};
-  if (token->expired(std::chrono::system_clock::now(), state.lastStamp))
-    fail("token " + inQuotes(shown.name) + " expired at " + rfc3339Seconds(token->expiresAt));
+  const WallTime now = std::chrono::system_clock::now();
+  if (*expiry != WallTime::max()) control_->tokenUses.note(state.tokens, shown.name, hash, now);
+  if (*expiry <= token->judgedAt(now, state.lastStamp))
+    fail("token " + inQuotes(shown.name) +
+         (hash == token->secretHash ? " expired at " : " was replaced, and its former secret expired at ") +
+         rfc3339Seconds(*expiry));
   return {"token " + inQuotes(shown.name), &token->rules};
 }
 

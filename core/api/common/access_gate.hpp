@@ -7,9 +7,13 @@
 #include <string>
 #include <string_view>
 
+#include "api/access/token_uses.hpp"
+#include "api/access/unknown_hosts.hpp"
 #include "api/common/backends.hpp"
 #include "api/common/client_limits.hpp"
 #include "api/common/router.hpp"
+#include "base/published.hpp"
+#include "http/server/host_names.hpp"
 
 namespace clusterkit::http {
 
@@ -20,8 +24,20 @@ inline constexpr std::string_view kOperatorToken = "operator~";
 inline constexpr std::string_view kByToken = "token ", kByCertificate = "certificate ",
                                   kByOperator = "operator of ";
 
-// The settings and counters that the gates of all HTTP threads of a node share. The settings are fixed before
-// a server starts; `limits` is thread-safe.
+// AccessSettings holds what a reload may change.
+struct AccessSettings {
+  HostNames hosts = {};
+  bool listsHosts = false;            // http.allowed_hosts is set, so `hosts` applies in every cluster.
+  bool servesPlain = true;            // One of the ports serves HTTP without TLS.
+  bool hasSecret = false;             // PeerAuthFilter authenticates joins.
+  bool requiresCertificates = false;  // http.tls_clients is "required".
+};
+
+// Machine says whose address a client has. It is Unknown while the name of a member is being looked up.
+enum class Machine : std::uint8_t { Member, Stranger, Unknown };
+
+// The settings and counters that the gates of all HTTP threads of a node share. The functions and plain values
+// are fixed before a server starts; the other members are thread-safe.
 struct AccessControl {
   explicit AccessControl(ClientLimits::Notice limited = {}) : limits(std::move(limited)) {}
 
@@ -30,14 +46,24 @@ struct AccessControl {
   std::function<bool(const Request& head)> isNode = [](const Request& head) {
     return head.method == Method::post || head.headers.find(kAskerHeader) != nullptr;
   };
-  // Whether authentication was enabled before this start. It applies until the node has a state.
-  bool wasClosed = false;
+  // Classifies Request::remoteAddress. It is only called while the cluster is protected.
+  std::function<Machine(std::string_view address)> machineOf = [](std::string_view) {
+    return Machine::Stranger;
+  };
+  // This mode applies until the node has a state.
+  AccessMode initialMode = AccessMode::Open;
   // The name and hash of this node's operator token, which has all permissions on this node. Both are empty
   // if there is no such token.
   std::string operatorName = {};  // such as "operator~node-1"
   std::string operatorHash = {};  // from secretHash()
+  Published<AccessSettings> settings{std::make_unique<const AccessSettings>()};
   ClientLimits limits;
+  TokenUses tokenUses;
+  UnknownHosts unknownHosts;
 };
+
+// Returns the hash of the secret in the request's Authorization header, or an empty string if it has none.
+std::string secretHashIn(const Request& head);
 
 // Says whether this node's state has every write that was acknowledged before the request arrived.
 enum class Freshness : std::uint8_t { Unknown, Current };
@@ -64,12 +90,24 @@ class AccessGate {
     return route.need.letsNodesIn() && control_->isNode(head);
   }
 
+  // Returns true if the cluster is protected and limits this caller to discovery.
+  bool isStranger(const Request& head) const;
+  // Returns if the caller may add a member or change a member's key, and otherwise throws like check(). Call
+  // it after PeerAuthFilter has admitted the request.
+  void checkJoin(const Request& head) const;
+  const AccessControl& control() const { return *control_; }
+
   // Returns the value of Call::by for a request that has passed check().
   static std::string callerOf(const Route& route, const Request& request);
 
  private:
   struct Caller;
   void checkRule(const Route& route, const Request& head, Freshness freshness) const;
+  AccessMode modeOf(const ClusterState& state) const;
+  Machine machineOf(const Request& head) const;
+  void checkHost(const Route& route, const Request& head, const ClusterState& state) const;
+  void checkProtection(const Route& route, const Request& head, const ClusterState& state,
+                       Freshness freshness) const;
   Caller everybody(const ClusterState& state) const;
   Caller identify(const Request& head, const ClusterState& state, Freshness freshness) const;
   Caller ownerOf(std::string_view credentials, const Request& head, const ClusterState& state,

@@ -20,21 +20,21 @@ class StreamAuthorization {
  public:
   // `by` is Call::by of a request that was admitted because of `rule`.
   StreamAuthorization(std::string_view by, const ClusterState& state, AccessRule rule);
-  StreamAuthorization(const Call& call, const ClusterState& state)
-      : StreamAuthorization(call.by, state, call.rule.value_or(AccessRule())) {
-    ends_ = call.request.certificateEnds;
-  }
+  StreamAuthorization(const Call& call, const ClusterState& state);
 
-  bool holds(const ClusterState& state) const;
-  void require(const ClusterState& state) const;  // throws RequestError 401 unless holds()
+  bool holds(const ClusterState& state) const { return whyEnded(state).empty(); }
+  // Throws RequestError 401 with the cause, unless holds().
+  void require(const ClusterState& state) const;
 
  private:
   enum class Kind : std::uint8_t { Everybody, Token, Operator };
 
+  std::string whyEnded(const ClusterState& state) const;
+
   std::string by_;
   AccessRule rule_;
   Kind kind_;
-  std::string secretHash_;  // tells the token from a later one with the same name
+  std::string secretHash_;  // This is the secret that the caller has shown.
   // The expiry of the client's certificate; the maximum if there is none.
   std::chrono::sys_seconds ends_ = std::chrono::sys_seconds::max();
 };

@@ -5,6 +5,7 @@
 #include "base/text.hpp"
 #include "cluster/apply/apply_step.hpp"
 #include "cluster/codec/collections.hpp"
+#include "cluster/codec/token_text.hpp"
 #include "cluster/model/access.hpp"
 #include "cluster/quota/quotas.hpp"
 
@@ -41,7 +42,25 @@ Outcome change(ApplyStep& step, AccessTokens tokens) {
   return {OutcomeCode::Applied, {}, step.index.value, {}};
 }
 
+// Returns the secrets of `replaced` that stay valid, until `end` at the latest.
+std::vector<FormerSecret> overlapping(const AccessToken& replaced, WallTime now, WallTime end) {
+  std::vector<FormerSecret> secrets = {
+      {replaced.secretHash, replaced.expiresAt == WallTime{} ? end : replaced.expiresAt}};
+  secrets.append_range(replaced.formerSecrets);
+  std::erase_if(secrets, [now](const FormerSecret& secret) { return secret.expiresAt <= now; });
+  for (FormerSecret& secret : secrets) secret.expiresAt = std::min(secret.expiresAt, end);
+  return secrets;
+}
+
 }  // namespace
+
+std::optional<WallTime> AccessToken::expiryOf(std::string_view hash) const {
+  const WallTime own = expiresAt == WallTime{} ? WallTime::max() : expiresAt;
+  if (isSameHash(hash, secretHash)) return own;
+  for (const FormerSecret& former : formerSecrets)
+    if (isSameHash(hash, former.hash)) return std::min(own, former.expiresAt);
+  return std::nullopt;
+}
 
 std::optional<WallTime> administeredUntil(const AccessTokens& tokens, WallTime now) {
   std::optional<WallTime> last;
@@ -58,12 +77,18 @@ std::string faultOf(std::string_view name, const AccessToken& token) {
   const std::size_t hashBytes = name.starts_with(kCertificateToken) ? 0 : kSecretHashBytes;
   if (token.secretHash.size() != hashBytes)
     return "the hash of this token's secret must have " + std::to_string(hashBytes) + " bytes";
+  if (token.formerSecrets.size() > kMaxFormerSecrets)
+    return "4 former secrets of this token are still valid; wait for the end of an overlap, or replace it "
+           "without one";
+  for (const FormerSecret& former : token.formerSecrets)
+    if (former.hash.size() != kSecretHashBytes) return "only a token with a secret can have an overlap";
   if (token.setBack < Duration::zero() || token.expiresAt > WallTime::max() - token.setBack)
     return "the dates of this token are out of range";
   if (token.rules.empty() || token.rules.size() > kMaxRules) return "a token must have 1 to 100 rules";
   for (const AccessRule& rule : token.rules) {
     if (rule.prefix.size() > kMaxKeyBytes || !isUtf8(rule.prefix))
       return "the prefix of a rule must have 1 to 512 bytes of UTF-8";
+    // This released text is part of the state hash, so it cannot mention services.
     if (!rule.prefix.empty() && !hasPrefixes(rule.area)) return "only values and groups have a prefix";
   }
   return {};
@@ -77,6 +102,11 @@ Outcome applyBody(ApplyStep& step, const CreateToken& command) {
   if (command.lifetime < Duration::zero() || command.lifetime > WallTime::max() - now)
     return refused(OutcomeCode::InvalidArgument, "a token cannot end at that time");
   if (command.lifetime > Duration::zero()) token.expiresAt = now + command.lifetime;
+  if (command.overlap < Duration::zero() || command.overlap > WallTime::max() - now)
+    return refused(OutcomeCode::InvalidArgument, "an overlap cannot end at that time");
+  if (const AccessToken* replaced = step.state.tokens.find(command.token);
+      replaced != nullptr && command.overlap > Duration::zero())
+    token.formerSecrets = overlapping(*replaced, now, now + command.overlap);
   if (std::string fault = faultOf(command.token, token); !fault.empty())
     return refused(OutcomeCode::InvalidArgument, std::move(fault));
   AccessTokens tokens = step.state.tokens;
@@ -103,6 +133,7 @@ Outcome applyBody(ApplyStep& step, const SetAccess& command) {
     return refused(OutcomeCode::NoAdministrator,
                    "no token has the rule admin=write, so nobody could open access again; make one first");
   step.state.accessClosed = command.closed;
+  step.state.accessProtected = false;
   return {OutcomeCode::Applied, {}, step.index.value, {}};
 }
 

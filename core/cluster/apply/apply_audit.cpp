@@ -92,6 +92,8 @@ AuditView tokenView(const ClusterState& state, const std::string& name) {
   for (const AccessRule& rule : token->rules) rules += (rules.empty() ? "" : ", ") + textOf(rule);
   AuditView view{name, {{"rules", rules}, {"created_at", rfc3339(token->createdAt)}}};
   if (token->expiresAt != WallTime{}) view.facts.emplace_back("expires_at", rfc3339(token->expiresAt));
+  if (!token->formerSecrets.empty())
+    view.facts.emplace_back("overlap_ends_at", rfc3339(token->formerSecrets.front().expiresAt));
   return view;
 }
 std::optional<AuditView> auditOf(const ClusterState& state, const CreateToken& command) {
@@ -101,7 +103,7 @@ std::optional<AuditView> auditOf(const ClusterState& state, const RevokeToken& c
   return tokenView(state, command.token);
 }
 std::optional<AuditView> auditOf(const ClusterState& state, const SetAccess&) {
-  return AuditView{{}, {{"access", state.accessClosed ? "closed" : "open"}}};
+  return AuditView{{}, {{"access", std::string(toString(accessModeOf(state)))}}};
 }
 
 std::optional<AuditView> auditOf(const ClusterState& state, const RaiseLevel&) {

@@ -12,6 +12,11 @@ namespace {
 constexpr Duration kMaxStampSkew = std::chrono::seconds(2);
 constexpr WallTime kFirstDate{Duration(1)};  // An expiry of 0 would mean "never".
 
+// Tells whether the token was created, or last replaced, while the clocks were wrong.
+bool isDatedByOldClocks(const ApplyStep& step, const AdjustClock& command, const AccessToken& token) {
+  return token.createdAt >= command.steadySince || token.createdAt > step.now + kMaxStampSkew;
+}
+
 // A token keeps the time that it had left, and one that had expired stays expired. Tokens from before the old
 // clocks went wrong have the right dates already.
 void setTokensBack(ApplyStep& step, const AdjustClock& command) {
@@ -19,8 +24,7 @@ void setTokensBack(ApplyStep& step, const AdjustClock& command) {
   for (const auto& entry : before) {
     step.spend();
     const AccessToken& old = entry.value;
-    const bool datedByOldClocks =
-        old.createdAt >= command.steadySince || old.createdAt > step.now + kMaxStampSkew;
+    const bool datedByOldClocks = isDatedByOldClocks(step, command, old);
     const bool expiredByOldClocks = old.expiresAt >= command.steadySince && old.expired(command.from);
     if (old.expiresAt < kFirstDate || (!datedByOldClocks && !expiredByOldClocks)) continue;
     AccessToken token = old;
@@ -65,6 +69,17 @@ void limitRecords(ApplyStep& step, PersistentMap<Record>& collection, const Limi
       put(collection, step.seed(), entry.key, std::move(record));
 }
 
+// An overlap keeps the time that it had left. Call it before the tokens' own dates change.
+void setOverlapsBack(ApplyStep& step, const AdjustClock& command) {
+  if (step.state.level < kOverlapLevel) return;
+  limitRecords(step, step.state.tokens, [&](AccessToken& token) {
+    if (token.formerSecrets.empty() || !isDatedByOldClocks(step, command, token)) return false;
+    for (FormerSecret& former : token.formerSecrets)
+      former.expiresAt -= std::min(command.from - command.to, former.expiresAt - kFirstDate);
+    return true;
+  });
+}
+
 // These dates are only shown to users. Events keep theirs, because consumers have seen them.
 void limitShownDates(ApplyStep& step) {
   ClusterState& state = step.state;
@@ -100,6 +115,7 @@ Outcome applyBody(ApplyStep& step, const AdjustClock& command) {
   }
   ClusterState& state = step.state;
   state.lastStamp = step.now = step.stamp;
+  setOverlapsBack(step, command);
   setTokensBack(step, command);
   limitDates(step.now, state.restoredAt);  // New groups wait for some time after this date.
   if (state.rebalance) limitDates(step.now, state.rebalance->startedAt);

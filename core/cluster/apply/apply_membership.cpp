@@ -228,6 +228,8 @@ Outcome applyBody(ApplyStep& step, const CreateCluster& command) {
   facts.createdAt = step.now;
   state.facts = std::make_shared<const ClusterFacts>(facts);
   state.level = command.level;
+  state.accessProtected = command.accessProtected;
+  state.checksHost = command.checksHost;
   state.seedMaps(facts.seed);
   state.partitions = std::make_shared<const PartitionMap>(facts.partitionCount);
   const auto node = newLife(step, command.firstNode, NodeStatus::Active, {});

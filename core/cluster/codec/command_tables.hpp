@@ -29,7 +29,9 @@ auto tableOf(Type<CommandHead>)
 
 auto tableOf(Type<CreateCluster>)
     -> Table<Message<1, &CreateCluster::facts>, Message<2, &CreateCluster::firstNode>,
-             Since<1, Varint<3, &CreateCluster::level>>, Since<1, Message<4, &CreateCluster::policy>>>;
+             Since<1, Varint<3, &CreateCluster::level>>, Since<1, Message<4, &CreateCluster::policy>>,
+             Since<kProtectionLevel, Varint<5, &CreateCluster::accessProtected>>,
+             Since<kProtectionLevel, Varint<6, &CreateCluster::checksHost>>>;
 auto tableOf(Type<RecoverCluster>)
     -> Table<Fixed64<1, &RecoverCluster::from>, Fixed64<2, &RecoverCluster::to>,
              Fixed64<3, &RecoverCluster::survivor>, Varint<4, &RecoverCluster::missed>,

@@ -59,7 +59,8 @@ auto tableOf(Type<SnapshotHeader>)
              Varint<19, &StateHeader::restoredAt>, Varint<20, &SnapshotHeader::furtherLevels>,
              Varint<21, &SnapshotHeader::consulChangedAt>, Varint<22, &SnapshotHeader::consulForgottenAt>,
              Message<23, &SnapshotHeader::consulDeletions>, Varint<24, &StateHeader::tracksCopies>,
-             Varint<25, &StateHeader::trackedSince>>;
+             Varint<25, &StateHeader::trackedSince>, Varint<26, &StateHeader::accessProtected>,
+             Varint<27, &StateHeader::checksHost>>;
 auto tableOf(Type<SnapshotTrailer>)
     -> Table<Varint<1, &SnapshotTrailer::records>, Fixed64<2, &SnapshotTrailer::stateHash>,
              Fixed64<3, &SnapshotTrailer::furtherHash>>;

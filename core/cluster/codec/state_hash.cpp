@@ -108,6 +108,8 @@ std::uint64_t headerHash(const ClusterState& state) {
   if (const auto& last = state.lastRebalance;
       state.level >= kOutdatedCancellationLevel && last && last->isOutdated)
     chain.add(last->isOutdated);
+  if (state.level >= kProtectionLevel && (state.accessProtected || state.checksHost))
+    chain.add(state.accessProtected, state.checksHost);
   return chain.value();
 }
 

@@ -1,6 +1,7 @@
 // Access control: the tokens of the cluster, and whether a request needs one.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -21,6 +22,25 @@ struct Outcome;
 inline constexpr std::string_view kCertificateToken = "certificate:";
 inline constexpr std::size_t kSecretHashBytes = 32;
 
+// The mode says what a client without a token may do.
+enum class AccessMode : std::uint8_t {
+  Open,       // It may do everything.
+  Protected,  // It may do everything from a member's machine, and only use discovery from any other.
+  Closed      // It may do nothing.
+};
+constexpr std::string_view toString(AccessMode mode) {
+  return mode == AccessMode::Open ? "open" : mode == AccessMode::Protected ? "protected" : "closed";
+}
+inline constexpr FeatureLevel kProtectionLevel = 8;
+inline constexpr FeatureLevel kOverlapLevel = 8;
+
+// A FormerSecret was replaced with an overlap. Until it expires, it has the permissions of its token.
+struct FormerSecret {
+  std::string hash = {};
+  WallTime expiresAt{};
+};
+inline constexpr std::size_t kMaxFormerSecrets = 4;
+
 struct AccessToken {
   std::string secretHash = {};  // This is the SHA-256 of the secret. It is empty for a certificate token.
   std::vector<AccessRule> rules = {};
@@ -28,13 +48,19 @@ struct AccessToken {
   WallTime expiresAt{};        // A default WallTime means that the token never expires.
   std::string createdBy = {};  // This names the requester, as in events.
   Duration setBack{};          // AdjustClock has moved the token's dates back by this much (feature level 3).
+  std::vector<FormerSecret> formerSecrets = {};  // The newest comes first.
 
+  // Returns when the secret with this hash expires, which may have passed: WallTime::max() if it never does,
+  // and nullopt if it is no secret of this token. An empty hash stands for a certificate.
+  std::optional<WallTime> expiryOf(std::string_view hash) const;
   bool expired(WallTime now) const { return expiresAt != WallTime{} && expiresAt <= now; }
-  // Use this overload with a node's own clock. If that clock was set back, a token that had expired by
-  // `lastStamp`, the newest timestamp of the state, stays expired until AdjustClock has corrected its dates.
-  bool expired(WallTime now, WallTime lastStamp) const {
-    return expired(now) || (createdAt > now && expired(lastStamp));
+  // Returns the time with which a node compares this token's expiries. If its clock was set back, a token that
+  // had expired by `lastStamp`, the newest timestamp of the state, stays expired until AdjustClock has
+  // corrected its dates.
+  WallTime judgedAt(WallTime now, WallTime lastStamp) const {
+    return createdAt > now ? std::max(now, lastStamp) : now;
   }
+  bool expired(WallTime now, WallTime lastStamp) const { return expired(judgedAt(now, lastStamp)); }
   bool administers() const {
     return !secretHash.empty() && permits(rules, {AccessArea::Admin, AccessRight::Write});
   }
@@ -59,13 +85,15 @@ struct CreateToken {
   Duration lifetime{};  // The lifetime starts at the command's timestamp. 0 means no expiry.
   // Unless `replace` is set, the command is refused if a token with this name exists.
   bool replace = false;
+  // The replaced secrets stay valid for this long, but not beyond their own expiry. 0 ends them at once.
+  Duration overlap{};
 };
 struct RevokeToken {
   static constexpr std::string_view name = "revoke_token";
   static constexpr std::uint32_t since = 1;
   std::string token;
 };
-// SetAccess enables or disables authentication. While `closed` is set, every request needs a token.
+// SetAccess changes the mode to Closed or Open. No command leads back to Protected.
 struct SetAccess {
   static constexpr std::string_view name = "set_access";
   static constexpr std::uint32_t since = 1;
@@ -75,15 +103,19 @@ Outcome applyBody(ApplyStep& step, const CreateToken& command);
 Outcome applyBody(ApplyStep& step, const RevokeToken& command);
 Outcome applyBody(ApplyStep& step, const SetAccess& command);
 
+auto tableOf(fields::Type<FormerSecret>)
+    -> fields::Table<fields::Data<1, &FormerSecret::hash>, fields::Varint<2, &FormerSecret::expiresAt>>;
 auto tableOf(fields::Type<AccessToken>)
     -> fields::Table<fields::Data<2, &AccessToken::secretHash>, fields::Message<3, &AccessToken::rules>,
                      fields::Varint<4, &AccessToken::createdAt>, fields::Varint<5, &AccessToken::expiresAt>,
                      fields::Data<6, &AccessToken::createdBy>,
-                     fields::Since<3, fields::Varint<7, &AccessToken::setBack>>>;
+                     fields::Since<3, fields::Varint<7, &AccessToken::setBack>>,
+                     fields::Since<kOverlapLevel, fields::Message<8, &AccessToken::formerSecrets>>>;
 auto tableOf(fields::Type<CreateToken>)
     -> fields::Table<fields::Data<1, &CreateToken::token>, fields::Data<2, &CreateToken::secretHash>,
                      fields::Message<3, &CreateToken::rules>, fields::Varint<4, &CreateToken::lifetime>,
-                     fields::Varint<5, &CreateToken::replace>>;
+                     fields::Varint<5, &CreateToken::replace>,
+                     fields::Since<kOverlapLevel, fields::Varint<6, &CreateToken::overlap>>>;
 auto tableOf(fields::Type<RevokeToken>) -> fields::Table<fields::Data<1, &RevokeToken::token>>;
 auto tableOf(fields::Type<SetAccess>) -> fields::Table<fields::Varint<1, &SetAccess::closed>>;
 

@@ -53,6 +53,9 @@ struct CreateCluster {
   NodeSpec firstNode;
   FeatureLevel level = 0;
   std::optional<RebalancePolicy> policy = {};  // since level 1
+  // Since level 8, these set the fields of StateHeader.
+  bool accessProtected = false;
+  bool checksHost = false;
 };
 
 // All members know this level: from now on apply does what belongs to it, and no older node is taken in.

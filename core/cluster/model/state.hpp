@@ -117,6 +117,9 @@ struct StateHeader {
   // Since feature level 8; see data_hooks.hpp:
   bool tracksCopies = false;
   LogIndex trackedSince;  // This entry has set `tracksCopies`. It is 0 while that is false.
+  // Only a cluster that was created at feature level 8 or later has these; see access.hpp.
+  bool accessProtected = false;  // It lasts until the first SetAccess.
+  bool checksHost = false;       // Nodes refuse unknown host names, also without http.allowed_hosts.
 };
 
 struct ClusterState : StateHeader, GroupState {
@@ -209,6 +212,12 @@ struct ClusterState : StateHeader, GroupState {
   EventSeq oldestEvent() const noexcept;
   Epoch mapEpoch() const noexcept { return partitions->epoch(); }
 };
+
+inline AccessMode accessModeOf(const StateHeader& state) {
+  return state.accessClosed      ? AccessMode::Closed
+         : state.accessProtected ? AccessMode::Protected
+                                 : AccessMode::Open;
+}
 
 inline bool isSafe(const ClusterState& state) {
   return state.rebalancePolicy && state.rebalancePolicy->handoff == HandoffMode::Safe;

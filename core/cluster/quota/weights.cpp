@@ -56,7 +56,7 @@ std::uint64_t lockWeight(std::string_view key) { return 2 * kEntry + 4 * key.siz
 std::uint64_t tokenWeight(std::string_view name, const AccessToken& token) {
   std::uint64_t weight = 2 * kEntry + name.size() + token.createdBy.size();
   for (const AccessRule& rule : token.rules) weight += kItem + rule.prefix.size();
-  return weight;
+  return weight + kItem * token.formerSecrets.size();
 }
 
 std::uint64_t queryWeight(const PreparedQuery& query) {

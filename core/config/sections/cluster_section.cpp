@@ -4,7 +4,6 @@
 
 #include "base/text.hpp"
 #include "cluster/settings/cluster_options.hpp"
-#include "config/sections/cluster_secrets.hpp"
 #include "config/sections/keys.hpp"
 #include "placement/partition_id.hpp"
 
@@ -23,6 +22,13 @@ constexpr SectionKey<ClusterSettings> kClusterKeys[] = {
     reloadable(option("secret_file", CK_TYPE_PATH, nullptr,
                       "File with the secret that all nodes share. Nodes without it cannot join, and traffic "
                       "between nodes is encrypted. 'clusterkit new secret' generates one")),
+    into<&ClusterSettings::joinTokenFile>(
+        option("join_token_file", CK_TYPE_PATH, nullptr,
+               "File with a token that has admin=write, with which a new node joins a cluster that has "
+               "authentication enabled but no secret")),
+    choiceOption("access", "protected|open", "protected",
+                 "What machines other than the members' may do without a token in a new cluster: only use "
+                 "discovery, or everything. Change it later with 'clusterkit access'"),
     into<&ClusterSettings::partitionCount>(option("partition_count", CK_TYPE_INT, "64",
                                                   "Number of partitions; fixed when the cluster is created. "
                                                   "Choose at least 10 per node, such as 1024 for production",
@@ -58,14 +64,6 @@ std::vector<Address> readAddresses(const CheckedOptions& options, const char* ke
   return addresses;
 }
 
-std::vector<std::string> readSecrets(const CheckedOptions& options) {
-  try {
-    return readClusterSecrets(options.text("secret_file"));
-  } catch (const std::invalid_argument& error) {
-    throw options.fault("secret_file", error.what());
-  }
-}
-
 ChangeableFacts readInitialSettings(const CheckedOptions& options) {
   ChangeableFacts facts;
   for (std::size_t i = 0; i < kClusterOptions; ++i) {
@@ -95,7 +93,7 @@ ClusterSettings readCluster(const CheckedOptions& options) {
   checkName(options, "name");
   cluster.seeds = readAddresses(options, "seeds");
   if (options.has("rejoin")) cluster.rejoin = readAddresses(options, "rejoin");
-  if (options.has("secret_file")) cluster.secrets = readSecrets(options);
+  cluster.access = options.text("access") == "open" ? AccessMode::Open : AccessMode::Protected;
   cluster.initial = readInitialSettings(options);
   return cluster;
 }

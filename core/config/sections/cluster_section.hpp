@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/model/access.hpp"
 #include "cluster/model/cluster_facts.hpp"
 #include "config/sections/section_schema.hpp"
 #include "net/address.hpp"
@@ -19,6 +20,10 @@ struct ClusterSettings {
   std::vector<Address> rejoin;
   // These are the secrets of secret_file, the newest first. The list is empty if the key is not set.
   std::vector<std::string> secrets;
+  // A new node shows the token in this file when it joins. The path is empty if the key is not set.
+  std::string joinTokenFile;
+  // A new cluster begins in this mode.
+  AccessMode access = AccessMode::Protected;
   std::uint32_t partitionCount = 0;
   // A new cluster starts with these settings, except that EventSettings has events.retain.
   ChangeableFacts initial;

@@ -20,8 +20,8 @@ constexpr SectionKey<HttpSettings> kHttpKeys[] = {
                  "library (see docs/develop/from-go.md)"),
     into<&HttpSettings::allowedHosts>(reloadable(
         withoutBlanks(option("allowed_hosts", CK_TYPE_LIST, "",
-                             "Accepted Host headers, against DNS rebinding; IP addresses, localhost and the "
-                             "name in advertise are always accepted; empty: all")))),
+                             "Further host names that clients without TLS or a token may use, such as a "
+                             "proxy's; addresses and the names of this node and its seeds always work")))),
     into<&HttpSettings::tls, &tls::Files::certificate>(
         reloadable(option("tls_certificate", CK_TYPE_PATH, nullptr,
                           "PEM file with this node's certificate and any intermediate CAs; if set, clients "

@@ -56,6 +56,12 @@ Response& Response::with(std::string_view name, std::string value) {
   return *this;
 }
 
+bool isFromOwnMachine(const Request& request) {
+  const std::string& client = request.remoteAddress;
+  return client == request.localAddress || client.starts_with("127.") || client == "::1" ||
+         client.starts_with("::ffff:127.");
+}
+
 std::string_view jsonIn(const Request& request) {
   const std::string* type = request.headers.find("Content-Type");
   if (type != nullptr && !request.body.empty()) {

@@ -52,7 +52,12 @@ struct Request {
   bool expectContinue = false;
   std::string certificateFault = {};  // why the client's certificate names nobody
   std::chrono::sys_seconds certificateEnds = std::chrono::sys_seconds::max();  // or an authority above it
+  std::string localAddress = {};  // This is the node's end of the connection, written like remoteAddress.
+  bool tls = false;
 };
+
+// Tells whether the client runs on the node's machine: it uses loopback, or the address that it connects to.
+bool isFromOwnMachine(const Request& request);
 
 using Bytes = std::shared_ptr<const std::string>;
 

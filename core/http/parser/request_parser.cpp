@@ -285,6 +285,12 @@ void RequestParser::setClient(const std::string& address, const tls::ClientIdent
   beast_->request_.certificateFault = client.fault;
   beast_->request_.certificateEnds = client.ends;
 }
+
+void RequestParser::setServer(const std::string& address, bool tls) {
+  beast_->request_.localAddress = address;
+  beast_->request_.tls = tls;
+}
+
 const Error& RequestParser::error() const { return *beast_->error_; }
 bool RequestParser::hasBody() const { return beast_->framing_.chunked || beast_->framing_.length > 0; }
 std::size_t RequestParser::announcedBody() const { return beast_->announcedBody(); }

@@ -46,6 +46,7 @@ class RequestParser {
   const Request& request() const;
   // After `head`: who sent the request.
   void setClient(const std::string& address, const tls::ClientIdentity& client);
+  void setServer(const std::string& address, bool tls);
   const Error& error() const;
   bool hasBody() const;  // after `head`: bytes of a body follow
   // After `head`: the length of the body as announced; of a chunked one, the most it may have.

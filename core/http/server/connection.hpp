@@ -163,7 +163,7 @@ class Connection {
 
   const std::uint64_t id_;
   ConnectionSocket socket_;
-  const std::string source_;
+  const std::string source_, destination_;
   ConnectionEnvironment& environment_;
   Phase phase_ = Phase::reading;
   RequestParser parser_;

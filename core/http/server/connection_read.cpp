@@ -140,6 +140,7 @@ std::size_t Connection::consume(std::string_view input, MonotonicTime now) {
 
 void Connection::onHead(MonotonicTime now) {
   parser_.setClient(source_, socket_.client());
+  parser_.setServer(destination_, socket_.secured());
   // No idle connection outlives its certificate: the client comes back with a new one.
   if (socket_.secured() && socket_.client().endsWithin(environment_.options.idleTimeout)) lastRequest_ = true;
   const Request& head = parser_.request();

@@ -2,15 +2,13 @@
 #pragma once
 
 #include <optional>
-#include <string>
-#include <vector>
 
 #include "http/common/message.hpp"
+#include "http/server/host_names.hpp"
 
 namespace clusterkit::http {
 
-// DNS rebinding: with a list, the Host must be an IP address, localhost or listed. Cross-site requests: one
-// that changes something and comes from a browser must come from a page of the same origin.
-std::optional<Error> checkOrigin(const Request& head, const std::vector<std::string>& allowedHosts);
+// Returns a refusal for a browser's request that changes something, unless its page has the same origin.
+std::optional<Error> checkOrigin(const Request& head, const HostNames& hosts);
 
 }  // namespace clusterkit::http

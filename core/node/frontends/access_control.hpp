@@ -10,8 +10,10 @@
 namespace clusterkit {
 
 // Creates the access control, and writes a new operator token, which blocks. If the token cannot be written,
-// it logs a warning, and the node runs without one. `wasClosed` is AccessMemory::wasClosed(). `log` must
-// outlive the result.
-std::shared_ptr<http::AccessControl> makeAccessControl(const Settings& settings, bool wasClosed, Log& log);
+// it logs a warning, and the node runs without one. `log` must outlive the result.
+std::shared_ptr<http::AccessControl> makeAccessControl(const Settings& settings, Log& log);
+
+// Applies the settings that a reload may change. Only one thread at a time may call it.
+void configureAccess(http::AccessControl& control, const Settings& settings);
 
 }  // namespace clusterkit

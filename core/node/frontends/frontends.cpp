@@ -15,12 +15,13 @@ Frontends::Frontends(const Settings& settings, Log& log)
     : settings_(settings), log_(log), tls_(serverTls(settings, log)) {}
 
 void Frontends::start(const Parts& parts) {
-  access_ = makeAccessControl(settings_, parts.accessWasClosed, log_);
-  inquiries_ = http::Api::makeInquiries(parts.backends, &parts.peers);
+  access_ = makeAccessControl(settings_, log_);
+  access_->initialMode = parts.initialMode;
+  access_->machineOf = parts.machineOf;
+  inquiries_ = http::Api::makeInquiries(parts.backends, &parts.peers, access_);
   std::vector<http::RequestHandler*> handlers;
   for (std::uint64_t i = 0; i < settings_.http.threads; ++i) {
-    http::Api& api =
-        apis_.emplace_back(parts.backends, allowedHosts(), settings_.http.ipFormat, access_, inquiries_);
+    http::Api& api = apis_.emplace_back(parts.backends, settings_.http.ipFormat, access_, inquiries_);
     api.guardBy(parts.peerAuth);
     api.measure(parts.metrics);
     handlers.push_back(&api);
@@ -36,7 +37,7 @@ void Frontends::start(const Parts& parts) {
     };
     consulApi_ = std::make_unique<consul::Api>(
         parts.backends.cluster, parts.backends.services,
-        consul::Options{settings_.consul.datacenter, kVersion, ignored, usesTls}, access_, allowedHosts());
+        consul::Options{settings_.consul.datacenter, kVersion, ignored, usesTls}, access_);
     consul_ = listenFor(withWriteWindow(consulServerOptions(settings_, tls_)), {consulApi_.get()},
                         "[consul] listen: ");
     consulApi_->attach(*consul_);
@@ -58,13 +59,9 @@ void Frontends::reconfigure(std::shared_ptr<tls::ServerContext> tls) {
     const std::lock_guard lock(tlsMutex_);
     tls_ = tls;
   }
-  if (consul_) {
-    consul_->limit(withWriteWindow(consulServerOptions(settings_, tls)));
-    consulApi_->allowHosts(allowedHosts());
-  }
+  if (consul_) consul_->limit(withWriteWindow(consulServerOptions(settings_, tls)));
   server_->limit(withWriteWindow(serverOptions(settings_.http, std::move(tls))));
-  access_->limits.setMaxWritesPerSecond(settings_.http.maxWritesPerSecond);
-  for (http::Api& api : apis_) api.allowHosts(allowedHosts());
+  configureAccess(*access_, settings_);
 }
 
 void Frontends::stop() {
@@ -94,13 +91,6 @@ std::vector<facade::CertificateEnd> Frontends::certificates() const {
 http::ServerOptions Frontends::withWriteWindow(http::ServerOptions options) const {
   options.writes = writes_;
   return options;
-}
-
-std::vector<std::string> Frontends::allowedHosts() const {
-  std::vector<std::string> names = settings_.http.allowedHosts;
-  // Other nodes use the host name that this node advertises.
-  if (!names.empty()) names.push_back(settings_.http.advertise.value_or(settings_.http.listen).host);
-  return names;
 }
 
 }  // namespace clusterkit

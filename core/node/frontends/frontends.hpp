@@ -2,6 +2,7 @@
 #pragma once
 
 #include <deque>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -26,8 +27,9 @@ class Frontends {
     MetricsSink& metrics;
     const http::PeerAuthFilter& peerAuth;
     const PeerClient& peers;
-    // See AccessMemory::wasClosed().
-    bool accessWasClosed = false;
+    // See http::AccessControl for these two.
+    AccessMode initialMode = AccessMode::Protected;
+    std::function<http::Machine(std::string_view address)> machineOf;
   };
 
   // Reads the TLS files, and throws ConfigError if they cannot be used. Both arguments must outlive the
@@ -50,7 +52,6 @@ class Frontends {
   std::vector<facade::CertificateEnd> certificates() const;
 
  private:
-  std::vector<std::string> allowedHosts() const;
   http::ServerOptions withWriteWindow(http::ServerOptions options) const;
 
   const Settings& settings_;

@@ -224,7 +224,7 @@ TEST_F(AccessGateStory, ANodeThatStartsAgainIsAsClosedAsBefore) {
   head.method = Method::get;
   head.path = "/v1/plugins";
   EXPECT_NO_THROW(node.api().admit(head));
-  control->wasClosed = true;
+  control->initialMode = AccessMode::Closed;
   for (const char* token : {"", "Bearer ck.root.secret"}) {
     if (*token != '\0') head.headers.add("Authorization", token);
     EXPECT_THROW(node.api().admit(head), RequestError) << token;

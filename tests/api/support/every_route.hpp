@@ -10,7 +10,7 @@ class EveryRoute {
  public:
   explicit EveryRoute(FakeCluster& cluster,
                       std::shared_ptr<AccessControl> access = std::make_shared<AccessControl>())
-      : backends_(cluster), api_(backends_, {}, IpFormat::Address, std::move(access)) {}
+      : backends_(cluster), api_(backends_, IpFormat::Address, std::move(access)) {}
 
   Api& api() { return api_; }
   std::vector<const Route*> all() { return api_.router().routes(); }

@@ -1,0 +1,137 @@
+#include "node/member_machines.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "net/lookup.hpp"
+
+namespace clusterkit {
+namespace {
+
+constexpr Duration kFirstPause = std::chrono::seconds(1), kLongestPause = std::chrono::minutes(1);
+
+// A listener on [::] sees an IPv4 client as "::ffff:10.0.0.1", and a link-local one with its zone.
+std::string_view plainAddress(std::string_view address) {
+  constexpr std::string_view kMapped = "::ffff:";
+  if (address.starts_with(kMapped) && address.contains('.')) address.remove_prefix(kMapped.size());
+  return address.substr(0, address.find('%'));
+}
+
+}  // namespace
+
+std::vector<std::string> MemberMachines::lookUpBySystem(const std::string& host) try {
+  std::vector<std::string> addresses;
+  for (const net::SocketAddress& found : net::lookUp({host, 1}))
+    addresses.emplace_back(plainAddress(found.host()));
+  return addresses;
+} catch (const net::LookupError&) {
+  return {};  // The transport reports names that do not resolve.
+}
+
+MemberMachines::MemberMachines(EventLoop& loop, Workers& workers, const std::vector<Address>& seeds,
+                               LookUp lookUp)
+    : workers_(workers),
+      lookUp_(std::move(lookUp)),
+      mailbox_(loop),
+      nextRound_(loop, [this] { lookUpNames(); }) {
+  Hosts hosts;
+  for (const Address& seed : seeds) hosts[seed.host];
+  follow(std::move(hosts));
+}
+
+http::Machine MemberMachines::machineOf(std::string_view address) const {
+  const auto addresses = addresses_.read();
+  if (addresses->all.contains(plainAddress(address))) return http::Machine::Member;
+  return addresses->isComplete ? http::Machine::Stranger : http::Machine::Unknown;
+}
+
+void MemberMachines::onState(const ClusterState& state, Events) {
+  if (!state.exists()) return;
+  const std::uint64_t hash = state.accessProtected ? state.nodes.hash() : 0;
+  if (std::exchange(nodesHash_, hash) == hash) return;
+  Hosts hosts;
+  if (state.accessProtected) {
+    for (const auto& entry : state.nodes) {
+      const NodeSpec& node = entry.value->spec;
+      for (const auto& address : {parseAddress(node.httpAddress), parseAddress(node.transportAddress)}) {
+        if (!address) continue;
+        Host& host = hosts[address->host];
+        if (isLive(entry.value->status)) host.boots.insert(node.boot);
+      }
+    }
+  }
+  follow(std::move(hosts));
+}
+
+void MemberMachines::follow(Hosts hosts) {
+  bool needsLookup = false;
+  for (auto& [name, host] : hosts) {
+    if (const auto known = hosts_.find(name); known != hosts_.end()) {
+      host.addresses = std::move(known->second.addresses);
+      host.isCurrent = known->second.isCurrent && known->second.boots == host.boots;
+    }
+    if (net::isIpAddress(name)) {
+      if (host.addresses.empty()) host.addresses = lookUpBySystem(name);  // This only normalizes the text.
+      host.isCurrent = true;
+    }
+    needsLookup = needsLookup || !host.isCurrent;
+  }
+  hosts_ = std::move(hosts);
+  publish();
+  if (!needsLookup) return;
+  pause_ = kFirstPause;
+  lookUpNames();
+}
+
+void MemberMachines::lookUpNames() {
+  if (isLookingUp_) return;
+  std::vector<std::pair<std::string, Host>> names;
+  for (const auto& [name, host] : hosts_)
+    if (!net::isIpAddress(name)) names.emplace_back(name, host);
+  if (names.empty()) return;
+  // The name of a member that is down may take seconds to fail, so it comes last.
+  std::ranges::stable_sort(names, {}, [](const auto& entry) {
+    return std::pair(entry.second.boots.empty(), entry.second.isCurrent);
+  });
+  isLookingUp_ = workers_.tryRun([this, names, lookUp = lookUp_, isGone = isGone_, loop = mailbox_.sender()] {
+    for (const auto& entry : names) {
+      if (*isGone) return;
+      loop.post([this, entry, found = lookUp(entry.first)] { takeResult(entry.first, entry.second, found); });
+    }
+    loop.post([this] { endRound(); });
+  });
+  if (!isLookingUp_) nextRound_.startAfter(kFirstPause);
+}
+
+void MemberMachines::takeResult(const std::string& name, const Host& asked,
+                                std::vector<std::string> addresses) {
+  const auto found = hosts_.find(name);
+  if (found == hosts_.end()) return;
+  Host& host = found->second;
+  // A live member keeps its address while the name server fails. That of a stopped container may be reused.
+  if (addresses.empty() && !host.boots.empty()) addresses = host.addresses;
+  const bool isCurrent = host.boots == asked.boots;
+  if (addresses == host.addresses && isCurrent == host.isCurrent) return;
+  host.addresses = std::move(addresses);
+  host.isCurrent = isCurrent;
+  publish();
+}
+
+void MemberMachines::endRound() {
+  isLookingUp_ = false;
+  if (!std::ranges::all_of(hosts_, [](const auto& entry) { return entry.second.isCurrent; }))
+    return lookUpNames();
+  nextRound_.startAfter(pause_);
+  pause_ = std::min(2 * pause_, kLongestPause);
+}
+
+void MemberMachines::publish() {
+  auto addresses = std::make_unique<Addresses>();
+  for (const auto& [name, host] : hosts_) {
+    addresses->all.insert_range(host.addresses);
+    addresses->isComplete = addresses->isComplete && (host.isCurrent || host.boots.empty());
+  }
+  addresses_.publish(std::move(addresses));
+}
+
+}  // namespace clusterkit
