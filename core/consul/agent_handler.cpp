@@ -3,7 +3,9 @@
 #include <vector>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/caller_permissions.hpp"
 #include "api/common/list_size.hpp"
+#include "api/common/service_permissions.hpp"
 #include "api/common/state_reads.hpp"
 #include "base/text.hpp"
 #include "cluster/model/services.hpp"
@@ -70,17 +72,20 @@ void writeAgentHealth(JsonText& json, const ClusterState& state, const ServiceVi
 }  // namespace
 
 void AgentHandler::addTo(http::Router& router) {
-  const auto addRead = [&](const char* pattern, void (AgentHandler::*read)(http::Call&) const) {
-    router.add({http::Method::get, pattern, http::RequiredAccess::read(AccessArea::Services), 0,
+  const auto addRead = [&](const char* pattern, void (AgentHandler::*read)(http::Call&) const,
+                           http::RequiredAccess need = http::RequiredAccess::read(AccessArea::Services)) {
+    router.add({http::Method::get, pattern, std::move(need), 0,
                 [this, read](http::Call& call) { (this->*read)(call); }});
   };
   addRead("/v1/agent/self", &AgentHandler::self);
   addRead("/v1/agent/members", &AgentHandler::members);
   addRead("/v1/agent/services", &AgentHandler::listServices);
   addRead("/v1/agent/checks", &AgentHandler::listChecks);
-  addRead("/v1/agent/health/service/name/{name...}", &AgentHandler::healthByName);
-  addRead("/v1/agent/health/service/id/{id...}", &AgentHandler::healthById);
-  addRead("/v1/agent/service/{id...}", &AgentHandler::showService);
+  addRead("/v1/agent/health/service/name/{name...}", &AgentHandler::healthByName,
+          http::RequiredAccess::readService());
+  const auto byId = http::RequiredAccess::byHandler(AccessRight::Read, "services:{name}=read");
+  addRead("/v1/agent/health/service/id/{id...}", &AgentHandler::healthById, byId);
+  addRead("/v1/agent/service/{id...}", &AgentHandler::showService, byId);
 }
 
 void AgentHandler::self(http::Call& call) const {
@@ -124,11 +129,16 @@ void AgentHandler::showService(http::Call& call) const {
   const auto find = [node = api_.local.node().id, id = call.path[0]](const ClusterState& state) {
     return findService(state, node, id);
   };
-  const auto respond = [find, id = call.path[0]](const ClusterState& state) {
-    return serviceWithHash(find(state), id);
+  const auto respond = [find, id = call.path[0], by = std::string(call.by)](const ClusterState& state) {
+    const ServiceRecord* service = find(state);
+    // Another service may take the ID during the wait.
+    if (service != nullptr)
+      http::requirePermission(by, state, http::serviceRule(AccessRight::Read, service->spec.service));
+    return serviceWithHash(service, id);
   };
   const auto now = api_.reader.state();
   const ServiceRecord* present = find(*now);
+  http::authorizeInstance(call, *now, AccessRight::Read, present);
   if (present == nullptr || parameters.text("hash") != hex64(present->changedAt.value))
     return call.responder.respond(respond(*now));
   const auto index = [find](const ClusterState& state) {
@@ -191,6 +201,7 @@ void AgentHandler::healthById(http::Call& call) const {
   const auto state = api_.reader.state();
   const std::string node = api_.local.node().id;
   const ServicePointer* service = state->services.find(keyOnNode(node, call.path[0]));
+  http::authorizeInstance(call, *state, AccessRight::Read, service != nullptr ? service->get() : nullptr);
   if (service == nullptr || (*service)->ofNode())
     throw http::RequestError(http::ErrorCode::notFound, "ServiceId " + call.path[0] + " not found");
   const ServiceView instance{*service, worst(conditionOf(*state, node), checkedStatus(**service))};

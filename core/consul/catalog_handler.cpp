@@ -102,10 +102,11 @@ LogIndex indexOfNames(const ClusterState& state, const Wanted& wanted) {
 
 void CatalogHandler::addTo(http::Router& router) {
   const auto own = [this](auto write) { return std::bind_front(write, this); };
+  const http::RequiredAccess byName = http::RequiredAccess::readService();
   addRead(router, "/v1/catalog/service/{name...}",
-          {filter::instanceFields(), instancesBy(&CatalogHandler::writeInstance), indexOfInstances});
+          {filter::instanceFields(), instancesBy(&CatalogHandler::writeInstance), indexOfInstances}, byName);
   addRead(router, "/v1/health/service/{name...}",
-          {filter::healthFields(), instancesBy(&CatalogHandler::writeHealth), indexOfInstances});
+          {filter::healthFields(), instancesBy(&CatalogHandler::writeHealth), indexOfInstances}, byName);
   addRead(router, "/v1/catalog/services",
           {filter::instanceFields(), own(&CatalogHandler::writeServiceNames), indexOfNames, indexOfCatalog});
   addRead(router, "/v1/catalog/nodes",
@@ -116,7 +117,7 @@ void CatalogHandler::addTo(http::Router& router) {
           {filter::serviceFields(), own(&CatalogHandler::writeNodeWithServiceList), indexOfCatalog});
   addRead(router, "/v1/health/node/{name}", {filter::checkFields(), writeChecksOfNode, indexOfCatalog});
   addRead(router, "/v1/health/checks/{name...}",
-          {filter::checkFields(), writeChecksOfService, indexOfCatalog});
+          {filter::checkFields(), writeChecksOfService, indexOfCatalog}, byName);
   addRead(router, "/v1/health/state/{status}", {filter::checkFields(), writeChecksIn, indexOfCatalog});
   router.add({http::Method::get, "/v1/catalog/datacenters", http::RequiredAccess::read(AccessArea::Services),
               0, [this](http::Call& call) {
@@ -129,8 +130,9 @@ void CatalogHandler::addTo(http::Router& router) {
               }});
 }
 
-void CatalogHandler::addRead(http::Router& router, const char* pattern, List list) {
-  router.add({http::Method::get, pattern, http::RequiredAccess::read(AccessArea::Services), 0,
+void CatalogHandler::addRead(http::Router& router, const char* pattern, List list,
+                             http::RequiredAccess need) {
+  router.add({http::Method::get, pattern, std::move(need), 0,
               [this, kept = std::move(list)](http::Call& call) { read(call, kept); }});
 }
 

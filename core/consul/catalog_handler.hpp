@@ -42,7 +42,8 @@ class CatalogHandler {
     Index index;              // the index for blocking queries
     Index changedAt = index;  // the last change of any service that `write` reads
   };
-  void addRead(http::Router& router, const char* pattern, List list);
+  void addRead(http::Router& router, const char* pattern, List list,
+               http::RequiredAccess need = http::RequiredAccess::read(AccessArea::Services));
   void read(http::Call& call, const List& list);
   Write instancesBy(void (CatalogHandler::*write)(JsonText&, const ClusterState&, const ServiceView&)
                         const) const;

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cctype>
 
+#include "api/common/caller_permissions.hpp"
 #include "api/common/endpoint_call.hpp"
+#include "api/common/service_permissions.hpp"
 #include "base/text.hpp"
 #include "cluster/model/services.hpp"
 #include "consul/wire/check_fields.hpp"
@@ -121,10 +123,29 @@ RegisterService parseCommand(const RequestFields& fields, const ClusterState& st
   return {*std::move(service), std::nullopt, std::move(node)};
 }
 
+// Returns whether registering `node` would change nothing. Apply keeps the checks that the node has.
+bool isKnownDescription(const ClusterState& state, const ServiceRecord& node) {
+  const ServiceRecord* present = findService(state, node.node, "");
+  if (present == nullptr || !node.checks.empty()) return false;
+  ServiceRecord described = *present;
+  described.checks.clear();
+  return sameDefinition(described, node);
+}
+
+// A caller with the permission for one service may repeat the description of its node, but not change it.
+void authorizeCatalogEntry(http::Call& call, const ClusterState& state, RegisterService& command) {
+  http::authorizeRegistration(call, state, command.service);
+  if (!command.externalNode || http::writesAllServices(call, state)) return;
+  if (!isKnownDescription(state, *command.externalNode))
+    http::requirePermission(call.by, state, http::serviceRule(AccessRight::Write, {}));
+  command.externalNode.reset();
+}
+
 }  // namespace
 
 void ExternalNodes::addTo(http::Router& router) {
-  const http::RequiredAccess writes = http::RequiredAccess::write(AccessArea::Services);
+  const http::RequiredAccess writes =
+      http::RequiredAccess::byHandler(AccessRight::Write, "services:{name}=write");
   router.add({http::Method::put, "/v1/catalog/register", writes, kCatalogBytes,
               [this](http::Call& call) { add(call); }});
   router.add({http::Method::put, "/v1/catalog/deregister", writes, kCatalogBytes,
@@ -140,9 +161,11 @@ void ExternalNodes::add(http::Call& call) const {
   try {
     command = parseCommand(fields, *state, ignored);
   } catch (const http::RequestError&) {
+    http::authorizeInstance(call, *state, AccessRight::Write, nullptr);
     http::requireCurrentState(call);  // even a 400 may depend on what is registered
     throw;
   }
+  authorizeCatalogEntry(call, *state, command);
   // A node that only this member does not know yet must not be described again.
   if (fields.flag("SkipNodeUpdate") && command.service.external &&
       findService(*state, command.service.node, "") == nullptr)
@@ -169,13 +192,19 @@ void ExternalNodes::remove(http::Call& call) const {
   };
   // Deregistering an unknown check succeeds without a proposal.
   if (!check.empty()) http::requireCurrentState(call);
-  const std::string* owner = state->serviceIndex.byCheck.find(keyOnNode(node, check));
-  if (!service.empty() && owner != nullptr && *owner != service)
+  http::requireCurrentOwners(call, *state);
+  const ServiceRecord* owner =
+      check.empty() ? findService(*state, node, service) : http::ownerOfCheck(*state, node, check);
+  if (check.empty() && service.empty())
+    http::authorize(call, *state, http::serviceRule(AccessRight::Write, {}));
+  http::authorizeInstance(call, *state, AccessRight::Write, owner);
+  if (owner == nullptr && !http::writesAllServices(call, *state)) return call.responder.respond(sayTrue());
+  if (!service.empty() && owner != nullptr && owner->spec.id != service)
     http::refuseRequest("check " + check + " is not of service " + service +
                         "; deregister one after the other");
   if (!check.empty()) {
     if (owner == nullptr) return call.responder.respond(sayTrue());
-    ServiceRecord record = *findService(*state, node, *owner);
+    ServiceRecord record = *owner;
     requireChangeable(record, check);
     dropCheck(record, check);
     const std::uint64_t version = record.changedAt.value;

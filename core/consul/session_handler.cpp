@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/common/list_size.hpp"
+#include "api/common/session_permissions.hpp"
 #include "base/go_duration.hpp"
 #include "base/text.hpp"
 #include "base/units.hpp"
@@ -127,37 +128,45 @@ http::Response listSessions(const ClusterState& state, const std::string& node) 
   return http::jsonResponse(json.endArray().take());
 }
 
-http::Endpoint reading(const facade::Cluster& api,
-                       http::Response (*answer)(const ClusterState&, const std::string&)) {
-  return [&api, answer](http::Call& call) {
-    const std::string name = call.path.empty() ? "" : call.path.front();
-    respondToRead(api, call, Parameters(call.request.query),
-                  {[](const ClusterState& state) { return state.sessionsChangedAt; },
-                   [answer, name](const ClusterState& state) { return answer(state, name); },
-                   [answer](const ClusterState& state) {
-                     return answer != oneSession && http::isLargeMap(state.sessions);
-                   }});
+LogIndex indexOfSessions(const ClusterState& state) { return state.sessionsChangedAt; }
+
+void respondWithSession(const facade::Cluster& api, http::Call& call) {
+  http::authorizeSession(call, *api.reader.state(), http::SessionUse::Show, call.path[0]);
+  const auto respond = [id = call.path[0], by = std::string(call.by)](const ClusterState& state) {
+    http::requireVisibleSession(by, state, id);
+    return oneSession(state, id);
   };
+  respondToRead(api, call, Parameters(call.request.query), {indexOfSessions, respond});
+}
+
+void respondWithSessions(const facade::Cluster& api, http::Call& call) {
+  const std::string node = call.path.empty() ? "" : call.path.front();
+  respondToRead(api, call, Parameters(call.request.query),
+                {indexOfSessions, [node](const ClusterState& state) { return listSessions(state, node); },
+                 [](const ClusterState& state) { return http::isLargeMap(state.sessions); }});
 }
 
 }  // namespace
 
 void SessionHandler::addTo(http::Router& router) {
   using http::Method;
-  const http::RequiredAccess reads = http::RequiredAccess::read(AccessArea::Services),
-                             writes = http::RequiredAccess::write(AccessArea::Services);
-  router.add(
-      {Method::put, "/v1/session/create", writes, kSessionBytes, [this](http::Call& call) { create(call); }});
-  router.addUrgent({Method::put, "/v1/session/renew/{id}", writes.withoutRateLimit(), kSessionBytes,
+  using http::SessionUse;
+  const http::RequiredAccess reads = http::RequiredAccess::read(AccessArea::Services);
+  const auto list = [this](http::Call& call) { respondWithSessions(api_, call); };
+  router.add({Method::put, "/v1/session/create", sessionAccess(SessionUse::Create), kSessionBytes,
+              [this](http::Call& call) { create(call); }});
+  router.addUrgent({Method::put, "/v1/session/renew/{id}", sessionAccess(SessionUse::Renew), kSessionBytes,
                     [this](http::Call& call) { renew(call); }});
-  router.add({Method::put, "/v1/session/destroy/{id}", writes, kSessionBytes,
+  router.add({Method::put, "/v1/session/destroy/{id}", sessionAccess(SessionUse::End), kSessionBytes,
               [this](http::Call& call) { destroy(call); }});
-  router.add({Method::get, "/v1/session/info/{id}", reads, 0, reading(api_, oneSession)});
-  router.add({Method::get, "/v1/session/node/{node}", reads, 0, reading(api_, listSessions)});
-  router.add({Method::get, "/v1/session/list", reads, 0, reading(api_, listSessions)});
+  router.add({Method::get, "/v1/session/info/{id}", sessionAccess(SessionUse::Show), 0,
+              [this](http::Call& call) { respondWithSession(api_, call); }});
+  router.add({Method::get, "/v1/session/node/{node}", reads, 0, list});
+  router.add({Method::get, "/v1/session/list", reads, 0, list});
 }
 
 void SessionHandler::create(http::Call& call) const {
+  http::authorizeSession(call, *api_.reader.state(), http::SessionUse::Create);
   const SessionSpec spec =
       parseSpec(RequestFields(call.request.body), *api_.reader.state(), api_.local.node().id);
   propose(api_, call, CreateSession{spec}, [this, spec](const Outcome& outcome) {
@@ -172,6 +181,7 @@ void SessionHandler::create(http::Call& call) const {
 
 void SessionHandler::renew(http::Call& call) const {
   const std::string id = call.path[0];
+  http::authorizeSession(call, *api_.reader.state(), http::SessionUse::Renew, id);
   auto respond = http::answerTo<LogIndex>(call.responder, [this, id](LogIndex changedAt) {
     const auto state = api_.reader.state();
     // The response names no locks, so any state that has the session is recent enough.
@@ -184,6 +194,7 @@ void SessionHandler::renew(http::Call& call) const {
 }
 
 void SessionHandler::destroy(http::Call& call) const {
+  http::authorizeSession(call, *api_.reader.state(), http::SessionUse::End, call.path[0]);
   propose(api_, call, EndSession{call.path[0], SessionEnd::Deleted}, [](const Outcome& outcome) {
     return outcome.code == OutcomeCode::NotFound ? sayTrue() : trueOrFalse(outcome);
   });

@@ -6,6 +6,7 @@
 #include "api/common/api_answers.hpp"
 #include "api/common/endpoint_call.hpp"
 #include "api/common/list_size.hpp"
+#include "api/common/service_permissions.hpp"
 #include "api/common/state_reads.hpp"
 #include "api/common/topology_view.hpp"
 #include "base/json_body.hpp"
@@ -128,7 +129,7 @@ class ApplicationsHandler {
 
 void ApplicationsHandler::addTo(Router& router) {
   const RequiredAccess reads = RequiredAccess::read(AccessArea::Nodes),
-                       ofStore = RequiredAccess::write(AccessArea::Services);
+                       ofStore = RequiredAccess::writeFollowedService();
   router.add({Method::get, "/v1/stores", reads, 0, [this](Call& call) { list(call); }});
   router.add({Method::post, "/v1/stores/adopt", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { adopt(call); }});
@@ -171,6 +172,7 @@ void ApplicationsHandler::partitions(Call& call) const {
 
 // A start with foreign data is recorded, so that health names it and the operator can adopt it.
 void ApplicationsHandler::start(Call& call) const {
+  authorizeFollowedService(call, *api_.reader.state());
   const Query query(call.request.query, {"complete"});
   const NodeId id = call.path[0];
   StartStore start{requireNode(*api_.reader.state(), id).spec.member,
@@ -189,6 +191,7 @@ void ApplicationsHandler::start(Call& call) const {
 
 // The store reads the owners again when the response differs from the previous one.
 void ApplicationsHandler::heartbeat(Call& call) const {
+  authorizeFollowedService(call, *api_.reader.state());
   const Query none(call.request.query, {});
   const JsonBody body(jsonIn(call.request));
   body.allowOnly({"run"});
@@ -204,6 +207,7 @@ void ApplicationsHandler::heartbeat(Call& call) const {
 }
 
 void ApplicationsHandler::failure(Call& call) const {
+  authorizeFollowedService(call, *api_.reader.state());
   const Query none(call.request.query, {});
   const JsonBody body(jsonIn(call.request));
   body.allowOnly({"run", "problem", "closing"});
@@ -219,6 +223,7 @@ void ApplicationsHandler::failure(Call& call) const {
 }
 
 void ApplicationsHandler::sync(Call& call) const {
+  authorizeFollowedService(call, *api_.reader.state());
   const Query none(call.request.query, {});
   const JsonBody body(jsonIn(call.request));
   body.allowOnly({"primary", "in_sync"});

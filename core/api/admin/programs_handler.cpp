@@ -3,6 +3,7 @@
 #include "api/admin/routes.hpp"
 #include "api/common/api_answers.hpp"
 #include "api/common/request_fields.hpp"
+#include "api/common/service_permissions.hpp"
 #include "base/json_text.hpp"
 #include "base/utf8.hpp"
 #include "cluster/model/copy_waits.hpp"
@@ -93,7 +94,8 @@ void retireProgram(const Cluster& api, Call& call) {
       });
 }
 
-void reportProgram(ProgramApi& programs, Call& call) {
+void reportProgram(const Cluster& api, ProgramApi& programs, Call& call) {
+  authorizeFollowedService(call, *api.reader.state());
   const Query query(call.request.query, {"run"});
   const JsonBody body(call.request.body);
   body.allowOnly(
@@ -114,7 +116,8 @@ void reportProgram(ProgramApi& programs, Call& call) {
                          }));
 }
 
-void endProgram(ProgramApi& programs, Call& call) {
+void endProgram(const Cluster& api, ProgramApi& programs, Call& call) {
+  authorizeFollowedService(call, *api.reader.state());
   const Query query(call.request.query, {"run"});
   std::string name = requireName("program", call.path[0]);
   std::string run = requireName("run", query.text("run").value_or(""));
@@ -127,14 +130,15 @@ void endProgram(ProgramApi& programs, Call& call) {
 // A report can delay moves, so a token that may only read cannot send one. It renews a lease, so it is served
 // under overload.
 void addProgramsRoutes(Router& router, const Backends& backends) {
-  const RequiredAccess access = RequiredAccess::write(AccessArea::Services).withoutRateLimit();
+  const RequiredAccess access = RequiredAccess::writeFollowedService().withoutRateLimit();
+  const Cluster& api = backends.cluster;
   ProgramApi& programs = backends.programs;
   router.addUrgent({Method::put, "/v1/programs/{name}", access, kMaxProgramReport,
-                    [&programs](Call& call) { reportProgram(programs, call); }});
+                    [&api, &programs](Call& call) { reportProgram(api, programs, call); }});
   router.add({Method::del, "/v1/programs/{name}", access, 0,
-              [&programs](Call& call) { endProgram(programs, call); }});
+              [&api, &programs](Call& call) { endProgram(api, programs, call); }});
   router.add({Method::post, "/v1/programs/{name}/retire", RequiredAccess::write(AccessArea::Nodes), 0,
-              [&api = backends.cluster](Call& call) { retireProgram(api, call); }});
+              [&api](Call& call) { retireProgram(api, call); }});
 }
 
 }  // namespace clusterkit::http

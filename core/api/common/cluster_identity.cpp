@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "api/common/api_answers.hpp"
+#include "api/common/caller_permissions.hpp"
 #include "base/cluster_generation.hpp"
 #include "base/text.hpp"
 #include "http/common/client_headers.hpp"
@@ -13,7 +14,13 @@
 namespace clusterkit::http {
 namespace {
 
-bool needsWritePermission(const Call& call) { return call.rule && call.rule->right == AccessRight::Write; }
+// A request without a rule is authorized later by its handler, so the caller's permissions decide.
+bool hasWritePermission(const Call& call, const ClusterState& state) {
+  if (call.rule) return call.rule->right == AccessRight::Write;
+  return call.request.method != Method::get && call.request.method != Method::head &&
+         (somePermission(call.by, state, AccessArea::Values, AccessRight::Write) ||
+          somePermission(call.by, state, AccessArea::Services, AccessRight::Write));
+}
 
 struct ExpectedCluster {
   ClusterId id;  // This is 0 if the client expects none.
@@ -99,7 +106,7 @@ bool isClientAhead(const Cluster& api, const Request& request) {
 bool mayReportOldCopy(const Cluster& api, const Call& call) {
   if (api.local.lineage().oldCopy != 0) return false;
   const auto state = api.reader.state();
-  return state->nodes.size() == 1 && (!state->accessClosed || needsWritePermission(call));
+  return state->nodes.size() == 1 && (!state->accessClosed || hasWritePermission(call, *state));
 }
 
 void addClusterHeaders(const Cluster& api, bool listsMembers, Response& response) {

@@ -26,11 +26,23 @@ class RequiredAccess {
   // Requires read permission for the query parameter `key`. Without that parameter it acts as readKeys().
   static RequiredAccess watchKeys() { return {Kind::KeyOrPrefix, AccessArea::Values, AccessRight::Read}; }
   // Requires a token, and counts as a write for the rate limit. The handler authorizes each part of the body.
-  static RequiredAccess transaction() { return {Kind::Body, AccessArea::Values, AccessRight::Write}; }
+  static RequiredAccess transaction() {
+    return byHandler(AccessRight::Write, "the permission of each condition and operation");
+  }
+  // Requires a token, and leaves the rest to the handler (caller_permissions.hpp), because the permission
+  // depends on the body or on the state. `text` is a literal that describes the permission.
+  static RequiredAccess byHandler(AccessRight right, const char* text);
+  // These require a permission for the service that is the first parameter of the path.
+  static RequiredAccess readService() { return {Kind::Name, AccessArea::Services, AccessRight::Read}; }
+  static RequiredAccess writeService() { return {Kind::Name, AccessArea::Services, AccessRight::Write}; }
+  // Requires write permission for the followed service. The handler calls authorizeFollowedService().
+  static RequiredAccess writeFollowedService() {
+    return byHandler(AccessRight::Write, "services:{followed service}=write");
+  }
   // The first two require a permission for the group that is the first parameter of the path. The third
   // requires one for all groups whose names begin with the query parameter `prefix`.
-  static RequiredAccess readGroup() { return {Kind::Group, AccessArea::Groups, AccessRight::Read}; }
-  static RequiredAccess writeGroup() { return {Kind::Group, AccessArea::Groups, AccessRight::Write}; }
+  static RequiredAccess readGroup() { return {Kind::Name, AccessArea::Groups, AccessRight::Read}; }
+  static RequiredAccess writeGroup() { return {Kind::Name, AccessArea::Groups, AccessRight::Write}; }
   static RequiredAccess readGroups() { return {Kind::Prefix, AccessArea::Groups, AccessRight::Read}; }
   // Requires read permission for the group in the query parameter `group`, or without it for the nodes.
   static RequiredAccess readOwners() { return {Kind::Owners, AccessArea::Nodes, AccessRight::Read}; }
@@ -44,8 +56,8 @@ class RequiredAccess {
   bool letsNodesIn() const { return isOnlyForNodes() || nodes_; }
   // Tells whether a request counts against the write rate limit.
   bool changes() const { return hasRule() && rule_.right == AccessRight::Write && limited_; }
-  // Returns the permission that this request needs. Returns nothing if it needs none, if the handler checks
-  // the body, or if only nodes may send it. `path` holds the decoded {…} parts of the pattern.
+  // Returns the permission that this request needs. Returns nothing if it needs none, if the handler
+  // decides, or if only nodes may send it. `path` holds the decoded {…} parts of the pattern.
   std::optional<AccessRule> ruleFor(const Request& head, const std::vector<std::string>& path) const;
   // Returns a description for tables, such as "nodes=read or another node" or "values:{key}=write".
   std::string text() const;
@@ -58,8 +70,8 @@ class RequiredAccess {
     Key,
     Prefix,
     KeyOrPrefix,
-    Body,
-    Group,
+    Handler,
+    Name,
     Owners,
     Node
   };
@@ -69,6 +81,7 @@ class RequiredAccess {
 
   Kind kind_;
   AccessRule rule_ = {};
+  const char* text_ = "";  // Only Kind::Handler has one.
   bool nodes_ = false, limited_ = true;
 };
 

@@ -81,7 +81,7 @@ void announceStart(const Cluster& api, Call& call) {
 void addLifecycleRoutes(Router& router, const Backends& backends) {
   const Cluster& api = backends.cluster;
   const std::string instance = "/v1/services/{name}/{id}";
-  const RequiredAccess write = RequiredAccess::write(AccessArea::Services);
+  const RequiredAccess write = RequiredAccess::writeService();
   router.add({Method::put, instance + "/maintenance", write, 0, [&api](Call& call) {
                 changeMaintenance(api, call, Query(call.request.query, {"node", "reason"}), true);
               }});

@@ -1,6 +1,7 @@
 // /v1/partitions/{id}: the partition, reports of its owners, its pin, a promotion without the newest writes.
 #include "api/common/api_answers.hpp"
 #include "api/common/endpoint_call.hpp"
+#include "api/common/service_permissions.hpp"
 #include "api/common/topology_view.hpp"
 #include "api/data/routes.hpp"
 #include "base/json_body.hpp"
@@ -50,9 +51,9 @@ class PartitionsHandler {
 void PartitionsHandler::addTo(Router& router) {
   router.add({Method::get, "/v1/partitions/{id}", RequiredAccess::read(AccessArea::Nodes), 0,
               [this](Call& call) { show(call); }});
-  router.add({Method::post, "/v1/partitions/{id}/ready", RequiredAccess::write(AccessArea::Services),
+  router.add({Method::post, "/v1/partitions/{id}/ready", RequiredAccess::writeFollowedService(),
               kLargestReport, [this](Call& call) { ready(call); }});
-  router.add({Method::post, "/v1/partitions/ready", RequiredAccess::write(AccessArea::Services),
+  router.add({Method::post, "/v1/partitions/ready", RequiredAccess::writeFollowedService(),
               kMaxReportBatchBody, offloadLargeBodies(api_, [this](Call& call) { readyBatch(call); })});
   router.add({Method::post, "/v1/partitions/{id}/promote", RequiredAccess::write(AccessArea::Nodes), 0,
               [this](Call& call) { promote(call); }});
@@ -90,6 +91,7 @@ void PartitionsHandler::show(Call& call) const {
 }
 
 void PartitionsHandler::ready(Call& call) const {
+  authorizeFollowedService(call, *api_.reader.state());
   const Query none(call.request.query, {});
   const JsonBody body(jsonIn(call.request));
   body.allowOnly({"node", "handoff"});
@@ -111,6 +113,7 @@ MemberId PartitionsHandler::reporterIn(const JsonBody& body, const ClusterState&
 }
 
 void PartitionsHandler::readyBatch(Call& call) const {
+  authorizeFollowedService(call, *api_.reader.state());
   const Query none(call.request.query, {});
   const JsonBody body(jsonIn(call.request));
   body.allowOnly({"node", "reports"});

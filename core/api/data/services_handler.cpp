@@ -125,7 +125,8 @@ class ServicesHandler {
 void ServicesHandler::addTo(Router& router) {
   const RequiredAccess read = RequiredAccess::read(AccessArea::Services);
   router.add({Method::get, "/v1/services", read, 0, [this](Call& call) { list(call); }});
-  router.add({Method::get, "/v1/services/{name}", read, 0, [this](Call& call) { show(call); }});
+  router.add({Method::get, "/v1/services/{name}", RequiredAccess::readService(), 0,
+              [this](Call& call) { show(call); }});
   router.add(
       {Method::get, "/v1/prometheus-targets", read, 0, [this](Call& call) { prometheusTargets(call); }});
 }

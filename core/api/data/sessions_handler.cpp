@@ -3,6 +3,7 @@
 #include "api/common/api_answers.hpp"
 #include "api/common/list_size.hpp"
 #include "api/common/request_fields.hpp"
+#include "api/common/session_permissions.hpp"
 #include "api/common/state_reads.hpp"
 #include "api/data/routes.hpp"
 #include "base/json_body.hpp"
@@ -130,13 +131,15 @@ class SessionsHandler {
 };
 
 void SessionsHandler::addTo(Router& router) {
-  const RequiredAccess reads = RequiredAccess::read(AccessArea::Services),
-                       writes = RequiredAccess::write(AccessArea::Services);
+  const RequiredAccess reads = RequiredAccess::read(AccessArea::Services);
   router.add({Method::get, "/v1/sessions", reads, 0, [this](Call& call) { list(call); }});
-  router.add({Method::post, "/v1/sessions", writes, kBodyLimit, [this](Call& call) { create(call); }});
-  router.add({Method::get, "/v1/sessions/{id}", reads, 0, [this](Call& call) { show(call); }});
-  router.add({Method::del, "/v1/sessions/{id}", writes, 0, [this](Call& call) { end(call); }});
-  router.addUrgent({Method::post, "/v1/sessions/{id}/renew", writes.withoutRateLimit(), 0,
+  router.add({Method::post, "/v1/sessions", sessionAccess(SessionUse::Create), kBodyLimit,
+              [this](Call& call) { create(call); }});
+  router.add({Method::get, "/v1/sessions/{id}", sessionAccess(SessionUse::Show), 0,
+              [this](Call& call) { show(call); }});
+  router.add({Method::del, "/v1/sessions/{id}", sessionAccess(SessionUse::End), 0,
+              [this](Call& call) { end(call); }});
+  router.addUrgent({Method::post, "/v1/sessions/{id}/renew", sessionAccess(SessionUse::Renew), 0,
                     [this](Call& call) { renew(call); }});
   router.add({Method::get, "/v1/locks", reads, 0, [this](Call& call) { listLocks(call); }});
   router.add({Method::post, "/v1/locks/resume", RequiredAccess::write(AccessArea::Nodes), 0,
@@ -145,6 +148,7 @@ void SessionsHandler::addTo(Router& router) {
 
 // A retry gets the same response as the first request, even if the session has ended since.
 void SessionsHandler::create(Call& call) const {
+  authorizeSession(call, *api_.reader.state(), SessionUse::Create);
   const Query query(call.request.query, {});
   const SessionSpec spec = parseSpec(JsonBody(jsonIn(call.request)));
   proposeFor(api_, call, CreateSession{spec}, [this, spec](const Outcome& outcome) {
@@ -166,19 +170,25 @@ void SessionsHandler::list(Call& call) const {
 }
 
 void SessionsHandler::show(Call& call) const {
+  authorizeSession(call, *api_.reader.state(), SessionUse::Show, call.path[0]);
   const Query query(call.request.query, {"consistency"});
   answerFromState(api_, call, query,
-                  [id = call.path[0]](const ClusterState& state) { return sessionResponse(state, id); });
+                  [id = call.path[0], by = std::string(call.by)](const ClusterState& state) {
+                    requireVisibleSession(by, state, id);
+                    return sessionResponse(state, id);
+                  });
 }
 
 void SessionsHandler::renew(Call& call) const {
+  authorizeSession(call, *api_.reader.state(), SessionUse::Renew, call.path[0]);
   const Query query(call.request.query, {});
-  facade::renewSession(api_, call.path[0], clusterDeadline(),
-                       answerTo<LogIndex>(call.responder, [this, id = call.path[0]](LogIndex changedAt) {
-                         const auto state = api_.reader.state();
-                         requireRenewalApplied(*state, changedAt);
-                         return sessionResponse(*state, id);
-                       }));
+  const auto respond = [this, id = call.path[0], by = std::string(call.by)](LogIndex changedAt) {
+    const auto state = api_.reader.state();
+    requireRenewalApplied(*state, changedAt);
+    requireVisibleSession(by, *state, id);
+    return sessionResponse(*state, id);
+  };
+  facade::renewSession(api_, call.path[0], clusterDeadline(), answerTo<LogIndex>(call.responder, respond));
 }
 
 void SessionsHandler::listLocks(Call& call) const {
@@ -198,6 +208,7 @@ void SessionsHandler::resumeLocks(Call& call) const {
 }
 
 void SessionsHandler::end(Call& call) const {
+  authorizeSession(call, *api_.reader.state(), SessionUse::End, call.path[0]);
   const Query query(call.request.query, {});
   proposeFor(api_, call, EndSession{call.path[0], SessionEnd::Deleted},
              [id = call.path[0]](const Outcome& outcome) {

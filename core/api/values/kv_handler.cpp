@@ -1,9 +1,9 @@
 // GET, PUT, DELETE /v1/kv/{key}; GET, POST, DELETE /v1/kv.
 #include "api/common/api_answers.hpp"
+#include "api/common/caller_permissions.hpp"
 #include "api/common/endpoint_call.hpp"
 #include "api/common/list_size.hpp"
 #include "api/common/state_reads.hpp"
-#include "api/common/stream_authorization.hpp"
 #include "api/values/routes.hpp"
 #include "api/values/transaction_json.hpp"
 #include "api/values/value_json.hpp"
@@ -143,14 +143,6 @@ Response acquired(const std::string& key, const Outcome& outcome) {
       .with(kLockIndexHeader, std::to_string(outcome.version));
 }
 
-void authorize(const Call& call, const ClusterState& state, const ChangeValues& transaction) {
-  for (const AccessRule& rule : requiredPermissions(transaction)) {
-    if (StreamAuthorization(call.by, state, rule).holds(state)) continue;
-    const std::string who = call.by.empty() ? "this request" : std::string(call.by);
-    throw RequestError(ErrorCode::forbidden, who + " lacks the permission " + textOf(rule), Applied::no);
-  }
-}
-
 void respondWithResults(Responder& responder, const std::vector<ValueOperation>& operations,
                         Outcome outcome) {
   if (!outcome.applied()) throw RequestError(errorOf(outcome));
@@ -280,7 +272,8 @@ void KvHandler::transact(Call& call) const {
   const Query query(call.request.query, {});
   refuseConditions(call.request);
   ChangeValues transaction = parseValueTransaction(JsonBody(jsonIn(call.request)));
-  authorize(call, *api_.reader.state(), transaction);
+  for (const AccessRule& rule : requiredPermissions(transaction))
+    requirePermission(call.by, *api_.reader.state(), rule);
   WriteOptions options = writeOptions(call);
   auto done = withAnswer<Outcome>(call.responder,
                                   [operations = transaction.operations](Responder& to, Outcome outcome) {

@@ -9,6 +9,10 @@ namespace clusterkit {
 bool fitsOlderReader(const ClusterState& state, FeatureLevel level, int lastCollection) {
   if (fields::levelOfFields(*state.facts) > level) return false;
   if (state.rebalancePolicy && fields::levelOfFields(*state.rebalancePolicy) > level) return false;
+  // An older reader rejects a token with a permission that it does not know.
+  for (const auto& token : state.tokens)
+    for (const AccessRule& rule : token.value.rules)
+      if (fields::levelOfFields(rule) > level) return false;
   const StateHashInput input = hashInputOf(state);  // An empty collection has the hash 0.
   bool usesNewer = false;
   std::size_t next = 0;

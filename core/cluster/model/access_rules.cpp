@@ -42,8 +42,9 @@ AccessRule parseRule(std::string_view text) {
                   std::string(subject.substr(std::min(colon + 1, subject.size())))};
   if (colon == subject.size()) return rule;
   if (!hasPrefixes(rule.area))
-    throw std::invalid_argument("rule " + inQuotes(text) +
-                                ": only values and groups have a prefix, such as values:app/=write");
+    throw std::invalid_argument(
+        "rule " + inQuotes(text) +
+        ": only values, groups and services have a prefix, such as values:app/=write");
   if (rule.prefix.empty())
     throw std::invalid_argument("rule " + inQuotes(text) + ": the prefix is empty; all " +
                                 std::string(toString(rule.area)) + " are " + textOf(rule));
